@@ -7,6 +7,7 @@ export type { Beginning, Case, Change, Changes, KeptSnapshot } from "./src/model
 export type {
   DataFacts,
   DataPlace,
+  Fingerprint,
   HostNode,
   Identity,
   Intent,
@@ -29,6 +30,7 @@ export {
 export { type Quorum, quorumOf, quorumText } from "./src/model/quorum.ts";
 export type { Reason, ReasonKind, Reasons } from "./src/model/reason.ts";
 export type { Objection, Refusal } from "./src/model/refusal.ts";
+export type { Remedy } from "./src/model/remedy.ts";
 export { allTri, anyTri, known, notTri, type Tri } from "./src/model/tri.ts";
 export type * from "./src/playbook/adopt.ts";
 export * from "./src/playbook/running.ts";

@@ -46,6 +46,10 @@ export const cases: Readonly<Record<Case, CaseWords>> = {
     does:
       "removes the member and adds the node again with a new id, or, where the service allows it, sends the data again",
   },
+  rebuild: {
+    when: "the service's own error proves that a member's data is damaged, or you run `quorate rebuild`",
+    does: "stops the member and renames its data while the others hold the quorum; `repairWiped` follows",
+  },
   repairConfig: {
     when: "a setting or the peer URL of a member differs from the config",
     does: "changes it and restarts the members that need it, one at a time, the leader last",

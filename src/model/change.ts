@@ -26,6 +26,11 @@ export interface Changes {
   readonly retire: { readonly node: HostNode; readonly staleId?: string };
   readonly repairCrashed: { readonly member: Member; readonly node: HostNode };
   readonly repairWiped: { readonly member: Member; readonly node: HostNode };
+  /**
+   * The data of a current member is set aside while the other members hold the quorum, because it is damaged or because an
+   * operator asked for it. `repairWiped` follows.
+   */
+  readonly rebuild: { readonly member: Member; readonly node: HostNode };
   readonly repairConfig: {
     readonly member: Member;
     readonly node: HostNode;
@@ -107,6 +112,7 @@ const everyCase: Readonly<Record<Case, true>> = {
   retire: true,
   repairCrashed: true,
   repairWiped: true,
+  rebuild: true,
   repairConfig: true,
   upgrade: true,
   downgrade: true,
@@ -119,10 +125,10 @@ export const isCase = (name: string): name is Case => Object.hasOwn(everyCase, n
 export const caseNames: readonly Case[] = Object.keys(everyCase).filter(isCase);
 
 /** Cases added after the first release: an older playbook does not have them. */
-export type LaterCase = "upgrade" | "downgrade";
+export type LaterCase = "upgrade" | "downgrade" | "rebuild";
 /** The cases that every playbook has. */
 export const neededCases: readonly Case[] = caseNames.filter((name) =>
-  name !== "upgrade" && name !== "downgrade"
+  name !== "upgrade" && name !== "downgrade" && name !== "rebuild"
 );
 
 /** One change: its case, and what the case is about. */

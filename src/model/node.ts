@@ -68,6 +68,8 @@ export interface UnitFacts {
   /** systemd's `Result=`: success, exit-code, signal, timeout … */
   readonly result: string;
   readonly mainPid: number | undefined;
+  /** Active units that systemd stops together with this one, directly or through another unit. Left out: none. */
+  readonly dependents?: readonly string[];
 }
 
 export interface DataFacts {
@@ -77,14 +79,17 @@ export interface DataFacts {
    * `blank`: the ids of a member are there, but its data is not. Either the member was started on a wiped disk, or it has
    * lost one of its two disks. It must not start under its old id: it could vote a second time, because it has forgotten its
    * votes.
+   *
+   * `damaged`: the data is there, and the service's own error proves that the service cannot use it. If the data no longer
+   * says whose it is, `identity` comes from the latch.
    */
-  readonly state: "present" | "empty" | "pristine" | "blank" | "unknown";
+  readonly state: "present" | "empty" | "pristine" | "blank" | "damaged" | "unknown";
   /** Read from the disk itself; `none` where there is no data, `unknown` where it cannot be read. */
   readonly identity: Identity | "none" | "unknown";
   /** These ids are those of any package's default, so they are no proof of a copy. */
   readonly common?: true;
   readonly place: DataPlace | undefined;
-  /** Why `state` is unknown. */
+  /** Why `state` is unknown, or the error that proves the damage. */
   readonly why?: string;
 }
 
@@ -96,6 +101,17 @@ export interface RecordedMember {
   readonly role: "voter" | "learner" | "observer";
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
+}
+
+/**
+ * A summary of a member's data at one point of the replicated history. Members that report the same `at` must report the same
+ * `is`; otherwise their data has diverged (S27). Both texts are shown to operators.
+ */
+export interface Fingerprint {
+  /** The point in the history, such as `index 32`. */
+  readonly at: string;
+  /** The data at that point, such as `revision 22`. */
+  readonly is: string;
 }
 
 /** What the service on one node says, heard on that node: a vantage of its own. */
@@ -120,6 +136,8 @@ export interface ServiceView {
   /** Raft term and applied index (ZooKeeper: epoch and zxid), for "caught up" and for ranking survivors. */
   readonly term: bigint | undefined;
   readonly index: bigint | undefined;
+  /** Only fingerprints whose two parts were read at the same point of the history, also under load. */
+  readonly fingerprints?: readonly Fingerprint[];
   readonly version: string | undefined;
   /** NOSPACE, CORRUPT … */
   readonly alarms: readonly string[];
@@ -139,7 +157,17 @@ export interface FreeLock {
 
 /** A person should see this before it hurts: a disk that fills, a certificate that expires, a clock that is off. */
 export interface Notice {
-  readonly code: "disk" | "certificate" | "clock" | "alarm" | "version" | "reach" | "unit" | "tool" | "aside";
+  readonly code:
+    | "disk"
+    | "certificate"
+    | "clock"
+    | "alarm"
+    | "version"
+    | "reach"
+    | "network"
+    | "unit"
+    | "tool"
+    | "aside";
   readonly text: string;
   /** Nothing is wrong: only `--verbose` shows it. */
   readonly minor?: true;
@@ -176,6 +204,10 @@ export interface NodeFacts {
   /** Any process of this service is alive. */
   readonly process: Tri;
   readonly data: DataFacts;
+  /** The last fatal log line of a service that has failed, shortened. */
+  readonly lastError?: string;
+  /** An address that the member is configured or recorded with, and that its host no longer has. */
+  readonly staleAddress?: string;
   /** What was seen to lie aside, the oldest first. */
   readonly aside: readonly Aside[];
   readonly latch: Latch | "none" | "unknown";

@@ -24,6 +24,8 @@ export interface Member {
   /** A learner that is in sync in this very observation. */
   readonly caughtUp: Tri;
   readonly version: string | undefined;
+  /** S27: its data differs from that of a majority. It counts as unhealthy, although it runs and votes, and may lead. */
+  readonly diverged?: true;
 }
 
 export interface Observation {

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Reason, ReasonKind } from "./reason.ts";
+import type { Remedy } from "./remedy.ts";
 
 /**
  * The safety rules of the design, by name. `masked` is a person's own decision on a node, respected; `node` is what a
@@ -38,6 +39,9 @@ export const ruleNames = [
   "S24",
   "S25",
   "S26",
+  "S27",
+  "S28",
+  "S29",
   "masked",
   "node",
   "alarm",
@@ -56,6 +60,8 @@ export interface Refusal {
   readonly unblock: string;
   /** `evidence` as data. Left out by playbooks and plugins of one's own, whose text is all that there is. */
   readonly reason?: Reason;
+  /** The commands and config edits that `unblock` names, as data. Each one is an alternative; the first is recommended. */
+  readonly remedies?: readonly Remedy[];
   /** False where a person has nothing to do: a later run goes on, or all stays as it is. @default true */
   readonly actionable?: false;
 }

@@ -344,6 +344,8 @@ quorate_set_aside() (
 		quorate_put_empty "$dir"
 		exit
 		;;
+	# The data is too damaged to say whose it is, so it is named after the latch.
+	3) ids="$(quorate_latched_cluster "$dir" "$2") $2" ;;
 	*) exit 1 ;;
 	esac
 	id=${ids#* } id=${id%% *}
@@ -370,6 +372,15 @@ quorate_set_aside() (
 	fi
 	quorate_rename_aside "$dir" "$aside"
 )
+
+# DIR MEMBER: prints the cluster of the latch that names this directory and this member, or "unknown".
+quorate_latched_cluster() {
+	for quorate_latch_file in /var/lib/quorate/*/latch; do
+		grep -qsxF -- "dataPath=$1" "$quorate_latch_file" && grep -qsxF -- "memberId=$2" "$quorate_latch_file" &&
+			sed -n 's/^clusterId=//p' -- "$quorate_latch_file" && return
+	done
+	echo unknown
+}
 
 # DIR: a crash may have come between the two renames.
 quorate_put_empty() {
@@ -692,6 +703,7 @@ quorate_fence() (
 		quorate_replace "$drop" 644 "# Quorate fenced this unit: its data must not be served. Quorate takes this file away again.
 [Unit]
 AssertPathExists=!/" || exit
+	case " $* " in *" removed=yes "*) ;; *) quorate_note_dependents "$service" "$unit" || exit ;; esac
 	quorate_boot disable "$unit" >/dev/null 2>&1
 	# Before it is stopped, so that no timer, socket or person starts it again. Once it is, systemd mostly forgets a unit that nothing
 	# wants, and needs not be told when the fence goes.
@@ -850,7 +862,7 @@ quorate_latch() {
 	quorate_place "$2" && quorate_holds "$2" "$3" "$4" || return
 	quorate_as=$1
 	shift 4
-	quorate_mark "$quorate_as" latch "$quorate_lines" "$@" && quorate_spare "$quorate_as"
+	quorate_mark "$quorate_as" latch "$quorate_lines" "$@" && quorate_spare "$quorate_as" && quorate_start_dependents "$quorate_as"
 }
 
 # SERVICE: takes away a fence that was broken off before it stopped the unit. One that holds stays.
@@ -868,7 +880,7 @@ quorate_holds() {
 	case $?/$ids/ in
 	1/*) quorate_fail "there is no data in $1: is a disk not mounted?" ;;
 	0/*\ blank/) quorate_fail "the log in $1 holds nothing: is a disk not mounted?" ;;
-	0/*\ "$2"[/\ ]* | 2/*) ;;
+	0/*\ "$2"[/\ ]* | [23]/*) ;;
 	*) quorate_fail "$1 holds the data of member ${ids#* }, not of $2" ;;
 	esac
 }

@@ -25,7 +25,7 @@
  * - `quorate_set_aside DIR WHOSE IDFN UNIT PROCESS` renames a data directory to `DIR.quorate-TIME-CLUSTER-MEMBER` and leaves an
  *   empty one, after it has seen that nothing runs and that the data is WHOSE: a member id, or `pristine` (S14–S16).
  *   `IDFN DIR` prints `CLUSTER MEMBER`, then `pristine` where these are the ids of a package's default; it returns 1
- *   where there is no data, and anything else where it cannot tell, with the reason on standard error.
+ *   where there is no data, 3 where the data is too damaged to say whose it is, and anything else where it cannot tell, with the reason on standard error.
  * - `quorate_enable UNIT` and `quorate_disable UNIT` say whether a unit starts with each boot.
  * - `quorate_start UNIT` enables a unit, starts it, and waits until systemd hears that it is up; one that fails is stopped.
  *   With `later` as a second word the unit is left as it is, and the playbook enables it once the member has joined.
@@ -80,16 +80,23 @@
  *   present one.
  * - `quorate_installed UNIT` waits until an installation of a former run has ended.
  *
+ * `dependents.sh` handles the units that systemd stops together with the service:
+ *
+ * - `quorate_dependents UNIT…` prints the active ones.
+ * - `quorate_note_dependents SERVICE UNIT` records them before a stop. A fence does that, unless it has the LINE `removed=yes`.
+ * - `quorate_start_dependents SERVICE` starts the recorded units again. `quorate_latch` does that.
+ *
  * @module
  */
 import type { Service } from "../playbook/plugin.ts";
 import { quote } from "../playbook/render.ts";
+import dependents from "./dependents.sh" with { type: "text" };
 import install from "./install.sh" with { type: "text" };
 import text from "./shell.sh" with { type: "text" };
 import trial from "./trial.sh" with { type: "text" };
 
 /** All functions, as shell text. */
-export const nodeShell: string = `${text}\n${trial}\n${install}`;
+export const nodeShell: string = `${text}\n${trial}\n${install}\n${dependents}`;
 
 /** Sets `$quorate_log_dir` for all functions, if the log of a service has its own directory. */
 export const logDirFor = ({ logDir }: Pick<Service, "logDir">): string =>

@@ -167,6 +167,10 @@ export function sampleCase(
       return { seen: facts({ process: "no" }), change: { case: kind, member, node } };
     case "repairWiped":
       return { seen: facts({ process: "no", data: empty }), change: { case: kind, member, node } };
+    case "rebuild": {
+      const data = { ...sampleRunning(node, stale, desired).data, state: "damaged" } as const;
+      return { seen: facts({ process: "no", data }), change: { case: kind, member, node } };
+    }
     case "repairConfig":
       return {
         seen: facts({}, "healthy"),
@@ -318,6 +322,8 @@ export function samplesOf(target: Target, kind: Case, nodeName?: string): readon
           data: { state: "blank", identity: typeof f.latch === "string" ? "unknown" : f.latch, place },
         })),
       ];
+    case "rebuild":
+      return [first, variant("of one without a latch", (f) => ({ ...f, latch: "none" }))];
     case "repairCrashed":
       return [first, variant("of a fenced one", (f) => ({ ...f, fenced: "yes" }))];
     default:

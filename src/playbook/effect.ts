@@ -45,8 +45,11 @@ export type Effect =
   /** Stops the process, and sees that none is left and that none comes back. */
   | { readonly does: "fences"; readonly node: string }
   | { readonly does: "unfences"; readonly node: string }
-  /** Renames the data directory beside itself. `identity`: whose data it must be, `pristine`, or `any` that is stale. */
-  | { readonly does: "setsAside"; readonly node: string; readonly whose: string }
+  /**
+   * Renames the data directory beside itself. `whose`: whose data it must be, `pristine`, or `any` that is stale. `rebuilds`: the
+   * member stays, and gets its data again from the others.
+   */
+  | { readonly does: "setsAside"; readonly node: string; readonly whose: string; readonly rebuilds?: true }
   /** Deletes data that was set aside (S14). */
   | { readonly does: "prunes"; readonly node: string; readonly paths: readonly string[] }
   | { readonly does: "latches"; readonly node: string }

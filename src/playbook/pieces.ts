@@ -5,7 +5,7 @@
  * @module
  */
 import type { HostNode, NodeFacts } from "../model/node.ts";
-import type { Member, Observation } from "../model/observation.ts";
+import { formerClusters, type Member, type Observation } from "../model/observation.ts";
 import { type Command, derived, memberId, sh, text } from "./command.ts";
 import { effect, setsAside, starts } from "./effect.ts";
 import { all, fenced, learner, markedStarted, recorded, running, settled, up } from "./probe.ts";
@@ -24,7 +24,7 @@ export interface Kept {
   /**
    * A shell function of the plugin: `DISKID DIR` prints `CLUSTER MEMBER` of the data that lies there, then `pristine`
    * where these are the ids of a package's default; returns 1 where there is no data, and 2 where it cannot tell, with
-   * the reason on standard error.
+   * the reason on standard error. It returns 3 for data that is too damaged to say whose it is.
    */
   readonly diskId: string;
 }
@@ -110,6 +110,28 @@ export const setRestAside = (n: HostNode, m: Member, k: Kept) =>
       idempotent: true,
     },
   );
+
+/**
+ * The steps of the case `rebuild`: stop the member, and set its data aside while the others hold the quorum without it (S15).
+ * The latch stays, or is written first, so that the next change finds a wiped member.
+ */
+export const discardData = (n: HostNode, m: Member, seen: Observation, k: Kept) => [
+  fence(n, k),
+  ...given(
+    seen.nodes[n.name]?.latch === "none" && n,
+    (at) => [latch(at, k, [...formerClusters(seen.nodes)])],
+  ),
+  step(
+    `set-aside:${n.name}`,
+    run(sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}`),
+    {
+      title: `set the data of member ${m.id} on ${n.name} aside`,
+      on: node(n),
+      effect: { does: "setsAside", node: n.name, whose: m.id, rebuilds: true },
+      idempotent: true,
+    },
+  ),
+];
 
 /** S14: the node sees again that newer data of the same cluster lies aside, and that nobody uses what goes. */
 export const prune = (n: HostNode, paths: readonly string[], k: Kept) =>

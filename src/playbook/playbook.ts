@@ -119,6 +119,7 @@ export function extend(
     retire: amended("retire", base.retire),
     repairCrashed: amended("repairCrashed", base.repairCrashed),
     repairWiped: amended("repairWiped", base.repairWiped),
+    ...(base.rebuild === undefined ? {} : { rebuild: amended("rebuild", base.rebuild) }),
     repairConfig: amended("repairConfig", base.repairConfig),
     ...(base.upgrade === undefined ? {} : { upgrade: amended("upgrade", base.upgrade) }),
     ...(base.downgrade === undefined ? {} : { downgrade: amended("downgrade", base.downgrade) }),
@@ -149,8 +150,14 @@ const without = (kind: LaterCase): readonly Step[] => [
     "refuse",
     refuse({
       rule: "playbook",
-      evidence: `the playbook has no case ${kind}, and the config asks for another version`,
-      unblock: `add the case ${kind} to the playbook, or remove version: from the service`,
+      evidence: `the playbook has no case ${kind}, and ${
+        kind === "rebuild" ? "a member needs it" : "the config asks for another version"
+      }`,
+      unblock: `add the case ${kind} to the playbook, or ${
+        kind === "rebuild"
+          ? "stop the member and move its data out of the data directory"
+          : "remove version: from the service"
+      }`,
       reason: { kind: "stepForbids", step: kind },
     }),
   ),
@@ -182,6 +189,8 @@ export function stepsOf<O>(
       return of("repairCrashed", change);
     case "repairWiped":
       return of("repairWiped", change);
+    case "rebuild":
+      return cases.rebuild?.({ ...change, ...rest }) ?? without("rebuild");
     case "repairConfig":
       return of("repairConfig", change);
     case "upgrade":

@@ -5,7 +5,15 @@
  * @module
  */
 import type { Change, VersionChange } from "../model/change.ts";
-import type { HostNode, Identity, NodeFacts, Notice, RecordedMember, ServiceView } from "../model/node.ts";
+import type {
+  Fingerprint,
+  HostNode,
+  Identity,
+  NodeFacts,
+  Notice,
+  RecordedMember,
+  ServiceView,
+} from "../model/node.ts";
 import type { Member, Observation } from "../model/observation.ts";
 import type { Objection, Refusal } from "../model/refusal.ts";
 import type { Tri } from "../model/tri.ts";
@@ -34,6 +42,15 @@ export interface Sight {
   readonly common?: boolean;
   /** The data has its member's ids, and nothing else: what a start on a disk that was wiped leaves (S3). */
   readonly blank?: boolean;
+  /**
+   * The service's own error, if it proves that the data on the disk is damaged. Only for errors that the check itself
+   * provoked or read from a file; {@linkcode Service.fatalLine} covers the unit's journal. It counts only while no process runs.
+   */
+  readonly damage?: string | undefined;
+  /** The last fatal line of a service that logs to a file instead of the journal. */
+  readonly lastError?: string | undefined;
+  /** An address that the member is configured or recorded with, and that its host no longer has. */
+  readonly staleAddress?: string | undefined;
   /** The playbook enables its unit once it has joined, so that a disabled one is no person's word until then. */
   readonly joining?: boolean;
   /** The latch names other data than the member has: it is written again while the member is well. */
@@ -69,6 +86,31 @@ export interface Drift {
 export interface Upgrade extends VersionChange {
   /** `to` is the earlier version: a downgrade. */
   readonly down?: true;
+}
+
+/** A TCP port at a node's address. Members talk to each other on `peer` ports. */
+export interface ServicePort {
+  readonly port: number;
+  readonly use: "peer" | "client";
+}
+
+/** The line of a log that says why the service exited. */
+export interface FatalLine {
+  /** Without timestamps and stack traces. Quorate shortens it. */
+  readonly line: string;
+  /** The line proves that the data is damaged. Wrong permissions, a full disk and wrong settings are no damage. */
+  readonly damaged: boolean;
+}
+
+/** Compares the members' data more thoroughly than a check does, for example by a hash of all keys (S27). */
+export interface Comparison {
+  /**
+   * Shell text for the node of one voter: lines of `ask NAME SECONDS COMMAND…`. All voters get the same `seen`, so that they
+   * can be asked about the same point of the history.
+   */
+  ask(node: HostNode, seen: Observation): string;
+  /** No fingerprints: the member gave no usable answer. */
+  read(asks: Asks, node: HostNode): readonly Fingerprint[];
 }
 
 /** What a service is called and where it lies on one node. */
@@ -110,6 +152,13 @@ export interface Service {
   /** Shell text for the node of a healthy member: it asks about members whose own nodes cannot be reached (S4). */
   askPeers(members: readonly RecordedMember[], from: HostNode): string;
   readPeers(asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>>;
+
+  /** The ports that a member on this node listens on. Left out: the network between the members is not checked (S28). */
+  ports?(node: HostNode): readonly ServicePort[];
+  /** Left out: only the fingerprints of a check are compared. */
+  readonly comparison?: Comparison;
+  /** Finds the fatal line in the end of the journal of a failed start. Left out: the last line is quoted, and proves nothing. */
+  fatalLine?(log: string): FatalLine | undefined;
 
   /** A new member is a learner first (S8), which is what leaving this out says; or a voter as soon as it has the data. */
   readonly joinsAs?: "learner" | "voter";
@@ -188,6 +237,8 @@ export interface Surveyed {
   readonly complete?: true;
   /** Why it is unknown. */
   readonly why?: string;
+  /** The member list in this node's data, where the service can read it without a quorum. It may be newer than the latches. */
+  readonly members?: readonly RecordedMember[];
   /** Those of the silent hosts on which the service answers this node. */
   readonly answering: readonly string[];
   /** The cluster whose data lies ready to take the place of the node's own (`readyIn`), `none`, or `unknown`. */

@@ -283,7 +283,7 @@ function notThrough(endpoint: Endpoint, { said }: ProxySocket, thrown: unknown):
   return {
     code: "unreachable",
     detail: `${placeOf(endpoint)}: ${message}${heard}`,
-    unblock: /exchange_identification|Exceeded MaxStartups/.test(said)
+    unblock: /exchange_identification|Exceeded MaxStartups|Not allowed at this time/.test(said)
       ? TURNED_AWAY
       : `see that "ssh ${endpoint.name}" works here without a question: ssh_config sets a ProxyCommand for it`,
   };

@@ -1,6 +1,7 @@
 /**
  * Servers turn connections away at random while many are logging in (`MaxStartups`). That happens when several hosts are
- * reached through one, each by a ProxyCommand of its own.
+ * reached through one, each by a ProxyCommand of its own. OpenSSH 9.8 and later close a connection in the same way
+ * while its address is penalised for failed logins (`PerSourcePenalties`), which affects everybody behind one jump host.
  *
  * @module
  */
@@ -10,7 +11,9 @@ import type { Trouble } from "../model/fleet.ts";
 
 /** What helps if a server goes on turning connections away. A trouble with this advice is worth another try. */
 export const TURNED_AWAY =
-  "run the command again; if that does not help, see what sshd logs there (journalctl -u ssh), and raise its MaxStartups";
+  "run the command again; if that does not help, see what sshd logs there (journalctl -u ssh): raise its MaxStartups, " +
+  "or, if PerSourcePenalties blocks this address after failed logins, wait up to 10 minutes or add the address to " +
+  "PerSourcePenaltyExemptList";
 
 /** Average pauses before the next tries. */
 const PAUSES_MS = [200, 400, 800, 1_600];

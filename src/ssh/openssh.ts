@@ -15,6 +15,7 @@ import { masterArgs, masterConfig, type Place } from "./openssh_args.ts";
 import { type Clues, OWN_FOLDER, troubleOf } from "./openssh_words.ts";
 import { messageOf } from "./trouble.ts";
 import { Seats } from "./seats.ts";
+import { stderrLines } from "./stderr.ts";
 import type { Trouble } from "../model/fleet.ts";
 import type { Warden } from "./warden.ts";
 import { within } from "./within.ts";
@@ -155,7 +156,7 @@ export class OpenSsh implements Connection {
       // What runs over it goes on, but nothing new gets to it: a user's runtime folder goes when the user logs out.
       return statOf(this.place.socket) ? undefined : "its control socket was removed";
     }
-    return lastLine(this.#said) ?? `ssh ended with exit code ${this.#code}`;
+    return stderrLines(this.#said).at(-1) ?? `ssh ended with exit code ${this.#code}`;
   }
 
   get full(): boolean {
@@ -199,9 +200,6 @@ async function listen(stream: ReadableStream<Uint8Array>, take: (text: string) =
   const decoder = new TextDecoder();
   for await (const piece of stream) take(decoder.decode(piece, { stream: true }));
 }
-
-const lastLine = (text: string): string | undefined =>
-  text.split(/[\r\n]+/).map((line) => line.trim()).filter(Boolean).at(-1);
 
 const statOf = (path: string): Deno.FileInfo | undefined => {
   try {

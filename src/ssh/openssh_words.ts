@@ -5,6 +5,7 @@
  */
 import type { Endpoint } from "./endpoint.ts";
 import { TURNED_AWAY } from "./let_in.ts";
+import { stderrLines } from "./stderr.ts";
 import { allowForwarding, shellWord, SLOW, UNLOCK, unlockKey } from "./trouble.ts";
 import type { Trouble } from "../model/fleet.ts";
 
@@ -28,7 +29,7 @@ export const OWN_FOLDER =
 export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): Trouble {
   const { name, host, port, user } = endpoint;
   const who = host === name ? `${host}:${port}` : `${name} (${host}:${port})`;
-  const lines = linesOf(said);
+  const lines = stderrLines(said);
   const words = wordsOf(said);
   const byHand = `see that \`ssh ${shellWord(name)}\` works here without a question`;
   const has = (pattern: RegExp) => lines.some((line) => pattern.test(line));
@@ -113,14 +114,10 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
 
 /** The last of what `ssh` said, in one line; what only follows from the rest is left out. */
 export function wordsOf(said: string): string {
-  const lines = linesOf(said);
+  const lines = stderrLines(said);
   const own = lines.filter((line) => !FOLLOWS.test(line));
   return (own.length > 0 ? own : lines).slice(-4).join("; ").slice(-600) || "ssh ended without a word";
 }
-
-const linesOf = (said: string): readonly string[] =>
-  said.split(/[\r\n]+/).map((line) => line.replace(/\p{Cc}+/gu, " ").trim())
-    .filter((line) => line !== "" && !/^@+$/.test(line));
 
 /** How the end of a ProxyCommand looks to `ssh`: which of these it says depends on what it was doing. */
 const FOLLOWS = /\bUNKNOWN port \d+|^kex_exchange_identification: (Connection closed|read|write)\b/;

@@ -7,6 +7,7 @@ import { Buffer } from "node:buffer";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers";
 import type { Warden } from "./warden.ts";
+import { stderrLines } from "./stderr.ts";
 import { within } from "./within.ts";
 
 /** Starts a command as OpenSSH does, by `exec` in the user's shell. */
@@ -56,9 +57,9 @@ export class ProxySocket extends Duplex {
 
   /** The last lines of what the program said that is not SSH. */
   get said(): string {
-    const text = this.#said.trim() === "" ? this.#preface?.toString("utf8") ?? "" : this.#said;
-    const lines = text.split(/[\r\n]+/).map((line) => line.replace(/\p{Cc}+/gu, " ").trim());
-    return lines.filter((line) => line !== "").slice(-4).join("; ").slice(-600);
+    const printed = stderrLines(this.#said);
+    const lines = printed.length > 0 ? printed : stderrLines(this.#preface?.toString("utf8") ?? "");
+    return lines.slice(-4).join("; ").slice(-600);
   }
 
   override _read(): void {

@@ -78,3 +78,18 @@ Deno.test("a server that turns a connection away is told from a ProxyCommand tha
   assert.equal((await meant(`${closed} 10.0.0.1 port 22\r\n`)).unblock, TURNED_AWAY);
   assert.notEqual((await meant(`nc: refused\n${closed} UNKNOWN port 65535\r\n`)).unblock, TURNED_AWAY);
 });
+
+Deno.test("the post-quantum warning of OpenSSH 10.1 is no part of a reason", async () => {
+  const warning =
+    "** WARNING: no post-quantum key exchange.\r\n** The second line.\r\n** The third line.\r\n";
+  const refused = "Load key: bad permissions\r\nops@10.0.0.1: Permission denied (publickey).\r\n";
+  assert.deepEqual(await meant(warning + refused), await meant(refused));
+  assert.deepEqual(await meant(warning), await meant(""));
+});
+
+Deno.test("a server that closes the connection before its banner may have penalised this address", async () => {
+  const { unblock } = await meant(
+    "kex_exchange_identification: read: Connection reset by peer\r\nConnection reset by 10.0.0.1 port 22\r\n",
+  );
+  assert.match(unblock, /MaxStartups.*PerSourcePenalties/);
+});

@@ -132,6 +132,9 @@ async function carryOut(
       report.say([[`${run.service.name}: checking for ${duration(ms)} that no member serves`]]);
     }
   };
+  const waiting = (other: string): void => {
+    if (!flags.quiet) report.say([[`${run.service.name}: waiting for another run (${other})`]]);
+  };
   const confirm = (proposal: Proposal): Promise<boolean> => {
     const word = proposal.begins.former[0] ?? run.service.name;
     report.say([
@@ -146,7 +149,7 @@ async function carryOut(
   };
   emit({ event: "runStarted", config: run.configPath, version: VERSION });
   try {
-    const { outcome } = await beginAgain(run, { ...how, watching, confirm }, emit, stop.signal);
+    const { outcome } = await beginAgain(run, { ...how, watching, waiting, confirm }, emit, stop.signal);
     return exitCodeOf[outcome];
   } finally {
     report.close();

@@ -1,14 +1,17 @@
+import { resolve } from "node:path";
 import { applyService } from "../engine/mod.ts";
 import { fileJournal, recorder } from "../engine/journal.ts";
 import { shuffled, sideBySide } from "../engine/side_by_side.ts";
 import { StateError } from "../engine/store.ts";
+import { inTurn, otherRunText, type Patience } from "../engine/turn.ts";
 import { type Event, exitCodeOf, type Happening, worstExit } from "../model/event.ts";
 import { duration } from "../report/words.ts";
 import type { ApplyFlags } from "./commands/keep.ts";
 import { type Cli, EXIT, isVerbose, stateDir, viaSshLine } from "./cli.ts";
 import { clock, compose, type Composition } from "./compose.ts";
 import { chosen, readConfigs, withBroken } from "./config.ts";
-import { reporter } from "./reporter.ts";
+import { type ApplyWait, applyWaits, changeWatch, whyBusy } from "./patience.ts";
+import { type Reporter, reporter } from "./reporter.ts";
 import { whyStopped } from "../engine/scene.ts";
 import { stopSignals } from "./signals.ts";
 import { VERSION } from "./version.ts";
@@ -51,6 +54,16 @@ export default async function apply(cli: Cli, flags: ApplyFlags, ...names: strin
       torn: read.broken > 0,
     });
 
+  const { wait = false } = flags;
+  const host = flags.state === undefined && !cli.env["QUORATE_STATE"] ? Deno.hostname() : undefined;
+  const watches = new Map(read.configs.map(({ path }) => [path, changeWatch(resolve(cli.cwd, path))]));
+  const waitOf = ({ configPath }: Composition): ApplyWait => ({
+    toTheEnd: wait,
+    host,
+    stop: stop.signal,
+    configChanged: () => watches.get(configPath)?.() === true,
+  });
+
   const applyOne = async (one: Composition): Promise<number> => {
     const record = recorder(journal);
     const tell = (happening: Happening): Event => {
@@ -85,8 +98,7 @@ export default async function apply(cli: Cli, flags: ApplyFlags, ...names: strin
       return exitCodeOf.unfinished;
     }
     try {
-      const { outcome } = await applyService(one, emit, stop.signal);
-      return exitCodeOf[outcome];
+      return await applyInTurn(one, waitOf(one), report, emit, isVerbose(flags) || (wait && !flags.quiet));
     } catch (error) {
       const known = error instanceof StateError;
       const why = error instanceof Error ? error.message : String(error);
@@ -117,4 +129,42 @@ export default async function apply(cli: Cli, flags: ApplyFlags, ...names: strin
     stop.close();
     await composed.close();
   }
+}
+
+/**
+ * Applies one service when no other run has it, and returns the exit code. A run that stops waiting has the outcome
+ * `yielded` whatever its exit code is, so it starts and ends no incident, and leaves nothing in the journal.
+ */
+async function applyInTurn(
+  run: Composition,
+  wait: ApplyWait,
+  report: Reporter,
+  emit: (h: Happening) => void,
+  reportsWaiting: boolean,
+): Promise<number> {
+  const { name } = run.service;
+  let silent = !reportsWaiting;
+  let busy = false;
+  const patience: Patience = {
+    waits(other, waitedMs) {
+      if (!applyWaits(wait, other, waitedMs)) return false;
+      if (!silent) report.say([[`${name}: waiting for another run (${otherRunText(other)})`]]);
+      silent = true;
+      return true;
+    },
+    why(other, waitedMs) {
+      const why = whyBusy(wait, other, waitedMs);
+      busy = why !== undefined;
+      if (why !== undefined) report.busy(name, why);
+      return why;
+    },
+  };
+  const { outcome } = await inTurn(
+    run,
+    patience,
+    emit,
+    wait.stop,
+    (emit) => applyService(run, emit, wait.stop),
+  );
+  return exitCodeOf[busy ? "unfinished" : outcome];
 }

@@ -1,11 +1,14 @@
 import { forgetCluster, type Forgotten, type Remains } from "../engine/forget.ts";
+import { CHECK_MS } from "../engine/turn.ts";
 import { refusalBlock } from "../report/blocks.ts";
 import type { Line } from "../report/lines.ts";
 import type { ForgetFlags } from "./commands/lost.ts";
 import { type Cli, EXIT, misused, print, say, stateDir, viaSsh } from "./cli.ts";
 import { confirmed } from "./confirm.ts";
-import { compose } from "./compose.ts";
+import { clock, compose } from "./compose.ts";
 import { chosen, readConfigs } from "./config.ts";
+
+const POLL_MS = 100;
 
 /** `quorate forget SERVICE --cluster-id X`: takes away what was written down of a cluster that was destroyed. */
 export default async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<number> {
@@ -29,11 +32,17 @@ export default async function forget(cli: Cli, flags: ForgetFlags, name: string)
   try {
     const [run] = composed.runs;
     if (run === undefined) throw new TypeError(`${name} was not bound`);
+    let asked = false;
     const confirm = (remains: Remains): Promise<boolean> => {
+      asked = true;
       say(cli, flags, [[`to delete: ${remainsText(name, remains)}`]]);
       return Promise.resolve(flags.yes || confirmed(cli, "forget the cluster for good", clusterId));
     };
-    return told(cli, flags, name, await forgetCluster(run, clusterId, confirm));
+    // The timer's check must not make the command fail.
+    for (const until = clock.now() + CHECK_MS;; await clock.sleep(POLL_MS)) {
+      const end = await forgetCluster(run, clusterId, confirm);
+      if (end.kind !== "busy" || asked || clock.now() > until) return told(cli, flags, name, end);
+    }
   } finally {
     await composed.close();
   }

@@ -30,7 +30,7 @@ const exits: readonly Row[] = [
     "A safety rule refused a change, or hosts names a host that cannot be managed. The output says why, and what to do.",
   ],
   ["4", "The quorum is lost. The output says which members are missing, and what to do."],
-  ["5", "Something was changed, and the members are not yet as the config says. The next run continues."],
+  ["5", "A change is not finished, or another run on this machine has the service. The next run continues."],
   ["64", "The command line is wrong."],
   ["70", "Quorate has a defect."],
   ["78", "The config is wrong. In a folder of configs: one of them is, and no service exits with 4, 3 or 1."],

@@ -25,12 +25,13 @@ export const manual = {
     ],
   },
   apply: {
-    usage: "[-o text|json] [--jitter DURATION] [--parallel N] [--deadline DURATION] [SERVICE...]",
+    usage: "[-o text|json] [--wait] [--jitter DURATION] [--parallel N] [--deadline DURATION] [SERVICE...]",
     brief: "Make the members match the config, one safe change at a time",
     examples: [
       ["apply", "all services; prints nothing when there is nothing to do"],
       ["apply metadata -v", "one service, with each command"],
       ["apply -o json", "one event per line"],
+      ["apply --wait", "for scripts: waits for the timer's run instead of exiting with 5"],
     ],
   },
   status: {

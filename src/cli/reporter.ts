@@ -16,6 +16,8 @@ export interface Reporter {
   /** Never throws: a reader that is gone or a full disk must not end a change halfway. */
   onEvent(event: Event): void;
   say(lines: readonly Line[]): void;
+  /** Prints the only line of a service that another run has. Its further events print no text. */
+  busy(service: string, why: string): void;
   /** Said once, however often it is true. */
   warn(text: string): void;
   close(): void;
@@ -28,14 +30,17 @@ export function reporter(cli: Cli, flags: ApplyFlags): Reporter {
   const quiet = flags.quiet;
   const verbose = isVerbose(flags);
   const live = flags.output === "text" && !quiet && err.terminal && env["TERM"] !== "dumb";
+  const muted = new Set<string>();
+  const shown: Shown = (event, lines) => muted.has(event.service) ? [] : lines;
+  const list = liveList({ verbose, unicode: speaksUnicode(env) });
   const base = live
-    ? draw(liveList({ verbose, unicode: speaksUnicode(env) }), {
+    ? draw({ ...list, onEvent: (event, now) => shown(event, list.onEvent(event, now)) }, {
       write: err.write,
       size: err.size,
       colour: coloured(cli, err, flags),
       now: () => performance.now(),
     })
-    : flat(cli, flags, quiet, verbose || (err.terminal && !quiet));
+    : flat(cli, flags, quiet, verbose || (err.terminal && !quiet), shown);
   const warn = (text: string): void => {
     if (warned.has(text)) return;
     warned.add(text);
@@ -44,6 +49,10 @@ export function reporter(cli: Cli, flags: ApplyFlags): Reporter {
   return {
     ...base,
     warn,
+    busy(service, why) {
+      muted.add(service);
+      base.say([[["yellow", `${service}: ${why}`]]]);
+    },
     onEvent(event) {
       try {
         base.onEvent(event);
@@ -54,12 +63,21 @@ export function reporter(cli: Cli, flags: ApplyFlags): Reporter {
   };
 }
 
-function flat(cli: Cli, flags: ApplyFlags, quiet: boolean, verbose: boolean): Omit<Reporter, "warn"> {
+/** Those lines of an event that are printed. */
+type Shown = (event: Event, lines: readonly Line[]) => readonly Line[];
+
+function flat(
+  cli: Cli,
+  flags: ApplyFlags,
+  quiet: boolean,
+  verbose: boolean,
+  shown: Shown,
+): Omit<Reporter, "warn" | "busy"> {
   const lines = plain({ quiet, verbose });
   return {
     onEvent: flags.output === "json"
       ? (event) => cli.out.write(ndjson(event))
-      : (event) => say(cli, flags, lines(event)),
+      : (event) => say(cli, flags, shown(event, lines(event))),
     say: (said) => say(cli, flags, said),
     close: () => {},
   };

@@ -28,6 +28,7 @@ import { remember } from "./memory.ts";
 import type { ServiceRun } from "./outside.ts";
 import { whyStopped } from "./scene.ts";
 import { StateError } from "./state_error.ts";
+import { inTurn, otherRunText, type Patience } from "./turn.ts";
 import { type View, viewOf } from "./view.ts";
 
 export type Begins = Recovery | Restore;
@@ -49,6 +50,8 @@ export interface Again {
   readonly change: (begins: Begins, token: string) => Change;
   /** Told before the loss is watched for so long. */
   readonly watching: (ms: number) => void;
+  /** Reports that the run waits for this other run. */
+  readonly waiting?: (other: string) => void;
   /** A person's yes. */
   readonly confirm: (proposal: Proposal) => Promise<boolean>;
 }
@@ -62,14 +65,34 @@ export async function beginAgain(
   emit: (h: Happening) => void,
   stop: AbortSignal,
 ): Promise<Applied> {
+  const patience = patienceOf(run, how);
   // A timer may leave the work to another run in silence. A person has asked for this one, and has to run it again.
-  let why = "";
   const told = (h: Happening): void => {
-    if (h.event === "yielded") why = busy(h.holder);
-    else emit(h.event === "runEnded" && h.outcome === "yielded" ? { ...h, outcome: "failed", why } : h);
+    if (h.event === "yielded") return;
+    emit(h.event === "runEnded" && h.outcome === "yielded" ? { ...h, outcome: "failed" } : h);
   };
-  const end = await begin(run, told, (held) => new Beginning(run, how, held, emit, stop).run());
+  const end = await inTurn(run, patience, told, stop, (emit) =>
+    begin(run, emit, (held) => {
+      run.outside.store.announce?.("recover or restore");
+      return new Beginning(run, how, held, emit, stop).run();
+    }));
   return end.outcome === "yielded" ? { ...end, outcome: "failed" } : end;
+}
+
+/** The timer stops a run five minutes after `policy.deadline`, and gives its last step ten more. */
+const OVERTIME_MS = 15 * 60_000;
+
+/** Waits for as long as a run of the timer can take. */
+function patienceOf({ target }: ServiceRun, { waiting }: Again): Patience {
+  let reported = false;
+  return {
+    waits(other, waitedMs) {
+      if (!reported) waiting?.(otherRunText(other));
+      reported = true;
+      return waitedMs < target.policy.deadlineMs + OVERTIME_MS;
+    },
+    why: (other) => busy(otherRunText(other)),
+  };
 }
 
 const busy = (holder: string): string =>
@@ -145,9 +168,8 @@ class Beginning {
     }
 
     const nodes = this.#locked(first);
-    const locks = nodeLocks(this.service, nodes);
+    const { locks, short } = await this.#lock(nodes, first.seen);
     try {
-      const short = await locks.majority(this.service.target, first.seen);
       if (short?.kind === "refused") return this.#refused([short.refusal]);
       if (short?.kind === "busy") {
         return { outcome: "failed", changed: 0, why: busy(short.holder) };
@@ -174,6 +196,21 @@ class Beginning {
       ? "unfinished"
       : rest.outcome;
     return { ...rest, outcome, changed: rest.changed + 1 };
+  }
+
+  /** Takes the node locks. While another manager holds one of them this run holds none, so the two cannot block each other. */
+  async #lock(nodes: readonly string[], seen: Observation) {
+    const { target, outside: { clock } } = this.service;
+    const patience = patienceOf(this.service, this.how);
+    for (const began = clock.now();;) {
+      const locks = nodeLocks(this.service, nodes);
+      const short = await locks.majority(target, seen);
+      const waits = short?.kind === "busy" && !this.stop.aborted &&
+        patience.waits({ holder: short.holder, local: false, changing: undefined }, clock.now() - began);
+      if (!waits) return { locks, short };
+      await locks.close();
+      await clock.sleep(POLL_MS, this.stop);
+    }
   }
 
   /** S19: the loss has to last. An election, or a switch that starts again, looks just like one. */

@@ -27,6 +27,9 @@ export interface Held {
   readonly unwritten: string | undefined;
 }
 
+/** The holder that a run yields to if the local lock is taken. */
+export const LOCAL_HOLDER = "another process on this host";
+
 /** Does the work of a run under its locks, unless somebody else is at it. */
 export async function begin(
   { outside }: ServiceRun,
@@ -45,7 +48,7 @@ export async function begin(
   };
   const { local, unwritten } = await localLock(outside);
   await using _held = local;
-  if (local === undefined && unwritten === undefined) return yielded("another process on this host");
+  if (local === undefined && unwritten === undefined) return yielded(LOCAL_HOLDER);
   const taken = await (outside.leases ?? alone).take();
   if (taken.kind === "busy") return yielded(taken.holder);
   if (taken.kind === "refused") {

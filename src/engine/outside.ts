@@ -30,6 +30,10 @@ export interface Store {
    * StateError where there can be no lock.
    */
   lock(): Promise<AsyncDisposable | undefined>;
+  /** Notes in the local lock, if this store holds it, that a change has begun, such as "add n4". Never throws. */
+  announce?(change: string): void;
+  /** What the holder of the local lock has noted there; undefined if nothing. */
+  holder?(): LockNote | undefined;
   /** Why a change could not be written down now, such as a full disk; undefined where it can. */
   trouble(): Promise<string | undefined>;
   /**
@@ -39,6 +43,13 @@ export interface Store {
   snapshot(kind: string): Promise<SnapshotFile>;
   /** Opens a file of the management node to be read; throws where that cannot be. */
   open(path: string): Promise<SnapshotBytes & Disposable>;
+}
+
+export interface LockNote {
+  /** "host:pid since TIME". */
+  readonly holder: string;
+  /** The newest change that the holder has announced. */
+  readonly changing: string | undefined;
 }
 
 export interface SnapshotFile {

@@ -9,6 +9,7 @@ import type { Memory } from "../model/observation.ts";
 import { syncDir, writeAll, writeAside } from "./aside.ts";
 import { openSnapshot } from "./bytes.ts";
 import { fileIn } from "./journal.ts";
+import { lockFile } from "./lock_file.ts";
 import type { SnapshotFile, Store } from "./outside.ts";
 import { reasonOf, StateError } from "./state_error.ts";
 
@@ -22,6 +23,7 @@ export function fileStore(dir: string, service: string, backupDir?: string): Sto
   const name = fileNameOf(service);
   const memory = join(dir, "memory", `${name}.json`);
   const locks = join(dir, "locks");
+  const lock = lockFile(join(locks, name));
   const snapshots = snapshotsDir(dir, service, backupDir);
   return {
     readMemory: () => readMemory(memory),
@@ -33,8 +35,10 @@ export function fileStore(dir: string, service: string, backupDir?: string): Sto
     lock: () =>
       written(join(locks, name), () => {
         Deno.mkdirSync(locks, { recursive: true, mode: 0o700 });
-        return Promise.resolve(lockFile(join(locks, name)));
+        return Promise.resolve(lock.take());
       }),
+    announce: lock.announce,
+    holder: lock.note,
     trouble: () => troubleIn(dir, name),
     open: openSnapshot,
     async snapshot(kind) {
@@ -132,29 +136,6 @@ function isMemory(value: unknown): value is Memory {
 }
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
-
-/**
- * `flock`: the kernel gives it up with the process, however that ends. The file stays, because deleting it would
- * let two processes lock two files of the same name. The calls are synchronous: a run makes only a few of them, and other
- * threads would cost more.
- */
-function lockFile(path: string): AsyncDisposable | undefined {
-  const file = Deno.openSync(path, { read: true, write: true, create: true, mode: 0o600 });
-  if (!file.tryLockSync(true)) {
-    file.close();
-    return undefined;
-  }
-  try {
-    file.truncateSync();
-    file.writeSync(new TextEncoder().encode(`${Deno.pid} since ${new Date().toISOString()}\n`));
-  } catch { /* On a full disk the lock is held all the same: what stands in it is for people. */ }
-  return {
-    [Symbol.asyncDispose]() {
-      file.close();
-      return Promise.resolve();
-    },
-  };
-}
 
 const PART = ".snapshot.part";
 const KEPT = ".snapshot";

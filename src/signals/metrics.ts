@@ -67,7 +67,8 @@ function withRun(before: Samples, account: Account): Samples {
   if (end === undefined) return before;
   // Of these families the labels change, too.
   const anew = [
-    "quorate_refused",
+    // A run that yields before its check knows nothing of a refusal that stands.
+    ...(end.outcome === "yielded" && seen === undefined ? [] : ["quorate_refused"] as const),
     ...(seen === undefined ? [] : ["quorate_node_manageable"] as const),
   ] as const;
   const now = new Map(

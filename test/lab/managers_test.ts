@@ -65,7 +65,9 @@ Deno.test("managers that meet, stop, die or lose their connections do no harm", 
     await using second = apply(goal.config);
     const ends = await Promise.all([ended(first), ended(second)]);
     const told = JSON.stringify(ends.map(({ code, outcome, why }) => ({ code, outcome, why })));
-    assert.deepEqual(ends.map(({ code }) => code), [0, 0], told);
+    // Only a manager with another state directory leaves the change to the other one with 0.
+    const codes = ends.map(({ outcome }) => outcome === "yielded" && !forget ? 5 : 0);
+    assert.deepEqual(ends.map(({ code }) => code), codes, told);
     assert.equal(ends.reduce((sum, { events }) => sum + changes(events), 0), 1, `one change in all: ${told}`);
     const idle = ends.find(({ outcome }) => outcome !== "converged");
     assert(
@@ -85,10 +87,18 @@ Deno.test("managers that meet, stop, die or lose their connections do no harm", 
 
   await furtherStep(
     t,
-    "two applies at once on one host: one acts, the other leaves quietly with 0",
+    "two applies at once on one host: one acts, the other exits with 5, or waits with --wait",
     async () => {
       await atOnce(four, undefined, false);
-      await atOnce(three, /"changeStarted"/, false);
+      await using first = apply(three.config);
+      await first.says(/"changeStarted"/, 60_000);
+      await using patient = site.start(three.config, "apply", "-o", "json", "--wait");
+      const { code, err } = await site.quorate(three.config, "apply");
+      assert.equal(code, 5, err);
+      assert.match(err, /^\S+ another run is changing it \(remove n4, by .*\n$/);
+      const ends = await Promise.all([ended(first), ended(patient)]);
+      assert.deepEqual(ends.map(({ code, outcome }) => [code, outcome]), [[0, "converged"], [0, "steady"]]);
+      await crash.landed(three);
     },
   );
 

@@ -36,9 +36,10 @@ export type ApplyFlags = GlobalFlags & {
   readonly jitter?: number;
   readonly deadline?: number;
   readonly parallel?: number;
+  readonly wait?: boolean;
 };
 export const apply = buildCommand({
-  func: lazy<ApplyFlags, string[]>(() => import("../apply.ts")),
+  func: lazy<ApplyFlags & { readonly wait: boolean }, string[]>(() => import("../apply.ts")),
   parameters: {
     flags: {
       output: output(["text", "json"]),
@@ -51,6 +52,12 @@ export const apply = buildCommand({
         brief: "Run at most N services at a time [default: all]",
       },
       deadline: { ...time, brief: "Start no new step after this time; the next run continues" },
+      wait: {
+        kind: "boolean",
+        default: false,
+        withNegated: false,
+        brief: "If another run has the service, wait until it ends",
+      },
       ...globalFlags,
     },
     aliases: withOutput,

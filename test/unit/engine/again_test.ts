@@ -145,3 +145,14 @@ Deno.test("a host that comes back after the fences, and before it is decided, en
     assert.deepEqual([deeds(world), world.refusedBy()], [["n1: fence n1", "n2: fence n2"], ["S19"]]);
   }
 });
+
+Deno.test("a recovery waits for the node locks of another manager, and asks only once", async () => {
+  let asked = 0;
+  const { world, go } = lost(() => Promise.resolve(++asked > 0));
+  world.busy.set("n2", "manager:2");
+  const isBusy = world.busy.get.bind(world.busy);
+  world.busy.get = (name) => world.now < 60_000 ? isBusy(name) : undefined;
+  await go();
+  assert.equal(asked, 1);
+  assert.ok(world.log.some((line) => line.includes("succeed n2")), world.log.join());
+});

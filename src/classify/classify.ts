@@ -11,13 +11,14 @@ import { forbidsChange } from "../rules/changes.ts";
 import { serviceOfAnother, unlikeIntent } from "../rules/s01_absent.ts";
 import { namesake } from "../rules/s03_namesake.ts";
 import { givenUp } from "../rules/s19_given_up.ts";
-import { wayOut } from "../rules/s19_lost.ts";
+import { isAnyBeyondStart, wayOut } from "../rules/s19_lost.ts";
 import { paused } from "../rules/s23_paused.ts";
-import { reachesNobody, refusesWrites } from "../rules/standing.ts";
+import { alarms, reachesNobody } from "../rules/standing.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
 import { findMembership, findUnfinishedJoins } from "./membership.ts";
 import { findDrift, findFirstLatches, findRepairs, neverRan } from "./repairs.ts";
 import { findSurplus } from "./prune.ts";
+import { requestedRebuild } from "./rebuild.ts";
 import { findRetirees, findRisen } from "./retire.ts";
 import { findBegunUpgrade, findUpgrades } from "./upgrades.ts";
 import { bootstrapOr, restartOrLost, servedUnread } from "./unformed.ts";
@@ -28,11 +29,11 @@ import { bootstrapOr, restartOrLost, servedUnread } from "./unformed.ts";
  */
 export function classify(i: Input): Verdict {
   const verdict = allowed(i);
-  const alarms = refusesWrites(i.seen);
-  if (alarms.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
-  return verdict.kind === "steady"
-    ? { kind: "refused", refusals: alarms }
-    : { ...verdict, refusals: [...alarms, ...verdict.refusals] };
+  const raised = alarms(i.seen);
+  if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
+  if (verdict.kind === "steady") return { kind: "refused", refusals: raised };
+  const others = verdict.refusals.filter((r) => raised.every((one) => keyOf(one) !== keyOf(r)));
+  return { ...verdict, refusals: [...raised, ...others] };
 }
 
 function allowed(i: Input): Verdict {
@@ -40,7 +41,7 @@ function allowed(i: Input): Verdict {
   if (verdict.kind === "quorumLost") {
     // Where a plugin knows the way out, it has said so. After a restart in vain the service's log knows it.
     const { refusal: own } = verdict;
-    const isKnown = own.rule !== "S19" || i.startedInVain !== undefined;
+    const isKnown = own.rule !== "S19" || (i.startedInVain !== undefined && !isAnyBeyondStart(i.seen));
     return { ...verdict, refusal: isKnown ? own : wayOut(i.target, i.seen, own) };
   }
   if (verdict.kind !== "change") return verdict;
@@ -74,6 +75,8 @@ function judged(i: Input): Verdict {
     case "lost":
       return restartOrLost(i);
     case "held": {
+      const requested = requestedRebuild(i);
+      if (requested !== undefined) return pick(i, [...findRisen(i), requested]);
       const [drift, begun] = [findDrift(i, staysOrIsWell), findBegunUpgrade(i)];
       return pick(i, [
         ...findRisen(i),

@@ -34,6 +34,8 @@ export interface Input {
   readonly removals: { readonly done: number; readonly votersAtStart: number };
   /** False once the longest wait is over: what was worth a wait becomes a refusal. */
   readonly patient: boolean;
+  /** An operator has asked to rebuild the member on this node, and its data has not been set aside yet. */
+  readonly rebuild?: string | undefined;
   /** Nodes on which this run has started the service, and the quorum did not come back in time. */
   readonly startedInVain?: readonly string[] | undefined;
 }

@@ -14,6 +14,7 @@ import { graceIsOver } from "../rules/s08_learner_first.ts";
 import { keepsNobody } from "../rules/s10_move_all.ts";
 import { leaderToTheEnd } from "../rules/s11_leader_last.ts";
 import { cannotFence } from "../rules/s17_unfenced.ts";
+import { stopsForGood } from "../rules/s29_dependents.ts";
 import { triedEnough } from "../rules/tries.ts";
 import { notYetHealthy } from "./repairs.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
@@ -24,6 +25,8 @@ export function findUnfinishedJoins(i: Input): readonly Finding[] {
     const n = hostNode(i, m.node);
     if (n === undefined || !isDesired(i, m.node)) return removal(i, m);
     const f = i.seen.nodes[n.name];
+    // A learner's data counts for nothing: it is removed, its data is set aside, and it joins again.
+    if (m.role === "learner" && (f?.data.state === "damaged" || m.diverged)) return removal(i, m);
     // One that has run here once is enabled, unless a person stopped it.
     const ran = f?.data.state === "present" || f?.data.state === "blank" ? "stopped" : "masked";
     const held = f === undefined || f.process !== "no" ? undefined : heldByPerson(n, f, ran) ?? full(n, f);
@@ -95,12 +98,13 @@ const never: Member = {
 function mayRecover(i: Input, m: Member): readonly Finding[] {
   const node = hostNode(i, m.node);
   const f = node === undefined ? undefined : i.seen.nodes[node.name];
-  return node !== undefined && f?.process === "yes" ? [notYetHealthy(node, f)] : [];
+  return node !== undefined && f?.process === "yes" && !m.diverged ? [notYetHealthy(node, f)] : [];
 }
 
 function removal(i: Input, member: Member): Finding {
   const node = hostNode(i, member.node);
   const not = cannotFence(member, i.target.policy.removeUnfenced) ??
+    stopsForGood(i.target, i.seen, member.node) ??
     // To remove a learner, or a member that never started, takes no vote away.
     (member.role === "voter" && !neverStarted(member)
       ? capped(i.removals, member.node ?? member.id)
@@ -112,6 +116,7 @@ function removal(i: Input, member: Member): Finding {
 function replacement(i: Input, member: Member, node: HostNode): Finding {
   const oldNode = hostNode(i, member.node);
   const not = cannotFence(member, i.target.policy.removeUnfenced) ??
+    stopsForGood(i.target, i.seen, member.node) ??
     capped(i.removals, member.node ?? member.id);
   if (not !== undefined) return refusal(not);
   return change({
@@ -129,7 +134,11 @@ function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
   const held = f === undefined ? undefined : heldByPerson(n, f, "masked") ?? full(n, f);
   const not = unfit(n, f) ?? held ?? i.judge.unable?.(n) ?? tooOften(i, n);
   if (not?.reason?.kind === "unreachable") {
-    return { ...not, unblock: `${not.unblock}; if ${n.name} is gone for good, remove it from \`members:\`` };
+    return {
+      ...not,
+      unblock: `${not.unblock}; if ${n.name} is gone for good, remove it from \`members:\``,
+      remedies: [{ do: "removeMember", node: n.name, replace: true }],
+    };
   }
   if (not !== undefined || f === undefined) return not;
   if (f.data.state === "unknown") {
@@ -143,7 +152,7 @@ function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
       reason: { kind: "unreadable", node: n.name, what: "data" },
     };
   }
-  if (f.data.state === "present") {
+  if (f.data.state === "present" || f.data.state === "damaged") {
     const { identity } = f.data;
     const [member, cluster] = typeof identity === "string" ? [] : [identity.memberId, identity.clusterId];
     return {

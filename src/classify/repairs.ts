@@ -10,12 +10,15 @@ import type { Refusal } from "../model/refusal.ts";
 import { full, heldByPerson, isStarting, startsInVain, unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/tries.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
+import { damaged, orRebuild } from "./rebuild.ts";
 
 /** What there is to repair, in config order: crashed members first, then wiped ones, then the rest. */
 export function findRepairs(i: Input): readonly Finding[] {
   const found = i.seen.members
     // A learner is no voter yet: its join starts it again, or gives it up.
     .filter((m) => isDesired(i, m.node) && !neverStarted(m) && m.role !== "learner" && m.health !== "healthy")
+    // A diverged member that runs is reported as such (S27), and no restart helps it.
+    .filter((m) => !m.diverged || i.seen.nodes[m.node ?? ""]?.process !== "yes")
     .flatMap((m) => [...correctedFirst(i, m), outOfOrder(i, m)]);
   const rank = (f: Finding): number => {
     if (f.kind !== "change") return f.kind === "wait" ? 3 : 4;
@@ -37,6 +40,9 @@ function outOfOrder(i: Input, m: Member): Finding {
         (bad ? "the other members say that it does not answer" : "no other member knows how it is"),
       unblock: `bring ${memberText(m)} back, or put another node in its place under \`members:\``,
       reason: { kind: "memberSilent", member: m.id, node: m.node },
+      ...(bad && m.node !== undefined
+        ? { remedies: [{ do: "removeMember", node: m.node, replace: true }] }
+        : {}),
     };
     return bad ? refusal(r) : wait(`${memberText(m)} is not seen`, r);
   }
@@ -46,10 +52,13 @@ function outOfOrder(i: Input, m: Member): Finding {
   const ended = f.process === "no" ||
     (!i.patient && (isStarting(f) || (m.health === "unhealthy" && i.judge.exchanged?.(f) === true)));
   if (ended && not !== undefined) return refusal(not);
+  if (f.data.state === "damaged") return damaged(i, m, n, f);
   if (ended && isOwnData(f, m)) return tried(i, m, n, "repairCrashed");
   if (f.process === "no" && provenWiped(f)) return tried(i, m, n, "repairWiped");
   // A package's default that runs in its place is not it, and proves no more than an empty folder does.
-  if (f.process === "no" || f.view?.pristine === "yes") return refusal(unproven(m, n, f));
+  if (f.process === "no" || f.view?.pristine === "yes") {
+    return refusal(f.data.unreadable ? orRebuild(i, n, unreadable(n, f)) : unproven(m, n, f));
+  }
   // Somebody recorded its node anew under another id: the former member that runs there never becomes this one.
   if (isAnothers(f, m)) return wait(`${n.name} runs as another member`, unproven(m, n, f));
   return notYetHealthy(n, f);
@@ -89,8 +98,20 @@ export function notYetHealthy(n: HostNode, f: NodeFacts): Finding {
 
 function tried(i: Input, member: Member, node: HostNode, kind: "repairCrashed" | "repairWiped"): Finding {
   const stop = triedEnough(i.memory, `${kind}:${node.name}`, i.target.policy.repairTries, i.wallMs);
-  return stop === undefined ? change({ case: kind, member, node }) : refusal(stop);
+  if (stop === undefined) return change({ case: kind, member, node });
+  const { lastError } = i.seen.nodes[node.name] ?? {};
+  const quoted = lastError === undefined
+    ? stop
+    : { ...stop, evidence: `${stop.evidence}; its last error: ${lastError}` };
+  return refusal(kind === "repairCrashed" && stop.actionable !== false ? orRebuild(i, node, quoted) : quoted);
 }
+
+const unreadable = (n: HostNode, { data }: NodeFacts): Refusal => ({
+  rule: "S3",
+  evidence: `the data on ${n.name} cannot be read: ${data.why}`,
+  unblock: `check the disk and the permissions of ${data.place?.dataPath} on ${n.name}`,
+  reason: { kind: "unreadable", node: n.name, what: "data" },
+});
 
 const nothingLeft = (f: NodeFacts): boolean =>
   f.data.state === "empty" && f.latch === "none" && f.started === "none";
@@ -159,7 +180,7 @@ const unproven = (m: Member, n: HostNode, f: NodeFacts): Refusal => ({
  */
 export function findDrift(i: Input, of: (m: Member) => boolean): readonly Finding[] {
   return i.seen.members
-    .filter((m) => m.role === "voter" && of(m))
+    .filter((m) => m.role === "voter" && !m.diverged && of(m))
     .filter((m) => m.health === "healthy" || (m.health === "unhealthy" && !i.patient))
     .flatMap((m) => drifted(i, m))
     .filter((d) => d.member.health === "healthy" || (!d.latchOnly && d.facts.process === "yes"))

@@ -9,9 +9,11 @@ import type { HostNode, NodeFacts } from "../model/node.ts";
 import { formerClusters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
 import { full, heldByPerson, startsInVain, unfit } from "../rules/node_fit.ts";
 import { absentMeansProvenAbsent, resumeBootstrap } from "../rules/s01_absent.ts";
 import { serves } from "../rules/s02_truth.ts";
+import { cannotRun, hasMoved, movedText } from "../rules/s19_can_run.ts";
 import { isMute } from "../rules/s19_lost.ts";
 import { type Input, isDesired } from "./input.ts";
 import { secondOrLost } from "./joiner.ts";
@@ -88,6 +90,7 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
       `${needed} are needed`,
       ...out.map((j) => j.why),
       ...up.filter((j) => isMute(i.seen.nodes[j.n.name])).map((j) => `${j.n.name} runs and does not answer`),
+      ...up.flatMap((j) => i.seen.nodes[j.n.name] ?? []).filter(hasMoved).map(movedText),
       ...(started.length === 0
         ? []
         : [`the service was started on ${started.join(", ")} and does not serve`]),
@@ -97,6 +100,7 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
         "and at their logs"
       : seeLogs(i.startedInVain, i.target.service),
     reason: { kind: "quorumLost", missing: lost, needed, voters: size },
+    remedies: [quorate("recover", i.target.service, "--dry-run")],
   };
   if (late.length === 0 && up.length + down.length < needed) return { kind: "quorumLost", lost, refusal };
   const nodes = [...down, ...late.filter((j) => j.is === "down")].map((j) => j.n);
@@ -119,8 +123,8 @@ const seeLogs = (nodes: readonly string[], service: string): string =>
   `wait if they are still loading their data; else read the service's log on ${
     nodes.join(", ")
   }: it says why, ` +
-  "and which members it cannot reach. Once that is fixed, the next run does the rest. If members are gone for " +
-  `good, see \`quorate recover ${service} --dry-run\``;
+  "and which members it cannot reach. Once that is fixed, the next run does the rest. If that is impossible, " +
+  `see \`quorate recover ${service} --dry-run\``;
 
 /**
  * S24: a cluster that was formed serves linearizable reads, so it is not lost; but who its members are could not be read
@@ -151,6 +155,7 @@ export function servedUnread(i: Input): Verdict | undefined {
  */
 function unreadable(i: Input, up: readonly HostNode[]): Refusal | undefined {
   const views = up.map((n) => ({ n, v: i.seen.nodes[n.name]?.view }));
+  if (up.some((n) => hasMoved(i.seen.nodes[n.name]))) return undefined;
   if (views.length === 0 || views.some(({ v }) => v?.linearizable !== "unknown" || v.local === "no")) {
     return undefined;
   }
@@ -158,7 +163,9 @@ function unreadable(i: Input, up: readonly HostNode[]): Refusal | undefined {
     rule: "S24",
     evidence: "it is unknown whether the quorum is held: no member could be read: " +
       views.map(({ n, v }) => `${n.name} (${v?.trouble ?? "no answer"})`).join(", "),
-    unblock: "look at the log of the service, and at the credentials in its options",
+    unblock:
+      "read the service's log on these nodes, and check any credentials in the options. If the log shows that " +
+      `the members find no leader, see \`quorate recover ${i.target.service} --dry-run\``,
     reason: { kind: "quorumUnknown", nodes: up.map((n) => n.name) },
   };
 }
@@ -218,7 +225,9 @@ const wasSeen = ({ seen, memory }: Input): boolean =>
 function isThisService(i: Input, expected: readonly HostNode[], size: number): boolean {
   const mine = expected.filter((n) => isDesired(i, n.name));
   const facts = (n: HostNode) => i.seen.nodes[n.name];
-  const traced = mine.filter((n) => hasLatch(facts(n)) || facts(n)?.data.state === "present");
+  const traced = mine.filter((n) =>
+    hasLatch(facts(n)) || ["present", "damaged"].includes(facts(n)?.data.state ?? "")
+  );
   const named = mine.filter((n) => traced.includes(n) || isLatchedVoter(i, n.name));
   const latched = i.target.nodes.some((n) => hasLatch(facts(n)));
   // A service that runs says whose data it has where its disk cannot be read.
@@ -257,72 +266,19 @@ function startable(
   n: HostNode,
 ): { readonly is: "up" | "down" } | { readonly is: "out"; readonly why: string } {
   const f = i.seen.nodes[n.name];
-  const not = unfit(n, f);
-  if (not !== undefined || f === undefined) {
-    return { is: "out", why: not?.evidence ?? `${n.name} was not looked at` };
-  }
-  // Its own running service says first who it is; a disk that cannot be read takes nothing from that.
-  const says = f.process === "yes" ? f.view?.identity?.memberId : undefined;
-  if (
-    says !== undefined && f.data.state === "unknown" &&
-    (typeof f.latch === "string" || f.latch.memberId === says)
-  ) {
-    return { is: "up" };
-  }
-  if (f.data.state !== "present") {
-    return {
-      is: "out",
-      why: f.joining === true && f.data.state === "blank"
-        ? `${n.name} ended before it had joined`
-        : f.data.state === "blank"
-        ? `the data on ${n.name} holds no vote: its disk was wiped, or somebody restored it and has not started it yet`
-        : isGone(f)
-        ? `${n.name} has lost its data`
-        : `the data on ${n.name} cannot be judged: ${f.data.why ?? "it could not be read"}`,
-    };
-  }
-  if (typeof f.data.identity === "string") {
-    return { is: "out", why: `the member id of the data on ${n.name} cannot be read` };
-  }
-  const { clusterId } = f.data.identity;
-  if (formerClusters(i.seen.nodes).has(clusterId)) {
-    return {
-      is: "out",
-      why: `${n.name} holds data of cluster ${clusterId}, which was replaced in an earlier recovery`,
-    };
-  }
-  if (typeof f.latch !== "string" && f.latch.memberId !== f.data.identity.memberId) {
-    return {
-      is: "out",
-      why:
-        `the data on ${n.name} is from member ${f.data.identity.memberId}, and its latch names ${f.latch.memberId}`,
-    };
-  }
+  const why = cannotRun(i.seen, n);
+  if (why !== undefined || f === undefined) return { is: "out", why: why ?? `${n.name} was not checked` };
+  if (f.data.state === "unknown") return { is: "up" };
   if (i.startedInVain?.includes(n.name)) {
+    const error = f.lastError === undefined ? "" : `: ${f.lastError}`;
     return f.process === "no" || startsInVain(f)
-      ? { is: "out", why: `${n.name} was started and has ended again` }
+      ? { is: "out", why: hasMoved(f) ? movedText(f) : `${n.name} was started and has exited again${error}` }
       : { is: "up" };
   }
   // One that finds no leader may find one by its newest settings: to start it anew costs nothing where nobody serves.
   if (f.process === "yes") {
     return { is: i.judge.outdated?.(f) || (startsInVain(f) && !i.patient) ? "down" : "up" };
   }
-  const undecided = mayBeGivenUp(i, n, f);
-  if (undecided !== undefined) return { is: "out", why: undecided };
   // Whether it runs may not be known: then it may, and all that follows is that others start on their own data.
-  if (f.process === "unknown") return { is: "up" };
-  const held = heldByPerson(n, f, "stopped");
-  return held === undefined ? { is: "down" } : { is: "out", why: held.evidence };
-}
-
-/**
- * S19: this node was fenced so that another one could start a new cluster. The latch of that one tells whether it did; until then, to
- * start what it may have given up could make a second cluster.
- */
-function mayBeGivenUp(i: Input, n: HostNode, { fenced, decider }: NodeFacts): string | undefined {
-  if (fenced === "no" || decider === undefined) return undefined;
-  const told = i.seen.nodes[decider];
-  return told?.reached === true && told.latch !== "unknown"
-    ? undefined
-    : `${n.name} was fenced so that ${decider} could start a new cluster, and ${decider} cannot be asked whether it did`;
+  return { is: f.process === "unknown" ? "up" : "down" };
 }

@@ -10,6 +10,7 @@ import type { Cli } from "./cli.ts";
 import { apply, hosts, journal, plan, status } from "./commands/keep.ts";
 import { forget, recover, restore, snapshots } from "./commands/lost.ts";
 import { check, explain, simulate, types } from "./commands/playbooks.ts";
+import { rebuild } from "./commands/rebuild.ts";
 import { rootShown, shown } from "./help.ts";
 import { purpose } from "./manual.ts";
 import { misuse, noCommand } from "./misuse.ts";
@@ -22,6 +23,7 @@ const routes = rootShown(buildRouteMap({
     status: shown("status", status),
     hosts: shown("hosts", hosts),
     snapshots: shown("snapshots", snapshots),
+    rebuild: shown("rebuild", rebuild),
     recover: shown("recover", recover),
     restore: shown("restore", restore),
     forget: shown("forget", forget),

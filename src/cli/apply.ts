@@ -9,7 +9,7 @@ import { duration } from "../report/words.ts";
 import type { ApplyFlags } from "./commands/keep.ts";
 import { type Cli, EXIT, isVerbose, stateDir, viaSshLine } from "./cli.ts";
 import { clock, compose, type Composition } from "./compose.ts";
-import { chosen, readConfigs, withBroken } from "./config.ts";
+import { chosen, isNodeOf, readConfigs, withBroken } from "./config.ts";
 import { type ApplyWait, applyWaits, changeWatch, whyBusy } from "./patience.ts";
 import { type Reporter, reporter } from "./reporter.ts";
 import { whyStopped } from "../engine/scene.ts";
@@ -17,7 +17,17 @@ import { stopSignals } from "./signals.ts";
 import { VERSION } from "./version.ts";
 
 /** `quorate apply`: brings all services, side by side, to what the config says. */
-export default async function apply(cli: Cli, flags: ApplyFlags, ...names: string[]): Promise<number> {
+export default function apply(cli: Cli, flags: ApplyFlags, ...names: string[]): Promise<number> {
+  return applyTo(cli, flags, names);
+}
+
+/** The same; `rebuild` names a node whose member is rebuilt first. */
+export async function applyTo(
+  cli: Cli,
+  flags: ApplyFlags,
+  names: readonly string[],
+  rebuild?: string,
+): Promise<number> {
   const report = reporter(cli, flags);
   const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
   const leave = (code: number): number => {
@@ -37,6 +47,7 @@ export default async function apply(cli: Cli, flags: ApplyFlags, ...names: strin
   if (read === undefined) return leave(EXIT.config);
   const services = chosen(cli, flags, read, names);
   if (typeof services === "number") return leave(services);
+  if (rebuild !== undefined && !isNodeOf(cli, flags, services, rebuild)) return leave(EXIT.usage);
 
   const dir = stateDir(cli, flags);
   const composed = compose(services, dir, cli, (host, why) => {
@@ -98,7 +109,13 @@ export default async function apply(cli: Cli, flags: ApplyFlags, ...names: strin
       return exitCodeOf.unfinished;
     }
     try {
-      return await applyInTurn(one, waitOf(one), report, emit, isVerbose(flags) || (wait && !flags.quiet));
+      return await applyInTurn(
+        { ...one, ...(rebuild !== undefined && { rebuild }) },
+        waitOf(one),
+        report,
+        emit,
+        isVerbose(flags) || (wait && !flags.quiet),
+      );
     } catch (error) {
       const known = error instanceof StateError;
       const why = error instanceof Error ? error.message : String(error);
@@ -166,5 +183,10 @@ async function applyInTurn(
     wait.stop,
     (emit) => applyService(run, emit, wait.stop),
   );
+  if (run.rebuild !== undefined && outcome === "yielded" && !busy) {
+    // A timer may leave the work to another manager. That one does not know of this request.
+    report.busy(name, "another manager is changing it; run the same command again when that has ended");
+    return exitCodeOf.unfinished;
+  }
   return exitCodeOf[busy ? "unfinished" : outcome];
 }

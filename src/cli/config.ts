@@ -94,3 +94,17 @@ export function noSuch(
   return `there is no ${what} ${name} in ${path}` +
     (near === undefined ? `; it has ${some}` : `, did you mean ${near}?`);
 }
+
+/** Whether all these services have a node of this name; if not, it prints the usage error. */
+export function isNodeOf(cli: Cli, flags: GlobalFlags, services: readonly Chosen[], node: string): boolean {
+  const other = services.find(({ config }) => config.nodes.every((n) => n.name !== node));
+  if (other === undefined) return true;
+  misused(
+    cli,
+    flags,
+    `there is no node ${node}; the members of ${other.service.name} are ${
+      other.service.members.map((n) => n.name).join(", ")
+    }`,
+  );
+  return false;
+}

@@ -1,3 +1,4 @@
+import { lookAtHosts } from "../engine/examine.ts";
 import { type HostLook, hostsDocument } from "../report/hosts.ts";
 import { hostsText } from "../report/hosts_text.ts";
 import { jsonText, yamlText } from "../report/json.ts";
@@ -28,18 +29,22 @@ export default async function hosts(cli: Cli, flags: StatusFlags): Promise<numbe
 /** One look at each host, whatever several configs call it. */
 async function look({ configs }: Configs, runs: readonly Composition[]): Promise<readonly HostLook[]> {
   const { names } = sharing(configs.map((config) => config.nodes));
-  const looks = await Promise.all(configs.flatMap((config, i) =>
-    config.nodes.map(async (node) => {
-      const here = runs.filter(({ configPath, target }) =>
+  const services = await Promise.all(runs.map(async (run) => ({ ...run, ...await lookAtHosts(run) })));
+  const looks = configs.flatMap((config, i) =>
+    config.nodes.map((node) => {
+      const here = services.filter(({ configPath, target }) =>
         configPath === config.path && target.nodes.some((one) => one.name === node.name)
       );
-      const glimpses = await Promise.all(here.map(async ({ service, target, outside }) => ({
-        facts: await outside.checks.check(service, node),
-        desired: target.desired.some((one) => one.name === node.name),
-      })));
+      const glimpses = here.flatMap(({ target, seen, blocked }) => {
+        const facts = seen.nodes[node.name];
+        const desired = target.desired.some((one) => one.name === node.name);
+        return facts === undefined
+          ? []
+          : [{ facts, desired, blocked: blocked.filter((p) => p.to === node.name) }];
+      });
       return { key: names[i]?.get(node.name), node, glimpses };
     })
-  ));
+  );
   return [...Map.groupBy(looks, ({ key }) => key).values()].flatMap(([first, ...others]) =>
     first === undefined
       ? []

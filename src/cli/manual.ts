@@ -58,6 +58,14 @@ export const manual = {
       ["snapshots metadata -o json", "one service, for a program"],
     ],
   },
+  rebuild: {
+    usage: "SERVICE NODE [--dry-run] [-o text|json]",
+    brief: "Replace one member's data with a copy from the others",
+    examples: [
+      ["rebuild metadata n3 --dry-run", "shows the steps"],
+      ["rebuild metadata n3", "renames the data on n3, if the others hold the quorum; n3 joins again"],
+    ],
+  },
   recover: {
     usage: "SERVICE [--gone NODE...] [--from NODE] [--dry-run] [--yes-lose-writes] [-o text|json|sh]",
     brief: "Start again from a disk that is left, when the quorum is lost for good",

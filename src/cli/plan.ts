@@ -19,10 +19,17 @@ export default async function plan(cli: Cli, flags: PlanFlags, ...names: string[
 }
 
 /** Looks at the hosts of these services, and prints what would be done. */
-export async function showPlans(cli: Cli, flags: PlanFlags, services: readonly Chosen[]): Promise<number> {
+export async function showPlans(
+  cli: Cli,
+  flags: PlanFlags,
+  services: readonly Chosen[],
+  rebuild?: string,
+): Promise<number> {
   const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   try {
-    const found = await Promise.all(composed.runs.map(planOf));
+    const found = await Promise.all(
+      composed.runs.map((run) => planOf({ ...run, ...(rebuild !== undefined && { rebuild }) })),
+    );
     const plans = found.filter((one): one is ServicePlan => "changes" in one);
     const failed = found.flatMap((one) => "failed" in one ? [one] : []);
     await printPlans(cli, flags, plans, services);

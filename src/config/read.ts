@@ -282,6 +282,7 @@ const policyOf = (written: WrittenPolicy): Policy => ({
   paused: written.paused,
   moveAll: written.moveAll,
   removeUnfenced: written.removeUnfenced,
+  ...(written.stopDependents ? { stopDependents: written.stopDependents } : {}),
   repairTries: written.repairTries,
   alertAfterMs: written.alertAfter,
   ...(written.upgrade === undefined ? {} : { upgrade: written.upgrade }),

@@ -126,6 +126,17 @@ export const policySchema = v.strictObject(
     ),
     paused: optional(v.pipe(flag, about("Look, but change nothing.")), false),
     moveAll: optional(v.pipe(flag, about("Allow a change that replaces every member.")), false),
+    stopDependents: optional(
+      v.pipe(
+        v.union(
+          [flag, v.array(text("a unit, such as patroni.service", WORD))],
+          "true, or a list of units, such as [patroni.service]",
+        ),
+        about(
+          "Units that depend on the service's unit, and that the removal of a member may stop for good; true allows all.",
+        ),
+      ),
+    ),
     removeUnfenced: optional(
       v.pipe(
         flag,
@@ -168,7 +179,7 @@ export const policySchema = v.strictObject(
       about("How Quorate applies the `version:` of the service."),
     )),
   },
-  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, paused, moveAll, removeUnfenced, repairTries, alertAfter, upgrade",
+  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, paused, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
 );
 export type WrittenPolicy = v.InferOutput<typeof policySchema>;
 

@@ -8,6 +8,7 @@ import type { Failure, StepName } from "../model/event.ts";
 import type { RecordedMember } from "../model/node.ts";
 import { memberById, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { shortened } from "../node/last_error.ts";
 import { changesMembership, type Effect, irreversible } from "../playbook/effect.ts";
 import { placedAt } from "../playbook/placement.ts";
 import { type Probe, probeText } from "../playbook/probe.ts";
@@ -105,7 +106,10 @@ export async function act(
       : reply.kind === "lost"
       ? reply.detail
       : reply.trouble.detail;
-    const failed: StepEnd = { kind: "failed", failure: failure({ on, text }, reply, said) };
+    const failed: StepEnd = {
+      kind: "failed",
+      failure: failure({ on, text }, reply, quoted(scene, step, said)),
+    };
     // A step that would be tried again is left to the next run: what it is part of must not be undone for that.
     const broken = brokenOff(scene);
     if (reply.kind === "lost" || reply.kind === "timedOut") {
@@ -137,6 +141,13 @@ export async function act(
     await clock.sleep(retry.everyMs);
     view.touch();
   }
+}
+
+/** A failed start prints the end of the service's log. Its fatal line is enough, and long lines are shortened. */
+function quoted({ run }: Scene, { effect }: Step, output: string): string {
+  if (effect.does !== "starts" && effect.does !== "restarts") return output;
+  const fatal = run.service.fatalLine?.(output)?.line;
+  return (fatal ?? output).split("\n").map(shortened).join("\n");
 }
 
 /** A step that waits for elections, and for which nobody can tell enough just now (S24): another look may. */
@@ -225,6 +236,8 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
   const since = clock.now();
   // Whether a member is still dead is asked for right before it loses its place.
   if (step.effect.does === "removes" && step.effect.member === scene.dead) view.doubt(scene.dead);
+  // The other members must be seen to serve after this one has stopped (S15).
+  if (step.effect.does === "setsAside" && step.effect.rebuilds) view.touch();
   for (let waited = false;;) {
     const begun = clock.now();
     // The locks first: one that was heard of stays held for a while, and what was seen does not stay as it is.

@@ -5,24 +5,27 @@
  * @module
  */
 import { classify } from "../classify/classify.ts";
-import type { Input } from "../classify/input.ts";
 import { type Change, subjectOf, type Verdict } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberById, type Memory, type Observation, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Looked } from "../model/plan.ts";
+import type { Inspection } from "../observe/observe.ts";
 import { badOrder } from "../rules/order.ts";
 import { serviceOfAnother } from "../rules/s01_absent.ts";
+import { needsComparison } from "../rules/s27_diverged.ts";
+import { joinersOf } from "../rules/s28_network.ts";
 import { manageable, standing } from "../rules/standing.ts";
 import { titleOf } from "../playbook/step.ts";
 import { answerOn } from "./answer.ts";
 import { type ChangeEnd, failureText, runSteps } from "./change.ts";
 import { type Applied, begin, type End, type Held } from "./begin.ts";
+import { inputOf } from "./examine.ts";
+import { checkNetwork, compareData, isInDoubt, together } from "./inspection.ts";
 import type { Lease } from "./lease.ts";
 import { type Locks, nodeLocks } from "./lock.ts";
 import { Unable } from "./says_no.ts";
-import { atRest, completedKey, failedOnce, joinTimeLeft, remember } from "./memory.ts";
+import { afterComparison, atRest, completedKey, failedOnce, joinTimeLeft, remember } from "./memory.ts";
 import { unfound } from "./names.ts";
 import type { ServiceRun } from "./outside.ts";
 import { whyStopped } from "./scene.ts";
@@ -85,6 +88,10 @@ class Loop {
   readonly #view: View;
   readonly #completed = new Map<string, number>();
   readonly #unable = new Unable();
+  /** What was inspected since the last change, and what was found. */
+  #inspected: { readonly data?: true; readonly network?: string; readonly found: Inspection } = { found: {} };
+  /** The node whose member an operator wants rebuilt, until its data is set aside. */
+  #rebuild: string | undefined;
 
   constructor(
     readonly service: ServiceRun,
@@ -96,6 +103,7 @@ class Loop {
     trouble: string | undefined,
   ) {
     this.#unwritten = trouble;
+    this.#rebuild = service.rebuild;
     this.#view = viewOf(service, answerOn(service));
   }
 
@@ -139,7 +147,8 @@ class Loop {
     // Any other word may come from its silence alone, and so may a trouble that is told of it.
     const { kind } = this.#classify(hasty);
     const isEnough = kind === "change" || (kind === "steady" && standing(hasty).length === 0);
-    const seen = isEnough ? hasty : await this.#view.awaited(kind !== "wait") ?? hasty;
+    const checked = isEnough ? hasty : await this.#view.awaited(kind !== "wait") ?? hasty;
+    const seen = isInDoubt(checked, this.#memory) ? await this.#compare(checked) : checked;
     // What may not be this service at all must not be remembered as its cluster.
     const own = seen.conflicts.length === 0 && serviceOfAnother(this.service.target, seen).length === 0;
     const memory = own ? remember(this.#memory, seen, outside.clock.wall()) : this.#memory;
@@ -156,6 +165,40 @@ class Loop {
       troubles: standing(seen),
     });
     return seen;
+  }
+
+  /** Compares the members' data thoroughly, once between two changes (S27). */
+  async #compare(seen: Observation): Promise<Observation> {
+    if (this.#inspected.data) return seen;
+    const found = await compareData(this.service, this.#view, seen);
+    this.#inspected = { ...this.#inspected, data: true };
+    await this.#remember(afterComparison(this.#memory, found.divergence !== undefined));
+    return this.#include(found);
+  }
+
+  #include(found: Inspection): Observation {
+    for (const { text } of found.notices ?? []) this.emit({ event: "warned", text });
+    this.#inspected = { ...this.#inspected, found: together(this.#inspected.found, found) };
+    return this.#view.include(this.#inspected.found);
+  }
+
+  /** Inspects what a change depends on. Returns whether that has found something by which the change must be judged again. */
+  async #inspect(change: Change, seen: Observation): Promise<boolean> {
+    const joiners = joinersOf(change);
+    const key = joiners.map((n) => n.name).join();
+    const comparing = needsComparison(change) && !this.#inspected.data;
+    const checking = this.#inspected.network !== key && disturbs(change) && change.case !== "restart" &&
+      change.case !== "repairCrashed";
+    const [compared, network] = await Promise.all([
+      comparing ? this.#compare(seen) : undefined,
+      checking ? checkNetwork(this.service, seen, joiners, true) : undefined,
+    ]);
+    if (network !== undefined) {
+      this.#inspected = { ...this.#inspected, network: key };
+      this.#include(network);
+      if (network.refusal !== undefined) this.#unable.refuse(change, key, network.refusal);
+    }
+    return (compared?.divergence ?? network?.blocked ?? network?.refusal) !== undefined;
   }
 
   async #remember(memory: Memory): Promise<void> {
@@ -181,6 +224,7 @@ class Loop {
       ...input,
       judge: this.#unable.judge(input.judge),
       startedInVain: this.#startedInVain,
+      rebuild: this.#rebuild,
     });
   }
 
@@ -211,6 +255,7 @@ class Loop {
     if (bad !== undefined) return this.#refused([bad]);
     const lost = await unfound(this.service, change, seen);
     if (lost !== undefined) return this.#unable.note(change, lost) ? undefined : this.#refused([lost]);
+    if (await this.#inspect(change, seen)) return undefined;
 
     const subject = subjectOf(change);
     const began = outside.clock.now();
@@ -237,11 +282,18 @@ class Loop {
     if (end.kind === "interrupted") return { outcome: "unfinished", why: end.why };
     if (end.kind === "failed") {
       await this.#remember(failedOnce(this.#memory, change, outside.clock.wall()));
+      if (change.case === "repairCrashed" && await this.#isDamaged(change.node)) return undefined;
       const inVain = change.case === "restart" && end.failure.cause === "notTrueInTime";
       return (inVain ? await this.#lostAfter(change.nodes) : undefined) ??
         { outcome: "failed", why: failureText(end.failure) };
     }
     this.changed++;
+    // Once its data is gone, the member is repaired like any other.
+    if ("node" in change && change.node?.name === this.#rebuild && change.case !== "retire") {
+      this.#rebuild = undefined;
+    }
+    this.#inspected = { found: {} };
+    this.#view.include({});
     this.emit({ event: "changeDone", case: change.case, subject, ms: outside.clock.now() - began });
     const key = completedKey(change);
     const times = (this.#completed.get(key) ?? 0) + 1;
@@ -257,6 +309,12 @@ class Loop {
     this.#waitingSince = undefined;
     if (disturbs(change)) await stabilize(this.service, this.#view, this.emit, this.stop, this.deadlineAt);
     return undefined;
+  }
+
+  /** Whether the start that has just failed proves that the data is damaged. Then this run rebuilds the member. */
+  async #isDamaged({ name }: HostNode): Promise<boolean> {
+    this.#view.touch();
+    return (await this.#view.see("all")).nodes[name]?.data.state === "damaged";
   }
 
   /**
@@ -333,31 +391,3 @@ export const cannotRecord = (evidence: string): Refusal => ({
 /** Whether a change touches what serves: then the cluster has to be seen healthy for a while. */
 const disturbs = (c: Change): boolean =>
   c.case !== "retire" && c.case !== "prune" && !(c.case === "repairConfig" && c.latchOnly);
-
-/** What classify is asked. */
-export const inputOf = (
-  { service, target, outside }: ServiceRun,
-  seen: Observation,
-  memory: Memory,
-  patient: boolean,
-  removals = { done: 0, votersAtStart: voters(seen).length },
-): Input => ({
-  target,
-  seen,
-  memory,
-  judge: service,
-  wallMs: outside.clock.wall(),
-  token: outside.token(),
-  removals,
-  patient,
-});
-
-/** One look without locks or changes: what `plan` and `status` start from. */
-export async function lookAt(run: ServiceRun): Promise<Looked> {
-  const [seen, memory] = await Promise.all([
-    viewOf(run, answerOn(run)).observe(),
-    run.outside.store.readMemory(),
-  ]);
-  const wallMs = run.outside.clock.wall();
-  return { seen, memory, wallMs, verdict: classify(inputOf(run, seen, memory, false)) };
-}

@@ -59,6 +59,7 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
   let told = false;
   let alive = began;
   let ended: string | undefined;
+  let lastError: string | undefined;
   scene.emit({ event: "stepStarted", step: name, on: "everywhere" });
   const { joinTimeoutMs } = scene.run.target.policy;
   let limitMs = step.timeoutMs;
@@ -69,6 +70,8 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
     limitMs = onlyStarts(until, seen) ? Math.max(step.timeoutMs, joinTimeoutMs) : step.timeoutMs;
     ended = endedOn(until, seen);
     if (ended === undefined) alive = clock.now();
+    lastError = seen.nodes[ended ?? ""]?.lastError;
+    if (seen.nodes[ended ?? ""]?.data.state === "damaged") return true;
     return scene.stop.aborted || clock.now() > scene.deadlineAt || over() || clock.now() - alive > ENDED_MS;
     // What is waited for is mostly there at the first look, and what comes next then needs no look of its own.
   }, "all");
@@ -85,6 +88,7 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
         on: ended,
         cause: "serviceEnded",
         what: "the service has ended again",
+        ...(lastError === undefined ? {} : { output: lastError }),
         next: `see its log on ${ended} (journalctl -u ${
           placedAt(scene.run.service, scene.run.target.nodes, ended).unit
         }); the next run goes on from what it finds`,
@@ -121,7 +125,8 @@ function onlyStarts(until: Probe, seen: Observation): boolean {
 function endedOn(until: Probe, seen: Observation): string | undefined {
   return awaited(until, seen).find((node) => {
     const f = seen.nodes[node];
-    return f?.process === "no" && (f.unit.active === "inactive" || f.unit.active === "failed");
+    return f?.process === "no" &&
+      (f.unit.active === "inactive" || f.unit.active === "failed" || f.data.state === "damaged");
   });
 }
 

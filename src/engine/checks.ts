@@ -5,13 +5,15 @@
  * @module
  */
 import type { Fleet, Reply } from "../model/fleet.ts";
-import type { HostNode, NodeFacts, RecordedMember } from "../model/node.ts";
+import type { Fingerprint, HostNode, NodeFacts, RecordedMember } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
 import type { Tri } from "../model/tri.ts";
 import { askScript, checkScript, checkTimeoutMs } from "../node/check.ts";
 import { readAsks, readCheck, unreached } from "../node/parse.ts";
 import { placedOn } from "../playbook/placement.ts";
 import type { Service, Surveyed } from "../playbook/plugin.ts";
 import type { Clock } from "./outside.ts";
+import { type PathQuery, type PathResult, testPaths } from "./paths.ts";
 
 const PEERS_TIMEOUT_MS = 12_000;
 /** The end of a log is found by reading the whole of its last file, which may be gigabytes. */
@@ -44,6 +46,10 @@ export interface Checks {
   ): Promise<Readonly<Record<string, Tri>>>;
   /** What a node's disk holds, and whether these silent hosts answer it (S19); nothing where that cannot be asked. */
   survey(service: Service, node: HostNode, silent: readonly HostNode[]): Promise<Surveyed | undefined>;
+  /** The fingerprints of the plugin's thorough comparison on one voter's node (S27); none if it gives no answer. */
+  fingerprints(service: Service, node: HostNode, seen: Observation): Promise<readonly Fingerprint[]>;
+  /** Tests TCP connections between nodes (S28). */
+  paths(service: Service, query: PathQuery): Promise<PathResult>;
 }
 
 interface Turn {
@@ -144,6 +150,15 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
       const asks = reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined;
       return asks === undefined ? undefined : survey.read(asks, silent);
     },
+    async fingerprints(service, node, seen) {
+      const { comparison } = service;
+      if (comparison === undefined) return [];
+      const script = askScript(placedOn(service, node), comparison.ask(node, seen));
+      const reply = await fleet.run(node.name, script, { timeoutMs: SURVEY_TIMEOUT_MS });
+      const asks = reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined;
+      return asks === undefined ? [] : comparison.read(asks, node);
+    },
+    paths: (service, query) => testPaths(fleet, service, query),
   };
 }
 

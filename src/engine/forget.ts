@@ -8,7 +8,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { placedAt } from "../playbook/placement.ts";
 import { quote } from "../playbook/render.ts";
 import { forgetting } from "../rules/s01_forget.ts";
-import { lookAt } from "./apply.ts";
+import { lookAt } from "./examine.ts";
 import { nodeLocks } from "./lock.ts";
 import type { ServiceRun } from "./outside.ts";
 import { lastLines, script } from "./scene.ts";

@@ -290,7 +290,8 @@ function isNoticed(effect: Effect, seen: Observation): boolean {
     : putsAway(effect)
     ? memberOn(seen, effect.node)
     : "any";
-  return member === "any" || (member !== undefined && (member.health !== "unhealthy" || member.leader));
+  return member === "any" ||
+    (member !== undefined && (member.health !== "unhealthy" || member.leader || member.diverged === true));
 }
 
 /** What is known of a host that was left out while it had not answered. */

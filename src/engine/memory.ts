@@ -43,9 +43,20 @@ export function remember(memory: Memory, seen: Observation, wallMs: number): Mem
     ...Object.fromEntries(kept),
     ...Object.fromEntries(fresh.map((key) => [key, { count: 0, lastMs: wallMs }])),
   };
-  return { clusterId: seen.clusterId, ...(former.length === 0 ? {} : { former }), attempts };
+  return {
+    clusterId: seen.clusterId,
+    ...(former.length === 0 ? {} : { former }),
+    ...(memory.diverged && { diverged: true }),
+    attempts,
+  };
 }
 const count = (a: Attempts): number => Object.keys(a).length;
+
+/** Records the result of a comparison of the members' data: the same object when nothing changed. */
+export function afterComparison(memory: Memory, isDiverged: boolean): Memory {
+  const { diverged = false, ...rest } = memory;
+  return diverged === isDiverged ? memory : isDiverged ? { ...rest, diverged: true } : rest;
+}
 
 /** Nothing differs: what failed before has come right. */
 export const atRest = (memory: Memory): Memory =>

@@ -3,7 +3,8 @@
  *
  * @module
  */
-export { applyService, lookAt } from "./apply.ts";
+export { applyService } from "./apply.ts";
+export { lookAt } from "./examine.ts";
 export type { Applied } from "./begin.ts";
 export { type Checks, nodeChecks } from "./checks.ts";
 export type { Clock, Outside, ServiceRun, SnapshotFile, Store } from "./outside.ts";

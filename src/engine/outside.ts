@@ -82,4 +82,6 @@ export interface ServiceRun {
   readonly service: Service;
   readonly target: Target;
   readonly outside: Outside;
+  /** The node whose member an operator wants rebuilt before anything else. */
+  readonly rebuild?: string;
 }

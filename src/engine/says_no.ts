@@ -44,9 +44,14 @@ export class Unable {
   note(change: Change, refusal: Refusal): boolean {
     const { rule, reason } = refusal;
     if (rule !== "S12" || reason?.kind !== "unsupported" || reason.node === undefined) return false;
-    this.#changes.set(tryKey(change), refusal);
-    if (change.case === "add" || change.case === "replace") this.#nodes.set(reason.node, refusal);
+    this.refuse(change, reason.node, refusal);
     return true;
+  }
+
+  /** The change is not tried again in this run, because this node cannot join. */
+  refuse(change: Change, node: string, refusal: Refusal): void {
+    this.#changes.set(tryKey(change), refusal);
+    if (change.case === "add" || change.case === "replace") this.#nodes.set(node, refusal);
   }
 
   /** A judge that knows them, too. */

@@ -6,7 +6,7 @@
  */
 import type { Member, Observation } from "../model/observation.ts";
 import type { Tri } from "../model/tri.ts";
-import { observe } from "../observe/observe.ts";
+import { type Inspection, observe } from "../observe/observe.ts";
 import { type Known, Ledger } from "./ledger.ts";
 import type { ServiceRun } from "./outside.ts";
 
@@ -22,6 +22,7 @@ export class Seen {
   readonly ledger: Ledger;
   /** What those who hold the quorum said of members whose own nodes could not be asked (S4). */
   peers: Peers = {};
+  #inspection: Inspection = {};
   /** To compare all vantages is most of the work between two looks, and is asked for again and again. */
   #last: Compared | undefined;
   #newest: Compared | undefined;
@@ -29,6 +30,11 @@ export class Seen {
 
   constructor(readonly run: ServiceRun) {
     this.ledger = new Ledger(run.outside.clock, run.service.joinsAs);
+  }
+
+  set inspection(inspection: Inspection) {
+    this.#inspection = inspection;
+    this.#last = this.#newest = undefined;
   }
 
   /** All that is known and still counts. */
@@ -73,6 +79,7 @@ export class Seen {
     return observe(service, target.nodes, {
       facts: Object.fromEntries(ordered.map((k) => [k.facts.node, k.facts])),
       peers,
+      inspection: this.#inspection,
       at: Math.min(...known.map((k) => k.at)),
     });
   }

@@ -10,6 +10,7 @@
 import type { NodeFacts } from "../model/node.ts";
 import { memberById, type Observation } from "../model/observation.ts";
 import type { Tri } from "../model/tri.ts";
+import type { Inspection } from "../observe/observe.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../playbook/evaluate.ts";
 import type { Probe } from "../playbook/probe.ts";
 import { truthful } from "../rules/s02_truth.ts";
@@ -60,6 +61,8 @@ export interface View {
   did(deed: Deed): void;
   /** All of it is old: somebody else may have been at work. */
   forget(): void;
+  /** Every observation includes these findings, until others replace them. Returns the current one. */
+  include(inspection: Inspection): Observation;
   /** Hosts that have a part in what comes, beside members, desired ones and those that hold something. */
   concern(nodes: readonly string[]): void;
   /** Answers a probe; unknown only after some patience. */
@@ -199,6 +202,10 @@ class Eyes implements View {
   forget(): void {
     this.#looked = false;
     this.touch();
+  }
+  include(inspection: Inspection): Observation {
+    this.#seen.inspection = inspection;
+    return this.#seen.now;
   }
   concern(nodes: readonly string[]): void {
     this.#concerned = nodes;

@@ -115,7 +115,7 @@ export function whomItConcerns(effect: Effect, on: Where, seen: Observation): Wh
     case "starts":
       return votesByItself(effect) ? "all" : host([effect.node]);
     case "setsAside":
-      return host([effect.node]);
+      return effect.rebuilds ? "all" : host([effect.node]);
     default:
       // Who is well enough to run it has to be seen.
       return on.on === "leader" || on.on === "voter" ? "all" : anyReader;

@@ -105,6 +105,19 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
       upgrades: (version, seen, back) =>
         attempt("upgrades", [], () => service.upgrades?.(version, seen, back) ?? []),
     }),
+    ...(service.ports === undefined
+      ? {}
+      : { ports: (node) => attempt("ports", [], () => service.ports?.(node) ?? []) }),
+    ...(service.fatalLine === undefined
+      ? {}
+      : { fatalLine: (log) => attempt("fatalLine", undefined, () => service.fatalLine?.(log)) }),
+    ...(service.comparison === undefined ? {} : {
+      comparison: {
+        ask: (node, seen) => attempt("comparison.ask", "", () => service.comparison?.ask(node, seen) ?? ""),
+        read: (asks, node) =>
+          attempt("comparison.read", [], () => service.comparison?.read(asks, node) ?? []),
+      },
+    }),
     forbids: (change, seen) => {
       const forbidden = attempt("forbids", undefined, () => service.forbids(change, seen));
       return broken ?? forbidden;

@@ -47,6 +47,8 @@ export type Happening =
   | { readonly event: "stepFailed"; readonly step: StepName; readonly ms: number; readonly failure: Failure }
   | { readonly event: "undone"; readonly step: string; readonly ok: boolean; readonly detail: string }
   | { readonly event: "changeDone"; readonly case: string; readonly subject: string; readonly ms: number }
+  /** The change continues, but an operator should know this. */
+  | { readonly event: "warned"; readonly text: string }
   | { readonly event: "stabilizing"; readonly ms: number }
   | { readonly event: "refused"; readonly refusals: readonly Refusal[] }
   | { readonly event: "quorumLost"; readonly refusal: Refusal }

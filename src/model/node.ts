@@ -89,6 +89,8 @@ export interface DataFacts {
   /** These ids are those of any package's default, so they are no proof of a copy. */
   readonly common?: true;
   readonly place: DataPlace | undefined;
+  /** `state` is unknown only because the files cannot be read: they are there, and in the right place. */
+  readonly unreadable?: true;
   /** Why `state` is unknown, or the error that proves the damage. */
   readonly why?: string;
 }

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import type { HostNode, Latch, NodeFacts } from "./node.ts";
+import type { BlockedPath } from "./network.ts";
+import type { HostNode, Latch, NodeFacts, Notice } from "./node.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Tri } from "./tri.ts";
@@ -41,6 +42,22 @@ export interface Observation {
   readonly nodes: Readonly<Record<string, NodeFacts>>;
   /** What contradicts itself (S3) or could not be seen: any of these stops every change. */
   readonly conflicts: readonly Refusal[];
+  /** S27. Left out: no difference was found in the members' data. */
+  readonly divergence?: Divergence;
+  /** S28. Left out: no blocked path was found, or the network was not checked. */
+  readonly blocked?: readonly BlockedPath[];
+  /** Warnings about the service as a whole. */
+  readonly notices?: readonly Notice[];
+}
+
+/** Members whose data differs at the same point of the history. */
+export interface Divergence {
+  /** The point in the history, such as `index 32`. */
+  readonly at: string;
+  /** Member ids by what they report there, the largest group first. */
+  readonly groups: readonly { readonly is: string; readonly members: readonly string[] }[];
+  /** The members that disagree with a majority of the voters. Empty: no group is a majority. */
+  readonly minority: readonly string[];
 }
 
 /** What a run wants: fixed at its start (S21). */
@@ -67,6 +84,8 @@ export interface Policy {
   readonly moveAll: boolean;
   /** S17. */
   readonly removeUnfenced: boolean;
+  /** S29: units that the removal of a member may stop for good; `true` allows all. Left out: none. */
+  readonly stopDependents?: true | readonly string[];
   /** Tries of one repair over several runs before it is only reported. */
   readonly repairTries: number;
   /** How long a host, or all of them, must have been out of reach before people are told. */
@@ -85,6 +104,8 @@ export interface Memory {
   readonly clusterId?: string;
   /** Clusters that were given up for another one (S19): none of them is this service any more. */
   readonly former?: readonly string[];
+  /** The members' data differed at the last comparison, so the next run compares it thoroughly again (S27). */
+  readonly diverged?: true;
   /** Tries by change, e.g. "repairCrashed:n2", with the wall clock of the last. */
   readonly attempts: Readonly<Record<string, { readonly count: number; readonly lastMs: number }>>;
 }

@@ -32,6 +32,8 @@ export interface PlannedStep {
   readonly runbookOn?: string;
   /** Why doing it twice is safe: "unless n4 is recorded", "idempotent". */
   readonly guard?: string;
+  /** Active units that systemd stops or restarts together with the service in this step (S29). */
+  readonly stops?: readonly string[];
   /** The guard says that it is already done. */
   readonly skip: boolean;
 }

@@ -30,6 +30,10 @@ export interface Reasons {
   readonly diskFull: { readonly node: string };
   /** A person masked the unit, or stopped and disabled it. */
   readonly heldByPerson: { readonly node: string; readonly unit: "masked" | "disabled" };
+  /** A port of one node cannot be reached from another. */
+  readonly pathBlocked: { readonly from: string; readonly to: string; readonly port: number };
+  /** A removal would stop these units for good. */
+  readonly stopsDependents: { readonly node: string; readonly units: readonly string[] };
   /** The config names no such host, so nobody can look at it or fence it. */
   readonly notInConfig: { readonly node: string; readonly cluster?: string | undefined };
   /** A person named a host that is no node of the config and was no voter. */
@@ -76,6 +80,13 @@ export interface Reasons {
   };
   /** The data of a member is not where it was, and nothing proves that it is gone. */
   readonly dataMissing: { readonly node: string; readonly member: string };
+  /** The member cannot use its data, and is not rebuilt automatically. */
+  readonly dataDamaged: { readonly node: string };
+  /** The members' data differs. `groups` are member ids; `minority` is empty where no group is a majority. */
+  readonly diverged: {
+    readonly groups: readonly (readonly string[])[];
+    readonly minority: readonly string[];
+  };
   /** The data belongs to a member of the record. */
   readonly currentData: { readonly node: string; readonly member: string };
   /** Nobody else may have what this data holds. */

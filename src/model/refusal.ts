@@ -81,6 +81,7 @@ export function gistOf(refusals: readonly Refusal[]): string {
   const kinds = refusals.map((r) => r.reason?.kind);
   const all = (kind: ReasonKind): boolean => kinds.length > 0 && kinds.every((k) => k === kind);
   if (kinds.includes("refusesWrites")) return "refuses writes";
+  if (kinds.includes("diverged")) return "its members hold different data";
   if (all("reachesNobody")) return "no host can be reached";
   if (all("triedJustNow")) return "waits before the next try";
   return RULED_OUT;

@@ -9,6 +9,8 @@
 export type Remedy =
   /** Run `quorate` with these arguments on the management node. */
   | { readonly do: "quorate"; readonly args: readonly string[] }
+  /** Run the command that was refused again, with these additional arguments. */
+  | { readonly do: "again"; readonly args: readonly string[] }
   /** Run a shell command as root on a node. */
   | { readonly do: "run"; readonly node: string; readonly command: string }
   /** Run `systemctl VERB` for the service's unit on a node. */

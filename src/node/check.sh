@@ -40,12 +40,22 @@ look() {
 		ask aside 0 quorate_asides "$quorate_path"
 	fi
 	ask unit 3 systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p NRestarts -p Result -p MainPID \
-		-p ControlGroup -p FragmentPath -p DropInPaths -p EnvironmentFiles -- "$unit"
-	pid='' main='' cgroup='' name='' id='' keys=''
-	while [ "$keys" != 111 ] && IFS='=' read -r key value; do
-		case $key in Id) id=$value ;; MainPID) main=${value#0} ;; ControlGroup) cgroup=$value ;; *) continue ;; esac
-		keys=${keys}1
+		-p ControlGroup -p FragmentPath -p DropInPaths -p EnvironmentFiles -p InvocationID -p RequiredBy -p BoundBy \
+		-p ConsistsOf -- "$unit"
+	pid='' main='' cgroup='' name='' id='' started_as='' has_failed='' needed_by=''
+	while IFS='=' read -r key value; do
+		case $key=$value in
+		Id=*) id=$value ;;
+		MainPID=*) main=${value#0} ;;
+		ControlGroup=*) cgroup=$value ;;
+		InvocationID=*) started_as=$value ;;
+		ActiveState=failed | ActiveState=activating) has_failed=yes ;;
+		RequiredBy=?* | BoundBy=?* | ConsistsOf=?*) needed_by=yes ;;
+		esac
 	done <unit.out
+	[ -z "$needed_by" ] || ask dependents 0 quorate_dependents "$unit"
+	[ ! -e "/var/lib/quorate/$service/dependents" ] || tell stopped-dependents yes
+	[ -z "$has_failed" ] || [ -z "$started_as" ] || [ -n "$main" ] || ask last-log 0 look_last_log "$started_as"
 	[ -z "$main" ] || read -r name <"/proc/$main/comm"
 	if [ "$name" = "$process" ]; then
 		pid=$main
@@ -81,6 +91,17 @@ look() {
 		ask disk-free 3 stat -f -c '%i %S %b %a %f' -- "$quorate_near"
 	fi
 	[ -z "${quorate_log_dir-}" ] || look_log
+}
+
+# INVOCATION: the end of the journal of a failed start, without stack traces. Lines from before the last change of the data
+# say nothing about the data that is there now: an operator may have repaired it since.
+look_last_log() {
+	changed=0
+	for time in $(timeout 1 stat -c %Z -- "$dir" "$dir"/* "$dir"/*/* "$dir"/*/*/* ${quorate_log_dir:+"$quorate_log_dir"/*/*} 2>/dev/null); do
+		[ "$time" -le "$changed" ] || changed=$time
+	done
+	timeout 2 journalctl -q -n 500 --no-pager -o cat --since "@$((changed > 2 ? changed - 2 : 0))" "_SYSTEMD_INVOCATION_ID=$1" |
+		sed -e '/^goroutine [0-9].*\[/,$d' -e '/^[[:space:]]*at [^ ]*(.*)$/d' | tail -n 60 | cut -c 1-2000
 }
 
 # The same for a log that has its own directory.

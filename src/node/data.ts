@@ -38,7 +38,28 @@ export function dataOf(
   const elsewhere = usesAnother("the service uses", sight.dataPath, service.dataDir, place) ??
     usesAnother("the service has its log in", sight.logPath, service.logDir, log);
   if (elsewhere !== undefined) return unknown(elsewhere);
-  if (sight.disk === "unknown") return unknown(lastLine(asks.disk?.err) || "the data could not be read");
+  const was = marks.latch === "none" ? marks.started : marks.latch;
+  const isAsMarked = typeof was !== "string" && was.dataPath === place.dataPath && was.fsId === place.fsId;
+  if (
+    sight.damage !== undefined && sight.disk !== "none" && sight.blank !== true && sight.unwritten !== true
+  ) {
+    const latched = typeof marks.latch !== "string" && isAsMarked
+      ? { clusterId: marks.latch.clusterId, memberId: marks.latch.memberId }
+      : "unknown";
+    return {
+      state: "damaged",
+      identity: sight.disk === "unknown" ? latched : sight.disk,
+      place,
+      why: sight.damage,
+    };
+  }
+  if (sight.disk === "unknown") {
+    const isThere = asks.disk?.code !== "timedOut" && (isAsMarked || was === "none");
+    return {
+      ...unknown(lastLine(asks.disk?.err) || "the data could not be read"),
+      ...(isThere ? { unreadable: true } : {}),
+    };
+  }
   if (sight.disk !== "none" && !(sight.blank === true && marks.process === "no")) {
     const untouched = sight.unwritten === true && marks.process === "no" && marks.latch === "none" ||
       sight.view?.pristine === "yes" &&
@@ -49,7 +70,6 @@ export function dataOf(
     const common = sight.common === true ? { common: true as const } : {};
     return { state: untouched ? "pristine" : "present", identity: sight.disk, place, ...common };
   }
-  const was = marks.latch === "none" ? marks.started : marks.latch;
   if (was === "unknown") return unknown("what Quorate left on the node cannot be read");
   const bare = sight.disk === "none" ? "empty" : "blank";
   const found = bare === "empty"

@@ -15,7 +15,8 @@ quorate_dependents() (
 			ActiveState) state=$value ;;
 			RequiredBy | BoundBy | ConsistsOf) by="$by $value" ;;
 			'')
-				case $depth/$state in 0/*) ;; */active | */activating | */reloading) printf '%s\n' "$id" ;; esac
+				# A target runs nothing; the units that it stops are listed themselves.
+				case $depth/$id/$state in 0/* | *.target/*) ;; */active | */activating | */reloading) printf '%s\n' "$id" ;; esac
 				for one in $by; do
 					case $visited in *" $one "*) ;; *) visited="$visited$one " next="$next $one" ;; esac
 				done

@@ -13,6 +13,7 @@ import { tools } from "./check.ts";
 import { clockNotices, diskNotices, offsetOf, readDisk, type Sent } from "./condition.ts";
 import { dataOf, placeOf, readAsides } from "./data.ts";
 import { type Document, readDocument } from "./document.ts";
+import { fatalLineOf, shortened } from "./last_error.ts";
 import { type Fence, readFence, readIntent, readLatch, readStarted } from "./marks.ts";
 
 /** Facts from a check that ran to its end. Never throws: output that is not a whole document is as good as none. */
@@ -27,13 +28,23 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   const sight = service.read(asks, node);
   const started = readStarted(asks.started);
   const fence = readFence(asks.fenced);
-  const unit = readUnit(asks.unit);
-  const isSpared = isOf(fence, asks, service) && unit.active === "active";
+  const unit = readUnit(asks.unit, asks.dependents);
+  const isSpared = (isOf(fence, asks, service) || asks["stopped-dependents"] !== undefined) &&
+    unit.active === "active";
   const latch = outdatedBy(readLatch(asks.latch), service, asks, sight, isSpared);
   const process = processOf(asks.pids, unit);
   const disk = readDisk(asks);
   const clockOffsetMs = offsetOf(document, clock);
-  const data = dataOf(asks, sight, service, { latch, started, fence, process }, bootedMs(document));
+  const fatal = process === "no" ? fatalLineOf(service, asks["last-log"]?.out ?? "") : undefined;
+  const damage = process !== "no" ? undefined : sight.damage ?? (fatal?.damaged ? fatal.line : undefined);
+  const lastError = process === "no" ? damage ?? sight.lastError ?? fatal?.line : undefined;
+  const data = dataOf(
+    asks,
+    { ...sight, damage: damage === undefined ? undefined : shortened(damage) },
+    service,
+    { latch, started, fence, process },
+    bootedMs(document),
+  );
   return {
     node: node.name,
     reached: true,
@@ -43,6 +54,8 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     process,
     aside: readAsides(asks.aside, service),
     data,
+    ...(lastError === undefined ? {} : { lastError: shortened(lastError) }),
+    ...(sight.staleAddress === undefined ? {} : { staleAddress: sight.staleAddress }),
     latch,
     intent: readIntent(asks.intent),
     started,
@@ -139,11 +152,12 @@ const actives = ["active", "activating", "deactivating", "inactive", "failed"] a
 const oneOf = <T extends string>(known: readonly T[], value: string | undefined): T | "unknown" =>
   known.find((k) => k === value) ?? "unknown";
 
-function readUnit(asked: Asked | undefined): UnitFacts {
+function readUnit(asked: Asked | undefined, needing?: Asked): UnitFacts {
   const lines = asked?.code === 0 ? asked.out.split("\n") : [];
   const get = (key: string) => lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
   const count = (key: string) => (/^\d+$/.test(get(key) ?? "") ? Number(get(key)) : undefined);
   const pid = count("MainPID");
+  const dependents = needing?.out.split("\n").filter((name) => name !== "").sort() ?? [];
   return {
     load: oneOf(loads, get("LoadState")),
     // "reloading" and "maintenance" are states in which systemd has a process.
@@ -152,6 +166,7 @@ function readUnit(asked: Asked | undefined): UnitFacts {
     restarts: count("NRestarts"),
     result: get("Result") ?? "",
     mainPid: pid === 0 ? undefined : pid,
+    ...(dependents.length === 0 ? {} : { dependents }),
   };
 }
 
@@ -166,6 +181,7 @@ function processOf(pids: Asked | undefined, unit: UnitFacts): Tri {
 /**
  * Marks a latch as outdated if the log was moved since, so that it would name the wrong disk, or if the plugin says so; and if a
  * fence was broken off before it stopped the unit, which would fail at its next start: who latches it anew takes that away.
+ * Writing the latch also starts the dependent units that a fence has stopped.
  */
 function outdatedBy(
   latch: Latch | "none" | "unknown",

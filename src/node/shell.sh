@@ -332,7 +332,7 @@ quorate_stopped() {
 	[ -z "$quorate_left" ] || quorate_fail "process" $quorate_left "of $1 is left"
 }
 
-# DIR WHOSE IDFN UNIT PROCESS
+# DIR WHOSE IDFN UNIT PROCESS [unreadable]: with the last word, an operator has asked for it although the data cannot be read.
 quorate_set_aside() (
 	dir=$(readlink -m -- "$1") || exit 1
 	log=''
@@ -346,6 +346,7 @@ quorate_set_aside() (
 		;;
 	# The data is too damaged to say whose it is, so it is named after the latch.
 	3) ids="$(quorate_latched_cluster "$dir" "$2") $2" ;;
+	2) [ "${6-}" = unreadable ] && ids="$(quorate_latched_cluster "$dir" "$2") $2" || exit 1 ;;
 	*) exit 1 ;;
 	esac
 	id=${ids#* } id=${id%% *}

@@ -92,11 +92,12 @@ import type { Service } from "../playbook/plugin.ts";
 import { quote } from "../playbook/render.ts";
 import dependents from "./dependents.sh" with { type: "text" };
 import install from "./install.sh" with { type: "text" };
+import network from "./network.sh" with { type: "text" };
 import text from "./shell.sh" with { type: "text" };
 import trial from "./trial.sh" with { type: "text" };
 
 /** All functions, as shell text. */
-export const nodeShell: string = `${text}\n${trial}\n${install}\n${dependents}`;
+export const nodeShell: string = `${text}\n${trial}\n${install}\n${dependents}\n${network}`;
 
 /** Sets `$quorate_log_dir` for all functions, if the log of a service has its own directory. */
 export const logDirFor = ({ logDir }: Pick<Service, "logDir">): string =>

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { quorumOver } from "../model/network.ts";
 import type { HostNode, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
 import { formerClusters, type Member, type Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
@@ -11,6 +12,7 @@ import type { Tri } from "../model/tri.ts";
 import { listsDiffer, serves, truthful } from "../rules/s02_truth.ts";
 import { foreignData, selfContradiction, twoClusters } from "../rules/s03_identity.ts";
 import { healthOf } from "../rules/s05_two_signals.ts";
+import { amongMembers, divergenceOf, type Fingerprints } from "../model/divergence.ts";
 import { matchMembers } from "./match.ts";
 
 /** What of a plugin's service observing needs. */
@@ -27,7 +29,11 @@ export interface Seen {
   readonly peers: Readonly<Record<string, Tri>>;
   /** The manager's monotonic clock, in milliseconds. */
   readonly at: number;
+  readonly inspection?: Inspection;
 }
+
+/** The results of checks that are too expensive for every run: the network between the members, and hashes of their data. */
+export type Inspection = Pick<Observation, "divergence" | "blocked" | "notices">;
 
 /**
  * Views that count: a package's pristine default is no cluster (S1), and one that a person gave up is this service no more,
@@ -67,6 +73,9 @@ export function observe(reader: Reader, nodes: readonly HostNode[], seen: Seen):
     standIn(truths.map(([, v]) => v), list.filter((m) => m.role === "voter").length);
 
   const inQuorum = new Set(truths.flatMap(([, v]) => v.inQuorum ?? []));
+  const { blocked, notices } = seen.inspection ?? {};
+  const divergence = !held ? undefined : amongMembers(seen.inspection?.divergence, list) ??
+    divergenceOf(list, fingerprintsOf(views.map(([, v]) => v), clusterId));
   const members = list.map((m): Member => {
     const node = matched.nodeOf.get(m.id);
     const facts = node === undefined ? undefined : seen.facts[node];
@@ -86,16 +95,18 @@ export function observe(reader: Reader, nodes: readonly HostNode[], seen: Seen):
         ? "unknown"
         : reader.caughtUp(view, leaderView),
       version: view?.version,
+      ...(divergence?.minority.includes(m.id) ? { health: "unhealthy", caughtUp: "no", diverged: true } : {}),
     };
   });
-  const voters = members.filter((m) => m.role === "voter");
   return {
     service: reader.name,
     at: seen.at,
     members,
     clusterId: cluster,
     state: held ? "held" : stateWithoutQuorum(nodes, seen.facts),
-    quorum: quorumOf(voters.length, held ? voters.filter((m) => m.health === "healthy").length : 0),
+    quorum: held
+      ? quorumOver(members, blocked)
+      : quorumOf(members.filter((m) => m.role === "voter").length, 0),
     nodes: seen.facts,
     conflicts: [
       ...twoClusters(truths),
@@ -104,8 +115,24 @@ export function observe(reader: Reader, nodes: readonly HostNode[], seen: Seen):
       ...Object.values(seen.facts).flatMap(selfContradiction),
       ...foreignData(cluster, Object.values(seen.facts), former),
     ],
+    ...(divergence === undefined ? {} : { divergence }),
+    ...(blocked === undefined ? {} : { blocked }),
+    ...(notices === undefined ? {} : { notices }),
   };
 }
+
+/** The fingerprints that the members of one cluster reported in their checks. */
+export const fingerprintsOf = (
+  views: readonly (ServiceView | undefined)[],
+  clusterId: string | undefined,
+): Fingerprints =>
+  Object.fromEntries(
+    views.flatMap((v) =>
+      v?.fingerprints === undefined || v.identity === undefined || v.identity.clusterId !== clusterId
+        ? []
+        : [[v.identity.memberId, v.fingerprints]]
+    ),
+  );
 
 /**
  * Who tells how far the log is when the leader's own node cannot be asked: of so many voters that every majority has one
@@ -150,7 +177,7 @@ function stateWithoutQuorum(
 
 /** Data of a member, or its ids alone: a cluster was formed. */
 const ofMember = (f: NodeFacts | undefined): boolean =>
-  f?.data.state === "present" || f?.data.state === "blank";
+  f?.data.state === "present" || f?.data.state === "blank" || f?.data.state === "damaged";
 
 /**
  * Members of whom nothing decisive was heard, although there is a quorum to ask about them (S4): the second round of

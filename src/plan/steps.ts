@@ -19,6 +19,7 @@ import { quote, renderCommand } from "../playbook/render.ts";
 import type { Step } from "../playbook/step.ts";
 import { whereText } from "../playbook/where.ts";
 import { isFuture } from "../rules/project.ts";
+import { stoppedBy } from "../rules/s29_dependents.ts";
 import { outcome } from "./outcome.ts";
 
 /** A change with its steps, and the observation that is expected after it. */
@@ -39,8 +40,9 @@ export function planChange(
   const planned = steps.map((step): PlannedStep => {
     const skip = isDone(step, now);
     const text = planStep(step, now, service, target);
+    const stops = skip ? [] : stoppedBy(step.effect, now);
     if (!skip) now = outcome(step, now, service, target.desired);
-    return { ...text, skip };
+    return { ...text, ...(stops.length === 0 ? {} : { stops }), skip };
   });
   return { planned: { change, exact, steps: planned, quorumAfter: now.quorum }, after: now };
 }

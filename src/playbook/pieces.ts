@@ -43,13 +43,12 @@ export const eachInLane = <S extends Step>(
 
 /** S16: stopped, and nothing is left that could start it again. `pristine` remembers whose default data lay there. */
 export const fence = (n: HostNode, k: Kept, pristine?: string) =>
+  fenceWith(n, k, pristine === undefined ? [] : [text`pristine=${pristine}`]);
+
+const fenceWith = (n: HostNode, k: Kept, lines: readonly ReturnType<typeof text>[]) =>
   step(
     `fence:${n.name}`,
-    run(
-      sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir} ${
-        pristine === undefined ? [] : [text`pristine=${pristine}`]
-      }`,
-    ),
+    run(sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir} ${lines}`),
     {
       title: `fence ${n.name}: stop ${calledBy(k)}, keep it from starting, check that no process is left`,
       on: node(n),
@@ -123,7 +122,11 @@ export const discardData = (n: HostNode, m: Member, seen: Observation, k: Kept) 
   ),
   step(
     `set-aside:${n.name}`,
-    run(sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}`),
+    run(
+      sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}${
+        seen.nodes[n.name]?.data.unreadable ? sh` unreadable` : sh``
+      }`,
+    ),
     {
       title: `set the data of member ${m.id} on ${n.name} aside`,
       on: node(n),
@@ -145,9 +148,13 @@ export const prune = (n: HostNode, paths: readonly string[], k: Kept) =>
 /** S17: what was removed must not come back. A node that cannot be reached now is retired as soon as it can. */
 export const putAway = (n: HostNode | undefined, m: Member, seen: Observation, k: Kept) =>
   given(n !== undefined && seen.nodes[n.name]?.reached === true && n, (at) => [
-    fence(at, k),
+    fenceForGood(at, seen, k),
     setAside(at, m.id, k),
   ]);
+
+/** Dependent units stop for good too (S29): they must not start if the node joins again some day. */
+const fenceForGood = (n: HostNode, seen: Observation, k: Kept) =>
+  fenceWith(n, k, seen.nodes[n.name]?.unit.dependents === undefined ? [] : [text`removed=yes`]);
 
 /** The intent of a bootstrap on a node: also over that of an attempt with other members, none of which ever started. */
 export const writeIntent = (n: HostNode, all: readonly HostNode[], token: string, k: Kept) => {

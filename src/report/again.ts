@@ -75,6 +75,7 @@ function lost(begins: Begins, snapshot: SnapshotSight | undefined): string {
     `writes that were acknowledged and that ${begins.node.name} never received` +
     (own === undefined ? "" : `, all after ${own.log.called ?? `index ${own.log.index}`}`) +
     (unread.length === 0 ? "" : `: what only ${unread.join(", ")} held`) +
+    (begins.damaged === undefined ? "" : ` (the data on ${begins.damaged.join(", ")} is damaged)`) +
     (ahead.length === 0
       ? ""
       : `. ${ahead.map((s) => s.node.name).join(", ")} HOLDS MORE, and you chose another disk`) +

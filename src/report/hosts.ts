@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { type BlockedPath, openPorts, pathText } from "../model/network.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { diskNotices } from "../node/condition.ts";
@@ -13,6 +14,8 @@ export interface Glimpse {
   readonly facts: NodeFacts;
   /** The host is a member of this service by the config. */
   readonly desired: boolean;
+  /** Ports of this host that other nodes of the service cannot reach. */
+  readonly blocked?: readonly BlockedPath[];
 }
 
 /** A host of the config, with one look for each service that may come to it. */
@@ -52,9 +55,9 @@ export const hostsDocument = (looks: readonly HostLook[]): HostsDocument => ({
 
 function statusOf({ node, glimpses }: HostLook): HostStatus {
   const desired = glimpses.filter((one) => one.desired);
-  const judged = (desired.length > 0 ? desired : glimpses).map(({ facts }) => {
+  const judged = (desired.length > 0 ? desired : glimpses).map(({ facts, blocked = [] }) => {
     const troubles = obstacles(node, facts).map((refusal) => problemOf(refusal, facts));
-    return { troubles, notices: noticesOf(node, facts, troubles) };
+    return { troubles, notices: [...noticesOf(node, facts, troubles), ...networkProblem(blocked)] };
   });
   // Nobody has said yet which service a spare host is for: it is ready if it is for one of them.
   const counted = desired.length > 0
@@ -104,6 +107,11 @@ function noticesOf(
     })),
   ];
 }
+
+const networkProblem = (blocked: readonly BlockedPath[]): readonly HostProblem[] =>
+  blocked.length === 0
+    ? []
+    : [{ code: "network", detail: blocked.map(pathText).join("; "), unblock: openPorts(blocked) }];
 
 const distinct = (all: readonly HostProblem[]): readonly HostProblem[] => [
   ...new Map(all.map((one) => [JSON.stringify(one), one])).values(),

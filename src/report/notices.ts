@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { pathText } from "../model/network.ts";
 import type { NodeFacts, Notice } from "../model/node.ts";
 import type { Observation, Policy } from "../model/observation.ts";
 import { surplus } from "../rules/s14_prune.ts";
@@ -47,11 +48,18 @@ export function noticesOf(
       return [{ code: "aside", text, node }];
     }),
     ...disabledNotices(seen),
+    ...serviceNotices(seen),
     ...(versions.length < 2 ? [] : [
       { code: "version", text: `the members run different versions: ${versions.join(", ")}` } as const,
     ]),
   ];
 }
+
+/** Blocked network paths, and the other warnings that concern no single node. */
+export const serviceNotices = ({ blocked = [], notices = [] }: Observation): readonly NodeNotice[] => [
+  ...blocked.map((path) => ({ code: "network", text: pathText(path) } as const)),
+  ...notices,
+];
 
 /**
  * Members that nothing starts after a reboot: Quorate takes a unit that is stopped and disabled for a person's decision. During a
@@ -91,6 +99,7 @@ function ofNode(facts: NodeFacts): readonly NodeNotice[] {
       facts.notRoot === true && "the login has no root rights: log in as root, or set `ssh.become: sudo`",
     ),
     ...more("alarm", view !== undefined && view.alarms.length > 0 && `alarm: ${view.alarms.join(", ")}`),
+    ...more("unit", facts.lastError !== undefined && `the service has failed: ${facts.lastError}`),
     ...more("tool", missing.length > 0 && `missing programs: ${missing.join(", ")}`),
   ];
 }

@@ -88,6 +88,8 @@ export function plain({ quiet, verbose }: Loudness): (event: Event) => readonly 
           : [[["red", `${e.service}: ${now.change} — could not undo ${e.step}: ${e.detail}`]]];
       case "changeDone":
         return normal([`${e.service}: ${e.case} ${e.subject} … done in ${duration(e.ms)}`]);
+      case "warned":
+        return [[["yellow", `${e.service}: warning: `], e.text]];
       case "stabilizing":
         return loud([`${e.service}: waiting until all members have been healthy for ${duration(e.ms)}`]);
       case "refused":

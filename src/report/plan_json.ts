@@ -29,6 +29,8 @@ export interface PlanDocument {
         readonly on: string;
         readonly effect: string;
         readonly command?: string;
+        /** Other active units that the step stops or restarts. */
+        readonly stops?: readonly string[];
         /** Only on a step that is done already. */
         readonly skip?: true;
       }[];
@@ -52,11 +54,12 @@ export const planDocument = (plans: readonly ServicePlan[]): PlanDocument => ({
       steps: steps(c),
       quorumAfter: quorum(c.quorumAfter),
     })),
-    refusals: p.refusals.map(({ rule, evidence, unblock, reason, actionable }) => ({
+    refusals: p.refusals.map(({ rule, evidence, unblock, reason, remedies, actionable }) => ({
       rule,
       evidence,
       unblock,
       ...(reason === undefined ? {} : { reason }),
+      ...(remedies === undefined ? {} : { remedies }),
       ...(actionable === undefined ? {} : { actionable }),
     })),
   })),
@@ -70,11 +73,12 @@ const about = (change: Change): { readonly node?: string; readonly member?: stri
 });
 
 const steps = (change: PlannedChange) =>
-  change.steps.map(({ id, title, on, effect, command, skip }: PlannedStep) => ({
+  change.steps.map(({ id, title, on, effect, command, stops, skip }: PlannedStep) => ({
     id,
     title,
     on,
     effect,
     ...(command === undefined ? {} : { command }),
+    ...(stops === undefined ? {} : { stops }),
     ...(skip ? { skip } as const : {}),
   }));

@@ -10,6 +10,7 @@ import { gistOf, type Refusal } from "../model/refusal.ts";
 import { noticeBlock, refusalBlock } from "./blocks.ts";
 import { firstOf } from "./first.ts";
 import { blank, hang, type Line, type Span } from "./lines.ts";
+import { serviceNotices } from "./notices.ts";
 import { count, quorumLine, stateOf } from "./words.ts";
 
 /** One service's plan, after the trouble that no change ends, and what is known of the versions that run. */
@@ -21,15 +22,16 @@ export function planText(plan: ServicePlan): readonly Line[] {
     ...(first.length === 0 ? [] : [blank, ...refusalBlock(first)]),
     ...plan.changes.flatMap((change, i) => [blank, ...changeText(change, i + 1)]),
     ...(rest.length === 0 ? [] : [blank, ...refusalBlock(rest)]),
-    ...versionText(plan),
+    ...warningText(plan),
   ];
 }
 
-function versionText({ seen }: ServicePlan): readonly Line[] {
+function warningText({ seen }: ServicePlan): readonly Line[] {
   const notices = Object.values(seen.nodes).flatMap(({ node, notices }) =>
     notices.filter((n) => n.code === "version").map((n) => ({ ...n, node }))
   );
-  return notices.length === 0 ? [] : [blank, ...noticeBlock(notices)];
+  const all = [...notices, ...serviceNotices(seen)];
+  return all.length === 0 ? [] : [blank, ...noticeBlock(all)];
 }
 
 function headline(plan: ServicePlan, first: readonly Refusal[]): Span {
@@ -69,6 +71,9 @@ function stepText(step: PlannedStep, first: string): readonly Line[] {
   const lines: readonly Line[] = [
     [first, ["bold", step.id], ` on ${step.on}`, ["dim", guard]],
     [indent, step.title],
+    ...(step.stops === undefined
+      ? []
+      : [[indent, ["yellow", `also stops ${step.stops.join(", ")}`]] as const]),
     ...(step.command === undefined ? [] : hang(`${indent}$ `, step.command, "cyan")),
   ];
   if (!step.skip) return lines;

@@ -4,6 +4,7 @@
  * @module
  */
 import type { Verdict } from "../model/change.ts";
+import type { BlockedPath } from "../model/network.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { memberOn, type Memory, type Observation, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -34,6 +35,8 @@ export interface StatusDocument {
       readonly service: string;
       readonly data: NodeFacts["data"]["state"];
     }[];
+    /** Ports of voters that other voters cannot reach. Left out: none. */
+    readonly blocked?: readonly Pick<BlockedPath, "from" | "to" | "port">[];
   }[];
 }
 
@@ -49,6 +52,8 @@ export interface MemberStatus {
   readonly version: string | null;
   readonly desired: boolean;
   readonly recorded: boolean;
+  /** Its data differs from that of the majority. */
+  readonly diverged?: true;
 }
 
 /** Several services as one document. */
@@ -69,6 +74,9 @@ export const statusDocument = (services: readonly Looked[]): StatusDocument => (
         data: facts?.data.state ?? "unknown",
       };
     }),
+    ...(seen.blocked === undefined
+      ? {}
+      : { blocked: seen.blocked.map(({ from, to, port }) => ({ from, to, port })) }),
   })),
 });
 
@@ -96,6 +104,7 @@ export const membersOf = (target: Target, seen: Observation): readonly MemberSta
     version: m.version ?? null,
     desired: target.desired.some((n) => n.name === m.node),
     recorded: true,
+    ...(m.diverged ? { diverged: true as const } : {}),
   })),
   ...target.desired.filter((n) => memberOn(seen, n.name) === undefined).map((n) => ({
     node: n.name,

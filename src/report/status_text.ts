@@ -71,6 +71,7 @@ function memberRow(m: MemberStatus, known: boolean): readonly Span[] {
   const remarks = [
     ...(m.recorded && m.name === "" ? ["never started"] : []),
     ...(m.recorded ? [] : [known ? "not a member yet" : "unknown: no member list"]),
+    ...(m.diverged ? ["data has diverged"] : []),
     ...(m.desired || m.role === "observer" ? [] : ["to be removed"]),
   ];
   return [

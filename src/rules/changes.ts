@@ -13,6 +13,7 @@ import type { Service } from "../playbook/plugin.ts";
 import { forbidsEffect } from "./effects.ts";
 import { expect, project } from "./project.ts";
 import { nobodyToSpare } from "./s06_project.ts";
+import { whileDiverged } from "./s27_diverged.ts";
 
 type JoinsAs = NonNullable<Service["joinsAs"]>;
 
@@ -25,6 +26,8 @@ export function forbidsChange(
   change: Change,
   joinsAs: JoinsAs = "learner",
 ): Refusal | undefined {
+  const spreads = whileDiverged(seen, change);
+  if (spreads !== undefined) return spreads;
   let now = seen;
   for (const effect of decisive(seen, change, joinsAs)) {
     const stop = forbidsEffect(now, effect);
@@ -50,6 +53,14 @@ function decisive(seen: Observation, change: Change, joinsAs: JoinsAs): readonly
     case "repairWiped":
       // It joins again, so a learner that waits already has to be through first (S8).
       return [...leaves(change.member), ...joins(change.node.name)];
+    case "rebuild": {
+      const node = change.node.name;
+      return [
+        ...(change.member.leader ? [movesLeaderFrom(change.member)] : []),
+        { does: "fences", node },
+        { does: "setsAside", node, whose: change.member.id, rebuilds: true },
+      ];
+    }
     case "replace":
       return change.dead ? leaves(change.member) : [...joins(change.node.name), ...leaves(change.member)];
     case "repairConfig":

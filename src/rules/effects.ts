@@ -14,12 +14,17 @@ import { oneLearner, promoteInSync } from "./s08_learner_first.ts";
 import { leaderLast } from "./s11_leader_last.ts";
 import { onlyOlder } from "./s14_prune.ts";
 import { nobodyElse } from "./s19_nobody_else.ts";
-import { notACurrentMember } from "./s15_data.ts";
+import { notACurrentMember, othersHoldAll } from "./s15_data.ts";
+import { copiesDiverged, diverged } from "./s27_diverged.ts";
 
 /** The first rule that forbids an effect, or undefined. */
 export function forbidsEffect(seen: Observation, effect: Effect): Refusal | undefined {
   const unseen = forbidsUnseen(seen, effect);
   if (unseen !== undefined) return unseen;
+  const copies = effect.does === "registersLearner" || effect.does === "promotes" ||
+    (effect.does === "starts" && effect.as === "existing");
+  const spreads = copies ? copiesDiverged(seen) : undefined;
+  if (spreads !== undefined) return spreads;
   switch (effect.does) {
     case "registersLearner":
       return oneLearner(seen, effect.node) ?? quorum(seen, effect, `registering ${effect.node}`, undefined);
@@ -37,7 +42,8 @@ export function forbidsEffect(seen: Observation, effect: Effect): Refusal | unde
       const member = memberById(seen, effect.member);
       // Who has no vote takes none away.
       if (member === undefined || member.role === "learner") return undefined;
-      return quorum(seen, effect, `removing ${memberText(member)}`, member) ??
+      return (member.health === "healthy" ? diverged(seen) : undefined) ??
+        quorum(seen, effect, `removing ${memberText(member)}`, member) ??
         (effect.elects ? undefined : leaderLast(seen, member));
     }
     case "restarts": {
@@ -50,11 +56,13 @@ export function forbidsEffect(seen: Observation, effect: Effect): Refusal | unde
     case "fences": {
       // Fencing a node whose member still counts is stopping a voter.
       const member = memberOn(seen, effect.node);
-      if (member === undefined || member.role !== "voter" || member.health !== "healthy") return undefined;
-      return quorum(seen, effect, `stopping ${effect.node}`, member);
+      const votes = member?.role === "voter" && (member.health === "healthy" || member.diverged === true);
+      return votes ? quorum(seen, effect, `stopping ${effect.node}`, member) : undefined;
     }
     case "setsAside":
-      return notACurrentMember(seen, effect.node);
+      return effect.rebuilds
+        ? othersHoldAll(seen, effect.node, effect.whose)
+        : notACurrentMember(seen, effect.node);
     case "succeeds":
       return nobodyElse(seen, effect.node);
     case "prunes":

@@ -22,6 +22,7 @@ export function unfit(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refu
       evidence: `the login on ${n.name} is not root`,
       unblock: `log in as root on ${n.name}, or set \`ssh.become: sudo\``,
       reason: { kind: "notRoot", node: n.name },
+      remedies: [{ do: "set", key: "ssh.become", value: "sudo" }],
     };
   }
   if (f.missing.length > 0) {
@@ -78,6 +79,7 @@ export function heldByPerson(
       evidence: `the unit on ${n.name} is masked: a person did that`,
       unblock: `if it may run again: \`systemctl unmask\` it on ${n.name}`,
       reason: { kind: "heldByPerson", node: n.name, unit: "masked" },
+      remedies: [{ do: "unit", node: n.name, verb: "unmask" }],
     };
   }
   // Until a bootstrap of ours gets there the unit is not enabled, by ourselves; it is before a latch is written.
@@ -93,6 +95,7 @@ export function heldByPerson(
       }`,
       unblock: `if it may run again: \`systemctl enable\` it on ${n.name}, and Quorate starts it`,
       reason: { kind: "heldByPerson", node: n.name, unit: "disabled" },
+      remedies: [{ do: "unit", node: n.name, verb: "enable" }],
     };
   }
   return undefined;

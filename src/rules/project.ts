@@ -4,10 +4,11 @@
  *
  * @module
  */
+import { quorumOver } from "../model/network.ts";
 import type { Latch, NodeFacts } from "../model/node.ts";
 import type { Member, Observation } from "../model/observation.ts";
 import { formerClusters, memberOn } from "../model/observation.ts";
-import { quorumOf } from "../model/quorum.ts";
+import { amongMembers } from "../model/divergence.ts";
 import { type Effect, type Join, votesByItself } from "../playbook/effect.ts";
 
 /** The id that a member will be given: it stands in plans as this text. */
@@ -44,11 +45,10 @@ export function project(seen: Observation, effect: Effect): Observation {
     case "fences":
       return withMember(withNode(seen, effect.node, stopped), memberOn(seen, effect.node)?.id, down);
     case "setsAside":
-      return withNode(seen, effect.node, (f) => ({
+      return withNode(effect.rebuilds ? withoutCopy(seen, effect.whose) : seen, effect.node, (f) => ({
         ...f,
         data: { state: "empty", identity: "none", place: f.data.place },
-        latch: "none",
-        started: "none",
+        ...(effect.rebuilds ? {} : { latch: "none", started: "none" }),
       }));
     case "prunes":
       return withNode(seen, effect.node, (f) => ({
@@ -73,7 +73,10 @@ export function project(seen: Observation, effect: Effect): Observation {
         })),
       );
     case "removes":
-      return recount({ ...seen, members: seen.members.filter((m) => m.id !== effect.member) });
+      return recount({
+        ...withoutCopy(seen, effect.member),
+        members: seen.members.filter((m) => m.id !== effect.member),
+      });
     case "movesLeaderFrom": {
       const next = seen.members.find((m) =>
         m.role === "voter" && m.health === "healthy" && m.id !== effect.member
@@ -128,6 +131,15 @@ const idOf = (seen: Observation, node: string): string => {
   return disk === undefined || typeof disk === "string" ? futureId(node) : disk.memberId;
 };
 
+/** The data of this member is gone, so it no longer differs from any other. */
+function withoutCopy(seen: Observation, id: string): Observation {
+  const { divergence: before, ...rest } = seen;
+  if (before === undefined) return seen;
+  const divergence = amongMembers(before, seen.members.filter((m) => m.id !== id));
+  const members = seen.members.map(({ diverged, ...m }) => diverged && m.id !== id ? { ...m, diverged } : m);
+  return { ...rest, members, ...(divergence === undefined ? {} : { divergence }) };
+}
+
 /** A cluster of one voter that does not run yet; of the record of those that were given up nothing is left. */
 function succeeded(seen: Observation, node: string, former: readonly string[]): Observation {
   const identity = { clusterId: FUTURE_CLUSTER, memberId: futureId(node) };
@@ -179,7 +191,7 @@ const stopped = (f: NodeFacts): NodeFacts => ({
   process: "no",
   fenced: "yes",
   view: undefined,
-  unit: { ...f.unit, active: "inactive", enabled: "disabled" },
+  unit: { ...f.unit, active: "inactive", enabled: "disabled", ...(f.unit.dependents && { dependents: [] }) },
 });
 const down = (m: Member): Member => ({ ...m, health: "unhealthy" });
 const newLearner = (node: string): Member => ({
@@ -217,7 +229,7 @@ const withMember = (
 ): Observation => recount({ ...seen, members: seen.members.map((m) => m.id === id ? change(m) : m) });
 
 /** Counts the voters again. */
-export function recount(seen: Observation): Observation {
-  const voters = seen.members.filter((m) => m.role === "voter");
-  return { ...seen, quorum: quorumOf(voters.length, voters.filter((m) => m.health === "healthy").length) };
-}
+export const recount = (seen: Observation): Observation => ({
+  ...seen,
+  quorum: quorumOver(seen.members, seen.blocked),
+});

@@ -98,8 +98,8 @@ function trace(
   }
   // Data under an intent is that of our own unfinished bootstrap, if that node was marked before its start.
   if (
-    (f.data.state === "present" || f.data.state === "blank") &&
-    (f.intent === "none" || typeof f.started === "string")
+    f.data.state === "damaged" || (f.data.state === "present" || f.data.state === "blank") &&
+      (f.intent === "none" || typeof f.started === "string")
   ) {
     const { identity } = f.data;
     const [member, cluster] = typeof identity === "string" ? [] : [identity.memberId, identity.clusterId];

@@ -96,7 +96,7 @@ function against(f: NodeFacts, clusterId: string): readonly Refusal[] {
     )];
   }
   if (
-    (state === "present" || state === "blank") &&
+    (state === "present" || state === "blank" || state === "damaged") &&
     (typeof identity === "string" || identity.clusterId === clusterId)
   ) {
     return [refusal(

@@ -29,10 +29,10 @@ export function listsDiffer(truths: readonly (readonly [string, ServiceView])[])
   if (first === undefined || other === undefined) return [];
   return [{
     rule: "S2",
-    evidence: `${first[0]} and ${
-      other[0]
-    } report different member lists: somebody is changing the members now`,
-    unblock: "nothing to do: the next run looks again",
+    evidence: `${first[0]} and ${other[0]} report different member lists`,
+    unblock:
+      "if somebody is changing the members, wait for the next run; otherwise compare the lists that the two " +
+      "members are configured with",
     reason: { kind: "listsDiffer", nodes: [first[0], other[0]] },
   }];
 }

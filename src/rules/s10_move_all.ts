@@ -17,5 +17,6 @@ export function keepsNobody(target: Target, seen: Observation): Refusal | undefi
     evidence: `the config keeps none of the recorded members (${recorded.map(memberText).join(", ")})`,
     unblock: "check that this is the right config; to replace every member, set policy.moveAll: true",
     reason: { kind: "keepsNobody", members: recorded.map((m) => m.id) },
+    remedies: [{ do: "set", key: "policy.moveAll", value: true }],
   };
 }

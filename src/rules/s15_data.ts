@@ -6,9 +6,12 @@
  * A member that has lost its log, or one of its two disks (`blank`), is different: nothing could start from what is left. So
  * this may be set aside while the others hold the quorum, although the member stays.
  *
+ * So is a member that is rebuilt. It is stopped first. Then a majority of the voters, without it, must each serve a
+ * linearizable read: each of them has applied every acknowledged write, so its copy is not needed.
+ *
  * @module
  */
-import { formerClusters, type Observation } from "../model/observation.ts";
+import { formerClusters, memberText, type Observation, voters } from "../model/observation.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 
@@ -26,7 +29,11 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
     return refuse(
       { kind: "unreadable", node, what: "data" },
       `the data directory of ${node} could not be read${data?.why ? `: ${data.why}` : ""}`,
-      `make ${node} reachable and its data directory readable`,
+      data?.unreadable
+        ? `make the files readable; or, if nobody needs them, move them out of ${data.place?.dataPath} on ${node}`
+        : facts?.reached
+        ? `mount the data disk of ${node}, or correct the data directory in the options`
+        : `make ${node} reachable`,
     );
   }
   if (data.state === "empty" || data.state === "pristine") return undefined;
@@ -40,7 +47,7 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
   if (typeof data.identity === "string") {
     return refuse(
       { kind: "unreadable", node, what: "owner" },
-      `${node} holds data, and its member id cannot be read`,
+      `${node} holds ${data.state === "damaged" ? "damaged " : ""}data, and its member id cannot be read`,
       `look at that data; if nobody needs it, move it out of the data directory`,
     );
   }
@@ -72,4 +79,36 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
     );
   }
   return undefined;
+}
+
+/** Judges whether the data of a current member, which is stopped, may be set aside so that the member gets a new copy. */
+export function othersHoldAll(seen: Observation, node: string, member: string): Refusal | undefined {
+  const facts = seen.nodes[node];
+  const { state, identity, unreadable } = facts?.data ?? {};
+  if (facts?.process !== "no" || (state === "unknown" && !unreadable)) return notACurrentMember(seen, node);
+  if (
+    typeof identity === "object" && (identity.memberId !== member || identity.clusterId !== seen.clusterId)
+  ) {
+    return {
+      rule: "S15",
+      evidence:
+        `${node} holds the data of member ${identity.memberId} of cluster ${identity.clusterId}, not of member ${member}`,
+      unblock:
+        `mount the right disk on ${node}; or, if nobody needs that data, move it out of the data directory`,
+      reason: { kind: "wrongData", node, member, holds: identity.memberId },
+    };
+  }
+  const others = voters(seen).filter((m) => m.id !== member);
+  const healthy = seen.state === "held" ? others.filter((m) => m.health === "healthy") : [];
+  if (healthy.length >= seen.quorum.needed) return undefined;
+  const missing = others.filter((m) => !healthy.includes(m)).map(memberText);
+  return {
+    rule: "S15",
+    evidence:
+      `the other members do not hold the quorum without ${node}, so its data may have writes that they lack`,
+    unblock: missing.length > 0
+      ? `first repair ${missing.join(", ")}`
+      : "first add members: this needs at least three voters",
+    reason: { kind: "lastCopy", node, member },
+  };
 }

@@ -19,5 +19,6 @@ export function cannotFence(member: Member, removeUnfenced: boolean): Refusal | 
       "of the config, so nobody can stop it from coming back",
     unblock: "add its host under `nodes:` (not to `members:`), or set policy.removeUnfenced: true",
     reason: { kind: "cannotFence", member: member.id },
+    remedies: [{ do: "set", key: "policy.removeUnfenced", value: true }],
   };
 }

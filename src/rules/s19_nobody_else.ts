@@ -13,6 +13,7 @@ import { formerClusters, type Observation, type Target } from "../model/observat
 import type { Reason } from "../model/reason.ts";
 import type { Refusal, RuleName } from "../model/refusal.ts";
 import type { Surveyed } from "../playbook/plugin.ts";
+import { hasFailed } from "./s19_can_run.ts";
 import { serves } from "./s02_truth.ts";
 
 export const s19 = (
@@ -90,14 +91,29 @@ export function unaccounted(
     )
   );
   const strangers = voters.filter((name) => !known.has(name) && !gone.includes(name)).map((name) =>
-    s19(
-      { kind: "notInConfig", node: name },
-      `${name} was a voter and is not under \`nodes:\`, so nobody can fence it`,
-      `add ${name} under nodes: again; or, if it is gone for good with its disk, add --gone ${name}`,
+    orGone(
+      name,
+      s19(
+        { kind: "notInConfig", node: name },
+        `${name} was a voter and is not under \`nodes:\`, so nobody can fence it`,
+        `add ${name} under nodes: again; or, if it is gone for good with its disk, add --gone ${name}`,
+      ),
     )
   );
-  return [...wrong, ...strangers, ...target.nodes.flatMap((n) => accounted(n, seen, surveyed, gone, logs))];
+  const hosts = target.nodes.flatMap((n) =>
+    accounted(n, seen, surveyed, gone, logs).map((r) =>
+      r.reason?.kind === "unreachable" || (r.reason?.kind === "unreadable" && r.reason.what === "data")
+        ? orGone(n.name, r)
+        : r
+    )
+  );
+  return [...wrong, ...strangers, ...hosts];
 }
+
+const orGone = (node: string, r: Refusal): Refusal => ({
+  ...r,
+  remedies: [{ do: "again", args: ["--gone", node] }],
+});
 
 function accounted(
   n: HostNode,
@@ -137,7 +153,7 @@ function accounted(
   }
   const readable = holdsLog(f, surveyed[n.name]);
   if (isGone) {
-    return readable || f.process !== "no"
+    return readable || (f.process !== "no" && !hasFailed(f))
       ? [
         s19(
           { kind: "notGone", node: n.name },

@@ -16,14 +16,14 @@
  * @module
  */
 import type { HostNode, NodeFacts, RecordedMember } from "../model/node.ts";
-import { formerClusters, type Observation, type Target } from "../model/observation.ts";
-import { quorumOf } from "../model/quorum.ts";
+import { formerClusters, type Member, type Observation, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Surveyed } from "../playbook/plugin.ts";
 import type { SnapshotSight } from "../playbook/snapshot.ts";
 import { full, heldByPerson, unfit } from "./node_fit.ts";
 import { namesake } from "./s03_namesake.ts";
-import { holdsSomething, s19, servesNow, unaccounted, voterLists, votersOf } from "./s19_nobody_else.ts";
+import { enoughLeft } from "./s19_enough.ts";
+import { holdsSomething, s19, servesNow, unaccounted, votersOf } from "./s19_nobody_else.ts";
 import { type Known, type Later, mayBeReplaced, type Survivor, survivorsOf } from "./s19_survivors.ts";
 
 /** What a person asks for. */
@@ -51,6 +51,8 @@ export interface FromDisk extends Begun {
   readonly survivors: readonly Survivor[];
   /** Voters of the lost cluster, as latches or a member's own list tell. */
   readonly voters: readonly string[];
+  /** Nodes whose data is damaged. It may have writes that no usable disk has. */
+  readonly damaged?: readonly string[];
   /** What was written to that one is lost. */
   readonly later?: Later;
 }
@@ -83,40 +85,45 @@ export function clustersSeen(seen: Observation, but?: string): readonly string[]
 }
 
 /**
- * Enough members for a quorum have their own data. By the longest list of voters that is proof; by a shorter one, which may
- * be of a time before the cluster grew, it is until all of them have been seen to run and to find no leader.
+ * Without a quorum the latches name the voters, but an operator may have changed the members since they were written. The list
+ * in the newest data is at least as new.
  */
-function enoughLeft(seen: Observation, survivors: readonly Survivor[]): Refusal | undefined {
-  // What counts as blank is not started as it is.
-  const names = survivors.map((s) => s.node.name).filter((name) =>
-    seen.nodes[name]?.data.state === "present"
-  );
-  const lists = voterLists(seen);
-  const widest = votersOf(seen);
-  const found = [widest, ...lists].find((voters) => {
-    const holders = voters.filter((v) => names.includes(v));
-    const enough = voters.length > 0 && holders.length >= quorumOf(voters.length, 0).needed;
-    const allRun = holders.every((h) => seen.nodes[h]?.process === "yes");
-    return enough && (voters.length === widest.length || !allRun);
-  });
-  if (found === undefined) return undefined;
-  const holders = found.filter((v) => names.includes(v));
-  return s19(
-    { kind: "enoughData", nodes: holders, voters: found.length },
-    `${holders.length} of ${found.length} voters have their own data (${holders.join(", ")}), and ` +
-      `${quorumOf(found.length, 0).needed} are enough: nothing has to be given up`,
-    "`quorate apply` starts them, or says why it cannot; if they run and find no leader, look at the network " +
-      "between them",
-  );
+function withStoredMembers(
+  target: Target,
+  seen: Observation,
+  surveyed: Readonly<Record<string, Surveyed>>,
+  known: Known | undefined,
+): Observation {
+  const [best] = survivorsOf(target, seen, surveyed, known).current;
+  const stored = best === undefined ? undefined : surveyed[best.node.name]?.members;
+  if (seen.members.length > 0 || stored === undefined) return seen;
+  const nodeOf = ({ id, name }: RecordedMember): string | undefined =>
+    Object.values(seen.nodes).find((f) =>
+      [f.data.identity, f.latch].some((i) => typeof i !== "string" && i.memberId === id)
+    )?.node ?? target.nodes.find((n) => n.name === name)?.name;
+  const members = stored.map((m): Member => ({
+    ...m,
+    name: m.name === "" ? m.id : m.name,
+    node: nodeOf(m),
+    leader: false,
+    health: "unknown",
+    caughtUp: "no",
+    version: undefined,
+  }));
+  // A silent node does not say which member it holds. The latches name such nodes, so they count unless the list is longer.
+  const isUnclear = members.some((m) => m.node === undefined) && members.length <= votersOf(seen).length &&
+    Object.values(seen.nodes).some((f) => !f.reached);
+  return isUnclear ? seen : { ...seen, members };
 }
 
 /** Judges one look: what to do, or why not. Pure. */
 export function judgeRecovery(
   target: Target,
-  seen: Observation,
+  observed: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
   wishes: Wishes,
 ): Recovery | readonly Refusal[] {
+  const seen = withStoredMembers(target, observed, surveyed, wishes.known);
   const serving = servesNow(seen, wishes.known?.former);
   if (serving !== undefined) return [serving];
   if (seen.conflicts.length > 0) return seen.conflicts;
@@ -130,7 +137,7 @@ export function judgeRecovery(
   const begun = decided(target, seen, surveyed);
   if (begun !== undefined) return { ...begun, others: othersOf(target, seen, begun.node), gone: wishes.gone };
   const { current, replaced } = survivorsOf(target, seen, surveyed, wishes.known);
-  const enough = enoughLeft(seen, current);
+  const enough = enoughLeft(seen, current, wishes.from !== undefined, wishes.known?.attempts);
   if (enough !== undefined) return [enough];
   const [best] = current;
   if (best === undefined && (replaced.length === 0 || wishes.from === undefined)) return [noData(replaced)];
@@ -140,10 +147,11 @@ export function judgeRecovery(
     const names = survivors.map((s) => s.node.name).join(", ");
     return [s19(
       { kind: "noData", node: wishes.from },
-      `${wishes.from} holds no data of the service`,
+      `${wishes.from} holds no usable data of the service`,
       `use one of ${names}`,
     )];
   }
+  const damaged = Object.values(seen.nodes).filter((f) => f.data.state === "damaged").map((f) => f.node);
   const isOlder = best === undefined;
   const later = isOlder ? { is: "certain" } as const : mayBeReplaced(seen, from);
   // The successor's host may come back some day.
@@ -158,6 +166,7 @@ export function judgeRecovery(
     gone: wishes.gone,
     voters: [...votersOf(seen)].sort(),
     former: [...new Set([successor, clustersSeen(seen)].flat())],
+    ...(damaged.length === 0 ? {} : { damaged }),
     ...(later === undefined ? {} : { later }),
   };
 }
@@ -175,7 +184,7 @@ function noData(replaced: readonly Survivor[]): Refusal {
   return best === undefined
     ? s19(
       { kind: "noData" },
-      "no readable disk holds data of the service",
+      "no disk holds usable data of the service",
       `bring a host back with its data, or ${snapshot}`,
     )
     : s19(
@@ -276,6 +285,8 @@ export function judgeRestore(
     ? "pristine"
     : typeof data?.identity === "object"
     ? data.identity.memberId
+    : data?.state === "damaged"
+    ? "unknown"
     : undefined;
   const begun = decided(target, seen, surveyed);
   return {

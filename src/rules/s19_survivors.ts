@@ -20,7 +20,7 @@ export interface Survivor {
 export type Later = { readonly is: "certain" } | { readonly is: "possible"; readonly on: string };
 
 /** What this manager remembers of the service: the hosts that would tell may be gone. */
-export type Known = Pick<Memory, "clusterId" | "former">;
+export type Known = Partial<Pick<Memory, "clusterId" | "former" | "attempts">>;
 
 export interface Survivors {
   /** Disks with data of the lost cluster, the most advanced first. */
@@ -33,7 +33,7 @@ export function survivorsOf(
   target: Target,
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
-  { former = [] }: Partial<Known> = {},
+  { former = [] }: Known = {},
 ): Survivors {
   const given = new Set([...formerClusters(seen.nodes), ...former]);
   const all = target.nodes.flatMap((node): readonly Survivor[] => {

@@ -15,6 +15,7 @@ export const paused = (target: Target): Refusal | undefined =>
       evidence: `${target.service} differs from the config, and is paused (policy.paused: true)`,
       unblock: "to allow changes again, set paused: false",
       reason: { kind: "paused" },
+      remedies: [{ do: "set", key: "policy.paused", value: false }],
     }
     : undefined;
 

@@ -7,11 +7,18 @@
 import { memberOn, type Observation, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { unfit } from "./node_fit.ts";
+import { diverged } from "./s27_diverged.ts";
 
 /** What a person should know of first. */
 export const standing = (seen: Observation): readonly Refusal[] => [
-  ...refusesWrites(seen),
+  ...alarms(seen),
   ...unmanageable(seen),
+];
+
+/** Problems of the data that last until an operator acts. */
+export const alarms = (seen: Observation): readonly Refusal[] => [
+  ...refusesWrites(seen),
+  ...[diverged(seen)].filter((r) => r !== undefined),
 ];
 
 /**
@@ -21,10 +28,10 @@ export const standing = (seen: Observation): readonly Refusal[] => [
 export function refusesWrites(seen: Observation): readonly Refusal[] {
   const nodes = Object.values(seen.nodes);
   const current = nodes.filter((f) => f.view?.linearizable === "yes");
-  const alarms = (current.length > 0 ? current : nodes).flatMap(({ notices }) =>
+  const raised = (current.length > 0 ? current : nodes).flatMap(({ notices }) =>
     notices.flatMap(({ text, alarm }) => alarm === undefined ? [] : [{ text, ...alarm }])
   );
-  return [...new Map(alarms.toReversed().map((a) => [a.name, a])).values()].map((a) => ({
+  return [...new Map(raised.toReversed().map((a) => [a.name, a])).values()].map((a) => ({
     rule: "alarm",
     evidence: a.text,
     unblock: a.unblock,

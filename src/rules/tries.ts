@@ -16,9 +16,7 @@ const named = (key: string): string => key.replace(":", " of ");
  */
 const whenAgain = (key: string): string =>
   key.startsWith("repairCrashed:")
-    ? `correct what they name, and start the service there by hand; if it cannot use its data any more, remove ${
-      key.slice("repairCrashed:".length)
-    } from \`members:\`, apply, and add it again`
+    ? "correct what they name, and start the service there by hand"
     : /^(up|down)grade:/.test(key)
     ? "Quorate tries again once `version:` names another version, or after one `quorate apply` without `version:`"
     : "Quorate tries again once the member has been healthy, or when you delete the entry from the state directory";

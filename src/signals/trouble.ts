@@ -45,7 +45,7 @@ export function troublesOf(account: Account): readonly Trouble[] {
     ? asking
     : [];
   const standing = (seen?.troubles ?? []).map((r) =>
-    of("refusal", aboutOf(r), r, r.reason?.kind !== "refusesWrites")
+    of("refusal", aboutOf(r), r, r.reason?.kind !== "refusesWrites" && r.reason?.kind !== "diverged")
   );
   const known = new Set(found.map((t) => t.fingerprint));
   return end === undefined ? [] : [...found, ...standing.filter((t) => !known.has(t.fingerprint))];

@@ -156,6 +156,8 @@ export class Run {
     return {
       check: (_service, node) => this.move(this.#check(node)),
       survey: (_service, node, silent) => this.move(this.#survey(node, silent)),
+      fingerprints: () => Promise.resolve([{ at: "any index", is: "the same data" }]),
+      paths: () => Promise.resolve({ blocked: [], untested: [], outside: [] }),
       late: (tookMs) => world.time.sleep(Math.max(300, tookMs / 2)),
       peers: (_service, members, from) =>
         this.move((async () => {

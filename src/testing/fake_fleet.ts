@@ -346,6 +346,8 @@ export class FakeFleet {
             Object.fromEntries(members.map((m) => [m.id, known(this.#held && this.#serves(m))])),
           ),
         survey: () => Promise.resolve(undefined),
+        fingerprints: () => Promise.resolve([]),
+        paths: () => Promise.resolve({ blocked: [], untested: [], outside: [] }),
       },
       fleet: {
         run: (node) => Promise.resolve(this.#execute(node, undefined)),

@@ -108,8 +108,8 @@ const zookeeperBugs: readonly Mutant[] = [
       emptyOnesVote,
       edit(
         "src/classify/unformed.ts",
-        '  if (f.data.state !== "present") {',
-        '  if (f.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  if (f.data.state !== "present") {',
+        "  const why = cannotRun(i.seen, n);",
+        '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(i.seen, n);',
       ),
       zkPlaybook(
         '    ...f.nodes.map((n) => startAgain(n, scene(f))),\n    step("wait-quorum"',
@@ -279,8 +279,8 @@ export const cephMutants: readonly SeededMutant[] = [
     edits: [
       edit(
         "src/classify/unformed.ts",
-        '  if (f.data.state !== "present") {',
-        '  if (f.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  if (f.data.state !== "present") {',
+        "  const why = cannotRun(i.seen, n);",
+        '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(i.seen, n);',
       ),
       cephPlaybook(
         "  restart: (f) => [\n",

@@ -311,8 +311,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     changing,
     edit(
       "src/rules/effects.ts",
-      "      return notACurrentMember(seen, effect.node);",
-      '      return seen.state === "held" ? undefined : notACurrentMember(seen, effect.node);',
+      ": notACurrentMember(seen, effect.node);",
+      ': seen.state === "held" ? undefined : notACurrentMember(seen, effect.node);',
     ),
     playbook(
       "      startFormer(f.node, s),\n",
@@ -334,7 +334,10 @@ export const ruleMutants: readonly RuleMutant[] = [
       'if (e.does === "succeeds" && !earlier',
     ),
     rules("s15_data")('if (facts.process !== "no") {', 'if (facts.process === "unknown") {'),
-    shared("    fence(at, k),\n    setAside(at, m.id, k),", "    setAside(at, m.id, k),\n    fence(at, k),"),
+    shared(
+      "    fenceForGood(at, seen, k),\n    setAside(at, m.id, k),",
+      "    setAside(at, m.id, k),\n    fenceForGood(at, seen, k),",
+    ),
     shared(
       "sh`quorate_set_aside ${k.dataDir} ${whose} ${k.diskId} ${k.unit} ${k.process} && quorate_unmark",
       "sh`mv ${k.dataDir} ${k.dataDir}.old && quorate_unmark",
@@ -348,7 +351,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S17",
     "who was removed is not put away",
     ["test/golden/plan_test.ts", ...engine],
-    shared("    fence(at, k),\n    setAside(at, m.id, k),", ""),
+    shared("    fenceForGood(at, seen, k),\n    setAside(at, m.id, k),", ""),
     edit("src/classify/classify.ts", "        ...findRetirees(i),\n", ""),
   ),
   beyond(

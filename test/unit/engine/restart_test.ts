@@ -33,7 +33,7 @@ Deno.test("members that were started and have ended again are a lost quorum, not
   };
   await ends(w, "quorumLost", 0);
   const [refusal] = lost(w);
-  assert.match(refusal?.evidence ?? "", /1 of 3 members can run.* n3 was started and has ended again/);
+  assert.match(refusal?.evidence ?? "", /1 of 3 members can run.* n3 was started and has exited again/);
   assert.deepEqual(refusal?.reason, { kind: "quorumLost", missing: ["n2", "n3"], needed: 2, voters: 3 });
 });
 

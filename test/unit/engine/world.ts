@@ -132,6 +132,8 @@ export class World {
         },
         late: () => new Promise(() => {}),
         survey: () => Promise.resolve(undefined),
+        fingerprints: () => Promise.resolve([]),
+        paths: () => Promise.resolve({ blocked: [], untested: [], outside: [] }),
         peers: (_service, members) =>
           Promise.resolve(Object.fromEntries(members.map((m) => [m.id, this.#serves(m) ? "yes" : "no"]))),
       },

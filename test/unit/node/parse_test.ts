@@ -226,3 +226,25 @@ Deno.test("a login without root rights is told as that, and its disk is not call
   assert.deepEqual([facts.notRoot, facts.disk?.readOnly], [true, false]);
   assert.equal(read({}).notRoot, undefined);
 });
+
+Deno.test("data is damaged only by the service's own error, and only while no process runs", () => {
+  const fatalLine = (log: string) =>
+    log.includes("crc") ? { line: `wal: ${"x".repeat(900)} crc mismatch`, damaged: true } : undefined;
+  const facts = (asks: Asks, seen: Partial<Sight> = { disk: identity }) =>
+    readCheck(bytes(document({ ...healthy, ...asks })), { ...base, fatalLine, read: () => sight(seen) }, n1, {
+      sentMs: 0,
+      receivedMs: 0,
+    });
+  const crc = { "last-log": answered("crc\n") };
+  assert.equal(facts(crc).data.state, "damaged");
+  assert.match(facts(crc).lastError ?? "", /^wal: x+ … x+ crc mismatch$/);
+  assert.ok((facts(crc).lastError ?? "").length <= 240);
+  assert.equal(facts({ ...crc, pids: answered("7\n") }).data.state, "present");
+  assert.equal(facts(crc, { disk: "none" }).data.state, "empty");
+  const other = facts({ "last-log": answered("starting\npermission denied\n") });
+  assert.deepEqual([other.data.state, other.lastError], ["present", "permission denied"]);
+  // Data that no longer names its owner belongs to the latched member, but only on the latched disk.
+  const mute = { disk: "unknown", damage: "bad table" } as const;
+  assert.deepEqual(facts({ latch: latch("/data", "f1") }, mute).data.identity, identity);
+  assert.equal(facts({ latch: latch("/data", "f2") }, mute).data.identity, "unknown");
+});

@@ -74,7 +74,7 @@ Deno.test("a member that hangs is named first: its data is there, and a restart 
 Deno.test("where too many disks are gone, nobody is told to bring them back", () =>
   assert.equal(
     told("n1 n2 n3", (v) => ({ n1: stopped("n1", v), n2: wiped("n2", v), n3: wiped("n3", v) })),
-    "too many disks are gone: to start again with the data that is left, see `quorate recover kv --dry-run`",
+    "too many disks are gone or damaged: to start again with the data that is left, see `quorate recover kv --dry-run`",
   ));
 
 Deno.test("a member that a person has stopped comes back once its unit may run", () => {
@@ -88,7 +88,7 @@ Deno.test("a member that a person has stopped comes back once its unit may run",
   );
 });
 
-Deno.test("nobody is sent to recover while enough members can run: they may be electing a leader", () => {
+Deno.test("while enough members run, the advice is the network first, and recover only as the last resort", () => {
   const nodes = (voters: string) => {
     const runs: Partial<NodeFacts> = {
       process: "yes",
@@ -100,5 +100,8 @@ Deno.test("nobody is sent to recover while enough members can run: they may be e
       n3: wiped("n3", voters),
     };
   };
-  assert.doesNotMatch(told("n1 n2 n3", nodes), /recover|disks are gone/);
+  assert.match(
+    told("n1 n2 n3", nodes),
+    /^the members run.* network .* If they cannot form a quorum again, see `quorate recover/,
+  );
 });

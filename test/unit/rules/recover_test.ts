@@ -401,3 +401,77 @@ Deno.test("a snapshot of other hosts is told; one that does not tell is taken", 
   assert.match(fitsHere({ ...sight, members: [recorded("a9", "n9")] }, t, claims) ?? "", /10\.0\.0\.9/);
   assert.equal(host("n9").address, "10.0.0.9");
 });
+
+const three = { n1: at(2n, 9n), n2: at(2n, 9n), n3: at(2n, 9n) };
+const idle = (node: string): Partial<NodeFacts> => ({
+  ...stopped(node),
+  unit: {
+    load: "loaded",
+    active: "inactive",
+    enabled: "enabled",
+    restarts: 0,
+    result: "success",
+    mainPid: undefined,
+  },
+});
+const allStopped = { n1: idle("n1"), n2: idle("n2"), n3: idle("n3") };
+const failed = (node: string): Partial<NodeFacts> => ({
+  ...stopped(node),
+  unit: {
+    load: "loaded",
+    active: "failed",
+    enabled: "enabled",
+    restarts: 0,
+    result: "exit-code",
+    mainPid: undefined,
+  },
+});
+const runs = (node: string): Partial<NodeFacts> => ({ ...stopped(node), process: "yes" });
+const remedies = (one: Case) => {
+  const found = judged(one);
+  return "kind" in found
+    ? []
+    : found.flatMap((r) => r.remedies ?? []).map((r) => "args" in r ? r.args.join(" ") : r.do);
+};
+
+Deno.test("members with damaged data cannot form a quorum, so the intact disk is used", () => {
+  const damaged = (node: string): Partial<NodeFacts> => ({
+    ...failed(node),
+    data: { state: "damaged", identity: id(node), place, why: "crc mismatch" },
+  });
+  const nodes = { n2: damaged("n2"), n3: damaged("n3") };
+  assert.equal(text({ nodes, logs: { ...three, n2: at(2n, 12n) }, gone: "" }), "disk n1 fences n2,n3");
+});
+
+Deno.test("members that failed to start at addresses that their hosts no longer have cannot form a quorum", () => {
+  const moved = (facts: typeof failed) =>
+    Object.fromEntries(["n1", "n2", "n3"].map((n) => [n, { ...facts(n), staleAddress: "10.9.9.9" }]));
+  assert.equal(text({ nodes: moved(failed), logs: three, gone: "" }), "disk n1 fences n2,n3");
+  assert.equal(text({ nodes: moved(runs), logs: three, gone: "" }), "disk n1 fences n2,n3");
+  assert.deepEqual(remedies({ nodes: moved(idle), logs: three, gone: "" }), ["apply kv"]);
+});
+
+Deno.test("--from overrules that enough data is left, unless apply still has members to start", () => {
+  assert.deepEqual(remedies({ nodes: allStopped, logs: three, gone: "", from: "n1" }), ["apply kv"]);
+  const known = { attempts: { "restart:n1,n2,n3": { count: 1, lastMs: 0 } } };
+  for (
+    const nodes of [{ n1: runs("n1"), n2: runs("n2"), n3: runs("n3") }, {
+      n2: failed("n2"),
+      n3: failed("n3"),
+    }]
+  ) {
+    const one = { nodes, logs: { ...three, n2: at(2n, 10n) }, gone: "", known };
+    assert.deepEqual(remedies(one), ["recover kv --from n2 --dry-run"]);
+    assert.equal(text({ ...one, from: "n2" }), "disk n2 fences n1,n3");
+  }
+});
+
+Deno.test("the member list in the newest data counts, where an operator has added members since the last run", () => {
+  const members = ["n1", "n2", "n3", "x4", "x5"].map((n) => recorded(`a${n.slice(1)}`, n));
+  const one = {
+    nodes: { n1: runs("n1"), n2: runs("n2") },
+    logs: { n1: { ...at(2n, 9n), members }, n2: at(2n, 9n) },
+  };
+  assert.deepEqual(remedies({ ...one, gone: "n3" }), ["--gone x4", "--gone x5"]);
+  assert.equal(text({ ...one, gone: "n3 x4 x5" }), "disk n1 fences n2");
+});

@@ -1,0 +1,70 @@
+/**
+ * `rebuild`: a member gives up its data and gets a new copy from the others. Quorate does that automatically for data that the
+ * service's own error proves to be damaged, and for any other data at an operator's request.
+ *
+ * @module
+ */
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import { type Member, memberOn } from "../model/observation.ts";
+import { plain, type Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
+import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
+import { triedEnough } from "../rules/tries.ts";
+import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
+
+/** The repair of a member whose data is damaged. Without proof that the data is this member's, an operator decides. */
+export function damaged(i: Input, member: Member, node: HostNode, f: NodeFacts): Finding {
+  const { identity, why } = f.data;
+  const isOwn = typeof identity !== "string" && identity.memberId === member.id;
+  const stop = isOwn
+    ? triedEnough(i.memory, `rebuild:${node.name}`, i.target.policy.repairTries, i.wallMs)
+    : undefined;
+  if (isOwn && stop === undefined) return change({ case: "rebuild", member, node });
+  if (stop?.actionable === false) return refusal(stop);
+  return refusal(orRebuild(i, node, {
+    rule: "S15",
+    evidence: `the data on ${node.name} is damaged, and ${
+      stop?.evidence ?? `nothing proves that it belongs to member ${member.id}`
+    }: ${why}`,
+    unblock: `check that the right disk is mounted on ${node.name}`,
+    reason: { kind: "dataDamaged", node: node.name },
+  }));
+}
+
+/** Adds the command that rebuilds the member to the advice of a refusal. */
+export const orRebuild = ({ target }: Input, node: HostNode, r: Refusal): Refusal => ({
+  ...r,
+  unblock:
+    `${r.unblock}; if the data is unusable, run \`quorate rebuild ${target.service} ${node.name}\`, which ` +
+    "renames it and copies the data of the other members",
+  remedies: [...r.remedies ?? [], quorate("rebuild", target.service, node.name)],
+});
+
+/** What `quorate rebuild` comes to while the quorum is held; undefined if there is no data to set aside. */
+export function requestedRebuild(i: Input): Finding | undefined {
+  const node = hostNode(i, i.rebuild);
+  const f = node === undefined ? undefined : i.seen.nodes[node.name];
+  if (node === undefined || f === undefined) return undefined;
+  const member = memberOn(i.seen, node.name);
+  const not = unfit(node, f) ?? heldByPerson(node, f, "masked") ?? full(node, f);
+  if (not !== undefined) return refusal(not);
+  const isWiped = f.process === "no" && (f.data.state === "empty" || f.data.state === "blank");
+  if (isWiped && isDesired(i, node.name)) return undefined;
+  if (member === undefined || !isDesired(i, node.name) || member.role === "observer") {
+    return refusal({
+      rule: "S15",
+      evidence: member === undefined
+        ? `${node.name} is not a member, so there is nothing to rebuild`
+        : `${node.name} is not under \`members:\`, so it would not join again`,
+      unblock: "run `quorate plan` to see what is pending",
+      reason: { kind: member === undefined ? "notRecorded" : "notDesired", node: node.name },
+    });
+  }
+  // A learner has no vote and no data that counts: it is removed, and joins again.
+  if (member.role === "learner") return change({ case: "remove", member, node });
+  // A member that still works gives up its data only if the plugin would let it join again.
+  const rejoin = member.health === "healthy"
+    ? i.judge.forbids({ case: "repairWiped", member, node }, i.seen)
+    : undefined;
+  return rejoin === undefined ? change({ case: "rebuild", member, node }) : refusal(plain(rejoin));
+}

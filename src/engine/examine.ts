@@ -1,0 +1,73 @@
+/**
+ * Checks a service without locks or changes: what `plan`, `status` and `hosts` start from.
+ *
+ * @module
+ */
+import { classify } from "../classify/classify.ts";
+import type { Input } from "../classify/input.ts";
+import type { BlockedPath } from "../model/network.ts";
+import { memberOn, type Memory, type Observation, voters } from "../model/observation.ts";
+import type { Looked } from "../model/plan.ts";
+import { needsComparison } from "../rules/s27_diverged.ts";
+import { joinersOf } from "../rules/s28_network.ts";
+import { answerOn } from "./answer.ts";
+import { checkNetwork, compareData, isInDoubt, together } from "./inspection.ts";
+import type { ServiceRun } from "./outside.ts";
+import { Unable } from "./says_no.ts";
+import { viewOf } from "./view.ts";
+
+/** What classify is asked. */
+export const inputOf = (
+  { service, target, outside, rebuild }: ServiceRun,
+  seen: Observation,
+  memory: Memory,
+  patient: boolean,
+  removals = { done: 0, votersAtStart: voters(seen).length },
+): Input => ({
+  target,
+  seen,
+  memory,
+  judge: service,
+  wallMs: outside.clock.wall(),
+  token: outside.token(),
+  removals,
+  patient,
+  rebuild,
+});
+
+/** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
+export async function lookAt(run: ServiceRun): Promise<Looked> {
+  const view = viewOf(run, answerOn(run));
+  const [checked, memory] = await Promise.all([view.observe(), run.outside.store.readMemory()]);
+  const wallMs = run.outside.clock.wall();
+  const first = classify(inputOf(run, checked, memory, false));
+  const change = first.kind === "change" ? first.change : undefined;
+  const joiners = change === undefined ? [] : joinersOf(change);
+  const comparing = isInDoubt(checked, memory) || (change !== undefined && needsComparison(change));
+  const [data, network] = await Promise.all([
+    comparing ? compareData(run, view, checked) : {},
+    checked.state === "held" || joiners.length > 0 ? checkNetwork(run, checked, joiners, false) : undefined,
+  ]);
+  const found = together(data, network ?? {});
+  if (Object.keys(found).length === 0 && network?.refusal === undefined) {
+    return { seen: checked, memory, wallMs, verdict: first };
+  }
+  const seen = view.include(found);
+  const unable = new Unable();
+  if (change !== undefined && network?.refusal !== undefined) {
+    unable.refuse(change, joiners.map((n) => n.name).join(), network.refusal);
+  }
+  const input = inputOf(run, seen, memory, false);
+  return { seen, memory, wallMs, verdict: classify({ ...input, judge: unable.judge(input.judge) }) };
+}
+
+/** One check of all nodes, and the blocked paths between the voters and the desired nodes that have not joined yet. */
+export async function lookAtHosts(
+  run: ServiceRun,
+): Promise<{ readonly seen: Observation; readonly blocked: readonly BlockedPath[] }> {
+  const seen = await viewOf(run, answerOn(run)).observe();
+  const joiners = run.target.desired.filter((n) =>
+    seen.nodes[n.name]?.reached === true && memberOn(seen, n.name) === undefined
+  );
+  return { seen, blocked: (await checkNetwork(run, seen, joiners, false)).all ?? [] };
+}

@@ -1,0 +1,66 @@
+/**
+ * Compares the fingerprints of the members' data, and finds the members that disagree with the majority (S27).
+ *
+ * @module
+ */
+import type { Fingerprint, RecordedMember } from "./node.ts";
+import type { Divergence } from "./observation.ts";
+import { quorumOf } from "./quorum.ts";
+
+/** Fingerprints by member id. */
+export type Fingerprints = Readonly<Record<string, readonly Fingerprint[]>>;
+
+/**
+ * The difference between the members' data, or undefined if all comparable fingerprints agree. A member is only compared at
+ * points of the history that another member reports too.
+ */
+export function divergenceOf(
+  members: readonly Pick<RecordedMember, "id" | "role">[],
+  fingerprints: Fingerprints,
+): Divergence | undefined {
+  const splits = splitsOf(members, fingerprints);
+  if (splits.length === 0) return undefined;
+  const voters = new Set(members.filter((m) => m.role === "voter").map((m) => m.id));
+  const { needed } = quorumOf(voters.size, 0);
+  const isMajority = (ids: readonly string[]): boolean => ids.filter((id) => voters.has(id)).length >= needed;
+  const decided = splits.filter(({ groups }) => groups.some((g) => isMajority(g.members)));
+  const minority = new Set(
+    decided.flatMap(({ groups }) => groups.filter((g) => !isMajority(g.members)).flatMap((g) => g.members)),
+  );
+  // A difference without a majority is explained if the members that are not in the minority agree.
+  const open = splits.find(({ groups }) =>
+    groups.filter((g) => g.members.some((id) => !minority.has(id))).length > 1
+  );
+  const [shown] = decided;
+  if (open !== undefined) return { ...open, minority: [] };
+  const rest = [...voters].filter((id) => !minority.has(id));
+  return shown && { ...shown, minority: isMajority(rest) ? [...minority] : [] };
+}
+
+/** Each point of the history at which the members report more than one value. */
+function splitsOf(
+  members: readonly Pick<RecordedMember, "id">[],
+  fingerprints: Fingerprints,
+): readonly Omit<Divergence, "minority">[] {
+  const all = members.flatMap(({ id }) => (fingerprints[id] ?? []).map((print) => ({ id, ...print })));
+  return [...Map.groupBy(all, ({ at }) => at)].flatMap(([at, here]) => {
+    const groups = [...Map.groupBy(here, ({ is }) => is)]
+      .map(([is, same]) => ({ is, members: [...new Set(same.map(({ id }) => id))] }))
+      .sort((a, b) => b.members.length - a.members.length);
+    return groups.length > 1 ? [{ at, groups }] : [];
+  });
+}
+
+/** What is left of a difference among these members; undefined once the members that differed have left. */
+export function amongMembers(
+  divergence: Divergence | undefined,
+  members: readonly Pick<RecordedMember, "id">[],
+): Divergence | undefined {
+  if (divergence === undefined) return undefined;
+  const stays = (id: string): boolean => members.some((m) => m.id === id);
+  const groups = divergence.groups.map((g) => ({ ...g, members: g.members.filter(stays) }))
+    .filter((g) => g.members.length > 0);
+  const minority = divergence.minority.filter(stays);
+  const remains = divergence.minority.length > 0 ? minority.length > 0 : groups.length > 1;
+  return remains ? { at: divergence.at, groups, minority } : undefined;
+}

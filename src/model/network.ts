@@ -1,0 +1,65 @@
+/**
+ * Network paths between the nodes of a service, and what they mean for the number of failures that it tolerates.
+ *
+ * @module
+ */
+import type { Member } from "./observation.ts";
+import { type Quorum, quorumOf } from "./quorum.ts";
+
+/** A TCP connection from one node to a port of another. */
+export interface Path {
+  readonly from: string;
+  readonly to: string;
+  readonly address: string;
+  readonly port: number;
+  readonly use: "peer" | "client";
+}
+
+/** A path on which no connection can be opened. */
+export interface BlockedPath extends Path {
+  /** What the attempt ended with, such as `timed out`. */
+  readonly why: string;
+  /** One end is the leader and the other follows it, so they exchange messages over connections in the other direction. */
+  readonly bridged?: true;
+}
+
+/** "n1 cannot reach n4 at 10.0.0.14, peer port 2380 (timed out)". */
+export const pathText = ({ from, to, address, port, use, why }: BlockedPath): string =>
+  `${from} cannot reach ${to} at ${address}, ${use} port ${port} (${why})`;
+
+/** "open TCP port 2380 and 2379 of n4 for n1, n2". */
+export function openPorts(blocked: readonly Path[]): string {
+  const targets = [...Map.groupBy(blocked, (p) => p.to)].map(([to, paths]) => {
+    const [ports, sources] = [new Set(paths.map((p) => p.port)), new Set(paths.map((p) => p.from))];
+    return `TCP port ${[...ports].join(" and ")} of ${to} for ${[...sources].join(", ")}`;
+  });
+  return `open ${targets.join(", and ")}`;
+}
+
+/**
+ * Counts the quorum of these members. With blocked peer ports, only the largest group of healthy voters that all reach each
+ * other is sure to elect a leader after any failure, so the margin is counted from that group. While one voter still reaches a
+ * majority, the quorum is held and the margin is at least 0.
+ */
+export function quorumOver(members: readonly Member[], blocked: readonly BlockedPath[] = []): Quorum {
+  const voters = members.filter((m) => m.role === "voter");
+  const healthy = voters.filter((m) => m.health === "healthy").map((m) => m.node ?? m.id);
+  const quorum = quorumOf(voters.length, healthy.length);
+  const cuts = blocked.filter((p) => p.use === "peer" && healthy.includes(p.from) && healthy.includes(p.to));
+  if (cuts.length === 0) return quorum;
+  const broken = cuts.filter((p) => p.bridged !== true);
+  const canLead = healthy.some((a) => healthy.filter((b) => !isCut(broken, a, b)).length >= quorum.needed);
+  const margin = largestGroup(healthy, cuts) - quorum.needed;
+  return { ...quorum, margin: canLead ? Math.max(0, margin) : margin };
+}
+
+const isCut = (cuts: readonly Path[], a: string, b: string): boolean =>
+  cuts.some(({ from, to }) => (from === a && to === b) || (from === b && to === a));
+
+/** The size of the largest set of these nodes without a cut between any two of them. */
+function largestGroup([first, ...rest]: readonly string[], cuts: readonly Path[]): number {
+  if (first === undefined) return 0;
+  const reached = rest.filter((other) => !isCut(cuts, first, other));
+  const withFirst = 1 + largestGroup(reached, cuts);
+  return reached.length === rest.length ? withFirst : Math.max(withFirst, largestGroup(rest, cuts));
+}

@@ -1,0 +1,69 @@
+/**
+ * S19: `recover` is not needed while the members can form a quorum again. This rule only avoids a needless new cluster. The
+ * safety of a recovery rests on the fences (`s19_nobody_else.ts`), so an operator can overrule it with `--from`, unless `apply`
+ * still has something to try.
+ *
+ * @module
+ */
+import type { Memory, Observation } from "../model/observation.ts";
+import { quorumOf } from "../model/quorum.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
+import { cannotRun, hasFailed, hasMoved } from "./s19_can_run.ts";
+import { s19, voterLists, votersOf } from "./s19_nobody_else.ts";
+import type { Survivor } from "./s19_survivors.ts";
+
+/**
+ * Refuses a recovery while enough members for a quorum have usable data. `survivors`: the most advanced first. `isForced`: the
+ * operator has named a disk. `attempts`: what `apply` has tried without success.
+ */
+export function enoughLeft(
+  seen: Observation,
+  survivors: readonly Survivor[],
+  isForced: boolean,
+  attempts: Memory["attempts"] = {},
+): Refusal | undefined {
+  // Data that counts as blank is not started as it is, and a member at a lost address has been seen not to come back.
+  const usable = survivors.flatMap((s) => seen.nodes[s.node.name] ?? [])
+    .filter((f) => f.data.state === "present" && !(hasMoved(f) && (f.process !== "no" || hasFailed(f))));
+  const widest = votersOf(seen);
+  const among = (voters: readonly string[]) => usable.filter((f) => voters.includes(f.node));
+  // A shorter list may date from before the cluster grew. It counts until all its members run and find no leader.
+  const voters = [widest, ...voterLists(seen)].find((list) =>
+    list.length > 0 && among(list).length >= quorumOf(list.length, 0).needed &&
+    (list.length === widest.length || among(list).some((f) => f.process !== "yes"))
+  );
+  const best = survivors[0]?.node.name;
+  if (voters === undefined || best === undefined) return undefined;
+  const holders = among(voters);
+  const { needed } = quorumOf(voters.length, 0);
+  const able = holders.filter((f) => cannotRun(seen, { name: f.node }) === undefined);
+  const sound = able.filter((f) => !hasFailed(f));
+  const canStart = (all: typeof able): boolean => all.length >= needed && all.some((f) => f.process === "no");
+  if (isForced && !canStart(sound)) return undefined;
+  const wasTried = Object.keys(attempts).some((key) => key.startsWith("restart:"));
+  const startsThem = canStart(sound) || (canStart(able) && !wasTried);
+  const names = holders.map((f) => f.node);
+  const obstacles = holders.flatMap((f) =>
+    cannotRun(seen, { name: f.node }) ??
+      (hasFailed(f) ? `${f.node} has failed${f.lastError === undefined ? "" : `: ${f.lastError}`}` : [])
+  );
+  const forced = ["recover", seen.service, "--from", best, "--dry-run"];
+  return {
+    ...s19(
+      { kind: "enoughData", nodes: names, voters: voters.length },
+      `${names.length} of ${voters.length} voters have their own data (${
+        names.join(", ")
+      }), and ${needed} are enough ` +
+        `for a quorum${obstacles.map((text) => `; ${text}`).join("")}`,
+      startsThem
+        ? `\`quorate apply ${seen.service}\` starts them`
+        : `${
+          obstacles.length > 0
+            ? "correct that"
+            : "they run and find no leader, so check the network between them"
+        }; if that is impossible, start again from the newest disk: \`quorate ${forced.join(" ")}\``,
+    ),
+    remedies: [startsThem ? quorate("apply", seen.service) : quorate(...forced)],
+  };
+}

@@ -1,0 +1,81 @@
+/**
+ * S27 the members hold the same data. A member can lose writes and still follow the leader, for example after a crash between
+ * two commits of its database. Its copy must not spread:
+ *
+ * - A member that disagrees with a majority of the voters counts as unhealthy. So it gives no snapshot, never takes over
+ *   leadership, and adds nothing to the margin.
+ * - While it has a vote, the only changes are those that take its data away, and those that copy no data and take no vote.
+ * - Nothing joins while it leads, because a new member copies the leader's data.
+ * - If no group is a majority, only an operator can tell which data is right.
+ *
+ * Source: etcd-io/etcd#13766 and #9630. Reproduced on 3.5.30, where two replacements copied the bad data to the majority.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import { memberById, memberText, type Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { quorate, type Remedy } from "../model/remedy.ts";
+
+/** The difference between the members' data, as a problem that needs an operator. */
+export function diverged(seen: Observation): Refusal | undefined {
+  const { divergence, service } = seen;
+  if (divergence === undefined) return undefined;
+  const { at, groups, minority } = divergence;
+  const named = (ids: readonly string[]): string =>
+    ids.map((id) => memberById(seen, id)).flatMap((m) => m === undefined ? [] : memberText(m)).join(", ");
+  const facts = `at ${at}, ${groups.map((g) => `${named(g.members)}: ${g.is}`).join("; ")}`;
+  const reason = {
+    kind: "diverged",
+    // Which members are comparable varies from run to run; the problem stays the same one.
+    groups: minority.length > 0 ? [] : groups.map((g) => g.members.toSorted()).sort(),
+    minority: minority.toSorted(),
+  } as const;
+  if (minority.length === 0) {
+    return {
+      rule: "S27",
+      evidence: `the members hold different data, and no group is a majority (${facts})`,
+      unblock:
+        "if a member is down, bring it back, so that a majority can decide. Otherwise find out which member " +
+        "holds the right data, run `systemctl disable --now` for the service on all members, and run " +
+        `\`quorate recover ${service} --from NODE\``,
+      reason,
+    };
+  }
+  const remedies = minority.flatMap((id): readonly Remedy[] => {
+    const node = memberById(seen, id)?.node;
+    return node === undefined ? [] : [quorate("rebuild", service, node)];
+  });
+  const commands = remedies.flatMap((r) => r.do === "quorate" ? `\`quorate ${r.args.join(" ")}\`` : []);
+  return {
+    rule: "S27",
+    evidence: `the data of ${named(minority)} has diverged from the majority (${facts})`,
+    unblock: commands.length === 0
+      ? "add its host under `nodes:`, so that Quorate can remove the member"
+      : `replace its data with the majority's: ${commands.join(", then ")}`,
+    reason,
+    ...(remedies.length === 0 ? {} : { remedies }),
+  };
+}
+
+/** Refuses a change that could spread diverged data, or weaken the majority. */
+export function whileDiverged(seen: Observation, change: Change): Refusal | undefined {
+  const isHarmless = change.case === "repairCrashed" || change.case === "retire" ||
+    (change.case === "repairConfig" && change.latchOnly);
+  const discards = (change.case === "remove" || change.case === "replace" || change.case === "rebuild") &&
+    (change.member.diverged === true || change.member.role === "learner");
+  return isHarmless || discards ? undefined : diverged(seen);
+}
+
+/** Refuses a step that would copy data from a leader whose data is not known to be the majority's. */
+export function copiesDiverged(seen: Observation): Refusal | undefined {
+  const leader = seen.members.find((m) => m.leader);
+  const isTrusted = (seen.divergence?.minority.length ?? 0) > 0 && leader !== undefined && !leader.diverged;
+  return isTrusted ? undefined : diverged(seen);
+}
+
+/** Whether the members' data is compared by its hashes before this change: it drops a good copy, or makes a new one. */
+export const needsComparison = (change: Change): boolean =>
+  change.case === "add" ||
+  ((change.case === "remove" || change.case === "replace" || change.case === "rebuild") &&
+    change.member.role === "voter" && change.member.health === "healthy");

@@ -1,0 +1,53 @@
+/**
+ * S28 the network works in both directions. Before a node gets a vote, every voter must reach its ports, and it must reach
+ * theirs. A node that only opens connections can follow a leader and look healthy, but two such nodes cannot elect one of
+ * themselves. Blocked paths between voters lower the margin (`src/model/network.ts`).
+ *
+ * Source: etcd-io/etcd#8377 and #5609. Reproduced on 3.5.30, where the loss of one member of three then ended the quorum.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import { type BlockedPath, openPorts, pathText } from "../model/network.ts";
+import type { HostNode } from "../model/node.ts";
+import type { Refusal } from "../model/refusal.ts";
+
+/** The nodes that get a vote through this change. */
+export function joinersOf(change: Change): readonly HostNode[] {
+  if (change.case === "bootstrap") return change.nodes;
+  const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped" ||
+    // A member that still works gives up its data only if it can join again.
+    (change.case === "rebuild" && change.member.health === "healthy");
+  return joins ? [change.node] : [];
+}
+
+/**
+ * Refuses a join over blocked paths. `staying` are the desired members. A voter that is about to leave does not count if other
+ * voters have the same trouble with it: its replacement is the cure.
+ */
+export function joinBlocked(
+  blocked: readonly BlockedPath[],
+  joiners: readonly string[],
+  staying: readonly string[],
+): Refusal | undefined {
+  const isJoiner = (node: string): boolean => joiners.includes(node);
+  const amongVoters = blocked.filter((p) => !isJoiner(p.from) && !isJoiner(p.to));
+  const isExcused = (path: BlockedPath, end: "from" | "to"): boolean =>
+    !staying.includes(path[end]) && amongVoters.some((p) => p[end] === path[end]);
+  const found = blocked.filter((p) =>
+    !amongVoters.includes(p) && !isExcused(p, "from") && !isExcused(p, "to")
+  );
+  const [first] = found;
+  if (first === undefined) return undefined;
+  const more = found.length > SHOWN ? `; and ${found.length - SHOWN} more` : "";
+  return {
+    rule: "S28",
+    evidence: `${joiners.join(", ")} cannot get a vote: ${
+      found.slice(0, SHOWN).map(pathText).join("; ")
+    }${more}`,
+    unblock: `${openPorts(found)}, or correct \`address\` in the config; the next run continues`,
+    reason: { kind: "pathBlocked", from: first.from, to: first.to, port: first.port },
+  };
+}
+
+const SHOWN = 4;

@@ -1,0 +1,94 @@
+/** Damaged data, `quorate rebuild`, and units that depend on the service. */
+import assert from "node:assert/strict";
+import { classify } from "../../../src/classify/classify.ts";
+import type { NodeFacts } from "../../../src/model/node.ts";
+import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { cluster, clusterId, empty, idOf, input, masked, place, sick, target } from "../core_samples.ts";
+import { crashed, judge, over, three } from "./judge.ts";
+
+const t = target(three);
+const whole = cluster(t, three);
+const damaged = (node: string, isKnown = true): Partial<NodeFacts> => ({
+  process: "no",
+  data: {
+    state: "damaged",
+    identity: isKnown ? { clusterId, memberId: idOf(whole, node) } : "unknown",
+    place,
+    why: "crc mismatch",
+  },
+});
+const refusals = (nodes: Record<string, Partial<NodeFacts>>, attempts = {}) => {
+  const seen = cluster(t, three, { nodes, members: { n3: sick } });
+  const verdict = classify(input(t, seen, { memory: { attempts } }));
+  assert.equal(verdict.kind, "refused");
+  return verdict.refusals;
+};
+const rebuildN3 = [{ do: "quorate", args: ["rebuild", "kv", "n3"] }];
+
+Deno.test("a member with damaged data is rebuilt while the others hold the quorum", () => {
+  assert.equal(judge(three, three, over(["n3"], damaged("n3"))), "rebuild n3");
+  assert.equal(judge(three, three, over(["n3"], { ...damaged("n3"), ...masked })), "refused masked");
+});
+
+Deno.test("without proof of the damage or of the owner, the advice is one command, and it works", () => {
+  const unreadable = {
+    process: "no",
+    data: { state: "unknown", identity: "unknown", place, unreadable: true },
+  } as const;
+  const tried = { "repairCrashed:n3": { count: 3, lastMs: 0 } };
+  for (
+    const [n3, attempts] of [[damaged("n3", false), {}], [unreadable, {}], [
+      { process: "no" },
+      tried,
+    ]] as const
+  ) {
+    assert.deepEqual(refusals({ n3 }, attempts)[0]?.remedies, rebuildN3);
+    assert.equal(
+      judge(three, three, over(["n3"], n3), { rebuild: "n3", memory: { attempts } }),
+      "rebuild n3",
+    );
+  }
+});
+
+Deno.test("a member that keeps failing is reported with its last error", () => {
+  const [refusal] = refusals({ n3: { process: "no", lastError: "out of memory" } }, {
+    "repairCrashed:n3": { count: 3, lastMs: 0 },
+  });
+  assert.match(refusal?.evidence ?? "", /its last error: out of memory/);
+});
+
+Deno.test("rebuild obeys the quorum, and never takes data that is not mounted or is another member's", () => {
+  assert.equal(judge(three, three, {}, { rebuild: "n1" }), "rebuild n1");
+  assert.equal(judge(three, three, crashed("n2"), { rebuild: "n3" }), "refused S6");
+  assert.equal(judge("n1 n2", "n1 n2", {}, { rebuild: "n2" }), "refused S6");
+  assert.equal(judge(three, three, {}, { rebuild: "n4" }), "refused S15");
+  const unmounted = { process: "no", data: { state: "unknown", identity: "none", place } } as const;
+  assert.equal(judge(three, three, over(["n3"], unmounted), { rebuild: "n3" }), "refused S15");
+  const others = {
+    process: "no",
+    data: { state: "present", identity: { clusterId, memberId: "ff" }, place },
+  } as const;
+  assert.equal(judge(three, three, over(["n3"], others), { rebuild: "n3" }), "refused S15");
+  assert.equal(judge(three, three, over(["n3"], empty), { rebuild: "n3" }), "repairWiped n3");
+});
+
+Deno.test("a member's data is set aside only after it has stopped, and while a majority serves without it", () => {
+  const effect = { does: "setsAside", node: "n3", whose: idOf(whole, "n3"), rebuilds: true } as const;
+  assert.equal(forbidsEffect(cluster(t, three, crashed("n3")), effect), undefined);
+  assert.equal(forbidsEffect(whole, effect)?.reason?.kind, "runs");
+  assert.equal(forbidsEffect(cluster(t, three, crashed("n2", "n3")), effect)?.reason?.kind, "lastCopy");
+  const lost = cluster(t, three, { ...crashed("n3"), state: "lost" });
+  assert.equal(forbidsEffect(lost, effect)?.reason?.kind, "lastCopy");
+});
+
+Deno.test("a removal that stops another unit for good needs the config's permission", () => {
+  const unit = { ...whole.nodes["n3"]!.unit, dependents: ["patroni.service"] };
+  const needed = { nodes: { n3: { unit } } };
+  const allowing = (stopDependents: true | string[]) => ({ target: target("", "", { stopDependents }) });
+  assert.equal(judge("n1 n2", three, needed), "refused S29");
+  assert.equal(judge("n1 n2 n4", three, needed), "refused S29");
+  assert.equal(judge("n1 n2", three, needed, allowing(["other"])), "refused S29");
+  assert.equal(judge("n1 n2", three, needed, allowing(["patroni"])), "remove n3");
+  assert.equal(judge("n1 n2 n4", three, needed, allowing(true)), "replace n3→n4");
+  assert.equal(judge(three, three, over(["n3"], { ...empty, unit })), "repairWiped n3");
+});

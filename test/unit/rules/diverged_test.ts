@@ -1,0 +1,94 @@
+/** S27: members whose data differs, and what may still be changed. */
+import assert from "node:assert/strict";
+import { classify } from "../../../src/classify/classify.ts";
+import type { Fingerprint } from "../../../src/model/node.ts";
+import { divergenceOf } from "../../../src/model/divergence.ts";
+import { observe } from "../../../src/observe/observe.ts";
+import { backupSource } from "../../../src/playbook/pieces.ts";
+import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { diverged } from "../../../src/rules/s27_diverged.ts";
+import { text } from "../classify/judge.ts";
+import { cluster, idOf, input, target, view } from "../core_samples.ts";
+
+const voters = (...ids: string[]) => ids.map((id) => ({ id, role: "voter" as const }));
+/** "32=22 h=7": the value at each point of the history. */
+const prints = (words: string): Fingerprint[] =>
+  words.split(" ").filter((w) => w !== "").map((w) => ({
+    at: w.split("=")[0] ?? "",
+    is: w.split("=")[1] ?? "",
+  }));
+const minority = (all: Record<string, string>) =>
+  divergenceOf(
+    voters(...Object.keys(all)),
+    Object.fromEntries(Object.entries(all).map(([id, words]) => [id, prints(words)])),
+  )?.minority;
+
+Deno.test("members are compared only at the same point of the history", () => {
+  assert.equal(minority({ a: "32=22", b: "32=22", c: "32=22" }), undefined);
+  assert.equal(minority({ a: "32=22", b: "33=23", c: "" }), undefined);
+  assert.deepEqual(minority({ a: "32=22", b: "32=22", c: "32=14" }), ["c"]);
+});
+
+Deno.test("without a majority no member is in the minority", () => {
+  assert.deepEqual(minority({ a: "32=22", b: "", c: "32=14" }), []);
+  assert.deepEqual(minority({ a: "32=22", b: "32=21", c: "32=14" }), []);
+  assert.deepEqual(minority({ a: "1=x", b: "1=x", c: "1=y", d: "1=y", e: "" }), []);
+});
+
+Deno.test("a majority at one point decides a difference at another, unless the majority differs there", () => {
+  assert.deepEqual(minority({ a: "32=22 h=1", b: "33=23 h=1", c: "32=14 h=2" }), ["c"]);
+  assert.deepEqual(minority({ a: "32=22 h=1", b: "32=21 h=1", c: "h=2" }), []);
+  assert.deepEqual(minority({ a: "1=x 2=y", b: "1=x 2=x", c: "1=y 2=x" }), []);
+});
+
+/** Three members that report these revisions at one index; n1 leads. */
+function observed(desired: string, revisions: string) {
+  const t = target(desired, "n1 n2 n3 n4");
+  const sample = cluster(t, "n1 n2 n3");
+  const facts = { ...sample.nodes };
+  sample.members.forEach((m, i) => {
+    const own = sample.nodes[m.node ?? ""];
+    assert.ok(own !== undefined);
+    const fingerprints = [{ at: "index 32", is: `revision ${revisions.split(" ")[i]}` }];
+    facts[own.node] = {
+      ...own,
+      view: view(m.id, { members: sample.members, leaderId: idOf(sample, "n1"), fingerprints }),
+    };
+  });
+  const reader = { name: "kv", claims: () => false, caughtUp: () => "no" as const };
+  const seen = observe(reader, t.nodes, { facts, peers: {}, at: 0 });
+  return { seen, verdict: (rebuild?: string) => text(classify(input(t, seen, { rebuild }))) };
+}
+
+Deno.test("a diverged member is unhealthy, costs the margin, and gives no snapshot", () => {
+  const { seen, verdict } = observed("n1 n2 n3", "22 14 22");
+  assert.deepEqual(seen.members.map((m) => m.health), ["healthy", "unhealthy", "healthy"]);
+  assert.equal(seen.quorum.margin, 0);
+  assert.equal(backupSource(seen)?.node, "n3");
+  assert.equal(verdict(), "refused S27");
+  assert.deepEqual(diverged(seen)?.remedies, [{ do: "quorate", args: ["rebuild", "kv", "n2"] }]);
+});
+
+Deno.test("while a diverged member has a vote, only that member is removed, replaced or rebuilt", () => {
+  assert.equal(observed("n2 n3 n4", "22 22 14").verdict(), "refused S27");
+  assert.equal(observed("n2 n3", "22 22 14").verdict(), "refused S27");
+  assert.equal(observed("n1 n2 n3 n4", "22 22 14").verdict(), "refused S27");
+  assert.equal(observed("n1 n2 n3", "22 22 14").verdict("n2"), "refused S27");
+  assert.equal(observed("n1 n2 n4", "22 22 14").verdict(), "replace n3→n4 dead");
+  assert.equal(observed("n1 n2 n3", "22 22 14").verdict("n3"), "rebuild n3");
+  assert.equal(observed("n1 n2 n3", "14 22 22").verdict("n1"), "rebuild n1");
+});
+
+Deno.test("no step copies the data of a diverged leader, or removes a member of the majority", () => {
+  const { seen } = observed("n1 n2 n3", "14 22 22");
+  assert.equal(forbidsEffect(seen, { does: "registersLearner", node: "n4" })?.rule, "S27");
+  assert.equal(forbidsEffect(seen, { does: "starts", node: "n4", as: "existing" })?.rule, "S27");
+  assert.equal(forbidsEffect(seen, { does: "removes", member: idOf(seen, "n2") })?.rule, "S27");
+});
+
+Deno.test("without a majority every change is refused, and each group is named", () => {
+  const { seen, verdict } = observed("n1 n2 n4", "22 21 14");
+  assert.equal(verdict(), "refused S27");
+  assert.equal(verdict("n2"), "refused S27");
+  assert.match(diverged(seen)?.evidence ?? "", /n1: revision 22; n2: revision 21; n3: revision 14/);
+});

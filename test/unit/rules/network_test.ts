@@ -1,0 +1,69 @@
+/** S28: blocked paths lower the margin, and keep a node from joining. */
+import assert from "node:assert/strict";
+import { sharedSubnet } from "../../../src/engine/paths.ts";
+import type { BlockedPath } from "../../../src/model/network.ts";
+import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { recount } from "../../../src/rules/project.ts";
+import { joinBlocked } from "../../../src/rules/s28_network.ts";
+import { crashed } from "../classify/judge.ts";
+import { cluster, idOf, type Over, target } from "../core_samples.ts";
+
+/** "n2>n3": a peer port. Paths of n1, which leads, are bridged. */
+const blocked = (words: string, use: BlockedPath["use"] = "peer"): BlockedPath[] =>
+  words.split(" ").map((word) => {
+    const [from = "", to = ""] = word.split(">");
+    const port = use === "peer" ? 2380 : 2379;
+    return {
+      from,
+      to,
+      address: to,
+      port,
+      use,
+      why: "timed out",
+      ...(word.includes("n1") && { bridged: true }),
+    };
+  });
+const seen = (members: string, paths: BlockedPath[], over: Over = {}) =>
+  recount({ ...cluster(target(members), members, over), blocked: paths });
+
+Deno.test("the margin counts only voters that all reach each other's peer ports", () => {
+  assert.equal(seen("n1 n2 n3", blocked("n2>n3")).quorum.margin, 0);
+  assert.equal(seen("n1 n2 n3", blocked("n2>n3", "client")).quorum.margin, 1);
+  assert.equal(seen("n1 n2 n3 n4 n5", blocked("n2>n5 n3>n5 n4>n5 n1>n5")).quorum.margin, 1);
+  assert.equal(seen("n1 n2 n3 n4 n5", blocked("n2>n3 n4>n5")).quorum.margin, 0);
+  // The leader still reaches a majority.
+  assert.equal(seen("n1 n2 n3", blocked("n1>n2 n1>n3 n2>n3")).quorum.margin, 0);
+});
+
+Deno.test("the only member that connects the others is not restarted, and a dead one is still removed", () => {
+  const star = seen("n1 n2 n3", blocked("n2>n3 n3>n2"));
+  assert.equal(forbidsEffect(star, { does: "restarts", node: "n1", elects: true })?.rule, "S6");
+  assert.equal(forbidsEffect(star, { does: "restarts", node: "n2" }), undefined);
+  const hurt = seen("n1 n2 n3", blocked("n1>n2"), crashed("n3"));
+  assert.equal(forbidsEffect(hurt, { does: "removes", member: idOf(hurt, "n3") }), undefined);
+});
+
+Deno.test("a blocked path in either direction keeps a node from joining, and the refusal names it", () => {
+  for (const path of ["n2>n4", "n4>n2"]) {
+    const refusal = joinBlocked(blocked(path, "client"), ["n4"], ["n1", "n2", "n4"]);
+    const [from, to] = path.split(">");
+    assert.deepEqual(refusal?.reason, { kind: "pathBlocked", from, to, port: 2379 });
+  }
+  assert.equal(joinBlocked(blocked("n1>n2"), ["n4"], ["n1", "n2", "n4"]), undefined);
+});
+
+Deno.test("a member that nobody reaches can be replaced, but it does not excuse the new node's firewall", () => {
+  const staying = ["n1", "n2", "n4"];
+  assert.equal(joinBlocked(blocked("n1>n3 n2>n3 n4>n3"), ["n4"], staying), undefined);
+  assert.equal(joinBlocked(blocked("n4>n3"), ["n4"], staying)?.rule, "S28");
+  assert.equal(joinBlocked(blocked("n1>n3 n3>n4"), ["n4"], staying)?.rule, "S28");
+});
+
+Deno.test("the members share a subnet only if it contains all their addresses", () => {
+  const shown = "1: lo    inet 127.0.0.1/8 scope host\n2: eth0    inet 10.0.0.11/24 brd\n" +
+    "3: eth1    inet 172.29.7.11/24 brd\n3: eth1    inet6 fd00::11/64 scope global\n";
+  assert.equal(sharedSubnet(shown, ["172.29.7.11", "172.29.7.12"]), "172.29.7.11/24");
+  assert.equal(sharedSubnet(shown, ["fd00::11", "fd00::12"]), "fd00::11/64");
+  assert.equal(sharedSubnet(shown, ["172.29.7.11", "172.29.8.12"]), undefined);
+  assert.equal(sharedSubnet(shown, ["172.29.7.11", ""]), undefined);
+});

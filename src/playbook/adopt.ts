@@ -40,6 +40,11 @@ export interface Adopted {
   /** Ways to say it, the likeliest first: which credentials serve can only be tried. */
   readonly options: readonly WrittenOptions[];
   readonly remarks: readonly Remark[];
+  /**
+   * The addresses of all voters, as the files of these hosts list them. Quorate checks those hosts before it reports a lost
+   * quorum, and names them in advice. Left out: only the member list that the service itself reports is used.
+   */
+  readonly peers?: readonly string[];
 }
 
 export interface Adopt {

@@ -237,6 +237,8 @@ export interface Surveyed {
   readonly complete?: true;
   /** Why it is unknown. */
   readonly why?: string;
+  /** The log is damaged after `log`; the text says what that loses. `recover` shows it before it asks for confirmation. */
+  readonly gap?: string;
   /** The member list in this node's data, where the service can read it without a quorum. It may be newer than the latches. */
   readonly members?: readonly RecordedMember[];
   /** Those of the silent hosts on which the service answers this node. */

@@ -19,6 +19,9 @@ export function statement(begins: Begins, snapshot?: SnapshotSight): readonly Li
   return [
     ...hang("  begins with  ", beginning(begins, snapshot), "bold"),
     ...hang("  may be lost  ", lost(begins, snapshot), "yellow"),
+    ...(begins.kind === "disk" ? begins.survivors : []).flatMap(({ node, gap }) =>
+      gap === undefined ? [] : hang("  damaged      ", `the log on ${node.name}: ${gap}`, "yellow")
+    ),
     ...(begins.former.length === 0 ? [] : hang(
       "  replaced     ",
       `cluster ${begins.former.join(", ")}: it never serves again; its data is renamed, not deleted`,

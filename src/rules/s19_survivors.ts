@@ -14,6 +14,8 @@ export interface Survivor {
   readonly clusterId: string;
   readonly memberId: string;
   readonly log: LogEnd;
+  /** What is lost because the log is damaged after its readable end. */
+  readonly gap?: string;
 }
 
 /** A later cluster that took the place of a disk's own, or may have done so `on` that host. */
@@ -38,10 +40,12 @@ export function survivorsOf(
   const given = new Set([...formerClusters(seen.nodes), ...former]);
   const all = target.nodes.flatMap((node): readonly Survivor[] => {
     const f = seen.nodes[node.name];
-    const log = surveyed[node.name]?.log;
+    const { log, gap } = surveyed[node.name] ?? {};
     if (f === undefined || !holdsLog(f, surveyed[node.name])) return [];
     const { identity } = f.data;
-    return typeof identity === "string" || typeof log !== "object" ? [] : [{ node, ...identity, log }];
+    return typeof identity === "string" || typeof log !== "object"
+      ? []
+      : [{ node, ...identity, log, ...(gap && { gap }) }];
   }).sort(byLog);
   return {
     current: all.filter((s) => !given.has(s.clusterId)),

@@ -475,3 +475,9 @@ Deno.test("the member list in the newest data counts, where an operator has adde
   assert.deepEqual(remedies({ ...one, gone: "n3" }), ["--gone x4", "--gone x5"]);
   assert.equal(text({ ...one, gone: "n3 x4 x5" }), "disk n1 fences n2");
 });
+
+Deno.test("a log that is damaged in its middle is named before the confirmation", () => {
+  const found = judged({ logs: { n1: { ...at(2n, 9n), gap: "40 later writes cannot be read" } } });
+  assert.ok("kind" in found);
+  assert.match(plainText(statement(found)), /damaged +the log on n1: 40 later writes cannot be read/);
+});

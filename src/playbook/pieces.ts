@@ -124,7 +124,9 @@ export const discardData = (n: HostNode, m: Member, seen: Observation, k: Kept) 
     `set-aside:${n.name}`,
     run(
       sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}${
-        seen.nodes[n.name]?.data.unreadable ? sh` unreadable` : sh``
+        seen.nodes[n.name]?.data.unreadable || seen.nodes[n.name]?.data.state === "damaged"
+          ? sh` unreadable`
+          : sh``
       }`,
     ),
     {

@@ -479,5 +479,8 @@ Deno.test("the member list in the newest data counts, where an operator has adde
 Deno.test("a log that is damaged in its middle is named before the confirmation", () => {
   const found = judged({ logs: { n1: { ...at(2n, 9n), gap: "40 later writes cannot be read" } } });
   assert.ok("kind" in found);
-  assert.match(plainText(statement(found)), /damaged +the log on n1: 40 later writes cannot be read/);
+  assert.match(
+    statement(found).map(plainText).join(" "),
+    /damaged +the log on n1: 40 later writes cannot be read/,
+  );
 });

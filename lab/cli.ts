@@ -10,7 +10,7 @@ import { exists, MGMT, type Place, placeOf } from "./place.ts";
 import { attached } from "./process.ts";
 import { isRelease } from "./release.ts";
 
-const USAGE = `deno task lab up [hosts] [--etcd VERSION] [--bare] [--zookeeper] [--ceph] [--base trixie]
+const USAGE = `deno task lab up [hosts] [--etcd VERSION] [--bare] [--zookeeper] [--ceph] [--base RELEASE]
                                                      start hosts that stay (3 unless told)
 deno task lab list                                   labs and their hosts
 deno task lab shell <host>                           a root shell on a host
@@ -18,8 +18,8 @@ deno task lab run <program> [argument …]             a program on the manageme
 deno task lab etcd <host> <version>                  another etcd on a host; start it again to run it
 deno task lab down                                   end the hosts; nothing stays
 An etcd's version is 3.4 (unless told), 3.5, 3.6 or 3.7, or exactly one from 3.5.0 on, as 3.5.12.
-With --base trixie the hosts are of Debian 13, with its etcd 3.5.
-With --ceph they have Debian's Ceph monitor: 16.2, or Debian 13's 18.2.
+With --base trixie or forky the hosts are of Debian 13 or 14, with its etcd.
+With --ceph they have Debian's Ceph monitor: 16.2, trixie's 18.2, or forky's 20.2.
 Every command takes --name <lab>, run before its program ("lab" unless told).`;
 
 async function main(args: string[]): Promise<number> {

@@ -9,10 +9,10 @@ import { exists } from "./place.ts";
 import { sh } from "./process.ts";
 import { provide } from "./setup.ts";
 
-/** Debian 13. */
-export type Release = "trixie";
+/** Debian 13, and Debian 14 while it is in testing. */
+export type Release = "trixie" | "forky";
 
-export const isRelease = (text: string): text is Release => text === "trixie";
+export const isRelease = (text: string): text is Release => text === "trixie" || text === "forky";
 
 /** What a host needs, and etcd as that release has it. */
 const PACKAGES = ["systemd", "systemd-sysv", "dbus", "libpam-systemd", "openssh-server", "sudo", "iproute2"]
@@ -29,7 +29,8 @@ const UNPACK = `${ONE_AT_A_TIME}
   to=$1 release=$2 packages=$3
   if [ -e $to ]; then exit 0; fi
   rm -rf $to.part; mkdir -p $to.part
-  debootstrap --variant=minbase --include=$packages $release $to.part http://deb.debian.org/debian >$to.log 2>&1 ||
+  # The script of sid serves every release, also one that this debootstrap does not know by name.
+  debootstrap --variant=minbase --include=$packages $release $to.part http://deb.debian.org/debian sid >$to.log 2>&1 ||
     { tail -n 20 $to.log >&2; exit 1; }
   rm -rf $to.log $to.part/var/cache/apt/archives/*.deb $to.part/var/lib/apt/lists/*
   mv -T $to.part $to`;

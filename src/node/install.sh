@@ -5,6 +5,7 @@ quorate_install() (
 	unit=$1 file=$2 command=$3 job=quorate-install-$(printf '%s\n' "$1" | tr @ -) work=/var/lib/quorate/.install/$1
 	quorate_installed "$unit" || exit
 	[ ! -d "$3" ] || command=$(quorate_packages "$3") || exit
+	owners=$(quorate_owners "$unit") || { quorate_fail "systemd does not say which units $unit is part of"; exit; }
 	umask 022
 	rm -rf -- "$work"
 	mkdir -p -- "$work" /run/systemd/system && : >"$work/log" && exec 7<"$work/log" || exit
@@ -15,6 +16,23 @@ quorate_install() (
 	timeout 30 systemctl daemon-reload
 	systemctl start -- "$job" 2>/dev/null && exit 0
 	quorate_fail "$(tail -n 8 <&7)"
+)
+
+# UNIT: prints the targets and services whose stop or restart systemd passes on to this unit by PartOf= or BindsTo=, directly or
+# through others. Each is in single quotes: names of units have backslashes, and no quotes.
+quorate_owners() (
+	set -f
+	visited=" $1 " next=$1
+	while [ -n "$next" ]; do
+		# shellcheck disable=SC2086
+		shown=$(timeout 10 systemctl show -p PartOf -p BindsTo -- $next) || exit
+		next=''
+		for owner in $(printf '%s\n' "$shown" | sed -nE 's/^(PartOf|BindsTo)=//p' | tr -d '"' | sed 's/\\\\/\\/g'); do
+			case $visited in *" $owner "*) continue ;; esac
+			case $owner in *.target | *.service) printf "'%s' " "$owner" ;; esac
+			visited="$visited$owner " next="$next $owner"
+		done
+	done
 )
 
 # NODE DIR: see shell.ts.
@@ -60,11 +78,16 @@ quorate_installed() {
 }
 
 # The refusal is systemd's own, so it also holds for scripts of packages, and for what looks for services with old libraries. A
-# service that crashes is started again all the same.
+# service that crashes is started again all the same. It does not hold for a stop that comes from a unit that this one is part of, so
+# those refuse too: a script of Ceph's packages stops ceph.target.
 quorate_install_begins() {
 	cat <<-end
 		exec </dev/null >>'$work/log' 2>&1
 		export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+		for owner in $owners; do
+			mkdir -p "/run/systemd/system/\$owner.d" &&
+				printf '%s\n' '[Unit]' RefuseManualStop=yes >"/run/systemd/system/\$owner.d/zz-$job.conf" || exit
+		done
 		mkdir -p '/run/systemd/system/$unit.d' || exit
 		printf '%s\n' '[Unit]' RefuseManualStart=yes RefuseManualStop=yes >'/run/systemd/system/$unit.d/zz-quorate-install.conf' || exit
 		systemctl daemon-reload || exit
@@ -82,6 +105,10 @@ quorate_install_ends() {
 		[ ! -e '$work/kept' ] || cmp -s '$work/kept' "\$file" || cat '$work/kept' >"\$file"
 		rm -f '/run/systemd/system/$unit.d/zz-quorate-install.conf' '/run/systemd/system/$job'
 		rmdir '/run/systemd/system/$unit.d' 2>/dev/null
+		for owner in $owners; do
+			rm -f "/run/systemd/system/\$owner.d/zz-$job.conf"
+			rmdir "/run/systemd/system/\$owner.d" 2>/dev/null
+		done
 		rm -rf '$work'
 		rmdir /var/lib/quorate/.install 2>/dev/null
 		systemctl daemon-reload

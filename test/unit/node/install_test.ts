@@ -11,7 +11,9 @@ start)
 	$(sed -n 's/^ExecStart=//p' "$unit"); code=$?
 	$(sed -n 's/^ExecStopPost=-//p' "$unit")
 	exit $code ;;
-show) echo LoadState=loaded; cat ROOT/run/etcd.service.d/*.conf 2>/dev/null || echo RefuseManualStop=no ;;
+show)
+	case "$*" in *PartOf*) shift 6; for unit; do cat "ROOT/part-of/$unit" 2>/dev/null; done; exit 0 ;; esac
+	echo LoadState=loaded; cat ROOT/run/etcd.service.d/*.conf 2>/dev/null || echo RefuseManualStop=no ;;
 is-active) echo inactive ;;
 esac
 `;
@@ -39,6 +41,17 @@ Deno.test("while a command installs something nobody may restart the service, an
     assert.deepEqual([code, err], [0, ""]);
     assert.match(host.read("seen"), /^RefuseManualStop=yes$/m);
     assert.equal(host.read("etc/default"), "ETCD_NAME=n1\n");
+  }));
+
+Deno.test("the targets that the service is part of refuse a stop during the installation, too", () =>
+  installing(async (host, install) => {
+    host.write("part-of/etcd.service", "PartOf=inner.target\nBindsTo=srv.mount\n");
+    host.write("part-of/inner.target", "PartOf=outer.target etcd.service\nBindsTo=\n");
+    const { code, err } = await install(
+      `cd ${host.path("run")}; grep -l RefuseManualStop=yes */*.conf | cut -d / -f 1 >${host.path("seen")}`,
+    );
+    assert.deepEqual([code, err], [0, ""]);
+    assert.equal(host.read("seen"), "etcd.service.d\ninner.target.d\nouter.target.d\n");
   }));
 
 Deno.test("what a command says is told where it fails", () =>

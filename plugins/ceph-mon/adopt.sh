@@ -11,6 +11,22 @@ ceph_by_cephadm() {
 	for file in /var/lib/ceph/*/mon.*/unit.run; do [ -e "$file" ] && return; done
 }
 
+# Prints the programs that a repair or a recovery needs, and that this host lacks.
+ceph_lacks() {
+	for program in ceph-kvstore-tool monmaptool ceph-conf ceph-authtool tar gzip; do command -v "$program" >/dev/null || echo "$program"; done
+}
+
+# ID: prints the data directory of the running monitor, however it is set, if that is not the usual one or a link to it.
+ceph_data_elsewhere() {
+	ceph_data=$(ceph_socket "$1" =mon_data | sed -nE 's/.*"mon_data": *"(.*)".*/\1/p')
+	[ "$ceph_data" -ef "/var/lib/ceph/mon/ceph-$1" ] || printf '%s\n' "$ceph_data"
+}
+
+# ID: logs in with the key in this monitor's data directory, as a repair of another monitor will. Any monitor of the map may answer.
+ceph_logs_in() {
+	ceph_ask "$1" "$(sed -nE 's/.*"addr": *"(.*:[0-9]+)",?$/\1/p' status.out | sort -u | tr '\n' ,)" 6 fsid
+}
+
 ceph_adopt() {
 	ask ceph 0 command -v ceph
 	ask cephadm 0 ceph_by_cephadm
@@ -19,7 +35,12 @@ ceph_adopt() {
 		ask "started.$id" 0 ceph_started_with "$id"
 		[ "$where" != host ] || [ "$unit" = "${unit#ceph-mon@}" ] || {
 			unit=${unit#ceph-mon@}
-			ask status 0 ceph_socket "${unit%.service}" mon_status version
+			unit=${unit%.service}
+			ask status 0 ceph_socket "$unit" mon_status version
+			ask elsewhere 0 ceph_data_elsewhere "$unit"
+			ask strangers 0 ceph_strangers "/var/lib/ceph/mon/ceph-$unit"
+			ask login 0 ceph_logs_in "$unit"
+			ask lacks 0 ceph_lacks
 		}
 	done <processes.out
 }

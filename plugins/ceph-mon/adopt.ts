@@ -10,6 +10,7 @@ import {
   type FoundHost,
   linesOf,
   processesOf,
+  quote,
   type Remark,
   runningOn,
   stopOn,
@@ -17,12 +18,14 @@ import {
 } from "quorate";
 import text from "./adopt.sh" with { type: "text" };
 import check from "./check.sh" with { type: "text" };
+import { isLoginRefused, keyCommand } from "./auth.ts";
 import { hostOf, placeOf } from "./options.ts";
+import settings from "./settings.sh" with { type: "text" };
 import { cephMonOptions, MONITOR_NAME } from "./spec.ts";
 import { type MonitorStatus, parseJson, readStatus } from "./status.ts";
 
 export const adoptMonitors: Adopt = {
-  probe: `${check}\n${text}`,
+  probe: `${check}\n${settings}\n${text}`,
   runs: (asks) => (asks.processes?.out ?? "") !== "",
   unread:
     "see that message: Quorate asks through the `ceph` program, with the key in the monitor's data directory",
@@ -61,7 +64,17 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     ...(port === undefined || port === cephMonOptions.port.default ? {} : { port }),
     ...(legacyPort === cephMonOptions.legacyPort.default ? {} : { legacyPort }),
   };
-  return { addresses, options: [told], remarks: [] };
+  return { addresses, options: [told], remarks: found.flatMap(strangersOn) };
+}
+
+/** They are in the way only once the store is gone, so the monitors are taken over. */
+function strangersOn({ name, asks }: FoundHost): readonly Remark[] {
+  const files = linesOf(asks?.strangers?.out);
+  return files.length === 0 ? [] : [{
+    kind: "note",
+    what: `${name}: the monitor's data directory holds files that are not Ceph's: ${files.join(", ")}`,
+    now: "move them away: if the store is ever deleted, no new one is created beside them",
+  }];
 }
 
 const portOf = (h: Placed | undefined, version: "v1" | "v2"): number | undefined => {
@@ -96,13 +109,26 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
       "install ceph-common there: Quorate asks the cluster through it",
     );
   }
-  const started = linesOf(asks[`started.${one.pid}`]?.out);
-  const data = started[started.indexOf("--mon-data") + 1];
-  const id = UNIT.exec(one.unit)?.[1] ?? "";
-  if (started.includes("--mon-data") && data !== placeOf(id).dataDir) {
+  const { dataDir } = placeOf(UNIT.exec(one.unit)?.[1] ?? "");
+  const [data] = linesOf(asks.elsewhere?.out);
+  if (data !== undefined) {
     return stop(
-      `its data is in ${data}, and Quorate looks for it in ${placeOf(id).dataDir}`,
-      "stop the monitor, move its data there, and start it again",
+      `its data is in ${data}, and Quorate expects it in ${dataDir}`,
+      `run \`ln -sT ${quote(data)} ${dataDir}\` there, after you have moved away anything of that name; ` +
+        "the monitor needs no restart",
+    );
+  }
+  const lacks = linesOf(asks.lacks?.out);
+  if (lacks.length > 0) {
+    return stop(
+      `a repair needs ${lacks.join(", ")}, which it does not have`,
+      "install ceph-base, ceph-common, tar and gzip there",
+    );
+  }
+  if (isLoginRefused(asks.login)) {
+    return stop(
+      `the key in ${dataDir}/keyring is missing or not valid, and a repair takes the key from there`,
+      `write the current key into that file; the monitor needs no restart: ${keyCommand(dataDir)}`,
     );
   }
   const answers = parseJson(asks.status?.code === 0 ? asks.status.out : undefined);

@@ -1,13 +1,15 @@
 # Monitors begin again from one store.
 
 # DIR: how far a store goes: `LAST 0`, the last write that it knows to be committed, or `LAST 1 PROPOSAL` where it has accepted one
-# more, which the others may have acknowledged. 1: there is no store. 2: it cannot be told.
+# more, which the others may have acknowledged. 1: there is no store. 2: it cannot be read. 3: the store is damaged.
 ceph_log_end() (
 	ceph_has_store "$1" || exit
 	ceph_copy "$1" || exit 2
 	! ceph_key mon_sync in_sync || { quorate_fail "it was copying the others' data when it was stopped"; exit 2; }
 	last=$(ceph_number paxos last_committed) || {
-		[ $? = 1 ] || exit 2
+		code=$?
+		[ "$code" = 1 ] || exit "$code"
+		ceph_scan || exit
 		why="it has never been in a quorum"
 		! ceph_key monitor joined || why="it has emptied itself to copy the others' data"
 		quorate_fail "$why"
@@ -36,13 +38,19 @@ ceph_ready() (
 		mkdir "$next.from" && why=$(tar -C "$next.from" -xzf "$3" store 2>&1) || { quorate_fail "$3 cannot be unpacked: $why"; exit 1; }
 	fi
 	before=$(ceph_log_end "$from") || exit
+	# The monitors that join would copy it up to the corrupt block, and no further.
+	why=$(ceph_patience=1800 && ceph_is_whole "$from" 2>&1) || {
+		quorate_fail "$why. Begin with another disk (--from NODE), or with a snapshot"
+		exit 1
+	}
+	ceph_ciphers=$(ceph_ciphers_of "$from") || exit
 	fsid=$(ceph_fsid "$from") && [ -n "$fsid" ] || { quorate_fail "$from/store.db has no fsid"; exit 1; }
 	# The helper copies all of it.
 	ceph_has_room "$from" "${next%/*}" 1 || {
 		quorate_fail "to begin again needs $ceph_need MB in ${next%/*}, and $ceph_free MB are free: free some space there, and try again"
 		exit 1
 	}
-	ceph_clone "$from" "$next" && chown -R ceph:ceph -- "$next" && ceph_agree && ceph_alone &&
+	ceph_clone "$from" "$next" && chown -R ceph:ceph -- "$next" && ceph_give_key "$next" && ceph_agree && ceph_alone &&
 		mv -T -- "$next" "$quorate_next" && quorate_sync "${next%/*}"
 )
 
@@ -57,7 +65,9 @@ ceph_agree() {
 		(ceph_program "$id" "$next" --inject-monmap "$next.map") >/dev/null 2>&1 &&
 		(ceph_program quorate-helper "$next.helper" --mkfs --monmap "$next.map" --keyring "$next/keyring") >/dev/null 2>&1 ||
 		{ quorate_fail "the copy of the store takes no other map: $(tail -n 1 "$next.log")"; return; }
-	ceph_program "$id" "$next" -f --public-addrv '[v2:127.0.0.1:13300]' --admin-socket "$next.asok" >/dev/null 2>&1 &
+	# After a rotation the valid key is in the store, and the helper has only the one in the file.
+	flag=$(ceph-mon --help 2>&1 | grep -o -m 1 -e --use-mon-keyring)
+	ceph_program "$id" "$next" -f ${flag:+"$flag"} --public-addrv '[v2:127.0.0.1:13300]' --admin-socket "$next.asok" >/dev/null 2>&1 &
 	own=$!
 	ceph_program quorate-helper "$next.helper" -f --public-addrv '[v2:127.0.0.1:13301]' --admin-socket "" >/dev/null 2>&1 &
 	other=$! tries=0 size=''

@@ -38,6 +38,7 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
       evidence: "no node has a monitor, and Quorate creates a storage cluster only if the config asks for it",
       unblock: "to manage a cluster that exists: `quorate init --from HOST`. If there is none yet, set " +
         "`createCluster: true` under `options:`",
+      remedies: [{ do: "set", key: "options.createCluster", value: true }],
       reason: { kind: "unsupported", what: "newCluster" },
     };
   }

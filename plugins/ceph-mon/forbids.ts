@@ -3,10 +3,14 @@
  *
  * @module
  */
-import type { Change, HostNode, NodeFacts, Objection, Observation } from "quorate";
-import { type CephMonOptions, hostOf, monitorOn } from "./options.ts";
-import { MIN_RELEASE, STATE, STRETCHED } from "./read.ts";
+import type { Change, HostNode, NodeFacts, Objection, Observation, Remedy } from "quorate";
+import { otherAuth } from "./auth.ts";
+import { ipOf, lacksAddress, outsideNetwork } from "./network.ts";
+import { type CephMonOptions, hostOf, monitorOn, placeOf } from "./options.ts";
+import { STATE, STRETCHED } from "./read.ts";
+import { tooOld, unverified } from "./releases.ts";
 import { mayNotStartSecond } from "./second.ts";
+import { STRANGERS } from "./settings.ts";
 
 /** `mon_data_avail_crit`: a monitor that runs goes on below this, and one that is started refuses (exit code 28). */
 const LEAST_FREE = 0.05;
@@ -46,7 +50,12 @@ export function monitorForbids(
   switch (change.case) {
     case "add":
     case "replace":
-      return hasNoLocation(change.node, seen) ?? cannotJoin(change.node, seen, o, nodes);
+      return hasNoLocation(change.node, seen) ?? cannotJoin(change.node, seen, o, nodes) ??
+        outsideNetwork(change.node, seen, o);
+    case "recover":
+    case "restore":
+      return change.decided ? undefined : unverified(change.node, seen, o) ??
+        lacksAddress(change.node, seen) ?? outsideNetwork(change.node, seen, o);
     case "repairWiped":
       return cannotJoin(change.node, seen, o, nodes);
     case "repairCrashed": {
@@ -67,7 +76,19 @@ export function monitorForbids(
 }
 
 const cannotJoin = (n: HostNode, seen: Observation, o: CephMonOptions, nodes: readonly HostNode[]) =>
-  noSuchNode(o, nodes) ?? hasMoved(n, seen, o) ?? noRoom(n, seen) ?? tooOld(n, seen);
+  noSuchNode(o, nodes) ?? hasMoved(n, seen, o) ?? noRoom(n, seen) ?? tooOld(n, seen) ??
+    otherAuth(n, seen) ?? holdsStrangers(n, seen, o);
+
+/** Nobody knows what these files are, so no store is created beside them. */
+function holdsStrangers(n: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined {
+  const files = seen.nodes[n.name]?.settings?.[STRANGERS];
+  return files === undefined ? undefined : {
+    rule: "S22",
+    evidence: `${placeOf(monitorOn(n, o)).dataDir} on ${n.name} holds files that are not Ceph's: ${files}`,
+    unblock: "move them out of that directory; the next run continues",
+    reason: { kind: "unsupported", what: "strangeFiles", node: n.name },
+  };
+}
 
 /** Who is in the list keeps its location there, also if it is made anew. */
 const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection | undefined =>
@@ -78,12 +99,6 @@ const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection | undef
     reason: { kind: "unsupported", what: "stretchMode", node: name },
   };
 
-/** One spelling for each address; undefined for the name of a host. */
-function ipOf(text: string): string | undefined {
-  if (/^\d+(\.\d+){3}$/.test(text)) return text;
-  return text.includes(":") ? URL.parse(`http://[${text}]`)?.hostname : undefined;
-}
-
 /** A monitor listens on the address that its map has for its name, and Ceph never changes that. */
 function hasMoved(n: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined {
   const id = monitorOn(n, o);
@@ -92,12 +107,15 @@ function hasMoved(n: HostNode, seen: Observation, o: CephMonOptions): Objection 
   );
   const [at] = recorded, said = ipOf(n.address);
   if (at === undefined || said === undefined || recorded.includes(said)) return undefined;
+  const keep: Remedy = { do: "set", key: `nodes.${n.name}.address`, value: at };
+  const leave: Remedy = { do: "removeMember", node: n.name };
   return {
     rule: "S22",
     evidence: `the monitor ${id} is recorded at ${at}, and the config has ${n.name} at ${said}`,
     unblock:
       `if ${n.name} still has ${at}, write \`address: ${at}\` for it under \`nodes:\`; if it has moved, remove ` +
       `${n.name} from \`members:\`, apply, and add it again`,
+    remedies: seen.nodes[n.name]?.staleAddress === undefined ? [keep, leave] : [leave],
     reason: { kind: "unsupported", what: "addressMoved", node: n.name, member: id },
   };
 }
@@ -111,21 +129,6 @@ function noRoom({ name }: HostNode, seen: Observation): Objection | undefined {
       `less than 5 % of the disk with the data directory of ${name} is free, and no monitor starts there`,
     unblock: `free some space on ${name}; the next run continues`,
     reason: { kind: "diskFull", node: name },
-  };
-}
-
-/** It would look for the others for ever. */
-function tooOld({ name }: HostNode, seen: Observation): Objection | undefined {
-  const installed = Number(seen.nodes[name]?.installed?.split(".")[0]);
-  const needed = Math.max(...Object.values(seen.nodes).map((f) => Number(f.settings?.[MIN_RELEASE] ?? 0)));
-  if (!(installed < needed)) return undefined;
-  return {
-    rule: "S22",
-    evidence: `${name} has Ceph ${
-      seen.nodes[name]?.installed
-    }, and the monitors take none older than ${needed}`,
-    unblock: `install Ceph ${needed} or later on ${name}`,
-    reason: { kind: "unsupported", what: "olderThanMembers", node: name },
   };
 }
 

@@ -12,6 +12,7 @@
  * - `ceph_rejoin ID OTHER ADDRESSES` makes a monitor ready to start again beside a lone one that has taken it into its list.
  * - `ceph_backup ID FILE` packs a copy of a store, also of one in use.
  * - `ceph_disk_id DIR` prints `CLUSTER MEMBER` of a store, and `blank` where that has never been in a quorum.
+ *   It returns 3 for a store that is too damaged to say so.
  * - `ceph_found SERVICE NAME ADDRESSES…` makes the key and the first map of a new storage cluster; `ceph_start_new SERVICE ID` is the
  *   first start of one of its monitors.
  * - `ceph_ready ID ADDRESSES [ARCHIVE]` makes a store ready, beside a monitor's own, with which it begins again as the only one.
@@ -20,7 +21,8 @@
  *   copy of the store; `ceph_upgraded SERVICE` deletes what an upgrade has left.
  *
  * The check calls `ceph_look ID ADDRESSES STATES`, and `ceph_trace DIR` where a new storage cluster may be made; about monitors on silent nodes others are asked by `ceph_socket ID mon_status`, and
- * by `ceph_connects HOST PORT`. MONITORS and ADDRESSES are lists as Ceph writes them: `[v2:10.0.0.11:3300,v1:10.0.0.11:6789]`.
+ * by `ceph_connects HOST PORT`. `ceph_digest DIR SECONDS` prints a hash of a store for the comparison.
+ * MONITORS and ADDRESSES are lists as Ceph writes them: `[v2:10.0.0.11:3300,v1:10.0.0.11:6789]`.
  *
  * @module
  */
@@ -28,8 +30,11 @@ import { definePlugin } from "quorate";
 import { adoptMonitors } from "./adopt.ts";
 import { mayNotCreate } from "./bootstrap.ts";
 import { askPeers, monitorCheck } from "./check.ts";
+import { storeComparison } from "./comparison.ts";
+import { fatalLine } from "./damage.ts";
 import { monitorForbids, nameTwice, noSuchNode } from "./forbids.ts";
-import { hostOf, monitorOn, placeOf } from "./options.ts";
+import { outsideNetwork } from "./network.ts";
+import { hostOf, monitorOn, placeOf, portsOf } from "./options.ts";
 import { cephMonPlaybook } from "./playbook.ts";
 import { electionOf, readMonitor, readPeers } from "./read.ts";
 import { cephMonShell } from "./shell.ts";
@@ -61,7 +66,10 @@ export const cephMon = definePlugin({
     joinsAs: "voter",
     namesMembers: true,
     check: (node, reads) => monitorCheck(options, node, reads),
-    read: readMonitor,
+    read: (asks, node) => readMonitor(asks, monitorOn(node, options)),
+    ports: () => portsOf(options),
+    comparison: storeComparison,
+    fatalLine,
     askPeers: (members, from) => askPeers(options, members, from),
     readPeers,
     claims: (member, node) => member.peerUrls.some((url) => hostOf(url) === node.address),
@@ -70,8 +78,9 @@ export const cephMon = definePlugin({
     forbids: (change, seen) =>
       nameTwice(options, nodes) ??
         (change.case === "bootstrap"
-          ? noSuchNode(options, nodes) ?? mayNotCreate(options, seen)
-          : upgradeForbids(change, seen) ?? monitorForbids(change, seen, options, nodes)),
+          ? noSuchNode(options, nodes) ?? mayNotCreate(options, seen) ??
+            change.nodes.map((n) => outsideNetwork(n, seen, options)).find((found) => found !== undefined)
+          : upgradeForbids(change, seen, name) ?? monitorForbids(change, seen, options, nodes)),
     upgrades: upgradesOf(name, options, nodes),
     survey: monitorSurvey(options),
     cannotRestore,

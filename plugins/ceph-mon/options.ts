@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { HostNode, OptionsOf, Placement } from "quorate";
+import type { HostNode, OptionsOf, Placement, ServicePort } from "quorate";
 import type { cephMonOptions } from "./spec.ts";
 
 export type CephMonOptions = OptionsOf<typeof cephMonOptions>;
@@ -25,6 +25,12 @@ export function addressesOf(n: HostNode, o: CephMonOptions): string {
   const older = o.legacyPort === 0 ? "" : `,v1:${host}:${o.legacyPort}`;
   return `[v2:${host}:${o.port}${older}]`;
 }
+
+/** Monitors talk to each other by the protocol v2. Older clients need v1. */
+export const portsOf = ({ port, legacyPort }: CephMonOptions): readonly ServicePort[] => [
+  { port, use: "peer" },
+  ...(legacyPort === 0 ? [] : [{ port: legacyPort, use: "client" } as const]),
+];
 
 /** The host of an address of the record, e.g. `v2:10.0.0.11:3300`. */
 export const hostOf = (address: string): string | undefined =>

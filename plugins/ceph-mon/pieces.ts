@@ -200,6 +200,16 @@ export const removeMember = (m: Member) =>
     retry: notYet,
   });
 
+/** For 10 s after a death the monitors still report the quorum of before. A write needs all of that quorum, so it shows the truth. */
+export const mustBeSpare = (n: HostNode, s: Scene) =>
+  step(`spare:${n.name}`, run(sh`ceph_is_spare ${monitorOn(n, s.options)} ${monitors} ${election}`), {
+    title: `check that the other monitors answer; writes pause for about 15 s when ${n.name} stops`,
+    on: node(n),
+    effect: nothing,
+    idempotent: true,
+    retry: { ...notYet, when: "cannot spare" },
+  });
+
 /** Names can be given again, so the latch also has the id of the store. */
 export function latchOn(n: HostNode, s: Scene) {
   const k = kept(n, s);

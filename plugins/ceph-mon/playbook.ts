@@ -8,6 +8,7 @@ import {
   type Case,
   dataBlank,
   dataEmpty,
+  discardData,
   type Facts,
   fence,
   given,
@@ -38,6 +39,7 @@ import {
   latchAll,
   latchOn,
   make,
+  mustBeSpare,
   prepare,
   removeMember,
   type Scene,
@@ -183,6 +185,14 @@ export const cephMonPlaybook = playbook<Bound>()({
       ...enterAgain(f.node, s),
       waitSettled("wait-all", [f.node], f.seen, f.member),
       ...latchAll(s, [f.node], f.member),
+    ];
+  },
+
+  rebuild: (f) => {
+    const s = scene(f);
+    return [
+      ...given(f.seen.nodes[f.node.name]?.process === "yes" && f.node, (n) => [mustBeSpare(n, s)]),
+      ...discardData(f.node, f.member, f.seen, kept(f.node, s)),
     ];
   },
 

@@ -5,7 +5,11 @@
  */
 import type { Asked, Asks, Observation, RecordedMember, ServiceView, Sight, Tri } from "quorate";
 import { TRACE } from "./bootstrap.ts";
-import { type MonitorStatus, parseJson, readMap, readStatus, versionIn } from "./status.ts";
+import { isLoginRefused, keyNotice } from "./auth.ts";
+import { damageIn } from "./damage.ts";
+import { staleAddressOf } from "./network.ts";
+import { settingsIn } from "./settings.ts";
+import { membersIn, type MonitorStatus, parseJson, readMap, readStatus, versionIn } from "./status.ts";
 import { exchanged, FORMER, upgradeIn } from "./upgrade/marks.ts";
 
 const good = (asked: Asked | undefined): string | undefined => asked?.code === 0 ? asked.out : undefined;
@@ -17,9 +21,12 @@ export const MIN_RELEASE = "minRelease";
 /** There where the cluster is in stretch mode. */
 export const STRETCHED = "stretched";
 
-export function readMonitor(asks: Asks): Sight {
-  const [first, second] = listIn(good(asks.status));
+/** `id`: the name of the node's monitor. */
+export function readMonitor(asks: Asks, id: string): Sight {
+  const [first, second, ...configured] = listIn(good(asks.status));
   const status = readStatus(first);
+  const settings = settingsIn(asks, status, configured);
+  const own = (status?.members ?? membersIn(good(asks.map) ?? "")).find((m) => m.id === id);
   const version = versionIn(second);
   const installed = versionIn(good(asks.program)) ?? version;
   const upgrade = upgradeIn(asks);
@@ -27,6 +34,8 @@ export function readMonitor(asks: Asks): Sight {
   return {
     view: asks.status === undefined ? undefined : viewOf(asks, status, version),
     disk: diskOf(asks.disk),
+    damage: damageIn(asks),
+    staleAddress: staleAddressOf(own, settings),
     // In an unfinished bootstrap nothing was acknowledged yet, and its own store is what a monitor starts with.
     blank: good(asks.disk)?.endsWith(" blank\n") === true && asks.intent?.code !== 0,
     joining: asks.joining?.code === 0,
@@ -38,10 +47,14 @@ export function readMonitor(asks: Asks): Sight {
       ...(status?.minRelease === undefined ? {} : { [MIN_RELEASE]: String(status.minRelease) }),
       ...(status?.stretched ? { [STRETCHED]: "yes" } : {}),
       ...(asks.trace?.code === 0 ? { [TRACE]: asks.trace.out.trim() } : {}),
+      ...settings,
       ...upgrade,
     },
     installed,
-    notices: exchanged(version, installed, upgrade[FORMER]),
+    notices: [
+      ...exchanged(version, installed, upgrade[FORMER]),
+      ...(isLoginRefused(asks.record) ? [keyNotice(id)] : []),
+    ],
   };
 }
 
@@ -63,12 +76,13 @@ function diskOf(asked: Asked | undefined): Sight["disk"] {
  * for its quorum holds for all of them.
  */
 function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string | undefined): ServiceView {
-  const record = readMap(parseJson(good(asks.record)));
+  const record = readMap(parseJson(/^\{.*/m.exec(good(asks.record) ?? "")?.[0]));
   const takesPart = status !== undefined && (status.state === "leader" || status.state === "peon");
   const couldRead = status?.state === "peon" && asks.record === undefined;
-  // On a busy host the program may take that long. Who is cut off stops to call itself the leader within 10 s.
-  const isLate = takesPart && isTimedOut(asks.record);
-  const linearizable: Tri = status === undefined || couldRead || isLate
+  // A failed read proves nothing about the quorum: the host may be busy, or its key rejected. A monitor that is cut off stops calling
+  // itself the leader within 10 s.
+  const isUnread = takesPart && record === undefined;
+  const linearizable: Tri = status === undefined || isUnread
     ? "unknown"
     : record !== undefined && record.clusterId === status.clusterId
     ? "yes"
@@ -106,7 +120,7 @@ function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: 
   if (status.state === "synchronizing") return "it copies the others' data";
   if (status.state === "electing") return "it takes part in an election";
   if (isTimedOut(asks.record)) return "the cluster has not answered through it in time";
-  if (linearizable !== "no") return undefined;
+  if (linearizable === "yes" || (linearizable === "unknown" && asks.record === undefined)) return undefined;
   return asks.record?.err.trim().split("\n").at(-1) || `it is in the state ${status.state}`;
 }
 

@@ -3,18 +3,12 @@
  *
  * @module
  */
-import {
-  type NodeFacts,
-  type RecordedMember,
-  type Refusal,
-  type SnapshotBytes,
-  type SnapshotSight,
-  tarEntries,
-} from "quorate";
-import { versionIn } from "./status.ts";
+import { type NodeFacts, type Refusal, type SnapshotBytes, type SnapshotSight, tarEntries } from "quorate";
+import { membersIn, versionIn } from "./status.ts";
 
 const LARGEST_TEXT = 64 * 1024;
-const NEEDED = ["quorate-snapshot", "store/keyring", "store/store.db/CURRENT"];
+/** Monitors without cephx have no keyring. */
+const NEEDED = ["quorate-snapshot", "store/store.db/CURRENT"];
 
 /** Reads a snapshot; never throws for what the file holds. */
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
@@ -45,13 +39,6 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     members: membersIn(about),
   };
 }
-
-/** Lines of monmaptool: `0: [v2:10.0.0.11:3300/0,v1:10.0.0.11:6789/0] mon.n1; crush_location {datacenter=a}`. */
-const membersIn = (about: string): readonly RecordedMember[] =>
-  [...about.matchAll(/^\d+: \[?(\S+?)\]? mon\.([^\s;]+)/gm)].map(([, addresses = "", id = ""]) => {
-    const urls = addresses.split(",");
-    return { id, name: id, role: "voter", peerUrls: urls, clientUrls: urls };
-  });
 
 /** A monitor cannot read the store of a newer release. */
 export function cannotRestore(

@@ -41,5 +41,9 @@ export const cephMonOptions = {
     max: 65535,
     exclusive: "port",
   },
+  recoverUnverified: {
+    kind: "boolean",
+    doc: "Allows `recover` and `restore` on a release of Ceph on which Quorate has not tested them.",
+  },
   ...upgradeOptions,
 } as const satisfies OptionsSpec;

@@ -7,10 +7,10 @@ import type { RecordedMember } from "quorate";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const fieldsOf = (value: unknown): Fields =>
+export const fieldsOf = (value: unknown): Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value) ? { ...value } : {};
 const listOf = (value: unknown): readonly unknown[] => Array.isArray(value) ? value : [];
-const textOf = (value: unknown): string | undefined => typeof value === "string" ? value : undefined;
+export const textOf = (value: unknown): string | undefined => typeof value === "string" ? value : undefined;
 
 /** A monitor's list of monitors: the record, as far as it knows. */
 export interface MonitorMap {
@@ -25,6 +25,8 @@ export interface MonitorMap {
   readonly stretched: boolean;
   /** The lowest major version that may join. */
   readonly minRelease: number | undefined;
+  /** The features that a monitor needs to join. A patch release can add one. */
+  readonly features: readonly string[];
 }
 
 export interface MonitorStatus extends MonitorMap {
@@ -68,6 +70,7 @@ export function readMap(value: unknown, quorum = fieldsOf(value).quorum): Monito
     lowestLeads: (map.election_strategy ?? 1) === 1,
     stretched: map.stretch_mode === true,
     minRelease: typeof map.min_mon_release === "number" ? map.min_mon_release : undefined,
+    features: Object.values(fieldsOf(map.features)).flatMap(listOf).flatMap((name) => textOf(name) ?? []),
   };
 }
 
@@ -102,3 +105,10 @@ export function readStatus(value: unknown): MonitorStatus | undefined {
 /** `16.2.15` of the answer to `version`, or of what `ceph-mon --version` prints. */
 export const versionIn = (value: unknown): string | undefined =>
   /\b(\d+\.\d+\.\d+)\b/.exec(textOf(value) ?? textOf(fieldsOf(value).version) ?? "")?.[1];
+
+/** Lines of monmaptool: `0: [v2:10.0.0.11:3300/0,v1:10.0.0.11:6789/0] mon.n1; crush_location {datacenter=a}`. */
+export const membersIn = (printed: string): readonly RecordedMember[] =>
+  [...printed.matchAll(/^\d+: \[?(\S+?)\]? mon\.([^\s;]+)/gm)].map(([, addresses = "", id = ""]) => {
+    const urls = addresses.split(",");
+    return { id, name: id, role: "voter", peerUrls: urls, clientUrls: urls };
+  });

@@ -28,8 +28,12 @@ ceph_in_quorum() {
 # which lacks it: what may be done has to be judged again.
 ceph_all_answer() {
 	ceph_before=${2:-$ceph_election}
-	ceph_ask "$ceph_own" "$ceph_of" 8 log "Quorate $1" >/dev/null ||
-		{ quorate_fail "not all monitors of the quorum answer"; return; }
+	ceph_ask "$ceph_own" "$ceph_of" 8 log "Quorate $1" >/dev/null
+	case $? in
+	0) ;;
+	13) return 13 ;;
+	*) quorate_fail "not all monitors of the quorum answer"; return ;;
+	esac
 	ceph_in_quorum "$ceph_own" && [ "$ceph_election" = "$ceph_before" ] || quorate_fail "the monitors have just elected a leader"
 }
 
@@ -38,7 +42,12 @@ ceph_all_answer() {
 ceph_is_spare() {
 	[ "${quorate_waited:-0}" -eq 0 ] && ceph_in_quorum "$1" || return 0
 	ceph_own=$1 ceph_of=$2
-	ceph_all_answer "restarts the monitor $1" "${3-}" || quorate_fail "the others cannot spare $1 now"
+	ceph_all_answer "restarts the monitor $1" "${3-}"
+	case $? in
+	0) ;;
+	13) return 13 ;;
+	*) quorate_fail "the others cannot spare $1 now" ;;
+	esac
 }
 
 # ID OTHER ADDRESSES: makes ID ready to start again beside OTHER, which has taken it into its list. Its store must have been made to join
@@ -58,15 +67,20 @@ ceph_rejoin() (
 		quorate_fail "the store in $dir takes no list with $1: $(printf '%s\n' "$why" | tail -n 1)"
 )
 
-# MONITORS [WITHOUT]: prints the newest map and the key of the monitors, in base64, a line each. Only a quorum gives the map. It must
-# have been formed without the monitor WITHOUT: for some seconds after a death the others still answer as the quorum of before.
+# MONITORS [WITHOUT]: prints the newest map and the key of the monitors, in base64, a line each; `-` if they run without cephx and have
+# no key. Only a quorum gives the map. It must have been formed without the monitor WITHOUT: for some seconds after a death the others
+# still answer as the quorum of before.
 ceph_hand() (
 	umask 077
 	ceph_work || exit
 	[ $# -lt 2 ] || {
-		ceph_names=$(ceph_do "$1" quorum_status -f json 2>/dev/null | sed -n 's/.*"quorum_names": *\[\([^]]*\)\].*/\1/p')
+		ceph_names=$(ceph_do "$1" quorum_status -f json 2>"$ceph_work/said" | sed -n 's/.*"quorum_names": *\[\([^]]*\)\].*/\1/p')
 		case ,$ceph_names, in
-		,,) quorate_fail "the monitors hold no quorum"; exit 1 ;;
+		,,)
+			why=$(tail -n 1 "$ceph_work/said")
+			quorate_fail "no quorum answers this host: ${why:-the monitors have not answered within 8 s}"
+			exit 1
+			;;
 		*,\"$2\",*) quorate_fail "the monitors have not noticed yet that $2 is gone"; exit 1 ;;
 		esac
 	}
@@ -75,7 +89,9 @@ ceph_hand() (
 		quorate_fail "the monitors give no map: ${why:-they have not answered within 8 s}"
 		exit 1
 	}
-	base64 -w 0 "$ceph_work/map" && echo && base64 -w 0 "/var/lib/ceph/mon/ceph-$ceph_own/keyring" && echo
+	base64 -w 0 "$ceph_work/map" && echo || exit
+	# The monitors have just answered this host, so they take its key or need none.
+	if [ -s "$ceph_keyring" ]; then base64 -w 0 "$ceph_keyring" && echo; else echo -; fi
 )
 
 # SERVICE ID: sees that a monitor could run here, and lifts a fence of ours.
@@ -96,19 +112,21 @@ ceph_home() {
 
 # DIR: its store was made, and has never been in a quorum.
 ceph_is_unused() (
-	ceph_copy "$1" && ceph_key mkfs monmap && ! ceph_key monitor joined
+	ceph_copy "$1" && ceph_key mkfs monmap && ! ceph_key monitor joined && ceph_scan
 )
 
 # DIR: takes away what a store that was not finished has left, or one that has never been in a quorum: nothing was written to it.
+# The marks of deployment tools stay, so that those do not create the monitor again.
 ceph_bare() {
 	ceph_has_store "$1"
 	case $? in
 	0) ceph_is_unused "$1" || { quorate_fail "$1 holds a store"; return; } ;;
-	2) return 2 ;;
+	3) return 3 ;;
 	esac
+	ceph_names=$(ceph_strangers "$1" | tr '\n' ' ')
+	[ -z "$ceph_names" ] || { quorate_fail "$1 holds files that are not Ceph's: ${ceph_names% }. Move them away"; return; }
 	rm -rf -- "$1/store.db" && rm -f -- "$1/keyring" "$1/kv_backend" "$1/created_at" "$1/ceph_version_when_created" \
-		"$1/min_mon_release" || return
-	quorate_is_bare "$1" || quorate_fail "$1 holds files that are not Ceph's: look at them, and move them away"
+		"$1/min_mon_release" "$1/external_log_to"
 }
 
 # SERVICE DIR: the latch of a member names its new store at once, so that this never counts as another one.
@@ -132,7 +150,9 @@ ceph_make() (
 	dir=/var/lib/ceph/mon/ceph-$1
 	read -r map && read -r key && [ -n "$key" ] || { quorate_fail "the monitors' map and key did not come"; exit 1; }
 	ceph_bare "$dir" || exit
-	ceph_work && printf %s "$map" | base64 -d >"$ceph_work/map" && printf %s "$key" | base64 -d >"$ceph_work/keyring" || exit
+	ceph_work && printf %s "$map" | base64 -d >"$ceph_work/map" || exit
+	auth=none
+	[ "$key" = - ] || { auth=cephx && printf %s "$key" | base64 -d >"$ceph_work/keyring"; } || exit
 	monmaptool --print "$ceph_work/map" | ceph_lists "$1" ||
 		why=$(monmaptool "$ceph_work/map" --addv "$1" "$2" 2>&1) || { quorate_fail "monmaptool: $why"; exit 1; }
 	# It gives up root's rights before it reads them.
@@ -141,8 +161,10 @@ ceph_make() (
 	# another fsid, as an old one does, would give that to the store: the others would never answer it.
 	made=$dir/.quorate-made
 	rm -rf -- "$made" && install -d -o ceph -g ceph -m 750 "$made" || exit
-	why=$(ceph-mon -c /dev/null --mkfs -i "$1" --mon-data "$made" --monmap "$ceph_work/map" --keyring "$ceph_work/keyring" --setuser ceph --setgroup ceph 2>&1)
-	[ -e "$made/store.db/CURRENT" ] && [ -s "$made/keyring" ] || { quorate_fail "ceph-mon --mkfs made no store: $(printf '%s\n' "$why" | tail -n 1)"; exit 1; }
+	why=$(ceph-mon -c /dev/null --mkfs -i "$1" --mon-data "$made" --monmap "$ceph_work/map" --keyring "$ceph_work/keyring" \
+		--auth-cluster-required "$auth" --auth-service-required "$auth" --setuser ceph --setgroup ceph 2>&1)
+	[ -e "$made/store.db/CURRENT" ] && { [ "$key" = - ] || [ -s "$made/keyring" ]; } ||
+		{ quorate_fail "ceph-mon --mkfs made no store: $(printf '%s\n' "$why" | tail -n 1)"; exit 1; }
 	for file in "$made"/*; do [ -d "$file" ] || mv -- "$file" "$dir/" || exit; done
 	mv -- "$made/store.db" "$dir/" && rm -rf -- "$made" || exit
 	quorate_sync "$dir/store.db" "$dir"

@@ -6,6 +6,7 @@
  */
 import { type Asked, quote, readyIn, type Survey, type Surveyed } from "quorate";
 import type { CephMonOptions } from "./options.ts";
+import { membersIn } from "./status.ts";
 
 export const monitorSurvey = (o: CephMonOptions): Survey => {
   const ports = [o.port, o.legacyPort].filter((port) => port !== 0);
@@ -13,6 +14,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
     ask: (_, silent) =>
       [
         'ask log 0 ceph_log_end "$dir" &',
+        'ask map 0 ceph_stored_map "$dir" &',
         'ask ready 0 quorate_ready "$dir" ceph_disk_id &',
         ...silent.flatMap((n) =>
           ports.map((port) =>
@@ -23,6 +25,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
       ].join("\n"),
     read: (asks, silent) => ({
       ...logOf(asks.log),
+      ...listOf(asks.map),
       ready: readyIn(asks.ready),
       // That nothing listens has to be proven.
       answering: silent.filter((n) => ports.some((port) => asks[`host.${n.name}.${port}`]?.code !== 1))
@@ -30,6 +33,12 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
     }),
   };
 };
+
+/** An operator may have changed the map since the latches were written. */
+function listOf(asked: Asked | undefined): Pick<Surveyed, "members"> {
+  const members = membersIn(asked?.code === 0 ? asked.out : "");
+  return members.length === 0 ? {} : { members };
+}
 
 /** Room for the number of a proposal, which has 64 bits; 0 stands for none. */
 const PROPOSALS = 2n ** 65n;

@@ -34,7 +34,7 @@ export function exchanged(
       code: "version",
       text:
         `the monitor has not served since Ceph ${installed} replaced ${former}. If it cannot start, install ` +
-        `${former} again there and move all files out of its data directory: the next run makes it anew`,
+        `${former} again there, and run \`quorate rebuild\` for that node`,
     }];
   }
   const release = (version: string): number => Number(version.split(".")[0]);

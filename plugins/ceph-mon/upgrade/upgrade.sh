@@ -54,7 +54,8 @@ ceph_serves_copy() (
 		quorate_fail "a copy of the store needs $ceph_need MB in ${dir%/*}, and $ceph_free MB are free: free some space there"
 		exit 2
 	}
-	fsid=$(ceph_socket "$id" mon_status | sed -nE 's/^ *"fsid": *"([^"]*)".*/\1/p') && [ -n "$fsid" ] && ceph_copy_whole || {
+	fsid=$(ceph_socket "$id" mon_status | sed -nE 's/^ *"fsid": *"([^"]*)".*/\1/p') && [ -n "$fsid" ] && ceph_copy_whole &&
+		ceph_give_key "$next" || {
 		quorate_fail "no copy of the store could be made"
 		exit 2
 	}

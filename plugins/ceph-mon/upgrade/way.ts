@@ -31,20 +31,27 @@ export const upgradesOf = (
     noWayBack: true,
     sources: options,
     failed: FAILED,
-    ifSilent: "restart the monitor",
+    ifSilent: "run `ceph daemon mon.NAME version` on its host. If only a restart helps, first check that " +
+      "`ceph mon ok-to-stop NAME` agrees, and restart one monitor at a time",
     ifFailed: (node) =>
       "see `quorate journal`, then name another version or package. To try the same one again, " +
       `run \`rm /var/lib/quorate/${service}/failed\` on ${node}`,
   }, nodes);
 
 /** What of a monitor keeps all of them from a later release (S22). */
-export function upgradeForbids(change: Change, { nodes }: Observation): Objection | undefined {
+export function upgradeForbids(
+  change: Change,
+  { nodes }: Observation,
+  service: string,
+): Objection | undefined {
   if (change.case !== "upgrade" || Number(change.to.split(".")[0]) < 17) return undefined;
   const old = Object.values(nodes).find((f) => f.settings?.[LEVELDB] !== undefined);
   return old === undefined ? undefined : {
     rule: "S22",
     evidence: `the store of the monitor on ${old.node} is of LevelDB, which Ceph ${change.to} cannot open`,
-    unblock: `remove ${old.node} from \`members:\`, apply, and add it again: its new store is of RocksDB`,
+    unblock:
+      `run \`quorate rebuild ${service} ${old.node}\`, for one monitor at a time: its new store is of RocksDB`,
+    remedies: [{ do: "quorate", args: ["rebuild", service, old.node] }],
     reason: { kind: "unsupported", what: "leveldb", node: old.node, version: change.to },
   };
 }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { monitorForbids, nameTwice } from "../../../plugins/ceph-mon/forbids.ts";
 import { MIN_RELEASE, STATE, STRETCHED } from "../../../plugins/ceph-mon/read.ts";
+import { AUTH, HAS_FEATURES, NEEDS_FEATURES, STRANGERS } from "../../../plugins/ceph-mon/settings.ts";
 import type { Change, NodeFacts } from "../../../mod.ts";
 import { cluster, holds, host, target } from "../core_samples.ts";
 
@@ -26,6 +27,59 @@ Deno.test("a release that the others would not let in does not join", () => {
   );
   assert.equal(said(add, { installed: "18.2.7" }, needs("18")), undefined);
   assert.equal(said(add, { installed: undefined }, needs("18")), undefined, "it is tried");
+});
+
+Deno.test("a patch release that lacks a feature of the monitors' map does not join", () => {
+  const member = { settings: { [NEEDS_FEATURES]: "tentacle cephx_auth_aes256k" } };
+  const has = (features: string) => ({ installed: "20.2.3", settings: { [HAS_FEATURES]: features } });
+  assert.equal(
+    said(add, has("squid tentacle"), member)?.evidence,
+    "Ceph 20.2.3 on n4 lacks cephx_auth_aes256k, which the monitors require",
+  );
+  assert.equal(said(add, has("tentacle cephx_auth_aes256k later"), member), undefined);
+});
+
+Deno.test("what a monitor outside the cluster requires does not count", () => {
+  const stray = { installed: "16.2.15", settings: { [MIN_RELEASE]: "18" } };
+  assert.equal(said(add, stray), undefined);
+});
+
+Deno.test("a node that shares no method of authentication with the members does not join", () => {
+  for (const setting of AUTH) {
+    const uses = (methods: string) => ({ settings: { [setting]: methods } });
+    assert.equal(
+      said(add, uses("cephx"), uses("none"))?.evidence,
+      `a monitor on n4 would start with ${setting} = cephx, and the one on n1 runs with none`,
+    );
+    assert.equal(said(add, uses("cephx, none"), uses("none")), undefined);
+  }
+});
+
+Deno.test("unknown files in an empty data directory are named before anything is done", () => {
+  assert.equal(
+    said(add, { settings: { [STRANGERS]: "a.txt, store.db.old" } })?.evidence,
+    "/var/lib/ceph/mon/ceph-n4 on n4 holds files that are not Ceph's: a.txt, store.db.old",
+  );
+});
+
+Deno.test("recover and restore are refused on a release that was not tested, unless the config accepts that", () => {
+  const begins = { node, others: [], former: [], memberId: "n4", token: "t", decided: false };
+  const recover: Change = { case: "recover", ...begins };
+  const restore: Change = { case: "restore", ...begins, snapshot: { path: "/s", sha256: "0" } };
+  for (const change of [recover, restore]) {
+    const refused = ["16.2.15", "17.2.8", "18.2.7", "19.2.3", "20.1.0", "20.2.4", "21.2.0", undefined]
+      .filter((installed) => said(change, { installed }) !== undefined);
+    assert.deepEqual(refused, ["17.2.8", "19.2.3", "20.1.0", "21.2.0", undefined]);
+  }
+  const squid = { installed: "19.2.3" };
+  assert.deepEqual(said(recover, squid)?.remedies, [{
+    do: "set",
+    key: "options.recoverUnverified",
+    value: true,
+  }]);
+  const seen = cluster(t, "n1 n2 n3", { nodes: { n4: squid } });
+  assert.equal(monitorForbids(recover, seen, { ...options, recoverUnverified: true }, t.nodes), undefined);
+  assert.equal(said({ ...recover, decided: true }, squid), undefined, "an interrupted recovery is finished");
 });
 
 Deno.test("in stretch mode no monitor joins without a location, and one that has its place is repaired", () => {

@@ -100,7 +100,32 @@ Deno.test("a monitor that calls itself the leader and cannot read is not believe
   assert.deepEqual([late?.linearizable, late?.local, late?.inQuorum], ["unknown", "yes", undefined]);
   assert.equal(late?.trouble, "the cluster has not answered through it in time");
   const refused = readAs(asked("", 1, "noise\n[errno 13] access denied"));
-  assert.deepEqual([refused?.linearizable, refused?.trouble], ["no", "[errno 13] access denied"]);
+  assert.deepEqual([refused?.linearizable, refused?.trouble], ["unknown", "[errno 13] access denied"]);
+});
+
+Deno.test("a rejected key is no lost quorum, and a warning says which file needs the current one", () => {
+  const read = (record: Asked) => service.read({ status: status("n1", "leader"), record }, n1);
+  for (const error of ["[errno 13] RADOS permission denied", "[errno 95] error connecting to the cluster"]) {
+    const { view, notices } = read(asked("", 1, error));
+    assert.deepEqual([view?.linearizable, view?.local], ["unknown", "yes"]);
+    assert.match(notices[0]?.text ?? "", /ceph auth get mon\..* >\/var\/lib\/ceph\/mon\/ceph-n1\/keyring/);
+  }
+  assert.deepEqual(read(asked("", 124)).notices, []);
+});
+
+Deno.test("a monitor's address is stale if its host lacks it, whether the monitor runs or not", () => {
+  const map = asked(
+    "epoch 3\n0: [v2:10.0.0.11:3300/0,v1:10.0.0.11:6789/0] mon.n1\n1: v2:[fd00::12]:3300/0 mon.n2\n",
+  );
+  const stale = (asks: Asks, node = n1) => service.read(asks, node).staleAddress;
+  const moved = asked("127.0.0.1\n10.9.0.11\nfd00:0::12\n");
+  assert.equal(stale({ map, addresses: moved }), "10.0.0.11");
+  assert.equal(stale({ status: status("n1", "probing"), addresses: moved }), "10.0.0.11");
+  assert.equal(stale({ map, addresses: moved }, n2), undefined, "another spelling of the same address");
+  assert.equal(stale({ map, addresses: asked("10.0.0.11 10.9.0.11 \n") }), undefined);
+  assert.equal(stale({ map, addresses: asked("", 124) }), undefined, "the addresses are not known");
+  const settings = asked("public_bind_addr = v2:10.9.0.11:0/0\n");
+  assert.equal(stale({ map, addresses: moved, settings }), undefined, "it is behind NAT");
 });
 
 Deno.test("a peon leaves the reading to the leader, unless it is told to read", () => {

@@ -23,6 +23,72 @@ printf 'bWFw\\na2V5\\n' | ceph_make n1 '[v2:10.0.0.11:3300]'`,
   assert.deepEqual(host.list("ceph/mon/ceph-n1"), ["keyring", "lost+found", "store.db"]);
 });
 
+/** Runs `ceph_make` with this key. The stand-in for `ceph-mon --mkfs` needs a key file unless cephx is off, as Ceph's does. */
+function make(host: Host, key: string) {
+  host.write("run/none", "");
+  list(host, "mon.n1");
+  host.program(
+    "ceph-mon",
+    `case "$*" in *'cluster-required none'*) ;; *) cp "\${11}" "$7/keyring" || exit ;; esac
+mkdir "$7/store.db" && echo MANIFEST >"$7/store.db/CURRENT"\n`,
+  );
+  return run(
+    host,
+    `chown() { :; }
+install() { for one; do case $one in /*) mkdir -p "$one" ;; esac; done; }
+printf '%s\\n' bWFw '${key}' | ceph_make n1 '[v2:10.0.0.11:3300]'`,
+  );
+}
+
+Deno.test("monitors without cephx hand over no key, and a store is created without one", async () => {
+  await using host = new Host();
+  host.write("run/none", "");
+  const hand = async () =>
+    (await run(host, `ceph_do() { ceph_keyring=${host.path("keyring")}; echo map >"$5"; }\nceph_hand ''`))
+      .out;
+  assert.equal(await hand(), "bWFwCg==\n-\n");
+  host.write("keyring", "key");
+  assert.equal(await hand(), "bWFwCg==\na2V5\n");
+  const { code, err } = await make(host, "-");
+  assert.deepEqual([code, err, host.list("ceph/mon/ceph-n1")], [0, "", ["store.db"]]);
+});
+
+Deno.test("files of Ceph and of deployment tools do not block a repair, and any other file is named", async () => {
+  await using host = new Host();
+  for (const name of ["done", "systemd", "external_log_to", "min_mon_release", "keyring", "notes.txt"]) {
+    host.write(`ceph/mon/ceph-n1/${name}`, "old");
+  }
+  const blocked = await make(host, "a2V5");
+  assert.equal(blocked.code, 1);
+  assert.match(blocked.err, /ceph-n1 holds files that are not Ceph's: notes\.txt\. /);
+  assert.equal(host.read("ceph/mon/ceph-n1/keyring"), "old", "nothing was deleted");
+  Deno.removeSync(host.path("ceph/mon/ceph-n1/notes.txt"));
+  assert.equal((await make(host, "a2V5")).code, 0);
+  assert.deepEqual(host.list("ceph/mon/ceph-n1"), ["done", "keyring", "store.db", "systemd"]);
+  assert.equal(host.read("ceph/mon/ceph-n1/keyring"), "key");
+});
+
+Deno.test("a new first map keeps the key types of the former one", async () => {
+  await using host = new Host();
+  host.program("monmaptool", `echo "$*" >>${host.path("asked")}\n`);
+  const created = async (map: string) => {
+    host.write("asked", "");
+    await run(
+      host,
+      `ceph_stored_map() { printf '${map}'; }\nceph_ciphers=$(ceph_ciphers_of dir) && echo F | ceph_first_map map`,
+    );
+    return host.read("asked");
+  };
+  assert.equal(
+    await created(
+      "auth_epoch 0\nauth_service_cipher aes\nauth_allowed_ciphers aes, aes256k\nauth_preferred_cipher aes\n",
+    ),
+    "--create --enable-all-features --auth-service-cipher aes --auth-allowed-ciphers aes,aes256k " +
+      "--auth-preferred-cipher aes --fsid F map\n",
+  );
+  assert.equal(await created("epoch 3\n"), "--create --enable-all-features --fsid F map\n", "before 20.2.4");
+});
+
 /** A disk of 1000 MB with so much free, and stores of 40 MB. */
 const disk = (free: number) =>
   `du() { echo "40\t$3"; }
@@ -86,6 +152,8 @@ Deno.test("a store that could not be made ready is not left beside the monitor's
 chown() { :; }
 ceph_log_end() { echo 5 0; }
 ceph_fsid() { echo 9b34; }
+ceph_ciphers_of() { :; }
+ceph_give_key() { :; }
 ceph_agree() { : >"$next.map"; ${agree}; }
 ceph_alone() { :; }
 ceph_ready n1 '[v2:10.0.0.11:3300]'`,
@@ -101,11 +169,18 @@ ceph_ready n1 '[v2:10.0.0.11:3300]'`,
 
 Deno.test("monitors of a recovery end with its shell, also if that is killed", async () => {
   await using host = new Host();
-  await run(host, `sleep 600 >/dev/null 2>&1 &\necho $! >pid\nceph_guard $!\nkill -9 $$`);
+  const { code } = await run(
+    host,
+    "sleep 120 >/dev/null 2>&1 &\necho $! >pid\nceph_guard $!\nkill -0 $(cat pid) && kill -9 $$",
+  );
   const pid = host.read("pid").trim();
-  const runs = async () =>
-    (await host.sh(`kill -0 ${pid} 2>/dev/null && ! grep -q '^State:.Z' /proc/${pid}/status`)).code === 0;
-  while (await runs()) await new Promise((done) => setTimeout(done, 100));
+  assert.equal(code, 137, "the monitor ran until the shell was killed");
+  const runs = async () => (await host.sh(`grep -q '^State:.[^Z]' /proc/${pid}/status`)).code === 0;
+  const deadline = Date.now() + 30_000;
+  while (await runs()) {
+    assert.ok(Date.now() < deadline, "the monitor still runs");
+    await new Promise((done) => setTimeout(done, 100));
+  }
 });
 
 Deno.test("no monitor is removed where the quorum has changed since that was judged", async () => {

@@ -65,3 +65,10 @@ Deno.test("who is stopped while it joins a lone monitor is started again if that
     commandsOf("retire", "blank", joins).filter((text) => text.includes("quorate_start")).length;
   assert.deepEqual([starts(1), starts(2), starts(0)], [1, 0, 0]);
 });
+
+Deno.test("rebuild stops the monitor, then renames its data", () => {
+  assert.deepEqual(commandsOf("rebuild").map((text) => text.split(" ")[0]), [
+    "quorate_fence",
+    "quorate_set_aside",
+  ]);
+});

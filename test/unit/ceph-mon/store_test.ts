@@ -75,6 +75,18 @@ Deno.test("a snapshot tells how far it goes, of which release and whose it is", 
   assert.deepEqual([on("16.2.11"), on("18.2.7"), on("15.2.17")], [undefined, undefined, "S22"]);
 });
 
+Deno.test("a snapshot of monitors without cephx needs no keyring", async () => {
+  await using host = new Host();
+  assert.equal((await sightOf(host, "quorate-snapshot store/store.db")).damage, undefined);
+});
+
+Deno.test("a survey reports the map in the store, which an operator may have changed", () => {
+  const survey = monitorSurvey({ ids: {}, createCluster: false, port: 3300, legacyPort: 0 });
+  const names = (code: number) =>
+    survey.read({ map: { code, out: ABOUT, err: "" } }, []).members?.map((m) => m.id);
+  assert.deepEqual([names(0), names(1)], [["n1", "n2"], undefined]);
+});
+
 Deno.test("half a snapshot is none", async () => {
   await using host = new Host();
   assert.equal(
@@ -136,7 +148,8 @@ Deno.test("a store that cannot be read does not pass for one that was never used
   const dir = store(host, "ceph/mon/ceph-n1", { "monitor-joined": 1n });
   host.write("ceph/mon/ceph-n1/store.db/broken", "");
   const found = await run(host, `ceph_disk_id ${dir}`);
-  assert.deepEqual([found.code, found.out, found.err], [2, "", "Corruption: bad block\n"]);
+  assert.deepEqual([found.code, found.out], [2, ""]);
+  assert.match(found.err, /: Corruption: bad block\n$/);
   assert.notEqual((await run(host, `ceph_is_unused ${dir}`)).code, 0);
 });
 
@@ -209,7 +222,7 @@ Deno.test("a store without its file CURRENT is damaged where it has tables, and 
   host.write("ceph/mon/ceph-n1/store.db/000012.sst", "");
   for (const command of ["ceph_disk_id", "ceph_log_end", "ceph_bare"]) {
     const { code, err } = await run(host, `${command} ${dir}`);
-    assert.deepEqual([code, err], [2, `${dir}/store.db has lost its file CURRENT\n`], command);
+    assert.deepEqual([code, err], [3, `${dir}/store.db has lost its file CURRENT\n`], command);
   }
   assert.deepEqual(host.list("ceph/mon/ceph-n1/store.db"), ["000012.sst"]);
 });

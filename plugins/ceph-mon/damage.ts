@@ -1,0 +1,60 @@
+/**
+ * Which of RocksDB's errors prove that a monitor's store is damaged, and which line of a log says why a monitor exited.
+ *
+ * @module
+ */
+import type { Asks, FatalLine } from "quorate";
+
+/**
+ * Both expressions are also given to `grep -E`. RocksDB says "Corruption" of more than damage: also of a store that a newer release
+ * has written, and of a table that it may not open. So the errors are listed one by one, as Ceph 16.2 to 20.2 print them.
+ */
+const DAMAGE = [
+  "checksum mismatch",
+  "Bad table magic number",
+  "file is too short",
+  "Sst file size mismatch",
+  "truncated block read",
+  "bad block contents",
+  "entry in (descriptor|MANIFEST)",
+  "CURRENT file (corrupted|does not end with newline)",
+  "Can.t access /[0-9]+[.]sst",
+  "(/[0-9]+[.](sst|ldb)|/MANIFEST-[0-9]+): No such file",
+].join("|");
+const NO_DAMAGE = "Permission denied|No space left|Too many open files|Read-only file system";
+
+const provesDamage = (error: string): boolean =>
+  new RegExp(DAMAGE).test(error) && !new RegExp(NO_DAMAGE).test(error);
+
+/** The shell function `ceph_proves_damage`, which judges the error on its standard input in the same way. */
+export const provesDamageShell: string = `ceph_proves_damage() {
+	grep -vE '${NO_DAMAGE}' | grep -qE '${DAMAGE}'
+}
+`;
+
+/** `ceph_disk_id` and `ceph_is_whole` return 3 for damage. */
+export const damageIn = ({ disk, whole }: Asks): string | undefined =>
+  [disk, whole].find((asked) => asked?.code === 3)?.err.trim().split("\n").at(-1);
+
+/** `2026-01-01T12:00:00.000+0000 7f84c4da8640 -1 TEXT`. After a crash the last lines are repeated, each with a number before it. */
+const ERROR = /^\s*(?:-?\d+> )?\d{4}-\S+ [0-9a-f]+ -1 (.*)/;
+/** `./src/kv/RocksDBStore.cc: 1934: ceph_abort_msg("TEXT")`, or `FAILED ceph_assert(…)`. */
+const ABORT = /^\S+: \d+: (?:ceph_abort_msg\("(.*)"\)|(FAILED .*))/;
+const NOISE = /In function '|\*\*\* (Caught signal|Got Signal)|^received +signal|^WARNING/;
+/** These lines follow one that names the cause. */
+const EFFECT = /^(error opening mon data directory|unable to bind monitor|failed to initialize)/;
+
+/** Finds the cause of the last exit in the unit's journal. */
+export function fatalLine(log: string): FatalLine | undefined {
+  // An earlier start may have had another store.
+  const lastStart = log.split(/^Started .*$/m).at(-1) ?? "";
+  const errors = lastStart.split("\n").flatMap((line) => {
+    const [, aborted, asserted] = ABORT.exec(line) ?? [];
+    const text = (aborted ?? asserted ?? ERROR.exec(line)?.[1] ?? "").trim();
+    // RocksDB looks for a missing table under its former extension, too, and names that.
+    return text === "" || NOISE.test(text) ? [] : [text.replace(/(\d)\.ldb\b/, "$1.sst")];
+  });
+  const proof = errors.findLast(provesDamage);
+  const line = proof ?? errors.findLast((text) => !EFFECT.test(text)) ?? errors.at(-1);
+  return line === undefined ? undefined : { line, damaged: proof !== undefined };
+}

@@ -11,11 +11,11 @@ const ALL = "--cap mon 'allow *' --cap osd 'allow *' --cap mds 'allow *' --cap m
 /** Made once for all members: the map, the monitors' key with the operator's in it, and the files of /etc/ceph. */
 const MADE = `set -e
   umask 077; dir=$(mktemp -d); cd $dir
-  ceph-authtool --create-keyring ceph.client.admin.keyring --gen-key -n client.admin ${ALL} >&2
-  ceph-authtool --create-keyring keyring --gen-key -n mon. --cap mon 'allow *' >&2
+  ceph-authtool --create-keyring ceph.client.admin.keyring --gen-key -n client.admin $KEYS ${ALL} >&2
+  ceph-authtool --create-keyring keyring --gen-key -n mon. $KEYS --cap mon 'allow *' >&2
   ceph-authtool keyring --import-keyring ceph.client.admin.keyring >&2
   cat >ceph.conf
-  monmaptool --create --fsid $FSID $MEMBERS map >&2
+  monmaptool --create --fsid $FSID $CIPHERS $MEMBERS map >&2
   tar -c . | base64
   rm -rf $dir`;
 
@@ -29,17 +29,40 @@ const START = `set -e
   rm -rf $dir
   systemctl enable --now ceph-mon@$ID`;
 
+/** How the cluster differs from the plainest one. */
+export interface Variant {
+  /** The monitors' addresses, by host. @default those of the hosts */
+  readonly addresses?: Readonly<Record<string, string>>;
+  /** More lines for `[global]` in ceph.conf. */
+  readonly conf?: readonly string[];
+  /** Keys and map as a cluster has them that was upgraded to 20.2.4, and needs that release. */
+  readonly oldKeys?: boolean;
+}
+
+const OLD_KEYS = "KEYS='--key-type aes' " +
+  "CIPHERS='--auth-allowed-ciphers aes,aes256k --auth-service-cipher aes --auth-preferred-cipher aes'";
+
 /**
  * Makes a new cluster of the monitors of these hosts, and waits until all of them are in its quorum. Each host gets
  * `/etc/ceph/ceph.conf` and the operator's key, so that a bare `ceph -s` works there.
  */
-export async function monitorsByHand(lab: Lab, members: readonly string[]): Promise<Quorum> {
-  const hosts = lab.hosts.filter(({ name }) => members.includes(name));
+export async function monitorsByHand(
+  lab: Lab,
+  members: readonly string[],
+  variant: Variant = {},
+): Promise<Quorum> {
+  const hosts = lab.hosts.filter(({ name }) => members.includes(name))
+    .map(({ name, address }) => ({ name, address: variant.addresses?.[name] ?? address }));
   const fsid = crypto.randomUUID();
   const map = hosts.map(({ name, address: at }) => `--addv ${name} [v2:${at}:3300,v1:${at}:6789]`).join(" ");
-  const conf = `[global]\nfsid = ${fsid}\nmon_host = ${hosts.map(({ address }) => address).join(",")}\n`;
+  const conf = `[global]\nfsid = ${fsid}\nmon_host = ${hosts.map(({ address }) => address).join(",")}\n` +
+    (variant.conf ?? []).map((line) => `${line}\n`).join("");
   const [first = ""] = members;
-  const files = await lab.must(first, `FSID=${fsid} MEMBERS='${map}'; ${MADE}`, { stdin: conf });
+  const files = await lab.must(
+    first,
+    `FSID=${fsid} MEMBERS='${map}' ${variant.oldKeys ? OLD_KEYS : ""}; ${MADE}`,
+    { stdin: conf },
+  );
   await Promise.all(
     members.map((id) => lab.must(id, `ID=${id} DATA=${dataOf(id)}; ${START}`, { stdin: files })),
   );

@@ -26,8 +26,8 @@ export const dataOf = (host: string): string => `/var/lib/ceph/mon/ceph-${host}`
  * ever: it ends with exit code 124 after these seconds.
  */
 export function ceph(lab: Lab, host: string, command: string, seconds = 20): Promise<Finished> {
-  const address = lab.hosts.find(({ name }) => name === host)?.address;
-  const as = `-c /dev/null -m ${address} --name mon. --keyring ${dataOf(host)}/keyring`;
+  // The monitor may listen on any address of its host.
+  const as = `-c /dev/null -m "$(hostname -I)" --name mon. --keyring ${dataOf(host)}/keyring`;
   return lab.on(host, `timeout ${seconds} ceph ${as} ${command}`);
 }
 

@@ -1,0 +1,82 @@
+/** Ceph monitors that cannot form a quorum although their disks are there. Each release on which `recover` is allowed is played. */
+import assert from "node:assert/strict";
+import { ceph, dataOf } from "../../lab/ceph/witness.ts";
+import { THREE } from "./adopt_kit.ts";
+import { FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
+import { furtherTest } from "./scope.ts";
+
+const STORAGE = { n1: "172.29.7.11", n2: "172.29.7.12", n3: "172.29.7.13" };
+
+for (const [release, options] of Object.entries(RELEASES)) {
+  furtherTest(`Ceph ${release}: an intact disk leads back to three monitors`, async (t) => {
+    await using site = await FieldMonitors.field("ceph-lost", 3, options);
+    const { lab } = site;
+    for (const [host, address] of Object.entries(STORAGE)) await site.link("add", host, address);
+    await site.takeOver({
+      addresses: STORAGE,
+      conf: ["public_network = 172.29.7.0/24"],
+      oldKeys: release === "20.2",
+    });
+    const keyTypes = async () => (await ceph(lab, "n1", "mon dump")).stdout.match(/^auth_.*cipher.*/gm);
+    const before = await keyTypes();
+    assert.equal(before?.length, release === "20.2" ? 3 : undefined);
+    const operatorLogsIn = async () => {
+      await lab.must("n1", `timeout 30 ceph -m ${site.address("n1")} config-key get witness`);
+      assert.deepEqual(await keyTypes(), before);
+    };
+
+    await t.step("all addresses change at once", async () => {
+      await site.unit("stop", ...THREE);
+      for (const [host, address] of Object.entries(STORAGE)) {
+        await site.link("delete", host, address);
+        await site.set(["nodes", host, "address"], site.address(host));
+      }
+      await site.unit("start", ...THREE);
+      await site.recovers(/172\.29\.7\.1\d, which its host no longer has/);
+      await operatorLogsIn();
+    });
+
+    await t.step("two stores are damaged", async () => {
+      await Promise.all([
+        site.damage("n1", "a table has a corrupt block"),
+        site.damage("n3", "a table is missing"),
+      ]);
+      await site.recovers(/n1 is damaged.*n3 is damaged/);
+      await operatorLogsIn();
+    });
+
+    await t.step(
+      "an operator has removed a monitor since the last run, and then one of the other two is wiped",
+      async () => {
+        assert.equal((await ceph(lab, "n1", "mon remove n3")).code, 0);
+        await site.mustBe("n1", "n2");
+        await site.unit("stop", "n2");
+        await lab.wipe("n2", dataOf("n2"));
+        await site.recovers(/n2 has lost its data/);
+      },
+    );
+
+    await t.step(
+      "an operator has added a monitor that does not exist, and one of the others is wiped",
+      async () => {
+        assert.equal((await ceph(lab, "n1", "mon add ghost 127.0.0.9")).code, 0);
+        await site.unit("stop", "n3");
+        await lab.wipe("n3", dataOf("n3"));
+        await site.says(4, /quorate recover/, "apply");
+        await site.says(3, /--gone ghost/, "recover", "ceph-mon", "--dry-run");
+        const ran = await site.quorate("recover", "ceph-mon", "--yes-lose-writes", "--gone", "ghost");
+        assert.ok(ran.code === 0 || ran.code === 5, ran.err);
+        await site.heals(...THREE);
+      },
+    );
+
+    await t.step("all stores are damaged, and a snapshot is left", async () => {
+      await Promise.all(THREE.map((host) => site.damage(host, "MANIFEST is empty")));
+      await site.says(3, /quorate restore/, "recover", "ceph-mon", "--dry-run");
+      const ran = await site.quorate("restore", "ceph-mon", "--yes-lose-writes");
+      assert.ok(ran.code === 0 || ran.code === 5, ran.err);
+      await site.heals(...THREE);
+      await operatorLogsIn();
+    });
+  });
+}

@@ -1,0 +1,79 @@
+/** Ceph monitors with other settings than the defaults: without cephx, with a network of their own, and with a rotated key. */
+import assert from "node:assert/strict";
+import { dataOf } from "../../lab/ceph/witness.ts";
+import { shellFor } from "../../src/node/shell.ts";
+import { THREE } from "./adopt_kit.ts";
+import { FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
+import { furtherTest } from "./scope.ts";
+
+furtherTest("Ceph monitors without cephx are managed like any others", async (t) => {
+  await using site = await FieldMonitors.field("ceph-open", 4);
+  const { lab } = site;
+  const conf = ["cluster", "service", "client"].map((part) => `auth ${part} required = none`);
+  await site.takeOver({ conf }, "rm keyring /etc/ceph/*.keyring");
+  await site.set(["nodes", "n4"], { host: site.address("n4") });
+
+  await t.step(
+    "a node joins only with the same settings, and only inside the config database's network",
+    async () => {
+      await site.setMembers("n1", "n2", "n4");
+      await site.says(3, /n4 would start with auth_cluster_required = cephx/, "apply");
+      await lab.must("n4", "cat >/etc/ceph/ceph.conf", {
+        stdin: await lab.must("n1", "cat /etc/ceph/ceph.conf"),
+      });
+      await site.link("add", "n4", "172.29.7.14");
+      await lab.must("n1", "ceph config set mon public_network 'fd00:7::/64, 172.29.7.0/24'");
+      await site.says(3, /outside Ceph's public_network .* `address: 172\.29\.7\.14`/, "plan");
+      await lab.must("n1", `ceph config set mon.n4 public_network ${site.address("n4")}/24`);
+      await site.heals("n1", "n2", "n4");
+      await lab.must("n4", `test ! -e ${dataOf("n4")}/keyring`);
+    },
+  );
+
+  await t.step("they are recovered from one disk", async () => {
+    await site.setMembers(...THREE);
+    await Promise.all(["n2", "n4"].map((host) => site.damage(host, "a table is missing")));
+    await site.recovers(/n2 is damaged/);
+  });
+
+  await t.step(
+    "Ceph's targets are no dependents, and no script of a package stops the monitor through them",
+    async () => {
+      const call = (command: string) => lab.on("n1", `${shellFor(command, "")}\n${command}`);
+      assert.equal((await call("quorate_dependents ceph-mon@n1.service")).stdout, "");
+      const pid = () => lab.must("n1", "systemctl show -p MainPID --value ceph-mon@n1");
+      const before = await pid();
+      const script = "systemctl stop ceph.target; systemctl restart ceph-mon.target; true";
+      const { code, stderr } = await call(
+        `quorate_install ceph-mon@n1.service /etc/ceph/ceph.conf '${script}'`,
+      );
+      assert.equal(code, 0, stderr);
+      assert.equal(await pid(), before);
+      await lab.must("n1", "systemctl restart ceph.target");
+      assert.notEqual(await pid(), before, "afterwards the target restarts it again");
+    },
+  );
+});
+
+furtherTest("Ceph 20.2: a rotated key of the monitors is reported, and is no lost quorum", async () => {
+  await using site = await FieldMonitors.field("ceph-key", 3, RELEASES["20.2"]);
+  const { lab } = site;
+  await site.takeOver({ oldKeys: true });
+  await lab.must("n1", "ceph auth rotate --key-type=aes256k mon.");
+
+  const init = await site.quorate("init", "--from", "n1", "other.yaml");
+  assert.equal(init.code, 78, init.err);
+  assert.match(init.err, /ceph-n1\/keyring is missing or not valid/);
+  const { err } = await site.says(3, /ceph auth rotate/, "apply");
+  assert.doesNotMatch(err, /lost|no leader/);
+  const recover = await site.quorate("recover", "ceph-mon", "--from", "n1", "--dry-run");
+  assert.equal(recover.code, 3, recover.err + recover.out);
+
+  const advice = /key=\$\(ceph auth get mon\.\) && echo "\$key" >/.exec(init.err.replaceAll(/\s+/g, " "))
+    ?.[0];
+  assert.ok(advice, init.err);
+  for (const host of THREE) await lab.must(host, `${advice}${dataOf(host)}/keyring`);
+  await site.unit("stop", "n3");
+  await lab.wipe("n3", dataOf("n3"));
+  await site.heals(...THREE);
+});

@@ -1,0 +1,82 @@
+/** Stores of Ceph monitors that are damaged, deleted or different from the others, while the quorum is held. */
+import assert from "node:assert/strict";
+import { dataOf, keysIn } from "../../lab/ceph/witness.ts";
+import { MonitorWrites } from "../../lab/ceph/writer.ts";
+import { THREE } from "./adopt_kit.ts";
+import { DAMAGE, FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
+import { furtherTest } from "./scope.ts";
+
+for (const release of ["16.2", "20.2"] as const) {
+  furtherTest(`Ceph ${release}: a monitor with a bad store gets a new one`, async (t) => {
+    await using site = await FieldMonitors.field("ceph-store", 3, RELEASES[release]);
+    const { lab } = site;
+    await site.takeOver({}, "touch done systemd");
+    const aside = (host: string) => lab.must(host, `ls -d ${dataOf(host)}.quorate-*/store.db | tail -n 1`);
+
+    await t.step("only the store was deleted: marks of tools stay, and another file is named", async () => {
+      await site.unit("stop", "n3");
+      await lab.must("n3", `cd ${dataOf("n3")} && rm -r store.db && touch external_log_to notes.txt`);
+      await site.says(3, /files that are not Ceph's: notes\.txt/, "apply");
+      await lab.must("n3", `rm ${dataOf("n3")}/notes.txt`);
+      await site.heals(...THREE);
+      await lab.must("n3", `cd ${dataOf("n3")} && ls done systemd`);
+    });
+
+    for (const [i, how] of (Object.keys(DAMAGE) as (keyof typeof DAMAGE)[]).entries()) {
+      await t.step(how, async () => {
+        const host = THREE[i % 3] ?? "";
+        const before = await aside(host);
+        await site.damage(host, how);
+        const { out, err } = await site.says(2, new RegExp(`rebuild ${host}`), "plan");
+        assert.doesNotMatch(out + err, /\/run\/quorate-ceph/);
+        await site.heals(...THREE);
+        assert.notEqual(await aside(host), before, "the damaged store was renamed");
+      });
+    }
+
+    await t.step("a table that the monitor may not read is no damage", async () => {
+      const before = await aside("n2"), tables = `${dataOf("n2")}/store.db/*.sst`;
+      await site.unit("stop", "n2");
+      await site.editStore("n2", "compact");
+      await lab.must("n2", `chown root: ${tables} && chmod 600 ${tables}`);
+      await site.unit("start", "n2");
+      await site.says(2, /repairCrashed n2/, "plan");
+      await lab.must("n2", `chown ceph: ${tables}`);
+      await site.heals(...THREE);
+      assert.equal(await aside("n2"), before);
+    });
+
+    await t.step(
+      "a monitor with a damaged store is removed, and added again while a client writes",
+      async () => {
+        await site.damage("n3", "a table is missing");
+        await site.setMembers("n1", "n2");
+        await site.heals("n1", "n2");
+        assert.equal(await lab.must("n3", `ls ${dataOf("n3")}`), "");
+        await using writes = await MonitorWrites.start(lab, undefined, ["n1", "n2"]);
+        await site.setMembers(...THREE);
+        await site.heals(...THREE);
+        for (let round = 0; round < 3; round++) {
+          const { out, err } = await site.quorate("status");
+          assert.doesNotMatch(out + err, /diverged|different data/);
+        }
+        await writes.judged(THREE);
+      },
+    );
+
+    await t.step("the leader lacks a key: no other monitor is removed, and rebuild repairs it", async () => {
+      await site.unit("stop", "n1");
+      await site.editStore("n1", "rm mon_config_key witness");
+      await site.unit("start", "n1");
+      await site.mustBe(...THREE);
+      await site.setMembers("n1", "n2");
+      await site.says(3, /the data of n1 has diverged .* `quorate rebuild ceph-mon n1`/, "apply");
+      await site.mustBe(...THREE);
+      await site.setMembers(...THREE);
+      const ran = await site.quorate("rebuild", "ceph-mon", "n1");
+      assert.equal(ran.code, 0, ran.err);
+      assert.ok((await keysIn(lab, "n1")).has("witness"));
+      await site.heals(...THREE);
+    });
+  });
+}

@@ -55,30 +55,36 @@ export function updated(
   accounts: readonly Account[],
   services: readonly string[] | undefined,
 ): Samples {
-  const kept = [...before].filter(([key]) => {
+  const known = services && new Set(services);
+  const now = new Map<string, number>();
+  const keysOf = new Map<string, string[]>();
+  for (const [key, value] of before) {
     const service = /\{service="([^"]*)"/.exec(key)?.[1];
-    return service !== undefined && (services?.includes(service) ?? true);
-  });
-  return accounts.reduce(withRun, new Map(kept));
+    if (service === undefined || known?.has(service) === false) continue;
+    now.set(key, value);
+    keysOf.set(service, keysOf.get(service) ?? []);
+    keysOf.get(service)?.push(key);
+  }
+  for (const account of accounts) addRun(now, keysOf.get(account.service) ?? [], account);
+  return now;
 }
 
-function withRun(before: Samples, account: Account): Samples {
+/** `own`: the keys that the service had before. */
+function addRun(now: Map<string, number>, own: readonly string[], account: Account): void {
   const { service, end, seen, refusals, time } = account;
-  if (end === undefined) return before;
+  if (end === undefined) return;
   // Of these families the labels change, too.
-  const anew = [
+  const replaced = [
     // A run that yields before its check knows nothing of a refusal that stands.
-    ...(end.outcome === "yielded" && seen === undefined ? [] : ["quorate_refused"] as const),
-    ...(seen === undefined ? [] : ["quorate_node_manageable"] as const),
-  ] as const;
-  const now = new Map(
-    [...before].filter(([key]) => !anew.some((family) => key.startsWith(keyOf(family, { service }, false)))),
-  );
+    ...(end.outcome === "yielded" && seen === undefined ? [] : ["quorate_refused"]),
+    ...(seen === undefined ? [] : ["quorate_node_manageable"]),
+  ];
+  for (const key of own) if (replaced.some((family) => key.startsWith(`${family}{`))) now.delete(key);
   const set = (family: Family, value: number, more: Labels = {}): void => {
     now.set(keyOf(family, { service, ...more }), value);
   };
   const count = (family: Family, by: number, more: Labels = {}): void =>
-    set(family, (before.get(keyOf(family, { service, ...more })) ?? 0) + by, more);
+    set(family, (now.get(keyOf(family, { service, ...more })) ?? 0) + by, more);
   const ended = Date.parse(time) / 1000;
   set("quorate_run_timestamp_seconds", ended);
   if (isWell(account)) set("quorate_run_success_timestamp_seconds", ended);
@@ -107,7 +113,6 @@ function withRun(before: Samples, account: Account): Samples {
   for (const { rule, reason } of refusals) {
     if (reason?.kind !== "triedJustNow") set("quorate_refused", 1, { rule });
   }
-  return now;
 }
 
 /**
@@ -125,10 +130,8 @@ function quorumHeld(
 
 type Labels = Readonly<Record<string, string>>;
 /** Names of services, nodes and rules have no character that would have to be escaped. */
-const keyOf = (family: Family, labels: Labels, whole = true): string =>
-  `${family}{${Object.entries(labels).map(([name, value]) => `${name}="${value}"`).join(",")}${
-    whole ? "}" : ""
-  }`;
+const keyOf = (family: Family, labels: Labels): string =>
+  `${family}{${Object.entries(labels).map(([name, value]) => `${name}="${value}"`).join(",")}}`;
 
 /** In the value of a label. */
 const escaped = (text: string): string =>

@@ -70,6 +70,11 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
   const locked = (names: readonly string[], work: () => Promise<void>) =>
     underLocks(dir, names, patienceMs, work);
   const accounts = new Map<string, Account>();
+  const configured = new Map(
+    configs.flatMap(({ alerts, services }) =>
+      services.map(({ name, policy }) => [name, { alerts, policy }] as const)
+    ),
+  );
   /** Their trouble, or its end, is the management node's: told when all runs have ended, in one message. */
   const common: Ended[] = [];
   const unwritten = (what: string, error: unknown): void =>
@@ -144,10 +149,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     onEvent: (event) => void accounts.set(event.service, add(accounts.get(event.service), event)),
     async ended(service) {
       const account = accounts.get(service);
-      const [found] = configs.flatMap(({ alerts, services }) =>
-        services.flatMap(({ name, policy }) => name === service ? [{ alerts, policy }] : [])
-      );
-      const { alerts, policy } = found ?? {};
+      const { alerts, policy } = configured.get(service) ?? {};
       if (alerts === undefined || policy === undefined || account?.end === undefined) return;
       const one = { account, alerts, alertAfterMs: policy.alertAfterMs };
       if (!await tell([one], isCommon)) common.push(one);
@@ -164,7 +166,8 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
               if (error instanceof Deno.errors.NotFound) return "";
               throw error;
             });
-            const mine = [...accounts.values()].filter((account) => names.includes(account.service));
+            const named = new Set(names);
+            const mine = [...accounts.values()].filter((account) => named.has(account.service));
             // Read by another user.
             const before = samplesIn(text);
             const samples = updated(before, mine, torn ? undefined : names);
@@ -175,8 +178,8 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
         });
       }
       // In the order of the configs, whichever run ended first: receivers know an incident by the first name.
-      const names = configs.flatMap((config) => config.services.map((one) => one.name));
-      const inOrder = names.flatMap((name) => common.filter((one) => one.account.service === name));
+      const byName = Map.groupBy(common, (one) => one.account.service);
+      const inOrder = [...configured.keys()].flatMap((name) => byName.get(name) ?? []);
       if (inOrder.length > 0) await tell(inOrder, () => false);
     },
   };

@@ -4,8 +4,10 @@
  * @module
  */
 import { plugins } from "../../src/cli/plugins.ts";
+import { MAX_MIB } from "../../src/config/file.ts";
 import { candidates } from "../../src/config/load.ts";
 import { type Part, reference } from "../../src/config/reference.ts";
+import { MAX_PROBLEMS } from "../../src/config/source.ts";
 import { code, row } from "./markdown.ts";
 
 export async function configPage(): Promise<string> {
@@ -23,6 +25,11 @@ export async function configPage(): Promise<string> {
     `Quorate takes the first of these: \`-c FILE\`, \`$QUORATE_CONFIG\`, ${places.join(", ")}.`,
     "A duration is a whole number with a unit: `500ms`, `5s`, `10m`, `1h`. A name consists of letters, digits, `.`, " +
     "`_` and `-`, and starts with a letter or digit. Unknown keys are errors, except `x-…` at the top: keep YAML anchors there.",
+    `A file may have up to ${MAX_MIB} MiB, which is room for about 20,000 services. A larger fleet goes into a folder. ` +
+    `Quorate reports the first ${MAX_PROBLEMS} errors of a file, and as many warnings.`,
+    "A version may start with `v`. Relative paths in `archives` start at the folder of the config. `quorate plan` checks that " +
+    "each archive exists and has its hash. If one does not, that is an error (exit code 78) if the plan needs the file, and " +
+    "otherwise a warning.",
     `\`\`\`yaml\n${example.trimEnd()}\n\`\`\``,
     "## The file",
     file,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { targetsOf } from "../config/targets.ts";
+import { targetIn } from "../config/targets.ts";
 import { type Clock, nodeChecks, type ServiceRun } from "../engine/mod.ts";
 import { fileStore } from "../engine/store.ts";
 import type { Told } from "../ssh/line.ts";
@@ -44,13 +44,13 @@ export function compose(
     const fleet = fleets[i];
     if (fleet === undefined) throw new TypeError("Cannot compose: a config has no fleet");
     const outside = { fleet, checks: nodeChecks(fleet, clock), here, clock, token, holder };
-    return [config, { outside, targets: targetsOf(config), leases: leasesOf(config, holder, clock) }];
+    return [config, { outside, targetOf: targetIn(config), leases: leasesOf(config, holder, clock) }];
   }));
   return {
     runs: services.flatMap(({ config, service: one }) => {
       const around = shared.get(config);
       if (around === undefined) return [];
-      const { service, target } = bind(config, one, around.targets);
+      const { service, target } = bind(config, one, around.targetOf);
       const { backup } = target.policy;
       const store = fileStore(stateDir, service.name, backup === false ? undefined : backup.dir);
       const leases = around.leases?.of(one);

@@ -7,7 +7,7 @@ import type { Config, OwnFiles, Problem, ServiceConfig } from "../config/config.
 import { loadConfigs } from "../config/folder.ts";
 import type { Loaded } from "../config/load.ts";
 import { nearest } from "../config/nearest.ts";
-import { renderProblem } from "../config/render.ts";
+import { renderProblems } from "../config/render.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused } from "./cli.ts";
 import { plugins } from "./plugins.ts";
 
@@ -42,10 +42,8 @@ export async function readConfigs(
   const configs: Config[] = [];
   for (const file of files) {
     const wrong = await rehearsed(file);
-    for (const problem of [...file.problems, ...wrong]) {
-      if (problem.severity !== "error" && !warn) continue;
-      cli.err.write(renderProblem(problem, file.text, { colour }) + "\n");
-    }
+    const problems = [...file.problems, ...wrong].filter(({ severity }) => warn || severity === "error");
+    if (problems.length > 0) cli.err.write(renderProblems(problems, file.text, { colour }) + "\n");
     if (file.config !== undefined && wrong.length === 0) configs.push(file.config);
   }
   return configs.length === 0 ? undefined : { path, configs, broken: files.length - configs.length };
@@ -67,19 +65,20 @@ export function chosen(
 ): readonly Chosen[] | number {
   const all = configs.flatMap((config) => config.services.map((service) => ({ config, service })));
   const known = all.map(({ service }) => service.name);
-  const wrong = names.find((name) => !known.includes(name));
+  const named = new Set(names);
+  const [wrong] = named.difference(new Set(known));
   if (wrong !== undefined) {
     const code = misused(cli, flags, noSuch("service", wrong, known, { path }));
     return broken > 0 ? EXIT.config : code; // it may be in a file that could not be read
   }
-  return names.length === 0 ? all : all.filter(({ service }) => names.includes(service.name));
+  return names.length === 0 ? all : all.filter(({ service }) => named.has(service.name));
 }
 
 /**
  * The exit code of a command on a config with broken files: 78 goes after what a service came to that needs people (4, 3,
  * 1), since that is worse than a slip in a file, and before what the next run does by itself.
  */
-export const withBroken = ({ broken }: Configs, code: number): number =>
+export const withBroken = ({ broken }: Pick<Configs, "broken">, code: number): number =>
   broken === 0 || [4, 3, 1].includes(code) ? code : EXIT.config;
 
 /** "there is no service metdata in quorate.yaml, did you mean metadata?" */

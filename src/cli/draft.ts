@@ -4,6 +4,7 @@
  * @module
  */
 import { basename, dirname, extname, join } from "node:path";
+import { readLimited } from "../config/file.ts";
 import { reasonOf } from "../config/load.ts";
 
 /** Why a config cannot be edited, or an edit not be put in place. */
@@ -26,7 +27,7 @@ export interface Draft {
 export async function draftOf(path: string): Promise<Draft> {
   const [real, before] = await told(`cannot read ${path}`, async () => {
     const at = await Deno.realPath(path);
-    return [at, await Deno.readFile(at)] as const;
+    return [at, await readLimited(at)] as const;
   });
   const { uid, gid, mode, nlink } = await Deno.stat(real);
   if ((nlink ?? 1) > 1) {
@@ -46,14 +47,18 @@ export async function draftOf(path: string): Promise<Draft> {
     () => Deno.writeFile(copy, before, { createNew: true, mode: 0o600 }),
   );
   const isAsBefore = async (): Promise<boolean> => {
-    const now = await Deno.realPath(path).then((at) => at === real ? Deno.readFile(at) : undefined)
+    const now = await Deno.realPath(path).then((at) => at === real ? readLimited(at) : undefined)
       .catch(() => undefined);
     return now !== undefined && now.length === before.length && now.every((byte, i) => byte === before[i]);
   };
   return {
     copy,
-    before: new TextDecoder().decode(before),
-    read: () => told(`cannot read ${copy}`, () => Deno.readTextFile(copy)),
+    before: textOf(before),
+    read: () =>
+      told(
+        `cannot read ${copy}`,
+        async () => textOf(await readLimited(copy)),
+      ),
     async place(text) {
       const next = hidden(dirname(real), ".new");
       try {
@@ -81,6 +86,9 @@ async function told<T>(what: string, act: () => Promise<T>): Promise<T> {
   try {
     return await act();
   } catch (error) {
-    throw new DraftError(`${what}: ${reasonOf(error)}`);
+    throw new DraftError(`${what}: ${reasonOf(error)}`, { cause: error });
   }
 }
+
+/** A byte order mark stays a part of the text. */
+const textOf = (bytes: Uint8Array): string => new TextDecoder("utf-8", { ignoreBOM: true }).decode(bytes);

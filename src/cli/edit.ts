@@ -1,8 +1,9 @@
 import { isAbsolute, join } from "node:path";
 import type { Config } from "../config/config.ts";
+import { TooLarge } from "../config/file.ts";
 import { loadConfigs, together } from "../config/folder.ts";
 import { type Loaded, loadFile } from "../config/load.ts";
-import { renderProblem } from "../config/render.ts";
+import { renderProblem, renderProblems } from "../config/render.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused, say } from "./cli.ts";
 import { noSuch, ownFiles, rehearsed } from "./config.ts";
 import { type Draft, DraftError, draftOf } from "./draft.ts";
@@ -72,7 +73,8 @@ export default async function edit(cli: Cli, flags: GlobalFlags, file?: string):
         }
         return kept("given up", EXIT.config);
       }
-      const gone = edited.services.filter((name) => config.services.every((s) => s.name !== name));
+      const left = new Set(config.services.map((s) => s.name));
+      const gone = edited.services.filter((name) => !left.has(name));
       if (gone.length > 0) {
         say(cli, flags, [[
           ["yellow", `no longer in the config: ${gone.join(", ")}`],
@@ -95,7 +97,7 @@ export default async function edit(cli: Cli, flags: GlobalFlags, file?: string):
     }
   } catch (error) {
     if (!(error instanceof DraftError)) throw error;
-    return kept(error.message, EXIT.failed);
+    return kept(error.message, codeOf(error));
   } finally {
     silent();
   }
@@ -123,8 +125,10 @@ const absolute = ({ cwd }: Cli, path: string): string => isAbsolute(path) ? path
 function failed(cli: Cli, flags: GlobalFlags, error: unknown): number {
   if (!(error instanceof DraftError)) throw error;
   say(cli, flags, [[["red", "quorate: "], error.message]]);
-  return EXIT.failed;
+  return codeOf(error);
 }
+
+const codeOf = ({ cause }: DraftError): number => cause instanceof TooLarge ? EXIT.config : EXIT.failed;
 
 /** The file that the config is, or the named one of its folder; or the exit code where there is none. */
 async function find(cli: Cli, flags: GlobalFlags, name: string | undefined): Promise<Edited | number> {
@@ -176,10 +180,9 @@ async function check(
   const file = read === undefined ? undefined : together([read, ...others])[0];
   if (file === undefined) return undefined;
   const problems = [...file.problems, ...await rehearsed(file)];
-  for (const problem of problems) {
-    const placed = problem.path === copy ? { ...problem, path } : problem;
-    cli.err.write(renderProblem(placed, file.text, { colour: coloured(cli, cli.err, flags) }) + "\n");
-  }
+  const placed = problems.map((problem) => problem.path === copy ? { ...problem, path } : problem);
+  const colour = coloured(cli, cli.err, flags);
+  if (placed.length > 0) cli.err.write(renderProblems(placed, file.text, { colour }) + "\n");
   const wrong = problems.some((problem) => problem.severity === "error");
   return wrong || file.config === undefined ? undefined : { ...file.config, path };
 }

@@ -33,7 +33,10 @@ const exits: readonly Row[] = [
   ["5", "A change is not finished, or another run on this machine has the service. The next run continues."],
   ["64", "The command line is wrong."],
   ["70", "Quorate has a defect."],
-  ["78", "The config is wrong. In a folder of configs: one of them is, and no service exits with 4, 3 or 1."],
+  [
+    "78",
+    "The config is wrong, or plan needs an archive that is missing or damaged. In a folder of configs: one of them is, and no service exits with 4, 3 or 1.",
+  ],
 ];
 
 const variables: readonly Row[] = [

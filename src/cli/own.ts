@@ -5,7 +5,7 @@
  * @module
  */
 import type { Config, Problem } from "../config/config.ts";
-import { targetsOf } from "../config/targets.ts";
+import { targetIn } from "../config/targets.ts";
 import { Own } from "../load/own.ts";
 import { rehearse } from "../load/rehearse.ts";
 import { isCases } from "../playbook/playbook.ts";
@@ -30,15 +30,14 @@ export const own = new Own(
 
 /** What is wrong with the files that a config names, each of their cases run on sample facts. */
 export function rehearsed(config: Config): readonly Problem[] {
-  const targets = targetsOf(config);
+  const targetOf = targetIn(config);
   const problems = config.services.flatMap((service) => {
-    const target = targets.find((t) => t.service === service.name);
     const path = service.playbook?.path ?? service.own?.path;
-    if (target === undefined || path === undefined) return [];
+    if (path === undefined) return [];
     return rehearse({
       bind: () => serviceOf(config, service, service.playbook?.cases),
       bindTo: (playbook) => isCases(playbook) ? serviceOf(config, service, playbook) : undefined,
-      target,
+      target: targetOf(service),
       path,
     }, own.modules);
   });

@@ -3,6 +3,7 @@ import { StateError } from "../engine/store.ts";
 import { worstExit } from "../model/event.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import { planService } from "../plan/plan.ts";
+import { badArchives } from "./archives.ts";
 import type { PlanFlags } from "./commands/keep.ts";
 import { type Cli, EXIT, say, stateDir, viaSsh } from "./cli.ts";
 import { compose } from "./compose.ts";
@@ -34,8 +35,11 @@ export async function showPlans(
     const failed = found.flatMap((one) => "failed" in one ? [one] : []);
     await printPlans(cli, flags, plans, services);
     say(cli, flags, failed.map((one) => [["red", "quorate: "], `${one.service}: ${one.failed}`]));
+    const bad = await badArchives(services, plans);
+    say(cli, flags, bad.filter(({ needed }) => needed || !flags.quiet).map(({ line }) => line));
     const code = exitCode(plans, flags.detailedExitcode && failed.length === 0);
-    return failed.length > 0 ? worstExit([code, EXIT.failed]) : code;
+    if (failed.length > 0) return worstExit([code, EXIT.failed]);
+    return withBroken({ broken: bad.filter(({ needed }) => needed).length }, code);
   } finally {
     await composed.close();
   }

@@ -2,7 +2,7 @@ import { cephMon } from "../../plugins/ceph-mon/mod.ts";
 import { etcd } from "../../plugins/etcd/mod.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
-import { targetsOf } from "../config/targets.ts";
+import { targetIn } from "../config/targets.ts";
 import type { Target } from "../model/observation.ts";
 import type { Plugin } from "../playbook/options.ts";
 import type { Cases } from "../playbook/playbook.ts";
@@ -17,12 +17,9 @@ export interface Bound {
   readonly target: Target;
 }
 
-/** Binds a service of a config; `targets` are those of all its services. */
-export function bind(config: Config, one: ServiceConfig, targets = targetsOf(config)): Bound {
-  const target = targets.find((t) => t.service === one.name);
-  if (target === undefined) {
-    throw new TypeError(`Cannot bind ${one.name}: it is no service of ${config.path}`);
-  }
+/** Binds a service of a config. `targetOf` is worth passing for many services of one config. */
+export function bind(config: Config, one: ServiceConfig, targetOf = targetIn(config)): Bound {
+  const target = targetOf(one);
   const { own, playbook } = one;
   const described = serviceOf(config, one, playbook?.cases);
   const service = own?.guard(described) ?? described;

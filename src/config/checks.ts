@@ -11,7 +11,7 @@ import type { NodeConfig, ServiceConfig } from "./config.ts";
 import { isMap } from "./keys.ts";
 import { nearest } from "./nearest.ts";
 import type { WrittenLock } from "./schema.ts";
-import type { Finding, Place } from "./source.ts";
+import type { Finding, Place, Said } from "./source.ts";
 
 /** A plugin that is not there. */
 export function* pluginProblem(
@@ -123,10 +123,25 @@ const compacts = (service: unknown): boolean =>
 /** A file of the operator's own, not a name. */
 export const isFile = (name: string): boolean => name.endsWith(".ts");
 
+/** A suggestion compares a name with all nodes, so a file gets only this many. */
+const SUGGESTIONS = 10;
+
+/** Returns the function that describes a member that is none of these nodes. */
+export function unknownNodeIn(nodes: ReadonlySet<string>): (name: string) => Said {
+  const expected = `one of ${[...nodes].slice(0, 12).join(", ")}${nodes.size > 12 ? ", …" : ""}`;
+  let suggested = 0;
+  return (name) => ({
+    message: `${name} is not under nodes:`,
+    expected,
+    didYouMean: suggested++ < SUGGESTIONS ? nearest(name, nodes) : undefined,
+  });
+}
+
 /** Members that are no node, or named twice. */
 export function* memberProblems(
   members: unknown,
   nodes: ReadonlySet<string>,
+  unknownNode: (name: string) => Said,
   place: Place,
 ): Generator<Finding> {
   if (!Array.isArray(members)) return;
@@ -139,16 +154,7 @@ export function* memberProblems(
         said: { message: `${member} is named twice`, expected: "each node once" },
       };
     } else if (!nodes.has(member)) {
-      const names = [...nodes];
-      const near = nearest(member, names);
-      yield {
-        place: [...place, i],
-        said: {
-          message: `${member} is not under nodes:`,
-          expected: `one of ${names.slice(0, 12).join(", ")}${names.length > 12 ? ", …" : ""}`,
-          didYouMean: near,
-        },
-      };
+      yield { place: [...place, i], said: unknownNode(member) };
     }
     seen.add(member);
   }

@@ -31,6 +31,8 @@ interface Claim {
   readonly option: Place;
   readonly use: "unit" | "path" | "port";
   readonly value: string;
+  /** Of a path: the folders above it, the nearest first. */
+  readonly parents: readonly string[];
 }
 
 /** What one claim shares with another, and where. */
@@ -54,12 +56,13 @@ export function pairsOnNodes(services: readonly ServiceConfig[]): readonly Pair[
   const held = new Map<string, Map<string, Claim>>();
   const pairs = new Map<string, { readonly nodes: Set<string>; readonly clashes: Map<string, Clash> }>();
   for (const service of services) {
-    const claims = [...claimsOf(service.plugin.options, service.options, service.name, [])];
+    const claims = [...claimsOf(service.plugin.options, service.options, service.name, [])]
+      .map((mine) => ({ mine, holds: heldKeys(mine), clashing: clashingKeys(mine) }));
     for (const { name: node } of service.members) {
       const on = held.get(node) ?? new Map<string, Claim>();
       held.set(node, on);
-      for (const mine of claims) {
-        const theirs = clash(mine, on);
+      for (const { mine, holds, clashing } of claims) {
+        const theirs = on.get(clashing.find((key) => on.has(key)) ?? "");
         if (theirs !== undefined) {
           const key = JSON.stringify([theirs.service, mine.service]);
           const pair = pairs.get(key) ?? { nodes: new Set(), clashes: new Map() };
@@ -67,7 +70,7 @@ export function pairsOnNodes(services: readonly ServiceConfig[]): readonly Pair[
           pair.nodes.add(node);
           pair.clashes.set(JSON.stringify([mine.option, theirs.option]), { mine, theirs });
         }
-        hold(mine, on);
+        for (const key of holds) if (!on.has(key) || key.startsWith("above ")) on.set(key, mine);
       }
     }
   }
@@ -80,21 +83,36 @@ function* claimsOf(spec: OptionsSpec, options: Options, service: string, above: 
     if (typeof value === "object" && one.kind === "group") {
       yield* claimsOf(one.options, value, service, [...above, name]);
     } else if (one.exclusive !== undefined && value !== undefined && typeof value !== "object") {
-      yield { service, option: [...above, name], use: one.exclusive, value: String(value) };
+      const [use, text] = [one.exclusive, String(value)];
+      yield {
+        service,
+        option: [...above, name],
+        use,
+        value: text,
+        parents: use === "path" ? parents(text) : [],
+      };
     }
   }
 }
 
-/** A directory inside another one clashes as well: setting the outer one aside would take the inner one along. */
-function clash(mine: Claim, on: ReadonlyMap<string, Claim>): Claim | undefined {
-  if (mine.use !== "path") return on.get(`${mine.use} ${mine.value}`);
-  const outer = [mine.value, ...parents(mine.value)].find((one) => on.has(`path ${one}`));
-  return on.get(outer === undefined ? `above ${mine.value}` : `path ${outer}`);
-}
+/** The keys that a claim occupies on a node. */
+const heldKeys = ({ use, value, parents }: Claim): readonly string[] => [
+  `${use} ${value}`,
+  ...parents.map((one) => `above ${one}`),
+];
 
-function hold(mine: Claim, on: Map<string, Claim>): void {
-  if (!on.has(`${mine.use} ${mine.value}`)) on.set(`${mine.use} ${mine.value}`, mine);
-  if (mine.use === "path") { for (const one of parents(mine.value)) on.set(`above ${one}`, mine); }
+/** A directory inside another one clashes as well: setting the outer one aside would take the inner one along. */
+const clashingKeys = ({ use, value, parents }: Claim): readonly string[] =>
+  use === "path"
+    ? [...[value, ...parents].map((one) => `path ${one}`), `above ${value}`]
+    : [`${use} ${value}`];
+
+/** Two services cannot share a node if one holds a key that clashes with the other. */
+export function claimKeys(
+  { plugin, options, name }: ServiceConfig,
+): { readonly held: readonly string[]; readonly clashing: readonly string[] } {
+  const claims = [...claimsOf(plugin.options, options, name, [])];
+  return { held: claims.flatMap(heldKeys), clashing: claims.flatMap(clashingKeys) };
 }
 
 const parents = (path: string): readonly string[] => {

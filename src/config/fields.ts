@@ -35,7 +35,7 @@ export const file = text("a file", FILE);
 /** A number would lose its zeros: 3.10 is 3.1. */
 export const versionText = text(
   'a version as text, such as "3.6" in quotes, or 3.6.17',
-  /^[0-9]+(?:\.[0-9]+)+$/,
+  /^v?[0-9]+(?:\.[0-9]+)+$/,
 );
 export const flag = v.boolean("true or false");
 

@@ -13,9 +13,10 @@
  */
 import { isAbsolute, join } from "node:path";
 import type { Plugin } from "../playbook/options.ts";
-import type { Config, NodeConfig, OwnFiles, Problem } from "./config.ts";
+import type { Config, NodeConfig, OwnFiles, ServiceConfig } from "./config.ts";
 import { pairsOnNodes } from "./conflicts.ts";
 import { candidates, type Loaded, loadFile, notFound, reasonOf, type Wanted, without } from "./load.ts";
+import { limited, type Said } from "./source.ts";
 
 export interface LoadedConfigs {
   /** The file or the folder, as it was found. */
@@ -75,75 +76,93 @@ async function filesIn(path: string): Promise<readonly string[] | string | undef
 
 /** What files say against each other; those that do lose their config. */
 export function together(files: readonly Loaded[]): readonly Loaded[] {
-  const problems = new Map<Loaded, Problem[]>();
-  const add = (file: Loaded, ...at: Parameters<NonNullable<Loaded["problemAt"]>>): void => {
-    const problem = file.problemAt?.(...at);
-    if (problem !== undefined) problems.set(file, [...problems.get(file) ?? [], problem]);
+  const problems = new Map<Loaded, Parameters<NonNullable<Loaded["problemAt"]>>[]>();
+  const add = (file: Loaded, name: string, said: Said): void => {
+    if (file.problemAt !== undefined) append(problems, file, [["services", name], said, "key"]);
   };
 
-  const byName = new Map<string, readonly Loaded[]>();
-  for (const file of files) {
-    for (const { name } of claimsOf(file)?.services ?? []) {
-      byName.set(name, [...byName.get(name) ?? [], file]);
-    }
-  }
+  const byName = new Map<string, Loaded[]>();
+  for (const file of files) for (const { name } of claimsOf(file)?.services ?? []) append(byName, name, file);
   for (const [name, twice] of byName) {
-    for (const file of twice) {
-      const others = twice.filter((other) => other !== file).map((other) => other.path);
-      if (others.length === 0) continue;
-      add(file, ["services", name], {
-        message: `${name} is a service of ${others.join(", ")} as well`,
+    for (const file of twice.length > 1 ? twice : []) {
+      const others = twice.slice(0, 4).filter((other) => other !== file).slice(0, 3).map(({ path }) => path);
+      add(file, name, {
+        message: `${name} is a service of ${others.join(", ")}${twice.length > 4 ? ", …" : ""} as well`,
         expected: "a name of its own: memory, journal and locks are kept by it",
-      }, "key");
+      });
     }
   }
 
   const once = (name: string): Loaded | undefined =>
     byName.get(name)?.length === 1 ? byName.get(name)?.[0] : undefined;
-  const placed = files.flatMap((file) =>
-    (claimsOf(file)?.services ?? []).map((service) => ({
-      ...service,
-      // By the machine, whatever the file calls it.
-      members: service.members.map((m) => ({ ...m, name: machineOf(claimsOf(file), m.name) })),
-    }))
-  );
-  for (const { services: [a, b], finding } of pairsOnNodes(placed)) {
+  for (
+    const { services: [a, b], finding } of files.length > 1 ? pairsOnNodes(files.flatMap(onMachines)) : []
+  ) {
     const [first, second] = [once(a), once(b)];
     if (first === undefined || second === undefined || first === second) continue;
-    for (const [file, name, other] of [[first, a, second], [second, b, first]] as const) {
-      add(file, ["services", name], { ...finding.said, hint: `the other one is in ${other.path}` }, "key");
-    }
+    add(first, a, { ...finding.said, hint: `the other one is in ${second.path}` });
+    add(second, b, { ...finding.said, hint: `the other one is in ${first.path}` });
   }
-  for (const torn of files.filter((file) => claimsOf(file) === undefined)) {
-    for (const file of files) {
-      for (const { name, members } of file.config?.services ?? []) {
-        const shared = members.find(({ host }) => names(torn.text, host));
-        if (shared === undefined) continue;
-        add(file, ["services", name], {
-          message: `${torn.path} also names ${shared.host}, and its errors hide which services it has there`,
-          expected: "that file without its errors",
-        }, "key");
-      }
+
+  const named = new Map<string, Loaded>();
+  for (const torn of files.length > 1 ? files.filter((file) => claimsOf(file) === undefined) : []) {
+    for (const host of hostsIn(torn.text)) if (!named.has(host)) named.set(host, torn);
+  }
+  for (const file of files) {
+    for (const { name, members } of file.config?.services ?? []) {
+      const tornWith = (host: string): Loaded | undefined => named.get(host.toLowerCase().replace(/%.*/, ""));
+      const shared = members.find(({ host }) => tornWith(host) !== undefined);
+      if (shared === undefined) continue;
+      add(file, name, {
+        message: `${
+          tornWith(shared.host)?.path
+        } also names ${shared.host}, and its errors hide which services it has there`,
+        expected: "that file without its errors",
+      });
     }
   }
   return files.map((file) => {
+    const { path, text, problemAt } = file;
     const more = problems.get(file);
-    return more === undefined
+    return more === undefined || problemAt === undefined
       ? file
-      : { path: file.path, text: file.text, problems: [...file.problems, ...more] };
+      : { path, text, problems: [...file.problems, ...limited(more, (at) => problemAt(...at))] };
   });
 }
 
-const names = (text: string, host: string): boolean =>
-  new RegExp(`(?<![\\w.-])${host.replaceAll(/[^\w-]/g, "\\$&")}(?![\\w.-])`, "i").test(text);
+function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
+}
+
+/** An IPv6 address has at most this many parts between colons. */
+const IPV6_PARTS = 9;
+
+/** Every word of a text that could be a host, in lower case. An address may be glued to its key or port by a colon. */
+function* hostsIn(text: string): Generator<string> {
+  for (const [word] of text.toLowerCase().matchAll(/[\w.:-]+/g)) {
+    const parts = word.split(":");
+    for (let from = 0; from < parts.length; from++) {
+      for (let to = from + 1; to <= Math.min(parts.length, from + IPV6_PARTS); to++) {
+        yield parts.slice(from, to).join(":");
+      }
+    }
+  }
+}
 
 /** What a file keeps, or would keep without its errors. */
 const claimsOf = (file: Loaded): Config | undefined => file.config ?? file.claims;
 
-const machineOf = (config: Config | undefined, name: string): string => {
-  const node = config?.nodes.find((n) => n.name === name);
-  return node === undefined ? name : loginOf(node);
-};
+/** The services of a file, their members named by the machine, whatever the file calls it. */
+function onMachines(file: Loaded): readonly ServiceConfig[] {
+  const { nodes = [], services = [] } = claimsOf(file) ?? {};
+  const machines = new Map(nodes.map((node) => [node.name, loginOf(node)]));
+  return services.map((service) => ({
+    ...service,
+    members: service.members.map((m) => ({ ...m, name: machines.get(m.name) ?? m.name })),
+  }));
+}
 /** Where SSH goes. */
 const loginOf = ({ host, ssh }: NodeConfig): string =>
   ssh.port === undefined || ssh.port === 22 ? host.toLowerCase() : `${host.toLowerCase()} port ${ssh.port}`;

@@ -6,6 +6,7 @@
 import { dirname, isAbsolute, join } from "node:path";
 import type { Plugin } from "../playbook/options.ts";
 import type { OwnFiles, Problem } from "./config.ts";
+import { readLimited, TooLarge, withLineFeeds } from "./file.ts";
 import { type Named, namedFiles, parseConfig, type Reading } from "./read.ts";
 
 export interface Wanted {
@@ -70,12 +71,16 @@ export async function loadFile(
 ): Promise<Loaded | undefined> {
   let bytes: Uint8Array;
   try {
-    bytes = await Deno.readFile(isAbsolute(path) ? path : join(cwd, path));
+    bytes = await readLimited(isAbsolute(path) ? path : join(cwd, path), {
+      pipes: named !== undefined && named !== "folder",
+    });
   } catch (error) {
     if (error instanceof Deno.errors.NotFound && named === undefined) return undefined;
     return without(path, {
       message: `cannot read the config: ${reasonOf(error)}`,
-      hint: named === "folder"
+      hint: error instanceof TooLarge
+        ? "check that this is the right file; a larger fleet goes into a folder of configs"
+        : named === "folder"
         ? "every .yaml and .yml of a folder is a config: correct it, or move it away"
         : named && `${named} names this file, so no other place was looked at`,
     });
@@ -86,7 +91,7 @@ export async function loadFile(
   const own = ownFiles !== undefined && text.includes(".ts")
     ? await loadOwn(text, path, cwd, ownFiles)
     : undefined;
-  return { path, text, ...parseConfig(text, path, plugins, own) };
+  return { path, text, ...parseConfig(text, path, plugins, own, cwd) };
 }
 
 /** What is said where no config is. */
@@ -148,7 +153,7 @@ export function decode(
     return { text: new TextDecoder("utf-8", { fatal: true }).decode(bytes) };
   } catch {
     const text = new TextDecoder().decode(bytes);
-    const before = text.slice(0, text.indexOf("\uFFFD")).split("\n");
+    const before = withLineFeeds(text.slice(0, text.indexOf("\uFFFD"))).split("\n");
     const utf16 = (bytes[0] === 0xff && bytes[1] === 0xfe) || (bytes[0] === 0xfe && bytes[1] === 0xff);
     return {
       text,

@@ -4,8 +4,12 @@
  * @module
  */
 
+/** Longer than any valid name. The distance of two words takes the product of their lengths. */
+const LONGEST = 70;
+
 /** The one candidate within a third of the name's length (2 edits at most, 1 for short ones), or undefined. */
 export function nearest(name: string, candidates: Iterable<string>): string | undefined {
+  if (name.length > LONGEST) return undefined;
   const reach = name.length < 6 ? 1 : 2;
   let best = reach + 1;
   let found: string | undefined;

@@ -36,6 +36,11 @@ function valueSchema(option: OptionSpec): OptionSchema {
         v.description(option.doc),
         v.transform((one) => posix.normalize(one).replace(/\/$/, "")),
         v.minLength(1, "an absolute path below the root"),
+        // Each folder above a path is compared on each member.
+        v.check(
+          (one) => one.length < 4096 && one.split("/").length <= 33,
+          "a path of at most 32 parts and 4095 characters",
+        ),
       );
     case "integer":
       return integer(option.min ?? 0, option.max ?? Number.MAX_SAFE_INTEGER);

@@ -16,6 +16,7 @@ import {
   ownAddresses,
   pluginProblem,
   sameHosts,
+  unknownNodeIn,
   upgradeProblem,
   warnings,
 } from "./checks.ts";
@@ -40,7 +41,8 @@ import {
   type WrittenPolicy,
   type WrittenSsh,
 } from "./schema.ts";
-import { type Finding, type Place, readSource, type Said, type Source } from "./source.ts";
+import { type Finding, limited, type Place, readSource, type Said, type Source } from "./source.ts";
+import { versionsTwice, withoutV, withSources } from "./versions.ts";
 
 export interface Reading {
   /** Only where no problem is an error. */
@@ -78,25 +80,31 @@ export function namedFiles(text: string, path: string): { readonly [K in keyof N
 
 /**
  * Reads a config. `path` is for messages, and relative files start at its folder; nothing is opened: `own` holds the
- * files that it names.
+ * files that it names. A relative `path` starts at `cwd`.
  */
 export function parseConfig(
   text: string,
   path: string,
   plugins: readonly Plugin[],
   own: Named = NONE,
+  cwd = ".",
 ): Reading {
   const { source, problems } = readSource(text, path);
   if (source === undefined) return { problems };
   if (source.value === null || source.value === undefined) {
     return { problems: [...problems, source.problem("error", [], EMPTY)] };
   }
-  const { config, findings, whole } = readValue(source, path, plugins, own);
+  const { config, findings, whole } = readValue(source, path, plugins, own, cwd);
   const foreign = [...own.plugins.values(), ...own.playbooks.values()].filter(isProblem);
   const all = [
     ...problems,
     ...foreign,
-    ...findings.map((f) => source.problem(f.severity ?? "error", f.place, f.said, f.on)),
+    ...(["error", "warning"] as const).flatMap((severity) =>
+      limited(
+        findings.filter((f) => (f.severity ?? "error") === severity),
+        (f) => source.problem(severity, f.place, f.said, f.on),
+      )
+    ),
   ];
   const sorted = [...new Map(all.map((p) => [JSON.stringify(p), p])).values()]
     .sort((a, b) => a.line - b.line || a.column - b.column);
@@ -110,13 +118,17 @@ const EMPTY = { message: "the file is empty", hint: "`quorate init` writes one t
 
 const isProblem = (one: OwnPlugin | OwnPlaybook | Problem): one is Problem => "severity" in one;
 
-function readValue(source: Source, path: string, plugins: readonly Plugin[], named: Named) {
+function readValue(source: Source, path: string, plugins: readonly Plugin[], named: Named, cwd: string) {
   const findings: Finding[] = [];
+  // Not `push(...)`: the number of arguments is limited.
+  const note = (...lists: readonly Iterable<Finding>[]): void => {
+    for (const list of lists) for (const finding of list) findings.push(finding);
+  };
   /** What a schema makes of a value, or undefined when a value is wrong. Unknown keys do not end the look at the rest. */
   const read = <S extends v.GenericSchema>(schema: S, value: unknown, place: Place) => {
-    findings.push(...keyProblems(schema, value, place));
+    note(keyProblems(schema, value, place));
     const result = v.safeParse(schema, value);
-    findings.push(...(result.issues ?? []).flatMap((issue) => valueFindings(issue, source, place)));
+    note((result.issues ?? []).flatMap((issue) => valueFindings(issue, source, place)));
     return result.success ? result.output : undefined;
   };
 
@@ -126,7 +138,7 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
   const top = read(fileSchema(v.unknown(), v.unknown()), value, []);
   const written = isMap(value) ? value : {};
   const folder = dirname(path);
-  const ssh = top?.ssh ?? {};
+  const ssh = withFilesIn(folder, top?.ssh ?? {});
 
   const nodes = entries(written.nodes).flatMap(([name, value]): readonly NodeConfig[] => {
     const node = read(nodeSchema, value, ["nodes", name]);
@@ -135,11 +147,12 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
       host: node.host,
       address: node.address ?? node.host,
       labels: node.labels,
-      ssh: sshSettings({ ...ssh, ...node.ssh }, folder),
+      ssh: sshSettings({ ...ssh, ...withFilesIn(folder, node.ssh) }),
     }];
   });
   const byName = new Map(nodes.map((node) => [node.name, node]));
   const nodeNames = new Set(entries(written.nodes).map(([name]) => name));
+  const unknownNode = unknownNodeIn(nodeNames);
 
   /** By the text of `plugin:`. To make a schema costs more than to read a service with it. */
   const schemas = new Map<unknown, ReturnType<typeof serviceSchema>>();
@@ -152,11 +165,10 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
     const schema = schemas.get(raw.plugin) ?? serviceSchema(plugin, own && String(raw.plugin));
     schemas.set(raw.plugin, schema);
     const service = read(schema, value, place);
-    const wrong = [
-      ...pluginProblem(raw.plugin, plugins, [...place, "plugin"]),
-      ...(nodeNames.size === 0 ? [] : memberProblems(raw.members, nodeNames, [...place, "members"])),
-    ];
-    findings.push(...wrong);
+    note(
+      pluginProblem(raw.plugin, plugins, [...place, "plugin"]),
+      nodeNames.size === 0 ? [] : memberProblems(raw.members, nodeNames, unknownNode, [...place, "members"]),
+    );
     const playbook = service?.playbook === undefined ? undefined : named.playbooks.get(service.playbook);
     if (typeof raw.plugin === "string" && isFile(raw.plugin) && loaded === undefined) {
       findings.push({ place: [...place, "plugin"], said: NOT_LOADED });
@@ -173,25 +185,26 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
       ...(own === undefined ? {} : { own }),
       ...(playbook === undefined ? {} : { playbook }),
       members: [...new Set(service.members)].flatMap((m) => byName.get(m) ?? []),
-      ...(service.version === undefined ? {} : { version: service.version }),
-      options: service.options,
+      ...(service.version === undefined ? {} : { version: withoutV(service.version) }),
+      options: withSources(service.options, isAbsolute(folder) ? folder : join(cwd, folder)),
       policy: policyOf(service.policy),
     };
-    findings.push(
-      ...(one.version === undefined ? [] : upgradeProblem(one, [...place, "version"])),
-      ...optionProblems(plugin.options, one.options, [...place, "options"]),
-      ...warnings(name, service.members.length, one.policy, place),
+    note(
+      one.version === undefined ? [] : upgradeProblem(one, [...place, "version"]),
+      optionProblems(plugin.options, one.options, [...place, "options"]),
+      versionsTwice(service.options, [...place, "options"]),
+      warnings(name, service.members.length, one.policy, place),
     );
     return [one];
   });
-  findings.push(...sameHosts(nodes), ...ownAddresses(services), ...sharedOnNodes(services));
+  note(sameHosts(nodes), ownAddresses(services), sharedOnNodes(services));
 
-  findings.push(...alertProblems(top?.alerts));
+  note(alertProblems(top?.alerts));
   const lock = top?.lock;
-  if (lock !== undefined) findings.push(...lockProblems(lock, written.services));
+  if (lock !== undefined) note(lockProblems(lock, written.services));
   const config: Config = {
     path,
-    ssh: sshSettings(ssh, folder),
+    ssh: sshSettings(ssh),
     ...(lock === undefined ? {} : { lock: lockSettings(lock, folder) }),
     nodes,
     services,
@@ -259,13 +272,18 @@ function lockSettings({ etcd, ttl, prefix, ca, cert, key }: WrittenLock, folder:
   };
 }
 
-function sshSettings(written: WrittenSsh, folder: string): SshSettings {
-  const { become, connectTimeout, identityFiles, knownHosts, ...same } = written;
-  const placed = (files: readonly string[]) => files.map(placedIn(folder));
+function withFilesIn(folder: string, written: WrittenSsh): WrittenSsh {
+  const { identityFiles, knownHosts } = written;
+  return {
+    ...written,
+    ...(identityFiles === undefined ? {} : { identityFiles: identityFiles.map(placedIn(folder)) }),
+    ...(knownHosts === undefined ? {} : { knownHosts: knownHosts.map(placedIn(folder)) }),
+  };
+}
+
+function sshSettings({ become, connectTimeout, ...same }: WrittenSsh): SshSettings {
   return {
     ...same,
-    ...(identityFiles === undefined ? {} : { identityFiles: placed(identityFiles) }),
-    ...(knownHosts === undefined ? {} : { knownHosts: placed(knownHosts) }),
     ...(become === "sudo" ? { become } : {}),
     ...(connectTimeout === undefined ? {} : { connectTimeoutMs: connectTimeout }),
   };

@@ -4,13 +4,35 @@
  * @module
  */
 import type { Problem } from "./config.ts";
+import { withLineFeeds } from "./file.ts";
 import { withoutSecrets } from "./secrets.ts";
 
 /** Lines that are longer are cut around what is marked. */
 const WIDTH = 100;
 
+/** A message that quotes a longer key or value is cut. */
+const LONGEST = 4_000;
+
+interface Options {
+  readonly colour: boolean;
+}
+
 /** Renders a problem with the lines that it is about; `text` is the config's. */
-export function renderProblem(problem: Problem, text: string, options: { readonly colour: boolean }): string {
+export const renderProblem = (problem: Problem, text: string, options: Options): string =>
+  renderProblems([problem], text, options);
+
+/** The same for several problems of one config, one below the other. */
+export function renderProblems(problems: readonly Problem[], text: string, options: Options): string {
+  // Only the config has URLs that nobody else may see.
+  const lines = problems.length === 0 ? [] : linesOf(withoutSecrets(withLineFeeds(text)));
+  return problems.map((one) => render(one, one.text === undefined ? lines : linesOf(one.text), options)).join(
+    "\n",
+  );
+}
+
+const linesOf = (text: string): readonly string[] => text.split(/\r?\n/);
+
+function render(problem: Problem, lines: readonly string[], options: Options): string {
   const paint = (code: number, words: string) => options.colour ? `\x1b[${code}m${words}\x1b[0m` : words;
   const tone = problem.severity === "error" ? 31 : 33;
   const { path, line, column } = problem;
@@ -22,10 +44,9 @@ export function renderProblem(problem: Problem, text: string, options: { readonl
   ].flatMap(([what, words]) => words === undefined ? [] : [`  ${paint(36, `${what}:`)} ${printable(words)}`]);
   return [
     `${paint(1, at)}: ${paint(tone, problem.severity)}: ${printable(problem.message)}`,
-    // Only the config has URLs that nobody else may see.
     ...frame(
       problem,
-      problem.text ?? withoutSecrets(text),
+      lines,
       (words) => paint(tone, words),
       (words) => paint(2, words),
     ),
@@ -35,11 +56,10 @@ export function renderProblem(problem: Problem, text: string, options: { readonl
 
 function frame(
   { line, column, endColumn }: Problem,
-  text: string,
+  lines: readonly string[],
   strong: (words: string) => string,
   faint: (words: string) => string,
 ): readonly string[] {
-  const lines = text.split(/\r?\n/);
   const marked = lines[line - 1];
   if (marked === undefined) return [];
   const gutter = String(line).length;
@@ -59,4 +79,4 @@ function frame(
 /** A file must not speak to the terminal; a tab takes one column, so that the caret stays below its character. */
 const printable = (words: string): string =>
   // deno-lint-ignore no-control-regex -- these are what must not get through
-  words.replaceAll("\t", " ").replaceAll(/[\x00-\x1f\x7f-\x9f]/g, "·");
+  words.slice(0, LONGEST).replaceAll("\t", " ").replaceAll(/[\x00-\x1f\x7f-\x9f]/g, "·");

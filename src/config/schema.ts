@@ -196,7 +196,7 @@ export const ALERTS = ["change", "refusal", "failure", "quorumLost", "recovery"]
 export const alertsSchema = v.strictObject({
   webhook: optional(
     v.pipe(
-      text("an http or https URL", /^https?:\/\/[^\s/?#]+[^\s]*$/),
+      text("an http or https URL", /^https?:\/\/[^\s/?#]\S*$/),
       about("A URL that gets each alert as JSON by POST. Quorate prints only its host."),
     ),
   ),

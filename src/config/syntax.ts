@@ -4,9 +4,10 @@
  *
  * @module
  */
-import { type Document, isCollection, isScalar, visit, type YAMLError } from "yaml";
+import { type Document, isCollection, isScalar, type YAMLError } from "yaml";
 import { firstInvisible, pastedHint } from "./pasted.ts";
 import type { Said } from "./source.ts";
+import { nodesOf } from "./tree.ts";
 
 export interface Slip {
   /** From and to which character of the text. */
@@ -50,14 +51,12 @@ const CLOSES: Readonly<Record<string, string>> = { "{": "}", "[": "]", '"': '"',
 /** Where the quote or bracket is that is still open at this place. */
 function opening(doc: Document.Parsed, at: number): number | undefined {
   let found: number | undefined;
-  visit(doc, {
-    Node(_, node) {
-      const isQuoted = isScalar(node) && (node.type === "QUOTE_DOUBLE" || node.type === "QUOTE_SINGLE");
-      const isFlow = isCollection(node) && node.flow === true;
-      // An open quote swallows the closing brackets as well.
-      if (node.range?.[1] === at && (isQuoted || isFlow && found === undefined)) found = node.range[0];
-    },
-  });
+  for (const node of nodesOf(doc)) {
+    const isQuoted = isScalar(node) && (node.type === "QUOTE_DOUBLE" || node.type === "QUOTE_SINGLE");
+    const isFlow = isCollection(node) && node.flow === true;
+    // An open quote swallows the closing brackets as well.
+    if (node.range?.[1] === at && (isQuoted || isFlow && found === undefined)) found = node.range[0];
+  }
   return found;
 }
 
@@ -66,21 +65,23 @@ function opening(doc: Document.Parsed, at: number): number | undefined {
  * stumbles at what follows.
  */
 function wordsBefore(doc: Document.Parsed, text: string, at: number): readonly [number, number] | undefined {
-  let found: readonly [number, number] | undefined;
-  visit(doc, {
-    Scalar(_, { type, range }) {
-      if (type !== "PLAIN" || !range || range[1] > at) return;
-      const isLine = text.slice(text.lastIndexOf("\n", range[0] - 1) + 1, range[0]).trim() === "";
-      const between = text.slice(range[1], at).split("\n");
-      if (isLine && between.every((line) => /^\s*(#|$)/.test(line))) found = [range[0], range[1]];
-    },
-  });
-  return found;
+  let last: readonly [number, number] | undefined;
+  for (const node of nodesOf(doc)) {
+    if (!isScalar(node) || node.type !== "PLAIN" || !node.range || node.range[1] > at) continue;
+    if (node.range[0] < node.range[1]) last = [node.range[0], node.range[1]];
+  }
+  if (last === undefined) return undefined;
+  const isLine = text.slice(text.lastIndexOf("\n", last[0] - 1) + 1, last[0]).trim() === "";
+  const between = text.slice(last[1], at).split("\n");
+  return isLine && between.every((line) => /^\s*(#|$)/.test(line)) ? last : undefined;
 }
 
 const SETTING = "a name, a colon, a space and the value; a comment starts with #";
 
 function saidOf(error: YAMLError, marked: string, line: string): Said {
+  if (line.startsWith("```")) {
+    return { message: "this line is a code fence of Markdown", expected: "the file without its ``` lines" };
+  }
   switch (error.code) {
     case "MULTILINE_IMPLICIT_KEY":
     case "MISSING_CHAR":

@@ -6,36 +6,44 @@
 import type { HostNode } from "../model/node.ts";
 import type { Target } from "../model/observation.ts";
 import type { Config, ServiceConfig } from "./config.ts";
-import { sharedOnNodes } from "./conflicts.ts";
+import { claimKeys } from "./conflicts.ts";
+
+/** One target a service, in config order. */
+export const targetsOf = (config: Config): readonly Target[] => config.services.map(targetIn(config));
 
 /**
- * One target a service, in config order. S1 looks at every host under `nodes:`, but for those that belong to another
- * service of the same config which uses the same unit, ports or directories: what is found there is that service's.
+ * Returns the function that makes the target of a service. S1 checks every host under `nodes:`, except those that belong to
+ * another service of the same config which uses the same unit, ports or directories: what is found there is that service's.
  */
-export function targetsOf(config: Config): readonly Target[] {
-  const kinds = new Map<string, ServiceConfig[]>();
-  for (const s of config.services) {
-    const kind = JSON.stringify([s.plugin.name, s.options]);
-    kinds.set(kind, [...kinds.get(kind) ?? [], s]);
+export function targetIn({ nodes, services }: Config): (service: ServiceConfig) => Target {
+  /** By the key of a claim: the nodes on which some service holds it. */
+  const taken = new Map<string, Set<string>>();
+  for (const service of services) {
+    for (const key of claimKeys(service).held) {
+      const on = taken.get(key) ?? new Set<string>();
+      taken.set(key, on);
+      for (const { name } of service.members) on.add(name);
+    }
   }
-  return [...kinds.values()].flatMap((alike) => {
-    const [one] = alike;
-    if (one === undefined) return [];
-    const rivals = [...kinds.values()].filter(([other]) => other !== undefined && clash(one, other, config));
-    const theirs = new Set(rivals.flat().flatMap((s) => s.members.map((m) => m.name)));
-    return alike.map((s): Target => {
-      const own = new Set(s.members.map((m) => m.name));
-      const nodes: readonly HostNode[] = config.nodes.filter((n) => own.has(n.name) || !theirs.has(n.name));
-      const version = s.version === undefined ? {} : { version: s.version };
-      return { service: s.name, desired: s.members, nodes, ...version, policy: s.policy };
-    });
-  }).sort((a, b) => order(config, a) - order(config, b));
+  const position = new Map(nodes.map((node, i) => [node.name, i]));
+  /** In a fleet, all services share some claim, and only the spares are free of it: that list is made once. */
+  const freeOf = new Map<ReadonlySet<string>, readonly HostNode[]>();
+  return (service) => {
+    const [widest = NOWHERE, ...others] = claimKeys(service).clashing
+      .map((key) => taken.get(key) ?? NOWHERE).filter((on) => on.size > 0).sort((a, b) => b.size - a.size);
+    const some = freeOf.get(widest) ?? nodes.filter(({ name }) => !widest.has(name));
+    freeOf.set(widest, some);
+    const free = some.filter(({ name }) => others.every((on) => !on.has(name)));
+    const own = service.members.flatMap(({ name }) => nodes[position.get(name) ?? -1] ?? []);
+    return {
+      service: service.name,
+      desired: service.members,
+      nodes: [...new Set([...free, ...own])]
+        .sort((a, b) => (position.get(a.name) ?? 0) - (position.get(b.name) ?? 0)),
+      ...(service.version === undefined ? {} : { version: service.version }),
+      policy: service.policy,
+    };
+  };
 }
 
-const order = (config: Config, t: Target): number => config.services.findIndex((s) => s.name === t.service);
-
-/** Whether two services could not live on one node: they are put on one, and looked at for what they share. */
-function clash(a: ServiceConfig, b: ServiceConfig, config: Config): boolean {
-  const members = config.nodes.slice(0, 1);
-  return sharedOnNodes([{ ...a, name: "a", members }, { ...b, name: "b", members }]).length > 0;
-}
+const NOWHERE: ReadonlySet<string> = new Set();

@@ -43,6 +43,12 @@ export const broughtVersions = (
 ): readonly Version[] =>
   versionsIn([...new Set([...Object.keys(archives), ...Object.keys(installCommands)])]);
 
+/** Reads one line of `sha256sum`. */
+export function checksumLine(line: string): ProgramFile | undefined {
+  const [, sha256, path] = /^(\S+) +\*?(\S.*)$/s.exec(line) ?? [];
+  return sha256 === undefined || path === undefined ? undefined : { sha256, path };
+}
+
 /** Where a version comes from. If there is a command and an archive, the command counts. */
 export function sourceOf(
   { archives = {}, installCommands = {} }: ProgramSources,
@@ -50,10 +56,7 @@ export function sourceOf(
 ): ProgramSource | undefined {
   const command = installCommands[version];
   if (command !== undefined) return { by: "command", command };
-  const files = (archives[version] ?? "").split("\n").flatMap((line): readonly ProgramFile[] => {
-    const [, sha256, path] = /^(\S+) +\*?(.+)$/.exec(line) ?? [];
-    return sha256 === undefined || path === undefined ? [] : [{ sha256, path }];
-  });
+  const files = (archives[version] ?? "").split("\n").flatMap((line) => checksumLine(line) ?? []);
   const [file] = files;
   return file === undefined
     ? undefined

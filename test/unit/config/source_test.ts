@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
+import { parse } from "yaml";
 import { parseConfig } from "../../../src/config/read.ts";
+import { renderProblems } from "../../../src/config/render.ts";
+import { readSource } from "../../../src/config/source.ts";
 import { plugins } from "./plugins.ts";
 
 const seen = (text: string) =>
@@ -79,4 +82,28 @@ Deno.test("YAML of other kinds is refused in plain words", () => {
   assert.deepEqual(seen("a: 1\nssh: { <<: 5 }\n"), ["2:8 << cannot merge this"]);
   assert.deepEqual(seen("a: &a x\nssh: { <<: [*a] }\n"), ["2:8 << cannot merge this"]);
   assert.deepEqual(seen("nodes: *nowhere\n"), ["1:8 no anchor &nowhere before this alias"]);
+});
+
+Deno.test("a lone carriage return ends a line, also in the frame of a problem", () => {
+  const text = "version: 1\rnodes:\r  n1: { hosst: h1 }\rservices: {}\r";
+  const shown = (one: string): string =>
+    renderProblems(parseConfig(one, "q.yaml", plugins).problems, one, { colour: false });
+  assert.match(shown(text), /q.yaml:3:9: error: unknown key "hosst"/);
+  assert.equal(shown(text), shown(text.replaceAll("\r", "\n")));
+});
+
+Deno.test("a config that was pasted with its Markdown fence is refused for that", () => {
+  assert.deepEqual(seen("```yaml\nversion: 1\n```\n"), ["1:1 this line is a code fence of Markdown"]);
+});
+
+Deno.test("aliases and merge keys give the same value as the yaml package", () => {
+  const text = `a: &a { x: 1, y: [&s text, *s], __proto__: own }
+b: &b { x: 2, z: ~ }
+list: &list [*a, *b]
+first: { x: 0, <<: [*b, *a] }
+last: { !!merge <<: *list, x: 3, bare }
+inline: { <<: &i { k: v } }
+again: [*i, &a 5, *a]
+`;
+  assert.deepEqual(readSource(text, "q.yaml").source?.value, parse(text, { merge: true }));
 });

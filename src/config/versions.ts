@@ -1,0 +1,55 @@
+/**
+ * Versions and their sources, from how people write them to the one form that plugins read.
+ *
+ * @module
+ */
+import { resolve } from "node:path";
+import type { Options } from "../playbook/options.ts";
+import { checksumLine } from "../playbook/program.ts";
+import type { Finding, Place } from "./source.ts";
+
+/** `v3.5.33`, as releases are tagged, is 3.5.33. */
+export const withoutV = (version: string): string => version.replace(/^v(?=\d+\.\d)/, "");
+
+/** The options that `ProgramSources` names: their keys are versions. */
+const SOURCES = ["archives", "installCommands"] as const;
+
+const textsOf = (option: Options[string]): readonly (readonly [string, string])[] | undefined => {
+  if (typeof option !== "object") return undefined;
+  const all = Object.entries(option);
+  return all.every((entry): entry is [string, string] => typeof entry[1] === "string") ? all : undefined;
+};
+
+/** The options with plain versions, and with archives by their absolute paths. Relative ones start at `folder`. */
+export function withSources(options: Options, folder: string): Options {
+  const placed = (line: string): string => {
+    const file = checksumLine(line);
+    if (file === undefined || !/^[0-9a-f]{64}$/i.test(file.sha256)) return line;
+    return `${file.sha256.toLowerCase()}  ${
+      file.path.startsWith("/") ? file.path : resolve(folder, file.path)
+    }`;
+  };
+  const changed = SOURCES.flatMap((name) => {
+    const texts = textsOf(options[name])?.map(([version, text]) => [
+      withoutV(version),
+      name === "archives" ? text.split("\n").map(placed).join("\n") : text,
+    ]);
+    return texts === undefined ? [] : [[name, Object.fromEntries(texts)]];
+  });
+  return changed.length === 0 ? options : { ...options, ...Object.fromEntries(changed) };
+}
+
+/** A version that is given both with and without its `v`. */
+export function* versionsTwice(options: Options, place: Place): Generator<Finding> {
+  for (const name of SOURCES) {
+    const versions = new Set(textsOf(options[name])?.map(([version]) => version));
+    for (const version of versions) {
+      if (version === withoutV(version) || !versions.has(withoutV(version))) continue;
+      yield {
+        place: [...place, name, version],
+        on: "key",
+        said: { message: `${withoutV(version)} is given twice`, expected: "one of the two" },
+      };
+    }
+  }
+}

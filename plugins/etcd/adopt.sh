@@ -37,6 +37,23 @@ etcd_next_start() {
 	done
 }
 
+# PID: the files in its data directory that are not etcd's.
+etcd_foreign_in() {
+	file=$(sed -n 's|/member/snap/db$||p' "open.$1.out")
+	[ -z "$file" ] || etcd_foreign_files "$file"
+}
+
+# Prints the programs that `recover` and `restore` need and that are missing. etcdctl cannot restore a snapshot since 3.6.
+etcd_lacks() {
+	command -v awk >/dev/null || echo awk
+	command -v etcdutl >/dev/null || ETCDCTL_API=3 timeout 5 etcdctl snapshot restore --help 2>&1 | grep -q -e --data-dir || echo etcdutl
+}
+
+# Prints why a unit cannot get other settings for one start (settings/once.ts).
+etcd_cannot_amend() {
+	quorate_can_bind || echo "$quorate_cannot"
+}
+
 etcd_adopt() {
 	ask manifest 0 test -e /etc/kubernetes/manifests/etcd.yaml
 	ask etcdctl 0 command -v etcdctl
@@ -50,6 +67,9 @@ etcd_adopt() {
 		ask "unit.$id" 3 systemctl show -p LoadState -p EnvironmentFiles -p User -p ExecStart -- "$unit"
 		ask "names.$id" 0 etcd_env_names "$id"
 		ask "next.$id" 0 etcd_next_start "$id"
+		ask "foreign.$id" 0 etcd_foreign_in "$id"
+		ask lacks 0 etcd_lacks
+		ask amend 0 etcd_cannot_amend
 	done <processes.out
 }
 etcd_adopt

@@ -16,6 +16,9 @@ import {
   type WrittenOptions,
 } from "quorate";
 import text from "./adopt.sh" with { type: "text" };
+import { repairNotes } from "./adopt_repairs.ts";
+import { ONE_AT_A_TIME_BY_HAND } from "./advice.ts";
+import foreign from "./foreign.sh" with { type: "text" };
 import { etcdDrift, inFile, startsEmpty } from "./drift.ts";
 import { findEtcd, type Found } from "./found.ts";
 import { type EtcdOptions, peerUrl } from "./options.ts";
@@ -24,7 +27,7 @@ import { configFileOf, flagged } from "./settings/told.ts";
 import { type Scheme, type Tls, tlsOf } from "./adopt_tls.ts";
 
 export const adoptEtcd: Adopt = {
-  probe: text,
+  probe: `${foreign}\n${text}`,
   runs: (asks) => asks.manifest?.code === 0 || (asks.processes?.out ?? "") !== "",
   unread:
     "where it wants other credentials, put ETCDCTL_… variables into a file on each host, and name that file: " +
@@ -90,10 +93,11 @@ function read(
     ...tls.remarks,
     ...extra.remarks,
     ...notesOf(hosts),
+    ...repairNotes(hosts, wishes.ctlEnv !== undefined || first.ctlEnv !== undefined),
     ...differs,
     ...namesNote(hosts),
   ];
-  return { addresses, options, remarks };
+  return { addresses, options, remarks, ...peersOf(hosts) };
 }
 
 const unlessDefault = (
@@ -117,6 +121,18 @@ function urlsOf(m: RecordedMember | undefined, etcd: Found | undefined): Pick<Pl
     peer: best(m?.peerUrls ?? told("ETCD_INITIAL_ADVERTISE_PEER_URLS", "ETCD_LISTEN_PEER_URLS")),
     client: best(m?.clientUrls ?? told("ETCD_ADVERTISE_CLIENT_URLS", "ETCD_LISTEN_CLIENT_URLS")),
   };
+}
+
+/** The hosts of the initial cluster. A member without a quorum lists no members, so only its settings say whom else to ask. */
+function peersOf(hosts: readonly Placed[]): Pick<Adopted, "peers"> {
+  const listed = hosts.flatMap((h) => h.etcd?.settings.ETCD_INITIAL_CLUSTER?.split(",") ?? []);
+  const byName = Map.groupBy(listed, (entry) => entry.slice(0, entry.indexOf("=")));
+  const peers = new Set(
+    [...byName].flatMap(([name, entries]) =>
+      best(entries.map((one) => one.slice(name.length + 1)))?.host ?? []
+    ),
+  );
+  return peers.size > 1 ? { peers: [...peers] } : {};
 }
 
 /** The first URL that others can use, else the first. */
@@ -158,21 +174,23 @@ function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
     } else if (isNowhere(h.peer.host) && h.member !== undefined) {
       stop(
         `${h.name}: its peer URL names ${h.peer.host}, so no other host could ever join`,
-        `let it listen for peers on an address of its own, then \`etcdctl member update ${h.member.id} --peer-urls=…\``,
+        `let it listen for peers on an address of its own and restart it, then run \`etcdctl member update ${h.member.id} ` +
+          "--peer-urls=…`. A cluster of one does not serve during the restart; in a larger one, do this " +
+          ONE_AT_A_TIME_BY_HAND,
       );
     }
     const wal = h.etcd?.settings.ETCD_WAL_DIR;
     if (wal !== undefined && wal !== "" && wal !== `${h.etcd?.dataDir}/member/wal`) {
       stop(
         `${h.name}: its log is in ${wal}, not in the data directory: it would stay behind when Quorate renames that directory`,
-        `stop this member, move ${wal} to ${h.etcd?.dataDir}/member/wal, remove the setting, and start it`,
+        `stop this member, move ${wal} to ${h.etcd?.dataDir}/member/wal, remove the setting, and start it. Do this on each member with that setting, ${ONE_AT_A_TIME_BY_HAND}`,
       );
     }
   }
   one(
     (h) => h.etcd?.unit,
     "the units have different names",
-    "options.unit must fit all members: give the units the same name, one member at a time",
+    `options.unit must fit all members: give the units the same name, ${ONE_AT_A_TIME_BY_HAND}`,
   );
   one(
     (h) => wishes.dataDir ?? h.etcd?.dataDir,
@@ -182,23 +200,28 @@ function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
     } a link to its data directory, then add --option dataDir=${first.dataDir ?? "/PATH"}`,
   );
   const ports =
-    "give all members the same one: change where it listens, `etcdctl member update`, restart, one at a time";
+    "give all members the same one: check that the port is free and open, run `etcdctl member update` for a peer URL, " +
+    `change the URLs and restart, ${ONE_AT_A_TIME_BY_HAND}`;
+  const finish = `finish the change to TLS first, ${ONE_AT_A_TIME_BY_HAND}`;
   const peerPort = one((h) => h.peer?.port, "the ports of peer URLs differ", ports);
   const clientPort = one((h) => h.client?.port, "the ports of client URLs differ", ports);
   const peers = one(
     (h) => h.peer?.scheme,
     "some peers speak https, others http",
-    "finish the change to TLS first",
+    finish,
   );
   const clients = one(
     (h) => h.client?.scheme,
     "some members serve clients by https, others by http",
-    "finish the change to TLS first",
+    finish,
   );
   if (peers !== undefined && clients !== undefined && peers !== clients) {
     stop(
       `peers speak ${peers}, clients ${clients}: options.tls makes both https, and without it both are http`,
-      "give both TLS, or neither",
+      `use TLS for both. Restart ${ONE_AT_A_TIME_BY_HAND}` +
+        (peers === "https"
+          ? ""
+          : ". Every member needs the peer certificate and the CA before the first peer URL changes"),
     );
   }
   return { remarks, peerPort, clientPort, scheme: peers ?? clients ?? ("http" as const) };

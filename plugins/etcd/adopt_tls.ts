@@ -4,6 +4,7 @@
  * @module
  */
 import { isPath, type Remark, type WrittenOptions } from "quorate";
+import { ONE_AT_A_TIME_BY_HAND } from "./advice.ts";
 import { isOn } from "./settings/told.ts";
 import type { Found } from "./found.ts";
 import type { EtcdTls } from "./options.ts";
@@ -54,7 +55,10 @@ export function tlsOf(hosts: readonly Host[], scheme: Scheme): Tls {
       `etcd creates its own certificates on ${
         auto.map((h) => h.name).join(", ")
       } (auto-tls), and nobody can verify them`,
-      "give the members certificates of a CA",
+      auto.some(({ etcd }) => isOn(etcd.settings.ETCD_PEER_AUTO_TLS))
+        ? "give the members certificates of a CA. Plan a short outage, and restart all members together: a member with a " +
+          "peer CA rejects the members that still use auto-tls"
+        : `give the members certificates of a CA, and restart them ${ONE_AT_A_TIME_BY_HAND}`,
     );
   }
   const settings = running.map((h) => h.etcd.settings);
@@ -89,7 +93,8 @@ export function tlsOf(hosts: readonly Host[], scheme: Scheme): Tls {
       `it is unknown which certificates etcd uses: ${
         Object.values(FILES).slice(0, 3).filter((k) => settings.some((s) => !s[k])).join(", ")
       } is not set on every host`,
-      "set them on all members, with the CA that signed the certificates, and try again",
+      "set them on all members, with the CA that signed the certificates. With a CA, etcd requires a certificate of every " +
+        `client and peer, so check that all have one. Then restart ${ONE_AT_A_TIME_BY_HAND}`,
     );
   }
   const peerCert = path("peerCert"), peerKey = path("peerKey"), peerCa = path("peerCa");

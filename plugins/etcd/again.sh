@@ -70,6 +70,15 @@ etcd_log_end() {
 	}'
 }
 
+# DIR: the same, and a second line `gap` if more is written after that end than one torn page. The log has a hole then.
+etcd_log_survey() {
+	etcd_said=$(etcd_log_end "$1") || return
+	printf '%s\n' "$etcd_said"
+	# shellcheck disable=SC2086
+	set -- $etcd_said
+	[ "$(tail -c +$(($4 + 4097)) -- "$3" | tr -d '\000' | head -c 1 | wc -c)" = 0 ] || echo gap
+}
+
 # DIR: Raft's state, written at the end of the log, says that all of it is committed. A member hears that an entry is
 # committed with the next one at the earliest, and writes it down later still; etcd takes off what it has not heard of when
 # it is forced to begin alone, although those who are gone may have acknowledged it.

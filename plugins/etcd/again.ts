@@ -22,9 +22,11 @@ import {
   sh,
   step,
 } from "quorate";
+import { readdress } from "./addresses.ts";
 import { peerUrl } from "./options.ts";
 import { kept, type Scene, unit } from "./pieces.ts";
 import { initialSettings } from "./settings.ts";
+import { STALE } from "./settings/told.ts";
 
 /** A copy of all data, and the replay of its log. */
 const REPLAY_MS = 3_600_000;
@@ -38,6 +40,7 @@ export function beginFromDisk(f: Beginning & { readonly memberId: string }, s: S
   const { unit: name, dataDir, binary } = s.options;
   const words = sh`${name} ${dataDir} ${binary} ${n.name} ${peerUrl(n, s.options)} ${token}`;
   return [
+    ...atNewAddress(n, s),
     ...given(!f.decided && n, (on) => [
       step(`rehearse:${n.name}`, run(sh`etcd_rehearse ${words}`), {
         title: `check with a copy of the data on ${n.name} that a new cluster can start from it`,
@@ -68,8 +71,28 @@ export function beginFromSnapshot(
 ) {
   return [
     ...unit(f.node, s),
+    ...atNewAddress(f.node, s),
     ...readyFromSnapshot(f.node, f.token, f.snapshot, s),
     ...again(f, s.seen, kept(s), { whose: f.memberId ?? "none", unit: [], steps: [] }),
+  ];
+}
+
+/** If the host has a new address, its certificates and its settings have to name it before the old cluster is given up. */
+function atNewAddress(n: HostNode, { seen, options: o }: Scene) {
+  return [
+    ...given(seen.nodes[n.name]?.settings?.[STALE] !== undefined && o.tls, ({ cert, peerCert = cert }) => [
+      step(
+        `certified:${n.name}`,
+        run(sh`etcd_all_certified ${n.name} ${peerUrl(n, o)} ${cert} ${peerCert}`),
+        {
+          title: `check that the certificates of ${n.name} name ${n.address}`,
+          on: node(n),
+          effect: nothing,
+          idempotent: true,
+        },
+      ),
+    ]),
+    ...readdress(n, seen, o),
   ];
 }
 

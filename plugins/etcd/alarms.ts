@@ -34,6 +34,7 @@ export function alarmNotices(
   status: JsonObject | undefined,
   node: HostNode,
   options: EtcdOptions,
+  service: string,
 ): readonly Notice[] {
   const raised = raisedIn(status);
   return alarmsOf(status).map((name) => {
@@ -42,7 +43,7 @@ export function alarmNotices(
     return {
       code: "alarm",
       text: `etcd refuses every write: the alarm ${name} is raised${by}`,
-      alarm: { name, unblock: cureOf(name, node, options) },
+      alarm: { name, unblock: cureOf(name, node, options, service) },
     };
   });
 }
@@ -54,17 +55,18 @@ export function alarmNotices(
 const atEach = (command: string): string =>
   `for at in $(ctl member list | awk -F ', ' '{ sub(/,.*/, "", $5); print $5 }'); do ${command}; done; at=`;
 
-function cureOf(name: string, node: HostNode, options: EtcdOptions): string {
+function cureOf(name: string, node: HostNode, options: EtcdOptions, service: string): string {
   const command = renderCommand(etcdctl(options, [clientUrl(node, options)]), () => "")
     .replace(/ETCDCTL_ENDPOINTS=(\S+)/, "ETCDCTL_ENDPOINTS=${at:-$1}");
   const ctl = `ctl() { ${command} "$@"; }`;
   switch (name) {
     case "NOSPACE":
       return [
-        `compact, defragment and disarm, as root on ${node.name} (the history of all keys goes, their values stay):`,
+        `compact, defragment and disarm, as root on ${node.name} (the history of all keys goes, their values stay). ` +
+        "A member does not serve while it is defragmented, so the loop takes one at a time; start it only while all members run:",
         ctl,
         `ctl compact "$(ctl endpoint status -w json | grep -o '"revision":[0-9]*' | cut -d : -f 2)"`,
-        atEach("ctl defrag --command-timeout=5m"),
+        atEach("ctl defrag --command-timeout=5m || break"),
         "ctl alarm disarm",
         "if it fills again: raise ETCD_QUOTA_BACKEND_BYTES under options.env",
       ].join("\n");
@@ -73,9 +75,9 @@ function cureOf(name: string, node: HostNode, options: EtcdOptions): string {
         `find the member whose data differs, as root on ${node.name}:`,
         ctl,
         atEach("ctl endpoint hashkv"),
-        `stop it there for good (systemctl disable --now ${options.unit}), then:`,
+        "if a majority has the same hash, disarm the alarm and rebuild the other members, one at a time:",
         "ctl alarm disarm",
-        "remove its node from `members:`, apply, and put it back",
+        `on the management node: quorate rebuild ${service} NODE`,
       ].join("\n");
     default:
       return `see what it means in etcd's log; when that is done, on ${node.name}:\n${ctl}\nctl alarm disarm`;

@@ -32,17 +32,16 @@ etcd_far_learner() {
 		said=$(etcd_gateway "${1%%,*}" '' "own=$2" "${2##*:}") && printf '[{"Status":%s}]\n' "$said"
 }
 
-# ADDRESS PORT URL: sets etcd_endpoint to where the process listens: the node's own address if it can be, because a
-# certificate may not name 127.0.0.1; otherwise what it told, as a package's default does that listens on localhost.
+# ADDRESS PORT URL: sets etcd_endpoint to where the process listens: the node's own address if possible, because a certificate may
+# not name 127.0.0.1; otherwise its first listen URL, as for a package's default that listens on localhost.
 etcd_listens() {
 	etcd_endpoint=$3
-	case ,$etcd_urls in
-	,)
-		[ -n "$etcd_config" ] || etcd_endpoint=http://localhost:2379
-		;;
-	*"//$1:$2"* | *"//[$1]:$2"* | *"//0.0.0.0:$2"* | *"//[::]:$2"*) ;;
-	*) etcd_endpoint=${etcd_urls%%,*} ;;
-	esac
+	case ,$etcd_urls in *"//$1:$2"* | *"//[$1]:$2"* | *"//0.0.0.0:$2"* | *"//[::]:$2"*) return ;; esac
+	# A config file may have been edited since the process was started.
+	if [ -n "$etcd_config" ]; then
+		[ -n "$etcd_urls" ] && ! quorate_listens "$pid" "$1" "$2" || return 0
+	fi
+	etcd_endpoint=${etcd_urls%%,*} etcd_endpoint=${etcd_endpoint:-http://localhost:2379}
 }
 
 # ENVFILE PID: as etcd_told_process; the same program writes the settings of the environment file to env.out. In that file no
@@ -58,7 +57,7 @@ etcd_told_both() {
 ' etcd_told "$1" "/proc/$2/environ" "/proc/$2/cmdline"
 }
 
-# ADDRESS PORT URL ENVFILE BINARY PEERPORT: asks the etcd of this node.
+# ADDRESS PORT URL ENVFILE BINARY PEERPORT PEERURL [VERSION]: asks the etcd of this node. VERSION is that of the config.
 etcd_look() {
 	etcd_nested
 	[ -z "$pid" ] || ask told 0 etcd_told_both "$4" "$pid"
@@ -69,19 +68,10 @@ etcd_look() {
 		ask env 0 sed -n -e '/^[[:space:]]*\(ETCD_\|DAEMON_ARGS=\)/{:a' -e '/\\$/{$!{N;ba' -e '}}' -e 'p}' -- "$4"
 		if [ -n "$pid" ]; then ask told 0 etcd_told_process "$pid"; else ask told 0 etcd_told_unit "$unit"; fi
 	fi
-	used='' wal='' etcd_urls='' etcd_config='' etcd_cluster='' etcd_force=''
-	while IFS='=' read -r key value; do
-		case $key in
-		ETCD_DATA_DIR) used=$value ;;
-		ETCD_WAL_DIR) wal=$value ;;
-		ETCD_LISTEN_CLIENT_URLS) etcd_urls=$value ;;
-		ETCD_CONFIG_FILE) etcd_config=$value ;;
-		ETCD_FORCE_NEW_CLUSTER) etcd_force=$value ;;
-		ETCD_INITIAL_CLUSTER) etcd_cluster=$value ;;
-		esac
-	done <told.out
+	etcd_config=''
+	etcd_effective <told.out
 	if [ -n "$etcd_config" ]; then
-		ask forced 0 etcd_forced_by "$etcd_config"
+		etcd_from_config
 	else
 		case $etcd_force in '' | false) ;; *) ask forced 0 etcd_forced "$unit" ;; esac
 	fi
@@ -90,18 +80,99 @@ etcd_look() {
 	/*) used=$(readlink -m -- "$used") ;;
 	*) [ -z "$pid" ] || used=$(readlink -m -- "/proc/$pid/cwd/$used") ;;
 	esac
-	[ -n "$etcd_config" ] || tell used "$used"
+	tell used "$used"
+	etcd_pem_crl "$etcd_peer_crl" "$etcd_client_crl"
 	ask disk 0 etcd_disk_id "$dir" "$wal"
-	answered=''
+	answered='' etcd_led=''
 	# Who listens there while nothing of this service runs would be in its way, and may be what it once was (S1).
 	if [ -n "$pid" ]; then etcd_answers "$@"; else ask taken 0 quorate_listening "$2" "$6"; fi
+	[ -n "$etcd_led" ] || etcd_without_leader
+	# A flag or a variable of the process may be gone from the unit by now. That matters before an upgrade or a repair.
+	if [ -n "$pid" ] && { [ -z "$etcd_led" ] || [ -n "${8-}" ] || [ ! "/proc/$pid/exe" -ef "$5" ]; } && etcd_beyond_file; then
+		ask next 0 etcd_told_unit "$unit"
+	fi
 	# The program of the running process says its version itself.
-	[ -n "$answered" ] && [ "/proc/$pid/exe" -ef "$5" ] || ask version 3 "$5" --version
+	[ -n "$answered" ] && [ "/proc/$pid/exe" -ef "$5" ] || ask version 0 etcd_version 3 "$5"
 	if [ -e "$5.quorate-former" ]; then
-		ask former 3 "$5.quorate-former" --version
+		ask former 0 etcd_version 3 "$5.quorate-former"
 		[ -e "$5.quorate-works" ] || etcd_unproven "$pid" "$5.quorate-former"
 	fi
 	[ ! -e "$5.quorate-failed" ] || ask failed 0 cat -- "$5.quorate-failed"
+}
+
+# Reads lines of KEY=VALUE, and sets the settings that the check itself needs.
+etcd_effective() {
+	used='' wal='' etcd_urls='' etcd_cluster='' etcd_force='' etcd_peer_crl='' etcd_client_crl='' etcd_log=''
+	while IFS='=' read -r key value; do
+		case $key in
+		ETCD_DATA_DIR) used=$value ;;
+		ETCD_WAL_DIR) wal=$value ;;
+		ETCD_LISTEN_CLIENT_URLS) etcd_urls=$value ;;
+		# A member that joins reads an amended copy of its file from this descriptor (once.sh).
+		ETCD_CONFIG_FILE) [ "$value" = /dev/fd/9 ] || etcd_config=$value ;;
+		ETCD_FORCE_NEW_CLUSTER) etcd_force=$value ;;
+		ETCD_INITIAL_CLUSTER) etcd_cluster=$value ;;
+		ETCD_PEER_CRL_FILE) etcd_peer_crl=$value ;;
+		ETCD_CLIENT_CRL_FILE) etcd_client_crl=$value ;;
+		ETCD_LOG_OUTPUTS) etcd_log=${value%%,*} ;;
+		esac
+	done
+}
+
+# With a config file etcd ignores all flags and variables.
+etcd_from_config() {
+	etcd_file=$etcd_config
+	case $etcd_file in /*) ;; *) [ -z "$pid" ] || etcd_file=/proc/$pid/cwd/$etcd_file ;; esac
+	ask config 0 etcd_config_told "$etcd_file"
+	etcd_effective <config.out
+	case $etcd_force in [tT][rR][uU][eE] | [yY][eE][sS] | [oO][nN] | [yY]) tell forced "$etcd_config" ;; esac
+	[ -n "$pid" ] || return 0
+	# The file may have been edited since the process was started (moves.ts).
+	if etcd_moved "$used" "$dir" "$dir/member/snap/db"; then tell moves "data-dir: $used" && used=''; fi
+	if etcd_moved "$wal" "$dir/member/wal" "$dir/member/wal"; then tell moves "wal-dir: $wal" && wal=''; fi
+}
+
+# CONFIGURED EXPECTED OPEN: the config file names another directory than expected, although the process has OPEN open.
+etcd_moved() {
+	case $1 in '') return 1 ;; /*) ;; *) set -- "/proc/$pid/cwd/$1" "$2" "$3" ;; esac
+	[ ! "$1" -ef "$2" ] || return 1
+	for etcd_fd in "/proc/$pid"/fd/*; do [ ! "$etcd_fd" -ef "$3" ] || return 0; done
+	return 1
+}
+
+# The process has a flag, or a variable that is not in the environment file.
+etcd_beyond_file() {
+	etcd_keys=' ETCD_NAME ETCD_DATA_DIR '
+	while IFS='=' read -r key value; do etcd_keys="$etcd_keys${key##*[[:space:]]} "; done <env.out
+	while IFS='=' read -r key value; do
+		case $key in --*) return 0 ;; ETCD_*) case $etcd_keys in *" $key "*) ;; *) return 0 ;; esac ;; esac
+	done <told.out
+	return 1
+}
+
+# FILE…: reports a certificate revocation list in PEM format (versions/crl.ts).
+etcd_pem_crl() {
+	for etcd_crl; do
+		line=''
+		[ ! -f "$etcd_crl" ] || read -r line <"$etcd_crl"
+		case $line in -----BEGIN*) tell crl "$etcd_crl" ;; esac
+	done
+}
+
+# What explains a member that is stopped or has no leader: changed addresses (addresses.ts), and the end of its own log file.
+etcd_without_leader() {
+	ask addresses 0 etcd_addresses
+	[ ! -s "$dir/member/snap/db" ] || ask recorded 0 etcd_disk_members "$dir"
+	case $pid:$etcd_log in :/dev/*) ;; :/*) ask logged 1 tail -n 1 -- "$etcd_log" ;; esac
+}
+
+# Prints the addresses of this host: IPv4 with dots, IPv6 as 32 hexadecimal digits. `nonlocal`: a process may bind to any address.
+etcd_addresses() {
+	sed -n '/\/32 host LOCAL/{g;s/^.* //p;};/--/h' /proc/net/fib_trie || return
+	[ ! -e /proc/net/if_inet6 ] || while read -r value _; do echo "$value"; done </proc/net/if_inet6
+	for key in ipv4 ipv6; do
+		if read -r value <"/proc/sys/net/$key/ip_nonlocal_bind" && [ "$value" = 1 ]; then echo nonlocal; fi
+	done
 }
 
 # Tells of another etcd whose data lies inside this member's directory; what it runs with says nothing of this member.
@@ -129,9 +200,32 @@ etcd_answers() {
 	etcd_listens "$@"
 	cluster='' member=''
 	read -r cluster member _ <disk.out
-	ask gateway 0 etcd_gateway "$etcd_endpoint" "$cluster $member" "$etcd_cluster" "$2"
-	if [ "$asked" = 0 ]; then answered=yes; else etcd_asked "$@"; fi
+	ask gateway 0 etcd_gateway "$etcd_endpoint" "$cluster $member" '' "$2"
+	if [ "$asked" != 0 ] && read -r line <gateway.err && [ "$line" = 'a learner needs the token of a voter' ]; then
+		etcd_find_voters "$7"
+		ask gateway 0 etcd_gateway "$etcd_endpoint" "$cluster $member" "$etcd_cluster" "$2"
+	fi
+	if [ "$asked" = 0 ]; then answered=yes etcd_led=yes; else etcd_asked "$@"; fi
 }
+
+# PEERURL: sets etcd_cluster to the voters, as this node's own member lists them at its peer URL, which needs no password. The
+# initial cluster is only the fallback: a unit or a config file may list members that are long gone, or the member alone.
+etcd_find_voters() {
+	[ -e voters.code ] || ask voters 0 etcd_voters "$1"
+	if read -r line <voters.out; then etcd_cluster=$line; fi
+}
+
+# PEERURL
+etcd_voters() (
+	set -a
+	etcd_peer_credentials
+	quorate_exec_timeout -k 1 1 bash -c "$etcd_talk" - "$1" voters
+)
+
+# The credentials name a user.
+etcd_has_user() (
+	etcd_credentials && [ -n "$ETCDCTL_USER" ]
+)
 
 # URL IDS CLUSTER PORT: see gateway.ts. Credentials go by the environment, which nobody else can read.
 etcd_gateway() (
@@ -148,10 +242,13 @@ etcd_asked() {
 	[ "$asked" = 0 ] || return
 	etcd_status etcd_ctl "$etcd_endpoint" 2 endpoint status -w json
 	if [ -z "$answered" ] && grep -q 'not supported for learner' status.err; then
+		etcd_find_voters "$7"
 		others=$(printf '%s\n' "$etcd_cluster" | tr , '\n' | sed "s/^[^=]*=//;s/:[0-9]*\$/:$2/" | grep -vxF -- "$3")
 		etcd_status etcd_learner "$etcd_endpoint" "$others" 2
 	fi
 	[ -n "$answered" ] || return
+	ask user 0 etcd_has_user
+	case $status in *'"leader":'[1-9]*) etcd_led=yes ;; esac
 	case $status in *'"isLearner":true'*) return ;; esac
 	ask get 0 etcd_ctl "$etcd_endpoint" 2 get quorate --keys-only -w json
 	code=$asked

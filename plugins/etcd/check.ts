@@ -10,14 +10,25 @@
 import { type HostNode, quote, type RecordedMember, terse } from "quorate";
 import text from "./check.sh" with { type: "text" };
 import { gatewayShell } from "./gateway.ts";
-import { clientUrl, type EtcdOptions } from "./options.ts";
+import { clientUrl, type EtcdOptions, peerUrl } from "./options.ts";
 
-/** Shell text of etcd's part of the check on a node. */
-export function etcdCheck(o: EtcdOptions, node: HostNode): string {
-  const look = [node.address, o.clientPort, clientUrl(node, o), o.envFile, o.binary, o.peerPort];
+/** Shell text of etcd's part of the check on a node. `version` is that of the config. */
+export function etcdCheck(o: EtcdOptions, node: HostNode, version = ""): string {
+  const look = [
+    node.address,
+    o.clientPort,
+    clientUrl(node, o),
+    o.envFile,
+    o.binary,
+    o.peerPort,
+    peerUrl(node, o),
+    version,
+  ];
+  // A node that joins gets these files from the config.
+  const crls = [o.env.ETCD_PEER_CRL_FILE ?? [], o.env.ETCD_CLIENT_CRL_FILE ?? []].flat();
   return `${askingShell(o)}
 etcd_look ${look.map((word) => quote(String(word))).join(" ")}
-${askCertificates(o)}`;
+${crls.length === 0 ? "" : `etcd_pem_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(o)}`;
 }
 
 /** Only the certificates: a key may lie in the same file. */
@@ -55,7 +66,18 @@ export function etcdAskPeers(
 const functions = `etcd_talk=${quote(terse(gatewayShell))}\n${terse(text)}`;
 
 /** What shell text needs that calls the functions of check.sh, e.g. `etcd_ctl ENDPOINTS SECONDS ARGUMENT…`. */
-export const askingShell = (o: EtcdOptions): string => `${credentials(o)}\n${functions}`;
+export const askingShell = (o: EtcdOptions): string =>
+  `${credentials(o)}\n${peerCredentials(o)}\n${functions}`;
+
+/** The certificates that the peer port accepts. */
+function peerCredentials({ tls }: EtcdOptions): string {
+  const files = tls === undefined ? ":" : [
+    `ETCDCTL_CACERT=${quote(tls.peerCa ?? tls.ca)}`,
+    `ETCDCTL_CERT=${quote(tls.peerCert ?? tls.cert)}`,
+    `ETCDCTL_KEY=${quote(tls.peerKey ?? tls.key)}`,
+  ].join(" ");
+  return `etcd_peer_credentials() {\n${files}\n}`;
+}
 
 /** Credentials: what the options name, then the node's own file, which never leaves it. */
 function credentials({ tls, ctlEnv }: EtcdOptions): string {

@@ -55,6 +55,6 @@ export const leaderUrl = (
   nodes: readonly HostNode[],
   o: EtcdOptions,
 ): string | undefined => {
-  const leads = seen.members.find((m) => m.leader && m.health === "healthy");
+  const leads = seen.members.find((m) => m.leader && (m.health === "healthy" || m.diverged));
   return leads && ownEndpoint(leads, nodes.find((n) => n.name === leads.node), o);
 };

@@ -1,18 +1,29 @@
 # Whose data lies on a disk, read without etcd; see disk.ts.
 
-# DIR [WALDIR]: the cluster id and the member id of the data, from the log's first segment, which begins with a frame
-# for its checksum and one for these ids. 1: there is no data. 2: it cannot be told.
+# DIR [WALDIR]: the cluster id and the member id of the data, from the first segment of the log that names them. 1: there is no
+# data. 2: unknown. 3: the data is too damaged to name them.
 etcd_disk_id() {
 	data=$1
 	for segment in "${2:-$1/member/wal}"/*.wal; do break; done
 	[ -e "$1" ] || [ -e "$segment" ] || return 1
 	if [ ! -e "$segment" ]; then
 		[ -d "$1" ] && ls -A -- "$1" >/dev/null || { echo "$1 is no directory that can be read" >&2; return 2; }
-		etcd_no_data "$1"
+		etcd_no_data "$1" "${2-}"
 		return
 	fi
-	# shellcheck disable=SC2046
-	set -- $(od -An -v -tu1 -N 256 -- "$segment" 2>/dev/null)
+	etcd_why=3
+	for segment in "${2:-$1/member/wal}"/*.wal; do
+		# A file that cannot be read may be intact.
+		etcd_head=$(od -An -v -tu1 -N 256 -- "$segment" 2>/dev/null) || etcd_why=2
+		# shellcheck disable=SC2086
+		! etcd_segment_id $etcd_head || return 0
+	done
+	if [ "$etcd_why" = 2 ]; then echo "the log in ${segment%/*} cannot be read"; else echo "$segment does not begin as etcd's log does"; fi >&2
+	return "$etcd_why"
+}
+
+# BYTE…: prints the ids at the start of $segment, which begins with a frame for its checksum and one for these ids.
+etcd_segment_id() {
 	while [ $# -ge 10 ]; do
 		# A little-endian length of 56 bits, then a byte that says how many bytes of padding follow the record.
 		length=$(($1 + ($2 << 8))) padding=$(($8 & 128 ? $8 & 7 : 0)) zero=$3$4$5$6$7
@@ -49,8 +60,7 @@ etcd_disk_id() {
 		esac
 		return 0
 	done
-	echo "$segment does not begin as etcd's log does" >&2
-	return 2
+	return 1
 }
 
 # DIR: its log is in its first segment still, has no entry before the zeros that follow what is written, and no snapshot
@@ -177,26 +187,23 @@ etcd_hex() {
 	done
 }
 
-# DIR: proves that there is no data where there is no log. A first start that failed leaves a database without any
-# member in it, which etcd itself takes for nothing; anything else is not ours to judge.
+# DIR WALDIR: proves that there is no data where there is no log. A first start that failed leaves a database without any member in
+# it, which etcd itself ignores.
 etcd_no_data() {
-	for entry in "$1"/* "$1"/.[!.]* "$1"/member/*; do
-		[ -e "$entry" ] || continue
-		case ${entry#"$1"/} in
-		lost+found | .quorate-* | member | member/snap | member/wal | member/wal.tmp) continue ;;
-		esac
-		echo "$1 holds what is not etcd's: ${entry##*/}" >&2
-		return 2
-	done
+	etcd_foreign=$(etcd_foreign_files "$1")
+	[ -z "$etcd_foreign" ] || { echo "$1 holds what is not etcd's: $etcd_foreign; if this is the right disk, move that out of the directory" >&2; return 2; }
+	# A log that is configured or linked elsewhere may be on a disk that is not mounted.
+	etcd_why=3
+	[ -z "$2" ] && [ ! -L "$1/member/wal" ] && ! grep -qsF -- "$1/member/wal" /etc/fstab || etcd_why=2
 	for entry in "$1"/member/snap/*; do
 		case ${entry##*/} in
 		'*') ;;
 		db | tmp*)
 			grep -qaF -e members -e consistent_index -- "$entry" || continue
 			echo "$1 holds a database without its log" >&2
-			return 2
+			return "$etcd_why"
 			;;
-		*) echo "$1 holds snapshots without their log" >&2; return 2 ;;
+		*) echo "$1 holds snapshots without their log" >&2; return "$etcd_why" ;;
 		esac
 	done
 	return 1

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Drift, type HostNode, type Member, type NodeFacts, parseVersion } from "quorate";
-import { clientUrl, type EtcdOptions, peerUrl, scheme } from "./options.ts";
+import { clientUrl, type EtcdOptions, isIp, peerUrl, scheme } from "./options.ts";
 import { configFileOf, flagged, isOn, shadowed, type Told, UNHEARD } from "./settings/told.ts";
 import { isWritable, together } from "./settings/alone.ts";
 import { named, otherName } from "./versions/settings.ts";
@@ -15,9 +15,6 @@ const INITIAL_STATE = "ETCD_INITIAL_CLUSTER_STATE";
 const INITIAL_CLUSTER = "ETCD_INITIAL_CLUSTER";
 const TRUSTED_CA = "ETCD_TRUSTED_CA_FILE";
 const ADVERTISE_CLIENT = "ETCD_ADVERTISE_CLIENT_URLS";
-
-/** etcd binds to addresses only; under a host name it listens on all of them. */
-const isIp = (address: string): boolean => /^[\d.]+$/.test(address) || address.includes(":");
 
 /** The keys that Quorate writes on every node, and keeps as they are. */
 export function ownSettings(options: EtcdOptions, node: HostNode): Readonly<Record<string, string>> {

@@ -13,9 +13,12 @@ import {
   type Version,
   versionText,
 } from "quorate";
+import { staleSettings } from "./addresses.ts";
 import { ownSettings } from "./drift.ts";
 import type { EtcdOptions } from "./options.ts";
 import { wouldLeave } from "./settings/alone.ts";
+import { placeOf } from "./settings/effect.ts";
+import { unreadableLearner } from "./settings/learner.ts";
 import { wouldMove } from "./settings/moves.ts";
 import type { Told } from "./settings/told.ts";
 import { untold } from "./settings/untold.ts";
@@ -25,17 +28,21 @@ import { broughtBy, forFirst, forJoining, hasNone } from "./upgrade/brought.ts";
 import { cancelForbids } from "./upgrade/cancel.ts";
 import { renamed, renames } from "./upgrade/names.ts";
 import { etcdForbids, startOf } from "./versions.ts";
+import { unreadableCrl } from "./versions/crl.ts";
+import { unverifiedRecovery } from "./versions/format.ts";
 import { endsWith, ignoredBy, named } from "./versions/settings.ts";
 
 /** What a service with these options asks before each change. */
 export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, seen: Observation) => {
   const { etcd: options } = bound;
-  const early = cancelForbids(bound.version, change, seen) ?? withoutProgram(bound, change, seen);
+  const early = cancelForbids(bound, change, seen) ?? withoutProgram(bound, change, seen) ??
+    unverifiedRecovery(change, seen) ?? staleSettings(options, change, seen);
   if (early !== undefined) return early;
   const version = broughtBy(options, change, seen);
   const then = version === undefined ? seen : withProgram(seen, startOf(change)?.node, version);
   const no = notWhole(options, change, then) ?? etcdForbids(change, then) ??
-    wouldEnd(options, change, then) ??
+    wouldEnd(options, change, then) ?? unreadableCrl(change, then) ??
+    unreadableLearner(options, change, then) ??
     wouldLeave(options, change, then) ?? wouldMove(options, change, then) ?? untold(options, change, then);
   return version === undefined || no?.reason?.kind !== "unsupported"
     ? no
@@ -89,23 +96,26 @@ function wouldEnd(options: EtcdOptions, change: Change, seen: Observation): Refu
   return {
     rule: "S22",
     evidence: `etcd would not start on ${node.name} with ${first.what}: ${first.why}`,
-    unblock: `${first.now} on ${node.name}, in ${options.unit} or ${options.envFile}, and under options.env`,
+    unblock: `${first.now} on ${node.name}, in ${placeOf(first, told, options)}, and under options.env`,
     reason: { kind: "unsupported", what: "setting", node: node.name },
   };
 }
 
 /** Refuses settings that the new version silently ignores. One may turn on a check of the data, which would then be off. */
 function wouldIgnore(
-  { envFile }: EtcdOptions,
+  options: EtcdOptions,
   { name }: HostNode,
   version: Version,
   told: Told,
 ): Refusal | undefined {
   const ignored = ignoredBy(version, told);
+  const places = new Set(ignored.map((one) => placeOf(one, told, options)));
   return ignored.length === 0 ? undefined : {
     rule: "S22",
-    evidence: `etcd ${versionText(version)} would ignore settings of ${name}: ${ignored.join(", ")}`,
-    unblock: `remove or rename them in ${envFile} on ${name}, and under options.env`,
+    evidence: `etcd ${versionText(version)} would ignore settings of ${name}: ${
+      ignored.map((one) => one.what).join(", ")
+    }`,
+    unblock: `remove or rename them in ${[...places].join(" and ")} on ${name}, and under options.env`,
     reason: { kind: "unsupported", what: "setting", node: name },
   };
 }

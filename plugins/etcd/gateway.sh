@@ -1,5 +1,6 @@
 # URL IDS CLUSTER PORT: asks the etcd at URL, whose IDS lie on this node's disk, and prints its answers; see gateway.ts.
-# CLUSTER is the list that it was started with, and PORT that of its clients. Without IDS any member may answer.
+# CLUSTER lists voters as NAME=PEERURL,…, and PORT is their client port. Without IDS any member may answer.
+# With `voters` as IDS, URL is a peer URL, and the voters are printed in the form of CLUSTER.
 # HTTP counts bytes, and in this locale a letter is one.
 LC_ALL=C
 url=$1 ids=$2 cluster=$3 port=$4 token='' requests=''
@@ -32,7 +33,8 @@ talk() {
 		exec 3<&-
 	else
 		[ -z "$ETCDCTL_INSECURE_SKIP_TLS_VERIFY$ETCDCTL_INSECURE_TRANSPORT" ] || no 'certificates are not to be checked'
-		how=(-quiet -verify_return_error -connect "${1#https://}")
+		# Go trusts every certificate of the CA file, also that of an intermediate CA.
+		how=(-quiet -partial_chain -verify_return_error -connect "${1#https://}")
 		[[ $host == *:* || $host != *[!0-9.]* ]] && how+=(-verify_ip "$host") || how+=(-verify_hostname "$host")
 		[ -z "$ETCDCTL_CACERT" ] || how+=(-CAfile "$ETCDCTL_CACERT")
 		[ -z "$ETCDCTL_CERT" ] || how+=(-cert "$ETCDCTL_CERT" -key "$ETCDCTL_KEY")
@@ -79,9 +81,22 @@ login() {
 	fi
 }
 
+if [ "$ids" = voters ]; then
+	requests=$'GET /members HTTP/1.0\r\n\r\n'
+	talk "$url"
+	while [[ $said =~ \"peerURLs\":\[\"([^\"]+)\"([^}]*)(.*) ]]; do
+		said=${BASH_REMATCH[3]}
+		[[ ${BASH_REMATCH[2]} == *'"isLearner":true'* ]] || cluster+=${cluster:+,}voter=${BASH_REMATCH[1]}
+	done
+	[ -n "$cluster" ] || no 'no voters'
+	printf '%s\n' "$cluster"
+	exit
+fi
+
 if [ -n "$ETCDCTL_USER" ] && ! login "$url"; then
 	# A learner lets nobody log in, and takes the token of a voter.
 	[[ $said == *'not supported for learner'* ]] || no "no login: ${said##*$'\r\n'}"
+	[ -n "$cluster" ] || no 'a learner needs the token of a voter'
 	IFS=, read -r -a cluster <<<"$cluster"
 	for other in "${cluster[@]}"; do
 		other=${other#*://}

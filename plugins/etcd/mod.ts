@@ -9,6 +9,8 @@ import { etcdAskPeers, etcdCheck } from "./check.ts";
 import { leaderUrl } from "./ctl.ts";
 import { derive, lateShell, probeShell } from "./derive.ts";
 import { etcdDrift } from "./drift.ts";
+import { etcdFatalLine } from "./fatal.ts";
+import { etcdComparison } from "./fingerprints.ts";
 import { forbidsOf } from "./forbids.ts";
 import { peerUrl } from "./options.ts";
 import { etcdPlaybook } from "./playbook.ts";
@@ -48,7 +50,7 @@ export const etcd = definePlugin({
   playbook: etcdPlaybook,
   adopt: adoptEtcd,
   readSnapshot,
-  describe: ({ options, nodes, version }) => ({
+  describe: ({ name, options, nodes, version }) => ({
     facts: { etcd: options, nodes, version },
     unit: options.unit,
     dataDir: options.dataDir,
@@ -56,10 +58,13 @@ export const etcd = definePlugin({
     programs: ["etcdctl", options.binary],
     ...(broughtVersions(options).length === 0 ? {} : { brings: ["etcdctl", options.binary] }),
     shell: etcdShell,
-    check: (node) => etcdCheck(options, node),
-    read: (asks, node) => readEtcd(asks, node, options),
+    check: (node) => etcdCheck(options, node, version),
+    read: (asks, node) => readEtcd(asks, node, options, name),
     askPeers: (members, from) => etcdAskPeers(options, members, from),
     readPeers,
+    ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
+    comparison: etcdComparison(options),
+    fatalLine: etcdFatalLine,
     claims: (member, node) => member.peerUrls.includes(peerUrl(node, options)),
     caughtUp,
     recordIn: (output, before) => membersIn(output) ?? promotedIn(output, before),

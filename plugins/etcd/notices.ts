@@ -4,12 +4,14 @@
  * @module
  */
 import { compareVersions, minorOf, type Notice, parseVersion, type ServiceView, versionText } from "quorate";
+import { ONE_AT_A_TIME } from "./advice.ts";
 import type { EtcdOptions } from "./options.ts";
 import { aloneBy } from "./settings/alone.ts";
 import { movesBy } from "./settings/moves.ts";
-import { flagged, flagOf, FORMER, shadowed, type Told } from "./settings/told.ts";
+import { configFileOf, flagged, flagOf, FORMER, shadowed, type Told } from "./settings/told.ts";
 import { flawOf } from "./settings/whole.ts";
 import { etcdFaults } from "./versions/advisories.ts";
+import { crlWarnings } from "./versions/crl.ts";
 import { endsWith, ignoredBy } from "./versions/settings.ts";
 
 /** `installed`: the program that the next start runs. */
@@ -71,7 +73,9 @@ function settingNotices(program: string | undefined, told: Told, options: EtcdOp
     ? []
     : endsWith(version, told).map((u) => `etcd will not start again with ${u.what}: ${u.why}; ${u.now}`);
   const ignored = version === undefined ? [] : ignoredBy(version, told);
-  const silent = ignored.length === 0 ? [] : [`etcd ${program} ignores ${ignored.join(", ")}`];
+  const silent = ignored.length === 0
+    ? []
+    : [`etcd ${program} ignores ${ignored.map((one) => one.what).join(", ")}`];
   const alone = aloneBy(told, options);
   const leaves = alone === undefined ? [] : [
     `at its next start etcd would remove all other members and serve alone: remove ${alone.setting} from ${alone.file}`,
@@ -80,24 +84,26 @@ function settingNotices(program: string | undefined, told: Told, options: EtcdOp
   const loses = moves === undefined ? [] : [`at its next start etcd would not find its data: ${moves}`];
   const flaw = flawOf(told, options);
   const stuck = flaw === undefined ? [] : [`this member cannot be removed: ${flaw.what}; ${flaw.now}`];
-  return [...leaves, ...loses, ...stuck, ...both, ...ends, ...silent, ...otherwise(told, options)].map((
-    text,
-  ) => ({
-    code: "unit",
-    text,
-  }));
+  const crl = crlWarnings(program, told);
+  return [...leaves, ...loses, ...stuck, ...both, ...ends, ...crl, ...silent, ...otherwise(told, options)]
+    .map((
+      text,
+    ) => ({
+      code: "unit",
+      text,
+    }));
 }
 
 /** Where the config is not what a member does, and Quorate leaves it so. */
 function otherwise(told: Told, { configureMembers, env, tls, unit }: EtcdOptions): readonly string[] {
-  if (!configureMembers) return [];
+  if (!configureMembers || configFileOf(told) !== undefined) return [];
   const flags = Object.entries(env).filter(([key, wanted]) => (flagged(told, key) ?? wanted) !== wanted).map((
     [key, wanted],
   ) =>
     `${unit} passes ${flagOf(key)}=${
       flagged(told, key)
     }, and the config wants ${wanted}: remove the flag from the unit ` +
-    "and the files that it reads, and the next run sets it"
+    `and the files that it reads, then restart etcd (${ONE_AT_A_TIME}). The next run sets the variable`
   );
   const asks = tls?.clientCertAuth === false && env.ETCD_TRUSTED_CA_FILE === undefined &&
     (told.ETCD_TRUSTED_CA_FILE ?? "") !== "";
@@ -105,7 +111,7 @@ function otherwise(told: Told, { configureMembers, env, tls, unit }: EtcdOptions
     ? [
       ...flags,
       "clients need a certificate although the config says clientCertAuth: false, because ETCD_TRUSTED_CA_FILE is set; " +
-      "ETCD_TRUSTED_CA_FILE: none under options.env lets them in, with a restart of each member",
+      "ETCD_TRUSTED_CA_FILE: none under options.env lets them in; `quorate apply` then restarts the members one at a time",
     ]
     : flags;
 }

@@ -45,3 +45,9 @@ export const clientUrl = (n: HostNode, o: EtcdOptions): string =>
   `${scheme(o)}://${authority(n.address, o.clientPort)}`;
 export const peerUrl = (n: HostNode, o: EtcdOptions): string =>
   `${scheme(o)}://${authority(n.address, o.peerPort)}`;
+
+/** etcd binds to addresses only, not to host names. */
+export const isIp = (address: string): boolean => /^[\d.]+$/.test(address) || address.includes(":");
+
+/** The host of a URL. An IPv6 address is in its shortest form, without brackets. */
+export const hostIn = (url: string): string | undefined => URL.parse(url)?.hostname.replace(/^\[|\]$/g, "");

@@ -78,6 +78,11 @@ const changing = (s: Scene, not?: Member) => etcdctl(s.options, endpoints(s, not
  */
 const toLeader = (s: Scene) =>
   s.options.ctlEnv === undefined ? ctl(s) : etcdctl(s.options, derived("leaderUrl"));
+/** etcdctl needs the leader among its endpoints to transfer leadership, and a diverged leader does not count as healthy. */
+const withLeader = (s: Scene, m: Member) => {
+  const own = ownEndpoint(m, s.nodes.find((n) => n.name === m.node), s.options);
+  return etcdctl(s.options, [...endpoints(s), ...(m.diverged && own !== undefined ? [own] : [])]);
+};
 /**
  * Within about five seconds of a start etcd refuses changes with these words. They also mean a dead member; since 3.5.30,
  * 3.6.11 and 3.7 only where those that are connected are no quorum of one voter more.
@@ -223,9 +228,12 @@ export const promote = (n: HostNode, s: Scene) => [
 /** S11: a leader hands over before it is touched; no write stalls then. */
 export const handOver = (m: Member, s: Scene) =>
   given(s.seen.quorum.healthy > 1 && m, () => [
-    step(`hand-over:${m.node ?? m.id}`, run(sh`${ctl(s)} move-leader ${derived("heir")}`), {
+    step(`hand-over:${m.node ?? m.id}`, run(sh`${withLeader(s, m)} move-leader ${derived("heir")}`), {
       title: `hand leadership over from ${m.node ?? m.id}`,
-      on: anyVoter({ not: m.id }),
+      // The other members may not be able to connect to the leader, and that may be why it has to go.
+      on: m.node !== undefined && s.seen.nodes[m.node]?.reached === true
+        ? { on: "node", node: m.node }
+        : anyVoter({ not: m.id }),
       effect: movesLeaderFrom(m),
       onlyIf: leader(member(m.id)),
       verify: not(leader(member(m.id))),

@@ -8,6 +8,7 @@ import {
   configures,
   dataBlank,
   dataEmpty,
+  discardData,
   eachInLane,
   effect,
   type Facts,
@@ -35,6 +36,7 @@ import {
   waitSettled,
   writeIntent,
 } from "quorate";
+import { readdressOwn } from "./addresses.ts";
 import { lostSettings } from "./drift.ts";
 import { type EtcdOptions, peerUrl } from "./options.ts";
 import {
@@ -154,6 +156,7 @@ export const etcdPlaybook = playbook<Bound>()({
 
   restart: (f) => [
     ...f.nodes.flatMap((n) => stayTogether(n, f.seen, f.options.etcd)),
+    ...f.nodes.flatMap((n) => readdressOwn(n, f.seen, f.options.etcd)),
     ...f.nodes.map((n) => startFormerTogether(n, scene(f))),
     step("wait-quorum", wait(quorumHeld), { title: "wait until they elect a leader", timeoutMs: 60_000 }),
   ],
@@ -222,6 +225,7 @@ export const etcdPlaybook = playbook<Bound>()({
       ...unshadow(f.node, facts?.settings, s.options),
       ...stayTogether(f.node, f.seen, s.options),
       ...tellAgain(f.node, lostSettings(s.options, facts, f.node, f.member), s.options),
+      ...readdressOwn(f.node, f.seen, s.options),
       startFormer(f.node, s),
       served(f.node, s),
       ...given(facts?.settings?.[AGE] && facts.installed, (version) => [works(f.node, version, s)]),
@@ -257,6 +261,11 @@ export const etcdPlaybook = playbook<Bound>()({
       ...promote(f.node, s),
       ...settle(s, [f.node], f.member),
     ];
+  },
+
+  rebuild: (f) => {
+    const s = scene(f);
+    return [...handOver(f.member, s), ...discardData(f.node, f.member, f.seen, kept(s))];
   },
 
   repairConfig: (f) => {

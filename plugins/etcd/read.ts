@@ -14,8 +14,11 @@ import type {
   Sight,
   Tri,
 } from "quorate";
+import { lastingAddress, readStale } from "./addresses.ts";
 import { alarmNotices, alarmsOf } from "./alarms.ts";
 import { certificateNotices, invalidCertificates } from "./certificate.ts";
+import { etcdFatalLine } from "./fatal.ts";
+import { revisionAtIndex } from "./fingerprints.ts";
 import { gatewayNotices, withGateway } from "./gateway.ts";
 import {
   idOf,
@@ -30,32 +33,48 @@ import {
 } from "./json.ts";
 import { etcdNotices } from "./notices.ts";
 import { type EtcdOptions, peerUrl, scheme } from "./options.ts";
-import { identityOf, membersIn } from "./record.ts";
-import { configFileOf, flagged, isUnread, readTold } from "./settings/told.ts";
+import { identityOf, membersIn, storedMembers } from "./record.ts";
+import { inEffect } from "./settings/effect.ts";
+import { configFileOf, isUnread, readTold, REVISION, STALE } from "./settings/told.ts";
+import { hasKnownFormat } from "./versions/format.ts";
 import { versionSaid } from "./versions/version.ts";
 
 /** Reads a check's answers. */
-export function readEtcd(given: Asks, node: HostNode, options: EtcdOptions): Sight {
+export function readEtcd(given: Asks, node: HostNode, options: EtcdOptions, service = "SERVICE"): Sight {
   const asks = withGateway(given);
   const status = readStatus(asks.status);
-  const settings = readTold(asks, options);
+  const told = readTold(asks, options);
+  const disk = readDisk(asks.disk);
+  const own = storedMembers(asks.recorded)?.find((m) => typeof disk === "object" && m.id === disk.memberId);
+  const stale = readStale(asks, told ?? {}, node, own);
+  const revision = wholeOf(objectOf(status?.header).revision);
+  const settings = told && {
+    ...told,
+    ...(revision === undefined ? {} : { [REVISION]: `${revision}` }),
+    ...(stale.all.length === 0 ? {} : { [STALE]: stale.all.join(",") }),
+  };
   const view = viewOf(asks, status, node, options, settings);
   const installed = versionSaid(good(asks.version)) ?? textOf(status?.version);
   return {
     view,
-    disk: readDisk(asks.disk),
+    disk,
     unwritten: good(asks.disk)?.endsWith(" pristine unwritten\n") === true,
     common: / pristine( unwritten)?\n$/.test(good(asks.disk) ?? ""),
     blank: good(asks.disk)?.endsWith(" blank\n") === true,
+    // A later release may write its log in another format.
+    damage: asks.disk?.code === 3 && hasKnownFormat(installed) ? asks.disk.err.trim() : undefined,
+    lastError: etcdFatalLine(good(asks.logged) ?? "")?.line,
+    staleAddress: lastingAddress(stale, settings ?? {}, node, options),
     dataPath: asks.used?.code === 0 && asks.used.out.startsWith("/") ? asks.used.out : undefined,
     settings,
     installed,
     notices: [
       ...etcdNotices(view, installed, settings, options),
-      ...alarmNotices(status, node, options),
+      ...alarmNotices(status, node, options, service),
       ...quotaNotices(status, settings),
       ...certificateNotices(asks, options),
-      ...unitNotices(asks, options),
+      ...(configFileOf(settings ?? {}) === undefined ? unitNotices(asks, options) : []),
+      ...roleNotices(asks),
       ...gatewayNotices(given, view),
     ],
   };
@@ -99,6 +118,7 @@ function viewOf(
     role: status === undefined ? undefined : status.isLearner === true ? "learner" : "voter",
     term: wholeOf(status?.raftTerm),
     index: wholeOf(status?.raftAppliedIndex),
+    fingerprints: revisionAtIndex(status, asks.get),
     version: textOf(status?.version),
     alarms: alarmsOf(status),
     pristine: pristineOf(members, revision, linearizable, peerUrl(node, options)),
@@ -155,8 +175,7 @@ function pristineOf(
 
 /** A config with TLS for a cluster without, or the other way: etcdctl would only say that time ran out. */
 function otherScheme(settings: Sight["settings"], options: EtcdOptions): string | undefined {
-  if (settings === undefined || configFileOf(settings) !== undefined) return undefined;
-  const urls = flagged(settings, "ETCD_LISTEN_CLIENT_URLS") ?? settings.ETCD_LISTEN_CLIENT_URLS;
+  const urls = inEffect(settings ?? {}, "ETCD_LISTEN_CLIENT_URLS")?.value;
   const wanted = scheme(options);
   if (!urls || urls.split(",").some((url) => url.trim().startsWith(`${wanted}:`))) {
     return undefined;
@@ -222,7 +241,7 @@ function quotaNotices(
   settings: Sight["settings"],
 ): readonly Notice[] {
   const size = wholeOf(status?.dbSize);
-  const set = settings?.ETCD_QUOTA_BACKEND_BYTES;
+  const set = inEffect(settings ?? {}, "ETCD_QUOTA_BACKEND_BYTES")?.value;
   const quota = status?.dbSizeQuota !== undefined
     ? wholeOf(status.dbSizeQuota) ?? 0n
     : BigInt(/^-?\d+$/.exec(set ?? "")?.[0] ?? 0) || 2n * 1024n ** 3n;
@@ -232,6 +251,16 @@ function quotaNotices(
     text: `the database of etcd has reached ${(size * 100n) / quota} % of its quota`,
   }];
 }
+
+/** A user with the role root may read every key. */
+const roleNotices = ({ get }: Asks): readonly Notice[] =>
+  get?.err.includes("etcdserver: permission denied") === true
+    ? [{
+      code: "tool",
+      text: "the etcd user of Quorate lacks the role root, which snapshots and changes of members need: " +
+        "run `etcdctl user grant-role USER root`",
+    }]
+    : [];
 
 const unitNotices = (asks: Asks, { unit, envFile }: EtcdOptions): readonly Notice[] =>
   isUnread(good(asks.unit) ?? "", envFile)

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Identity, RecordedMember } from "quorate";
+import type { Asked, Identity, RecordedMember } from "quorate";
 import { idOf, type JsonObject, listOf, objectOf, parseJson, textOf, textsOf } from "./json.ts";
 
 /** Whose answer this is, and of which cluster. */
@@ -50,4 +50,18 @@ function readMember(json: JsonObject[string]): RecordedMember | undefined {
     peerUrls,
     clientUrls: textsOf(m.clientURLs),
   };
+}
+
+/** A member as etcd stores it in the bucket `members` of its database. */
+function storedMember(json: string): RecordedMember | undefined {
+  const stored = objectOf(parseJson(json));
+  return readMember({ ...stored, ID: stored.id });
+}
+
+/** The answer of `etcd_disk_members`: all members, or undefined. */
+export function storedMembers(asked: Asked | undefined): readonly RecordedMember[] | undefined {
+  const members = (asked?.code === 0 ? asked.out : "").split("\n").filter((line) => line !== "").map(
+    storedMember,
+  );
+  return members.length > 0 && members.every((m) => m !== undefined) ? members : undefined;
 }

@@ -64,7 +64,7 @@ export const versionRules: readonly VersionRule[] = [
     when: ({ how, next, running }) => how === "join" && [...running, next].some((v) => below(v, [3, 4, 0])),
     rule: "learners need etcd 3.4 on every member",
     why: "a member that joins as a voter counts against the quorum before it holds any data",
-    unblock: "upgrade all members to 3.4 or later first",
+    unblock: "upgrade the members to 3.4 or later first, one at a time",
     source: "https://etcd.io/docs/v3.4/learning/design-learner/",
   },
   {
@@ -101,7 +101,7 @@ export const versionRules: readonly VersionRule[] = [
     when: ({ next, running }) => minorOf(next) >= 306 && running.some((v) => below(v, [3, 5, 26])),
     rule: "etcd 3.5.26 before 3.6",
     why: "3.6 reads the members from the v3 store, and older versions keep removed members there",
-    unblock: "upgrade all members to 3.5.32 or later first, or install 3.5 on NODE",
+    unblock: "upgrade the members to 3.5.32 or later first, one at a time, or install 3.5 on NODE",
     source: "https://etcd.io/blog/2025/zombie_members_upgrade/",
   },
   {
@@ -113,7 +113,8 @@ export const versionRules: readonly VersionRule[] = [
       ),
     rule: "etcd 3.5.32 before 3.6, and 3.6.11 before 3.7",
     why: "older versions do not leave the data as the next one needs it",
-    unblock: "upgrade all members to the newest patch of their version first, or install that on NODE",
+    unblock:
+      "upgrade the members to the newest patch of their version first, one at a time, or install that on NODE",
     source: "https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/",
   },
   {
@@ -203,7 +204,7 @@ function faulty(change: Change, seen: Observation): Refusal | undefined {
       evidence: `etcd ${versionText(version)} ${found.what} (${found.source})`,
       unblock: `upgrade etcd to ${
         fixed === undefined ? "a later version" : `${versionText(fixed)} or later`
-      } on each member, and on nodes that join, before members change`,
+      } before members change: on nodes that join, and on one member at a time (\`version:\` in the config does that)`,
       reason: { kind: "unsupported", what: found.code },
     };
   }

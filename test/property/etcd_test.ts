@@ -254,11 +254,11 @@ Deno.test("a log with any damage names ids or is not told, and never counts as n
     const story = () => `${line}: ${samples[i]?.toHex()}`;
     assert.match(
       line,
-      /^(2 ?|0 [1-9a-f][0-9a-f]{0,15} [1-9a-f][0-9a-f]{0,15}( pristine| pristine unwritten)?)$/,
+      /^(3 ?|0 [1-9a-f][0-9a-f]{0,15} [1-9a-f][0-9a-f]{0,15}( pristine| pristine unwritten)?)$/,
       story(),
     );
     // A few bytes of a log prove nothing about all of it.
     assert.doesNotMatch(line, /unwritten/, story());
   }
-  assert.ok(lines.some((line) => line.startsWith("0 ")) && lines.some((line) => line.startsWith("2")));
+  assert.ok(lines.some((line) => line.startsWith("0 ")) && lines.some((line) => line.startsWith("3")));
 });

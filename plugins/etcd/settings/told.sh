@@ -112,21 +112,54 @@ etcd_told_unit() {
 	sed -n 's/^[[:space:]]*\(ETCD_DATA_DIR\|ETCD_WAL_DIR\|ETCD_CONFIG_FILE\)=["'\'']\{0,1\}\([^"'\'']*\).*/\1=\2/p' env.out
 	(
 		etcd_read_unit
-		for key in ETCD_LISTEN_PEER_URLS ETCD_LISTEN_CLIENT_URLS ETCD_FORCE_NEW_CLUSTER; do
-			etcd_value "$key"
-			[ -z "$value" ] || printf '%s\n' "$key=$value"
-		done
+		etcd_unit_variables
 		etcd_words | etcd_told
 	)
 }
 
-# CONFIG: prints its path if the next start hears there that it is to remove all other members (alone.ts).
-etcd_forced_by() {
-	grep -lsiE '(^|[{,])[[:space:]]*"?force-new-cluster"?[[:space:]]*:[[:space:]]*(true|yes|on|y)([[:space:],}#]|$)' -- "$1"
+# Prints the variables of the unit that etcd_read_unit has read, except ETCD_DATA_DIR (see etcd_told_unit).
+etcd_unit_variables() {
+	set -f
+	for key in $environment $assigned; do
+		key=${key#\"}
+		case $key in ETCD_DATA_DIR=*) continue ;; ETCD_*=*) key=${key%%=*} ;; *) continue ;; esac
+		case $key in *[!A-Z0-9_]*) continue ;; esac
+		etcd_value "$key"
+		[ -z "$value" ] || printf '%s\n' "$key=$value"
+	done
 }
 
-# UNIT: the same without a config file: the flag, or the variable. The unit counts, because the running process may have heard it
-# from files that were corrected since.
+# FILE: prints the settings of etcd's config file (YAML or JSON) as the variables with the same meaning. Sections are flattened.
+# A value has to be on the line of its key. Passwords stay on the node.
+etcd_config_told() {
+	sed -nE 's/\r$//
+/^[[:space:]]*#/d
+s/[{,][[:space:]]*("[a-z][a-z0-9-]*"[[:space:]]*:|[a-z][a-z0-9-]*:[[:space:]])/\n\1/g
+:pair
+h
+s/\n.*//
+s/^[[:space:]]*["\x27]?([a-z][a-z0-9-]*)["\x27]?[[:space:]]*:[[:space:]]*/\1=/;t found
+:found
+/^[a-z][a-z0-9-]*=/!b rest
+/^[^=]*password/b rest
+s/^([^=]*=)\[?[[:space:]]*("([^"]*)"|\x27([^\x27]*)\x27).*/\1\3\4/;t name
+s/(=|[[:space:]])#.*/\1/
+s/[],}[:space:]]*$//
+s/=\[[[:space:]]*/=/
+/^[^=]*=([>|{~].*|null)$/b rest
+:name
+s/^([^=]*)-/\1_/;t name
+s/^[^=]*/ETCD_\U&/
+/^[^=]*=./p
+:rest
+x
+/\n/!d
+s/^[^\n]*\n//
+b pair' -- "$1"
+}
+
+# UNIT: prints the flag or the variable with which the next start removes all other members (alone.ts). The unit counts, because
+# the running process may have been started from files that were corrected since.
 etcd_forced() (
 	etcd_show "$1" || exit
 	etcd_read_unit

@@ -15,7 +15,7 @@ import { certificates } from "../check.ts";
 import { readEnvFile } from "../envfile.ts";
 import { listOf, objectOf, parseJson, textOf } from "../json.ts";
 import type { EtcdOptions } from "../options.ts";
-import { otherName } from "../versions/settings.ts";
+import { isVersioned, otherName } from "../versions/settings.ts";
 import { versionSaid } from "../versions/version.ts";
 
 /**
@@ -78,11 +78,26 @@ export const FORCE = "ETCD_FORCE_NEW_CLUSTER";
 /** The unit says the same at the next start: `--force-new-cluster`, {@linkcode FORCE}, or the path of the config file. */
 export const FORCED = "forced";
 
-/** The environment file names another place for the data than the running process has: that line. */
+/** The environment file or the config file names another place for the data than the running process has: that line. */
 export const MOVES = "moves";
 
 /** Another etcd runs with this data directory, which lies inside the member's (whole.ts). */
 export const NESTED = "nested";
+
+/** A certificate revocation list that etcd uses is in PEM format (versions/crl.ts): its path. */
+export const PEM_CRL = "pemCrl";
+
+/** The member's revision at the time of the check (fingerprints.ts). */
+export const REVISION = "revision";
+
+/** Addresses that the member is configured or recorded with and that its host does not have (addresses.ts), with commas between them. */
+export const STALE = "staleAddresses";
+
+/** Prefix of a variable that the unit sets in another place than the environment file (effect.ts). */
+export const IN_UNIT = "unit:";
+
+/** Prefix of a setting of etcd's config file, named as its variable (effect.ts). */
+export const IN_CONFIG = "config:";
 
 /** As Go reads a switch. */
 export const isOn = (value: string | undefined): boolean => /^(1|t|T|true|True|TRUE)$/.test(value ?? "");
@@ -123,16 +138,28 @@ export function readTold(asks: Asks, options: EtcdOptions): Sight["settings"] {
     const running = said.get(key) ?? said.get(otherName(key) ?? "");
     return running === undefined ? [] : [[key, running]];
   };
+  const next = atNextStart(said, asks.next);
+  const isUnused = unit?.code === 0 && isUnread(unit.out, envFile);
+  const elsewhere = ([key, value]: readonly [string, string]): boolean =>
+    isJudged(key) && !next.has(flagOf(key)) &&
+    (isUnused || (file[key] ?? file[otherName(key) ?? ""]) === undefined ||
+      (first !== "process" && file[key] !== value));
   return Object.fromEntries([
     ...Object.entries(file).flatMap(now),
-    ...[...said].filter(([key]) => key.startsWith("--") || key === "ETCD_CONFIG_FILE"),
+    ...[...next].filter(([key]) => key.startsWith("--") || key === "ETCD_CONFIG_FILE"),
+    ...[...next].filter(elsewhere).map(([key, value]) => [IN_UNIT + key, value] as const),
+    ...assignmentsIn(asks.config).filter(([key]) => isJudged(key)).map(([key, value]) =>
+      [IN_CONFIG + key, value] as const
+    ),
+    ...(asks.moves?.code === 0 ? [[MOVES, asks.moves.out] as const] : []),
+    ...(asks.crl?.code === 0 ? [[PEM_CRL, asks.crl.out] as const] : []),
     ...(told?.code === 0 && isUnheard(said) ? [[UNHEARD, "yes"] as const] : []),
     ...(first === "process" && unit?.code === 0 && filesOf(unit.out).at(-1) === envFile
       ? moved(file, said)
       : []),
     ...(forced?.code === 0 && forced.out !== "" ? [[FORCED, forced.out.trim()] as const] : []),
     ...(nested?.code === 0 ? [[NESTED, nested.out.trim()] as const] : []),
-    ...(unit?.code === 0 && isUnread(unit.out, envFile) ? [[UNREAD, envFile] as const] : []),
+    ...(isUnused ? [[UNREAD, envFile] as const] : []),
     ...(unit?.code === 0 && isOverruled(unit.out, envFile) ? [[OVERRULED, envFile] as const] : []),
     ...downgradeIn(status),
     ...formerIn(asks.former),
@@ -141,9 +168,41 @@ export function readTold(asks: Asks, options: EtcdOptions): Sight["settings"] {
     // What a shell ends with where it finds no such program.
     ...(asks.version?.code === 127 ? [[NO_PROGRAM, "yes"] as const] : []),
     ...lacking(asks.certificates, options),
-    ...(asks.gateway?.err.includes("authentication is on") === true ? [[PASSWORDS, "yes"] as const] : []),
+    ...(hasPasswords(asks) ? [[PASSWORDS, "yes"] as const] : []),
   ]);
 }
+
+/** Settings that some rule judges, wherever they are set. */
+const isJudged = (key: string): boolean =>
+  isVersioned(key) || /^ETCD_(\w+_URLS|WAL_DIR|QUOTA_BACKEND_BYTES|ENABLE_GRPC_GATEWAY)$/.test(key);
+
+const assignmentsIn = (asked: Asks[string] | undefined): readonly (readonly [string, string])[] =>
+  asked?.code === 0 ? asked.out.split("\n").flatMap(assignment) : [];
+
+/**
+ * The settings of the process, with those that can forbid its next start as the unit has them now. Otherwise a refusal would
+ * outlast the correction that it asks for.
+ */
+function atNextStart(
+  said: ReadonlyMap<string, string>,
+  next: Asks[string] | undefined,
+): ReadonlyMap<string, string> {
+  if (next?.code !== 0) return said;
+  const forbids = ([name]: readonly [string, string]): boolean => {
+    const key = name.startsWith("--") ? keyOf(name) : name;
+    return isVersioned(key) || key.endsWith("_URLS");
+  };
+  // A flag that a shell fills from a variable is only known from the process.
+  const now = assignmentsIn(next).filter(forbids).map(([name, value]) =>
+    [name, value.includes("$") ? said.get(name) ?? value : value] as const
+  );
+  return new Map([...[...said].filter((one) => !forbids(one)), ...now]);
+}
+
+/** Without the gateway, etcdctl shows it: it logs a warning for a user that it did not need. */
+const hasPasswords = ({ gateway, user, status }: Asks): boolean =>
+  gateway?.err.includes("authentication is on") === true ||
+  (user?.code === 0 && status?.code === 0 && !status.err.includes("authentication is not enabled"));
 
 /** Flags stand among these as variables, too. */
 const isUnheard = (said: ReadonlyMap<string, string>): boolean =>

@@ -9,8 +9,10 @@
  * @module
  */
 import type { Change, HostNode, Observation, Refusal } from "quorate";
+import { ONE_AT_A_TIME } from "../advice.ts";
 import type { EtcdOptions } from "../options.ts";
-import { flagged, NESTED, type Told } from "./told.ts";
+import { inEffect } from "./effect.ts";
+import { NESTED, type Told } from "./told.ts";
 
 interface Flaw {
   readonly what: string;
@@ -24,15 +26,18 @@ export function flawOf(told: Told, { dataDir }: EtcdOptions): Flaw | undefined {
   if (inner !== undefined) {
     return {
       what: `another etcd runs there with its data in ${inner}, inside this data directory`,
-      now: `stop that other etcd, move ${inner} out of there, and start it with the new path`,
+      now:
+        `stop that other etcd, move ${inner} out of there, and start it with the new path; do this only while its own cluster can lose a member`,
       kind: "nestedData",
     };
   }
   const own = `${dataDir}/member/wal`;
-  const log = (flagged(told, "ETCD_WAL_DIR") ?? told.ETCD_WAL_DIR ?? "").replace(/\/+$/, "");
-  return log === "" || log === own ? undefined : {
-    what: `ETCD_WAL_DIR keeps the log in ${log}, which is not ${own}`,
-    now: `stop etcd, move ${log} to ${own} if it is in use, remove the setting, and start etcd if it ran`,
+  const setting = inEffect(told, "ETCD_WAL_DIR");
+  const log = setting?.value.replace(/\/+$/, "") ?? own;
+  return log === own ? undefined : {
+    what: `${setting?.name} keeps the log in ${log}, which is not ${own}`,
+    now:
+      `stop etcd, move ${log} to ${own} if it is in use, remove the setting, and start etcd if it ran; do this ${ONE_AT_A_TIME}`,
     kind: "logElsewhere",
   };
 }
@@ -66,6 +71,7 @@ function touched(
     case "repairWiped":
       return { left: [], begun: [change.node] };
     case "retire":
+    case "rebuild":
       return { left: [change.node], begun: [] };
     case "remove":
       return { left: change.node === undefined ? [] : [change.node], begun: [] };

@@ -23,22 +23,26 @@ etcd_data_there() {
 			;;
 		esac
 	done
-	# etcd does not start with a list of members beside discovery, and a member that joins needs that list.
-	for etcd_word in ETCD_DISCOVERY ETCD_DISCOVERY_SRV; do
-		etcd_value "$etcd_word"
-		case $etcd_flags in *"$nl$etcd_word="*) ;; *) [ -n "$value" ] || continue ;; esac
-		quorate_refuse "$unit on $node has etcd find its cluster by discovery ($etcd_word), and so it cannot join by a list of members" \
-			"remove that setting from $unit and from the files that it reads: only the first start of a cluster needs it"
-		return
-	done
-	etcd_named=''
+	etcd_heard=$etcd_flags etcd_config='' etcd_where="$unit and from the files that it reads"
 	case $etcd_flags in
 	*"$nl--config-file="*)
 		etcd_config=${etcd_flags##*"$nl--config-file="} etcd_config=${etcd_config%%"$nl"*}
 		[ -r "$etcd_config" ] || return 0
-		etcd_named=$(grep -oE "^[^#]*data-dir['\"]?[[:space:]]*:[[:space:]]*['\"]?[^'\",}# ]+" -- "$etcd_config" | tail -n 1 | sed -E "s/.*data-dir['\"]?[[:space:]]*:[[:space:]]*['\"]?//")
+		etcd_heard=$nl$(etcd_config_told "$etcd_config")$nl etcd_where=$etcd_config
 		;;
-	*"${nl}ETCD_DATA_DIR="*) etcd_named=${etcd_flags##*"${nl}ETCD_DATA_DIR="} etcd_named=${etcd_named%%"$nl"*} ;;
+	esac
+	# etcd does not start with a list of members beside discovery, and a member that joins needs that list.
+	for etcd_word in ETCD_DISCOVERY ETCD_DISCOVERY_SRV; do
+		value=''
+		[ -n "$etcd_config" ] || etcd_value "$etcd_word"
+		case $etcd_heard in *"$nl$etcd_word="[!"$nl"]*) ;; *) [ -n "$value" ] || continue ;; esac
+		quorate_refuse "$unit on $node has etcd find its cluster by discovery ($etcd_word), and so it cannot join by a list of members" \
+			"remove that setting from $etcd_where: only the first start of a cluster needs it"
+		return
+	done
+	etcd_named=''
+	case $etcd_heard in
+	*"${nl}ETCD_DATA_DIR="*) etcd_named=${etcd_heard##*"${nl}ETCD_DATA_DIR="} etcd_named=${etcd_named%%"$nl"*} ;;
 	esac
 	# One that is relative, or not told, shows only when etcd runs.
 	case $etcd_named in /*) ;; *) return 0 ;; esac
@@ -93,3 +97,10 @@ etcd_certified() {
 	esac
 	openssl x509 -noout -checkend 0 -in "$1" >/dev/null || quorate_refuse "the certificate $1 of $node has expired" "renew it"
 }
+
+# NODE URL FILE…: the same for each of these certificates.
+etcd_all_certified() (
+	node=$1 url=$2
+	shift 2
+	for file; do etcd_certified "$file" "$url" || exit; done
+)

@@ -15,6 +15,7 @@
  * @module
  */
 import { given, type HostNode, node, recorded, run, sh, step, tries } from "quorate";
+import { readdress } from "../addresses.ts";
 import { peerUrl } from "../options.ts";
 import { type Scene, unit } from "../pieces.ts";
 import { initialSettings } from "../settings.ts";
@@ -29,6 +30,7 @@ export function proven(n: HostNode, s: Scene, { again = false } = {}) {
   const settings = initialSettings(n, o, "new", `${n.name}=${peerUrl(n, o)}`, programOf(n, s));
   return [
     ...unit(n, s),
+    ...readdress(n, seen, o),
     ...given(peers.length > 0 && n, (at) => [
       step(`try:${at.name}`, run(sh`etcd_try ${o.unit} ${o.envFile} ${peers.join(",")} ${settings}`), {
         title: `check that etcd can start on ${at.name}`,

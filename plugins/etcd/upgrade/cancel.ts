@@ -17,6 +17,8 @@ import {
   nothing,
   type Observation,
   type Refusal,
+  type Remedy,
+  renderCommand,
   run,
   setting,
   sh,
@@ -25,7 +27,9 @@ import {
   wait,
 } from "quorate";
 import { endpoints, etcdctl } from "../ctl.ts";
+import type { EtcdOptions } from "../options.ts";
 import type { Scene } from "../pieces.ts";
+import type { Bound } from "../playbook.ts";
 import { DOWNGRADE, FORMER } from "../settings/told.ts";
 import { again } from "./bring.ts";
 
@@ -84,10 +88,11 @@ function waits({ name }: HostNode, { seen }: Scene): boolean {
  * it is cancelled, an earlier program that a person has installed cannot start any more.
  */
 export function cancelForbids(
-  version: string | undefined,
+  bound: Bound,
   change: Change,
-  { members, nodes }: Observation,
+  seen: Observation,
 ): Refusal | undefined {
+  const { members, nodes } = seen;
   if (change.case !== "add" && change.case !== "replace" && change.case !== "repairWiped") return undefined;
   const to = Object.values(nodes).map((f) => f.settings?.[DOWNGRADE]).find((one) => one !== undefined);
   if (to === undefined) return undefined;
@@ -97,7 +102,7 @@ export function cancelForbids(
     return next !== undefined && runs !== undefined && minorOf(next) < minorOf(runs) &&
       settings?.[FORMER] !== m.version;
   });
-  if (version !== undefined && early === undefined) return undefined;
+  if (bound.version !== undefined && early === undefined) return undefined;
   const first = early &&
     `install etcd ${early.version} again on ${early.node} without a restart, then run \`etcdctl downgrade cancel\``;
   return {
@@ -111,5 +116,17 @@ export function cancelForbids(
     }`,
     unblock: `finish the downgrade, or ${first ?? "run `etcdctl downgrade cancel` on a member"}`,
     reason: { kind: "unsupported", what: "downgradeUnderWay", version: to },
+    ...(early === undefined ? { remedies: cancelRemedies(bound.etcd, bound.nodes, seen) } : {}),
   };
+}
+
+/** The command that cancels a downgrade, on a node that reports it. */
+export function cancelRemedies(
+  options: EtcdOptions,
+  nodes: readonly HostNode[],
+  seen: Observation,
+): readonly Remedy[] {
+  const on = nodes.find((n) => seen.nodes[n.name]?.settings?.[DOWNGRADE] !== undefined);
+  const command = sh`${etcdctl(options, endpoints({ seen, nodes, options }))} downgrade cancel`;
+  return on === undefined ? [] : [{ do: "run", node: on.name, command: renderCommand(command, () => "") }];
 }

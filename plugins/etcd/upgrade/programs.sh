@@ -11,9 +11,14 @@ etcd_programs() {
 	etcd_paths=$etcd_paths$1
 }
 
+# SECONDS PROGRAM: on arm64, upstream's etcd 3.4 exits without this variable, even for --version.
+etcd_version() {
+	ETCD_UNSUPPORTED_ARCH=arm64 timeout -k 1 "$1" "$2" --version
+}
+
 # PROGRAM VERSION
 etcd_is() {
-	case $(timeout 10 "$1" --version 2>/dev/null) in *"etcd Version: $2"[!0-9]* | *"etcd Version: $2") ;; *) return 1 ;; esac
+	case $(etcd_version 10 "$1" 2>/dev/null) in *"etcd Version: $2"[!0-9]* | *"etcd Version: $2") ;; *) return 1 ;; esac
 }
 
 # PATH BINARY: whether PATH is BINARY, or a link that leads to it, maybe over others. BINARY may itself be a link.
@@ -89,7 +94,7 @@ etcd_install() (
 	[ -n "$program" ] || { quorate_fail "there is no etcd in $archive"; exit; }
 	chmod 755 "$program"
 	etcd_is "$program" "$version" || {
-		quorate_fail "the archive of etcd $version does not run here ($(uname -m)), or holds another version: $(timeout 10 "$program" --version 2>&1 | head -n 1)"
+		quorate_fail "the archive of etcd $version does not run here ($(uname -m)), or holds another version: $(etcd_version 10 "$program" 2>&1 | grep -vm 1 ETCD_UNSUPPORTED_ARCH)"
 		exit
 	}
 	etcd_programs "$binary"
@@ -125,7 +130,7 @@ etcd_install_by() (
 	if [ "$code" = 0 ] && etcd_is "$binary" "$version"; then
 		why=$(etcd_starts "$unit" "$2" "$binary" "$version" 2>&1) && exit 0
 	elif [ "$code" = 0 ]; then
-		why="$binary is not etcd $version after its installation: $(timeout 10 "$binary" --version 2>&1 | head -n 1)"
+		why="$binary is not etcd $version after its installation: $(etcd_version 10 "$binary" 2>&1 | grep -vm 1 ETCD_UNSUPPORTED_ARCH)"
 		! etcd_is "$started" "$version" || why="$unit starts $started, which is etcd $version after its installation, and options.binary is $binary: name $started there"
 	fi
 	etcd_give_back "$unit" "$binary" ${former:+"$file" "$former"}
@@ -187,9 +192,9 @@ etcd_relink() {
 	etcd_programs "$2"
 	[ -e "$2.quorate-former" ] && [ "$(readlink -f -- $etcd_paths | xargs)" != "$(printf '%s\n' $etcd_paths | xargs)" ] || return
 	etcd_folder=$(readlink -f -- "${2%/*}/")
-	etcd_was=$(timeout 10 "$2.quorate-former" --version | head -n 1)
+	etcd_was=$(etcd_version 10 "$2.quorate-former" | grep -m 1 Version)
 	quorate_install "$1" "$3" "$4"
-	etcd_keep_along "$etcd_folder" && [ "$(timeout 10 "$2" --version 2>/dev/null | head -n 1)" = "$etcd_was" ] || return
+	etcd_keep_along "$etcd_folder" && [ "$(etcd_version 10 "$2" 2>/dev/null | grep -m 1 Version)" = "$etcd_was" ] || return
 	for etcd_path in $etcd_paths; do rm -f -- "$etcd_path.quorate-former"; done
 }
 

@@ -14,6 +14,7 @@ import {
   type Observation,
   parseVersion,
   programId,
+  quote,
   type Refusal,
   sourceOf,
   type Upgrade,
@@ -23,6 +24,7 @@ import {
 } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { DOWNGRADE, FAILED } from "../settings/told.ts";
+import { cancelRemedies } from "./cancel.ts";
 import {
   called,
   fits,
@@ -65,7 +67,9 @@ export function upgradesOf(
     if (no !== undefined) return no;
   }
   const back = Object.values(seen.nodes).map((f) => f.settings?.[DOWNGRADE]).find((to) => to !== undefined);
-  if (late === undefined && back !== undefined && minorIn(back) < wanted.minor) return underWay(back, wanted);
+  if (late === undefined && back !== undefined && minorIn(back) < wanted.minor) {
+    return { ...underWay(back, wanted), remedies: cancelRemedies(options, nodes, seen) };
+  }
   const missing = later(stage, wanted).find((one) => brought(options, one) === undefined);
   const steps = running.filter(({ version }) => stage.due(version)).map(({ member, version }) => {
     const node = nodes.find((n) => n.name === member.node);
@@ -132,6 +136,10 @@ const cannotGoBack = (
         ? " or remove it: etcd cannot be downgraded to 3.4"
         : ", or allow the downgrade with `downgrade: true` under policy.upgrade"),
     reason: { kind: "unsupported", what: "downgrade", node: member.node, version: text },
+    remedies: [
+      { do: "set", key: "version", value: called(minorOf(version)) },
+      ...(minor < 305 ? [] : [{ do: "set", key: "policy.upgrade.downgrade", value: true } as const]),
+    ],
   };
 
 const underWay = (to: string, { text }: Wanted): Refusal => ({
@@ -174,6 +182,7 @@ const triedBefore = (node: string, version: string, { binary, unit }: EtcdOption
     `see \`journalctl -u ${unit}\` on ${node}, then name another version or archive. To try the same one again, ` +
     `run \`rm ${binary}.quorate-failed\` on ${node}`,
   reason: { kind: "unsupported", what: "failedBefore", node, version },
+  remedies: [{ do: "run", node, command: `rm ${quote(`${binary}.quorate-failed`)}` }],
 });
 
 const noFormer = ({ name }: HostNode, from: string, to: string): Refusal => ({

@@ -5,7 +5,8 @@
  * @module
  */
 import { below, minorOf, parseVersion, type Version, versionText } from "quorate";
-import { flagged, flagOf, type Told } from "../settings/told.ts";
+import { inEffect, type Setting } from "../settings/effect.ts";
+import { flagged, flagOf, isOn, type Told } from "../settings/told.ts";
 
 /** Sources: the upgrade guides of 3.5, 3.6 and 3.7, and etcd's server/embed and server/etcdmain of those tags. */
 interface Gone {
@@ -29,7 +30,6 @@ const RENAMED = [
   "DISTRIBUTED_TRACING_SERVICE_NAME",
   "DOWNGRADE_CHECK_TIME",
   "ENABLE_DISTRIBUTED_TRACING",
-  "LOCAL_ADDRESS",
   "MEMORY_MLOCK",
   "PEER_SKIP_CLIENT_SAN_VERIFICATION",
   "SNAPSHOT_CATCHUP_ENTRIES",
@@ -48,24 +48,22 @@ const GATES: Readonly<Record<string, string>> = {
   TXN_MODE_WRITE_WITH_SHARED_BUFFER: "TxnModeWriteWithSharedBuffer",
 };
 
-/** A variable that got another name in 3.6. */
+/** A variable that got another name in 3.6. The old name went with 3.7. */
 interface Renamed {
   readonly old: string;
   readonly now: string;
-  /** The first minor version without the old name. */
-  readonly until: number;
 }
 
-const renamed: readonly Renamed[] = [
-  { old: "ETCD_EXPERIMENTAL_MAX_LEARNERS", now: "ETCD_MAX_LEARNERS", until: 306 },
-  ...RENAMED.map((name) => ({ old: `ETCD_EXPERIMENTAL_${name}`, now: `ETCD_${name}`, until: 307 })),
-];
+const renamed: readonly Renamed[] = RENAMED.map((name) => ({
+  old: `ETCD_EXPERIMENTAL_${name}`,
+  now: `ETCD_${name}`,
+}));
 
 /** The name that a variable has for this version. 3.6 has both names and exits if both are set, so the one in `told` stays. */
 function nameFor(version: Version, key: string, told: Told): string {
   const names = renamed.find(({ old, now }) => key === old || key === now);
   if (names === undefined) return key;
-  if (minorOf(version) >= names.until) return names.now;
+  if (minorOf(version) >= 307) return names.now;
   if (minorOf(version) < 306) return names.old;
   return [names.old, names.now].find((name) =>
     told[name] !== undefined || flagged(told, name) !== undefined
@@ -90,6 +88,7 @@ export const otherName = (key: string): string | undefined => {
 
 const gone: readonly Gone[] = [
   { key: "ETCD_DEBUG", since: "3.5.0", instead: "ETCD_LOG_LEVEL=debug" },
+  { key: "ETCD_NEXT_CLUSTER_VERSION_COMPATIBLE", since: "3.5.0" },
   { key: "ETCD_LOG_OUTPUT", since: "3.5.0", instead: "ETCD_LOG_OUTPUTS" },
   { key: "ETCD_LOG_PACKAGE_LEVELS", since: "3.5.0", instead: "ETCD_LOG_LEVEL" },
   {
@@ -102,11 +101,7 @@ const gone: readonly Gone[] = [
   ...["", "_FAILURE_WAIT", "_REFRESH_INTERVAL", "_DIAL_TIMEOUT", "_WRITE_TIMEOUT", "_READ_TIMEOUT"].map((
     rest,
   ): Gone => ({ key: `ETCD_PROXY${rest}`, since: "3.6.0" })),
-  ...renamed.map(({ old, now, until }): Gone => ({
-    key: old,
-    since: `3.${until - 300}.0`,
-    instead: now,
-  })),
+  ...renamed.map(({ old, now }): Gone => ({ key: old, since: "3.7.0", instead: now })),
   ...Object.entries(GATES).map(([name, gate]): Gone => ({
     key: `ETCD_EXPERIMENTAL_${name}`,
     since: "3.7.0",
@@ -124,6 +119,7 @@ const UNARY = "ETCD_EXPERIMENTAL_WARNING_UNARY_REQUEST_DURATION";
 const came: readonly Gone[] = [
   { key: "ETCD_FEATURE_GATES", since: "3.6.0", instead: "ETCD_EXPERIMENTAL_… for each feature" },
   { key: "ETCD_LOG_FORMAT", since: "3.6.0" },
+  { key: "ETCD_MAX_LEARNERS", since: "3.6.0" },
   ...(
     "TOKEN ENDPOINTS DIAL_TIMEOUT REQUEST_TIMEOUT KEEPALIVE_TIME KEEPALIVE_TIMEOUT INSECURE_TRANSPORT " +
     "INSECURE_SKIP_TLS_VERIFY CERT KEY CACERT USER PASSWORD"
@@ -135,6 +131,9 @@ const came: readonly Gone[] = [
   })),
   ...[UNARY, "ETCD_WARNING_UNARY_REQUEST_DURATION"].map((key): Gone => ({ key, since: "3.6.0" })),
 ];
+
+/** Feature gates that came with 3.7. 3.6 exits on a gate that it does not know. */
+const LATER_GATES = ["FastLeaseKeepAlive", "PriorityRequest"];
 
 /** Values that end etcd. */
 const fatal: readonly {
@@ -148,8 +147,13 @@ const fatal: readonly {
   { key: "ETCD_DISCOVERY_FALLBACK", value: "proxy", since: "3.6.0", now: "remove ETCD_DISCOVERY_FALLBACK" },
 ];
 
-export interface Unfit {
-  /** The variable or flag, as it stands on the node. */
+const versioned = new Set([...gone, ...came, ...fatal].map(({ key }) => key));
+
+/** Some version rejects or ignores this setting. */
+export const isVersioned = (key: string): boolean => versioned.has(key);
+
+export interface Unfit extends Pick<Setting, "by"> {
+  /** The variable, flag or key, as it is written on the node. */
   readonly what: string;
   readonly why: string;
   readonly now: string;
@@ -171,43 +175,73 @@ const unknownTo = (version: Version): readonly Gone[] => [
 /** What keeps this version from starting with these settings. */
 export function endsWith(version: Version, told: Told): readonly Unfit[] {
   const name = `etcd ${versionText(version)}`;
-  const flags = unknownTo(version).filter(({ key }) => told[flagOf(key)] !== undefined).map((
+  // etcd parses its flags also if it then ignores them for a config file.
+  const flags = unknownTo(version).filter(({ key }) => flagged(told, key) !== undefined).map((
     { key, instead },
-  ) => ({
+  ): Unfit => ({
     what: flagOf(key),
+    by: "flag",
     why: `${name} does not know this flag, and exits`,
     now: take(flagOf(key), instead),
   }));
-  const values = fatal.filter(({ key, value, since }) =>
-    (told[key] ?? told[flagOf(key)]) === value && from(version, since)
-  ).map(({ key, value, now }) => ({
-    what: told[key] === undefined ? `${flagOf(key)}=${value}` : `${key}=${value}`,
-    why: `${name} does not accept this value, and exits`,
-    now,
-  }));
-  // Only 3.6 knows both names of a switch, and takes one of them.
-  const gates = told.ETCD_FEATURE_GATES ?? told["--feature-gates"] ?? "";
-  const both = version[0] !== 3 || version[1] !== 6 ? [] : [
-    ...Object.entries(GATES).filter(([, gate]) => new RegExp(`\\b${gate}=`).test(gates)).map((
-      [old, gate],
-    ) => ({
+  const values = fatal.flatMap(({ key, value, since, now }): readonly Unfit[] => {
+    const set = inEffect(told, key);
+    // 3.6 no longer reads this key of a config file.
+    const isRead = set?.by !== "configFile" || key !== "ETCD_DISCOVERY_FALLBACK";
+    return set?.value !== value || !isRead || !from(version, since) ? [] : [{
+      what: `${set.name}=${value}`,
+      by: set.by,
+      why: `${name} does not accept this value, and exits`,
+      now,
+    }];
+  });
+  return [...flags, ...values, ...(minorOf(version) === 306 ? endsIn36(name, told) : [])];
+}
+
+/** Only 3.6 has both names of a setting, and accepts only one of them. It also lacks the feature gates of 3.7. */
+function endsIn36(name: string, told: Told): readonly Unfit[] {
+  const gates = inEffect(told, "ETCD_FEATURE_GATES");
+  const hasGate = (gate: string): boolean => new RegExp(`\\b${gate}=`).test(gates?.value ?? "");
+  const both = [
+    ...Object.entries(GATES).filter(([, gate]) => hasGate(gate)).map(([old, gate]) => ({
       old: `ETCD_EXPERIMENTAL_${old}`,
       also: `ETCD_FEATURE_GATES also sets ${gate}`,
     })),
-    ...renamed.filter(({ now, until }) => until === 307 && (told[now] ?? flagged(told, now)) !== undefined)
-      .map((
-        { old, now },
-      ) => ({ old, also: `${now} is also set` })),
+    ...renamed.filter(({ now }) => inEffect(told, now) !== undefined).map(({ old, now }) => ({
+      old,
+      also: `${now} is also set`,
+    })),
   ];
-  const twice = both.flatMap(({ old, also }) => {
-    const what = [old, flagOf(old)].find((one) => told[one] !== undefined);
-    return what === undefined ? [] : [{ what, why: `${name} exits when ${also}`, now: `remove ${what}` }];
+  const twice = both.flatMap(({ old, also }): readonly Unfit[] => {
+    const set = inEffect(told, old);
+    return set === undefined
+      ? []
+      : [{ what: set.name, by: set.by, why: `${name} exits when ${also}`, now: `remove ${set.name}` }];
   });
-  return [...flags, ...values, ...twice];
+  const unknown = LATER_GATES.flatMap((gate): readonly Unfit[] =>
+    gates === undefined || !hasGate(gate) ? [] : [{
+      what: `${gate} in ${gates.name}`,
+      by: gates.by,
+      why: `${name} does not know this feature gate, and exits`,
+      now: `remove ${gate} from ${gates.name}`,
+    }]
+  );
+  return [...twice, ...unknown];
 }
 
-/** Variables that this version passes over in silence, each with what says the same, where anything does. */
-export const ignoredBy = (version: Version, told: Told): readonly string[] =>
-  unknownTo(version).filter(({ key }) => (told[key] ?? "") !== "").map(({ key, instead }) =>
-    instead === undefined ? key : `${key} (use ${instead})`
-  );
+/** Settings that have an effect and that this version silently ignores. `what` also names the replacement, if there is one. */
+export const ignoredBy = (version: Version, told: Told): readonly Pick<Unfit, "what" | "by">[] =>
+  unknownTo(version).flatMap(({ key, instead }) => {
+    const set = inEffect(told, key);
+    if (set === undefined || set.by === "flag" || isIdle(key, set.value, told)) return [];
+    const other = set.by === "configFile"
+      ? instead?.replace(/ETCD_\w+/, (key) => flagOf(key).slice(2))
+      : instead;
+    return [{ what: other === undefined ? set.name : `${set.name} (use ${other})`, by: set.by }];
+  });
+
+/** The setting switches nothing on, as in etcd's sample config file and in the templates of deployment tools. */
+const isIdle = (key: string, value: string, told: Told): boolean =>
+  key.startsWith("ETCD_PROXY")
+    ? (inEffect(told, "ETCD_PROXY")?.value ?? "off") === "off"
+    : (key === "ETCD_ENABLE_V2" || key === "ETCD_DEBUG") && !isOn(value);

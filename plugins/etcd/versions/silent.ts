@@ -38,6 +38,7 @@ export function besideSilent(change: Change, seen: Observation): Refusal | undef
     evidence: `etcd adds no member while ${name} does not answer`,
     unblock: `bring ${name} back; if it is gone for good, remove it from \`members:\` first`,
     reason: { kind: "unsupported", what: "silentVoter", member: silent.id },
+    ...(silent.node === undefined ? {} : { remedies: [{ do: "removeMember", node: silent.node }] }),
   };
 }
 

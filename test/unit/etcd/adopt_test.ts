@@ -43,7 +43,7 @@ Deno.test("the probe finds a process, how it was started, and its unit's files; 
   assert.doesNotMatch(JSON.stringify(asks), /secret/);
   assert.equal(asks.hostname?.out.trim(), Deno.hostname());
   assert.deepEqual(host.list("etc"), ["env file", "plain"], "nothing was written");
-  assert.deepEqual(host.calls(), [], "systemctl was asked to show, and for nothing else");
+  assert.deepEqual(host.calls(), ["--version"], "systemctl changed nothing");
 });
 
 Deno.test("where nothing runs, the probe says so", async () => {
@@ -52,4 +52,35 @@ Deno.test("where nothing runs, the probe says so", async () => {
   assert.deepEqual([asks.processes?.code, asks.processes?.out], [0, ""]);
   const { remarks } = etcd.adopt?.read([{ name: "n1", asks, member: undefined }], {}) ?? { remarks: [] };
   assert.equal(remarks[0]?.kind, "stop");
+});
+
+Deno.test("what would block a later repair or recovery is noted at the take-over", async () => {
+  await using host = new Host();
+  host.program("etcdctl", "");
+  const pid = await host.start({
+    ETCD_DISCOVERY_SRV: "example.org",
+    ETCD_DATA_DIR: "/data",
+    ETCD_INITIAL_CLUSTER: "a=http://10.0.0.1:2380,b=http://b.example:2380",
+  });
+  const answer = (out: string) => ({ code: 0, out, err: "" });
+  const asks = {
+    ...await probed(host),
+    processes: answer(`${pid} host etcd.service\n`),
+    [`foreign.${pid}`]: answer("backup.db"),
+    lacks: answer("etcdutl\n"),
+    amend: answer("that takes systemd 240\n"),
+  };
+  const { remarks = [], peers } = etcd.adopt?.read([{ name: "n1", asks, member: undefined }], {}) ?? {};
+  assert.deepEqual(peers, ["10.0.0.1", "b.example"]);
+  const notes = remarks.filter(({ kind }) => kind === "note").map(({ what }) => what).join("\n");
+  for (
+    const cause of [
+      /discovery \(ETCD_DISCOVERY_SRV\)/,
+      /not etcd's: backup.db/,
+      /needs etcdutl/,
+      /systemd 240/,
+    ]
+  ) {
+    assert.match(notes, cause);
+  }
 });

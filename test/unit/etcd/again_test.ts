@@ -1,8 +1,10 @@
 /** How far a log goes, and that all of it is committed: read and written without etcd, on logs that etcd wrote. */
 import assert from "node:assert/strict";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
+import { etcdSurvey } from "../../../plugins/etcd/survey.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { Host } from "../node/host.ts";
+import { options } from "./options.ts";
 
 const folder = "data/member/wal";
 const first = `${folder}/0000000000000000-0000000000000000.wal`;
@@ -159,4 +161,18 @@ Deno.test("all of a log is committed by one record more, whose checksum goes on 
       `${term} ${index} ${path} ${expected.bytes.length} ${expected.sum}\n`,
     );
   }
+});
+
+Deno.test("the survey reports a log that goes on after a hole", async () => {
+  await using host = new Host();
+  const { bytes } = new Segment().add(2, entry(2n, 1n, 10)).add(2, entry(2n, 2n, 10));
+  const surveyed = async (rest: readonly number[]) => {
+    host.write(first, new Uint8Array([...bytes, ...new Array<number>(8192).fill(0), ...rest]));
+    const log = await host.sh(`${nodeShell}\n${etcdShell}\netcd_log_survey ${host.path("data")}\n`);
+    return etcdSurvey(options).read({ log }, []);
+  };
+  const [whole, holed] = [await surveyed([]), await surveyed(bytes)];
+  assert.deepEqual([whole.log, whole.gap], [{ term: 2n, index: 2n }, undefined]);
+  assert.deepEqual(holed.log, whole.log);
+  assert.match(holed.gap ?? "", /unreadable after index 2/);
 });

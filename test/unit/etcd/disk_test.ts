@@ -199,17 +199,47 @@ Deno.test("etcd_disk_id is exact for every 64-bit id, and reads the oldest segme
   }
 });
 
-Deno.test("etcd_disk_id tells nothing of a log that is torn anywhere before its ids end", async () => {
+Deno.test("a log that is torn anywhere before its ids end is damaged", async () => {
   await using host = new Host();
   const whole = hex(logs["3.5.30, a member that joined"][0]);
   for (let length = 0; length < 55; length += 3) {
     host.write(segment, whole.subarray(0, length));
     const { code, out, err } = await ask(host);
-    assert.deepEqual([code, out], [2, ""], `${length} bytes`);
+    assert.deepEqual([code, out], [3, ""], `${length} bytes`);
     assert.match(err, /does not begin as etcd's log does/);
   }
   host.write(segment, new Uint8Array(256));
+  assert.equal((await ask(host)).code, 3);
+  host.write("data/member/wal/0000000000000001-0000000000000010.wal", whole);
+  assert.equal(
+    (await ask(host)).out,
+    logs["3.5.30, a member that joined"][1],
+    "a later segment has the ids too",
+  );
+});
+
+Deno.test("a log that cannot be read, or that is on a missing disk, is not called damaged", async () => {
+  await using host = new Host();
+  Deno.mkdirSync(host.path(segment), { recursive: true });
   assert.equal((await ask(host)).code, 2);
+  Deno.removeSync(host.path("data/member/wal"), { recursive: true });
+  host.write("data/member/snap/db", "members");
+  assert.equal((await ask(host)).code, 3);
+  assert.equal((await host.sh(`${diskIdShell}\netcd_disk_id ${host.path("data")} /nowhere\n`)).code, 2);
+  Deno.symlinkSync("/nowhere", host.path("data/member/wal"));
+  assert.equal((await ask(host)).code, 2);
+});
+
+Deno.test("files of deployment tools are no data, and all other files are named", async () => {
+  await using host = new Host();
+  for (const name of [".bashrc", ".profile", ".keep", ".ansible/tmp/x", "version.txt"]) {
+    host.write(`data/${name}`, "");
+  }
+  assert.equal((await ask(host)).code, 1);
+  for (const name of ["backup.db", "notes"]) host.write(`data/${name}`, "");
+  const { code, err } = await ask(host);
+  assert.equal(code, 2);
+  assert.match(err, /not etcd's: backup.db, notes; /);
 });
 
 Deno.test("there is no data in a directory that is missing, empty, or holds only what was set aside", async () => {
@@ -235,7 +265,7 @@ Deno.test("what cannot be judged is not called empty", async () => {
       ["data/member/snap/db", "\0\0members\0", /a database without its log/],
       ["data/member/snap/db", "\0consistent_index\0", /a database without its log/],
       ["data/member/snap/0000000000000002-0000000000000001.snap", "", /snapshots without their log/],
-      ["data/member/other", "", /holds what is not etcd's: other/],
+      ["data/member/other", "", /holds what is not etcd's: member\/other/],
       ["data/notes.txt", "", /holds what is not etcd's: notes.txt/],
       ["data/.hidden", "", /holds what is not etcd's: .hidden/],
     ] as const
@@ -243,7 +273,7 @@ Deno.test("what cannot be judged is not called empty", async () => {
     await using host = new Host();
     host.write(file, content);
     const { code, err } = await ask(host);
-    assert.equal(code, 2, file);
+    assert.equal(code, file.includes("/snap/") ? 3 : 2, file);
     assert.match(err, why);
   }
   await using host = new Host();

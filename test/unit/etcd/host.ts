@@ -97,10 +97,10 @@ exit "$(cat answers/$name.code)"
       readPeers,
     });
   }
-  async look(o = this.options()): Promise<NodeFacts> {
+  async look(o = this.options(), node = n1): Promise<NodeFacts> {
     const s = this.service(o);
-    const { bytes } = await this.sh(checkScript([s], n1));
-    return readCheck(bytes, s, n1, { sentMs: 0, receivedMs: 0 });
+    const { bytes } = await this.sh(checkScript([s], node));
+    return readCheck(bytes, s, node, { sentMs: 0, receivedMs: 0 });
   }
   /** The answers of a look, as they came. */
   async answers(o = this.options()): Promise<Asks> {

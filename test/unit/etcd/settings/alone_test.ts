@@ -16,6 +16,7 @@ import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import type { Change } from "../../../../src/model/change.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";
 import { Host, n1 } from "../../node/host.ts";
+import { EtcdHost } from "../host.ts";
 import { options } from "../options.ts";
 import { member, seeing } from "../seeing.ts";
 
@@ -110,7 +111,7 @@ Deno.test("status reports it while the member still runs", () => {
 });
 
 Deno.test("the next start counts, not what the running process was told", async () => {
-  await using host = new Host();
+  await using host = new EtcdHost({});
   const env = host.write("etc/env", "DAEMON_ARGS=\n");
   const said = async (environment: string, config = "") => {
     host.unit({
@@ -119,8 +120,11 @@ Deno.test("the next start counts, not what the running process was told", async 
       EnvironmentFiles: `${env} (ignore_errors=yes)`,
       ExecStart: "{ path=/usr/bin/etcd ; argv[]=/usr/bin/etcd $DAEMON_ARGS ; ignore_errors=no }",
     });
-    const call = config === "" ? "etcd_forced kv.service" : `etcd_forced_by '${config}'`;
-    return (await host.sh(`${nodeShell}\n${etcdShell}\n${call}\n`)).out.trim();
+    if (config === "") {
+      return (await host.sh(`${nodeShell}\n${etcdShell}\netcd_forced kv.service\n`)).out.trim();
+    }
+    host.write("etc/env", `ETCD_CONFIG_FILE=${config}\nETCD_FORCE_NEW_CLUSTER=true\n`);
+    return (await host.answers()).forced?.out ?? "";
   };
   assert.equal(await said(""), "");
   assert.equal(await said("ETCD_FORCE_NEW_CLUSTER=true"), "ETCD_FORCE_NEW_CLUSTER");

@@ -1,0 +1,80 @@
+/**
+ * Finds in etcd's log why it exited, and whether that proves damaged data. test/unit/etcd/fatal has the logs of 3.4 to 3.7.
+ *
+ * @module
+ */
+import type { FatalLine } from "quorate";
+import { objectOf, parseJson, textOf } from "./json.ts";
+
+/** Errors that only the content of the log, of a snapshot or of the database can cause. */
+const DAMAGE: readonly RegExp[] = [
+  // The write-ahead log. "file not found": the segment, or the snapshot file that the log starts from, is gone.
+  /\b(wal|walpb|snap): (crc mismatch|file not found|snapshot (not found|mismatch)|slice bounds out of range|max entry size)/,
+  /cannot be repaired|failed to repair WAL/,
+  // The log lacks entries that the member has acknowledged: a disk was rolled back, or lost writes.
+  /tocommit\(\d+\) is out of range|state\.commit \d+ is out of range/,
+  // The database is missing, or older than the log's snapshot.
+  /failed to find database snapshot file/,
+  // bbolt
+  /open database.*(invalid database|checksum error|file size too small)/,
+  /freepages: failed to get all reachable pages|Page expected to be: \d+|invalid freelist page|invalid page type/,
+];
+
+/** Causes outside the data. etcd wraps them in the same messages as damage. */
+const NO_DAMAGE =
+  /permission denied|operation not permitted|no space left|quota exceeded|read-only file system|too many open files|cannot allocate memory|input\/output error/i;
+
+/** Reading a mapped page beyond the end of a file raises this signal, and the database is the only file that etcd maps. */
+const TRUNCATED = /^\[signal SIGBUS: bus error code=0x2\b/;
+
+/** The last fatal line of etcd; undefined if there is none. */
+export function etcdFatalLine(log: string): FatalLine | undefined {
+  const lines = log.split("\n").map((line) => line.slice(0, 4096).trimEnd());
+  const all = lines.flatMap((line, i) => {
+    if (TRUNCATED.test(line)) {
+      return { line: "bus error (SIGBUS): the database file is truncated", damaged: true };
+    }
+    const found = messageOf(line);
+    // A panic repeats the message of the log line before it, without the error.
+    const logged = line.startsWith("panic: ") &&
+      lines.slice(Math.max(0, i - 3), i).map(messageOf).some((before) =>
+        found !== undefined && before?.startsWith(found)
+      );
+    return found === undefined || logged
+      ? []
+      : { line: found, damaged: DAMAGE.some((one) => one.test(found)) && !NO_DAMAGE.test(found) };
+  });
+  // A removed member logs the reason, and then that its listeners failed.
+  return all.findLast(({ line }) => !line.endsWith("server is stopping"));
+}
+
+/** Lines below the level "fatal" after which etcd exits. */
+const EXITS = /permanently removed from the cluster|^(failed to verify|error verifying) flags/;
+
+/** The text of a line with which etcd exits, in any of its log formats. */
+function messageOf(line: string): string | undefined {
+  const plain = /^(?:panic: |fatal error: |(?=flag provided but not defined))(.*?)(?: \[recovered.*\])?$/
+    .exec(line)?.[1];
+  if (plain !== undefined) return plain;
+  const { level, message } = entryOf(line);
+  return /^(fatal|panic|C)$/.test(level) || EXITS.test(message) ? message : undefined;
+}
+
+function entryOf(line: string): { readonly level: string; readonly message: string } {
+  // capnslog, the default of 3.4: `2026-01-02 03:04:05.678901 C | etcdmain: walpb: crc mismatch`
+  const [, letter, text] = /^(?:[\d: .-]+ )?([A-Z]) \| (?:[\w/]+: )?(.*)$/.exec(line) ?? [];
+  if (letter !== undefined && text !== undefined) return { level: letter, message: text };
+  // zap, as JSON or with --log-format=console: time, level, maybe a logger, caller, message and fields, with tabs between them.
+  const columns = line.split("\t");
+  const hasFields = columns.at(-1)?.startsWith("{") === true;
+  const fields = objectOf(
+    hasFields ? parseJson(columns.at(-1)?.replace(/,"stacktrace":.*/, "}") ?? "") : undefined,
+  );
+  const message = textOf(fields.msg) ?? columns.at(hasFields ? -2 : -1);
+  return {
+    level: textOf(fields.level) ?? columns[1] ?? "",
+    // etcd calls every failure of its start "discovery failed".
+    message: [message === "discovery failed" ? undefined : message, textOf(fields.error)].filter(Boolean)
+      .join(": "),
+  };
+}

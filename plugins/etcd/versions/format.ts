@@ -1,0 +1,30 @@
+/**
+ * The releases whose files Quorate was tested with. `recover` reads etcd's log and appends to a copy of it, so an unknown format
+ * could lose writes without an error.
+ *
+ * @module
+ */
+import { type Change, minorOf, type Observation, parseVersion, type Refusal } from "quorate";
+
+const [FIRST, LAST] = [304, 307];
+
+/** False only for a version that is known to be another one. */
+export function hasKnownFormat(installed: string | undefined): boolean {
+  const version = parseVersion(installed);
+  return version === undefined || (minorOf(version) >= FIRST && minorOf(version) <= LAST);
+}
+
+/** Refuses `recover` on other releases. A recovery that was interrupted after its data was prepared may finish. */
+export function unverifiedRecovery(change: Change, seen: Observation): Refusal | undefined {
+  if (change.case !== "recover" || change.decided) return undefined;
+  const { name } = change.node;
+  const installed = seen.nodes[name]?.installed;
+  return hasKnownFormat(installed) ? undefined : {
+    rule: "S22",
+    evidence: `${name} has etcd ${installed}, and \`quorate recover\` is verified only for etcd 3.4 to 3.7`,
+    unblock: `use a release of Quorate that supports etcd ${installed}; or start from a snapshot with ` +
+      `\`quorate restore ${seen.service}\`; or recover by hand (docs/recovery.md)`,
+    reason: { kind: "unsupported", what: "recoverUnverified", node: name },
+    remedies: [{ do: "quorate", args: ["restore", seen.service] }],
+  };
+}

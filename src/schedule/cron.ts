@@ -23,8 +23,9 @@ export function cronFile(schedule: Schedule): Wanted | string {
       "20m, 30m, 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h";
   }
   const line = command(schedule).replaceAll("%", "\\%");
-  if (line.length > LONGEST) {
-    return `its line would have ${line.length} characters, more than cron reads: use shorter paths`;
+  const { length } = new TextEncoder().encode(line);
+  if (length > LONGEST) {
+    return `its line would have ${length} characters, more than cron reads: use shorter paths`;
   }
   const text = `${heading(schedule, "Do not edit: install it anew.")}
 SHELL=/bin/sh

@@ -96,6 +96,11 @@ export function flawOf(schedule: Schedule, kind: Kind): string | undefined {
     } has a quotation mark, a backslash or a control character, which cannot be written into a unit or a ` +
       "crontab: give it another path";
   }
+  if (kind === "systemd" && program[0]?.includes("'")) {
+    return `systemd does not start ${
+      program[0]
+    }, because its path has an apostrophe: move it, /usr/local/bin is usual`;
+  }
   // A unit with PrivateTmp= has a /tmp of its own: what is written there goes with each run, and nobody else sees it.
   const hidden = named.find((one) => /^\/(?:var\/)?tmp(?:\/|$)/.test(one));
   return kind === "systemd" && hidden !== undefined

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { unitCommand, unitWord } from "../playbook/unit_text.ts";
 import { GRACE_S, heading, jitterS, type Schedule, type Wanted, words } from "./schedule.ts";
 
 export const SERVICE = "quorate.service";
@@ -24,10 +25,10 @@ function service(schedule: Schedule): string {
   const { limitMs, cache, unpacks, state, writes } = schedule;
   const [, under] = /^\/var\/lib\/([A-Za-z0-9_][A-Za-z0-9_.-]*)$/.exec(state) ?? [];
   const written = [
-    ...(under === undefined ? [quoted(state)] : []),
+    ...(under === undefined ? [unitWord(state)] : []),
     // One that has gone since must not keep the service from running.
-    ...writes.map((folder) => quoted(`-${folder}`)),
-    ...(cache === undefined ? [] : [quoted(`-${cache}`)]),
+    ...writes.map((folder) => unitWord(`-${folder}`)),
+    ...(cache === undefined ? [] : [unitWord(`-${cache}`)]),
   ];
   return `${heading(schedule, `Changes of your own: systemctl edit ${SERVICE}`)}
 [Unit]
@@ -41,7 +42,7 @@ StartLimitIntervalSec=0
 [Service]
 Type=oneshot
 User=root
-ExecStart=${words(schedule).map(word).join(" ")}
+ExecStart=${unitCommand(words(schedule))}
 SyslogIdentifier=quorate
 # 5: something was changed, and the next run goes on. A failed step (1), a refusal (3) and a lost quorum (4) fail the
 # unit; what it was says \`systemctl show -p ExecMainStatus ${SERVICE}\`.
@@ -53,7 +54,7 @@ KillMode=mixed
 UMask=0077
 ${under === undefined ? "" : `StateDirectory=${under}\nStateDirectoryMode=0700\n`}${
     unpacks && cache === undefined ? "CacheDirectory=quorate\n" : ""
-  }${cache === undefined ? "" : `Environment=${quoted(`QUORATE_CACHE=${cache}`)}\n`}ProtectSystem=strict
+  }${cache === undefined ? "" : `Environment=${unitWord(`QUORATE_CACHE=${cache}`)}\n`}ProtectSystem=strict
 ${written.map((one) => `ReadWritePaths=${one}\n`).join("")}ProtectHome=read-only
 PrivateTmp=yes
 PrivateDevices=yes
@@ -92,13 +93,3 @@ AccuracySec=1
 [Install]
 WantedBy=timers.target
 `;
-
-/** A word of a setting that takes several: in quotes, and no specifier; `flawOf` keeps quotation marks out. */
-const quoted = (text: string): string => `"${text.replaceAll("%", "%%")}"`;
-
-/** A word of a command line, in which `$NAME` would be a variable. */
-const word = (text: string, at: number): string =>
-  at === 0 ? plain(quoted(text)) : plain(quoted(text.replaceAll("$", "$$$$")));
-
-/** Most words need no quotes. */
-const plain = (text: string): string => /^"[A-Za-z0-9/._:=-]+"$/.test(text) ? text.slice(1, -1) : text;

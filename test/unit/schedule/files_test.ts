@@ -194,3 +194,10 @@ Deno.test("a span is read as systemd prints it", () => {
   assert.equal(spanMs("250ms"), 250);
   for (const none of ["infinity", "", "soon"]) assert.equal(spanMs(none), undefined, none);
 });
+
+Deno.test("a binary that systemd would not start, and a line of too many bytes for cron, are refused", () => {
+  const apostrophe = { ...usual, program: ["/opt/it's/quorate"] };
+  assert.match(flawOf(apostrophe, "systemd") ?? "", /apostrophe/);
+  assert.equal(flawOf(apostrophe, "cron"), undefined);
+  assert.match(String(cronFile({ ...usual, config: `/${"ü".repeat(400)}` })), /more than cron reads/);
+});

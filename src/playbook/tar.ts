@@ -1,6 +1,6 @@
 /**
  * A tar file that is packed by gzip, read from its beginning to its end, as GNU tar writes it: holes of sparse files
- * (`tar -S`, old GNU format) read as zeros.
+ * (`tar -S`) read as zeros, in the GNU format and in the pax format, which some distributions make the default.
  *
  * @module
  */
@@ -29,14 +29,22 @@ export interface TarEntry {
 /** All files of an archive, in their order. Throws where it is cut off, damaged, or no such archive. */
 export async function* tarEntries(file: SnapshotBytes): AsyncGenerator<TarEntry> {
   const source = new Source(unpacked(file));
+  let pax: Pax = new Map();
   for (;;) {
     const header = await source.exactly(BLOCK);
     if (header.every((byte) => byte === 0)) return await source.toEnd();
-    const { name, type, length } = readHeader(header);
-    const parts = type === "S" ? await sparse(header, source) : { size: length, at: [{ from: 0, length }] };
-    const content = new Content(source, parts.at, parts.size);
-    if (type === "0" || type === "\0" || type === "S") yield { name, size: parts.size, content };
-    await content.finish();
+    const { name, type, length: short } = readHeader(header);
+    // A pax header describes the entry after it.
+    const length = pax.has("size") ? decimal(pax.get("size")) : short;
+    if (type === "x") pax = await readPax(source, length);
+    else {
+      const parts = type === "S" ? await sparse(header, source) : await paxParts(pax, source, length);
+      const content = new Content(source, parts.at, parts.size);
+      const path = (pax.get("GNU.sparse.name") ?? pax.get("path") ?? name).replace(/^\.\//, "");
+      if (type === "0" || type === "\0" || type === "S") yield { name: path, size: parts.size, content };
+      await content.finish();
+      pax = new Map();
+    }
     await source.skip((BLOCK - length % BLOCK) % BLOCK);
   }
 }
@@ -156,7 +164,7 @@ function readHeader(header: Uint8Array) {
   const sum = header.reduce((all, byte, at) => all + (at >= 148 && at < 156 ? 32 : byte), 0);
   if (sum !== number(header.subarray(148, 156))) throw new SyntaxError("it is no tar file");
   return {
-    name: text(header.subarray(0, 100)).replace(/^\.\//, ""),
+    name: text(header.subarray(0, 100)),
     type: String.fromCharCode(header[156] ?? 0),
     length: number(header.subarray(124, 136)),
   };
@@ -176,4 +184,64 @@ async function sparse(header: Uint8Array, source: Source) {
   };
   for (let more = read(header, 386, 4); more;) more = read(await source.exactly(BLOCK), 0, 21);
   return { size: number(header.subarray(483, 495)), at };
+}
+
+/** The records of a pax header, by keyword. */
+type Pax = ReadonlyMap<string, string>;
+
+function decimal(digits: string | undefined): number {
+  if (!/^\d{1,15}$/.test(digits ?? "")) throw new SyntaxError("a number in its pax header is damaged");
+  return Number(digits);
+}
+
+/** Each record is `LENGTH KEYWORD=VALUE` and a line feed. LENGTH counts all bytes of the record. */
+async function readPax(source: Source, length: number): Promise<Pax> {
+  if (length > PIECE) throw new SyntaxError("a pax header in it is too large");
+  const bytes = await source.exactly(length);
+  const pax = new Map<string, string>();
+  for (let at = 0; at < length;) {
+    const blank = bytes.indexOf(32, at);
+    const end = at + decimal(text(bytes.subarray(at, blank)));
+    if (end <= blank || end > length) throw new SyntaxError("a pax header in it is damaged");
+    const [keyword = "", ...value] = text(bytes.subarray(blank + 1, end - 1)).split("=");
+    pax.set(keyword, value.join("="));
+    at = end;
+  }
+  return pax;
+}
+
+/**
+ * Where the parts of a file belong. In GNU's sparse format 1.0 the data starts with lines of decimal numbers, padded to whole
+ * blocks: how many parts there are, then the offset and the length of each.
+ */
+async function paxParts(
+  pax: Pax,
+  source: Source,
+  length: number,
+): Promise<{ size: number; at: readonly Part[] }> {
+  if (![...pax.keys()].some((key) => key.startsWith("GNU.sparse."))) {
+    return { size: length, at: [{ from: 0, length }] };
+  }
+  if (pax.get("GNU.sparse.major") !== "1" || pax.get("GNU.sparse.minor") !== "0") {
+    throw new SyntaxError(
+      "it has a sparse file in an old pax format: unpack it, and pack it again with tar --format=gnu",
+    );
+  }
+  const numbers: number[] = [];
+  let left = length, rest = "";
+  while (numbers.length < 1 + 2 * (numbers[0] ?? 0)) {
+    if (left < BLOCK) throw new SyntaxError("the map of a sparse file in it is damaged");
+    const lines = (rest + text(await source.exactly(BLOCK))).split("\n");
+    rest = lines.pop() ?? "";
+    numbers.push(...lines.map(decimal));
+    left -= BLOCK;
+  }
+  const at = Array.from({ length: numbers[0] ?? 0 }, (_, i): Part => ({
+    from: numbers[2 * i + 1] ?? 0,
+    length: numbers[2 * i + 2] ?? 0,
+  }));
+  if (at.reduce((sum, part) => sum + part.length, 0) !== left) {
+    throw new SyntaxError("the map of a sparse file in it is damaged");
+  }
+  return { size: decimal(pax.get("GNU.sparse.realsize")), at };
 }

@@ -5,7 +5,7 @@
  * @module
  */
 import type { Fleet } from "../model/fleet.ts";
-import { type Member, memberText } from "../model/observation.ts";
+import { type Member, memberText, type Observation } from "../model/observation.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { ProbeOf } from "../node/check.ts";
 import type { Adopt, Remark, Wishes } from "../playbook/adopt.ts";
@@ -21,7 +21,8 @@ import {
   type SshLogin,
 } from "./look.ts";
 import { shortName } from "./names.ts";
-import { patiently, readRecord } from "./record.ts";
+import { checkPeers, type Peers, type Search, withoutQuorum } from "./peers.ts";
+import { patiently, readRecord, whyUnread } from "./record.ts";
 import { waysOf } from "./ways.ts";
 import { readYaml } from "./yaml.ts";
 
@@ -70,24 +71,12 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
   const plugin = whichRuns(outside.plugins, probed);
   if ("kind" in plugin) return { kind: "unkeepable", remarks: [plugin] };
   const named = probed.map((host) => saidTo(plugin.name, host));
-  const first = waysOf(plugin, from, login, named, wishes);
-  if (first.texts.length === 0) return { kind: "unkeepable", remarks: first.remarks };
+  const search: Search = { fleet: outside.fleet, plugin, login, port: from[0]?.port, wishes };
+  const record = await findRecord(outside, search, from, named);
+  if ("kind" in record) return record;
+  const { members, known, notes } = record;
 
-  const members = await readRecord(outside, plugin, first.texts);
-  if ("kind" in members) return members;
-  const known = named.map((host, i): Host => {
-    const member = members.find((m) => m.node === first.names[i]);
-    return member === undefined ? host : { ...host, member };
-  });
-  const strangers = known.filter((h) => h.member === undefined);
-  if (strangers.length > 0) {
-    return {
-      kind: "unkeepable",
-      remarks: strangers.map((h) => noMember(h, members)),
-    };
-  }
-
-  const found = await lookAtOthers(outside, plugin, login, from[0]?.port, known, members, wishes);
+  const found = await lookAtOthers(search, known, members);
   if ("kind" in found) return found;
   const all = members.flatMap((m) => [...known, ...found].find((h) => h.member?.id === m.id) ?? [])
     .toSorted((a, b) => byName.compare(ownName(a), ownName(b)));
@@ -103,16 +92,74 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
     ...best,
     unseen: unseen.map((u) => u.name),
     remarks: [
+      ...notes,
       ...last.remarks,
       ...unseen.map(({ name, trouble }): Remark => ({
         kind: "note",
         what: `${name} was not looked at, so its entry is a guess from the record: ${trouble.detail}`,
-        now: `${trouble.unblock}; then see \`quorate plan\``,
+        now: `${NAME_IT}. Otherwise ${trouble.unblock}; then see \`quorate plan\``,
       })),
       ...advice(best.plan),
+      ...missingPrograms(best.plan),
     ],
   };
 }
+
+/** The members' addresses may be on a network of the service's own, which SSH does not use. */
+const NAME_IT =
+  "if SSH reaches that host at another address, run init again and name it with a further --from HOST";
+
+/** The member list, and the checked hosts that run members. */
+interface FoundRecord {
+  readonly members: readonly Member[];
+  readonly known: readonly Host[];
+  readonly notes: readonly Remark[];
+}
+
+const NO_PEERS: Peers = { listed: false, running: [], stopped: [], unreached: [] };
+
+/** Reads the member list from the named hosts, or from their peers if they are out. */
+async function findRecord(
+  outside: Adopting,
+  search: Search,
+  from: readonly From[],
+  named: readonly Host[],
+): Promise<FoundRecord | Refused> {
+  const { plugin, login, wishes } = search;
+  const waysWith = (more: readonly Host[]) => waysOf(plugin, from, login, [...named, ...more], wishes);
+  let ways = waysWith([]);
+  if (ways.texts.length === 0) {
+    // The advice has to name every host that needs the change, and to know whether a member can be restarted.
+    const all = waysWith((await checkPeers(search, named)).running);
+    return { kind: "unkeepable", remarks: all.texts.length === 0 ? all.remarks : ways.remarks };
+  }
+  const first = await readRecord(outside, plugin, ways.texts);
+  const checked = "seen" in first ? await checkPeers(search, named, first.seen) : NO_PEERS;
+  const peers = checked.running;
+  if (peers.length > 0) ways = waysWith(peers);
+  if (ways.texts.length === 0) return { kind: "unkeepable", remarks: ways.remarks };
+  const members = peers.length === 0 ? first : await readRecord(outside, plugin, ways.texts);
+  if ("kind" in members) return members.kind === "memberOut" ? withoutQuorum(members.seen, checked) : members;
+  const hosts = [...named, ...peers].map((host, i): Host => {
+    const member = members.find((m) => m.node === ways.names[i]);
+    return member === undefined ? host : { ...host, member };
+  });
+  const strangers = hosts.slice(0, named.length).filter((h) => h.member === undefined);
+  if (strangers.length > 0) {
+    return {
+      kind: "unkeepable",
+      remarks: strangers.map((h) => noMember(h, members)),
+    };
+  }
+  const notes = "seen" in first ? [outNote(first.seen)] : [];
+  return { members, known: hosts.filter((h) => h.member !== undefined), notes };
+}
+
+const outNote = (seen: Observation): Remark => ({
+  kind: "note",
+  what: `the other members hold the quorum, so the member list was read from them: ${whyUnread(seen)}`,
+  now: "see the service's log there, and restart no other member until that one serves again",
+});
 
 /** What the first look at the members has to say of their versions. */
 const advice = ({ seen }: ServicePlan): readonly Remark[] =>
@@ -120,6 +167,14 @@ const advice = ({ seen }: ServicePlan): readonly Remark[] =>
     kind: "note",
     what: text,
     now: "nothing for this config; `quorate status` reports it until it is done",
+  }));
+
+/** A repair is refused on a node that lacks a program. That should not show only at the first failure. */
+const missingPrograms = ({ seen }: ServicePlan): readonly Remark[] =>
+  Object.values(seen.nodes).filter((n) => n.missing.length > 0).map(({ node, missing }) => ({
+    kind: "note",
+    what: `${node} lacks programs that Quorate needs to repair its member: ${missing.join(", ")}`,
+    now: `install them on ${node}`,
   }));
 
 /** As a person would write them down: the record has them by ids. */
@@ -174,13 +229,9 @@ const noMember = ({ name }: Host, members: readonly Member[]): Remark => ({
  * down gets its entry.
  */
 async function lookAtOthers(
-  { fleet }: Adopting,
-  plugin: Adopter,
-  login: SshLogin,
-  port: number | undefined,
+  { fleet, plugin, login, port, wishes }: Search,
   known: readonly Host[],
   members: readonly Member[],
-  wishes: Wishes,
 ): Promise<readonly Host[] | Refused> {
   const rest = members.filter((m) => !known.some((h) => h.member?.id === m.id));
   const record = rest.map((member) => ({ name: nameOf(member), asks: undefined, member }));
@@ -203,7 +254,10 @@ async function lookAtOthers(
   const looked = (await look(fleet, [probeOf(plugin)], login, asked))
     .map((host) => saidTo(plugin.name, host));
   const closed = looked.filter((h) => h.trouble !== undefined && h.trouble.code !== "unreachable");
-  if (closed.length > 0) return { kind: "unreached", remarks: closed.flatMap(notSeen) };
+  if (closed.length > 0) {
+    const remarks = closed.flatMap(notSeen).map((r) => ({ ...r, now: `${r.now}; or, ${NAME_IT}` }));
+    return { kind: "unreached", remarks };
+  }
   return looked.flatMap((host, i) => {
     const member = asked[i]?.member;
     return member === undefined ? [] : [{ ...host, member }];

@@ -1,32 +1,63 @@
 /**
- * The member record of a cluster that no config names yet: by the ordinary look, with the options that its own
+ * The member record of a cluster that no config names yet: by the ordinary check, with the options that its own
  * processes were started with.
  *
  * @module
  */
+import type { NodeFacts } from "../model/node.ts";
 import type { Member, Observation } from "../model/observation.ts";
 import type { Adopter, Adopting, Refused } from "./adopt.ts";
 
-/** On a busy host a service may answer later than a look waits for it. */
-const LOOKS = 3;
+/** On a busy host a service may answer later than a check waits for it. */
+const CHECKS = 3;
 
-/** Looks with a config, again if a member that works has not answered in time. */
+/** A checked member serves no reads. That does not show whether the other members hold the quorum. */
+export interface MemberOut {
+  readonly kind: "memberOut";
+  readonly seen: Observation;
+}
+
+/** Checks with a config, again if a member that works has not answered in time, or if the member lists differ. */
 export async function patiently(plan: Adopting["plan"], text: string): ReturnType<Adopting["plan"]> {
-  for (let looks = 1;; looks++) {
+  let before: string | undefined;
+  for (let checks = 1;; checks++) {
     const planned = await plan(text);
-    if ("kind" in planned || looks === LOOKS || !isLate(planned.seen)) return planned;
+    if ("kind" in planned) return planned;
+    const lists = differentLists(planned.seen);
+    if (checks === CHECKS) {
+      return lists !== undefined && lists === before ? lastingDifference(lists) : planned;
+    }
+    if (lists === undefined && !isLate(planned.seen)) return planned;
+    before = lists;
   }
 }
 const isLate = ({ state, nodes }: Observation): boolean =>
   state !== "held" &&
   Object.values(nodes).some(({ view }) => view?.local === "yes" && view.linearizable === "unknown");
 
+/** Each node with its member list, if the lists differ. */
+function differentLists({ conflicts, nodes }: Observation): string | undefined {
+  if (!conflicts.some(({ reason }) => reason?.kind === "listsDiffer")) return undefined;
+  return Object.values(nodes).flatMap(({ node, view }) =>
+    view?.members === undefined
+      ? []
+      : `${node} has ${view.members.map((m) => `${m.id}=${m.peerUrls.join("|")}`).sort().join(", ")}`
+  ).join("; ");
+}
+
+const lastingDifference = (lists: string): Refused =>
+  stop(
+    `the members have different member lists, and these did not change between checks: ${lists}`,
+    "give all members the same list, with the same spelling of each address. Make sure that all members serve. Then restart " +
+      "those whose list you changed one at a time, and wait each time until the member serves again",
+  );
+
 /** The members, as those say who hold the quorum; or why they cannot be read. */
 export async function readRecord(
   { plan }: Pick<Adopting, "plan">,
   { adopt }: Adopter,
   texts: readonly string[],
-): Promise<readonly Member[] | Refused> {
+): Promise<readonly Member[] | MemberOut | Refused> {
   let seen: Observation | undefined;
   for (const text of texts) {
     const planned = await patiently(plan, text);
@@ -37,37 +68,30 @@ export async function readRecord(
       return seen.members.filter((m) => m.role !== "observer");
     }
   }
-  return noRecord(seen, adopt.unread);
-}
-
-function noRecord(seen: Observation | undefined, unread: string): Refused {
   const nodes = Object.values(seen?.nodes ?? {});
   const untouched = nodes.find((n) => n.view?.pristine === "yes");
-  const stop = (kind: Refused["kind"], what: string, now: string): Refused => ({
-    kind,
-    remarks: [{ kind: "stop", what, now }],
-  });
   if (untouched !== undefined) {
     return stop(
-      "unkeepable",
       `${untouched.node} runs only the default of its package: one member on localhost, to which nothing was ever ` +
         "written",
       "there is nothing to take over: `quorate init` writes a config for a new cluster",
     );
   }
-  const said = nodes.map((n) =>
+  return seen !== undefined && nodes.some(isOut)
+    ? { kind: "memberOut", seen }
+    : stop(`the list of members could not be read: ${whyUnread(seen)}`, adopt.unread);
+}
+
+/** The member on this node is known to serve no reads. */
+export const isOut = ({ view }: NodeFacts): boolean => view?.local === "no" || view?.linearizable === "no";
+
+/** What each node answered instead of the member list. */
+export const whyUnread = (seen: Observation | undefined): string =>
+  Object.values(seen?.nodes ?? {}).map((n) =>
     `${n.node}: ${n.view?.trouble ?? n.data.why ?? n.trouble?.detail ?? "it serves no reads"}`
   ).join("; ");
-  const without = nodes.some((n) => n.view?.local === "no" || n.view?.linearizable === "no");
-  return without
-    ? stop(
-      "quorumLost",
-      `the cluster serves no reads, so who its members are is not certain: ${said}`,
-      "bring members back until it serves writes, then try again",
-    )
-    : stop(
-      "unkeepable",
-      `the list of members could not be read: ${said}`,
-      unread,
-    );
-}
+
+const stop = (what: string, now: string): Refused => ({
+  kind: "unkeepable",
+  remarks: [{ kind: "stop", what, now }],
+});

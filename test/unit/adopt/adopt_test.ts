@@ -159,6 +159,7 @@ Deno.test("a member's host that is down gets its entry, with a comment and a not
   assert.deepEqual(end.unseen, ["n3"]);
   assert.match(end.text, /n3: \{ host: 10\.0\.0\.13 \} # member n3, a3; NOT LOOKED AT/);
   assert.match(end.remarks.at(-1)?.what ?? "", /^n3 was not looked at/);
+  assert.match(end.remarks.at(-1)?.now ?? "", /a further --from HOST/);
 });
 
 Deno.test("where the login is not root's all is asked again by sudo, and the config says so", async () => {
@@ -201,11 +202,9 @@ const nodeSays = (more: Partial<ServiceView>): Partial<Observation> => ({
   nodes: { n1: { ...unreached(n1, { kind: "lost", detail: "" }), reached: true, view: view(more) } },
 });
 
-Deno.test("without a quorum, with authentication, or with nothing ever written, it says so and stops", async () => {
+Deno.test("with authentication, or with nothing ever written, it says so and stops", async () => {
   const end = async (seen: Partial<Observation>) =>
     (await adopting({ hosts: three, plan: () => planned(seen) }, "n1")).end;
-  const lost = await end({ ...nodeSays({ local: "no", trouble: "no leader" }), state: "lost" });
-  assert.equal(lost.kind, "quorumLost");
   const auth = await end({ ...nodeSays({ local: "yes", trouble: "user name is empty" }), state: "lost" });
   assert.deepEqual([auth.kind, auth.remarks.map((r) => r.what)], [
     "unkeepable",
@@ -214,6 +213,63 @@ Deno.test("without a quorum, with authentication, or with nothing ever written, 
   assert.match(auth.remarks[0]?.now ?? "", /--option ctlEnv/);
   const untouched = await end({ ...nodeSays({ pristine: "yes" }), state: "never-formed" });
   assert.match(untouched.remarks[0]?.what ?? "", /only the default of its package/);
+});
+
+/** The plan of a config in which only these nodes serve; the others report their own member lists. */
+const onlyServing =
+  (serving: readonly string[], members = [1, 2, 3].map((n) => member(n))) => (text: string) => {
+    const names = ["n1", "n2", "n3"].filter((name) => text.includes(`\n  ${name}: {`));
+    const nodes = Object.fromEntries(names.map((node) => [node, {
+      ...unreached(n1, { kind: "lost", detail: "" }),
+      node,
+      reached: true,
+      view: view(serving.includes(node) ? {} : { local: "no", trouble: "no leader", members }),
+    }]));
+    return names.some((name) => serving.includes(name))
+      ? planned({ nodes, members: members.map((m) => names.includes(m.name) ? { ...m, node: m.name } : m) })
+      : planned({ nodes, members: [], state: "lost" });
+  };
+
+Deno.test("if the named member is out, the member list is read from the others", async () => {
+  const { end } = await adopting({ hosts: three, plan: onlyServing(["n2", "n3"]) }, "n1");
+  assert.match(end.kind === "config" ? end.text : "", /members: \[n1, n2, n3\]/);
+  assert.match(end.remarks[0]?.what ?? "", /^the other members hold the quorum.*n1: no leader$/);
+});
+
+Deno.test("the quorum is called lost only if the members that were not checked are too few to hold it", async () => {
+  const end = async (hosts: World["hosts"], plan = onlyServing([])) =>
+    (await adopting({ hosts, plan }, "n1")).end;
+  const all = await end(three);
+  assert.equal(all.kind, "quorumLost");
+  assert.match(all.remarks[0]?.what ?? "", /n1: no leader; n2: no leader; n3: no leader$/);
+  const stopped = document({ etcd: { uid: "0\n", hostname: "n2\n", processes: "" } });
+  assert.equal((await end({ n1: running(1), "10.0.0.12": stopped })).kind, "quorumLost");
+  for (const unknown of [await end({ n1: running(1) }), await end(three, onlyServing([], []))]) {
+    assert.equal(unknown.kind, "unreached");
+    assert.match(unknown.remarks[0]?.now ?? "", /--from HOST/);
+  }
+});
+
+Deno.test("member lists that differ in the same way at each check are reported as a lasting difference", async () => {
+  const nodes = Object.fromEntries([1, 2].map((n) => [`n${n}`, {
+    ...unreached(n1, { kind: "lost", detail: "" }),
+    node: `n${n}`,
+    view: view({ members: [member(n)] }),
+  }]));
+  const conflicts = [{
+    rule: "S2",
+    evidence: "",
+    unblock: "",
+    reason: { kind: "listsDiffer", nodes: ["n1", "n2"] },
+  }] as const;
+  const differ = planned({ nodes, conflicts });
+  const { end } = await adopting({ hosts: three, plan: () => differ }, "n1");
+  assert.equal(end.kind, "unkeepable");
+  assert.match(end.remarks[0]?.what ?? "", /n1 has a1=https:\/\/10\.0\.0\.11:2380; n2 has a2=/);
+  assert.match(end.remarks[0]?.now ?? "", /one at a time/);
+  let checks = 0;
+  const passing = await adopting({ hosts: three, plan: () => ++checks === 1 ? differ : planned({}) }, "n1");
+  assert.equal(passing.end.kind, "config");
 });
 
 Deno.test("a member that works and has not answered in time is asked again", async () => {

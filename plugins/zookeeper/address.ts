@@ -15,6 +15,10 @@ export function plainHost(host: string): string {
   return four?.flatMap((word) => [word >> 8, word & 255]).join(".") ?? six;
 }
 
+/** The host stands for all addresses: `0.0.0.0`, or `::` in any spelling. */
+export const isWildcard = (host: string | undefined): boolean =>
+  host !== undefined && /^(0\.0\.0\.0|::)$/.test(plainHost(host));
+
 export const bracketed = (host: string): string => host.includes(":") ? `[${host}]` : host;
 
 /** The host in `HOST:PORT…`, where IPv6 addresses have brackets. */

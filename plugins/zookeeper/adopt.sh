@@ -15,8 +15,22 @@ zk_masked() {
 
 # PID: what its variables say, a line "--", its command line, one argument a line.
 zk_started_with() {
-	tr '\000' '\n' <"/proc/$1/environ" | sed -n '/^CLASSPATH=/p;/^JDK_JAVA_OPTIONS=/p' | zk_masked && echo -- &&
-		tr '\000' '\n' <"/proc/$1/cmdline" | zk_masked
+	tr '\000' '\n' <"/proc/$1/environ" | sed -nE '/^(CLASSPATH|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS)=/p' | zk_masked && echo -- &&
+		tr '\000' '\n' <"/proc/$1/cmdline" | zk_with_argument_files "$1" | zk_masked
+}
+
+# PID: copies a command line from standard input, with the words of each @FILE in its place.
+zk_with_argument_files() {
+	while IFS= read -r word; do
+		case $word in @/*) file=${word#@} ;; @*) file=/proc/$1/cwd/${word#@} ;; *) printf '%s\n' "$word"; continue ;; esac
+		sed 's/#.*//' -- "$file" | tr -d "\"'" | tr -s '[:space:]' '\n'
+	done
+}
+
+# DIR: the files there that are not ZooKeeper's.
+zk_foreign_in() {
+	zk_scan "$1" 2>/dev/null
+	printf '%s' "$zk_foreign"
 }
 
 # PID: the zoo.cfg that it was started with.
@@ -27,11 +41,6 @@ zk_config_path() {
 	/*) realpath -ms -- "$file" ;;
 	*) realpath -ms -- "$(readlink -- "/proc/$1/cwd")/$file" ;;
 	esac
-}
-
-# KEY FILE: what a file says of this key; the last time counts.
-zk_key() {
-	sed -nE "s/^[[:space:]]*$1[[:space:]]*[=:][[:space:]]*([^[:space:]]*).*/\1/p" "$2" | sed -n '$p'
 }
 
 # PID: the servers that its files name, and those of former lists beside them: a line "--" between.
@@ -88,6 +97,10 @@ zk_adopt() {
 		ask "myid.$id" 0 cat -- "$(zk_key dataDir "config.$id.out")/myid"
 		logs=$(zk_key dataLogDir "config.$id.out")
 		ask "logs.$id" 0 readlink -m -- "${logs:-$(zk_key dataDir "config.$id.out")}"
+		ask "foreign.$id" 0 zk_foreign_in "$(zk_key dataDir "config.$id.out")"
+		[ -z "$logs" ] || ask "foreign-logs.$id" 0 zk_foreign_in "$logs"
+		user=$(sed -n 's/^User=//p' "unit.$id.out")
+		ask "folder.$id" 0 zk_may_write "${user:-root}" "${file%/*}"
 		ask "lists.$id" 0 zk_lists "$id"
 		read -r myid <"myid.$id.out" || continue
 		ask "session.$id" 0 zk_session_of "$id" "$myid"

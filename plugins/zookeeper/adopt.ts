@@ -18,9 +18,13 @@ import text from "./adopt.sh" with { type: "text" };
 import { checkShell, SECRET } from "./check.ts";
 import { SAMPLE } from "./drift.ts";
 import { notesOf } from "./adopt_notes.ts";
+import { isWildcard } from "./address.ts";
+import { type Voters, withRestarts } from "./restart_advice.ts";
 import {
+  addressesIn,
   findZooKeeper,
   type Found,
+  hasOwnWildcard,
   keepsItsList,
   needsLogin,
   onlyByTls,
@@ -55,19 +59,26 @@ interface Peer {
 }
 
 function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
-  const stops: Remark[] = [];
-  const hosts = found.map((h): Placed => {
-    const zk = h.asks === undefined ? undefined : findZooKeeper(h.name, h.asks, wishes);
-    if (zk !== undefined && "kind" in zk) stops.push(zk);
-    const known = zk === undefined || "kind" in zk ? undefined : zk;
-    if (known !== undefined) stops.push(...limitsOf(h.name, known, wishes));
-    return { name: h.name, member: h.member, zk: known, ...placeOf(h.member, known) };
-  });
-  const addresses = hosts.map((h) => h.peer?.host);
+  const read = found.map((h) => h.asks === undefined ? undefined : findZooKeeper(h.name, h.asks, wishes));
+  const servers = read.map((zk) => zk === undefined || "kind" in zk ? undefined : zk);
+  const lists = servers.flatMap((zk) => zk === undefined ? [] : [addressesIn(zk)]);
+  const hosts = found.map(({ name, member }, i): Placed => ({
+    name,
+    member,
+    zk: servers[i],
+    ...placeOf(member, servers[i], lists),
+  }));
+  const addresses = hosts.map((h) => isWildcard(h.peer?.host) ? undefined : h.peer?.host);
+  const peers = [...new Set(lists.flatMap((list) => [...list.values()].flatMap((host) => host ?? [])))];
+  const voters = votersOf(hosts, lists);
+  const stops = [
+    ...read.flatMap((zk) => zk !== undefined && "kind" in zk ? [zk] : []),
+    ...stopsOf(hosts, voters, wishes),
+  ];
   const [first] = hosts.flatMap((h) => h.zk ?? []);
-  if (first === undefined || stops.length > 0) return { addresses, options: [], remarks: stops };
+  if (first === undefined || stops.length > 0) return { addresses, peers, options: [], remarks: stops };
 
-  const same = sameOf(hosts, first, wishes);
+  const same = sameOf(hosts, first, voters, wishes);
   const extra = extraOf(hosts);
   const name = nameFor(hosts, found);
   const jvm = sharedFlags(hosts);
@@ -89,8 +100,39 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     ...(name === undefined ? {} : { ensemble: name }),
     ...(Object.keys(extra.settings).length === 0 ? {} : { settings: extra.settings }),
   };
-  const remarks = [...same.remarks, ...extra.remarks, ...notesOf(hosts, name, wishes)];
-  return { addresses, options: [told], remarks };
+  const remarks = [...same.remarks, ...extra.remarks, ...notesOf(hosts, name, voters, wishes)];
+  return { addresses, peers, options: [told], remarks };
+}
+
+/** Where the files of one server say that the voters are: `addressesIn`. */
+type List = ReadonlyMap<string, string | undefined>;
+
+/** These hosts, and the other voters that any list names. One is confirmed if a session was opened at it, which takes a quorum. */
+function votersOf(hosts: readonly Placed[], lists: readonly List[]): Voters {
+  const ids = hosts.map((h) => h.member?.id ?? String(Number(h.zk?.myid)));
+  const unchecked = [...new Set(lists.flatMap((list) => [...list.keys()]))].filter((id) => !ids.includes(id));
+  const all = [
+    ...hosts.map(({ name, zk }) => ({ name, serves: zk?.session !== undefined })),
+    ...unchecked.map((id) => ({ name: listedAt(id, lists) ?? `server ${id}`, serves: false })),
+  ];
+  return { all: all.map((v) => v.name), unconfirmed: all.filter((v) => !v.serves).map((v) => v.name) };
+}
+
+const listedAt = (id: string, lists: readonly List[]): string | undefined =>
+  lists.flatMap((list) => list.get(id) ?? [])[0];
+
+/** The limits of all servers; one remark for those that have the same. */
+function stopsOf(hosts: readonly Placed[], voters: Voters, wishes: Wishes): readonly Remark[] {
+  const limits = hosts.flatMap(({ name, zk }) =>
+    zk === undefined ? [] : limitsOf(zk, wishes).map((limit) => ({ ...limit, name }))
+  );
+  return limits.filter((one, i) => limits.findIndex(({ what }) => what === one.what) === i).map((one) => ({
+    kind: "stop",
+    what: `${limits.filter(({ what }) => what === one.what).map((l) => l.name).join(", ")}: ${one.what}`,
+    now: one.restarts
+      ? withRestarts(one.now, voters, limits.filter(({ now }) => now === one.now).map((l) => l.name))
+      : one.now,
+  }));
 }
 
 const unlessDefault = (
@@ -100,15 +142,24 @@ const unlessDefault = (
 
 // ---- where members are -------------------------------------------------------------------------------------------
 
-/** The record counts; a host that is no member of a record yet is where its own files say. */
-function placeOf(m: RecordedMember | undefined, zk: Found | undefined): Pick<Placed, "peer" | "clientPort"> {
+/**
+ * The record counts; a host that is no member of a record yet is where its own files say. A server with a wildcard in its own line
+ * is where the other servers list it.
+ */
+function placeOf(
+  m: RecordedMember | undefined,
+  zk: Found | undefined,
+  lists: readonly List[],
+): Pick<Placed, "peer" | "clientPort"> {
   const line = zk && ownLine(zk);
   const [peers, client] = (line ?? "").split(";");
   const port = /(?:^|:)(\d+)$/.exec(
     client ?? zk?.settings.clientPort ?? zk?.settings.secureClientPort ?? m?.clientUrls[0] ?? "",
   )?.[1];
+  const [peer] = (m?.peerUrls ?? (peers ?? "").split("|")).flatMap(readPeer);
+  const host = zk !== undefined && hasOwnWildcard(zk) ? listedAt(String(Number(zk.myid)), lists) : undefined;
   return {
-    peer: (m?.peerUrls ?? (peers ?? "").split("|")).flatMap(readPeer)[0],
+    peer: peer && { ...peer, host: host ?? peer.host },
     clientPort: isPort(port) ? Number(port) : undefined,
   };
 }
@@ -128,7 +179,7 @@ const isPort = (text: string | undefined): boolean => Number(text) >= 1 && Numbe
 // ---- what one set of options has to say of all ---------------------------------------------------------------------
 
 /** What must be the same on all hosts, because the options say it once; and what of it is not. */
-function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
+function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: Wishes) {
   const remarks: Remark[] = [];
   const stop = (what: string, now: string) => remarks.push({ kind: "stop", what, now });
   const one = <T extends string | number>(
@@ -142,10 +193,10 @@ function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
         `${h.name}: its address for the other servers cannot be read`,
         "see the line server.N of its own id in zoo.cfg: it needs HOST:QUORUMPORT:ELECTIONPORT",
       );
-    } else if (isNowhere(h.peer.host)) {
+    } else if (isNowhere(h.peer.host) && !isWildcard(h.peer.host)) {
       stop(
         `${h.name}: its own list of servers gives it the address ${h.peer.host}, where no other host can reach it`,
-        "write the address that the others use there, and restart it",
+        withRestarts("write the IP address of the host in that line", voters, [h.name]),
       );
     }
     if (h.zk !== undefined && h.zk.classPath === undefined && wishes.classPath === undefined) {
@@ -159,11 +210,11 @@ function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
     `options.${option} must fit all servers: on each other host, make ${
       path ?? "/PATH"
     } a link to its own path, then add --option ${option}=${path ?? "/PATH"}`;
-  const ports = "give all servers the same one, one at a time";
+  const ports = withRestarts("give all servers the same port, in every list of servers", voters);
   one(
     (h) => h.zk?.unit,
     "the units have different names",
-    "options.unit must fit all servers: give the units the same name",
+    withRestarts("give the units the same name, because options.unit must fit all servers", voters),
   );
   one((h) => wishes.config ?? h.zk?.config, "the paths of zoo.cfg differ", link("config", first.config));
   one(
@@ -179,12 +230,12 @@ function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
   one(
     (h) => h.zk && String(onlyByTls(h.zk)),
     "some servers take clients without TLS, others do not",
-    "give all of them a clientPort, or none",
+    withRestarts("give all of them a clientPort, or none", voters),
   );
   one(
     (h) => h.zk && String(keepsItsList(h.zk)),
     "reconfigEnabled differs",
-    "set it on all of them or on none",
+    withRestarts("set it on all of them or on none", voters),
   );
   return {
     remarks,

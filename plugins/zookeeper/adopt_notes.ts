@@ -4,10 +4,11 @@
  * @module
  */
 import type { Remark, Wishes } from "quorate";
-import { GIVE_RIGHTS, withConf, WORDS } from "./by_hand.ts";
+import { giveRights, withConf, WORDS } from "./by_hand.ts";
 import { SAMPLE } from "./drift.ts";
-import { type Found, keepsItsList, needsLogin, onlyByTls, ownLogDir } from "./found.ts";
+import { type Found, hasOwnWildcard, keepsItsList, needsLogin, onlyByTls, ownLogDir } from "./found.ts";
 import { isTrue } from "./record.ts";
+import { type Voters, withRestarts } from "./restart_advice.ts";
 import { FORCE_SNAPSHOTS } from "./settings.ts";
 
 interface Host {
@@ -16,7 +17,12 @@ interface Host {
 }
 
 /** Limits of a config that keeps these servers, and what can be done about each. */
-export function notesOf(hosts: readonly Host[], name: string | undefined, wishes: Wishes): readonly Remark[] {
+export function notesOf(
+  hosts: readonly Host[],
+  name: string | undefined,
+  voters: Voters,
+  wishes: Wishes,
+): readonly Remark[] {
   const notes: Remark[] = [];
   const note = (what: string, now: string) => notes.push({ kind: "note", what, now });
   const running = hosts.flatMap(({ name, zk }) => zk === undefined ? [] : [{ name, zk }]);
@@ -30,12 +36,18 @@ export function notesOf(hosts: readonly Host[], name: string | undefined, wishes
       "if the ensemble ever had a server with a higher id, write that id there before the first apply",
     );
   }
+  const restarting = (change: string, on: string) => withRestarts(change, voters, on.split(", "));
+  const wildcards = those(hasOwnWildcard);
   const static_ = those((zk) => !keepsItsList(zk));
   if (static_ !== "") {
     note(
       `the list of servers is in the config files of ${static_} (reconfigEnabled is not true). Quorate ` +
         "changes it there, and restarts one server after the other",
-      "nothing. To change members without restarts, set reconfigEnabled=true on all servers, then run this init again",
+      wildcards === ""
+        ? "nothing. To change members without restarts, set reconfigEnabled=true on all servers, one at a time while all " +
+          "serve; then run this init again"
+        : `nothing. Do not set reconfigEnabled=true while ${wildcards} have a wildcard address in their own lines: ` +
+          "ZooKeeper would copy the leader's wildcard into every list",
     );
     const silent = those((zk) => !/(^|,)\s*(\*|conf)\s*(,|$)/.test(zk.words ?? ""));
     if (silent !== "") {
@@ -55,11 +67,36 @@ export function notesOf(hosts: readonly Host[], name: string | undefined, wishes
       );
     }
   }
+  if (static_ === "" && wildcards !== "") {
+    note(
+      `the own line of ${wildcards} has a wildcard address. A dynamic ensemble has one list for all servers, so Quorate ` +
+        "replaces each wildcard by the node's address before it changes the members",
+      "if that address is a name that resolves to 127.0.1.1 on its own host, set the host's IP address as `address` of the node",
+    );
+  }
+  const readOnly = those((zk) => keepsItsList(zk) && zk.readOnlyFolder);
+  if (readOnly !== "") {
+    note(
+      `the user of the unit cannot write to the folder of zoo.cfg on ${readOnly}. ZooKeeper stores its list of servers ` +
+        "there, so Quorate cannot repair these servers or change the members",
+      `run \`chown ${running[0]?.zk.user ?? "USER"} ${
+        running[0]?.zk.config.replace(/\/[^/]*$/, "")
+      }\` on ${readOnly}`,
+    );
+  }
+  const unhashed = those((zk) => !/(^|,)\s*(\*|hash)\s*(,|$)/.test(zk.words ?? ""));
+  if (unhashed !== "") {
+    note(
+      `the four-letter word hash is not allowed on ${unhashed}, so Quorate compares only the number of znodes between the ` +
+        "servers, not their contents",
+      `to compare digests, add hash to ${WORDS} under settings; an apply sets it on one server at a time`,
+    );
+  }
   const mayLogin = running.every((h) => h.zk.session?.mayReconfigure === "yes");
   if (wishes.auth === undefined && static_ === "" && !mayLogin && running.some((h) => needsLogin(h.zk))) {
     note(
       "the user that Quorate logs in as may not add or remove members. The first apply works without that",
-      GIVE_RIGHTS,
+      giveRights(voters),
     );
   } else if (wishes.auth === undefined && static_ === "" && !mayLogin) {
     const anybody = running.every((h) => h.zk.superUser === "anybody");
@@ -70,7 +107,7 @@ export function notesOf(hosts: readonly Host[], name: string | undefined, wishes
       ? "a super user may, but Quorate cannot read its password"
       : "nobody may, because no server has a super user (superDigest)";
     const first = !anybody && !superUser
-      ? "give each server one in its unit, and restart them one by one; then "
+      ? `${withRestarts("give each server one in its unit", voters)}. Then `
       : "";
     note(
       `Quorate cannot add or remove members before it has the credentials for that: ${how}`,
@@ -79,7 +116,7 @@ export function notesOf(hosts: readonly Host[], name: string | undefined, wishes
         "--option auth=/PATH. The first apply works without it",
     );
   }
-  const voting = those((zk) => zk.settings["db.autocreate"]?.toLowerCase() !== "false");
+  const voting = those((zk) => zk.property("db.autocreate")?.toLowerCase() !== "false");
   if (voting !== "") {
     note(
       `db.autocreate=false is not set on ${voting}. If such a server loses its disk, and anybody but Quorate starts it, it ` +
@@ -107,8 +144,7 @@ export function notesOf(hosts: readonly Host[], name: string | undefined, wishes
     );
   }
   const makes = those((zk) =>
-    ownLogDir(zk) !== undefined && zk.settings["datadir.autocreate"]?.toLowerCase() !== "false" &&
-    !zk.flags.includes("-Dzookeeper.datadir.autocreate=false")
+    ownLogDir(zk) !== undefined && zk.property("datadir.autocreate")?.toLowerCase() !== "false"
   );
   if (makes !== "") {
     note(
@@ -117,14 +153,16 @@ export function notesOf(hosts: readonly Host[], name: string | undefined, wishes
       "nothing; to prevent that, too, set it in zoo.cfg before the next restart",
     );
   }
-  const whole = those((zk) => keepsItsList(zk) && !zk.flags.includes(FORCE_SNAPSHOTS));
+  const whole = those((zk) => keepsItsList(zk) && !isTrue(zk.property("forceSnapshotSync")));
   if (whole !== "") {
     note(
       `Java runs without ${FORCE_SNAPSHOTS} on ${whole}. Without this flag, a leader that joined as an observer may send a ` +
         "joining or wiped server only the latest changes, not the data before them (seen in 3.8.0). Quorate lets every server " +
         "join as an observer",
-      "before you change members, add that flag in the unit of each server (JVMFLAGS of zkServer.sh, or JDK_JAVA_OPTIONS), " +
-        "and restart them one by one",
+      restarting(
+        "before you change members, add that flag in the unit (JVMFLAGS of zkServer.sh, or JDK_JAVA_OPTIONS)",
+        whole,
+      ),
     );
   }
   if (those((zk) => zk.settings.tickTime === undefined) !== "") {

@@ -65,9 +65,9 @@ zk_log_end() (
 	cd -- "$logs/version-2" 2>/dev/null || exit 1
 	for file in $(zk_newest log); do
 		# shellcheck disable=SC2046
-		set -- $(zk_log_last "$file")
+		set -- $(zk_log_scan "$file")
 		[ $# = 2 ] || continue
-		[ "$(($1 << 32 | $2))" -le "$last" ] || last=$(($1 << 32 | $2))
+		[ "$((0x$2))" -le "$last" ] || last=$((0x$2))
 		break
 	done
 	[ "$last" -ge 0 ] || exit 1
@@ -94,36 +94,6 @@ zk_number() {
 	case $zk_digits in '' | *[!0-9]*) echo 0 ;; *) echo "$zk_digits" ;; esac
 }
 
-# FILE: the upper and the lower half of the last zxid in a log, or nothing.
-#
-# A log is a header of 16 bytes, then one record after the other: a checksum (8 bytes), the length of the transaction (4),
-# the transaction, and a `B`. A transaction begins with a session (8) and a counter (4); its zxid follows. Behind the last
-# record there are zeros, as the file grows ahead; what a crash left torn has no `B`: ZooKeeper ends before it, too.
-zk_log_last() {
-	od -An -v -tu1 -w32 -- "$1" | awk '
-	function begin(from) { record = from; at = from + 8; size = high = low = 0 }
-	function take(byte,  past) {
-		past = at - record
-		if (past < 12) {
-			size = size * 256 + byte
-			if (past == 11 && size < 20) exit
-			at += past < 11 ? 1 : 13
-		} else if (past == 12 + size) {
-			if (byte != 66) exit
-			upper = high; lower = low; found = 1
-			begin(at + 1)
-		} else {
-			if (past < 28) high = high * 256 + byte
-			else low = low * 256 + byte
-			at += past < 31 ? 1 : size - 19
-		}
-	}
-	BEGIN { begin(16) }
-	# In mawk %d ends at 32 bits.
-	END { if (found) printf "%.0f %.0f\n", upper, lower }
-	{ while (at < 32 * NR) { if (at - 32 * (NR - 1) >= NF) exit; take($(at - 32 * (NR - 1) + 1)) } }'
-}
-
 # HOST PORT: something takes a connection there; whatever it says, it may be a server. 1: nothing does.
 zk_answers() {
 	timeout -k 1 3 bash -c 'exec 3<>"/dev/tcp/$1/$2"' - "$1" "$2"
@@ -144,7 +114,7 @@ zk_ready_disk() (
 		[ ! -e "$file" ] || why=$(cp -a --reflink=auto -- "$file" "$quorate_next/replay/version-2/" 2>&1) ||
 			{ quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; exit; }
 	done
-	zk_ready "$@"
+	zk_cut_at_gap "$quorate_next/replay" && zk_ready "$@"
 )
 
 # FILE, then the same words: the same from a snapshot.
@@ -186,7 +156,7 @@ zk_ready() {
 	zk_replay "$@" || { zk_replay_stop "$unit"; return 1; }
 	zk_replay_stop "$unit" || return
 	printf '%s\n' "$zk_id" >"$quorate_next/myid" && printf '%s\n' "$token" >"$quorate_next/quorate-ensemble" &&
-		printf '%s\n' "$zk_list" "server.$zk_id=$spec" "$@" >"$quorate_next/quorate-begin" &&
+		printf '%s\n' "$zk_list" "$(zk_with_wildcard "$zk_id" "$(zk_wildcard_of "$config")" "server.$zk_id=$spec")" "$@" >"$quorate_next/quorate-begin" &&
 		mv -- "$replay/version-2" "$quorate_next/" && rm -rf --one-file-system -- "$replay" &&
 		chown -R --reference="$dir" -- "$quorate_next" && sync -f "$quorate_next"
 }
@@ -274,7 +244,7 @@ zk_begin() (
 		set -f
 		# shellcheck disable=SC2046
 		mkdir -p -- "${config%/*}" && quorate_set_keys "$config" $(tail -n +3 -- "$begin") && unset IFS &&
-			zk_servers "$config" "$server" && rm -f -- "$begin" && quorate_sync "${begin%/*}"
+			zk_servers "$config" "$server" "$(zk_number "${begin%/*}/myid")" && rm -f -- "$begin" && quorate_sync "${begin%/*}"
 		exit
 	fi
 	zk_owned "$1" "${config%/*}" || exit

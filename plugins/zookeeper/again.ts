@@ -8,10 +8,11 @@
  */
 import { type Command, type HostNode, type KeptSnapshot, makeReady, putSnapshot, sh } from "quorate";
 import { withConf, WORDS } from "./by_hand.ts";
-import { firstSettings, ownSettings } from "./drift.ts";
+import { firstSettings, ownSettings, wordsByFlag } from "./drift.ts";
 import { isStatic, serverSpec } from "./options.ts";
 import { type Scene, superWord } from "./pieces.ts";
-import { CONFIG } from "./read.ts";
+import { UNUSABLE } from "./own_line.ts";
+import { CONFIG, LISTED } from "./read.ts";
 import { idsIn, RUNNING, WRITTEN } from "./servers.ts";
 import { keepingExpiring, placeSettings, settingWords } from "./settings.ts";
 
@@ -34,7 +35,9 @@ const readyWords = (
  */
 function settingsOn(n: HostNode, { options, seen }: Scene): Readonly<Record<string, string>> {
   const o = keepingExpiring(options, seen);
-  const words = isStatic(o) ? { [WORDS]: withConf([seen.nodes[n.name]?.settings?.[WORDS]]) } : {};
+  const words = isStatic(o)
+    ? { [WORDS]: withConf([seen.nodes[n.name]?.settings?.[WORDS] ?? wordsByFlag(o) ?? "hash"]) }
+    : {};
   return { ...words, ...ownSettings(o) };
 }
 
@@ -53,7 +56,7 @@ export function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnap
   const o = s.options;
   const file = `/var/lib/quorate/${s.service}/restore.tgz`;
   // A host that never was a member has no zoo.cfg yet; that of one that was stays as it is.
-  const { [CONFIG]: _none, ...there } = s.seen.nodes[n.name]?.settings ?? {};
+  const { [CONFIG]: _none, [UNUSABLE]: _unusable, ...there } = s.seen.nodes[n.name]?.settings ?? {};
   const fresh = Object.keys(there).length === 0;
   const words = readyWords(n, token, s, fresh ? firstSettings(keepingExpiring(o, s.seen)) : settingsOn(n, s));
   return [
@@ -73,6 +76,7 @@ function highestKnown({ seen }: Scene): number {
       i === undefined || typeof i === "string" ? [] : [i.memberId]
     ),
     ...[RUNNING, WRITTEN].flatMap((list) => idsIn(f.settings?.[list] ?? "")),
+    f.settings?.[LISTED] ?? "",
   ]);
   return Math.max(
     0,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { type Voters, withRestarts } from "./restart_advice.ts";
 
 /** The key of zoo.cfg that says which four-letter words are let through; `srvr` alone where it is not there. */
 export const WORDS = "4lw.commands.whitelist";
@@ -21,6 +22,8 @@ export const inShell = (command: string): string =>
   `(without that option: /var/lib/quorate/SERVICE/super), then ${command}`;
 
 /** The user who logs in with SASL may not change the members. */
-export const GIVE_RIGHTS =
-  "set superUser to the name of that user in zoo.cfg of every server and restart them one by one; or put `digest " +
-  "super:PASSWORD`, of a super user (superDigest), into a file on each host, and name it: options.auth";
+export const giveRights = (voters: Voters): string =>
+  `${
+    withRestarts("set superUser to the name of that user in zoo.cfg", voters)
+  }. Or put \`digest super:PASSWORD\`, of a ` +
+  "super user (superDigest), into a file on each host, and name it: options.auth";

@@ -28,6 +28,30 @@ zk_patience() {
 	zk_met="${zk_met-} $1:$2 " zk_seconds=$(($3 + 3))
 }
 
+# HOST PORT SECONDS: standard input goes to the server there, and what it says comes back.
+zk_reach() {
+	if zk_by_tls; then
+		zk_reach_tls "$@"
+	else
+		timeout -k 1 "$3" bash -c 'exec 3<>"/dev/tcp/$1/$2" 4<&0 || exit
+			cat <&4 >&3 2>/dev/null &
+			cat <&3
+			code=$?
+			kill $! 2>/dev/null
+			exit $code' - "$1" "$2"
+	fi
+}
+
+# BYTES: prints them as printf does: once, or zk_rounds times with zk_pause seconds in between.
+zk_send() {
+	zk_sent=0
+	while [ "$zk_sent" -lt "${zk_rounds:-1}" ]; do
+		printf "$1"
+		zk_sent=$((zk_sent + 1))
+		[ -z "${zk_pause-}" ] || sleep "$zk_pause"
+	done
+}
+
 # HOST PORT SECONDS: standard input goes to the server there, with the key and the CA of this node's own server, and what it says
 # comes back. After a session it hangs up in a way that openssl takes for an error.
 zk_reach_tls() {
@@ -41,6 +65,11 @@ zk_reach_tls() {
 	case $zk_code/$zk_why in 0/* | 1/*'unexpected eof'*) return 0 ;; esac
 	printf '%s\n' "$zk_why" >&2
 	return "$zk_code"
+}
+
+# KEY FILE: what a file says of this key; the last time counts.
+zk_key() {
+	sed -nE "s/^[[:space:]]*$1([[:space:]]*[=:]|[[:space:]])[[:space:]]*([^[:space:]]*).*/\2/p" "$2" | sed -n '$p'
 }
 
 # keyStore or trustStore: the file of ZooKeeper's that openssl reads, too.
@@ -61,11 +90,16 @@ zk_session() {
 	zk_converse zk_talk "$@"
 }
 
-# TALK HOST PORT: the same by this function. Each packet has its length before it; of 4 s is the session, 4 is getData, -11 ends it.
+# TALK HOST PORT: the same by this function. Each packet has its length before it; 4 is getData.
 zk_converse() {
-	"$1" "$2" "$3" 3 '\0\0\0\055\0\0\0\0\0\0\0\0\0\0\0\0\0\0\017\240\0\0\0\0\0\0\0\0\0\0\0\020\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0' \
-		'\0\0\0\025\0\0\0\001\0\0\0\004\0\0\0\010/quorate\0\0\0\0\036\0\0\0\002\0\0\0\004\0\0\0\021/zookeeper/config\0' \
-		'\0\0\0\010\0\0\0\003\377\377\377\365'
+	zk_packets
+	"$1" "$2" "$3" 3 "$zk_hello" '\0\0\0\025\0\0\0\001\0\0\0\004\0\0\0\010/quorate\0\0\0\0\036\0\0\0\002\0\0\0\004\0\0\0\021/zookeeper/config\0' "$zk_close"
+}
+
+# Sets zk_hello to the packet that opens a session of 4 s, and zk_close to the one that closes it.
+zk_packets() {
+	zk_hello='\0\0\0\055\0\0\0\0\0\0\0\0\0\0\0\0\0\0\017\240\0\0\0\0\0\0\0\0\0\0\0\020\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0'
+	zk_close='\0\0\0\010\0\0\0\003\377\377\377\365'
 }
 
 # HEX: the bytes that these digits are.
@@ -103,8 +137,8 @@ zk_used() {
 }
 
 # DIR: the ensemble and the id of the data that lies there, by what Quorate wrote beside it. 1: there is no data. 2: it
-# cannot be told. 3: no name of an ensemble is written beside it. What a server without data leaves is none: myid, the name
-# of the ensemble that it is to be of, and the epochs that it has heard of.
+# cannot be read. 3: only the latch still names its owner. 4: no name of an ensemble is written beside it. What a server
+# without data leaves is none: myid, the name of the ensemble that it is to be of, and the epochs that it has heard of.
 zk_disk_id() {
 	zk_scan "$1" || return
 	if [ -n "${quorate_log_dir-}" ] && [ -z "$zk_log" ]; then
@@ -147,7 +181,7 @@ zk_split_id() {
 
 # DIR: sets zk_data where a server has left data there, and zk_log where logs are among it. 2: it cannot be told.
 zk_scan() {
-	zk_data='' zk_log=''
+	zk_data='' zk_log='' zk_foreign=''
 	[ -e "$1" ] || return 0
 	[ -d "$1" ] && ls -A -- "$1" >/dev/null || { echo "$1 is no directory that can be read" >&2; return 2; }
 	for entry in "$1"/* "$1"/.[!.]* "$1"/version-2/*; do
@@ -156,12 +190,17 @@ zk_scan() {
 		version-2/acceptedEpoch* | version-2/currentEpoch*) ;;
 		version-2/log.*) zk_data=yes zk_log=yes ;;
 		version-2/*) zk_data=yes ;;
-		lost+found | .quorate-* | version-2 | initialize | myid | myid.quorate-* | quorate-ensemble | quorate-ensemble.quorate-* | quorate-log | quorate-first | quorate-begin | zookeeper_server.pid) ;;
+		lost+found | .quorate-* | version-2 | initialize | myid | quorate-ensemble | quorate-ensemble.quorate-* | quorate-log | quorate-first | quorate-begin) ;;
 		# Files that Java leaves after a crash; they are not data.
 		java_pid*.hprof | java_pid*.hprof.* | hs_err_pid*.log | replay_pid*.log | core | core.[0-9]*) ;;
-		*) echo "$1 holds what is not ZooKeeper's: ${entry##*/}" >&2; return 2 ;;
+		# Start scripts and deployment tools leave these: placeholders, backups of myid, process ids, logs and lists of servers.
+		.keep* | .gitkeep | .placeholder | .initialized | myid[.~]* | *.pid | zookeeper*.out* | zookeeper*.log* | gc.log* | *.dynamic | *.dynamic.*) ;;
+		# The data directory is often the home of the service's user. File systems show their snapshots in it.
+		.bash* | .profile | .ansible* | .cache | .java | .oracle_jre_usage | .snapshot | .zfs) ;;
+		*) zk_foreign="${zk_foreign:+$zk_foreign, }${entry##*/}" ;;
 		esac
 	done
+	[ -z "$zk_foreign" ] || { printf '%s holds what is not ZooKeeper'\''s: %.300s; move that out of the directory\n' "$1" "$zk_foreign" >&2; return 2; }
 }
 
 # DIR: what is written beside the data there.
@@ -169,9 +208,27 @@ zk_written_id() {
 	zk_ensemble='' zk_myid=''
 	[ ! -e "$1/quorate-ensemble" ] || read -r zk_ensemble <"$1/quorate-ensemble"
 	[ ! -e "$1/myid" ] || read -r zk_myid <"$1/myid"
-	case $zk_ensemble in '' | *[!0-9A-Za-z]*) echo "of which ensemble the data in $1 is, is not written beside it: start it, and the server says so itself" >&2; return 3 ;; esac
-	case $zk_myid in '' | *[!0-9]*) echo "there is data in $1, and no myid" >&2; return 2 ;; esac
+	case $zk_myid in *[!0-9]*) zk_myid='' ;; esac
+	case $zk_ensemble in *[!0-9A-Za-z]*) zk_ensemble='' ;; esac
+	if [ -z "$zk_ensemble" ]; then
+		echo "the file quorate-ensemble in $1 is missing or damaged, so the ensemble of the data is unknown: start the server, and it reports that itself" >&2
+		zk_is_latched "$1" || return 4
+		return 3
+	elif [ -z "$zk_myid" ]; then
+		echo "there is data in $1, and no myid" >&2
+		zk_is_latched "$1" || return 2
+		return 3
+	fi
 	echo "$zk_ensemble $zk_myid"
+}
+
+# DIR: a latch names this directory, and contradicts neither zk_ensemble nor zk_myid.
+zk_is_latched() {
+	for zk_latch in /var/lib/quorate/*/latch; do
+		grep -qsxF -- "dataPath=$(readlink -m -- "$1")" "$zk_latch" &&
+			grep -qsx -- "clusterId=${zk_ensemble:-.*}" "$zk_latch" && grep -qsx -- "memberId=${zk_myid:-.*}" "$zk_latch" && return
+	done
+	return 1
 }
 
 # CLASSPATH: ZooKeeper's jar, as Java finds it there.
@@ -198,6 +255,11 @@ zk_installed() (
 	exit 1
 )
 
+# USER DIR: the user owns the directory, or may write to it as a member of its group. Root must own it, because it may be /etc.
+zk_may_write() {
+	[ "$(stat -L -c %U -- "$2")" = "$1" ] || { [ "$1" != root ] && runuser -u "$1" -- test -w "$2" 2>/dev/null; }
+}
+
 # PID: names a process. Another one that gets the same id later has another name.
 zk_process() (
 	read -r stat <"/proc/$1/stat" || exit
@@ -215,6 +277,16 @@ zk_look() {
 	ask config 0 sed -E "${zk_hide:-}" -- "$3"
 	ask myid 0 cat -- "$dir/myid"
 	ask disk 0 zk_disk_id "$dir"
+	ask list 0 zk_list_of "$3"
+	zk_myid='' zk_reader=$1
+	read -r zk_myid <myid.out
+	if zk_find_wildcard "${zk_myid:-none}" <list.out; then
+		# Only other hosts need to know its address.
+		zk_reader=localhost
+		[ "$7" != dynamic ] || { ask resolved 2 getent ahosts "$1"; ask addresses 0 zk_host_addresses; }
+	elif [ -z "$pid" ] && [ "$7" = dynamic ]; then
+		ask loopback 0 zk_is_loopback_name "$1"
+	fi
 	ask jar 0 zk_installed "$6"
 	ask restart 0 test -e "/var/lib/quorate/$service/restart"
 	if [ -e "/var/lib/quorate/$service/former" ]; then
@@ -223,15 +295,40 @@ zk_look() {
 	fi
 	[ ! -e "/var/lib/quorate/$service/failed" ] || ask failed 0 cat "/var/lib/quorate/$service/failed"
 	# Who listens there while nothing of this service runs would be in its way, and may be what it once was (S1).
-	[ -n "$pid" ] || { ask taken 0 quorate_listening "$2" "$4" "$5"; return; }
-	ask super 0 test -r "${8:-/var/lib/quorate/$service/super}"
-	ask used 0 zk_used "$pid"
+	if [ -z "$pid" ]; then
+		ask taken 0 quorate_listening "$2" "$4" "$5"
+		zk_check_failure "$unit" "$dir" "$6"
+	else
+		ask super 0 test -r "${8:-/var/lib/quorate/$service/super}"
+		ask used 0 zk_used "$pid"
+		zk_check_server "$zk_reader" "$2" "$4" "$7" && return
+	fi
+	# The host may have lost the address in the server's own line.
+	[ ! -s list.out ] || ask addresses 0 zk_host_addresses
+}
+
+# HOST PORT QUORUMPORT MEMBERSHIP: asks a running server. 1: it does not serve.
+zk_check_server() {
 	ask port 0 quorate_listening "$2"
 	read -r code <port.code
-	[ "$code" = 0 ] || return
+	[ "$code" = 0 ] || return 1
 	ask srvr 0 zk_word "$1" "$2" srvr
-	grep -q '^Mode: ' srvr.out || return
+	grep -q '^Mode: ' srvr.out || return 1
 	ask read 0 zk_read "$1" "$2"
-	ask follows 0 zk_follows "$4"
-	[ "$7" = dynamic ] || ask conf 0 zk_word "$1" "$2" conf
+	ask follows 0 zk_follows "$3"
+	if [ "$4" != dynamic ]; then
+		ask conf 0 zk_word "$1" "$2" conf
+	elif [ -e resolved.code ]; then
+		zk_ask_others "$2"
+	fi
+	return 0
 }
+
+# PORT: reads the lists of the other voters, because only they know the address of a server with a wildcard in its own line.
+zk_ask_others() (
+	zk_port=$1
+	while read -r line; do
+		zk_is_wildcard "$line" || ! zk_server "$line" || ask "other.$zk_id" 0 zk_read "$zk_host" "$zk_client" &
+	done <list.out
+	wait
+)

@@ -13,6 +13,7 @@ import {
   serverSpec,
   type ZooKeeperOptions,
 } from "./options.ts";
+import { withoutWildcards } from "./own_line.ts";
 import { HIGHEST, VERSION } from "./read.ts";
 import { addressIn, formerLeader, idsIn, ledBy, runningLists, vacated } from "./servers.ts";
 import { lastId } from "./settings.ts";
@@ -40,6 +41,10 @@ export function derive(
         ...seen.members.map((m) => serverLine(m, o)),
         ...(weighedAs(seen) ?? []),
       ].join(" ");
+    case "addressed":
+      return seen.members.some((m) => m.peerUrls.length === 0)
+        ? undefined
+        : withoutWildcards(seen, nodes).map((m) => serverLine(m, o)).join(" ");
     default:
       return ofList(key, seen, o, nodes);
   }
@@ -176,6 +181,9 @@ export function lateShell(
       return `${session} | zk_lines | sed -n 's/^version=//p'`;
     case "ensemble":
       return `${session} | zk_lines | grep -E '^(server|group|weight)' | tr '\\n' ' '`;
+    case "addressed":
+      // No server reports this list.
+      return `echo ${quote(derive(late.key, seen, o, nodes) ?? "")}`;
     case "clusterId":
       return `${name} | cut -d ' ' -f 1`;
     case "nextId":

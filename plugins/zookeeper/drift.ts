@@ -4,6 +4,8 @@
  * @module
  */
 import type { Drift, HostNode, Member, NodeFacts, Observation } from "quorate";
+import { withConf, WORDS } from "./by_hand.ts";
+import { flagValue } from "./flags.ts";
 import { isStatic, peerAddress, type ZooKeeperOptions } from "./options.ts";
 import { atThisMoment } from "./quorum_tls.ts";
 import { listText, RESTART, RUNNING, SERVERS, WRITTEN } from "./servers.ts";
@@ -31,13 +33,17 @@ export const ownSettings = (o: ZooKeeperOptions): Readonly<Record<string, string
 /** The values of ZooKeeper's own sample. */
 export const SAMPLE: Readonly<Record<string, string>> = { tickTime: "2000", initLimit: "10", syncLimit: "5" };
 
+/** The four-letter words that `options.jvm` allows. */
+export const wordsByFlag = ({ jvm }: ZooKeeperOptions): string | undefined =>
+  flagValue(jvm.split(" "), WORDS);
+
 /** What it has where zoo.cfg says nothing else: a member that has lost its data keeps what a person wrote there. */
 export const defaultSettings = (o: ZooKeeperOptions): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries({
       ...SAMPLE,
-      // `conf` tells the list that a server works with.
-      ...(isStatic(o) ? { "4lw.commands.whitelist": "srvr,conf" } : {}),
+      // `conf` reports the list that a server works with, and `hash` its digests. The key overrides a flag of Java.
+      ...(isStatic(o) ? { [WORDS]: withConf([wordsByFlag(o) ?? "srvr,conf,hash"]) } : {}),
     }).filter(([key]) => o.settings[key] === undefined),
   );
 

@@ -13,13 +13,15 @@ import {
   type Refusal,
   voters,
 } from "quorate";
-import { GIVE_RIGHTS, inShell } from "./by_hand.ts";
+import { giveRights, inShell } from "./by_hand.ts";
 import { derive } from "./derive.ts";
 import { bySasl, cutOff, unseenVoter } from "./quorum_tls.ts";
 import { staticForbids } from "./list_forbids.ts";
 import { isStatic, type ZooKeeperOptions } from "./options.ts";
+import { ownAddressForbids, wildcardIn } from "./own_line.ts";
 import { isTrue } from "./record.ts";
 import { CONFIG, HIGHEST, LOCAL, LOGIN, sessionsAreLocal, SUPER, UNNAMED } from "./read.ts";
+import { votersIn, withRestarts } from "./restart_advice.ts";
 import { weighedForbids } from "./weights.ts";
 
 /** What zoo.cfg takes as it is. */
@@ -47,7 +49,7 @@ export function zookeeperForbids(
     return {
       rule: "S22",
       evidence: `${local.node} has localSessionsEnabled: ${LOCAL.evidence}`,
-      unblock: LOCAL.unblock,
+      unblock: withRestarts(LOCAL.change, votersIn(seen)),
       reason: { kind: "unsupported", what: "localSessions", node: local.node },
     };
   }
@@ -59,7 +61,7 @@ export function zookeeperForbids(
     ? switchedAtOnce(change, seen)
     : undefined;
   if (talks !== undefined) return talks;
-  const weighed = weighedForbids(change, seen);
+  const weighed = weighedForbids(change, seen) ?? ownAddressForbids(o, nodes, change, seen);
   if (weighed !== undefined) return weighed;
   if (change.case === "repairConfig" && change.peerUrl !== undefined) {
     const { id, peerUrls } = change.member;
@@ -95,9 +97,14 @@ export function zookeeperForbids(
     rule: "S22",
     evidence:
       `${fixed.node} runs without reconfigEnabled=true, so the members of this ensemble cannot be changed while it runs`,
-    unblock:
-      "set membership: static, and Quorate changes the list in each zoo.cfg; or set reconfigEnabled=true and " +
-      "standaloneEnabled=false in zoo.cfg of every server, and restart them one by one",
+    unblock: `set membership: static, and Quorate changes the list in each zoo.cfg${
+      wildcardIn(seen) !== undefined
+        ? ""
+        : `. Or ${
+          withRestarts("set reconfigEnabled=true and standaloneEnabled=false in zoo.cfg", votersIn(seen))
+        }`
+    }`,
+    remedies: [{ do: "set", key: "options.membership", value: "static" }],
     reason: { kind: "unsupported", what: "reconfigDisabled", node: fixed.node },
   };
 }
@@ -152,6 +159,9 @@ function switchedAtOnce(
       'set both under options.settings, sslQuorum: "true" and portUnification: "false" (or "false" and "false", ' +
       "without TLS): Quorate then switches all servers over in rounds",
     reason: { kind: "unsupported", what: "tlsAtOnce", node: node.name },
+    ...(settings.sslQuorum !== undefined && settings.portUnification === undefined
+      ? { remedies: [{ do: "set", key: "options.settings.portUnification", value: "false" }] }
+      : {}),
   };
 }
 
@@ -188,7 +198,7 @@ function nobodyMay(o: ZooKeeperOptions, change: Change, seen: Observation): Refu
       evidence: `the user that Quorate logs in as on ${
         through.join(", ")
       } (${o.clientSasl}) may not change the members`,
-      unblock: GIVE_RIGHTS,
+      unblock: giveRights(votersIn(seen)),
       reason,
     };
   }
@@ -226,6 +236,9 @@ function beforeItsName(change: Change, seen: Observation): Refusal | undefined {
       ? "set members: to the servers that it has now, and apply; then change the list"
       : "start ZooKeeper there, or remove that server from the ensemble by hand; then apply",
     reason: { kind: "unsupported", what: "unnamed", nodes: away.map((m) => m.node ?? m.name) },
+    ...(away.length === 0
+      ? { remedies: [{ do: "set", key: "members", value: voters(seen).flatMap((m) => m.node ?? []) }] }
+      : {}),
   };
 }
 

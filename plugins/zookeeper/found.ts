@@ -15,8 +15,11 @@ import {
   stopOn,
   type Wishes,
 } from "quorate";
+import { hostIn, isWildcard } from "./address.ts";
 import { WORDS } from "./by_hand.ts";
-import { isTrue, readProperties } from "./record.ts";
+import { flagValue } from "./flags.ts";
+import { hasWildcard, hostOf } from "./own_line.ts";
+import { isTrue, readProperties, readServers } from "./record.ts";
 import { readSession, type Session } from "./session.ts";
 import { zookeeperOptions } from "./spec.ts";
 
@@ -46,6 +49,12 @@ export interface Found {
   readonly ids: readonly number[];
   /** How a super user gets in: by a password whose digest it was told, as anybody, or not at all. */
   readonly superUser: "digest" | "anybody" | "none";
+  /** A setting that ZooKeeper reads as a system property, from zoo.cfg or from a flag of Java. */
+  readonly property: (key: string) => string | undefined;
+  /** Files in the directories of its data that are not ZooKeeper's. */
+  readonly foreign: readonly string[];
+  /** Its user cannot write to the folder of zoo.cfg. */
+  readonly readOnlyFolder: boolean;
   /** `4lw.commands.whitelist` and `snapshot.compression.method`, of zoo.cfg or of Java's flags. */
   readonly words: string | undefined;
   readonly compression: string | undefined;
@@ -70,6 +79,16 @@ export const onlyByTls = ({ settings: s, list, myid }: Found): boolean =>
 export const ownLine = ({ list, myid }: Pick<Found, "list" | "myid">): string | undefined =>
   list.find((line) => line.startsWith(`server.${Number(myid)}=`))?.replace(/^[^=]*=/, "");
 
+/** Its own line has `0.0.0.0` or `[::]` instead of its address. */
+export const hasOwnWildcard = (zk: Found): boolean => isWildcard(hostIn(ownLine(zk) ?? ""));
+
+/** Where its files say that the voters are, by id. A wildcard is no address. */
+export const addressesIn = ({ list }: Pick<Found, "list">): ReadonlyMap<string, string | undefined> =>
+  new Map(
+    (readServers(list.map((line) => line.replace(/\s+/g, "")), 1, () => false) ?? [])
+      .filter((m) => m.role === "voter").map((m) => [m.id, hasWildcard(m) ? undefined : hostOf(m)]),
+  );
+
 /** The directory of its log, where that is not the data directory. */
 export function ownLogDir({ settings: s }: Found): string | undefined {
   const logs = s.dataLogDir && trimmed(s.dataLogDir);
@@ -83,7 +102,7 @@ const isUnit = new RegExp(zookeeperOptions.unit.pattern);
 const isUser = new RegExp(zookeeperOptions.user.pattern);
 const isClassPath = new RegExp(zookeeperOptions.classPath.pattern);
 /** As `options.jvm` takes one; what is masked is none. */
-const isFlag = /^-[A-Za-z0-9_./:=+,-]+$/;
+const isFlag = /^-(?!.*\*{3})[A-Za-z0-9_./:=+,*-]+$/;
 const MAIN = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 
 /** What runs on a host, or why it cannot be taken over. */
@@ -119,20 +138,25 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
   const at = said.indexOf("--");
   const variables = said.slice(0, Math.max(0, at));
   const args = said.slice(at + 1);
+  const flagsIn = (name: string) => variable(name, variables)?.split(" ") ?? [];
+  // In the order in which Java applies them.
   const flags = [
-    ...(variable("JDK_JAVA_OPTIONS", variables)?.split(" ") ?? []),
+    ...flagsIn("JAVA_TOOL_OPTIONS"),
+    ...flagsIn("JDK_JAVA_OPTIONS"),
     ...args.slice(1, Math.max(1, args.indexOf(MAIN))),
+    ...flagsIn("_JAVA_OPTIONS"),
   ];
   const cwd = linesOf(of("cwd"))[0] ?? "";
-  const classPath = (flagValue(args) ?? variable("CLASSPATH", variables))?.split(":").filter((e) => e !== "")
+  const classPath = (classPathIn(flags) ?? variable("CLASSPATH", variables))?.split(":").filter((e) =>
+    e !== ""
+  )
     .map((entry) => entry.startsWith("/") ? entry : `${cwd}/${entry}`).join(":");
   const binary = linesOf(of("binary"))[0]?.replace(/ \(deleted\)$/, "");
   const property = (name: string) => variable(name, linesOf(of("unit")));
   const user = property("User") || "root";
   const [list = "", former = ""] = (of("lists") ?? "").split(/^--$/m);
   const settings = readProperties(linesOf(written).join("\n"));
-  const told = (key: string) =>
-    settings[key] ?? flags.find((f) => f.startsWith(`-Dzookeeper.${key}=`))?.split("=")[1];
+  const told = (key: string) => settings[key] ?? flagValue(flags, key);
   return {
     unit,
     user: isUser.test(user) ? user : undefined,
@@ -153,6 +177,9 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
       : told("DigestAuthenticationProvider.superDigest") === undefined
       ? "none"
       : "digest",
+    property: told,
+    foreign: [of("foreign"), of("foreign-logs")].flatMap((names) => linesOf(names).slice(0, 1)),
+    readOnlyFolder: asks[`folder.${pid}`]?.code === 1,
     words: told(WORDS),
     compression: told("snapshot.compression.method"),
     session: readSession(of("session") ?? ""),
@@ -180,8 +207,8 @@ function jaasOf([path, ...sections]: readonly string[]): Found["jaas"] {
 const pathIn = (out: string | undefined): string | undefined => linesOf(out).slice(0, 1).map(trimmed)[0];
 const isClassPathFlag = (arg: string | undefined): boolean =>
   /^(-cp|-classpath|--class-path)$/.test(arg ?? "");
-const flagValue = (args: readonly string[]): string | undefined =>
-  args[args.findIndex(isClassPathFlag) + 1 || -1];
+const classPathIn = (args: readonly string[]): string | undefined =>
+  args[args.findLastIndex(isClassPathFlag) + 1 || -1];
 const variable = (name: string, lines: readonly string[]): string | undefined =>
   lines.find((l) => l.startsWith(`${name}=`))?.slice(name.length + 1);
 const lastLine = (text: string | undefined): string => linesOf(text).at(-1)?.slice(0, 300) ?? "no answer";

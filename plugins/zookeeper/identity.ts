@@ -74,7 +74,7 @@ export function writtenDisk(asks: Asks): Sight["disk"] {
 
 /** There is data, and Quorate has written no name beside it, as in an ensemble that others built. */
 const isUnnamed = (asks: Asks, written: Sight["disk"]): boolean =>
-  written === "unknown" && asks.disk?.code === 3;
+  written === "unknown" && (asks.disk?.code === 3 || asks.disk?.code === 4);
 
 /** Where no name is beside the data, the running server says of which ensemble it is, and myid who it is. */
 export const readDisk = (

@@ -1,15 +1,17 @@
 # Shell functions for ensembles whose list of servers stands in each server's zoo.cfg; see shell.ts. A list is given as
 # words `server.N=ADDRESS:QUORUMPORT:ELECTIONPORT:ROLE;CLIENTADDRESS`, SERVERS being all of them with blanks between.
 
-# CONFIG SERVERS: these are the servers in zoo.cfg from the next start on. A line of the operator's that says the same stays
-# as it is; all other lines stay.
-zk_servers() {
-	zk_file=$1
+# CONFIG SERVERS [MYID]: these are the servers in zoo.cfg from the next start on. A line of the operator's that says the same stays
+# as it is; all other lines stay. Without MYID, the server's id is read from the data directory that zoo.cfg names.
+zk_servers() (
+	set -f
+	file=$1 myid=${3-}
 	set -- $2
-	[ $# -gt 0 ] || { quorate_fail "no list of servers was given"; return 1; }
-	[ -e "$zk_file" ] || : | quorate_replace "$zk_file" 644 || return
-	zk_lines_for "$zk_file" "$@" | quorate_write "$zk_file" 644
-}
+	[ $# -gt 0 ] || { quorate_fail "no list of servers was given"; exit; }
+	[ -e "$file" ] || : | quorate_replace "$file" 644 || exit
+	[ -n "$myid" ] || myid=$(zk_number "$(zk_key dataDir "$file")/myid")
+	zk_lines_for "$file" $(zk_own_list "$file" "$myid" "$@") | { set +f; quorate_write "$file" 644; }
+)
 
 # CONFIG LINE…: the text of the file, with these servers.
 zk_lines_for() (
@@ -58,7 +60,7 @@ zk_weigh() (
 zk_configure_static() (
 	dir=$3 config=$4 myid=$5 ensemble=$6 servers=$7
 	shift 7
-	mkdir -p -- "${config%/*}" && zk_servers "$config" "$servers" && quorate_set_keys "$config" "$@" &&
+	mkdir -p -- "${config%/*}" && zk_servers "$config" "$servers" "$myid" && quorate_set_keys "$config" "$@" &&
 		zk_is "$dir" "$myid" "$ensemble"
 )
 
@@ -90,7 +92,7 @@ zk_listed() {
 	zk_entry=$(printf '%s\n' "$zk_told" | grep -oE -m 1 "$1 [0-9]+( server[.][^ ]+)*") || return
 	printf '%s\n' "$zk_entry" | tr ' ' '\n'
 	case $zk_entry in *server.*) return ;; esac
-	printf '%s\n' "$zk_told" | grep -oE 'server\.[0-9]+=[^ ]+'
+	printf '%s\n' "$zk_told" | grep -oE 'server\.[0-9]+=[^ ]+' | zk_addressed "$2"
 }
 
 # SPEC [ID]: the same on standard input, with one more server: of the next id, or of this one.
@@ -132,6 +134,8 @@ zk_name_static() {
 	for zk_line in $zk_formed; do
 		zk_id=${zk_line#server.}
 		[ "${zk_id%%=*}" -le "$zk_highest" ] || zk_highest=${zk_id%%=*}
+		# The record needs the address that the other servers use.
+		! zk_is_wildcard "$zk_line" || zk_formed=${zk_intended:?}
 	done
 	zk_name "$1" "$zk_highest $(printf '%s' "$zk_formed" | tr '\n' ' ')" "$zk_acl"
 }
@@ -158,7 +162,7 @@ zk_running() {
 		;;
 	*) zk_told=$(printf '%s\n' "$zk_told" | sed -n 's/^\(server\.[0-9]*=[^ ]*\).*/\1/p') ;;
 	esac
-	[ -z "$zk_told" ] || printf '%s\n' "$zk_told"
+	[ -z "$zk_told" ] || printf '%s\n' "$zk_told" | zk_addressed "$1"
 }
 
 # ID LINE…: this node's server, ID, may be restarted to work with these lines: without it the others hold a majority of

@@ -17,6 +17,8 @@ import {
 } from "quorate";
 import { withConf, WORDS } from "./by_hand.ts";
 import { derive } from "./derive.ts";
+import { wordsByFlag } from "./drift.ts";
+import { votersIn, withRestarts } from "./restart_advice.ts";
 import { apartOnceTaken, costs, type Ids, missed, plus, voterIds, without } from "./list_costs.ts";
 import { peerAddress, type ZooKeeperOptions } from "./options.ts";
 import { isTrue } from "./record.ts";
@@ -45,6 +47,7 @@ export function staticForbids(
   seen: Observation,
 ): Objection | undefined {
   if (seen.state !== "held") return undefined;
+  const unread = listUnread.bind(undefined, o);
   switch (change.case) {
     case "retire":
       return stillCounted(o, change.node, seen);
@@ -180,8 +183,10 @@ function fixed(seen: Observation): Refusal | undefined {
       return {
         rule: "S22",
         evidence: `${m.node} runs with reconfigEnabled=true, and the options say that its ensemble is static`,
-        unblock:
-          "set membership: dynamic; or remove reconfigEnabled from zoo.cfg of every server, and restart them",
+        unblock: `set membership: dynamic. Or ${
+          withRestarts("remove reconfigEnabled from zoo.cfg", votersIn(seen))
+        }`,
+        remedies: [{ do: "set", key: "options.membership", value: "dynamic" }],
         reason: { kind: "unsupported", what: "reconfigEnabled", node: m.node },
       };
     }
@@ -190,7 +195,7 @@ function fixed(seen: Observation): Refusal | undefined {
 }
 
 /** Every server that stays gets the new list, and it has to be known which one it works with. */
-function unread(change: Membership, seen: Observation): Objection | undefined {
+function listUnread(o: ZooKeeperOptions, change: Membership, seen: Observation): Objection | undefined {
   const leaves = leaver(change);
   for (const m of voters(seen)) {
     // A member of a plan that does not exist yet has told nothing.
@@ -228,13 +233,17 @@ function unread(change: Membership, seen: Observation): Objection | undefined {
       };
     }
     if (view !== undefined) {
+      const words = withConf(
+        voters(seen).map((v) => seen.nodes[v.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(o)),
+      );
       return {
         rule: "S22",
         evidence:
           `${m.node} does not answer the four-letter word conf, so it is unknown which list of servers it uses`,
-        unblock: `allow that word: set ${WORDS}=${
-          withConf(voters(seen).map((v) => seen.nodes[v.node ?? ""]?.settings?.[WORDS]))
-        } in zoo.cfg of every server, or under options.settings`,
+        unblock:
+          `allow that word: set ${WORDS}: "${words}" under options.settings, and apply with the current members. ` +
+          "Quorate restarts the servers one at a time",
+        remedies: [{ do: "set", key: `options.settings.${WORDS}`, value: words }],
         reason: { kind: "unsupported", what: "confNotAllowed", node: m.node },
       };
     }
@@ -257,6 +266,7 @@ function isDown(change: Membership, seen: Observation): Refusal | undefined {
     unblock: waits
       ? `remove ${change.node.name} from members: until Quorate has repaired ${m.node}, then add it again`
       : `first repair ${m.node}, or remove it from members:`,
+    ...(waits ? { remedies: [{ do: "removeMember", node: change.node.name }] } : {}),
     reason: {
       kind: "marginAtRisk",
       step: change.case,
@@ -312,7 +322,9 @@ function unfinished(
     rule: "S2",
     evidence:
       `the list of servers in zoo.cfg on ${edited.node} differs from the one that ZooKeeper uses there`,
-    unblock: `restart ZooKeeper on ${edited.node}, or correct its zoo.cfg: all servers need the same list`,
+    unblock:
+      `all servers need the same list: restore the list in zoo.cfg on ${edited.node}, which needs no restart. To change ` +
+      `the list by hand, ${withRestarts("write the same list into every zoo.cfg", votersIn(seen))}`,
     reason: { kind: "listEdited", member: edited.id, node: edited.node },
   };
 }

@@ -26,20 +26,6 @@ zk_login() {
 	return "$zk_code"
 }
 
-# HOST PORT SECONDS: standard input goes to the server there, and what it says comes back.
-zk_reach() {
-	if zk_by_tls; then
-		zk_reach_tls "$@"
-	else
-		timeout -k 1 "$3" bash -c 'exec 3<>"/dev/tcp/$1/$2" 4<&0 || exit
-			cat <&4 >&3 2>/dev/null &
-			cat <&3
-			code=$?
-			kill $! 2>/dev/null
-			exit $code' - "$1" "$2"
-	fi
-}
-
 # HELLO QUESTIONS END: speaks with a server at standard input and output. What it answers comes out at 3.
 zk_dialog() {
 	# Each packet has its length before it; 102 is a step of a login, and the first one is empty.
@@ -59,7 +45,8 @@ zk_dialog() {
 		zk_took || { echo "the server refuses the user $zk_user or the password in $zk_jaas: correct them there" >&2; return 4; }
 	fi
 	# 107 asks who one is, and 6 for an ACL.
-	printf "$2"'\0\0\0\010\0\0\0\006\0\0\0\153\0\0\0\035\0\0\0\007\0\0\0\006\0\0\0\021/zookeeper/config'"$3"
+	zk_send "$2"
+	printf '\0\0\0\010\0\0\0\006\0\0\0\153\0\0\0\035\0\0\0\007\0\0\0\006\0\0\0\021/zookeeper/config'"$3"
 	exec >&3
 	cat
 }

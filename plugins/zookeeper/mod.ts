@@ -6,6 +6,8 @@
 import { definePlugin, type ServiceView, type Tri } from "quorate";
 import { adoptZooKeeper } from "./adopt.ts";
 import { zookeeperAskPeers, zookeeperCheck } from "./check.ts";
+import { zookeeperComparison } from "./comparison.ts";
+import { fatalLine } from "./failure.ts";
 import { derive, lateShell } from "./derive.ts";
 import { firstSettings, isElsewhere, zookeeperDrift } from "./drift.ts";
 import { zookeeperForbids } from "./forbids.ts";
@@ -17,6 +19,7 @@ import { cannotRestore, readSnapshot } from "./snapshot.ts";
 import { shellOf } from "./shell.ts";
 import { zookeeperOptions } from "./spec.ts";
 import { zookeeperSurvey } from "./survey.ts";
+import { unverifiedForbids } from "./verified.ts";
 import { AGE, unsettled } from "./upgrade/marks.ts";
 import { unprovenForbids, upgradesOf } from "./upgrade/way.ts";
 
@@ -68,7 +71,15 @@ export const zookeeper = definePlugin({
     ],
     shell: shellOf(options),
     check: (node) => zookeeperCheck(options, node),
-    read: (asks) => readZooKeeper(asks, options, nodes),
+    read: (asks, node) => readZooKeeper(asks, options, nodes, node),
+    // Only the leader listens on the quorum port.
+    ports: () => [
+      { port: options.quorumPort, use: "peer" },
+      { port: options.electionPort, use: "peer" },
+      { port: options.clientPort, use: "client" },
+    ],
+    comparison: zookeeperComparison(options),
+    fatalLine,
     askPeers: (members) => zookeeperAskPeers(members),
     readPeers,
     sampleSettings: (members) => {
@@ -99,9 +110,10 @@ export const zookeeper = definePlugin({
     upgrades: upgradesOf(name, options, nodes),
     outdated: (facts) => isStatic(options) && facts.settings?.[RESTART] !== undefined,
     forbids: (change, seen) =>
-      unprovenForbids(change, seen) ?? zookeeperForbids(options, nodes, change, seen),
+      unverifiedForbids(change, seen) ?? unprovenForbids(change, seen) ??
+        zookeeperForbids(options, nodes, change, seen),
     derived: (key, seen) => derive(key, seen, options, nodes),
-    survey: zookeeperSurvey(options),
+    survey: zookeeperSurvey(options, nodes),
     cannotRestore,
     lateShell: (late, seen) => lateShell(late, seen, nodes, options),
   }),

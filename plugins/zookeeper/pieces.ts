@@ -43,10 +43,12 @@ import {
   voter,
   voters,
   wait,
+  waitSettled,
 } from "quorate";
 import { unwrittenId } from "./derive.ts";
 import { isUnnamed } from "./forbids.ts";
 import { isStatic, serverSpec, type ZooKeeperOptions } from "./options.ts";
+import { wildcardIn } from "./own_line.ts";
 import { toJoin, usesTls } from "./quorum_tls.ts";
 import { SUPER } from "./read.ts";
 import { takesOver } from "./servers.ts";
@@ -169,10 +171,37 @@ export function stage(nodes: readonly HostNode[], s: Scene, justFenced = false) 
 export const ready = (n: HostNode, s: Scene, justFenced = false) =>
   stageNode(n, kept(s), stageCommand(n, s, justFenced || s.seen.nodes[n.name]?.fenced === "yes"));
 
+/** A server gets a wildcard in its own line if the others have one. A dynamic ensemble has none left when a server joins. */
+function wildcardWords(n: HostNode, { seen, options }: Scene): Command {
+  const wildcard = wildcardIn(seen);
+  if (wildcard === undefined) return sh``;
+  if (isStatic(options)) return sh`zk_wildcard=${wildcard} && `;
+  return memberOn(seen, n.name)?.role === "voter"
+    ? sh`zk_wildcard=${wildcard} && zk_versioned=${derived("version")} && `
+    : sh``;
+}
+
+/** Before the members of a dynamic ensemble change, addresses replace the wildcards in its list (own_line.ts). */
+export const replaceWildcards = (s: Scene) =>
+  given(!isStatic(s.options) && wildcardIn(s.seen), (wildcard) => [
+    step(
+      "replace-wildcards",
+      run(through(s, sh`zk_replace_list ${derived("version")} ${derived("addressed")}`)),
+      {
+        title: `replace ${wildcard} in the list of servers by the addresses of the nodes`,
+        on: anyVoter(),
+        effect: nothing,
+        idempotent: true,
+        retry: overtaken,
+      },
+    ),
+    waitSettled("wait-replaced", [], s.seen),
+  ]);
+
 /** What a node needs for a first start: who it is, of which ensemble, and who else there is. */
 export const configuring = (n: HostNode, s: Scene, id: Arg, ensemble: Arg, servers: Arg): Command => {
   const o = keepingExpiring(toJoin(s.options, n.name, s.seen), s.seen);
-  return sh`zk_defaults ${o.config} ${defaultWords(o)} && ${
+  return sh`${wildcardWords(n, s)}zk_defaults ${o.config} ${defaultWords(o)} && ${
     isStatic(o) ? sh`zk_configure_static` : sh`zk_configure`
   } ${s.service} ${o.unit} ${o.dataDir} ${o.config} ${id} ${ensemble} ${servers} ${ownWords(o)}`;
 };

@@ -10,6 +10,7 @@ import {
   configures,
   dataBlank,
   dataEmpty,
+  discardData,
   type Facts,
   fence,
   given,
@@ -52,6 +53,7 @@ import {
   observe,
   promote,
   removeMember,
+  replaceWildcards,
   type Scene,
   snapshot,
   stage,
@@ -91,7 +93,9 @@ export const zookeeperPlaybook = playbook<Bound>()({
     const members = [...f.desired].sort((a, b) => (a.name < b.name ? -1 : 1));
     const idOf = (n: HostNode) => members.indexOf(n) + 1;
     const servers = members.map((n) => `server.${idOf(n)}=${serverSpec(n, "participant", o)}`).join(" ");
-    const name = isStatic(o) ? nameStatic(f.token, s) : sh`zk_name ${f.token} ${members.length}`;
+    const name = isStatic(o)
+      ? sh`zk_intended=${servers} && ${nameStatic(f.token, s)}`
+      : sh`zk_name ${f.token} ${members.length}`;
     const fresh = f.nodes.filter((n) => f.seen.nodes[n.name]?.started === "none");
     return [
       ...stage(fresh, s),
@@ -146,6 +150,7 @@ export const zookeeperPlaybook = playbook<Bound>()({
     return [
       ...finish(s),
       ...snapshot(s),
+      ...replaceWildcards(s),
       ...join(f.node, s),
       ...roll(s, undefined, f.node),
       waitSettled("wait-all", [f.node], f.seen),
@@ -158,6 +163,7 @@ export const zookeeperPlaybook = playbook<Bound>()({
     if (isStatic(s.options)) return removeStatic(f.member, f.node, s);
     return [
       ...snapshot(s, f.member),
+      ...replaceWildcards(s),
       removeMember(f.member, s),
       ...putAway(f.node, f.member, f.seen, kept(s)),
       waitSettled("wait-all", [], f.seen),
@@ -171,6 +177,7 @@ export const zookeeperPlaybook = playbook<Bound>()({
     const leaves = [removeMember(f.member, s), ...putAway(f.oldNode, f.member, f.seen, kept(s))];
     return [
       ...snapshot(s, f.member),
+      ...replaceWildcards(s),
       ...observe(f.node, s),
       // A dead member only costs margin, so it goes as soon as the new one has shown that it serves, and before that is counted;
       // a healthy one is worth its vote until the new one has joined.
@@ -232,6 +239,8 @@ export const zookeeperPlaybook = playbook<Bound>()({
       ...latchAll(s, [f.node], f.member),
     ];
   },
+
+  rebuild: (f) => discardData(f.node, f.member, f.seen, kept(scene(f))),
 
   repairConfig: (f) => {
     const s = scene(f);

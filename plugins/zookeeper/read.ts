@@ -16,6 +16,10 @@ import type {
 } from "quorate";
 import { programsIn } from "./upgrade/marks.ts";
 import { hostIn, readKernelAddress } from "./address.ts";
+import { fingerprintsOf } from "./comparison.ts";
+import { failureOf } from "./failure.ts";
+import { staleAddress } from "./host_addresses.ts";
+import { addressing, hostOf, listedIn, ownId, ownLineSettings } from "./own_line.ts";
 import { zookeeperFaults } from "./faults.ts";
 import { good, hollow, identityOf, type Named, nameOf, readDisk, writtenDisk } from "./identity.ts";
 import { NO_LOGIN } from "./login.ts";
@@ -41,8 +45,16 @@ export const CONFIG = "zoo.cfg";
 /** Says why nobody could log in to a running server from its node (`zk_login`). */
 export const LOGIN = "login that failed";
 
-/** Reads a check's answers. */
-export function readZooKeeper(asks: Asks, options: ZooKeeperOptions, nodes: readonly HostNode[]): Sight {
+/** The highest id in the list in a node's files, which an operator may have extended since the last run. */
+export const LISTED = "highest id in the list";
+
+/** Reads the answers of the check on `node`. */
+export function readZooKeeper(
+  asks: Asks,
+  options: ZooKeeperOptions,
+  nodes: readonly HostNode[],
+  node?: HostNode,
+): Sight {
   const session = readSession(good(asks.read) ?? "");
   const written = writtenDisk(asks);
   const name = nameOf(asks, session, written, options);
@@ -53,14 +65,22 @@ export function readZooKeeper(asks: Asks, options: ZooKeeperOptions, nodes: read
   const running = toldList(asks) ??
     (typeof session?.config === "object" && !isOld ? session.config.text : "");
   const counts = weighing(running);
-  const lists = isStatic(options) ? readLists(asks, session, settings, options, nodes) : undefined;
+  const lists = isStatic(options) ? readLists(asks, session, settings, options, nodes, node) : undefined;
   const ensemble = lists === undefined
-    ? ensembleOf(session, options, nodes)
+    ? ensembleOf(asks, session, options, nodes, node)
     : lists.members && { members: lists.members, version: lists.version };
   const view = viewOf(asks, session, ensemble, written, name, settings, options);
+  const listed = listedIn(asks, options.clientPort);
+  const stale = view?.local === "yes" ? undefined : staleAddress(
+    asks,
+    hostOf(listed?.find((m) => m.id === ownId(asks))),
+    isTrue(settings?.quorumListenOnAllIPs) ? node?.address : undefined,
+  );
   return {
     view,
     disk,
+    ...failureOf(asks),
+    ...(stale === undefined ? {} : { staleAddress: stale }),
     blank: good(asks.disk)?.endsWith(" blank\n") === true,
     ...pathsOf(good(asks.used)?.trim(), settings, options),
     settings: settings && {
@@ -78,6 +98,8 @@ export function readZooKeeper(asks: Asks, options: ZooKeeperOptions, nodes: read
       ...(ensemble === undefined ? {} : { [VERSION]: ensemble.version }),
       ...(name === undefined ? {} : name.given ? { [UNNAMED]: "yes" } : { [HIGHEST]: String(name.highest) }),
       ...lists?.settings,
+      ...ownLineSettings(asks),
+      ...(listed === undefined ? {} : { [LISTED]: String(Math.max(...listed.map((m) => Number(m.id)))) }),
       ...programsIn(asks),
     },
     installed: onDisk(asks, options) ?? versionOf(asks.srvr) ?? jarIn(asks),
@@ -108,13 +130,17 @@ function pathsOf(
 // ---- the running server ------------------------------------------------------------------------------------------
 
 function ensembleOf(
+  asks: Asks,
   session: Session | undefined,
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],
+  node: HostNode | undefined,
 ): Ensemble | undefined {
   if (typeof session?.config !== "object") return undefined;
   const hosts = new Set(nodes.map((n) => peerAddress(n, options)));
-  return readEnsemble(session.config.text, options.clientPort, (address) => hosts.has(address));
+  const ensemble = readEnsemble(session.config.text, options.clientPort, (address) => hosts.has(address));
+  const members = addressing(asks, node)(ensemble?.members);
+  return ensemble && members && { ...ensemble, members };
 }
 
 /** What a server works with, as `conf` says it. */
@@ -132,11 +158,13 @@ function readLists(
   settings: Readonly<Record<string, string>> | undefined,
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],
+  node: HostNode | undefined,
 ) {
   const hosts = new Set(nodes.map((n) => peerAddress(n, options)));
-  const servers = (lines: readonly string[]) => readServers(lines, options.clientPort, (at) => hosts.has(at));
+  const read = (lines: readonly string[]) => readServers(lines, options.clientPort, (at) => hosts.has(at));
   const own = typeof session?.own === "object" ? session.own : undefined;
-  const record = servers(own === undefined ? [] : readName(own.text)?.servers ?? []);
+  const record = read(own === undefined ? [] : readName(own.text)?.servers ?? []);
+  const servers = (lines: readonly string[]) => addressing(asks, node, record)(read(lines));
   const told = toldList(asks);
   const running = told === undefined ? undefined : servers(told.split("\n"));
   const written = servers(
@@ -170,6 +198,10 @@ function viewOf(
   const identity = session === undefined ? undefined : identityOf(session, written, name);
   const zxid = session === undefined ? zxidOf(asks.srvr) : BigInt(`0x${session.zxid}`);
   const lacks = hollow(asks, session, written);
+  // A local session gets no zxid.
+  const fingerprints = session === undefined || sessionsAreLocal(settings)
+    ? []
+    : fingerprintsOf(good(asks.srvr) ?? "", session);
   // What it lacks of the tree it may lack of the lists, too.
   const members = lacks ? undefined : ensemble?.members;
   return {
@@ -197,16 +229,17 @@ function viewOf(
     // The upper half of a zxid is the epoch of its leader.
     term: zxid === undefined ? undefined : zxid >> 32n,
     index: zxid,
+    ...(fingerprints.length === 0 ? {} : { fingerprints }),
     version: versionOf(asks.srvr),
     alarms: [],
     pristine: "no",
     trouble: lacks
       ? "it serves without /quorate. Run `get /quorate` on the other servers. If they have it, this one did not " +
-        "get all data from the leader: stop it and move its version-2 away, and Quorate repairs it. If none has it, it " +
+        "get all data from the leader: run `quorate rebuild SERVICE NODE` for it. If none has it, it " +
         'was deleted: move no data, but create it again as "NAME HIGHEST-ID", with the NAME from the file ' +
         "quorate-ensemble beside the data"
       : sessionsAreLocal(settings)
-      ? `localSessionsEnabled is set: ${LOCAL.evidence}: ${LOCAL.unblock}`
+      ? `localSessionsEnabled is set: ${LOCAL.evidence}: ${LOCAL.change} on every server, and restart them one at a time while all others serve`
       : troubleOf(asks, session, ensemble, identity, options),
   };
 }
@@ -214,7 +247,7 @@ function viewOf(
 /** Sessions that only the server knows that they were opened at: a majority has no part in them. */
 export const LOCAL = {
   evidence: "a server then opens sessions alone, so a session does not prove that a majority is there",
-  unblock: "remove that key from zoo.cfg of every server, and restart them one by one",
+  change: "remove that key from zoo.cfg",
 } as const;
 export const sessionsAreLocal = (settings: Readonly<Record<string, string>> | undefined): boolean =>
   isTrue(settings?.localSessionsEnabled);

@@ -32,6 +32,12 @@ export function readEnsemble(
   return version !== undefined && members !== undefined ? { members, version } : undefined;
 }
 
+/** The `server.N` entries of a properties file, each as `server.N=VALUE`. */
+export const serverLines = (text: string): readonly string[] =>
+  Object.entries(readProperties(text)).filter(([key]) => key.startsWith("server.")).map((pair) =>
+    pair.join("=")
+  );
+
 /** The servers among these lines, all of them or none. */
 export function readServers(
   lines: readonly string[],

@@ -4,12 +4,13 @@
 # its start and its vote would delay their election.
 zk_restart() (
 	zk_keeps_log || exit
+	zk_service=$1
 	if [ -n "${3-}" ] && [ "${quorate_waited:-0}" -eq 0 ]; then
 		zk_place "$3"
 		others=$(zk_electors "$2") && zk_depose "$2" 10 $others
 	fi
 	zk_usual_stop "$2"
-	quorate_restart "$2" && quorate_unmark "$1" restart
+	quorate_restart "$2" && quorate_unmark "$1" restart && quorate_start_dependents "$1"
 )
 
 # The disk of the log may have been lost since it was looked at, and a server that runs does not miss it at once.
@@ -52,7 +53,7 @@ zk_electors() (
 zk_depose() {
 	trap : HUP INT TERM
 	zk_drop=/run/systemd/system/$1.d/quorate-leader.conf
-	mkdir -p -- "${zk_drop%/*}" &&
+	quorate_note_dependents "$zk_service" "$1" && mkdir -p -- "${zk_drop%/*}" &&
 		printf '%s\n' '[Service]' ExecStop= KillMode=control-group KillSignal=SIGKILL SuccessExitStatus=SIGKILL >"$zk_drop" &&
 		timeout 30 systemctl daemon-reload && timeout 60 systemctl stop -- "$1" || return
 	zk_tries=$2
@@ -81,6 +82,6 @@ zk_yield() (
 	zk_depose "$1" 50 $others
 	led=$?
 	zk_usual_stop "$1"
-	timeout 60 systemctl start -- "$1" || exit
+	timeout 60 systemctl start -- "$1" && quorate_start_dependents "$zk_service" || exit
 	[ "$led" = 0 ] || quorate_fail "no other server became the leader"
 )

@@ -21,6 +21,8 @@ export interface Session {
   readonly server: string;
   /** The last transaction that this server had applied, as hexadecimal digits. */
   readonly zxid: string;
+  /** The same after the session was closed; undefined if that answer did not come. */
+  readonly closed: string | undefined;
   /** `/quorate`: the ensemble's name and the highest id that was ever given. */
   readonly own: Znode | "none" | "unreadable";
   /** `/zookeeper/config`: the members. */
@@ -42,6 +44,7 @@ export function readSession(hex: string): Session | undefined {
   return {
     server: String(parseInt(id.slice(0, 2), 16)),
     zxid: config.slice(8, 24),
+    closed: answerTo(CLOSE, more)?.slice(8, 24) || undefined,
     own: znodeOf(own, 1),
     config: znodeOf(config, 2),
     mayReconfigure: answerTo(WHO_AM_I, more) === undefined
@@ -50,13 +53,13 @@ export function readSession(hex: string): Session | undefined {
   };
 }
 
-/** How `zk_dialog` numbers these questions. */
-const WHO_AM_I = "00000006", GET_ACL = "00000007";
+/** How `zk_packets` and `zk_dialog` number these requests. */
+const CLOSE = "00000003", WHO_AM_I = "00000006", GET_ACL = "00000007";
 const answerTo = (xid: string, packets: readonly string[]): string | undefined =>
   packets.find((packet) => packet.startsWith(xid));
 
 /** Payloads, as hexadecimal digits; what is not whole is not there. */
-function packetsOf(hex: string): readonly string[] {
+export function packetsOf(hex: string): readonly string[] {
   const packets: string[] = [];
   for (let at = 0; at + 8 <= hex.length;) {
     const length = 2 * parseInt(hex.slice(at, at + 8), 16);

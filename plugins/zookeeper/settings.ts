@@ -5,6 +5,7 @@
  */
 import { type Observation, text } from "quorate";
 import { defaultSettings, ownSettings } from "./drift.ts";
+import { flagValue } from "./flags.ts";
 import type { ZooKeeperOptions } from "./options.ts";
 import { isTrue } from "./record.ts";
 import { RESTART, SERVERS } from "./servers.ts";
@@ -42,21 +43,22 @@ export const FORCE_SNAPSHOTS = "-Dzookeeper.forceSnapshotSync=true";
  * half as long again.
  */
 const REPEAT_VOTES = "-Dzookeeper.fastleader.minNotificationInterval=50";
+/** Allows the digests that the servers' data is compared by. A whitelist in `jvm` or in zoo.cfg overrides it. */
+const ALLOW_HASH = "-Dzookeeper.4lw.commands.whitelist=srvr,hash";
 /** The flags of Java that each unit of ours has. */
-export const OWN_FLAGS: readonly string[] = [FORCE_SNAPSHOTS, REPEAT_VOTES];
+export const OWN_FLAGS: readonly string[] = [FORCE_SNAPSHOTS, REPEAT_VOTES, ALLOW_HASH];
 
 /** `digestAlg`, where it is set in zoo.cfg or by a flag of Java, and another than the default. */
 export function digestOf({ settings, jvm }: ZooKeeperOptions): string | undefined {
   const key = "DigestAuthenticationProvider.digestAlg";
-  const flag = jvm.split(" ").find((one) => one.startsWith(`-Dzookeeper.${key}=`))?.split("=")[1];
-  const algorithm = settings[key] ?? flag;
+  const algorithm = settings[key] ?? flagValue(jvm.split(" "), key);
   return algorithm === "SHA1" ? undefined : algorithm;
 }
 
 /** Znodes may expire here, by the options or by what some server has. */
 const mayExpire = ({ settings, jvm }: ZooKeeperOptions, { nodes }: Pick<Observation, "nodes">): boolean =>
   [settings, ...Object.values(nodes).map((f) => f.settings)].some((s) => isTrue(s?.extendedTypesEnabled)) ||
-  /-Dzookeeper\.extendedTypesEnabled=true\b/i.test(jvm);
+  isTrue(flagValue(jvm.split(" "), "extendedTypesEnabled"));
 
 /** The last id that a server may have: one less where znodes may expire (`EphemeralType.validateServerId`). */
 export const lastId = (o: ZooKeeperOptions, seen: Pick<Observation, "nodes">): number =>

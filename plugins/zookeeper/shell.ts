@@ -26,7 +26,9 @@
  *   that is known to have been given.
  * - `zk_start UNIT DIR CONFIG` is `quorate_start_own` for a server with data: the list that came with such data is put in force.
  * - `zk_disk_id DIR` prints `ENSEMBLE ID` of the data in a directory; 1: there is none, 2: it cannot be
- *   told, 3: no name is written beside it.
+ *   told, 3: only the latch names its owner, 4: no name is written beside it.
+ * - `zk_replace_list VERSION SERVERS` replaces the whole list of a dynamic ensemble; `zk_with` goes before it.
+ * - `zk_log_gap DIR` finds damage in the middle of a log. `zk_compare HOST PORT WRITES OTHER…` reads what data is compared by.
  *
  * @module
  */
@@ -35,14 +37,29 @@ import { checkShell } from "./check.ts";
 import type { ZooKeeperOptions } from "./options.ts";
 import { loginShell } from "./login.ts";
 import again from "./again.sh" with { type: "text" };
+import comparison from "./comparison.sh" with { type: "text" };
+import failure from "./failure.sh" with { type: "text" };
+import ownLine from "./own_line.sh" with { type: "text" };
+import txnLog from "./txn_log.sh" with { type: "text" };
 import list from "./list.sh" with { type: "text" };
 import restart from "./restart.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
 import upgrade from "./upgrade/upgrade.sh" with { type: "text" };
 import trial from "./trial.sh" with { type: "text" };
 
-export const zookeeperShell: string =
-  `${checkShell}\n${steps}\n${restart}\n${trial}\n${list}\n${again}\n${upgrade}`;
+export const zookeeperShell: string = [
+  checkShell,
+  failure,
+  comparison,
+  steps,
+  restart,
+  trial,
+  list,
+  ownLine,
+  txnLog,
+  again,
+  upgrade,
+].join("\n");
 
 /** The functions for a service with these options; a replay has a port of its own, without TLS and logins. */
 export const shellOf = (

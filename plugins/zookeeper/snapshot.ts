@@ -70,7 +70,7 @@ async function see({ name, size, content }: TarEntry, found: Found): Promise<voi
   }
 }
 
-/** The last zxid of a log, whose format `zk_log_last` in again.sh tells. */
+/** The last zxid of a log, whose format txn_log.sh describes. */
 async function lastIn(log: TarEntry["content"]): Promise<bigint | undefined> {
   let last: bigint | undefined;
   if (text(await log.take(16)).slice(0, 4) !== "ZKLG") return undefined;

@@ -134,7 +134,7 @@ export const zookeeperOptions = {
     kind: "string",
     doc: "Java flags for units that Quorate writes.",
     default: "-Xmx512m -XX:+ExitOnOutOfMemoryError -Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-    pattern: "^[A-Za-z0-9_./:=+, -]*$",
+    pattern: "^[A-Za-z0-9_./:=+,* -]*$",
     example: "-Xmx2g",
   },
   configureMembers: {

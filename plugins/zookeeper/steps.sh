@@ -63,7 +63,7 @@ zk_owned() {
 	zk_user=$(timeout 10 systemctl show -p User --value -- "$1")
 	zk_user=${zk_user:-root}
 	if [ -d "$2" ]; then
-		[ "$(stat -L -c %U -- "$2")" = "$zk_user" ] || quorate_fail "$2 does not belong to $zk_user, and ZooKeeper has to write there: set options.config to a file in a folder of its own, or change the owner"
+		zk_may_write "$zk_user" "$2" || quorate_fail "$2 does not belong to $zk_user, and ZooKeeper has to write there: set options.config to a file in a folder of its own, or change the owner"
 		return
 	fi
 	zk_group=$(id -gn "$zk_user") && mkdir -p -- "${2%/*}" && install -d -m 755 -o "$zk_user" -g "$zk_group" -- "$2"
@@ -111,7 +111,8 @@ zk_super_env() (
 )
 
 # SERVICE UNIT DIR CONFIG MYID ENSEMBLE SERVERS KEY=VALUE…: what a server needs for its first start. SERVERS are the lines
-# of the list, with blanks between.
+# of the list, with blanks between. Where servers have a wildcard in their own lines, zk_wildcard is that address, and
+# zk_versioned the version of the list: with an older version the server would take over another server's list and wildcard.
 zk_configure() (
 	unit=$2 dir=$3 config=$4 myid=$5 ensemble=$6 servers=$7
 	shift 7
@@ -121,9 +122,10 @@ zk_configure() (
 	zk_owned "$unit" "${config%/*}" && zk_without_list "$config" || exit
 	zk_drop_lists "$config"
 	# The list goes first: a zoo.cfg that names dataDir counts as complete.
-	printf '%s\n' $servers | quorate_write "$config.dynamic" 644 &&
-		chown --reference="${config%/*}" -- "$config.dynamic" &&
-		zk_set_keys "$config" "$@" ${zk_client:+"$zk_client"} "dynamicConfigFile=$config.dynamic" &&
+	list=$config.dynamic${zk_versioned:+.$zk_versioned}
+	zk_with_wildcard "$myid" "${zk_wildcard-}" $servers | quorate_write "$list" 644 &&
+		chown --reference="${config%/*}" -- "$list" &&
+		zk_set_keys "$config" "$@" ${zk_client:+"$zk_client"} "dynamicConfigFile=$list" &&
 		zk_is "$dir" "$myid" "$ensemble"
 )
 
@@ -265,7 +267,7 @@ zk_log_named() {
 # SERVICE PORT JAVA CLASSPATH [AUTH]: what the functions below go by. Where nothing is reconfigured, who may write
 # /quorate may be anybody.
 zk_near() {
-	zk_host=localhost zk_port=$2 zk_java=$3 zk_classes=$4 zk_auth=${5:-/var/lib/quorate/$1/super}
+	zk_service=$1 zk_host=localhost zk_port=$2 zk_java=$3 zk_classes=$4 zk_auth=${5:-/var/lib/quorate/$1/super}
 }
 
 # The same, for who has to be the super user. Who logs in may be that one.
@@ -442,8 +444,8 @@ zk_backup() (
 		printf '%s\n' "$zk_text" | zk_lines
 	} >"${2%/*}/quorate-snapshot" || exit
 	needed=$(zk_needed .) && logs=$(zk_logs_of "$PWD") || exit
-	# 1: a log grew meanwhile.
-	tar -czSf "$2" -C "${2%/*}" quorate-snapshot -C "$PWD" $(printf '%s\n' "$needed" | grep /snapshot) myid \
+	# 1: a log grew meanwhile. The default format depends on how tar was built.
+	tar --format=gnu -czSf "$2" -C "${2%/*}" quorate-snapshot -C "$PWD" $(printf '%s\n' "$needed" | grep /snapshot) myid \
 		-C "$logs" $(printf '%s\n' "$needed" | grep /log) 2>/dev/null
 	packed=$?
 	rm -f -- "${2%/*}/quorate-snapshot"

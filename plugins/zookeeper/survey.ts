@@ -5,15 +5,21 @@
  *
  * @module
  */
-import { type Asked, quote, readyIn, type Survey, type Surveyed } from "quorate";
-import type { ZooKeeperOptions } from "./options.ts";
+import { type Asked, type Asks, type HostNode, quote, readyIn, type Survey, type Surveyed } from "quorate";
+import { good } from "./identity.ts";
+import { peerAddress, type ZooKeeperOptions } from "./options.ts";
+import { addressing, listedIn } from "./own_line.ts";
 
-export const zookeeperSurvey = (o: ZooKeeperOptions): Survey => {
+export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] = []): Survey => {
   const ports = [o.clientPort, o.electionPort];
   return {
-    ask: (_, silent) =>
+    ask: (node, silent) =>
       [
         'ask log 0 zk_log_end "$dir" &',
+        'ask gap 0 zk_log_gap "$dir" &',
+        `ask list 0 zk_list_of ${quote(o.config)}`,
+        'ask myid 0 cat -- "$dir/myid"',
+        `ask node 0 echo ${quote(node.name)}`,
         'ask ready 0 quorate_ready "$dir" zk_disk_id &',
         ...silent.flatMap((n) =>
           ports.map((port) =>
@@ -23,7 +29,8 @@ export const zookeeperSurvey = (o: ZooKeeperOptions): Survey => {
         "wait",
       ].join("\n"),
     read: (asks, silent) => ({
-      ...logOf(asks.log),
+      ...gapOf(asks.gap) ?? logOf(asks.log),
+      ...membersOf(asks, o, nodes),
       ready: readyIn(asks.ready),
       // That nothing listens has to be proven.
       answering: silent.filter((n) => ports.some((port) => asks[`host.${n.name}.${port}`]?.code !== 1))
@@ -44,4 +51,25 @@ function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why"> {
   }
   const index = BigInt(zxid);
   return { log: { term: BigInt(epoch), index, called: `epoch ${epoch}, zxid 0x${index.toString(16)}` } };
+}
+
+/** A log with a gap counts only up to the gap, so that an intact disk with more transactions is preferred. */
+function gapOf(asked: Asked | undefined): Pick<Surveyed, "log" | "gap"> | undefined {
+  const [, file, last, later] = /^(log\.[0-9a-f]+) \d+ (\d+) (\d+)\n$/.exec(good(asked) ?? "") ?? [];
+  if (last === undefined || later === undefined) return undefined;
+  const [index, term] = [BigInt(last), BigInt(last) >> 32n];
+  return {
+    log: { term, index, called: `epoch ${term}, zxid 0x${index.toString(16)}` },
+    gap:
+      `transactions are missing after zxid 0x${index.toString(16)} (${file}); the later writes, up to zxid ` +
+      `0x${BigInt(later).toString(16)} or beyond, cannot be recovered from this disk`,
+  };
+}
+
+/** The list with which the server would start. */
+function membersOf(asks: Asks, o: ZooKeeperOptions, nodes: readonly HostNode[]): Pick<Surveyed, "members"> {
+  const node = nodes.find((n) => n.name === good(asks.node)?.trim());
+  const listed = listedIn(asks, o.clientPort, (address) => nodes.some((n) => peerAddress(n, o) === address));
+  const members = addressing(asks, node)(listed);
+  return members === undefined ? {} : { members };
 }

@@ -35,7 +35,7 @@ zk_trial_files() {
 	}
 	quorate_trial_files "$zk_after" && mkdir -p -- "${zk_config%/*}" && : >>"$zk_config" && cp -p -- "$zk_config" "$trial_dir/zoo.cfg" &&
 		zk_defaults "$trial_dir/zoo.cfg" $zk_words && quorate_set_keys "$trial_dir/zoo.cfg" "$@" &&
-		quorate_set_keys "$trial_dir/zoo.cfg" admin.enableServer=false ${quorate_log_dir:+"dataLogDir=$dir"} && zk_servers "$trial_dir/zoo.cfg" "$zk_line" &&
+		quorate_set_keys "$trial_dir/zoo.cfg" admin.enableServer=false ${quorate_log_dir:+"dataLogDir=$dir"} && zk_servers "$trial_dir/zoo.cfg" "$zk_line" 1 &&
 		chmod --reference="$trial_real" -- "$trial_scratch" && echo 1 >"$trial_scratch/myid" && : >"$trial_scratch/initialize" && mkdir -- "$trial_scratch/version-2" &&
 		chown --reference="$trial_real" -- "$trial_scratch"/* && zk_server "$zk_line" &&
 		quorate_trial_unit "BindReadOnlyPaths=$trial_dir/zoo.cfg:$zk_config" "$zk_host"

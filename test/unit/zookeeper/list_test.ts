@@ -203,12 +203,21 @@ Deno.test("nothing is begun that could not be finished, or whose lists are not k
   // What is not let through is not told in a moment, either.
   const shut = objection({ settings: silent, view: { ...early.view, local: "unknown" } });
   assert.deepEqual([shut?.rule, shut?.passes], ["S22", undefined]);
-  assert.match(shut?.unblock ?? "", /4lw\.commands\.whitelist=srvr,conf in/);
+  assert.match(shut?.unblock ?? "", /4lw\.commands\.whitelist: "srvr,conf" under/);
+  assert.deepEqual(shut?.remedies, [{
+    do: "set",
+    key: "options.settings.4lw.commands.whitelist",
+    value: "srvr,conf",
+  }]);
   const probed = objection({
     settings: { ...silent, "4lw.commands.whitelist": "mntr, ruok" },
     view: { ...early.view, local: "unknown" },
   });
-  assert.match(probed?.unblock ?? "", /4lw\.commands\.whitelist=mntr,ruok,srvr,conf in/, "probes go on");
+  assert.match(
+    probed?.unblock ?? "",
+    /4lw\.commands\.whitelist: "mntr,ruok,srvr,conf" under/,
+    "probes go on",
+  );
   assert.match(
     why(add("n4"), withNode(three, "n2", { reached: false })) ?? "",
     /^S24: memberSilent member=2 node=n2$/,

@@ -54,7 +54,10 @@ Deno.test("data is whole with snapshots and a log; without either part it is bla
         { ...whole, "log/quorate-log": "abc 2\n" },
         "2 /data holds the data of server 3 of abc, and /log the log of server 2 of abc",
       ],
-      [{ ...whole, "log/notes": "" }, "2 /log holds what is not ZooKeeper's: notes"],
+      [
+        { ...whole, "log/notes": "" },
+        "2 /log holds what is not ZooKeeper's: notes; move that out of the directory",
+      ],
       // As it lies ready after a recovery, until the first start.
       [{ ...named, ...snapshot, "data/version-2/log.1": "" }, "0 abc 3"],
     ] as const

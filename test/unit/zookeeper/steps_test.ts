@@ -31,10 +31,10 @@ Deno.test("a server that was made ready, or has only heard of epochs, has no dat
 });
 
 Deno.test("what cannot be judged is not called empty", async () => {
-  assert.match(await diskId({ myid: "3\n", "version-2/snapshot.0": "" }), /^3 of which ensemble/);
+  assert.match(await diskId({ myid: "3\n", "version-2/snapshot.0": "" }), /^4 the file quorate-ensemble/);
   assert.match(
     await diskId({ "quorate-ensemble": "a b\n", myid: "3\n", "version-2/log.1": "" }),
-    /^3 of which/,
+    /^4 the file quorate-ensemble/,
   );
   assert.match(await diskId({ "quorate-ensemble": "abc\n", "version-2/snapshot.0": "" }), /^2 .*no myid/);
   assert.equal(

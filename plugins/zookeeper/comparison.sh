@@ -1,0 +1,61 @@
+# shellcheck shell=sh disable=SC2154,SC2034
+# Reads what the servers' data is compared by; comparison.ts explains both methods.
+
+# HOST PORT WRITES OTHER…: asks the server of this node. Each OTHER is the ADDRESS:PORT of another voter.
+zk_compare() {
+	zk_own_host=$1 zk_own_port=$2 zk_writes=$3
+	shift 3
+	zk_nth=0
+	for zk_other in "$zk_own_host:$zk_own_port" "$@"; do
+		zk_nth=$((zk_nth + 1))
+		zk_place "$zk_other"
+		ask "allowed.$zk_nth" 0 zk_allows_hash "$zk_host" "$zk_port" &
+	done
+	wait
+	zk_counts=''
+	for zk_answer in allowed.*.code; do
+		read -r zk_code <"$zk_answer"
+		[ "$zk_code" = 0 ] || zk_counts=yes
+	done
+	read -r zk_code <allowed.1.code
+	if [ "$zk_code" = 0 ]; then
+		zk_advance "$zk_own_host" "$zk_own_port" "$zk_writes" >/dev/null
+		ask digests 0 zk_digests "$zk_own_host" "$zk_own_port"
+		[ "$asked" = 0 ] || zk_counts=yes
+	fi
+	[ -z "$zk_counts" ] || ask counts 0 zk_count "$zk_own_host" "$zk_own_port"
+}
+
+# HOST PORT: the server answers the four-letter word `hash`, and has digests turned on.
+zk_allows_hash() {
+	zk_told=$(zk_word "$1" "$2" hash) || return
+	case $zk_told in *[g-z]* | *': 0') return 1 ;; esac
+}
+
+# HOST PORT: prints the newest digests. 1: there are none.
+zk_digests() {
+	zk_word "$1" "$2" hash | tail -n 32 | grep -E '^[0-9a-f]+: -?[1-9]'
+}
+
+# HOST PORT COUNT: uses up COUNT zxids. Each request deletes a znode that does not exist; a write that fails gets a zxid, too.
+zk_advance() (
+	zk_rounds=$3 zk_pause=''
+	zk_ask_repeatedly "$1" "$2" '\0\0\0\035\0\0\0\010\0\0\0\002\0\0\0\015/quorate/none\177\377\377\377'
+)
+
+# HOST PORT: asks for the number of znodes (getAllChildrenNumber of /) for about 1.5 s, and prints the answers as hexadecimal digits.
+zk_count() (
+	zk_rounds=120 zk_pause=0.01
+	zk_ask_repeatedly "$1" "$2" '\0\0\0\015\0\0\0\011\0\0\0\150\0\0\0\001/' | od -An -v -tx1 | tr -d ' \n'
+)
+
+# HOST PORT REQUEST: sends the request zk_rounds times in one session, and prints what comes back.
+zk_ask_repeatedly() {
+	zk_packets
+	if zk_by_login; then
+		zk_login "$1" "$2" 5 "$zk_hello" "$3" "$zk_close"
+	else
+		# shellcheck disable=SC2059
+		{ printf "$zk_hello"; zk_send "$3"; printf "$zk_close"; } | zk_reach "$1" "$2" 5
+	fi
+}

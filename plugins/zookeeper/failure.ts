@@ -1,0 +1,100 @@
+/**
+ * Why a server did not start, and whether that proves that its data is damaged.
+ *
+ * ZooKeeper wraps every error of loading its data in "Unable to run quorum server", so the innermost cause decides. Some causes
+ * are ambiguous: a snapshot is also "not valid" if the server may not read it, and a length is also "unreasonable" if
+ * `jute.maxbuffer` is too small for a znode. These count as damage only with further evidence.
+ *
+ * @module
+ */
+import type { Asks, FatalLine, Sight } from "quorate";
+import { good } from "./identity.ts";
+
+/** The line with which a server gives up (QuorumPeerMain, QuorumCnxManager, ZooKeeperCriticalThread), or Java does. */
+const FATAL =
+  /exiting abnormally|Severe unrecoverable error|I'm leaving the listener|Leaving listener thread|^Error: (?!Could not create|A fatal)|^Error occurred during|^Exception in thread "main"|^Terminating due to|^Unrecognized (VM )?option/;
+/** The first line of an exception in a stack trace. */
+const EXCEPTION = /^(?:Caused by: )?(?:[a-z0-9_]+\.)+([\w$]*(?:Exception|Error))(?:: (.*))?$/;
+/** The last line of a start that failed. */
+const EXIT = /Exiting JVM with code/;
+
+/** Causes that only damaged files have (FileTxnLog, FileTxnSnapLog, QuorumPeer.loadDataBase, QuorumPeerConfig). */
+const DAMAGE = new RegExp(
+  [
+    "^CRC check failed",
+    "has invalid magic number",
+    "^Failed to process transaction type",
+    "^The current epoch, \\w+, is older than the last zxid",
+    "^The accepted epoch, \\w+ is less than the current epoch",
+    "^Found .* in \\S+/(current|accepted)Epoch",
+    "^serverid .* is not a number",
+    // No value of jute.maxbuffer makes a negative length, or one above 100 MB, work.
+    "^Unreasonable length = (-\\d+|\\d{9,})",
+  ].join("|"),
+);
+const NO_SNAPSHOT = /^(Not able to find valid snapshots|No snapshot found, but there are log entries)/;
+/** The warning before the exception of a snapshot that FileSnap skips. */
+const SKIPPED = /problem reading snap file|invalid snapshot|Unable to open file/;
+/** Why a server cannot listen on its election port. */
+const UNBOUND = /Cannot assign requested address|Address already in use|Unresolved address/;
+/** Why FileSnap could not read a snapshot, if the file itself is at fault. */
+const BAD_SNAPSHOT =
+  /^(CRC corruption|EOFException$|mismatching magic headers|Invalid Datatree|Unreasonable length = (-\d+|\d{9,}))/;
+
+/** Finds the cause of the last failed start in the end of a log. */
+export function fatalLine(log: string): FatalLine | undefined {
+  const lines = lastStart(log.split("\n").map((line) => line.trimEnd()));
+  const at = lines.findLastIndex((line) => FATAL.test(line));
+  // ZooKeeper repeats some of these lines on standard error, without the exception.
+  const from = lines.findIndex((line) => FATAL.test(line));
+  const causes = lines.flatMap((line, index) => {
+    const [, name, message] = EXCEPTION.exec(line) ?? [];
+    return name === undefined ? [] : [{ index, text: message ?? name }];
+  });
+  // A long stack trace may have pushed the fatal line out of the excerpt.
+  if (at < 0 && !lines.some((line) => EXIT.test(line))) return undefined;
+  // Exceptions before the fatal line are mostly harmless, such as that of an admin server without Jetty.
+  const before = at < 0
+    ? causes
+    : causes.filter(({ text }) => /listener/.test(lines[at] ?? "") && UNBOUND.test(text));
+  const cause = (at < 0 ? undefined : causes.findLast(({ index }) => index > from)) ?? before.at(-1);
+  if (cause === undefined) {
+    return at < 0 ? undefined : { line: withoutPrefix(lines.slice(at, at + 2)), damaged: false };
+  }
+  if (!NO_SNAPSHOT.test(cause.text)) return { line: printable(cause.text), damaged: DAMAGE.test(cause.text) };
+  const reasons = causes.filter(({ index }) => SKIPPED.test(lines[index - 1] ?? "")).map(({ text }) => text);
+  return {
+    line: printable(reasons.length === 0 ? cause.text : `${cause.text} (${reasons.at(-1)})`),
+    damaged: reasons.length > 0 && reasons.every((text) => BAD_SNAPSHOT.test(text)),
+  };
+}
+
+/** A log file holds many starts. Each one that fails ends with {@linkcode EXIT}, and each one begins with its config. */
+function lastStart(lines: readonly string[]): readonly string[] {
+  const end = lines.findLastIndex((line) => line !== "" && !/^\S+\.service: |^Failed to start /.test(line));
+  const before = lines.findLastIndex((line, at) =>
+    (at < end && EXIT.test(line)) || line.includes("Reading configuration from")
+  );
+  return lines.slice(before + 1);
+}
+
+/** Without time, thread, level and class. Java gives the reason of some errors in a second line. */
+const withoutPrefix = ([first = "", second = ""]: readonly string[]): string =>
+  printable(
+    first.startsWith("Error occurred") ? `${first}: ${second}` : first.replace(/^.*(ERROR|WARN) .*? - /, ""),
+  );
+
+const printable = (text: string): string => text.replace(/[^ -~]+/g, "?");
+
+/** What the check found beside the journal: the fatal line of a log file, and damage that the files confirm. */
+export function failureOf(asks: Asks): Pick<Sight, "damage" | "lastError"> {
+  const inFile = fatalLine(good(asks["log-file"]) ?? "");
+  const fatal = inFile ?? fatalLine(asks["last-log"]?.out ?? "");
+  if (fatal === undefined) return {};
+  // The check runs as root, so permissions do not matter to it.
+  const isConfirmed = NO_SNAPSHOT.test(fatal.line) && /^(torn|none)\n$/.test(good(asks.snapshots) ?? "");
+  return {
+    ...(inFile === undefined ? {} : { lastError: inFile.line }),
+    ...(fatal.damaged || isConfirmed ? { damage: fatal.line } : {}),
+  };
+}

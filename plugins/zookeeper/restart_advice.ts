@@ -1,0 +1,39 @@
+/**
+ * Advice that restarts working servers. It names the hosts, and starts with what must hold before the first restart.
+ *
+ * @module
+ */
+import { type Observation, quorumOf, voters } from "quorate";
+
+/** What is known of an ensemble's voters. */
+export interface Voters {
+  /** Their hosts. */
+  readonly all: readonly string[];
+  /** The hosts whose server was not seen to serve. */
+  readonly unconfirmed: readonly string[];
+}
+
+export const votersIn = (seen: Observation): Voters => {
+  const names = (members: Observation["members"]) => members.map((m) => m.node ?? m.name);
+  return { all: names(voters(seen)), unconfirmed: names(voters(seen).filter((m) => m.health !== "healthy")) };
+};
+
+/** Advice to make `change` on the hosts `on`, and to restart their servers. */
+export function withRestarts(
+  change: string,
+  { all, unconfirmed }: Voters,
+  on: readonly string[] = all,
+): string {
+  const hosts = on.length === 0 ? "each server" : on.join(", ");
+  const how =
+    `${change}. Do this and restart ZooKeeper on ${hosts}: one at a time, the leader last, and wait each time ` +
+    "until the server serves again";
+  if (all.length > 0 && all.length < 3) {
+    return `choose a time when clients can wait, because each restart stops the service. Then ${how}`;
+  }
+  const stoppable = all.length - unconfirmed.length > quorumOf(all.length, 0).needed;
+  if (stoppable) return how;
+  return `restart no working server before all servers serve${
+    unconfirmed.length === 0 ? "" : `; Quorate could not confirm that for ${unconfirmed.join(", ")}`
+  }. Then ${how}`;
+}

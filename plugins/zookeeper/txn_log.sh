@@ -1,0 +1,82 @@
+# shellcheck shell=sh
+# Reads transaction logs without Java.
+#
+# A log is a header of 16 bytes, then one record after the other: a checksum (8 bytes), the length of the transaction (4), the
+# transaction, and a `B`. A transaction begins with a session (8), a counter (4), its zxid (8) and its time (8). Zeros follow the last
+# record, because the file is allocated ahead. ZooKeeper takes the first record without a length or a `B` for the end of the file,
+# whatever follows it, and continues with the next file (FileTxnLog.FileTxnIterator).
+
+# FILE: prints the offset at which the intact records end, and the zxid of the last one as hexadecimal digits, if there is one.
+zk_log_scan() {
+	od -An -v -tx8 --endian=big -w4096 -- "$1" | tr -d ' ' | awk '
+	function number(digits,  at, sum) {
+		for (at = 1; at <= 8; at++) sum = sum * 16 + index("123456789abcdef", substr(digits, at, 1))
+		return sum
+	}
+	# Positions count hexadecimal digits. The text in `held` begins at `base`.
+	BEGIN { intact = want = 32 }
+	# In mawk %d ends at 32 bits.
+	END { printf "%.0f %s\n", intact / 2, zxid }
+	{
+		held = held $0
+		end = base + length(held)
+		while (want + (size ? 2 : 64) <= end) {
+			if (size) {
+				if (substr(held, want - base + 1, 2) != "42") exit
+				zxid = substr(head, 49, 16)
+				intact = want += 2
+				size = 0
+			} else {
+				head = substr(held, want - base + 1, 64)
+				size = number(substr(head, 17, 8))
+				if (size < 20) exit
+				want += 24 + 2 * size
+			}
+		}
+		from = want < end ? want : end
+		held = substr(held, from - base + 1)
+		base = from
+	}'
+}
+
+# FILE OFFSET: prints the zxid of the last record after this offset as hexadecimal digits. 1: there is none, as after a crash that
+# tore the last write. A record is recognized by the `B` before it, the zeros in its checksum, length and zxid, and a time of this century.
+zk_last_record_after() {
+	od -An -j "$2" -tx8 --endian=big -w4096 -- "$1" 2>/dev/null | tr -d ' *\n' |
+		LC_ALL=C grep -oE '4200000000.{8}0.{31}00.{14}00000[1-3]' | tail -n 1 | cut -c 51-66 | grep .
+}
+
+# DIR: finds the first place where transactions after the snapshot are missing although later ones exist. Prints the name of the log,
+# the offset there, the last zxid before the gap, and one after it. 1: there is no gap.
+zk_log_gap() (
+	logs=$(zk_logs_of "$1") && needed=$(zk_needed "$1") || exit 2
+	last=$(zk_zxid "$(printf '%s\n' "$needed" | grep /snapshot)") || last=-1
+	for file in $(printf '%s\n' "$needed" | sed -n '\|/log|p' | sed -n '1!G;h;$p'); do
+		first=$(zk_zxid "$file")
+		# Within one epoch, zxids have no gaps.
+		if [ "$((first >> 32))" = "$((last >> 32))" ] && [ "$first" -gt "$((last + 1))" ]; then
+			echo "${file#*/} 0 $last $first"
+			exit
+		fi
+		# shellcheck disable=SC2046
+		set -- $(zk_log_scan "$logs/$file")
+		[ $# = 1 ] || [ "$((0x$2))" -le "$last" ] || last=$((0x$2))
+		later=$(zk_last_record_after "$logs/$file" "$1") && [ "$((0x$later))" -gt "$last" ] || continue
+		echo "${file#*/} $1 $last $((0x$later))"
+		exit
+	done
+	exit 1
+)
+
+# DIR: cuts a copy of the data off at a gap in its log. With the transactions after the gap, it would be in a state that never existed.
+zk_cut_at_gap() (
+	gap=$(quorate_log_dir='' zk_log_gap "$1") || exit 0
+	cd -- "$1/version-2" || exit
+	# shellcheck disable=SC2086
+	set -- $gap
+	for file in $(zk_newest log); do
+		[ "$file" != "$1" ] || break
+		rm -f -- "$file" || exit
+	done
+	if [ "$2" -gt 16 ]; then truncate -s "$2" -- "$1"; else rm -f -- "$1"; fi
+)

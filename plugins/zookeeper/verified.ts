@@ -1,0 +1,25 @@
+/**
+ * The releases of ZooKeeper on which `recover` has been tested. It depends on internals that a release may change: the format
+ * of the log, the epoch files, and how servers treat an id that is not in their list.
+ *
+ * @module
+ */
+import type { Change, Observation, Refusal } from "quorate";
+
+const VERIFIED: readonly string[] = ["3.8", "3.9"];
+
+/** Refuses `recover` on another release (S22). A recovery that was already decided is finished. */
+export function unverifiedForbids(change: Change, seen: Observation): Refusal | undefined {
+  if (change.case !== "recover" || change.decided) return undefined;
+  const node = change.node.name;
+  const version = seen.nodes[node]?.installed;
+  if (version === undefined || VERIFIED.some((minor) => version.startsWith(`${minor}.`))) return undefined;
+  return {
+    rule: "S22",
+    evidence: `${node} has ZooKeeper ${version}, and recover is verified only for ${VERIFIED.join(" and ")}`,
+    unblock:
+      `install ZooKeeper ${VERIFIED.join(" or ")} on the members and run the command again. To stay on ` +
+      `${version}, see "Other releases" in docs/zookeeper.md`,
+    reason: { kind: "unsupported", what: "unproven", node, version },
+  };
+}

@@ -1,0 +1,95 @@
+/** What `init --from` says about servers, and that it judges a setting by its effect. */
+import assert from "node:assert/strict";
+import { adoptZooKeeper } from "../../../plugins/zookeeper/adopt.ts";
+import { withRestarts } from "../../../plugins/zookeeper/restart_advice.ts";
+import type { FoundHost } from "../../../src/playbook/adopt.ts";
+import { answered } from "../node/host.ts";
+import { recorded } from "./options.ts";
+
+const SESSION = (await recorded("leader")).read?.out ?? "";
+
+interface Server {
+  readonly variables?: string;
+  readonly flags?: string;
+  readonly config?: string;
+  readonly session?: string;
+  readonly foreign?: string;
+  readonly folder?: number;
+}
+
+/** Server `id` of three, with a wildcard in its own line. */
+function host(
+  id: number,
+  { variables = "", flags = "", config = "", session = SESSION, foreign = "", folder = 0 }: Server = {},
+): FoundHost {
+  const texts = {
+    started:
+      `${variables}\n--\njava\n${flags}\n-cp\n/zk.jar\norg.apache.zookeeper.server.quorum.QuorumPeerMain\n/etc/zk/zoo.cfg\n`,
+    file: "/etc/zk/zoo.cfg\n",
+    config: `dataDir=/srv/zk\nclientPort=2181\n${config}`,
+    myid: `${id}\n`,
+    unit: "User=zk\n",
+    lists: [1, 2, 3].map((i) => `server.${i}=${i === id ? "0.0.0.0" : `10.0.0.${i}`}:2888:3888\n`).join(""),
+    session,
+    foreign,
+  };
+  const asks = Object.fromEntries(Object.entries(texts).map(([name, text]) => [`${name}.7`, answered(text)]));
+  return {
+    name: `n${id}`,
+    member: undefined,
+    asks: { ...asks, "folder.7": answered("", folder), processes: answered("7 host zk.service\n") },
+  };
+}
+const said = (...hosts: readonly FoundHost[]): string =>
+  adoptZooKeeper.read(hosts, {}).remarks.map((r) => `${r.kind}: ${r.what}\n${r.now}\n`).join("");
+
+Deno.test("a server with a wildcard in its own line is where the others list it", () => {
+  const alone = adoptZooKeeper.read([host(1)], {});
+  assert.deepEqual([alone.addresses, alone.peers, alone.options.length], [[undefined], [
+    "10.0.0.2",
+    "10.0.0.3",
+  ], 1]);
+  assert.deepEqual(adoptZooKeeper.read([host(1), host(2)], {}).addresses, ["10.0.0.1", "10.0.0.2"]);
+  assert.match(said(host(1)), /Do not set reconfigEnabled=true/);
+});
+
+Deno.test("advice that restarts servers names all of them, and first asks that the others serve", () => {
+  const config = "localSessionsEnabled=true";
+  assert.match(
+    said(host(1, { config }), host(2), host(3, { config })),
+    /^stop: n1, n3: localSessionsEnabled.*\nremove that key from zoo\.cfg\. .* on n1, n3: one at a time, the leader last.*\n$/,
+  );
+  assert.match(
+    said(host(1, { config }), host(2, { session: "" })),
+    /\nrestart no working server before all servers serve; .* for n2, 10\.0\.0\.3\. Then remove/,
+  );
+  assert.match(
+    withRestarts("edit", { all: ["n1", "n2"], unconfirmed: [] }),
+    /^choose a time when clients can wait/,
+  );
+});
+
+Deno.test("a setting counts wherever it is given, and only the value that takes effect counts", () => {
+  const flag = (method: string): string => `-Dzookeeper.snapshot.compression.method=${method}`;
+  const isStopped = (server: Server): boolean => said(host(1, server)).startsWith("stop:");
+  assert.ok(isStopped({ variables: `JAVA_TOOL_OPTIONS=${flag("gz")}` }));
+  assert.ok(isStopped({ variables: `_JAVA_OPTIONS=${flag("gz")}`, flags: flag("") }));
+  assert.ok(!isStopped({ flags: `${flag("gz")}\n${flag("")}` }));
+  assert.ok(!isStopped({ flags: flag("gz"), config: "snapshot.compression.method=" }));
+  assert.ok(!isStopped({ config: "peerType=observer" }), "the list makes it a voter");
+  assert.match(said(host(1)), /db\.autocreate/);
+  assert.doesNotMatch(said(host(1, { flags: "-Dzookeeper.db.autocreate=false" })), /db\.autocreate/);
+  assert.doesNotMatch(said(host(1, { flags: "-Dzookeeper.4lw.commands.whitelist=*" })), /four-letter/);
+});
+
+Deno.test("what would block a later repair is reported at once", () => {
+  assert.match(
+    said(host(1, { foreign: "backup.tar" })),
+    /^stop: n1: .*backup\.tar\nmove these files out of \/srv\/zk\n$/,
+  );
+  assert.match(
+    said(host(1, { config: "reconfigEnabled=true", folder: 1 })),
+    /run `chown zk \/etc\/zk` on n1/,
+  );
+  assert.doesNotMatch(said(host(1, { folder: 1 })), /chown/, "a static ensemble writes nothing there");
+});

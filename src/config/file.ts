@@ -5,7 +5,7 @@
  */
 import { Buffer } from "node:buffer";
 
-/** The largest config. A fleet of 3,000 services on 9,000 nodes takes 0.6 MB, and the parser up to 600 bytes of memory for each byte. */
+/** The largest config. A fleet of 3,000 services on 9,000 nodes takes 0.5 MB, and the parser up to 600 bytes of memory for each byte. */
 export const MAX_MIB = 4;
 const MAX_BYTES = MAX_MIB * 1024 * 1024;
 const PIECE = 64 * 1024;

@@ -120,3 +120,16 @@ Deno.test("a folder of configs needs a file's name, and the edit is checked with
     assert.match(twice.err, /^conf\/b\.yaml:\d+:\d+: error: metadata is a service of conf\/a\.yaml as well/);
     assert.equal((await folder.run("validate", "-c", "conf")).code, 0);
   }));
+
+Deno.test("a config or a copy over the size limit is refused, and the config stays", () =>
+  inFolder(async (folder) => {
+    const { dir, write } = folder;
+    await write("quorate.yaml", config);
+    const grown = await edit(folder, ['truncate -s 1G "$1"'], []);
+    assert.equal(await Deno.readTextFile(`${dir}/quorate.yaml`), config);
+    await Deno.truncate(`${dir}/quorate.yaml`, 2 ** 30);
+    for (const { code, err } of [grown, await edit(folder, [], [])]) {
+      assert.equal(code, 78);
+      assert.match(err, /larger than the limit/);
+    }
+  }));

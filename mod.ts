@@ -58,6 +58,7 @@ export * from "./src/playbook/program.ts";
 export type * from "./src/playbook/snapshot.ts";
 export * from "./src/playbook/step.ts";
 export { type TarBytes, tarEntries, type TarEntry } from "./src/playbook/tar.ts";
+export * from "./src/playbook/unit_text.ts";
 export * from "./src/playbook/upgrades.ts";
 export * from "./src/playbook/version.ts";
 export * from "./src/playbook/where.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Arg, type HostNode, parseVersion, text } from "quorate";
+import { type Arg, type HostNode, parseVersion, text, unitCommand, unitFilePath } from "quorate";
 import { ownSettings } from "./drift.ts";
 import { type EtcdOptions, peerUrl } from "./options.ts";
 import { named } from "./versions/settings.ts";
@@ -39,8 +39,8 @@ After=network-online.target
 [Service]
 Type=notify
 User=${o.user}
-EnvironmentFile=-${o.envFile}
-ExecStart=${o.binary}
+EnvironmentFile=-${unitFilePath(o.envFile)}
+ExecStart=${unitCommand([o.binary])}
 Restart=on-abnormal
 RestartSec=1
 LimitNOFILE=65536

@@ -22,9 +22,9 @@ const OWN = [
   "PEER_TRUSTED_CA_FILE",
 ];
 
-const VERSION = "^3\\.[0-9]+\\.[0-9]+$";
+const VERSION = "^v?3\\.[0-9]+\\.[0-9]+$";
 /** Lines of sha256sum: one release archive, or packages. */
-const FILE = "[0-9a-f]{64} +\\*?/[^\\n]+";
+const FILE = "[0-9a-fA-F]{64} +\\*?[^\\s~*][^\\n]*";
 const PACKAGE = `${FILE}\\.(?:deb|rpm)`;
 
 export const etcdOptions = {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Observation, text } from "quorate";
+import { type Observation, text, unitCommand } from "quorate";
 import { defaultSettings, ownSettings } from "./drift.ts";
 import { flagValue } from "./flags.ts";
 import type { ZooKeeperOptions } from "./options.ts";
@@ -81,8 +81,10 @@ After=network-online.target
 [Service]
 User=${o.user}
 EnvironmentFile=-/var/lib/quorate/${service}/java.env
-ExecStart=${o.java} ${OWN_FLAGS.join(" ")} ${o.jvm === "" ? "" : `${o.jvm} `}-cp ${o.classPath} \\
-  org.apache.zookeeper.server.quorum.QuorumPeerMain ${o.config}
+ExecStart=${unitCommand([o.java])} ${OWN_FLAGS.join(" ")} ${
+    o.jvm === "" ? "" : `${o.jvm} `
+  }-cp ${o.classPath} \\
+  ${unitCommand(["org.apache.zookeeper.server.quorum.QuorumPeerMain", o.config])}
 SuccessExitStatus=143
 Restart=on-abnormal
 RestartSec=1

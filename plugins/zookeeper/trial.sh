@@ -31,14 +31,16 @@ zk_trial_files() {
 	[ -e "$zk_config" ] || {
 		quorate_near "${zk_config%/*}"
 		zk_made=${quorate_path#"$quorate_near"}
-		zk_after="[ -s '$zk_config' ] || rm -f -- '$zk_config'; (cd -- '$quorate_near' && rmdir -p -- '${zk_made#/}') 2>/dev/null"
+		zk_quoted=$(quorate_script_word "$zk_config")
+		zk_after="[ -s $zk_quoted ] || rm -f -- $zk_quoted
+(cd -- $(quorate_script_word "$quorate_near") && rmdir -p -- $(quorate_script_word "${zk_made#/}")) 2>/dev/null"
 	}
 	quorate_trial_files "$zk_after" && mkdir -p -- "${zk_config%/*}" && : >>"$zk_config" && cp -p -- "$zk_config" "$trial_dir/zoo.cfg" &&
 		zk_defaults "$trial_dir/zoo.cfg" $zk_words && quorate_set_keys "$trial_dir/zoo.cfg" "$@" &&
 		quorate_set_keys "$trial_dir/zoo.cfg" admin.enableServer=false ${quorate_log_dir:+"dataLogDir=$dir"} && zk_servers "$trial_dir/zoo.cfg" "$zk_line" 1 &&
 		chmod --reference="$trial_real" -- "$trial_scratch" && echo 1 >"$trial_scratch/myid" && : >"$trial_scratch/initialize" && mkdir -- "$trial_scratch/version-2" &&
 		chown --reference="$trial_real" -- "$trial_scratch"/* && zk_server "$zk_line" &&
-		quorate_trial_unit "BindReadOnlyPaths=$trial_dir/zoo.cfg:$zk_config" "$zk_host"
+		quorate_trial_unit "BindReadOnlyPaths=$(quorate_unit_word "$trial_dir/zoo.cfg"):$(quorate_unit_word "$zk_config")" "$zk_host"
 }
 
 # Starts that unit, looks, and ends it. Only where Java or ZooKeeper itself ended with an error does the node refuse.

@@ -12,7 +12,8 @@ quorate_install() (
 	[ ! -e "$file" ] || cp -pL -- "$file" "$work/kept" || exit
 	printf '%s\n' "$file" >"$work/file" && quorate_install_begins >"$work/run" && quorate_install_ends >"$work/over" || exit
 	printf '%s\n' '[Unit]' 'CollectMode=inactive-or-failed' '[Service]' 'Type=oneshot' 'TimeoutStartSec=900' \
-		"ExecStart=/bin/sh $work/run" "ExecStopPost=-/bin/sh $work/over" >"/run/systemd/system/$job" || exit
+		"ExecStart=/bin/sh $(quorate_unit_word "$work/run")" "ExecStopPost=-/bin/sh $(quorate_unit_word "$work/over")" \
+		>"/run/systemd/system/$job" || exit
 	timeout 30 systemctl daemon-reload
 	systemctl start -- "$job" 2>/dev/null && exit 0
 	quorate_fail "$(tail -n 8 <&7)"

@@ -593,7 +593,7 @@ quorate_limit() {
 		[ "$quorate_age" -ge 0 ] || quorate_value=infinity
 		mkdir -p -- "${quorate_drop%/*}" &&
 			printf '%s\n' "# $quorate_begun" '[Service]' "TimeoutStartSec=$quorate_value" \
-				"ExecStartPost=-+/bin/rm -f $quorate_drop" >"$quorate_drop" || return
+				"ExecStartPost=-+/bin/rm -f $(quorate_unit_word "$quorate_drop")" >"$quorate_drop" || return
 	elif [ "$quorate_old" = no ]; then
 		return 0
 	fi

@@ -80,6 +80,11 @@
  *   present one.
  * - `quorate_installed UNIT` waits until an installation of a former run has ended.
  *
+ * `quoting.sh` escapes text for generated files:
+ *
+ * - `quorate_unit_word TEXT` prints it as one word of a unit's setting that takes a list, such as `BindPaths=`.
+ * - `quorate_script_word TEXT` prints it as one word of a shell script.
+ *
  * `dependents.sh` handles the units that systemd stops together with the service:
  *
  * - `quorate_dependents UNIT…` prints the active ones.
@@ -93,11 +98,12 @@ import { quote } from "../playbook/render.ts";
 import dependents from "./dependents.sh" with { type: "text" };
 import install from "./install.sh" with { type: "text" };
 import network from "./network.sh" with { type: "text" };
+import quoting from "./quoting.sh" with { type: "text" };
 import text from "./shell.sh" with { type: "text" };
 import trial from "./trial.sh" with { type: "text" };
 
 /** All functions, as shell text. */
-export const nodeShell: string = `${text}\n${trial}\n${install}\n${dependents}\n${network}`;
+export const nodeShell: string = `${text}\n${trial}\n${install}\n${dependents}\n${network}\n${quoting}`;
 
 /** Sets `$quorate_log_dir` for all functions, if the log of a service has its own directory. */
 export const logDirFor = ({ logDir }: Pick<Service, "logDir">): string =>

@@ -81,7 +81,7 @@ quorate_can_bind() {
 # FILE: these commands also see what is mounted for that process, which cannot be deleted from there: so they are run where
 # systemd is.
 quorate_after() {
-	printf '%s\n' "ExecStopPost=-+/bin/sh -c 'exec nsenter -m -t 1 /bin/sh $1'"
+	printf '%s\n' "ExecStopPost=-+/bin/sh -c 'exec nsenter -m -t 1 /bin/sh \"\$\$0\"' $(quorate_unit_word "$1")"
 }
 
 # Begins a trial. Sets trial_unit, the name of its unit, and trial_dir, where its files lie.
@@ -124,10 +124,10 @@ quorate_trial_files() {
 		echo "quorate-ended \$SERVICE_RESULT \$EXIT_STATUS" >>'$trial_dir/log'
 		well=''
 		[ ! -e '$trial_dir/well' ] || well=yes
-		rm -rf --one-file-system -- '/run/systemd/system/$trial_unit' '$trial_scratch' '$trial_dir'
+		rm -rf --one-file-system -- '/run/systemd/system/$trial_unit' $(quorate_script_word "$trial_scratch") '$trial_dir'
 		rmdir -- '${trial_dir%/*}' 2>/dev/null
 		[ -n "\$well" ] || rmdir -- /var/lib/quorate 2>/dev/null
-		[ -n "\$well" ] || [ -z '$trial_made' ] || (cd -- '$trial_near' && rmdir -p -- '$trial_made') 2>/dev/null
+		[ -n "\$well" ] || [ -z $(quorate_script_word "$trial_made") ] || (cd -- $(quorate_script_word "$trial_near") && rmdir -p -- $(quorate_script_word "$trial_made")) 2>/dev/null
 		${1-}
 		exit 0
 	end
@@ -181,14 +181,17 @@ quorate_trial_text() {
 	case $name in *@*) prefix=${name%%@*} instance=${name#*@} ;; esac
 	printf '%s\n' '[Unit]' 'CollectMode=inactive-or-failed'
 	printf '%s\n' "$trial_text" | sed -e 's/%%/\x01/g' -e "s/%n/$trial_name/g;s/%N/$name/g;s/%[pP]/$prefix/g;s/%[iI]/$instance/g;s/%j/${prefix##*-}/g" -e 's/\x01/%%/g' |
-		awk -v file="$file" -v copy="${trial_env-}" '
+		trial_file=$file trial_copy=${trial_env-} awk '
+		# EnvironmentFile= takes a pattern, and the name of a unit may have a backslash.
+		BEGIN { copy = ENVIRON["trial_copy"]; gsub(/\\/, "&&", copy) }
 		/^# \// { ours = /\/(zz-)?quorate-[a-z]+\.conf$/ }
 		!goes_on && /^[ \t]*\[/ { of_service = /^[ \t]*\[Service\]/ }
 		{ goes_on = /\\$/ }
 		of_service && /^[ \t]*EnvironmentFile[ \t]*=/ {
 			path = $0
 			gsub(/^[^=]*=[ \t]*-?"?|"?[ \t]*$/, "", path)
-			if (copy != "" && path == file) $0 = "EnvironmentFile=" copy
+			gsub(/%%/, "%", path)
+			if (copy != "" && path == ENVIRON["trial_file"]) $0 = "EnvironmentFile=" copy
 		}
 		of_service && !ours'
 	cat <<-end
@@ -204,7 +207,7 @@ quorate_trial_text() {
 		PIDFile=
 		ExecCondition=
 		ExecStartPre=
-		ExecStartPre=+/bin/sh $trial_dir/network
+		ExecStartPre=+/bin/sh $(quorate_unit_word "$trial_dir/network")
 		ExecStartPost=
 		ExecReload=
 		ExecStop=
@@ -222,10 +225,10 @@ quorate_trial_text() {
 		PrivateTmp=yes
 		ProtectSystem=strict
 		ReadWritePaths=
-		ReadWritePaths=$trial_real
-		BindPaths=$trial_scratch:$trial_real
+		ReadWritePaths=$(quorate_unit_word "$trial_real")
+		BindPaths=$(quorate_unit_word "$trial_scratch"):$(quorate_unit_word "$trial_real")
 		InaccessiblePaths=-/run/docker.sock -/run/containerd -/run/podman -/run/crio -/run/dbus -/run/systemd/private
-		BindReadOnlyPaths=$trial_dir/hosts:/etc/hosts
+		BindReadOnlyPaths=$(quorate_unit_word "$trial_dir/hosts"):/etc/hosts
 	end
 }
 

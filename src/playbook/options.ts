@@ -219,7 +219,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
       ...own,
       plugin: plugin.name,
       name,
-      hosts: new Set(nodes.map((n) => n.name)),
+      hosts: namesOf(nodes),
       derived,
       lateShell: (late, seen, desired) =>
         own.lateShell?.(late, seen, desired) ??
@@ -228,6 +228,15 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
     };
   },
 });
+
+const names = new WeakMap<readonly HostNode[], ReadonlySet<string>>();
+
+/** All services of a config share one set. */
+function namesOf(nodes: readonly HostNode[]): ReadonlySet<string> {
+  const known = names.get(nodes) ?? new Set(nodes.map((n) => n.name));
+  names.set(nodes, known);
+  return known;
+}
 
 /** Values that follow from the record of any service; only the linearizable one counts (S2). */
 function clusterValue(key: string, seen: Observation): string | undefined {

@@ -49,7 +49,8 @@ $etcd_flag: $etcd_wanted" etcd_json="$etcd_json, \"$etcd_flag\": $etcd_wanted"
 	end
 		{ quorate_fail "cannot write $etcd_dir/etcd"; return; }
 	[ ! -e /sys/fs/selinux/enforce ] || chcon --reference="$etcd_program" -- "$etcd_dir/etcd" 2>/dev/null
-	etcd_mounts="BindReadOnlyPaths=$etcd_dir/etcd:$etcd_program $etcd_program:$etcd_as"
+	etcd_mounts=$(quorate_unit_word "$etcd_program")
+	etcd_mounts="BindReadOnlyPaths=$(quorate_unit_word "$etcd_dir/etcd"):$etcd_mounts $etcd_mounts:$(quorate_unit_word "$etcd_as")"
 }
 
 # Sets etcd_program: the program itself that the unit in etcd_shown comes to, behind a shell or scripts.

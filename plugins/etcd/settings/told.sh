@@ -271,8 +271,8 @@ etcd_seal() {
 		# remove the member from its cluster first, then this file.
 		[Unit]
 		# A disk that mounts late is waited for.
-		RequiresMountsFor=$etcd_data $(readlink -f -- "$etcd_data")
-		AssertPathExists=$etcd_data/member
+		RequiresMountsFor=$(quorate_unit_word "$etcd_data") $(quorate_unit_word "$(readlink -f -- "$etcd_data")")
+		AssertPathExists=$(printf '%s\n' "$etcd_data" | sed 's/%/%%/g')/member
 	end
 }
 

@@ -5,9 +5,9 @@
  */
 import type { OptionsSpec } from "quorate";
 
-const VERSION = "^3\\.[0-9]+\\.[0-9]+$";
+const VERSION = "^v?3\\.[0-9]+\\.[0-9]+$";
 /** A line of sha256sum. */
-const FILE = "[0-9a-f]{64} +\\*?/[^\\n]+\\.(?:deb|rpm)";
+const FILE = "[0-9a-fA-F]{64} +\\*?[^\\s~*][^\\n]*\\.(?:deb|rpm)";
 
 export const upgradeOptions = {
   archives: {

@@ -1,0 +1,61 @@
+/** Firewalls between members, and units that depend on the service: what only a real kernel and a real systemd show. */
+import assert from "node:assert/strict";
+import { until } from "../../lab/mod.ts";
+import { provide } from "../../lab/setup.ts";
+import { DATA, Site } from "./kit.ts";
+
+const DEPENDENT = (needs: string) =>
+  `[Unit]\nAfter=${needs}\nRequires=${needs}\n[Service]\nExecStart=/bin/sleep infinity\n`;
+
+Deno.test("blocked ports and dependent units", async (t) => {
+  await provide({ iptables: "a firewall that rejects connections" });
+  await using site = await Site.up("network", { hosts: 4 });
+  const { lab } = site;
+  const three = await site.config(["n1", "n2", "n3"]);
+  await site.apply(three);
+  /** The rules are set from outside, because the hosts may not change their own. */
+  const firewall = async (host: string, rule: string) => {
+    const args = ["netns", "exec", `ql.${lab.name}.${host}`, "iptables", ...rule.split(" ")];
+    const { code, stderr } = await new Deno.Command("ip", { args }).output();
+    assert.equal(code, 0, new TextDecoder().decode(stderr));
+  };
+
+  await t.step("a dead member stays until the new node's peer port can be reached", async () => {
+    await firewall("n4", "-A INPUT -p tcp --dport 2380 -j REJECT");
+    await lab.must("n3", "systemctl stop etcd");
+    const { err } = await site.apply(await site.config(["n1", "n2", "n4"]), 3);
+    assert.match(err, /S28 .*n1 cannot reach n4 at .*, peer port 2380 \(refused\)/);
+    assert.equal((await site.members("n1")).length, 3);
+    assert.equal(await lab.must("n4", "ss -Hlnt 'sport = 2380 or sport = 2379'"), "", "no listener is left");
+    await site.apply(await site.config(["n1", "n2", "n3"]));
+  });
+
+  await t.step("status and hosts report voters that cannot reach each other", async () => {
+    const n2 = lab.hosts.find((h) => h.name === "n2")?.address;
+    await firewall("n3", `-A INPUT -s ${n2} -p tcp --dport 2380 --syn -j REJECT`);
+    const config = await site.config(["n1", "n2", "n3"]);
+    const { out } = await site.quorate(config, "status");
+    assert.match(
+      out,
+      /3 of 3 voters healthy, 2 needed, margin 0[^]*n2 cannot reach n3 at .*, peer port 2380/,
+    );
+    assert.match((await site.quorate(config, "hosts")).out, /open TCP port 2380 of n3 for n2/);
+    await firewall("n3", "-F INPUT");
+  });
+
+  await t.step("a removal that stops other units is refused, and a rebuild starts them again", async () => {
+    await lab.must("n3", "cat >/etc/systemd/system/patroni.service", { stdin: DEPENDENT("etcd.service") });
+    await lab.must("n3", "cat >/etc/systemd/system/pool.service", { stdin: DEPENDENT("patroni.service") });
+    await lab.must("n3", "systemctl daemon-reload && systemctl start pool");
+    await site.refuses(await site.config(["n1", "n2"]), "S29", /patroni.service, pool.service/);
+    const config = await site.config(["n1", "n2", "n3"]);
+    const plan = await site.quorate(config, "rebuild", "metadata", "n3", "--dry-run");
+    assert.match(plan.out, /also stops patroni.service, pool.service/);
+    const { code, err } = await site.quorate(config, "rebuild", "metadata", "n3");
+    assert.equal(code, 0, err);
+    assert.match(await lab.must("n3", `ls -d ${DATA}.quorate-*`), /quorate-\d+T/);
+    await site.mustBe("n1", "n2", "n3");
+    await until("both units run", async () => (await lab.on("n3", "systemctl is-active pool")).code === 0);
+    await site.mustBeSteady(config);
+  });
+});

@@ -240,7 +240,17 @@ export const zookeeperPlaybook = playbook<Bound>()({
     ];
   },
 
-  rebuild: (f) => discardData(f.node, f.member, f.seen, kept(scene(f))),
+  /** To stop a leader causes an election. Its data is set aside only once the others have won that. */
+  rebuild: (f) => {
+    const steps = discardData(f.node, f.member, f.seen, kept(scene(f)));
+    const elected = given(f.seen.nodes[f.node.name]?.process !== "no" && f.node, () => [
+      step("wait-quorum", wait(quorumHeld), {
+        title: "wait until the others hold the quorum",
+        timeoutMs: 60_000,
+      }),
+    ]);
+    return [...steps.slice(0, -1), ...elected, ...steps.slice(-1)];
+  },
 
   repairConfig: (f) => {
     const s = scene(f);

@@ -1,5 +1,6 @@
 /** ZooKeeper servers with damaged or diverged data, and a new host behind a firewall. ZooKeeper's own shell is the witness. */
 import assert from "node:assert/strict";
+import { until } from "../../lab/mod.ts";
 import { furtherStep, furtherTest } from "./scope.ts";
 import { aFollower, editLog, OPTIONS, serves, startAndFail, THREE, writer } from "./zookeeper_field_kit.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
@@ -139,9 +140,10 @@ furtherTest(
 );
 
 furtherTest(
-  "the digests of healthy servers agree under load, after restarts, repairs and a change of members",
+  "the digests of healthy servers agree under load, after a repair, and between 3.8 and 3.9",
   async () => {
-    await using site = await Ensemble.up("zfdigest", 4, "dynamic", "3.8", OPTIONS);
+    await using site = await Ensemble.up("zfdigest", 3, "dynamic", "3.8", OPTIONS);
+    await site.lab.add("n4", { zookeeper: "3.9" });
     await site.apply(site.config(THREE));
     await using _writer = await writer(site.lab, "n2");
     await site.lab.must("n1", `systemctl stop zookeeper; rm -r ${DATA}/version-2`);
@@ -149,5 +151,39 @@ furtherTest(
       assert.doesNotMatch((await site.apply(site.config(hosts))).err, /could not be compared/);
       await site.mustBe(...hosts);
     }
+  },
+);
+
+furtherTest(
+  "a diverged leader is rebuilt; a unit that requires a leader runs again after its restart",
+  async () => {
+    await using site = await Ensemble.up("zflead", 3, "dynamic", "3.8", OPTIONS);
+    const { lab } = site;
+    const config = site.config(THREE);
+    await site.apply(config);
+    await site.shell(["n1"], "create /missing x", "create /later x");
+    // Of servers with the same zxid, the one with the highest id is elected.
+    await editLog(lab, "n3", "drop", "/missing");
+    await lab.must("n3", "systemctl start zookeeper");
+    await serves(site, "n3");
+    await until("n3 leads", async () => {
+      const leader = await site.leader(THREE);
+      if (leader !== "n3") await lab.must(leader, "systemctl restart zookeeper");
+      for (const host of THREE) await serves(site, host);
+      return leader === "n3";
+    }, 120_000);
+    assert.match((await site.apply(site.config(["n2", "n3"]), 3)).err, /S27 +the data of n3 /);
+    const rebuilt = await site.quorate(config, "rebuild", "coordination", "n3");
+    assert.equal(rebuilt.code, 0, rebuilt.err);
+    for (const host of THREE) assert.match(await site.shell([host], "get /missing"), /^x$/m, host);
+
+    const leader = await site.leader(THREE);
+    await lab.must(
+      leader,
+      `printf '%s\\n' '[Unit]' Requires=zookeeper.service '[Service]' 'ExecStart=/bin/sleep infinity' >/etc/systemd/system/client.service
+systemctl daemon-reload; systemctl start client`,
+    );
+    await site.apply(site.config(THREE, { options: { settings: { maxClientCnxns: "70" } } }));
+    assert.equal(await lab.must(leader, "systemctl is-active client"), "active");
   },
 );

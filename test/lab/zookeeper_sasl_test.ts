@@ -45,7 +45,7 @@ for (const membership of scope([], ["dynamic", "static"] as const)) {
         },
       });
     const become = async (...members: readonly string[]): Promise<void> => {
-      await site.apply(config(...members));
+      assert.doesNotMatch((await site.apply(config(...members))).err, /could not be compared/);
       assert.deepEqual(await site.quorate(config(...members), "apply"), { code: 0, out: "", err: "" });
       for (const host of members) assert.match(await shell(host, "sync /", "get /kept"), /^from the start$/m);
     };

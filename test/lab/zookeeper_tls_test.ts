@@ -52,7 +52,7 @@ for (const membership of scope([], ["dynamic", "static"] as const)) {
     const config = (...members: readonly string[]) =>
       site.config(members, { options: { jvm, settings, classPath: TLS_CLASSES } });
     const become = async (...members: readonly string[]): Promise<void> => {
-      await site.apply(config(...members));
+      assert.doesNotMatch((await site.apply(config(...members))).err, /could not be compared/);
       await site.mustBe(...members);
       assert.deepEqual(await site.quorate(config(...members), "apply"), { code: 0, out: "", err: "" });
     };
@@ -140,7 +140,7 @@ for (const membership of scope([], ["dynamic", "static"] as const)) {
         },
       });
     const become = async (...members: readonly string[]): Promise<void> => {
-      await site.apply(config(...members));
+      assert.doesNotMatch((await site.apply(config(...members))).err, /could not be compared/);
       assert.deepEqual(await site.quorate(config(...members), "apply"), { code: 0, out: "", err: "" });
       for (const host of members) {
         assert.match(await shell(host, "sync /", "get /kept"), /^from the start$/m);

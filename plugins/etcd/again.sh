@@ -70,30 +70,34 @@ etcd_log_end() {
 	}'
 }
 
-# DIR: the same, and a second line `gap` if more is written after that end than one torn page. The log has a hole then.
-etcd_log_survey() {
+# DIR: sets etcd_end_term, etcd_end_index, etcd_segment, etcd_end and etcd_sum to the same. The path may contain spaces.
+etcd_read_end() {
 	etcd_said=$(etcd_log_end "$1") || return
+	etcd_end_term=${etcd_said%% *} etcd_segment=${etcd_said#* }
+	etcd_end_index=${etcd_segment%% *} etcd_segment=${etcd_segment#* }
+	etcd_sum=${etcd_segment##* } etcd_segment=${etcd_segment% *}
+	etcd_end=${etcd_segment##* } etcd_segment=${etcd_segment% *}
+}
+
+# DIR: as etcd_log_end, and a second line `gap` if more is written after that end than one torn page. The log has a hole then.
+etcd_log_survey() {
+	etcd_read_end "$1" || return
 	printf '%s\n' "$etcd_said"
-	# shellcheck disable=SC2086
-	set -- $etcd_said
-	[ "$(tail -c +$(($4 + 4097)) -- "$3" | tr -d '\000' | head -c 1 | wc -c)" = 0 ] || echo gap
+	[ "$(tail -c +$((etcd_end + 4097)) -- "$etcd_segment" | tr -d '\000' | head -c 1 | wc -c)" = 0 ] || echo gap
 }
 
 # DIR: Raft's state, written at the end of the log, says that all of it is committed. A member hears that an entry is
 # committed with the next one at the earliest, and writes it down later still; etcd takes off what it has not heard of when
 # it is forced to begin alone, although those who are gone may have acknowledged it.
 etcd_commit_all() {
-	# shellcheck disable=SC2046
-	set -- $(etcd_log_end "$1")
-	[ $# = 5 ] || { quorate_fail "the end of the log cannot be read"; return; }
-	etcd_state="8 $(etcd_encoded "$1") 16 0 24 $(etcd_encoded "$2")"
-	etcd_count=0 etcd_sum=$(($5 ^ 0xffffffff))
+	etcd_read_end "$1" || { quorate_fail "the end of the log cannot be read"; return; }
+	etcd_state="8 $(etcd_encoded "$etcd_end_term") 16 0 24 $(etcd_encoded "$etcd_end_index")"
+	etcd_count=0 etcd_sum=$((etcd_sum ^ 0xffffffff))
 	for etcd_byte in $etcd_state; do
 		etcd_count=$((etcd_count + 1)) etcd_sum=$((etcd_sum ^ etcd_byte))
 		for _ in 1 2 3 4 5 6 7 8; do etcd_sum=$((etcd_sum >> 1 ^ (etcd_sum & 1) * 0x82f63b78)); done
 	done
 	etcd_record="8 3 16 $(etcd_encoded $((etcd_sum ^ 0xffffffff))) 26 $etcd_count $etcd_state"
-	etcd_segment=$3 etcd_end=$4
 	# shellcheck disable=SC2086
 	set -- $etcd_record
 	etcd_size=$# etcd_mark=$(((8 - $# % 8) % 8))

@@ -75,9 +75,8 @@ function cureOf(name: string, node: HostNode, options: EtcdOptions, service: str
         `find the member whose data differs, as root on ${node.name}:`,
         ctl,
         atEach("ctl endpoint hashkv"),
-        "if a majority has the same hash, disarm the alarm and rebuild the other members, one at a time:",
+        `if a majority has the same hash, run \`quorate rebuild ${service} NODE\` for each other member, one at a time; then:`,
         "ctl alarm disarm",
-        `on the management node: quorate rebuild ${service} NODE`,
       ].join("\n");
     default:
       return `see what it means in etcd's log; when that is done, on ${node.name}:\n${ctl}\nctl alarm disarm`;

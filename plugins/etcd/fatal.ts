@@ -40,12 +40,21 @@ export function etcdFatalLine(log: string): FatalLine | undefined {
       lines.slice(Math.max(0, i - 3), i).map(messageOf).some((before) =>
         found !== undefined && before?.startsWith(found)
       );
-    return found === undefined || logged
-      ? []
-      : { line: found, damaged: DAMAGE.some((one) => one.test(found)) && !NO_DAMAGE.test(found) };
+    return found === undefined || logged ? [] : { line: found, damaged: isDamage(found) };
   });
   // A removed member logs the reason, and then that its listeners failed.
-  return all.findLast(({ line }) => !line.endsWith("server is stopping"));
+  return all.findLast(({ line }) => !line.endsWith("server is stopping")) ?? bareDamage(lines);
+}
+
+const isDamage = (line: string): boolean => DAMAGE.some((one) => one.test(line)) && !NO_DAMAGE.test(line);
+
+/** Lines of systemd about the unit. */
+const OF_SYSTEMD = /^(\S+\.service: |Failed to start |Job for |See "systemctl )/;
+
+/** etcd 3.4 writes to the journal without a level, so only its last line can be known to be the fatal one. */
+function bareDamage(lines: readonly string[]): FatalLine | undefined {
+  const line = lines.findLast((one) => one !== "" && !OF_SYSTEMD.test(one)) ?? "";
+  return entryOf(line).level === "" && isDamage(line) ? { line, damaged: true } : undefined;
 }
 
 /** Lines below the level "fatal" after which etcd exits. */

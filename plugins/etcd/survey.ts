@@ -44,7 +44,7 @@ export const etcdSurvey = (o: EtcdOptions): Survey => ({
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "gap"> {
   if (asked?.code === 1) return { log: "none" };
   const [, term, index, gap] =
-    /^(\d+) (\d+) \S+ \d+ \d+\n(gap\n)?$/.exec(asked?.code === 0 ? asked.out : "") ?? [];
+    /^(\d+) (\d+) .+ \d+ \d+\n(gap\n)?$/.exec(asked?.code === 0 ? asked.out : "") ?? [];
   return term === undefined || index === undefined
     ? { log: "unknown", why: asked?.err.trim().split("\n").at(-1) || "the end of its log cannot be read" }
     : {

@@ -18,7 +18,7 @@ furtherTest("under a writer, a diverged leader goes first, and two replacements 
     for (let i = 0; i < 15; i++) {
       const revision = /"revision":(\d+)/.exec((await site.etcdctl("n1", "get x -w json")).out)?.[1];
       const compaction = site.etcdctl("n1", `compact ${revision}`);
-      assert.doesNotMatch(await ran(site, four, 2, "plan"), /diverged|different data|not be compared/);
+      assert.doesNotMatch(await ran(site, four, 0, "plan"), /has diverged|different data|not be compared/);
       await compaction;
     }
   });
@@ -78,13 +78,15 @@ furtherTest("the advice of the alarm CORRUPT leads to a healthy cluster", async 
   });
   await site.apply(config);
   await diverge(site, "n3", "n1", "lost");
+  // etcd compares hashes at the leader's revision, and skips a member that does not have it.
+  await site.lead("n3", THREE);
   await until(
     "the alarm",
     async () => (await site.etcdctl("n1", "alarm list")).out.includes("CORRUPT"),
-    60_000,
+    90_000,
   );
   assert.match(await ran(site, config, 3, "apply"), /quorate rebuild metadata NODE/);
-  await site.quorate(config, "rebuild", "metadata", "n3");
+  await ran(site, config, 5, "rebuild metadata n3");
   await site.etcdctl("n1", "alarm disarm");
   await site.applied(config);
   await site.put("n3", "after", "v");

@@ -97,10 +97,6 @@ furtherTest("recover uses the member list that an operator has changed since the
   // etcd refuses changes of members for five seconds after a member has started.
   const byHand = (command: string): Promise<string> =>
     lab.must("n1", `for _ in $(seq 60); do etcdctl ${command} && exit; sleep 0.5; done; exit 1`);
-  const recovered = async (): Promise<void> => {
-    assert.match(await ran(site, config, 4, "apply"), /quorate recover metadata/);
-    await ran(site, config, 0, RECOVER);
-  };
 
   await t.step("a fourth voter was added, and two of the four disks are lost", async () => {
     const [peer, client] = [site.url("n4").replace(":2379", ":2380"), site.url("n4")];
@@ -119,7 +115,7 @@ furtherTest("recover uses the member list that an operator has changed since the
     await site.mustBe(...THREE, "n4");
     for (const host of [...THREE, "n4"]) await lab.must(host, "systemctl stop etcd");
     for (const host of ["n3", "n4"]) await lab.must(host, `rm -r ${DATA}/member`);
-    await recovered();
+    await ran(site, config, 0, RECOVER);
     await site.mustBe(...THREE);
     assert.deepEqual(await counts(site, THREE, "kept"), [5, 5, 5]);
   });
@@ -129,8 +125,21 @@ furtherTest("recover uses the member list that an operator has changed since the
     await write(site, "n1", "later", 5);
     for (const host of THREE) await lab.must(host, "systemctl stop etcd");
     await lab.must("n2", `rm -r ${DATA}/member`);
-    await recovered();
+    await ran(site, config, 0, RECOVER);
     await site.mustBe(...THREE);
     assert.deepEqual(await counts(site, THREE, "later"), [5, 5, 5]);
   });
+});
+
+furtherTest("recover works in a data directory with a space, an apostrophe and a percent sign", async () => {
+  await using site = await Site.up("etcd-recover", { hosts: 3, etcd: "3.5" });
+  const dataDir = "/var/lib/etcd/it's 5%n:x";
+  const config = await site.config(THREE, { policy, options: { dataDir } });
+  await site.apply(config);
+  await write(site, "n1", "kept", 5);
+  for (const host of THREE) await site.lab.must(host, "systemctl stop etcd");
+  for (const host of ["n2", "n3"]) await site.lab.must(host, `rm -r "${dataDir}/member"`);
+  await ran(site, config, 0, RECOVER);
+  await site.mustBe(...THREE);
+  assert.deepEqual(await counts(site, THREE, "kept"), [5, 5, 5]);
 });

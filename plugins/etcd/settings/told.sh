@@ -109,7 +109,10 @@ etcd_told_unit() {
 		etcd_disk_id "$package" >/dev/null 2>&1
 		[ $? = 1 ] || printf '%s\n' "$word"
 	done
-	sed -n 's/^[[:space:]]*\(ETCD_DATA_DIR\|ETCD_WAL_DIR\|ETCD_CONFIG_FILE\)=["'\'']\{0,1\}\([^"'\'']*\).*/\1=\2/p' env.out
+	sed -nE '/^[[:space:]]*(ETCD_DATA_DIR|ETCD_WAL_DIR|ETCD_CONFIG_FILE)=/!d
+s/^[[:space:]]*//;s/[[:space:]]*$//
+/^[^=]*=\x27(.*)\x27$/{s/=\x27(.*)\x27$/=\1/p;d;}
+s/^([^=]*)="(.*)"$/\1=\2/;s/\\(.)/\1/g;p' env.out
 	(
 		etcd_read_unit
 		etcd_unit_variables

@@ -60,3 +60,13 @@ Deno.test("a warning, a crash without a cause and an earlier start prove no dama
   );
   assert.equal(etcdFatalLine(`{"level":"fatal",${crc}\nflag provided but not defined: -x`)?.damaged, false);
 });
+
+Deno.test("in the journal, where 3.4 logs without a level, only the last line counts", () => {
+  const failed = "etcd.service: Failed with result 'exit-code'.";
+  assert.equal(etcdFatalLine(`initial cluster = \nwalpb: crc mismatch\n${failed}\n`)?.damaged, true);
+  assert.equal(
+    etcdFatalLine("walpb: crc mismatch\nlisten tcp 10.0.0.1:2380: bind: address already in use"),
+    undefined,
+  );
+  assert.equal(etcdFatalLine("read wal error (no space left on device) and cannot be repaired"), undefined);
+});

@@ -167,3 +167,11 @@ Deno.test("recover is refused on a release after 3.7", () => {
   assert.equal(forbids(change, seeing({ installed: "3.7.4" })), undefined);
   assert.equal(forbids({ ...change, decided: true }, seeing({ installed: "3.8.0" })), undefined);
 });
+
+Deno.test("a data directory with quotes in its name is read as systemd reads it", async () => {
+  await using host = new EtcdHost(healthy);
+  for (const [line, path] of [[`"/it's 5%n"`, "/it's 5%n"], [`'/a "b"' `, '/a "b"'], ['"/a\\"b"', '/a"b']]) {
+    host.write("etc/env", `ETCD_DATA_DIR=${line}\n`);
+    assert.equal((await host.answers()).used?.out, path);
+  }
+});

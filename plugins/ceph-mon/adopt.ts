@@ -11,6 +11,7 @@ import {
   linesOf,
   processesOf,
   quote,
+  type RecordedMember,
   type Remark,
   runningOn,
   stopOn,
@@ -37,6 +38,8 @@ interface Placed {
   readonly name: string;
   readonly id: string | undefined;
   readonly addresses: readonly string[];
+  /** The monitors in its own map. */
+  readonly listed: readonly RecordedMember[];
 }
 
 const UNIT = /^ceph-mon@(.+)\.service$/;
@@ -50,7 +53,7 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     const status = seen === undefined || "kind" in seen ? undefined : seen;
     const id = h.member?.id ?? status?.name;
     const own = h.member ?? status?.members.find((m) => m.id === status.name);
-    return { name: h.name, id, addresses: own?.peerUrls ?? [] };
+    return { name: h.name, id, addresses: own?.peerUrls ?? [], listed: status?.members ?? [] };
   });
   const addresses = hosts.map((h) => h.addresses.flatMap((a) => hostOf(a) ?? [])[0]);
   if (stops.length > 0 || found.every((h) => h.asks === undefined)) {
@@ -64,7 +67,8 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     ...(port === undefined || port === cephMonOptions.port.default ? {} : { port }),
     ...(legacyPort === cephMonOptions.legacyPort.default ? {} : { legacyPort }),
   };
-  return { addresses, options: [told], remarks: found.flatMap(strangersOn) };
+  const peers = hosts.flatMap((h) => h.listed).flatMap((m) => hostOf(m.peerUrls[0] ?? "") ?? []);
+  return { addresses, options: [told], remarks: found.flatMap(strangersOn), peers: [...new Set(peers)] };
 }
 
 /** They are in the way only once the store is gone, so the monitors are taken over. */

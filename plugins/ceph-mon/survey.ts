@@ -15,6 +15,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
       [
         'ask log 0 ceph_log_end "$dir" &',
         'ask map 0 ceph_stored_map "$dir" &',
+        'ask whole 0 ceph_is_whole "$dir" &',
         'ask ready 0 quorate_ready "$dir" ceph_disk_id &',
         ...silent.flatMap((n) =>
           ports.map((port) =>
@@ -26,6 +27,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
     read: (asks, silent) => ({
       ...logOf(asks.log),
       ...listOf(asks.map),
+      ...(asks.whole?.code === 3 ? { gap: CORRUPT } : {}),
       ready: readyIn(asks.ready),
       // That nothing listens has to be proven.
       answering: silent.filter((n) => ports.some((port) => asks[`host.${n.name}.${port}`]?.code !== 1))
@@ -33,6 +35,9 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
     }),
   };
 };
+
+const CORRUPT =
+  "a table has a corrupt block, so no recovery can begin with this store; choose another one with --from";
 
 /** An operator may have changed the map since the latches were written. */
 function listOf(asked: Asked | undefined): Pick<Surveyed, "members"> {

@@ -87,6 +87,12 @@ Deno.test("a survey reports the map in the store, which an operator may have cha
   assert.deepEqual([names(0), names(1)], [["n1", "n2"], undefined]);
 });
 
+Deno.test("a survey warns of a corrupt block, and not of a store that it could not read in time", () => {
+  const survey = monitorSurvey({ ids: {}, createCluster: false, port: 3300, legacyPort: 0 });
+  const warns = (code: number) => survey.read({ whole: { code, out: "", err: "" } }, []).gap !== undefined;
+  assert.deepEqual([0, 2, 3].map(warns), [false, false, true]);
+});
+
 Deno.test("half a snapshot is none", async () => {
   await using host = new Host();
   assert.equal(

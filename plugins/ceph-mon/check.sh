@@ -33,9 +33,8 @@ ceph_ask() {
 	timeout -k 1 "$ceph_limit" ceph -c "$ceph_conf" --name mon. --keyring "$ceph_keyring" -m "$ceph_at" "$@"
 	ceph_code=$?
 	# After `ceph auth rotate mon.` the key in the monitors' database is the valid one, and Ceph leaves these files as they are.
-	[ "$ceph_code" != 13 ] || echo "the monitors reject the key in $ceph_keyring, as they do after \`ceph auth rotate mon.\`. Write the" \
-		"current key into that file on the host of each monitor; no restart is needed. Here: key=\$(ceph auth get mon.) && echo" \
-		"\"\$key\" >$ceph_keyring" >&2
+	[ "$ceph_code" != 13 ] || echo "its key is rejected, as after \`ceph auth rotate mon.\`; update it on that host, without a restart:" \
+		"\`key=\$(ceph auth get mon.) && echo \"\$key\" >$ceph_keyring\`" >&2
 	return "$ceph_code"
 }
 

@@ -10,7 +10,7 @@ furtherTest("Ceph monitors without cephx are managed like any others", async (t)
   await using site = await FieldMonitors.field("ceph-open", 4);
   const { lab } = site;
   const conf = ["cluster", "service", "client"].map((part) => `auth ${part} required = none`);
-  await site.takeOver({ conf }, "rm keyring /etc/ceph/*.keyring");
+  await site.takeOver({ conf }, "test ! -e keyring && rm /etc/ceph/*.keyring");
   await site.set(["nodes", "n4"], { host: site.address("n4") });
 
   await t.step(
@@ -65,7 +65,7 @@ furtherTest("Ceph 20.2: a rotated key of the monitors is reported, and is no los
   assert.equal(init.code, 78, init.err);
   assert.match(init.err, /ceph-n1\/keyring is missing or not valid/);
   const { err } = await site.says(3, /ceph auth rotate/, "apply");
-  assert.doesNotMatch(err, /lost|no leader/);
+  assert.match(err, /S24 +it is unknown whether the quorum is held/);
   const recover = await site.quorate("recover", "ceph-mon", "--from", "n1", "--dry-run");
   assert.equal(recover.code, 3, recover.err + recover.out);
 

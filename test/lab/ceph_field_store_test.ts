@@ -27,7 +27,7 @@ for (const release of ["16.2", "20.2"] as const) {
         const host = THREE[i % 3] ?? "";
         const before = await aside(host);
         await site.damage(host, how);
-        const { out, err } = await site.says(2, new RegExp(`rebuild ${host}`), "plan");
+        const { out, err } = await site.says(0, new RegExp(`rebuild ${host}`), "plan");
         assert.doesNotMatch(out + err, /\/run\/quorate-ceph/);
         await site.heals(...THREE);
         assert.notEqual(await aside(host), before, "the damaged store was renamed");
@@ -40,7 +40,7 @@ for (const release of ["16.2", "20.2"] as const) {
       await site.editStore("n2", "compact");
       await lab.must("n2", `chown root: ${tables} && chmod 600 ${tables}`);
       await site.unit("start", "n2");
-      await site.says(2, /repairCrashed n2/, "plan");
+      await site.says(0, /repairCrashed n2/, "plan");
       await lab.must("n2", `chown ceph: ${tables}`);
       await site.heals(...THREE);
       assert.equal(await aside("n2"), before);

@@ -5,7 +5,7 @@
  */
 import type { Asked, HostNode, Notice, Objection, Observation } from "quorate";
 import { placeOf } from "./options.ts";
-import { AUTH, healthyNodes, itemsOf } from "./settings.ts";
+import { AUTH, healthyNodes, itemsOf, KEY_REJECTED } from "./settings.ts";
 
 /** The `ceph` program names errno 13 for a wrong key, and 95 if cephx is required and it has found no key. */
 export const isLoginRefused = (asked: Asked | undefined): boolean =>
@@ -23,6 +23,19 @@ export function keyNotice(id: string): Notice {
     text:
       `the key in ${dataDir}/keyring is missing or not valid, as after \`ceph auth rotate mon.\`. Write the current key ` +
       `into that file on the host of each monitor; no restart is needed. Here: ${keyCommand(dataDir)}`,
+  };
+}
+
+/** Monitors that only reject Quorate's key have lost nothing, so no recovery may stop them. */
+export function onlyKeyRejected({ nodes }: Observation): Objection | undefined {
+  const found = Object.values(nodes).find((f) => f.settings?.[KEY_REJECTED] !== undefined);
+  const id = found?.view?.identity?.memberId;
+  return found === undefined || id === undefined ? undefined : {
+    rule: "S24",
+    evidence:
+      `the monitor on ${found.node} reports a quorum, and rejects the key with which Quorate would check that`,
+    unblock: `on ${found.node}, ${keyNotice(id).text}`,
+    reason: { kind: "quorumUnknown", nodes: [found.node] },
   };
 }
 

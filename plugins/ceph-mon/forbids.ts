@@ -4,13 +4,13 @@
  * @module
  */
 import type { Change, HostNode, NodeFacts, Objection, Observation, Remedy } from "quorate";
-import { otherAuth } from "./auth.ts";
+import { onlyKeyRejected, otherAuth } from "./auth.ts";
 import { ipOf, lacksAddress, outsideNetwork } from "./network.ts";
 import { type CephMonOptions, hostOf, monitorOn, placeOf } from "./options.ts";
 import { STATE, STRETCHED } from "./read.ts";
 import { tooOld, unverified } from "./releases.ts";
 import { mayNotStartSecond } from "./second.ts";
-import { STRANGERS } from "./settings.ts";
+import { BAD_CONFIG, STRANGERS } from "./settings.ts";
 
 /** `mon_data_avail_crit`: a monitor that runs goes on below this, and one that is started refuses (exit code 28). */
 const LEAST_FREE = 0.05;
@@ -54,8 +54,9 @@ export function monitorForbids(
         outsideNetwork(change.node, seen, o);
     case "recover":
     case "restore":
-      return change.decided ? undefined : unverified(change.node, seen, o) ??
-        lacksAddress(change.node, seen) ?? outsideNetwork(change.node, seen, o);
+      return change.decided ? undefined : onlyKeyRejected(seen) ?? unverified(change.node, seen, o) ??
+        hasBadConfig(change.node, seen) ?? lacksAddress(change.node, seen) ??
+        outsideNetwork(change.node, seen, o);
     case "repairWiped":
       return cannotJoin(change.node, seen, o, nodes);
     case "repairCrashed": {
@@ -77,7 +78,18 @@ export function monitorForbids(
 
 const cannotJoin = (n: HostNode, seen: Observation, o: CephMonOptions, nodes: readonly HostNode[]) =>
   noSuchNode(o, nodes) ?? hasMoved(n, seen, o) ?? noRoom(n, seen) ?? tooOld(n, seen) ??
-    otherAuth(n, seen) ?? holdsStrangers(n, seen, o);
+    hasBadConfig(n, seen) ?? otherAuth(n, seen) ?? holdsStrangers(n, seen, o);
+
+/** No monitor starts with such a file. */
+function hasBadConfig({ name }: HostNode, seen: Observation): Objection | undefined {
+  const error = seen.nodes[name]?.settings?.[BAD_CONFIG];
+  return error === undefined ? undefined : {
+    rule: "S22",
+    evidence: `Ceph cannot read its config file on ${name}: ${error}`,
+    unblock: `correct ceph.conf on ${name}; its last line needs a line break, too`,
+    reason: { kind: "unsupported", what: "badConfig", node: name },
+  };
+}
 
 /** Nobody knows what these files are, so no store is created beside them. */
 function holdsStrangers(n: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined {

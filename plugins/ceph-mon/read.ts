@@ -8,7 +8,7 @@ import { TRACE } from "./bootstrap.ts";
 import { isLoginRefused, keyNotice } from "./auth.ts";
 import { damageIn } from "./damage.ts";
 import { staleAddressOf } from "./network.ts";
-import { settingsIn } from "./settings.ts";
+import { KEY_REJECTED, settingsIn } from "./settings.ts";
 import { membersIn, type MonitorStatus, parseJson, readMap, readStatus, versionIn } from "./status.ts";
 import { exchanged, FORMER, upgradeIn } from "./upgrade/marks.ts";
 
@@ -47,6 +47,7 @@ export function readMonitor(asks: Asks, id: string): Sight {
       ...(status?.minRelease === undefined ? {} : { [MIN_RELEASE]: String(status.minRelease) }),
       ...(status?.stretched ? { [STRETCHED]: "yes" } : {}),
       ...(asks.trace?.code === 0 ? { [TRACE]: asks.trace.out.trim() } : {}),
+      ...(isLoginRefused(asks.record) ? { [KEY_REJECTED]: "yes" } : {}),
       ...settings,
       ...upgrade,
     },

@@ -22,6 +22,10 @@ export const AUTH = ["auth_cluster_required", "auth_service_required"] as const;
 /** The features that the monitor's map requires, and those that the installed release has. Separated by blanks. */
 export const NEEDS_FEATURES = "needsFeatures";
 export const HAS_FEATURES = "hasFeatures";
+/** Why Ceph cannot read the node's config file. */
+export const BAD_CONFIG = "badConfig";
+/** The monitors have rejected the key of this node. */
+export const KEY_REJECTED = "keyRejected";
 /** The unknown files in a data directory that has no store. */
 export const STRANGERS = "strangers";
 
@@ -52,6 +56,7 @@ export function settingsIn(
     [NEEDS_FEATURES, status?.features.join(" ") ?? ""],
     [HAS_FEATURES, supported.replaceAll(/\(\d+\)/g, "").replaceAll(",", " ")],
     [STRANGERS, linesOf(good(asks.strangers)).join(", ")],
+    [BAD_CONFIG, /error reading config file\. (.*)/.exec(asks.settings?.err ?? "")?.[1] ?? ""],
     ...storedNetworks(good(asks.record)),
   ];
   return Object.fromEntries(found.filter(([, value]) => value !== ""));

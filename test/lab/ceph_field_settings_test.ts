@@ -19,7 +19,7 @@ furtherTest("Ceph monitors without cephx are managed like any others", async (t)
       await site.setMembers("n1", "n2", "n4");
       await site.says(3, /n4 would start with auth_cluster_required = cephx/, "apply");
       await lab.must("n4", "cat >/etc/ceph/ceph.conf", {
-        stdin: await lab.must("n1", "cat /etc/ceph/ceph.conf"),
+        stdin: (await lab.on("n1", "cat /etc/ceph/ceph.conf")).stdout,
       });
       await site.link("add", "n4", "172.29.7.14");
       await lab.must("n1", "ceph config set mon public_network 'fd00:7::/64, 172.29.7.0/24'");
@@ -66,8 +66,7 @@ furtherTest("Ceph 20.2: a rotated key of the monitors is reported, and is no los
   assert.match(init.err, /ceph-n1\/keyring is missing or not valid/);
   const { err } = await site.says(3, /ceph auth rotate/, "apply");
   assert.match(err, /S24 +it is unknown whether the quorum is held/);
-  const recover = await site.quorate("recover", "ceph-mon", "--from", "n1", "--dry-run");
-  assert.equal(recover.code, 3, recover.err + recover.out);
+  await site.says(3, /reports a quorum/, "recover", "ceph-mon", "--from", "n1", "--dry-run");
 
   const advice = /key=\$\(ceph auth get mon\.\) && echo "\$key" >/.exec(init.err.replaceAll(/\s+/g, " "))
     ?.[0];
@@ -76,4 +75,7 @@ furtherTest("Ceph 20.2: a rotated key of the monitors is reported, and is no los
   await site.unit("stop", "n3");
   await lab.wipe("n3", dataOf("n3"));
   await site.heals(...THREE);
+
+  await Promise.all(["n1", "n2"].map((host) => site.damage(host, "CURRENT is missing")));
+  await site.recovers(/n2 is damaged/);
 });

@@ -2,9 +2,17 @@
 import assert from "node:assert/strict";
 import { monitorForbids, nameTwice } from "../../../plugins/ceph-mon/forbids.ts";
 import { MIN_RELEASE, STATE, STRETCHED } from "../../../plugins/ceph-mon/read.ts";
-import { AUTH, HAS_FEATURES, NEEDS_FEATURES, STRANGERS } from "../../../plugins/ceph-mon/settings.ts";
+import {
+  AUTH,
+  HAS_FEATURES,
+  KEY_REJECTED,
+  NEEDS_FEATURES,
+  settingsIn,
+  STRANGERS,
+} from "../../../plugins/ceph-mon/settings.ts";
 import type { Change, NodeFacts } from "../../../mod.ts";
 import { cluster, holds, host, target } from "../core_samples.ts";
+import { view } from "../node/host.ts";
 
 const t = target("n1 n2 n3 n4");
 const node = host("n4");
@@ -55,6 +63,12 @@ Deno.test("a node that shares no method of authentication with the members does 
   }
 });
 
+Deno.test("a node whose ceph.conf cannot be parsed does not join", () => {
+  const err = "global_init: error reading config file. parse error: expected '<empty_line>' in line 6\n";
+  const settings = settingsIn({ settings: { code: 1, out: "", err } }, undefined, []);
+  assert.match(said(add, { settings })?.evidence ?? "", /config file on n4: parse error: .* in line 6$/);
+});
+
 Deno.test("unknown files in an empty data directory are named before anything is done", () => {
   assert.equal(
     said(add, { settings: { [STRANGERS]: "a.txt, store.db.old" } })?.evidence,
@@ -71,6 +85,8 @@ Deno.test("recover and restore are refused on a release that was not tested, unl
       .filter((installed) => said(change, { installed }) !== undefined);
     assert.deepEqual(refused, ["17.2.8", "19.2.3", "20.1.0", "21.2.0", undefined]);
   }
+  const rejected = { settings: { [KEY_REJECTED]: "yes" }, view: view({}) };
+  assert.equal(said(recover, { installed: "20.2.4" }, rejected)?.rule, "S24", "the monitors serve");
   const squid = { installed: "19.2.3" };
   assert.deepEqual(said(recover, squid)?.remedies, [{
     do: "set",

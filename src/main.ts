@@ -17,6 +17,7 @@ const WRITING = [
   "hosts",
   "init",
   "plan",
+  "rebuild",
   "recover",
   "restore",
   "schedule",

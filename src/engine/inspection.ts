@@ -135,4 +135,8 @@ export function together(a: Inspection, b: Inspection): Inspection {
 
 /** Whether this check, or an earlier run, has found different data. Under load a check alone often cannot compare it. */
 export const isInDoubt = (seen: Observation, memory: Memory): boolean =>
-  seen.state === "held" && (seen.divergence !== undefined || memory.diverged === true);
+  seen.state === "held" && (seen.divergence !== undefined || memory.diverged === true ||
+    divergenceOf(
+        seen.members,
+        fingerprintsOf(Object.values(seen.nodes).map((f) => f.view), seen.clusterId, true),
+      ) !== undefined);

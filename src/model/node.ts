@@ -114,6 +114,8 @@ export interface Fingerprint {
   readonly at: string;
   /** The data at that point, such as `revision 22`. */
   readonly is: string;
+  /** The two parts may have been read a moment apart. A difference proves nothing, and only starts a thorough comparison. */
+  readonly approximate?: true;
 }
 
 /** What the service on one node says, heard on that node: a vantage of its own. */
@@ -138,7 +140,6 @@ export interface ServiceView {
   /** Raft term and applied index (ZooKeeper: epoch and zxid), for "caught up" and for ranking survivors. */
   readonly term: bigint | undefined;
   readonly index: bigint | undefined;
-  /** Only fingerprints whose two parts were read at the same point of the history, also under load. */
   readonly fingerprints?: readonly Fingerprint[];
   readonly version: string | undefined;
   /** NOSPACE, CORRUPT … */

@@ -125,12 +125,13 @@ export function observe(reader: Reader, nodes: readonly HostNode[], seen: Seen):
 export const fingerprintsOf = (
   views: readonly (ServiceView | undefined)[],
   clusterId: string | undefined,
+  alsoApproximate = false,
 ): Fingerprints =>
   Object.fromEntries(
     views.flatMap((v) =>
       v?.fingerprints === undefined || v.identity === undefined || v.identity.clusterId !== clusterId
         ? []
-        : [[v.identity.memberId, v.fingerprints]]
+        : [[v.identity.memberId, v.fingerprints.filter((f) => alsoApproximate || !f.approximate)]]
     ),
   );
 

@@ -1,6 +1,7 @@
 /** S27: members whose data differs, and what may still be changed. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
+import { isInDoubt } from "../../../src/engine/inspection.ts";
 import type { Fingerprint } from "../../../src/model/node.ts";
 import { divergenceOf } from "../../../src/model/divergence.ts";
 import { observe } from "../../../src/observe/observe.ts";
@@ -42,14 +43,14 @@ Deno.test("a majority at one point decides a difference at another, unless the m
 });
 
 /** Three members that report these revisions at one index; n1 leads. */
-function observed(desired: string, revisions: string) {
+function observed(desired: string, revisions: string, more: Partial<Fingerprint> = {}) {
   const t = target(desired, "n1 n2 n3 n4");
   const sample = cluster(t, "n1 n2 n3");
   const facts = { ...sample.nodes };
   sample.members.forEach((m, i) => {
     const own = sample.nodes[m.node ?? ""];
     assert.ok(own !== undefined);
-    const fingerprints = [{ at: "index 32", is: `revision ${revisions.split(" ")[i]}` }];
+    const fingerprints = [{ at: "index 32", is: `revision ${revisions.split(" ")[i]}`, ...more }];
     facts[own.node] = {
       ...own,
       view: view(m.id, { members: sample.members, leaderId: idOf(sample, "n1"), fingerprints }),
@@ -91,4 +92,14 @@ Deno.test("without a majority every change is refused, and each group is named",
   assert.equal(verdict(), "refused S27");
   assert.equal(verdict("n2"), "refused S27");
   assert.match(diverged(seen)?.evidence ?? "", /n1: revision 22; n2: revision 21; n3: revision 14/);
+});
+
+Deno.test("approximate fingerprints prove no difference, but they start a comparison", () => {
+  const { seen, verdict } = observed("n1 n2 n3", "22 22 14", { approximate: true });
+  assert.equal(verdict(), "steady");
+  assert.equal(isInDoubt(seen, { attempts: {} }), true);
+  assert.equal(
+    isInDoubt(observed("n1 n2 n3", "22 22 22", { approximate: true }).seen, { attempts: {} }),
+    false,
+  );
 });

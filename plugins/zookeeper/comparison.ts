@@ -32,12 +32,15 @@ const counted = (zxid: bigint, znodes: number): Fingerprint => ({
  * The fingerprints of a check. `srvr` reads the zxid first and the count after it, so under load the count may be newer. The count
  * is exact if the check's session got the very next zxid, because then no other write came in between. To open and to close that
  * session changes no znode, so the count also holds at those zxids, where the check of the next server may find them.
+ * Any other count is approximate: the sessions of the other servers' checks often come in between.
  */
 export function fingerprintsOf(srvr: string, session: Session): readonly Fingerprint[] {
   const [, hex, count] = /^Zxid: (0x[0-9a-f]{1,16})\n.*\nNode count: (\d+)$/m.exec(srvr) ?? [];
   if (hex === undefined || count === undefined) return [];
   const zxid = BigInt(hex);
-  if (BigInt(`0x${session.zxid}`) !== zxid + 1n) return [];
+  if (BigInt(`0x${session.zxid}`) !== zxid + 1n) {
+    return [{ ...counted(zxid, Number(count)), approximate: true }];
+  }
   const closed = session.closed !== undefined && BigInt(`0x${session.closed}`) === zxid + 2n;
   return [zxid, zxid + 1n, ...(closed ? [zxid + 2n] : [])].map((at) => counted(at, Number(count)));
 }

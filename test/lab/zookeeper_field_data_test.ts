@@ -115,6 +115,7 @@ furtherTest(
         const { out, err } = await site.quorate(four, "plan");
         assert.doesNotMatch(out + err, /S27|could not be compared/);
         assert.match(out + err, /add n4/);
+        assert.deepEqual(await site.quorate(config, "apply"), { code: 0, out: "", err: "" });
       }
       assert.match(await site.shell(["n2"], "getAllChildrenNumber /"), /^\d{3,}$/m);
     });
@@ -125,6 +126,12 @@ furtherTest(
       await editLog(lab, host, "drop", "/missing", logs);
       await lab.must(host, "systemctl start zookeeper");
       await serves(site, host);
+      await until(
+        "a run without changes finds it",
+        async () => (await site.quorate(config, "apply")).code === 3,
+        120_000,
+      );
+      site.forget();
       await using _writer = await writer(lab, await site.leader(THREE));
       await isRebuilt(site, config, four, host, /\d+ znodes/);
       assert.match(await site.shell([host], "get /missing"), /^x$/m);

@@ -12,12 +12,14 @@ const session = readSession(asks.read?.out ?? "") ?? assert.fail();
 const srvr = (zxid: bigint): string => `Zxid: 0x${zxid.toString(16)}\nMode: leader\nNode count: 9\n`;
 const comparison = zookeeperComparison(options);
 
-Deno.test("a count is a fingerprint only if no other write came between it and the check's session", () => {
+Deno.test("a count is exact only if no other write came between it and the check's session", () => {
   const points = (zxid: string, closed?: string) =>
-    fingerprintsOf(srvr(0x10n), { ...session, zxid, closed }).map(({ at, is }) => `${at}: ${is}`);
+    fingerprintsOf(srvr(0x10n), { ...session, zxid, closed }).map(({ at, is, approximate }) =>
+      `${at}: ${approximate ? "about " : ""}${is}`
+    );
   assert.deepEqual(points("11", "12"), ["zxid 0x10: 9 znodes", "zxid 0x11: 9 znodes", "zxid 0x12: 9 znodes"]);
   assert.deepEqual(points("11", "13"), ["zxid 0x10: 9 znodes", "zxid 0x11: 9 znodes"]);
-  assert.deepEqual(points("12", "13"), []);
+  assert.deepEqual(points("12", "13"), ["zxid 0x10: about 9 znodes"]);
 });
 
 Deno.test("a check has no fingerprints where sessions are local, because such a session gets no zxid", () => {

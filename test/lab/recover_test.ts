@@ -103,7 +103,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
         );
         said = refused.err;
         assert.equal(refused.code, 3, said);
-        return /2 of 3 voters have their own data \(n1, n2\).*nothing has to be given up/.test(said);
+        return /2 of 3 voters have their own data \(n1, n2\), and 2 are enough/.test(said);
       }, 30_000).catch((error: Error) => {
         throw new Error(`${error.message}; the last one said ${said}`);
       });

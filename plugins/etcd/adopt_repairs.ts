@@ -5,6 +5,7 @@
  * @module
  */
 import type { Remark } from "quorate";
+import { ONE_AT_A_TIME_BY_HAND } from "./advice.ts";
 import type { Found } from "./found.ts";
 import { needsMore } from "./settings/once.ts";
 import { configFileOf, isOn } from "./settings/told.ts";
@@ -51,7 +52,7 @@ function obstaclesOf(etcd: Found, withCredentials: boolean): readonly Pick<Remar
     },
     !hasGateway && withCredentials && !isOn(settings.ETCD_CLIENT_CERT_AUTH) && {
       what: `from etcd 3.6 on ${noRepair}: with passwords, a learner reports its status only over HTTP`,
-      now: `remove enable-grpc-gateway from ${place}. No restart is needed`,
+      now: `remove enable-grpc-gateway from ${place}, and restart etcd, ${ONE_AT_A_TIME_BY_HAND}`,
     },
     lacks.length > 0 && {
       what: `\`quorate recover\` needs ${lacks.join(" and ")}, which the host does not have`,

@@ -81,7 +81,7 @@ etcd_look() {
 	*) [ -z "$pid" ] || used=$(readlink -m -- "/proc/$pid/cwd/$used") ;;
 	esac
 	tell used "$used"
-	etcd_pem_crl "$etcd_peer_crl" "$etcd_client_crl"
+	etcd_check_crl "$etcd_peer_crl" "$etcd_client_crl"
 	ask disk 0 etcd_disk_id "$dir" "$wal"
 	answered='' etcd_led=''
 	# Who listens there while nothing of this service runs would be in its way, and may be what it once was (S1).
@@ -150,13 +150,24 @@ etcd_beyond_file() {
 	return 1
 }
 
-# FILE…: reports a certificate revocation list in PEM format (versions/crl.ts).
-etcd_pem_crl() {
+# FILE…: reports a certificate revocation list that etcd 3.6 cannot read (versions/crl.ts).
+etcd_check_crl() {
 	for etcd_crl; do
-		line=''
-		[ ! -f "$etcd_crl" ] || read -r line <"$etcd_crl"
-		case $line in -----BEGIN*) tell crl "$etcd_crl" ;; esac
+		[ -f "$etcd_crl" ] || continue
+		read -r line <"$etcd_crl"
+		case $line in -----BEGIN*) tell crl "pem $etcd_crl" && continue ;; esac
+		# shellcheck disable=SC2046
+		! etcd_is_first_crl_version $(od -An -v -tu1 -N 16 -- "$etcd_crl") || tell crl "v1 $etcd_crl"
 	done
+}
+
+# BYTE…: DER starts with two nested sequences. Version 2 has an integer next, and version 1 has none.
+etcd_is_first_crl_version() {
+	for _ in 1 2; do
+		[ $# -gt 6 ] && [ "$1" = 48 ] && [ "$2" -le 132 ] || return
+		shift $(($2 > 128 ? $2 - 126 : 2))
+	done
+	[ "$1" != 2 ]
 }
 
 # What explains a member that is stopped or has no leader: changed addresses (addresses.ts), and the end of its own log file.

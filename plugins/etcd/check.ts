@@ -28,7 +28,7 @@ export function etcdCheck(o: EtcdOptions, node: HostNode, version = ""): string 
   const crls = [o.env.ETCD_PEER_CRL_FILE ?? [], o.env.ETCD_CLIENT_CRL_FILE ?? []].flat();
   return `${askingShell(o)}
 etcd_look ${look.map((word) => quote(String(word))).join(" ")}
-${crls.length === 0 ? "" : `etcd_pem_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(o)}`;
+${crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(o)}`;
 }
 
 /** Only the certificates: a key may lie in the same file. */

@@ -84,8 +84,11 @@ export const MOVES = "moves";
 /** Another etcd runs with this data directory, which lies inside the member's (whole.ts). */
 export const NESTED = "nested";
 
-/** A certificate revocation list that etcd uses is in PEM format (versions/crl.ts): its path. */
-export const PEM_CRL = "pemCrl";
+/** A certificate revocation list that 3.6 cannot read (versions/crl.ts): `pem PATH` or `v1 PATH`. */
+export const OLD_CRL = "oldCrl";
+
+/** The running member has no HTTP gateway (learner.ts). */
+export const NO_GATEWAY = "noGateway";
 
 /** The member's revision at the time of the check (fingerprints.ts). */
 export const REVISION = "revision";
@@ -152,7 +155,7 @@ export function readTold(asks: Asks, options: EtcdOptions): Sight["settings"] {
       [IN_CONFIG + key, value] as const
     ),
     ...(asks.moves?.code === 0 ? [[MOVES, asks.moves.out] as const] : []),
-    ...(asks.crl?.code === 0 ? [[PEM_CRL, asks.crl.out] as const] : []),
+    ...(asks.crl?.code === 0 ? [[OLD_CRL, asks.crl.out] as const] : []),
     ...(told?.code === 0 && isUnheard(said) ? [[UNHEARD, "yes"] as const] : []),
     ...(first === "process" && unit?.code === 0 && filesOf(unit.out).at(-1) === envFile
       ? moved(file, said)
@@ -168,6 +171,7 @@ export function readTold(asks: Asks, options: EtcdOptions): Sight["settings"] {
     // What a shell ends with where it finds no such program.
     ...(asks.version?.code === 127 ? [[NO_PROGRAM, "yes"] as const] : []),
     ...lacking(asks.certificates, options),
+    ...(/\b404\b/.test(asks.gateway?.err ?? "") ? [[NO_GATEWAY, "yes"] as const] : []),
     ...(hasPasswords(asks) ? [[PASSWORDS, "yes"] as const] : []),
   ]);
 }

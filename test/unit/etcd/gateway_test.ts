@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { gatewayShell } from "../../../plugins/etcd/gateway.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { askScript } from "../../../src/node/check.ts";
 import { readAsks } from "../../../src/node/parse.ts";
@@ -194,4 +195,36 @@ Deno.test("a learner that lets nobody log in is asked with the token of a voter,
   const s = one.service({ ...options, clientPort: voter.port });
   const { bytes } = await one.sh(askScript(s, s.askPeers(members, from)));
   assert.deepEqual(s.readPeers(readAsks(bytes, s) ?? {}, members), { c43a67ce07cdef7a: "yes" });
+});
+
+Deno.test("an intermediate CA as the trusted file is enough, as it is for etcd", async () => {
+  await using one = new EtcdHost(healthy);
+  const made = await one.sh(`set -e
+issue() { name=$1; shift; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$name" -keyout "$name.key" -out "$name.crt" "$@"; }
+issue root
+issue middle -CA root.crt -CAkey root.key
+issue other -CA root.crt -CAkey root.key
+issue server -CA middle.crt -CAkey middle.key -addext subjectAltName=IP:127.0.0.1
+`);
+  assert.equal(made.code, 0, made.err);
+  await using server = Deno.serve(
+    {
+      hostname: "127.0.0.1",
+      port: 0,
+      cert: one.read("server.crt"),
+      key: one.read("server.key"),
+      onListen: () => {},
+    },
+    () =>
+      new Response(
+        '[{"id":1,"peerURLs":["https://a:2380"]},{"id":2,"peerURLs":["https://b:2380"],"isLearner":true}]',
+      ),
+  );
+  const program = one.write("gateway", gatewayShell);
+  const voters = async (ca: string): Promise<string> =>
+    (await one.sh(
+      `ETCDCTL_CACERT=${ca} bash ${program} https://127.0.0.1:${server.addr.port} voters </dev/null\n`,
+    )).out;
+  assert.equal(await voters("middle.crt"), "voter=https://a:2380\n");
+  assert.equal(await voters("other.crt"), "");
 });

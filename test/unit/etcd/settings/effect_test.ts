@@ -137,10 +137,17 @@ Deno.test("a PEM revocation list on any member refuses the upgrade to 3.6", asyn
     const change: Change = { case: "upgrade", member, node: n1, from: "3.5.33", to: installed };
     return forbids(change, { ...seen, members, nodes: { ...seen.nodes, n2: { ...facts, node: "n2" } } });
   };
-  assert.match(refusal("3.6.17")?.evidence ?? "", /only in DER format, and .*crl on n2 is PEM/);
+  assert.match(refusal("3.6.17")?.evidence ?? "", /crl on n2 is in PEM format/);
   assert.equal(refusal("3.5.34"), undefined);
-  host.write("etc/crl", new Uint8Array([0x30, 0x82, 1, 0]));
-  assert.equal((await host.look()).settings?.pemCrl, undefined);
+  for (
+    const [start, found] of [["3081b7305f020101", undefined], ["30820234 3082011c 020101", undefined], [
+      "3081a3304a300a",
+      `v1 ${crl}`,
+    ]]
+  ) {
+    host.write("etc/crl", Uint8Array.fromHex(start?.replaceAll(" ", "").padEnd(40, "0") ?? ""));
+    assert.equal((await host.look()).settings?.oldCrl, found, start);
+  }
 });
 
 Deno.test("with passwords, 3.6 cannot join without its gateway", () => {

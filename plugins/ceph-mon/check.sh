@@ -79,7 +79,8 @@ ceph_look() {
 # ID: what decides whether a monitor that does not answer could start and join.
 ceph_look_stopped() {
 	ask settings 0 ceph_settings "$1" "$unit" &
-	ask features 0 ceph_features &
+	# The tool needs a map to list the features that this release has.
+	ask features 4 monmaptool --create --feature-list parseable .map &
 	ask addresses 0 ceph_addresses
 	if [ ! -e "$dir/store.db/CURRENT" ]; then
 		ask strangers 0 ceph_strangers "$dir"

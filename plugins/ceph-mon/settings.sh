@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154
+# shellcheck shell=sh
 # What a monitor that is not running would start with. settings.ts reads the answers.
 
 # ID UNIT: prints the settings that decide whether the monitor can join, as `NAME = VALUE`. Ceph's own tool evaluates the sections of
@@ -29,11 +29,6 @@ ceph_flags() {
 		$command = ($env{CEPH_CONF} ? "--conf $env{CEPH_CONF}" : "") . " $env{CEPH_ARGS} $command";
 		print "$1 $2\n" while $command =~ m{(?<!\S)(-c(?= /\S*[.]conf)|--conf|--(?:auth|public)[-_a-z]+)[ =]+(\S+)}g'
 }
-
-# Prints the features of monitors that the installed release has. The tool needs a map to list them.
-ceph_features() (
-	ceph_work && timeout -k 1 4 monmaptool --create --feature-list parseable "$ceph_work/map"
-)
 
 # Prints the addresses of this host.
 ceph_addresses() {

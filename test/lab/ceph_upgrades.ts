@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { ceph, dataOf, quorumOf } from "../../lab/ceph/witness.ts";
+import { ceph, quorumOf } from "../../lab/ceph/witness.ts";
 import { MonitorWrites } from "../../lab/ceph/writer.ts";
 import { debianPackages, repacked, until } from "../../lab/mod.ts";
 import { sh } from "../../lab/process.ts";
@@ -58,13 +58,20 @@ const bad = [
 ].join(" && ");
 
 /** What docs/ceph-mon.md says of a monitor that does not start with its new release. */
-async function givenBack({ lab }: Monitors, hosts: readonly string[]): Promise<void> {
+async function givenBack(site: Monitors, hosts: readonly string[], config: string): Promise<void> {
+  const { lab } = site;
   const installed = await Promise.all(hosts.map((host) => lab.must(host, "ceph-mon --version")));
   const host = hosts.find((_, i) => installed[i]?.includes(NEXT)) ?? assert.fail("no monitor was upgraded");
   await sh("tar -cf $1/debian.tar -C $1 debian", [lab.dir]);
-  const script = `systemctl stop ceph-mon@${host}; cd /srv && tar -x && dpkg -i debian/*.deb && rm -r debian
-    mkdir old && mv ${dataOf(host)}/* old/`;
+  const script = `systemctl stop ceph-mon@${host}; cd /srv && tar -x && dpkg -i debian/*.deb && rm -r debian`;
   await lab.must(host, script, { stdin: await Deno.readFile(`${lab.dir}/debian.tar`), timeoutMs: 300_000 });
+  await until("the store is reported as too new, and not as damaged", async () => {
+    const { err } = await site.quorate(config, "apply");
+    assert.doesNotMatch(err, /damaged|rebuild n\d —/);
+    return /written by a newer Ceph/.test(err.replaceAll(/\s+/g, " "));
+  }, 120_000);
+  const { code, err } = await site.quorate(config, "rebuild", "storage", host);
+  assert.ok(code === 0 || code === 5, err);
 }
 
 export async function cephUpgrades(): Promise<void> {
@@ -130,7 +137,7 @@ export async function cephUpgrades(): Promise<void> {
     return /is the last member that runs 16\.2\.15/.test(err);
   }, 1_200_000);
   assert.deepEqual((await versions()).toSorted(), ["1 16.2.15", `2 ${NEXT}`]);
-  await givenBack(site, hosts);
+  await givenBack(site, hosts, config());
   await applied(config());
   assert.deepEqual((await versions()).toSorted(), [`1 ${NEXT}`, "2 16.2.15"]);
   console.log("a monitor got the former release again before the last one was upgraded");

@@ -109,7 +109,17 @@ export class FieldMonitors extends TheirMonitors {
   async recovers(why: RegExp): Promise<void> {
     const { err } = await this.says(4, why, "apply");
     assert.match(err, /quorate recover/);
-    const ran = await this.quorate("recover", "ceph-mon", "--yes-lose-writes");
+    await this.beginsAgain("recover");
+  }
+
+  /** Runs `recover` or `restore`, which must lead to three monitors. */
+  async beginsAgain(command: string, ...more: readonly string[]): Promise<void> {
+    const once = () => this.quorate(command, "ceph-mon", "--yes-lose-writes", ...more);
+    let ran = await once();
+    // systemd starts a damaged monitor five times, and its store is not judged while it runs.
+    for (let tries = 0; ran.code === 3 && /run the command again/.test(ran.err) && tries < 5; tries++) {
+      ran = await once();
+    }
     assert.ok(ran.code === 0 || ran.code === 5, ran.err);
     await this.heals(...THREE);
   }

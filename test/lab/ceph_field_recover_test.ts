@@ -64,18 +64,14 @@ for (const [release, options] of Object.entries(RELEASES)) {
         await lab.wipe("n3", dataOf("n3"));
         await site.says(4, /quorate recover/, "apply");
         await site.says(3, /--gone ghost/, "recover", "ceph-mon", "--dry-run");
-        const ran = await site.quorate("recover", "ceph-mon", "--yes-lose-writes", "--gone", "ghost");
-        assert.ok(ran.code === 0 || ran.code === 5, ran.err);
-        await site.heals(...THREE);
+        await site.beginsAgain("recover", "--gone", "ghost");
       },
     );
 
     await t.step("all stores are damaged, and a snapshot is left", async () => {
       await Promise.all(THREE.map((host) => site.damage(host, "MANIFEST is empty")));
       await site.says(3, /quorate restore/, "recover", "ceph-mon", "--dry-run");
-      const ran = await site.quorate("restore", "ceph-mon", "--yes-lose-writes");
-      assert.ok(ran.code === 0 || ran.code === 5, ran.err);
-      await site.heals(...THREE);
+      await site.beginsAgain("restore");
       await operatorLogsIn();
     });
   });

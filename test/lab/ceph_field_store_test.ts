@@ -10,7 +10,8 @@ for (const release of ["16.2", "20.2"] as const) {
   furtherTest(`Ceph ${release}: a monitor with a bad store gets a new one`, async (t) => {
     await using site = await FieldMonitors.field("ceph-store", 3, RELEASES[release]);
     const { lab } = site;
-    await site.takeOver({}, "touch done systemd");
+    // The client that writes is of Ceph 16, and knows no newer keys.
+    await site.takeOver({ oldKeys: release === "20.2" }, "touch done systemd");
     const aside = (host: string) => lab.must(host, `ls -d ${dataOf(host)}.quorate-*/store.db | tail -n 1`);
 
     await t.step("only the store was deleted: marks of tools stay, and another file is named", async () => {

@@ -68,6 +68,8 @@ furtherTest(
         "n2",
         `echo ${map} | base64 -d >/tmp/map; echo ${key} | base64 -d >/tmp/key; chmod 644 /tmp/map /tmp/key; ${BY_HAND}`,
       );
+      // A run that meets the election after the death stops early, and leaves the repair to the next one.
+      await until("the others serve without it", () => site.note("n1", "without-n2"), 60_000);
       const run = site.start(config, "apply", "-o", "json");
       await run.says(/"event":"stepDone","step":\{"id":"stage:n2"/, 120_000);
       run.kill("SIGKILL");

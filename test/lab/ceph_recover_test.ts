@@ -60,7 +60,7 @@ furtherTest("Ceph monitors begin again from one disk, with every write that was 
       await lab.wipe("n1", site.dataOn("n1"));
       const none = await recover(["n2", "n3"]);
       assert.equal(none.code, 3, none.err);
-      assert.match(none.err, /no readable disk holds data of the service/);
+      assert.match(none.err, /no disk holds usable data of the service/);
       await lab.boot("n2");
       await until("n2 is seen to have older data", async () => {
         const { code, err } = await recover(["n3"]);

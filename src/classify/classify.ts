@@ -10,13 +10,15 @@ import { keyOf, type Objection, plain, type Refusal } from "../model/refusal.ts"
 import { forbidsChange } from "../rules/changes.ts";
 import { serviceOfAnother, unlikeIntent } from "../rules/s01_absent.ts";
 import { namesake } from "../rules/s03_namesake.ts";
+import { dead } from "../rules/s05_two_signals.ts";
 import { givenUp } from "../rules/s19_given_up.ts";
 import { isAnyBeyondStart, wayOut } from "../rules/s19_lost.ts";
 import { paused } from "../rules/s23_paused.ts";
 import { alarms, reachesNobody } from "../rules/standing.ts";
+import { removalOf } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
 import { findMembership, findUnfinishedJoins } from "./membership.ts";
-import { findDrift, findFirstLatches, findRepairs, neverRan } from "./repairs.ts";
+import { findDrift, findFirstLatches, findRepairs, isInBootstrap, neverRan } from "./repairs.ts";
 import { findSurplus } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
 import { findRetirees, findRisen } from "./retire.ts";
@@ -33,7 +35,12 @@ export function classify(i: Input): Verdict {
   if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
   if (verdict.kind === "steady") return { kind: "refused", refusals: raised };
   const others = verdict.refusals.filter((r) => raised.every((one) => keyOf(one) !== keyOf(r)));
-  return { ...verdict, refusals: [...raised, ...others] };
+  // Until an operator has chosen the right data, S27 refuses whatever the other remedies ask for.
+  const isSplit = i.seen.divergence?.minority.length === 0;
+  return {
+    ...verdict,
+    refusals: [...raised, ...(isSplit ? others.map(({ remedies: _, ...r }) => r) : others)],
+  };
 }
 
 function allowed(i: Input): Verdict {
@@ -76,7 +83,7 @@ function judged(i: Input): Verdict {
       return restartOrLost(i);
     case "held": {
       const requested = requestedRebuild(i);
-      if (requested !== undefined) return pick(i, [...findRisen(i), requested]);
+      if (requested !== undefined) return pick(i, [...findRisen(i), ...findFirstLatches(i), requested]);
       const [drift, begun] = [findDrift(i, staysOrIsWell), findBegunUpgrade(i)];
       return pick(i, [
         ...findRisen(i),
@@ -125,7 +132,12 @@ function pick(i: Input, findings: readonly Finding[], last?: (i: Input) => reado
 function unlessForbidden(i: Input, c: Change): Finding {
   const stop: Objection | undefined = i.judge.forbids(c, i.seen) ?? forbidsChange(i.seen, c, i.judge.joinsAs);
   if (stop === undefined) return change(c);
-  return stop.passes ? wait(stop.evidence, plain(stop)) : refusal(plain(stop));
+  const unhealthy = stop.rule === "S7" && stop.reason?.kind === "marginAtRisk" ? stop.reason.members : [];
+  const remedies = i.seen.members.filter((m) => unhealthy.includes(m.id) && dead(m)).flatMap((m) =>
+    removalOf(i, m)
+  );
+  const advised = remedies.length === 0 ? plain(stop) : { remedies, ...plain(stop) };
+  return stop.passes ? wait(stop.evidence, advised) : refusal(advised);
 }
 
 /**
@@ -136,7 +148,7 @@ function findUnfinishedBootstrap(i: Input): readonly Finding[] {
   const begun = i.seen.members.flatMap((m) => {
     const node = hostNode(i, m.node);
     const f = node === undefined ? undefined : i.seen.nodes[node.name];
-    if (node === undefined || f === undefined || typeof f.intent === "string") return [];
+    if (node === undefined || f === undefined || typeof f.intent === "string" || !isInBootstrap(f)) return [];
     // Started and empty is wiped: to start it again as `new` is what must never happen.
     // A bootstrap makes voters: who was registered as a learner since joins.
     const may = isDesired(i, node.name) && m.role === "voter" && m.name !== "" &&

@@ -148,6 +148,8 @@ function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
       unblock: f.data.identity === "none" && typeof f.latch !== "string"
         ? `mount its disk, or correct the options; if its data is gone for good, move its latch in ` +
           `/var/lib/quorate/${i.target.service} away on ${n.name}`
+        : f.data.unreadable
+        ? `make the files readable; or, if nobody needs them, move them out of ${f.data.place?.dataPath} on ${n.name}`
         : `make it readable, mount its disk, or correct the options`,
       reason: { kind: "unreadable", node: n.name, what: "data" },
     };

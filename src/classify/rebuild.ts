@@ -6,10 +6,10 @@
  */
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn } from "../model/observation.ts";
-import { plain, type Refusal } from "../model/refusal.ts";
-import { quorate } from "../model/remedy.ts";
+import { plain } from "../model/refusal.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/tries.ts";
+import { orRebuild } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
 
 /** The repair of a member whose data is damaged. Without proof that the data is this member's, an operator decides. */
@@ -31,14 +31,9 @@ export function damaged(i: Input, member: Member, node: HostNode, f: NodeFacts):
   }));
 }
 
-/** Adds the command that rebuilds the member to the advice of a refusal. */
-export const orRebuild = ({ target }: Input, node: HostNode, r: Refusal): Refusal => ({
-  ...r,
-  unblock:
-    `${r.unblock}; if the data is unusable, run \`quorate rebuild ${target.service} ${node.name}\`, which ` +
-    "renames it and copies the data of the other members",
-  remedies: [...r.remedies ?? [], quorate("rebuild", target.service, node.name)],
-});
+/** Nothing runs on the node, and it has no data that a member could start on. */
+export const holdsNothing = (f: NodeFacts): boolean =>
+  f.process === "no" && (f.data.state === "empty" || f.data.state === "blank");
 
 /** What `quorate rebuild` comes to while the quorum is held; undefined if there is no data to set aside. */
 export function requestedRebuild(i: Input): Finding | undefined {
@@ -48,9 +43,10 @@ export function requestedRebuild(i: Input): Finding | undefined {
   const member = memberOn(i.seen, node.name);
   const not = unfit(node, f) ?? heldByPerson(node, f, "masked") ?? full(node, f);
   if (not !== undefined) return refusal(not);
-  const isWiped = f.process === "no" && (f.data.state === "empty" || f.data.state === "blank");
-  if (isWiped && isDesired(i, node.name)) return undefined;
-  if (member === undefined || !isDesired(i, node.name) || member.role === "observer") {
+  if (holdsNothing(f) && isDesired(i, node.name)) return undefined;
+  // Diverged data holds up all other changes, so it may go even if its member is to leave.
+  const isWanted = isDesired(i, node.name) || member?.diverged === true;
+  if (member === undefined || !isWanted || member.role === "observer") {
     return refusal({
       rule: "S15",
       evidence: member === undefined

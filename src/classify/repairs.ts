@@ -9,8 +9,9 @@ import { latchHolds, type Member, memberText, neverStarted } from "../model/obse
 import type { Refusal } from "../model/refusal.ts";
 import { full, heldByPerson, isStarting, startsInVain, unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/tries.ts";
+import { orRebuild, rejoining } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
-import { damaged, orRebuild } from "./rebuild.ts";
+import { damaged, holdsNothing } from "./rebuild.ts";
 
 /** What there is to repair, in config order: crashed members first, then wiped ones, then the rest. */
 export function findRepairs(i: Input): readonly Finding[] {
@@ -54,13 +55,15 @@ function outOfOrder(i: Input, m: Member): Finding {
   if (ended && not !== undefined) return refusal(not);
   if (f.data.state === "damaged") return damaged(i, m, n, f);
   if (ended && isOwnData(f, m)) return tried(i, m, n, "repairCrashed");
-  if (f.process === "no" && provenWiped(f)) return tried(i, m, n, "repairWiped");
+  // With `quorate rebuild`, an operator vouches that the data is gone.
+  const isVouched = i.rebuild === n.name && holdsNothing(f) && !neverRan(f);
+  if (f.process === "no" && (provenWiped(f) || isVouched)) return tried(i, m, n, "repairWiped");
   // A package's default that runs in its place is not it, and proves no more than an empty folder does.
   if (f.process === "no" || f.view?.pristine === "yes") {
-    return refusal(f.data.unreadable ? orRebuild(i, n, unreadable(n, f)) : unproven(m, n, f));
+    return refusal(f.data.unreadable ? orRebuild(i, n, unreadable(n, f)) : unproven(i, m, n, f));
   }
   // Somebody recorded its node anew under another id: the former member that runs there never becomes this one.
-  if (isAnothers(f, m)) return wait(`${n.name} runs as another member`, unproven(m, n, f));
+  if (isAnothers(f, m)) return wait(`${n.name} runs as another member`, unproven(i, m, n, f));
   return notYetHealthy(n, f);
 }
 
@@ -133,7 +136,14 @@ const provenWiped = (f: NodeFacts): boolean =>
 
 /** The bootstrap of its member has not come to its first start. */
 export const neverRan = (f: NodeFacts): boolean =>
-  typeof f.intent !== "string" && f.started === "none" && f.data.state === "empty" && f.process === "no";
+  typeof f.intent !== "string" && f.started === "none" && f.data.state === "empty" && f.process === "no" &&
+  typeof f.latch === "string";
+
+/** An unfinished bootstrap goes on with this node, unless an operator has started its member by hand since. */
+export const isInBootstrap = (f: NodeFacts): boolean =>
+  typeof f.intent !== "string" &&
+  (f.started !== "none" ||
+    (f.data.state !== "present" && f.data.state !== "damaged" && typeof f.latch === "string"));
 
 /** The config names another directory than the one that held the data, or, if nothing is written down, than the service uses. */
 function isElsewhere({ data, latch, started }: NodeFacts): boolean {
@@ -141,37 +151,38 @@ function isElsewhere({ data, latch, started }: NodeFacts): boolean {
   const was = latch === "none" ? started : latch;
   return was === "none" || (was !== "unknown" && was.dataPath !== data.place.dataPath);
 }
-const again = (n: HostNode): string => `remove ${n.name} from \`members:\`, apply, and add it again`;
 
-const unproven = (m: Member, n: HostNode, f: NodeFacts): Refusal => ({
-  rule: "S3",
-  evidence: neverRan(f)
-    ? `member ${m.id} was never started on ${n.name}: its bootstrap was broken off`
-    : f.data.state === "present"
-    ? `${n.name} should hold the data of member ${m.id}, and holds ${
-      typeof f.data.identity === "string"
-        ? "data that cannot be read"
-        : `that of member ${f.data.identity.memberId}`
-    }`
-    : f.data.state === "blank"
-    ? `the data of member ${m.id} on ${n.name} holds no vote: it was restored by hand, or first started on an empty disk`
-    : `the data of member ${m.id} is not found on ${n.name}: ${
-      f.data.why ?? "it may be wiped, or its disk may not be mounted"
-    }`,
-  unblock: neverRan(f) || f.data.state === "blank"
-    ? again(n)
-    : isElsewhere(f)
-    ? `correct the data directory of ${n.name} under \`options:\``
-    : `mount the right disk on ${n.name}, or correct the path of its data; if that is gone for good, ${
-      again(n)
-    }`,
-  reason: f.data.state !== "present" ? { kind: "dataMissing", node: n.name, member: m.id } : {
-    kind: "wrongData",
-    node: n.name,
-    member: m.id,
-    holds: typeof f.data.identity === "string" ? undefined : f.data.identity.memberId,
-  },
-});
+function unproven(i: Input, m: Member, n: HostNode, f: NodeFacts): Refusal {
+  const { text, remedies } = rejoining(i, m, n, holdsNothing(f) && !neverRan(f));
+  return {
+    rule: "S3",
+    evidence: neverRan(f)
+      ? `member ${m.id} was never started on ${n.name}: its bootstrap was broken off`
+      : f.data.state === "present"
+      ? `${n.name} should hold the data of member ${m.id}, and holds ${
+        typeof f.data.identity === "string"
+          ? "data that cannot be read"
+          : `that of member ${f.data.identity.memberId}`
+      }`
+      : f.data.state === "blank"
+      ? `the data of member ${m.id} on ${n.name} holds no vote: it was restored by hand, or first started on an empty disk`
+      : `the data of member ${m.id} is not found on ${n.name}: ${
+        f.data.why ?? "it may be wiped, or its disk may not be mounted"
+      }`,
+    unblock: neverRan(f) || f.data.state === "blank"
+      ? text
+      : isElsewhere(f)
+      ? `correct the data directory of ${n.name} under \`options:\``
+      : `mount the right disk on ${n.name}, or correct the path of its data; if that is gone for good, ${text}`,
+    reason: f.data.state !== "present" ? { kind: "dataMissing", node: n.name, member: m.id } : {
+      kind: "wrongData",
+      node: n.name,
+      member: m.id,
+      holds: typeof f.data.identity === "string" ? undefined : f.data.identity.memberId,
+    },
+    ...(isElsewhere(f) || remedies.length === 0 ? {} : { remedies }),
+  };
+}
 
 /**
  * Configuration that differs on healthy members that stay, and latches that are missing; the leader comes last (S11). A
@@ -213,7 +224,7 @@ function drifted(i: Input, member: Member) {
   const node = hostNode(i, member.node);
   const facts = node === undefined ? undefined : i.seen.nodes[node.name];
   // An unfinished bootstrap latches by itself; a node that cannot be asked has nothing that could be compared.
-  if (node === undefined || facts === undefined || !facts.reached || typeof facts.intent !== "string") {
+  if (node === undefined || facts === undefined || !facts.reached || isInBootstrap(facts)) {
     return [];
   }
   const drift = i.judge.drift(facts, node, member, i.seen);

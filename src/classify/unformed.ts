@@ -10,7 +10,7 @@ import { formerClusters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
-import { full, heldByPerson, startsInVain, unfit } from "../rules/node_fit.ts";
+import { full, heldByPerson, isStarting, startsInVain, unfit } from "../rules/node_fit.ts";
 import { absentMeansProvenAbsent, resumeBootstrap } from "../rules/s01_absent.ts";
 import { serves } from "../rules/s02_truth.ts";
 import { cannotRun, hasMoved, movedText } from "../rules/s19_can_run.ts";
@@ -156,6 +156,9 @@ export function servedUnread(i: Input): Verdict | undefined {
 function unreadable(i: Input, up: readonly HostNode[]): Refusal | undefined {
   const views = up.map((n) => ({ n, v: i.seen.nodes[n.name]?.view }));
   if (up.some((n) => hasMoved(i.seen.nodes[n.name]))) return undefined;
+  // systemd would report a member as started if it had found a leader.
+  const starting = up.flatMap((n) => i.seen.nodes[n.name] ?? []).filter(isStarting);
+  if (i.startedInVain !== undefined && starting.length === up.length) return undefined;
   if (views.length === 0 || views.some(({ v }) => v?.linearizable !== "unknown" || v.local === "no")) {
     return undefined;
   }
@@ -167,6 +170,7 @@ function unreadable(i: Input, up: readonly HostNode[]): Refusal | undefined {
       "read the service's log on these nodes, and check any credentials in the options. If the log shows that " +
       `the members find no leader, see \`quorate recover ${i.target.service} --dry-run\``,
     reason: { kind: "quorumUnknown", nodes: up.map((n) => n.name) },
+    remedies: [quorate("recover", i.target.service, "--dry-run")],
   };
 }
 

@@ -14,6 +14,7 @@ import { placedAt } from "../playbook/placement.ts";
 import { type Probe, probeText } from "../playbook/probe.ts";
 import { type Acting, type Step, transferText } from "../playbook/step.ts";
 import { forbidsEffect, forbidsUnseen } from "../rules/effects.ts";
+import { maySpare } from "../rules/s15_data.ts";
 import { fetchFile } from "./fetch.ts";
 import { shown, type Source, sourceOf, withInput } from "./input.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -41,6 +42,8 @@ export const NOT_AFTER_MS = 10_000;
 const LOST_TRIES = 3;
 const LOST_PAUSE_MS = 1_000;
 const VERIFY_MS = 10_000;
+/** After a member has stopped, the others may not serve for this long. Ceph's monitors wait 10 s for it, and elect for 5 s. */
+const ELECTION_MS = 45_000;
 
 /**
  * Runs a step that changes something, as often as its own retry and a lost connection allow. `renew` makes anew, right before
@@ -231,18 +234,21 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
   const { run, view, locks } = scene;
   const { clock } = run.outside;
   // A restart takes a vote away for a while, and two managers that each take one would cost the quorum.
+  // `quorate rebuild` may stop a member that still votes.
+  const spared = step.effect.does === "fences" && step.effect.node === run.rebuild ? run.rebuild : undefined;
   const cannot = irreversible(step.effect) || changesMembership(step.effect) ||
     step.effect.does === "restarts";
   const since = clock.now();
   // Whether a member is still dead is asked for right before it loses its place.
   if (step.effect.does === "removes" && step.effect.member === scene.dead) view.doubt(scene.dead);
   // The other members must be seen to serve after this one has stopped (S15).
-  if (step.effect.does === "setsAside" && step.effect.rebuilds) view.touch();
+  const rebuilds = step.effect.does === "setsAside" && step.effect.rebuilds === true;
+  if (rebuilds) view.touch();
   for (let waited = false;;) {
     const begun = clock.now();
     // The locks first: one that was heard of stays held for a while, and what was seen does not stay as it is.
     const alive = cannot ? await locks.alive() : undefined;
-    const whom = whomItConcerns(step.effect, step.on, view.newest);
+    const whom = spared !== undefined ? "all" : whomItConcerns(step.effect, step.on, view.newest);
     const seen = await view.see(whom, cannot ? JUST_NOW_MS : undefined);
     // A silent node delayed this look, so some facts are old by now. A second look does not wait for that node.
     if (cannot && !waited && clock.now() - begun > JUST_NOW_MS) {
@@ -254,7 +260,14 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
     if (lost !== undefined) return { kind: "refused", refusal: lost };
     // What contradicts itself proves nothing (S2, S3), and without a quorum in sight nothing can be counted (S24).
     const unclear = seen.conflicts[0] ?? forbidsUnseen(seen, step.effect);
-    const forbidden = unclear ?? forbidsEffect(seen, step.effect);
+    const forbidden = unclear ?? forbidsEffect(seen, step.effect) ??
+      (spared === undefined ? undefined : maySpare(seen, spared));
+    const isEarly = rebuilds && forbidden?.reason?.kind === "lastCopy" && clock.now() - since < ELECTION_MS;
+    if (isEarly && brokenOff(scene) === undefined) {
+      await clock.sleep(500);
+      view.touch();
+      continue;
+    }
     if (forbidden !== undefined && unclear === undefined) return { kind: "refused", refusal: forbidden };
     const on = resolveWhere(step.on, seen);
     const text = action.do === "run" ? filledIn(action.command, seen, run) : transferText(action);

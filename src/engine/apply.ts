@@ -13,7 +13,7 @@ import type { Refusal } from "../model/refusal.ts";
 import type { Inspection } from "../observe/observe.ts";
 import { badOrder } from "../rules/order.ts";
 import { serviceOfAnother } from "../rules/s01_absent.ts";
-import { needsComparison } from "../rules/s27_diverged.ts";
+import { joinsTooEarly, needsComparison } from "../rules/s27_diverged.ts";
 import { joinersOf } from "../rules/s28_network.ts";
 import { manageable, standing } from "../rules/standing.ts";
 import { titleOf } from "../playbook/step.ts";
@@ -21,7 +21,7 @@ import { answerOn } from "./answer.ts";
 import { type ChangeEnd, failureText, runSteps } from "./change.ts";
 import { type Applied, begin, type End, type Held } from "./begin.ts";
 import { inputOf } from "./examine.ts";
-import { checkNetwork, compareData, isInDoubt, together } from "./inspection.ts";
+import { checkNetwork, compareData, coverageOf, isInDoubt, together } from "./inspection.ts";
 import type { Lease } from "./lease.ts";
 import { type Locks, nodeLocks } from "./lock.ts";
 import { Unable } from "./says_no.ts";
@@ -40,6 +40,8 @@ const POLL_MS = 300;
 const OLD_MS = 5_000;
 /** As often may the same change be completed in one run and yet be found again. */
 const SAME_CHANGE_LIMIT = 3;
+/** After these cases a node no longer has the data that it had before. */
+const RENEWING: readonly Change["case"][] = ["rebuild", "repairWiped", "remove", "add", "replace"];
 
 /**
  * Brings one service to what its config says, as far as is safe now. Trouble on nodes is an outcome, never an
@@ -89,7 +91,9 @@ class Loop {
   readonly #completed = new Map<string, number>();
   readonly #unable = new Unable();
   /** What was inspected since the last change, and what was found. */
-  #inspected: { readonly data?: true; readonly network?: string; readonly found: Inspection } = { found: {} };
+  #inspected: { readonly data?: string; readonly network?: string; readonly found: Inspection } = {
+    found: {},
+  };
   /** The node whose member an operator wants rebuilt, until its data is set aside. */
   #rebuild: string | undefined;
 
@@ -167,12 +171,17 @@ class Loop {
     return seen;
   }
 
-  /** Compares the members' data thoroughly, once between two changes (S27). */
+  /** Compares the members' data thoroughly, once between two changes, and again if other voters serve by then (S27). */
   async #compare(seen: Observation): Promise<Observation> {
-    if (this.#inspected.data) return seen;
+    const voting = coverageOf(this.service, seen);
+    if (this.#inspected.data === voting) return seen;
     const found = await compareData(this.service, this.#view, seen);
-    this.#inspected = { ...this.#inspected, data: true };
-    await this.#remember(afterComparison(this.#memory, found.divergence !== undefined));
+    const { divergence: _outdated, ...rest } = this.#inspected.found;
+    this.#inspected = { ...this.#inspected, data: voting, found: rest };
+    // The member that differed may just be down.
+    if (found.divergence !== undefined || found.complete) {
+      await this.#remember(afterComparison(this.#memory, found.divergence !== undefined));
+    }
     return this.#include(found);
   }
 
@@ -185,8 +194,9 @@ class Loop {
   /** Inspects what a change depends on. Returns whether that has found something by which the change must be judged again. */
   async #inspect(change: Change, seen: Observation): Promise<boolean> {
     const joiners = joinersOf(change);
-    const key = joiners.map((n) => n.name).join();
-    const comparing = needsComparison(change) && !this.#inspected.data;
+    const [joining, voting] = [joiners.map((n) => n.name).join(), coverageOf(this.service, seen)];
+    const key = `${joining} ${voting}`;
+    const comparing = needsComparison(change, seen) && this.#inspected.data !== voting;
     const checking = this.#inspected.network !== key && disturbs(change) && change.case !== "restart" &&
       change.case !== "repairCrashed";
     const [compared, network] = await Promise.all([
@@ -196,7 +206,7 @@ class Loop {
     if (network !== undefined) {
       this.#inspected = { ...this.#inspected, network: key };
       this.#include(network);
-      if (network.refusal !== undefined) this.#unable.refuse(change, key, network.refusal);
+      if (network.refusal !== undefined) this.#unable.refuse(change, joining, network.refusal);
     }
     return (compared?.divergence ?? network?.blocked ?? network?.refusal) !== undefined;
   }
@@ -251,7 +261,8 @@ class Loop {
       : target.policy.joinTimeoutMs;
     const backup = target.policy.backup !== false;
     const steps = service.steps(change, { seen, desired: target.desired, backup, joinTimeoutMs: grace });
-    const bad = badOrder(steps, backup && seen.state === "held");
+    const bad = badOrder(steps, backup && seen.state === "held") ??
+      joinsTooEarly(seen, steps.map((s) => s.effect));
     if (bad !== undefined) return this.#refused([bad]);
     const lost = await unfound(this.service, change, seen);
     if (lost !== undefined) return this.#unable.note(change, lost) ? undefined : this.#refused([lost]);
@@ -284,12 +295,12 @@ class Loop {
       await this.#remember(failedOnce(this.#memory, change, outside.clock.wall()));
       if (change.case === "repairCrashed" && await this.#isDamaged(change.node)) return undefined;
       const inVain = change.case === "restart" && end.failure.cause === "notTrueInTime";
-      return (inVain ? await this.#lostAfter(change.nodes) : undefined) ??
-        { outcome: "failed", why: failureText(end.failure) };
+      const failed: Ending = { outcome: "failed", why: failureText(end.failure) };
+      return inVain ? await this.#lostAfter(change.nodes, failed) : failed;
     }
     this.changed++;
     // Once its data is gone, the member is repaired like any other.
-    if ("node" in change && change.node?.name === this.#rebuild && change.case !== "retire") {
+    if (RENEWING.includes(change.case) && "node" in change && change.node?.name === this.#rebuild) {
       this.#rebuild = undefined;
     }
     this.#inspected = { found: {} };
@@ -319,14 +330,17 @@ class Loop {
 
   /**
    * These members were started, and the quorum did not come back in time. Then it is lost, unless one more look shows that the
-   * cluster serves by now, or that other members can be started.
+   * cluster serves by now, or that other members can be started. This run starts those: the next one would begin with the same
+   * members again, and never report the loss.
    */
-  async #lostAfter(started: readonly HostNode[]): Promise<Ending | undefined> {
-    this.#startedInVain = started.map((n) => n.name);
+  async #lostAfter(started: readonly HostNode[], failed: Ending): Promise<Ending | undefined> {
+    const tried = this.#startedInVain = [...this.#startedInVain ?? [], ...started.map((n) => n.name)];
     this.#waitingSince = -Infinity;
     this.#view.touch();
     const verdict = this.#classify(await this.#observe());
-    return verdict.kind === "quorumLost" ? await this.#quorumLost(verdict.refusal) : undefined;
+    if (verdict.kind === "quorumLost") return await this.#quorumLost(verdict.refusal);
+    const next = verdict.kind === "change" && verdict.change.case === "restart" ? verdict.change.nodes : [];
+    return next.some((n) => !tried.includes(n.name)) ? undefined : failed;
   }
 
   /** S9: removals that no replacement has made up for; a learner's eviction takes no vote away. */

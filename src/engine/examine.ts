@@ -43,7 +43,7 @@ export async function lookAt(run: ServiceRun): Promise<Looked> {
   const first = classify(inputOf(run, checked, memory, false));
   const change = first.kind === "change" ? first.change : undefined;
   const joiners = change === undefined ? [] : joinersOf(change);
-  const comparing = isInDoubt(checked, memory) || (change !== undefined && needsComparison(change));
+  const comparing = isInDoubt(checked, memory) || (change !== undefined && needsComparison(change, checked));
   const [data, network] = await Promise.all([
     comparing ? compareData(run, view, checked) : {},
     checked.state === "held" || joiners.length > 0 ? checkNetwork(run, checked, joiners, false) : undefined,

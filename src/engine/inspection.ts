@@ -6,7 +6,14 @@
  */
 import type { BlockedPath, Path } from "../model/network.ts";
 import type { Fingerprint, HostNode, Notice } from "../model/node.ts";
-import { type Member, memberOn, type Memory, type Observation, voters } from "../model/observation.ts";
+import {
+  type Member,
+  memberOn,
+  memberText,
+  type Memory,
+  type Observation,
+  voters,
+} from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { divergenceOf, type Fingerprints } from "../model/divergence.ts";
 import { fingerprintsOf, type Inspection } from "../observe/observe.ts";
@@ -27,8 +34,18 @@ function serving({ target }: ServiceRun, seen: Observation): readonly { member: 
   });
 }
 
-/** Compares the data of all voters that serve. A voter that cannot be compared with any other gets a warning. */
-export async function compareData(run: ServiceRun, view: View, first: Observation): Promise<Inspection> {
+/** Names the voters that an inspection covers. When this changes, the inspection is made again. */
+export const coverageOf = (run: ServiceRun, seen: Observation): string =>
+  serving(run, seen).map(({ member }) => member.id).sort().join();
+
+/** What a comparison has found. */
+export interface DataFindings extends Inspection {
+  /** Every voter was compared, so the absence of a difference proves that there is none. */
+  readonly complete?: true;
+}
+
+/** Compares the data of all voters that serve. A healthy voter that cannot be compared with any other gets a warning. */
+export async function compareData(run: ServiceRun, view: View, first: Observation): Promise<DataFindings> {
   const found: Record<string, readonly Fingerprint[]> = {};
   const add = (more: Fingerprints): void => {
     for (const [id, prints] of Object.entries(more)) found[id] = [...found[id] ?? [], ...prints];
@@ -50,12 +67,17 @@ export async function compareData(run: ServiceRun, view: View, first: Observatio
     const divergence = divergenceOf(seen.members, found);
     const alone = isThorough ? asked.filter(({ member }) => !isCompared(member.id, hashes)) : [];
     if (alone.length === 0 || round === ROUNDS) {
+      const left = voters(seen).filter((m) =>
+        !asked.some(({ member }) => member.id === m.id) || alone.some(({ member }) => member.id === m.id)
+      );
+      const missed = run.service.comparison === undefined ? [] : left.filter((m) => m.health !== "unhealthy");
       const text = `the data of ${
-        alone.map(({ node }) => node.name).join(", ")
+        missed.map(memberText).join(", ")
       } could not be compared with that of the other members`;
       return {
         ...(divergence && { divergence }),
-        ...(alone.length > 0 && { notices: [{ code: "alarm", text }] }),
+        ...(missed.length > 0 && { notices: [{ code: "alarm", text }] }),
+        ...(left.length === 0 && { complete: true }),
       };
     }
     view.touch();

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { amongMembers } from "../model/divergence.ts";
 import type { Member, Observation } from "../model/observation.ts";
 import type { Tri } from "../model/tri.ts";
 import { type Inspection, observe } from "../observe/observe.ts";
@@ -44,8 +45,19 @@ export class Seen {
     const seen = this.#compared(current, peers);
     this.#last = { turn, peers, seen };
     // Who was removed by a step is gone, whatever the facts still say that were read before it.
-    if (seen.state === "held") this.#served = seen.members;
+    if (seen.state === "held") {
+      this.#served = seen.members;
+      this.#forgetRemoved(seen.members);
+    }
     return seen;
+  }
+
+  /** A new member may take over the id of a diverged one that was removed. It does not have that one's data. */
+  #forgetRemoved(members: readonly Member[]): void {
+    if (this.#inspection.divergence === undefined) return;
+    const { divergence: found, ...rest } = this.#inspection;
+    const divergence = amongMembers(found, members);
+    this.#inspection = divergence === undefined ? rest : { ...rest, divergence };
   }
 
   /** The same as if these nodes had not answered. */

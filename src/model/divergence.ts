@@ -42,6 +42,7 @@ function splitsOf(
   members: readonly Pick<RecordedMember, "id">[],
   fingerprints: Fingerprints,
 ): readonly Omit<Divergence, "minority">[] {
+  if (allAgree(fingerprints)) return [];
   const all = members.flatMap(({ id }) => (fingerprints[id] ?? []).map((print) => ({ id, ...print })));
   return [...Map.groupBy(all, ({ at }) => at)].flatMap(([at, here]) => {
     const groups = [...Map.groupBy(here, ({ is }) => is)]
@@ -49,6 +50,16 @@ function splitsOf(
       .sort((a, b) => b.members.length - a.members.length);
     return groups.length > 1 ? [{ at, groups }] : [];
   });
+}
+
+/** The usual case, which every observation asks about. */
+function allAgree(fingerprints: Fingerprints): boolean {
+  const values = new Map<string, string>();
+  for (const { at, is } of Object.values(fingerprints).flat()) {
+    if ((values.get(at) ?? is) !== is) return false;
+    values.set(at, is);
+  }
+  return true;
 }
 
 /** What is left of a difference among these members; undefined once the members that differed have left. */

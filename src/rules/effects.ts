@@ -6,7 +6,7 @@
 import type { Member, Observation } from "../model/observation.ts";
 import { memberById, memberOn, memberText, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { during } from "./project.ts";
+import { during, recount } from "./project.ts";
 import { changesMembership, type Effect, votesByItself } from "../playbook/effect.ts";
 import { newBesideLatched } from "./s01_absent.ts";
 import { neverSpendSafety } from "./s06_project.ts";
@@ -15,15 +15,14 @@ import { leaderLast } from "./s11_leader_last.ts";
 import { onlyOlder } from "./s14_prune.ts";
 import { nobodyElse } from "./s19_nobody_else.ts";
 import { notACurrentMember, othersHoldAll } from "./s15_data.ts";
-import { copiesDiverged, diverged } from "./s27_diverged.ts";
+import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
+import { cutInTheWay } from "./s28_network.ts";
 
 /** The first rule that forbids an effect, or undefined. */
 export function forbidsEffect(seen: Observation, effect: Effect): Refusal | undefined {
   const unseen = forbidsUnseen(seen, effect);
   if (unseen !== undefined) return unseen;
-  const copies = effect.does === "registersLearner" || effect.does === "promotes" ||
-    (effect.does === "starts" && effect.as === "existing");
-  const spreads = copies ? copiesDiverged(seen) : undefined;
+  const spreads = copiesData(effect) ? copiesDiverged(seen) : undefined;
   if (spreads !== undefined) return spreads;
   switch (effect.does) {
     case "registersLearner":
@@ -98,5 +97,12 @@ function quorum(
 ): Refusal | undefined {
   if (seen.state !== "held") return undefined;
   const about = { text: what, step: effect.does, of: "node" in effect ? effect.node : effect.member };
-  return neverSpendSafety(seen, during(seen, effect), about, touched === undefined ? [] : [touched.id]);
+  const judge = (now: Observation): Refusal | undefined =>
+    neverSpendSafety(now, during(now, effect), about, touched === undefined ? [] : [touched.id]);
+  const stop = judge(seen);
+  const { blocked, ...open } = seen;
+  // If only the network is in the way, the advice to repair members would lead nowhere.
+  return stop !== undefined && blocked !== undefined && judge(recount(open)) === undefined
+    ? cutInTheWay(blocked, what) ?? stop
+    : stop;
 }

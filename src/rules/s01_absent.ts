@@ -12,12 +12,15 @@ import { memberOn, type Memory, type Observation, type Target, voters } from "..
 import { quorumOf } from "../model/quorum.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { quorate, type Remedy } from "../model/remedy.ts";
+import { forgetting } from "./s01_forget.ts";
 
-const s1 = (reason: Reason, evidence: string, unblock: string): Refusal => ({
+const s1 = (reason: Reason, evidence: string, unblock: string, ...remedies: readonly Remedy[]): Refusal => ({
   rule: "S1",
   evidence,
   unblock,
   reason,
+  ...(remedies.length === 0 ? {} : { remedies }),
 });
 
 /** Every reason why this service must not be bootstrapped now; none means that it was proven never to have existed. */
@@ -33,9 +36,8 @@ export function absentMeansProvenAbsent(
     return isStarted(f) && typeof f?.data.identity === "object" &&
       f.data.identity.clusterId === memory.clusterId;
   });
-  const traces = target.nodes.flatMap((n) =>
-    trace(target.service, n, seen.nodes[n.name], wanted.has(n.name))
-  );
+  const traces = target.nodes.flatMap((n) => trace(target.service, n, seen.nodes[n.name], wanted.has(n.name)))
+    .map((r) => orForget(target, seen, r));
   // What a host says, or that it cannot be asked, comes first: only then is "no trace" true.
   if (traces.length > 0 || memory.clusterId === undefined || ours) return traces;
   return [s1(
@@ -44,6 +46,14 @@ export function absentMeansProvenAbsent(
     "find out where the data went; if the cluster was destroyed on purpose, delete this service's memory from the " +
       "state directory",
   )];
+}
+
+/** `quorate forget` is a remedy for a latch only if nothing else is left of its cluster. */
+function orForget(target: Target, seen: Observation, r: Refusal): Refusal {
+  const { reason } = r;
+  return reason?.kind === "latched" && forgetting(target, seen, reason.cluster).refusals.length === 0
+    ? { ...r, remedies: [quorate("forget", target.service, "--cluster-id", reason.cluster)] }
+    : r;
 }
 
 /** What one host says against a bootstrap. */
@@ -136,6 +146,7 @@ export function serviceOfAnother(target: Target, seen: Observation): readonly Re
       `${target.service}, and most of the members in the config are not in it`,
     `if it is ${target.service}, list exactly its members under members: (${names}), apply, and then change them; if not, ` +
       "stop it and move its data away",
+    ...(nodes.length === 0 ? [] : [{ do: "set", key: "members", value: nodes } as const]),
   )];
 }
 
@@ -216,6 +227,7 @@ export function unlikeIntent(target: Target, intent: Intent | undefined): Refusa
     { kind: "otherBootstrap", begun: began, wanted: wants },
     `a bootstrap with ${begun} has started, and the config now lists ${wanted}`,
     `set members: back to [${begun}], let the bootstrap finish, and then change them`,
+    { do: "set", key: "members", value: began },
   );
 }
 

@@ -11,7 +11,7 @@
  *
  * @module
  */
-import { formerClusters, memberText, type Observation, voters } from "../model/observation.ts";
+import { formerClusters, memberOn, memberText, type Observation, voters } from "../model/observation.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 
@@ -86,9 +86,10 @@ export function othersHoldAll(seen: Observation, node: string, member: string): 
   const facts = seen.nodes[node];
   const { state, identity, unreadable } = facts?.data ?? {};
   if (facts?.process !== "no" || (state === "unknown" && !unreadable)) return notACurrentMember(seen, node);
-  if (
-    typeof identity === "object" && (identity.memberId !== member || identity.clusterId !== seen.clusterId)
-  ) {
+  // During an election the cluster's id is unknown.
+  const isForeign = typeof identity === "object" && seen.state === "held" &&
+    identity.clusterId !== seen.clusterId;
+  if (typeof identity === "object" && (identity.memberId !== member || isForeign)) {
     return {
       rule: "S15",
       evidence:
@@ -98,6 +99,20 @@ export function othersHoldAll(seen: Observation, node: string, member: string): 
       reason: { kind: "wrongData", node, member, holds: identity.memberId },
     };
   }
+  return othersServe(seen, node, member);
+}
+
+/**
+ * Judges whether a member that runs may be stopped for a rebuild. The other rules only count the vote of a member that is seen to be
+ * healthy, and none while no quorum is in sight.
+ */
+export function maySpare(seen: Observation, node: string): Refusal | undefined {
+  const member = memberOn(seen, node);
+  const hasNoVote = seen.nodes[node]?.process === "no" || (seen.state === "held" && member?.role !== "voter");
+  return hasNoVote ? undefined : othersServe(seen, node, member?.id ?? "");
+}
+
+function othersServe(seen: Observation, node: string, member: string): Refusal | undefined {
   const others = voters(seen).filter((m) => m.id !== member);
   const healthy = seen.state === "held" ? others.filter((m) => m.health === "healthy") : [];
   if (healthy.length >= seen.quorum.needed) return undefined;
@@ -108,7 +123,9 @@ export function othersHoldAll(seen: Observation, node: string, member: string): 
       `the other members do not hold the quorum without ${node}, so its data may have writes that they lack`,
     unblock: missing.length > 0
       ? `first repair ${missing.join(", ")}`
-      : "first add members: this needs at least three voters",
+      : seen.state === "held"
+      ? "first add members: this needs at least three voters"
+      : "first bring the quorum back",
     reason: { kind: "lastCopy", node, member },
   };
 }

@@ -5,23 +5,32 @@
  *
  * @module
  */
-import type { Memory, Observation } from "../model/observation.ts";
+import type { Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 import { cannotRun, hasFailed, hasMoved } from "./s19_can_run.ts";
 import { s19, voterLists, votersOf } from "./s19_nobody_else.ts";
-import type { Survivor } from "./s19_survivors.ts";
+import { isSuspect, type Known, type Survivor } from "./s19_survivors.ts";
+
+/** The arguments that show a recovery from this disk. They keep the hosts that the operator has declared gone. */
+export const recoverFrom = (service: string, node: string, gone: readonly string[]): readonly string[] => [
+  "recover",
+  service,
+  "--from",
+  node,
+  ...gone.flatMap((host) => ["--gone", host]),
+  "--dry-run",
+];
 
 /**
- * Refuses a recovery while enough members for a quorum have usable data. `survivors`: the most advanced first. `isForced`: the
- * operator has named a disk. `attempts`: what `apply` has tried without success.
+ * Refuses a recovery while enough members for a quorum have usable data. `survivors`: the most advanced first. `from` is
+ * the disk that the operator has named, if any.
  */
 export function enoughLeft(
   seen: Observation,
   survivors: readonly Survivor[],
-  isForced: boolean,
-  attempts: Memory["attempts"] = {},
+  { from, gone, known }: { readonly from?: string; readonly gone: readonly string[]; readonly known?: Known },
 ): Refusal | undefined {
   // Data that counts as blank is not started as it is, and a member at a lost address has been seen not to come back.
   const usable = survivors.flatMap((s) => seen.nodes[s.node.name] ?? [])
@@ -40,15 +49,19 @@ export function enoughLeft(
   const able = holders.filter((f) => cannotRun(seen, { name: f.node }) === undefined);
   const sound = able.filter((f) => !hasFailed(f));
   const canStart = (all: typeof able): boolean => all.length >= needed && all.some((f) => f.process === "no");
-  if (isForced && !canStart(sound)) return undefined;
-  const wasTried = Object.keys(attempts).some((key) => key.startsWith("restart:"));
+  if (from !== undefined && !canStart(sound)) return undefined;
+  const wasTried = Object.keys(known?.attempts ?? {}).some((key) => key.startsWith("restart:"));
   const startsThem = canStart(sound) || (canStart(able) && !wasTried);
   const names = holders.map((f) => f.node);
   const obstacles = holders.flatMap((f) =>
     cannotRun(seen, { name: f.node }) ??
       (hasFailed(f) ? `${f.node} has failed${f.lastError === undefined ? "" : `: ${f.lastError}`}` : [])
   );
-  const forced = ["recover", seen.service, "--from", best, "--dry-run"];
+  const forced = (node: string): readonly string[] => recoverFrom(seen.service, node, gone);
+  // The newest disk may be the one on which the service cannot start.
+  const fallback = (survivors.find((s) => !isSuspect(seen, s)) ?? survivors[1])?.node.name ?? best;
+  const otherwise = fallback === best ? "" : `; if its data is unusable, use \`--from ${fallback}\``;
+  const disks = new Set([best, fallback, ...survivors.map((s) => s.node.name)]);
   return {
     ...s19(
       { kind: "enoughData", nodes: names, voters: voters.length },
@@ -62,8 +75,12 @@ export function enoughLeft(
           obstacles.length > 0
             ? "correct that"
             : "they run and find no leader, so check the network between them"
-        }; if that is impossible, start again from the newest disk: \`quorate ${forced.join(" ")}\``,
+        }; if that is impossible, start again from the newest disk: \`quorate ${
+          forced(best).join(" ")
+        }\`${otherwise}`,
     ),
-    remedies: [startsThem ? quorate("apply", seen.service) : quorate(...forced)],
+    remedies: startsThem
+      ? [quorate("apply", seen.service)]
+      : [...disks].map((node) => quorate(...forced(node))),
   };
 }

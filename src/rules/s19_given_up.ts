@@ -7,6 +7,7 @@
  */
 import { formerClusters, type Memory, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
 
 /** This manager knows that the cluster in sight was replaced, and no host of its successor can be seen. */
 export function givenUp(seen: Observation, { clusterId, former = [] }: Memory): Refusal | undefined {
@@ -36,5 +37,7 @@ export function givenUp(seen: Observation, { clusterId, former = [] }: Memory): 
       `bring the hosts of cluster ${clusterId} back and stop the old one; it lacks what was written since it was ` +
       `replaced. If those hosts are gone for good, stop the old one and see \`quorate recover ${seen.service} --dry-run\``,
     reason: { kind: "givenUpIsBack", cluster: first.id, own: clusterId, nodes },
+    // `recover` refuses while the old cluster serves.
+    ...(seen.state === "held" ? {} : { remedies: [quorate("recover", seen.service, "--dry-run")] }),
   };
 }

@@ -102,9 +102,7 @@ export function unaccounted(
   );
   const hosts = target.nodes.flatMap((n) =>
     accounted(n, seen, surveyed, gone, logs).map((r) =>
-      r.reason?.kind === "unreachable" || (r.reason?.kind === "unreadable" && r.reason.what === "data")
-        ? orGone(n.name, r)
-        : r
+      r.reason?.kind === "unreachable" ? orGone(n.name, r) : r
     )
   );
   return [...wrong, ...strangers, ...hosts];
@@ -153,7 +151,7 @@ function accounted(
   }
   const readable = holdsLog(f, surveyed[n.name]);
   if (isGone) {
-    return readable || (f.process !== "no" && !hasFailed(f))
+    return readable || runs(f)
       ? [
         s19(
           { kind: "notGone", node: n.name },
@@ -174,13 +172,20 @@ function accounted(
   const nothing = f.data.state !== "present" && f.data.state !== "unknown";
   if (readable || !logs || nothing) return [];
   const why = f.data.why ?? surveyed[n.name]?.why ?? "its owner is unknown";
-  return [s19(
+  const unread = s19(
     { kind: "unreadable", node: n.name, what: "data" },
     `the data on ${n.name} cannot be read, and may be newer than that on other hosts: ${why}`,
-    `make it readable; or, if it is lost for good, add --gone ${n.name}`,
+    `make it readable; or, if it is lost for good, ${
+      runs(f) ? "stop the service there and " : ""
+    }add --gone ${n.name}`,
     "S24",
-  )];
+  );
+  return [
+    runs(f) ? { ...unread, remedies: [{ do: "unit", node: n.name, verb: "stop" }] } : orGone(n.name, unread),
+  ];
 }
+
+const runs = (f: NodeFacts): boolean => f.process !== "no" && !hasFailed(f);
 
 /** Who the voters of the lost cluster were: a member's own list, else all that latches name. */
 export function votersOf(seen: Observation): readonly string[] {

@@ -18,11 +18,12 @@
 import type { HostNode, NodeFacts, RecordedMember } from "../model/node.ts";
 import { formerClusters, type Member, type Observation, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
 import type { Surveyed } from "../playbook/plugin.ts";
 import type { SnapshotSight } from "../playbook/snapshot.ts";
 import { full, heldByPerson, unfit } from "./node_fit.ts";
 import { namesake } from "./s03_namesake.ts";
-import { enoughLeft } from "./s19_enough.ts";
+import { enoughLeft, recoverFrom } from "./s19_enough.ts";
 import { holdsSomething, s19, servesNow, unaccounted, votersOf } from "./s19_nobody_else.ts";
 import { type Known, type Later, mayBeReplaced, type Survivor, survivorsOf } from "./s19_survivors.ts";
 
@@ -97,10 +98,11 @@ function withStoredMembers(
   const [best] = survivorsOf(target, seen, surveyed, known).current;
   const stored = best === undefined ? undefined : surveyed[best.node.name]?.members;
   if (seen.members.length > 0 || stored === undefined) return seen;
-  const nodeOf = ({ id, name }: RecordedMember): string | undefined =>
+  const nodeOf = ({ id, name, peerUrls }: RecordedMember): string | undefined =>
     Object.values(seen.nodes).find((f) =>
       [f.data.identity, f.latch].some((i) => typeof i !== "string" && i.memberId === id)
-    )?.node ?? target.nodes.find((n) => n.name === name)?.name;
+    )?.node ?? target.nodes.find((n) => n.name === name)?.name ??
+      target.nodes.find((n) => peerUrls.some((url) => isAt(url, n.address)))?.name;
   const members = stored.map((m): Member => ({
     ...m,
     name: m.name === "" ? m.id : m.name,
@@ -115,6 +117,10 @@ function withStoredMembers(
     Object.values(seen.nodes).some((f) => !f.reached);
   return isUnclear ? seen : { ...seen, members };
 }
+
+/** Whether a peer URL, in the form of any service, has this host. */
+const isAt = (url: string, address: string): boolean =>
+  url.includes(`[${address}]`) || url.split(/[/:]/).includes(address);
 
 /** Judges one look: what to do, or why not. Pure. */
 export function judgeRecovery(
@@ -137,19 +143,24 @@ export function judgeRecovery(
   const begun = decided(target, seen, surveyed);
   if (begun !== undefined) return { ...begun, others: othersOf(target, seen, begun.node), gone: wishes.gone };
   const { current, replaced } = survivorsOf(target, seen, surveyed, wishes.known);
-  const enough = enoughLeft(seen, current, wishes.from !== undefined, wishes.known?.attempts);
+  const enough = enoughLeft(seen, current, wishes);
   if (enough !== undefined) return [enough];
   const [best] = current;
-  if (best === undefined && (replaced.length === 0 || wishes.from === undefined)) return [noData(replaced)];
+  if (best === undefined && (replaced.length === 0 || wishes.from === undefined)) {
+    return [noData(target, replaced)];
+  }
   const survivors = best === undefined ? replaced : current;
   const from = wishes.from === undefined ? best : survivors.find((s) => s.node.name === wishes.from);
   if (from === undefined) {
     const names = survivors.map((s) => s.node.name).join(", ");
-    return [s19(
-      { kind: "noData", node: wishes.from },
-      `${wishes.from} holds no usable data of the service`,
-      `use one of ${names}`,
-    )];
+    return [{
+      ...s19(
+        { kind: "noData", node: wishes.from },
+        `${wishes.from} holds no usable data of the service`,
+        `use one of ${names}`,
+      ),
+      remedies: survivors.map((s) => quorate(...recoverFrom(target.service, s.node.name, wishes.gone))),
+    }];
   }
   const damaged = Object.values(seen.nodes).filter((f) => f.data.state === "damaged").map((f) => f.node);
   const isOlder = best === undefined;
@@ -178,10 +189,10 @@ function misplaced(target: Target, seen: Observation): readonly Refusal[] | unde
 }
 
 /** Older data is nobody's choice but a person's. */
-function noData(replaced: readonly Survivor[]): Refusal {
+function noData({ service }: Target, replaced: readonly Survivor[]): Refusal {
   const [best] = replaced;
   const snapshot = "start from a snapshot: `quorate restore`";
-  return best === undefined
+  const refusal = best === undefined
     ? s19(
       { kind: "noData" },
       "no disk holds usable data of the service",
@@ -194,6 +205,8 @@ function noData(replaced: readonly Survivor[]): Refusal {
       `bring a host back with the newest data; or ${snapshot}; or go back to the data from before that ` +
         `recovery: add --from ${best.node.name}`,
     );
+  const older = best === undefined ? [] : [{ do: "again", args: ["--from", best.node.name] } as const];
+  return { ...refusal, remedies: [quorate("restore", service, "--dry-run"), ...older] };
 }
 
 /**
@@ -246,12 +259,15 @@ function readyUnknown(
   );
   if (found === undefined) return undefined;
   const { node: { name }, latch } = found;
-  return s19(
-    { kind: "unreadable", node: name, what: "data" },
-    `${name} was to start cluster ${latch.clusterId}, and does not say whether the data for it is ready`,
-    `run the command again; or, if that data is lost for good, add --gone ${name}`,
-    "S24",
-  );
+  return {
+    ...s19(
+      { kind: "unreadable", node: name, what: "data" },
+      `${name} was to start cluster ${latch.clusterId}, and does not say whether the data for it is ready`,
+      `run the command again; or, if that data is lost for good, add --gone ${name}`,
+      "S24",
+    ),
+    remedies: [{ do: "again", args: [] }, { do: "again", args: ["--gone", name] }],
+  };
 }
 
 /** Where a snapshot can begin, or why nowhere. Pure. */

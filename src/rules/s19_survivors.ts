@@ -6,6 +6,7 @@
 import type { HostNode } from "../model/node.ts";
 import { formerClusters, type Memory, type Observation, type Target } from "../model/observation.ts";
 import type { LogEnd, Surveyed } from "../playbook/plugin.ts";
+import { hasFailed } from "./s19_can_run.ts";
 import { holdsLog } from "./s19_nobody_else.ts";
 
 /** A disk with data of the cluster. */
@@ -46,7 +47,7 @@ export function survivorsOf(
     return typeof identity === "string" || typeof log !== "object"
       ? []
       : [{ node, ...identity, log, ...(gap && { gap }) }];
-  }).sort(byLog);
+  }).sort((a, b) => byLog(a, b) || Number(isSuspect(seen, a)) - Number(isSuspect(seen, b)));
   return {
     current: all.filter((s) => !given.has(s.clusterId)),
     replaced: all.filter((s) => given.has(s.clusterId)).sort((a, b) =>
@@ -64,7 +65,13 @@ const replacements = (seen: Observation, clusterId: string): number =>
     ),
   );
 
-/** The most advanced first; of two that are the same the one that the config names first. */
+/** The service has exited with an error on this disk, so its data may be damaged although no error proves that. */
+export function isSuspect(seen: Observation, { node }: Survivor): boolean {
+  const facts = seen.nodes[node.name];
+  return facts?.process === "no" && hasFailed(facts);
+}
+
+/** The most advanced first. */
 const byLog = ({ log: a }: Survivor, { log: b }: Survivor): number =>
   a.term !== b.term ? (a.term > b.term ? -1 : 1) : a.index !== b.index ? (a.index > b.index ? -1 : 1) : 0;
 

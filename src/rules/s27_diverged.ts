@@ -13,9 +13,10 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
-import { memberById, memberText, type Observation } from "../model/observation.ts";
+import { memberById, memberText, type Observation, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
+import type { Effect } from "../playbook/effect.ts";
 
 /** The difference between the members' data, as a problem that needs an operator. */
 export function diverged(seen: Observation): Refusal | undefined {
@@ -67,6 +68,23 @@ export function whileDiverged(seen: Observation, change: Change): Refusal | unde
   return isHarmless || discards ? undefined : diverged(seen);
 }
 
+/** A new member gets the leader's data through this effect. */
+export const copiesData = (effect: Effect): boolean =>
+  effect.does === "registersLearner" || effect.does === "promotes" ||
+  (effect.does === "starts" && effect.as === "existing");
+
+/** Refuses a change as a whole if its steps let a member join while a diverged one still leads. It would stop halfway in every run. */
+export function joinsTooEarly(seen: Observation, effects: readonly Effect[]): Refusal | undefined {
+  const leader = seen.members.find((m) => m.leader && m.diverged);
+  if (leader === undefined) return undefined;
+  const deposes = (e: Effect): boolean =>
+    e.does === "fences"
+      ? e.node === leader.node
+      : (e.does === "removes" || e.does === "movesLeaderFrom") && e.member === leader.id;
+  const first = effects.find((e) => deposes(e) || copiesData(e));
+  return first !== undefined && copiesData(first) ? diverged(seen) : undefined;
+}
+
 /** Refuses a step that would copy data from a leader whose data is not known to be the majority's. */
 export function copiesDiverged(seen: Observation): Refusal | undefined {
   const leader = seen.members.find((m) => m.leader);
@@ -74,8 +92,13 @@ export function copiesDiverged(seen: Observation): Refusal | undefined {
   return isTrusted ? undefined : diverged(seen);
 }
 
-/** Whether the members' data is compared by its hashes before this change: it drops a good copy, or makes a new one. */
-export const needsComparison = (change: Change): boolean =>
-  change.case === "add" ||
-  ((change.case === "remove" || change.case === "replace" || change.case === "rebuild") &&
-    change.member.role === "voter" && change.member.health === "healthy");
+/**
+ * Whether the members' data is compared by its hashes before this change: it drops a copy, makes a new one, or takes a snapshot.
+ * A dead member is no exception. Its successor copies the leader's data, and two such copies of three are a majority.
+ * An upgrade takes its snapshot at the beginning. Later the members run different versions, whose hashes need not agree.
+ */
+export const needsComparison = (change: Change, seen: Observation): boolean =>
+  ["add", "remove", "replace", "rebuild", "repairWiped"].includes(change.case) ||
+  (change.case === "repairConfig" && change.peerUrl !== undefined) ||
+  ((change.case === "upgrade" || change.case === "downgrade") &&
+    voters(seen).every((m) => m.version === change.from));

@@ -37,17 +37,23 @@ export function joinBlocked(
   const found = blocked.filter((p) =>
     !amongVoters.includes(p) && !isExcused(p, "from") && !isExcused(p, "to")
   );
+  return refusalFor(found, `${joiners.join(", ")} cannot get a vote`);
+}
+
+/** Refuses a step that would be safe if all voters reached each other. `what`: the step, such as `stopping n1`. */
+export const cutInTheWay = (blocked: readonly BlockedPath[], what: string): Refusal | undefined =>
+  refusalFor(blocked.filter((p) => p.use === "peer"), `${what} would put the quorum at risk`);
+
+const SHOWN = 4;
+
+function refusalFor(found: readonly BlockedPath[], situation: string): Refusal | undefined {
   const [first] = found;
   if (first === undefined) return undefined;
   const more = found.length > SHOWN ? `; and ${found.length - SHOWN} more` : "";
   return {
     rule: "S28",
-    evidence: `${joiners.join(", ")} cannot get a vote: ${
-      found.slice(0, SHOWN).map(pathText).join("; ")
-    }${more}`,
+    evidence: `${situation}: ${found.slice(0, SHOWN).map(pathText).join("; ")}${more}`,
     unblock: `${openPorts(found)}, or correct \`address\` in the config; the next run continues`,
     reason: { kind: "pathBlocked", from: first.from, to: first.to, port: first.port },
   };
 }
-
-const SHOWN = 4;

@@ -213,7 +213,8 @@ export function safeAction(world: SmallWorld, { seen, memory }: End): string | u
   };
   const wanted = (node: string) => target.desired.some((n) => n.name === node);
   const down = world.record.filter((m) =>
-    known(m.node) && !spot(m.node).process && spot(m.node).data === m.id && !spot(m.node).blank
+    known(m.node) && !spot(m.node).process && spot(m.node).data === m.id && !spot(m.node).blank &&
+    !spot(m.node).damaged
   );
   if (seen.state !== "held") {
     if (world.record.length === 0) {
@@ -252,7 +253,8 @@ export function safeAction(world: SmallWorld, { seen, memory }: End): string | u
     ) {
       return `remove ${m.node}`;
     }
-    const wiped = known(m.node) && (spot(m.node).data === undefined || spot(m.node).blank) &&
+    const wiped = known(m.node) &&
+      (spot(m.node).data === undefined || spot(m.node).blank || spot(m.node).damaged) &&
       spot(m.node).latch === m.id;
     if (
       wanted(m.node) && m.voter && m.named && wiped && ill.every((x) => x === m) && margin(m.id) >= 0 &&

@@ -26,6 +26,7 @@ const states: readonly Part[] = [
   ["was wiped, and started since", (id) => ({ ...own(id), blank: true })],
   ["has its disk not mounted, and was started since", (id) => ({ ...own(id), blank: true, mounted: false })],
   ["was wiped, and cannot start any more", (id) => ({ latch: id, starts: false })],
+  ["has damaged data", (id) => ({ ...own(id), damaged: true })],
   ["was installed anew", () => ({})],
   ["holds the data of a former member", (id) => ({ data: "91", latch: id })],
   ["has its disk not mounted", (id) => ({ ...own(id), mounted: false })],
@@ -71,7 +72,7 @@ const combined = (all: readonly Part[], member: Partial<Recorded>, role: string)
 };
 
 const pick = (names: readonly string[]): readonly Part[] => states.filter(([name]) => names.includes(name));
-const learning = ["is well", "has crashed", "was wiped"];
+const learning = ["is well", "has crashed", "was wiped", "has damaged data"];
 
 /** Of a member of the record; the first one is in order. */
 export const memberKinds: readonly Kind[] = [
@@ -116,6 +117,7 @@ export const comingKinds: readonly Kind[] = [
     latch: former,
     reached: false,
   }),
+  plain("holds damaged data of a former member", { data: former, latch: former, damaged: true }),
   plain("holds data that cannot be read", { data: former, readable: false }),
   plain("has its former disk not mounted", { data: former, latch: former, mounted: false }),
   plain("holds the data of another cluster", { data: "0100000000000000", cluster: "0ther" }),

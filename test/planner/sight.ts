@@ -64,6 +64,8 @@ function factsOf(world: SmallWorld, n: HostNode): NodeFacts {
       ? { state: "unknown", identity, place: there, why: "it holds nothing" }
       : bare
       ? { state: "blank", identity, place: there }
+      : seen !== undefined && s.damaged && s.scanned
+      ? { state: "damaged", identity, place: there, why: "checksum mismatch" }
       : seen !== undefined
       ? { state: s.pristine ? "pristine" : "present", identity, place: there }
       : !s.mounted && (s.latch !== undefined || s.started)

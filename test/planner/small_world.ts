@@ -194,7 +194,7 @@ export class SmallWorld {
         this.change(node, { process: false, fenced: true });
         return undefined;
       case "setsAside":
-        return this.#setAside(node);
+        return effect.rebuilds ? this.#rebuild(node) : this.#setAside(node);
       case "registersLearner":
         if (this.record.some((m) => !m.voter || (this.habits.namesLate && !m.named))) {
           return "a second learner";
@@ -267,7 +267,7 @@ export class SmallWorld {
     }
     if (s.blank) return `${node} starts as itself, and has lost what it knew`;
     // It exits where a member that has run has lost its data: the step fails, and costs nothing.
-    if (s.data === undefined) return undefined;
+    if (s.data === undefined || s.damaged) return undefined;
     this.change(node, { process: true });
     this.#form();
     // A learner that runs again comes into sync.
@@ -295,6 +295,16 @@ export class SmallWorld {
     }
   }
 
+  /** The member stays, and so does its latch. */
+  #rebuild(node: string): string | undefined {
+    const s = this.spot(node);
+    if (s.process) return `${node} still runs`;
+    if (!s.damaged) return `${node} loses data that is not damaged`;
+    if (!this.held) return `${node} may hold writes that no majority has`;
+    this.change(node, { data: undefined, damaged: false });
+    return undefined;
+  }
+
   #setAside(node: string): string | undefined {
     const s = this.spot(node);
     if (s.process) return `${node} still runs`;
@@ -307,6 +317,7 @@ export class SmallWorld {
       data: undefined,
       pristine: false,
       blank: false,
+      damaged: false,
       latch: undefined,
       started: false,
       cluster: clusterId,

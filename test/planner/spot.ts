@@ -16,6 +16,8 @@ export interface Spot {
   readonly pristine: boolean;
   /** Started on a disk that was wiped: nothing but the ids is there. */
   readonly blank: boolean;
+  /** The service cannot use its data, and its error proves that. */
+  readonly damaged: boolean;
   readonly latch: string | undefined;
   readonly intent: boolean;
   readonly started: boolean;
@@ -43,6 +45,7 @@ export const nothing: Spot = {
   cluster: clusterId,
   pristine: false,
   blank: false,
+  damaged: false,
   latch: undefined,
   intent: false,
   started: false,

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { maySpare } from "../../../src/rules/s15_data.ts";
 import { cluster, clusterId, empty, idOf, input, masked, place, sick, target } from "../core_samples.ts";
 import { crashed, judge, over, three } from "./judge.ts";
 
@@ -91,4 +92,34 @@ Deno.test("a removal that stops another unit for good needs the config's permiss
   assert.equal(judge("n1 n2", three, needed, allowing(["patroni"])), "remove n3");
   assert.equal(judge("n1 n2 n4", three, needed, allowing(true)), "replace n3→n4");
   assert.equal(judge(three, three, over(["n3"], { ...empty, unit })), "repairWiped n3");
+});
+
+Deno.test("if the plugin forbids a removal, a member without data or marks is rebuilt on request", () => {
+  const reinstalled = { ...empty, latch: "none", started: "none" } as const;
+  const seen = cluster(t, three, over(["n3"], reinstalled));
+  const remedies = (isFixed: boolean) => {
+    const given = input(t, seen);
+    const stop = { rule: "S6", evidence: "no server can be spared", unblock: "add one" } as const;
+    const verdict = classify({
+      ...given,
+      judge: { ...given.judge, forbids: (change) => isFixed && change.case === "remove" ? stop : undefined },
+    });
+    return verdict.kind === "refused" ? verdict.refusals[0]?.remedies : undefined;
+  };
+  assert.deepEqual(remedies(false)?.[0], { do: "removeMember", node: "n3" });
+  assert.deepEqual(remedies(true), rebuildN3);
+  assert.equal(judge(three, three, over(["n3"], reinstalled), { rebuild: "n3" }), "repairWiped n3");
+});
+
+Deno.test("during an election a stopped member's data is not taken for that of another cluster", () => {
+  const effect = { does: "setsAside", node: "n3", whose: idOf(whole, "n3"), rebuilds: true } as const;
+  const electing = { ...cluster(t, three, { ...crashed("n3"), state: "lost" }), clusterId: undefined };
+  assert.equal(forbidsEffect(electing, effect)?.reason?.kind, "lastCopy");
+});
+
+Deno.test("a member that runs is stopped for a rebuild only while the others are seen to hold the quorum", () => {
+  assert.equal(maySpare(whole, "n3"), undefined);
+  assert.equal(maySpare(cluster(t, three, { state: "lost" }), "n3")?.rule, "S15");
+  assert.equal(maySpare(cluster(t, three, crashed("n2")), "n3")?.rule, "S15");
+  assert.equal(maySpare(cluster(t, three, crashed("n2", "n3")), "n3"), undefined);
 });

@@ -7,7 +7,7 @@ import { divergenceOf } from "../../../src/model/divergence.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { backupSource } from "../../../src/playbook/pieces.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { diverged } from "../../../src/rules/s27_diverged.ts";
+import { diverged, joinsTooEarly } from "../../../src/rules/s27_diverged.ts";
 import { text } from "../classify/judge.ts";
 import { cluster, idOf, input, target, view } from "../core_samples.ts";
 
@@ -78,6 +78,8 @@ Deno.test("while a diverged member has a vote, only that member is removed, repl
   assert.equal(observed("n1 n2 n4", "22 22 14").verdict(), "replace n3→n4 dead");
   assert.equal(observed("n1 n2 n3", "22 22 14").verdict("n3"), "rebuild n3");
   assert.equal(observed("n1 n2 n3", "14 22 22").verdict("n1"), "rebuild n1");
+  // Its removal may be refused, and then nothing else would end the difference.
+  assert.equal(observed("n1 n2", "22 22 14").verdict("n3"), "rebuild n3");
 });
 
 Deno.test("no step copies the data of a diverged leader, or removes a member of the majority", () => {
@@ -102,4 +104,12 @@ Deno.test("approximate fingerprints prove no difference, but they start a compar
     isInDoubt(observed("n1 n2 n3", "22 22 22", { approximate: true }).seen, { attempts: {} }),
     false,
   );
+});
+
+Deno.test("a replacement is refused before its first step if the new member would join while the diverged one leads", () => {
+  const { seen } = observed("n2 n3 n4", "14 22 22");
+  const joins = { does: "registersLearner", node: "n4" } as const;
+  const leaves = { does: "removes", member: idOf(seen, "n1") } as const;
+  assert.equal(joinsTooEarly(seen, [joins, leaves])?.rule, "S27");
+  assert.equal(joinsTooEarly(seen, [leaves, joins]), undefined);
 });

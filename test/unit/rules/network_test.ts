@@ -37,7 +37,12 @@ Deno.test("the margin counts only voters that all reach each other's peer ports"
 
 Deno.test("the only member that connects the others is not restarted, and a dead one is still removed", () => {
   const star = seen("n1 n2 n3", blocked("n2>n3 n3>n2"));
-  assert.equal(forbidsEffect(star, { does: "restarts", node: "n1", elects: true })?.rule, "S6");
+  assert.deepEqual(forbidsEffect(star, { does: "restarts", node: "n1", elects: true })?.reason, {
+    kind: "pathBlocked",
+    from: "n2",
+    to: "n3",
+    port: 2380,
+  });
   assert.equal(forbidsEffect(star, { does: "restarts", node: "n2" }), undefined);
   const hurt = seen("n1 n2 n3", blocked("n1>n2"), crashed("n3"));
   assert.equal(forbidsEffect(hurt, { does: "removes", member: idOf(hurt, "n3") }), undefined);

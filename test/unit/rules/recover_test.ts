@@ -461,19 +461,38 @@ Deno.test("--from overrules that enough data is left, unless apply still has mem
     }]
   ) {
     const one = { nodes, logs: { ...three, n2: at(2n, 10n) }, gone: "", known };
-    assert.deepEqual(remedies(one), ["recover kv --from n2 --dry-run"]);
+    assert.deepEqual(remedies(one), ["n2", "n1", "n3"].map((n) => `recover kv --from ${n} --dry-run`));
     assert.equal(text({ ...one, from: "n2" }), "disk n2 fences n1,n3");
   }
 });
 
 Deno.test("the member list in the newest data counts, where an operator has added members since the last run", () => {
-  const members = ["n1", "n2", "n3", "x4", "x5"].map((n) => recorded(`a${n.slice(1)}`, n));
+  const members = ["n1", "n2", "n3", "x6", "x7"].map((n) => recorded(`a${n.slice(1)}`, n));
   const one = {
     nodes: { n1: runs("n1"), n2: runs("n2") },
     logs: { n1: { ...at(2n, 9n), members }, n2: at(2n, 9n) },
   };
-  assert.deepEqual(remedies({ ...one, gone: "n3" }), ["--gone x4", "--gone x5"]);
-  assert.equal(text({ ...one, gone: "n3 x4 x5" }), "disk n1 fences n2");
+  assert.deepEqual(remedies({ ...one, gone: "n3" }), ["--gone x6", "--gone x7"]);
+  assert.equal(text({ ...one, gone: "n3 x6 x7" }), "disk n1 fences n2");
+});
+
+Deno.test("a stored member that no disk or latch names is found by its address", () => {
+  const members = ["n1", "n2", "n3", "x4", "x6"].map((n) => recorded(`a${n.slice(1)}`, n));
+  assert.deepEqual(remedies({ logs: { n1: { ...at(2n, 9n), members } } }), ["--gone x6"]);
+});
+
+Deno.test("of two disks that are equally new, the one on which the service has not failed is taken", () => {
+  const nodes = { n1: failed("n1"), n2: failed("n2"), n3: runs("n3") };
+  const logs = { n1: at(2n, 9n), n2: at(2n, 9n), n3: at(2n, 9n) };
+  const known = { attempts: { "restart:n1,n2": { count: 1, lastMs: 0 } } };
+  assert.equal(remedies({ nodes, logs, gone: "", known })[0], "recover kv --from n3 --dry-run");
+});
+
+Deno.test("--gone is not advised for a host on which the service still runs", () => {
+  const data = { state: "unknown", identity: "unknown", place } as const;
+  const found = judged({ nodes: { n2: { ...runs("n2"), data } }, gone: "n3" });
+  assert.ok(!("kind" in found));
+  assert.deepEqual(found[0]?.remedies, [{ do: "unit", node: "n2", verb: "stop" }]);
 });
 
 Deno.test("a log that is damaged in its middle is named before the confirmation", () => {

@@ -2,12 +2,13 @@
  * Switches off each safety rule in a copy of the source and sees who notices: the simulator, the planner check, or a unit
  * or golden test. Writes the tables of docs/proof.md: `deno task mutants [SEEDS [JOBS]]`. A mutant that nobody notices ends
  * the script with 1. `deno task mutants 300 2 S6 S7 static` makes only the rows of these rules and of the playbook bugs of
- * this service: etcd, zookeeper or static.
+ * this service: etcd, zookeeper or static; `lasting` stands for the bugs about diverged data, damaged data and blocked paths.
  *
  * @module
  */
 import { type RuleMutant, ruleMutants } from "../test/sim/rule_mutants.ts";
 import { type Mutant, playbookMutants, staticMutants, zookeeperMutants } from "../test/sim/mutants.ts";
+import { lastingMutants } from "../test/sim/lasting_mutants.ts";
 import { Copy } from "../test/sim/plant.ts";
 import { noticedBy, told } from "../test/sim/proof.ts";
 
@@ -22,7 +23,12 @@ const NOBODY = "**nobody**";
 const MOST_SEEDS = 10_000;
 
 const began = performance.now();
-const playbooks = { etcd: playbookMutants, zookeeper: zookeeperMutants, static: staticMutants };
+const playbooks = {
+  etcd: playbookMutants,
+  zookeeper: zookeeperMutants,
+  static: staticMutants,
+  lasting: lastingMutants,
+};
 const asked = (name: string): boolean => only.length === 0 || only.includes(name);
 const noticed = new Map<string, string>([
   ...await each(ruleMutants.filter((m) => asked(m.rule)), byAnybody),
@@ -65,14 +71,14 @@ async function each<T extends Mutant>(
   return rows;
 }
 
-async function bySeeds(copy: Copy, { service }: Mutant): Promise<string | undefined> {
-  const { seed, invariant } = await copy.hunt(service, MOST_SEEDS);
+async function bySeeds(copy: Copy, mutant: Mutant): Promise<string | undefined> {
+  const { seed, invariant } = await copy.hunt(mutant, MOST_SEEDS);
   return seed === undefined ? undefined : `seed ${seed}: ${invariant}`;
 }
 
 /** Who notices first. */
 async function byAnybody(copy: Copy, mutant: RuleMutant): Promise<string | undefined> {
-  const { seed, invariant } = await copy.hunt(mutant.service, seeds);
+  const { seed, invariant } = await copy.hunt(mutant, seeds);
   if (seed !== undefined) return `simulator, seed ${seed}: ${invariant}`;
   return (mutant.beyondPlanner ? undefined : await byPlanner(copy)) ?? await byTests(copy, mutant.tests);
 }

@@ -41,7 +41,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
       const at = place(h);
       await w.time.sleep(w.random.int(1, 10));
       const { disk } = h.volume;
-      if (disk?.memberId !== member || (w.cluster.blank(disk) && !h.process)) {
+      if (disk?.memberId !== member || (w.cluster.blank(disk) && !h.process && disk.clusterId !== "")) {
         return failed("there is no such data: is a disk not mounted?");
       }
       await w.time.sleep(w.random.int(1, 10));
@@ -109,15 +109,17 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
       h.marks.delete("fenced");
       return ok;
     },
-    quorate_set_aside: async ([, , whose = ""]) => {
+    quorate_set_aside: async ([, , whose = "", , , , unreadable]) => {
       const disk = h.volume.disk;
       if (disk === undefined) return ok;
-      if (disk.memberId !== whose && !(whose === "pristine" && disk.pristine)) {
+      const { nameless, proof } = disk.damage ?? {};
+      if (nameless && proof !== "check" && unreadable === undefined) return failed("its ids cannot be read");
+      if (!nameless && disk.memberId !== whose && !(whose === "pristine" && disk.pristine)) {
         return failed(`it holds the data of member ${disk.memberId}, not of ${whose}`);
       }
       if (h.process) return failed("the unit is not stopped");
       await w.time.sleep(w.random.int(5, 30));
-      return setAside(w, h);
+      return setAside(w, h, by);
     },
     quorate_succeed: async ([, , , , , , whose = "", node = "", former = ""]) => {
       const { next } = h;
@@ -127,7 +129,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
           ? ok
           : failed("no data is ready");
       }
-      judge.succeeds(w, h);
+      judge.succeeds(w, h, by);
       const own = pairs([`clusterId=${next.clusterId}`, `memberId=${next.memberId}`, `voters=${node}`]);
       h.marks.set(
         "latch",
@@ -147,7 +149,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
     quorate_prune: ([, , , ...paths]) => prune(w, h, paths),
     mv: (words) => {
       const to = words.at(-1) ?? "";
-      if (!words.includes(`${to}.part`)) return setAside(w, h);
+      if (!words.includes(`${to}.part`)) return setAside(w, h, by);
       if (w.restored !== undefined) h.files.set(to, w.restored);
       return ok;
     },
@@ -160,7 +162,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
     if (mine !== undefined) return await mine(words, env);
     const own = Object.hasOwn(known, name) ? known[name] : undefined;
     await w.time.sleep(w.random.int(2, 15));
-    return own === undefined ? await declared(w, h, effect) : await own(words, env);
+    return own === undefined ? await declared(w, h, by, effect) : await own(words, env);
   };
 }
 
@@ -288,10 +290,10 @@ async function stopToRestart(w: World, h: Host): Promise<void> {
   await w.time.sleep(w.random.int(50, 300));
 }
 
-function setAside(w: World, h: Host): Said {
+function setAside(w: World, h: Host, by: judge.Deeds): Said {
   const { disk } = h.volume;
   if (disk === undefined) return ok;
-  judge.setsAside(w, h);
+  judge.setsAside(w, h, by);
   if (h.process) w.end(h, "exit-code");
   putAside(w, h, disk);
   return ok;
@@ -321,7 +323,7 @@ function prune(w: World, h: Host, paths: readonly string[]): Said {
 }
 
 /** A command that nobody knows here: its declared effect is taken at its word. */
-async function declared(w: World, h: Host, effect: Effect | undefined): Promise<Said> {
+async function declared(w: World, h: Host, by: judge.Deeds, effect: Effect | undefined): Promise<Said> {
   const of = effect !== undefined && "node" in effect ? w.host(effect.node) : h;
   switch (effect?.does) {
     case "starts":
@@ -338,7 +340,7 @@ async function declared(w: World, h: Host, effect: Effect | undefined): Promise<
       of.marks.delete("fenced");
       return ok;
     case "setsAside":
-      return setAside(w, of);
+      return setAside(w, of, by);
     case "prunes":
       return prune(w, of, effect.paths);
     default:

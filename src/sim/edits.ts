@@ -4,6 +4,7 @@
  * @module
  */
 import type { HostNode } from "../model/node.ts";
+import type { Policy } from "../model/observation.ts";
 import type { Random } from "./random.ts";
 import type { World } from "./world.ts";
 
@@ -11,6 +12,9 @@ export class Edited {
   paused = false;
   /** The value of `version:`; undefined until it is set. */
   version: string | undefined;
+  /** What an operator has set under `policy:`. */
+  policy: Partial<Policy> = {};
+  readonly #removed = new Set<string>();
 
   constructor(
     readonly world: World,
@@ -23,6 +27,38 @@ export class Edited {
     this.version = version;
     this.world.count("the config asks for a version");
     this.world.tell("config", `version: ${version}`);
+  }
+
+  /** Takes a node out of `members:`. `replace`: puts a free one in its place, if there is one. */
+  remove(node: string, replace: boolean): void {
+    const spare = replace ? this.spare() : undefined;
+    this.#removed.add(node);
+    this.#list([...this.desired.filter((n) => n.name !== node), ...(spare === undefined ? [] : [spare])]);
+  }
+
+  /** A node that is not under `members:`, and was not taken out on advice. */
+  spare(): HostNode | undefined {
+    return this.world.nodes.find((n) =>
+      this.desired.every((d) => d.name !== n.name) && !this.#removed.has(n.name)
+    );
+  }
+
+  /** The edit that sets a key that advice names; undefined if the key is not simulated. */
+  setting(key: string, value: string | boolean | readonly string[]): (() => void) | undefined {
+    const inPolicy = (more: Partial<Policy>) => (): void => {
+      this.policy = { ...this.policy, ...more };
+    };
+    if (key === "policy.moveAll") return inPolicy({ moveAll: value === true });
+    if (key === "policy.removeUnfenced") return inPolicy({ removeUnfenced: value === true });
+    if (key === "policy.upgrade.downgrade") return inPolicy({ upgrade: { downgrade: value === true } });
+    if (key === "version" && typeof value === "string") return () => this.ask(value);
+    if (key !== "members" || !Array.isArray(value)) return undefined;
+    return () => this.#list(this.world.nodes.filter((n) => value.includes(n.name)));
+  }
+
+  #list(desired: readonly HostNode[]): void {
+    this.desired = desired;
+    this.world.tell("config", `members: ${desired.map((n) => n.name).join(" ")}`);
   }
 
   /** A node more, a node less, or one for another; paused, or going on; now and then the config of another fleet. Who is `dead` goes first. */
@@ -45,6 +81,6 @@ export class Edited {
       const less = now.length > 1 && kind !== "more" ? now.filter((n) => n !== gone) : now;
       this.desired = kind !== "less" && spare !== undefined ? [...less, spare] : less;
     }
-    world.tell("config", `members: ${this.desired.map((n) => n.name).join(" ")}`);
+    this.#list(this.desired);
   }
 }

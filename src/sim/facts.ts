@@ -18,7 +18,7 @@ import { known, type Tri } from "../model/tri.ts";
 import type { Surveyed } from "../playbook/plugin.ts";
 import { whyNotGone } from "../node/place.ts";
 import { type Host, type Mark, placeOf } from "./host.ts";
-import type { World } from "./world.ts";
+import { DAMAGE_ERROR, type World } from "./world.ts";
 
 /** Looks at a host from itself. */
 export function factsOf(w: World, h: Host): NodeFacts {
@@ -28,6 +28,7 @@ export function factsOf(w: World, h: Host): NodeFacts {
   const latch = latchOf(h.marks.get("latch"), h.marks.has("joining"));
   const started = markedPlace(h.marks.get("started"));
   const view = h.process ? w.cluster.view(h) : undefined;
+  const lastError = lastErrorOn(h);
   return {
     node: h.name,
     reached: true,
@@ -49,6 +50,7 @@ export function factsOf(w: World, h: Host): NodeFacts {
       ...(w.cluster.namesMembers ? { named: true as const } : {}),
     })),
     data: dataOf(w, h, view, latch, started, place),
+    ...(lastError === undefined ? {} : { lastError }),
     latch,
     intent: intentOf(h.marks.get("intent")),
     started,
@@ -65,6 +67,9 @@ export function factsOf(w: World, h: Host): NodeFacts {
     notices: [],
   };
 }
+
+/** The journal is only read while the unit has failed. */
+const lastErrorOn = (h: Host): string | undefined => h.unit.active === "failed" ? h.lastError : undefined;
 
 function lockOf({ lockLine: line }: Host, now: number): NodeFacts["lock"] {
   if (line === "") return { line, freeMs: Infinity };
@@ -90,13 +95,22 @@ function dataOf(
     return why === undefined ? { state, identity, place } : { state: "unknown", identity, place, why };
   };
   if (disk === undefined) return bare("empty", "none");
-  const identity = w.cluster.identity(h, view);
+  const identity = disk.damage?.nameless ? undefined : w.cluster.identity(h, view);
+  const isLatchedHere = latch !== "none" && latch.mount === place.mount;
+  if (!h.process && (disk.damage?.proof === "check" || (disk.damage && lastErrorOn(h) === DAMAGE_ERROR))) {
+    const whose = identity ?? (isLatchedHere ? latch : undefined);
+    const ids = whose && { clusterId: whose.clusterId, memberId: whose.memberId };
+    return { state: "damaged", identity: ids ?? "unknown", place, why: DAMAGE_ERROR };
+  }
   if (identity === undefined) {
     return {
       state: "unknown",
       identity: "unknown",
       place,
-      why: "of which cluster it is, is not written beside it",
+      why: disk.damage?.nameless
+        ? "its ids cannot be read"
+        : "of which cluster it is, is not written beside it",
+      ...(isLatchedHere || (latch === "none" && started === "none") ? { unreadable: true } : {}),
     };
   }
   const { clusterId, memberId } = identity;
@@ -135,13 +149,21 @@ const intentOf = (mark: Mark | undefined): Intent | "none" =>
 /** How far the log on a host goes, and which of these silent hosts answer it (S19). */
 export function surveyOf(w: World, h: Host, silent: readonly HostNode[]): Surveyed {
   w.cluster.catchUp();
-  const log = h.volume.disk?.log;
+  const { disk } = h.volume;
+  const { log, damage } = disk ?? {};
+  const members = disk === undefined || damage !== undefined ? undefined : w.cluster.stored(h, disk);
   const answers = (n: HostNode) =>
     [...w.cluster.peers].some((p) =>
-      p.host === n.name && p.listensAt <= w.time.now && w.linked(h.name, n.name)
+      p.host === n.name && p.listensAt <= w.time.now && w.connects(h.name, n.name)
     );
   return {
-    log: log === undefined ? "none" : { term: BigInt(log.term), index: BigInt(log.index) },
+    // The damage may be in the log, or only in the data beside it.
+    log: log === undefined
+      ? "none"
+      : damage?.nameless || damage?.proof === "check"
+      ? "unknown"
+      : { term: BigInt(log.term), index: BigInt(log.index) },
+    ...(members === undefined || members.length === 0 ? {} : { members }),
     answering: silent.filter(answers).map((n) => n.name),
     ready: h.next?.clusterId ?? "none",
   };
@@ -158,6 +180,6 @@ export function peersOf(
     const answers = peer !== undefined && peer.ready &&
       (peer.leads || w.cluster.leaderOf(peer) !== undefined);
     if (from.length === 0) return [m.id, "unknown"];
-    return [m.id, known(answers && from.some((n) => w.linked(n.name, peer.host)))];
+    return [m.id, known(answers && from.some((n) => w.connects(n.name, peer.host)))];
   }));
 }

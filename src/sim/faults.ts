@@ -32,13 +32,13 @@ export const later = (w: World, lowMs: number, highMs: number, mend: () => void)
  * comes back under its old id it is enough that every majority of those with data has a copy: what the others do
  * together with an empty one is the test.
  */
-function mayLose(w: World, h: Host): boolean {
+export function mayLose(w: World, h: Host): boolean {
   const record = w.record();
   if (record === undefined) return false;
   if (!record.some((m) => m.id === h.own.disk?.memberId)) return true;
   const voters = record.filter((m) => m.role === "voter");
   const others = [...w.hosts.values()].filter((x) =>
-    x !== h && x.volume === x.own && x.own.disk?.torn !== true &&
+    x !== h && x.volume === x.own && x.own.disk?.torn !== true && x.own.disk?.damage === undefined &&
     voters.some((m) => m.id === x.own.disk?.memberId)
   );
   const copies = others.filter((x) => w.isCopy(x));
@@ -81,14 +81,14 @@ export function powerOff(w: World, h: Host, lowMs: number, highMs: number): void
 }
 
 /** Every other time the disk is gone, and a new one has taken its place. */
-function wipe(w: World, h: Host): boolean {
+export function wipe(w: World, h: Host): boolean {
   if (!mayLose(w, h) || h.own.disk === undefined) return false;
   h.losses++;
   h.lostAt = w.time.now;
   if (h.losses % 2 === 0) h.own.fsUuid = `${h.name}-${h.losses}`;
   if (w.cluster.twoDisks === true && w.random.percent(60)) {
     w.count("a host loses one of its two disks");
-    h.own.disk = { ...h.own.disk, log: emptyLog, commit: emptyLog, torn: true };
+    h.own.disk = { ...h.own.disk, log: emptyLog, commit: emptyLog, torn: true, damage: undefined };
     w.end(h, "exit-code");
     return true;
   }

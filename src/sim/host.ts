@@ -63,6 +63,10 @@ export class Host {
   full = false;
   /** Why the service ends at each start, e.g. a key that it may not read. Who runs goes on. */
   broken: string | undefined;
+  /** Why the last start has failed. */
+  lastError: string | undefined;
+  /** Since when a firewall lets no connection in but SSH. Connections that the host opens work. */
+  closedSince: number | undefined;
   fence = false;
   /** What stands in the file of the service's lock. */
   lockLine = "";

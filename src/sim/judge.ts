@@ -11,7 +11,9 @@ import type { RecordedMember } from "../model/node.ts";
 import type { Target } from "../model/observation.ts";
 import { type Quorum, quorumOf } from "../model/quorum.ts";
 import { changesMembership, type Effect, irreversible } from "../playbook/effect.ts";
+import { judgeProgress, judgeRebuild, type Outset, outsetOf } from "./hazards.ts";
 import type { Host } from "./host.ts";
+import { differs } from "./inspections.ts";
 import { emptyLog, isVoter, majority, type Peer, votersOf } from "./peer.ts";
 import type { World } from "./world.ts";
 
@@ -25,6 +27,9 @@ export class Deeds {
   /** The case of the change under way, and the node that is to take a seat by it. */
   case: Case | undefined;
   successor: string | undefined;
+  /** The node that is to get a vote by it, and the true state at its beginning. */
+  joiner: string | undefined;
+  outset: Outset | undefined;
   /** In this change: a snapshot was fetched, somebody was promoted. */
   snapshot = false;
   promoted = false;
@@ -32,6 +37,14 @@ export class Deeds {
   voters = 0;
   /** When it last looked at a host. */
   lookedAt = -Infinity;
+  /** By host: when an answer from there was last missing. */
+  readonly missed = new Map<string, number>();
+  /** Some host had a latch at one of its steps. */
+  latched = false;
+  /** The node whose member an operator has asked to rebuild. */
+  rebuilds: string | undefined;
+  /** The hosts whose data an operator has given up with `--gone`. */
+  gone: readonly string[] = [];
   /** When the last change that touched what serves was done. */
   disturbed = -Infinity;
 
@@ -66,6 +79,8 @@ export function begins(w: World, by: Deeds, kind: Case, subject: string): void {
   }
   by.case = kind;
   by.successor = kind === "replace" || kind === "repairWiped" ? subject.split("→").at(-1) : undefined;
+  by.joiner = kind === "add" ? subject : by.successor;
+  by.outset = outsetOf(w, by);
   by.snapshot = by.promoted = false;
   by.voters = Math.max(by.voters, votersOf(w.record() ?? []).length);
 }
@@ -73,7 +88,8 @@ export function begins(w: World, by: Deeds, kind: Case, subject: string): void {
 /** A run has completed a change. */
 export function completes(w: World, by: Deeds): void {
   if (by.case !== undefined && disturbing.includes(by.case)) by.disturbed = w.time.now;
-  by.case = undefined;
+  judgeProgress(w, by, `the change ${by.case}`);
+  by.case = by.outset = undefined;
 }
 
 /** A step with an effect starts on a node. */
@@ -94,9 +110,9 @@ export function acts(w: World, by: Deeds, step: string, effect: Effect): void {
     );
   }
   // Whoever is latched is this service's from then on.
-  const latched = [...w.hosts.values()].some((h) => h.marks.has("latch"));
+  by.latched ||= [...w.hosts.values()].some((h) => h.marks.has("latch"));
   const mine = nodes.filter((n) => by.target.desired.some((d) => d.name === n.name)).length;
-  if (effect.does === "latches" && !latched && 2 * mine <= by.target.desired.length && known(w)) {
+  if (effect.does === "latches" && !by.latched && 2 * mine <= by.target.desired.length && known(w)) {
     w.violate(
       "another's service is left alone",
       `${by.who} takes that on ${nodes.map((n) => n.name).join(", ")}`,
@@ -209,14 +225,14 @@ function judgeGoing(
   }
   // One that boots on an empty disk writes its id there before it ends: that is nothing of what it had.
   const holder = hosts.find(({ own: { disk } }) => disk?.memberId === gone.id && disk.log !== emptyLog);
-  if (by.case === "repairWiped" && holder !== undefined) {
+  if (by.case === "repairWiped" && holder !== undefined && by.rebuilds !== holder.name) {
     w.violate("only what is gone for good is repaired as wiped", `${what}: ${holder.name} holds its data`);
   }
   if (by.successor !== undefined && !joined) judgeStart(w, what, w.host(by.successor));
   const well = serves(w, leader, gone) && w.time.now - w.lastCut > NOTICE_MS;
   const peer = [...w.cluster.peers].find((p) => p.id === gone.id);
   if (
-    by.case === "replace" && !joined && well && known(w) && peer?.ready &&
+    by.case === "replace" && !joined && well && known(w) && peer?.ready && !differs(w, peer) &&
     w.time.now - peer.listensAt > NOTICE_MS
   ) {
     w.violate("who is well is not replaced as dead", what);
@@ -250,7 +266,7 @@ export function stops(w: World, h: Host, what: string): void {
   }
   // Who is counted and is no member any more is on its way out.
   const hurt = all.some((m) => !up.includes(m) && isVoter(leader.members, m.id));
-  if (had.healthy > 1 && hurt && up.some((m) => m.id === peer.id) && known(w)) {
+  if (had.healthy > 1 && hurt && up.some((m) => m.id === peer.id) && known(w) && !differs(w, peer)) {
     w.violate("no safety is spent while a voter is out of order", `${what} ${h.name}`);
   }
   if (peer === leader && mustHandOver(w, had)) {
@@ -275,12 +291,15 @@ export function endsStart(w: World, h: Host, { target }: Deeds): void {
 }
 
 /** A data directory is renamed. */
-export function setsAside(w: World, h: Host): void {
+export function setsAside(w: World, h: Host, by: Deeds): void {
   const { disk } = h.volume;
   if (disk === undefined) return;
   const { memberId, realm } = disk;
   const served = w.leaders()[0]?.disk.realm;
-  if (served === realm && disk.torn !== true && w.record()?.some((m) => m.id === memberId)) {
+  const mayRebuild = by.case === "rebuild" &&
+    (by.rebuilds === h.name || (disk.damage?.proof ?? "none") !== "none");
+  if (mayRebuild) judgeRebuild(w, h);
+  else if (served === realm && disk.torn !== true && w.record()?.some((m) => m.id === memberId)) {
     w.violate("data of a current member stays", `${h.name} sets the data of member ${memberId} aside`);
   }
   if (served !== undefined && served !== realm && !disk.pristine && !w.givenUp.has(realm)) {
@@ -294,7 +313,7 @@ export function setsAside(w: World, h: Host): void {
 }
 
 /** S19: a new cluster is decided on. Nobody serves, who is there and could is fenced, and no disk that is there holds more. */
-export function succeeds(w: World, h: Host): void {
+export function succeeds(w: World, h: Host, { gone }: Deeds): void {
   const { next } = h;
   const serving = w.leaders()[0];
   if (serving !== undefined) {
@@ -310,9 +329,10 @@ export function succeeds(w: World, h: Host): void {
       );
     }
     const more = w.restored === undefined && disk.realm === h.volume.disk?.realm &&
+      disk.damage === undefined &&
       (disk.log.term > (h.volume.disk?.log.term ?? 0) ||
         (disk.log.term === h.volume.disk?.log.term && disk.log.index > h.volume.disk.log.index));
-    if (more && w.time.now - w.lastMend > NOTICE_MS) {
+    if (more && !gone.includes(x.name) && w.time.now - w.lastMend > NOTICE_MS) {
       w.violate("the most advanced disk is taken", `${x.name} goes further than ${h.name}`);
     }
   }

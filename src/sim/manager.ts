@@ -6,13 +6,16 @@
  */
 import type { Checks } from "../engine/checks.ts";
 import type { Outside, Store } from "../engine/outside.ts";
+import type { PathQuery, PathResult } from "../engine/paths.ts";
 import type { Fleet, Reply, SessionReply } from "../model/fleet.ts";
-import type { HostNode, NodeFacts } from "../model/node.ts";
-import type { Memory, Target } from "../model/observation.ts";
+import type { Fingerprint, HostNode, NodeFacts } from "../model/node.ts";
+import type { Memory, Observation, Target } from "../model/observation.ts";
 import { unreached } from "../node/parse.ts";
 import type { Surveyed } from "../playbook/plugin.ts";
 import { factsOf, peersOf, surveyOf } from "./facts.ts";
+import { judgeSnapshot } from "./hazards.ts";
 import type { Host } from "./host.ts";
+import { hashOf, pathsIn } from "./inspections.ts";
 import { Deeds } from "./judge.ts";
 import type { Random } from "./random.ts";
 import { exited, SimSession, unreachable } from "./session.ts";
@@ -156,8 +159,8 @@ export class Run {
     return {
       check: (_service, node) => this.move(this.#check(node)),
       survey: (_service, node, silent) => this.move(this.#survey(node, silent)),
-      fingerprints: () => Promise.resolve([{ at: "any index", is: "the same data" }]),
-      paths: () => Promise.resolve({ blocked: [], untested: [], outside: [] }),
+      fingerprints: (_service, node, seen) => this.move(this.#hash(world.host(node.name), seen)),
+      paths: (_service, query) => this.move(this.#paths(query)),
       late: (tookMs) => world.time.sleep(Math.max(300, tookMs / 2)),
       peers: (_service, members, from) =>
         this.move((async () => {
@@ -174,6 +177,7 @@ export class Run {
     const { world, manager } = this;
     const host = world.host(node.name);
     if (!await this.way(manager.name, host.name, CONNECT_MS)) {
+      this.#misses(host.name);
       return unreached(node, unreachable(node.name, "timed out"));
     }
     await world.time.sleep(this.random.int(30, 90));
@@ -184,9 +188,37 @@ export class Run {
     const lost = this.#unlucky();
     if (lost) world.count("the answer to a look is lost");
     if (lost || !await this.way(host.name, manager.name, CONNECT_MS)) {
+      this.#misses(host.name);
       return unreached(node, { kind: "lost", detail: "the connection went away" });
     }
     return facts;
+  }
+
+  #misses(host: string): void {
+    this.deeds.missed.set(host, this.world.time.now);
+  }
+
+  /** Whether a question reaches a host, and its answer comes back. */
+  #isAnswered(host: string): boolean {
+    const answered = this.world.linked(this.manager.name, host) && !this.#unlucky();
+    if (!answered) this.#misses(host);
+    return answered;
+  }
+
+  async #hash(host: Host, seen: Observation): Promise<readonly Fingerprint[]> {
+    await this.world.time.sleep(this.random.int(100, 2_500));
+    return this.#isAnswered(host.name) ? hashOf(this.world, host, seen) : [];
+  }
+
+  /** A path counts as blocked if a second, longer attempt fails too. */
+  async #paths(query: PathQuery): Promise<PathResult> {
+    const { world } = this;
+    await world.time.sleep(this.random.int(50, 300));
+    const asked = [...new Set(query.paths.map((p) => p.from))].filter((from) => this.#isAnswered(from));
+    const first = pathsIn(world, query, asked);
+    if (first.blocked.length === 0) return first;
+    await world.time.sleep(6_000);
+    return { ...first, blocked: first.blocked.filter((p) => !world.connects(p.from, p.to)) };
   }
 
   async #survey(node: HostNode, silent: readonly HostNode[]): Promise<Surveyed | undefined> {
@@ -225,6 +257,7 @@ export class Run {
     if (arrives) {
       this.deeds.snapshot = true;
       world.snapshots.push(kept);
+      judgeSnapshot(world, this.deeds, host);
     }
     return arrives ? exited(0) : { kind: "lost", detail: "the connection went away" };
   }

@@ -80,6 +80,8 @@ export interface Cluster {
   votesEmpty(h: Host): boolean;
   /** Whose votes a host's process counts once it is started, where its files say that and not its history. */
   goesBy?(h: Host): readonly RecordedMember[];
+  /** The member list that `recover` reads on a host with this data. */
+  stored(h: Host, disk: Disk): readonly RecordedMember[];
   /** It has run once, so its vote can count. */
   started(m: RecordedMember): boolean;
 
@@ -97,6 +99,8 @@ export interface Cluster {
 
   /** A person builds one by hand, never seen by a manager. */
   form(nodes: readonly HostNode[]): void;
+  /** What a shell command that a refusal names does on a host; undefined if it is not simulated. */
+  advised?(h: Host, command: string): (() => void) | undefined;
   /** A person edits its settings on a host; false where there is nothing to edit. */
   edit(h: Host): boolean;
   /** A person changes the members, or who leads; `mayLose`: what this host holds is not needed. */

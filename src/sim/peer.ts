@@ -16,6 +16,22 @@ export interface Entry {
 }
 export const emptyLog: Entry = { term: 0, index: 0, prev: undefined, config: [] };
 
+/** Acknowledged writes that are missing in a member's data, although its log goes on after them. A copy of the data lacks them too. */
+export interface Gap {
+  readonly name: string;
+  readonly since: number;
+  /** A check can see it, not only a hash of all data. */
+  readonly shows: boolean;
+}
+
+/** Why the service cannot use its data. */
+export interface Damage {
+  /** Where an error proves the damage: in the log of a failed start, in every check, or nowhere. */
+  readonly proof: "start" | "check" | "none";
+  /** The data no longer says whose it is. */
+  readonly nameless: boolean;
+}
+
 /** What a member has written to its disk. */
 export interface Disk {
   /** Empty where nobody has written down of which cluster it is. */
@@ -33,6 +49,8 @@ export interface Disk {
   brings?: ReadonlyMap<string, string> | undefined;
   /** Log and data were on two disks, and one of these is lost. */
   readonly torn?: true;
+  gaps?: readonly Gap[] | undefined;
+  damage?: Damage | undefined;
   /** A package's default: one member on localhost that nobody ever wrote to. */
   readonly pristine: boolean;
 }

@@ -54,7 +54,11 @@ export class Programs {
   }
   starts(peer: Peer): void {
     this.#started.set(peer, this.on(peer.host));
-    this.#ran.set(peer.disk, this.on(peer.host));
+    this.writes(peer.host, peer.disk);
+  }
+  /** The program of this host writes to the data. */
+  writes(host: string, disk: Disk): void {
+    this.#ran.set(disk, this.on(host));
   }
   /** The version that ran on this data last. */
   lastOn(disk: Disk): string | undefined {

@@ -9,6 +9,7 @@ import type { Target } from "../model/observation.ts";
 import type { Reason, ReasonKind } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Host } from "./host.ts";
+import { contentOf, differs } from "./inspections.ts";
 import { type Disk, isVoter, votersOf } from "./peer.ts";
 import type { World } from "./world.ts";
 
@@ -51,13 +52,15 @@ const stays: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>>> =
   S9: ["enoughRemoved"],
   S10: ["keepsNobody"],
   S12: ["wrongStep", "unsupported"],
-  S15: ["unreadable", "holdsData"],
+  S15: ["unreadable", "holdsData", "dataDamaged"],
   S16: ["wrongStep"],
   S18: ["wrongStep"],
   S19: ["quorumLost"],
   S22: ["unsupported"],
   S23: ["paused"],
   S26: ["marginAtRisk", "joinUnderWay"],
+  S27: ["diverged"],
+  S28: ["pathBlocked"],
   alarm: ["refusesWrites"],
   masked: ["heldByPerson"],
   playbook: ["wrongStep"],
@@ -76,7 +79,8 @@ const nodeOf = ({ world }: Truth, m: RecordedMember): string | undefined =>
 
 /** Nothing tells whose the data of a node is, or where it was, or it lies elsewhere than it was. */
 const noProof = (t: Truth, h: Host | undefined): boolean =>
-  disk(h)?.clusterId === "" || h !== undefined && gone(t, h) && h.own === h.volume &&
+  disk(h)?.clusterId === "" || disk(h)?.damage?.nameless === true ||
+  h !== undefined && gone(t, h) && h.own === h.volume &&
     [...(h.marks.get("latch") ?? h.marks.get("started") ?? [["mount", "nowhere"]])]
       .some(([key, value]) => key === "mount" && value !== h.volume.mount);
 
@@ -95,7 +99,8 @@ export function startable(t: Truth): string | undefined {
   const latched = new Set(hosts(t).flatMap((h) => mark(h, "latch", "clusterId") ?? []));
   const disks = hosts(t).flatMap((h) => {
     const d = disk(h);
-    return d === undefined || gone(t, h) || !latched.has(d.clusterId) || h.stoppedByPerson !== undefined
+    return d === undefined || d.damage !== undefined || gone(t, h) || !latched.has(d.clusterId) ||
+        h.stoppedByPerson !== undefined
       ? []
       : [{ h, d }];
   });
@@ -123,6 +128,9 @@ export const lost = (t: Truth): boolean => startable(t) === undefined && t.world
 
 const serves = ({ world }: Truth, id: string): boolean =>
   [...world.cluster.peers].some((p) => p.id === id && world.cluster.leaderOf(p) !== undefined);
+/** It serves, and no member has other data. */
+const isSound = (t: Truth, id: string): boolean =>
+  serves(t, id) && hosts(t).every((h) => h.peer?.id !== id || !differs(t.world, h.peer));
 /** There is a server that counts other votes, or would once it is started, than those of the members. */
 const listsDiffer = (t: Truth): boolean => {
   const voters = (list: readonly RecordedMember[]) =>
@@ -132,6 +140,17 @@ const listsDiffer = (t: Truth): boolean => {
   const running = [...t.world.cluster.peers].map((p) => p.electorate);
   return [...files, ...running].some((list) => voters(list) !== voters(record(t)));
 };
+/** The members hold different data; `minority` are members whose data is not that of a majority of the voters. */
+function isDiverged(t: Truth, minority: readonly string[]): boolean {
+  const contents = (members: readonly RecordedMember[]): readonly string[] =>
+    hosts(t).filter((h) => members.some((m) => m.id === disk(h)?.memberId)).map((h) => contentOf(disk(h)));
+  const voters = votersOf(record(t));
+  const isOfMajority = (content: string): boolean =>
+    2 * contents(voters).filter((other) => other === content).length > voters.length;
+  return new Set(contents(record(t))).size > 1 &&
+    !contents(record(t).filter((m) => minority.includes(m.id))).some(isOfMajority);
+}
+
 /** Whether what a reason says is so. */
 function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
   const at = (node: string): Host | undefined => t.world.hosts.get(node);
@@ -150,7 +169,9 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       }
       // A package's default that started where a latch lies is data like any other.
       const lies = at(reason.node)?.volume.disk;
-      return lies !== undefined && lies.memberId === reason.member && lies.clusterId === reason.cluster &&
+      const isUnnamed = lies?.damage !== undefined && reason.member === undefined;
+      return (isUnnamed ||
+        (lies !== undefined && lies.memberId === reason.member && lies.clusterId === reason.cluster)) &&
         lost(t);
     }
     case "notThisService": {
@@ -169,7 +190,8 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
           sorted((mark(h, "intent", "members") ?? "").split(",")) === sorted(reason.begun)
         );
     case "bootstrapLostData":
-      return reason.nodes.length > 0 && reason.nodes.every((node) => disk(at(node)) === undefined);
+      return reason.nodes.length > 0 &&
+        reason.nodes.every((node) => disk(at(node)) === undefined || disk(at(node))?.damage !== undefined);
     case "unreadable":
       return reason.what === "data" && noProof(t, at(reason.node));
     case "dataMissing":
@@ -205,7 +227,8 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
     case "quorumAtRisk": {
       const voters = record(t).filter((m) => m.role === "voter");
       return voters.length === reason.voters &&
-        voters.filter((m) => serves(t, m.id)).length === reason.healthy;
+        reason.healthy <= voters.filter((m) => serves(t, m.id)).length &&
+        reason.healthy >= voters.filter((m) => isSound(t, m.id)).length;
     }
     case "restartStopsAll": {
       const h = at(reason.node);
@@ -218,13 +241,15 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
     }
     case "marginAtRisk":
       return reason.members.length > 0 &&
-        reason.members.every((id) => record(t).some((m) => m.id === id) && !serves(t, id));
+        reason.members.every((id) => record(t).some((m) => m.id === id) && !isSound(t, id));
     case "listsApart": {
       // Some server counts the votes of the one list, the record has the other, and each could elect a leader of its own.
+      // The other list may also have the server that is to join next.
       const [one, other] = reason.lists;
+      const recorded = votersOf(record(t)).map((m) => m.id);
       const majorities = [one, other].map((list) => Math.floor(list.length / 2) + 1);
       return majorities.reduce((a, b) => a + b) <= new Set([...one, ...other]).size &&
-        sorted(other) === sorted(votersOf(record(t)).map((m) => m.id)) &&
+        recorded.every((id) => other.includes(id)) && other.length <= recorded.length + 1 &&
         [...t.world.cluster.peers].some((p) =>
           sorted(votersOf(p.electorate).map((m) => m.id)) === sorted(one)
         );
@@ -245,6 +270,12 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       return record(t).filter((m) => m.role === "voter").every((m) =>
         t.target.desired.every((n) => n.name !== nodeOf(t, m))
       );
+    case "dataDamaged":
+      return disk(at(reason.node))?.damage !== undefined;
+    case "diverged":
+      return isDiverged(t, reason.minority);
+    case "pathBlocked":
+      return !t.world.connects(reason.from, reason.to);
     case "quorumLost":
       return lost(t);
     case "paused":

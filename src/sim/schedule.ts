@@ -1,25 +1,28 @@
 /**
  * One schedule: a cluster as it was found or none at all, managers on a timer, faults while they work; then the faults
- * end, and the runs have to come to what the config says, or to a refusal that stays.
+ * end, and the runs have to come to what the config says, or to a refusal that stays. An operator then follows its advice.
  *
  * @module
  */
-import { applyService } from "../engine/apply.ts";
 import type { Case } from "../model/change.ts";
 import type { Happening, Outcome } from "../model/event.ts";
-import type { HostNode, RecordedMember } from "../model/node.ts";
+import type { HostNode } from "../model/node.ts";
 import type { Target } from "../model/observation.ts";
 import { keyOf, type Refusal } from "../model/refusal.ts";
 import type { Service } from "../playbook/plugin.ts";
 import { begin } from "./beginning.ts";
+import { runCommand, valuesOf } from "./command_line.ts";
 import { Edited } from "./edits.ts";
+import { judgeEnd } from "./ending.ts";
 import { strike } from "./faults.ts";
 import type { Host } from "./host.ts";
 import { begins, completes, NOTICE_MS } from "./judge.ts";
+import { planLastingFaults } from "./lasting_faults.ts";
 import { Manager, Run } from "./manager.ts";
+import { Operator, type Result, type Terminal } from "./operator.ts";
 import { isVoter } from "./peer.ts";
 import { Random } from "./random.ts";
-import { lost, startable, type Truth, untrue } from "./reasons.ts";
+import { lost, type Truth, untrue } from "./reasons.ts";
 import { dataIn, leadersIn } from "./rest.ts";
 import { told } from "./story.ts";
 import type { Model } from "./model.ts";
@@ -55,10 +58,15 @@ export interface Schedule {
 const FAULTS_MS = 150_000;
 /** Pauses between the runs after the faults; the last one, longer than any backoff between tries, comes again. */
 const PAUSES_MS = [5_000, 15_000, 15_000, 30_000, 60_000, 120_000, 240_000, 480_000];
+/** The same after an operator has followed advice. */
+const ADVISED_PAUSES_MS = [20_000];
 const LAST_PAUSE_MS = 700_000;
 /** Each of several changes may be tried in vain, one after the other. */
 const MOST_RUNS = 30;
 const RUN_MS = 3_600_000;
+/** So many of 100 schedules with faults also have faults that last. */
+const LASTING_PERCENT = 40;
+const APPLY = ["apply"];
 
 /** Plays one seed to its end. The same seed gives the same trace, byte for byte. */
 export async function playSchedule(subject: Subject, seed: number): Promise<Schedule> {
@@ -72,8 +80,7 @@ class Played {
   readonly #world: World;
   readonly #managers = [new Manager("manager"), new Manager("another")];
   readonly #config: Edited;
-  #outcome: Outcome = "failed";
-  #refusals: readonly Refusal[] = [];
+  #last: Result = { outcome: "failed", refusals: [] };
   #runs = 0;
   #changes = 0;
   #faulty = false;
@@ -106,8 +113,12 @@ class Played {
     this.#writeOn();
     if (!await this.#settle(1_500)) return;
     const end = world.time.now + FAULTS_MS;
+    const luck = new Random(this.seed ^ 0x5bd1e995);
+    const lasting = faulty && this.subject.worst !== true && luck.percent(LASTING_PERCENT);
     if (faulty && this.subject.worst === true) world.begins = (...step) => strikeAt(world, ...step);
-    else if (faulty) this.#misfortune(end);
+    // A manager does not answer for what has just happened, so half of these schedules have no other faults of hosts.
+    else if (faulty && !(lasting && luck.percent(50))) this.#misfortune(end);
+    if (lasting) planLastingFaults(world, luck, this.#config, FAULTS_MS);
     const edits = random.int(0, 3);
     const edit = (): void =>
       world.begins === undefined ? this.#config.edit() : editForTheDead(world, this.#config);
@@ -116,7 +127,9 @@ class Played {
     while (world.time.now < end) {
       const [one, other] = this.#managers;
       if (one === undefined || other === undefined) return;
-      const runs = [this.#run(one, faulty)];
+      // An operator may ask to rebuild any member at any time, also a healthy one.
+      const suspect = lasting && luck.percent(15) ? luck.pick(this.#config.desired) : undefined;
+      const runs = [this.#run(one, faulty, suspect && ["rebuild", this.#target.service, suspect.name])];
       if (random.percent(15)) {
         world.count("two managers at once");
         runs.push(this.#run(other, faulty));
@@ -127,7 +140,7 @@ class Played {
     world.begins = undefined;
     this.#config.paused = false;
     for (const mend of [...world.mends]) mend();
-    await this.#converge();
+    await this.#finish();
   }
 
   /** Has random numbers of its own, so that the rest of a seed's schedule stays the same. */
@@ -147,8 +160,7 @@ class Played {
     return {
       seed,
       violation: world.violation,
-      outcome: this.#outcome,
-      refusals: this.#refusals,
+      ...this.#last,
       runs: this.#runs,
       faults: Object.fromEntries(world.faults),
       ends: Object.fromEntries(this.#ends),
@@ -159,79 +171,46 @@ class Played {
     };
   }
 
-  /** Runs until nothing is left to do, or until the same refusal has outlasted every backoff. */
-  async #converge(): Promise<void> {
+  /** The timer runs on, and an operator follows the advice of a refusal that stays. */
+  async #finish(): Promise<void> {
+    const terminal: Terminal = {
+      run: async (args) => await this.#runAlone(args) ? this.#last : undefined,
+      wait: () => this.#converge(ADVISED_PAUSES_MS),
+    };
+    const end = await this.#converge(PAUSES_MS);
+    if (end !== undefined) await new Operator(this.#world, this.#config, terminal).followAdvice(end);
+  }
+
+  async #runAlone(args: readonly string[]): Promise<boolean> {
     const [manager] = this.#managers;
+    return manager !== undefined && await this.#until([this.#run(manager, false, args)], RUN_MS);
+  }
+
+  /** Runs until nothing is left to do, or until the same refusal has outlasted every backoff; then judges the result. */
+  async #converge(pausesMs: readonly number[]): Promise<Result | undefined> {
     const world = this.#world;
     let before = "";
     for (let runs = 0; runs < MOST_RUNS; runs++) {
-      if (manager === undefined) return;
       const changes = this.#changes;
-      const [fault, data] = [world.lastFault, dataIn(world)];
-      const pause = PAUSES_MS[runs] ?? LAST_PAUSE_MS;
-      if (!await this.#until([this.#run(manager, false)], RUN_MS)) return;
+      const [fault, data, election] = [world.lastFault, dataIn(world), world.lastElection];
+      const pause = pausesMs[runs] ?? LAST_PAUSE_MS;
+      if (!await this.#runAlone(APPLY)) return undefined;
       const leaders = leadersIn(world);
-      if (!await this.#settle(pause)) return;
+      if (!await this.#settle(pause)) return undefined;
       // A disk may be mounted late, under a member that then ends. And who was removed may get its data only now.
       const isQuiet = changes === this.#changes && fault === world.lastFault && data === dataIn(world);
-      if (this.#outcome === "steady" && isQuiet) break;
-      const said = this.#refusals.map(keyOf).join("\n");
+      // A member that is still being elected reports no version.
+      if (this.#last.outcome === "steady" && isQuiet && election === world.lastElection) break;
+      const said = this.#last.refusals.map(keyOf).join("\n");
       // The same refusal after the longest pause stays, unless a start that hung has ended meanwhile.
-      if (pause === LAST_PAUSE_MS && said !== "" && said === before && leaders === leadersIn(world)) break;
+      if (
+        pause === LAST_PAUSE_MS && said !== "" && changes === this.#changes && said === before &&
+        leaders === leadersIn(world)
+      ) break;
       before = said;
     }
-    this.#judgeEnd(world.record());
-  }
-
-  #judgeEnd(record: readonly RecordedMember[] | undefined): void {
-    const world = this.#world;
-    const wanted = this.#config.desired.map((n) => n.name).sort().join(" ");
-    const are = record?.map((m) =>
-      world.nodes.find((n) => m.peerUrls.includes(world.model.peerUrl(n)))?.name ?? "?"
-    );
-    if (this.#outcome === "steady") {
-      if (are?.sort().join(" ") !== wanted || record?.some((m) => m.role !== "voter")) {
-        world.violate(
-          "steady means as desired",
-          `recorded: ${are?.join(" ") ?? "nobody"}; desired: ${wanted}`,
-        );
-      }
-      const { version } = this.#config;
-      const other = [...world.hosts.values()].find((h) =>
-        version !== undefined && record?.some((m) => m.id === h.peer?.id) &&
-        !`${world.cluster.view(h).version}.`.startsWith(`${version}.`)
-      );
-      if (other !== undefined) {
-        world.violate(
-          "all members run the version of the config",
-          `${other.name} runs ${world.cluster.view(other).version}, not ${version}`,
-        );
-      }
-      // Of what nobody can tell whose it is, the service itself will, as soon as it runs again.
-      const left = [...world.hosts.values()].find(({ own: { disk } }) =>
-        disk?.clusterId !== "" &&
-        disk?.realm === world.leaders()[0]?.disk.realm && !disk?.pristine &&
-        record?.every((m) => m.id !== disk?.memberId)
-      );
-      if (left !== undefined) {
-        world.violate(
-          "who was removed does not come back",
-          `${left.name} still holds the data of member ${left.own.disk?.memberId}`,
-        );
-      }
-      return;
-    }
-    const wrong = this.#refusals.map((r) => untrue(r, this.#truth())).find((why) => why !== undefined);
-    const refused = this.#outcome === "refused" || this.#outcome === "quorumLost";
-    if (!refused || this.#refusals.length === 0 || wrong !== undefined) {
-      const which = this.#refusals.map((r) => `${r.rule}: ${r.evidence}`).join("; ");
-      world.violate(
-        "after the faults the config is reached, or a true reason told",
-        `${this.#outcome}${
-          wrong === undefined ? ` ${which}` : `, and ${wrong} (${startable(this.#truth()) ?? which})`
-        }`,
-      );
-    }
+    judgeEnd(this.#truth(), this.#last);
+    return world.violation === undefined ? this.#last : undefined;
   }
 
   #truth(manager = this.#managers[0]): Truth {
@@ -264,16 +243,19 @@ class Played {
     world.time.after(world.random.int(0, 2 * pause), again);
   }
 
-  async #run(manager: Manager, faulty: boolean): Promise<void> {
+  async #run(manager: Manager, faulty: boolean, args: readonly string[] = APPLY): Promise<void> {
     const world = this.#world;
     const random = this.#random.fork();
     const { desired, paused, version } = this.#config;
     const id = ++this.#runs;
-    const policy = { ...this.subject.target.policy, paused };
+    const policy = { ...this.subject.target.policy, ...this.#config.policy, paused };
     const wanted = version === undefined ? {} : { version };
     const target: Target = { ...this.subject.target, desired, ...wanted, policy };
     const run = new Run(world, manager, random, `${id}`, target, (h) => this.#mayTouch(h, desired));
     const { deeds } = run;
+    if (args !== APPLY) world.tell(manager.name, `quorate ${args.join(" ")}`);
+    if (args[0] === "rebuild") deeds.rebuilds = args[2];
+    deeds.gone = valuesOf(args, "--gone");
     if (faulty) {
       run.lossPerMille = random.pick([0, 0, 20, 100]) ?? 0;
       if (random.percent(30)) run.diesAt = random.int(1, random.percent(50) ? 60 : 600);
@@ -305,19 +287,17 @@ class Played {
       const line = told(h);
       if (line !== undefined) world.tell(manager.name, line);
     };
-    const stop = new AbortController();
-    const applied = applyService({ service: this.subject.service, target, outside }, emit, stop.signal);
+    const applied = runCommand({ service: this.subject.service, target, outside }, args, emit);
     const end = await Promise.race([applied, run.death]);
     if (end === undefined) return more(this.#ends, "killed");
     this.#changes += end.changed;
-    this.#outcome = end.outcome;
-    this.#refusals = refusals;
+    this.#last = { outcome: end.outcome, refusals };
     this.#target = target;
     more(this.#ends, end.outcome);
     for (const rule of new Set(refusals.map((r) => r.rule))) more(this.#rules, rule);
     if (end.outcome === "steady") this.#failed.clear();
     if (end.outcome === "failed" && !undone && run.lossPerMille === 0) this.#judgeUndo(before);
-    if (!this.#faulty && !["steady", "converged", "yielded"].includes(end.outcome)) {
+    if (!this.#faulty && args === APPLY && !["steady", "converged", "yielded"].includes(end.outcome)) {
       this.#judgeSmooth(manager, end.outcome, failedOn);
     }
   }
@@ -341,8 +321,9 @@ class Played {
   /** Where nothing goes wrong nothing is refused, and nothing fails but for want of a host that never could start its service. */
   #judgeSmooth(manager: Manager, outcome: Outcome, failedOn: string | undefined): void {
     if (outcome === "failed" && this.#wantsBroken(manager, failedOn)) return;
-    const wrong = this.#refusals.map((r) => untrue(r, this.#truth(manager))).find((why) => why !== undefined);
-    if (this.#refusals.length > 0 && wrong === undefined) return;
+    const { refusals } = this.#last;
+    const wrong = refusals.map((r) => untrue(r, this.#truth(manager))).find((why) => why !== undefined);
+    if (refusals.length > 0 && wrong === undefined) return;
     // Only etcd sees before each join that it would fail.
     const { hosts, cluster } = this.#world;
     if (!cluster.notifies && [...hosts.values()].some((h) => h.broken !== undefined)) return;

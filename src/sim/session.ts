@@ -6,6 +6,7 @@
 import type { About, Reply, Session } from "../model/fleet.ts";
 import type { Effect } from "../playbook/effect.ts";
 import { programs } from "./commands.ts";
+import { judgeProgress } from "./hazards.ts";
 import type { Host } from "./host.ts";
 import { acts, type Deeds } from "./judge.ts";
 import type { Run } from "./manager.ts";
@@ -137,6 +138,7 @@ export class SimSession implements Session {
     this.#running++;
     const said = await runShell(script, programs(world, host, this.run_.deeds, effect), stop);
     this.#running--;
+    if (about !== undefined) judgeProgress(world, this.run_.deeds, about.step);
     if (host.boots !== turn || !host.up) return { kind: "lost", detail: "the host went away" };
     if (world.time.now > deadline) return undefined;
     if (said.code !== 0) world.tell(this.node, `exit code ${said.code} ${said.err ?? ""}`);

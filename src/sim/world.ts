@@ -11,14 +11,17 @@ import type { Entry, Peer } from "./peer.ts";
 import type { Random } from "./random.ts";
 import { Time } from "./time.ts";
 
+/** The error with which a service proves that its data is damaged. */
+export const DAMAGE_ERROR = "checksum mismatch";
+
 export class World {
   readonly time = new Time();
   readonly cluster: Cluster;
   readonly hosts: ReadonlyMap<string, Host>;
   readonly trace: string[] = [];
   violation: { readonly invariant: string; readonly story: string } | undefined;
-  /** One direction of a path each: "a>b". */
-  readonly #cut = new Set<string>();
+  /** One direction of a path each, "a>b", and since when it is cut. */
+  readonly #cut = new Map<string, number>();
   /** The newest entry that a client was told to be safe. */
   acknowledged: Entry | undefined;
   acknowledgedIn: string | undefined;
@@ -75,7 +78,7 @@ export class World {
   }
   cut(from: string, to: string, closed: boolean): void {
     this.cluster.change(() => {
-      if (closed) this.#cut.add(`${from}>${to}`);
+      if (closed) this.#cut.set(`${from}>${to}`, this.time.now);
       else this.#cut.delete(`${from}>${to}`);
     });
   }
@@ -102,8 +105,22 @@ export class World {
   awake(name: string): boolean {
     return this.hosts.get(name)?.awake ?? true;
   }
+  /** They can exchange messages: one of them can connect to the other. */
   linked(a: string, b: string): boolean {
-    return this.awake(a) && this.awake(b) && this.open(a, b) && this.open(b, a);
+    return this.awake(a) && this.awake(b) && this.open(a, b) && this.open(b, a) &&
+      (a === b || !this.#isClosed(a) || !this.#isClosed(b));
+  }
+  /** One host can open a connection to a port of the service on the other. */
+  connects(from: string, to: string): boolean {
+    return this.linked(from, to) && (from === to || !this.#isClosed(to));
+  }
+  /** Since when the network has not allowed such a connection; Infinity if it does. */
+  blockedSince(from: string, to: string): number {
+    const since = [this.#cut.get(`${from}>${to}`), this.#cut.get(`${to}>${from}`), this.host(to).closedSince];
+    return Math.min(...since.map((at) => at ?? Infinity));
+  }
+  #isClosed(name: string): boolean {
+    return this.hosts.get(name)?.closedSince !== undefined;
   }
 
   // ---- what the members tell ---------------------------------------------------------------------------------------------
@@ -133,6 +150,7 @@ export class World {
   isCopy(host: Host): boolean {
     const { disk } = host.volume;
     const safe = this.acknowledged;
+    if (disk?.damage !== undefined) return false;
     if (disk === undefined || disk.pristine || safe === undefined) {
       return disk !== undefined && !disk.pristine;
     }
@@ -152,6 +170,7 @@ export class World {
     // systemd reads the environment file before the process is there.
     host.told = new Map(host.env);
     host.startedAt = this.time.now;
+    host.lastError = undefined;
     const tookMs = this.random.int(60, 260) + host.loadsMs;
     this.#limit(host);
     if (tookMs === Infinity) return true;
@@ -194,6 +213,8 @@ export class World {
   #boot(host: Host): void {
     if (host.full) return this.#exits(host, "no space left on device");
     if (host.broken !== undefined) return this.#exits(host, host.broken);
+    const damage = host.volume.disk?.damage;
+    if (damage !== undefined) return this.#exits(host, damage.proof === "none" ? "panic" : DAMAGE_ERROR);
     const found = this.cluster.open(host);
     if (typeof found === "string") return this.#exits(host, found);
     this.tell(host.name, `runs as member ${found.memberId} of ${found.realm}`);
@@ -205,6 +226,7 @@ export class World {
   #exits(host: Host, why: string): void {
     this.tell(host.name, `exits: ${why}`);
     this.end(host, "exit-code");
+    host.lastError = why;
   }
 
   /** Live members of the service's clusters that have a leader with a majority: package's defaults apart. */

@@ -31,11 +31,16 @@ export class Scene {
     await this.world.time.pass(() => false, this.world.time.now + ms);
   }
   /** A run that wants monitors on these hosts: the cases that it began, what it refused, and how it ended. */
-  async apply(...hosts: readonly string[]): Promise<readonly string[]> {
+  apply(...hosts: readonly string[]): Promise<readonly string[]> {
+    return this.rebuild(undefined, ...hosts);
+  }
+  /** The same for `quorate rebuild` of the monitor on this node. */
+  async rebuild(node: string | undefined, ...hosts: readonly string[]): Promise<readonly string[]> {
     const { target, service } = this.#subject;
     const said: string[] = [];
     const hear = (e: Happening): void => {
       if (e.event === "changeStarted") said.push(`${e.case} ${e.subject}`);
+      if (e.event === "changeStarted" && e.case === "rebuild") run.deeds.case = "rebuild";
       if (e.event === "quorumLost") said.push(`${e.refusal.evidence}: ${e.refusal.unblock}`);
     };
     const aim = { ...target, desired: target.nodes.filter((n) => hosts.includes(n.name)) };
@@ -47,9 +52,10 @@ export class Scene {
       aim,
       () => true,
     );
+    run.deeds.rebuilds = node;
     let isOver = false;
     const ends = applyService(
-      { service, target: aim, outside: run.outside() },
+      { service, target: aim, outside: run.outside(), ...(node === undefined ? {} : { rebuild: node }) },
       hear,
       new AbortController().signal,
     )

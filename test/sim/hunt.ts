@@ -1,6 +1,7 @@
 /**
  * Plays seeds until an invariant is violated, and prints what was found as one line of JSON: for copies of the source in
- * which a bug was planted. `deno run -A hunt.ts FIRST COUNT [SERVICE]`.
+ * which a bug was planted. `deno run -A hunt.ts FIRST COUNT [SERVICE [INVARIANT]]`. With an invariant, violations of
+ * other ones do not count.
  */
 import { playSchedule } from "../../src/sim/schedule.ts";
 import { isSubject, subjects } from "./subject.ts";
@@ -12,13 +13,15 @@ export interface Hunted {
 }
 
 if (import.meta.main) {
-  const [from = "1", seeds = "1", service = "etcd"] = Deno.args;
+  const [from = "1", seeds = "1", service = "etcd", wanted] = Deno.args;
   const [first, count] = [Number(from), Number(seeds)];
   const subject = subjects[isSubject(service) ? service : "etcd"]();
   let found: Hunted = { seed: undefined, invariant: undefined, story: undefined };
   for (let seed = first; seed < first + count && found.seed === undefined; seed++) {
     const { violation } = await playSchedule(subject, seed);
-    if (violation !== undefined) found = { seed, ...violation };
+    if (violation !== undefined && (wanted ?? violation.invariant) === violation.invariant) {
+      found = { seed, ...violation };
+    }
   }
   console.log(JSON.stringify(found));
 }

@@ -8,8 +8,10 @@ export interface Edit {
 export interface Mutant {
   readonly name: string;
   readonly edits: readonly Edit[];
+  /** The invariant that has to notice it; any if left out. */
+  readonly invariant?: string;
   /** Which service's seeds notice it; etcd's if left out. */
-  readonly service?: "zookeeper" | "static" | "worst" | "disks";
+  readonly service?: "zookeeper" | "static" | "worst" | "disks" | "ceph-mon";
 }
 
 const edit = (file: string, find: string, plant: string): Edit => ({ file, find, plant });

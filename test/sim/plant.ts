@@ -67,9 +67,9 @@ export class Copy implements Disposable {
     return { code, out: new TextDecoder().decode(stdout), err: new TextDecoder().decode(stderr) };
   }
 
-  /** Plays seeds until an invariant is violated. */
-  async hunt(service: Mutant["service"], seeds: number, first = 1): Promise<Hunted> {
-    const args = [first, seeds, service ?? "etcd"].map(String);
+  /** Plays seeds until an invariant is violated: the one that the bug names, or any. */
+  async hunt({ service, invariant }: Mutant, seeds: number, first = 1): Promise<Hunted> {
+    const args = [first, seeds, service ?? "etcd", invariant ?? []].flat().map(String);
     const { code, out, err } = await this.deno("run", "-A", "--no-check", "test/sim/hunt.ts", ...args);
     if (code !== 0) throw new Error(err);
     const found: Hunted = JSON.parse(out);

@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { type Mutant, playbookMutants, staticMutants, zookeeperMutants } from "./mutants.ts";
 import type { Hunted } from "./hunt.ts";
+import { lastingMutants } from "./lasting_mutants.ts";
 import { Copy } from "./plant.ts";
 import { seedOf, told } from "./proof.ts";
 import { ruleMutants } from "./rule_mutants.ts";
@@ -17,14 +18,13 @@ globalThis.addEventListener("unload", () => copy[Symbol.dispose]());
 const hunt = (mutant: Mutant, seeds: number): Promise<Hunted> =>
   copy.with(mutant, async () => {
     const known = seedOf(page, mutant.name);
-    const first = known === undefined || known > seeds
-      ? undefined
-      : await copy.hunt(mutant.service, 1, known);
-    return first?.seed === undefined ? await copy.hunt(mutant.service, seeds) : first;
+    const first = known === undefined || known > seeds ? undefined : await copy.hunt(mutant, 1, known);
+    return first?.seed === undefined ? await copy.hunt(mutant, seeds) : first;
   });
 
 const SEEDS = 800;
-for (const mutant of [...playbookMutants, ...zookeeperMutants, ...staticMutants]) {
+const bugs = [...playbookMutants, ...zookeeperMutants, ...staticMutants, ...lastingMutants];
+for (const mutant of bugs) {
   Deno.test(`found within ${SEEDS} seeds: ${mutant.name}`, async () => {
     const found = await hunt(mutant, SEEDS);
     assert.ok(found.seed !== undefined, "no invariant was violated");
@@ -59,9 +59,9 @@ for (const [name, invariant] of Object.entries(quick)) {
 }
 
 Deno.test("every rule that is code has a mutant, and the page tells who noticed each of them", () => {
-  const code = Array.from({ length: 26 }, (_, i) => `S${i + 1}`).filter((rule) => rule !== "S21");
+  const code = Array.from({ length: 29 }, (_, i) => `S${i + 1}`).filter((rule) => rule !== "S21");
   assert.deepEqual(code.filter((rule) => !ruleMutants.some((m) => m.rule === rule)), []);
-  for (const { name } of [...ruleMutants, ...playbookMutants, ...zookeeperMutants, ...staticMutants]) {
+  for (const { name } of [...ruleMutants, ...bugs]) {
     assert.ok(page.includes(name), name);
   }
   assert.ok(!page.includes("**nobody**") && !page.includes("**not found**"), "somebody noticed each");

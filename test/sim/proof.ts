@@ -19,7 +19,7 @@ export function told(page: string, { rules, bugs }: Tables): string {
     return `${before}<!-- ${mark} -->\n\n${rows}\n\n<!-- ${mark} -->${after}`;
   };
   const withRules = put(page, "rules", table(["rule", "switched off", "noticed by"], rules));
-  return put(withRules, "bugs", table(["bug in a playbook", "found by"], bugs));
+  return put(withRules, "bugs", table(["planted bug", "found by"], bugs));
 }
 
 /** By what a bug was noticed when the tables were made. */

@@ -52,7 +52,7 @@ Deno.test("a refusal that gives a reason which is not so is found", async (t) =>
   using copy = new Copy();
   for (const lie of lies) {
     await t.step(lie.name, async () => {
-      const { invariant } = await copy.with(lie, () => copy.hunt(lie.service, SEEDS));
+      const { invariant } = await copy.with(lie, () => copy.hunt(lie, SEEDS));
       assert.match(invariant ?? "nothing", /true reason/);
     });
   }

@@ -478,4 +478,22 @@ export const ruleMutants: readonly RuleMutant[] = [
       "  if (ill.length < 99) return undefined;",
     ),
   ),
+  beyond(
+    "S27",
+    "members whose data differs are taken to agree",
+    ["test/unit/rules/diverged_test.ts"],
+    edit("src/model/divergence.ts", "if (splits.length === 0) return", "if (splits.length >= 0) return"),
+  ),
+  beyond(
+    "S28",
+    "a node joins whichever paths are blocked",
+    ["test/unit/rules/network_test.ts"],
+    edit("src/engine/inspection.ts", "...(refusal && { refusal }),", ""),
+  ),
+  beyond(
+    "S29",
+    "a removal stops dependent units for good",
+    ["test/unit/classify/damaged_test.ts"],
+    rules("s29_dependents")("if (units.length === 0) return", "if (units.length >= 0) return"),
+  ),
 ];

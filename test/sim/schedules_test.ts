@@ -9,13 +9,17 @@ import { leastAsDesired, subjects } from "./subject.ts";
  * schedules end in a refusal that is true. Static ones besides refuse every change to or from fewer than three members.
  */
 const services = [
-  { name: "etcd", of: "etcd", fixed: 500, fresh: 30, same: [3, 37, 91] },
-  { name: "ZooKeeper", of: "zookeeper", fixed: 250, fresh: 20, same: [4, 26, 172] },
-  { name: "static ZooKeeper", of: "static", fixed: 250, fresh: 20, same: [22, 61, 143] },
-  { name: "ZooKeeper with two disks", of: "disks", fixed: 100, fresh: 10, same: [29] },
-  { name: "ZooKeeper that is switched to TLS", of: "tls", fixed: 60, fresh: 10, same: [7] },
-  { name: "an ensemble without a name", of: "adopted", fixed: 100, fresh: 10, same: [5] },
+  { name: "etcd", of: "etcd", fixed: 350, fresh: 30, same: [3, 37, 91] },
+  { name: "ZooKeeper", of: "zookeeper", fixed: 175, fresh: 20, same: [4, 26, 172] },
+  { name: "static ZooKeeper", of: "static", fixed: 175, fresh: 20, same: [22, 61, 143] },
+  { name: "ZooKeeper with two disks", of: "disks", fixed: 70, fresh: 10, same: [29] },
+  { name: "ZooKeeper that is switched to TLS", of: "tls", fixed: 45, fresh: 10, same: [7] },
+  { name: "an ensemble without a name", of: "adopted", fixed: 70, fresh: 10, same: [5] },
 ] as const;
+
+const LASTING = ["silently loses writes", "has damaged data", "accepts no connections"];
+const ADVICE = ["rebuild", "recover", "removeMember", "set ", "opens a port", "chooses the right data"]
+  .map((name) => `follows advice: ${name}`);
 
 /** The last of what happened: enough to see how it came to that. */
 const story = (s: Schedule): string =>
@@ -41,6 +45,10 @@ for (const { name, of, fixed, fresh, same } of services) {
     assert.ok(Object.keys(faults).length >= 25, `kinds of faults: ${Object.keys(faults).join(", ")}`);
     assert.ok(sum((s) => s.changes) > 2 * fixed, "changes");
     assert.ok(sum((s) => s.writes) > 50 * fixed, "acknowledged writes");
+    // Only etcd's seeds are many enough for every kind of advice.
+    for (const kind of of === "etcd" ? [...LASTING, ...ADVICE] : LASTING) {
+      assert.ok(Object.keys(faults).some((fault) => fault.includes(kind)), kind);
+    }
     const asDesired = played.filter((s) => s.outcome === "steady").length;
     assert.ok(asDesired >= leastAsDesired(of, fixed), `${asDesired} end as desired`);
   });

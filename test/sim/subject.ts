@@ -132,15 +132,15 @@ export const subjects = {
 
 export const isSubject = (name: string): name is keyof typeof subjects => Object.hasOwn(subjects, name);
 
-/** Which of the seeds 1 to 10000 end as desired: a share of each thousand. The others end in a refusal that is true. */
+/** At least so many of a thousand seeds end as desired. The others end in a refusal that is true. */
 const AS_DESIRED: Readonly<Record<string, number>> = {
-  etcd: 816,
-  zookeeper: 677,
-  static: 489,
-  disks: 674,
-  tls: 615,
-  adopted: 625,
-  "ceph-mon": 775,
+  etcd: 890,
+  zookeeper: 850,
+  static: 625,
+  disks: 840,
+  tls: 670,
+  adopted: 710,
+  "ceph-mon": 875,
 };
 
 /** Fewer than so many of `count` seeds end as desired by chance only once in 30,000 times. */

@@ -227,7 +227,7 @@ export async function leaderFrom(
   for (const until = w.time.now + COMMAND_MS; w.time.now < until;) {
     await w.time.sleep(w.random.int(300, 400));
     const asked = [...ceph.peers].filter((m) =>
-      m.listensAt <= w.time.now && w.linked(from, m.host) && isMeant(w.model.peerUrl(w.host(m.host).node))
+      m.listensAt <= w.time.now && w.connects(from, m.host) && isMeant(w.model.peerUrl(w.host(m.host).node))
     );
     for (const mon of asked) {
       const leader = mon.reign?.leader;
@@ -268,11 +268,12 @@ export async function removeMonitor(
 interface Left {
   readonly log: Entry;
   readonly map: MonMap;
+  readonly gaps?: Store["gaps"];
 }
 
 function ofStore({ volume: { disk } }: Host): Store | undefined {
   const store = disk === undefined ? undefined : storeOf(disk);
-  return store === undefined || store.copying ? undefined : store;
+  return store === undefined || store.copying || store.damage !== undefined ? undefined : store;
 }
 
 function ofCopy({ copies }: Ceph, log: Entry | undefined): Left | undefined {
@@ -284,9 +285,10 @@ function ofCopy({ copies }: Ceph, log: Entry | undefined): Left | undefined {
 const AHEAD = 1_000;
 
 /** The same as the store of the only monitor. */
-function successorOf({ log, map }: Left, self: RecordedMember, created: string): Store {
+function successorOf({ log, map, gaps }: Left, self: RecordedMember, created: string): Store {
   const next = new Store(self.id, { fsid: map.fsid, created, epoch: map.epoch + AHEAD, members: [self] });
   next.joined = true;
+  next.gaps = gaps;
   next.term = log.term + 1;
   next.log = next.commit = { term: next.term, index: log.index + 1, prev: log, config: next.map.members };
   return next;

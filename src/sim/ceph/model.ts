@@ -132,6 +132,9 @@ export class Ceph implements Cluster, Medium {
     const mon = this.paxos.leaderOf(leader);
     return mon !== undefined && this.paxos.propose(mon);
   }
+  stored(_: Host, disk: Disk): readonly RecordedMember[] {
+    return storeOf(disk).map.members;
+  }
   started({ id }: RecordedMember): boolean {
     return this.ran.has(id);
   }

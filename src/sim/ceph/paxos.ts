@@ -229,6 +229,7 @@ export class Paxos {
       }
     }
     if (now < mon.fetchedAt) return false;
+    if (store.commit === emptyLog) store.gaps = from.store.gaps;
     store.log = store.commit = from.store.commit;
     store.copying = false;
     mon.fetchedAt = undefined;
@@ -280,6 +281,7 @@ export class Paxos {
     for (const m of members) {
       const { store } = m;
       store.term = term;
+      if (store.commit === emptyLog) store.gaps = newest.store.gaps;
       store.log = store.commit = isNewList ? last : entry;
       store.map = m.map = map;
       store.joined = true;

@@ -5,7 +5,7 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
-import { type Disk, emptyLog, type Entry } from "../peer.ts";
+import { type Damage, type Disk, emptyLog, type Entry, type Gap } from "../peer.ts";
 
 /** A list of monitors. Each change makes the next epoch. A monitor's place in it is its rank. */
 export interface MonMap {
@@ -37,6 +37,8 @@ export class Store implements Disk {
   term = 0;
   log: Entry = emptyLog;
   commit: Entry = emptyLog;
+  gaps: readonly Gap[] | undefined;
+  damage: Damage | undefined;
   /** It was in a quorum once. */
   joined = false;
   /** It was emptied for a copy of another monitor's data, which is not whole yet. */

@@ -81,7 +81,7 @@ export function commandsOf(etcd: Etcd, h: Host, by: Deeds): Commands {
       soon(async () => {
         if (h.volume.disk === undefined) return failed("there is no data");
         await w.time.sleep(w.random.int(500, 20_000));
-        return ok;
+        return h.volume.disk?.damage === undefined ? ok : failed("etcd does not start on a copy of the data");
       }),
     etcd_ready_disk: ([, , , , , url = "", token = ""]) =>
       soon(async () => {
@@ -90,7 +90,9 @@ export function commandsOf(etcd: Etcd, h: Host, by: Deeds): Commands {
         if (disk === undefined) return failed("there is no data");
         h.next = undefined;
         await w.time.sleep(w.random.int(500, 20_000));
-        h.next = successorOf(disk.log, url, token);
+        if (disk.damage !== undefined) return failed("etcd does not start on a copy of the data");
+        h.next = { ...successorOf(disk.log, url, token), gaps: disk.gaps };
+        etcd.programs.writes(h.name, h.next);
         return ok;
       }),
     etcd_ready_snapshot: ([, , , file = "", , url = "", token = ""]) =>

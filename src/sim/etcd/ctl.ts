@@ -27,7 +27,7 @@ export async function etcdctl(
   await w.time.sleep(w.random.int(10, 30));
   const peers = [...raft.peers].filter((p) =>
     endpoints.includes(w.model.clientUrl(w.host(p.host).node)) && p.listensAt <= w.time.now &&
-    w.linked(from, p.host) && !p.disk.pristine
+    w.connects(from, p.host) && !p.disk.pristine
   );
   const peer = peers[0];
   if (peer === undefined) {

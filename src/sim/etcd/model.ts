@@ -174,6 +174,9 @@ export class Etcd implements Cluster, Medium {
   votesEmpty(): boolean {
     return false;
   }
+  stored(_: Host, { commit }: Disk): readonly RecordedMember[] {
+    return commit.config;
+  }
   started(m: RecordedMember): boolean {
     return m.name !== "";
   }
@@ -215,7 +218,7 @@ export class Etcd implements Cluster, Medium {
     const { world } = this;
     const others = [...this.raft.peers].filter((p) =>
       p.host !== host.name && !p.disk.pristine && p.listensAt <= world.time.now &&
-      world.linked(host.name, p.host) &&
+      world.connects(host.name, p.host) &&
       urls.includes(world.model.peerUrl(world.host(p.host).node))
     );
     if (env.get("ETCD_INITIAL_CLUSTER_STATE") === "existing") {
@@ -258,6 +261,9 @@ export class Etcd implements Cluster, Medium {
   }
   form(nodes: readonly HostNode[]): void {
     form(this.world, nodes);
+  }
+  advised(h: Host, command: string): (() => void) | undefined {
+    return /^rm \S+\.quorate-failed'?$/.test(command) ? () => this.programs.failed.delete(h.name) : undefined;
   }
   edit(h: Host): boolean {
     if (!h.env.has("ETCD_LISTEN_CLIENT_URLS")) return false;

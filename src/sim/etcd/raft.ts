@@ -147,6 +147,7 @@ export class Raft {
         p.fetchedAt ??= now + p.fetchMs;
         if (now < p.fetchedAt) continue;
       }
+      if (p.disk.log === emptyLog) p.disk.gaps = disk.gaps;
       p.disk.log = disk.log;
       leader.followers.add(p.id);
     }

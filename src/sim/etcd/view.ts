@@ -6,6 +6,7 @@
 import type { ServiceView } from "../../model/node.ts";
 import { known } from "../../model/tri.ts";
 import type { Host } from "../host.ts";
+import { countOf } from "../inspections.ts";
 import { emptyLog, isVoter, type Peer } from "../peer.ts";
 import { ageOf, keyed } from "../programs.ts";
 import type { Etcd } from "./model.ts";
@@ -89,6 +90,7 @@ export function viewOf(etcd: Etcd, peer: Peer | undefined): ServiceView {
     role,
     term: BigInt(disk.term),
     index: BigInt(disk.commit.index),
+    fingerprints: [{ at: `index ${disk.commit.index}`, is: `revision ${countOf(disk)}` }],
     version,
     alarms: [],
     pristine: disk.pristine ? reads : "no",

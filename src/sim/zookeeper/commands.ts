@@ -142,7 +142,9 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: Deeds): Commands {
         if (disk === undefined) return failed("there is no data");
         h.next = undefined;
         await pause(2_000, 20_000);
-        return begins(successorOf(disk.log, disk.term, spec, token, Number(known), zk.fixed), lines);
+        if (disk.damage !== undefined) return failed("ZooKeeper does not start on a copy of the data");
+        const next = successorOf(disk.log, disk.term, spec, token, Number(known), zk.fixed);
+        return begins(next && { ...next, gaps: disk.gaps }, lines);
       }),
     zk_ready_snapshot: ([, file = "", , , , , , , , spec = "", token = "", known = "0", ...lines]) =>
       soon(async () => {

@@ -143,6 +143,9 @@ export class ZooKeeper implements Cluster, Medium {
     return server !== undefined && this.zab.propose(server);
   }
   goesBy?: (h: Host) => readonly RecordedMember[];
+  stored({ env }: Host): readonly RecordedMember[] {
+    return readList(env.get(SERVERS) ?? "");
+  }
   /** Who has never been in sync may be named in a list all the same. */
   started({ id, peerUrls }: RecordedMember): boolean {
     return this.#ran.has(`${id} ${peerUrls[0]}`);

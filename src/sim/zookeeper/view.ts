@@ -3,8 +3,9 @@
  *
  * @module
  */
-import type { Identity, ServiceView } from "../../model/node.ts";
+import type { Fingerprint, Identity, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
+import { countOf } from "../inspections.ts";
 import { ageOf, keyed } from "../programs.ts";
 import { readList, readNote, SERVERS, voterText } from "./list.ts";
 import type { ZooKeeper } from "./model.ts";
@@ -42,6 +43,17 @@ function nameToGet({ ensemble }: ZooKeeper, { marks }: Host, server: Server): st
   return had ? undefined : readNote(ensemble)?.name;
 }
 
+/**
+ * The session of each check advances the zxid, so a server shares a point only with those that are checked right before and after
+ * it. Mostly other writes come in between, and the count is approximate: here that is so at every other write.
+ */
+function fingerprintsOf({ world }: ZooKeeper, { host, disk }: Server): readonly Fingerprint[] {
+  const [at, is] = [`zxid ${zxidOf(disk.commit)}`, `${countOf(disk)} znodes`];
+  if (disk.commit.index % 2 === 1) return [{ at, is, approximate: true }];
+  const turn = world.nodes.findIndex((n) => n.name === host);
+  return [turn, turn + 1].map((session) => ({ at: `${at}+${session}`, is }));
+}
+
 export function viewOf(zk: ZooKeeper, h: Host): ServiceView {
   const server = zk.on(h);
   if (server === undefined || server.listensAt > zk.time.now) return silent;
@@ -75,6 +87,7 @@ export function viewOf(zk: ZooKeeper, h: Host): ServiceView {
     identity: clusterId === "" ? undefined : { clusterId, memberId: server.id },
     linearizable: "yes",
     members: server.members,
+    fingerprints: fingerprintsOf(zk, server),
     leaderId: observes ? undefined : leader?.id,
     trouble: clusterId === "" ? "the ensemble has no name yet: give it one" : undefined,
   };

@@ -245,6 +245,7 @@ export class Zab {
         if (s.disk.log !== emptyLog) this.medium.overwritten(s, leader);
         s.disk.realm = disk.realm;
       }
+      if (s.disk.log === emptyLog) s.disk.gaps = disk.gaps;
       s.disk.log = disk.log;
     }
     const holders = group.filter((s) => s.disk.log === disk.log);

@@ -1,0 +1,46 @@
+/**
+ * The commands that advice names, as the engine runs them.
+ *
+ * @module
+ */
+import { type Again, beginAgain, recoverBy } from "../engine/again.ts";
+import { applyService } from "../engine/apply.ts";
+import type { Applied } from "../engine/begin.ts";
+import type { ServiceRun } from "../engine/outside.ts";
+import type { Happening } from "../model/event.ts";
+import { judgeRecovery } from "../rules/s19_recover.ts";
+
+/** `restore` and `forget` are for a service that has lost all of its data, which chance never causes here. */
+export const simulatedCommands: readonly string[] = ["apply", "rebuild", "recover"];
+
+/** The values that a flag has among these arguments. */
+export const valuesOf = (args: readonly string[], flag: string): readonly string[] =>
+  args.filter((_, at) => args[at - 1] === flag);
+
+/** Runs `quorate` with these arguments, and confirms whatever it asks. Throws a TypeError for a command that is not simulated. */
+export async function runCommand(
+  run: ServiceRun,
+  args: readonly string[],
+  emit: (h: Happening) => void,
+): Promise<Applied> {
+  const { signal } = new AbortController();
+  const [command, , node] = args;
+  if (command === "apply") return await applyService(run, emit, signal);
+  if (command === "rebuild" && node !== undefined) {
+    return await applyService({ ...run, rebuild: node }, emit, signal);
+  }
+  if (command !== "recover") throw new TypeError(`Cannot simulate quorate ${args.join(" ")}`);
+  const from = valuesOf(args, "--from").at(-1);
+  const known = await run.outside.store.readMemory();
+  const wishes = { gone: valuesOf(args, "--gone"), known, ...(from === undefined ? {} : { from }) };
+  const how: Again = {
+    judge: (seen, surveyed) => judgeRecovery(run.target, seen, surveyed, wishes),
+    change: (begins, token) => {
+      if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
+      return recoverBy(begins, token);
+    },
+    watching: () => {},
+    confirm: () => Promise.resolve(true),
+  };
+  return await beginAgain(run, how, emit, signal);
+}

@@ -1,0 +1,263 @@
+/**
+ * The simulated operator. When the faults have ended and a refusal stays, the operator follows its remedies, and those of the
+ * commands that they name. The situation must improve.
+ *
+ * @module
+ */
+import type { Outcome } from "../model/event.ts";
+import { keyOf, type Refusal } from "../model/refusal.ts";
+import { quorate, type Remedy } from "../model/remedy.ts";
+import { simulatedCommands } from "./command_line.ts";
+import type { Edited } from "./edits.ts";
+import type { Host } from "./host.ts";
+import { setFirewall } from "./lasting_faults.ts";
+import { type Disk, newer } from "./peer.ts";
+import type { World } from "./world.ts";
+
+/** How a command has ended. */
+export interface Result {
+  readonly outcome: Outcome;
+  readonly refusals: readonly Refusal[];
+}
+
+/** What an operator works with. Both functions return undefined once an invariant is violated. */
+export interface Terminal {
+  /** Runs `quorate` with these arguments, and confirms whatever it asks. */
+  run(args: readonly string[]): Promise<Result | undefined>;
+  /** Lets the timer run until its result stays the same. */
+  wait(): Promise<Result | undefined>;
+}
+
+/** `leadsOn`: the command was refused, and the operator has followed its advice in turn. */
+type Progress = "done" | "leadsOn" | "refused";
+
+const MOST_ROUNDS = 20;
+const HELPS = "advice improves the situation";
+
+export class Operator {
+  /** Each remedy with the situation in which it was followed. */
+  readonly #followed = new Set<string>();
+  /** The node that was last taken out of `members:` on advice. */
+  #leaving: string | undefined;
+
+  constructor(readonly world: World, readonly config: Edited, readonly terminal: Terminal) {}
+
+  /** Follows advice until there is none. Returns whether there was any. */
+  async followAdvice(first: Result): Promise<boolean> {
+    const { world } = this;
+    let result: Result | undefined = first;
+    for (let round = 0; result !== undefined; round++) {
+      if (round === MOST_ROUNDS) world.violate(HELPS, `there is still advice after ${round} rounds`);
+      else if (!await this.#act(result.refusals)) {
+        if (world.violation === undefined) this.#judgeDeadEnd(result);
+        return round > 0;
+      }
+      result = world.violation === undefined ? await this.terminal.wait() : undefined;
+    }
+    return true;
+  }
+
+  /** The first refusal is the most important one. */
+  async #act(refusals: readonly Refusal[]): Promise<boolean> {
+    return await this.#byHand(refusals.slice(0, 1)) || await this.#follow(refusals, ["apply"]) ||
+      await this.#byHand(refusals);
+  }
+
+  /** Follows the first remedy that was not tried in this situation. `command` has given the refusals. */
+  async #follow(refusals: readonly Refusal[], command: readonly string[]): Promise<boolean> {
+    const { world } = this;
+    const situation = this.#situation();
+    // A remedy that runs `recover` only leads on to that command's own advice, which may have alternatives left.
+    const key = (r: Remedy): string => JSON.stringify([situation, command, r]);
+    const remedies = refusals.flatMap((r) => r.remedies ?? []).filter((r) => this.#isPossible(r));
+    for (const remedy of remedies.filter((r) => !this.#followed.has(key(r)))) {
+      world.tell("operator", JSON.stringify(remedy));
+      world.count(`an operator follows advice: ${nameOf(remedy)}`);
+      this.#followed.add(key(remedy));
+      const end = await this.#carryOut(remedy, command, refusals);
+      if (end === "leadsOn") this.#followed.delete(key(remedy));
+      if (end !== "refused") return true;
+    }
+    if (remedies.length > 0 && this.#hasHope()) {
+      world.violate(HELPS, `no remedy helps against ${textOf(refusals)}`);
+    }
+    return false;
+  }
+
+  /** A replacement needs a free node. Advice that the simulator cannot follow is counted, so that the summary shows it. */
+  #isPossible(remedy: Remedy): boolean {
+    const { world, config } = this;
+    if (remedy.do === "removeMember") return !remedy.replace || config.spare() !== undefined;
+    const isKnown = remedy.do === "quorate"
+      ? simulatedCommands.includes(remedy.args[0] ?? "")
+      : remedy.do === "set"
+      ? config.setting(remedy.key, remedy.value) !== undefined
+      : remedy.do !== "run" || world.cluster.advised?.(world.host(remedy.node), remedy.command) !== undefined;
+    if (!isKnown) world.count(`advice is not simulated: ${nameOf(remedy)}`);
+    return isKnown;
+  }
+
+  async #carryOut(
+    remedy: Remedy,
+    command: readonly string[],
+    advising: readonly Refusal[],
+  ): Promise<Progress> {
+    const { world, config } = this;
+    switch (remedy.do) {
+      case "quorate":
+        return await this.#run(remedy.args, advising);
+      case "again":
+        return await this.#run([...command, ...remedy.args], advising);
+      case "removeMember":
+        config.remove(remedy.node, remedy.replace === true);
+        this.#leaving = remedy.node;
+        return "done";
+      case "set":
+        config.setting(remedy.key, remedy.value)?.();
+        return "done";
+      case "unit":
+        if (remedy.verb === "restart") world.end(world.host(remedy.node), "signal");
+        else if (remedy.verb === "stop") world.end(world.host(remedy.node), "success");
+        else world.host(remedy.node).unit.enabled = true;
+        return "done";
+      case "run":
+        world.cluster.advised?.(world.host(remedy.node), remedy.command)?.();
+        return "done";
+    }
+  }
+
+  /** After a dry run that shows a plan, the operator runs the same command for real. */
+  async #run(
+    words: readonly string[],
+    advising: readonly Refusal[],
+  ): Promise<Progress> {
+    const args = words.filter((word) => word !== "--dry-run");
+    const result = await this.terminal.run(args);
+    if (result?.outcome !== "refused") return "done";
+    if (args[0] === "rebuild") return await this.#afterRebuild(result.refusals, advising);
+    // What `apply` refuses is read after the next run of the timer.
+    if (args[0] === "apply") return "done";
+    return await this.#follow(result.refusals, args) ? "leadsOn" : "refused";
+  }
+
+  /** `rebuild` compares the hashes and tests the network. It may only be refused for what these find. */
+  async #afterRebuild(refusals: readonly Refusal[], advising: readonly Refusal[]): Promise<Progress> {
+    const isDiverged = (all: readonly Refusal[]): boolean => all.some((r) => r.reason?.kind === "diverged");
+    // The timer reports diverged data from now on.
+    if (
+      (isDiverged(refusals) && !isDiverged(advising)) ||
+      await this.#byHand(refusals.filter((r) => r.reason?.kind === "pathBlocked"))
+    ) return "leadsOn";
+    this.world.violate(HELPS, `rebuild was advised, and is refused: ${textOf(refusals)}`);
+    return "done";
+  }
+
+  /** Follows advice that is neither one command nor one edit of the config. */
+  async #byHand(refusals: readonly Refusal[]): Promise<boolean> {
+    const { world } = this;
+    for (const refusal of world.violation === undefined ? refusals : []) {
+      const task = this.#taskFor(refusal);
+      if (task === undefined) continue;
+      const key = `${this.#situation()} ${keyOf(refusal)}`;
+      if (this.#followed.has(key)) {
+        world.violate(HELPS, `its advice does not help against ${textOf([refusal])}`);
+      }
+      this.#followed.add(key);
+      world.tell("operator", task.name);
+      world.count(`an operator follows advice: ${task.name}`);
+      await task.work();
+      return true;
+    }
+    return false;
+  }
+
+  #taskFor({ reason }: Refusal): { readonly name: string; readonly work: () => unknown } | undefined {
+    const { world } = this;
+    if (reason?.kind === "pathBlocked") {
+      return { name: "opens a port", work: () => setFirewall(world, world.host(reason.to), false) };
+    }
+    if (reason?.kind === "diverged" && reason.minority.length === 0) {
+      return { name: "chooses the right data", work: () => this.#chooseData() };
+    }
+    const volume = reason?.kind === "unreadable" ? world.hosts.get(reason.node)?.volume : undefined;
+    const isFormer = world.record()?.every((m) => m.id !== volume?.disk?.memberId) === true ||
+      world.givenUp.has(volume?.disk?.realm ?? "");
+    if (volume?.disk?.damage === undefined || !isFormer) return undefined;
+    const work = (): void => {
+      volume.disk = undefined;
+      volume.files.clear();
+    };
+    return { name: "moves unreadable data of a former member away", work };
+  }
+
+  /** S27 without a majority: all members are stopped, and the service starts again from the one with the right data. */
+  async #chooseData(): Promise<void> {
+    const { world } = this;
+    const record = world.record() ?? [];
+    const members = [...world.hosts.values()].filter((h) => record.some((m) => m.id === h.peer?.id));
+    const gaps = (h: Host): number => h.own.disk?.gaps?.length ?? 0;
+    const [best] = members.filter((h) => world.isCopy(h)).sort((a, b) => gaps(a) - gaps(b));
+    if (best === undefined) return;
+    world.tell("operator", `stops and disables all members; ${best.name} has the right data`);
+    for (
+      const h of [...world.hosts.values()].filter((h) => record.some((m) => m.id === h.own.disk?.memberId))
+    ) {
+      world.end(h, "success");
+      h.unit.enabled = false;
+    }
+    const remedies = [quorate("recover", "SERVICE", "--from", best.name)];
+    await this.#follow([{ rule: "S27", evidence: "no majority", unblock: "recover", remedies }], []);
+  }
+
+  /** No advice is left. */
+  #judgeDeadEnd({ outcome, refusals }: Result): void {
+    const { model, hosts } = this.world;
+    const leaving = hosts.get(this.#leaving ?? "")?.node;
+    if (
+      leaving !== undefined && this.world.record()?.some((m) => m.peerUrls.includes(model.peerUrl(leaving)))
+    ) {
+      this.world.violate(HELPS, `${leaving.name} was taken out on advice, and stays: ${textOf(refusals)}`);
+    }
+    if (this.world.record() !== undefined || outcome !== "quorumLost" || !this.#hasHope()) return;
+    this.world.violate("an intact newest disk leads back to a cluster", textOf(refusals));
+  }
+
+  /** The cluster serves; or a newest disk is intact, has every acknowledged write, and says whose it is. */
+  #hasHope(): boolean {
+    const { world } = this;
+    const hosts = [...world.hosts.values()];
+    const isNewest = ({ realm, log }: Disk): boolean =>
+      !hosts.some(({ volume: { disk } }) => disk?.realm === realm && newer(disk.log, log));
+    return world.record() !== undefined || hosts.some((h) => {
+      const { disk } = h.volume;
+      return disk !== undefined && disk.clusterId !== "" && disk.commit.index > 0 && world.isCopy(h) &&
+        !world.cluster.blank(disk) && isNewest(disk);
+    });
+  }
+
+  /** All that advice can improve: the config, the members, the processes and the data on each host, the firewalls. */
+  #situation(): string {
+    const { world, config } = this;
+    const hosts = [...world.hosts.values()].map(({ own: { disk }, closedSince, process }) => [
+      process,
+      disk?.realm,
+      disk?.memberId,
+      disk?.gaps?.length,
+      disk?.damage,
+      closedSince,
+    ]);
+    return JSON.stringify([
+      config.desired.map((n) => n.name),
+      config.policy,
+      config.version,
+      world.record()?.map((m) => m.id),
+      hosts,
+    ]);
+  }
+}
+
+const textOf = (refusals: readonly Refusal[]): string =>
+  refusals.map((r) => `${r.rule} ${r.evidence}`).join("; ");
+
+const nameOf = (r: Remedy): string =>
+  r.do === "quorate" ? r.args[0] ?? r.do : r.do === "set" ? `set ${r.key}` : r.do;

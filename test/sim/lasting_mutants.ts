@@ -1,0 +1,72 @@
+/** Bugs in the handling of faults that last: diverged data, damaged data and blocked paths; and advice that leads nowhere. */
+import type { Edit, Mutant } from "./mutants.ts";
+
+const edit = (file: string, find: string, plant: string): Edit => ({ file, find, plant });
+const COMPARED = '["add", "remove", "replace", "rebuild", "repairWiped"].includes(change.case)';
+
+/** One for each fault. They are planted for each service. */
+const everywhere: readonly Mutant[] = [
+  {
+    name: "the members change without a comparison of their data",
+    invariant: "no acknowledged write leaves the majority",
+    edits: [edit("src/rules/s27_diverged.ts", COMPARED, "false")],
+  },
+  {
+    name: "a member that does not start is rebuilt, although no error proves damage",
+    invariant: "data of a current member stays",
+    edits: [edit(
+      "src/classify/repairs.ts",
+      'if (f.data.state === "damaged") return damaged(',
+      'if (f.data.state === "damaged" || f.lastError !== undefined) return damaged(',
+    )],
+  },
+  {
+    name: "only the paths from a new node are tested, not those to it",
+    invariant: "no node gets a vote over a blocked path",
+    edits: [edit(
+      "src/engine/inspection.ts",
+      "nodes.filter((from) => from !== to)",
+      "nodes.filter((from) => from !== to && !joiners.includes(to))",
+    )],
+  },
+];
+
+const etcdOnly: readonly Mutant[] = [
+  {
+    name: "a wiped member is repaired without a comparison of the others' data",
+    invariant: "no acknowledged write leaves the majority",
+    edits: [edit("src/rules/s27_diverged.ts", COMPARED, COMPARED.replace(', "repairWiped"', ""))],
+  },
+  {
+    name: "the snapshot before its removal is taken on the diverged member",
+    invariant: "no snapshot comes from a member of the minority",
+    edits: [edit(
+      "src/playbook/pieces.ts",
+      "return able.find((m) => !m.leader) ??",
+      "return (leaving?.diverged ? leaving : undefined) ?? able.find((m) => !m.leader) ??",
+    )],
+  },
+  {
+    name: "recover sends the operator back to apply, although the members do not start",
+    invariant: "advice improves the situation",
+    edits: [edit("src/rules/s19_enough.ts", "(canStart(able) && !wasTried)", "canStart(able)")],
+  },
+  {
+    name: "the advice for a lost quorum names no command",
+    invariant: "an intact newest disk leads back to a cluster",
+    edits: [edit(
+      "src/classify/unformed.ts",
+      'voters: size },\n    remedies: [quorate("recover", i.target.service, "--dry-run")],',
+      "voters: size },",
+    )],
+  },
+];
+
+const services = [["ZooKeeper", "zookeeper"], ["static ZooKeeper", "static"], ["Ceph", "ceph-mon"]] as const;
+
+export const lastingMutants: readonly Mutant[] = [
+  ...[...everywhere, ...etcdOnly].map((m) => ({ ...m, name: `etcd: ${m.name}` })),
+  ...services.flatMap(([title, service]) =>
+    everywhere.map((m) => ({ ...m, name: `${title}: ${m.name}`, service }))
+  ),
+];

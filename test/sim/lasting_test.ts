@@ -1,0 +1,48 @@
+/** Diverged data at one particular moment, with simulated Ceph monitors: only a hash shows their differences. */
+import assert from "node:assert/strict";
+import { damage, diverge, setFirewall } from "../../src/sim/lasting_faults.ts";
+import { Scene } from "./ceph_scene.ts";
+
+const three = ["n1", "n2", "n3"];
+
+/** Three monitors; n3 lacks writes. */
+async function diverged(): Promise<Scene> {
+  const scene = await Scene.begin();
+  assert.equal((await scene.apply(...three)).at(-1), "converged");
+  await scene.rest(20_000);
+  scene.world.write();
+  assert.ok(diverge(scene.world, scene.world.host("n3"), false));
+  await scene.rest(20_000);
+  return scene;
+}
+
+Deno.test("rebuild waits until the others serve without the member, and the member then has all writes", async () => {
+  const scene = await diverged();
+  assert.deepEqual(await scene.rebuild("n3", ...three), ["rebuild n3", "repairWiped n3", "converged"]);
+  assert.equal(scene.world.host("n3").own.disk?.gaps, undefined);
+});
+
+Deno.test("a damaged member gets no new copy while the other two differ", async () => {
+  const scene = await diverged();
+  damage(scene.world, scene.world.host("n2"), { proof: "check", nameless: false });
+  await scene.rest(60_000);
+  assert.deepEqual(await scene.apply(...three), ["refused"]);
+  assert.notEqual(scene.world.host("n2").own.disk, undefined);
+});
+
+Deno.test("a difference is still reported after the member that differs was down for a run", async () => {
+  const scene = await diverged();
+  assert.deepEqual(await scene.apply(...three, "n4"), ["refused"]);
+  scene.world.end(scene.world.host("n3"), "exit-code");
+  await scene.rest(60_000);
+  assert.deepEqual(await scene.apply(...three), ["repairCrashed n3", "unfinished"]);
+  assert.deepEqual(await scene.apply(...three), ["refused"]);
+});
+
+Deno.test("a node that accepts no connections joins once its firewall is open", async () => {
+  const scene = await Scene.begin();
+  setFirewall(scene.world, scene.world.host("n2"), true);
+  assert.deepEqual(await scene.apply("n1", "n2"), ["refused"]);
+  setFirewall(scene.world, scene.world.host("n2"), false);
+  assert.deepEqual(await scene.apply("n1", "n2"), ["add n2", "converged"]);
+});

@@ -52,8 +52,10 @@ Deno.test("a disk that is not mounted is never taken for a wiped one, and a new 
     const before = await number();
     await replace(host, type, at);
     assert.match(await plan(), /repairWiped n2/);
-    // The former disk again, while another one has its number.
-    await on(host, `umount ${at}; truncate -s 1M /other; attach /other; mount $(attach /former) ${at}`);
+    // The former disk again, under another number.
+    // Loop devices belong to the whole machine, so the next free one may be any. Of two, one has another number.
+    await on(host, `umount ${at}; mount $(attach /former) ${at}`);
+    if (await number() === before) await on(host, `umount ${at}; mount $(attach /former) ${at}`);
     assert.notEqual(await number(), before);
     await on(host, `mv ${DATA} ${at}/kept`);
     assert.match(await plan(), /repairWiped n2/, "deleted data is gone, whatever the disk's number is");

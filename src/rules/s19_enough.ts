@@ -25,12 +25,13 @@ export const recoverFrom = (service: string, node: string, gone: readonly string
 
 /**
  * Refuses a recovery while enough members for a quorum have usable data. `survivors`: the most advanced first. `from` is
- * the disk that the operator has named, if any.
+ * the disk that the operator has named, if any. `isStored`: the members in `seen` come from the newest data, so the latches add nothing.
  */
 export function enoughLeft(
   seen: Observation,
   survivors: readonly Survivor[],
   { from, gone, known }: { readonly from?: string; readonly gone: readonly string[]; readonly known?: Known },
+  isStored: boolean,
 ): Refusal | undefined {
   // Data that counts as blank is not started as it is, and a member at a lost address has been seen not to come back.
   const usable = survivors.flatMap((s) => seen.nodes[s.node.name] ?? [])
@@ -38,7 +39,7 @@ export function enoughLeft(
   const widest = votersOf(seen);
   const among = (voters: readonly string[]) => usable.filter((f) => voters.includes(f.node));
   // A shorter list may date from before the cluster grew. It counts until all its members run and find no leader.
-  const voters = [widest, ...voterLists(seen)].find((list) =>
+  const voters = [widest, ...(isStored ? [] : voterLists(seen))].find((list) =>
     list.length > 0 && among(list).length >= quorumOf(list.length, 0).needed &&
     (list.length === widest.length || among(list).some((f) => f.process !== "yes"))
   );

@@ -143,7 +143,7 @@ export function judgeRecovery(
   const begun = decided(target, seen, surveyed);
   if (begun !== undefined) return { ...begun, others: othersOf(target, seen, begun.node), gone: wishes.gone };
   const { current, replaced } = survivorsOf(target, seen, surveyed, wishes.known);
-  const enough = enoughLeft(seen, current, wishes);
+  const enough = enoughLeft(seen, current, wishes, seen !== observed);
   if (enough !== undefined) return [enough];
   const [best] = current;
   if (best === undefined && (replaced.length === 0 || wishes.from === undefined)) {

@@ -96,12 +96,17 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
     };
   }
   if (!over()) return { kind: "interrupted", why: "policy.deadline has passed" };
+  const troubles = awaited(until, scene.view.newest).flatMap((node) => {
+    const trouble = scene.view.newest.nodes[node]?.view?.trouble;
+    return trouble === undefined ? [] : [`${node}: ${trouble}`];
+  });
   return {
     kind: "failed",
     failure: {
       on: "everywhere",
       cause: "notTrueInTime",
       what: `this did not become true in ${Math.round(limitMs / 1000)} s: ${probeText(until)}`,
+      ...(troubles.length === 0 ? {} : { output: troubles.join("\n") }),
       next:
         "see `quorate status` and the service's log on the nodes; the next run goes on from what it finds",
     },

@@ -14,7 +14,7 @@ import type { Inspection } from "../observe/observe.ts";
 import { badOrder } from "../rules/order.ts";
 import { serviceOfAnother } from "../rules/s01_absent.ts";
 import { joinsTooEarly, needsComparison } from "../rules/s27_diverged.ts";
-import { joinersOf } from "../rules/s28_network.ts";
+import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
 import { manageable, standing } from "../rules/standing.ts";
 import { titleOf } from "../playbook/step.ts";
 import { answerOn } from "./answer.ts";
@@ -192,8 +192,7 @@ class Loop {
   }
 
   /** Inspects what a change depends on. Returns whether that has found something by which the change must be judged again. */
-  async #inspect(change: Change, seen: Observation): Promise<boolean> {
-    const joiners = joinersOf(change);
+  async #inspect(change: Change, seen: Observation, joiners: readonly HostNode[]): Promise<boolean> {
     const [joining, voting] = [joiners.map((n) => n.name).join(), coverageOf(this.service, seen)];
     const key = `${joining} ${voting}`;
     const comparing = needsComparison(change, seen) && this.#inspected.data !== voting;
@@ -266,7 +265,10 @@ class Loop {
     if (bad !== undefined) return this.#refused([bad]);
     const lost = await unfound(this.service, change, seen);
     if (lost !== undefined) return this.#unable.note(change, lost) ? undefined : this.#refused([lost]);
-    if (await this.#inspect(change, seen)) return undefined;
+    const joiners = joinersOf(change);
+    const isLate = joiners.length > 0 && mayOpenPorts(steps);
+    if (await this.#inspect(change, seen, isLate ? [] : joiners)) return undefined;
+    let late: Promise<Refusal | undefined> | undefined;
 
     const subject = subjectOf(change);
     const began = outside.clock.now();
@@ -282,6 +284,9 @@ class Loop {
       stop: this.stop,
       deadlineAt: this.deadlineAt,
       dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
+      lateNetworkCheck: isLate
+        ? () => late ??= checkNetwork(this.service, seen, joiners, true).then(({ refusal }) => refusal)
+        : undefined,
     }, steps);
     this.#acted ||= end.acted;
     this.#count(change, seen, end);

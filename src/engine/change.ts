@@ -5,6 +5,7 @@
  */
 import type { Failure } from "../model/event.ts";
 import { isActing, type Step } from "../playbook/step.ts";
+import { needsNetwork } from "../rules/s28_network.ts";
 import { act } from "./act.ts";
 import { ask } from "./ask.ts";
 import { lanesOf, type Named, stretchesOf } from "./lanes.ts";
@@ -90,6 +91,8 @@ async function runStep(
   const { clock } = scene.run.outside;
   const began = clock.now();
   const { action } = step;
+  const blocked = needsNetwork(step.effect) ? await scene.lateNetworkCheck?.() : undefined;
+  if (blocked !== undefined) return { kind: "refused", refusal: blocked };
   const end = isActing(action)
     ? await act(scene, step, action, name, trials.renewal(step.effect))
     : await ask(scene, step, action, name, next);

@@ -9,7 +9,7 @@ import type { BlockedPath } from "../model/network.ts";
 import { memberOn, type Memory, type Observation, voters } from "../model/observation.ts";
 import type { Looked } from "../model/plan.ts";
 import { needsComparison } from "../rules/s27_diverged.ts";
-import { joinersOf } from "../rules/s28_network.ts";
+import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
 import { answerOn } from "./answer.ts";
 import { checkNetwork, compareData, isInDoubt, together } from "./inspection.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -48,14 +48,23 @@ export async function lookAt(run: ServiceRun): Promise<Looked> {
     comparing ? compareData(run, view, checked) : {},
     checked.state === "held" || joiners.length > 0 ? checkNetwork(run, checked, joiners, false) : undefined,
   ]);
-  const found = together(data, network ?? {});
-  if (Object.keys(found).length === 0 && network?.refusal === undefined) {
+  const context = { seen: checked, desired: run.target.desired, backup: false, joinTimeoutMs: 0 };
+  const isEarly = change !== undefined && network?.refusal !== undefined &&
+    mayOpenPorts(run.service.steps(change, context));
+  const refusal = isEarly ? undefined : network?.refusal;
+  const warning =
+    `${network?.refusal?.evidence}. \`apply\` checks this again after the steps of your playbook`;
+  const found = together(
+    together(data, network ?? {}),
+    isEarly ? { notices: [{ code: "network", text: warning }] } : {},
+  );
+  if (Object.keys(found).length === 0 && refusal === undefined) {
     return { seen: checked, memory, wallMs, verdict: first };
   }
   const seen = view.include(found);
   const unable = new Unable();
-  if (change !== undefined && network?.refusal !== undefined) {
-    unable.refuse(change, joiners.map((n) => n.name).join(), network.refusal);
+  if (change !== undefined && refusal !== undefined) {
+    unable.refuse(change, joiners.map((n) => n.name).join(), refusal);
   }
   const input = inputOf(run, seen, memory, false);
   return { seen, memory, wallMs, verdict: classify({ ...input, judge: unable.judge(input.judge) }) };

@@ -29,6 +29,8 @@ export interface Scene {
   readonly deadlineAt: number;
   /** The member that the change takes for dead: one that is back is not removed before another has its place. */
   readonly dead?: string | undefined;
+  /** Checks the network of the joining nodes, if that was left until the operator's own steps have run (S28). */
+  readonly lateNetworkCheck?: (() => Promise<Refusal | undefined>) | undefined;
 }
 
 /** Why a run was told to stop: a signal gives no reason. */

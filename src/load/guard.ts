@@ -10,6 +10,7 @@ import type { Change } from "../model/change.ts";
 import { isLate } from "../playbook/malformed.ts";
 import type { Service, Sight, StepContext } from "../playbook/plugin.ts";
 import { refuse, type Step, step } from "../playbook/step.ts";
+import { placeOfStep } from "./located.ts";
 import type { Modules } from "./modules.ts";
 import { judgeSteps } from "./steps.ts";
 
@@ -35,7 +36,9 @@ const no = (refusal: Refusal): readonly Step[] => [
 /** A service whose steps come from an author's playbook. */
 export const guardPlaybook = (service: Service, modules: Modules, path: string): Service => ({
   ...service,
-  steps: (change, context) => stepsOf("playbook", service, change, context, modules, path),
+  steps: (change, context) =>
+    stepsOf("playbook", service, change, context, modules, path)
+      .map((one) => placeOfStep(one) === undefined ? one : { ...one, custom: true }),
 });
 
 function stepsOf(

@@ -129,6 +129,8 @@ export interface Step<Id extends string = string> {
   readonly verify?: Probe;
   readonly undo?: { readonly command: Command; readonly if: Probe; readonly effect: Effect };
   readonly retry?: Retry;
+  /** The step was written in the operator's playbook, not in the plugin. Set by the loader. */
+  readonly custom?: true;
 }
 
 /**

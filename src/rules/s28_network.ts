@@ -11,6 +11,17 @@ import type { Change } from "../model/change.ts";
 import { type BlockedPath, openPorts, pathText } from "../model/network.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { changesMembership, type Effect } from "../playbook/effect.ts";
+import { isActing, type Step } from "../playbook/step.ts";
+
+/** The network must have been checked before a step with this effect. */
+export const needsNetwork = (e: Effect): boolean => changesMembership(e) || e.does === "starts";
+
+/** A step of the operator's own runs before the network matters. It may open the ports, so the check has to follow it. */
+export function mayOpenPorts(steps: readonly Step[]): boolean {
+  const first = steps.find((s) => needsNetwork(s.effect) || (s.custom === true && isActing(s.action)));
+  return first !== undefined && !needsNetwork(first.effect);
+}
 
 /** The nodes that get a vote through this change. */
 export function joinersOf(change: Change): readonly HostNode[] {

@@ -1,5 +1,6 @@
 /** Firewalls between members, and units that depend on the service: what only a real kernel and a real systemd show. */
 import assert from "node:assert/strict";
+import { parse, stringify } from "yaml";
 import { until } from "../../lab/mod.ts";
 import { provide } from "../../lab/setup.ts";
 import { DATA, Site } from "./kit.ts";
@@ -57,5 +58,27 @@ Deno.test("blocked ports and dependent units", async (t) => {
     await site.mustBe("n1", "n2", "n3");
     await until("both units run", async () => (await lab.on("n3", "systemctl is-active pool")).code === 0);
     await site.mustBeSteady(config);
+  });
+
+  await t.step("a playbook that opens the ports runs before the network is checked", async () => {
+    const config = await site.config(["n1", "n2", "n3", "n4"]);
+    const withStep = async (name: string, command: string) => {
+      await Deno.writeTextFile(
+        `${config}.${name}.ts`,
+        `import { extend, management, nothing, run, sh, step } from "quorate";
+        import { etcdPlaybook } from "quorate/plugins/etcd";
+        const open = step("open", run(sh\`${command}\`), { on: management, effect: nothing, idempotent: true });
+        export default extend(etcdPlaybook, { add: { before: { "register-learner": () => [open] } } });`,
+      );
+      const settings = parse(await Deno.readTextFile(config));
+      settings.services.metadata.playbook = `${config}.${name}.ts`;
+      await Deno.writeTextFile(config, stringify(settings));
+    };
+    await withStep("idle", "true");
+    assert.match((await site.quorate(config, "apply")).err, /S28 .*cannot reach n4/);
+    assert.equal((await site.members("n1")).length, 3);
+    await withStep("opens", `ip netns exec ql.${lab.name}.n4 iptables -F INPUT`);
+    await site.apply(config);
+    await site.mustBe("n1", "n2", "n3", "n4");
   });
 });

@@ -10,6 +10,8 @@ import type { Stream } from "../../src/cli/cli.ts";
 import { runLine } from "../../src/cli/main.ts";
 
 const { env, cwd } = aroundProcess();
+// Loading a playbook redirects the console to standard error.
+const { log } = console;
 let waiting = "";
 for await (const text of Deno.stdin.readable.pipeThrough(new TextDecoderStream())) {
   const lines = (waiting + text).split("\n");
@@ -25,6 +27,6 @@ for await (const text of Deno.stdin.readable.pipeThrough(new TextDecoderStream()
     const signals = { on: () => () => {}, leave: (code: number) => Deno.exit(code) };
     const around = { out: stream("out"), err: stream("err"), env, cwd, signals, ask: undefined };
     const code = await runLine(JSON.parse(line), around);
-    console.log(JSON.stringify({ code, ...said }));
+    log(JSON.stringify({ code, ...said }));
   }
 }

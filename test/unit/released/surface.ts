@@ -1,5 +1,6 @@
 /**
- * What users of a release build on, as text: commands and flags, exit codes, keys of the config, fields of JSON, exports.
+ * What users of a release build on, as text: commands and flags, exit codes, keys of the config, fields of JSON, exports,
+ * step ids, shell functions and files on nodes.
  * `deno run -A test/unit/released/surface.ts` prints it.
  *
  * @module
@@ -9,11 +10,19 @@ import { EXIT } from "../../../src/cli/cli.ts";
 import { plugins } from "../../../src/cli/plugins.ts";
 import { configJsonSchema } from "../../../src/config/json_schema.ts";
 import { exitCodeOf } from "../../../src/model/event.ts";
+import { nodeShell } from "../../../src/node/shell.ts";
+import { matches, nodeFiles, stepIds } from "./on_nodes.ts";
 
 const root = new URL("../../../", import.meta.url);
 
 /** Modules that others import, and those whose types are printed as JSON. */
-const exported = ["mod.ts", "src/testing/mod.ts", "plugins/etcd/mod.ts", "plugins/zookeeper/mod.ts"];
+const exported = [
+  "mod.ts",
+  "src/testing/mod.ts",
+  "plugins/etcd/mod.ts",
+  "plugins/zookeeper/mod.ts",
+  "plugins/ceph-mon/mod.ts",
+];
 const printed: Readonly<Record<string, readonly string[]>> = {
   "src/report/hosts.ts": ["HostsDocument", "HostStatus", "HostProblem"],
   "src/report/plan_json.ts": ["PlanDocument"],
@@ -35,6 +44,9 @@ export async function surface(): Promise<ReadonlyMap<string, readonly string[]>>
     ["exit codes", Object.entries({ ...EXIT, ...exitCodeOf }).map(([name, code]) => `${name}=${code}`)],
     ["config", [...found(configJsonSchema(plugins), "")]],
     ...types.flat(),
+    ...stepIds(),
+    ["shell functions", matches(nodeShell, /^(quorate_\w+)\(\)/gm)],
+    ["files on nodes", nodeFiles()],
   ]);
 }
 

@@ -33,8 +33,8 @@ export type { Objection, Refusal } from "./src/model/refusal.ts";
 export type { Remedy } from "./src/model/remedy.ts";
 export { allTri, anyTri, known, notTri, type Tri } from "./src/model/tri.ts";
 export type * from "./src/playbook/adopt.ts";
-export * from "./src/playbook/running.ts";
-export * from "./src/playbook/again.ts";
+export * from "./src/playbook/discovery.ts";
+export * from "./src/playbook/recovery.ts";
 export * from "./src/playbook/command.ts";
 export { type LateText, quote, renderCommand, terse } from "./src/playbook/render.ts";
 export * from "./src/playbook/effect.ts";
@@ -49,12 +49,12 @@ export {
   type OptionValue,
   type Plugin,
 } from "./src/playbook/options.ts";
-export * from "./src/playbook/pieces.ts";
+export * from "./src/playbook/shared_steps.ts";
 export * from "./src/playbook/playbook.ts";
-export { type Fault, KnownFaults } from "./src/playbook/faults.ts";
+export { type Fault, KnownFaults } from "./src/playbook/advisories.ts";
 export type * from "./src/playbook/plugin.ts";
 export * from "./src/playbook/probe.ts";
-export * from "./src/playbook/program.ts";
+export * from "./src/playbook/install_source.ts";
 export type * from "./src/playbook/snapshot.ts";
 export * from "./src/playbook/step.ts";
 export { type TarBytes, tarEntries, type TarEntry } from "./src/playbook/tar.ts";

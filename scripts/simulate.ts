@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { playSchedule, type Schedule } from "../src/sim/schedule.ts";
+import { playSchedule, type Schedule } from "../src/sim/scenario.ts";
 import { playLoss } from "../src/sim/loss.ts";
 import { noTally, rowsOf, type Tally, tallyOf, together } from "../src/sim/tally.ts";
 import { isSubject, leastAsDesired, subjects } from "../test/sim/subject.ts";

@@ -25,7 +25,7 @@ import {
   writeIntent,
 } from "quorate";
 import { addressesOf, type CephMonOptions, monitorOn } from "./options.ts";
-import { kept, latchOn, monitors, type Scene, stage } from "./pieces.ts";
+import { kept, latchOn, monitors, type Scene, stage } from "./shared_steps.ts";
 
 /** The key of a node's settings for what on it belongs to a storage cluster; empty where nothing does. */
 export const TRACE = "trace";

@@ -4,13 +4,13 @@
  * @module
  */
 import type { Change, HostNode, NodeFacts, Objection, Observation, Remedy } from "quorate";
-import { onlyKeyRejected, otherAuth } from "./auth.ts";
-import { ipOf, lacksAddress, outsideNetwork } from "./network.ts";
+import { onlyKeyRejected, otherAuth } from "./settings/cephx.ts";
+import { ipOf, lacksAddress, outsideNetwork } from "./settings/public_network.ts";
 import { type CephMonOptions, hostOf, monitorOn, placeOf } from "./options.ts";
-import { STATE, STRETCHED } from "./read.ts";
-import { tooOld, unverified } from "./releases.ts";
-import { mayNotStartSecond } from "./second.ts";
-import { BAD_CONFIG, STRANGERS } from "./settings.ts";
+import { STATE, STRETCHED } from "./check/read.ts";
+import { tooOld, unverified } from "./versions/rules.ts";
+import { mayNotStartSecond } from "./second_monitor.ts";
+import { BAD_CONFIG, STRANGERS } from "./settings/effective.ts";
 
 /** `mon_data_avail_crit`: a monitor that runs goes on below this, and one that is started refuses (exit code 28). */
 const LEAST_FREE = 0.05;

@@ -27,21 +27,21 @@
  * @module
  */
 import { definePlugin } from "quorate";
-import { adoptMonitors } from "./adopt.ts";
+import { adoptMonitors } from "./adopt/adopt.ts";
 import { mayNotCreate } from "./bootstrap.ts";
-import { askPeers, monitorCheck } from "./check.ts";
-import { storeComparison } from "./comparison.ts";
-import { fatalLine } from "./damage.ts";
+import { askPeers, monitorCheck } from "./check/check.ts";
+import { storeComparison } from "./check/comparison.ts";
+import { fatalLine } from "./check/damage.ts";
 import { monitorForbids, nameTwice, noSuchNode } from "./forbids.ts";
-import { outsideNetwork } from "./network.ts";
+import { outsideNetwork } from "./settings/public_network.ts";
 import { hostOf, monitorOn, placeOf, portsOf } from "./options.ts";
 import { cephMonPlaybook } from "./playbook.ts";
-import { electionOf, readMonitor, readPeers } from "./read.ts";
+import { electionOf, readMonitor, readPeers } from "./check/read.ts";
 import { cephMonShell } from "./shell.ts";
-import { cannotRestore, readSnapshot } from "./snapshot.ts";
-import { monitorSurvey } from "./survey.ts";
-import { cephMonOptions } from "./spec.ts";
-import { upgradeForbids, upgradesOf } from "./upgrade/way.ts";
+import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
+import { monitorSurvey } from "./recovery/survey.ts";
+import { cephMonOptions } from "./options_spec.ts";
+import { upgradeForbids, upgradesOf } from "./upgrade/path.ts";
 
 export { cephMonPlaybook } from "./playbook.ts";
 export type { CephMonOptions } from "./options.ts";

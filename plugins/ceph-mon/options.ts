@@ -5,7 +5,7 @@
  * @module
  */
 import type { HostNode, OptionsOf, Placement, ServicePort } from "quorate";
-import type { cephMonOptions } from "./spec.ts";
+import type { cephMonOptions } from "./options_spec.ts";
 
 export type CephMonOptions = OptionsOf<typeof cephMonOptions>;
 

@@ -47,8 +47,8 @@ import {
   stageToJoin,
   startAtBoot,
   tryOut,
-} from "./pieces.ts";
-import { hasBegun, isNoMember, joinsAlone, startSecond } from "./second.ts";
+} from "./shared_steps.ts";
+import { hasBegun, isNoMember, joinsAlone, startSecond } from "./second_monitor.ts";
 import { settle, upgradeSteps } from "./upgrade/steps.ts";
 
 /** The options of one service, and the hosts that they are for. */

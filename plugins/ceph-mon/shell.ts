@@ -3,17 +3,17 @@
  *
  * @module
  */
-import again from "./again.sh" with { type: "text" };
-import apart from "./apart.sh" with { type: "text" };
+import again from "./recovery/recovery.sh" with { type: "text" };
+import apart from "./preflight/isolated_monitor.sh" with { type: "text" };
 import bootstrap from "./bootstrap.sh" with { type: "text" };
-import check from "./check.sh" with { type: "text" };
-import comparison from "./comparison.sh" with { type: "text" };
-import copy from "./copy.sh" with { type: "text" };
-import { provesDamageShell } from "./damage.ts";
-import settings from "./settings.sh" with { type: "text" };
+import check from "./check/check.sh" with { type: "text" };
+import comparison from "./check/comparison.sh" with { type: "text" };
+import copy from "./check/store_copy.sh" with { type: "text" };
+import { provesDamageShell } from "./check/damage.ts";
+import settings from "./settings/effective.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
-import trial from "./trial.sh" with { type: "text" };
-import upgrade from "./upgrade/upgrade.sh" with { type: "text" };
+import trial from "./preflight/preflight.sh" with { type: "text" };
+import upgrade from "./upgrade/install.sh" with { type: "text" };
 
 export const cephMonShell: string = [
   check,

@@ -197,7 +197,7 @@ ceph_has_room() {
 		ceph_free=$(($(stat -f -c '%a * %S / 1048576' -- "$2"))) && [ "$ceph_free" -ge "$ceph_need" ]
 }
 
-# ID FILE: packs a copy of the store, and what snapshot.ts tells of it. One of a running monitor is whole if it has no other files at
+# ID FILE: packs a copy of the store, and what recovery/snapshot.ts tells of it. One of a running monitor is whole if it has no other files at
 # its end than at its beginning.
 ceph_backup() (
 	umask 077

@@ -13,23 +13,23 @@ import {
   type Version,
   versionText,
 } from "quorate";
-import { staleSettings } from "./addresses.ts";
-import { ownSettings } from "./drift.ts";
+import { staleSettings } from "./settings/address_change.ts";
+import { ownSettings } from "./settings/drift.ts";
 import type { EtcdOptions } from "./options.ts";
-import { wouldLeave } from "./settings/alone.ts";
-import { placeOf } from "./settings/effect.ts";
-import { unreadableLearner } from "./settings/learner.ts";
-import { wouldMove } from "./settings/moves.ts";
-import type { Told } from "./settings/told.ts";
-import { untold } from "./settings/untold.ts";
-import { notWhole } from "./settings/whole.ts";
+import { wouldLeave } from "./settings/force_new_cluster.ts";
+import { placeOf } from "./settings/effective.ts";
+import { unreadableLearner } from "./settings/learner_auth.ts";
+import { wouldMove } from "./settings/data_dir_moved.ts";
+import type { Told } from "./settings/sources.ts";
+import { untold } from "./settings/conflicts.ts";
+import { notWhole } from "./settings/nested_data.ts";
 import type { Bound } from "./playbook.ts";
-import { broughtBy, forFirst, forJoining, hasNone } from "./upgrade/brought.ts";
+import { broughtBy, forFirst, forJoining, hasNone } from "./upgrade/version_to_install.ts";
 import { cancelForbids } from "./upgrade/cancel.ts";
-import { renamed, renames } from "./upgrade/names.ts";
-import { etcdForbids, startOf } from "./versions.ts";
+import { renamed, renames } from "./upgrade/renamed_variables.ts";
+import { etcdForbids, startOf } from "./versions/rules.ts";
 import { unreadableCrl } from "./versions/crl.ts";
-import { unverifiedRecovery } from "./versions/format.ts";
+import { unverifiedRecovery } from "./recovery/verified_releases.ts";
 import { endsWith, ignoredBy, named } from "./versions/settings.ts";
 
 /** What a service with these options asks before each change. */

@@ -4,26 +4,26 @@
  * @module
  */
 import { broughtVersions, definePlugin, type ServiceView, type Tri } from "quorate";
-import { adoptEtcd } from "./adopt.ts";
-import { etcdAskPeers, etcdCheck } from "./check.ts";
-import { leaderUrl } from "./ctl.ts";
-import { derive, lateShell, probeShell } from "./derive.ts";
-import { etcdDrift } from "./drift.ts";
-import { etcdFatalLine } from "./fatal.ts";
-import { etcdComparison } from "./fingerprints.ts";
+import { adoptEtcd } from "./adopt/adopt.ts";
+import { etcdAskPeers, etcdCheck } from "./check/check.ts";
+import { leaderUrl } from "./etcdctl.ts";
+import { derive, lateShell, probeShell } from "./late_values.ts";
+import { etcdDrift } from "./settings/drift.ts";
+import { etcdFatalLine } from "./check/damage.ts";
+import { etcdComparison } from "./check/comparison.ts";
 import { forbidsOf } from "./forbids.ts";
 import { peerUrl } from "./options.ts";
 import { etcdPlaybook } from "./playbook.ts";
-import { readEtcd, readPeers } from "./read.ts";
-import { membersIn, promotedIn } from "./record.ts";
-import { readSnapshot } from "./snapshot.ts";
-import { AGE } from "./settings/told.ts";
+import { readEtcd, readPeers } from "./check/read.ts";
+import { membersIn, promotedIn } from "./check/member_list.ts";
+import { readSnapshot } from "./recovery/snapshot.ts";
+import { AGE } from "./settings/sources.ts";
 import { etcdShell } from "./shell.ts";
-import { etcdOptions } from "./spec.ts";
-import { etcdSurvey } from "./survey.ts";
+import { etcdOptions } from "./options_spec.ts";
+import { etcdSurvey } from "./recovery/survey.ts";
 import { leftover } from "./upgrade/leftovers.ts";
-import { upgradesOf } from "./upgrade/way.ts";
-import { cannotRestore } from "./versions.ts";
+import { upgradesOf } from "./upgrade/path.ts";
+import { cannotRestore } from "./versions/rules.ts";
 
 export { etcdPlaybook } from "./playbook.ts";
 export type { EtcdOptions, EtcdTls } from "./options.ts";

@@ -36,8 +36,8 @@ import {
   waitSettled,
   writeIntent,
 } from "quorate";
-import { readdressOwn } from "./addresses.ts";
-import { lostSettings } from "./drift.ts";
+import { readdressOwn } from "./settings/address_change.ts";
+import { lostSettings } from "./settings/drift.ts";
 import { type EtcdOptions, peerUrl } from "./options.ts";
 import {
   catchUp,
@@ -55,13 +55,13 @@ import {
   snapshot,
   stage,
   startTogether,
-} from "./pieces.ts";
-import { initialSettings } from "./settings.ts";
-import { stayTogether } from "./settings/alone.ts";
-import { AGE, FORMER } from "./settings/told.ts";
+} from "./shared_steps.ts";
+import { initialSettings } from "./settings/first_start.ts";
+import { stayTogether } from "./settings/force_new_cluster.ts";
+import { AGE, FORMER } from "./settings/sources.ts";
 import { tellAgain, unshadow } from "./settings/unshadow.ts";
-import { downgradeSteps } from "./upgrade/back.ts";
-import { forFirst } from "./upgrade/brought.ts";
+import { downgradeSteps } from "./upgrade/downgrade.ts";
+import { forFirst } from "./upgrade/version_to_install.ts";
 import { cancelled } from "./upgrade/cancel.ts";
 import { readableAgain, readableTo } from "./upgrade/data.ts";
 import { tidy } from "./upgrade/leftovers.ts";
@@ -75,9 +75,9 @@ import {
   works,
 } from "./upgrade/steps.ts";
 import { otherName } from "./versions/settings.ts";
-import { proven } from "./trial/trial.ts";
-import { beginFromDisk, beginFromSnapshot } from "./again.ts";
-import { endpoints, etcdctl } from "./ctl.ts";
+import { proven } from "./preflight/preflight.ts";
+import { beginFromDisk, beginFromSnapshot } from "./recovery/steps.ts";
+import { endpoints, etcdctl } from "./etcdctl.ts";
 
 /** The options of one service, and the hosts that they are for. */
 export interface Bound {

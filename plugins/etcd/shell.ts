@@ -19,13 +19,13 @@
  *
  * @module
  */
-import { diskIdShell } from "./disk.ts";
-import once from "./settings/once.sh" with { type: "text" };
-import told from "./settings/told.sh" with { type: "text" };
-import known from "./trial/known.sh" with { type: "text" };
-import trial from "./trial/trial.sh" with { type: "text" };
-import programs from "./upgrade/programs.sh" with { type: "text" };
-import again from "./again.sh" with { type: "text" };
+import { diskIdShell } from "./check/disk_identity.ts";
+import once from "./settings/join_wrapper.sh" with { type: "text" };
+import told from "./settings/sources.sh" with { type: "text" };
+import known from "./preflight/known_obstacles.sh" with { type: "text" };
+import trial from "./preflight/preflight.sh" with { type: "text" };
+import programs from "./upgrade/install.sh" with { type: "text" };
+import again from "./recovery/recovery.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
 
 export const etcdShell: string =

@@ -13,16 +13,16 @@ import {
   type Refusal,
   voters,
 } from "quorate";
-import { giveRights, inShell } from "./by_hand.ts";
-import { derive } from "./derive.ts";
-import { bySasl, cutOff, unseenVoter } from "./quorum_tls.ts";
-import { staticForbids } from "./list_forbids.ts";
+import { giveRights, inShell } from "./manual_advice.ts";
+import { derive } from "./late_values.ts";
+import { bySasl, cutOff, unseenVoter } from "./settings/quorum_tls.ts";
+import { staticForbids } from "./static/forbids.ts";
 import { isStatic, type ZooKeeperOptions } from "./options.ts";
-import { ownAddressForbids, wildcardIn } from "./own_line.ts";
-import { isTrue } from "./record.ts";
-import { CONFIG, HIGHEST, LOCAL, LOGIN, sessionsAreLocal, SUPER, UNNAMED } from "./read.ts";
+import { ownAddressForbids, wildcardIn } from "./settings/wildcard_address.ts";
+import { isTrue } from "./check/member_list.ts";
+import { CONFIG, HIGHEST, LOCAL, LOGIN, sessionsAreLocal, SUPER, UNNAMED } from "./check/read.ts";
 import { votersIn, withRestarts } from "./restart_advice.ts";
-import { weighedForbids } from "./weights.ts";
+import { weighedForbids } from "./settings/weights.ts";
 
 /** What zoo.cfg takes as it is. */
 export const PLAIN = /^[A-Za-z0-9_./:=,@%+*-]*$/;

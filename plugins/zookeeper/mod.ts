@@ -4,24 +4,32 @@
  * @module
  */
 import { definePlugin, type ServiceView, type Tri } from "quorate";
-import { adoptZooKeeper } from "./adopt.ts";
-import { zookeeperAskPeers, zookeeperCheck } from "./check.ts";
-import { zookeeperComparison } from "./comparison.ts";
-import { fatalLine } from "./failure.ts";
-import { derive, lateShell } from "./derive.ts";
-import { firstSettings, isElsewhere, zookeeperDrift } from "./drift.ts";
+import { adoptZooKeeper } from "./adopt/adopt.ts";
+import { zookeeperAskPeers, zookeeperCheck } from "./check/check.ts";
+import { zookeeperComparison } from "./check/comparison.ts";
+import { fatalLine } from "./check/damage.ts";
+import { derive, lateShell } from "./late_values.ts";
+import { firstSettings, isElsewhere, zookeeperDrift } from "./settings/drift.ts";
 import { zookeeperForbids } from "./forbids.ts";
 import { isStatic, peerAddress } from "./options.ts";
 import { zookeeperPlaybook } from "./playbook.ts";
-import { HIGHEST, readPeers, readZooKeeper, VERSION } from "./read.ts";
-import { growsAgain, listText, listToJoin, RESTART, RUNNING, SERVERS, WRITTEN } from "./servers.ts";
-import { cannotRestore, readSnapshot } from "./snapshot.ts";
+import { HIGHEST, readPeers, readZooKeeper, VERSION } from "./check/read.ts";
+import {
+  growsAgain,
+  listText,
+  listToJoin,
+  RESTART,
+  RUNNING,
+  SERVERS,
+  WRITTEN,
+} from "./static/server_list.ts";
+import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
 import { shellOf } from "./shell.ts";
-import { zookeeperOptions } from "./spec.ts";
-import { zookeeperSurvey } from "./survey.ts";
-import { unverifiedForbids } from "./verified.ts";
+import { zookeeperOptions } from "./options_spec.ts";
+import { zookeeperSurvey } from "./recovery/survey.ts";
+import { unverifiedForbids } from "./recovery/verified_releases.ts";
 import { AGE, unsettled } from "./upgrade/marks.ts";
-import { unprovenForbids, upgradesOf } from "./upgrade/way.ts";
+import { unprovenForbids, upgradesOf } from "./upgrade/path.ts";
 
 export { zookeeperPlaybook } from "./playbook.ts";
 export type { ZooKeeperOptions } from "./options.ts";

@@ -5,7 +5,7 @@
  */
 import type { HostNode, Member, OptionsOf } from "quorate";
 import { bracketed, plainHost } from "./address.ts";
-import type { zookeeperOptions } from "./spec.ts";
+import type { zookeeperOptions } from "./options_spec.ts";
 
 export type ZooKeeperOptions = OptionsOf<typeof zookeeperOptions>;
 

@@ -39,7 +39,7 @@ import {
   waitSettled,
   writeIntent,
 } from "quorate";
-import { readyFromDisk, readyFromSnapshot } from "./again.ts";
+import { readyFromDisk, readyFromSnapshot } from "./recovery/steps.ts";
 import { clientAddress, isStatic, serverSpec, type ZooKeeperOptions } from "./options.ts";
 import {
   configuring,
@@ -60,12 +60,12 @@ import {
   startCommand,
   through,
   unit,
-} from "./pieces.ts";
-import { configureAgain, setKeys, tellAgain } from "./retold.ts";
-import { finish, followLeader, relist, reload, roll, startAgain } from "./rolling.ts";
-import { listText, SERVERS } from "./servers.ts";
-import { keysOf } from "./settings.ts";
-import { removeStatic, replaceStatic } from "./static_cases.ts";
+} from "./shared_steps.ts";
+import { configureAgain, setKeys, tellAgain } from "./settings/reconfigure.ts";
+import { finish, followLeader, relist, reload, roll, startAgain } from "./static/rolling_restart.ts";
+import { listText, SERVERS } from "./static/server_list.ts";
+import { keysOf } from "./settings/first_start.ts";
+import { removeStatic, replaceStatic } from "./static/cases.ts";
 import { FORMER } from "./upgrade/marks.ts";
 import { settle, startFormer, upgradeSteps } from "./upgrade/steps.ts";
 

@@ -33,19 +33,19 @@
  * @module
  */
 import { quote } from "quorate";
-import { checkShell } from "./check.ts";
+import { checkShell } from "./check/check.ts";
 import type { ZooKeeperOptions } from "./options.ts";
-import { loginShell } from "./login.ts";
-import again from "./again.sh" with { type: "text" };
-import comparison from "./comparison.sh" with { type: "text" };
-import failure from "./failure.sh" with { type: "text" };
-import ownLine from "./own_line.sh" with { type: "text" };
-import txnLog from "./txn_log.sh" with { type: "text" };
-import list from "./list.sh" with { type: "text" };
+import { loginShell } from "./check/sasl_login.ts";
+import again from "./recovery/recovery.sh" with { type: "text" };
+import comparison from "./check/comparison.sh" with { type: "text" };
+import failure from "./check/damage.sh" with { type: "text" };
+import ownLine from "./settings/wildcard_address.sh" with { type: "text" };
+import txnLog from "./recovery/txn_log.sh" with { type: "text" };
+import list from "./static/server_list.sh" with { type: "text" };
 import restart from "./restart.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
-import upgrade from "./upgrade/upgrade.sh" with { type: "text" };
-import trial from "./trial.sh" with { type: "text" };
+import upgrade from "./upgrade/install.sh" with { type: "text" };
+import trial from "./preflight/preflight.sh" with { type: "text" };
 
 export const zookeeperShell: string = [
   checkShell,

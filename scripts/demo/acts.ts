@@ -7,7 +7,7 @@ import { quorumText } from "../../src/model/quorum.ts";
 import { baseId } from "../../src/playbook/step.ts";
 import type { Line, Span } from "../../src/report/lines.ts";
 import type { PlanDocument } from "../../src/report/plan_json.ts";
-import { count, duration } from "../../src/report/words.ts";
+import { count, duration } from "../../src/report/format.ts";
 import type { Stage, Wish } from "./stage.ts";
 
 interface Act {

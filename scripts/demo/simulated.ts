@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { modelOf } from "../../src/cli/models.ts";
-import { plugins } from "../../src/cli/plugins.ts";
+import { modelOf } from "../../src/run/simulator_models.ts";
+import { plugins } from "../../src/run/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import { targetsOf } from "../../src/config/targets.ts";
 import { applyService, lookAt, type ServiceRun } from "../../src/engine/mod.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 import { etcdFaults } from "../../plugins/etcd/versions/advisories.ts";
-import { zookeeperFaults } from "../../plugins/zookeeper/faults.ts";
-import type { Fault, KnownFaults } from "../../src/playbook/faults.ts";
+import { zookeeperFaults } from "../../plugins/zookeeper/versions/advisories.ts";
+import type { Fault, KnownFaults } from "../../src/playbook/advisories.ts";
 import { compareVersions, versionsIn, versionText } from "../../src/playbook/version.ts";
 import { row } from "./markdown.ts";
 
@@ -50,7 +50,7 @@ function partOf(faults: KnownFaults): readonly string[] {
 export const advisoriesPage = (): string =>
   [
     "# Known faults of versions",
-    "<!-- Made by `deno task docs` of plugins/etcd/versions/advisories.ts and plugins/zookeeper/faults.ts. -->",
+    "<!-- Made by `deno task docs` of plugins/etcd/versions/advisories.ts and plugins/zookeeper/versions/advisories.ts. -->",
     "`quorate status` reports the gravest fault of the version that runs, in one line. Where a change of members does harm, " +
     "it is refused until the service is upgraded. No alert is sent for what is only reported.",
     ...partOf(etcdFaults),

@@ -5,7 +5,7 @@
  */
 import { fileURLToPath } from "node:url";
 import { cases } from "../../src/cli/cases.ts";
-import { bind, type Bound, plugins } from "../../src/cli/plugins.ts";
+import { bind, type Bound, plugins } from "../../src/run/registry.ts";
 import { loadConfig } from "../../src/config/load.ts";
 import { type Case, isCase } from "../../src/model/change.ts";
 import type { PlannedStep } from "../../src/model/plan.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { plugins } from "../../src/cli/plugins.ts";
+import { plugins } from "../../src/run/registry.ts";
 import { MAX_MIB } from "../../src/config/file.ts";
 import { candidates } from "../../src/config/load.ts";
 import { type Part, reference } from "../../src/config/reference.ts";

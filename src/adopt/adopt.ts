@@ -19,11 +19,11 @@ import {
   type Probed,
   saidTo,
   type SshLogin,
-} from "./look.ts";
+} from "./probe.ts";
 import { shortName } from "./names.ts";
 import { checkPeers, type Peers, type Search, withoutQuorum } from "./peers.ts";
-import { patiently, readRecord, whyUnread } from "./record.ts";
-import { waysOf } from "./ways.ts";
+import { patiently, readRecord, whyUnread } from "./member_list.ts";
+import { waysOf } from "./candidate_configs.ts";
 import { readYaml } from "./yaml.ts";
 
 /** A plugin that takes over what others built. */

@@ -8,10 +8,10 @@ import type { RecordedMember } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Wishes } from "../playbook/adopt.ts";
-import { isNowhere } from "../playbook/running.ts";
+import { isNowhere } from "../playbook/discovery.ts";
 import type { Adopter, Adopting, Refused } from "./adopt.ts";
-import { type Host, look, saidTo, type SshLogin } from "./look.ts";
-import { isOut, whyUnread } from "./record.ts";
+import { type Host, look, saidTo, type SshLogin } from "./probe.ts";
+import { isOut, whyUnread } from "./member_list.ts";
 import { readYaml } from "./yaml.ts";
 
 /** How the hosts of a cluster are checked. */

@@ -6,7 +6,7 @@
  */
 import { stringify, type ToStringOptions } from "yaml";
 import type { Remark, WrittenOptions } from "../playbook/adopt.ts";
-import type { SshLogin } from "./look.ts";
+import type { SshLogin } from "./probe.ts";
 
 export interface AdoptedNode {
   readonly name: string;

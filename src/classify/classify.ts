@@ -8,13 +8,13 @@ import type { Change, Verdict } from "../model/change.ts";
 import type { Member } from "../model/observation.ts";
 import { keyOf, type Objection, plain, type Refusal } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
-import { serviceOfAnother, unlikeIntent } from "../rules/s01_absent.ts";
+import { serviceOfAnother, unlikeIntent } from "../rules/s01_bootstrap.ts";
 import { namesake } from "../rules/s03_namesake.ts";
-import { dead } from "../rules/s05_two_signals.ts";
-import { givenUp } from "../rules/s19_given_up.ts";
-import { isAnyBeyondStart, wayOut } from "../rules/s19_lost.ts";
+import { dead } from "../rules/s05_health.ts";
+import { givenUp } from "../rules/s19_replaced_cluster.ts";
+import { isAnyBeyondStart, wayOut } from "../rules/s19_lost_quorum_advice.ts";
 import { paused } from "../rules/s23_paused.ts";
-import { alarms, reachesNobody } from "../rules/standing.ts";
+import { alarms, reachesNobody } from "../rules/alarms.ts";
 import { removalOf } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
 import { findMembership, findUnfinishedJoins } from "./membership.ts";
@@ -23,7 +23,7 @@ import { findSurplus } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
 import { findRetirees, findRisen } from "./retire.ts";
 import { findBegunUpgrade, findUpgrades } from "./upgrades.ts";
-import { bootstrapOr, restartOrLost, servedUnread } from "./unformed.ts";
+import { bootstrapOr, restartOrLost, servedUnread } from "./no_quorum.ts";
 
 /**
  * Names the difference. A service that refuses writes is repaired like any other, and is not steady when nothing differs:

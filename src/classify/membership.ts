@@ -8,14 +8,14 @@ import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, neverStarted } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
-import { dead } from "../rules/s05_two_signals.ts";
-import { capped } from "../rules/s09_cap.ts";
+import { dead } from "../rules/s05_health.ts";
+import { capped } from "../rules/s09_removal_limit.ts";
 import { graceIsOver } from "../rules/s08_learner_first.ts";
 import { keepsNobody } from "../rules/s10_move_all.ts";
 import { leaderToTheEnd } from "../rules/s11_leader_last.ts";
 import { cannotFence } from "../rules/s17_unfenced.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
-import { triedEnough } from "../rules/tries.ts";
+import { triedEnough } from "../rules/retry_backoff.ts";
 import { notYetHealthy } from "./repairs.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
 

@@ -5,7 +5,7 @@
  */
 import { unfit } from "../rules/node_fit.ts";
 import { isCurrent, surplus } from "../rules/s14_prune.ts";
-import { triedEnough } from "../rules/tries.ts";
+import { triedEnough } from "../rules/retry_backoff.ts";
 import { change, type Finding, type Input, refusal } from "./input.ts";
 
 /** Nodes on which too much lies aside; none while the service is paused or a member is not healthy. */

@@ -8,7 +8,7 @@ import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn } from "../model/observation.ts";
 import { plain } from "../model/refusal.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
-import { triedEnough } from "../rules/tries.ts";
+import { triedEnough } from "../rules/retry_backoff.ts";
 import { orRebuild } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
 

@@ -8,7 +8,7 @@ import type { HostNode, NodeFacts } from "../model/node.ts";
 import { latchHolds, type Member, memberText, neverStarted } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { full, heldByPerson, isStarting, startsInVain, unfit } from "../rules/node_fit.ts";
-import { triedEnough } from "../rules/tries.ts";
+import { triedEnough } from "../rules/retry_backoff.ts";
 import { orRebuild, rejoining } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
 import { damaged, holdsNothing } from "./rebuild.ts";

@@ -7,9 +7,9 @@
 import type { Identity, NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn } from "../model/observation.ts";
 import { unfit } from "../rules/node_fit.ts";
-import { notACurrentMember } from "../rules/s15_data.ts";
+import { notACurrentMember } from "../rules/s15_set_aside.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
-import { triedEnough } from "../rules/tries.ts";
+import { triedEnough } from "../rules/retry_backoff.ts";
 import { change, type Finding, type Input, refusal } from "./input.ts";
 
 /** Former members whose node still could come back. */

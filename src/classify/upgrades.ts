@@ -11,7 +11,7 @@ import { leaderToTheEnd } from "../rules/s11_leader_last.ts";
 import { pausedBefore } from "../rules/s23_paused.ts";
 import type { Upgrade } from "../playbook/plugin.ts";
 import { othersWell } from "../rules/s26_upgrade.ts";
-import { triedEnough } from "../rules/tries.ts";
+import { triedEnough } from "../rules/retry_backoff.ts";
 import { change, type Finding, type Input, refusal, wait } from "./input.ts";
 
 /**

@@ -1,48 +1,73 @@
 /**
- * All commands: what each takes is in `commands/`, what each does is imported only when it runs.
+ * The list of commands. Each is one file in `commands/`, which is imported only if the command line names it.
  *
  * @module
  */
-import { type Application, buildApplication, buildRouteMap, help, text_en, version } from "@stricli/core";
-import { alert } from "./commands/alert.ts";
-import { completion, edit, init, man, schedule, schema, validate } from "./commands/config.ts";
+import {
+  type Application,
+  buildApplication,
+  buildCommand,
+  buildRouteMap,
+  type Command,
+  help,
+  type RouteMap,
+  text_en,
+  version,
+} from "@stricli/core";
 import type { Cli } from "./cli.ts";
-import { apply, hosts, journal, plan, status } from "./commands/keep.ts";
-import { forget, recover, restore, snapshots } from "./commands/lost.ts";
-import { check, explain, simulate, types } from "./commands/playbooks.ts";
-import { rebuild } from "./commands/rebuild.ts";
-import { rootShown, shown } from "./help.ts";
-import { purpose } from "./manual.ts";
-import { misuse, noCommand } from "./misuse.ts";
+import { rootShown } from "./help.ts";
+import { manual, type Name, purpose } from "./manual.ts";
+import { misuse, noCommand } from "./usage_errors.ts";
 import { versionText } from "./version.ts";
 
-const routes = rootShown(buildRouteMap({
-  routes: {
-    plan: shown("plan", plan),
-    apply: shown("apply", apply),
-    status: shown("status", status),
-    hosts: shown("hosts", hosts),
-    snapshots: shown("snapshots", snapshots),
-    rebuild: shown("rebuild", rebuild),
-    recover: shown("recover", recover),
-    restore: shown("restore", restore),
-    forget: shown("forget", forget),
-    edit: shown("edit", edit),
-    validate: shown("validate", validate),
-    explain: shown("explain", explain),
-    simulate: shown("simulate", simulate),
-    journal: shown("journal", journal),
-    schedule: shown("schedule", schedule),
-    alert: shown("alert", alert),
-    init: shown("init", init),
-    check: shown("check", check),
-    types: shown("types", types),
-    man: shown("man", man),
-    schema: shown("schema", schema),
-    completion: shown("completion", completion),
-  },
-  docs: { brief: purpose },
-}));
+const commands: Readonly<Record<Name, () => Promise<{ readonly default: Command<Cli> }>>> = {
+  plan: () => import("./commands/plan.ts"),
+  apply: () => import("./commands/apply.ts"),
+  status: () => import("./commands/status.ts"),
+  hosts: () => import("./commands/hosts.ts"),
+  snapshots: () => import("./commands/snapshots.ts"),
+  rebuild: () => import("./commands/rebuild.ts"),
+  recover: () => import("./commands/recover.ts"),
+  restore: () => import("./commands/restore.ts"),
+  forget: () => import("./commands/forget.ts"),
+  edit: () => import("./commands/edit.ts"),
+  validate: () => import("./commands/validate.ts"),
+  explain: () => import("./commands/explain.ts"),
+  simulate: () => import("./commands/simulate.ts"),
+  journal: () => import("./commands/journal.ts"),
+  schedule: () => import("./commands/schedule.ts"),
+  alert: () => import("./commands/alert.ts"),
+  init: () => import("./commands/init.ts"),
+  check: () => import("./commands/check.ts"),
+  types: () => import("./commands/types.ts"),
+  man: () => import("./commands/man.ts"),
+  schema: () => import("./commands/schema.ts"),
+  completion: () => import("./commands/completion.ts"),
+};
+
+export const isName = (name: string): name is Name => Object.hasOwn(commands, name);
+
+/** The parser for a command line with this command; for all commands if none is given. The others are only listed. */
+export async function appFor(only?: string): Promise<Application<Cli>> {
+  const routes = await Promise.all(
+    Object.keys(commands).filter(isName).map(async (name) =>
+      [
+        name,
+        only === undefined || only === name ? (await commands[name]()).default : listed(name),
+      ] as const
+    ),
+  );
+  return application(
+    rootShown(buildRouteMap({ routes: Object.fromEntries(routes), docs: { brief: purpose } })),
+  );
+}
+
+const listed = (name: Name): Command<Cli> =>
+  buildCommand({
+    func: () => new TypeError(`Cannot run ${name}: it was not loaded`),
+    parameters: {},
+    docs: { brief: manual[name].brief },
+  });
 
 const formatting = {
   caseStyle: "convert-camel-to-kebab",
@@ -50,32 +75,33 @@ const formatting = {
   onlyRequiredInUsageLine: true,
 } as const;
 
-export const app: Application<Cli> = buildApplication(routes, {
-  name: "quorate",
-  scanner: {
-    caseStyle: "allow-kebab-for-camel",
-    allowArgumentEscapeSequence: true,
-    // As many edits as a slip of the fingers makes; the default would take any word for a typo of any other.
-    distanceOptions: {
-      threshold: 3,
-      weights: { insertion: 1, deletion: 3, substitution: 2, transposition: 0 },
+const application = (routes: RouteMap<Cli>): Application<Cli> =>
+  buildApplication(routes, {
+    name: "quorate",
+    scanner: {
+      caseStyle: "allow-kebab-for-camel",
+      allowArgumentEscapeSequence: true,
+      // As many edits as a slip of the fingers makes; the default would take any word for a typo of any other.
+      distanceOptions: {
+        threshold: 3,
+        weights: { insertion: 1, deletion: 3, substitution: 2, transposition: 0 },
+      },
     },
-  },
-  documentation: { disableAnsiColor: true },
-  localization: {
-    text: {
-      ...text_en,
-      exceptionWhileParsingArguments: (error) =>
-        `quorate: ${misuse(error instanceof Error ? error.message : String(error))}`,
-      noCommandRegisteredForInput: ({ input, corrections }) => `quorate: ${noCommand(input, corrections)}`,
+    documentation: { disableAnsiColor: true },
+    localization: {
+      text: {
+        ...text_en,
+        exceptionWhileParsingArguments: (error) =>
+          `quorate: ${misuse(error instanceof Error ? error.message : String(error))}`,
+        noCommandRegisteredForInput: ({ input, corrections }) => `quorate: ${noCommand(input, corrections)}`,
+      },
     },
-  },
-}, {
-  help: help({ brief: "Print help and exit", defaultForRouteMap: true, formatting, complete: true }),
-  version: version({
-    brief: "Print the version and exit",
-    alias: false,
-    info: { currentVersion: versionText() },
-    complete: true,
-  }),
-});
+  }, {
+    help: help({ brief: "Print help and exit", defaultForRouteMap: true, formatting, complete: true }),
+    version: version({
+      brief: "Print the version and exit",
+      alias: false,
+      info: { currentVersion: versionText() },
+      complete: true,
+    }),
+  });

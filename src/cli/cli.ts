@@ -7,7 +7,7 @@ import type { CommandContext, StricliProcess } from "@stricli/core";
 import { isAbsolute, join } from "node:path";
 import type { Size } from "../report/live.ts";
 import { ink, type Line } from "../report/lines.ts";
-import type { Around } from "./around.ts";
+import type { Around } from "./process_env.ts";
 
 /** Exit codes that are not an outcome of a run: sysexits.h. */
 export const EXIT = {
@@ -34,7 +34,7 @@ export interface Cli extends CommandContext, Around {
   readonly names: () => Promise<{ readonly services: readonly string[]; readonly nodes: readonly string[] }>;
 }
 
-export interface GlobalFlags {
+export type GlobalFlags = {
   readonly config?: string;
   readonly quiet: boolean;
   /** How often `-v` was given. */
@@ -42,7 +42,7 @@ export interface GlobalFlags {
   readonly color: "auto" | "always" | "never";
   readonly noInput: boolean;
   readonly state?: string;
-}
+};
 
 /** NO_COLOR (no-color.org) and a terminal without colours decide where the flag leaves it open. */
 export const coloured = (cli: Cli, stream: Stream, { color }: GlobalFlags): boolean =>

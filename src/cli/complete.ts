@@ -4,7 +4,7 @@
  * @module
  */
 import { proposeCompletions } from "@stricli/core";
-import { app } from "./app.ts";
+import { appFor } from "./app.ts";
 import { commandAt, normalise } from "./argv.ts";
 import { isCase } from "../model/change.ts";
 import { cases } from "./cases.ts";
@@ -24,7 +24,7 @@ export default async function complete(cli: Cli, words: readonly string[]): Prom
     : pending
     ? [partial]
     : [...normalise(before), partial];
-  const proposals = await proposeCompletions(app, inputs, cli);
+  const proposals = await proposeCompletions(await appFor(inputs[0]), inputs, cli);
   // Flags are offered to who begins one: among names they would be noise.
   const shown = partial === "" ? proposals.filter((p) => p.kind !== "argument:flag") : proposals;
   const lines = new Set(shown.map((p) => `${p.completion}\t${briefOf(p.completion, p.brief)}`));

@@ -9,7 +9,7 @@ import type { Loaded } from "../config/load.ts";
 import { nearest } from "../config/nearest.ts";
 import { renderProblems } from "../config/render.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused } from "./cli.ts";
-import { plugins } from "./plugins.ts";
+import { plugins } from "../run/registry.ts";
 
 /** What can be worked with of a config, which is one file or a folder of them. */
 export interface Configs {
@@ -51,10 +51,12 @@ export async function readConfigs(
 
 /** What is wrong with the steps of a file's own playbooks, tried on sample facts. */
 export const rehearsed = async ({ config }: Loaded): Promise<readonly Problem[]> =>
-  config?.services.some((s) => s.own ?? s.playbook) ? (await import("./own.ts")).rehearsed(config) : [];
+  config?.services.some((s) => s.own ?? s.playbook)
+    ? (await import("../run/extensions.ts")).rehearsed(config)
+    : [];
 
 /** What loads the files that a config names. */
-export const ownFiles = async (): Promise<OwnFiles> => (await import("./own.ts")).own;
+export const ownFiles = async (): Promise<OwnFiles> => (await import("../run/extensions.ts")).own;
 
 /** The services that were named, all where none was; or the exit code of a name that is none. */
 export function chosen(

@@ -94,3 +94,29 @@ export function atLeastOne(input: string): number {
   if (!Number.isSafeInteger(n) || n < 1) throw new RangeError("it must be a whole number of at least 1");
   return n;
 }
+
+/** A flag that is on or off. */
+export const toggle = (brief: string) =>
+  ({ kind: "boolean", default: false, withNegated: false, brief }) as const;
+
+/** A flag or an argument that is any text. */
+export const anyText = { kind: "parsed", parse: text, optional: true } as const;
+
+/** A flag that names a node. */
+export const oneNode = {
+  ...anyText,
+  placeholder: "NODE",
+  async proposeCompletions(this: Cli) {
+    return (await this.names()).nodes;
+  },
+} as const;
+
+/** The arguments of a command that needs exactly one service. */
+export const theService = {
+  kind: "tuple",
+  parameters: [{ ...oneService, optional: false, brief: "A service of the config" }],
+} as const;
+
+/** The flags of a command that prints a document. */
+export type DocumentFlags = GlobalFlags & { readonly output: "text" | "json" | "yaml" };
+export const documentFlags = { output: output(["text", "json", "yaml"]), ...globalFlags } as const;

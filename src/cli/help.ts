@@ -21,9 +21,6 @@ export interface Parts extends Described {
   readonly shared: readonly Row[];
 }
 
-/** What the parser is told of a command. */
-export const docs = (name: Name) => ({ brief: manual[name].brief });
-
 /** A command whose help is ours: the parser's own is as wide as its longest line. */
 export const shown = <C extends Command<Cli>>(name: Name, command: C): C => ({
   ...command,

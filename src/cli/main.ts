@@ -4,9 +4,9 @@
  * @module
  */
 import { ExitCode, run } from "@stricli/core";
-import { app } from "./app.ts";
+import { appFor } from "./app.ts";
 import { normalise } from "./argv.ts";
-import { type Around, aroundProcess, catchEscaped } from "./around.ts";
+import { type Around, aroundProcess, catchEscaped } from "./process_env.ts";
 import { type Cli, EXIT } from "./cli.ts";
 import { crash } from "./crash.ts";
 import { distrustOfUnpacked } from "./unpacked.ts";
@@ -24,7 +24,7 @@ export async function runLine(args: readonly string[], around: Around): Promise<
   const cli: Cli = {
     ...around,
     process: { stdout: out, stderr: err },
-    names: async () => (await import("./names.ts")).namesIn(args, env, cwd),
+    names: async () => (await import("./completion_names.ts")).namesIn(args, env, cwd),
   };
   try {
     const distrust = distrustOfUnpacked();
@@ -36,7 +36,8 @@ export async function runLine(args: readonly string[], around: Around): Promise<
       await (await import("./complete.ts")).default(cli, args.slice(1));
       return EXIT.ok;
     }
-    await run(app, normalise(args), cli);
+    const line = normalise(args);
+    await run(await appFor(line[0] ?? ""), line, cli);
     return exitOf(cli.process.exitCode);
   } catch (error) {
     return crash(cli, isLoud(args), error);

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Signals } from "./around.ts";
+import type { Signals } from "./process_env.ts";
 import { EXIT } from "./cli.ts";
 
 const ASKS: readonly Deno.Signal[] = ["SIGINT", "SIGTERM", "SIGHUP"];

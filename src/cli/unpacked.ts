@@ -4,7 +4,7 @@
  * @module
  */
 import { dirname } from "node:path";
-import { type Distrust, distrust } from "../load/trust.ts";
+import { type Distrust, distrust } from "../load/file_permissions.ts";
 import { KIND } from "./version.ts";
 
 /**

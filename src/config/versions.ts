@@ -5,7 +5,7 @@
  */
 import { resolve } from "node:path";
 import type { Options } from "../playbook/options.ts";
-import { checksumLine } from "../playbook/program.ts";
+import { checksumLine } from "../playbook/install_source.ts";
 import type { Finding, Place } from "./source.ts";
 
 /** `v3.5.33`, as releases are tagged, is 3.5.33. */

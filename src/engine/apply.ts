@@ -12,26 +12,26 @@ import { memberById, type Memory, type Observation, voters } from "../model/obse
 import type { Refusal } from "../model/refusal.ts";
 import type { Inspection } from "../observe/observe.ts";
 import { badOrder } from "../rules/order.ts";
-import { serviceOfAnother } from "../rules/s01_absent.ts";
+import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
 import { joinsTooEarly, needsComparison } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
-import { manageable, standing } from "../rules/standing.ts";
+import { manageable, standing } from "../rules/alarms.ts";
 import { titleOf } from "../playbook/step.ts";
-import { answerOn } from "./answer.ts";
-import { type ChangeEnd, failureText, runSteps } from "./change.ts";
-import { type Applied, begin, type End, type Held } from "./begin.ts";
+import { answerOn } from "./facts/command_probe.ts";
+import { type ChangeEnd, failureText, runSteps } from "./steps/runner.ts";
+import { type Applied, begin, type End, type Held } from "./run_lock.ts";
 import { inputOf } from "./examine.ts";
-import { checkNetwork, compareData, coverageOf, isInDoubt, together } from "./inspection.ts";
+import { checkNetwork, compareData, coverageOf, isInDoubt, together } from "./facts/inspection.ts";
 import type { Lease } from "./lease.ts";
-import { type Locks, nodeLocks } from "./lock.ts";
-import { Unable } from "./says_no.ts";
+import { type Locks, nodeLocks } from "./node_locks.ts";
+import { Unable } from "./steps/node_refusal.ts";
 import { afterComparison, atRest, completedKey, failedOnce, joinTimeLeft, remember } from "./memory.ts";
-import { unfound } from "./names.ts";
+import { unfound } from "./facts/dns_check.ts";
 import type { ServiceRun } from "./outside.ts";
-import { whyStopped } from "./scene.ts";
-import { StateError } from "./state_error.ts";
+import { whyStopped } from "./steps/step_context.ts";
+import { StateError } from "../state/state_error.ts";
 import { stabilize } from "./stabilize.ts";
-import { type View, viewOf } from "./view.ts";
+import { type View, viewOf } from "./facts/view.ts";
 
 /** What is worth a second look gets at least this long before it is a refusal. */
 const PATIENCE_MS = 15_000;
@@ -132,7 +132,7 @@ class Loop {
           if (this.#over()) return this.#interrupted();
           this.#waitingSince ??= this.service.outside.clock.now();
           await this.service.outside.clock.sleep(POLL_MS, this.stop);
-          this.#view.touch();
+          this.#view.invalidate();
           continue;
         case "change": {
           if (this.#over()) return this.#interrupted();
@@ -329,7 +329,7 @@ class Loop {
 
   /** Whether the start that has just failed proves that the data is damaged. Then this run rebuilds the member. */
   async #isDamaged({ name }: HostNode): Promise<boolean> {
-    this.#view.touch();
+    this.#view.invalidate();
     return (await this.#view.see("all")).nodes[name]?.data.state === "damaged";
   }
 
@@ -341,7 +341,7 @@ class Loop {
   async #lostAfter(started: readonly HostNode[], failed: Ending): Promise<Ending | undefined> {
     const tried = this.#startedInVain = [...this.#startedInVain ?? [], ...started.map((n) => n.name)];
     this.#waitingSince = -Infinity;
-    this.#view.touch();
+    this.#view.invalidate();
     const verdict = this.#classify(await this.#observe());
     if (verdict.kind === "quorumLost") return await this.#quorumLost(verdict.refusal);
     const next = verdict.kind === "change" && verdict.change.case === "restart" ? verdict.change.nodes : [];
@@ -363,7 +363,7 @@ class Loop {
     if (this.#paused || ms > PATIENCE_MS || clock.now() + ms > this.deadlineAt || this.#over()) return false;
     this.#paused = true;
     await clock.sleep(ms, this.stop);
-    this.#view.touch();
+    this.#view.invalidate();
     return true;
   }
 

@@ -10,11 +10,11 @@ import { memberOn, type Memory, type Observation, voters } from "../model/observ
 import type { Looked } from "../model/plan.ts";
 import { needsComparison } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
-import { answerOn } from "./answer.ts";
-import { checkNetwork, compareData, isInDoubt, together } from "./inspection.ts";
+import { answerOn } from "./facts/command_probe.ts";
+import { checkNetwork, compareData, isInDoubt, together } from "./facts/inspection.ts";
 import type { ServiceRun } from "./outside.ts";
-import { Unable } from "./says_no.ts";
-import { viewOf } from "./view.ts";
+import { Unable } from "./steps/node_refusal.ts";
+import { viewOf } from "./facts/view.ts";
 
 /** What classify is asked. */
 export const inputOf = (

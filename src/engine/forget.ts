@@ -9,9 +9,9 @@ import { placedAt } from "../playbook/placement.ts";
 import { quote } from "../playbook/render.ts";
 import { forgetting } from "../rules/s01_forget.ts";
 import { lookAt } from "./examine.ts";
-import { nodeLocks } from "./lock.ts";
+import { nodeLocks } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
-import { lastLines, script } from "./scene.ts";
+import { lastLines, script } from "./steps/step_context.ts";
 
 /** What there is to take away. */
 export interface Remains {

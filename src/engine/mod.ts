@@ -5,6 +5,6 @@
  */
 export { applyService } from "./apply.ts";
 export { lookAt } from "./examine.ts";
-export type { Applied } from "./begin.ts";
-export { type Checks, nodeChecks } from "./checks.ts";
+export type { Applied } from "./run_lock.ts";
+export { type Checks, nodeChecks } from "./facts/node_checks.ts";
 export type { Clock, Outside, ServiceRun, SnapshotFile, Store } from "./outside.ts";

@@ -9,7 +9,7 @@ import type { Memory, Target } from "../model/observation.ts";
 import type { Service } from "../playbook/plugin.ts";
 import type { SnapshotBytes } from "../playbook/snapshot.ts";
 import type { Leases } from "./lease.ts";
-import type { Checks } from "./checks.ts";
+import type { Checks } from "./facts/node_checks.ts";
 
 export interface Clock {
   /** Monotonic, in milliseconds. */

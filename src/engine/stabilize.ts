@@ -6,7 +6,7 @@
 import type { Happening } from "../model/event.ts";
 import type { Member, Observation } from "../model/observation.ts";
 import type { ServiceRun } from "./outside.ts";
-import type { View } from "./view.ts";
+import type { View } from "./facts/view.ts";
 
 /** A cluster that does not come to rest is classified anew: that may be what mends it. */
 const BOUND_MS = 15_000;
@@ -29,7 +29,7 @@ export async function stabilize(
     const left = since + ms - clock.now();
     if (left <= 0) return;
     await clock.sleep(Math.min(left, Math.max(ms / 4, 100)), stop);
-    view.touch();
+    view.invalidate();
     if (!atRest(await view.see("all"), well)) since = clock.now();
   }
 }

@@ -10,7 +10,7 @@ import type { Change } from "../model/change.ts";
 import { isLate } from "../playbook/malformed.ts";
 import type { Service, Sight, StepContext } from "../playbook/plugin.ts";
 import { refuse, type Step, step } from "../playbook/step.ts";
-import { placeOfStep } from "./located.ts";
+import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
 import { judgeSteps } from "./steps.ts";
 

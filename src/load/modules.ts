@@ -14,11 +14,11 @@ import type { Problem } from "../config/config.ts";
 import { nearest } from "../config/nearest.ts";
 import { decode } from "../config/load.ts";
 import { NoSteps } from "../playbook/malformed.ts";
-import { located } from "./located.ts";
+import { located } from "./call_sites.ts";
 import { isBuiltin, registerHooks } from "./runtime.ts";
 import { javaScriptOf, NotTypeScript, type Spot } from "./source.ts";
-import { fileOf, SCHEME, spotOfImport, spotOfKey, stackSpot, textOfError } from "./spots.ts";
-import { distrustOf } from "./trust.ts";
+import { fileOf, SCHEME, spotOfImport, spotOfKey, stackSpot, textOfError } from "./source_positions.ts";
+import { distrustOf } from "./file_permissions.ts";
 
 /** What runs, by the name under which it is imported. */
 export type Running = Readonly<Record<string, object>>;

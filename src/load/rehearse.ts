@@ -11,9 +11,9 @@ import type { Target } from "../model/observation.ts";
 import { samplesOf } from "../plan/sample.ts";
 import type { Service } from "../playbook/plugin.ts";
 import { baseId, type Step } from "../playbook/step.ts";
-import { extended } from "./located.ts";
+import { extended } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
-import { spotOfKey } from "./spots.ts";
+import { spotOfKey } from "./source_positions.ts";
 import { judgeSteps } from "./steps.ts";
 
 export interface Rehearsal {

@@ -5,14 +5,14 @@
  */
 import type { Problem } from "../config/config.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { flawOf } from "../playbook/flaws.ts";
+import { flawOf } from "../playbook/validate_step.ts";
 import { noList } from "../playbook/malformed.ts";
 import type { Service } from "../playbook/plugin.ts";
 import { baseId, type Step } from "../playbook/step.ts";
 import { misplaced } from "../rules/order.ts";
-import { placeOfStep } from "./located.ts";
+import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
-import { spotOf } from "./spots.ts";
+import { spotOf } from "./source_positions.ts";
 
 export interface Wrong {
   readonly problem: Problem;

@@ -23,7 +23,7 @@ export interface Identity {
   readonly memberId: string;
 }
 
-/** Where data was when an identity was written down (S3): `src/node/place.ts` compares it with what is there later. */
+/** Where data was when an identity was written down (S3): `src/node/mount_proof.ts` compares it with what is there later. */
 export interface DataPlace {
   readonly dataPath: string;
   /** `stat -f -c %i`: the id of the file system that holds the data directory. Some file systems give the device's number. */

@@ -115,7 +115,7 @@ look_log() {
 	ask log-disk-free 2 stat -f -c '%i %S %b %a %f' -- "$log_at"
 }
 
-# What tells a wiped disk from one that is not mounted (place.ts). It is needed only where a mark says that there was data,
+# What tells a wiped disk from one that is not mounted (mount_proof.ts). It is needed only where a mark says that there was data,
 # and the plugin has found none.
 look_place() {
 	line=''

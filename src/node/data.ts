@@ -7,7 +7,7 @@ import type { Aside, DataFacts, DataPlace, Latch } from "../model/node.ts";
 import type { Tri } from "../model/tri.ts";
 import type { Asked, Asks, Service, Sight } from "../playbook/plugin.ts";
 import type { Fence } from "./marks.ts";
-import { type FoundPlace, whyNotGone } from "./place.ts";
+import { type FoundPlace, whyNotGone } from "./mount_proof.ts";
 
 interface Marks {
   readonly latch: Latch | "none" | "unknown";
@@ -17,7 +17,7 @@ interface Marks {
 }
 
 /**
- * S3: data that says whose it is, is there, wherever it was latched. Only emptiness needs a proof of place (`place.ts`),
+ * S3: data that says whose it is, is there, wherever it was latched. Only emptiness needs a proof of place (`mount_proof.ts`),
  * because an unmounted disk looks just like a wiped one. So does one on which a member was started since, which has its ids
  * then, and nothing that it knew.
  */

@@ -10,7 +10,7 @@ import type { Tri } from "../model/tri.ts";
 import type { Asked, Asks, Service, Sight } from "../playbook/plugin.ts";
 import { placedOn } from "../playbook/placement.ts";
 import { tools } from "./check.ts";
-import { clockNotices, diskNotices, offsetOf, readDisk, type Sent } from "./condition.ts";
+import { clockNotices, diskNotices, offsetOf, readDisk, type Sent } from "./disk_and_clock.ts";
 import { dataOf, placeOf, readAsides } from "./data.ts";
 import { type Document, readDocument } from "./document.ts";
 import { fatalLineOf, shortened } from "./last_error.ts";

@@ -10,7 +10,7 @@
  * - `quorate_set_keys FILE KEY=VALUE…` changes keys of a file that systemd reads as `EnvironmentFile=`. Every other
  *   line stays byte for byte, a missing key is added at the end, and nothing is written where nothing differs.
  * - `quorate_mark SERVICE KEY LINE…`, `quorate_mark_place SERVICE KEY DIR LINE…` (which adds where DIR lies now, see
- *   `place.ts`) and `quorate_unmark SERVICE KEY…` keep the marks that `marks.ts` reads.
+ *   `mount_proof.ts`) and `quorate_unmark SERVICE KEY…` keep the marks that `marks.ts` reads.
  * - `quorate_latch SERVICE DIR MEMBER IDFN LINE…` marks where this member's data lies, unless it sees that it is not there. If its
  *   unit runs all the same, it takes away what is left of a fence.
  * - `quorate_forget SERVICE CLUSTER UNIT PROCESS DIR` takes away the marks of a cluster that was destroyed, after it has
@@ -32,7 +32,7 @@
  *   `quorate_start_own UNIT` does the same for a member with its own data, and leaves one that fails to its unit.
  *   `quorate_restart UNIT` restarts a unit, and waits likewise. All print the end of a failed start's own log. None ends a
  *   start that goes on: systemd does, after `$quorate_patience` seconds. Where a run asks, they return 75 after some seconds,
- *   and are called again with `$quorate_waited` (`src/engine/starting.ts`).
+ *   and are called again with `$quorate_waited` (`src/engine/steps/slow_start.ts`).
  * - `quorate_start_together UNIT` starts a unit that is not up before those on other nodes are, and does not wait.
  * - `quorate_asides PATH` prints what was set aside of a data directory whose links are resolved.
  * - `quorate_prune DIR PROCESS PATH…` deletes data that was set aside of DIR, after it has seen that newer data of the same
@@ -60,9 +60,9 @@
  * If the log of a service has its own directory (`Service.logDir`), its path is in `$quorate_log_dir`. Data and log are then
  * treated as one: marks name the place of both, and both are prepared, set aside under one name, and pruned together.
  *
- * `trial.sh` has the parts of a trial, with which a node proves that it can start a service (S12):
+ * `shell/preflight.sh` has the parts of a trial, with which a node proves that it can start a service (S12):
  *
- * - `quorate_refuse WHAT NOW` makes a node refuse to take a seat: what is wrong there, and what helps (`src/engine/says_no.ts`).
+ * - `quorate_refuse WHAT NOW` makes a node refuse to take a seat: what is wrong there, and what helps (`src/engine/steps/node_refusal.ts`).
  * - `quorate_unit_fits` sees that what a unit needs before its process starts is there: user, folder, environment files.
  *   `quorate_ports_free PROCESS PORT…` sees that no other program listens on the service's ports.
  * - `quorate_can_bind` says whether systemd can put a file in the place of another for one unit; otherwise `quorate_cannot` says
@@ -71,7 +71,7 @@
  *   starts its unit; `quorate_trial_well` ends it where that went well, and `quorate_trial_tells CODE PATTERN` says of any other
  *   whether it proves anything.
  *
- * `install.sh` installs programs while their service keeps running:
+ * `shell/install.sh` installs programs while their service keeps running:
  *
  * - `quorate_install UNIT FILE HOW` installs the packages in the folder HOW, or runs the command HOW. Until that has ended, systemd
  *   refuses to start, stop or restart UNIT, whoever asks. FILE, which has the settings of UNIT, keeps its content. The
@@ -80,12 +80,12 @@
  *   present one.
  * - `quorate_installed UNIT` waits until an installation of a former run has ended.
  *
- * `quoting.sh` escapes text for generated files:
+ * `shell/quoting.sh` escapes text for generated files:
  *
  * - `quorate_unit_word TEXT` prints it as one word of a unit's setting that takes a list, such as `BindPaths=`.
  * - `quorate_script_word TEXT` prints it as one word of a shell script.
  *
- * `dependents.sh` handles the units that systemd stops together with the service:
+ * `shell/dependents.sh` handles the units that systemd stops together with the service:
  *
  * - `quorate_dependents UNIT…` prints the active ones.
  * - `quorate_note_dependents SERVICE UNIT` records them before a stop. A fence does that, unless it has the LINE `removed=yes`.
@@ -95,12 +95,12 @@
  */
 import type { Service } from "../playbook/plugin.ts";
 import { quote } from "../playbook/render.ts";
-import dependents from "./dependents.sh" with { type: "text" };
-import install from "./install.sh" with { type: "text" };
-import network from "./network.sh" with { type: "text" };
-import quoting from "./quoting.sh" with { type: "text" };
+import dependents from "./shell/dependents.sh" with { type: "text" };
+import install from "./shell/install.sh" with { type: "text" };
+import network from "./shell/network.sh" with { type: "text" };
+import quoting from "./shell/quoting.sh" with { type: "text" };
 import text from "./shell.sh" with { type: "text" };
-import trial from "./trial.sh" with { type: "text" };
+import trial from "./shell/preflight.sh" with { type: "text" };
 
 /** All functions, as shell text. */
 export const nodeShell: string = `${text}\n${trial}\n${install}\n${dependents}\n${network}\n${quoting}`;

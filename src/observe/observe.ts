@@ -9,9 +9,9 @@ import type { HostNode, NodeFacts, RecordedMember, ServiceView } from "../model/
 import { formerClusters, type Member, type Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Tri } from "../model/tri.ts";
-import { listsDiffer, serves, truthful } from "../rules/s02_truth.ts";
+import { listsDiffer, serves, truthful } from "../rules/s02_member_list.ts";
 import { foreignData, selfContradiction, twoClusters } from "../rules/s03_identity.ts";
-import { healthOf } from "../rules/s05_two_signals.ts";
+import { healthOf } from "../rules/s05_health.ts";
 import { amongMembers, divergenceOf, type Fingerprints } from "../model/divergence.ts";
 import { matchMembers } from "./match.ts";
 

@@ -9,7 +9,7 @@ import type { HostNode, Latch, NodeFacts } from "../model/node.ts";
 import type { Member, Observation, Policy, Target } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import { recount } from "../rules/project.ts";
-import { wayOut } from "../rules/s19_lost.ts";
+import { wayOut } from "../rules/s19_lost_quorum_advice.ts";
 
 const clusterId = "c1a5700000000000";
 const place = { dataPath: "/var/lib/data", fsId: "1" };

@@ -7,7 +7,7 @@
 import type { Change } from "../model/change.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
-import { lateValue, resolveWhere } from "../playbook/place.ts";
+import { lateValue, resolveWhere } from "../playbook/late_values.ts";
 import { type Acting, titleOf, transferText, withInputText } from "../playbook/step.ts";
 import { preambleFor } from "../node/shell.ts";
 import type { Command, Late } from "../playbook/command.ts";

@@ -8,7 +8,7 @@ import type { HostNode } from "../model/node.ts";
 import type { Service } from "./plugin.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Late } from "./command.ts";
-import { lateValue } from "./place.ts";
+import { lateValue } from "./late_values.ts";
 import type { Adopt } from "./adopt.ts";
 import { type Cases, stepsOf } from "./playbook.ts";
 import type { SnapshotBytes, SnapshotSight } from "./snapshot.ts";

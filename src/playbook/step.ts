@@ -6,7 +6,7 @@
 import type { Refusal, RuleName } from "../model/refusal.ts";
 import type { Command } from "./command.ts";
 import { type Effect, nothing } from "./effect.ts";
-import { lacks } from "./flaws.ts";
+import { lacks } from "./validate_step.ts";
 import { made, Malformed } from "./malformed.ts";
 import type { Probe } from "./probe.ts";
 import { management, type Where } from "./where.ts";

@@ -7,7 +7,7 @@ import type { HostNode } from "../model/node.ts";
 import { type Member, memberText, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Upgrade } from "./plugin.ts";
-import { broughtVersions, programId, type ProgramSources, sourceOf } from "./program.ts";
+import { broughtVersions, programId, type ProgramSources, sourceOf } from "./install_source.ts";
 import {
   below,
   compareVersions,

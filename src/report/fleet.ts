@@ -8,7 +8,7 @@ import { hang, type Line, type Style } from "./lines.ts";
 import { noticesOf } from "./notices.ts";
 import { caseOf, type Looked } from "./status.ts";
 import { statusText } from "./status_text.ts";
-import { count } from "./words.ts";
+import { count } from "./format.ts";
 
 /** What a look at a service came to; one that could not be made has failed. */
 export type Glance = Looked | { readonly service: string; readonly failed: string };

@@ -6,7 +6,7 @@
 import { type BlockedPath, openPorts, pathText } from "../model/network.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { diskNotices } from "../node/condition.ts";
+import { diskNotices } from "../node/disk_and_clock.ts";
 import { full, unfit } from "../rules/node_fit.ts";
 
 /** What the node check of one service found on a host. */

@@ -5,7 +5,7 @@
  */
 import type { HostProblem, HostsDocument, HostStatus } from "./hosts.ts";
 import { blank, hang, type Line } from "./lines.ts";
-import { count } from "./words.ts";
+import { count } from "./format.ts";
 
 /** In the order in which a run meets them: each hides those below it. */
 const gists: Readonly<Record<string, string>> = {

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { JournalRun } from "../engine/journal_read.ts";
+import type { JournalRun } from "../state/journal_reader.ts";
 import type { Event } from "../model/event.ts";
-import { lasting } from "../signals/trouble.ts";
+import { lasting } from "../alerts/problems.ts";
 import { blank, columns, cut, type Line, type Span } from "./lines.ts";
 import { plain } from "./plain.ts";
-import { duration } from "./words.ts";
+import { duration } from "./format.ts";
 
 const clock = (time: string): string => time.replace("T", " ").replace(/\.\d+Z$/, "Z");
 const timeOf = (event: Event): string => clock(event.time);

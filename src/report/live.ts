@@ -7,7 +7,7 @@
 import type { Event } from "../model/event.ts";
 import { plain } from "./plain.ts";
 import type { Line, Span } from "./lines.ts";
-import { count, duration, placeText } from "./words.ts";
+import { count, duration, placeText } from "./format.ts";
 
 export interface Size {
   readonly columns: number;

@@ -8,7 +8,7 @@ import type { Event } from "../model/event.ts";
 import { gistOf, RULED_OUT } from "../model/refusal.ts";
 import { failureBlock, refusalBlock } from "./blocks.ts";
 import { hang, type Line } from "./lines.ts";
-import { count, duration, placeText, quorumLine } from "./words.ts";
+import { count, duration, placeText, quorumLine } from "./format.ts";
 
 export interface Loudness {
   /** Only what went wrong. */

@@ -8,10 +8,10 @@ import type { PlannedChange, PlannedStep, ServicePlan } from "../model/plan.ts";
 import { quorumText } from "../model/quorum.ts";
 import { gistOf, type Refusal } from "../model/refusal.ts";
 import { noticeBlock, refusalBlock } from "./blocks.ts";
-import { firstOf } from "./first.ts";
+import { firstOf } from "./top_problems.ts";
 import { blank, hang, type Line, type Span } from "./lines.ts";
 import { serviceNotices } from "./notices.ts";
-import { count, quorumLine, stateOf } from "./words.ts";
+import { count, quorumLine, stateOf } from "./format.ts";
 
 /** One service's plan, after the trouble that no change ends, and what is known of the versions that run. */
 export function planText(plan: ServicePlan): readonly Line[] {

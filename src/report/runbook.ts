@@ -8,7 +8,7 @@ import { subjectOf } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { PlannedStep, ServicePlan } from "../model/plan.ts";
 import { quorumText } from "../model/quorum.ts";
-import { quorumLine, stateOf } from "./words.ts";
+import { quorumLine, stateOf } from "./format.ts";
 
 /** Each step belongs on a host of its own, so the file ends at once when it is run as a whole. */
 const HEAD = `#!/bin/sh

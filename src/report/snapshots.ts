@@ -5,7 +5,7 @@
  */
 import type { SnapshotSight } from "../playbook/snapshot.ts";
 import { blank, columns, type Line, type Span } from "./lines.ts";
-import { bytes, duration } from "./words.ts";
+import { bytes, duration } from "./format.ts";
 
 export interface ListedSnapshot extends SnapshotSight {
   readonly path: string;

@@ -8,7 +8,7 @@ import type { BlockedPath } from "../model/network.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { memberOn, type Memory, type Observation, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { stateOf } from "./words.ts";
+import { stateOf } from "./format.ts";
 
 /** One service as it was just seen. */
 export interface Looked {

@@ -5,11 +5,11 @@
  */
 import { quorumText } from "../model/quorum.ts";
 import { noticeBlock, refusalBlock } from "./blocks.ts";
-import { firstOf, isSaid } from "./first.ts";
+import { firstOf, isSaid } from "./top_problems.ts";
 import { blank, columns, type Line, type Span, type Style } from "./lines.ts";
 import { noticesOf } from "./notices.ts";
 import { caseOf, type Looked, membersOf, type MemberStatus, refusalsOf, unitText } from "./status.ts";
-import { bytes, stateOf, stateText } from "./words.ts";
+import { bytes, stateOf, stateText } from "./format.ts";
 
 /** One service, what is wrong with it first; `verbose` shows minor notices, too. */
 export function statusText({ plugin, target, seen, verdict }: Looked, verbose = false): readonly Line[] {

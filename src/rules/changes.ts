@@ -12,7 +12,7 @@ import { type Effect, movesLeaderFrom, removes, votesByItself } from "../playboo
 import type { Service } from "../playbook/plugin.ts";
 import { forbidsEffect } from "./effects.ts";
 import { expect, project } from "./project.ts";
-import { nobodyToSpare } from "./s06_project.ts";
+import { nobodyToSpare } from "./s06_quorum_margin.ts";
 import { whileDiverged } from "./s27_diverged.ts";
 
 type JoinsAs = NonNullable<Service["joinsAs"]>;

@@ -8,13 +8,13 @@ import { memberById, memberOn, memberText, voters } from "../model/observation.t
 import type { Refusal } from "../model/refusal.ts";
 import { during, recount } from "./project.ts";
 import { changesMembership, type Effect, votesByItself } from "../playbook/effect.ts";
-import { newBesideLatched } from "./s01_absent.ts";
-import { neverSpendSafety } from "./s06_project.ts";
+import { newBesideLatched } from "./s01_bootstrap.ts";
+import { neverSpendSafety } from "./s06_quorum_margin.ts";
 import { oneLearner, promoteInSync } from "./s08_learner_first.ts";
 import { leaderLast } from "./s11_leader_last.ts";
 import { onlyOlder } from "./s14_prune.ts";
-import { nobodyElse } from "./s19_nobody_else.ts";
-import { notACurrentMember, othersHoldAll } from "./s15_data.ts";
+import { nobodyElse } from "./s19_split_brain.ts";
+import { notACurrentMember, othersHoldAll } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
 import { cutInTheWay } from "./s28_network.ts";
 

@@ -1,6 +1,6 @@
 /**
  * S19: `recover` is not needed while the members can form a quorum again. This rule only avoids a needless new cluster. The
- * safety of a recovery rests on the fences (`s19_nobody_else.ts`), so an operator can overrule it with `--from`, unless `apply`
+ * safety of a recovery rests on the fences (`s19_split_brain.ts`), so an operator can overrule it with `--from`, unless `apply`
  * still has something to try.
  *
  * @module
@@ -10,7 +10,7 @@ import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 import { cannotRun, hasFailed, hasMoved } from "./s19_can_run.ts";
-import { s19, voterLists, votersOf } from "./s19_nobody_else.ts";
+import { s19, voterLists, votersOf } from "./s19_split_brain.ts";
 import { isSuspect, type Known, type Survivor } from "./s19_survivors.ts";
 
 /** The arguments that show a recovery from this disk. They keep the hosts that the operator has declared gone. */

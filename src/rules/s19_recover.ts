@@ -24,7 +24,7 @@ import type { SnapshotSight } from "../playbook/snapshot.ts";
 import { full, heldByPerson, unfit } from "./node_fit.ts";
 import { namesake } from "./s03_namesake.ts";
 import { enoughLeft, recoverFrom } from "./s19_enough.ts";
-import { holdsSomething, s19, servesNow, unaccounted, votersOf } from "./s19_nobody_else.ts";
+import { holdsSomething, s19, servesNow, unaccounted, votersOf } from "./s19_split_brain.ts";
 import { type Known, type Later, mayBeReplaced, type Survivor, survivorsOf } from "./s19_survivors.ts";
 
 /** What a person asks for. */

@@ -1,6 +1,6 @@
 /**
  * S29 other units are not stopped without notice. systemd stops every unit that has `Requires=`, `BindsTo=` or `PartOf=` on the
- * service's unit. The plan names them, and a repair starts them again (`src/node/dependents.sh`). After a removal the service is
+ * service's unit. The plan names them, and a repair starts them again (`src/node/shell/dependents.sh`). After a removal the service is
  * fenced, so they can never start again: that needs `policy.stopDependents`.
  *
  * Source: gravitational/planet#146; pgsty/pigsty#85. Patroni is often set up like this, and stops PostgreSQL when it stops.

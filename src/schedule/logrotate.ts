@@ -1,5 +1,5 @@
 /**
- * The snippet for logrotate. The journal bounds itself as well, by renaming to the same names (src/engine/journal.ts), at
+ * The snippet for logrotate. The journal bounds itself as well, by renaming to the same names (src/state/journal.ts), at
  * twice the size: where logrotate does not run, nothing grows without end.
  *
  * @module

@@ -4,7 +4,7 @@
  * @module
  */
 import { dirname } from "node:path";
-import { writeAside } from "../engine/aside.ts";
+import { writeAside } from "../state/atomic_write.ts";
 import { CRON_FILE } from "./cron.ts";
 import { LOGROTATE_FILE } from "./logrotate.ts";
 import { isOurs, type Kind, type Wanted } from "./schedule.ts";

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Again, beginAgain, recoverBy } from "../engine/again.ts";
+import { recoverBy, type RecoveryMethod, runRecovery } from "../engine/recovery.ts";
 import { applyService } from "../engine/apply.ts";
-import type { Applied } from "../engine/begin.ts";
+import type { Applied } from "../engine/run_lock.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Happening } from "../model/event.ts";
 import { judgeRecovery } from "../rules/s19_recover.ts";
@@ -33,7 +33,7 @@ export async function runCommand(
   const from = valuesOf(args, "--from").at(-1);
   const known = await run.outside.store.readMemory();
   const wishes = { gone: valuesOf(args, "--gone"), known, ...(from === undefined ? {} : { from }) };
-  const how: Again = {
+  const how: RecoveryMethod = {
     judge: (seen, surveyed) => judgeRecovery(run.target, seen, surveyed, wishes),
     change: (begins, token) => {
       if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
@@ -42,5 +42,5 @@ export async function runCommand(
     watching: () => {},
     confirm: () => Promise.resolve(true),
   };
-  return await beginAgain(run, how, emit, signal);
+  return await runRecovery(run, how, emit, signal);
 }

@@ -6,7 +6,7 @@
  */
 import type { Effect } from "../playbook/effect.ts";
 import { type Host, placeOf } from "./host.ts";
-import * as judge from "./judge.ts";
+import * as judge from "./invariants.ts";
 import type { Disk } from "./peer.ts";
 import type { Program, Said } from "./shell.ts";
 import type { World } from "./world.ts";

@@ -8,7 +8,7 @@
  */
 import type { RecordedMember } from "../model/node.ts";
 import type { Host } from "./host.ts";
-import { type Deeds, NOTICE_MS } from "./judge.ts";
+import { type Deeds, NOTICE_MS } from "./invariants.ts";
 import { type Gap, votersOf } from "./peer.ts";
 import type { World } from "./world.ts";
 

@@ -5,7 +5,7 @@
  * @module
  */
 import { derived, sh } from "../playbook/command.ts";
-import { resolveWhere } from "../playbook/place.ts";
+import { resolveWhere } from "../playbook/late_values.ts";
 import type { Service } from "../playbook/plugin.ts";
 import { run, type Step } from "../playbook/step.ts";
 import type { Where } from "../playbook/where.ts";

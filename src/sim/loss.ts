@@ -8,8 +8,8 @@
  * @module
  */
 import { applyService } from "../engine/apply.ts";
-import { type Again, beginAgain, recoverBy, restoreBy } from "../engine/again.ts";
-import type { Applied } from "../engine/begin.ts";
+import { recoverBy, type RecoveryMethod, restoreBy, runRecovery } from "../engine/recovery.ts";
+import type { Applied } from "../engine/run_lock.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Case } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
@@ -18,12 +18,12 @@ import type { Target } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import { judgeRecovery, judgeRestore } from "../rules/s19_recover.ts";
 import type { Host } from "./host.ts";
-import { begins, completes } from "./judge.ts";
+import { begins, completes } from "./invariants.ts";
 import { losesItsOnlyDisk, withOlderData } from "./lost_again.ts";
 import { Manager, Run } from "./manager.ts";
 import type { Entry } from "./peer.ts";
 import { Random } from "./random.ts";
-import type { Subject } from "./schedule.ts";
+import type { Subject } from "./scenario.ts";
 import { told } from "./story.ts";
 import { World } from "./world.ts";
 
@@ -115,7 +115,7 @@ class Played {
       if (calm) lost.filter((h) => this.#mayReturn(h)).slice(0, 1).forEach((h) => this.#comesBack(h));
       else this.#returns(lost);
       const begins = calm ? this.#isStuck(end) : random.percent(70);
-      const asked = begins ? this.#beginAgain() : this.#apply(calm);
+      const asked = begins ? this.#runRecovery() : this.#apply(calm);
       end = await this.#until(asked);
       if (!await this.#settle(calm ? 60_000 : random.int(500, 30_000))) return;
       if (calm && end === "steady" && lost.every((h) => h.up)) return this.#judgeEnd();
@@ -267,14 +267,14 @@ class Played {
   }
 
   /** A person's yes is given; what is not up is said to be gone. */
-  #beginAgain(): Promise<string> {
+  #runRecovery(): Promise<string> {
     const { world, way } = this;
     const gone = [...world.hosts.values()].filter((h) => !h.up).map((h) => h.name);
     const snapshot = world.snapshots.at(-1);
     if (way === "restore") world.restored = snapshot;
     this.#deciding = true;
     return this.#run(false, (run, emit, stop) => {
-      const how: Again = {
+      const how: RecoveryMethod = {
         judge: (seen, surveyed) =>
           way === "recover"
             ? (this.lostAgain ? withOlderData : judgeRecovery)(run.target, seen, surveyed, { gone })
@@ -283,7 +283,7 @@ class Played {
         watching: () => {},
         confirm: () => Promise.resolve(true),
       };
-      return beginAgain(run, how, emit, stop);
+      return runRecovery(run, how, emit, stop);
     }).finally(() => {
       this.#deciding = false;
     });

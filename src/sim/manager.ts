@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { Checks } from "../engine/checks.ts";
+import type { Checks } from "../engine/facts/node_checks.ts";
 import type { Outside, Store } from "../engine/outside.ts";
-import type { PathQuery, PathResult } from "../engine/paths.ts";
+import type { PathQuery, PathResult } from "../engine/facts/port_probe.ts";
 import type { Fleet, Reply, SessionReply } from "../model/fleet.ts";
 import type { Fingerprint, HostNode, NodeFacts } from "../model/node.ts";
 import type { Memory, Observation, Target } from "../model/observation.ts";
@@ -16,7 +16,7 @@ import { factsOf, peersOf, surveyOf } from "./facts.ts";
 import { judgeSnapshot } from "./hazards.ts";
 import type { Host } from "./host.ts";
 import { hashOf, pathsIn } from "./inspections.ts";
-import { Deeds } from "./judge.ts";
+import { Deeds } from "./invariants.ts";
 import type { Random } from "./random.ts";
 import { exited, SimSession, unreachable } from "./session.ts";
 import type { World } from "./world.ts";

@@ -7,7 +7,7 @@
  */
 import type { HostNode, Identity, RecordedMember, ServiceView } from "../model/node.ts";
 import type { Host } from "./host.ts";
-import type { Deeds } from "./judge.ts";
+import type { Deeds } from "./invariants.ts";
 import type { Disk, Peer } from "./peer.ts";
 import type { Said } from "./shell.ts";
 import type { World } from "./world.ts";

@@ -8,7 +8,7 @@ import type { Effect } from "../playbook/effect.ts";
 import { programs } from "./commands.ts";
 import { judgeProgress } from "./hazards.ts";
 import type { Host } from "./host.ts";
-import { acts, type Deeds } from "./judge.ts";
+import { acts, type Deeds } from "./invariants.ts";
 import type { Run } from "./manager.ts";
 import { runShell } from "./shell.ts";
 

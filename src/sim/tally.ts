@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Schedule } from "./schedule.ts";
+import type { Schedule } from "./scenario.ts";
 
 /** How often each thing was counted. */
 export type Counts = Readonly<Record<string, number>>;

@@ -11,15 +11,15 @@ import type { Client, ClientChannel, KexAlgorithm } from "ssh2";
 import { channelOf, ExitStatus } from "./channel.ts";
 import { hostKeyAlgorithms, type HostKeys } from "./host_keys.ts";
 import { login } from "./login.ts";
-import { TURNED_AWAY } from "./let_in.ts";
+import { TURNED_AWAY } from "./connect_retry.ts";
 import { ProxySocket, startProxy } from "./proxy.ts";
 import { allowForwarding, codeOf, messageOf, SLOW } from "./trouble.ts";
 import type { Channel, Connection, Life, Taker } from "./client.ts";
 import type { Endpoint } from "./endpoint.ts";
 import { KeyFiles } from "./keys.ts";
-import { Seats } from "./seats.ts";
+import { Seats } from "./session_slots.ts";
 import type { Trouble } from "../model/fleet.ts";
-import type { Warden } from "./warden.ts";
+import type { Warden } from "./reaper.ts";
 import { within } from "./within.ts";
 
 /** What the connections of a fleet are made with. */

@@ -5,11 +5,11 @@
  */
 import { hostname } from "node:os";
 import { type Endpoint, findEndpoint, readSurroundings, type Surroundings } from "./endpoint.ts";
-import { fetchFile } from "./fetch.ts";
+import { fetchFile } from "./download.ts";
 import { type Limit, limit } from "./limit.ts";
-import { type Line, Lines, type Told } from "./line.ts";
-import { takeLock } from "./session.ts";
-import { type Manner, runScript } from "./talk.ts";
+import { type Line, Lines, type Told } from "./pool.ts";
+import { takeLock } from "./lock_session.ts";
+import { type Manner, runScript } from "./exec.ts";
 import { isTrouble, unreachable } from "./trouble.ts";
 import type { Connection } from "./client.ts";
 import type { Fleet, Reply, SessionReply, Trouble } from "../model/fleet.ts";

@@ -12,12 +12,12 @@ import type { Endpoint } from "./endpoint.ts";
 import type { Masters } from "./masters.ts";
 import { Mux } from "./mux.ts";
 import { masterArgs, masterConfig, type Place } from "./openssh_args.ts";
-import { type Clues, OWN_FOLDER, troubleOf } from "./openssh_words.ts";
+import { type Clues, OWN_FOLDER, troubleOf } from "./openssh_errors.ts";
 import { messageOf } from "./trouble.ts";
-import { Seats } from "./seats.ts";
+import { Seats } from "./session_slots.ts";
 import { stderrLines } from "./stderr.ts";
 import type { Trouble } from "../model/fleet.ts";
-import type { Warden } from "./warden.ts";
+import type { Warden } from "./reaper.ts";
 import { within } from "./within.ts";
 
 /** How much is kept of what `ssh` says. */

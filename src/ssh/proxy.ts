@@ -6,7 +6,7 @@
 import { Buffer } from "node:buffer";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers";
-import type { Warden } from "./warden.ts";
+import type { Warden } from "./reaper.ts";
 import { stderrLines } from "./stderr.ts";
 import { within } from "./within.ts";
 

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { compose } from "../../src/cli/compose.ts";
-import { plugins } from "../../src/cli/plugins.ts";
+import { compose } from "../../src/run/compose.ts";
+import { plugins } from "../../src/run/registry.ts";
 import { loadConfig } from "../../src/config/load.ts";
 import { watchChange } from "./watch.ts";
 

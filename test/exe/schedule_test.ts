@@ -8,7 +8,7 @@ import { stringify } from "yaml";
 import { type Lab, labUp, until } from "../../lab/mod.ts";
 import { run } from "../../lab/process.ts";
 import { provide, unpacked } from "../../lab/setup.ts";
-import type { Message } from "../../src/signals/message.ts";
+import type { Message } from "../../src/alerts/message.ts";
 import { shellOf } from "../docs.ts";
 import { build, root, scratch } from "./kit.ts";
 

@@ -5,9 +5,9 @@
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import type { Host } from "../../src/adopt/look.ts";
-import { waysOf } from "../../src/adopt/ways.ts";
-import { plugins } from "../../src/cli/plugins.ts";
+import type { Host } from "../../src/adopt/probe.ts";
+import { waysOf } from "../../src/adopt/candidate_configs.ts";
+import { plugins } from "../../src/run/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { RecordedMember } from "../../src/model/node.ts";
 import type { Adopt, Wishes } from "../../src/playbook/adopt.ts";

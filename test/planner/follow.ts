@@ -4,9 +4,9 @@ import { type Change, subjectOf, type Verdict } from "../../src/model/change.ts"
 import { memberById, type Memory, type Observation, type Target } from "../../src/model/observation.ts";
 import { keyOf, type Refusal } from "../../src/model/refusal.ts";
 import { failedOnce, remember } from "../../src/engine/memory.ts";
-import { cannotStart, Unable } from "../../src/engine/says_no.ts";
+import { cannotStart, Unable } from "../../src/engine/steps/node_refusal.ts";
 import { evaluate } from "../../src/playbook/evaluate.ts";
-import { resolveWhere } from "../../src/playbook/place.ts";
+import { resolveWhere } from "../../src/playbook/late_values.ts";
 import { refusalOf } from "../../src/playbook/refused.ts";
 import { triedBy } from "../../src/playbook/effect.ts";
 import type { Step } from "../../src/playbook/step.ts";

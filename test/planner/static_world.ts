@@ -3,15 +3,15 @@
  * they all should have stands in `/quorate`, which is the record. Who leads, who follows and what a quorum is follows from
  * the lists that are in use.
  */
-import { HIGHEST, VERSION } from "../../plugins/zookeeper/read.ts";
-import { readName, readServers } from "../../plugins/zookeeper/record.ts";
-import { listText, RESTART, RUNNING, SERVERS, WRITTEN } from "../../plugins/zookeeper/servers.ts";
+import { HIGHEST, VERSION } from "../../plugins/zookeeper/check/read.ts";
+import { readName, readServers } from "../../plugins/zookeeper/check/member_list.ts";
+import { listText, RESTART, RUNNING, SERVERS, WRITTEN } from "../../plugins/zookeeper/static/server_list.ts";
 import type { Effect } from "../../mod.ts";
 import type { NodeFacts, RecordedMember } from "../../src/model/node.ts";
 import type { Observation, Target } from "../../src/model/observation.ts";
 import type { Judge } from "../../src/classify/input.ts";
 import { type Command, latesOf } from "../../src/playbook/command.ts";
-import { lateValue } from "../../src/playbook/place.ts";
+import { lateValue } from "../../src/playbook/late_values.ts";
 import { clusterId, place } from "../unit/core_samples.ts";
 import type { Habits } from "./habits.ts";
 import {

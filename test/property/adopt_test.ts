@@ -6,7 +6,7 @@ import { etcd } from "../../plugins/etcd/mod.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import { namesFor } from "../../src/adopt/names.ts";
 import { adoptedText } from "../../src/adopt/render.ts";
-import { waysOf } from "../../src/adopt/ways.ts";
+import { waysOf } from "../../src/adopt/candidate_configs.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { Plugin } from "../../src/playbook/options.ts";
 import type { Asks } from "../../src/playbook/plugin.ts";

@@ -1,10 +1,10 @@
 /** What etcd and its files say, torn, damaged or huge: nobody becomes a member, or is left out of a list, by that. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { diskIdShell } from "../../plugins/etcd/disk.ts";
-import { readEnvFile } from "../../plugins/etcd/envfile.ts";
-import { idOf, type Json, objectOf, parseJson } from "../../plugins/etcd/json.ts";
-import { readEtcd, readPeers } from "../../plugins/etcd/read.ts";
+import { diskIdShell } from "../../plugins/etcd/check/disk_identity.ts";
+import { readEnvFile } from "../../plugins/etcd/settings/envfile.ts";
+import { idOf, type Json, objectOf, parseJson } from "../../plugins/etcd/check/json.ts";
+import { readEtcd, readPeers } from "../../plugins/etcd/check/read.ts";
 import type { RecordedMember } from "../../src/model/node.ts";
 import type { Asked, Asks } from "../../src/playbook/plugin.ts";
 import { options } from "../unit/etcd/options.ts";

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { readEtcd, readPeers } from "../../plugins/etcd/read.ts";
-import { readEnvFile } from "../../plugins/etcd/envfile.ts";
+import { readEtcd, readPeers } from "../../plugins/etcd/check/read.ts";
+import { readEnvFile } from "../../plugins/etcd/settings/envfile.ts";
 import type { Asked, Asks, Service } from "../../src/playbook/plugin.ts";
 import type { NodeFacts } from "../../src/model/node.ts";
 import { shellFor } from "../../src/node/shell.ts";
 import { readCheck } from "../../src/node/parse.ts";
 import { checkScript } from "../../src/node/check.ts";
-import { diskIdShell } from "../../plugins/etcd/disk.ts";
-import { etcdCheck } from "../../plugins/etcd/check.ts";
+import { diskIdShell } from "../../plugins/etcd/check/disk_identity.ts";
+import { etcdCheck } from "../../plugins/etcd/check/check.ts";
 import { Host, n1, service } from "../unit/node/host.ts";
 import { options } from "../unit/etcd/options.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import fc from "fast-check";
-import { AnswerReader } from "../../src/ssh/answer.ts";
+import { AnswerReader } from "../../src/ssh/reply_frames.ts";
 import { parseHop } from "../../src/ssh/endpoint.ts";
 import { keyTypeOf, knownHosts, matchesPattern, parseKnownHosts } from "../../src/ssh/known_hosts.ts";
 import { needsSsh, parseSshConfig, parseSshG, sshOptions } from "../../src/ssh/ssh_config.ts";

@@ -10,7 +10,7 @@ import { planService } from "../../src/plan/plan.ts";
 import type { Service } from "../../src/playbook/plugin.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Subject } from "../../src/sim/schedule.ts";
+import type { Subject } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 
 /** One change as it was planned, or as it ran: its steps by id, and those that had nothing to do. */

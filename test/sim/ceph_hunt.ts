@@ -3,7 +3,7 @@
  * source in which a bug was planted. `deno run -A ceph_hunt.ts FIRST COUNT [recover]`.
  */
 import { playLoss } from "../../src/sim/loss.ts";
-import { playSchedule } from "../../src/sim/schedule.ts";
+import { playSchedule } from "../../src/sim/scenario.ts";
 import type { Hunted } from "./hunt.ts";
 import { monitorsOnFive } from "./subject.ts";
 

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { type Loss, playLoss } from "../../src/sim/loss.ts";
-import { playSchedule, type Schedule } from "../../src/sim/schedule.ts";
+import { playSchedule, type Schedule } from "../../src/sim/scenario.ts";
 import { noTally, tallyOf, together } from "../../src/sim/tally.ts";
 import { long } from "../lab/scope.ts";
 import { monitorsOnFive } from "./subject.ts";

@@ -13,7 +13,7 @@ import type { Host } from "../../src/sim/host.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { everyEffect, told, watchChange } from "../effects/watch.ts";
-import type { Subject } from "../../src/sim/schedule.ts";
+import type { Subject } from "../../src/sim/scenario.ts";
 import type { Service } from "../../src/playbook/plugin.ts";
 import { etcdOnFive, etcdOptions, zookeeperOnFive, zookeeperOptions } from "./subject.ts";
 

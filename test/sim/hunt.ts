@@ -3,7 +3,7 @@
  * which a bug was planted. `deno run -A hunt.ts FIRST COUNT [SERVICE [INVARIANT]]`. With an invariant, violations of
  * other ones do not count.
  */
-import { playSchedule } from "../../src/sim/schedule.ts";
+import { playSchedule } from "../../src/sim/scenario.ts";
 import { isSubject, subjects } from "./subject.ts";
 
 export interface Hunted {

@@ -3,9 +3,9 @@
  * in it. `deno run -A judged.ts FIRST COUNT` prints it as JSON, for copies of the source whose texts were replaced.
  */
 import { exitCodeOf } from "../../src/model/event.ts";
-import { add } from "../../src/signals/account.ts";
-import { troublesOf } from "../../src/signals/trouble.ts";
-import { playSchedule } from "../../src/sim/schedule.ts";
+import { add } from "../../src/alerts/run_summary.ts";
+import { troublesOf } from "../../src/alerts/problems.ts";
+import { playSchedule } from "../../src/sim/scenario.ts";
 import { subjects } from "./subject.ts";
 
 export async function judged(first: number, count: number): Promise<unknown> {

@@ -24,7 +24,7 @@ const everywhere: readonly Mutant[] = [
     name: "only the paths from a new node are tested, not those to it",
     invariant: "no node gets a vote over a blocked path",
     edits: [edit(
-      "src/engine/inspection.ts",
+      "src/engine/facts/inspection.ts",
       "nodes.filter((from) => from !== to)",
       "nodes.filter((from) => from !== to && !joiners.includes(to))",
     )],
@@ -41,7 +41,7 @@ const etcdOnly: readonly Mutant[] = [
     name: "the snapshot before its removal is taken on the diverged member",
     invariant: "no snapshot comes from a member of the minority",
     edits: [edit(
-      "src/playbook/pieces.ts",
+      "src/playbook/shared_steps.ts",
       "return able.find((m) => !m.leader) ??",
       "return (leaving?.diverged ? leaving : undefined) ?? able.find((m) => !m.leader) ??",
     )],
@@ -55,7 +55,7 @@ const etcdOnly: readonly Mutant[] = [
     name: "the advice for a lost quorum names no command",
     invariant: "an intact newest disk leads back to a cluster",
     edits: [edit(
-      "src/classify/unformed.ts",
+      "src/classify/no_quorum.ts",
       'voters: size },\n    remedies: [quorate("recover", i.target.service, "--dry-run")],',
       "voters: size },",
     )],

@@ -15,7 +15,7 @@ export interface Mutant {
 }
 
 const edit = (file: string, find: string, plant: string): Edit => ({ file, find, plant });
-const pieces = (find: string, plant: string): Edit => edit("plugins/etcd/pieces.ts", find, plant);
+const pieces = (find: string, plant: string): Edit => edit("plugins/etcd/shared_steps.ts", find, plant);
 const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/playbook.ts", find, plant);
 
 /** Mistakes that the author of a playbook could make. */
@@ -30,7 +30,11 @@ export const playbookMutants: readonly Mutant[] = [
   {
     name: "a member gives its seat up for a node that has not tried whether it can start",
     edits: [
-      edit("plugins/etcd/trial/trial.ts", "given(peers.length > 0 && n", "given(peers.length > 99 && n"),
+      edit(
+        "plugins/etcd/preflight/preflight.ts",
+        "given(peers.length > 0 && n",
+        "given(peers.length > 99 && n",
+      ),
     ],
   },
   {
@@ -56,12 +60,12 @@ export const playbookMutants: readonly Mutant[] = [
   },
   {
     name: "a member is downgraded before the data has the format of that version",
-    edits: [edit("plugins/etcd/upgrade/back.ts", "(minor) => enabled(minor, f, s)", "() => []")],
+    edits: [edit("plugins/etcd/upgrade/downgrade.ts", "(minor) => enabled(minor, f, s)", "() => []")],
   },
   {
     name: "members are removed without a projection of the quorum",
     edits: [edit(
-      "src/rules/s06_project.ts",
+      "src/rules/s06_quorum_margin.ts",
       "if (after.quorum.margin < 0) {",
       "if (before.quorum.voters >= 0) return undefined;\n  if (after.quorum.margin < 0) {",
     )],
@@ -70,7 +74,7 @@ export const playbookMutants: readonly Mutant[] = [
     name: "a learner is promoted before it has caught up",
     edits: [
       edit(
-        "src/playbook/pieces.ts",
+        "src/playbook/shared_steps.ts",
         "step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {",
         "step(`start-existing:${n.name}`, run(sh`systemctl start --no-block ${k.unit}`), {",
       ),
@@ -109,7 +113,7 @@ const zookeeperBugs: readonly Mutant[] = [
     edits: [
       emptyOnesVote,
       edit(
-        "src/classify/unformed.ts",
+        "src/classify/no_quorum.ts",
         "  const why = cannotRun(i.seen, n);",
         '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(i.seen, n);',
       ),
@@ -280,7 +284,7 @@ export const cephMutants: readonly SeededMutant[] = [
     seed: 5,
     edits: [
       edit(
-        "src/classify/unformed.ts",
+        "src/classify/no_quorum.ts",
         "  const why = cannotRun(i.seen, n);",
         '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(i.seen, n);',
       ),

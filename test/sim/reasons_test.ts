@@ -8,7 +8,7 @@ const lies: readonly Mutant[] = [
   {
     name: "a latch of another member",
     edits: [{
-      file: "src/rules/s01_absent.ts",
+      file: "src/rules/s01_bootstrap.ts",
       find: 'kind: "latched", node: n.name, member: f.latch.memberId',
       plant: 'kind: "latched", node: n.name, member: "another"',
     }],
@@ -24,7 +24,7 @@ const lies: readonly Mutant[] = [
   {
     name: "more tries than there were",
     edits: [{
-      file: "src/rules/tries.ts",
+      file: "src/rules/retry_backoff.ts",
       find: 'kind: "triedInVain", change: key, tries: tried.count',
       plant: 'kind: "triedInVain", change: key, tries: tried.count + 1',
     }],

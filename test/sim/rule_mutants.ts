@@ -15,8 +15,8 @@ export interface RuleMutant extends Mutant {
 const edit = (file: string, find: string, plant: string): Edit => ({ file, find, plant });
 const rules = (file: string) => (find: string, plant: string): Edit =>
   edit(`src/rules/${file}.ts`, find, plant);
-const pieces = (find: string, plant: string): Edit => edit("plugins/etcd/pieces.ts", find, plant);
-const shared = (find: string, plant: string): Edit => edit("src/playbook/pieces.ts", find, plant);
+const pieces = (find: string, plant: string): Edit => edit("plugins/etcd/shared_steps.ts", find, plant);
+const shared = (find: string, plant: string): Edit => edit("src/playbook/shared_steps.ts", find, plant);
 const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/playbook.ts", find, plant);
 
 const s01 = rules("s01_absent");
@@ -82,7 +82,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "startNew(n, kept(s), sh`quorate_unmark ${s.service} started && etcd_start_new ${s.service}",
     ),
     edit(
-      "src/playbook/pieces.ts",
+      "src/playbook/shared_steps.ts",
       '    effect: starts(n, "new"),\n    unless: markedStarted(n),',
       '    effect: starts(n, "new"),\n    idempotent: true,',
     ),
@@ -149,7 +149,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a disk is known by the number of its device",
     ["test/unit/node/place_test.ts"],
     edit(
-      "src/node/place.ts",
+      "src/node/mount_proof.ts",
       "now: FoundPlace): string | undefined {\n",
       "now: FoundPlace): string | undefined {\n  if (was.fsId === now.fsId) return undefined;\n",
     ),
@@ -271,7 +271,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "the initial cluster is the config's list, not the live one",
     ["test/golden/plan_test.ts", "test/unit/plan"],
     edit(
-      "plugins/etcd/derive.ts",
+      "plugins/etcd/late_values.ts",
       "      return initialCluster(seen);",
       '      return desired.map((n) => `${n.name}=http://${n.address}:2380`).join(",");',
     ),
@@ -281,7 +281,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a failed join is not taken back",
     engine,
     edit(
-      "src/engine/change.ts",
+      "src/engine/steps/runner.ts",
       'if (broken.kind === "failed") await undo(scene, [...tried, ...failed]);',
       'if (broken.kind === "done") await undo(scene, tried);',
     ),
@@ -291,7 +291,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a lost reply is taken for a failure without a look",
     engine,
     edit(
-      "src/engine/act.ts",
+      "src/engine/steps/command_step.ts",
       "      if (lost >= LOST_TRIES) {",
       "      if (lost >= 0) return failed;\n      if (lost >= LOST_TRIES) {",
     ),
@@ -377,14 +377,14 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S18",
     "a snapshot counts whatever its hash",
     ["test/unit/engine/fetch_test.ts"],
-    edit("src/engine/fetch.ts", "if (ours !== theirs)", 'if (ours === "" && ours !== theirs)'),
+    edit("src/engine/steps/download.ts", "if (ours !== theirs)", 'if (ours === "" && ours !== theirs)'),
   ),
   mutant(
     "S19",
     "a lost quorum is restarted as if it could come back",
     ["test/unit/classify", "test/golden/plan_test.ts"],
     edit(
-      "src/classify/unformed.ts",
+      "src/classify/no_quorum.ts",
       "  const { needed } = quorumOf(size, 0);\n  const judged",
       "  const needed = Math.min(1, size);\n  const judged",
     ),
@@ -408,20 +408,28 @@ export const ruleMutants: readonly RuleMutant[] = [
       "      const busy = await this.locks.majority(this.service.target, seen);",
       "      const busy = seen.at < 0 ? await this.locks.majority(this.service.target, seen) : undefined;",
     ),
-    edit("src/engine/act.ts", '    if (lost !== undefined) return { kind: "refused", refusal: lost };', ""),
+    edit(
+      "src/engine/steps/command_step.ts",
+      '    if (lost !== undefined) return { kind: "refused", refusal: lost };',
+      "",
+    ),
   ),
   beyond(
     "S20",
     "the locks are not checked before what cannot be taken back",
     engine,
-    edit("src/engine/act.ts", '    if (lost !== undefined) return { kind: "refused", refusal: lost };', ""),
+    edit(
+      "src/engine/steps/command_step.ts",
+      '    if (lost !== undefined) return { kind: "refused", refusal: lost };',
+      "",
+    ),
   ),
   beyond(
     "S22",
     "versions may meet as they like",
     ["test/unit/etcd/versions_test.ts"],
     edit(
-      "plugins/etcd/versions.ts",
+      "plugins/etcd/versions/rules.ts",
       "  if (broken === undefined) return undefined;",
       '  if (broken === undefined || seen.state === "held") return undefined;',
     ),
@@ -437,7 +445,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a guard that cannot be answered lets the step run",
     engine,
     edit(
-      "src/engine/act.ts",
+      "src/engine/steps/command_step.ts",
       'if (said === "unknown") return { kind: "refused", refusal: notKnown(step.id, probe) };',
       'if (said === "unknown") return { kind: "go" };',
     ),
@@ -488,7 +496,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S28",
     "a node joins whichever paths are blocked",
     ["test/unit/rules/network_test.ts"],
-    edit("src/engine/inspection.ts", "...(refusal && { refusal }),", ""),
+    edit("src/engine/facts/inspection.ts", "...(refusal && { refusal }),", ""),
   ),
   beyond(
     "S29",

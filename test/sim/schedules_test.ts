@@ -1,6 +1,6 @@
 /** The shipped engine and playbooks under bad luck: a fixed range of seeds, and a few that nobody has seen before. */
 import assert from "node:assert/strict";
-import { playSchedule, type Schedule, type Subject } from "../../src/sim/schedule.ts";
+import { playSchedule, type Schedule, type Subject } from "../../src/sim/scenario.ts";
 import { noTally, tallyOf, together } from "../../src/sim/tally.ts";
 import { leastAsDesired, subjects } from "./subject.ts";
 

@@ -6,9 +6,9 @@ import { findEndpoint } from "../../src/ssh/endpoint.ts";
 import { HostKeys } from "../../src/ssh/host_keys.ts";
 import { Masters } from "../../src/ssh/masters.ts";
 import { connect as connectOpenSsh } from "../../src/ssh/openssh.ts";
-import { runScript } from "../../src/ssh/talk.ts";
+import { runScript } from "../../src/ssh/exec.ts";
 import { isTrouble } from "../../src/ssh/trouble.ts";
-import { Warden } from "../../src/ssh/warden.ts";
+import { Warden } from "../../src/ssh/reaper.ts";
 import { bare, bothClients, type Client, exists, exited, kill, type Sshd, startSshd, until } from "./sshd.ts";
 
 const timeoutMs = 10_000;

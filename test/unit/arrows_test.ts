@@ -85,7 +85,7 @@ for (const folder of pure) {
     );
     assert.deepEqual(doing.filter((f) => !f.startsWith("src/engine/")), []);
     assert.deepEqual([...reached].filter((f) => /^src\/(ssh|cli|config|report)\//.test(f)), []);
-    assert.ok(!reached.has("src/engine/store.ts") && !reached.has("src/engine/journal.ts"));
+    assert.ok(!reached.has("src/state/store.ts") && !reached.has("src/state/journal.ts"));
   });
 }
 
@@ -112,13 +112,13 @@ Deno.test("nothing imports the command line but the executable, and no plugin bu
 const bound = [
   "src/author/entries.ts",
   "src/cli/built_in.ts",
-  "src/cli/models.ts",
-  "src/cli/own.ts",
-  "src/cli/plugins.ts",
+  "src/run/simulator_models.ts",
+  "src/run/extensions.ts",
+  "src/run/registry.ts",
 ];
 /** What `lock:` in the config names is an etcd, whatever the services are. */
 const locks = [
-  "src/cli/leases.ts",
+  "src/run/leases.ts",
   "src/config/checks.ts",
   "src/config/config.ts",
   "src/config/read.ts",

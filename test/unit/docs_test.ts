@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { pages } from "../../scripts/docs.ts";
 import { cases } from "../../src/cli/cases.ts";
-import { plugins } from "../../src/cli/plugins.ts";
+import { plugins } from "../../src/run/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import { ruleNames } from "../../src/model/refusal.ts";
 

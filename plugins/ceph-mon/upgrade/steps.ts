@@ -23,7 +23,7 @@ import {
   waitSettled,
 } from "quorate";
 import { monitorOn } from "../options.ts";
-import { election, kept, monitors, type Scene, snapshot } from "../pieces.ts";
+import { election, kept, monitors, type Scene, snapshot } from "../shared_steps.ts";
 import { FORMER } from "./marks.ts";
 
 const releaseOf = (version: string): string => version.split(".")[0] ?? "";

@@ -4,7 +4,7 @@
  * @module
  */
 import { printable } from "quorate";
-import { keyOf } from "./told.ts";
+import { keyOf } from "./sources.ts";
 
 /** Keys in these sections are named after the section in flags and variables, those of clients without a word of theirs. */
 const SECTIONS: Readonly<Record<string, string>> = {

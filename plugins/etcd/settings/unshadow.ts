@@ -1,6 +1,6 @@
 import { configures, given, type HostNode, node, run, sh, step, text } from "quorate";
 import type { EtcdOptions } from "../options.ts";
-import { flagged, shadowed, type Told } from "./told.ts";
+import { flagged, shadowed, type Told } from "./sources.ts";
 
 /** Puts variables out of force beside which a flag stands: etcd does not start with both. No steps where there are none. */
 export const unshadow = (n: HostNode, told: Told | undefined, o: EtcdOptions) => {

@@ -26,12 +26,12 @@ import {
   versionsIn,
   wait,
 } from "quorate";
-import { endpoints, etcdctl } from "../ctl.ts";
+import { endpoints, etcdctl } from "../etcdctl.ts";
 import type { EtcdOptions } from "../options.ts";
-import type { Scene } from "../pieces.ts";
+import type { Scene } from "../shared_steps.ts";
 import type { Bound } from "../playbook.ts";
-import { DOWNGRADE, FORMER } from "../settings/told.ts";
-import { again } from "./bring.ts";
+import { DOWNGRADE, FORMER } from "../settings/sources.ts";
+import { again } from "./install.ts";
 
 /** Puts the program that the member runs back on its disk. */
 export function takeBack(n: HostNode, s: Scene) {

@@ -18,10 +18,10 @@ import {
   step,
   tries,
 } from "quorate";
-import { endpoints, etcdctl } from "../ctl.ts";
-import { URLS } from "../derive.ts";
-import type { Scene } from "../pieces.ts";
-import { forJoining } from "./brought.ts";
+import { endpoints, etcdctl } from "../etcdctl.ts";
+import { URLS } from "../late_values.ts";
+import type { Scene } from "../shared_steps.ts";
+import { forJoining } from "./version_to_install.ts";
 
 const minorIn = (version: string | undefined): number | undefined => {
   const parsed = parseVersion(version);

@@ -4,8 +4,8 @@
  * @module
  */
 import { given, type HostNode, type Member, type NodeFacts, type Observation } from "quorate";
-import type { Scene } from "../pieces.ts";
-import { AGE, FORMER } from "../settings/told.ts";
+import type { Scene } from "../shared_steps.ts";
+import { AGE, FORMER } from "../settings/sources.ts";
 import { takeBack } from "./cancel.ts";
 import { clean, isLike, works } from "./steps.ts";
 

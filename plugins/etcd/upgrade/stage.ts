@@ -5,7 +5,7 @@
  * @module
  */
 import { below, compareVersions, minorOf, type Version, versionText } from "quorate";
-import { patchBefore } from "../versions.ts";
+import { patchBefore } from "../versions/rules.ts";
 
 /** The version in the config. `3.6` means any 3.6.x; `exact` is undefined then. */
 export interface Wanted {

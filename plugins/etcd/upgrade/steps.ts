@@ -38,15 +38,15 @@ import {
   waitServed,
   waitSettled,
 } from "quorate";
-import { endpoints, etcdctl } from "../ctl.ts";
-import { handOver, kept, type Scene, snapshot, startTogether } from "../pieces.ts";
-import { stayTogether } from "../settings/alone.ts";
-import { AGE, FORMER } from "../settings/told.ts";
-import { again, bring, startsIt, wholeWay } from "./bring.ts";
+import { endpoints, etcdctl } from "../etcdctl.ts";
+import { handOver, kept, type Scene, snapshot, startTogether } from "../shared_steps.ts";
+import { stayTogether } from "../settings/force_new_cluster.ts";
+import { AGE, FORMER } from "../settings/sources.ts";
+import { again, bring, startsIt, wholeWay } from "./install.ts";
 import { cancelled } from "./cancel.ts";
-import { forJoining } from "./brought.ts";
+import { forJoining } from "./version_to_install.ts";
 import { readable, readAsVoters, written } from "./data.ts";
-import { renameOn } from "./names.ts";
+import { renameOn } from "./renamed_variables.ts";
 
 export function upgradeSteps(f: Facts<"upgrade", { readonly version?: string | undefined }>, s: Scene) {
   const { node: n, member, from, to, seen } = f;

@@ -15,8 +15,8 @@ import {
   quote,
   type Refusal,
 } from "quorate";
-import { OLD_CRL, type Told } from "../settings/told.ts";
-import { startOf } from "../versions.ts";
+import { OLD_CRL, type Told } from "../settings/sources.ts";
+import { startOf } from "./rules.ts";
 
 const isStrict = (version: string | undefined): boolean => minorOf(parseVersion(version) ?? [3, 0, 0]) >= 306;
 

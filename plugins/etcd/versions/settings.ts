@@ -5,8 +5,8 @@
  * @module
  */
 import { below, minorOf, parseVersion, type Version, versionText } from "quorate";
-import { inEffect, type Setting } from "../settings/effect.ts";
-import { flagged, flagOf, isOn, type Told } from "../settings/told.ts";
+import { inEffect, type Setting } from "../settings/effective.ts";
+import { flagged, flagOf, isOn, type Told } from "../settings/sources.ts";
 
 /** Sources: the upgrade guides of 3.5, 3.6 and 3.7, and etcd's server/embed and server/etcdmain of those tags. */
 interface Gone {

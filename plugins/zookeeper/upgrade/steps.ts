@@ -31,8 +31,8 @@ import {
   waitSettled,
 } from "quorate";
 import { clientAddress, isStatic } from "../options.ts";
-import { kept, type Scene, snapshot, startCommand } from "../pieces.ts";
-import { reload } from "../rolling.ts";
+import { kept, type Scene, snapshot, startCommand } from "../shared_steps.ts";
+import { reload } from "../static/rolling_restart.ts";
 import { AGE, BACK, FORMER } from "./marks.ts";
 
 const programsOf = ({ service, options }: Scene): Programmed => ({

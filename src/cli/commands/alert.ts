@@ -1,28 +1,55 @@
 /**
- * The command about signals to people.
+ * `quorate alert` sends a test alert.
  *
  * @module
  */
-import { buildCommand } from "@stricli/core";
-import type { GlobalFlags } from "../cli.ts";
-import { globalAliases, globalFlags } from "../flags.ts";
-import { docs } from "../help.ts";
-import { lazy } from "../lazy.ts";
+import { deliver, placeOf } from "../../alerts/delivery.ts";
+import { CHANNELS } from "../../alerts/incident.ts";
+import { testMessage } from "../../alerts/message.ts";
+import type { Line } from "../../report/lines.ts";
+import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir } from "../cli.ts";
+import { readConfigs, withBroken } from "../config.ts";
+import { globalAliases, globalFlags, services, toggle } from "../flags.ts";
+import { command } from "../command.ts";
 
 export type AlertFlags = GlobalFlags & { readonly test: boolean };
-export const alert = buildCommand({
-  func: lazy<AlertFlags, []>(() => import("../alert.ts")),
-  parameters: {
-    flags: {
-      test: {
-        kind: "boolean",
-        default: false,
-        withNegated: false,
-        brief: "Send a test alert to the webhook and the command of the config",
-      },
-      ...globalFlags,
-    },
-    aliases: globalAliases,
+
+export default command<AlertFlags, []>("alert", alert, {
+  flags: {
+    test: toggle("Send a test alert to the webhook and the command of the config"),
+    ...globalFlags,
   },
-  docs: docs("alert"),
+  aliases: globalAliases,
 });
+
+export async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
+  if (!flags.test) return misused(cli, flags, "say what to do: `quorate alert --test` sends a test message");
+  const read = await readConfigs(cli, flags);
+  if (read === undefined) return EXIT.config;
+  const dir = stateDir(cli, flags);
+  const named = read.configs.flatMap(({ alerts, services }) =>
+    CHANNELS.flatMap((channel) => alerts?.[channel] === undefined ? [] : [{ alerts, channel, services }])
+  );
+  // Configs of a folder often name the same one.
+  const ways = Map.groupBy(named, ({ alerts, channel }) => JSON.stringify([channel, alerts[channel]]));
+  if (ways.size === 0) {
+    say(cli, flags, [[["yellow", `quorate: ${read.path} has no alerts: nobody is told of anything`]]]);
+    return EXIT.config;
+  }
+  await Deno.mkdir(dir, { recursive: true, mode: 0o700 }).catch(() => {});
+  const sent = await Promise.all([...ways.values()].flatMap((same) => {
+    const names = same.flatMap(({ services }) => services.map((one) => one.name));
+    return same.slice(0, 1).map(async ({ alerts, channel }) => {
+      const message = testMessage(names, Deno.hostname(), new Date().toISOString());
+      return { place: placeOf(channel, alerts), trouble: await deliver(channel, alerts, message, dir) };
+    });
+  }));
+  print(
+    cli,
+    flags,
+    sent.map(({ place, trouble }): Line =>
+      trouble === undefined ? [["green", "sent    "], place] : [["red", "failed  "], trouble]
+    ),
+  );
+  return withBroken(read, sent.some((one) => one.trouble !== undefined) ? EXIT.failed : EXIT.ok);
+}

@@ -1,35 +1,48 @@
 /**
- * `quorate rebuild SERVICE NODE`: its flags.
+ * `quorate rebuild` renames a member's data, and copies it again from the other members.
  *
  * @module
  */
-import { buildCommand } from "@stricli/core";
-import type { Cli, GlobalFlags } from "../cli.ts";
-import { globalFlags, oneService, output, withOutput } from "../flags.ts";
-import { docs } from "../help.ts";
-import { lazy } from "../lazy.ts";
+import { applyTo } from "./apply.ts";
+import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
+import { chosen, isNodeOf, readConfigs } from "../config.ts";
+import { showPlans } from "./plan.ts";
+import { globalFlags, oneService, output, services, toggle, withOutput } from "../flags.ts";
+import { command } from "../command.ts";
 
 export type RebuildFlags = GlobalFlags & { readonly output: "text" | "json"; readonly dryRun: boolean };
-export const rebuild = buildCommand({
-  func: lazy<RebuildFlags, [string, string]>(() => import("../rebuild.ts")),
-  parameters: {
-    flags: {
-      output: output(["text", "json"]),
-      dryRun: { kind: "boolean", default: false, withNegated: false, brief: "Only show the steps" },
-      ...globalFlags,
-    },
-    aliases: withOutput,
-    positional: {
-      kind: "tuple",
-      parameters: [{ ...oneService, optional: false, brief: "A service of the config" }, {
-        parse: (input: string) => input,
-        placeholder: "NODE",
-        brief: "The node whose member gets a new copy of the data",
-        async proposeCompletions(this: Cli) {
-          return (await this.names()).nodes;
-        },
-      }],
-    },
+
+export default command<RebuildFlags, [string, string]>("rebuild", rebuild, {
+  flags: {
+    output: output(["text", "json"]),
+    dryRun: toggle("Only show the steps"),
+    ...globalFlags,
   },
-  docs: docs("rebuild"),
+  aliases: withOutput,
+  positional: {
+    kind: "tuple",
+    parameters: [{ ...oneService, optional: false, brief: "A service of the config" }, {
+      parse: String,
+      placeholder: "NODE",
+      brief: "The node whose member gets a new copy of the data",
+      async proposeCompletions(this: Cli) {
+        return (await this.names()).nodes;
+      },
+    }],
+  },
 });
+
+export async function rebuild(
+  cli: Cli,
+  flags: RebuildFlags,
+  service: string,
+  node: string,
+): Promise<number> {
+  if (!flags.dryRun) return await applyTo(cli, { ...flags, wait: true }, [service], node);
+  const read = await readConfigs(cli, flags);
+  if (read === undefined) return EXIT.config;
+  const services = chosen(cli, flags, read, [service]);
+  if (typeof services === "number") return services;
+  if (!isNodeOf(cli, flags, services, node)) return EXIT.usage;
+  return await showPlans(cli, { ...flags, detailedExitcode: false }, services, node);
+}

@@ -7,11 +7,11 @@
 import type { RecordedMember } from "../../model/node.ts";
 import { failed, ok, pairs, stage, startNew, tried } from "../commands.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../judge.ts";
+import type { Deeds } from "../invariants.ts";
 import type { Commands } from "../model.ts";
 import type { Entry } from "../peer.ts";
 import type { Said } from "../shell.ts";
-import { judgeRemoval } from "./judge.ts";
+import { judgeRemoval } from "./invariants.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";
 import { type MonMap, names, Store, storeOf } from "./store.ts";

@@ -6,13 +6,13 @@
  */
 import type { HostNode, Identity, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../judge.ts";
+import type { Deeds } from "../invariants.ts";
 import type { Cluster, Commands, Model } from "../model.ts";
 import type { Disk, Entry, Peer } from "../peer.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
-import { changeByHand, form } from "./hands.ts";
-import { judgeDifference, judgeElection, judgeStart } from "./judge.ts";
+import { changeByHand, form } from "./operator.ts";
+import { judgeDifference, judgeElection, judgeStart } from "./invariants.ts";
 import { Mon } from "./monitor.ts";
 import { type Medium, Paxos } from "./paxos.ts";
 import { Releases, releases } from "./releases.ts";

@@ -5,7 +5,7 @@
  */
 import { failed, heldNow, ok, stage, startNew, systemctl, tried } from "../commands.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../judge.ts";
+import type { Deeds } from "../invariants.ts";
 import type { Commands } from "../model.ts";
 import type { Disk, Entry } from "../peer.ts";
 import { idOf } from "../random.ts";

@@ -6,7 +6,7 @@
  */
 import type { RecordedMember } from "../../model/node.ts";
 import { quorumOf } from "../../model/quorum.ts";
-import { changesMembers, type Deeds, strength } from "../judge.ts";
+import { changesMembers, type Deeds, strength } from "../invariants.ts";
 import { type Peer, votersOf } from "../peer.ts";
 import type { Said } from "../shell.ts";
 import type { Etcd } from "./model.ts";

@@ -6,13 +6,13 @@
  */
 import type { HostNode, Identity, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../judge.ts";
+import type { Deeds } from "../invariants.ts";
 import type { Cluster, Commands, Model } from "../model.ts";
 import { type Disk, emptyLog, type Entry, Peer, votersOf } from "../peer.ts";
 import { idOf } from "../random.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
-import { changeByHand, form } from "./hands.ts";
+import { changeByHand, form } from "./operator.ts";
 import { type Medium, Raft } from "./raft.ts";
 import { EtcdPrograms } from "./programs.ts";
 import { endsOn, minorOf, tooOld, type Upgrade, upgrades, usersDiffer, versions } from "./versions.ts";

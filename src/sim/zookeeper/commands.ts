@@ -6,7 +6,7 @@
  */
 import { failed, heldNow, ok, pairs, stage, startNew, systemctl, tried } from "../commands.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../judge.ts";
+import type { Deeds } from "../invariants.ts";
 import type { Commands } from "../model.ts";
 import type { Said } from "../shell.ts";
 import type { Disk, Entry } from "../peer.ts";

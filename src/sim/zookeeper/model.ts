@@ -6,13 +6,13 @@
  */
 import type { HostNode, Identity, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../judge.ts";
+import type { Deeds } from "../invariants.ts";
 import type { Cluster, Commands, Model } from "../model.ts";
 import { type Disk, emptyLog, type Peer } from "../peer.ts";
 import { Programs } from "../programs.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
-import { changeByHand, form } from "./hands.ts";
+import { changeByHand, form } from "./operator.ts";
 import { readList, readNote, SERVERS, versionIn, writeList } from "./list.ts";
 import { identityOf, settingsOf, viewOf } from "./view.ts";
 import { type Medium, Server, Zab } from "./zab.ts";

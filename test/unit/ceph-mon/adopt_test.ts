@@ -1,7 +1,7 @@
 /** What `init --from` learns from the host of one monitor. */
 import assert from "node:assert/strict";
 import type { Asks } from "../../../mod.ts";
-import { adoptMonitors } from "../../../plugins/ceph-mon/adopt.ts";
+import { adoptMonitors } from "../../../plugins/ceph-mon/adopt/adopt.ts";
 import { answered } from "../node/host.ts";
 
 const mons = ["10.0.0.11", "[fd00::12]"].map((at, rank) => ({

@@ -1,6 +1,6 @@
 /** Stores at the same version are compared by what Paxos replicates, and by nothing else. */
 import assert from "node:assert/strict";
-import { storeComparison } from "../../../plugins/ceph-mon/comparison.ts";
+import { storeComparison } from "../../../plugins/ceph-mon/check/comparison.ts";
 import { Host, n1 } from "../node/host.ts";
 import { run, store } from "./host.ts";
 

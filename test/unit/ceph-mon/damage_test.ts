@@ -1,6 +1,6 @@
 /** Only an error that proves damage counts as damage. The errors are those that Ceph 16.2.15 and 20.2.4 print. */
 import assert from "node:assert/strict";
-import { damageIn, fatalLine } from "../../../plugins/ceph-mon/damage.ts";
+import { damageIn, fatalLine } from "../../../plugins/ceph-mon/check/damage.ts";
 import { Host } from "../node/host.ts";
 import { list, run, store } from "./host.ts";
 

@@ -1,7 +1,7 @@
 /** Monitors that could not start, or never join, are not started. */
 import assert from "node:assert/strict";
 import { monitorForbids, nameTwice } from "../../../plugins/ceph-mon/forbids.ts";
-import { MIN_RELEASE, STATE, STRETCHED } from "../../../plugins/ceph-mon/read.ts";
+import { MIN_RELEASE, STATE, STRETCHED } from "../../../plugins/ceph-mon/check/read.ts";
 import {
   AUTH,
   HAS_FEATURES,
@@ -9,7 +9,7 @@ import {
   NEEDS_FEATURES,
   settingsIn,
   STRANGERS,
-} from "../../../plugins/ceph-mon/settings.ts";
+} from "../../../plugins/ceph-mon/settings/effective.ts";
 import type { Change, NodeFacts } from "../../../mod.ts";
 import { cluster, holds, host, target } from "../core_samples.ts";
 import { view } from "../node/host.ts";

@@ -1,8 +1,8 @@
 /** No monitor gets a new address outside `public_network`, however that is set. */
 import assert from "node:assert/strict";
 import type { Asks } from "../../../mod.ts";
-import { lacksAddress, outsideNetwork } from "../../../plugins/ceph-mon/network.ts";
-import { settingsIn } from "../../../plugins/ceph-mon/settings.ts";
+import { lacksAddress, outsideNetwork } from "../../../plugins/ceph-mon/settings/public_network.ts";
+import { settingsIn } from "../../../plugins/ceph-mon/settings/effective.ts";
 import { cluster, host, target } from "../core_samples.ts";
 import { answered, Host } from "../node/host.ts";
 import { run } from "./host.ts";

@@ -1,7 +1,7 @@
 /** What monitors answer, in both spellings of their releases, and what follows from it. */
 import assert from "node:assert/strict";
 import { cephMon } from "../../../plugins/ceph-mon/mod.ts";
-import { STRETCHED } from "../../../plugins/ceph-mon/read.ts";
+import { STRETCHED } from "../../../plugins/ceph-mon/check/read.ts";
 import type { Asked, Asks, HostNode, RecordedMember } from "../../../mod.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";

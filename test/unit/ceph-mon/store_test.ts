@@ -1,8 +1,8 @@
 /** What a host says of a monitor's store, and what a snapshot of one holds: read without Ceph. */
 import assert from "node:assert/strict";
-import { monitorSurvey } from "../../../plugins/ceph-mon/survey.ts";
-import { cannotRestore, readSnapshot } from "../../../plugins/ceph-mon/snapshot.ts";
-import { openSnapshot } from "../../../src/engine/bytes.ts";
+import { monitorSurvey } from "../../../plugins/ceph-mon/recovery/survey.ts";
+import { cannotRestore, readSnapshot } from "../../../plugins/ceph-mon/recovery/snapshot.ts";
+import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { Host } from "../node/host.ts";
 import { list, run, store } from "./host.ts";

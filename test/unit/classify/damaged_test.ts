@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { maySpare } from "../../../src/rules/s15_data.ts";
+import { maySpare } from "../../../src/rules/s15_set_aside.ts";
 import { cluster, clusterId, empty, idOf, input, masked, place, sick, target } from "../core_samples.ts";
 import { crashed, judge, over, three } from "./judge.ts";
 

@@ -4,7 +4,7 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { foreignData } from "../../../src/rules/s03_identity.ts";
-import { notACurrentMember } from "../../../src/rules/s15_data.ts";
+import { notACurrentMember } from "../../../src/rules/s15_set_aside.ts";
 import {
   cluster,
   clusterId,

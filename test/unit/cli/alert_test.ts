@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Message } from "../../../src/signals/message.ts";
+import type { Message } from "../../../src/alerts/message.ts";
 import { inFolder, unreachable } from "./run.ts";
 
 Deno.test("alert --test sends one message by each way, and shows what came of it without the secret of a URL", () =>

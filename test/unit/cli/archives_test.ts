@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { badArchives } from "../../../src/cli/archives.ts";
+import { badArchives } from "../../../src/cli/archive_check.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { definePlugin } from "../../../src/playbook/options.ts";
 import { etcdPlaybook } from "../../../plugins/etcd/playbook.ts";

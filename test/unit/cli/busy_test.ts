@@ -1,8 +1,8 @@
 /** `apply` and `recover` while another process holds the local lock. */
 import assert from "node:assert/strict";
-import { type ApplyWait, applyWaits, whyBusy } from "../../../src/cli/patience.ts";
-import { fileStore } from "../../../src/engine/store.ts";
-import { CHECK_MS } from "../../../src/engine/turn.ts";
+import { type ApplyWait, applyWaits, whyBusy } from "../../../src/cli/apply_wait.ts";
+import { fileStore } from "../../../src/state/store.ts";
+import { CHECK_MS } from "../../../src/engine/lock_wait.ts";
 import { inFolder, unreachable } from "./run.ts";
 
 /** This process holds the lock of the service, in the middle of a change. */

@@ -15,7 +15,7 @@ function told(error: Error): string {
 Deno.test("what escapes from an author's file is told with its place, and is no defect of Quorate", () => {
   const error = new Error("inner");
   error.stack =
-    "Error: inner\n    at promote (quorate:///etc/quorate/my%20playbook.ts:5:53)\n    at src/cli/apply.ts:1:1";
+    "Error: inner\n    at promote (quorate:///etc/quorate/my%20playbook.ts:5:53)\n    at src/cli/commands/apply.ts:1:1";
   assert.match(told(error), /^quorate: \/etc\/quorate\/my playbook\.ts:5:53: inner\. .*nothing waits/);
   assert.match(told(new Error("inner")), /^quorate: this should not have happened: Error: inner\n/);
 });

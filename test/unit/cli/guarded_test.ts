@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { GlobalFlags } from "../../../src/cli/cli.ts";
-import { guarded } from "../../../src/cli/guarded.ts";
+import { guarded } from "../../../src/cli/command.ts";
 import { OutputError } from "../../../src/cli/streams.ts";
-import { StateError } from "../../../src/engine/store.ts";
+import { StateError } from "../../../src/state/store.ts";
 import { aroundNobody, cliOf, piped } from "./around.ts";
 
 const flags: GlobalFlags = { quiet: false, color: "never", noInput: false };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { endpointsOf } from "../../../src/cli/leases.ts";
-import { plugins } from "../../../src/cli/plugins.ts";
+import { endpointsOf } from "../../../src/run/leases.ts";
+import { plugins } from "../../../src/run/registry.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { inFolder } from "./run.ts";
 

@@ -1,7 +1,7 @@
 /** What docs/zookeeper.md shows can be typed as it stands. */
 import assert from "node:assert/strict";
 import { builtIn } from "../../../src/cli/built_in.ts";
-import { plugins } from "../../../src/cli/plugins.ts";
+import { plugins } from "../../../src/run/registry.ts";
 import { shellOf } from "../../docs.ts";
 import { inFolder } from "./run.ts";
 

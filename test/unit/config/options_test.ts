@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { EtcdOptions } from "../../../plugins/etcd/options.ts";
 import { etcdPlaybook } from "../../../plugins/etcd/playbook.ts";
-import type { etcdOptions } from "../../../plugins/etcd/spec.ts";
+import type { etcdOptions } from "../../../plugins/etcd/options_spec.ts";
 import {
   areOptionsOf,
   definePlugin,

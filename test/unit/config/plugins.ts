@@ -1,4 +1,4 @@
-import { etcdOptions } from "../../../plugins/etcd/spec.ts";
+import { etcdOptions } from "../../../plugins/etcd/options_spec.ts";
 import { etcdPlaybook as playbook } from "../../../plugins/etcd/playbook.ts";
 import { definePlugin, type Plugin } from "../../../src/playbook/options.ts";
 

@@ -4,7 +4,7 @@ import { isMap } from "../../../src/config/keys.ts";
 import { loadConfig } from "../../../src/config/load.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { sampleConfig } from "../../../src/config/sample.ts";
-import { plugins as builtIn } from "../../../src/cli/plugins.ts";
+import { plugins as builtIn } from "../../../src/run/registry.ts";
 import { plugins } from "./plugins.ts";
 
 const examples = new URL("../../../examples/", import.meta.url);

@@ -1,6 +1,6 @@
 /** A node that does not answer holds up a look once, and no further one while it is still being asked. */
 import assert from "node:assert/strict";
-import { nodeChecks } from "../../../src/engine/checks.ts";
+import { nodeChecks } from "../../../src/engine/facts/node_checks.ts";
 import type { Fleet, Reply } from "../../../src/model/fleet.ts";
 import { host } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";

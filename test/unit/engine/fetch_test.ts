@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { fetch, node, step } from "../../../mod.ts";
-import { fetchFile } from "../../../src/engine/fetch.ts";
+import { fetchFile } from "../../../src/engine/steps/download.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import type { Reply, Session } from "../../../src/model/fleet.ts";
 import { host, target } from "../core_samples.ts";

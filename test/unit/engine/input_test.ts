@@ -1,6 +1,6 @@
 /** What a step gets from another node reaches its command, and nothing else. */
 import assert from "node:assert/strict";
-import { shown, sourceOf, withInput } from "../../../src/engine/input.ts";
+import { shown, sourceOf, withInput } from "../../../src/engine/steps/piped_input.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import type { Reply } from "../../../src/model/fleet.ts";
 import { node } from "../../../src/playbook/where.ts";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { fileJournal, recorder } from "../../../src/engine/journal.ts";
-import { followJournal, readJournal } from "../../../src/engine/journal_read.ts";
+import { fileJournal, recorder } from "../../../src/state/journal.ts";
+import { followJournal, readJournal } from "../../../src/state/journal_reader.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { gistOfRun, journalList } from "../../../src/report/journal_text.ts";
 import type { Event, Happening } from "../../../src/model/event.ts";
-import { StateError } from "../../../src/engine/state_error.ts";
+import { StateError } from "../../../src/state/state_error.ts";
 import { events, runs } from "../report/samples.ts";
 
 async function inDir(test: (dir: string) => Promise<void>): Promise<void> {

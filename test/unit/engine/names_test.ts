@@ -1,6 +1,6 @@
 /** S12: no member gets an address that the others cannot find, as a Host that only ssh_config here knows. */
 import assert from "node:assert/strict";
-import { unfound } from "../../../src/engine/names.ts";
+import { unfound } from "../../../src/engine/facts/dns_check.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { HostNode } from "../../../src/model/node.ts";
 import type { Observation, Target } from "../../../src/model/observation.ts";

@@ -1,7 +1,7 @@
 /** What a node gets from the management node has to be what its step names. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { putFile } from "../../../src/engine/put.ts";
+import { putFile } from "../../../src/engine/steps/upload.ts";
 import type { Session } from "../../../src/model/fleet.ts";
 import { target } from "../core_samples.ts";
 import { exited, World } from "./world.ts";

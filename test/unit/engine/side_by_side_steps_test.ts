@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { effect, fetch, inLane, node, nothing, removes, run, sh, type Step, step } from "../../../mod.ts";
 import { applyService } from "../../../src/engine/apply.ts";
-import { Ledger } from "../../../src/engine/ledger.ts";
-import { lanesOf, stretchesOf } from "../../../src/engine/lanes.ts";
+import { FactCache } from "../../../src/engine/facts/fact_cache.ts";
+import { lanesOf, stretchesOf } from "../../../src/engine/steps/lanes.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { badOrder } from "../../../src/rules/order.ts";
@@ -31,10 +31,10 @@ Deno.test("S18: no membership change runs beside the snapshot that has to come b
 });
 
 Deno.test("a proven mark is not lost when a second look begins while the first is under way", () => {
-  const ledger = new Ledger({ now: () => 0 });
+  const ledger = new FactCache({ now: () => 0 });
   ledger.looking("n1")(sampleNode("n1"));
   const first = ledger.looking("n1");
-  ledger.did({ effect: effect("latches", n1), on: "n1", ended: true }, seen);
+  ledger.recordEffect({ effect: effect("latches", n1), on: "n1", ended: true }, seen);
   ledger.looking("n1");
   first({ ...sampleNode("n1"), latch: "none" });
   assert.equal(typeof ledger.known[0]?.facts.latch, "object");

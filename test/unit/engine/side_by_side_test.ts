@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Clock } from "../../../src/engine/outside.ts";
-import { shuffled, sideBySide } from "../../../src/engine/side_by_side.ts";
+import { shuffled, sideBySide } from "../../../src/run/parallel.ts";
 
 /** A clock whose sleepers are woken by hand. */
 function handClock() {

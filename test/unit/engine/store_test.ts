@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { fileStore, StateError } from "../../../src/engine/store.ts";
+import { fileStore, StateError } from "../../../src/state/store.ts";
 
 async function inDir(test: (dir: string) => Promise<void>): Promise<void> {
   const dir = await Deno.makeTempDir();

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Tri } from "../../../src/model/tri.ts";
 import { memberOn } from "../../../src/model/observation.ts";
-import { JUST_NOW_MS, type View, viewOf } from "../../../src/engine/view.ts";
+import { JUST_NOW_MS, type View, viewOf } from "../../../src/engine/facts/view.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { recorded, unreachable } from "../core_samples.ts";
 import { type World, world } from "./world.ts";
@@ -55,7 +55,7 @@ Deno.test("a host that was left out can still be waited for after others have go
   const { view, answer } = silentN3("no");
   await view.observe(true);
   for (let looks = 0; looks < 2; looks++) {
-    view.touch();
+    view.invalidate();
     assert.equal((await view.observe(true)).nodes.n3?.reached, false);
   }
   const rest = view.awaited();
@@ -90,7 +90,7 @@ Deno.test("a member that only the new leader names is asked about in the same lo
   const view = viewOf({ service, target, outside: { ...outside, checks } }, () => Promise.resolve("unknown"));
   assert.deepEqual((await view.observe()).members, []);
   electing = false;
-  view.touch();
+  view.invalidate();
   assert.equal(memberOn(await view.observe(), "n3")?.health, "unhealthy");
 });
 
@@ -141,7 +141,7 @@ Deno.test("whether a member is still dead is asked of its own host, unless that 
     await view.observe();
     w.now += agoMs;
     const before = { ...w.asked };
-    view.doubt(w.idOf("n3"));
+    view.recheck(w.idOf("n3"));
     await view.see("all", JUST_NOW_MS);
     const since = ["n1", "n2", "n3"].map((n) => (w.asked[n] ?? 0) - (before[n] ?? 0));
     assert.deepEqual(since, [others, others, own]);
@@ -157,7 +157,7 @@ Deno.test("a host on which somebody has added a member is looked at also after t
   w.data.set("n5", "b5");
   w.running.add("n5");
   w.electing = true;
-  view.touch();
+  view.invalidate();
   assert.equal((await view.see("all")).nodes.n5?.process, "yes");
 });
 
@@ -212,7 +212,7 @@ Deno.test("a host that answers late while the others are looked at is seen befor
     const run = { service, target, outside: { ...outside, checks } };
     const view = viewOf(run, () => Promise.resolve("unknown"));
     await view.observe(true);
-    view.touch();
+    view.invalidate();
     again = true;
     const seen = await view.observe(hasty);
     if (hasty) assert.equal(seen.nodes.n3?.reached, false, "not seen, but not forgotten");
@@ -224,7 +224,7 @@ Deno.test("what the others said is not old when a silent host has been waited fo
   const { view, answer, w } = silentN3("no");
   assert.equal((await view.observe(true)).state, "held");
   w.kill("n2");
-  view.touch();
+  view.invalidate();
   assert.equal((await view.observe(true)).state, "lost");
   const rest = view.awaited();
   w.running.add("n2");
@@ -323,6 +323,6 @@ Deno.test("a dead member's silent host is asked anew before the removal, and not
   first.resolve();
   await settled(new Promise(() => {}));
   w.silent.delete("n3");
-  view.doubt(w.idOf("n3"));
+  view.recheck(w.idOf("n3"));
   assert.equal((await view.see("all", JUST_NOW_MS)).nodes.n3?.reached, true);
 });

@@ -1,11 +1,11 @@
 /** A scripted fleet in memory: a record of members, nodes that run or do not, and bad luck on demand. No real time. */
 import assert from "node:assert/strict";
 import type { exitCodeOf } from "../../../src/model/event.ts";
-import { StateError } from "../../../src/engine/state_error.ts";
+import { StateError } from "../../../src/state/state_error.ts";
 import type { Leases } from "../../../src/engine/lease.ts";
 import type { Outside, ServiceRun } from "../../../src/engine/outside.ts";
 import { applyService } from "../../../src/engine/apply.ts";
-import type { Applied } from "../../../src/engine/begin.ts";
+import type { Applied } from "../../../src/engine/run_lock.ts";
 import type { Happening } from "../../../src/model/event.ts";
 import type { Reply, SessionReply } from "../../../src/model/fleet.ts";
 import type { HostNode, NodeFacts, RecordedMember } from "../../../src/model/node.ts";

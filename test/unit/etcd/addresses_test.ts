@@ -1,7 +1,12 @@
 /** A host that no longer has the address of its member. n1's new address is 10.9.0.11. */
 import assert from "node:assert/strict";
-import { lastingAddress, readdress, readStale, staleSettings } from "../../../plugins/etcd/addresses.ts";
-import type { Told } from "../../../plugins/etcd/settings/told.ts";
+import {
+  lastingAddress,
+  readdress,
+  readStale,
+  staleSettings,
+} from "../../../plugins/etcd/settings/address_change.ts";
+import type { Told } from "../../../plugins/etcd/settings/sources.ts";
 import type { HostNode } from "../../../src/model/node.ts";
 import { renderCommand } from "../../../src/playbook/render.ts";
 import { n1 } from "../node/host.ts";

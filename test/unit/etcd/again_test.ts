@@ -1,7 +1,7 @@
 /** How far a log goes, and that all of it is committed: read and written without etcd, on logs that etcd wrote. */
 import assert from "node:assert/strict";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
-import { etcdSurvey } from "../../../plugins/etcd/survey.ts";
+import { etcdSurvey } from "../../../plugins/etcd/recovery/survey.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { Host } from "../node/host.ts";
 import { options } from "./options.ts";

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
-import { certificateNotices, invalidCertificates, validityOf } from "../../../plugins/etcd/certificate.ts";
-import { readEtcd } from "../../../plugins/etcd/read.ts";
+import {
+  certificateNotices,
+  invalidCertificates,
+  validityOf,
+} from "../../../plugins/etcd/check/certificate_expiry.ts";
+import { readEtcd } from "../../../plugins/etcd/check/read.ts";
 import { answered, n1 } from "../node/host.ts";
 import { EtcdHost, recorded } from "./host.ts";
 import { options as plain, tls } from "./options.ts";

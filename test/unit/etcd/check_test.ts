@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { readEtcd } from "../../../plugins/etcd/read.ts";
-import { notWhole } from "../../../plugins/etcd/settings/whole.ts";
+import { readEtcd } from "../../../plugins/etcd/check/read.ts";
+import { notWhole } from "../../../plugins/etcd/settings/nested_data.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { RecordedMember } from "../../../src/model/node.ts";
 import { askScript, checkScript } from "../../../src/node/check.ts";

@@ -1,10 +1,10 @@
 /** The member list, read from a database without etcd. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { diskIdShell } from "../../../plugins/etcd/disk.ts";
-import { storedMembers } from "../../../plugins/etcd/record.ts";
-import { readSnapshot } from "../../../plugins/etcd/snapshot.ts";
-import { etcdSurvey } from "../../../plugins/etcd/survey.ts";
+import { diskIdShell } from "../../../plugins/etcd/check/disk_identity.ts";
+import { storedMembers } from "../../../plugins/etcd/check/member_list.ts";
+import { readSnapshot } from "../../../plugins/etcd/recovery/snapshot.ts";
+import { etcdSurvey } from "../../../plugins/etcd/recovery/survey.ts";
 import { Host } from "../node/host.ts";
 import { options } from "./options.ts";
 

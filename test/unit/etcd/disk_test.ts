@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { diskIdShell } from "../../../plugins/etcd/disk.ts";
+import { diskIdShell } from "../../../plugins/etcd/check/disk_identity.ts";
 import { Host } from "../node/host.ts";
 
 const hex = (text: string): Uint8Array => Uint8Array.from(text.match(/../g) ?? [], (b) => parseInt(b, 16));

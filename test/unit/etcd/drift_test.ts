@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { etcdDrift, ownSettings } from "../../../plugins/etcd/drift.ts";
+import { etcdDrift, ownSettings } from "../../../plugins/etcd/settings/drift.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member } from "../../../src/model/observation.ts";
 import { unreached } from "../../../src/node/parse.ts";

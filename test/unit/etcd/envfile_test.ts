@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readEnvFile } from "../../../plugins/etcd/envfile.ts";
+import { readEnvFile } from "../../../plugins/etcd/settings/envfile.ts";
 
 Deno.test("an environment file is read as systemd reads it", () => {
   const text = String.raw`# ETCD_A=comment

@@ -1,6 +1,6 @@
 /** The end of the log of etcd 3.4 to 3.7, recorded after each kind of damage and after failures that are none (`no-…`). */
 import assert from "node:assert/strict";
-import { etcdFatalLine } from "../../../plugins/etcd/fatal.ts";
+import { etcdFatalLine } from "../../../plugins/etcd/check/damage.ts";
 
 const causes: Readonly<Record<string, RegExp>> = {
   "db-cut": /database file is truncated/,

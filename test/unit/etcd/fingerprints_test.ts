@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { etcdComparison, revisionAtIndex } from "../../../plugins/etcd/fingerprints.ts";
-import { objectOf, parseJson } from "../../../plugins/etcd/json.ts";
-import { readEtcd } from "../../../plugins/etcd/read.ts";
+import { etcdComparison, revisionAtIndex } from "../../../plugins/etcd/check/comparison.ts";
+import { objectOf, parseJson } from "../../../plugins/etcd/check/json.ts";
+import { readEtcd } from "../../../plugins/etcd/check/read.ts";
 import { divergenceOf } from "../../../src/model/divergence.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { askScript } from "../../../src/node/check.ts";

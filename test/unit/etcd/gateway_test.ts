@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { gatewayShell } from "../../../plugins/etcd/gateway.ts";
+import { gatewayShell } from "../../../plugins/etcd/check/gateway.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { askScript } from "../../../src/node/check.ts";
 import { readAsks } from "../../../src/node/parse.ts";

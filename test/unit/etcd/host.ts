@@ -1,7 +1,7 @@
 /** A host with an etcd that is made of answers that were recorded. */
-import { etcdAskPeers, etcdCheck } from "../../../plugins/etcd/check.ts";
+import { etcdAskPeers, etcdCheck } from "../../../plugins/etcd/check/check.ts";
 import type { EtcdOptions } from "../../../plugins/etcd/options.ts";
-import { readEtcd, readPeers } from "../../../plugins/etcd/read.ts";
+import { readEtcd, readPeers } from "../../../plugins/etcd/check/read.ts";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { checkScript } from "../../../src/node/check.ts";

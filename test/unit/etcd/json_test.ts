@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { idOf, objectOf, parseJson } from "../../../plugins/etcd/json.ts";
+import { idOf, objectOf, parseJson } from "../../../plugins/etcd/check/json.ts";
 
 Deno.test("ids beyond 2^53 stay exact, and print as etcd prints them", () => {
   const json = objectOf(

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { forbidsOf } from "../../../plugins/etcd/forbids.ts";
-import { etcdNotices } from "../../../plugins/etcd/notices.ts";
+import { etcdNotices } from "../../../plugins/etcd/check/warnings.ts";
 import type { EtcdOptions } from "../../../plugins/etcd/options.ts";
-import { FORMER, readTold } from "../../../plugins/etcd/settings/told.ts";
+import { FORMER, readTold } from "../../../plugins/etcd/settings/sources.ts";
 import type { Change } from "../../../src/model/change.ts";
 import { n1, view } from "../node/host.ts";
 import { options, tls } from "./options.ts";

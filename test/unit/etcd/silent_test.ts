@@ -1,6 +1,6 @@
 /** When etcd adds a member although another one is silent. */
 import assert from "node:assert/strict";
-import { besideSilent } from "../../../plugins/etcd/versions/silent.ts";
+import { besideSilent } from "../../../plugins/etcd/versions/unhealthy_cluster.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";

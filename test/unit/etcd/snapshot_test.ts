@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import fc from "fast-check";
-import { readSnapshot } from "../../../plugins/etcd/snapshot.ts";
+import { readSnapshot } from "../../../plugins/etcd/recovery/snapshot.ts";
 import type { SnapshotBytes } from "../../../src/playbook/snapshot.ts";
 
 const hashOf = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("hex");

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { etcdForbids, versionRules } from "../../../plugins/etcd/versions.ts";
+import { etcdForbids, versionRules } from "../../../plugins/etcd/versions/rules.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";

@@ -1,8 +1,8 @@
 /** `quorate check` and `quorate types`, as an author uses them. */
 import assert from "node:assert/strict";
-import check from "../../../src/cli/check.ts";
-import explain from "../../../src/cli/explain.ts";
-import simulate from "../../../src/cli/simulate.ts";
+import { check } from "../../../src/cli/commands/check.ts";
+import { explain } from "../../../src/cli/commands/explain.ts";
+import { simulate } from "../../../src/cli/commands/simulate.ts";
 import { library } from "../../../src/author/library.ts";
 import { denoJson, tsconfigJson } from "../../../src/author/folder.ts";
 import ts from "typescript";

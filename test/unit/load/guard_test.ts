@@ -1,14 +1,14 @@
 /** What an author's file does wrong only on real facts ends as a refusal of its own service. */
 import assert from "node:assert/strict";
 import { baseId, type HostNode } from "../../../mod.ts";
-import { bind } from "../../../src/cli/plugins.ts";
-import { own, rehearsed } from "../../../src/cli/own.ts";
-import validate from "../../../src/cli/validate.ts";
+import { bind } from "../../../src/run/registry.ts";
+import { own, rehearsed } from "../../../src/run/extensions.ts";
+import { validate } from "../../../src/cli/commands/validate.ts";
 import { loadConfig } from "../../../src/config/load.ts";
 import { caseNames } from "../../../src/model/change.ts";
 import { sampleCluster, samplesOf } from "../../../src/plan/sample.ts";
 import { planService } from "../../../src/plan/plan.ts";
-import { plugins } from "../../../src/cli/plugins.ts";
+import { plugins } from "../../../src/run/registry.ts";
 import { host, target } from "../core_samples.ts";
 import { World } from "../engine/world.ts";
 import { options as etcdDefaults } from "../etcd/options.ts";
@@ -144,7 +144,7 @@ Deno.test("a plugin whose description lacks what tells whether the service runs 
 });
 
 Deno.test("every step of the built-in playbook can be amended: each is in some sample", () => {
-  const files = ["plugins/etcd/pieces.ts", "plugins/etcd/playbook.ts", "src/playbook/pieces.ts"];
+  const files = ["plugins/etcd/shared_steps.ts", "plugins/etcd/playbook.ts", "src/playbook/shared_steps.ts"];
   const source = files.map((name) => Deno.readTextFileSync(new URL(`../../../${name}`, import.meta.url)))
     .join();
   const written = new Set([...source.matchAll(/\b(?:step)\(\s*["`]([a-z-]+)/g)].map((m) => m[1] ?? ""));

@@ -322,7 +322,7 @@ Deno.test("a check is sent without comments and indents, and is the same program
   };
   const file = (path: string) => Deno.readTextFileSync(new URL(`../../../${path}`, import.meta.url));
   const check = file("src/node/check.sh");
-  for (const shell of [`${shellFor(check, "")}${check}`, file("plugins/etcd/check.sh")]) {
+  for (const shell of [`${shellFor(check, "")}${check}`, file("plugins/etcd/check/check.sh")]) {
     const sent = terse(shell);
     assert.doesNotMatch(sent, /^(\s*#|\t)/m);
     const told = await program(shell);

@@ -1,7 +1,7 @@
 /** Each way in which a data directory can be empty while its data is not gone, and each in which it is. */
 import assert from "node:assert/strict";
 import type { DataPlace } from "../../../src/model/node.ts";
-import { type FoundPlace, whyNotGone } from "../../../src/node/place.ts";
+import { type FoundPlace, whyNotGone } from "../../../src/node/mount_proof.ts";
 
 interface Disk {
   readonly fsId: string;

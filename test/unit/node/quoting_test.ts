@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { unitWord } from "../../../mod.ts";
-import { unitFile as etcdUnit } from "../../../plugins/etcd/settings.ts";
-import { etcdOptions } from "../../../plugins/etcd/spec.ts";
-import { unitFile as zookeeperUnit } from "../../../plugins/zookeeper/settings.ts";
-import { zookeeperOptions } from "../../../plugins/zookeeper/spec.ts";
-import { plugins } from "../../../src/cli/plugins.ts";
+import { unitFile as etcdUnit } from "../../../plugins/etcd/settings/first_start.ts";
+import { etcdOptions } from "../../../plugins/etcd/options_spec.ts";
+import { unitFile as zookeeperUnit } from "../../../plugins/zookeeper/settings/first_start.ts";
+import { zookeeperOptions } from "../../../plugins/zookeeper/options_spec.ts";
+import { plugins } from "../../../src/run/registry.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import { areOptionsOf } from "../../../src/playbook/options.ts";

@@ -5,14 +5,15 @@
  *
  * @module
  */
-import { app } from "../../../src/cli/app.ts";
+import { appFor } from "../../../src/cli/app.ts";
 import { EXIT } from "../../../src/cli/cli.ts";
-import { plugins } from "../../../src/cli/plugins.ts";
+import { plugins } from "../../../src/run/registry.ts";
 import { configJsonSchema } from "../../../src/config/json_schema.ts";
 import { exitCodeOf } from "../../../src/model/event.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { matches, nodeFiles, stepIds } from "./on_nodes.ts";
 
+const app = await appFor();
 const root = new URL("../../../", import.meta.url);
 
 /** Modules that others import, and those whose types are printed as JSON. */
@@ -30,7 +31,7 @@ const printed: Readonly<Record<string, readonly string[]>> = {
   "src/model/event.ts": ["Event", "Happening", "StepName", "Failure", "Outcome"],
   "src/model/refusal.ts": ["Refusal"],
   "src/model/quorum.ts": ["Quorum"],
-  "src/signals/message.ts": ["Message", "Kind"],
+  "src/alerts/message.ts": ["Message", "Kind"],
 };
 
 /** One name a line, and behind it what it has: `plan: --output=json`. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { columns, cut, ink, plainText } from "../../../src/report/lines.ts";
-import { bytes, count, duration } from "../../../src/report/words.ts";
+import { bytes, count, duration } from "../../../src/report/format.ts";
 
 Deno.test("colours are written only where they are wanted", () => {
   const line = ["a ", ["red", "b"]] as const;

@@ -6,7 +6,7 @@ import { noticesOf } from "../../../src/report/notices.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
 import { statusDocument } from "../../../src/report/status.ts";
 import { statusText } from "../../../src/report/status_text.ts";
-import { stateOf } from "../../../src/report/words.ts";
+import { stateOf } from "../../../src/report/format.ts";
 import { facts, observation, target } from "./samples.ts";
 
 const told = (change: Partial<NodeFacts>): readonly string[] => {

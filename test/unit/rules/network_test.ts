@@ -1,6 +1,6 @@
 /** S28: blocked paths lower the margin, and keep a node from joining. */
 import assert from "node:assert/strict";
-import { sharedSubnet } from "../../../src/engine/paths.ts";
+import { sharedSubnet } from "../../../src/engine/facts/port_probe.ts";
 import type { BlockedPath } from "../../../src/model/network.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { recount } from "../../../src/rules/project.ts";

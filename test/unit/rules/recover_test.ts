@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Reason } from "../../../src/model/reason.ts";
 import type { Latch, NodeFacts } from "../../../src/model/node.ts";
 import type { LogEnd, Surveyed } from "../../../src/playbook/plugin.ts";
-import { statement } from "../../../src/report/again.ts";
+import { statement } from "../../../src/report/recovery.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { fitsHere, judgeRecovery, judgeRestore, type Wishes } from "../../../src/rules/s19_recover.ts";

@@ -1,6 +1,6 @@
 /** Remedies of S1: the edit or command that the advice names, where Quorate would accept it. */
 import assert from "node:assert/strict";
-import { absentMeansProvenAbsent, unlikeIntent } from "../../../src/rules/s01_absent.ts";
+import { absentMeansProvenAbsent, unlikeIntent } from "../../../src/rules/s01_bootstrap.ts";
 import { cluster, clusterId, empty, holds, latch, target } from "../core_samples.ts";
 
 const t = target("n1", "n1");

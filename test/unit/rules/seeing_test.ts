@@ -2,10 +2,14 @@
 import assert from "node:assert/strict";
 import type { Tri } from "../../../src/model/tri.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
-import { absentMeansProvenAbsent, resumeBootstrap, serviceOfAnother } from "../../../src/rules/s01_absent.ts";
-import { listsDiffer, truthful } from "../../../src/rules/s02_truth.ts";
+import {
+  absentMeansProvenAbsent,
+  resumeBootstrap,
+  serviceOfAnother,
+} from "../../../src/rules/s01_bootstrap.ts";
+import { listsDiffer, truthful } from "../../../src/rules/s02_member_list.ts";
 import { foreignData, selfContradiction, twoClusters } from "../../../src/rules/s03_identity.ts";
-import { dead, healthOf } from "../../../src/rules/s05_two_signals.ts";
+import { dead, healthOf } from "../../../src/rules/s05_health.ts";
 import {
   cluster,
   clusterId,

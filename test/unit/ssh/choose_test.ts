@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Chooser } from "../../../src/ssh/choose.ts";
+import { Chooser } from "../../../src/ssh/client_choice.ts";
 import { findEndpoint } from "../../../src/ssh/endpoint.ts";
 import { HostKeys } from "../../../src/ssh/host_keys.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";

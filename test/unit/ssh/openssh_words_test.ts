@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { findEndpoint } from "../../../src/ssh/endpoint.ts";
-import { TURNED_AWAY } from "../../../src/ssh/let_in.ts";
-import { type Clues, troubleOf } from "../../../src/ssh/openssh_words.ts";
+import { TURNED_AWAY } from "../../../src/ssh/connect_retry.ts";
+import { type Clues, troubleOf } from "../../../src/ssh/openssh_errors.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
 
 async function meant(said: string, clues: Clues = {}) {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { AnswerReader } from "../../../src/ssh/answer.ts";
+import { AnswerReader } from "../../../src/ssh/reply_frames.ts";
 import {
   agentInput,
   fetchInput,
@@ -9,7 +9,7 @@ import {
   pingFrame,
   runFrame,
   runInput,
-} from "../../../src/ssh/shell.ts";
+} from "../../../src/ssh/remote_shell.ts";
 
 /** Runs a program as a login shell would, with so much of its bytes. */
 async function run(input: Input, bytes: Uint8Array = input.bytes, env: Record<string, string> = {}) {

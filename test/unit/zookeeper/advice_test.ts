@@ -1,6 +1,6 @@
 /** What `init --from` says about servers, and that it judges a setting by its effect. */
 import assert from "node:assert/strict";
-import { adoptZooKeeper } from "../../../plugins/zookeeper/adopt.ts";
+import { adoptZooKeeper } from "../../../plugins/zookeeper/adopt/adopt.ts";
 import { withRestarts } from "../../../plugins/zookeeper/restart_advice.ts";
 import type { FoundHost } from "../../../src/playbook/adopt.ts";
 import { answered } from "../node/host.ts";

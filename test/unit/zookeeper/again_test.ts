@@ -1,9 +1,9 @@
 /** How far an ensemble's data goes, and what a snapshot of it holds: read without ZooKeeper. */
 import assert from "node:assert/strict";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { cannotRestore, readSnapshot } from "../../../plugins/zookeeper/snapshot.ts";
-import { zookeeperSurvey } from "../../../plugins/zookeeper/survey.ts";
-import { openSnapshot } from "../../../src/engine/bytes.ts";
+import { cannotRestore, readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
+import { zookeeperSurvey } from "../../../plugins/zookeeper/recovery/survey.ts";
+import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { Host } from "../node/host.ts";

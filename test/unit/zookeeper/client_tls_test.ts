@@ -1,8 +1,8 @@
 /** Servers whose clients need TLS: how they are asked, and what is written for them. */
 import assert from "node:assert/strict";
-import { firstSettings } from "../../../plugins/zookeeper/drift.ts";
+import { firstSettings } from "../../../plugins/zookeeper/settings/drift.ts";
 import { serverLine, serverSpec } from "../../../plugins/zookeeper/options.ts";
-import { readPeers } from "../../../plugins/zookeeper/read.ts";
+import { readPeers } from "../../../plugins/zookeeper/check/read.ts";
 import { shellOf } from "../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";

@@ -1,8 +1,8 @@
 /** Which counts and digests of a server may be compared with those of another. */
 import assert from "node:assert/strict";
-import { fingerprintsOf, zookeeperComparison } from "../../../plugins/zookeeper/comparison.ts";
-import { readZooKeeper } from "../../../plugins/zookeeper/read.ts";
-import { readSession } from "../../../plugins/zookeeper/session.ts";
+import { fingerprintsOf, zookeeperComparison } from "../../../plugins/zookeeper/check/comparison.ts";
+import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
+import { readSession } from "../../../plugins/zookeeper/check/session.ts";
 import { answered, view } from "../node/host.ts";
 import { node, seenOf, withNode } from "./lists.ts";
 import { nodes, options, recorded } from "./options.ts";

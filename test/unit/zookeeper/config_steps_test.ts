@@ -1,6 +1,6 @@
 /** Shell functions that keep zoo.cfg, on folders of this machine: what an operator wrote there stays. */
 import assert from "node:assert/strict";
-import { readProperties } from "../../../plugins/zookeeper/record.ts";
+import { readProperties } from "../../../plugins/zookeeper/check/member_list.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { Host, type Ran } from "../node/host.ts";

@@ -1,6 +1,6 @@
 /** Which errors of a failed start prove that the data is damaged, and where they are found. */
 import assert from "node:assert/strict";
-import { failureOf, fatalLine } from "../../../plugins/zookeeper/failure.ts";
+import { failureOf, fatalLine } from "../../../plugins/zookeeper/check/damage.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { answered, Host } from "../node/host.ts";

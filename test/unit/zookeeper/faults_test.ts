@@ -1,6 +1,6 @@
 /** Known faults begin and end with the releases that ZooKeeper's repository and its security page name. */
 import assert from "node:assert/strict";
-import { zookeeperFaults } from "../../../plugins/zookeeper/faults.ts";
+import { zookeeperFaults } from "../../../plugins/zookeeper/versions/advisories.ts";
 import { parseVersion } from "../../../src/playbook/version.ts";
 
 const has = (text: string, code: string): boolean =>

@@ -1,6 +1,12 @@
 /** Lists of servers where nobody can be spared: an ensemble that begins again, and a server that its own list keeps away. */
 import assert from "node:assert/strict";
-import { ledBy, listToJoin, RUNNING, SERVERS, WRITTEN } from "../../../plugins/zookeeper/servers.ts";
+import {
+  ledBy,
+  listToJoin,
+  RUNNING,
+  SERVERS,
+  WRITTEN,
+} from "../../../plugins/zookeeper/static/server_list.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { forbidsChange } from "../../../src/rules/changes.ts";

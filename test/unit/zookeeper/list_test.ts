@@ -1,8 +1,8 @@
 /** Lists of servers in files: which share a quorum, what their changes cost, and in which order they are made. */
 import assert from "node:assert/strict";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
-import { zookeeperDrift } from "../../../plugins/zookeeper/drift.ts";
-import { readZooKeeper } from "../../../plugins/zookeeper/read.ts";
+import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
+import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import {
   isLate,
   listText,
@@ -12,9 +12,9 @@ import {
   serving,
   shareQuorum,
   WRITTEN,
-} from "../../../plugins/zookeeper/servers.ts";
+} from "../../../plugins/zookeeper/static/server_list.ts";
 import { FORMER } from "../../../plugins/zookeeper/upgrade/marks.ts";
-import { COUNTS, NEXT_COUNTS, votesIn } from "../../../plugins/zookeeper/weights.ts";
+import { COUNTS, NEXT_COUNTS, votesIn } from "../../../plugins/zookeeper/settings/weights.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";

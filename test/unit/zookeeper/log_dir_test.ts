@@ -4,7 +4,7 @@ import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { checkScript } from "../../../src/node/check.ts";
 import { readCheck } from "../../../src/node/parse.ts";
 import { preambleFor } from "../../../src/node/shell.ts";
-import { readZooKeeper } from "../../../plugins/zookeeper/read.ts";
+import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import type { DataFacts, NodeFacts } from "../../../src/model/node.ts";
 import { Host, n1, type Ran, service } from "../node/host.ts";
 import { nodes, options } from "./options.ts";

@@ -1,7 +1,7 @@
 /** Servers whose clients must log in with SASL: how Quorate does, and what it says where it cannot. */
 import assert from "node:assert/strict";
-import { readPeers, readZooKeeper, SUPER } from "../../../plugins/zookeeper/read.ts";
-import { readSession } from "../../../plugins/zookeeper/session.ts";
+import { readPeers, readZooKeeper, SUPER } from "../../../plugins/zookeeper/check/read.ts";
+import { readSession } from "../../../plugins/zookeeper/check/session.ts";
 import { shellOf } from "../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";

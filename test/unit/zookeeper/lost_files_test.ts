@@ -1,9 +1,9 @@
 /** Servers whose zoo.cfg is lost, as with the system disk of their host. */
 import assert from "node:assert/strict";
-import { derive } from "../../../plugins/zookeeper/derive.ts";
+import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
-import { CONFIG } from "../../../plugins/zookeeper/read.ts";
-import { COUNTS } from "../../../plugins/zookeeper/weights.ts";
+import { CONFIG } from "../../../plugins/zookeeper/check/read.ts";
+import { COUNTS } from "../../../plugins/zookeeper/settings/weights.ts";
 import type { Change, KeptSnapshot } from "../../../src/model/change.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { renderCommand } from "../../../src/playbook/render.ts";

@@ -1,11 +1,16 @@
 /** A wildcard address in a server's own line: how it is read, kept, and replaced. */
 import assert from "node:assert/strict";
-import { derive } from "../../../plugins/zookeeper/derive.ts";
+import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
-import { addressing, ownLineSettings, UNUSABLE, WILDCARD } from "../../../plugins/zookeeper/own_line.ts";
-import { readZooKeeper } from "../../../plugins/zookeeper/read.ts";
-import { readServers } from "../../../plugins/zookeeper/record.ts";
-import { WRITTEN } from "../../../plugins/zookeeper/servers.ts";
+import {
+  addressing,
+  ownLineSettings,
+  UNUSABLE,
+  WILDCARD,
+} from "../../../plugins/zookeeper/settings/wildcard_address.ts";
+import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
+import { readServers } from "../../../plugins/zookeeper/check/member_list.ts";
+import { WRITTEN } from "../../../plugins/zookeeper/static/server_list.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import type { Asks } from "../../../src/playbook/plugin.ts";

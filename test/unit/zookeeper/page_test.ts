@@ -1,10 +1,10 @@
 /** What docs/zookeeper.md has a person type on a node, on a folder of this machine. */
 import assert from "node:assert/strict";
-import { readName } from "../../../plugins/zookeeper/record.ts";
-import { zookeeperOptions } from "../../../plugins/zookeeper/spec.ts";
+import { readName } from "../../../plugins/zookeeper/check/member_list.ts";
+import { zookeeperOptions } from "../../../plugins/zookeeper/options_spec.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { readSnapshot } from "../../../plugins/zookeeper/snapshot.ts";
-import { openSnapshot } from "../../../src/engine/bytes.ts";
+import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
+import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { shellOf } from "../../docs.ts";
 import { Host } from "../node/host.ts";

@@ -1,14 +1,14 @@
 /** What follows from an observation: late values, drift, refusals, and the order of each case's steps. */
 import assert from "node:assert/strict";
-import { derive, lateShell } from "../../../plugins/zookeeper/derive.ts";
-import { zookeeperDrift } from "../../../plugins/zookeeper/drift.ts";
+import { derive, lateShell } from "../../../plugins/zookeeper/late_values.ts";
+import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
-import { HIGHEST, LOGIN, SUPER, UNNAMED, VERSION } from "../../../plugins/zookeeper/read.ts";
-import { RESTART } from "../../../plugins/zookeeper/servers.ts";
+import { HIGHEST, LOGIN, SUPER, UNNAMED, VERSION } from "../../../plugins/zookeeper/check/read.ts";
+import { RESTART } from "../../../plugins/zookeeper/static/server_list.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { zookeeperOptions } from "../../../plugins/zookeeper/spec.ts";
+import { zookeeperOptions } from "../../../plugins/zookeeper/options_spec.ts";
 import { caseNames, type Change } from "../../../src/model/change.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Observation, Target } from "../../../src/model/observation.ts";

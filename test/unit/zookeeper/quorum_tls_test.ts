@@ -1,8 +1,8 @@
 /** TLS between servers is turned on and off while they serve: at each moment each of them reaches each other one. */
 import assert from "node:assert/strict";
-import { zookeeperDrift } from "../../../plugins/zookeeper/drift.ts";
-import { cutOff, toJoin } from "../../../plugins/zookeeper/quorum_tls.ts";
-import { CONFIG } from "../../../plugins/zookeeper/read.ts";
+import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
+import { cutOff, toJoin } from "../../../plugins/zookeeper/settings/quorum_tls.ts";
+import { CONFIG } from "../../../plugins/zookeeper/check/read.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { memberOf, node, options, seenOf, setting, why, withNode } from "./lists.ts";

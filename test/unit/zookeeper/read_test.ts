@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkShell, zookeeperCheck } from "../../../plugins/zookeeper/check.ts";
+import { checkShell, zookeeperCheck } from "../../../plugins/zookeeper/check/check.ts";
 import {
   HIGHEST,
   readPeers,
@@ -7,9 +7,9 @@ import {
   SUPER,
   UNNAMED,
   VERSION,
-} from "../../../plugins/zookeeper/read.ts";
-import { RESTART } from "../../../plugins/zookeeper/servers.ts";
-import { readSession } from "../../../plugins/zookeeper/session.ts";
+} from "../../../plugins/zookeeper/check/read.ts";
+import { RESTART } from "../../../plugins/zookeeper/static/server_list.ts";
+import { readSession } from "../../../plugins/zookeeper/check/session.ts";
 import type { RecordedMember } from "../../../src/model/node.ts";
 import type { Asked, Asks } from "../../../src/playbook/plugin.ts";
 import { Host } from "../node/host.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { javaHost, plainAddress, readKernelAddress } from "../../../plugins/zookeeper/address.ts";
 import { peerAddress } from "../../../plugins/zookeeper/options.ts";
-import { isQuorum, weighing } from "../../../plugins/zookeeper/weights.ts";
+import { isQuorum, weighing } from "../../../plugins/zookeeper/settings/weights.ts";
 import { options } from "./options.ts";
-import { readEnsemble, readName, readProperties } from "../../../plugins/zookeeper/record.ts";
+import { readEnsemble, readName, readProperties } from "../../../plugins/zookeeper/check/member_list.ts";
 
 const isHost = (address: string): boolean => address.startsWith("10.0.0.");
 const members = (text: string) =>

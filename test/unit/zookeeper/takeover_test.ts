@@ -1,8 +1,8 @@
 /** An id of a dead server that another one takes over, because those that are left cannot be spared for another list. */
 import assert from "node:assert/strict";
-import { derive } from "../../../plugins/zookeeper/derive.ts";
+import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
-import { RUNNING, SERVERS, vacated, WRITTEN } from "../../../plugins/zookeeper/servers.ts";
+import { RUNNING, SERVERS, vacated, WRITTEN } from "../../../plugins/zookeeper/static/server_list.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
 import { badOrder } from "../../../src/rules/order.ts";

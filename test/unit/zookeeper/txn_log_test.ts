@@ -1,15 +1,15 @@
 /** Logs that are damaged in their middle, archives in the pax format, and what else decides where `recover` starts. */
 import assert from "node:assert/strict";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { readSnapshot } from "../../../plugins/zookeeper/snapshot.ts";
-import { zookeeperSurvey } from "../../../plugins/zookeeper/survey.ts";
-import { unverifiedForbids } from "../../../plugins/zookeeper/verified.ts";
-import { openSnapshot } from "../../../src/engine/bytes.ts";
+import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
+import { zookeeperSurvey } from "../../../plugins/zookeeper/recovery/survey.ts";
+import { unverifiedForbids } from "../../../plugins/zookeeper/recovery/verified_releases.ts";
+import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { answered, Host } from "../node/host.ts";
 import { list, target, withNode } from "./lists.ts";
-import { listText } from "../../../plugins/zookeeper/servers.ts";
+import { listText } from "../../../plugins/zookeeper/static/server_list.ts";
 import { nodes, options } from "./options.ts";
 
 const SIZE = 73;

@@ -1,9 +1,9 @@
 /** A member that would remove all others at its next start, because of `force-new-cluster`. */
 import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
-import { etcdDrift } from "../../../../plugins/etcd/drift.ts";
-import { etcdNotices } from "../../../../plugins/etcd/notices.ts";
-import { stayTogether, wouldLeave } from "../../../../plugins/etcd/settings/alone.ts";
+import { etcdDrift } from "../../../../plugins/etcd/settings/drift.ts";
+import { etcdNotices } from "../../../../plugins/etcd/check/warnings.ts";
+import { stayTogether, wouldLeave } from "../../../../plugins/etcd/settings/force_new_cluster.ts";
 import {
   FORCE,
   FORCED,
@@ -11,7 +11,7 @@ import {
   readTold,
   type Told,
   UNREAD,
-} from "../../../../plugins/etcd/settings/told.ts";
+} from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import type { Change } from "../../../../src/model/change.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";

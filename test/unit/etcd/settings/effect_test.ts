@@ -1,8 +1,8 @@
 /** A setting counts however it is given, and only if etcd uses it. */
 import assert from "node:assert/strict";
 import { forbidsOf } from "../../../../plugins/etcd/forbids.ts";
-import { inEffect } from "../../../../plugins/etcd/settings/effect.ts";
-import type { Told } from "../../../../plugins/etcd/settings/told.ts";
+import { inEffect } from "../../../../plugins/etcd/settings/effective.ts";
+import type { Told } from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import { endsWith, ignoredBy } from "../../../../plugins/etcd/versions/settings.ts";
 import type { Change } from "../../../../src/model/change.ts";

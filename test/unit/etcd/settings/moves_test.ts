@@ -1,7 +1,7 @@
 /** A member whose data directory was changed in the environment file while it runs. */
 import assert from "node:assert/strict";
-import { wouldMove } from "../../../../plugins/etcd/settings/moves.ts";
-import { MOVES, readTold } from "../../../../plugins/etcd/settings/told.ts";
+import { wouldMove } from "../../../../plugins/etcd/settings/data_dir_moved.ts";
+import { MOVES, readTold } from "../../../../plugins/etcd/settings/sources.ts";
 import { n1 } from "../../node/host.ts";
 import { options } from "../options.ts";
 import { member, seeing } from "../seeing.ts";

@@ -1,6 +1,6 @@
 /** What a look reads of how etcd is told its settings, by the shell functions that the check calls. */
 import assert from "node:assert/strict";
-import { readTold, shadowed } from "../../../../plugins/etcd/settings/told.ts";
+import { readTold, shadowed } from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";
 import type { Asked } from "../../../../src/playbook/plugin.ts";

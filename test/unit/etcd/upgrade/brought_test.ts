@@ -1,7 +1,7 @@
 /** The program that a node gets before it joins. */
 import assert from "node:assert/strict";
-import { forFirst, forJoining } from "../../../../plugins/etcd/upgrade/brought.ts";
-import { NO_PROGRAM } from "../../../../plugins/etcd/settings/told.ts";
+import { forFirst, forJoining } from "../../../../plugins/etcd/upgrade/version_to_install.ts";
+import { NO_PROGRAM } from "../../../../plugins/etcd/settings/sources.ts";
 import { cluster, host, target } from "../../core_samples.ts";
 import { options } from "../options.ts";
 

@@ -1,7 +1,7 @@
 /** What the next run makes of an upgrade whose run ended early, or whose config was changed half way. */
 import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
-import { AGE, DOWNGRADE, FORMER } from "../../../../plugins/etcd/settings/told.ts";
+import { AGE, DOWNGRADE, FORMER } from "../../../../plugins/etcd/settings/sources.ts";
 import { classify } from "../../../../src/classify/classify.ts";
 import type { Policy } from "../../../../src/model/observation.ts";
 import { text } from "../../classify/judge.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Change } from "../../../../src/model/change.ts";
 import { memberOn } from "../../../../src/model/observation.ts";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
-import { AGE, DOWNGRADE, FORMER } from "../../../../plugins/etcd/settings/told.ts";
+import { AGE, DOWNGRADE, FORMER } from "../../../../plugins/etcd/settings/sources.ts";
 import { renderCommand } from "../../../../src/playbook/render.ts";
 import { sampleNode } from "../../../../src/plan/sample.ts";
 import { cluster, host, type Over, target } from "../../core_samples.ts";

@@ -1,7 +1,7 @@
 /** Which version each member comes to next. */
 import assert from "node:assert/strict";
-import { FAILED } from "../../../../plugins/etcd/settings/told.ts";
-import { upgradesOf } from "../../../../plugins/etcd/upgrade/way.ts";
+import { FAILED } from "../../../../plugins/etcd/settings/sources.ts";
+import { upgradesOf } from "../../../../plugins/etcd/upgrade/path.ts";
 import { cluster, target } from "../../core_samples.ts";
 import { options } from "../options.ts";
 

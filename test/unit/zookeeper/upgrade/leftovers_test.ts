@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { zookeeper } from "../../../../plugins/zookeeper/mod.ts";
 import { AGE, BACK, FORMER } from "../../../../plugins/zookeeper/upgrade/marks.ts";
-import { ownSettings } from "../../../../plugins/zookeeper/drift.ts";
+import { ownSettings } from "../../../../plugins/zookeeper/settings/drift.ts";
 import type { Step } from "../../../../mod.ts";
 import type { Memory, Policy, Target } from "../../../../src/model/observation.ts";
 import { classify } from "../../../../src/classify/classify.ts";

@@ -1,0 +1,146 @@
+/**
+ * Taking over monitors that others built: which config keeps them as they are. Containers of cephadm and Rook are left to
+ * those, which start what somebody else stops.
+ *
+ * @module
+ */
+import {
+  type Adopt,
+  type Adopted,
+  type FoundHost,
+  linesOf,
+  processesOf,
+  quote,
+  type RecordedMember,
+  type Remark,
+  runningOn,
+  stopOn,
+  type Wishes,
+} from "quorate";
+import text from "./probe.sh" with { type: "text" };
+import check from "../check/check.sh" with { type: "text" };
+import { isLoginRefused, keyCommand } from "../settings/cephx.ts";
+import { hostOf, placeOf } from "../options.ts";
+import settings from "../settings/effective.sh" with { type: "text" };
+import { cephMonOptions, MONITOR_NAME } from "../options_spec.ts";
+import { type MonitorStatus, parseJson, readStatus } from "../check/mon_status.ts";
+
+export const adoptMonitors: Adopt = {
+  probe: `${check}\n${settings}\n${text}`,
+  runs: (asks) => (asks.processes?.out ?? "") !== "",
+  unread:
+    "see that message: Quorate asks through the `ceph` program, with the key in the monitor's data directory",
+  read,
+};
+
+/** A host with its monitor's name, and where that is. */
+interface Placed {
+  readonly name: string;
+  readonly id: string | undefined;
+  readonly addresses: readonly string[];
+  /** The monitors in its own map. */
+  readonly listed: readonly RecordedMember[];
+}
+
+const UNIT = /^ceph-mon@(.+)\.service$/;
+const isName = new RegExp(MONITOR_NAME);
+
+function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
+  const stops: Remark[] = [];
+  const hosts = found.map((h): Placed => {
+    const seen = h.asks === undefined ? undefined : monitorAt(h, wishes);
+    if (seen !== undefined && "kind" in seen) stops.push(seen);
+    const status = seen === undefined || "kind" in seen ? undefined : seen;
+    const id = h.member?.id ?? status?.name;
+    const own = h.member ?? status?.members.find((m) => m.id === status.name);
+    return { name: h.name, id, addresses: own?.peerUrls ?? [], listed: status?.members ?? [] };
+  });
+  const addresses = hosts.map((h) => h.addresses.flatMap((a) => hostOf(a) ?? [])[0]);
+  if (stops.length > 0 || found.every((h) => h.asks === undefined)) {
+    return { addresses, options: [], remarks: stops };
+  }
+  const ids = hosts.flatMap((h) => h.id === undefined || h.id === h.name ? [] : [[h.name, h.id] as const]);
+  const [first] = hosts;
+  const port = portOf(first, "v2"), legacyPort = portOf(first, "v1") ?? 0;
+  const told = {
+    ...(ids.length === 0 ? {} : { ids: Object.fromEntries(ids) }),
+    ...(port === undefined || port === cephMonOptions.port.default ? {} : { port }),
+    ...(legacyPort === cephMonOptions.legacyPort.default ? {} : { legacyPort }),
+  };
+  const peers = hosts.flatMap((h) => h.listed).flatMap((m) => hostOf(m.peerUrls[0] ?? "") ?? []);
+  return { addresses, options: [told], remarks: found.flatMap(strangersOn), peers: [...new Set(peers)] };
+}
+
+/** They are in the way only once the store is gone, so the monitors are taken over. */
+function strangersOn({ name, asks }: FoundHost): readonly Remark[] {
+  const files = linesOf(asks?.strangers?.out);
+  return files.length === 0 ? [] : [{
+    kind: "note",
+    what: `${name}: the monitor's data directory holds files that are not Ceph's: ${files.join(", ")}`,
+    now: "move them away: if the store is ever deleted, no new one is created beside them",
+  }];
+}
+
+const portOf = (h: Placed | undefined, version: "v1" | "v2"): number | undefined => {
+  const port = h?.addresses.map((a) => new RegExp(`^${version}:.*:(\\d+)(?:/\\d+)?$`).exec(a)?.[1])
+    .find((p) => p !== undefined);
+  return port === undefined ? undefined : Number(port);
+};
+
+/** What runs on a host, or why no config keeps it. */
+function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
+  const asks = h.asks ?? {};
+  const stop = stopOn(h.name);
+  const processes = processesOf(asks);
+  if (processes.some((p) => linesOf(asks[`started.${p.pid}`]?.out).includes("rook"))) {
+    return stop(
+      "Rook runs this monitor, and starts it again whenever somebody stops it",
+      "leave its monitors to Rook",
+    );
+  }
+  if (asks.cephadm?.code === 0 && !processes.some((p) => UNIT.test(p.unit))) {
+    return stop(
+      "cephadm runs this monitor, and deploys it anew when it is missing",
+      "change its monitors by `ceph orch apply mon`",
+    );
+  }
+  const isUnit = (unit: string) => isName.test(UNIT.exec(unit)?.[1] ?? "");
+  const one = runningOn(h.name, asks, { called: "Ceph monitor", isUnit }, wishes);
+  if ("kind" in one) return one;
+  if (asks.ceph?.code !== 0) {
+    return stop(
+      "there is no `ceph` program",
+      "install ceph-common there: Quorate asks the cluster through it",
+    );
+  }
+  const { dataDir } = placeOf(UNIT.exec(one.unit)?.[1] ?? "");
+  const [data] = linesOf(asks.elsewhere?.out);
+  if (data !== undefined) {
+    return stop(
+      `its data is in ${data}, and Quorate expects it in ${dataDir}`,
+      `run \`ln -sT ${quote(data)} ${dataDir}\` there, after you have moved away anything of that name; ` +
+        "the monitor needs no restart",
+    );
+  }
+  const lacks = linesOf(asks.lacks?.out);
+  if (lacks.length > 0) {
+    return stop(
+      `a repair needs ${lacks.join(", ")}, which it does not have`,
+      "install ceph-base, ceph-common, tar and gzip there",
+    );
+  }
+  if (isLoginRefused(asks.login)) {
+    return stop(
+      `the key in ${dataDir}/keyring is missing or not valid, and a repair takes the key from there`,
+      `write the current key into that file; the monitor needs no restart: ${keyCommand(dataDir)}`,
+    );
+  }
+  const answers = parseJson(asks.status?.code === 0 ? asks.status.out : undefined);
+  return readStatus(Array.isArray(answers) ? answers[0] : undefined) ??
+    stop(
+      `its admin socket gives no whole answer: ${
+        asks.status?.err.trim().split("\n").at(-1) ?? "it was not asked"
+      }`,
+      "see that /run/ceph is there and perl is installed",
+    );
+}

@@ -1,0 +1,202 @@
+# What of a Ceph monitor both the node check and steps read. Nothing here needs Python, a quorum or a credential of its own,
+# but for ceph_ask: it starts a Python program, so a look runs it on the leader's node alone.
+
+# ID WORD…: the monitor (or the socket of that path): its own answers to these words, as a JSON list. The word `=NAME` asks for a setting,
+# and is answered with null by a release that lacks it. perl-base is on every Debian, and the shell cannot open such a socket.
+ceph_socket() {
+	perl -MIO::Socket::UNIX -e '
+		alarm 4;
+		my $path = shift;
+		$path = "/run/ceph/ceph-mon.$path.asok" unless $path =~ m{/};
+		my @said;
+		for my $word (@ARGV) {
+			my $socket = IO::Socket::UNIX->new(Peer => $path) or die "$path: $!\n";
+			my $is_setting = $word =~ s/^=/config get","var":"/;
+			print $socket "{\"prefix\":\"$word\"}\0";
+			$socket->flush;
+			my ($length, $text);
+			4 == read $socket, $length, 4 or die "$path gave no answer\n";
+			$length = unpack "N", $length;
+			$length == read $socket, $text, $length or die "$path gave half an answer\n";
+			push @said, $is_setting && $text !~ /^\s*[{]/ ? "null" : $text;
+		}
+		print "[", join(",", @said), "]\n"' "$@"
+}
+
+# ID MONITORS SECONDS WORD…: a command through the cluster, which hangs where there is no quorum. The key that all monitors share
+# may do everything. 13: the monitors reject that key.
+ceph_ask() {
+	ceph_at=$2 ceph_limit=$3 ceph_conf=/etc/ceph/ceph.conf ceph_keyring=/var/lib/ceph/mon/ceph-$1/keyring
+	shift 3
+	# It needs some file, and takes what is missing in it from its arguments.
+	[ -e "$ceph_conf" ] || ceph_conf=/dev/null
+	timeout -k 1 "$ceph_limit" ceph -c "$ceph_conf" --name mon. --keyring "$ceph_keyring" -m "$ceph_at" "$@"
+	ceph_code=$?
+	# After `ceph auth rotate mon.` the key in the monitors' database is the valid one, and Ceph leaves these files as they are.
+	[ "$ceph_code" != 13 ] || echo "its key is rejected, as after \`ceph auth rotate mon.\`; update it on that host, without a restart:" \
+		"\`key=\$(ceph auth get mon.) && echo \"\$key\" >$ceph_keyring\`" >&2
+	return "$ceph_code"
+}
+
+# ID MONITORS: prints the map, then the entries for public_network in the config database, which a running monitor does not report.
+# One `ceph` process takes both commands for the price of one. The rest of that database may hold secrets, and stays on the node.
+ceph_record() {
+	ceph_said=$(printf '%s\n' 'mon dump' 'config dump' | ceph_ask "$1" "$2" 8 -f json) || return
+	printf '%s\n' "$ceph_said" | grep -oE '^\{.*|\{"section":"[^"]*","name":"public_network",[^{}]*\}'
+}
+
+# ID MONITORS STATES: the part of the check. What a monitor reads through the cluster speaks for all that are in its quorum, so
+# that only one in these states does: the leader, unless its node is silent.
+ceph_look() {
+	# A disk that is slow must not keep the rest of the check from ending.
+	ceph_patience=4 reading=''
+	[ -z "$pid" ] || ask status 0 ceph_socket "$1" mon_status version =public_network =public_bind_addr =auth_supported \
+		=auth_cluster_required =auth_service_required
+	if [ -n "$pid" ] && [ "$asked" = 0 ]; then
+		if grep -Eq "\"state\": *\"($3)\"" status.out; then
+			ask record 0 ceph_record "$1" "$2" &
+			reading=$!
+		elif ! grep -Eq '"state": *"peon"' status.out; then
+			ask addresses 0 ceph_addresses
+		fi
+		case $(readlink "/proc/$pid/exe") in *' (deleted)') ask program 3 ceph-mon --version ;; esac
+	else
+		ceph_look_stopped "$1" &
+		reading=$!
+		ask program 3 ceph-mon --version
+	fi
+	ask joining 0 test -e "/var/lib/quorate/$service/joining"
+	for mark in former failed; do
+		[ ! -e "/var/lib/quorate/$service/$mark" ] || ask "$mark" 0 cat "/var/lib/quorate/$service/$mark"
+	done
+	! grep -qsx leveldb "$dir/kv_backend" || ask leveldb 0 true
+	ask other 0 ceph_is_other "$service" "$dir"
+	other=$asked
+	ask disk 0 ceph_look_disk "$dir" "$other"
+	[ -z "$reading" ] || wait "$reading"
+}
+
+# ID: what decides whether a monitor that does not answer could start and join.
+ceph_look_stopped() {
+	ask settings 0 ceph_settings "$1" "$unit" &
+	# The tool needs a map to list the features that this release has.
+	ask features 4 monmaptool --create --feature-list parseable .map &
+	ask addresses 0 ceph_addresses
+	if [ ! -e "$dir/store.db/CURRENT" ]; then
+		ask strangers 0 ceph_strangers "$dir"
+	elif [ -z "$pid" ] && { ! grep -qx Result=success unit.out || [ -e "/var/lib/quorate/$service/fenced" ]; }; then
+		# A monitor that was stopped in good order gets its start: it may never need the block that is corrupt.
+		ask whole 0 ceph_is_whole "$dir"
+	fi
+	wait
+}
+
+# DIR OTHER: as ceph_disk_id. The store of a monitor that is stopped is blank, too, where it is not the one of the latch: it was
+# made anew by another hand, or is an older one, and lacks what the monitor has acknowledged.
+ceph_look_disk() {
+	ids=$(ceph_map_to=map; ceph_disk_id "$1") || return
+	[ -n "$pid" ] || [ "$2" != 0 ] || ids="${ids% blank} blank"
+	printf '%s\n' "$ids"
+}
+
+# DIR: prints the id that each `ceph-mon --mkfs` gives to its store.
+ceph_store() {
+	read -r ceph_store <"$1/store.db/IDENTITY" || [ -n "$ceph_store" ] || return
+	printf '%s\n' "$ceph_store"
+}
+
+# SERVICE DIR: 0 where the latch of this service names another store than the one in DIR.
+ceph_is_other() {
+	ceph_store "$2" >/dev/null 2>&1 || return 1
+	while IFS='=' read -r key value; do
+		[ "$key" != store ] || [ "$value" = "$ceph_store" ] || return 0
+	done 2>/dev/null <"/var/lib/quorate/$1/latch"
+	return 1
+}
+
+# DIR: sets ceph_id. Only the name of the directory tells whose the data is, or that of a link to it.
+ceph_name() {
+	ceph_id=${1%/} ceph_id=${ceph_id%/.quorate-next} ceph_id=${ceph_id%.quorate-next}
+	for ceph_link in /var/lib/ceph/mon/ceph-*; do
+		[ ! -L "$ceph_link" ] || [ ! "$ceph_link" -ef "$ceph_id" ] || ceph_id=$ceph_link
+	done
+	ceph_id=${ceph_id##*/ceph-}
+}
+
+# DIR: 1: there is no store, or one that was never finished: it gets its file CURRENT before any table. 3: it has lost that file.
+ceph_has_store() {
+	[ ! -e "$1/store.db/CURRENT" ] || return 0
+	for ceph_file in "$1"/store.db/*.sst; do
+		[ ! -e "$ceph_file" ] || { quorate_fail "$1/store.db has lost its file CURRENT"; return 3; }
+	done
+	return 1
+}
+
+# DIR: prints `CLUSTER MEMBER`, and `blank` where the store has nothing to serve: it has never been in a quorum, or it knows that its
+# monitor was removed. 1: there is no store; 2: it cannot be read; 3: it is too damaged to say whose it is. In a check, ceph_map_to
+# names the answer that gets the map of a stopped monitor.
+ceph_disk_id() (
+	ceph_has_store "$1" || exit
+	ceph_name "$1"
+	map='' blank=''
+	# A monitor that runs keeps its store for itself. It does not speak for the one that lies ready to take that store's place.
+	case $1 in *.quorate-next) ;; *) map=$(ceph_socket "$ceph_id" mon_status 2>/dev/null) ;; esac
+	[ -n "$map" ] || {
+		ceph_copy "$1" || exit 2
+		! ceph_map_in_copy || map=$(TZ=UTC monmaptool --print "$ceph_work/value")
+		[ -n "$ceph_served" ] || blank=' blank'
+		printf '%s\n' "$map" | ceph_lists "$ceph_id" || blank=' blank'
+		[ -z "$blank" ] || ceph_scan || exit
+		[ -z "${ceph_map_to-}" ] || tell "$ceph_map_to" "$map"
+	}
+	cluster=$(printf '%s\n' "$map" | ceph_cluster)
+	[ "${#cluster}" = 47 ] || { quorate_fail "$1/store.db does not say of which cluster it is"; exit 2; }
+	printf '%s %s%s\n' "$cluster" "$ceph_id" "$blank"
+)
+
+# Takes the map out of the copy of a store, to its file `value`. Sets ceph_served, which is empty where the store has never been in a
+# quorum: it goes by the map that it was made with.
+ceph_map_in_copy() {
+	ceph_served=yes
+	ceph_key monitor joined || ceph_served=''
+	if [ -z "$ceph_served" ] && ceph_key mkfs monmap; then
+		return 0
+	elif ceph_key monmap last_committed; then
+		ceph_key monmap "$(od -An -t u8 "$ceph_work/value" | tr -d ' ')"
+	else
+		# It has emptied itself to copy the others' data.
+		ceph_key mon_sync latest_monmap
+	fi
+}
+
+# DIR: prints the map of a store that has been in a quorum.
+ceph_stored_map() (
+	ceph_copy "$1" && ceph_map_in_copy && [ -n "$ceph_served" ] && TZ=UTC monmaptool --print "$ceph_work/value"
+)
+
+# ID: the map on standard input, as monmaptool prints it, has this monitor: `0: [v2:10.0.0.11:3300/0] mon.n1; crush_location {…}`.
+ceph_lists() {
+	ceph_names | grep -qxF -e "$1"
+}
+
+# The monitors of the map on standard input, a line each.
+ceph_names() {
+	sed -nE 's/^[0-9]+: [^ ]+ mon\.([^; ]+).*/\1/p'
+}
+
+# The cluster of the map on standard input, as monitors or monmaptool print it: that goes by the local time. See `clusterOf` in mon_status.ts.
+ceph_cluster() {
+	sed -nE 's/^ *"?(fsid|created)"?:? "?([0-9a-fTZ: .+-]*).*/\1 \2/p' | while read -r key value; do
+		case $key in
+		fsid) printf '%sT' "$(printf %s "$value" | tr -dc 0-9a-f)" ;;
+		# Clusters of before 2017 have 0.000000.
+		created) printf %.14s "$(printf %s "$value" | tr -dc 0-9)00000000000000" ;;
+		esac
+	done
+}
+
+# HOST PORT: 0 where something takes a connection there within 2 s, 1 where nothing does.
+ceph_connects() {
+	perl -MIO::Socket::IP -e '
+		exit !IO::Socket::IP->new(PeerHost => $ARGV[0], PeerPort => $ARGV[1], Timeout => 2)' "$1" "$2"
+}

@@ -1,0 +1,34 @@
+/**
+ * The plugin's part of the node check, and the questions to members about others (S4).
+ *
+ * @module
+ */
+import { type HostNode, quote, type RecordedMember } from "quorate";
+import { addressesOf, type CephMonOptions, hostOf, monitorOn } from "../options.ts";
+
+/** `reads`: also where another monitor leads. */
+export const monitorCheck = (o: CephMonOptions, n: HostNode, reads = false): string =>
+  `ceph_look ${quote(monitorOn(n, o))} ${quote(eachOf(addressesOf(n, o)))} ${
+    reads ? "'leader|peon'" : "leader"
+  }\n` +
+  (o.createCluster ? '[ -e "/var/lib/quorate/$service/latch" ] || ask trace 0 ceph_trace "$dir"\n' : "");
+
+/**
+ * Without the brackets each address is tried. In brackets they are one monitor's, and a client tries v2 alone, where the first
+ * monitor of a cluster that was made by hand does not listen: `monmaptool --add` gives it v1 alone.
+ */
+const eachOf = (addresses: string): string => addresses.slice(1, -1);
+
+/** Shell text for the node of a monitor in the quorum. */
+export function askPeers(o: CephMonOptions, members: readonly RecordedMember[], from: HostNode): string {
+  const connects = members.flatMap((m) => {
+    const [address = ""] = m.clientUrls;
+    const [host, port] = [hostOf(address), /:(\d+)(?:\/\d+)?$/.exec(address)?.[1]];
+    return host === undefined || port === undefined
+      ? []
+      : [`ask ${quote(`peer.${m.id}`)} 0 ceph_connects ${quote(host)} ${port} &`];
+  });
+  return [`ask status 0 ceph_socket ${quote(monitorOn(from, o))} mon_status &`, ...connects, "wait\n"].join(
+    "\n",
+  );
+}

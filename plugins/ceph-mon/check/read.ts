@@ -1,0 +1,146 @@
+/**
+ * What a node's check says of its monitor.
+ *
+ * @module
+ */
+import type { Asked, Asks, Observation, RecordedMember, ServiceView, Sight, Tri } from "quorate";
+import { TRACE } from "../bootstrap.ts";
+import { isLoginRefused, keyNotice } from "../settings/cephx.ts";
+import { damageIn } from "./damage.ts";
+import { staleAddressOf } from "../settings/public_network.ts";
+import { KEY_REJECTED, settingsIn } from "../settings/effective.ts";
+import { membersIn, type MonitorStatus, parseJson, readMap, readStatus, versionIn } from "./mon_status.ts";
+import { exchanged, FORMER, upgradeIn } from "../upgrade/marks.ts";
+
+const good = (asked: Asked | undefined): string | undefined => asked?.code === 0 ? asked.out : undefined;
+
+/** The key of {@linkcode Sight.settings} under which a monitor's own word for what it does stands. */
+export const STATE = "state";
+/** The lowest major version that may join. */
+export const MIN_RELEASE = "minRelease";
+/** There where the cluster is in stretch mode. */
+export const STRETCHED = "stretched";
+
+/** `id`: the name of the node's monitor. */
+export function readMonitor(asks: Asks, id: string): Sight {
+  const [first, second, ...configured] = listIn(good(asks.status));
+  const status = readStatus(first);
+  const settings = settingsIn(asks, status, configured);
+  const own = (status?.members ?? membersIn(good(asks.map) ?? "")).find((m) => m.id === id);
+  const version = versionIn(second);
+  const installed = versionIn(good(asks.program)) ?? version;
+  const upgrade = upgradeIn(asks);
+  const isUpgraded = upgrade[FORMER] !== undefined && version !== undefined && version === installed;
+  return {
+    view: asks.status === undefined ? undefined : viewOf(asks, status, version),
+    disk: diskOf(asks.disk),
+    damage: damageIn(asks),
+    staleAddress: staleAddressOf(own, settings),
+    // In an unfinished bootstrap nothing was acknowledged yet, and its own store is what a monitor starts with.
+    blank: good(asks.disk)?.endsWith(" blank\n") === true && asks.intent?.code !== 0,
+    joining: asks.joining?.code === 0,
+    // What a join or an upgrade that was broken off has left to do is done with the latch.
+    latchOutdated: asks.other?.code === 0 || asks.joining?.code === 0 || isUpgraded,
+    dataPath: undefined,
+    settings: {
+      ...(status === undefined ? {} : { [STATE]: status.state }),
+      ...(status?.minRelease === undefined ? {} : { [MIN_RELEASE]: String(status.minRelease) }),
+      ...(status?.stretched ? { [STRETCHED]: "yes" } : {}),
+      ...(asks.trace?.code === 0 ? { [TRACE]: asks.trace.out.trim() } : {}),
+      ...(isLoginRefused(asks.record) ? { [KEY_REJECTED]: "yes" } : {}),
+      ...settings,
+      ...upgrade,
+    },
+    installed,
+    notices: [
+      ...exchanged(version, installed, upgrade[FORMER]),
+      ...(isLoginRefused(asks.record) ? [keyNotice(id)] : []),
+    ],
+  };
+}
+
+const listIn = (text: string | undefined): readonly unknown[] => {
+  const value = parseJson(text);
+  return Array.isArray(value) ? value : [];
+};
+
+/** `ceph_disk_id`. */
+function diskOf(asked: Asked | undefined): Sight["disk"] {
+  if (asked?.code === 1) return "none";
+  const [, clusterId, memberId] = /^([0-9a-f]{32}T\d{14}) (\S+)(?: blank)?\n$/.exec(good(asked) ?? "") ?? [];
+  return clusterId === undefined || memberId === undefined ? "unknown" : { clusterId, memberId };
+}
+
+/**
+ * A monitor that is cut off calls itself the leader for 10 s more, so its own word is the local signal and no more. What it
+ * reads through the cluster is the other one: the leader alone does that, unless its node is silent, and what it then takes
+ * for its quorum holds for all of them.
+ */
+function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string | undefined): ServiceView {
+  const record = readMap(parseJson(/^\{.*/m.exec(good(asks.record) ?? "")?.[0]));
+  const takesPart = status !== undefined && (status.state === "leader" || status.state === "peon");
+  const couldRead = status?.state === "peon" && asks.record === undefined;
+  // A failed read proves nothing about the quorum: the host may be busy, or its key rejected. A monitor that is cut off stops calling
+  // itself the leader within 10 s.
+  const isUnread = takesPart && record === undefined;
+  const linearizable: Tri = status === undefined || isUnread
+    ? "unknown"
+    : record !== undefined && record.clusterId === status.clusterId
+    ? "yes"
+    : "no";
+  return {
+    identity: status && { clusterId: status.clusterId, memberId: status.name },
+    linearizable,
+    local: status === undefined ? "unknown" : takesPart ? "yes" : "no",
+    members: linearizable === "yes" ? record?.members : status?.members,
+    ...(linearizable === "yes" && record !== undefined ? { inQuorum: record.quorum } : {}),
+    ...(couldRead ? { couldRead } : {}),
+    leaderId: takesPart ? leaderOf(status) : undefined,
+    role: status?.members.some((m) => m.id === status.name) ? "voter" : undefined,
+    term: status?.epoch,
+    index: undefined,
+    version,
+    alarms: [],
+    pristine: "no",
+    trouble: troubleOf(asks, status, linearizable),
+  };
+}
+
+/** Where others than the lowest rank may lead, only the leader itself can tell. */
+const leaderOf = ({ state, name, quorum, lowestLeads }: MonitorStatus): string | undefined =>
+  state === "leader" ? name : lowestLeads ? quorum[0] : undefined;
+
+/** By the node check, or by `timeout` in `ceph_ask`. */
+const isTimedOut = (asked: Asked | undefined): boolean => asked?.code === "timedOut" || asked?.code === 124;
+
+function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: Tri): string | undefined {
+  if (status === undefined) {
+    return asks.status?.err.trim().split("\n").at(-1) || "its admin socket gives no whole answer";
+  }
+  if (status.state === "probing") return "it looks for the other monitors";
+  if (status.state === "synchronizing") return "it copies the others' data";
+  if (status.state === "electing") return "it takes part in an election";
+  if (isTimedOut(asks.record)) return "the cluster has not answered through it in time";
+  if (linearizable === "yes" || (linearizable === "unknown" && asks.record === undefined)) return undefined;
+  return asks.record?.err.trim().split("\n").at(-1) || `it is in the state ${status.state}`;
+}
+
+/** `ceph_peers`: about monitors whose own nodes cannot be asked. */
+export const readPeers = (
+  asks: Asks,
+  members: readonly RecordedMember[],
+): Readonly<Record<string, Tri>> => {
+  const status = readStatus(listIn(good(asks.status))[0]);
+  return Object.fromEntries(members.map((m): readonly [string, Tri] => {
+    const connects = asks[`peer.${m.id}`]?.code;
+    // It stays in the quorum for seconds after its death, and then does not take a connection.
+    if (connects === 1) return [m.id, "no"];
+    if (status === undefined || status.quorum.length === 0) return [m.id, "unknown"];
+    if (!status.quorum.includes(m.id)) return [m.id, "no"];
+    return [m.id, connects === 0 ? "yes" : "unknown"];
+  }));
+};
+
+/** All in a quorum have the same number; who reads through the cluster is in it. Empty where it is not told. */
+export const electionOf = ({ nodes }: Observation): string =>
+  String(Object.values(nodes).find(({ view }) => view?.linearizable === "yes")?.view?.term ?? "");

@@ -1,0 +1,72 @@
+/**
+ * Looks at monitors that have lost their quorum (S19): how far each store goes, and whether something still listens on hosts
+ * that the management node cannot reach.
+ *
+ * @module
+ */
+import { type Asked, quote, readyIn, type Survey, type Surveyed } from "quorate";
+import type { CephMonOptions } from "../options.ts";
+import { membersIn } from "../check/mon_status.ts";
+
+export const monitorSurvey = (o: CephMonOptions): Survey => {
+  const ports = [o.port, o.legacyPort].filter((port) => port !== 0);
+  return {
+    ask: (_, silent) =>
+      [
+        'ask log 0 ceph_log_end "$dir" &',
+        'ask map 0 ceph_stored_map "$dir" &',
+        'ask whole 0 ceph_is_whole "$dir" &',
+        'ask ready 0 quorate_ready "$dir" ceph_disk_id &',
+        ...silent.flatMap((n) =>
+          ports.map((port) =>
+            `ask ${quote(`host.${n.name}.${port}`)} 0 ceph_connects ${quote(n.address)} ${port} &`
+          )
+        ),
+        "wait",
+      ].join("\n"),
+    read: (asks, silent) => ({
+      ...logOf(asks.log),
+      ...listOf(asks.map),
+      ...(asks.whole?.code === 3 ? { gap: CORRUPT } : {}),
+      ready: readyIn(asks.ready),
+      // That nothing listens has to be proven.
+      answering: silent.filter((n) => ports.some((port) => asks[`host.${n.name}.${port}`]?.code !== 1))
+        .map((n) => n.name),
+    }),
+  };
+};
+
+const CORRUPT =
+  "a table has a corrupt block, so no recovery can begin with this store; choose another one with --from";
+
+/** An operator may have changed the map since the latches were written. */
+function listOf(asked: Asked | undefined): Pick<Surveyed, "members"> {
+  const members = membersIn(asked?.code === 0 ? asked.out : "");
+  return members.length === 0 ? {} : { members };
+}
+
+/** Room for the number of a proposal, which has 64 bits; 0 stands for none. */
+const PROPOSALS = 2n ** 65n;
+
+/**
+ * Paxos has one write under way at a time. A store that has seen it committed goes further than one that has only accepted it,
+ * and that goes further than one without it. Of two that have accepted different ones, the later proposal counts: so do monitors
+ * choose, too, since the former one may have reached no majority.
+ */
+function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "complete" | "why"> {
+  if (asked?.code === 1) return { log: "none" };
+  const [, last, proposal] = /^(\d+) (?:0|1 (\d+))\n$/.exec(asked?.code === 0 ? asked.out : "") ?? [];
+  if (last === undefined) {
+    return {
+      log: "unknown",
+      why: asked?.err.trim().split("\n").at(-1) || "how far its store goes cannot be read",
+    };
+  }
+  const more = proposal === undefined ? "" : `, and one more accepted (proposal ${proposal})`;
+  const accepted = proposal === undefined ? 0n : BigInt(proposal) + 1n;
+  return {
+    // A store that is not the latched one may be the newest of all.
+    complete: true,
+    log: { term: 0n, index: BigInt(last) * PROPOSALS + accepted, called: `version ${last}${more}` },
+  };
+}

@@ -1,0 +1,90 @@
+/**
+ * A lone monitor takes the second one into its list at any moment, and then holds no quorum without it. Whoever stops or loses the
+ * second one before it has joined has stopped the service.
+ *
+ * @module
+ */
+import {
+  all,
+  type Change,
+  type HostNode,
+  type Kept,
+  node,
+  type NodeFacts,
+  not,
+  type Objection,
+  type Observation,
+  quorumHeld,
+  recorded,
+  run,
+  sh,
+  starts,
+  step,
+} from "quorate";
+import { addressesOf, type CephMonOptions, monitorOn } from "./options.ts";
+import { STATE } from "./check/read.ts";
+
+/** Nobody waits for the monitor on this node. */
+export const isNoMember = (n: HostNode) => all(quorumHeld, not(recorded(n)));
+
+/** Its unit is enabled once it has joined, as in every join. */
+export const startSecond = (n: HostNode, o: CephMonOptions, first: string, k: Kept) =>
+  step(
+    `start:${n.name}`,
+    run(
+      sh`ceph_rejoin ${monitorOn(n, o)} ${first} ${
+        addressesOf(n, o)
+      } && quorate_unfence ${k.unit} ${k.service} && quorate_start ${k.unit} later`,
+    ),
+    {
+      title:
+        `start the monitor on ${n.name} again: ${first} has taken it into its list, and serves nothing without it`,
+      on: node(n),
+      effect: starts(n, "itself"),
+      onlyIf: not(isNoMember(n)),
+    },
+  );
+
+/** It ended before it had joined. */
+export const hasBegun = (f: NodeFacts | undefined): boolean =>
+  f?.joining === true && f.data.state === "blank";
+
+/** The lone monitor that this one may be joining at this very moment, although it is in no list yet. */
+export function joinsAlone(n: HostNode, seen: Observation): string | undefined {
+  const [first, ...more] = seen.members;
+  const f = seen.nodes[n.name];
+  const looks = f?.settings?.[STATE] !== undefined && f.view?.identity?.clusterId === seen.clusterId;
+  return more.length === 0 && (f?.joining === true || looks) ? first?.id : undefined;
+}
+
+/**
+ * A monitor that has never been in a quorum takes the list of any that has, also an old one. So it starts by itself only where no
+ * other host could have such a monitor.
+ */
+export function mayNotStartSecond(
+  change: Extract<Change, { readonly case: "restart" }>,
+  seen: Observation,
+): Objection | undefined {
+  const n = change.nodes.find(({ name }) => hasBegun(seen.nodes[name]));
+  const first = seen.members.find((m) => m.node !== n?.name);
+  if (n === undefined || first === undefined) return undefined;
+  const others = Object.values(seen.nodes).filter((f) => f.node !== n.name && f.node !== first.node);
+  const open = others.filter((f) => !isHarmless(f)).map((f) => f.node);
+  if (open.length === 0) return undefined;
+  const on = open.join(", ");
+  return {
+    rule: "S22",
+    evidence:
+      `${
+        first.node ?? first.id
+      } serves nothing without ${n.name}, which ended before it had joined. ${n.name} is not started ` +
+      `while an old monitor may be on ${on}`,
+    unblock:
+      `see that ${on} can be reached and has no data of a monitor, or delete what is gone for good under \`nodes:\`: ` +
+      `the next run starts ${n.name}`,
+    reason: { kind: "quorumLost", missing: [n.name], needed: 2, voters: 2 },
+  };
+}
+
+const isHarmless = (f: NodeFacts): boolean =>
+  f.reached && f.process === "no" && (f.data.state === "empty" || f.fenced === "yes");

@@ -1,0 +1,65 @@
+/**
+ * Authentication among monitors: a key that they reject, and a node that would use another method than they do.
+ *
+ * @module
+ */
+import type { Asked, HostNode, Notice, Objection, Observation } from "quorate";
+import { placeOf } from "../options.ts";
+import { AUTH, healthyNodes, itemsOf, KEY_REJECTED } from "./effective.ts";
+
+/** The `ceph` program names errno 13 for a wrong key, and 95 if cephx is required and it has found no key. */
+export const isLoginRefused = (asked: Asked | undefined): boolean =>
+  asked !== undefined && asked.code !== 0 && /\[errno (13|95)\]/.test(asked.err);
+
+/** `ceph auth get -o FILE` would empty the file if it failed. */
+export const keyCommand = (dataDir: string): string =>
+  `\`key=$(ceph auth get mon.) && echo "$key" >${dataDir}/keyring\``;
+
+/** The monitors serve, but Quorate cannot send them a command from this monitor's host. */
+export function keyNotice(id: string): Notice {
+  const { dataDir } = placeOf(id);
+  return {
+    code: "tool",
+    text:
+      `the key in ${dataDir}/keyring is missing or not valid, as after \`ceph auth rotate mon.\`. Write the current key ` +
+      `into that file on the host of each monitor; no restart is needed. Here: ${keyCommand(dataDir)}`,
+  };
+}
+
+/** Monitors that only reject Quorate's key have lost nothing, so no recovery may stop them. */
+export function onlyKeyRejected({ nodes }: Observation): Objection | undefined {
+  const found = Object.values(nodes).find((f) => f.settings?.[KEY_REJECTED] !== undefined);
+  const id = found?.view?.identity?.memberId;
+  return found === undefined || id === undefined ? undefined : {
+    rule: "S24",
+    evidence:
+      `the monitor on ${found.node} reports a quorum, and rejects the key with which Quorate would check that`,
+    unblock: `on ${found.node}, ${keyNotice(id).text}`,
+    reason: { kind: "quorumUnknown", nodes: [found.node] },
+  };
+}
+
+/** A monitor that shares no method with the others looks for them for ever, or rejects their clients. */
+export function otherAuth({ name }: HostNode, seen: Observation): Objection | undefined {
+  const members = healthyNodes(seen).filter((f) => f.node !== name);
+  for (const setting of AUTH) {
+    const own = itemsOf(seen.nodes[name]?.settings?.[setting]);
+    const other = members.find((f) => {
+      const methods = itemsOf(f.settings?.[setting]);
+      return own.length > 0 && methods.length > 0 && !methods.some((method) => own.includes(method));
+    });
+    if (other === undefined) continue;
+    return {
+      rule: "S22",
+      evidence:
+        `a monitor on ${name} would start with ${setting} = ${
+          own.join(", ")
+        }, and the one on ${other.node} ` +
+        `runs with ${other.settings?.[setting]}`,
+      unblock:
+        `give /etc/ceph/ceph.conf on ${name} the auth_ settings of ${other.node}; the next run continues`,
+      reason: { kind: "unsupported", what: "otherAuth", node: name, setting },
+    };
+  }
+  return undefined;
+}

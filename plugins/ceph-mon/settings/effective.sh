@@ -1,0 +1,52 @@
+# shellcheck shell=sh
+# What a monitor that is not running would start with. effective.ts reads the answers.
+
+# ID UNIT: prints the settings that decide whether the monitor can join, as `NAME = VALUE`. Ceph's own tool evaluates the sections of
+# ceph.conf, with the flags that the unit would pass.
+ceph_settings() (
+	set -f
+	# shellcheck disable=SC2046
+	all=$(timeout -k 1 4 ceph-conf --name "mon.$1" $(ceph_flags "$2") --show-config) || exit
+	printf '%s\n' "$all" | grep -E '^(public_(network|addrv?|bind_addr)|auth_(supported|(cluster|service)_required)) = '
+)
+
+# UNIT: prints its flags for the config file, networks and authentication: from ExecStart=, from the variables that it names, and
+# from CEPH_ARGS and CEPH_CONF.
+ceph_flags() {
+	timeout 3 systemctl show -p ExecStart -p Environment -p EnvironmentFiles -- "$1" | perl -e '
+		my (%env, @files, $command);
+		for my $line (<STDIN>) {
+			$command = $1 if $line =~ /^ExecStart=.*?argv\[\]=(.*?) ; /;
+			push @files, $1 if $line =~ /^EnvironmentFiles?=(.*) \(ignore_errors/;
+			next unless $line =~ s/^Environment=//;
+			$env{$1 // $3} = $2 // $4 while $line =~ /"(\w+)=([^"]*)"|(\w+)=(\S*)/g;
+		}
+		for my $file (@files) {
+			open my $lines, "<", $file or next;
+			/^\s*(\w+)=([\x22\x27]?)(.*?)\2\s*$/ and $env{$1} = $3 for <$lines>;
+		}
+		$command =~ s/\$\{?(\w+)\}?/$env{$1}/g;
+		$command = ($env{CEPH_CONF} ? "--conf $env{CEPH_CONF}" : "") . " $env{CEPH_ARGS} $command";
+		print "$1 $2\n" while $command =~ m{(?<!\S)(-c(?= /\S*[.]conf)|--conf|--(?:auth|public)[-_a-z]+)[ =]+(\S+)}g'
+}
+
+# Prints the addresses of this host.
+ceph_addresses() {
+	if command -v ip >/dev/null; then
+		timeout 2 ip -o addr show | sed -nE 's/^[0-9]+: [^ ]+ +inet6? ([^ /]+).*/\1/p'
+	else
+		timeout 2 hostname -I
+	fi
+}
+
+# DIR: prints the names in a data directory that are not known to Ceph or to the tools that deploy it. Those tools mark a finished
+# monitor with `done` and with the name of the init system.
+ceph_strangers() {
+	for ceph_file in "$1"/*; do
+		case ${ceph_file##*/} in
+		store.db | keyring | kv_backend | created_at | ceph_version_when_created | min_mon_release | external_log_to) ;;
+		done | systemd | sysvinit | upstart | openrc | lost+found) ;;
+		*) [ ! -e "$ceph_file" ] || printf '%s\n' "${ceph_file##*/}" ;;
+		esac
+	done
+}

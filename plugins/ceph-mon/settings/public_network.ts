@@ -1,0 +1,128 @@
+/**
+ * Where a monitor may listen. OSDs and clients may have no route to an address outside `public_network`, and Ceph does not compare
+ * an address in the map with that setting.
+ *
+ * @module
+ */
+import type { HostNode, Objection, Observation, RecordedMember } from "quorate";
+import { type CephMonOptions, hostOf, monitorOn } from "../options.ts";
+import {
+  ADDRESSES,
+  BINDS_ELSEWHERE,
+  healthyNodes,
+  itemsOf,
+  NETWORK,
+  OWN_ADDRESS,
+  STORED_NETWORK,
+} from "./effective.ts";
+
+type Settings = Readonly<Record<string, string>> | undefined;
+
+/** One spelling for each address; undefined for the name of a host. */
+export function ipOf(text: string): string | undefined {
+  if (/^\d+(\.\d+){3}$/.test(text)) return text;
+  return text.includes(":")
+    ? URL.parse(`http://[${text.replaceAll(/[[\]]/g, "")}]`)?.hostname.slice(1, -1)
+    : undefined;
+}
+
+/** The 32 or 128 binary digits of an address. */
+function bitsOf(text: string): string | undefined {
+  const ip = ipOf(text);
+  if (ip === undefined) return undefined;
+  if (!ip.includes(":")) {
+    return ip.split(".").map((part) => Number(part).toString(2).padStart(8, "0")).join("");
+  }
+  const [head = "", tail = ""] = ip.split("::").map((half) =>
+    half.split(":").filter((group) => group !== "")
+      .map((group) => parseInt(group, 16).toString(2).padStart(16, "0")).join("")
+  );
+  return head.padEnd(128 - tail.length, "0") + tail;
+}
+
+/** The fixed bits of a network such as `10.0.0.0/24`, and the size of its addresses. */
+function networkOf(text: string): { readonly prefix: string; readonly size: number } | undefined {
+  const [, base = "", length] = /^(.+)\/(\d+)$/.exec(text) ?? [];
+  const bits = bitsOf(base);
+  return bits === undefined ? undefined : { prefix: bits.slice(0, Number(length)), size: bits.length };
+}
+
+const isInside = (address: string, networks: readonly string[]): boolean =>
+  networks.map(networkOf).some((network) => {
+    const bits = bitsOf(address);
+    return network !== undefined && bits?.length === network.size && bits.startsWith(network.prefix);
+  });
+
+const ipsOf = (urls: readonly string[]): readonly string[] =>
+  urls.flatMap((url) => ipOf(hostOf(url) ?? "") ?? []);
+const addressesIn = (settings: Settings): readonly string[] =>
+  itemsOf(settings?.[ADDRESSES]).flatMap((a) => ipOf(a) ?? []);
+
+/** Whether the host is known not to have any of these addresses, although its monitor has to bind one. */
+function hasNone(addresses: readonly string[], settings: Settings): boolean {
+  const own = addressesIn(settings);
+  return own.length > 0 && settings?.[BINDS_ELSEWHERE] === undefined &&
+    // All of 127.0.0.0/8 is local, whatever the interface lists.
+    !addresses.some((address) => own.includes(address) || address.startsWith("127."));
+}
+
+/** The address that a monitor has in its own map, if its host no longer has it. */
+export function staleAddressOf(own: RecordedMember | undefined, settings: Settings): string | undefined {
+  const recorded = ipsOf(own?.peerUrls ?? []);
+  return hasNone(recorded, settings) ? recorded[0] : undefined;
+}
+
+/** As in Ceph, the node's own setting comes first. A node without one takes the config database's, or that of the members' files. */
+function networksFor(n: HostNode, seen: Observation, o: CephMonOptions): readonly string[] {
+  const members = healthyNodes(seen).map((f) => f.settings ?? {});
+  const stored = [`mon.${monitorOn(n, o)}`, `mon/host:${n.name}`, "mon", `global/host:${n.name}`, "global"]
+    .flatMap((section) => members.flatMap((settings) => settings[STORED_NETWORK + section] ?? []));
+  const own = seen.nodes[n.name]?.settings?.[NETWORK];
+  const lists = own === undefined ? [stored[0], ...members.map((settings) => settings[NETWORK])] : [own];
+  return [...new Set(lists.flatMap(itemsOf))].filter((network) => networkOf(network) !== undefined);
+}
+
+/** S22: the node would get a monitor at a new address outside `public_network`. */
+export function outsideNetwork(n: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined {
+  const address = ipOf(n.address);
+  const networks = networksFor(n, seen, o);
+  if (address === undefined || networks.length === 0 || isInside(address, networks)) return undefined;
+  const settings = seen.nodes[n.name]?.settings;
+  const chosen = ipsOf(settings?.[OWN_ADDRESS]?.match(/(?:\[[0-9a-f:]+\]|[\d.]{7,}):\d+/gi) ?? []);
+  const recorded = ipsOf(seen.members.flatMap((m) => m.peerUrls));
+  if (chosen.includes(address) || recorded.includes(address)) return undefined;
+  const inside = addressesIn(settings).find((own) => isInside(own, networks));
+  // If neither a member nor this host is in that network, the setting is outdated: all addresses have changed since.
+  const isInUse = seen.state === "held" && recorded.some((other) => isInside(other, networks));
+  if (inside === undefined && !isInUse) return undefined;
+  const anyway = `To use ${address} anyway, set \`public_addr = ${address}\` in ceph.conf on ${n.name}`;
+  return {
+    rule: "S22",
+    evidence:
+      `the address ${address} of ${n.name} is outside Ceph's public_network ${networks.join(", ")}, ` +
+      "so OSDs and clients may not reach a monitor there",
+    unblock: inside === undefined
+      ? `give ${n.name} an address in that network, and write it as \`address:\` under \`nodes:\`. ${anyway}`
+      : `${n.name} has ${inside} in that network: write \`address: ${inside}\` for it under \`nodes:\`. ${anyway}`,
+    remedies: inside === undefined
+      ? [{ do: "removeMember", node: n.name, replace: true }]
+      : [{ do: "set", key: `nodes.${n.name}.address`, value: inside }],
+    reason: { kind: "unsupported", what: "outsidePublicNetwork", node: n.name },
+  };
+}
+
+/** S22: a recovery would write an address into the new map that the monitor cannot listen on. */
+export function lacksAddress(n: HostNode, seen: Observation): Objection | undefined {
+  const [address, settings] = [ipOf(n.address), seen.nodes[n.name]?.settings];
+  if (address === undefined || !hasNone([address], settings)) return undefined;
+  const own = addressesIn(settings).filter((one) => !/^(127\.|::1$|fe80:)/.test(one));
+  return {
+    rule: "S22",
+    evidence: `the config has ${n.name} at ${address}, and that host has only ${
+      own.join(", ") || "local addresses"
+    }`,
+    unblock: `correct \`address:\` of ${n.name} under \`nodes:\`, and run the command again`,
+    remedies: own.map((value) => ({ do: "set", key: `nodes.${n.name}.address`, value })),
+    reason: { kind: "unsupported", what: "addressMoved", node: n.name },
+  };
+}

@@ -1,0 +1,70 @@
+/**
+ * What depends on the release of Ceph that a node has installed (S22).
+ *
+ * @module
+ */
+import type { HostNode, Objection, Observation } from "quorate";
+import type { CephMonOptions } from "../options.ts";
+import { MIN_RELEASE } from "../check/read.ts";
+import { HAS_FEATURES, healthyNodes, itemsOf, NEEDS_FEATURES } from "../settings/effective.ts";
+
+/**
+ * A recovery writes a new map of monitors, and what a map holds changes with the release: one that Ceph 20.2.4 creates locks out all
+ * older keys. These are the releases on which the tests on real hosts recover and restore a cluster.
+ */
+const VERIFIED = ["16.2", "18.2", "20.2"];
+
+/** `recover` and `restore` have not been tested with the release on the node that would begin. */
+export function unverified({ name }: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined {
+  const installed = seen.nodes[name]?.installed;
+  if (o.recoverUnverified || VERIFIED.some((release) => installed?.startsWith(`${release}.`))) {
+    return undefined;
+  }
+  if (installed === undefined) {
+    return {
+      rule: "S22",
+      evidence: `${name} did not report its version of Ceph`,
+      unblock: `check that \`ceph-mon --version\` works on ${name}, and run the command again`,
+      reason: { kind: "unsupported", what: "versionUnknown", node: name },
+    };
+  }
+  return {
+    rule: "S22",
+    evidence:
+      `${name} has Ceph ${installed}, and Quorate has tested a recovery only with ${VERIFIED.join(", ")}. ` +
+      "The new map of monitors could lack a setting that OSDs and clients need",
+    unblock:
+      'follow "Removing Monitors from an Unhealthy Cluster" in Ceph\'s documentation, or accept the risk with ' +
+      "`recoverUnverified: true` under `options:`; the present store is set aside, not deleted",
+    remedies: [{ do: "set", key: "options.recoverUnverified", value: true }],
+    reason: { kind: "unsupported", what: "unverifiedRelease", node: name, version: installed },
+  };
+}
+
+/** The members would reject a monitor of this release, and it would look for them for ever. */
+export function tooOld({ name }: HostNode, seen: Observation): Objection | undefined {
+  const { installed, settings } = seen.nodes[name] ?? {};
+  const members = healthyNodes(seen);
+  const reason = { kind: "unsupported", what: "olderThanMembers", node: name } as const;
+  const needed = Math.max(0, ...members.map((f) => Number(f.settings?.[MIN_RELEASE] ?? 0)));
+  if (Number(installed?.split(".")[0]) < needed) {
+    return {
+      rule: "S22",
+      evidence: `${name} has Ceph ${installed}, and the monitors take none older than ${needed}`,
+      unblock: `install Ceph ${needed} or later on ${name}`,
+      reason,
+    };
+  }
+  const has = itemsOf(settings?.[HAS_FEATURES]);
+  for (const member of has.length === 0 ? [] : members) {
+    const lacks = itemsOf(member.settings?.[NEEDS_FEATURES]).filter((feature) => !has.includes(feature));
+    if (lacks.length === 0) continue;
+    return {
+      rule: "S22",
+      evidence: `Ceph ${installed} on ${name} lacks ${lacks.join(", ")}, which the monitors require`,
+      unblock: `install Ceph ${member.view?.version ?? `as on ${member.node}`} or later on ${name}`,
+      reason,
+    };
+  }
+  return undefined;
+}

@@ -1,0 +1,84 @@
+/**
+ * Alarms of etcd: while one is raised, all members refuse writes, and etcd itself never takes it back.
+ *
+ * Source: etcd's operations guide, "Space quota" and "Data corruption"; `server/etcdserver/apply` (`applierV3Capped`,
+ * `applierV3Corrupt`). Changes of members go through all the same.
+ *
+ * @module
+ */
+import { type HostNode, type Notice, renderCommand } from "quorate";
+import { etcdctl } from "../etcdctl.ts";
+import { type JsonObject, textsOf } from "./json.ts";
+import { clientUrl, type EtcdOptions } from "../options.ts";
+
+interface Raised {
+  readonly name: string;
+  /** Lower-case hex; undefined where etcd does not know which member it is. */
+  readonly member: string | undefined;
+}
+
+/** `memberID:14139728114674954106 alarm:NOSPACE ` among the errors of a status. */
+const raisedIn = (status: JsonObject | undefined): readonly Raised[] =>
+  textsOf(status?.errors).flatMap((error) => {
+    const [, member, name] = /(?:memberID:(\d+)\s+)?alarm:([A-Z]+)/.exec(error) ?? [];
+    return name === undefined ? [] : [{ name, member: member && BigInt(member).toString(16) }];
+  });
+
+/** The names of the alarms that a status tells. */
+export const alarmsOf = (status: JsonObject | undefined): readonly string[] => [
+  ...new Set(raisedIn(status).map(({ name }) => name)),
+];
+
+/** One notice for each alarm, with what a person types on this node to end it. */
+export function alarmNotices(
+  status: JsonObject | undefined,
+  node: HostNode,
+  options: EtcdOptions,
+  service: string,
+): readonly Notice[] {
+  const raised = raisedIn(status);
+  return alarmsOf(status).map((name) => {
+    const members = raised.flatMap((one) => one.name === name ? one.member ?? [] : []);
+    const by = members.length === 0 ? "" : ` by member ${members.join(", ")}`;
+    return {
+      code: "alarm",
+      text: `etcd refuses every write: the alarm ${name} is raised${by}`,
+      alarm: { name, unblock: cureOf(name, node, options, service) },
+    };
+  });
+}
+
+/**
+ * With passwords `--cluster` fails for some members ("invalid auth token"): etcdctl logs in at one of them, and the others may not
+ * know of it yet (seen on 3.5.30).
+ */
+const atEach = (command: string): string =>
+  `for at in $(ctl member list | awk -F ', ' '{ sub(/,.*/, "", $5); print $5 }'); do ${command}; done; at=`;
+
+function cureOf(name: string, node: HostNode, options: EtcdOptions, service: string): string {
+  const command = renderCommand(etcdctl(options, [clientUrl(node, options)]), () => "")
+    .replace(/ETCDCTL_ENDPOINTS=(\S+)/, "ETCDCTL_ENDPOINTS=${at:-$1}");
+  const ctl = `ctl() { ${command} "$@"; }`;
+  switch (name) {
+    case "NOSPACE":
+      return [
+        `compact, defragment and disarm, as root on ${node.name} (the history of all keys goes, their values stay). ` +
+        "A member does not serve while it is defragmented, so the loop takes one at a time; start it only while all members run:",
+        ctl,
+        `ctl compact "$(ctl endpoint status -w json | grep -o '"revision":[0-9]*' | cut -d : -f 2)"`,
+        atEach("ctl defrag --command-timeout=5m || break"),
+        "ctl alarm disarm",
+        "if it fills again: raise ETCD_QUOTA_BACKEND_BYTES under options.env",
+      ].join("\n");
+    case "CORRUPT":
+      return [
+        `find the member whose data differs, as root on ${node.name}:`,
+        ctl,
+        atEach("ctl endpoint hashkv"),
+        `if a majority has the same hash, run \`quorate rebuild ${service} NODE\` for each other member, one at a time; then:`,
+        "ctl alarm disarm",
+      ].join("\n");
+    default:
+      return `see what it means in etcd's log; when that is done, on ${node.name}:\n${ctl}\nctl alarm disarm`;
+  }
+}

@@ -1,0 +1,277 @@
+# What the check of a node runs for etcd; see check.ts.
+
+# ENDPOINTS SECONDS ARGUMENT…: etcdctl refuses a flag for what a variable says, and the node's own variables hold its
+# credentials; so variables say all but the timeouts, which it takes from flags only. ETCDCTL_API is for 3.3, so that it is
+# known for what it is.
+etcd_ctl() (
+	set -a
+	etcd_credentials || exit
+	[ -z "$etcd_nobody" ] || unset ETCDCTL_USER ETCDCTL_PASSWORD
+	ETCDCTL_API=3 ETCDCTL_ENDPOINTS=$1
+	unset ETCDCTL_WRITE_OUT ETCDCTL_HEX ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT
+	seconds=$2
+	shift 2
+	quorate_exec_timeout -k 1 $((seconds + 1)) etcdctl --dial-timeout="${seconds}s" --command-timeout="${seconds}s" "$@"
+)
+
+# ENDPOINT OTHERS SECONDS: the status of a learner, which checks no password: 3.4 tells it to who shows none, 3.5 to who
+# got a token from a voter, so one has to be among the endpoints.
+etcd_learner() {
+	said=$(etcd_nobody=yes && etcd_ctl "$1" "$3" endpoint status -w json) && printf '%s\n' "$said" && return
+	for other in $2; do
+		said=$(etcd_ctl "$1,$other" "$3" endpoint status -w json) && printf '%s\n' "$said" && return
+	done
+	return 1
+}
+
+# ENDPOINT OWN SECONDS: the same from another node, whose own member is a voter. With a password etcdctl 3.6 and later logs in
+# at the learner itself, which refuses; over HTTP the voter's token does.
+etcd_far_learner() {
+	etcd_learner "$@" && return
+	grep -q 'not supported for learner' "$asking.err" &&
+		said=$(etcd_gateway "${1%%,*}" '' "own=$2" "${2##*:}") && printf '[{"Status":%s}]\n' "$said"
+}
+
+# ADDRESS PORT URL: sets etcd_endpoint to where the process listens: the node's own address if possible, because a certificate may
+# not name 127.0.0.1; otherwise its first listen URL, as for a package's default that listens on localhost.
+etcd_listens() {
+	etcd_endpoint=$3
+	case ,$etcd_urls in *"//$1:$2"* | *"//[$1]:$2"* | *"//0.0.0.0:$2"* | *"//[::]:$2"*) return ;; esac
+	# A config file may have been edited since the process was started.
+	if [ -n "$etcd_config" ]; then
+		[ -n "$etcd_urls" ] && ! quorate_listens "$pid" "$1" "$2" || return 0
+	fi
+	etcd_endpoint=${etcd_urls%%,*} etcd_endpoint=${etcd_endpoint:-http://localhost:2379}
+}
+
+# ENVFILE PID: as etcd_told_process; the same program writes the settings of the environment file to env.out. In that file no
+# line holds NUL, and the first that does is the process's. A setting that would go on in there ends the program.
+etcd_told_both() {
+	echo process
+	etcd_first='x;/./{x;b process
+};x;/\x00/{h;b process
+};/^[[:space:]]*(ETCD_|DAEMON_ARGS=)/{:more
+/\\$/{$!{N;/\x00/q3;b more
+};};w env.out
+};d;:process
+' etcd_told "$1" "/proc/$2/environ" "/proc/$2/cmdline"
+}
+
+# ADDRESS PORT URL ENVFILE BINARY PEERPORT PEERURL [VERSION]: asks the etcd of this node. VERSION is that of the config.
+etcd_look() {
+	etcd_nested
+	[ -z "$pid" ] || ask told 0 etcd_told_both "$4" "$pid"
+	if [ -n "$pid" ] && [ "$asked" = 0 ]; then
+		: >env.err
+		echo 0 >env.code
+	else
+		ask env 0 sed -n -e '/^[[:space:]]*\(ETCD_\|DAEMON_ARGS=\)/{:a' -e '/\\$/{$!{N;ba' -e '}}' -e 'p}' -- "$4"
+		if [ -n "$pid" ]; then ask told 0 etcd_told_process "$pid"; else ask told 0 etcd_told_unit "$unit"; fi
+	fi
+	etcd_config=''
+	etcd_effective <told.out
+	if [ -n "$etcd_config" ]; then
+		etcd_from_config
+	else
+		case $etcd_force in '' | false) ;; *) ask forced 0 etcd_forced "$unit" ;; esac
+	fi
+	case $used in
+	'' | "$dir") ;;
+	/*) used=$(readlink -m -- "$used") ;;
+	*) [ -z "$pid" ] || used=$(readlink -m -- "/proc/$pid/cwd/$used") ;;
+	esac
+	tell used "$used"
+	etcd_check_crl "$etcd_peer_crl" "$etcd_client_crl"
+	ask disk 0 etcd_disk_id "$dir" "$wal"
+	answered='' etcd_led=''
+	# Who listens there while nothing of this service runs would be in its way, and may be what it once was (S1).
+	if [ -n "$pid" ]; then etcd_answers "$@"; else ask taken 0 quorate_listening "$2" "$6"; fi
+	[ -n "$etcd_led" ] || etcd_without_leader
+	# A flag or a variable of the process may be gone from the unit by now. That matters before an upgrade or a repair.
+	if [ -n "$pid" ] && { [ -z "$etcd_led" ] || [ -n "${8-}" ] || [ ! "/proc/$pid/exe" -ef "$5" ]; } && etcd_beyond_file; then
+		ask next 0 etcd_told_unit "$unit"
+	fi
+	# The program of the running process says its version itself.
+	[ -n "$answered" ] && [ "/proc/$pid/exe" -ef "$5" ] || ask version 0 etcd_version 3 "$5"
+	if [ -e "$5.quorate-former" ]; then
+		ask former 0 etcd_version 3 "$5.quorate-former"
+		[ -e "$5.quorate-works" ] || etcd_unproven "$pid" "$5.quorate-former"
+	fi
+	[ ! -e "$5.quorate-failed" ] || ask failed 0 cat -- "$5.quorate-failed"
+}
+
+# Reads lines of KEY=VALUE, and sets the settings that the check itself needs.
+etcd_effective() {
+	used='' wal='' etcd_urls='' etcd_cluster='' etcd_force='' etcd_peer_crl='' etcd_client_crl='' etcd_log=''
+	while IFS='=' read -r key value; do
+		case $key in
+		ETCD_DATA_DIR) used=$value ;;
+		ETCD_WAL_DIR) wal=$value ;;
+		ETCD_LISTEN_CLIENT_URLS) etcd_urls=$value ;;
+		# A member that joins reads an amended copy of its file from this descriptor (once.sh).
+		ETCD_CONFIG_FILE) [ "$value" = /dev/fd/9 ] || etcd_config=$value ;;
+		ETCD_FORCE_NEW_CLUSTER) etcd_force=$value ;;
+		ETCD_INITIAL_CLUSTER) etcd_cluster=$value ;;
+		ETCD_PEER_CRL_FILE) etcd_peer_crl=$value ;;
+		ETCD_CLIENT_CRL_FILE) etcd_client_crl=$value ;;
+		ETCD_LOG_OUTPUTS) etcd_log=${value%%,*} ;;
+		esac
+	done
+}
+
+# With a config file etcd ignores all flags and variables.
+etcd_from_config() {
+	etcd_file=$etcd_config
+	case $etcd_file in /*) ;; *) [ -z "$pid" ] || etcd_file=/proc/$pid/cwd/$etcd_file ;; esac
+	ask config 0 etcd_config_told "$etcd_file"
+	etcd_effective <config.out
+	case $etcd_force in [tT][rR][uU][eE] | [yY][eE][sS] | [oO][nN] | [yY]) tell forced "$etcd_config" ;; esac
+	[ -n "$pid" ] || return 0
+	# The file may have been edited since the process was started (moves.ts).
+	if etcd_moved "$used" "$dir" "$dir/member/snap/db"; then tell moves "data-dir: $used" && used=''; fi
+	if etcd_moved "$wal" "$dir/member/wal" "$dir/member/wal"; then tell moves "wal-dir: $wal" && wal=''; fi
+}
+
+# CONFIGURED EXPECTED OPEN: the config file names another directory than expected, although the process has OPEN open.
+etcd_moved() {
+	case $1 in '') return 1 ;; /*) ;; *) set -- "/proc/$pid/cwd/$1" "$2" "$3" ;; esac
+	[ ! "$1" -ef "$2" ] || return 1
+	for etcd_fd in "/proc/$pid"/fd/*; do [ ! "$etcd_fd" -ef "$3" ] || return 0; done
+	return 1
+}
+
+# The process has a flag, or a variable that is not in the environment file.
+etcd_beyond_file() {
+	etcd_keys=' ETCD_NAME ETCD_DATA_DIR '
+	while IFS='=' read -r key value; do etcd_keys="$etcd_keys${key##*[[:space:]]} "; done <env.out
+	while IFS='=' read -r key value; do
+		case $key in --*) return 0 ;; ETCD_*) case $etcd_keys in *" $key "*) ;; *) return 0 ;; esac ;; esac
+	done <told.out
+	return 1
+}
+
+# FILE…: reports a certificate revocation list that etcd 3.6 cannot read (versions/crl.ts).
+etcd_check_crl() {
+	for etcd_crl; do
+		[ -f "$etcd_crl" ] || continue
+		read -r line <"$etcd_crl"
+		case $line in -----BEGIN*) tell crl "pem $etcd_crl" && continue ;; esac
+		# shellcheck disable=SC2046
+		! etcd_is_first_crl_version $(od -An -v -tu1 -N 16 -- "$etcd_crl") || tell crl "v1 $etcd_crl"
+	done
+}
+
+# BYTE…: DER starts with two nested sequences. Version 2 has an integer next, and version 1 has none.
+etcd_is_first_crl_version() {
+	for _ in 1 2; do
+		[ $# -gt 6 ] && [ "$1" = 48 ] && [ "$2" -le 132 ] || return
+		shift $(($2 > 128 ? $2 - 126 : 2))
+	done
+	[ "$1" != 2 ]
+}
+
+# What explains a member that is stopped or has no leader: changed addresses (settings/address_change.ts), and the end of its own log file.
+etcd_without_leader() {
+	ask addresses 0 etcd_addresses
+	[ ! -s "$dir/member/snap/db" ] || ask recorded 0 etcd_disk_members "$dir"
+	case $pid:$etcd_log in :/dev/*) ;; :/*) ask logged 1 tail -n 1 -- "$etcd_log" ;; esac
+}
+
+# Prints the addresses of this host: IPv4 with dots, IPv6 as 32 hexadecimal digits. `nonlocal`: a process may bind to any address.
+etcd_addresses() {
+	sed -n '/\/32 host LOCAL/{g;s/^.* //p;};/--/h' /proc/net/fib_trie || return
+	[ ! -e /proc/net/if_inet6 ] || while read -r value _; do echo "$value"; done </proc/net/if_inet6
+	for key in ipv4 ipv6; do
+		if read -r value <"/proc/sys/net/$key/ip_nonlocal_bind" && [ "$value" = 1 ]; then echo nonlocal; fi
+	done
+}
+
+# Tells of another etcd whose data lies inside this member's directory; what it runs with says nothing of this member.
+etcd_nested() {
+	for inner in "$dir"/*/member/snap; do
+		[ -d "$inner" ] || continue
+		inner=${inner%/member/snap}
+		for other in $(quorate_pids "$process" '' "$inner" none); do
+			# The unit's own may work there: then the config names another directory. One in a container uses all below it.
+			[ "/proc/$other/root" -ef / ] && ! grep -qsF -- ":${cgroup:-none}" "/proc/$other/cgroup" || continue
+			tell nested "$inner"
+			[ "$other" != "$pid" ] || pid=''
+		done
+	done
+}
+
+# PID FORMER: for how many seconds the member has run with its new program. Before its restart it runs the former one.
+etcd_unproven() {
+	[ -n "$1" ] || { tell age 0; return; }
+	[ "/proc/$1/exe" -ef "$2" ] || cmp -s -- "/proc/$1/exe" "$2" || ask age 0 quorate_age "$1"
+}
+
+# One process asks a healthy member all. Where it is not content, for whatever reason, etcdctl has the say.
+etcd_answers() {
+	etcd_listens "$@"
+	cluster='' member=''
+	read -r cluster member _ <disk.out
+	ask gateway 0 etcd_gateway "$etcd_endpoint" "$cluster $member" '' "$2"
+	if [ "$asked" != 0 ] && read -r line <gateway.err && [ "$line" = 'a learner needs the token of a voter' ]; then
+		etcd_find_voters "$7"
+		ask gateway 0 etcd_gateway "$etcd_endpoint" "$cluster $member" "$etcd_cluster" "$2"
+	fi
+	if [ "$asked" = 0 ]; then answered=yes etcd_led=yes; else etcd_asked "$@"; fi
+}
+
+# PEERURL: sets etcd_cluster to the voters, as this node's own member lists them at its peer URL, which needs no password. The
+# initial cluster is only the fallback: a unit or a config file may list members that are long gone, or the member alone.
+etcd_find_voters() {
+	[ -e voters.code ] || ask voters 0 etcd_voters "$1"
+	if read -r line <voters.out; then etcd_cluster=$line; fi
+}
+
+# PEERURL
+etcd_voters() (
+	set -a
+	etcd_peer_credentials
+	quorate_exec_timeout -k 1 1 bash -c "$etcd_talk" - "$1" voters
+)
+
+# The credentials name a user.
+etcd_has_user() (
+	etcd_credentials && [ -n "$ETCDCTL_USER" ]
+)
+
+# URL IDS CLUSTER PORT: see gateway.ts. Credentials go by the environment, which nobody else can read.
+etcd_gateway() (
+	set -a
+	etcd_credentials || exit
+	quorate_exec_timeout -k 1 2 bash -c "$etcd_talk" - "$@"
+)
+
+# A learner is not asked what it does not serve: etcdctl would try again some 40 times a second until its deadline.
+# Without a majority etcdctl 3.5 waits for the member list to its deadline; 3.4 gives the local one at once.
+etcd_asked() {
+	port=${etcd_endpoint##*:} port=${port%%/*}
+	ask port 0 quorate_listening "$port"
+	[ "$asked" = 0 ] || return
+	etcd_status etcd_ctl "$etcd_endpoint" 2 endpoint status -w json
+	if [ -z "$answered" ] && grep -q 'not supported for learner' status.err; then
+		etcd_find_voters "$7"
+		others=$(printf '%s\n' "$etcd_cluster" | tr , '\n' | sed "s/^[^=]*=//;s/:[0-9]*\$/:$2/" | grep -vxF -- "$3")
+		etcd_status etcd_learner "$etcd_endpoint" "$others" 2
+	fi
+	[ -n "$answered" ] || return
+	ask user 0 etcd_has_user
+	case $status in *'"leader":'[1-9]*) etcd_led=yes ;; esac
+	case $status in *'"isLearner":true'*) return ;; esac
+	ask get 0 etcd_ctl "$etcd_endpoint" 2 get quorate --keys-only -w json
+	code=$asked
+	[ "$code" != 0 ] && seconds=1 || seconds=2
+	ask members 0 etcd_ctl "$etcd_endpoint" "$seconds" member list -w json
+	# A leader may have been elected while the read waited for it.
+	case $code/$status in 0/*'"leader":'*) ;; 0/*) etcd_status etcd_ctl "$etcd_endpoint" 2 endpoint status -w json ;; esac
+}
+
+# COMMAND…
+etcd_status() {
+	ask status 0 "$@"
+	status='' answered=''
+	[ "$asked" != 0 ] || { read -r status <status.out; answered=yes; }
+}

@@ -1,0 +1,96 @@
+/**
+ * etcd's part of the node check, and the questions to healthy members about others (S4).
+ *
+ * It asks a member for its status, a linearizable read, and only then the member list, because etcd before 3.5 answers a
+ * member list from local state (S2): all at once over HTTP (gateway.ts), and where that is not enough by etcdctl. Where no
+ * process lives it asks nobody.
+ *
+ * @module
+ */
+import { type HostNode, quote, type RecordedMember, terse } from "quorate";
+import text from "./check.sh" with { type: "text" };
+import { gatewayShell } from "./gateway.ts";
+import { clientUrl, type EtcdOptions, peerUrl } from "../options.ts";
+
+/** Shell text of etcd's part of the check on a node. `version` is that of the config. */
+export function etcdCheck(o: EtcdOptions, node: HostNode, version = ""): string {
+  const look = [
+    node.address,
+    o.clientPort,
+    clientUrl(node, o),
+    o.envFile,
+    o.binary,
+    o.peerPort,
+    peerUrl(node, o),
+    version,
+  ];
+  // A node that joins gets these files from the config.
+  const crls = [o.env.ETCD_PEER_CRL_FILE ?? [], o.env.ETCD_CLIENT_CRL_FILE ?? []].flat();
+  return `${askingShell(o)}
+etcd_look ${look.map((word) => quote(String(word))).join(" ")}
+${crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(o)}`;
+}
+
+/** Only the certificates: a key may lie in the same file. */
+function askCertificates(o: EtcdOptions): string {
+  const files = certificates(o).map(quote).join(" ");
+  const pem = "/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p";
+  return files === "" ? "" : `ask certificates 0 sed -n -s -e 1F -e '${pem}' -- ${files}\n`;
+}
+
+/** The certificates of a service, each once. */
+export const certificates = (o: EtcdOptions): readonly string[] =>
+  o.tls === undefined
+    ? []
+    : [...new Set([o.tls.cert, o.tls.peerCert ?? o.tls.cert, o.tls.clientCert ?? o.tls.cert])];
+
+/**
+ * Shell text that asks from one member's node whether others answer: a linearizable read through each voter; a
+ * learner's status, since a learner serves no reads. A member that never started has no client URL to ask at.
+ */
+export function etcdAskPeers(
+  o: EtcdOptions,
+  members: readonly RecordedMember[],
+  from: HostNode,
+): string {
+  const asks = members.filter((m) => m.clientUrls.length > 0).map((m) => {
+    const urls = quote(m.clientUrls.join(","));
+    const question = m.role === "voter"
+      ? `etcd_ctl ${urls} 2 get quorate --keys-only -w json`
+      : `etcd_far_learner ${urls} ${quote(clientUrl(from, o))} 2`;
+    return `ask ${quote(`peer.${m.id}`)} 0 ${question} &`;
+  });
+  return asks.length === 0 ? "" : `${askingShell(o)}\n${asks.join("\n")}\nwait\n`;
+}
+
+const functions = `etcd_talk=${quote(terse(gatewayShell))}\n${terse(text)}`;
+
+/** What shell text needs that calls the functions of check.sh, e.g. `etcd_ctl ENDPOINTS SECONDS ARGUMENT…`. */
+export const askingShell = (o: EtcdOptions): string =>
+  `${credentials(o)}\n${peerCredentials(o)}\n${functions}`;
+
+/** The certificates that the peer port accepts. */
+function peerCredentials({ tls }: EtcdOptions): string {
+  const files = tls === undefined ? ":" : [
+    `ETCDCTL_CACERT=${quote(tls.peerCa ?? tls.ca)}`,
+    `ETCDCTL_CERT=${quote(tls.peerCert ?? tls.cert)}`,
+    `ETCDCTL_KEY=${quote(tls.peerKey ?? tls.key)}`,
+  ].join(" ");
+  return `etcd_peer_credentials() {\n${files}\n}`;
+}
+
+/** Credentials: what the options name, then the node's own file, which never leaves it. */
+function credentials({ tls, ctlEnv }: EtcdOptions): string {
+  const lines = [
+    ...(tls === undefined ? [] : [
+      `ETCDCTL_CACERT=${quote(tls.ca)}`,
+      `ETCDCTL_CERT=${quote(tls.clientCert ?? tls.cert)} ETCDCTL_KEY=${quote(tls.clientKey ?? tls.key)}`,
+    ]),
+    ...(ctlEnv === undefined ? [] : [
+      `[ -r ${quote(ctlEnv)} ] || { echo ${quote(`cannot read ${ctlEnv}`)} >&2; return 1; }`,
+      `. ${quote(ctlEnv)}`,
+    ]),
+    ":",
+  ];
+  return `etcd_credentials() {\n${lines.join("\n")}\n}`;
+}

@@ -1,0 +1,100 @@
+/**
+ * Fingerprints of a member's data (S27): the revision at an applied index, from every check, and a hash of all keys before a
+ * change.
+ *
+ * @module
+ */
+import {
+  type Asked,
+  type Asks,
+  type Comparison,
+  type Fingerprint,
+  memberOn,
+  type Observation,
+  quote,
+  voters,
+} from "quorate";
+import { askingShell } from "./check.ts";
+import { ownEndpoint } from "../etcdctl.ts";
+import text from "./comparison.sh" with { type: "text" };
+import { type JsonObject, listOf, objectOf, parseJson, wholeOf } from "./json.ts";
+import { clientUrl, type EtcdOptions } from "../options.ts";
+import { identityOf } from "./member_list.ts";
+import { REVISION } from "../settings/sources.ts";
+
+const answerOf = (asked: Asked | undefined) => parseJson(asked?.code === 0 ? asked.out : "");
+
+/** The revision in an answer, if it is from this member. */
+function revisionIn(answer: JsonObject, memberId: string | undefined): bigint | undefined {
+  const by = identityOf(answer.header)?.memberId;
+  return by !== undefined && by === memberId ? wholeOf(objectOf(answer.header).revision) : undefined;
+}
+
+/**
+ * The revision at the applied index, if it is certain. etcd's status is not atomic: it reads the revision, then the committed
+ * index, then the applied index (`maintenanceServer.Status`, 3.4 to 3.7).
+ *
+ * 1. An entry counts as committed before it is applied. So if both indexes are equal, the revision includes no later entry.
+ * 2. The revision of a later read includes every entry up to the applied index. So if it is the same, no entry is missing.
+ */
+export function revisionAtIndex(
+  status: JsonObject | undefined,
+  read: Asked | undefined,
+): readonly Fingerprint[] {
+  const own = identityOf(status?.header)?.memberId;
+  const [before, after] = [revisionIn(status ?? {}, own), revisionIn(objectOf(answerOf(read)), own)];
+  const index = wholeOf(status?.raftAppliedIndex);
+  return index === undefined || index !== wholeOf(status?.raftIndex) || before === undefined ||
+      before !== after
+    ? []
+    : [{ at: `index ${index}`, is: `revision ${before}` }];
+}
+
+/**
+ * The median of the voters' revisions. Every voter has it after a linearizable read, unless its data has diverged. The lowest
+ * one may be compacted by now, and the highest one may be that of a member that has applied entries twice.
+ */
+function commonRevision(seen: Observation): bigint | undefined {
+  const revisions = voters(seen).flatMap((m) => {
+    const facts = seen.nodes[m.node ?? ""];
+    const isIt = facts?.view?.identity?.memberId === m.id && facts.view.linearizable === "yes";
+    return isIt ? wholeOf(facts.settings?.[REVISION]) ?? [] : [];
+  });
+  return revisions.toSorted((a, b) => Number(a - b))[revisions.length >> 1];
+}
+
+export const etcdComparison = (o: EtcdOptions): Comparison => ({
+  ask: (node, seen) => {
+    const member = memberOn(seen, node.name);
+    if (member === undefined) return "";
+    const words = [
+      ownEndpoint(member, node, o) ?? clientUrl(node, o),
+      member.id,
+      `${commonRevision(seen) ?? 0}`,
+    ];
+    return `${askingShell(o)}\n${text}etcd_compare ${words.map(quote).join(" ")}\n`;
+  },
+  read: readComparison,
+});
+
+function readComparison(asks: Asks): readonly Fingerprint[] {
+  const [memberId, wanted] = asks.wanted?.out.split(" ") ?? [];
+  const status = objectOf(objectOf(listOf(answerOf(asks.status))[0]).Status);
+  const pair = revisionIn(status, memberId) === undefined ? [] : revisionAtIndex(status, asks.get);
+  const revision = wholeOf(wanted);
+  if (!revision) return pair;
+  // Under load no two members report the same index, and a member that is behind has no hash of this revision.
+  const read = revisionIn(objectOf(answerOf(asks.get)), memberId);
+  const reached = read === undefined ? [] : [{
+    at: `a read after revision ${revision}`,
+    is: read >= revision ? `revision ${revision} or later` : "an earlier revision",
+  }];
+  const answer = objectOf(objectOf(listOf(answerOf(asks.hash))[0]).HashKV);
+  const compacted = wholeOf(answer.compact_revision);
+  const hash = revisionIn(answer, memberId) === undefined ? [] : [{
+    at: `revision ${revision}${compacted ? ` (compacted at ${compacted})` : ""}`,
+    is: `hash ${wholeOf(answer.hash) ?? 0}`,
+  }];
+  // Without a hash a member must not count as compared, unless it is behind.
+  return hash.length > 0 || (read ?? revision) < revision ? [...pair, ...reached, ...hash] : [];
+}

@@ -1,0 +1,296 @@
+/**
+ * What etcd's answers say.
+ *
+ * @module
+ */
+import type {
+  Asked,
+  Asks,
+  HostNode,
+  Identity,
+  Notice,
+  RecordedMember,
+  ServiceView,
+  Sight,
+  Tri,
+} from "quorate";
+import { lastingAddress, readStale } from "../settings/address_change.ts";
+import { alarmNotices, alarmsOf } from "./alarms.ts";
+import { certificateNotices, invalidCertificates } from "./certificate_expiry.ts";
+import { etcdFatalLine } from "./damage.ts";
+import { revisionAtIndex } from "./comparison.ts";
+import { gatewayNotices, withGateway } from "./gateway.ts";
+import {
+  idOf,
+  isObject,
+  type JsonObject,
+  listOf,
+  objectOf,
+  parseJson,
+  textOf,
+  textsOf,
+  wholeOf,
+} from "./json.ts";
+import { etcdNotices } from "./warnings.ts";
+import { type EtcdOptions, peerUrl, scheme } from "../options.ts";
+import { identityOf, membersIn, storedMembers } from "./member_list.ts";
+import { inEffect } from "../settings/effective.ts";
+import { configFileOf, isUnread, readTold, REVISION, STALE } from "../settings/sources.ts";
+import { hasKnownFormat } from "../recovery/verified_releases.ts";
+import { versionSaid } from "../versions/version.ts";
+
+/** Reads a check's answers. */
+export function readEtcd(given: Asks, node: HostNode, options: EtcdOptions, service = "SERVICE"): Sight {
+  const asks = withGateway(given);
+  const status = readStatus(asks.status);
+  const told = readTold(asks, options);
+  const disk = readDisk(asks.disk);
+  const own = storedMembers(asks.recorded)?.find((m) => typeof disk === "object" && m.id === disk.memberId);
+  const stale = readStale(asks, told ?? {}, node, own);
+  const revision = wholeOf(objectOf(status?.header).revision);
+  const settings = told && {
+    ...told,
+    ...(revision === undefined ? {} : { [REVISION]: `${revision}` }),
+    ...(stale.all.length === 0 ? {} : { [STALE]: stale.all.join(",") }),
+  };
+  const view = viewOf(asks, status, node, options, settings);
+  const installed = versionSaid(good(asks.version)) ?? textOf(status?.version);
+  return {
+    view,
+    disk,
+    unwritten: good(asks.disk)?.endsWith(" pristine unwritten\n") === true,
+    common: / pristine( unwritten)?\n$/.test(good(asks.disk) ?? ""),
+    blank: good(asks.disk)?.endsWith(" blank\n") === true,
+    // A later release may write its log in another format.
+    damage: asks.disk?.code === 3 && hasKnownFormat(installed) ? asks.disk.err.trim() : undefined,
+    lastError: etcdFatalLine(good(asks.logged) ?? "")?.line,
+    staleAddress: lastingAddress(stale, settings ?? {}, node, options),
+    dataPath: asks.used?.code === 0 && asks.used.out.startsWith("/") ? asks.used.out : undefined,
+    settings,
+    installed,
+    notices: [
+      ...etcdNotices(view, installed, settings, options),
+      ...alarmNotices(status, node, options, service),
+      ...quotaNotices(status, settings),
+      ...certificateNotices(asks, options),
+      ...(configFileOf(settings ?? {}) === undefined ? unitNotices(asks, options) : []),
+      ...roleNotices(asks),
+      ...gatewayNotices(given, view),
+    ],
+  };
+}
+
+const good = (asked: Asked | undefined): string | undefined => (asked?.code === 0 ? asked.out : undefined);
+const isLocal = (url: string): boolean =>
+  /^[a-z]+:\/\/(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:|\/|$)/.test(url);
+
+// ---- the running service -----------------------------------------------------------------------------------------
+
+function readStatus(asked: Asked | undefined): JsonObject | undefined {
+  const status = objectOf(listOf(parseJson(good(asked) ?? ""))[0]).Status;
+  return isObject(status) && identityOf(status.header) !== undefined ? status : undefined;
+}
+
+/**
+ * No process, no view, unless another's holds its ports. A process that does not answer has one that says nothing but
+ * what was said instead.
+ */
+function viewOf(
+  asks: Asks,
+  status: JsonObject | undefined,
+  node: HostNode,
+  options: EtcdOptions,
+  settings: Sight["settings"],
+): ServiceView | undefined {
+  if (asks.port === undefined && asks.taken?.code !== 0) return undefined;
+  const identity = identityOf(status?.header);
+  const members = identity === undefined
+    ? undefined
+    : membersIn(good(asks.members) ?? "", identity.clusterId);
+  const linearizable = identity === undefined ? "unknown" : linearizableOf(asks.get, identity, status);
+  const revision = wholeOf(objectOf(status?.header).revision);
+  return {
+    identity,
+    linearizable,
+    local: localOf(asks, status),
+    members,
+    leaderId: idOf(status?.leader),
+    role: status === undefined ? undefined : status.isLearner === true ? "learner" : "voter",
+    term: wholeOf(status?.raftTerm),
+    index: wholeOf(status?.raftAppliedIndex),
+    fingerprints: revisionAtIndex(status, asks.get),
+    version: textOf(status?.version),
+    alarms: alarmsOf(status),
+    pristine: pristineOf(members, revision, linearizable, peerUrl(node, options)),
+    trouble: textsOf(status?.errors).find((e) => !e.includes("alarm:")) ??
+      (asks.port?.code === 0 && status === undefined ? otherScheme(settings, options) : undefined) ??
+      (status === undefined ? invalidCertificates(asks, options) : undefined) ??
+      troubleOf(asks, options),
+  };
+}
+
+/**
+ * S5, first signal. A read that the member let through to the end counts even where the user may not read the key:
+ * etcd asks that only after a majority has confirmed the read. A time-out proves nothing (S24), except that the
+ * second signal then says that there is no leader.
+ */
+function linearizableOf(asked: Asked | undefined, own: Identity, status: JsonObject | undefined): Tri {
+  if (status?.isLearner === true) return "no";
+  if (asked === undefined) return "unknown";
+  if (asked.code === 0) {
+    const by = identityOf(objectOf(parseJson(asked.out)).header);
+    return by?.memberId === own.memberId && by.clusterId === own.clusterId ? "yes" : "unknown";
+  }
+  if (asked.err.includes("etcdserver: permission denied")) return "yes";
+  return /etcdserver: (no leader|request timed out|leader changed|not capable|server stopped)/.test(asked.err)
+    ? "no"
+    : "unknown";
+}
+
+/** S5, second signal. */
+function localOf(asks: Asks, status: JsonObject | undefined): Tri {
+  if (status !== undefined) {
+    return idOf(status.leader) !== undefined && !textsOf(status.errors).includes("etcdserver: no leader")
+      ? "yes"
+      : "no";
+  }
+  // Nothing listens at the port where the process was told to listen.
+  return asks.port?.code === 1 ? "no" : "unknown";
+}
+
+/** S1: one member, localhost URLs only, nothing ever written. A cluster of ours that is meant to be local is none. */
+function pristineOf(
+  members: readonly RecordedMember[] | undefined,
+  revision: bigint | undefined,
+  linearizable: Tri,
+  ownPeerUrl: string,
+): Tri {
+  const [only, ...others] = members ?? [];
+  if (revision !== undefined && revision > 1n) return "no";
+  if (only === undefined || revision === undefined) return "unknown";
+  const urls = [...only.peerUrls, ...only.clientUrls];
+  if (others.length > 0 || !urls.every(isLocal) || only.peerUrls.includes(ownPeerUrl)) return "no";
+  return linearizable === "yes" ? "yes" : "unknown";
+}
+
+/** A config with TLS for a cluster without, or the other way: etcdctl would only say that time ran out. */
+function otherScheme(settings: Sight["settings"], options: EtcdOptions): string | undefined {
+  const urls = inEffect(settings ?? {}, "ETCD_LISTEN_CLIENT_URLS")?.value;
+  const wanted = scheme(options);
+  if (!urls || urls.split(",").some((url) => url.trim().startsWith(`${wanted}:`))) {
+    return undefined;
+  }
+  return wanted === "https"
+    ? "it serves clients over http, and the config has options.tls"
+    : "it serves clients over https, and the config has no options.tls";
+}
+
+/** What was said instead of the first answer that is missing, in one line. */
+function troubleOf(asks: Asks, { ctlEnv, clientPort, peerPort, tls }: EtcdOptions): string | undefined {
+  if (asks.port === undefined) {
+    return `a process that is not this service's listens on port ${clientPort} or ${peerPort}`;
+  }
+  if (asks.port.code === 1) return "etcd does not listen yet";
+  const failed = [asks.status, asks.get, asks.members].find((a) => a !== undefined && a.code !== 0);
+  if (failed === undefined) return undefined;
+  if (failed.code === "timedOut") return "etcdctl did not answer in time";
+  const unsafe = tls && tlsTrouble(failed.err, tls.clientCert ?? tls.cert);
+  if (unsafe !== undefined) return unsafe;
+  const said = failed.err.split("\n").filter((line) => line.trim() !== "");
+  // etcdctl logs each try as a line of JSON; what it came to in the end is plain.
+  const last = said.findLast((line) => !line.startsWith("{")) ?? said.at(-1) ?? "etcdctl failed";
+  const why = last.replace(/^Error: /, "").slice(0, 300);
+  if (failed === asks.status && failed.err.includes("etcdserver: permission denied")) {
+    return `${why}: before 3.5.32 and 3.6.12 etcd tells its status only to a user with the role root`;
+  }
+  if (ctlEnv !== undefined && failed.err.includes("invalid user ID or password")) {
+    return `etcd does not accept the user and the password in ${ctlEnv}`;
+  }
+  return /user name is empty|authentication failed|invalid auth token|permission denied/.test(failed.err)
+    ? `${why}: authentication is on, so ${
+      ctlEnv === undefined ? "options.ctlEnv must name" : `${ctlEnv} must be`
+    } a file with ETCDCTL_USER`
+    : why;
+}
+
+/** Why no TLS connection comes about: etcdctl says it in its log only, and ends with a time-out. */
+function tlsTrouble(err: string, clientCert: string): string | undefined {
+  if (/remote error: tls|client preface|server preface/.test(err)) {
+    return `etcd ends the TLS connection: it may not trust ${clientCert}. It reads a new CA only when it starts`;
+  }
+  const why = /authentication handshake failed: ([^\n]*?)\\*"/.exec(err)?.[1];
+  return why === undefined ? undefined : `no TLS connection to etcd: ${why.slice(0, 300)}`;
+}
+
+// ---- the disk and the files of the node --------------------------------------------------------------------------
+
+function readDisk(asked: Asked | undefined): Identity | "none" | "unknown" {
+  if (asked?.code === 1) return "none";
+  const [, clusterId, memberId] =
+    /^([1-9a-f][0-9a-f]{0,15}) ([1-9a-f][0-9a-f]{0,15})( pristine| pristine unwritten| blank)?\n$/.exec(
+      good(asked) ?? "",
+    ) ?? [];
+  return clusterId === undefined || memberId === undefined ? "unknown" : { clusterId, memberId };
+}
+
+// ---- notices -----------------------------------------------------------------------------------------------------
+
+/** 3.6 tells its quota; before, it is the setting's, or 2 GiB where that is none or 0. A negative one is no quota. */
+function quotaNotices(
+  status: JsonObject | undefined,
+  settings: Sight["settings"],
+): readonly Notice[] {
+  const size = wholeOf(status?.dbSize);
+  const set = inEffect(settings ?? {}, "ETCD_QUOTA_BACKEND_BYTES")?.value;
+  const quota = status?.dbSizeQuota !== undefined
+    ? wholeOf(status.dbSizeQuota) ?? 0n
+    : BigInt(/^-?\d+$/.exec(set ?? "")?.[0] ?? 0) || 2n * 1024n ** 3n;
+  if (size === undefined || quota <= 0n || size * 10n < quota * 8n) return [];
+  return [{
+    code: "disk",
+    text: `the database of etcd has reached ${(size * 100n) / quota} % of its quota`,
+  }];
+}
+
+/** A user with the role root may read every key. */
+const roleNotices = ({ get }: Asks): readonly Notice[] =>
+  get?.err.includes("etcdserver: permission denied") === true
+    ? [{
+      code: "tool",
+      text: "the etcd user of Quorate lacks the role root, which snapshots and changes of members need: " +
+        "run `etcdctl user grant-role USER root`",
+    }]
+    : [];
+
+const unitNotices = (asks: Asks, { unit, envFile }: EtcdOptions): readonly Notice[] =>
+  isUnread(good(asks.unit) ?? "", envFile)
+    ? [{ code: "unit", text: `${unit} does not read ${envFile}` }]
+    : [];
+
+// ---- what others say of a member ---------------------------------------------------------------------------------
+
+/**
+ * S4: "yes" only from the member itself, by its id; "no" when it does not answer a member that can be asked; unknown
+ * when the question failed for a reason of its own (credentials, certificates, no etcdctl).
+ */
+export function readPeers(asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> {
+  return Object.fromEntries(members.map((m) => [m.id, peerOf(asks[`peer.${m.id}`], m)]));
+}
+function peerOf(asked: Asked | undefined, m: RecordedMember): Tri {
+  if (asked === undefined) return m.name === "" && m.clientUrls.length === 0 ? "no" : "unknown";
+  if (asked.code === "timedOut") return "no";
+  if (asked.code !== 0) {
+    if (asked.err.includes("etcdserver: permission denied")) return "yes";
+    const silent =
+      /deadline exceeded|connection refused|no route to host|no leader|request timed out|i\/o timeout|reset by peer/;
+    const own = /x509|tls: |certificate|authentication handshake|user name is empty|auth token|cannot read/;
+    return silent.test(asked.err) && !own.test(asked.err) ? "no" : "unknown";
+  }
+  if (m.role === "voter") {
+    return identityOf(objectOf(parseJson(asked.out)).header)?.memberId === m.id ? "yes" : "unknown";
+  }
+  // One of its URLs is enough; the others may be for other networks.
+  const statuses = listOf(parseJson(asked.out)).map((e) => objectOf(objectOf(e).Status));
+  const own = statuses.find((s) => identityOf(s.header)?.memberId === m.id);
+  return own === undefined ? "unknown" : localOf({}, own);
+}

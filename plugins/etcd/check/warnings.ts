@@ -1,0 +1,117 @@
+/**
+ * Warnings about a node's etcd: its version, the program of its next start, its settings.
+ *
+ * @module
+ */
+import { compareVersions, minorOf, type Notice, parseVersion, type ServiceView, versionText } from "quorate";
+import { ONE_AT_A_TIME } from "../restart_advice.ts";
+import type { EtcdOptions } from "../options.ts";
+import { aloneBy } from "../settings/force_new_cluster.ts";
+import { movesBy } from "../settings/data_dir_moved.ts";
+import { configFileOf, flagged, flagOf, FORMER, shadowed, type Told } from "../settings/sources.ts";
+import { flawOf } from "../settings/nested_data.ts";
+import { etcdFaults } from "../versions/advisories.ts";
+import { crlWarnings } from "../versions/crl.ts";
+import { endsWith, ignoredBy } from "../versions/settings.ts";
+
+/** `installed`: the program that the next start runs. */
+export const etcdNotices = (
+  view: ServiceView | undefined,
+  installed: string | undefined,
+  told: Told | undefined,
+  options: EtcdOptions,
+): readonly Notice[] => [
+  ...etcdFaults.notices(view),
+  ...exchangeNotices(view?.version, installed),
+  ...formerNotices(view, installed, told?.[FORMER]),
+  ...(told === undefined ? [] : settingNotices(installed ?? view?.version, told, options)),
+];
+
+function exchangeNotices(runs: string | undefined, installed: string | undefined): readonly Notice[] {
+  const [now, next] = [parseVersion(runs), parseVersion(installed)];
+  if (now === undefined || next === undefined || compareVersions(now, next) === 0) return [];
+  const what = minorOf(now) === minorOf(next)
+    ? "runs it"
+    : minorOf(now) < minorOf(next)
+    ? "is an upgrade of this member"
+    : "is a downgrade, which etcd refuses unless one was enabled";
+  return [{
+    code: "version",
+    text: `etcd ${versionText(now)} runs, and ${versionText(next)} is installed: the next start ${what}`,
+  }];
+}
+
+/** A member that was upgraded and is not healthy. */
+function formerNotices(
+  view: ServiceView | undefined,
+  installed: string | undefined,
+  former: string | undefined,
+): readonly Notice[] {
+  const [now, old] = [parseVersion(installed), parseVersion(former)];
+  if (view === undefined || view.linearizable === "yes") return [];
+  if (now === undefined || old === undefined || compareVersions(now, old) <= 0) return [];
+  return [{
+    code: "version",
+    text:
+      `etcd ${
+        versionText(now)
+      } does not serve. If that lasts longer than policy.joinTimeout while another member runs ` +
+      `${old[0]}.${old[1]}, \`quorate apply\` puts ${versionText(old)} back`,
+  }];
+}
+
+function settingNotices(program: string | undefined, told: Told, options: EtcdOptions): readonly Notice[] {
+  const { unit, envFile } = options;
+  const version = parseVersion(program);
+  const both = shadowed(told).map((key) =>
+    `etcd will not start again: ${unit} passes ${flagOf(key)}=${
+      flagged(told, key)
+    }, and ${envFile} sets ${key}; ` +
+    `remove ${key} from ${envFile}`
+  );
+  const ends = version === undefined
+    ? []
+    : endsWith(version, told).map((u) => `etcd will not start again with ${u.what}: ${u.why}; ${u.now}`);
+  const ignored = version === undefined ? [] : ignoredBy(version, told);
+  const silent = ignored.length === 0
+    ? []
+    : [`etcd ${program} ignores ${ignored.map((one) => one.what).join(", ")}`];
+  const alone = aloneBy(told, options);
+  const leaves = alone === undefined ? [] : [
+    `at its next start etcd would remove all other members and serve alone: remove ${alone.setting} from ${alone.file}`,
+  ];
+  const moves = movesBy(told, options);
+  const loses = moves === undefined ? [] : [`at its next start etcd would not find its data: ${moves}`];
+  const flaw = flawOf(told, options);
+  const stuck = flaw === undefined ? [] : [`this member cannot be removed: ${flaw.what}; ${flaw.now}`];
+  const crl = crlWarnings(program, told);
+  return [...leaves, ...loses, ...stuck, ...both, ...ends, ...crl, ...silent, ...otherwise(told, options)]
+    .map((
+      text,
+    ) => ({
+      code: "unit",
+      text,
+    }));
+}
+
+/** Where the config is not what a member does, and Quorate leaves it so. */
+function otherwise(told: Told, { configureMembers, env, tls, unit }: EtcdOptions): readonly string[] {
+  if (!configureMembers || configFileOf(told) !== undefined) return [];
+  const flags = Object.entries(env).filter(([key, wanted]) => (flagged(told, key) ?? wanted) !== wanted).map((
+    [key, wanted],
+  ) =>
+    `${unit} passes ${flagOf(key)}=${
+      flagged(told, key)
+    }, and the config wants ${wanted}: remove the flag from the unit ` +
+    `and the files that it reads, then restart etcd (${ONE_AT_A_TIME}). The next run sets the variable`
+  );
+  const asks = tls?.clientCertAuth === false && env.ETCD_TRUSTED_CA_FILE === undefined &&
+    (told.ETCD_TRUSTED_CA_FILE ?? "") !== "";
+  return asks
+    ? [
+      ...flags,
+      "clients need a certificate although the config says clientCertAuth: false, because ETCD_TRUSTED_CA_FILE is set; " +
+      "ETCD_TRUSTED_CA_FILE: none under options.env lets them in; `quorate apply` then restarts the members one at a time",
+    ]
+    : flags;
+}

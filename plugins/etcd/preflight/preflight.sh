@@ -1,0 +1,105 @@
+# Whether etcd would start on a node, before a member gives its seat up for that; see preflight.ts.
+
+# UNIT FILE PEERS KEY=VALUE…: etcd would start here with these settings and join PEERS, the peer URLs of members: one of them
+# answers this node and trusts its certificate, and etcd serves when UNIT starts it once, alone.
+etcd_try() (
+	unit=$1 file=$2 peers=$3 called=etcd client_cert='' peer_cert='' peer_key='' peer_ca=''
+	shift 3
+	for pair; do
+		case $pair in
+		ETCD_NAME=*) node=${pair#*=} ;;
+		ETCD_DATA_DIR=*) dir=${pair#*=} ;;
+		ETCD_INITIAL_ADVERTISE_PEER_URLS=*) peer=${pair#*=} ;;
+		ETCD_ADVERTISE_CLIENT_URLS=*) client=${pair#*=} ;;
+		ETCD_CERT_FILE=*) client_cert=${pair#*=} ;;
+		ETCD_PEER_CERT_FILE=*) peer_cert=${pair#*=} ;;
+		ETCD_PEER_KEY_FILE=*) peer_key=${pair#*=} ;;
+		ETCD_PEER_TRUSTED_CA_FILE=*) peer_ca=${pair#*=} ;;
+		esac
+	done
+	quorate_unit_show || exit
+	etcd_shown=$trial_shown
+	case $etcd_shown in *LoadState=loaded*) ;; *) quorate_refuse "there is no unit $unit on $node" "install etcd on $node"; exit ;; esac
+	quorate_unit_fits && etcd_data_there || exit
+	{ etcd_ports_free && etcd_certified "$peer_cert" "$peer" && etcd_certified "$client_cert" "$client" && etcd_reaches_one; } &
+	etcd_known=$! etcd_ready=''
+	# The trial is made ready meanwhile. A refusal has to be the last that is said.
+	quorate_trial || exit
+	! { quorate_can_try && etcd_trial_files "$@"; } 2>/dev/null || etcd_ready=yes
+	wait "$etcd_known" || exit
+	if [ -n "$etcd_ready" ]; then etcd_trial; else etcd_untried "${quorate_cannot:-${trial_why:-its files cannot be written}}"; fi
+)
+
+# WHY: that is no reason to refuse, unless etcd would have to be told in the same way which cluster to join (once.sh).
+etcd_untried() {
+	case $etcd_flags in
+	*"$nl--config-file="* | *"${nl}ETCD_NAME="* | *"${nl}ETCD_INITIAL_"*) set -- "$1" told ;;
+	esac
+	case $etcd_shown in *"$file"*) ;; *) set -- "$1" told ;; esac
+	[ -n "$quorate_cannot" ] && [ $# -gt 1 ] || { echo "whether etcd starts on $node is not known: $1"; return 0; }
+	quorate_refuse "$unit does not let $file tell etcd on $node which cluster to join, and it cannot be told otherwise: $1" "let $unit read its settings from $file"
+}
+
+# KEY=VALUE…: writes what the trial needs.
+etcd_trial_files() {
+	quorate_trial_files || return
+	etcd_flagged=' '
+	for pair; do
+		case $etcd_flags in *"$nl${pair%%=*}="*) etcd_flagged="$etcd_flagged${pair%%=*} " ;; esac
+	done
+	trial_env=$trial_dir/env
+	if [ -e "$file" ]; then cp -p -- "$file" "$trial_env"; else : >"$trial_env"; fi || return
+	# Nobody else reads that copy. What is written may come from the file itself.
+	quorate_write() { etcd_text=$(cat) && printf '%s\n' "$etcd_text" >"$1"; }
+	case $etcd_flags in *"$nl--config-file="*) ;; *) etcd_write "$unit" "$trial_env" "$@" || return ;; esac
+	etcd_hello='echo quorate-reached $$ >&2'
+	# A cluster of one, which elects itself within milliseconds.
+	etcd_stand_in "$trial_dir" etcd-trial "ETCD_NAME=$node" "ETCD_INITIAL_ADVERTISE_PEER_URLS=$peer" "ETCD_INITIAL_CLUSTER=$node=$peer" \
+		ETCD_INITIAL_CLUSTER_STATE=new ETCD_HEARTBEAT_INTERVAL=1 ETCD_ELECTION_TIMEOUT=10 ETCD_LOG_OUTPUTS=stderr || return
+	[ -x "$trial_dir/etcd" ] || { quorate_cannot="no program may run in /var/lib/quorate"; return 1; }
+	etcd_place "$client" && etcd_named=$etcd_host && etcd_place "$peer" && quorate_trial_unit "Type=notify
+NotifyAccess=all
+RuntimeMaxSec=10
+$etcd_mounts" "$etcd_host" "$etcd_named"
+}
+
+# Starts that unit, looks, and ends it.
+etcd_trial() {
+	etcd_code=0 etcd_elsewhere='' etcd_deaf='' etcd_pid=''
+	timeout 60 systemctl start -- "$trial_unit" 2>/dev/null || etcd_code=$?
+	if [ "$etcd_code" = 0 ]; then
+		[ -e "$trial_scratch/member" ] || etcd_elsewhere=yes
+		etcd_pid=$(sed -n 's/^quorate-reached //p' "$trial_dir/log" | tail -n 1)
+		# The last one that was started may only have told its version, or have another number there.
+		etcd_hears "$etcd_pid" || etcd_hears "$(systemctl show -p MainPID --value -- "$trial_unit")"
+	fi
+	if [ "$etcd_code" = 0 ] && [ -n "$etcd_pid" ] && [ -z "$etcd_elsewhere$etcd_deaf" ]; then
+		quorate_trial_well
+	elif ! quorate_trial_tells "$etcd_code" quorate-reached; then
+		etcd_untried "${quorate_cannot:-$trial_why}"
+	elif [ "$etcd_code" != 0 ]; then
+		quorate_refuse "etcd does not start on $node when $unit starts it: $(etcd_error)" \
+			"correct that on $node; no member was touched, and the next run tries again"
+	elif [ -n "$etcd_elsewhere" ]; then
+		quorate_refuse "$unit lets etcd on $node keep its data elsewhere than in $dir" "name the same place in options.dataDir and in $unit"
+	elif [ -n "$etcd_deaf" ]; then
+		quorate_refuse "etcd on $node does not listen at $etcd_deaf when $unit starts it" "correct its listen URLs in $unit, or in the files that it reads"
+	fi
+}
+
+# PID: listens at both URLs. Otherwise etcd_deaf is the first at which it does not.
+etcd_hears() {
+	etcd_deaf=''
+	for etcd_url in "$peer" "$client"; do
+		etcd_place "$etcd_url"
+		quorate_listens "$1" "$(quorate_address "$etcd_host")" "$etcd_port" || { etcd_deaf=$etcd_url; return 1; }
+	done
+}
+
+# Of what etcd said the last line that tells of an error, else the last.
+etcd_error() {
+	etcd_lines=$(printf '%s\n' "$trial_said" | sed '/^quorate-/d')
+	printf '%s\n' "$etcd_lines" | sed -nE '/"level":"(error|fatal|panic)"| [CE] \| |^(error|conflicting|panic:|flag provided)|ermission denied|No such file/p' |
+		tail -n 1 | sed -E 's/^[0-9: .-]+[CE] \| //;s/,?"stacktrace".*//;s/^\{.*"msg":"//;s/",?"error":"/: /;s/\\?"|\}$//g' | cut -c 1-500 | grep . ||
+		printf '%s\n' "$etcd_lines" | tail -n 1 | cut -c 1-500
+}

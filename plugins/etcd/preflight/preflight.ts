@@ -1,0 +1,44 @@
+/**
+ * No member gives its seat up, and none is registered, before the node that is to take the seat is known to be able to start
+ * (S12): a member that cannot start counts against the quorum, and one that was removed for it is missed.
+ *
+ * The node itself sees to that, in about half a second:
+ *
+ * - `known_obstacles.sh` looks for what is known to fail: another program on etcd's ports, no way to any member, a certificate that the
+ *   members do not trust or that names another address.
+ * - `preflight.sh` starts etcd once, as its own unit does and with its own settings: in a network of its own that has the node's
+ *   addresses, with an empty folder in place of the data and everything else read-only. There it is a cluster of one, so that
+ *   it comes up without the others.
+ *
+ * It comes before the snapshot: while a node says no, each run asks it again, and should cost no more than that.
+ *
+ * @module
+ */
+import { given, type HostNode, node, recorded, run, sh, step, tries } from "quorate";
+import { readdress } from "../settings/address_change.ts";
+import { peerUrl } from "../options.ts";
+import { type Scene, unit } from "../shared_steps.ts";
+import { initialSettings } from "../settings/first_start.ts";
+import { programOf } from "../upgrade/version_to_install.ts";
+
+/** `again`: this node's former member is still recorded, and gives way to the new one. */
+export function proven(n: HostNode, s: Scene, { again = false } = {}) {
+  const { options: o, seen } = s;
+  const peers = seen.members.flatMap((m) =>
+    m.role === "voter" && m.health === "healthy" && m.node !== n.name ? m.peerUrls : []
+  );
+  const settings = initialSettings(n, o, "new", `${n.name}=${peerUrl(n, o)}`, programOf(n, s));
+  return [
+    ...unit(n, s),
+    ...readdress(n, seen, o),
+    ...given(peers.length > 0 && n, (at) => [
+      step(`try:${at.name}`, run(sh`etcd_try ${o.unit} ${o.envFile} ${peers.join(",")} ${settings}`), {
+        title: `check that etcd can start on ${at.name}`,
+        on: node(at),
+        effect: tries(at),
+        timeoutMs: 120_000,
+        ...(again ? { idempotent: true } : { unless: recorded(at) }),
+      }),
+    ]),
+  ];
+}

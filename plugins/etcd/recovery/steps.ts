@@ -1,0 +1,130 @@
+/**
+ * Steps that start a new etcd cluster from one disk or from a snapshot (S19).
+ *
+ * The data becomes another cluster: `etcdctl snapshot restore` gives it ids of its own, from a token that is used once. A
+ * member that was forced alone (`--force-new-cluster`) keeps the ids of then, so the others would join it when they come
+ * back, or elect a leader beside it: on 3.5.30 two clusters of the same id served at once.
+ *
+ * @module
+ */
+import {
+  again,
+  type Beginning,
+  configures,
+  given,
+  type HostNode,
+  type KeptSnapshot,
+  makeReady,
+  node,
+  nothing,
+  putSnapshot,
+  run,
+  sh,
+  step,
+} from "quorate";
+import { readdress } from "../settings/address_change.ts";
+import { peerUrl } from "../options.ts";
+import { kept, type Scene, unit } from "../shared_steps.ts";
+import { initialSettings } from "../settings/first_start.ts";
+import { STALE } from "../settings/sources.ts";
+
+/** A copy of all data, and the replay of its log. */
+const REPLAY_MS = 3_600_000;
+
+/**
+ * From what the disk of a node holds. Whether its programs can go on with that is tried on a copy before anything is fenced;
+ * what was tried is used where nothing was written since.
+ */
+export function beginFromDisk(f: Beginning & { readonly memberId: string }, s: Scene) {
+  const { node: n, token } = f;
+  const { unit: name, dataDir, binary } = s.options;
+  const words = sh`${name} ${dataDir} ${binary} ${n.name} ${peerUrl(n, s.options)} ${token}`;
+  return [
+    ...atNewAddress(n, s),
+    ...given(!f.decided && n, (on) => [
+      step(`rehearse:${n.name}`, run(sh`etcd_rehearse ${words}`), {
+        title: `check with a copy of the data on ${n.name} that a new cluster can start from it`,
+        on: node(on),
+        effect: nothing,
+        idempotent: true,
+        timeoutMs: REPLAY_MS,
+      }),
+    ]),
+    ...again(f, s.seen, kept(s), {
+      whose: f.memberId,
+      unit: unit(n, s),
+      steps: [
+        makeReady(
+          n,
+          sh`etcd_ready_disk ${words}`,
+          `prepare a new cluster with the data of ${n.name}, beside it`,
+        ),
+      ],
+    }),
+  ];
+}
+
+/** From a snapshot: the new cluster lies ready beside the data directory before anything is fenced. */
+export function beginFromSnapshot(
+  f: Beginning & { readonly memberId?: string; readonly snapshot: KeptSnapshot },
+  s: Scene,
+) {
+  return [
+    ...unit(f.node, s),
+    ...atNewAddress(f.node, s),
+    ...readyFromSnapshot(f.node, f.token, f.snapshot, s),
+    ...again(f, s.seen, kept(s), { whose: f.memberId ?? "none", unit: [], steps: [] }),
+  ];
+}
+
+/** If the host has a new address, its certificates and its settings have to name it before the old cluster is given up. */
+function atNewAddress(n: HostNode, { seen, options: o }: Scene) {
+  return [
+    ...given(seen.nodes[n.name]?.settings?.[STALE] !== undefined && o.tls, ({ cert, peerCert = cert }) => [
+      step(
+        `certified:${n.name}`,
+        run(sh`etcd_all_certified ${n.name} ${peerUrl(n, o)} ${cert} ${peerCert}`),
+        {
+          title: `check that the certificates of ${n.name} name ${n.address}`,
+          on: node(n),
+          effect: nothing,
+          idempotent: true,
+        },
+      ),
+    ]),
+    ...readdress(n, seen, o),
+  ];
+}
+
+function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s: Scene) {
+  const o = s.options;
+  const file = `/var/lib/quorate/${s.service}/restore.db`;
+  const facts = s.seen.nodes[n.name];
+  const url = peerUrl(n, o);
+  // A host that never was a member has no settings yet; those of one that was stay as they are.
+  const fresh = facts?.latch === "none" && facts.data.state !== "present";
+  return [
+    ...given(fresh && n, () => [
+      step(
+        `configure:${n.name}`,
+        run(
+          sh`quorate_disable ${o.unit} && etcd_set_keys ${o.unit} ${o.envFile} ${
+            initialSettings(n, o, "existing", `${n.name}=${url}`, facts?.installed)
+          }`,
+        ),
+        {
+          title: `configure ${n.name}`,
+          on: node(n),
+          effect: configures(n, "existing"),
+          idempotent: true,
+        },
+      ),
+    ]),
+    putSnapshot(n, snapshot, file),
+    makeReady(
+      n,
+      sh`etcd_ready_snapshot ${o.unit} ${o.dataDir} ${file} ${n.name} ${url} ${token}`,
+      `prepare a new cluster with the snapshot, beside the data directory of ${n.name}`,
+    ),
+  ];
+}

@@ -1,0 +1,71 @@
+/**
+ * Looks at a lost etcd cluster (S19). How far the log of each disk goes is read without etcd, because a member that was
+ * started without a quorum answers nobody. It also finds out whether etcd still answers on hosts that the management
+ * node cannot reach.
+ *
+ * @module
+ */
+import {
+  type Asked,
+  type Asks,
+  below,
+  parseVersion,
+  quote,
+  readyIn,
+  type Survey,
+  type Surveyed,
+} from "quorate";
+import { askingShell } from "../check/check.ts";
+import { clientUrl, type EtcdOptions } from "../options.ts";
+import { storedMembers } from "../check/member_list.ts";
+import { versionSaid } from "../versions/version.ts";
+
+export const etcdSurvey = (o: EtcdOptions): Survey => ({
+  ask: (_, silent) =>
+    [
+      askingShell(o),
+      'ask log 0 etcd_log_survey "$dir" &',
+      'ask members 0 etcd_disk_members "$dir" &',
+      `ask version 0 etcd_version 3 ${quote(o.binary)} &`,
+      'ask ready 0 quorate_ready "$dir" etcd_disk_id &',
+      ...silent.map((n) =>
+        `ask ${quote(`host.${n.name}`)} 0 etcd_ctl ${quote(clientUrl(n, o))} 3 endpoint status -w json &`
+      ),
+      "wait",
+    ].join("\n"),
+  read: (asks, silent) => ({
+    ...logOf(asks.log),
+    ...membersOf(asks),
+    ready: readyIn(asks.ready),
+    answering: silent.filter((n) => answers(asks[`host.${n.name}`])).map((n) => n.name),
+  }),
+});
+
+function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "gap"> {
+  if (asked?.code === 1) return { log: "none" };
+  const [, term, index, gap] =
+    /^(\d+) (\d+) .+ \d+ \d+\n(gap\n)?$/.exec(asked?.code === 0 ? asked.out : "") ?? [];
+  return term === undefined || index === undefined
+    ? { log: "unknown", why: asked?.err.trim().split("\n").at(-1) || "the end of its log cannot be read" }
+    : {
+      log: { term: BigInt(term), index: BigInt(index) },
+      ...(gap === undefined
+        ? {}
+        : { gap: `its log is unreadable after index ${index}, and the writes after that are lost` }),
+    };
+}
+
+/** etcd 3.5 before 3.5.24 does not store promotions in its database, so a learner in there may be a voter. */
+function membersOf({ members, version }: Asks): Pick<Surveyed, "members"> {
+  const stored = storedMembers(members);
+  if (stored === undefined) return {};
+  const installed = parseVersion(versionSaid(version?.out));
+  const hasRoles = installed !== undefined && (below(installed, [3, 5, 1]) || !below(installed, [3, 5, 24]));
+  return { members: hasRoles ? stored : stored.map((m) => ({ ...m, role: "voter" })) };
+}
+
+/** Silence has to be proven: a certificate or a password that is refused is an answer. */
+function answers(asked: Asks[string] | undefined): boolean {
+  const silent = /deadline exceeded|connection refused|no route to host|i\/o timeout|reset by peer/;
+  return asked === undefined || !(asked.code === "timedOut" || (asked.code !== 0 && silent.test(asked.err)));
+}

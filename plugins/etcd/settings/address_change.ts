@@ -1,0 +1,170 @@
+/**
+ * A host that got another address. Its member still listens on the old one, so it cannot start; and the other members know it by
+ * the old one, which only a quorum or a recovery can change.
+ *
+ * Quorate replaces the old address in the environment file. It edits no unit and no config file: for those, a refusal names the
+ * place and the new values.
+ *
+ * @module
+ */
+import {
+  type Asks,
+  type Change,
+  configures,
+  given,
+  type HostNode,
+  node,
+  type Observation,
+  type RecordedMember,
+  type Refusal,
+  run,
+  sh,
+  step,
+  text,
+} from "quorate";
+import { type EtcdOptions, hostIn, isIp } from "../options.ts";
+import { inEffect, placeOf, type Setting } from "./effective.ts";
+import { OVERRULED, STALE, type Told, UNREAD } from "./sources.ts";
+import { startOf } from "../versions/rules.ts";
+
+const LISTEN = ["PEER", "CLIENT", "CLIENT_HTTP", "METRICS"].map((name) => `ETCD_LISTEN_${name}_URLS`);
+const ADVERTISE = ["ETCD_ADVERTISE_CLIENT_URLS", "ETCD_INITIAL_ADVERTISE_PEER_URLS"];
+
+const urlsOf = (setting: Setting | undefined): readonly string[] =>
+  setting?.value.split(",").map((url) => url.trim()) ?? [];
+
+/** One spelling for each IP address; undefined for a name. The kernel writes IPv6 as 32 hexadecimal digits. */
+function canonical(address: string): string | undefined {
+  const plain = /^[0-9a-f]{32}$/.test(address) ? address.replace(/(.{4})(?!$)/g, "$1:") : address;
+  return isIp(plain) ? hostIn(`http://${plain.includes(":") ? `[${plain}]` : plain}`) : undefined;
+}
+
+export interface Stale {
+  /** Addresses that the host does not have. If there are any, the node's address is among them if the host lacks that too. */
+  readonly all: readonly string[];
+  /** The one by which the other members know this member. */
+  readonly recorded: string | undefined;
+}
+
+/** Reads the answer `addresses` of a check. `own`: the member as its own database lists it. */
+export function readStale(
+  { addresses }: Asks,
+  told: Told,
+  n: HostNode,
+  own: RecordedMember | undefined,
+): Stale {
+  const lines = addresses?.code === 0 ? addresses.out.split("\n") : [];
+  const local = new Set(lines.flatMap((line) => canonical(line) ?? []));
+  const isGone = (host: string): boolean =>
+    local.size > 0 && isIp(host) && !local.has(host) && !/^(127\.|0\.0\.0\.0$|::1?$)/.test(host);
+  const hostsOf = (keys: readonly string[]) =>
+    keys.flatMap((key) => urlsOf(inEffect(told, key))).flatMap((url) => hostIn(url) ?? []);
+  // Behind NAT a host does not have the address by which others reach it, so the address of the config always counts.
+  const address = canonical(n.address) ?? n.address;
+  const peers = own?.peerUrls.flatMap((url) => hostIn(url) ?? []) ?? [];
+  const recorded = peers.every((host) => host !== address && isGone(host)) ? peers[0] : undefined;
+  const listens = lines.includes("nonlocal") ? [] : hostsOf(LISTEN).filter(isGone);
+  const found = recorded === undefined ? listens : [recorded, ...listens];
+  return { all: [...new Set(found.length > 0 && isGone(address) ? [...found, address] : found)], recorded };
+}
+
+interface Correction extends Setting {
+  readonly key: string;
+  /** Undefined if the config does not say which address of the host to listen on. */
+  readonly wanted: string | undefined;
+}
+
+/** The settings that name an address that the host no longer has. */
+function correctionsOf(told: Told, n: HostNode, o: EtcdOptions): readonly Correction[] {
+  const stale = told[STALE]?.split(",") ?? [];
+  const address = canonical(n.address);
+  // etcd binds to addresses only. For a name, Quorate's own settings listen on all of them.
+  const bind = address === undefined
+    ? (o.configureMembers ? "0.0.0.0" : undefined)
+    : stale.includes(address)
+    ? undefined
+    : address;
+  return [...LISTEN, ...ADVERTISE].flatMap((key) => {
+    const setting = inEffect(told, key);
+    const to = LISTEN.includes(key) ? bind : address ?? n.address;
+    const isStale = (url: string): boolean => stale.includes(hostIn(url) ?? "") && hostIn(url) !== to;
+    if (setting === undefined || !urlsOf(setting).some(isStale)) return [];
+    const moved = urlsOf(setting).map((url) =>
+      isStale(url) ? url.replace(/\/\/(\[.*\]|[^:/]*)/, `//${to?.includes(":") ? `[${to}]` : to}`) : url
+    );
+    // Nothing can listen on a port beside a listener on all addresses.
+    const any = moved.find((url) => hostIn(url) === "0.0.0.0");
+    const port = (url: string): string => url.slice(url.lastIndexOf(":"));
+    const kept = moved.filter((url) => any === undefined || url === any || port(url) !== port(any));
+    return [{ ...setting, key, wanted: to && [...new Set(kept)].join(",") }];
+  });
+}
+
+const isWritable = ({ by, wanted }: Correction, told: Told): boolean =>
+  wanted !== undefined && told[UNREAD] === undefined && told[OVERRULED] === undefined &&
+  (by === "envFile" || by === "unit");
+
+/** Corrections that only an operator can make. A member with data ignores its initial peer URL, and one that joins gets it from us. */
+const manual = (told: Told, n: HostNode, o: EtcdOptions): readonly Correction[] =>
+  correctionsOf(told, n, o).filter((one) => !isWritable(one, told) && !one.key.startsWith("ETCD_INITIAL_"));
+
+/** The address that keeps a member from serving although Quorate starts it. */
+export const lastingAddress = (stale: Stale, told: Told, n: HostNode, o: EtcdOptions): string | undefined =>
+  stale.recorded ?? (!o.configureMembers || manual(told, n, o).length > 0 ? stale.all[0] : undefined);
+
+/** Writes the node's address in place of those that its host no longer has. No steps if there are none. */
+export function readdress(n: HostNode, seen: Observation, o: EtcdOptions) {
+  const told = seen.nodes[n.name]?.settings ?? {};
+  const words = correctionsOf(told, n, o).filter((one) => isWritable(one, told)).map(({ key, wanted = "" }) =>
+    text`${key}=${wanted}`
+  );
+  return given(words.length > 0 && n, (at) => [
+    step(`readdress:${n.name}`, run(sh`etcd_set_keys ${o.unit} ${o.envFile} ${words}`), {
+      title: `write the new address of ${n.name}, ${n.address}, into ${o.envFile}`,
+      on: node(at),
+      effect: configures(n, "unchanged"),
+      idempotent: true,
+    }),
+  ]);
+}
+
+/** The same before an existing member is started: only if Quorate owns its settings. The address may be away only for a while. */
+export const readdressOwn = (n: HostNode, seen: Observation, o: EtcdOptions) =>
+  o.configureMembers ? readdress(n, seen, o) : [];
+
+/** Refuses to start a new member, or a new cluster, on a node with an old address that Quorate cannot replace. */
+export function staleSettings(o: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
+  const start = startOf(change);
+  const begins = change.case === "recover" || change.case === "restore";
+  const nodes = begins ? [change.node, ...change.others] : start?.how === "join" ? [start.node] : [];
+  const [first, ...others] = nodes.map((n) => {
+    const told = seen.nodes[n.name]?.settings ?? {};
+    return { n, told, todo: manual(told, n, o) };
+  });
+  if (first === undefined || first.todo.length === 0) return undefined;
+  // The other nodes join next, so the operator can edit all of them at once.
+  const edits = [first, ...others].flatMap(({ n, told, todo }) =>
+    [...Map.groupBy(todo, (one) => placeOf(one, told, o))].map(([place, settings]) =>
+      settings.every(({ wanted }) => wanted !== undefined)
+        ? `on ${n.name}, in ${place}: set ${
+          settings.map(({ name, wanted }) => `${name} to ${wanted}`).join(", ")
+        }`
+        : `on ${n.name}, in ${place}: put an address of the host into ${
+          settings.map(({ name }) => name).join(", ")
+        }; ` +
+          `if ${n.address} is not its address any more, correct nodes.${n.name} in the config instead`
+    )
+  );
+  const reload = [first, ...others].some(({ todo }) => todo.some(({ by }) => by === "flag" || by === "unit"));
+  return {
+    rule: "node",
+    evidence: `etcd on ${first.n.name} is configured with ${
+      first.told[STALE]?.replaceAll(",", " and ")
+    }, which its host does not have`,
+    unblock: [
+      ...edits,
+      `${reload ? "run `systemctl daemon-reload` after you edit a unit, " : ""}then run this command again`,
+    ].join("\n"),
+    reason: { kind: "unsupported", what: "staleAddress", node: first.n.name },
+  };
+}

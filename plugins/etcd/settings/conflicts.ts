@@ -1,0 +1,98 @@
+/**
+ * Why a node's etcd could not be told what a change has to tell it. Judged before the change begins: `replace` and
+ * `repairWiped` remove a member first, and would leave the cluster smaller.
+ *
+ * Who joins a cluster that exists can be told in any form (join_wrapper.ts), and whether it would start is tried (trial.ts). Members
+ * of a new cluster are told `new` first and `existing` from then on, which no flag and no config file can say.
+ *
+ * @module
+ */
+import type { Change, HostNode, Observation, Refusal } from "quorate";
+import { ownSettings } from "./drift.ts";
+import { type EtcdOptions, peerUrl } from "../options.ts";
+import { configFileOf, flagged, flagOf, NO_CERTIFICATE, type Told } from "./sources.ts";
+
+/** Nodes whose etcd gets settings for a first start. */
+function configured(change: Change, seen: Observation): readonly HostNode[] {
+  switch (change.case) {
+    case "bootstrap":
+      return change.nodes;
+    case "add":
+    case "replace":
+    case "repairWiped":
+      return [change.node];
+    case "restore": {
+      // A host that was a member keeps its settings.
+      const facts = seen.nodes[change.node.name];
+      return facts?.latch === "none" && facts.data.state !== "present" ? [change.node] : [];
+    }
+    default:
+      return [];
+  }
+}
+
+/** Why one of these nodes would never learn what it is to do, or would end at its start; undefined where nothing is known. */
+export function untold(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
+  for (const node of configured(change, seen)) {
+    const told = seen.nodes[node.name]?.settings;
+    if (told === undefined) continue;
+    const why = withoutCertificate(node, told) ??
+      (change.case === "bootstrap" ? notNew(node, options, told) : undefined);
+    if (why !== undefined) {
+      const { what, ...text } = why;
+      return { rule: "node", ...text, reason: { kind: "unsupported", what, node: node.name } };
+    }
+  }
+  return undefined;
+}
+
+interface Untold extends Pick<Refusal, "evidence" | "unblock"> {
+  /** What stands between the file and etcd. */
+  readonly what: "certificate" | "configFile" | "flag";
+}
+
+function withoutCertificate({ name }: HostNode, told: Told): Untold | undefined {
+  const certificate = told[NO_CERTIFICATE];
+  return certificate === undefined ? undefined : {
+    what: "certificate",
+    evidence: `${name} has no certificate ${certificate} (options.tls)`,
+    unblock: `copy the certificate and its key to the paths of options.tls on ${name}`,
+  };
+}
+
+function notNew(node: HostNode, options: EtcdOptions, told: Told): Untold | undefined {
+  const { unit, envFile } = options;
+  const file = configFileOf(told);
+  if (file !== undefined) {
+    return {
+      what: "configFile",
+      evidence: `${unit} on ${node.name} starts etcd with the config file ${file}, so etcd ignores ` +
+        `the variables in ${envFile}, which say which cluster to start`,
+      unblock:
+        `move the settings of ${file} into ${envFile} on ${node.name}, and remove the config file from ${unit}`,
+    };
+  }
+  const wanted: Readonly<Record<string, string | undefined>> = {
+    ETCD_NAME: node.name,
+    ETCD_DATA_DIR: options.dataDir,
+    ETCD_INITIAL_ADVERTISE_PEER_URLS: peerUrl(node, options),
+    // A flag stays as it is, and these change in the middle.
+    ETCD_INITIAL_CLUSTER: undefined,
+    ETCD_INITIAL_CLUSTER_STATE: undefined,
+    ETCD_INITIAL_CLUSTER_TOKEN: undefined,
+    // What stands under env: is left to a flag: a member can begin without it.
+    ...ownSettings({ ...options, env: {} }, node),
+  };
+  const clashes = Object.entries(wanted).filter(([key, value]) => (flagged(told, key) ?? value) !== value);
+  const [first] = clashes;
+  if (first === undefined) return undefined;
+  const [key, value] = first;
+  const flags = clashes.map(([one]) => flagOf(one)).join(", ");
+  return {
+    what: "flag",
+    evidence:
+      `${unit} on ${node.name} passes ${flagOf(key)}=${flagged(told, key)} to etcd, and ${node.name} needs ` +
+      `${key}=${value ?? "…"} to start: etcd exits when a setting is both a flag and a variable`,
+    unblock: `remove ${flags} from ${unit} on ${node.name}, and from the files that the unit reads`,
+  };
+}

@@ -1,0 +1,28 @@
+/**
+ * The environment file or the config file names another place for a member's data than the running process has. After a restart the member would be
+ * without its data: at best it does not start, and with a list of all members it votes without knowing its earlier votes.
+ *
+ * @module
+ */
+import type { Change, Observation, Refusal } from "quorate";
+import type { EtcdOptions } from "../options.ts";
+import { startOf } from "../versions/rules.ts";
+import { configFileOf, MOVES, type Told } from "./sources.ts";
+
+/** What a person has to correct; undefined if the next start finds the data. */
+export const movesBy = (told: Told, { envFile }: EtcdOptions): string | undefined =>
+  told[MOVES] &&
+  `${configFileOf(told) ?? envFile} has ${told[MOVES]}, and the data of the running member is not there`;
+
+/** Refuses to restart a member that would not find its data. One that is stopped is judged by its disk (S3). */
+export function wouldMove(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
+  const start = startOf(change);
+  const name = start?.how === "restart" ? start.node.name : "";
+  const by = movesBy(seen.nodes[name]?.settings ?? {}, options);
+  return by === undefined ? undefined : {
+    rule: "node",
+    evidence: `after a restart etcd on ${name} would not find its data: ${by}`,
+    unblock: `change that line back on ${name}`,
+    reason: { kind: "unsupported", what: "dataMoves", node: name },
+  };
+}

@@ -1,0 +1,175 @@
+/**
+ * The settings that Quorate owns in etcd's environment file, and what of them differs on a node.
+ *
+ * @module
+ */
+import { type Drift, type HostNode, type Member, type NodeFacts, parseVersion } from "quorate";
+import { clientUrl, type EtcdOptions, isIp, peerUrl, scheme } from "../options.ts";
+import { configFileOf, flagged, isOn, shadowed, type Told, UNHEARD } from "./sources.ts";
+import { isWritable, together } from "./force_new_cluster.ts";
+import { named, otherName } from "../versions/settings.ts";
+
+const LISTEN_CLIENT = "ETCD_LISTEN_CLIENT_URLS";
+const LISTEN_PEER = "ETCD_LISTEN_PEER_URLS";
+const INITIAL_STATE = "ETCD_INITIAL_CLUSTER_STATE";
+const INITIAL_CLUSTER = "ETCD_INITIAL_CLUSTER";
+const TRUSTED_CA = "ETCD_TRUSTED_CA_FILE";
+const ADVERTISE_CLIENT = "ETCD_ADVERTISE_CLIENT_URLS";
+
+/** The keys that Quorate writes on every node, and keeps as they are. */
+export function ownSettings(options: EtcdOptions, node: HostNode): Readonly<Record<string, string>> {
+  const anywhere = { ...node, address: isIp(node.address) ? node.address : "0.0.0.0" };
+  const local = `${scheme(options)}://127.0.0.1:${options.clientPort}`;
+  const listen = clientUrl(anywhere, options);
+  const { tls } = options;
+  return {
+    [LISTEN_PEER]: peerUrl(anywhere, options),
+    [LISTEN_CLIENT]: isAnyHost(listen) || listen === local ? listen : `${listen},${local}`,
+    [ADVERTISE_CLIENT]: clientUrl(node, options),
+    ...(tls === undefined ? {} : {
+      ETCD_CERT_FILE: tls.cert,
+      ETCD_KEY_FILE: tls.key,
+      // Where it is set etcd asks each client for a certificate, whatever ETCD_CLIENT_CERT_AUTH says (tried on 3.7.4;
+      // client/pkg/transport/listener.go). Peers check each other with theirs, so that one has to be there.
+      ...(tls.clientCertAuth ? { [TRUSTED_CA]: tls.ca } : {}),
+      ETCD_CLIENT_CERT_AUTH: String(tls.clientCertAuth),
+      ETCD_PEER_CERT_FILE: tls.peerCert ?? tls.cert,
+      ETCD_PEER_KEY_FILE: tls.peerKey ?? tls.key,
+      ETCD_PEER_TRUSTED_CA_FILE: tls.peerCa ?? tls.ca,
+      ETCD_PEER_CLIENT_CERT_AUTH: String(tls.peerClientCertAuth ?? tls.clientCertAuth),
+    }),
+    ...options.env,
+    // An empty variable is none to etcd, and a config takes no empty text.
+    ...(options.env[TRUSTED_CA] === "none" ? { [TRUSTED_CA]: "" } : {}),
+  };
+}
+const isAnyHost = (url: string): boolean => /\/\/(0\.0\.0\.0|\[::\]):/.test(url);
+
+/**
+ * What keeps a formed member from starting on an empty disk: it is to join what exists, and knows of nobody to ask. With a
+ * list that names the others etcd would start, under its former id and with its vote, and elect whoever asks for it: writes
+ * that only it and one other had are lost then (seen on 3.4.23 and 3.5.30). With data etcd does not look at what they say.
+ */
+export const sealed = (options: EtcdOptions, node: HostNode): Readonly<Record<string, string>> => ({
+  [INITIAL_CLUSTER]: `${node.name}=${peerUrl(node, options)}`,
+  [INITIAL_STATE]: "existing",
+});
+
+/**
+ * What differs. Names and `ETCD_INITIAL_*` of a formed member never do, but for what would let it start on an empty disk: they
+ * only matter before its first start, and clusters that others built have names of their own. The data directory never does
+ * either: a member that is restarted on another one has lost its data (S3).
+ *
+ * - Quorate did not write an environment file without a listening address: flags or a config file configure that member. It
+ *   gets no peer URL, because nothing would listen there. But if etcd gets no address from anywhere, the host has lost its
+ *   settings.
+ * - A setting that comes as a flag is left as it is (sources.ts).
+ * - With `configureMembers: false` nothing differs: clusters that others built may have settings that no option expresses.
+ * - A variable that got another name is not added under that one while the old name is there. That would restart every member
+ *   of a cluster that somebody upgraded by hand; a notice names the variable, and the next upgrade renames it.
+ */
+export function etcdDrift(
+  options: EtcdOptions,
+  facts: Pick<NodeFacts, "settings"> & Partial<Pick<NodeFacts, "installed" | "view">>,
+  node: HostNode,
+  member: Pick<Member, "peerUrls">,
+): Drift {
+  const there = facts.settings;
+  if (there === undefined || !options.configureMembers || configFileOf(there) !== undefined) {
+    return { settings: {} };
+  }
+  const wantedPeer = peerUrl(node, options);
+  const lost = isLost(there, member, wantedPeer);
+  const ours = inFile(there) || lost;
+  const env = named(options.env, parseVersion(facts.view?.version ?? facts.installed), there);
+  const settings = Object.fromEntries(
+    Object.entries(ownSettings({ ...options, env }, node)).filter(([key, wanted]) => {
+      if (flagged(there, key) !== undefined) return false;
+      const value = there[key] ?? there[otherName(key) ?? ""];
+      return value === undefined ? ours && !isDefault(wanted) : !sameSetting(key, value, wanted);
+    }),
+  );
+  const listens = flagged(there, LISTEN_PEER);
+  const heard = listens === undefined || sameSetting(LISTEN_PEER, listens, wantedPeer);
+  const firstStart = {
+    ...(lost || (ours && startsEmpty(there)) ? sealing(there, options, node, lost) : {}),
+    // Told again what the flag says, etcd_set_keys puts the variable out of force.
+    ...Object.fromEntries(shadowed(there).map((key) => [key, flagged(there, key) ?? ""])),
+    ...(isWritable(there, options) ? together : {}),
+  };
+  return {
+    settings,
+    ...(ours && heard && !sameSet(member.peerUrls, [wantedPeer]) ? { peerUrl: wantedPeer } : {}),
+    ...(Object.keys(firstStart).length > 0 ? { firstStart } : {}),
+  };
+}
+
+/** Whether the host has lost its settings: etcd listens on no address, and the other members expect it at `wantedPeer`. */
+const isLost = (there: Told, { peerUrls }: Pick<Member, "peerUrls">, wantedPeer: string): boolean =>
+  there[UNHEARD] !== undefined && sameSet(peerUrls, [wantedPeer]) && !isLocal(wantedPeer);
+
+/** All settings that a member needs before its start, if its host has lost them. */
+export function lostSettings(
+  options: EtcdOptions,
+  facts: Pick<NodeFacts, "settings"> | undefined,
+  node: HostNode,
+  member: Pick<Member, "peerUrls">,
+): Readonly<Record<string, string>> {
+  if (facts?.settings === undefined || !isLost(facts.settings, member, peerUrl(node, options))) return {};
+  const { settings, firstStart } = etcdDrift(options, facts, node, member);
+  return { ...settings, ...firstStart };
+}
+
+/** The environment file has settings that Quorate keeps. */
+export const inFile = (there: Told): boolean => LISTEN_PEER in there || LISTEN_CLIENT in there;
+
+/**
+ * What of it can be written. A list is never added: where a flag or discovery tells who the others are, etcd refuses to start
+ * with both, data or not. Without any, etcd takes the member alone for the list.
+ *
+ * Where a flag says `new`, nothing is: with a list of the others etcd asks them first, and ends because the member was there
+ * before; with the member alone it would begin a cluster of its own. Nor is `existing` written beside a flag that lists others:
+ * with both, etcd starts on an empty disk under its former id, with its vote (seen on 3.5).
+ */
+function sealing(
+  there: Told,
+  options: EtcdOptions,
+  node: HostNode,
+  lost: boolean,
+): Readonly<Record<string, string>> {
+  if ((flagged(there, INITIAL_STATE) ?? "existing") !== "existing") return {};
+  if (flagged(there, INITIAL_CLUSTER)?.includes(",") === true) return {};
+  const may = Object.entries(sealed(options, node)).filter(([key]) =>
+    flagged(there, key) === undefined && (key !== INITIAL_CLUSTER || lost || INITIAL_CLUSTER in there)
+  );
+  return may.every(([key, value]) => there[key] === value) ? {} : Object.fromEntries(may);
+}
+
+/**
+ * What a formed member is told would let it start after its disk was lost: as a member of the cluster of then, where it
+ * still hears `new`, or has the list and not the word; or of the one that its list names.
+ */
+export function startsEmpty(there: Told): boolean {
+  const list = flagged(there, INITIAL_CLUSTER) ?? there[INITIAL_CLUSTER];
+  const state = flagged(there, INITIAL_STATE) ?? there[INITIAL_STATE];
+  return (state ?? (list === undefined ? "existing" : "new")) !== "existing" || list?.includes(",") === true;
+}
+
+/** A switch that is not there is off, and an empty variable is none. */
+const isDefault = (wanted: string): boolean => wanted === "false" || wanted === "";
+
+function sameSetting(key: string, value: string, wanted: string): boolean {
+  if (wanted === "true" || wanted === "false") return isOn(value) === isOn(wanted);
+  if (!key.endsWith("_URLS")) return value === wanted;
+  const urls = value.split(",").map((u) => u.trim().replace(/\/$/, ""));
+  if (sameSet(urls, wanted.split(","))) return true;
+  if (key === ADVERTISE_CLIENT) return false;
+  // Listening on every address serves the wanted ones; and a member is well without a local address, or with another one.
+  const [own = ""] = wanted.split(",");
+  const any = own.replace(/\/\/(\[.*\]|[^:]*):/, "//0.0.0.0:");
+  const [first, ...more] = urls.filter((u) => u === own || !isLocal(u));
+  return more.length === 0 && (first === own || first === any || first === any.replace("0.0.0.0", "[::]"));
+}
+const isLocal = (url: string): boolean => /\/\/(127\.|localhost:|\[::1\]:)/.test(url);
+const sameSet = (a: readonly string[], b: readonly string[]): boolean =>
+  new Set([...a, ...b]).size === new Set(a).size && new Set(a).size === new Set(b).size;

@@ -1,0 +1,34 @@
+/**
+ * The value that a setting has in effect, however it is given. With a config file only that file counts. Otherwise a flag wins
+ * over a variable, and the environment file only counts if the unit reads it.
+ *
+ * @module
+ */
+import type { EtcdOptions } from "../options.ts";
+import { configFileOf, flagged, flagOf, IN_CONFIG, IN_UNIT, type Told, UNREAD } from "./sources.ts";
+
+export interface Setting {
+  readonly value: string;
+  /** As it is written on the node: `ETCD_WAL_DIR`, `--wal-dir` or `wal-dir`. */
+  readonly name: string;
+  readonly by: "configFile" | "flag" | "unit" | "envFile";
+}
+
+/** `key` is the name of the variable. Undefined if etcd uses its default. */
+export function inEffect(told: Told, key: string): Setting | undefined {
+  const given = (value: string | undefined, name: string, by: Setting["by"]): Setting | undefined =>
+    value ? { value, name, by } : undefined;
+  if (configFileOf(told) !== undefined) {
+    return given(told[IN_CONFIG + key], flagOf(key).slice(2), "configFile");
+  }
+  return given(flagged(told, key), flagOf(key), "flag") ?? given(told[IN_UNIT + key], key, "unit") ??
+    (told[UNREAD] === undefined ? given(told[key], key, "envFile") : undefined);
+}
+
+/** Where an operator finds the setting on its node. */
+export const placeOf = ({ by }: Pick<Setting, "by">, told: Told, { envFile, unit }: EtcdOptions): string =>
+  by === "envFile"
+    ? envFile
+    : by === "configFile"
+    ? configFileOf(told) ?? unit
+    : `${unit} or a file that it reads`;

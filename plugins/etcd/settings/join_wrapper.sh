@@ -1,0 +1,144 @@
+# One start for which etcd is told more than its unit says, whatever the unit's form; see join_wrapper.ts.
+
+# DIR NAME KEY=VALUE…: makes DIR/etcd, which takes the place of etcd's program for one start: sets etcd_mounts, the line of a
+# unit that puts it there. A unit, a shell, a script, variables, flags and a config file all come together at that program. This one
+# says the given settings once more and goes on as etcd, in a process called NAME: of two equal flags, or keys of a config file, etcd takes the last, and
+# a variable beside its flag would end it.
+etcd_stand_in() {
+	etcd_program
+	[ -n "$etcd_program" ] || { quorate_cannot="nothing tells which program the unit starts as etcd" && quorate_fail "$quorate_cannot"; return; }
+	etcd_dir=$1 etcd_as=$1/bin/$2 etcd_keys='' etcd_flags='' etcd_yaml='' etcd_json=''
+	shift 2
+	etcd_names=$(for etcd_pair; do printf '%s ' "${etcd_pair%%=*}"; done | tr A-Z_ a-z-)
+	for etcd_pair; do
+		etcd_key=${etcd_pair%%=*} etcd_wanted=${etcd_pair#*=} etcd_flag=${etcd_names%% *}
+		etcd_flag=${etcd_flag#etcd-} etcd_names=${etcd_names#* }
+		case $etcd_wanted in *[\"\'\\\$\`]*) quorate_fail "$etcd_key holds a quote"; return ;; esac
+		etcd_keys="$etcd_keys $etcd_key" etcd_flags="$etcd_flags '--$etcd_flag=$etcd_wanted'"
+		case $etcd_key in
+		ETCD_HEARTBEAT_INTERVAL | ETCD_ELECTION_TIMEOUT) ;;
+		ETCD_LOG_OUTPUTS) etcd_wanted="[\"$etcd_wanted\"]" ;;
+		*) etcd_wanted="\"$etcd_wanted\"" ;;
+		esac
+		etcd_yaml="$etcd_yaml
+$etcd_flag: $etcd_wanted" etcd_json="$etcd_json, \"$etcd_flag\": $etcd_wanted"
+	done
+	# etcd's own user has to find it.
+	(umask 022 && mkdir -p -- "$etcd_dir/bin" && chmod a+x /var/lib/quorate && : >"$etcd_as" && cat >"$etcd_dir/etcd" && chmod 755 -- "$etcd_dir/etcd") <<-end ||
+		#!/bin/sh
+		# For one start Quorate tells etcd what it would not hear from its unit. This file is taken away again.
+		${etcd_hello-}
+		unset$etcd_keys
+		quorate_file=\${ETCD_CONFIG_FILE-} quorate_is_next=
+		for quorate_word; do
+			[ -z "\$quorate_is_next" ] || quorate_file=\$quorate_word quorate_is_next=
+			case \$quorate_word in
+			--config-file | -config-file) quorate_is_next=yes ;;
+			--config-file=* | -config-file=*) quorate_file=\${quorate_word#*=} ;;
+			esac
+		done
+		[ -n "\$quorate_file" ] || exec '$etcd_as' "\$@"$etcd_flags
+		quorate_text=\$(cat -- "\$quorate_file") || exit
+		case \$(printf '%s' "\$quorate_text" | tr -d ' \t\n' | head -c 1) in
+		'{') quorate_text=\${quorate_text%'}'*}'$etcd_json}' ;;
+		*) quorate_text=\$quorate_text'$etcd_yaml' ;;
+		esac
+		exec '$etcd_as' "\$@" --config-file=/dev/fd/9 9<<quorate_end
+		\$quorate_text
+		quorate_end
+	end
+		{ quorate_fail "cannot write $etcd_dir/etcd"; return; }
+	[ ! -e /sys/fs/selinux/enforce ] || chcon --reference="$etcd_program" -- "$etcd_dir/etcd" 2>/dev/null
+	etcd_mounts=$(quorate_unit_word "$etcd_program")
+	etcd_mounts="BindReadOnlyPaths=$(quorate_unit_word "$etcd_dir/etcd"):$etcd_mounts $etcd_mounts:$(quorate_unit_word "$etcd_as")"
+}
+
+# Sets etcd_program: the program itself that the unit in etcd_shown comes to, behind a shell or scripts.
+etcd_program() {
+	[ -n "${etcd_list-}" ] || { etcd_read_unit && etcd_list=$(etcd_words | tr '\000' '\n'); }
+	etcd_program=''
+	etcd_path=${etcd_shown#*path=} etcd_path=${etcd_path%% *}
+	for etcd_word in "$etcd_path" $etcd_list "$(command -v etcd)"; do
+		case $etcd_word in /*/etcd) ;; *) continue ;; esac
+		[ -x "$etcd_word" ] && ! etcd_is_script "$etcd_word" || continue
+		etcd_program=$(readlink -f -- "$etcd_word")
+		return
+	done
+}
+
+# UNIT FILE KEY=VALUE…: settings of a first start in a cluster that exists. Those that last go into FILE, unless a flag says
+# them. Where etcd would not hear from its unit which cluster to join, it is told for that one start.
+etcd_join() (
+	unit=$1 file=$2
+	shift 2
+	etcd_show "$unit" || exit
+	case $etcd_shown in *LoadState=loaded*) ;; *) quorate_set_keys "$file" "$@"; exit ;; esac
+	etcd_read_unit
+	told=$nl$(etcd_words | etcd_told)$nl etcd_flagged=' '
+	for pair; do
+		key=${pair%%=*}
+		case $told in *"$nl$key="*) ;; *) continue ;; esac
+		etcd_flagged="$etcd_flagged$key "
+		said=${told##*"$nl$key="} said=${said%%"$nl"*}
+		[ "$key" != ETCD_DATA_DIR ] || [ "$(readlink -m -- "$said")" = "$(readlink -m -- "${pair#*=}")" ] || {
+			quorate_fail "$unit lets etcd keep its data in $said, not in ${pair#*=}: say the same in options.dataDir and in the unit"
+			exit
+		}
+	done
+	case $told in *"$nl--config-file="*) hears='' ;; *) hears=yes && etcd_write "$unit" "$file" "$@" || exit ;; esac
+	# A list of this node alone goes with data that is there already.
+	case " $* " in *" ETCD_INITIAL_CLUSTER="*,*" ETCD_INITIAL_CLUSTER_STATE="*) etcd_read_unit ;; *) exit 0 ;; esac
+	for pair; do
+		shift
+		key=${pair%%=*}
+		case $key in ETCD_NAME | ETCD_INITIAL_*) set -- "$@" "$pair" ;; *) continue ;; esac
+		case $told in
+		*"$nl$key="*) value=${told##*"$nl$key="} && value=${value%%"$nl"*} ;;
+		*) etcd_value "$key" ;;
+		esac
+		[ "$value" = "${pair#*=}" ] || hears=''
+	done
+	if [ -n "$hears" ]; then etcd_once_over "$unit"; else etcd_once "$unit" "$@"; fi
+)
+
+# UNIT KEY=VALUE…: the next start of UNIT, and only that, hears these. When it ends, all of this is gone: a start that has
+# failed is not tried again by systemd, which would do so without them.
+etcd_once() {
+	etcd_unit=$1 etcd_drop=/run/systemd/system/$1.d/zz-quorate-join.conf
+	shift
+	quorate_can_bind || { quorate_fail "$etcd_unit cannot be told for one start which cluster to join: $quorate_cannot"; return; }
+	etcd_stand_in "/var/lib/quorate/.start/$etcd_unit" etcd "$@" || return
+	mkdir -p -- "${etcd_drop%/*}" && cat >"$etcd_drop" <<-end && cat >"$etcd_dir/over" <<-end ||
+		# Quorate tells etcd for one start which cluster to join. This file goes when that start ends.
+		[Service]
+		$etcd_mounts
+		Restart=no
+		$(quorate_after "$etcd_dir/over")
+	end
+		[ "\$SERVICE_RESULT" = success ] || systemctl stop --no-block -- '$etcd_unit'
+		rm -f -- '$etcd_drop'
+		rm -rf -- '$etcd_dir'
+		rmdir -- '${etcd_drop%/*}' '${etcd_dir%/*}' 2>/dev/null
+		systemctl daemon-reload
+	end
+		{ quorate_fail "cannot write $etcd_drop"; return; }
+	timeout 30 systemctl daemon-reload || quorate_fail "systemctl daemon-reload failed"
+}
+
+# UNIT: takes away what is left of such a start: by a run that was killed before it, or by a host that lost its power.
+etcd_once_over() {
+	etcd_drop=/run/systemd/system/$1.d/zz-quorate-join.conf
+	if [ -e /var/lib/quorate/.start ]; then
+		rm -rf -- "/var/lib/quorate/.start/$1" && rmdir -- /var/lib/quorate/.start 2>/dev/null
+	fi
+	[ -e "$etcd_drop" ] || return 0
+	rm -f -- "$etcd_drop" || return
+	rmdir -- "${etcd_drop%/*}" 2>/dev/null
+	timeout 30 systemctl daemon-reload
+}
+
+# UNIT: a member that has joined by such a start goes on as its unit starts it.
+etcd_start_itself() {
+	[ ! -e "/run/systemd/system/$1.d/zz-quorate-join.conf" ] || timeout 90 systemctl stop -- "$1" || return
+	etcd_once_over "$1" && quorate_start "$1"
+}

@@ -1,0 +1,62 @@
+/**
+ * A first start for which etcd is told more than its unit says: which cluster to join. It matters for that one start, and a
+ * unit can say it in any form: flags, `Environment=` lines, a config file, through a shell. So nothing of that is edited.
+ *
+ * - `etcd_join` (join_wrapper.sh) writes what lasts into the environment file. Where etcd would still hear another cluster from its
+ *   unit, a drop-in in `/run` puts a small program in the place of etcd's, which adds the right words and becomes etcd.
+ * - The drop-in takes itself away when that start ends, however it ends.
+ * - Before the new member gets a vote, it is started once more, by its unit alone: so it is known that it will start again.
+ *
+ * @module
+ */
+import {
+  all,
+  any,
+  caughtUp,
+  effect,
+  given,
+  healthy,
+  type HostNode,
+  node,
+  type NodeFacts,
+  run,
+  sh,
+  step,
+  voter,
+  wait,
+} from "quorate";
+import type { EtcdOptions } from "../options.ts";
+import { configFileOf, flagged, OVERRULED, type Told, UNREAD } from "./sources.ts";
+
+const OF_ONE_START = [
+  "ETCD_NAME",
+  "ETCD_INITIAL_ADVERTISE_PEER_URLS",
+  "ETCD_INITIAL_CLUSTER",
+  "ETCD_INITIAL_CLUSTER_STATE",
+];
+
+/** The environment file alone does not tell this node's etcd which cluster to join. */
+export const needsMore = (told: Told): boolean =>
+  configFileOf(told) !== undefined || told[UNREAD] !== undefined || told[OVERRULED] !== undefined ||
+  OF_ONE_START.some((key) => flagged(told, key) !== undefined);
+
+/** A new member that was told more goes on as its unit alone starts it. It has no vote yet, so nobody misses it meanwhile. */
+export const startsItself = (
+  n: HostNode,
+  facts: Pick<NodeFacts, "settings"> | undefined,
+  { unit }: EtcdOptions,
+  joinTimeoutMs: number,
+) =>
+  given(facts?.settings !== undefined && needsMore(facts.settings) && n, (at) => [
+    step(`start-itself:${n.name}`, run(sh`etcd_start_itself ${unit}`), {
+      title: `restart etcd on ${n.name} with only the settings of ${unit}`,
+      on: node(at),
+      effect: effect("restarts", at),
+      idempotent: true,
+      timeoutMs: 180_000,
+    }),
+    step(`wait-itself:${n.name}`, wait(any(caughtUp(n), all(voter(n), healthy(n)))), {
+      title: `wait until ${n.name} is in sync again`,
+      timeoutMs: joinTimeoutMs,
+    }),
+  ]);

@@ -1,0 +1,53 @@
+/**
+ * With passwords, etcdctl 3.6 and later cannot read the status of a learner: it logs in at the learner, which accepts no logins.
+ * The check then needs a client certificate, or etcd's HTTP gateway: a voter's for a token, and the learner's for its status.
+ * Without these, a member that joins would never be promoted.
+ *
+ * @module
+ */
+import { type Change, minorOf, type Observation, parseVersion, type Refusal, voters } from "quorate";
+import { ONE_AT_A_TIME } from "../restart_advice.ts";
+import type { EtcdOptions } from "../options.ts";
+import { startOf } from "../versions/rules.ts";
+import { inEffect, placeOf } from "./effective.ts";
+import { isOn, NO_GATEWAY, PASSWORDS } from "./sources.ts";
+
+/** Refuses a join that could not be finished, before a member is removed for it. */
+export function unreadableLearner(
+  options: EtcdOptions,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
+  const start = startOf(change);
+  if (start?.how !== "join" || options.tls?.clientCertAuth === true) return undefined;
+  const { name } = start.node;
+  const version = parseVersion(seen.nodes[name]?.installed);
+  const hasPasswords = Object.values(seen.nodes).some((f) => f.settings?.[PASSWORDS] !== undefined);
+  if (version === undefined || minorOf(version) < 306 || !hasPasswords) return undefined;
+  const told = { ...seen.nodes[name]?.settings, ...options.env };
+  const own = inEffect(told, "ETCD_ENABLE_GRPC_GATEWAY");
+  const others = voters(seen).filter((m) => m.health === "healthy" && m.node !== name);
+  const hasNoToken = others.length > 0 &&
+    others.every((m) => seen.nodes[m.node ?? ""]?.settings?.[NO_GATEWAY] !== undefined);
+  const edits = [
+    ...(own === undefined || isOn(own.value)
+      ? []
+      : [`remove ${own.name} from ${placeOf(own, told, options)} on ${name}, and from options.env`]),
+    ...(hasNoToken
+      ? [
+        seen.quorum.margin > 0
+          ? `remove enable-grpc-gateway on one other voter and restart it, ${ONE_AT_A_TIME}`
+          : "remove enable-grpc-gateway on one other voter and restart it. The cluster cannot lose a voter now, so it does not " +
+            "serve during that restart",
+      ]
+      : []),
+  ];
+  return edits.length === 0 ? undefined : {
+    rule: "S22",
+    evidence:
+      `${name} could not be promoted: with passwords, Quorate can check a learner of etcd 3.6 or later only over ` +
+      "etcd's HTTP gateway, and that is turned off",
+    unblock: edits.join("; "),
+    reason: { kind: "unsupported", what: "setting", node: name },
+  };
+}

@@ -1,0 +1,86 @@
+/**
+ * Quorate renames the data directory of a member that leaves. So all of its data has to lie in there, and nobody else's:
+ *
+ * - Another etcd may run with a directory inside. It would lose its data, so the fence counts its process as the member's.
+ * - A log elsewhere (`ETCD_WAL_DIR`) would stay behind, where the next member on that node would find it.
+ *
+ * Both are refused before a change begins, not half-way.
+ *
+ * @module
+ */
+import type { Change, HostNode, Observation, Refusal } from "quorate";
+import { ONE_AT_A_TIME } from "../restart_advice.ts";
+import type { EtcdOptions } from "../options.ts";
+import { inEffect } from "./effective.ts";
+import { NESTED, type Told } from "./sources.ts";
+
+interface Flaw {
+  readonly what: string;
+  readonly now: string;
+  readonly kind: "nestedData" | "logElsewhere";
+}
+
+/** What a person should correct before a member has to go; undefined if its data directory is whole and its own. */
+export function flawOf(told: Told, { dataDir }: EtcdOptions): Flaw | undefined {
+  const inner = told[NESTED];
+  if (inner !== undefined) {
+    return {
+      what: `another etcd runs there with its data in ${inner}, inside this data directory`,
+      now:
+        `stop that other etcd, move ${inner} out of there, and start it with the new path; do this only while its own cluster can lose a member`,
+      kind: "nestedData",
+    };
+  }
+  const own = `${dataDir}/member/wal`;
+  const setting = inEffect(told, "ETCD_WAL_DIR");
+  const log = setting?.value.replace(/\/+$/, "") ?? own;
+  return log === own ? undefined : {
+    what: `${setting?.name} keeps the log in ${log}, which is not ${own}`,
+    now:
+      `stop etcd, move ${log} to ${own} if it is in use, remove the setting, and start etcd if it ran; do this ${ONE_AT_A_TIME}`,
+    kind: "logElsewhere",
+  };
+}
+
+/**
+ * Refuses to take a member from a node whose data directory cannot be renamed as a whole, or to put one where another etcd's lies
+ * inside. A log elsewhere is no reason not to join: whose it is was seen, too.
+ */
+export function notWhole(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
+  const { left, begun } = touched(change);
+  for (const { name } of [...left, ...begun]) {
+    const flaw = flawOf(seen.nodes[name]?.settings ?? {}, options);
+    if (flaw === undefined || (flaw.kind === "logElsewhere" && !left.some((n) => n.name === name))) continue;
+    return {
+      rule: "node",
+      evidence: `Quorate could not rename the data of etcd on ${name}: ${flaw.what}`,
+      unblock: `on ${name}: ${flaw.now}`,
+      reason: { kind: "unsupported", what: flaw.kind, node: name },
+    };
+  }
+}
+
+/** The nodes whose data a change sets aside, and those on which it begins a member. */
+function touched(
+  change: Change,
+): { readonly left: readonly HostNode[]; readonly begun: readonly HostNode[] } {
+  switch (change.case) {
+    case "bootstrap":
+      return { left: [], begun: change.nodes };
+    case "add":
+    case "repairWiped":
+      return { left: [], begun: [change.node] };
+    case "retire":
+    case "rebuild":
+      return { left: [change.node], begun: [] };
+    case "remove":
+      return { left: change.node === undefined ? [] : [change.node], begun: [] };
+    case "replace":
+      return { left: change.oldNode === undefined ? [] : [change.oldNode], begun: [change.node] };
+    case "recover":
+    case "restore":
+      return { left: [change.node, ...change.others], begun: [] };
+    default:
+      return { left: [], begun: [] };
+  }
+}

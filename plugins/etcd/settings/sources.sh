@@ -1,0 +1,288 @@
+# How a unit passes settings to etcd; see sources.ts.
+
+# [FILE…]: words that end with NUL. Prints variables of etcd as they are, and each flag twice: as a flag, `--data-dir=/x`, and
+# as the variable of the same setting. One program, because every look at every node runs it: the words are the lines of the
+# pattern space, and D goes on to the next. What $etcd_first says, if set, goes first.
+etcd_told() {
+	sed -nE -e "$etcd_first" -e 's/\x00/\n/g
+/^ETCD_/{P;D;}
+/^--?[a-z][a-z0-9-]*([=\n]|$)/!D
+s/^--?/--/
+/^[^=\n]*(\n-|\n?$)/s/^[^\n]*/&=true/
+s/^([^=\n]*)\n/\1=/
+P
+s/^--/ETCD_/
+:name
+s/^([^=\n]*)-/\1_/;t name
+s/^[^=]*/\U&/
+P;D' -- "$@"
+}
+
+# UNIT: sets etcd_shown, what systemd knows of it.
+etcd_show() {
+	etcd_shown=$(timeout 10 systemctl show -p LoadState -p ExecStart -p Environment -p EnvironmentFile -p EnvironmentFiles -- "$1") ||
+		quorate_fail "systemctl show $1 failed"
+}
+
+# NAME: sets value, what the unit in etcd_shown has for this variable: environment files go before its own lines.
+etcd_value() {
+	value=''
+	case $assigned in
+	*"$nl$1="*) value=${assigned##*"$nl$1="} && value=${value%%"$nl"*} ;;
+	*)
+		case $environment in
+		*" $1="*) value=${environment##*" $1="} && value=${value%% *} ;;
+		*" \"$1="*) value=${environment##*" \"$1="} && value=${value%%\"*} ;;
+		esac
+		;;
+	esac
+	value=${value#[\"\']} && value=${value%[\"\']}
+}
+
+# Reads the unit in etcd_shown: sets command, with the variables that it names, and what etcd_value goes by.
+etcd_read_unit() {
+	nl='
+'
+	rest=${etcd_shown#*argv\[\]=} command='' environment=''
+	[ "$rest" != "$etcd_shown" ] || rest=''
+	rest=${rest%% ; ignore_errors=*}
+	set --
+	while IFS= read -r line; do
+		case $line in
+		Environment=*) environment=" ${line#*=}" ;;
+		EnvironmentFile=* | EnvironmentFiles=*) line=${line#*=} && set -- "$@" "${line% (ignore_errors=*}" ;;
+		esac
+	done <<-end
+		$etcd_shown
+	end
+	assigned=''
+	[ $# = 0 ] || assigned=$nl$(
+		sed -n -e :a -e '/\\$/{N;s/\\\n/ /;ba' -e '}' -e 's/^[[:space:]]*\([A-Za-z_][A-Za-z0-9_]*\)[[:space:]]*=/\1=/p' -- "$@" 2>/dev/null
+	)$nl
+	while [ "$rest" != "${rest%%\$*}" ]; do
+		command=$command${rest%%\$*} rest=${rest#*\$}
+		rest=${rest#\{} name=${rest%%[!A-Za-z0-9_]*}
+		rest=${rest#"$name"} && rest=${rest#\}}
+		etcd_value "$name"
+		# A flag that says what such a variable says ends etcd whatever that is: it stays as it is written.
+		case $name/$value in ETCD_*/-*) ;; ETCD_*) value=\${$name} ;; esac
+		command=$command$value
+	done
+	command=$command$rest
+}
+
+# The words of that command and of a script that it starts, each ending with NUL; also a config file that a variable names.
+etcd_words() {
+	script=${command%% *}
+	etcd_value ETCD_CONFIG_FILE
+	{
+		printf '%s\n' "$command" "${value:+--config-file=$value}"
+		! etcd_is_script "$script" || head -c 65536 -- "$script"
+	} | tr -s ' \t\n;"'\' '\000'
+}
+
+# FILE
+etcd_is_script() {
+	[ "$(head -c 2 -- "$1" 2>/dev/null)" = '#!' ]
+}
+
+# What the next start of the unit in etcd_shown gives to etcd by flags, as etcd_told prints it. Flags stand in its command, in
+# variables that the command names, and in a script that it starts. Also a config file that a variable names.
+etcd_unit_told() (
+	etcd_read_unit
+	etcd_words | etcd_told
+)
+
+# PID: what the running process was told, the strongest last.
+etcd_told_process() {
+	echo process
+	etcd_told "/proc/$1/environ" "/proc/$1/cmdline"
+}
+
+# UNIT: what the unit would tell a process, as above. Its own variables give way to the environment file, which Quorate
+# writes before a first start; so a package's data directory only matters where it holds something.
+etcd_told_unit() {
+	etcd_show "$1" || return
+	for word in $etcd_shown; do
+		word=${word#Environment=}
+		case $word in ETCD_DATA_DIR=*) package=${word#*=} ;; *) continue ;; esac
+		etcd_disk_id "$package" >/dev/null 2>&1
+		[ $? = 1 ] || printf '%s\n' "$word"
+	done
+	sed -nE '/^[[:space:]]*(ETCD_DATA_DIR|ETCD_WAL_DIR|ETCD_CONFIG_FILE)=/!d
+s/^[[:space:]]*//;s/[[:space:]]*$//
+/^[^=]*=\x27(.*)\x27$/{s/=\x27(.*)\x27$/=\1/p;d;}
+s/^([^=]*)="(.*)"$/\1=\2/;s/\\(.)/\1/g;p' env.out
+	(
+		etcd_read_unit
+		etcd_unit_variables
+		etcd_words | etcd_told
+	)
+}
+
+# Prints the variables of the unit that etcd_read_unit has read, except ETCD_DATA_DIR (see etcd_told_unit).
+etcd_unit_variables() {
+	set -f
+	for key in $environment $assigned; do
+		key=${key#\"}
+		case $key in ETCD_DATA_DIR=*) continue ;; ETCD_*=*) key=${key%%=*} ;; *) continue ;; esac
+		case $key in *[!A-Z0-9_]*) continue ;; esac
+		etcd_value "$key"
+		[ -z "$value" ] || printf '%s\n' "$key=$value"
+	done
+}
+
+# FILE: prints the settings of etcd's config file (YAML or JSON) as the variables with the same meaning. Sections are flattened.
+# A value has to be on the line of its key. Passwords stay on the node.
+etcd_config_told() {
+	sed -nE 's/\r$//
+/^[[:space:]]*#/d
+s/[{,][[:space:]]*("[a-z][a-z0-9-]*"[[:space:]]*:|[a-z][a-z0-9-]*:[[:space:]])/\n\1/g
+:pair
+h
+s/\n.*//
+s/^[[:space:]]*["\x27]?([a-z][a-z0-9-]*)["\x27]?[[:space:]]*:[[:space:]]*/\1=/;t found
+:found
+/^[a-z][a-z0-9-]*=/!b rest
+/^[^=]*password/b rest
+s/^([^=]*=)\[?[[:space:]]*("([^"]*)"|\x27([^\x27]*)\x27).*/\1\3\4/;t name
+s/(=|[[:space:]])#.*/\1/
+s/[],}[:space:]]*$//
+s/=\[[[:space:]]*/=/
+/^[^=]*=([>|{~].*|null)$/b rest
+:name
+s/^([^=]*)-/\1_/;t name
+s/^[^=]*/ETCD_\U&/
+/^[^=]*=./p
+:rest
+x
+/\n/!d
+s/^[^\n]*\n//
+b pair' -- "$1"
+}
+
+# UNIT: prints the flag or the variable with which the next start removes all other members (force_new_cluster.ts). The unit counts, because
+# the running process may have been started from files that were corrected since.
+etcd_forced() (
+	etcd_show "$1" || exit
+	etcd_read_unit
+	told=$nl$(etcd_words | etcd_told)$nl
+	case $told in
+	*"$nl--force-new-cluster="*) by=--force-new-cluster value=${told##*"$nl--force-new-cluster="} && value=${value%%"$nl"*} ;;
+	*) by=ETCD_FORCE_NEW_CLUSTER && etcd_value "$by" ;;
+	esac
+	case $value in 1 | [tT] | true | True | TRUE) printf '%s\n' "$by" ;; esac
+)
+
+# UNIT FILE KEY=VALUE…: variables in FILE reach etcd and do not end it. Sets etcd_flagged: the keys that are left to a flag. It
+# says the same, word for word, or it is about something without which a member can join, such as the quota.
+etcd_takes() {
+	etcd_flagged=' ' etcd_nl='
+'
+	etcd_show "$1" || return
+	case $etcd_shown in *LoadState=loaded*) ;; *) return 0 ;; esac
+	etcd_flags=$etcd_nl$(etcd_unit_told)$etcd_nl
+	case $etcd_flags in
+	*"$etcd_nl--config-file="*)
+		etcd_said=${etcd_flags##*"$etcd_nl--config-file="}
+		quorate_fail "$1 starts etcd with the config file ${etcd_said%%"$etcd_nl"*}, so etcd ignores variables: let $1 read its settings from $2 instead"
+		return
+		;;
+	esac
+	etcd_unit=$1 etcd_file=$2
+	shift 2
+	for etcd_pair; do
+		etcd_key=${etcd_pair%%=*}
+		case $etcd_flags in
+		*"$etcd_nl$etcd_pair$etcd_nl"*) etcd_flagged="$etcd_flagged$etcd_key " ;;
+		*"$etcd_nl$etcd_key="*)
+			case $etcd_key in
+			ETCD_NAME | ETCD_DATA_DIR | ETCD_INITIAL_* | ETCD_*_URLS | ETCD_*_FILE | ETCD_*_CERT_AUTH) ;;
+			*) etcd_flagged="$etcd_flagged$etcd_key " && continue ;;
+			esac
+			etcd_said=${etcd_flags##*"$etcd_nl$etcd_key="}
+			etcd_flag=$(printf '%s\n' "${etcd_key#ETCD_}" | tr A-Z_ a-z-)
+			quorate_fail "$etcd_unit passes --$etcd_flag=${etcd_said%%"$etcd_nl"*} to etcd, which does not start with $etcd_key in $etcd_file beside it: remove that flag from $etcd_unit and the files that it reads"
+			return
+			;;
+		esac
+	done
+}
+
+# UNIT FILE KEY=VALUE…: as quorate_set_keys, but nothing that a flag shadows is written: etcd 3.4 and later end at once where
+# a flag and a variable say the same setting, be they equal. Such a line that is there is put out of force.
+#
+# With a name they are those of a first start. Which cluster that one joins etcd hears in any case (join_wrapper.sh).
+etcd_set_keys() (
+	case " $* " in *" ETCD_NAME="*) etcd_unseal "$1" || exit ;; esac
+	case " $* " in
+	*" ETCD_NAME="*" ETCD_INITIAL_CLUSTER_STATE=existing "*) etcd_join "$@" ;;
+	" $1 $2 ETCD_DATA_DIR="*" ETCD_INITIAL_CLUSTER="*" ETCD_INITIAL_CLUSTER_STATE=existing ") etcd_seal "$@" ;;
+	*) etcd_takes "$@" && etcd_write "$@" ;;
+	esac
+)
+
+# UNIT FILE KEY=VALUE…: writes them, but for those in etcd_flagged.
+etcd_write() (
+	unit=$1 file=$2
+	shift 2
+	for pair; do
+		shift
+		case $etcd_flagged in *" ${pair%%=*} "*) ;; *) set -- "$@" "$pair" ;; esac
+	done
+	for key in $etcd_flagged; do
+		grep -qsE "^[[:space:]]*$key[[:space:]]*=" -- "$file" || continue
+		sed -E "s/^([[:space:]]*$key[[:space:]]*=)/# $unit passes a flag for this: \\1/" -- "$file" |
+			quorate_write "$file" 644 || exit
+	done
+	# Left behind, it would end the cluster at the member's next start.
+	! grep -qsE '^[[:space:]]*ETCD_FORCE_NEW_CLUSTER=' -- "$file" || set -- "$@" ETCD_FORCE_NEW_CLUSTER=false
+	[ $# = 0 ] || { mkdir -p -- "${file%/*}/" && quorate_set_keys "$file" "$@"; }
+)
+
+# FILE OLD=NEW…: renames variables in FILE, which keep their values.
+etcd_rename() (
+	file=$1
+	shift
+	for pair; do
+		grep -qsE "^[[:space:]]*${pair%%=*}[[:space:]]*=" -- "$file" || continue
+		sed -E "s/^([[:space:]]*)${pair%%=*}([[:space:]]*=)/\\1${pair#*=}\\2/" -- "$file" | quorate_write "$file" 644 || exit
+	done
+)
+
+# UNIT FILE ETCD_DATA_DIR=DIR KEY=VALUE…: a formed member is not to start on an empty disk. Where variables cannot keep it from
+# that, because of a config file or of flags, systemd does.
+etcd_seal() {
+	etcd_unit=$1 etcd_file=$2 etcd_data=${3#*=}
+	shift 3
+	etcd_show "$etcd_unit" || return
+	etcd_nl='
+'
+	etcd_flags=$etcd_nl$(etcd_unit_told)$etcd_nl
+	case $etcd_flags in
+	*"$etcd_nl--config-file="* | *"${etcd_nl}ETCD_INITIAL_CLUSTER"*) ;;
+	*)
+		etcd_flagged=' '
+		# What a later file says would win.
+		etcd_last=${etcd_shown##*EnvironmentFile}
+		case ${etcd_last#*=} in "$etcd_file (ignore_errors="*) etcd_write "$etcd_unit" "$etcd_file" "$@"; return ;; esac
+		;;
+	esac
+	etcd_drop=/etc/systemd/system/$etcd_unit.d/quorate-seal.conf
+	mkdir -p -- "${etcd_drop%/*}" && quorate_replace "$etcd_drop" 644 <<-end && timeout 30 systemctl daemon-reload
+		# Quorate: on an empty disk this member would start with its vote, and without what it voted for. To begin anew by hand,
+		# remove the member from its cluster first, then this file.
+		[Unit]
+		# A disk that mounts late is waited for.
+		RequiresMountsFor=$(quorate_unit_word "$etcd_data") $(quorate_unit_word "$(readlink -f -- "$etcd_data")")
+		AssertPathExists=$(printf '%s\n' "$etcd_data" | sed 's/%/%%/g')/member
+	end
+}
+
+# UNIT: a first start finds an empty disk.
+etcd_unseal() {
+	[ -e "/etc/systemd/system/$1.d/quorate-seal.conf" ] || return 0
+	rm -f -- "/etc/systemd/system/$1.d/quorate-seal.conf" || return
+	rmdir -- "/etc/systemd/system/$1.d" 2>/dev/null
+	timeout 30 systemctl daemon-reload
+}

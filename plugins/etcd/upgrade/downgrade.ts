@@ -1,0 +1,86 @@
+/**
+ * The steps that downgrade one member of etcd (downgrade guides of 3.6 and 3.7).
+ *
+ * An earlier version cannot start on the data of a later one. So `etcdctl downgrade enable` comes first: each member converts its
+ * data to the earlier format while it runs. Only then is the earlier program installed on the first node. From then on, members
+ * of both versions serve together. If a member does not start with the earlier version, the later one is put back.
+ *
+ * @module
+ */
+import {
+  all,
+  type Facts,
+  given,
+  healthy,
+  minorOf,
+  node,
+  nothing,
+  parseVersion,
+  run,
+  setting,
+  sh,
+  step,
+  wait,
+  waitSettled,
+} from "quorate";
+import { endpoints, etcdctl } from "../etcdctl.ts";
+import { type Scene, snapshot } from "../shared_steps.ts";
+import { stayTogether } from "../settings/force_new_cluster.ts";
+import { DOWNGRADE, STORED } from "../settings/sources.ts";
+import { bring, startsIt } from "./install.ts";
+import { renameOn } from "./renamed_variables.ts";
+import { called } from "./stage.ts";
+import { cleaned, restarted, room, works, yielded } from "./steps.ts";
+
+export function downgradeSteps(f: Facts<"downgrade", unknown>, s: Scene) {
+  const { node: n, member, from, to, seen } = f;
+  // A member whose version is unknown may run any later one.
+  const [former, next] = [minorIn(from) ?? Infinity, minorIn(to) ?? 0];
+  const others = seen.members.filter((m) => m.id !== member.id).map((m) => m.version);
+  const ahead = others.filter((v) => v === to || (former > next && minorIn(v) === next)).length;
+  const brings = seen.nodes[n.name]?.installed === to ? [] : bring(n, to, s, from);
+  return [
+    ...startsIt(n, to, s),
+    ...given(ahead === 0 && brings.length > 0 && s, room),
+    ...given(ahead === 0 && s, (scene) => snapshot(scene)),
+    ...brings.filter((one) => !one.id.startsWith("install:")),
+    // If one member already runs the earlier version, the downgrade is enabled.
+    ...given(ahead === 0 && former > next && next, (minor) => enabled(minor, f, s)),
+    ...brings.filter((one) => one.id.startsWith("install:")),
+    ...renameOn(n, to, s),
+    ...stayTogether(n, seen, s.options),
+    ...yielded(member, s),
+    restarted(f, s),
+    waitSettled("wait-all", [n], seen),
+    ...(ahead === others.length ? cleaned(s) : [works(n, to, s)]),
+  ];
+}
+
+const minorIn = (version: string | undefined): number | undefined => {
+  const parsed = parseVersion(version);
+  return parsed && minorOf(parsed);
+};
+
+function enabled(minor: number, { node: n, seen }: Facts<"downgrade", unknown>, s: Scene) {
+  const [to, form] = [called(minor), `${called(minor)}.0`];
+  const ctl = etcdctl(s.options, endpoints(s));
+  // etcdctl before 3.6 cannot do this, and may be installed on the first node already.
+  const at = minorIn(seen.nodes[n.name]?.installed) !== minor
+    ? n
+    : s.nodes.find(({ name }) => (minorIn(seen.nodes[name]?.installed) ?? 0) > minor) ?? n;
+  const nodes = s.nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
+  return [
+    step(`go-back:${n.name}`, run(sh`${ctl} downgrade validate ${to} && ${ctl} downgrade enable ${to}`), {
+      title: `enable the downgrade of the cluster to ${to}`,
+      on: node(at),
+      effect: nothing,
+      unless: setting(n, DOWNGRADE, form),
+      // Some seconds after the last member has its new version, the cluster version rises, and a former downgrade ends.
+      retry: { forMs: 60_000, everyMs: 500, when: "etcdserver: " },
+    }),
+    step("wait-stored", wait(all(...nodes.flatMap((one) => [healthy(one), setting(one, STORED, form)]))), {
+      title: `wait until all members store their data in the format of ${to}`,
+      timeoutMs: 120_000,
+    }),
+  ];
+}

@@ -1,0 +1,117 @@
+/**
+ * Installs another version of etcd on a node. A running etcd is not restarted by this.
+ *
+ * The former programs stay beside the new ones, so a member can go back without a download. After that, the package manager would
+ * still have the new version on record, and its next update could install yet another one. So the former package is installed
+ * again afterwards. Its files are copied to the node before anything is replaced.
+ *
+ * @module
+ */
+import {
+  bringFile,
+  bringPackages,
+  given,
+  type HostNode,
+  howToInstall,
+  installs,
+  management,
+  minorOf,
+  node,
+  nothing,
+  parseVersion,
+  programFiles,
+  programFolder,
+  type Programmed,
+  run,
+  sh,
+  sourceOf,
+  step,
+  versionText,
+} from "quorate";
+import type { Scene } from "../shared_steps.ts";
+import { FORMER } from "../settings/sources.ts";
+import { later, wantedOf } from "./stage.ts";
+import { brought } from "./path.ts";
+
+const programsOf = ({ service, options }: Scene): Programmed => ({
+  service,
+  program: "etcd",
+  sources: options,
+});
+
+/** `from`: the version that may have to be put back. No steps if the config does not say where `version` comes from. */
+export const bring = (n: HostNode, version: string, s: Scene, from?: string) =>
+  given(sourceOf(s.options, version), (source) => {
+    const { unit, dataDir, binary, envFile } = s.options;
+    const programs = programsOf(s);
+    const archive = `${programFolder(programs, version)}.tar.gz`;
+    const how = howToInstall(programs, version);
+    const former = from === undefined ? undefined : howToInstall(programs, from);
+    return [
+      ...(source.by === "archive"
+        ? [bringFile(`bring:${n.name}`, n, source.file, archive, `etcd ${version}`)]
+        : [
+          ...bringPackages(n, programs, version),
+          ...given(from, (old) => bringPackages(n, programs, old, ":former")),
+        ]),
+      step(
+        `install:${n.name}`,
+        run(
+          how === undefined
+            ? sh`etcd_install ${unit} ${dataDir} ${binary} ${version} ${archive}`
+            : sh`etcd_install_by ${unit} ${dataDir} ${binary} ${version} ${envFile} ${how} ${former ?? []}`,
+        ),
+        {
+          title: `install etcd ${version} on ${n.name}, without a restart`,
+          on: node(n),
+          effect: installs(n, version),
+          idempotent: true,
+          timeoutMs: how === undefined ? 180_000 : 900_000,
+        },
+      ),
+    ];
+  });
+
+/** For a version that other hands have installed: a restart of a unit that starts another program would change nothing. */
+export const startsIt = (n: HostNode, version: string, { seen, options }: Scene) => {
+  const { installed, settings } = seen.nodes[n.name] ?? {};
+  return given(installed === version && settings?.[FORMER] === undefined && options, (o) => [
+    step(`starts-it:${n.name}`, run(sh`etcd_install ${o.unit} ${o.dataDir} ${o.binary} ${version}`), {
+      title: `check that ${o.unit} on ${n.name} starts ${o.binary}, which is etcd ${version} already`,
+      on: node(n),
+      effect: nothing,
+      idempotent: true,
+    }),
+  ]);
+};
+
+/** The last arguments of `etcd_put_back`: the file with etcd's settings, and how to install the former version again. */
+export function again(s: Scene, version: string): readonly string[] {
+  const how = howToInstall(programsOf(s), version);
+  return how === undefined ? [] : [s.options.envFile, how];
+}
+
+/**
+ * Checks the files of the versions after `next`, on the way to `wanted`, before the first member changes. Otherwise a damaged one
+ * would be found when the members have come as far as the version before it. Those of `next` are checked when they are copied.
+ */
+export function wholeWay(next: string, wanted: string | undefined, { options }: Scene) {
+  const [from, to] = [parseVersion(next), wantedOf(wanted ?? "")];
+  if (from === undefined || to === undefined) return [];
+  const versions = later({ minor: minorOf(from) }, to).map((one) => brought(options, one))
+    .filter((v) => v !== undefined);
+  const files = versions.flatMap((v) => programFiles(options, versionText(v)));
+  return given(files.length > 0 && files, (all) => [
+    step(
+      "archives",
+      run(sh`printf '%s\\n' ${all.map((f) => `${f.sha256}  ${f.path}`)} | sha256sum --check --quiet`),
+      {
+        title: `check the files of ${versions.map(versionText).join(" and ")} on this machine`,
+        on: management,
+        effect: nothing,
+        idempotent: true,
+        timeoutMs: 600_000,
+      },
+    ),
+  ]);
+}

@@ -1,0 +1,66 @@
+/**
+ * Some variables have another name in the next version of etcd, which ignores the old one. Quorate renames those of `options.env`
+ * in the environment file, right before the member restarts with that version. Variables that a person wrote there are refused by
+ * name instead (`forbids.ts`).
+ *
+ * The former version can still start: 3.6 has both names, and the versions before and after it ignore what they do not know.
+ *
+ * @module
+ */
+import {
+  configures,
+  given,
+  type HostNode,
+  node,
+  parseVersion,
+  run,
+  sh,
+  step,
+  text,
+  type Version,
+} from "quorate";
+import { inFile } from "../settings/drift.ts";
+import type { EtcdOptions } from "../options.ts";
+import type { Scene } from "../shared_steps.ts";
+import { configFileOf, type Told } from "../settings/sources.ts";
+import { named, otherName } from "../versions/settings.ts";
+
+/** The variables to rename before this version starts: the present name, and the one that it has then. */
+export function renames(
+  { configureMembers, env }: EtcdOptions,
+  told: Told,
+  version: Version | undefined,
+): readonly (readonly [string, string])[] {
+  if (!configureMembers || !inFile(told) || configFileOf(told) !== undefined) return [];
+  return Object.keys(named(env, version, told)).flatMap((name) => {
+    const former = otherName(name);
+    return former === undefined || told[former] === undefined || told[name] !== undefined
+      ? []
+      : [[former, name] as const];
+  });
+}
+
+/** The settings of a node as they are after these renames. */
+export const renamed = (told: Told, pairs: readonly (readonly [string, string])[]): Told =>
+  Object.fromEntries(
+    Object.entries(told).map(([key, value]) => [pairs.find(([former]) => former === key)?.[1] ?? key, value]),
+  );
+
+/** Renames them on the node of a member that is about to restart with this version. */
+export function renameOn(n: HostNode, version: string, { seen, options }: Scene) {
+  const pairs = renames(options, seen.nodes[n.name]?.settings ?? {}, parseVersion(version));
+  return given(pairs.length > 0 && n, (at) => [
+    step(
+      `rename:${n.name}`,
+      run(sh`etcd_rename ${options.envFile} ${pairs.map(([former, name]) => text`${former}=${name}`)}`),
+      {
+        title: `rename ${
+          pairs.map(([former, name]) => `${former} to ${name}`).join(", ")
+        } in ${options.envFile}`,
+        on: node(at),
+        effect: configures(n, "unchanged"),
+        idempotent: true,
+      },
+    ),
+  ]);
+}

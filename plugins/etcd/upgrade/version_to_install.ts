@@ -1,0 +1,80 @@
+/**
+ * Which version of etcd a change installs on its node. An upgrade installs the next version on the way. If a new node has no
+ * etcd, or one that is too old or too new for the members, it gets their version.
+ *
+ * @module
+ */
+import {
+  broughtVersions,
+  type Change,
+  compareVersions,
+  type HostNode,
+  minorOf,
+  type Observation,
+  parseVersion,
+  type Version,
+  versionsIn,
+  versionText,
+} from "quorate";
+import type { EtcdOptions } from "../options.ts";
+import { NO_PROGRAM } from "../settings/sources.ts";
+
+/** Undefined if nothing is installed: the present program fits, or no archive has one that does. */
+export function broughtBy(options: EtcdOptions, change: Change, seen: Observation): string | undefined {
+  switch (change.case) {
+    case "upgrade":
+    case "downgrade":
+      return change.to;
+    case "add":
+    case "replace":
+    case "repairWiped":
+      return forJoining(options, change.node, seen);
+    default:
+      return undefined;
+  }
+}
+
+/** The version to install on a new node: exactly that of the members, else the newest available one of their minor version. */
+export function forJoining(options: EtcdOptions, node: HostNode, seen: Observation): string | undefined {
+  const running = versionsIn(seen.members.filter((m) => m.node !== node.name).map((m) => m.version))
+    .toSorted(compareVersions);
+  const [oldest, newest] = [running.at(0), running.at(-1)];
+  if (oldest === undefined || newest === undefined) return undefined;
+  const own = parseVersion(seen.nodes[node.name]?.installed);
+  const fits = own === undefined
+    ? !hasNone(node, seen)
+    : minorOf(own) >= minorOf(oldest) && minorOf(own) <= minorOf(newest) + 1;
+  return fits ? undefined : like(options, oldest);
+}
+
+/** The version that a node has when it joins. */
+export const programOf = (node: HostNode, s: { readonly options: EtcdOptions; readonly seen: Observation }) =>
+  forJoining(s.options, node, s.seen) ?? s.seen.nodes[node.name]?.installed;
+
+/**
+ * The version to install on a node of a first cluster that has no etcd: that of the other nodes, else the newest that
+ * `version:` allows.
+ */
+export function forFirst(
+  { etcd, version }: { readonly etcd: EtcdOptions; readonly version?: string | undefined },
+  node: HostNode,
+  seen: Observation,
+): string | undefined {
+  if (!hasNone(node, seen)) return undefined;
+  const [other] = versionsIn(Object.values(seen.nodes).map((f) => f.installed)).toSorted(compareVersions);
+  if (other !== undefined) return like(etcd, other);
+  const wanted = broughtVersions(etcd).filter((v) => `${versionText(v)}.`.startsWith(`${version ?? 3}.`));
+  const newest = wanted.toSorted(compareVersions).at(-1);
+  return newest && versionText(newest);
+}
+
+export const hasNone = ({ name }: HostNode, { nodes }: Observation): boolean =>
+  nodes[name]?.settings?.[NO_PROGRAM] !== undefined;
+
+function like(options: EtcdOptions, version: Version): string | undefined {
+  const same = broughtVersions(options).filter((v) => minorOf(v) === minorOf(version)).toSorted(
+    compareVersions,
+  );
+  const to = same.find((v) => compareVersions(v, version) === 0) ?? same.at(-1);
+  return to && versionText(to);
+}

@@ -1,0 +1,255 @@
+/**
+ * S22: the rules of etcd's versions, as data. They are asked before each start of etcd on a node: when a member joins, when it
+ * is restarted for its settings, when it is started after a crash. Its program may have been exchanged meanwhile, and then a
+ * start is an upgrade.
+ *
+ * A version that is not known forbids nothing here: a member that cannot start stays a learner that is evicted, and costs no
+ * quorum.
+ *
+ * @module
+ */
+import {
+  below,
+  type Change,
+  type HostNode,
+  minorOf,
+  type NodeFacts,
+  type Observation,
+  parseVersion,
+  type Refusal,
+  type SnapshotSight,
+  type Version,
+  versionsIn,
+  versionText,
+} from "quorate";
+import { DOWNGRADE, PASSWORDS } from "../settings/sources.ts";
+import { etcdFaults } from "./advisories.ts";
+import { besideSilent } from "./unhealthy_cluster.ts";
+
+/** A start of etcd on a node, beside members that run. */
+export interface Start {
+  /** `join`: for the first time; `restart`: it runs until then; `start`: it was stopped. */
+  readonly how: "join" | "restart" | "start";
+  /** The program that starts. */
+  readonly next: Version;
+  /** All members that run; the one that restarts as well. */
+  readonly running: readonly Version[];
+  /** What a downgrade that was enabled goes to. */
+  readonly downgrade: Version | undefined;
+  /** Members ask for passwords, as far as is known. */
+  readonly passwords: boolean;
+}
+
+/** Two versions that must not meet, or a version that must not do something. */
+export interface VersionRule {
+  /** A stable word for programs. */
+  readonly code: string;
+  readonly when: (start: Start) => boolean;
+  readonly rule: string;
+  readonly why: string;
+  readonly unblock: string;
+  readonly source: string;
+}
+
+/** The patch that all members run before the first one gets a minor version: etcd's upgrade guides of 3.6 and 3.7. */
+export const patchBefore: Readonly<Record<number, Version>> = { 306: [3, 5, 32], 307: [3, 6, 11] };
+
+/** This start is the first one of a newer minor version in the cluster. */
+const upgradesTo = ({ next, running }: Start, minor: number): boolean =>
+  minorOf(next) === minor && running.length > 0 && running.every((v) => minorOf(v) < minor);
+
+export const versionRules: readonly VersionRule[] = [
+  {
+    code: "learners",
+    when: ({ how, next, running }) => how === "join" && [...running, next].some((v) => below(v, [3, 4, 0])),
+    rule: "learners need etcd 3.4 on every member",
+    why: "a member that joins as a voter counts against the quorum before it holds any data",
+    unblock: "upgrade the members to 3.4 or later first, one at a time",
+    source: "https://etcd.io/docs/v3.4/learning/design-learner/",
+  },
+  {
+    code: "oneMinorApart",
+    when: ({ next, running }) => running.some((v) => Math.abs(minorOf(v) - minorOf(next)) > 1),
+    rule: "minor versions in a cluster differ by one at most",
+    why: "etcd upgrades and downgrades one minor version at a time",
+    unblock: "install the members' version of etcd on NODE",
+    source: "https://etcd.io/docs/v3.6/upgrades/upgrading-etcd/",
+  },
+  {
+    code: "notOlder",
+    // A stopped member may start: in an upgrade, it may be the last one with the old version. If it cannot, etcd says so.
+    when: ({ how, next, running, downgrade }) =>
+      how !== "start" && running.length > 0 && running.every((v) => minorOf(v) > minorOf(next)) &&
+      (downgrade === undefined || minorOf(next) < minorOf(downgrade)),
+    rule: "a member is not older than the cluster",
+    why: "etcd refuses to start below the version that the cluster has agreed on",
+    unblock: "install the members' version of etcd on NODE",
+    source: "https://etcd.io/docs/v3.6/upgrades/upgrading-etcd/",
+  },
+  {
+    code: "passwords",
+    when: ({ next, running, passwords }) =>
+      passwords && minorOf(next) === 305 && running.some((v) => minorOf(v) === 304),
+    rule: "no etcd 3.5 beside 3.4 with authentication on",
+    why: "they write changes of users in different ways, so members would differ",
+    unblock:
+      "install etcd 3.4 on NODE; for an upgrade, stop all members, or turn authentication off until it is done",
+    source: "https://etcd.io/docs/v3.7/upgrades/upgrade_3_5/",
+  },
+  {
+    code: "memberStore",
+    when: ({ next, running }) => minorOf(next) >= 306 && running.some((v) => below(v, [3, 5, 26])),
+    rule: "etcd 3.5.26 before 3.6",
+    why: "3.6 reads the members from the v3 store, and older versions keep removed members there",
+    unblock: "upgrade the members to 3.5.32 or later first, one at a time, or install 3.5 on NODE",
+    source: "https://etcd.io/blog/2025/zombie_members_upgrade/",
+  },
+  {
+    code: "beforeUpgrade",
+    when: (start) =>
+      start.how !== "start" &&
+      Object.entries(patchBefore).some(([minor, patch]) =>
+        upgradesTo(start, Number(minor)) && start.running.some((v) => below(v, patch))
+      ),
+    rule: "etcd 3.5.32 before 3.6, and 3.6.11 before 3.7",
+    why: "older versions do not leave the data as the next one needs it",
+    unblock:
+      "upgrade the members to the newest patch of their version first, one at a time, or install that on NODE",
+    source: "https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/",
+  },
+  {
+    code: "removedLearnerPanic",
+    when: ({ how, next }) => how === "restart" && minorOf(next) === 306 && below(next, [3, 6, 4]),
+    rule: "no restart on etcd 3.6.0 to 3.6.3",
+    why: "they do not start again after a member that had joined as a learner was removed",
+    unblock: "install etcd 3.6.4 or later on NODE",
+    source: "https://github.com/etcd-io/etcd/issues/20340",
+  },
+  {
+    code: "oldEntries",
+    when: ({ how, next, running }) =>
+      how !== "start" && minorOf(next) === 307 && below(next, [3, 7, 4]) &&
+      running.some((v) => minorOf(v) < 307),
+    rule: "no upgrade to etcd 3.7.0 to 3.7.3",
+    why: "they may not start where the log still holds entries of 3.5",
+    unblock: "install etcd 3.7.4 or later on NODE",
+    source: "https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.7.md",
+  },
+];
+
+/** The one node on which a change starts etcd, and how. */
+export function startOf(change: Change): { readonly node: HostNode; readonly how: Start["how"] } | undefined {
+  switch (change.case) {
+    case "add":
+    case "replace":
+    case "repairWiped":
+      return { node: change.node, how: "join" };
+    case "repairConfig":
+      return change.latchOnly ? undefined : { node: change.node, how: "restart" };
+    case "upgrade":
+    case "downgrade":
+      return { node: change.node, how: "restart" };
+    case "repairCrashed":
+      return { node: change.node, how: "start" };
+    default:
+      return undefined;
+  }
+}
+
+const changesMembers = (c: Change): boolean =>
+  c.case === "add" || c.case === "remove" || c.case === "replace" || c.case === "repairWiped";
+
+/** Why this change must not be made with the versions that are there, or undefined. */
+export function etcdForbids(change: Change, seen: Observation): Refusal | undefined {
+  return learnerStays(change, seen) ?? apart(change, seen) ?? faulty(change, seen) ??
+    besideSilent(change, seen);
+}
+
+const running = (seen: Observation): readonly Version[] => versionsIn(seen.members.map((m) => m.version));
+
+/** The first versions in which a member update keeps a learner a learner; 3.7 always does. */
+const KEEPS_LEARNERS: Readonly<Record<number, Version>> = { 305: [3, 5, 31], 306: [3, 6, 12] };
+
+function learnerStays(change: Change, seen: Observation): Refusal | undefined {
+  const learner = seen.members.find((m) => m.role === "learner");
+  if (change.case !== "repairConfig" || change.peerUrl === undefined || learner === undefined) {
+    return undefined;
+  }
+  const keeps = seen.members.every(({ version }) => {
+    const v = parseVersion(version);
+    return v !== undefined && (minorOf(v) >= 307 || !below(v, KEEPS_LEARNERS[minorOf(v)] ?? [3, 7, 0]));
+  });
+  return keeps ? undefined : {
+    rule: "S22",
+    evidence: `${learner.id} is a learner, and a member update makes etcd forget that ` +
+      "(https://github.com/etcd-io/etcd/issues/21694)",
+    unblock: "nothing to do: the peer URL is updated once the learner is promoted or gone",
+    reason: { kind: "unsupported", what: "peerUrlOfLearner", member: learner.id },
+    actionable: false,
+  };
+}
+
+/** Versions on which a change of members does harm. */
+function faulty(change: Change, seen: Observation): Refusal | undefined {
+  const upgrades = change.case === "upgrade" || change.case === "downgrade";
+  if (!changesMembers(change) && !upgrades) return undefined;
+  const start = startOf(change);
+  const next = versionsIn([start === undefined ? undefined : seen.nodes[start.node.name]?.installed]);
+  for (const version of upgrades ? next : [...running(seen), ...next]) {
+    const found = etcdFaults.of(version).find((a) => a.how === "refused");
+    if (found === undefined) continue;
+    const fixed = etcdFaults.mendedIn(version, [found]);
+    return {
+      rule: "S22",
+      evidence: `etcd ${versionText(version)} ${found.what} (${found.source})`,
+      unblock: `upgrade etcd to ${
+        fixed === undefined ? "a later version" : `${versionText(fixed)} or later`
+      } before members change: on nodes that join, and on one member at a time (\`version:\` in the config does that)`,
+      reason: { kind: "unsupported", what: found.code },
+    };
+  }
+  return undefined;
+}
+
+/** Versions that must not meet. */
+function apart(change: Change, seen: Observation): Refusal | undefined {
+  const starts = startOf(change);
+  const facts = starts === undefined ? undefined : seen.nodes[starts.node.name];
+  const next = parseVersion(facts?.installed);
+  if (starts === undefined || next === undefined) return undefined;
+  const { node, how } = starts;
+  const downgrade = change.case === "downgrade" ? next : parseVersion(
+    Object.values(seen.nodes).map((f) => f.settings?.[DOWNGRADE]).find((to) => to !== undefined),
+  );
+  const passwords = Object.values(seen.nodes).some((f) => f.settings?.[PASSWORDS] !== undefined);
+  const broken = versionRules.find((r) =>
+    r.when({ how, next, running: running(seen), downgrade, passwords })
+  );
+  if (broken === undefined) return undefined;
+  const versions = [...new Set(seen.members.flatMap((m) => m.version ?? []))].sort().join(", ");
+  const what = how === "join" ? "the node that joins" : `the program that starts on ${node.name}`;
+  return {
+    rule: "S22",
+    evidence: `${broken.rule}, and the members run ${versions || "an unknown version"}, ` +
+      `${what} ${facts?.installed}: ${broken.why} (${broken.source})`,
+    unblock: broken.unblock.replace("NODE", node.name),
+    reason: { kind: "unsupported", what: broken.code, node: node.name },
+  };
+}
+
+/** A snapshot of a newer minor version: an older etcd does not know what it wrote, and ends when it reads it. */
+export function cannotRestore(
+  { version }: SnapshotSight,
+  { node, installed }: NodeFacts,
+): Refusal | undefined {
+  const [taken, there] = [parseVersion(version), parseVersion(installed)];
+  if (taken === undefined || there === undefined || minorOf(taken) <= minorOf(there)) return undefined;
+  return {
+    rule: "S22",
+    evidence: `the snapshot is from etcd ${version}, and ${node} has the older ${installed}`,
+    unblock: `install etcd ${taken[0]}.${
+      taken[1]
+    } on the nodes, or take an older snapshot (quorate snapshots)`,
+    reason: { kind: "unsupported", what: "snapshotNewer", node },
+  };
+}

@@ -1,0 +1,325 @@
+/**
+ * Taking over a ZooKeeper ensemble that others built: what config keeps it as it is, and what a person has to know.
+ *
+ * @module
+ */
+import {
+  type Adopt,
+  type Adopted,
+  type FoundHost,
+  isNowhere,
+  type RecordedMember,
+  type Remark,
+  sameOn,
+  type Wishes,
+  type WrittenOptions,
+} from "quorate";
+import text from "./probe.sh" with { type: "text" };
+import { checkShell, SECRET } from "../check/check.ts";
+import { SAMPLE } from "../settings/drift.ts";
+import { notesOf } from "./notes.ts";
+import { isWildcard } from "../address.ts";
+import { type Voters, withRestarts } from "../restart_advice.ts";
+import {
+  addressesIn,
+  findZooKeeper,
+  type Found,
+  hasOwnWildcard,
+  keepsItsList,
+  needsLogin,
+  onlyByTls,
+  ownLine,
+  ownLogDir,
+} from "./discovery.ts";
+import { PLAIN } from "../forbids.ts";
+import { loginShell } from "../check/sasl_login.ts";
+import { OWN_FLAGS } from "../settings/first_start.ts";
+import { zookeeperOptions } from "../options_spec.ts";
+import { limitsOf } from "./unsupported.ts";
+
+export const adoptZooKeeper: Adopt = {
+  probe: `${checkShell}\n${loginShell}\n${text}`,
+  runs: (asks) => (asks.processes?.out ?? "") !== "",
+  unread:
+    "see that message: Quorate needs the four-letter word `srvr`, and sessions in which it may read /zookeeper/config",
+  read,
+};
+
+/** A host with what runs there, and where the record (or else its own files) says that it is. */
+export interface Placed extends Pick<FoundHost, "name" | "member"> {
+  readonly zk: Found | undefined;
+  readonly peer: Peer | undefined;
+  readonly clientPort: number | undefined;
+}
+
+interface Peer {
+  readonly host: string;
+  readonly quorumPort: number;
+  readonly electionPort: number;
+}
+
+function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
+  const read = found.map((h) => h.asks === undefined ? undefined : findZooKeeper(h.name, h.asks, wishes));
+  const servers = read.map((zk) => zk === undefined || "kind" in zk ? undefined : zk);
+  const lists = servers.flatMap((zk) => zk === undefined ? [] : [addressesIn(zk)]);
+  const hosts = found.map(({ name, member }, i): Placed => ({
+    name,
+    member,
+    zk: servers[i],
+    ...placeOf(member, servers[i], lists),
+  }));
+  const addresses = hosts.map((h) => isWildcard(h.peer?.host) ? undefined : h.peer?.host);
+  const peers = [...new Set(lists.flatMap((list) => [...list.values()].flatMap((host) => host ?? [])))];
+  const voters = votersOf(hosts, lists);
+  const stops = [
+    ...read.flatMap((zk) => zk !== undefined && "kind" in zk ? [zk] : []),
+    ...stopsOf(hosts, voters, wishes),
+  ];
+  const [first] = hosts.flatMap((h) => h.zk ?? []);
+  if (first === undefined || stops.length > 0) return { addresses, peers, options: [], remarks: stops };
+
+  const same = sameOf(hosts, first, voters, wishes);
+  const extra = extraOf(hosts);
+  const name = nameFor(hosts, found);
+  const jvm = sharedFlags(hosts);
+  const told: WrittenOptions = {
+    unit: first.unit,
+    dataDir: same.dataDir,
+    ...(same.dataLogDir === undefined ? {} : { dataLogDir: same.dataLogDir }),
+    config: first.config,
+    ...(keepsItsList(first) ? {} : { membership: "static" }),
+    ...unlessDefault("clientPort", same.clientPort),
+    ...(onlyByTls(first) ? { clientTls: true } : {}),
+    ...(same.clientSasl === undefined ? {} : { clientSasl: same.clientSasl }),
+    ...unlessDefault("quorumPort", same.quorumPort),
+    ...unlessDefault("electionPort", same.electionPort),
+    ...unlessDefault("user", first.user),
+    ...unlessDefault("java", first.java),
+    ...unlessDefault("classPath", first.classPath),
+    ...(jvm === "" ? {} : { jvm }),
+    ...(name === undefined ? {} : { ensemble: name }),
+    ...(Object.keys(extra.settings).length === 0 ? {} : { settings: extra.settings }),
+  };
+  const remarks = [...same.remarks, ...extra.remarks, ...notesOf(hosts, name, voters, wishes)];
+  return { addresses, peers, options: [told], remarks };
+}
+
+/** Where the files of one server say that the voters are: `addressesIn`. */
+type List = ReadonlyMap<string, string | undefined>;
+
+/** These hosts, and the other voters that any list names. One is confirmed if a session was opened at it, which takes a quorum. */
+function votersOf(hosts: readonly Placed[], lists: readonly List[]): Voters {
+  const ids = hosts.map((h) => h.member?.id ?? String(Number(h.zk?.myid)));
+  const unchecked = [...new Set(lists.flatMap((list) => [...list.keys()]))].filter((id) => !ids.includes(id));
+  const all = [
+    ...hosts.map(({ name, zk }) => ({ name, serves: zk?.session !== undefined })),
+    ...unchecked.map((id) => ({ name: listedAt(id, lists) ?? `server ${id}`, serves: false })),
+  ];
+  return { all: all.map((v) => v.name), unconfirmed: all.filter((v) => !v.serves).map((v) => v.name) };
+}
+
+const listedAt = (id: string, lists: readonly List[]): string | undefined =>
+  lists.flatMap((list) => list.get(id) ?? [])[0];
+
+/** The limits of all servers; one remark for those that have the same. */
+function stopsOf(hosts: readonly Placed[], voters: Voters, wishes: Wishes): readonly Remark[] {
+  const limits = hosts.flatMap(({ name, zk }) =>
+    zk === undefined ? [] : limitsOf(zk, wishes).map((limit) => ({ ...limit, name }))
+  );
+  return limits.filter((one, i) => limits.findIndex(({ what }) => what === one.what) === i).map((one) => ({
+    kind: "stop",
+    what: `${limits.filter(({ what }) => what === one.what).map((l) => l.name).join(", ")}: ${one.what}`,
+    now: one.restarts
+      ? withRestarts(one.now, voters, limits.filter(({ now }) => now === one.now).map((l) => l.name))
+      : one.now,
+  }));
+}
+
+const unlessDefault = (
+  name: "clientPort" | "quorumPort" | "electionPort" | "user" | "java" | "classPath",
+  value: string | number | undefined,
+) => value === undefined || value === zookeeperOptions[name].default ? {} : { [name]: value };
+
+// ---- where members are -------------------------------------------------------------------------------------------
+
+/**
+ * The record counts; a host that is no member of a record yet is where its own files say. A server with a wildcard in its own line
+ * is where the other servers list it.
+ */
+function placeOf(
+  m: RecordedMember | undefined,
+  zk: Found | undefined,
+  lists: readonly List[],
+): Pick<Placed, "peer" | "clientPort"> {
+  const line = zk && ownLine(zk);
+  const [peers, client] = (line ?? "").split(";");
+  const port = /(?:^|:)(\d+)$/.exec(
+    client ?? zk?.settings.clientPort ?? zk?.settings.secureClientPort ?? m?.clientUrls[0] ?? "",
+  )?.[1];
+  const [peer] = (m?.peerUrls ?? (peers ?? "").split("|")).flatMap(readPeer);
+  const host = zk !== undefined && hasOwnWildcard(zk) ? listedAt(String(Number(zk.myid)), lists) : undefined;
+  return {
+    peer: peer && { ...peer, host: host ?? peer.host },
+    clientPort: isPort(port) ? Number(port) : undefined,
+  };
+}
+
+function readPeer(address: string): readonly Peer[] {
+  const [, six, name, quorum, election] =
+    /^(?:\[([0-9A-Fa-f:.]{2,45})\]|([A-Za-z0-9_.-]{1,253})):(\d{1,5}):(\d{1,5})(?::\w+)?$/.exec(
+      address.trim(),
+    ) ?? [];
+  const host = six ?? name;
+  return host === undefined || !/^[A-Za-z0-9_:]/.test(host) || !isPort(quorum) || !isPort(election)
+    ? []
+    : [{ host, quorumPort: Number(quorum), electionPort: Number(election) }];
+}
+const isPort = (text: string | undefined): boolean => Number(text) >= 1 && Number(text) <= 65535;
+
+// ---- what one set of options has to say of all ---------------------------------------------------------------------
+
+/** What must be the same on all hosts, because the options say it once; and what of it is not. */
+function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: Wishes) {
+  const remarks: Remark[] = [];
+  const stop = (what: string, now: string) => remarks.push({ kind: "stop", what, now });
+  const one = <T extends string | number>(
+    of: (h: Placed) => T | undefined,
+    what: string,
+    now: string,
+  ): T | undefined => sameOn(hosts, of, (told) => stop(`${what}: ${told}`, now));
+  for (const h of hosts) {
+    if (h.peer === undefined) {
+      stop(
+        `${h.name}: its address for the other servers cannot be read`,
+        "see the line server.N of its own id in zoo.cfg: it needs HOST:QUORUMPORT:ELECTIONPORT",
+      );
+    } else if (isNowhere(h.peer.host) && !isWildcard(h.peer.host)) {
+      stop(
+        `${h.name}: its own list of servers gives it the address ${h.peer.host}, where no other host can reach it`,
+        withRestarts("write the IP address of the host in that line", voters, [h.name]),
+      );
+    }
+    if (h.zk !== undefined && h.zk.classPath === undefined && wishes.classPath === undefined) {
+      stop(
+        `${h.name}: its Java class path is unknown`,
+        "name it: --option classPath=/PATH/lib/*",
+      );
+    }
+  }
+  const link = (option: string, path: string | undefined) =>
+    `options.${option} must fit all servers: on each other host, make ${
+      path ?? "/PATH"
+    } a link to its own path, then add --option ${option}=${path ?? "/PATH"}`;
+  const ports = withRestarts("give all servers the same port, in every list of servers", voters);
+  one(
+    (h) => h.zk?.unit,
+    "the units have different names",
+    withRestarts("give the units the same name, because options.unit must fit all servers", voters),
+  );
+  one((h) => wishes.config ?? h.zk?.config, "the paths of zoo.cfg differ", link("config", first.config));
+  one(
+    (h) => wishes.java ?? (h.zk && (h.zk.java ?? zookeeperOptions.java.default)),
+    "the paths of Java differ",
+    link("java", first.java),
+  );
+  one(
+    (h) => wishes.classPath ?? h.zk?.classPath,
+    "the class paths differ",
+    link("classPath", first.classPath),
+  );
+  one(
+    (h) => h.zk && String(onlyByTls(h.zk)),
+    "some servers take clients without TLS, others do not",
+    withRestarts("give all of them a clientPort, or none", voters),
+  );
+  one(
+    (h) => h.zk && String(keepsItsList(h.zk)),
+    "reconfigEnabled differs",
+    withRestarts("set it on all of them or on none", voters),
+  );
+  return {
+    remarks,
+    dataDir: one(
+      (h) => wishes.dataDir ?? h.zk?.settings.dataDir,
+      "the data directories differ",
+      link("dataDir", first.settings.dataDir),
+    ),
+    dataLogDir: one(
+      (h) => wishes.dataLogDir ?? (h.zk && (ownLogDir(h.zk) ?? "")),
+      "the directories of the logs differ",
+      link("dataLogDir", ownLogDir(first)),
+    ) || undefined,
+    clientSasl: one(
+      (h) => wishes.clientSasl ?? (h.zk && (needsLogin(h.zk) ? h.zk.jaas?.path : "")),
+      "the files with which clients log in differ",
+      link("clientSasl", first.jaas?.path),
+    ) || undefined,
+    clientPort: one((h) => h.clientPort, "the ports of clients differ", ports),
+    quorumPort: one((h) => h.peer?.quorumPort, "the ports of followers differ", ports),
+    electionPort: one((h) => h.peer?.electionPort, "the ports of elections differ", ports),
+  };
+}
+
+/** More keys of zoo.cfg that all share: nodes that join get them, too, and members keep them (`zookeeperDrift`). */
+function extraOf(hosts: readonly Placed[]) {
+  const all = hosts.flatMap((h) => h.zk === undefined ? [] : [h.zk.settings]);
+  const may = new RegExp(zookeeperOptions.settings.keys);
+  const byTls = hosts.some((h) => h.zk && onlyByTls(h.zk));
+  // The option clientPort has that port then.
+  const keys = [...new Set(all.flatMap((s) => Object.keys(s)))].filter((k) =>
+    may.test(k) && !(byTls && k === "secureClientPort")
+  ).sort();
+  const shared = keys.filter((k) =>
+    !(byTls ? SECRET : ELSEWHERE).test(k) &&
+    all.every((s) => s[k] !== undefined && s[k] !== "" && s[k] === all[0]?.[k] && PLAIN.test(s[k]))
+  );
+  const rest = keys.filter((k) => !shared.includes(k));
+  const settings = shared.map((k) => [k, all[0]?.[k] ?? ""] as const).filter(([k, v]) => SAMPLE[k] !== v);
+  const remarks: Remark[] = [];
+  if (settings.length > 0) {
+    remarks.push({
+      kind: "note",
+      what:
+        "`settings` has what all servers share in zoo.cfg. Nodes that join get the same. If somebody changes one of these " +
+        "in zoo.cfg, the next apply changes it back and restarts that server",
+      now:
+        "nothing. Change settings here, not in zoo.cfg. To leave members as they are, set configureMembers: false",
+    });
+  }
+  if (rest.length > 0) {
+    remarks.push({
+      kind: "note",
+      what:
+        `these settings are not in this config, because they differ between servers or belong to one host: ${
+          rest.join(", ")
+        }`,
+      now: "nothing. If nodes that join need one, write it into their zoo.cfg, or put it under settings",
+    });
+  }
+  return { settings: Object.fromEntries(settings), remarks };
+}
+/** What lies in files of each host's own. Where a node that joins needs TLS, it needs the same paths. */
+const ELSEWHERE = /^(ssl\.(?!quorum\.)|secureClientPort)|[Pp]assword$/;
+
+/** Java's flags that all share: a unit that is written gets them. */
+function sharedFlags(hosts: readonly Placed[]): string {
+  const all = hosts.flatMap((h) => h.zk === undefined ? [] : [h.zk.flags]);
+  return (all[0] ?? []).filter((f) => !OWN_FLAGS.includes(f) && all.every((flags) => flags.includes(f))).join(
+    " ",
+  );
+}
+
+// ---- the ensemble's name -------------------------------------------------------------------------------------------
+
+/**
+ * What `/quorate` is to hold where it is not there: a name that no other ensemble has, drawn on a host, and the highest id
+ * that any of the servers is known to have had.
+ */
+function nameFor(hosts: readonly Placed[], found: readonly FoundHost[]): string | undefined {
+  if (hosts.some((h) => h.zk?.session !== undefined && h.zk.session.own !== "none")) return undefined;
+  const [token] = found.flatMap((h) =>
+    /^[0-9a-f]{32}$/.exec((h.asks?.token?.out ?? "").replace(/\s/g, ""))?.[0] ?? []
+  );
+  const ids = hosts.flatMap((h) => [...(h.zk?.ids ?? []), Number(h.member?.id ?? 0)]);
+  return token === undefined ? undefined : `${token} ${Math.max(0, ...ids)}`;
+}

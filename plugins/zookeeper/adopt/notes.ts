@@ -1,0 +1,191 @@
+/**
+ * Notes for an operator who adopts an ensemble: the limits of the config that manages it.
+ *
+ * @module
+ */
+import type { Remark, Wishes } from "quorate";
+import { giveRights, withConf, WORDS } from "../manual_advice.ts";
+import { SAMPLE } from "../settings/drift.ts";
+import { type Found, hasOwnWildcard, keepsItsList, needsLogin, onlyByTls, ownLogDir } from "./discovery.ts";
+import { isTrue } from "../check/member_list.ts";
+import { type Voters, withRestarts } from "../restart_advice.ts";
+import { FORCE_SNAPSHOTS } from "../settings/first_start.ts";
+
+interface Host {
+  readonly name: string;
+  readonly zk: Found | undefined;
+}
+
+/** Limits of a config that keeps these servers, and what can be done about each. */
+export function notesOf(
+  hosts: readonly Host[],
+  name: string | undefined,
+  voters: Voters,
+  wishes: Wishes,
+): readonly Remark[] {
+  const notes: Remark[] = [];
+  const note = (what: string, now: string) => notes.push({ kind: "note", what, now });
+  const running = hosts.flatMap(({ name, zk }) => zk === undefined ? [] : [{ name, zk }]);
+  const those = (is: (zk: Found) => boolean) => running.filter((h) => is(h.zk)).map((h) => h.name).join(", ");
+  if (name !== undefined) {
+    note(
+      "a ZooKeeper ensemble has no id of its own, so `ensemble` gives it a name. The number behind the name is the " +
+        `highest server id that is known to have been used, ${
+          name.split(" ")[1]
+        }. The first apply stores both in the znode /quorate, and ids up to that number are never used again`,
+      "if the ensemble ever had a server with a higher id, write that id there before the first apply",
+    );
+  }
+  const restarting = (change: string, on: string) => withRestarts(change, voters, on.split(", "));
+  const wildcards = those(hasOwnWildcard);
+  const static_ = those((zk) => !keepsItsList(zk));
+  if (static_ !== "") {
+    note(
+      `the list of servers is in the config files of ${static_} (reconfigEnabled is not true). Quorate ` +
+        "changes it there, and restarts one server after the other",
+      wildcards === ""
+        ? "nothing. To change members without restarts, set reconfigEnabled=true on all servers, one at a time while all " +
+          "serve; then run this init again"
+        : `nothing. Do not set reconfigEnabled=true while ${wildcards} have a wildcard address in their own lines: ` +
+          "ZooKeeper would copy the leader's wildcard into every list",
+    );
+    const silent = those((zk) => !/(^|,)\s*(\*|conf)\s*(,|$)/.test(zk.words ?? ""));
+    if (silent !== "") {
+      note(
+        `${silent} cannot be asked which list of servers is in use, and Quorate needs that to change members`,
+        `allow the four-letter word conf: settings: { ${WORDS}: "${
+          withConf(running.map((h) => h.zk.words))
+        }" } here, and an apply sets it on one server after the other`,
+      );
+    }
+    if (wishes.auth === undefined && name !== undefined && !running.some((h) => needsLogin(h.zk))) {
+      note(
+        "without auth, the first apply creates the znode /quorate so that every client may write it (world:anyone:rw). Later " +
+          "it holds the list of servers that goes into every zoo.cfg",
+        "before the first apply, choose a name and a password, and put `digest NAME:PASSWORD` into a file that only root may " +
+          "read, on each host and on those that join. Name it: --option auth=/PATH. The servers need no change",
+      );
+    }
+  }
+  if (static_ === "" && wildcards !== "") {
+    note(
+      `the own line of ${wildcards} has a wildcard address. A dynamic ensemble has one list for all servers, so Quorate ` +
+        "replaces each wildcard by the node's address before it changes the members",
+      "if that address is a name that resolves to 127.0.1.1 on its own host, set the host's IP address as `address` of the node",
+    );
+  }
+  const readOnly = those((zk) => keepsItsList(zk) && zk.readOnlyFolder);
+  if (readOnly !== "") {
+    note(
+      `the user of the unit cannot write to the folder of zoo.cfg on ${readOnly}. ZooKeeper stores its list of servers ` +
+        "there, so Quorate cannot repair these servers or change the members",
+      `run \`chown ${running[0]?.zk.user ?? "USER"} ${
+        running[0]?.zk.config.replace(/\/[^/]*$/, "")
+      }\` on ${readOnly}`,
+    );
+  }
+  const unhashed = those((zk) => !/(^|,)\s*(\*|hash)\s*(,|$)/.test(zk.words ?? ""));
+  if (unhashed !== "") {
+    note(
+      `the four-letter word hash is not allowed on ${unhashed}, so Quorate compares only the number of znodes between the ` +
+        "servers, not their contents",
+      `to compare digests, add hash to ${WORDS} under settings; an apply sets it on one server at a time`,
+    );
+  }
+  const mayLogin = running.every((h) => h.zk.session?.mayReconfigure === "yes");
+  if (wishes.auth === undefined && static_ === "" && !mayLogin && running.some((h) => needsLogin(h.zk))) {
+    note(
+      "the user that Quorate logs in as may not add or remove members. The first apply works without that",
+      giveRights(voters),
+    );
+  } else if (wishes.auth === undefined && static_ === "" && !mayLogin) {
+    const anybody = running.every((h) => h.zk.superUser === "anybody");
+    const superUser = running.some((h) => h.zk.superUser === "digest");
+    const how = anybody
+      ? "everybody may (skipACL)"
+      : superUser
+      ? "a super user may, but Quorate cannot read its password"
+      : "nobody may, because no server has a super user (superDigest)";
+    const first = !anybody && !superUser
+      ? `${withRestarts("give each server one in its unit", voters)}. Then `
+      : "";
+    note(
+      `Quorate cannot add or remove members before it has the credentials for that: ${how}`,
+      first +
+        "put `digest super:PASSWORD` into a file that only root may read, on each host and on those that join. Name it: " +
+        "--option auth=/PATH. The first apply works without it",
+    );
+  }
+  const voting = those((zk) => zk.property("db.autocreate")?.toLowerCase() !== "false");
+  if (voting !== "") {
+    note(
+      `db.autocreate=false is not set on ${voting}. If such a server loses its disk, and anybody but Quorate starts it, it ` +
+        "could vote before it has the data",
+      "nothing; to prevent that, too, set it in zoo.cfg before the next restart",
+    );
+  }
+  const weighed = those((zk) => zk.list.some((line) => /^(group|weight)\./.test(line)));
+  if (weighed !== "") {
+    note(
+      `${weighed} counts votes by groups and weights. Quorate starts and repairs the servers of such an ensemble, and does not ` +
+        "change its members",
+      "nothing; change the members by hand, and then `members` here",
+    );
+  }
+  const secret = those((zk) =>
+    onlyByTls(zk) || needsLogin(zk) || isTrue(zk.settings.sslQuorum) ||
+    isTrue(zk.settings["quorum.auth.enableSasl"])
+  );
+  if (secret !== "") {
+    note(
+      `${secret} uses TLS or SASL. Passwords and keys stay on the hosts: neither this config nor Quorate has them`,
+      "before a node joins, put the same files there: keys and certificates, the file of " +
+        "java.security.auth.login.config, and a zoo.cfg with the lines of ssl.quorum.*.password, if there are any",
+    );
+  }
+  const makes = those((zk) =>
+    ownLogDir(zk) !== undefined && zk.property("datadir.autocreate")?.toLowerCase() !== "false"
+  );
+  if (makes !== "") {
+    note(
+      `datadir.autocreate=false is not set on ${makes}. If the disk of the logs is lost or not mounted there, and anybody but ` +
+        "Quorate starts ZooKeeper, the server votes without the writes that only its log had",
+      "nothing; to prevent that, too, set it in zoo.cfg before the next restart",
+    );
+  }
+  const whole = those((zk) => keepsItsList(zk) && !isTrue(zk.property("forceSnapshotSync")));
+  if (whole !== "") {
+    note(
+      `Java runs without ${FORCE_SNAPSHOTS} on ${whole}. Without this flag, a leader that joined as an observer may send a ` +
+        "joining or wiped server only the latest changes, not the data before them (seen in 3.8.0). Quorate lets every server " +
+        "join as an observer",
+      restarting(
+        "before you change members, add that flag in the unit (JVMFLAGS of zkServer.sh, or JDK_JAVA_OPTIONS)",
+        whole,
+      ),
+    );
+  }
+  if (those((zk) => zk.settings.tickTime === undefined) !== "") {
+    note(
+      `tickTime is not set, so these servers use 3000; nodes that join would get ${SAMPLE.tickTime}`,
+      "set it in zoo.cfg of all servers, and under settings",
+    );
+  }
+  const observers = new Set(
+    running.flatMap((h) =>
+      h.zk.list.flatMap((line) => /^(server\.\d+)=.*:observer(;|$)/.exec(line)?.[1] ?? [])
+    ),
+  );
+  if (observers.size > 0) {
+    note(
+      `Quorate does not manage observers, and leaves these as they are: ${[...observers].join(", ")}`,
+      (running.every((h) => keepsItsList(h.zk)) ? "nothing; but do" : CARRY_LIST) +
+        " not put their hosts under nodes: Quorate would take them for servers that are joining as voters",
+    );
+  }
+  return notes;
+}
+
+const CARRY_LIST =
+  "after each change of the members, write the new list of servers into their zoo.cfg, and restart them: by an old list they " +
+  "may not find the leader. Do";

@@ -1,0 +1,169 @@
+/**
+ * Finds what Quorate does not support yet in the files of a running server, before a config is written.
+ *
+ * @module
+ */
+import { isPath, type Wishes } from "quorate";
+import {
+  type Found,
+  hasOwnWildcard,
+  needsLogin,
+  onlyByTls,
+  ownLine,
+  ownLogDir,
+  trimmed,
+} from "./discovery.ts";
+import { isTrue } from "../check/member_list.ts";
+import { LOCAL, sessionsAreLocal } from "../check/read.ts";
+
+/** Why a server cannot be taken over as it is, and the change that helps. */
+export interface Limit {
+  readonly what: string;
+  readonly now: string;
+  /** The change takes effect with a restart of the server. */
+  readonly restarts: boolean;
+}
+
+const stop = (what: string, now: string): Limit => ({ what, now, restarts: true });
+const noRestart = (what: string, now: string): Limit => ({ what, now, restarts: false });
+
+/** The limits of one server. */
+export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
+  const { settings: s, list, myid, logOpen } = zk;
+  const own = ownLine(zk);
+  const client = own?.split(";")[1];
+  const port = /(?:^|:)(\d+)$/.exec(client ?? s.clientPort ?? s.secureClientPort ?? "")?.[1];
+  const listens = client === undefined
+    ? onlyByTls(zk) ? s.secureClientPortAddress : s.clientPortAddress
+    : /^(.*):\d+$/.exec(client)?.[1];
+  const dataDir = s.dataDir ?? "";
+  const logs = ownLogDir(zk) ?? trimmed(dataDir);
+  const found: Limit[] = [];
+  if (zk.script !== undefined) {
+    found.push(stop(
+      `systemd generated its unit ${zk.unit} from the init script ${zk.script}, and such a unit does not show whether ZooKeeper runs`,
+      `write a unit of that name in /etc/systemd/system that starts Java itself, as the script's user; then run systemctl stop ` +
+        `${zk.unit}, systemctl daemon-reload, systemctl enable ${zk.unit}`,
+    ));
+  }
+  if (/^(gz|snappy)$/i.test(zk.compression ?? "")) {
+    found.push(stop(
+      `its snapshots are compressed (snapshot.compression.method=${zk.compression}), and Quorate cannot read or restore these yet`,
+      "remove that setting. Quorate can take a snapshot once the server has written one without compression",
+    ));
+  }
+  if (sessionsAreLocal(s)) found.push(stop(`localSessionsEnabled is set: ${LOCAL.evidence}`, LOCAL.change));
+  if (!isPath(dataDir)) {
+    found.push(
+      noRestart(
+        `dataDir in zoo.cfg is ${dataDir || "not set"}, and has to be an absolute path below /`,
+        "set it to the full path of the data directory",
+      ),
+    );
+  } else if (!isPath(logs)) {
+    found.push(noRestart(
+      `dataLogDir in zoo.cfg is ${logs}, and has to be an absolute path below /`,
+      "set it to the full path of the directory of the logs",
+    ));
+  } else if (logOpen !== undefined && logOpen !== logs && logOpen !== zk.logSaid) {
+    found.push(stop(
+      `its transaction logs are in ${logOpen}, and zoo.cfg says ${logs}: they would stay behind when Quorate renames that directory`,
+      `set dataLogDir=${logOpen} in zoo.cfg, and put a folder version-2 in the place of a link in ${logs}`,
+    ));
+  } else if (isInside(logs, dataDir) || isInside(dataDir, logs)) {
+    found.push(stop(
+      `its data directory ${dataDir} and its log directory ${logs} are inside one another, and Quorate renames each by itself`,
+      "stop the server, move the inner directory to a place beside the other, and correct dataDir and dataLogDir in zoo.cfg",
+    ));
+  }
+  if (!isTrue(s.reconfigEnabled) && s.dynamicConfigFile !== undefined) {
+    found.push(stop(
+      `its list of servers is in ${s.dynamicConfigFile}, and without reconfigEnabled=true nothing keeps that file up to date`,
+      `write the servers and clientPort into zoo.cfg itself and remove dynamicConfigFile${
+        hasOwnWildcard(zk) ? "" : ", or set reconfigEnabled=true"
+      }`,
+    ));
+  }
+  if (own === undefined) {
+    found.push(stop(
+      list.length === 0
+        ? "it is a standalone server: zoo.cfg lists no servers"
+        : `its own id (${myid ?? "there is no myid"}) is not in its list of servers`,
+      "list all servers of the ensemble in its zoo.cfg, this one too",
+    ));
+  } else if (/:observer(;|$)/.test(own)) {
+    // If peerType says otherwise, ZooKeeper uses the list (QuorumPeerConfig.setupPeerType).
+    found.push(noRestart("it is an observer, which has no vote", "use the host of a voter: --from HOST"));
+  }
+  if (port === undefined || Number(port) < 1 || Number(port) > 65535) {
+    found.push(stop(
+      "it has no port for clients",
+      "set clientPort or secureClientPort in its zoo.cfg",
+    ));
+  } else if (listens !== undefined && !/^(0\.0\.0\.0|\*|\[?[0:]*\]?)$/.test(listens)) {
+    found.push(stop(
+      `it serves clients only at ${listens}, and Quorate also connects to localhost`,
+      "let it listen at all addresses: remove clientPortAddress, or write ;0.0.0.0:PORT in the list of servers",
+    ));
+  }
+  const foreign = onlyByTls(zk) ? ["keyStore", "trustStore"].find((store) => !isPem(zk, store)) : undefined;
+  if (foreign !== undefined) {
+    found.push(stop(
+      `clients need TLS, and ssl.${foreign}.location in zoo.cfg names no file that openssl can read without a password: ${
+        s[`ssl.${foreign}.location`] ?? "it is not set there"
+      }`,
+      "write key and certificates into PEM files and name these in zoo.cfg; or set a clientPort as well, " +
+        "which a firewall can keep others away from",
+    ));
+  }
+  const locked = lockedOut(zk, wishes);
+  if (locked !== undefined) found.push(locked);
+  if (zk.foreign.length > 0) {
+    found.push(noRestart(
+      `the directories of its data hold files that are not ZooKeeper's, and a repair renames these directories: ${
+        zk.foreign.join(", ").slice(0, 300)
+      }`,
+      `move these files out of ${[...new Set([trimmed(dataDir), logs])].join(" and ")}`,
+    ));
+  }
+  return found;
+}
+
+/** Why Quorate could not log in as clients have to, and what to do. */
+function lockedOut(zk: Found, { clientSasl }: Wishes): Limit | undefined {
+  const byHand =
+    "protect znodes by their ACLs instead, and remove sessionRequireClientSASLAuth and enforce.auth.enabled";
+  if (zk.logins.length === 0) return undefined;
+  if (!needsLogin(zk)) {
+    return stop(
+      `clients have to authenticate themselves by ${
+        zk.logins.join(" or ")
+      }, and Quorate can only log in with SASL`,
+      `add sasl to enforce.auth.schemes; or ${byHand}`,
+    );
+  }
+  if (zk.jaas?.server?.endsWith("Krb5LoginModule")) {
+    return stop(
+      `clients have to log in with Kerberos (section Server of ${zk.jaas.path}), which is not supported yet`,
+      byHand,
+    );
+  }
+  return clientSasl !== undefined || zk.jaas?.client?.endsWith("DigestLoginModule") ? undefined : noRestart(
+    `clients have to log in with SASL, and ${
+      zk.jaas === undefined
+        ? "java.security.auth.login.config names no file"
+        : `${zk.jaas.path} has no section Client`
+    } with a user for Quorate`,
+    "write a file with a user of the section Server on each host, `Client { org.apache.zookeeper.server.auth.DigestLoginModule " +
+      'required username="NAME" password="PASSWORD"; };`, and name it: --option clientSasl=/PATH. No server has to be restarted',
+  );
+}
+
+/** ZooKeeper goes by the type, and where there is none by the end of the name. */
+const isPem = ({ settings: s }: Found, store: string): boolean =>
+  (s[`ssl.${store}.type`]?.toUpperCase() ?? (s[`ssl.${store}.location`]?.endsWith(".pem") ? "PEM" : "")) ===
+    "PEM" &&
+  s[`ssl.${store}.location`] !== undefined &&
+  (store === "trustStore" || (s["ssl.keyStore.password"] ?? s["ssl.keyStore.passwordPath"]) === undefined);
+
+const isInside = (inner: string, outer: string): boolean => inner.startsWith(`${trimmed(outer)}/`);

@@ -1,0 +1,80 @@
+/**
+ * Compares the data of the servers (S27).
+ *
+ * ZooKeeper 3.6 and later has a digest of all znodes. It remembers the digest at every 128th zxid, and the four-letter word `hash`
+ * prints these. To get a current one, the comparison uses up zxids with writes that fail.
+ *
+ * If a server does not allow `hash`, the number of znodes is compared as well. The answer to `getAllChildrenNumber` carries the zxid at
+ * which it was counted: a server applies no write while a read runs (CommitProcessor). Each server is asked many times, so that
+ * some answers share a zxid also under load. A count finds missing znodes, but not different contents.
+ *
+ * @module
+ */
+import { type Asks, type Comparison, type Fingerprint, type Observation, quote, voters } from "quorate";
+import { good } from "./identity.ts";
+import { hostAndPort, type ZooKeeperOptions } from "../options.ts";
+import { WILDCARD } from "../settings/wildcard_address.ts";
+import { packetsOf, type Session } from "./session.ts";
+
+/** `DataTree.DIGEST_LOG_INTERVAL` */
+const DIGEST_INTERVAL = 128n;
+/** The xid that `zk_count` gives its requests. */
+const COUNT = "00000009";
+/** `srvr` counts the root twice, under the names "" and "/"; `getAllChildrenNumber` does not count it. */
+const ROOTS = 2;
+
+const counted = (zxid: bigint, znodes: number): Fingerprint => ({
+  at: `zxid 0x${zxid.toString(16)}`,
+  is: `${znodes} znodes`,
+});
+
+/**
+ * The fingerprints of a check. `srvr` reads the zxid first and the count after it, so under load the count may be newer. The count
+ * is exact if the check's session got the very next zxid, because then no other write came in between. To open and to close that
+ * session changes no znode, so the count also holds at those zxids, where the check of the next server may find them.
+ * Any other count is approximate: the sessions of the other servers' checks often come in between.
+ */
+export function fingerprintsOf(srvr: string, session: Session): readonly Fingerprint[] {
+  const [, hex, count] = /^Zxid: (0x[0-9a-f]{1,16})\n.*\nNode count: (\d+)$/m.exec(srvr) ?? [];
+  if (hex === undefined || count === undefined) return [];
+  const zxid = BigInt(hex);
+  if (BigInt(`0x${session.zxid}`) !== zxid + 1n) {
+    return [{ ...counted(zxid, Number(count)), approximate: true }];
+  }
+  const closed = session.closed !== undefined && BigInt(`0x${session.closed}`) === zxid + 2n;
+  return [zxid, zxid + 1n, ...(closed ? [zxid + 2n] : [])].map((at) => counted(at, Number(count)));
+}
+
+export const zookeeperComparison = (o: ZooKeeperOptions): Comparison => ({
+  ask(node, seen) {
+    const others = voters(seen).filter((m) => m.health === "healthy" && m.node !== node.name)
+      .flatMap((m) => m.clientUrls.slice(0, 1).filter((url) => hostAndPort(url) !== undefined));
+    const host = seen.nodes[node.name]?.settings?.[WILDCARD] === undefined ? node.address : "localhost";
+    const [since, writes] = [newestZxid(seen), DIGEST_INTERVAL - newestZxid(seen) % DIGEST_INTERVAL];
+    const words = [host, o.clientPort, writes, ...others].map((word) => quote(String(word)));
+    return `ask since 0 echo ${since}\nzk_compare ${words.join(" ")}\n`;
+  },
+  read: (asks) => [...digestsIn(asks), ...countsIn(asks)],
+});
+
+const newestZxid = ({ nodes }: Observation): bigint =>
+  Object.values(nodes).map((f) => f.view?.index ?? 0n).reduce((a, b) => a > b ? a : b, 0n);
+
+/** Only digests that are newer than the observation: that older ones are equal proves nothing about the data now. */
+function digestsIn({ digests, since }: Asks): readonly Fingerprint[] {
+  const after = BigInt(/^\d+/.exec(good(since) ?? "")?.[0] ?? 0);
+  return [...(good(digests) ?? "").matchAll(/^([0-9a-f]{1,16}): (-?[1-9]\d*)$/gm)]
+    .filter(([, zxid]) => BigInt(`0x${zxid}`) > after)
+    .map(([, zxid, digest]) => ({ at: `zxid 0x${zxid} (digest)`, is: `digest ${digest}` }));
+}
+
+/** An answer is the xid, the zxid, an error code and the count. */
+function countsIn({ counts }: Asks): readonly Fingerprint[] {
+  const hex = good(counts) ?? "";
+  const answers = /^[0-9a-f]*$/.test(hex) ? packetsOf(hex) : [];
+  return [...new Set(answers)]
+    .filter((packet) =>
+      packet.length === 40 && packet.startsWith(COUNT) && packet.slice(24, 32) === "00000000"
+    )
+    .map((packet) => counted(BigInt(`0x${packet.slice(8, 24)}`), parseInt(packet.slice(32), 16) + ROOTS));
+}

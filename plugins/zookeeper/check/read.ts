@@ -1,0 +1,384 @@
+/**
+ * What a node's answers say. Nothing here has a default that could be taken for proof: what cannot be read is unknown.
+ *
+ * @module
+ */
+import type {
+  Asked,
+  Asks,
+  HostNode,
+  Identity,
+  Notice,
+  RecordedMember,
+  ServiceView,
+  Sight,
+  Tri,
+} from "quorate";
+import { programsIn } from "../upgrade/marks.ts";
+import { hostIn, readKernelAddress } from "../address.ts";
+import { fingerprintsOf } from "./comparison.ts";
+import { failureOf } from "./damage.ts";
+import { staleAddress } from "../settings/address_change.ts";
+import { addressing, hostOf, listedIn, ownId, ownLineSettings } from "../settings/wildcard_address.ts";
+import { zookeeperFaults } from "../versions/advisories.ts";
+import { good, hollow, identityOf, type Named, nameOf, readDisk, writtenDisk } from "./identity.ts";
+import { NO_LOGIN } from "./sasl_login.ts";
+import { isStatic, peerAddress, type ZooKeeperOptions } from "../options.ts";
+import { type Ensemble, isTrue, readEnsemble, readName, readProperties, readServers } from "./member_list.ts";
+import { listText, RESTART, RUNNING, SERVERS, WRITTEN } from "../static/server_list.ts";
+import { readSession, type Session } from "./session.ts";
+import { COUNTS, NEXT_COUNTS, votesIn, weighing } from "../settings/weights.ts";
+
+/**
+ * What the newest record says beside the members, among the settings of a node: a late value is made of it. No key of
+ * zoo.cfg has a name like these.
+ */
+export const VERSION = "/zookeeper/config version";
+export const HIGHEST = "/quorate highest";
+/** The ensemble has no name yet, and this server goes by the one that the options would give it. */
+export const UNNAMED = "/quorate none";
+
+/** Says "none" where a running server's node has nothing to say who may reconfigure (`zk_with`). */
+export const SUPER = "super user";
+/** Says "none" where no server could start with zoo.cfg: it is gone, or names no data directory. */
+export const CONFIG = "zoo.cfg";
+/** Says why nobody could log in to a running server from its node (`zk_login`). */
+export const LOGIN = "login that failed";
+
+/** The highest id in the list in a node's files, which an operator may have extended since the last run. */
+export const LISTED = "highest id in the list";
+
+/** Reads the answers of the check on `node`. */
+export function readZooKeeper(
+  asks: Asks,
+  options: ZooKeeperOptions,
+  nodes: readonly HostNode[],
+  node?: HostNode,
+): Sight {
+  const session = readSession(good(asks.read) ?? "");
+  const written = writtenDisk(asks);
+  const name = nameOf(asks, session, written, options);
+  const disk = readDisk(asks, session, written, name);
+  const settings = readSettings(asks.config);
+  // See readLists: what a leader has of a static list may be old.
+  const isOld = isStatic(options) && /^Mode: leader/m.test(good(asks.srvr) ?? "");
+  const running = toldList(asks) ??
+    (typeof session?.config === "object" && !isOld ? session.config.text : "");
+  const counts = weighing(running);
+  const lists = isStatic(options) ? readLists(asks, session, settings, options, nodes, node) : undefined;
+  const ensemble = lists === undefined
+    ? ensembleOf(asks, session, options, nodes, node)
+    : lists.members && { members: lists.members, version: lists.version };
+  const view = viewOf(asks, session, ensemble, written, name, settings, options);
+  const listed = listedIn(asks, options.clientPort);
+  const stale = view?.local === "yes" ? undefined : staleAddress(
+    asks,
+    hostOf(listed?.find((m) => m.id === ownId(asks))),
+    isTrue(settings?.quorumListenOnAllIPs) ? node?.address : undefined,
+  );
+  return {
+    view,
+    disk,
+    ...failureOf(asks),
+    ...(stale === undefined ? {} : { staleAddress: stale }),
+    blank: good(asks.disk)?.endsWith(" blank\n") === true,
+    ...pathsOf(good(asks.used)?.trim(), settings, options),
+    settings: settings && {
+      ...settings,
+      ...counts,
+      ...(running === "" ? {} : { [COUNTS]: Object.entries(counts).map((pair) => pair.join("=")).join(" ") }),
+      ...(settings.dataDir === undefined
+        ? { [CONFIG]: "none" }
+        : isStatic(options)
+        ? { [NEXT_COUNTS]: votesIn(settings) }
+        : {}),
+      ...(asks.restart?.code === 0 ? { [RESTART]: "due" } : {}),
+      ...(asks.super?.code === 1 && (session?.mayReconfigure ?? "no") === "no" ? { [SUPER]: "none" } : {}),
+      ...(asks.read?.code === NO_LOGIN ? { [LOGIN]: lastLine(asks.read.err) } : {}),
+      ...(ensemble === undefined ? {} : { [VERSION]: ensemble.version }),
+      ...(name === undefined ? {} : name.given ? { [UNNAMED]: "yes" } : { [HIGHEST]: String(name.highest) }),
+      ...lists?.settings,
+      ...ownLineSettings(asks),
+      ...(listed === undefined ? {} : { [LISTED]: String(Math.max(...listed.map((m) => Number(m.id)))) }),
+      ...programsIn(asks),
+    },
+    installed: onDisk(asks, options) ?? versionOf(asks.srvr) ?? jarIn(asks),
+    notices: [
+      ...zookeeperFaults.notices(view),
+      ...exchanged(asks, options),
+      ...noticesOf(name),
+      ...loggedOut(asks),
+      ...logElsewhere(asks, options),
+    ],
+  };
+}
+
+const jarIn = ({ jar }: Asks): string | undefined => /^\d+\.\d+\.\d+/.exec(good(jar) ?? "")?.[0];
+
+/** A running server has its log open, and no other file of its data. */
+function pathsOf(
+  used: string | undefined,
+  settings: Readonly<Record<string, string>> | undefined,
+  { dataLogDir }: ZooKeeperOptions,
+): Pick<Sight, "dataPath" | "logPath"> {
+  const logPath = used ?? settings?.dataLogDir;
+  return dataLogDir === undefined
+    ? { dataPath: logPath ?? settings?.dataDir }
+    : { dataPath: settings?.dataDir, logPath };
+}
+
+// ---- the running server ------------------------------------------------------------------------------------------
+
+function ensembleOf(
+  asks: Asks,
+  session: Session | undefined,
+  options: ZooKeeperOptions,
+  nodes: readonly HostNode[],
+  node: HostNode | undefined,
+): Ensemble | undefined {
+  if (typeof session?.config !== "object") return undefined;
+  const hosts = new Set(nodes.map((n) => peerAddress(n, options)));
+  const ensemble = readEnsemble(session.config.text, options.clientPort, (address) => hosts.has(address));
+  const members = addressing(asks, node)(ensemble?.members);
+  return ensemble && members && { ...ensemble, members };
+}
+
+/** What a server works with, as `conf` says it. */
+const toldList = ({ conf }: Asks): string | undefined =>
+  /^membership: *\n([^]*)$/m.exec(good(conf) ?? "")?.[1];
+
+/**
+ * The lists of a static ensemble. What it works with a server tells only by `conf`, which has to be let through. Its
+ * `/zookeeper/config` says the same on 3.8.0, unless it leads and was started from a snapshot of another list's time: that
+ * is good enough to look at, not to change by.
+ */
+function readLists(
+  asks: Asks,
+  session: Session | undefined,
+  settings: Readonly<Record<string, string>> | undefined,
+  options: ZooKeeperOptions,
+  nodes: readonly HostNode[],
+  node: HostNode | undefined,
+) {
+  const hosts = new Set(nodes.map((n) => peerAddress(n, options)));
+  const read = (lines: readonly string[]) => readServers(lines, options.clientPort, (at) => hosts.has(at));
+  const own = typeof session?.own === "object" ? session.own : undefined;
+  const record = read(own === undefined ? [] : readName(own.text)?.servers ?? []);
+  const servers = (lines: readonly string[]) => addressing(asks, node, record)(read(lines));
+  const told = toldList(asks);
+  const running = told === undefined ? undefined : servers(told.split("\n"));
+  const written = servers(
+    Object.entries(settings ?? {}).filter(([key]) => key.startsWith("server.")).map((pair) => pair.join("=")),
+  );
+  const said = typeof session?.config === "object" ? servers(session.config.text.split("\n")) : undefined;
+  const text = (key: string, members: readonly RecordedMember[] | undefined) =>
+    members === undefined ? {} : { [key]: listText(members) };
+  return {
+    members: session === undefined ? undefined : record ?? running ?? said,
+    version: String(own?.version ?? 0),
+    settings: { ...text(SERVERS, record), ...text(RUNNING, running), ...text(WRITTEN, written) },
+  };
+}
+
+/**
+ * No process, no view, unless another's holds its ports. A process that does not answer has one that says nothing but
+ * what was said instead.
+ */
+function viewOf(
+  asks: Asks,
+  session: Session | undefined,
+  ensemble: Ensemble | undefined,
+  written: Sight["disk"],
+  name: Named | undefined,
+  settings: Readonly<Record<string, string>> | undefined,
+  options: ZooKeeperOptions,
+): ServiceView | undefined {
+  if (asks.port === undefined && asks.taken?.code !== 0) return undefined;
+  const mode = modeOf(asks.srvr);
+  const identity = session === undefined ? undefined : identityOf(session, written, name);
+  const zxid = session === undefined ? zxidOf(asks.srvr) : BigInt(`0x${session.zxid}`);
+  const lacks = hollow(asks, session, written);
+  // A local session gets no zxid.
+  const fingerprints = session === undefined || sessionsAreLocal(settings)
+    ? []
+    : fingerprintsOf(good(asks.srvr) ?? "", session);
+  // What it lacks of the tree it may lack of the lists, too.
+  const members = lacks ? undefined : ensemble?.members;
+  return {
+    identity,
+    // The session was a write: a majority has taken part in it, and it was answered only then.
+    linearizable: session !== undefined
+      ? gaveOver(asks) || sessionsAreLocal(settings) ? "unknown" : "yes"
+      : silent(asks.srvr)
+      ? "no"
+      : "unknown",
+    local: lacks || silent(asks.srvr)
+      ? "no"
+      : mode !== undefined
+      ? "yes"
+      : asks.port?.code === 1
+      ? "no"
+      : "unknown",
+    members,
+    leaderId: mode === "leader"
+      ? identity?.memberId
+      : mode === "follower"
+      ? leaderOf(asks, members)
+      : undefined,
+    role: mode === undefined ? undefined : mode === "observer" ? "learner" : "voter",
+    // The upper half of a zxid is the epoch of its leader.
+    term: zxid === undefined ? undefined : zxid >> 32n,
+    index: zxid,
+    ...(fingerprints.length === 0 ? {} : { fingerprints }),
+    version: versionOf(asks.srvr),
+    alarms: [],
+    pristine: "no",
+    trouble: lacks
+      ? "it serves without /quorate. Run `get /quorate` on the other servers. If they have it, this one did not " +
+        "get all data from the leader: run `quorate rebuild SERVICE NODE` for it. If none has it, it " +
+        'was deleted: move no data, but create it again as "NAME HIGHEST-ID", with the NAME from the file ' +
+        "quorate-ensemble beside the data"
+      : sessionsAreLocal(settings)
+      ? `localSessionsEnabled is set: ${LOCAL.evidence}: ${LOCAL.change} on every server, and restart them one at a time while all others serve`
+      : troubleOf(asks, session, ensemble, identity, options),
+  };
+}
+
+/** Sessions that only the server knows that they were opened at: a majority has no part in them. */
+export const LOCAL = {
+  evidence: "a server then opens sessions alone, so a session does not prove that a majority is there",
+  change: "remove that key from zoo.cfg",
+} as const;
+export const sessionsAreLocal = (settings: Readonly<Record<string, string>> | undefined): boolean =>
+  isTrue(settings?.localSessionsEnabled);
+
+const MODE = /^Mode: (leader|follower|observer)$/m;
+const modeOf = (asked: Asked | undefined): string | undefined => MODE.exec(good(asked) ?? "")?.[1];
+const versionOf = (asked: Asked | undefined): string | undefined =>
+  /^Zookeeper version: (\d+\.\d+\.\d+)/m.exec(good(asked) ?? "")?.[1];
+const zxidOf = (asked: Asked | undefined): bigint | undefined => {
+  const hex = /^Zxid: (0x[0-9a-f]{1,16})$/m.exec(good(asked) ?? "")?.[1];
+  return hex === undefined ? undefined : BigInt(hex);
+};
+/** It answers, and serves nobody: it finds no majority. */
+const silent = (asked: Asked | undefined): boolean =>
+  good(asked)?.includes("is not currently serving requests") === true;
+
+/** It served when it was asked first, and did not any more when it was asked with which list it works. */
+const gaveOver = ({ conf }: Asks): boolean =>
+  conf !== undefined && (good(conf) === undefined || silent(conf));
+
+/** A follower does not say whom it follows, but it has one connection to a quorum port. */
+function leaderOf(asks: Asks, members: readonly RecordedMember[] | undefined): string | undefined {
+  const to = (good(asks.follows) ?? "").split("\n").map(readKernelAddress).filter((a) => a !== undefined);
+  const found = (members ?? []).filter((m) =>
+    m.role === "voter" && m.peerUrls.some((url) => to.includes(hostIn(url)))
+  );
+  return found.length === 1 ? found[0]?.id : undefined;
+}
+
+function troubleOf(
+  asks: Asks,
+  session: Session | undefined,
+  ensemble: Ensemble | undefined,
+  identity: Identity | undefined,
+  { clientPort, quorumPort, electionPort }: ZooKeeperOptions,
+): string | undefined {
+  if (asks.port === undefined) {
+    return `a process that is not this service's listens on port ${clientPort}, ${quorumPort} or ${electionPort}`;
+  }
+  if (asks.port.code === 1) return "ZooKeeper does not listen yet";
+  if (silent(asks.srvr)) return "ZooKeeper finds no majority";
+  const said = asks.srvr?.out.trim() ?? "";
+  if (said.includes("not in the whitelist")) {
+    return "the four-letter word srvr is not allowed: add it to 4lw.commands.whitelist in zoo.cfg";
+  }
+  if (modeOf(asks.srvr) === undefined) {
+    return asks.srvr?.code === "timedOut"
+      ? "ZooKeeper did not answer in time"
+      : `ZooKeeper did not answer srvr: ${lastLine(asks.srvr?.err) || said.slice(0, 200) || "no answer"}`;
+  }
+  if (session === undefined && asks.read?.code === NO_LOGIN) return lastLine(asks.read.err);
+  if (session === undefined) {
+    return asks.read?.code === "timedOut"
+      ? "no session could be opened in time"
+      : `no session could be opened: ${lastLine(asks.read?.err) || "the server closed it"}`;
+  }
+  if (gaveOver(asks)) return "ZooKeeper stopped serving while it was asked";
+  if (ensemble === undefined) {
+    return "not every client may read /zookeeper/config: give it the ACL world:anyone:r";
+  }
+  if (identity === undefined) {
+    const highest = Math.max(...ensemble.members.map((m) => Number(m.id)));
+    return session.own === "none"
+      ? `the ensemble has no name yet: set options.ensemble to "NAME ${highest}", as \`quorate init --from HOST\` does. NAME is ` +
+        "letters and digits that no other ensemble has. The next apply stores it in /quorate"
+      : '/quorate does not hold "NAME HIGHEST-ID", or not everybody may read it';
+  }
+  return undefined;
+}
+const lastLine = (text: string | undefined): string => text?.trim().split("\n").at(-1)?.slice(0, 200) ?? "";
+
+// ---- the disk and the files of the node --------------------------------------------------------------------------
+
+function readSettings(asked: Asked | undefined): Readonly<Record<string, string>> | undefined {
+  const text = good(asked);
+  if (text !== undefined) return readProperties(text);
+  return asked !== undefined && /: No such file or directory\s*$/.test(asked.err) ? {} : undefined;
+}
+
+/** Ids go up to 255: who has used them up should know before a join fails. */
+const noticesOf = (name: Named | undefined): readonly Notice[] =>
+  name === undefined || name.highest < 240
+    ? []
+    : [{ code: "alarm", text: `${name.highest} of 255 server ids have been used` }];
+
+/** A server that the others say is healthy needs nothing; the next change through it would fail. */
+const loggedOut = ({ read }: Asks): readonly Notice[] =>
+  read?.code === NO_LOGIN ? [{ code: "tool", text: lastLine(read.err) }] : [];
+
+/** The version that the next start runs. Unknown where a unit that Quorate did not write may have its jars elsewhere. */
+const onDisk = (asks: Asks, { configureMembers }: ZooKeeperOptions): string | undefined =>
+  configureMembers || asks.former !== undefined ? jarIn(asks) : undefined;
+
+/** Another version was installed, and the server still runs the former one. */
+function exchanged(asks: Asks, options: ZooKeeperOptions): readonly Notice[] {
+  const [runs, next] = [versionOf(asks.srvr), onDisk(asks, options)];
+  return runs === undefined || next === undefined || runs === next ? [] : [{
+    code: "version",
+    text: `ZooKeeper ${runs} runs, and ${next} is installed: the next start runs that`,
+  }];
+}
+
+/** Nobody moves the log of a server that serves; who has named a directory for it should know. */
+function logElsewhere(asks: Asks, { dataLogDir }: ZooKeeperOptions): readonly Notice[] {
+  const used = good(asks.used)?.trim();
+  if (used === undefined || dataLogDir === undefined) return [];
+  return used === dataLogDir || used === good(asks["log-path"]) ? [] : [{
+    code: "disk",
+    text: `ZooKeeper has its log in ${used}, and options.dataLogDir is ${dataLogDir}: move it there, as ` +
+      "docs/zookeeper.md says, or correct the option",
+  }];
+}
+
+// ---- what others say of a member ---------------------------------------------------------------------------------
+
+/**
+ * S4: "yes" only from the member itself, by its id; "no" when nothing answers at its address, or what does serves nobody;
+ * unknown when the question failed for a reason of its own.
+ */
+export const readPeers = (asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> =>
+  Object.fromEntries(members.map((m): [string, Tri] => [m.id, peerOf(asks[`peer.${m.id}`], m)]));
+
+function peerOf(asked: Asked | undefined, m: RecordedMember): Tri {
+  if (asked === undefined) return "unknown";
+  if (asked.code === "timedOut") return "no";
+  if (asked.code !== 0) {
+    return /Connection refused|No route to host|timed out|is unreachable/.test(asked.err) ? "no" : "unknown";
+  }
+  // The server closes a session at once while it finds no majority.
+  if (asked.out === "") return "no";
+  const session = readSession(asked.out);
+  // Whether one without /quorate serves all that the ensemble holds is for its own node to say (`hollow`).
+  return session?.server === m.id && session.own !== "none" ? "yes" : "unknown";
+}

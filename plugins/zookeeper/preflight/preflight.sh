@@ -1,0 +1,87 @@
+# Whether ZooKeeper would start on a node, before a dead member gives its seat up for it; see preflight.ts.
+
+# NODE SERVICE UNIT DIR CONFIG QUORUMPORT SERVER PEERS DEFAULTS KEY=VALUE…: this node reaches one of PEERS, the election ports of members,
+# and UNIT starts ZooKeeper there once, as SERVER alone, with these keys in CONFIG, and with DEFAULTS where it has none of its own.
+zk_try() (
+	node=$1 unit=$3 dir=$4 called=ZooKeeper file=/var/lib/quorate/$2/java.env
+	zk_config=$(readlink -m -- "$5") zk_quorum=$6 zk_line=$7 zk_peers=$8 zk_words=$9
+	shift 9
+	quorate_unit_show && quorate_unit_fits && zk_reaches_one && quorate_trial || exit
+	if quorate_can_try && zk_trial_files "$@"; then zk_trial; else zk_untried "${trial_why:-its files cannot be written}"; fi
+)
+
+# WHY: that is no reason to refuse.
+zk_untried() {
+	echo "whether ZooKeeper starts on $node is not known: ${quorate_cannot:-$1}"
+}
+
+zk_reaches_one() {
+	for zk_peer in $zk_peers; do
+		zk_answers "${zk_peer%:*}" "${zk_peer##*:}" 2>/dev/null
+		[ $? = 1 ] || return 0
+	done
+	quorate_refuse "$node reaches no member at its election port: $zk_peers" "let $node and the members reach each other on these ports"
+}
+
+# KEY=VALUE…: writes what the trial needs: an ensemble of this server alone, which elects itself at once. It has no admin server:
+# where another program has that one's port, ZooKeeper serves without it (QuorumPeer.start).
+zk_trial_files() {
+	zk_after=''
+	# One file can only be mounted over another.
+	[ -e "$zk_config" ] || {
+		quorate_near "${zk_config%/*}"
+		zk_made=${quorate_path#"$quorate_near"}
+		zk_quoted=$(quorate_script_word "$zk_config")
+		zk_after="[ -s $zk_quoted ] || rm -f -- $zk_quoted
+(cd -- $(quorate_script_word "$quorate_near") && rmdir -p -- $(quorate_script_word "${zk_made#/}")) 2>/dev/null"
+	}
+	quorate_trial_files "$zk_after" && mkdir -p -- "${zk_config%/*}" && : >>"$zk_config" && cp -p -- "$zk_config" "$trial_dir/zoo.cfg" &&
+		zk_defaults "$trial_dir/zoo.cfg" $zk_words && quorate_set_keys "$trial_dir/zoo.cfg" "$@" &&
+		quorate_set_keys "$trial_dir/zoo.cfg" admin.enableServer=false ${quorate_log_dir:+"dataLogDir=$dir"} && zk_servers "$trial_dir/zoo.cfg" "$zk_line" 1 &&
+		chmod --reference="$trial_real" -- "$trial_scratch" && echo 1 >"$trial_scratch/myid" && : >"$trial_scratch/initialize" && mkdir -- "$trial_scratch/version-2" &&
+		chown --reference="$trial_real" -- "$trial_scratch"/* && zk_server "$zk_line" &&
+		quorate_trial_unit "BindReadOnlyPaths=$(quorate_unit_word "$trial_dir/zoo.cfg"):$(quorate_unit_word "$zk_config")" "$zk_host"
+}
+
+# Starts that unit, looks, and ends it. Only where Java or ZooKeeper itself ended with an error does the node refuse.
+zk_trial() {
+	timeout 60 systemctl start -- "$trial_unit" 2>/dev/null
+	zk_pid=$(systemctl show -p MainPID --value -- "$trial_unit") zk_tries=0
+	# When it ends, its files go.
+	while [ -e "$trial_dir" ] && [ "$zk_tries" -lt 120 ]; do
+		# Only a leader listens on its quorum port.
+		[ "/proc/$zk_pid/ns/net" -ef /proc/self/ns/net ] || ! quorate_listens "$zk_pid" '' "$zk_quorum" || { zk_ports_free; return; }
+		zk_tries=$((zk_tries + 1))
+		sleep 0.25
+	done
+	if quorate_trial_tells 1 'exiting abnormally|^Error: (Could not|LinkageError)|^Error occurred during initialization of VM' && zk_by_itself; then
+		quorate_refuse "ZooKeeper does not start on $node when $unit starts it: $(zk_error)" \
+			"correct that on $node; no member was touched, and the next run tries again"
+	else
+		zk_untried "$trial_why"
+	fi
+}
+
+# What it listens on in the trial, such as the port of its metrics, is free on the node.
+zk_ports_free() {
+	zk_ports=$(awk '$4 == "0A" { sub(/.*:/, "0x", $2); print $2 }' "/proc/$zk_pid/net/tcp" "/proc/$zk_pid/net/tcp6" 2>/dev/null | sort -u)
+	quorate_trial_over
+	quorate_ports_free java $(printf '%d ' $zk_ports)
+}
+
+# What ended it is neither that nobody else can be reached from a trial, nor that other folders are read-only there.
+zk_by_itself() {
+	case $trial_said in
+	*UnknownHost* | *unreachable* | *LoginException*) return 1 ;;
+	*" directory $dir"*) ;;
+	*" directory /"* | *"access datadir"*) return 1 ;;
+	esac
+}
+
+# What it said, without classes and traces; after its last words, where those were logged with a reason.
+zk_error() {
+	printf '%s\n' "$trial_said" | sed -E '/^(quorate-|[[:blank:]]|Error: (Could not create|A fatal) )|Exiting JVM with code/d;s/^(Caused by: )?([a-z0-9_]+\.)+[^ :]+: //' |
+		awk '/exiting abnormally/ { if (end == "") why = ""; end = $0; next }
+			{ why = why (why == "" ? "" : ": ") $0 }
+			END { print why == "" ? end : why }' | cut -c 1-500
+}

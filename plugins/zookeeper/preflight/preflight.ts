@@ -1,0 +1,44 @@
+/**
+ * No member of a static ensemble is fenced, nor taken out of the record, before the node that is to take its seat is known to
+ * be able to start (S12). In an ensemble whose members change while it runs, the new server joins as an observer first.
+ *
+ * The node starts ZooKeeper once, as its own unit does and with its own zoo.cfg. Only the list of servers
+ * differs: it has this server alone, so that it comes up without the others. That takes a second or two.
+ *
+ * @module
+ */
+import { given, type HostNode, node, recorded, run, sh, step, tries, voters } from "quorate";
+import { defaultSettings } from "../settings/drift.ts";
+import { serverSpec } from "../options.ts";
+import { ready, type Scene, unit } from "../shared_steps.ts";
+import { ownWords } from "../settings/first_start.ts";
+
+export function proven(n: HostNode, s: Scene) {
+  const { options: o, seen, service } = s;
+  // Of `ADDRESS:QUORUMPORT:ELECTIONPORT` a follower listens on the last alone.
+  const peers = voters(seen).flatMap((m) =>
+    m.health === "healthy" ? m.peerUrls.map((url) => url.replace(/^\[?(.*?)\]?:\d+(:\d+)$/, "$1$2")) : []
+  );
+  const defaults = Object.entries(defaultSettings(o)).map(([key, value]) => `${key}=${value}`);
+  return [
+    ...unit(n, s),
+    ...given(peers.length > 0 && n, (at) => [
+      step(
+        `try:${at.name}`,
+        run(
+          sh`zk_try ${at.name} ${service} ${o.unit} ${o.dataDir} ${o.config} ${o.quorumPort} ${`server.1=${
+            serverSpec(at, "participant", o)
+          }`} ${peers.join(" ")} ${defaults.join(" ")} ${ownWords(o)}`,
+        ),
+        {
+          title: `check that ZooKeeper can start on ${at.name}`,
+          on: node(at),
+          effect: tries(at),
+          timeoutMs: 120_000,
+          unless: recorded(at),
+        },
+      ),
+    ]),
+    ready(n, s),
+  ];
+}

@@ -1,0 +1,85 @@
+/**
+ * Steps that start a new ensemble from one disk or from a snapshot (S19).
+ *
+ * ZooKeeper has no cluster id: a server is kept out of an ensemble by its id and by nothing else. So the one that begins
+ * again has a new one (`zk_ready` has the argument), and the ensemble another name in `/quorate`.
+ *
+ * @module
+ */
+import { type Command, type HostNode, type KeptSnapshot, makeReady, putSnapshot, sh } from "quorate";
+import { withConf, WORDS } from "../manual_advice.ts";
+import { firstSettings, ownSettings, wordsByFlag } from "../settings/drift.ts";
+import { isStatic, serverSpec } from "../options.ts";
+import { type Scene, superWord } from "../shared_steps.ts";
+import { UNUSABLE } from "../settings/wildcard_address.ts";
+import { CONFIG, LISTED } from "../check/read.ts";
+import { idsIn, RUNNING, WRITTEN } from "../static/server_list.ts";
+import { keepingExpiring, placeSettings, settingWords } from "../settings/first_start.ts";
+
+/** What `zk_ready` takes. */
+const readyWords = (
+  n: HostNode,
+  token: string,
+  s: Scene,
+  settings: Readonly<Record<string, string>>,
+): Command => {
+  const o = s.options;
+  return sh`${s.service} ${o.unit} ${o.dataDir} ${o.config} ${o.java} ${o.classPath} ${o.jvm} ${
+    serverSpec(n, "participant", o)
+  } ${token} ${highestKnown(s)} ${settingWords({ ...placeSettings(o), ...settings })}`;
+};
+
+/**
+ * A static ensemble grows only if its servers tell their list by `conf`. To allow that later would take a restart, for which
+ * the only server cannot be spared.
+ */
+function settingsOn(n: HostNode, { options, seen }: Scene): Readonly<Record<string, string>> {
+  const o = keepingExpiring(options, seen);
+  const words = isStatic(o)
+    ? { [WORDS]: withConf([seen.nodes[n.name]?.settings?.[WORDS] ?? wordsByFlag(o) ?? "hash"]) }
+    : {};
+  return { ...words, ...ownSettings(o) };
+}
+
+/** The server that begins again lets the ensemble's super user in, as every other does. */
+const superUser = (s: Scene): Command =>
+  s.options.auth === undefined ? superWord(s) : sh`zk_own=${s.options.auth} && ${superWord(s)}`;
+
+export const readyFromDisk = (n: HostNode, token: string, s: Scene) =>
+  makeReady(
+    n,
+    sh`${superUser(s)} && zk_ready_disk ${readyWords(n, token, s, settingsOn(n, s))}`,
+    `replay a copy of the data of ${n.name}, and make a new ensemble of it, beside it`,
+  );
+
+export function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s: Scene) {
+  const o = s.options;
+  const file = `/var/lib/quorate/${s.service}/restore.tgz`;
+  // A host that never was a member has no zoo.cfg yet; that of one that was stays as it is.
+  const { [CONFIG]: _none, [UNUSABLE]: _unusable, ...there } = s.seen.nodes[n.name]?.settings ?? {};
+  const fresh = Object.keys(there).length === 0;
+  const words = readyWords(n, token, s, fresh ? firstSettings(keepingExpiring(o, s.seen)) : settingsOn(n, s));
+  return [
+    putSnapshot(n, snapshot, file),
+    makeReady(
+      n,
+      sh`${superUser(s)} && zk_ready_snapshot ${file} ${words}`,
+      `make a new ensemble of it, beside the data directory of ${n.name}`,
+    ),
+  ];
+}
+
+/** The highest id that anything in sight bears or names; the data itself knows those that were given. */
+function highestKnown({ seen }: Scene): number {
+  const borne = Object.values(seen.nodes).flatMap((f) => [
+    ...[f.view?.identity, f.latch, f.data.identity, ...f.aside].flatMap((i) =>
+      i === undefined || typeof i === "string" ? [] : [i.memberId]
+    ),
+    ...[RUNNING, WRITTEN].flatMap((list) => idsIn(f.settings?.[list] ?? "")),
+    f.settings?.[LISTED] ?? "",
+  ]);
+  return Math.max(
+    0,
+    ...[...borne, ...seen.members.map((m) => m.id)].filter((id) => /^\d+$/.test(id)).map(Number),
+  );
+}

@@ -1,0 +1,75 @@
+/**
+ * Looks at a lost ensemble (S19). How far the data of each server goes is read without Java, because a server that finds
+ * no majority answers nothing. It also finds out whether something still listens on hosts that the management node
+ * cannot reach.
+ *
+ * @module
+ */
+import { type Asked, type Asks, type HostNode, quote, readyIn, type Survey, type Surveyed } from "quorate";
+import { good } from "../check/identity.ts";
+import { peerAddress, type ZooKeeperOptions } from "../options.ts";
+import { addressing, listedIn } from "../settings/wildcard_address.ts";
+
+export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] = []): Survey => {
+  const ports = [o.clientPort, o.electionPort];
+  return {
+    ask: (node, silent) =>
+      [
+        'ask log 0 zk_log_end "$dir" &',
+        'ask gap 0 zk_log_gap "$dir" &',
+        `ask list 0 zk_list_of ${quote(o.config)}`,
+        'ask myid 0 cat -- "$dir/myid"',
+        `ask node 0 echo ${quote(node.name)}`,
+        'ask ready 0 quorate_ready "$dir" zk_disk_id &',
+        ...silent.flatMap((n) =>
+          ports.map((port) =>
+            `ask ${quote(`host.${n.name}.${port}`)} 0 zk_answers ${quote(n.address)} ${port} &`
+          )
+        ),
+        "wait",
+      ].join("\n"),
+    read: (asks, silent) => ({
+      ...gapOf(asks.gap) ?? logOf(asks.log),
+      ...membersOf(asks, o, nodes),
+      ready: readyIn(asks.ready),
+      // That nothing listens has to be proven.
+      answering: silent.filter((n) => ports.some((port) => asks[`host.${n.name}.${port}`]?.code !== 1))
+        .map((n) => n.name),
+    }),
+  };
+};
+
+/** A history is newer by its epoch, then by its last transaction: so does an election judge (FastLeaderElection). */
+function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why"> {
+  if (asked?.code === 1) return { log: "none" };
+  const [, epoch, zxid] = /^(\d+) (\d+)\n$/.exec(asked?.code === 0 ? asked.out : "") ?? [];
+  if (epoch === undefined || zxid === undefined) {
+    return {
+      log: "unknown",
+      why: asked?.err.trim().split("\n").at(-1) || "the end of its log cannot be read",
+    };
+  }
+  const index = BigInt(zxid);
+  return { log: { term: BigInt(epoch), index, called: `epoch ${epoch}, zxid 0x${index.toString(16)}` } };
+}
+
+/** A log with a gap counts only up to the gap, so that an intact disk with more transactions is preferred. */
+function gapOf(asked: Asked | undefined): Pick<Surveyed, "log" | "gap"> | undefined {
+  const [, file, last, later] = /^(log\.[0-9a-f]+) \d+ (\d+) (\d+)\n$/.exec(good(asked) ?? "") ?? [];
+  if (last === undefined || later === undefined) return undefined;
+  const [index, term] = [BigInt(last), BigInt(last) >> 32n];
+  return {
+    log: { term, index, called: `epoch ${term}, zxid 0x${index.toString(16)}` },
+    gap:
+      `transactions are missing after zxid 0x${index.toString(16)} (${file}); the later writes, up to zxid ` +
+      `0x${BigInt(later).toString(16)} or beyond, cannot be recovered from this disk`,
+  };
+}
+
+/** The list with which the server would start. */
+function membersOf(asks: Asks, o: ZooKeeperOptions, nodes: readonly HostNode[]): Pick<Surveyed, "members"> {
+  const node = nodes.find((n) => n.name === good(asks.node)?.trim());
+  const listed = listedIn(asks, o.clientPort, (address) => nodes.some((n) => peerAddress(n, o) === address));
+  const members = addressing(asks, node)(listed);
+  return members === undefined ? {} : { members };
+}

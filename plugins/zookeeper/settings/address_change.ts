@@ -1,0 +1,34 @@
+/**
+ * The IP addresses that a host has, and whether its server is configured with another one.
+ *
+ * @module
+ */
+import type { Asks } from "quorate";
+import { isWildcard, plainHost } from "../address.ts";
+import { good } from "../check/identity.ts";
+
+export const isLoopback = (address: string): boolean => /^(127\.|::1$)/.test(address);
+const isIpAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
+
+/** Reads the answer of `zk_host_addresses`; undefined if there is none. */
+export function hostAddresses({ addresses }: Asks): readonly string[] | undefined {
+  const text = good(addresses);
+  return text === undefined ? undefined : [
+    ...text.match(/(?<=\|-- )[\d.]+$/gm) ?? [],
+    ...(text.match(/^[0-9a-f]{32}/gm) ?? []).map((hex) => plainHost(hex.replace(/(.{4})(?!$)/g, "$1:"))),
+  ];
+}
+
+/**
+ * Returns `own`, the host in a server's own line, if it is an IP address that the host does not have. `forwarded` is an address
+ * at which the server is reached through NAT. Names and wildcards move with the host.
+ */
+export function staleAddress(
+  asks: Asks,
+  own: string | undefined,
+  forwarded: string | undefined,
+): string | undefined {
+  if (own === undefined || !isIpAddress(own) || isWildcard(own) || isLoopback(own)) return undefined;
+  if (forwarded !== undefined && plainHost(forwarded) === own) return undefined;
+  return hostAddresses(asks)?.includes(own) === false ? own : undefined;
+}

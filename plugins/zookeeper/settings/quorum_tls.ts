@@ -1,0 +1,103 @@
+/**
+ * TLS and SASL between servers: who can connect to whom. TLS is turned on and off while they serve; this has the settings that
+ * a server should have at this moment.
+ *
+ * A server with `sslQuorum` connects with TLS and accepts nothing else; one without it neither connects nor listens that way.
+ * So a server that was simply switched over could reach none of the others. With `portUnification` it accepts both. Hence
+ * three rounds of restarts: all accept both, then all connect as they should, then all accept only what they should.
+ *
+ * @module
+ */
+import { type Member, type Observation, voters } from "quorate";
+import type { ZooKeeperOptions } from "../options.ts";
+import { CONFIG } from "../check/read.ts";
+import { isTrue } from "../check/member_list.ts";
+import { RESTART } from "../static/server_list.ts";
+
+type Settings = Readonly<Record<string, string>>;
+
+/** Who names both keys has it done in rounds. */
+const isInRounds = (wanted: Settings): boolean =>
+  wanted.sslQuorum !== undefined && wanted.portUnification !== undefined;
+
+type Seen = Pick<Observation, "members" | "nodes">;
+/** What this voter has in its zoo.cfg; undefined where that cannot be seen, or is lost: its server still runs with it. */
+const settingsOn = (m: Member, { nodes }: Seen): Settings | undefined => {
+  const there = nodes[m.node ?? ""]?.settings;
+  return there?.[CONFIG] === undefined ? there : undefined;
+};
+const settingsOf = (seen: Seen): readonly (Settings | undefined)[] =>
+  seen.members.filter((m) => m.role === "voter").map((m) => settingsOn(m, seen));
+
+/** The options with the settings that a server should have next; `own`: those in its zoo.cfg. */
+export function atThisMoment(
+  o: ZooKeeperOptions,
+  own: Settings,
+  seen: Seen,
+): ZooKeeperOptions {
+  if (!isInRounds(o.settings)) return o;
+  // Lost, and written like that of a new server (`configuring`).
+  if (own[CONFIG] !== undefined) return toJoin(o, "", seen);
+  const all = settingsOf(seen);
+  // What differs then is refused (`unseenVoter`): one that is not seen may be in an earlier round.
+  if (all.includes(undefined) || all.every((s) => connects(s, o.settings))) return o;
+  const takeBoth = all.every((s) => s?.[RESTART] === undefined && isTrue(s?.portUnification));
+  return inBetween(o, takeBoth ? o.settings : own);
+}
+
+/** The same for a server that starts without data: it has to find the others now, also where not all of them are seen. */
+export function toJoin(
+  o: ZooKeeperOptions,
+  node: string,
+  { members, nodes }: Seen,
+): ZooKeeperOptions {
+  if (!isInRounds(o.settings)) return o;
+  const all = settingsOf({ members: members.filter((m) => m.node !== node), nodes });
+  const isThrough = (s: Settings) =>
+    connects(s, o.settings) && isTrue(s.portUnification) === isTrue(o.settings.portUnification);
+  const others = all.filter((s) => s !== undefined);
+  return others.every((s) => connects(s, o.settings)) &&
+      (others.length === all.length || others.every(isThrough))
+    ? o
+    : inBetween(o, others[0] ?? {});
+}
+
+/** It runs with this way to connect to others. */
+const connects = (s: Settings | undefined, wanted: Settings): boolean =>
+  s?.[RESTART] === undefined && isTrue(s?.sslQuorum) === isTrue(wanted.sslQuorum);
+
+/** A server that accepts both, and connects as these settings say. */
+const inBetween = (o: ZooKeeperOptions, { sslQuorum }: Settings): ZooKeeperOptions => ({
+  ...o,
+  settings: { ...o.settings, portUnification: "true", sslQuorum: String(isTrue(sslQuorum)) },
+});
+
+/** Whether a server with these settings connects with TLS, or accepts it. */
+export const usesTls = ({ sslQuorum, portUnification }: Settings): boolean =>
+  isTrue(sslQuorum) || isTrue(portUnification);
+
+/** A voter on another node of which it is not known how it talks. */
+export const unseenVoter = (node: string, seen: Observation): Member | undefined =>
+  voters(seen).find((m) => m.node !== node && settingsOn(m, seen) === undefined);
+
+/** A server with these settings can connect to the other one. */
+type Reaches = (from: Settings, to: Settings) => boolean;
+export const byTls: Reaches = (from, to) =>
+  isTrue(to.portUnification) || isTrue(from.sslQuorum) === isTrue(to.sslQuorum);
+/**
+ * A server that logs in can only connect to one that expects this (`SaslQuorumAuthLearner`). One that requires it refuses all
+ * others (`SaslQuorumAuthServer`).
+ */
+export const bySasl: Reaches = (from, to) =>
+  isTrue(from["quorum.auth.learnerRequireSasl"])
+    ? isTrue(to["quorum.auth.enableSasl"])
+    : !isTrue(to["quorum.auth.serverRequireSasl"]);
+
+/** A voter with which this node could not talk any more once its zoo.cfg says this. */
+export function cutOff(node: string, next: Settings, seen: Observation, reaches = byTls): string | undefined {
+  const other = voters(seen).find((m) => {
+    const there = m.node === undefined ? undefined : seen.nodes[m.node]?.settings;
+    return m.node !== node && there !== undefined && !(reaches(next, there) && reaches(there, next));
+  });
+  return other?.node;
+}

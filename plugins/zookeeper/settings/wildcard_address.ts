@@ -1,0 +1,175 @@
+/**
+ * Servers with a wildcard address, `0.0.0.0` or `[::]`, in their own line of the list.
+ *
+ * A server listens on the address in its own line. Operators write a wildcard there if that address is not usable on the host
+ * itself: behind NAT, or because /etc/hosts resolves the host's own name to 127.0.1.1. The other servers list the real address.
+ * So Quorate reads the wildcard as that address, and keeps it when it writes the list.
+ *
+ * A dynamic ensemble has only one list. The leader sends its own to all servers with each change of the members, wildcard
+ * included, and then nobody can connect to that server. So the wildcards are replaced by addresses before such a change.
+ *
+ * @module
+ */
+import type { Asks, Change, HostNode, Observation, RecordedMember, Refusal } from "quorate";
+import { bracketed, hostIn, isWildcard, plainHost } from "../address.ts";
+import { hostAddresses, isLoopback } from "./address_change.ts";
+import { good } from "../check/identity.ts";
+import { isStatic, type ZooKeeperOptions } from "../options.ts";
+import { isTrue, readServers, serverLines } from "../check/member_list.ts";
+import { readSession } from "../check/session.ts";
+
+/** Among the settings of a node: the wildcard in its server's own line, as a list spells it. */
+export const WILDCARD = "own line";
+/** Among the settings of a node: why its server could not listen on the node's address. */
+export const UNUSABLE = "own address";
+const LOOPBACK = "loopback", FOREIGN = "foreign", UNRESOLVED = "unresolved";
+
+type Members = readonly RecordedMember[];
+
+/** The host in the first peer address of a server. */
+export const hostOf = (m: Pick<RecordedMember, "peerUrls"> | undefined): string | undefined =>
+  m?.peerUrls[0] === undefined ? undefined : hostIn(m.peerUrls[0]);
+
+export const hasWildcard = (m: Pick<RecordedMember, "peerUrls">): boolean => isWildcard(hostOf(m));
+
+/** The same server with this host in place of a wildcard. */
+export function at<M extends RecordedMember>(m: M, host: string | undefined): M {
+  const put = (url: string): string =>
+    host !== undefined && isWildcard(hostIn(url))
+      ? url.replace(/^(\[[^\]]+\]|[^:]+)/, () => bracketed(plainHost(host)))
+      : url;
+  return { ...m, peerUrls: m.peerUrls.map(put), clientUrls: m.clientUrls.map(put) };
+}
+
+/** The list in a node's files, as `zk_list_of` printed it. */
+export const listedIn = (
+  { list }: Asks,
+  clientPort: number,
+  isHost: (peerAddress: string) => boolean = () => false,
+): Members | undefined => readServers(serverLines(good(list) ?? ""), clientPort, isHost);
+
+/** The id in a node's `myid`. */
+export const ownId = ({ myid }: Asks): string | undefined =>
+  /^\s*0*(\d{1,3})\s*$/.exec(good(myid) ?? "")?.[1];
+
+/**
+ * Returns a function that replaces the wildcards in a list from this node by the addresses that the other servers use. `record` is
+ * the list in `/quorate`. A wildcard stays if the other servers have it too, so that all of them report the same list.
+ */
+export function addressing(
+  asks: Asks,
+  node: HostNode | undefined,
+  record?: Members,
+): (list: Members | undefined) => Members | undefined {
+  const addressOf = (id: string): string | undefined => {
+    const hostsIn = (lists: readonly (Members | undefined)[]) =>
+      lists.flatMap((list) => hostOf(list?.find((m) => m.id === id)) ?? []);
+    // A snapshot from the leader brings the leader's wildcard into /zookeeper/config.
+    if (id !== ownId(asks)) return hostsIn([listedIn(asks, 1)])[0];
+    const hosts = hostsIn([record, ...listsOfOthers(asks)]);
+    return hosts.find((host) => !isWildcard(host)) ?? hosts[0] ?? node?.address;
+  };
+  return (list) => list?.map((m) => hasWildcard(m) ? at(m, addressOf(m.id)) : m);
+}
+
+/** The answers of `zk_ask_others`. */
+const listsOfOthers = (asks: Asks): readonly (Members | undefined)[] =>
+  Object.keys(asks).filter((name) => name.startsWith("other.")).map((name) => {
+    const config = readSession(good(asks[name]) ?? "")?.config;
+    return typeof config === "object" ? readServers(config.text.split("\n"), 1, () => false) : undefined;
+  });
+
+/** The settings {@linkcode WILDCARD} and {@linkcode UNUSABLE} of a node. */
+export function ownLineSettings(asks: Asks): Readonly<Record<string, string>> {
+  const host = hostOf(listedIn(asks, 1)?.find((m) => m.id === ownId(asks)));
+  const unusable = whyUnusable(asks);
+  return {
+    ...(host !== undefined && isWildcard(host) ? { [WILDCARD]: bracketed(host) } : {}),
+    ...(unusable === undefined ? {} : { [UNUSABLE]: unusable }),
+  };
+}
+
+function whyUnusable(asks: Asks): string | undefined {
+  if (asks.resolved === undefined) return asks.loopback?.code === 0 ? LOOPBACK : undefined;
+  const found = good(asks.resolved)?.match(/^[0-9a-f.:]+(?=\s)/gm) ?? [];
+  // Java prefers IPv4.
+  const address = found.find((one) => !one.includes(":")) ?? found[0];
+  if (address === undefined) return UNRESOLVED;
+  if (isLoopback(address)) return LOOPBACK;
+  return hostAddresses(asks)?.includes(plainHost(address)) === true ? undefined : FOREIGN;
+}
+
+/** The wildcard that members have in their own lines, or that the record has; undefined if there is none. */
+export function wildcardIn({ members, nodes }: Observation): string | undefined {
+  const recorded = hostOf(members.find(hasWildcard));
+  return members.flatMap((m) => nodes[m.node ?? ""]?.settings?.[WILDCARD] ?? [])[0] ??
+    (recorded === undefined ? undefined : bracketed(recorded));
+}
+
+/** The members, each with its node's address if its own line has a wildcard. */
+export const withoutWildcards = (seen: Observation, nodes: readonly HostNode[]): Members =>
+  seen.members.map((m) => {
+    const address = nodes.find((n) => n.name === m.node)?.address;
+    if (address === undefined || seen.nodes[m.node ?? ""]?.settings?.[WILDCARD] === undefined) {
+      return at(m, address);
+    }
+    return at(
+      { ...m, peerUrls: m.peerUrls.map((url) => url.replace(/^(\[[^\]]+\]|[^:]+)/, "0.0.0.0")) },
+      address,
+    );
+  });
+
+/** Refuses a change that gives a server of a dynamic ensemble an address on which it cannot listen (S22). */
+export function ownAddressForbids(
+  o: ZooKeeperOptions,
+  nodes: readonly HostNode[],
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
+  if (isStatic(o)) return undefined;
+  const settingsOf = (name: string) => seen.nodes[name]?.settings ?? {};
+  const listensOnAll = (name: string): boolean =>
+    isTrue(
+      settingsOf(name).quorumListenOnAllIPs ??
+        (settingsOf(name)[WILDCARD] ? "" : o.settings.quorumListenOnAllIPs),
+    );
+  const concerned = nodes.filter((n) => getsAddress(n.name, change, seen));
+  const those = (why: string) => concerned.filter((n) => settingsOf(n.name)[UNUSABLE] === why);
+  const named = (found: readonly HostNode[]): string =>
+    found.map((n) => `${n.address} on ${n.name}`).join(", ");
+  const why =
+    "a dynamic ensemble has one list for all servers, so each server must listen on its address there";
+  const unnamed = [
+    ...those(LOOPBACK).filter((n) => settingsOf(n.name)[WILDCARD] !== undefined || !listensOnAll(n.name)),
+    ...those(UNRESOLVED),
+  ];
+  if (unnamed[0] !== undefined) {
+    return {
+      rule: "S22",
+      evidence: `${why}, but these names resolve to a loopback address or not at all: ${named(unnamed)}`,
+      unblock: `set the IP address of each host in the config (${
+        unnamed.map((n) => `nodes.${n.name}.address`).join(", ")
+      }), or correct /etc/hosts there. No server needs a restart`,
+      reason: { kind: "unsupported", what: "otherAddress", node: unnamed[0].name },
+    };
+  }
+  const foreign = those(FOREIGN).filter((n) => !listensOnAll(n.name));
+  return foreign[0] === undefined ? undefined : {
+    rule: "S22",
+    evidence: `${why}, but no network interface has these addresses: ${named(foreign)}`,
+    unblock: 'set quorumListenOnAllIPs: "true" under options.settings, and apply with the current members: ' +
+      "Quorate restarts the servers one at a time. Then change the members",
+    reason: { kind: "unsupported", what: "otherAddress", node: foreign[0].name },
+    remedies: [{ do: "set", key: "options.settings.quorumListenOnAllIPs", value: "true" }],
+  };
+}
+
+/** The change writes this node's address into the own line of its server. */
+function getsAddress(name: string, change: Change, seen: Observation): boolean {
+  if (change.case === "bootstrap") return change.nodes.some((n) => n.name === name);
+  if (change.case !== "add" && change.case !== "replace" && change.case !== "remove") return false;
+  if (change.case !== "remove" && change.node.name === name) return true;
+  const member = seen.members.find((m) => m.node === name);
+  const leaves = change.case !== "add" && member?.id === change.member.id && member.health !== "healthy";
+  return member !== undefined && !leaves && seen.nodes[name]?.settings?.[WILDCARD] !== undefined;
+}

@@ -1,0 +1,374 @@
+/**
+ * Refuses changes to the list of a static ensemble if its settings do not allow them (S22), or if they would cost the
+ * quorum (S6). Each server that gets the new list is restarted, so the others must hold the quorum without it, by every
+ * list that is in use. Any two lists must share a quorum (`server_list.ts` has the argument).
+ *
+ * @module
+ */
+import {
+  type Change,
+  type HostNode,
+  type Member,
+  memberOn,
+  type Objection,
+  type Observation,
+  type Refusal,
+  voters,
+} from "quorate";
+import { withConf, WORDS } from "../manual_advice.ts";
+import { derive } from "../late_values.ts";
+import { wordsByFlag } from "../settings/drift.ts";
+import { votersIn, withRestarts } from "../restart_advice.ts";
+import { apartOnceTaken, costs, type Ids, missed, plus, voterIds, without } from "./quorum_cost.ts";
+import { peerAddress, type ZooKeeperOptions } from "../options.ts";
+import { isTrue } from "../check/member_list.ts";
+import {
+  addressIn,
+  canVacate,
+  hasTheList,
+  isCounted,
+  isLate,
+  listText,
+  RUNNING,
+  runningLists,
+  SERVERS,
+  serving,
+  unseen,
+  vacated,
+  WRITTEN,
+} from "./server_list.ts";
+import { FORMER } from "../upgrade/marks.ts";
+
+/** Why this change must not be made, or undefined. Asked of changes that concern members. */
+export function staticForbids(
+  o: ZooKeeperOptions,
+  nodes: readonly HostNode[],
+  change: Change,
+  seen: Observation,
+): Objection | undefined {
+  if (seen.state !== "held") return undefined;
+  const unread = listUnread.bind(undefined, o);
+  switch (change.case) {
+    case "retire":
+      return stillCounted(o, change.node, seen);
+    case "repairConfig":
+      if (change.latchOnly) return change.settings[FORMER] === undefined ? halfway(seen) : undefined;
+      // Of fewer than three the engine's own rule has the better word.
+      if (change.settings[SERVERS] === undefined) {
+        return seen.quorum.voters < 3 ? undefined : missed(seen, change.member.id);
+      }
+      // It serves nothing, and joins with the list that the leader has (`listToJoin`).
+      if (change.settings[SERVERS] !== listText(seen.members)) return undefined;
+      return costs(
+        seen,
+        [{ list: voterIds(seen), whom: lateIds(seen, change.member) }],
+        serving(seen),
+        vacated(seen, nodes, o),
+      );
+    case "add":
+    case "remove":
+    case "replace":
+      // Who does not vote yet is in nobody's list but its own, unless it takes an id over.
+      if (change.case === "remove" && change.member.role !== "voter") {
+        return atLarge(change.member, seen) ?? missed(seen, change.member.id);
+      }
+      return fixed(seen) ?? unread(change, seen) ?? unfinished(o, nodes, change, seen) ??
+        isDown(change, seen) ?? rolls(o, nodes, change, seen);
+    default:
+      return undefined;
+  }
+}
+
+type Membership = Extract<Change, { readonly case: "add" | "remove" | "replace" }>;
+const leaver = (change: Membership): Member | undefined => change.case === "add" ? undefined : change.member;
+
+/** Those that are given the list before anything else (`finish`). */
+const lateIds = (seen: Observation, also?: Member): Ids =>
+  new Set(voters(seen).filter((m) => m.id === also?.id || isLate(seen, m)).map((m) => m.id));
+
+/**
+ * What it changes begins with the fence of who leaves: it can be reached and does not serve. Of whom it is not known whether
+ * it serves is not replaced as dead, so it stays until the other has come.
+ */
+function fencedFirst(change: Membership, seen: Observation): boolean {
+  if (change.case === "add" || (change.case === "replace" && !change.dead)) return false;
+  const { health, node } = change.member;
+  return health !== "healthy" && node !== undefined && seen.nodes[node]?.reached === true;
+}
+
+/** The lists that a change makes, one after the other. */
+function rolls(
+  o: ZooKeeperOptions,
+  nodes: readonly HostNode[],
+  change: Membership,
+  seen: Observation,
+): Refusal | undefined {
+  const now = voterIds(seen);
+  const serve = serving(seen);
+  const joining = change.case === "remove" ? undefined : memberOn(seen, change.node.name);
+  const id = joining?.id ?? derive("nextId", seen, o, nodes) ?? "the next";
+  // What was not finished is finished first, unless a server takes over the place that it has left.
+  const ghost = vacated(seen, nodes, o);
+  const takes = joining === undefined && id === ghost &&
+    (change.case === "add" || (change.case === "replace" && !change.dead));
+  const stop = takes ? apartOnceTaken(seen) : undefined;
+  if (stop !== undefined) return stop;
+  const through = (up: Ids, ...lists: readonly Ids[]) => {
+    const first = ghost === undefined ? [{ list: now, whom: lateIds(seen) }] : [];
+    return costs(seen, [...first, ...lists.map((list) => ({ list }))], up, ghost);
+  };
+  // One that does not serve is fenced first, and then no list with it can do harm.
+  const leaves = ({ id }: Member): Refusal | undefined =>
+    fencedFirst(change, seen)
+      ? costs(seen, [{ list: without(now, id) }], serve, id)
+      : through(serve, without(now, id));
+  switch (change.case) {
+    case "add":
+      return through(plus(serve, id), plus(now, id));
+    case "remove": {
+      const stop = leaves(change.member);
+      return change.member.health === "healthy" || stop?.reason?.kind !== "serverNeeded"
+        ? stop
+        : { ...stop, unblock: `${withoutDisk(change.member)}. Else ${stop.unblock}` };
+    }
+    case "replace": {
+      const { member, dead, oldNode } = change;
+      if (!dead) return through(plus(serve, id), plus(now, id), without(plus(now, id), member.id));
+      // Its id is taken over by the one that comes: nobody's list becomes shorter on the way, and none is finished before.
+      if (canVacate(seen, member, oldNode, nodes)) {
+        return costs(seen, [{ list: now }], plus(serve, member.id), undefined);
+      }
+      // Else it goes first, and whatever list can be made shorter can be made longer again.
+      const stop = leaves(member);
+      const hosts = [oldNode?.name ?? `the host of server ${member.id}`, ...unseen(seen, nodes)];
+      return stop && {
+        ...stop,
+        unblock:
+          `make ${
+            hosts.join(", ")
+          } reachable, with the data of server ${member.id}: once Quorate has moved that ` +
+          `data away, the new server can take over the id. Or keep the old one under members: until it is repaired; ${
+            withoutDisk(member)
+          }`,
+      };
+    }
+  }
+}
+
+/** Its id and address stay, so nobody needs another list. */
+const withoutDisk = ({ id }: Member): string =>
+  `if only the disk of server ${id} is gone, start it again on an empty one, on a host with its address: ` +
+  'docs/recovery.md has the steps under "A server without its disk"';
+
+/** A latch with these voters says that all of them have had the list (`hasTheList`). */
+function halfway(seen: Observation): Refusal | undefined {
+  const changed = Object.values(seen.nodes).some((f) => f.settings?.[SERVERS] !== undefined);
+  const late = voters(seen).find((m) => hasTheList(seen, m) !== "yes");
+  return late === undefined || !changed ? undefined : {
+    rule: "S7",
+    evidence:
+      `it is not known yet whether ${late.node ?? `server ${late.id}`} uses the recorded list of servers, ` +
+      "and no latch is written before that",
+    unblock: "the next run continues once it does",
+    reason: { kind: "listNotSeen", member: late.id },
+  };
+}
+
+/** Settings with which its list is not its own. */
+function fixed(seen: Observation): Refusal | undefined {
+  for (const m of voters(seen)) {
+    const there = m.node === undefined ? undefined : seen.nodes[m.node]?.settings;
+    if (there === undefined) continue;
+    if (isTrue(there.reconfigEnabled)) {
+      return {
+        rule: "S22",
+        evidence: `${m.node} runs with reconfigEnabled=true, and the options say that its ensemble is static`,
+        unblock: `set membership: dynamic. Or ${
+          withRestarts("remove reconfigEnabled from zoo.cfg", votersIn(seen))
+        }`,
+        remedies: [{ do: "set", key: "options.membership", value: "dynamic" }],
+        reason: { kind: "unsupported", what: "reconfigEnabled", node: m.node },
+      };
+    }
+  }
+  return undefined;
+}
+
+/** Every server that stays gets the new list, and it has to be known which one it works with. */
+function listUnread(o: ZooKeeperOptions, change: Membership, seen: Observation): Objection | undefined {
+  const leaves = leaver(change);
+  for (const m of voters(seen)) {
+    // A member of a plan that does not exist yet has told nothing.
+    if (!/^\d+$/.test(m.id)) continue;
+    const facts = m.node === undefined ? undefined : seen.nodes[m.node];
+    if (facts?.reached !== true) {
+      if (m.id === leaves?.id) continue;
+      return {
+        rule: "S24",
+        evidence: `${m.node ?? `server ${m.id}`} cannot be reached, and it must get the new list of servers`,
+        unblock: `bring ${m.node ?? `server ${m.id}`} back, or put its host under nodes:`,
+        reason: { kind: "memberSilent", member: m.id, node: m.node },
+      };
+    }
+    if (m.health !== "healthy" || facts.settings?.[RUNNING] !== undefined) continue;
+    // Others were asked about it a moment later, when it had come to serve.
+    const { process, view } = facts;
+    if (process === "yes" && view !== undefined && view.linearizable !== "yes" && view.local !== "unknown") {
+      return {
+        rule: "S24",
+        evidence: `${m.node} did not serve yet when Quorate asked which list of servers it uses`,
+        unblock: "nothing to do: the next run asks again; `quorate status` shows its state",
+        reason: { kind: "listNotSeen", member: m.id },
+        passes: true,
+      };
+    }
+    // In a plan that looks ahead one that is started has a process, and tells nothing.
+    if (process === "unknown") {
+      return {
+        rule: "S24",
+        evidence:
+          `it is unknown which list of servers ${m.node} uses, because its processes cannot be listed`,
+        unblock: "find out why its processes cannot be listed: `quorate status`",
+        reason: { kind: "unreadable", node: facts.node, what: "processes" },
+      };
+    }
+    if (view !== undefined) {
+      const words = withConf(
+        voters(seen).map((v) => seen.nodes[v.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(o)),
+      );
+      return {
+        rule: "S22",
+        evidence:
+          `${m.node} does not answer the four-letter word conf, so it is unknown which list of servers it uses`,
+        unblock:
+          `allow that word: set ${WORDS}: "${words}" under options.settings, and apply with the current members. ` +
+          "Quorate restarts the servers one at a time",
+        remedies: [{ do: "set", key: `options.settings.${WORDS}`, value: words }],
+        reason: { kind: "unsupported", what: "confNotAllowed", node: m.node },
+      };
+    }
+  }
+  return undefined;
+}
+
+/** It would not get the new list, and a server that joins has to see a majority of that list follow the leader. */
+function isDown(change: Membership, seen: Observation): Refusal | undefined {
+  const leaves = leaver(change);
+  const m = voters(seen).find(({ id, node, health }) =>
+    id !== leaves?.id && health !== "healthy" && node !== undefined && seen.nodes[node]?.process === "no"
+  );
+  // Who has lost its data is not repaired beside one that has begun to join (S8).
+  const waits = change.case === "add" && memberOn(seen, change.node.name) !== undefined &&
+    ["empty", "blank"].includes(seen.nodes[m?.node ?? ""]?.data.state ?? "");
+  return m && {
+    rule: "S7",
+    evidence: `${m.node} is down, and it must get the new list of servers`,
+    unblock: waits
+      ? `remove ${change.node.name} from members: until Quorate has repaired ${m.node}, then add it again`
+      : `first repair ${m.node}, or remove it from members:`,
+    ...(waits ? { remedies: [{ do: "removeMember", node: change.node.name }] } : {}),
+    reason: {
+      kind: "marginAtRisk",
+      step: change.case,
+      of: change.case === "remove" ? change.member.id : change.node.name,
+      members: [m.id],
+    },
+  };
+}
+
+/** One change at a time: every server works with the list that is recorded, but for one whose id is to be taken over. */
+function unfinished(
+  o: ZooKeeperOptions,
+  nodes: readonly HostNode[],
+  change: Membership,
+  seen: Observation,
+): Refusal | undefined {
+  const leaves = leaver(change);
+  // Those that can be given it are, as the first steps of this change.
+  const late = vacated(seen, nodes, o) !== undefined
+    ? undefined
+    : voters(seen).find((m) =>
+      m.id !== leaves?.id && m.health !== "healthy" && hasTheList(seen, m) !== "yes" && !isLate(seen, m)
+    );
+  if (late !== undefined) {
+    return {
+      rule: "S7",
+      evidence:
+        `it is unknown whether ${late.node ?? `server ${late.id}`} has the recorded list of servers, and ` +
+        "the next change starts only when all servers have it",
+      unblock: `bring ${late.node ?? `server ${late.id}`} back`,
+      reason: { kind: "listNotSeen", member: late.id },
+    };
+  }
+  if (leaves !== undefined && !fencedFirst(change, seen) && hasTheList(seen, leaves) === "unknown") {
+    return {
+      rule: "S24",
+      evidence:
+        `it is unknown whether ${
+          leaves.node ?? `server ${leaves.id}`
+        } has the list of servers from the last change: ` +
+        "with an older one it could become a second leader",
+      unblock: `make ${leaves.node ?? `the host of server ${leaves.id}`} reachable`,
+      reason: { kind: "listNotSeen", member: leaves.id },
+    };
+  }
+  // Without a list in /quorate, the lists that the servers run with are the record. A zoo.cfg that was edited differs.
+  const edited = voters(seen).filter((m) => m.id !== leaves?.id).find((m) => {
+    const there = m.node === undefined ? undefined : seen.nodes[m.node]?.settings;
+    return there?.[SERVERS] === undefined && there?.[WRITTEN] !== undefined && there[RUNNING] !== undefined &&
+      there[WRITTEN] !== there[RUNNING];
+  });
+  return edited === undefined ? undefined : {
+    rule: "S2",
+    evidence:
+      `the list of servers in zoo.cfg on ${edited.node} differs from the one that ZooKeeper uses there`,
+    unblock:
+      `all servers need the same list: restore the list in zoo.cfg on ${edited.node}, which needs no restart. To change ` +
+      `the list by hand, ${withRestarts("write the same list into every zoo.cfg", votersIn(seen))}`,
+    reason: { kind: "listEdited", member: edited.id, node: edited.node },
+  };
+}
+
+/**
+ * It has taken over an id that servers count. The record has to name it until it is seen to be fenced: another server
+ * would be given the id once that is free (`vacated`), and both would vote.
+ */
+function atLarge(m: Member, seen: Observation): Refusal | undefined {
+  const reached = m.node !== undefined && seen.nodes[m.node]?.reached === true;
+  const who = m.node ?? `the host of server ${m.id}`;
+  return reached || !isCounted(seen, m.id) ? undefined : {
+    rule: "S24",
+    evidence:
+      `${who} cannot be reached, so it may still run as server ${m.id}, and other servers count that vote`,
+    unblock:
+      `bring ${who} back, so that Quorate can fence it; or put it under members: again, and it joins once it is back`,
+    reason: { kind: "memberSilent", member: m.id, node: m.node },
+  };
+}
+
+/** A former server that others count, or may: its vote is worth having until nobody does. */
+function stillCounted(o: ZooKeeperOptions, node: HostNode, seen: Observation): Refusal | undefined {
+  const { view } = seen.nodes[node.name] ?? {};
+  const id = view?.linearizable === "yes" ? view.identity?.memberId : undefined;
+  if (id === undefined) return undefined;
+  const counts = runningLists(seen).find((list) =>
+    addressIn(list, id)?.split("|").includes(peerAddress(node, o))
+  );
+  // Of whom the others say nothing bad it may be the vote that holds the quorum.
+  const silent = voters(seen).find((m) => m.health !== "unhealthy" && hasTheList(seen, m) === "unknown");
+  if (counts === undefined && silent !== undefined) {
+    const who = silent.node ?? `server ${silent.id}`;
+    return {
+      rule: "S7",
+      evidence: `${node.name} is no longer a member, but ${who} may still count its vote`,
+      unblock: `make ${who} reachable; the next run continues`,
+      reason: { kind: "listNotSeen", member: silent.id },
+    };
+  }
+  return counts === undefined ? undefined : {
+    rule: "S7",
+    evidence: `${node.name} is no longer a member, but some servers still count its vote (${counts})`,
+    unblock: "nothing to do: the next run gives these servers the new list first",
+    reason: { kind: "stillCounted", node: node.name },
+  };
+}

@@ -1,0 +1,197 @@
+/**
+ * Checks that a static ensemble keeps its quorum while its list changes (S6). Each server that gets the new list is
+ * restarted. Meanwhile each of the others must find a majority in the list that it uses itself.
+ *
+ * @module
+ */
+import { type Observation, quorumOf, type Refusal, voters } from "quorate";
+import { inShell } from "../manual_advice.ts";
+import {
+  freeIds,
+  growsAgain,
+  idsIn,
+  listText,
+  RESTART,
+  serving,
+  shareQuorum,
+  strayLeader,
+  toldLists,
+  WRITTEN,
+} from "./server_list.ts";
+
+export type Ids = ReadonlySet<string>;
+export const voterIds = (seen: Observation): Ids => new Set(voters(seen).map((m) => m.id));
+export const plus = (ids: Ids, one: string): Ids => new Set([...ids, one]);
+export const without = (ids: Ids, id: string): Ids => new Set([...ids].filter((one) => one !== id));
+const told = (ids: Iterable<string>): string => [...ids].sort((a, b) => Number(a) - Number(b)).join(",");
+
+/** A list that servers are restarted with: these, or all that it names. */
+export interface Roll {
+  readonly list: Ids;
+  readonly whom?: Ids;
+}
+
+/** S6, for each of the restarts by which servers come to work with these lists, one after the other. */
+export function costs(
+  seen: Observation,
+  rolls: readonly Roll[],
+  serve: Ids,
+  ghost: string | undefined,
+): Refusal | undefined {
+  // One that takes the place over votes like any other, where it is counted.
+  const gone = seen.members.some((m) => m.id === ghost && m.role !== "voter") ? undefined : ghost;
+  const order = (id: string): number =>
+    seen.members.some((m) => m.id === id && m.leader) ? 2 : serve.has(id) ? 1 : 0;
+  const worked = workedLists(seen);
+  // One that leads and is no member gives way before anything else (`yieldStray`).
+  const stray = seen.nodes[strayLeader(seen) ?? ""]?.view?.identity?.memberId;
+  const stop = stray === undefined ? leadsUnseen(seen) : missed(seen, stray);
+  if (stop !== undefined) return stop;
+  const mayStop = growsAgain(seen);
+  let serves = serve;
+  for (const { list: next, whom = next } of rolls) {
+    for (const list of [...worked.values(), next]) {
+      if (!shareQuorum(list, next, gone)) return apart(list, next);
+    }
+    // Who serves nothing comes first, and is waited for; who leads comes last (`roll`, `finish`).
+    for (const id of [...whom].filter((one) => worked.has(one)).sort((a, b) => order(a) - order(b))) {
+      // While it restarts each of the others has to find a majority by the list that it works with itself.
+      const up = without(serves, id);
+      const others = [...next].filter((one) => up.has(one)).map((one) => worked.get(one) ?? next);
+      const short = serves.has(id) && !mayStop
+        ? [next, ...others].find((list) => !isMajority(list, up))
+        : undefined;
+      if (short !== undefined) return nobodySpared(short, serves, freeIds(seen));
+      worked.set(id, next);
+      serves = plus(serves, id);
+    }
+  }
+  return undefined;
+}
+
+/** By the id of the voter that works with it; of whom it is not told, the one that is recorded. */
+function workedLists(seen: Observation): Map<string, Ids> {
+  const lists = toldLists(seen);
+  return new Map(
+    voters(seen).map(({ id }) => {
+      const list = lists.get(id);
+      return [id, list === undefined ? voterIds(seen) : new Set(idsIn(list))];
+    }),
+  );
+}
+
+/**
+ * S6: an id that nobody has is in no majority, and a server that takes it over is, in each list that names it. A list from before the
+ * last change and the recorded one may share no quorum then, so not both may be in use, nor be in a zoo.cfg for the next start.
+ */
+export function apartOnceTaken(seen: Observation): Refusal | undefined {
+  const now = voterIds(seen);
+  const written = voters(seen).filter((m) => toldLists(seen).has(m.id))
+    .flatMap((m) => seen.nodes[m.node ?? ""]?.settings?.[WRITTEN] ?? []);
+  const lists = [...workedLists(seen).values(), ...written.map((list): Ids => new Set(idsIn(list)))];
+  const other = lists.some((list) => told(list) === told(now))
+    ? lists.find((list) => !shareQuorum(list, now))
+    : undefined;
+  return other && {
+    ...apart(other, now),
+    unblock: "first repair other servers; the next run then gives all of them the recorded list",
+  };
+}
+
+const inBoth = (list: Ids, up: Ids): number => [...list].filter((id) => up.has(id)).length;
+const isMajority = (list: Ids, up: Ids): boolean => quorumOf(list.size, inBoth(list, up)).margin >= 0;
+
+/** `NAME HIGHEST server.1=…` becomes `NAME HIGHEST`; an id that was given stays given. */
+const forgetList = inShell(
+  'set /quorate "NAME HIGHEST": the first two words of `get /quorate`, with HIGHEST raised to the highest id in the new list',
+);
+
+const apart = (list: Ids, next: Ids): Refusal => ({
+  rule: "S6",
+  evidence: `some servers would use the list ${told(list)} and others ${
+    told(next)
+  }: each group could elect its own leader`,
+  unblock:
+    "write the same list into zoo.cfg of all servers, and restart them one by one. Then remove the list from /quorate: " +
+    forgetList,
+  reason: { kind: "listsApart", lists: [[...list].sort(), [...next].sort()] },
+});
+
+const nobodySpared = (list: Ids, serve: Ids, free: readonly string[]): Refusal => {
+  const former = free.filter((id) => list.has(id));
+  const { needed, healthy } = quorumOf(list.size, inBoth(list, serve));
+  return {
+    rule: "S6",
+    evidence: `the change restarts servers, and none can be spared: of the servers ${
+      told(list)
+    }, ${healthy} serve and ${needed} are needed. The service would stop during each restart (no data is at risk)`,
+    unblock: list.size < 3
+      ? 'change the list by hand when clients can wait: docs/zookeeper.md has the steps under "Static ensembles". Or let ' +
+        "the ensemble keep its list itself (membership: dynamic)"
+      : former.length > 0
+      ? `server ${
+        told(former)
+      } is no longer a member, but its vote is still counted. Add another node, which can take over the id; or, when ` +
+        "clients can wait, write the recorded list into zoo.cfg of the servers that count it, and restart them"
+      : "first repair other servers; `quorate status` names the unhealthy ones",
+    reason: { kind: "serverNeeded", members: [...list].sort(), needed, healthy },
+  };
+};
+
+/**
+ * Who leads may be no member any more, on a host that cannot be seen: who has the list of the record would not follow it. It
+ * could only be one whom somebody still counts.
+ */
+function leadsUnseen(seen: Observation): Refusal | undefined {
+  if (freeIds(seen).length === 0 || seen.members.some((m) => m.leader)) return undefined;
+  return {
+    rule: "S24",
+    evidence:
+      "it is unknown which server leads. If a former member does, a server with the new list could not follow it",
+    unblock: "make the hosts of former members reachable, or stop ZooKeeper there; the next run continues",
+    reason: { kind: "leaderNotSeen" },
+  };
+}
+
+/** S6: without this server, which others count, each of those that serve finds a majority by its own list. */
+export function missed(seen: Observation, id: string): Refusal | undefined {
+  const up = without(serving(seen), id);
+  const lists = [...toldLists(seen)].filter(([one]) => up.has(one)).map(([, list]): Ids =>
+    new Set(idsIn(list))
+  );
+  const short = lists.find((list) => list.has(id) && !isMajority(list, up));
+  return short && {
+    rule: "S6",
+    evidence: `server ${id} would have to stop. Then ${inBoth(short, up)} of the servers ${
+      told(short)
+    } would serve, and ${quorumOf(short.size, 0).needed} are needed`,
+    unblock: byHand(seen, id, short, up) ??
+      "first repair other servers; `quorate status` names the unhealthy ones",
+    reason: {
+      kind: "serverNeeded",
+      members: [...short].sort(),
+      needed: quorumOf(short.size, 0).needed,
+      healthy: inBoth(short, up),
+      without: id,
+    },
+  };
+}
+
+/**
+ * Those with the recorded list cannot follow a leader that is no member any more. They would another one, but that it is
+ * this that ails them is nothing that could be proven from outside.
+ */
+function byHand(seen: Observation, stray: string, counted: Ids, up: Ids): string | undefined {
+  const others = voters(seen).filter((m) => {
+    const f = m.node === undefined ? undefined : seen.nodes[m.node];
+    return m.health === "unhealthy" && f?.process === "yes" && counted.has(m.id) &&
+      f.settings?.[WRITTEN] === listText(seen.members) && f.settings[RESTART] === undefined;
+  });
+  const former = seen.members.every((m) => m.id !== stray);
+  if (!former || !isMajority(counted, new Set([...up, ...others.map((m) => m.id)]))) return undefined;
+  const names = others.map((m) => m.node).join(", ");
+  return `check in the log of ${names} that it only lacks a leader from the recorded list. Then stop ZooKeeper on ` +
+    `${
+      strayLeader(seen)
+    }, whose server ${stray} is no longer a member, until another server leads. If none does, start it again`;
+}

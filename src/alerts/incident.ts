@@ -1,0 +1,285 @@
+/**
+ * One message for one incident, one for its end. An incident begins with a run that meets trouble and ends with one that
+ * meets none; a further trouble in it is told once, however often runs go from one to the other.
+ *
+ * @module
+ */
+import type { Account } from "./run_summary.ts";
+import { type Late, withMissed } from "./undelivered.ts";
+import { isWell, type Kind, type Message, messageOf } from "./message.ts";
+import { hashOf, type Trouble, troublesOf } from "./problems.ts";
+
+export const CHANNELS = ["webhook", "command"] as const;
+export type Channel = typeof CHANNELS[number];
+
+/** What is remembered of a service in trouble. */
+export interface Incident {
+  readonly since: string;
+  /** By the fingerprint of a trouble: who was told of it. None: nothing was worth a message yet. */
+  readonly told: Readonly<Record<string, readonly Channel[]>>;
+  /** The fingerprint of the newest message. */
+  readonly last?: string;
+  /** Fingerprints are of data. Left out: they are of words, as the first version made them. */
+  readonly by?: "data";
+  /** When each trouble that may pass by itself was first met; it has been there in each look since. */
+  readonly met?: Readonly<Record<string, string>>;
+  /** Since when a trouble that was told has not been met, while others go on. */
+  readonly gone?: Readonly<Record<string, string>>;
+  /** When a run last looked at the service, to an hour. Left out by the first version. */
+  readonly looked?: string;
+  /** Who was told of its end, once it has ended and others were not reached. */
+  readonly ended?: readonly Channel[];
+}
+type Met = NonNullable<Incident["met"]>;
+
+export interface Owed {
+  readonly channel: Channel;
+  readonly message: Message;
+  /** Fingerprints of all troubles that it tells. */
+  readonly tells: readonly string[];
+}
+
+export interface Asked {
+  readonly channels: readonly Channel[];
+  readonly on: readonly Kind[];
+  readonly host: string;
+  /** How long what may pass by itself must have lasted. */
+  readonly alertAfterMs: number;
+  /** Changes of former runs that have not been told. */
+  readonly late?: Late;
+  /** The fingerprint of a change that was told and is not finished yet: later runs that go on with it are no news. */
+  readonly begun?: Readonly<Partial<Record<Channel, string>>>;
+}
+
+/** Troubles of one incident that are told apart: one whose words are always new must not fill a disk. */
+const MOST = 20;
+/**
+ * A trouble that comes back later than this is told again, although the incident goes on: a host that nobody repairs for
+ * weeks must not hide a lost quorum. It is longer than the longest pause between two tries of a change.
+ */
+const NEW_AGAIN_MS = 3_600_000;
+
+/**
+ * Trouble after so long without a look is told again: the record may come from a backup, or from before this manager was
+ * switched off. It is longer than the longest interval of the timer.
+ */
+const OUTDATED_MS = 48 * 3_600_000;
+
+/** What is to be told now, one message a channel at most, and the incident as it is before that is done. */
+export function judge(
+  recorded: Incident | undefined,
+  account: Account,
+  asked: Asked,
+): { readonly owed: readonly Owed[]; readonly incident?: Incident } {
+  const troubles = troublesOf(account);
+  const age = Date.parse(account.time) - Date.parse(recorded?.looked ?? account.time);
+  const met = metBy(recorded, troubles, account);
+  // What an open incident has told goes on, however short the look that missed it was.
+  const told = recorded === undefined || recorded.ended !== undefined ? {} : recorded.told;
+  const isDue = ({ fingerprint, patient }: Trouble): boolean =>
+    !patient || told[fingerprint] !== undefined ||
+    Date.parse(account.time) - Date.parse(met[fingerprint] ?? account.time) >= asked.alertAfterMs;
+  const due = troubles.filter(isDue);
+  const before = due.length > 0 && age > OUTDATED_MS ? undefined : recorded;
+  const { owed, incident } = due.length > 0
+    ? inTrouble(before, account, { troubles, due, met }, asked)
+    : isWell(account)
+    ? ending(before, account, met, asked)
+    // Neither well nor in trouble that is due: another manager is at work, a change goes on, or a blip.
+    : { owed: [], ...left(before, met) };
+  const others = asked.channels.filter((c) => owed.every((one) => one.channel !== c));
+  return {
+    owed: [...owed, ...others.flatMap((channel) => changed(channel, account, asked, due.length > 0))],
+    ...(incident === undefined ? {} : { incident: { ...incident, ...lookedAt(before, account, age) } }),
+  };
+}
+
+/** Written once an hour, and not with each run. */
+const lookedAt = (
+  before: Incident | undefined,
+  { seen, time }: Account,
+  age: number,
+): Pick<Incident, "looked"> =>
+  before?.looked !== undefined &&
+    (seen === undefined || (age >= 0 && age < NEW_AGAIN_MS) || age > OUTDATED_MS)
+    ? { looked: before.looked }
+    : { looked: time };
+
+/** The message about changes for a channel that gets no other. A try that fails again and again in an incident is no news. */
+function changed(
+  channel: Channel,
+  account: Account,
+  { on, host, late, begun }: Asked,
+  inTrouble: boolean,
+): readonly Owed[] {
+  const missed = late?.[channel];
+  const whole = withMissed(account, missed);
+  const changes = account.end?.outcome === "unfinished" && !inTrouble ? whole.changes : whole.done;
+  if (changes.length === 0 || !on.includes("change")) return [];
+  const fingerprint = hashOf([account.service, account.end?.outcome, changes.at(-1)]);
+  if (fingerprint === begun?.[channel] && whole.done.length === 0) return [];
+  const about = { host, fingerprint, ...(missed === undefined ? {} : { since: missed.since }) };
+  // The journal has no run that changed nothing.
+  const run = account.changes.length === 0 ? missed?.run ?? account.run : account.run;
+  return [{ channel, message: messageOf("change", { ...whole, changes, run }, about), tells: [] }];
+}
+
+/** The end of an incident, for those who know of it. */
+function ending(
+  before: Incident | undefined,
+  account: Account,
+  met: Met,
+  { channels, on, host, late }: Asked,
+): { readonly owed: readonly Owed[]; readonly incident?: Incident } {
+  const knew = new Set(Object.values(before?.told ?? {}).flat());
+  const untold = channels.filter((c) =>
+    on.includes("recovery") && knew.has(c) && !before?.ended?.includes(c)
+  );
+  if (before === undefined || untold.length === 0) return { owed: [], ...left(undefined, met) };
+  const about = { host, fingerprint: newestOf(before) ?? "", since: before.since };
+  return {
+    owed: untold.map((channel) => ({
+      channel,
+      message: messageOf("recovery", withMissed(account, late?.[channel]), about),
+      tells: [],
+    })),
+    incident: { ...before, ended: before.ended ?? [], met },
+  };
+}
+
+/** A message tells all that is wrong at its time, also what is not due yet: hosts are seldom lost in the same minute. */
+function inTrouble(
+  before: Incident | undefined,
+  account: Account,
+  { troubles, due, met }: {
+    readonly troubles: readonly Trouble[];
+    readonly due: readonly Trouble[];
+    readonly met: Met;
+  },
+  { channels, on, host, late }: Asked,
+): { readonly owed: readonly Owed[]; readonly incident: Incident } {
+  const began = due.map((t) => met[t.fingerprint] ?? account.time).sort()[0] ?? account.time;
+  // Trouble after an end that not everybody was told of is another incident.
+  const open: Incident = before === undefined || before.ended !== undefined || newestOf(before) === undefined
+    ? { since: began, told: {}, by: "data" }
+    : withoutGone(continued(before, due), troubles, account);
+  const room = MOST - Object.keys(open.told).length;
+  const fresh = due.filter((t) => open.told[t.fingerprint] === undefined)
+    .filter((t, i) => t.kind === "quorumLost" || i < room);
+  const told: Incident["told"] = {
+    ...open.told,
+    ...Object.fromEntries(fresh.map((t) => [t.fingerprint, []])),
+  };
+  const owed = channels.flatMap((channel): readonly Owed[] => {
+    const news = due.filter((t) => on.includes(t.kind) && told[t.fingerprint]?.includes(channel) === false);
+    const [worst] = news;
+    if (worst === undefined) return [];
+    const all = troubles.filter((t) => on.includes(t.kind));
+    const standing = all.flatMap(({ refusal }) =>
+      refusal === undefined || account.refusals.includes(refusal) ? [] : [refusal]
+    );
+    const about = { host, fingerprint: worst.fingerprint, since: open.since };
+    const message = messageOf(worst.kind, withMissed(account, late?.[channel]), about, standing);
+    return [{ channel, message, tells: all.flatMap((t) => [t.fingerprint, ...t.covers]) }];
+  });
+  return { owed, incident: { ...open, told, ...some(met) } };
+}
+
+/** Forgets what was told of trouble that ended long ago. Only a run that looked at all there is proves that it has ended. */
+function withoutGone(open: Incident, troubles: readonly Trouble[], account: Account): Incident {
+  const { gone: recorded = {}, ...rest } = open;
+  const { seen, time, end } = account;
+  const before = Object.fromEntries(Object.entries(recorded).filter(([, since]) => !isAhead(since, time)));
+  const looked = seen !== undefined && seen.state !== "unknown" &&
+    (isWell(account) || end?.outcome === "refused");
+  const here = new Set(troubles.flatMap((t) => [t.fingerprint, ...t.covers]));
+  const isOver = (fingerprint: string): boolean =>
+    Date.parse(time) - Date.parse(before[fingerprint] ?? time) >= NEW_AGAIN_MS;
+  const told = Object.entries(open.told).filter(([fingerprint]) => !isOver(fingerprint));
+  const gone = told.flatMap(([fingerprint]) => {
+    const since = before[fingerprint] ?? (looked ? time : undefined);
+    return here.has(fingerprint) || since === undefined ? [] : [[fingerprint, since] as const];
+  });
+  return {
+    ...rest,
+    told: Object.fromEntries(told),
+    ...(gone.length === 0 ? {} : { gone: Object.fromEntries(gone) }),
+  };
+}
+
+/** What was written before the clock was set back: it counts from now on, or it would never have lasted long enough. */
+const isAhead = (since: string, time: string): boolean => Date.parse(since) > Date.parse(time);
+
+/**
+ * Since when each trouble that may pass by itself has been there. A run that saw nothing of the service says nothing about
+ * its hosts.
+ */
+function metBy(before: Incident | undefined, troubles: readonly Trouble[], { seen, time }: Account): Met {
+  const blind = seen === undefined || seen.state === "unknown";
+  const since = (fingerprint: string): string => {
+    const known = before?.met?.[fingerprint];
+    return known !== undefined && !isAhead(known, time) ? known : time;
+  };
+  return {
+    ...(blind ? before?.met : {}),
+    ...Object.fromEntries(
+      troubles.filter((t) => t.patient).map((t) => [t.fingerprint, since(t.fingerprint)]),
+    ),
+  };
+}
+
+const some = (met: Met): { readonly met?: Met } => Object.keys(met).length === 0 ? {} : { met };
+
+/** What is remembered where nothing is told. */
+function left(before: Incident | undefined, met: Met): { readonly incident?: Incident } {
+  const { met: _former, ...rest } = before ?? { since: "", told: {}, by: "data" };
+  const [first] = Object.values(met).sort();
+  if (before !== undefined) return { incident: { ...rest, ...some(met) } };
+  return first === undefined ? {} : { incident: { ...rest, since: first, met } };
+}
+
+/** The fingerprint that receivers know an incident by; undefined where there is none. */
+const newestOf = (incident: Incident | undefined): string | undefined =>
+  incident?.last ?? Object.keys(incident?.told ?? {}).at(-1);
+
+/**
+ * An incident that was open when fingerprints were still of words. What is met first is taken for what was told last, so
+ * that nobody is told twice because of an upgrade; a lost quorum is told all the same. The former fingerprint stays the
+ * last one: receivers know the incident by it.
+ */
+function continued(open: Incident, due: readonly Trouble[]): Incident {
+  const last = Object.values(open.told).at(-1);
+  if (open.by === "data" || last === undefined) return { ...open, by: "data" };
+  const same = due.filter((t) => t.kind !== "quorumLost").map((t) => [t.fingerprint, last]);
+  const newest = newestOf(open);
+  return {
+    ...open,
+    by: "data",
+    told: { ...Object.fromEntries(same), ...open.told },
+    ...(newest === undefined ? {} : { last: newest }),
+  };
+}
+
+/** The incident once these were told; undefined once it is over for everybody and nothing else is waited for. */
+export function after(
+  incident: Incident | undefined,
+  owed: readonly Owed[],
+  done: readonly Owed[],
+): Incident | undefined {
+  if (incident === undefined) return undefined;
+  const told = done.flatMap(({ channel, tells }) => tells.map((t) => [t, channel] as const)).reduce(
+    (sum, [fingerprint, channel]) => ({
+      ...sum,
+      [fingerprint]: [...new Set([...sum[fingerprint] ?? [], channel])],
+    }),
+    incident.told,
+  );
+  const newest = done.findLast((one) => one.tells.length > 0)?.message.fingerprint;
+  if (incident.ended === undefined) {
+    return { ...incident, told, ...(newest === undefined ? {} : { last: newest }) };
+  }
+  const isEnd = (one: Owed): boolean => one.message.kind === "recovery";
+  const ended = [...incident.ended, ...done.filter(isEnd).map((one) => one.channel)];
+  const all = owed.filter(isEnd).every((one) => ended.includes(one.channel));
+  return all ? left(undefined, incident.met ?? {}).incident : { ...incident, ended };
+}

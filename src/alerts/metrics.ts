@@ -1,0 +1,154 @@
+/**
+ * Prometheus metrics in the text format. The file is its own memory: counters go on from what it says, and services that
+ * a run was not about keep their lines.
+ *
+ * @module
+ */
+import type { Outcome } from "../model/event.ts";
+import type { Account } from "./run_summary.ts";
+import { isWell } from "./message.ts";
+
+/** Each with its type and its help, in the order of the file. */
+const families = {
+  quorate_build_info: ["gauge", "The version that wrote this file."],
+  quorate_run_timestamp_seconds: ["gauge", "When the newest run of a service ended, in seconds since 1970."],
+  quorate_run_success_timestamp_seconds: ["gauge", "When a run last found or made everything as desired."],
+  quorate_run_duration_seconds: ["gauge", "How long the newest run took."],
+  quorate_run_outcome: ["gauge", "How the newest run ended: 1 for that outcome, 0 for the others."],
+  quorate_runs_total: ["counter", "Runs by how they ended."],
+  quorate_changes_total: ["counter", "Changes that were completed."],
+  quorate_quorum_held: ["gauge", "Whether the members were seen to hold a quorum."],
+  quorate_voters: ["gauge", "Voters in the member record."],
+  quorate_voters_healthy: ["gauge", "Voters that were seen healthy."],
+  quorate_voters_needed: ["gauge", "Voters that make a quorum."],
+  quorate_writes_refused: ["gauge", "1 while the service itself refuses every write."],
+  quorate_node_manageable: ["gauge", "Whether a change could be made on a node when it was last looked at."],
+  quorate_refused: ["gauge", "1 for each safety rule that refused a change in the newest run."],
+} as const;
+type Family = keyof typeof families;
+
+const outcomes: readonly Outcome[] = [
+  "steady",
+  "converged",
+  "yielded",
+  "failed",
+  "refused",
+  "quorumLost",
+  "unfinished",
+];
+
+/** "name{labels}" → value, in the order of the file. */
+export type Samples = ReadonlyMap<string, number>;
+
+/** What a file of ours says; lines of another shape are left out. */
+export function samplesIn(text: string): Samples {
+  const lines = text.split("\n").flatMap((line): readonly (readonly [string, number])[] => {
+    const [, key, value] = /^(quorate_\w+\{[^}]*\}) (\S+)$/.exec(line) ?? [];
+    return key === undefined || !Number.isFinite(Number(value)) ? [] : [[key, Number(value)]];
+  });
+  return new Map(lines);
+}
+
+/** The samples with those of runs that have ended; services that are not of the config any more go. */
+export function updated(
+  before: Samples,
+  accounts: readonly Account[],
+  services: readonly string[] | undefined,
+): Samples {
+  const known = services && new Set(services);
+  const now = new Map<string, number>();
+  const keysOf = new Map<string, string[]>();
+  for (const [key, value] of before) {
+    const service = /\{service="([^"]*)"/.exec(key)?.[1];
+    if (service === undefined || known?.has(service) === false) continue;
+    now.set(key, value);
+    keysOf.set(service, keysOf.get(service) ?? []);
+    keysOf.get(service)?.push(key);
+  }
+  for (const account of accounts) addRun(now, keysOf.get(account.service) ?? [], account);
+  return now;
+}
+
+/** `own`: the keys that the service had before. */
+function addRun(now: Map<string, number>, own: readonly string[], account: Account): void {
+  const { service, end, seen, refusals, time } = account;
+  if (end === undefined) return;
+  // Of these families the labels change, too.
+  const replaced = [
+    // A run that yields before its check knows nothing of a refusal that stands.
+    ...(end.outcome === "yielded" && seen === undefined ? [] : ["quorate_refused"]),
+    ...(seen === undefined ? [] : ["quorate_node_manageable"]),
+  ];
+  for (const key of own) if (replaced.some((family) => key.startsWith(`${family}{`))) now.delete(key);
+  const set = (family: Family, value: number, more: Labels = {}): void => {
+    now.set(keyOf(family, { service, ...more }), value);
+  };
+  const count = (family: Family, by: number, more: Labels = {}): void =>
+    set(family, (now.get(keyOf(family, { service, ...more })) ?? 0) + by, more);
+  const ended = Date.parse(time) / 1000;
+  set("quorate_run_timestamp_seconds", ended);
+  if (isWell(account)) set("quorate_run_success_timestamp_seconds", ended);
+  set("quorate_run_duration_seconds", Math.round(end.ms) / 1000);
+  for (const outcome of outcomes) {
+    set("quorate_run_outcome", outcome === end.outcome ? 1 : 0, { outcome });
+    count("quorate_runs_total", outcome === end.outcome ? 1 : 0, { outcome });
+  }
+  count("quorate_changes_total", end.changed);
+  if (seen !== undefined) {
+    const refusesWrites = seen.troubles.some((r) => r.reason?.kind === "refusesWrites");
+    const held = quorumHeld(seen, refusals);
+    if (held !== undefined) set("quorate_quorum_held", held ? 1 : 0);
+    set("quorate_voters_healthy", seen.quorum.healthy);
+    // A run that no host answers does not know these: what was seen last stands.
+    if (seen.state !== "unknown" || seen.quorum.voters > 0) {
+      set("quorate_voters", seen.quorum.voters);
+      set("quorate_voters_needed", seen.quorum.needed);
+    }
+    if (seen.state !== "unknown" || refusesWrites) set("quorate_writes_refused", refusesWrites ? 1 : 0);
+    for (const [node, can] of Object.entries(seen.manageable)) {
+      set("quorate_node_manageable", can ? 1 : 0, { node });
+    }
+  }
+  // The pause before the next try of a change is no rule that says no.
+  for (const { rule, reason } of refusals) {
+    if (reason?.kind !== "triedJustNow") set("quorate_refused", 1, { rule });
+  }
+}
+
+/**
+ * Undefined where members run and could not be read: what was seen last stands. That no member's host answers is no such case,
+ * because nothing else would raise the alarm when all of them have lost their power.
+ */
+function quorumHeld(
+  { state }: NonNullable<Account["seen"]>,
+  refusals: Account["refusals"],
+): boolean | undefined {
+  const kinds = refusals.map((r) => r.reason?.kind);
+  if (state === "held" || kinds.includes("membersUnread")) return true;
+  return kinds.includes("quorumUnknown") ? undefined : false;
+}
+
+type Labels = Readonly<Record<string, string>>;
+/** Names of services, nodes and rules have no character that would have to be escaped. */
+const keyOf = (family: Family, labels: Labels): string =>
+  `${family}{${Object.entries(labels).map(([name, value]) => `${name}="${value}"`).join(",")}}`;
+
+/** In the value of a label. */
+const escaped = (text: string): string =>
+  text.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n");
+
+/**
+ * The text of the file at this path. The path is a label of the one metric that has no service: several such files on a
+ * machine would otherwise have it twice, which is an error of every scrape.
+ */
+export function metricsText(samples: Samples, version: string, file: string): string {
+  const all = [[keyOf("quorate_build_info", { version, file: escaped(file) }), 1] as const, ...samples];
+  return Object.entries(families).flatMap(([family, [type, help]]) => {
+    const own = all.filter(([key]) => key.startsWith(`${family}{`));
+    return own.length === 0 ? [] : [
+      `# HELP ${family} ${help}`,
+      `# TYPE ${family} ${type}`,
+      ...own.map(([key, value]) => `${key} ${value}`),
+    ];
+  }).join("\n") + "\n";
+}

@@ -1,0 +1,233 @@
+/**
+ * Signals to people and to Prometheus. Nothing here changes how a run ends: what goes wrong is told, and that is all.
+ *
+ * @module
+ */
+import { dirname, join } from "node:path";
+import type { Alerts, Config } from "../config/config.ts";
+import { writeAside } from "../state/atomic_write.ts";
+import { reasonOf } from "../state/state_error.ts";
+import { fileNameOf } from "../state/store.ts";
+import type { Event } from "../model/event.ts";
+import type { Policy } from "../model/observation.ts";
+import { type Account, add } from "./run_summary.ts";
+import { deliver } from "./delivery.ts";
+import { after, CHANNELS, judge, type Owed } from "./incident.ts";
+import { missedAfter } from "./undelivered.ts";
+import { isWell, joined } from "./message.ts";
+import { metricsText, samplesIn, updated } from "./metrics.ts";
+import { recordAt, type Told } from "./sent_record.ts";
+import { isOfManager } from "./problems.ts";
+
+export interface Signals {
+  onEvent(event: Event): void;
+  /** The run of a service has ended: people are told of it. */
+  ended(service: string): Promise<void>;
+  /** All runs have ended. */
+  close(): Promise<void>;
+}
+
+export interface SignalOptions {
+  /** The state directory. */
+  readonly dir: string;
+  readonly host: string;
+  readonly version: string;
+  readonly warn: (text: string) => void;
+  /** There are services that could not be read: what was measured of them stays, so that an alert on its age fires. */
+  readonly torn: boolean;
+  /** How long another process is waited for. */
+  readonly patienceMs?: number;
+}
+
+/** People are told, and the run ends, whatever the other process does. */
+const PATIENCE_MS = 5_000;
+const RETRY_MS = 100;
+
+/** A config, as far as it has to do with signals. */
+export interface Signalled extends Pick<Config, "alerts" | "metrics"> {
+  readonly services: readonly {
+    readonly name: string;
+    readonly policy: Pick<Policy, "alertAfterMs">;
+  }[];
+}
+
+/** A service whose run has ended, and who is told of it. */
+interface Ended {
+  readonly account: Account;
+  readonly alerts: Alerts;
+  readonly alertAfterMs: number;
+}
+
+interface Letter {
+  readonly owed: Owed;
+  readonly alerts: Alerts;
+}
+const isCommon = ({ message }: Owed): boolean => isOfManager(message.service, message.fingerprint);
+
+/** What these configs ask for, each for its own services; those that name the same file of metrics share it. */
+export function signals(configs: readonly Signalled[], options: SignalOptions): Signals {
+  const { dir, host, version, warn, torn, patienceMs = PATIENCE_MS } = options;
+  const locked = (names: readonly string[], work: () => Promise<void>) =>
+    underLocks(dir, names, patienceMs, work);
+  const accounts = new Map<string, Account>();
+  const configured = new Map(
+    configs.flatMap(({ alerts, services }) =>
+      services.map(({ name, policy }) => [name, { alerts, policy }] as const)
+    ),
+  );
+  /** Their trouble, or its end, is the management node's: told when all runs have ended, in one message. */
+  const common: Ended[] = [];
+  const unwritten = (what: string, error: unknown): void =>
+    warn(`${what} could not be written: ${reasonOf(error)}`);
+
+  /** Tells of these, unless one of the messages shall wait for the others; whether it did. */
+  async function tell(ended: readonly Ended[], waits: (owed: Owed) => boolean): Promise<boolean> {
+    let told = false;
+    await locked(ended.map((one) => `.alerts-${fileNameOf(one.account.service)}`), async () => {
+      const judged = await Promise.all(ended.map(async ({ account, alerts, alertAfterMs }) => {
+        const record = await recordAt(join(dir, "alerts", `${fileNameOf(account.service)}.json`));
+        const { incident: before, ...changes } = record.told;
+        const channels = CHANNELS.filter((channel) => alerts[channel] !== undefined);
+        const now = judge(before, account, { channels, on: alerts.on, host, alertAfterMs, ...changes });
+        return { ...now, account, alerts, record };
+      }));
+      const letters = judged.flatMap(({ owed, alerts }) =>
+        owed.map((one): Letter => ({ owed: one, alerts }))
+      );
+      if (letters.some(({ owed }) => waits(owed))) return;
+      told = true;
+      const done = await send(letters);
+      for (const { account, record, incident, owed } of judged) {
+        const next = after(incident, owed, owed.filter((one) => done.has(one)));
+        const late = missedAfter(record.told.late ?? {}, account, owed, done);
+        try {
+          await record.keep({
+            ...(next === undefined ? {} : { incident: next }),
+            late,
+            ...begunAfter(record.told, account, done),
+          });
+        } catch (error) {
+          unwritten(
+            `which alerts of ${account.service} were sent (each run repeats them until ${dir} can be written)`,
+            error,
+          );
+        }
+      }
+    });
+    return told;
+  }
+
+  /** Sends these; what arrived. */
+  async function send(letters: readonly Letter[]): Promise<ReadonlySet<Owed>> {
+    const groups = Map.groupBy(
+      letters,
+      ({ owed, alerts }) =>
+        // A change is told of its own service.
+        isCommon(owed) && owed.message.changes.length === 0
+          ? JSON.stringify([owed.channel, alerts[owed.channel], owed.message.kind])
+          : owed,
+    );
+    const arrived = await Promise.all([...groups.values()].map(async (group) => {
+      const [first, ...others] = group;
+      if (first === undefined) return [];
+      const { owed: { channel, message }, alerts } = first;
+      const trouble = await deliver(
+        channel,
+        alerts,
+        joined([message, ...others.map((one) => one.owed.message)]),
+        dir,
+      );
+      if (trouble === undefined) return group.map((one) => one.owed);
+      const names = group.map((one) => one.owed.message.service).join(", ");
+      warn(`the ${message.kind} alert of ${names} was not sent: ${trouble}`);
+      return [];
+    }));
+    return new Set(arrived.flat());
+  }
+
+  return {
+    onEvent: (event) => void accounts.set(event.service, add(accounts.get(event.service), event)),
+    async ended(service) {
+      const account = accounts.get(service);
+      const { alerts, policy } = configured.get(service) ?? {};
+      if (alerts === undefined || policy === undefined || account?.end === undefined) return;
+      const one = { account, alerts, alertAfterMs: policy.alertAfterMs };
+      if (!await tell([one], isCommon)) common.push(one);
+    },
+    async close() {
+      const textfiles = new Set(configs.flatMap(({ metrics }) => metrics?.textfile ?? []));
+      for (const textfile of textfiles) {
+        const names = configs.filter((c) => c.metrics?.textfile === textfile).flatMap((c) =>
+          c.services.map((one) => one.name)
+        );
+        await locked([".metrics"], async () => {
+          try {
+            const text = await Deno.readTextFile(textfile).catch((error) => {
+              if (error instanceof Deno.errors.NotFound) return "";
+              throw error;
+            });
+            const named = new Set(names);
+            const mine = [...accounts.values()].filter((account) => named.has(account.service));
+            // Read by another user.
+            const before = samplesIn(text);
+            const samples = updated(before, mine, torn ? undefined : names);
+            await writeAside(textfile, metricsText(samples, version, textfile), 0o644);
+          } catch (error) {
+            unwritten(`the metrics ${textfile}`, error);
+          }
+        });
+      }
+      // In the order of the configs, whichever run ended first: receivers know an incident by the first name.
+      const byName = Map.groupBy(common, (one) => one.account.service);
+      const inOrder = [...configured.keys()].flatMap((name) => byName.get(name) ?? []);
+      if (inOrder.length > 0) await tell(inOrder, () => false);
+    },
+  };
+}
+
+/** Who has heard of a change that goes on, and of which. */
+function begunAfter(
+  { begun }: Told,
+  account: Account,
+  done: ReadonlySet<Owed>,
+): Pick<Told, "begun"> {
+  if (isWell(account)) return {};
+  const told = [...done].filter(({ message }) =>
+    message.service === account.service && message.kind === "change"
+  );
+  const all = {
+    ...begun,
+    ...Object.fromEntries(told.map(({ channel, message }) => [channel, message.fingerprint])),
+  };
+  return Object.keys(all).length === 0 ? {} : { begun: all };
+}
+
+/** One process at a time. Where there can be no lock, or not in time, a message twice is better than none. */
+async function underLocks(
+  dir: string,
+  names: readonly string[],
+  patienceMs: number,
+  work: () => Promise<void>,
+): Promise<void> {
+  const files = await Promise.all(names.map((name) => lock(join(dir, "locks", name), patienceMs)));
+  try {
+    await work();
+  } finally {
+    for (const file of files) file?.close();
+  }
+}
+
+async function lock(path: string, patienceMs: number): Promise<Deno.FsFile | undefined> {
+  try {
+    await Deno.mkdir(dirname(path), { recursive: true, mode: 0o700 });
+    const file = await Deno.open(path, { write: true, create: true, mode: 0o600 });
+    const began = performance.now();
+    while (!await file.tryLock(true) && performance.now() - began < patienceMs) {
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+    return file;
+  } catch {
+    // The state directory cannot be written: who needs it says so.
+    return undefined;
+  }
+}

@@ -1,0 +1,118 @@
+/**
+ * Lists the troubles of a run one by one. Each has a fingerprint, so it is reported once, whatever else is wrong and
+ * however it is worded.
+ *
+ * @module
+ */
+import { createHash } from "node:crypto";
+import { needsPerson, type Refusal } from "../model/refusal.ts";
+import type { Account } from "./run_summary.ts";
+
+/** Kinds of messages that say that something is wrong, the worst first. */
+export const WRONG = ["quorumLost", "failure", "refusal"] as const;
+export type Wrong = typeof WRONG[number];
+
+export interface Trouble {
+  readonly kind: Wrong;
+  /** The same for what is the same trouble. */
+  readonly fingerprint: string;
+  /** Left out: a step that failed. */
+  readonly refusal?: Refusal;
+  /** It may pass by itself, as a blip of the network does: it is told once it has lasted for `policy.alertAfter`. */
+  readonly patient: boolean;
+  /** Fingerprints of what this one says as well: a host that is missing from a lost quorum is no news afterwards. */
+  readonly covers: readonly string[];
+}
+
+/** What needs a person, the worst first. */
+export function troublesOf(account: Account): readonly Trouble[] {
+  const { service, end, refusals, seen } = account;
+  const of = (kind: Wrong, about: unknown, refusal?: Refusal, patient = false): Trouble => ({
+    kind,
+    fingerprint: hashOf([service, about]),
+    ...(refusal === undefined ? {} : { refusal }),
+    patient,
+    covers: refusal?.reason?.kind === "quorumLost"
+      ? refusal.reason.missing.map((node) => hashOf([service, ["host", node]]))
+      : [],
+  });
+  const asking = refusals.filter(needsPerson).map((r) => of("refusal", aboutOf(r), r, mayPass(r, account)));
+  const found = end?.outcome === "failed"
+    ? [of("failure", changeOf(account) ?? "run")]
+    : end?.outcome === "quorumLost"
+    ? [of("quorumLost", "quorum", refusals[0])]
+    : end?.outcome === "refused" || end?.outcome === "unfinished"
+    ? asking
+    : [];
+  const standing = (seen?.troubles ?? []).map((r) =>
+    of("refusal", aboutOf(r), r, r.reason?.kind !== "refusesWrites" && r.reason?.kind !== "diverged")
+  );
+  const known = new Set(found.map((t) => t.fingerprint));
+  return end === undefined ? [] : [...found, ...standing.filter((t) => !known.has(t.fingerprint))];
+}
+
+/**
+ * Whether it often ends by itself, as a reboot or a short fault of a network does. A lost host counts only while the service
+ * is seen to have its quorum: otherwise the host may have taken the quorum with it.
+ */
+function mayPass({ reason }: Refusal, { seen }: Account): boolean {
+  switch (reason?.kind) {
+    case "reachesNobody":
+    case "leaseUnknown":
+      return true;
+    case "memberSilent":
+    case "unreachable":
+    case "notLocked":
+      return seen?.state === "held";
+    default:
+      return false;
+  }
+}
+
+/** Whether this trouble of a service is one of the management node itself, and so of all its services at once. */
+export const isOfManager = (service: string, fingerprint: string): boolean =>
+  ["reachesNobody", "leaseUnknown"].some((about) => hashOf([service, about]) === fingerprint);
+
+/** As the tries of a change are counted: "add:n4". */
+function changeOf({ changes }: Account): string | undefined {
+  const last = changes.at(-1);
+  if (last === undefined) return undefined;
+  return last.case === "replace" ? `add:${last.subject.split("→").at(-1)}` : `${last.case}:${last.subject}`;
+}
+
+/** What a refusal is about. Errors come and go in other words, and a host is off all the same. */
+function aboutOf({ rule, reason, evidence }: Refusal): unknown {
+  switch (reason?.kind) {
+    case undefined:
+      return [rule, lasting(evidence)];
+    case "unreachable":
+    case "memberSilent":
+      return ["host", reason.node ?? (reason.kind === "memberSilent" ? reason.member : "")];
+    case "triedInVain":
+      return reason.change;
+    case "reachesNobody":
+    case "leaseUnknown":
+    case "quorumLost":
+      return reason.kind;
+    default:
+      return [rule, reason];
+  }
+}
+
+/** Numbers are left out: they say how often, how long and how many. */
+export const hashOf = (what: unknown): string =>
+  createHash("sha256")
+    .update(JSON.stringify(what, (_, value) => typeof value === "number" ? undefined : value))
+    .digest("hex").slice(0, 16);
+
+/**
+ * The words of an author's own refusal, which are all that it has, without counts and times. What is part of a name, an
+ * address or an id stays: n1, 10.0.0.11, 2379 behind a colon, 8e9e05c52164694d.
+ */
+export const lasting = (text: string): string =>
+  text
+    .replaceAll(/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?Z?/g, "#")
+    .replaceAll(/\bonce\b/g, "# times")
+    .replaceAll(/\btime\b/g, "times")
+    .replaceAll(/(?<![\w.:-])\d+(?:\.\d+)?(?:\s?(?:ms|s|min|m|h))?(?![\w:-]|\.\d)/g, "#")
+    .replaceAll(/#(?: #)+/g, "#");

@@ -1,0 +1,103 @@
+/**
+ * What alerts remember of a service from one run to the next, as a file in the state directory. While nothing can be written
+ * there it is kept in memory (`/dev/shm`), so that a full disk does not send the same alert each minute.
+ *
+ * @module
+ */
+import { dirname, join } from "node:path";
+import { writeAside } from "../state/atomic_write.ts";
+import type { Channel, Incident } from "./incident.ts";
+import type { Late } from "./undelivered.ts";
+import { hashOf } from "./problems.ts";
+
+export interface Told {
+  readonly incident?: Incident;
+  readonly late?: Late;
+  /** The fingerprint of the message about a change that goes on, by who has got it. */
+  readonly begun?: Readonly<Partial<Record<Channel, string>>>;
+}
+
+export interface Recorded {
+  readonly told: Told;
+  /** Writes what is to be known next time. Throws what the file system says where it can be kept nowhere. */
+  keep(told: Told): Promise<void>;
+}
+
+/** Writable under the hardening of our systemd unit as well, and there until the machine restarts. */
+const MEMORY = "/dev/shm";
+
+/** What stands at this path. What cannot be read is nothing, which costs a message at most. */
+export async function recordAt(path: string): Promise<Recorded> {
+  const folder = join(MEMORY, `quorate-${Deno.uid()}`);
+  const spare = join(folder, `${hashOf(path)}.json`);
+  // Written while the other could not be: it is the newer one.
+  const spared = await isOurs(folder) ? await textAt(spare) : undefined;
+  const before = spared ?? await textAt(path) ?? "";
+  return {
+    told: toldIn(before),
+    async keep({ incident, late = {}, begun }) {
+      const all = { ...incident, ...(Object.keys(late).length === 0 ? {} : { late }), begun };
+      const text = JSON.stringify(all);
+      const none = text === "{}";
+      const now = none ? "" : text + "\n";
+      if (now === before && spared === undefined) return;
+      try {
+        if (none) await removed(path);
+        else {
+          await Deno.mkdir(dirname(path), { recursive: true, mode: 0o700 });
+          await writeAside(path, now);
+        }
+      } catch (error) {
+        await Deno.mkdir(folder, { mode: 0o700 }).catch(() => {});
+        if (!await isOurs(folder)) throw error;
+        return await writeAside(spare, now);
+      }
+      if (spared !== undefined) await removed(spare);
+    },
+  };
+}
+
+/** Everybody may write to the memory's folder: one that another user has made there is not read. */
+async function isOurs(folder: string): Promise<boolean> {
+  const found = await Deno.lstat(folder).catch(() => undefined);
+  return found?.isDirectory === true && found.uid === Deno.uid() && ((found.mode ?? 0) & 0o022) === 0;
+}
+
+const textAt = (path: string): Promise<string | undefined> => Deno.readTextFile(path).catch(() => undefined);
+
+const removed = (path: string): Promise<void> =>
+  Deno.remove(path).catch((error) => {
+    if (!(error instanceof Deno.errors.NotFound)) throw error;
+  });
+
+function toldIn(text: string): Told {
+  try {
+    const { late, begun, ...incident } = JSON.parse(text);
+    return {
+      ...(isIncident(incident) ? { incident } : {}),
+      ...(isLate(late) ? { late } : {}),
+      ...(isRecord(begun) ? { begun } : {}),
+    };
+  } catch {
+    return {};
+  }
+}
+
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null;
+
+const isIncident = (
+  value: Readonly<Record<string, unknown>>,
+): value is Readonly<Record<string, unknown>> & Incident =>
+  typeof value["since"] === "string" && isRecord(value["told"]) &&
+  ["met", "gone"].every((key) => value[key] === undefined || isRecord(value[key])) &&
+  Object.values(value["told"]).every(Array.isArray) &&
+  (value["ended"] === undefined || Array.isArray(value["ended"]));
+
+const isLate = (value: unknown): value is Late =>
+  isRecord(value) &&
+  Object.values(value).every((one) =>
+    isRecord(one) && typeof one["since"] === "string" && typeof one["run"] === "string" &&
+    Array.isArray(one["changes"]) &&
+    one["changes"].every(isRecord)
+  );

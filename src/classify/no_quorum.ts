@@ -1,0 +1,288 @@
+/**
+ * Decides what to do when no quorum is seen: form a first cluster (bootstrap), start a stopped one (restart), or report
+ * a lost one.
+ *
+ * @module
+ */
+import type { Verdict } from "../model/change.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import { formerClusters } from "../model/observation.ts";
+import { quorumOf } from "../model/quorum.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
+import { full, heldByPerson, isStarting, startsInVain, unfit } from "../rules/node_fit.ts";
+import { absentMeansProvenAbsent, resumeBootstrap } from "../rules/s01_bootstrap.ts";
+import { serves } from "../rules/s02_member_list.ts";
+import { cannotRun, hasMoved, movedText } from "../rules/s19_can_run.ts";
+import { isMute } from "../rules/s19_lost_quorum_advice.ts";
+import { type Input, isDesired } from "./input.ts";
+import { secondOrLost } from "./second_voter.ts";
+
+/** Never formed, or an unfinished bootstrap of ours. */
+export function bootstrapOr(i: Input): Verdict {
+  const resumed = resumeBootstrap(i.target, i.seen);
+  const refusals = [
+    ...absentMeansProvenAbsent(i.target, i.seen, i.memory),
+    ...resumed.refusals,
+    ...i.target.desired.flatMap((n): readonly Refusal[] => {
+      const f = i.seen.nodes[n.name];
+      const not = f === undefined || !f.reached
+        ? undefined
+        : unfit(n, f) ?? heldByPerson(n, f, "masked") ?? full(n, f);
+      return not === undefined ? [] : [not];
+    }),
+  ];
+  if (refusals.length > 0) return { kind: "refused", refusals };
+  return {
+    kind: "change",
+    change: { case: "bootstrap", nodes: resumed.startable, token: resumed.token ?? i.token },
+  };
+}
+
+/**
+ * Formed before, and nobody serves a linearizable read. A member that starts on its own data never lowers the quorum,
+ * so S6 and S7 do not apply; it helps only if a majority can be started, and otherwise a person decides.
+ */
+export function restartOrLost(i: Input): Verdict {
+  const all = electorates(i);
+  const [widest] = all;
+  const verdict = startOrLost(i, all);
+  if (isThisService(i, widest.nodes, widest.size)) return verdict;
+  // What was found is not evidence of this service's own members: a stray disk, or another service's nodes. A manager that
+  // remembers their cluster may say that it is lost, and starts nothing for that (S4): it may have been replaced since.
+  const refusals = absentMeansProvenAbsent(i.target, i.seen, i.memory);
+  return refusals.length === 0 || (verdict.kind !== "change" && wasSeen(i))
+    ? verdict
+    : { kind: "refused", refusals };
+}
+
+function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electorates>): Verdict {
+  const second = secondOrLost(i);
+  if (second !== undefined) return second;
+  const judgedOf = ({ nodes }: Electorate) => nodes.map((n) => ({ n, ...startable(i, n) }));
+  const enough = (e: Electorate): boolean =>
+    judgedOf(e).filter((j) => j.is !== "out").length >= quorumOf(e.size, 0).needed;
+  // A smaller size only lets stopped members start. If all of them run and still find no leader, the widest list tells who is missing.
+  const isStopped = ({ n, is }: { readonly n: HostNode; readonly is: string }): boolean =>
+    is === "down" && i.seen.nodes[n.name]?.process === "no";
+  const expected = enough(widest)
+    ? widest
+    : narrower.find((e) => enough(e) && (i.patient || judgedOf(e).some(isStopped))) ?? widest;
+  const { size } = expected;
+  const { needed } = quorumOf(size, 0);
+  const judged = judgedOf(expected);
+  const down = judged.filter((j) => j.is === "down");
+  // Who joined right before has its data, and is named by no latch yet: on its own data it cannot do harm.
+  const late = i.target.nodes.flatMap((n) => {
+    const f = i.seen.nodes[n.name];
+    return judged.some((j) => j.n.name === n.name) || !isLate(f) ? [] : [{ n, ...startable(i, n) }];
+  }).filter((j) => j.is !== "out");
+  const up = judged.filter((j) => j.is === "up");
+  const out = judged.filter((j) => j.is === "out");
+  const lost = out.map((j) => j.n.name);
+  const started = up.map((j) => j.n.name).filter((name) => i.startedInVain?.includes(name));
+  const refusal: Refusal = {
+    rule: "S19",
+    evidence: [
+      `the cluster serves neither reads nor writes: ${
+        up.length + down.length
+      } of ${size} members can run, and ` +
+      `${needed} are needed`,
+      ...out.map((j) => j.why),
+      ...up.filter((j) => isMute(i.seen.nodes[j.n.name])).map((j) => `${j.n.name} runs and does not answer`),
+      ...up.flatMap((j) => i.seen.nodes[j.n.name] ?? []).filter(hasMoved).map(movedText),
+      ...(started.length === 0
+        ? []
+        : [`the service was started on ${started.join(", ")} and does not serve`]),
+    ].join("; "),
+    unblock: i.startedInVain === undefined
+      ? "the members run and find no leader: if they are not loading their data, look at the network between them " +
+        "and at their logs"
+      : seeLogs(i.startedInVain, i.target.service),
+    reason: { kind: "quorumLost", missing: lost, needed, voters: size },
+    remedies: [quorate("recover", i.target.service, "--dry-run")],
+  };
+  if (late.length === 0 && up.length + down.length < needed) return { kind: "quorumLost", lost, refusal };
+  const nodes = [...down, ...late.filter((j) => j.is === "down")].map((j) => j.n);
+  if (nodes.length > 0) return { kind: "change", change: { case: "restart", nodes } };
+  if (up.length < needed) return { kind: "quorumLost", lost, refusal };
+  const unread = unreadable(i, up.map((j) => j.n));
+  if (i.patient) {
+    return { kind: "wait", why: "the members run and elect a leader", refusals: [unread ?? refusal] };
+  }
+  return unread === undefined
+    ? { kind: "quorumLost", lost, refusal }
+    : { kind: "refused", refusals: [unread] };
+}
+
+/**
+ * What to do after a start that brought no quorum back. Only the service knows what it waits for: after a first start by hand,
+ * no latch names its members.
+ */
+const seeLogs = (nodes: readonly string[], service: string): string =>
+  `wait if they are still loading their data; else read the service's log on ${
+    nodes.join(", ")
+  }: it says why, ` +
+  "and which members it cannot reach. Once that is fixed, the next run does the rest. If that is impossible, " +
+  `see \`quorate recover ${service} --dry-run\``;
+
+/**
+ * S24: a cluster that was formed serves linearizable reads, so it is not lost; but who its members are could not be read
+ * along with any of them.
+ */
+export function servedUnread(i: Input): Verdict | undefined {
+  const former = formerClusters(i.seen.nodes);
+  const on = i.target.nodes.filter((n) => {
+    const view = i.seen.nodes[n.name]?.view;
+    return serves(view) && !former.has(view?.identity?.clusterId ?? "");
+  });
+  if (on.length === 0 || !i.target.nodes.some((n) => hasLatch(i.seen.nodes[n.name]))) return undefined;
+  const refusals: readonly Refusal[] = [{
+    rule: "S24",
+    evidence: "the quorum is held, but the member list could not be read: " +
+      on.map((n) => `${n.name} (${i.seen.nodes[n.name]?.view?.trouble ?? "it gave none"})`).join(", "),
+    unblock: "nothing is lost: the log of the service says why it gives no list",
+    reason: { kind: "membersUnread", nodes: on.map((n) => n.name) },
+  }];
+  return i.patient
+    ? { kind: "wait", why: "the member list could not be read", refusals }
+    : { kind: "refused", refusals };
+}
+
+/**
+ * S24: members that run, of whom none says that it finds no leader, and none lets us read (for want of credentials,
+ * say), are no proof of a lost quorum.
+ */
+function unreadable(i: Input, up: readonly HostNode[]): Refusal | undefined {
+  const views = up.map((n) => ({ n, v: i.seen.nodes[n.name]?.view }));
+  if (up.some((n) => hasMoved(i.seen.nodes[n.name]))) return undefined;
+  // systemd would report a member as started if it had found a leader.
+  const starting = up.flatMap((n) => i.seen.nodes[n.name] ?? []).filter(isStarting);
+  if (i.startedInVain !== undefined && starting.length === up.length) return undefined;
+  if (views.length === 0 || views.some(({ v }) => v?.linearizable !== "unknown" || v.local === "no")) {
+    return undefined;
+  }
+  return {
+    rule: "S24",
+    evidence: "it is unknown whether the quorum is held: no member could be read: " +
+      views.map(({ n, v }) => `${n.name} (${v?.trouble ?? "no answer"})`).join(", "),
+    unblock:
+      "read the service's log on these nodes, and check any credentials in the options. If the log shows that " +
+      `the members find no leader, see \`quorate recover ${i.target.service} --dry-run\``,
+    reason: { kind: "quorumUnknown", nodes: up.map((n) => n.name) },
+    remedies: [quorate("recover", i.target.service, "--dry-run")],
+  };
+}
+
+interface Electorate {
+  readonly nodes: readonly HostNode[];
+  readonly size: number;
+}
+
+/**
+ * The voters by the best evidence that there is: a running member's list, the latches, or the config; the widest first. A
+ * voter that a latch names and no node of the config is counts as missing.
+ *
+ * Members that are removed one after the other leave latches that differ, until a run has written all of them anew. Which
+ * of them is the newest cannot be told while nobody serves, and believing the smaller size is safe: all that follows from
+ * it is that members start on their own data, which never lowers a quorum; how many votes are needed they know from their
+ * own logs. For the same reason a latch whose data is proven gone is no evidence of the size while others have theirs.
+ */
+function electorates(i: Input): readonly [Electorate, ...Electorate[]] {
+  const voters = i.seen.members.filter((m) => m.role === "voter");
+  const listed = i.target.nodes.filter((n) => voters.some((m) => m.node === n.name));
+  // A member that was cut off while others were removed has an old list: the latches may know better.
+  const own = voters.length > 0 && listed.length === voters.length
+    ? [{ nodes: listed, size: listed.length }]
+    : [];
+  const former = formerClusters(i.seen.nodes);
+  const latches = Object.values(i.seen.nodes).flatMap((f) =>
+    typeof f.latch === "string" || former.has(f.latch.clusterId)
+      ? []
+      : [{ voters: f.latch.voters, gone: isGone(f) }]
+  );
+  const backed = latches.filter((l) => !l.gone);
+  const told = (backed.length > 0 ? backed : latches).map((l) => l.voters);
+  const named = (names: readonly string[]): Electorate => {
+    const latched = new Set(names.filter((n) => !putAway(i.seen.nodes[n])));
+    return { nodes: i.target.nodes.filter((n) => latched.has(n.name)), size: latched.size };
+  };
+  const all = named(told.flat());
+  const staying = named(told.flat().filter((n) => !leftItsLatch(i.seen.nodes[n])));
+  const [widest, ...narrower] = [...own, all, ...told.map(named), staying].filter((e) => e.nodes.length > 0);
+  return widest === undefined
+    ? [{ nodes: i.target.desired, size: i.target.desired.length }]
+    : [widest, ...narrower];
+}
+
+/** A latch, and not without its data, is of the cluster that this manager saw formed, whatever nodes the config names by now. */
+const wasSeen = ({ seen, memory }: Input): boolean =>
+  Object.values(seen.nodes).some((f) =>
+    typeof f.latch !== "string" && f.latch.clusterId === memory.clusterId && !isGone(f)
+  );
+
+/**
+ * The traces are those of this service if they are on, or name, a majority of the desired members; or if a majority of
+ * the voters that the latches name holds its own data, and a desired node holds data of the same cluster: one that was
+ * stopped while it grew, or whose config has moved on since. Where a person let it begin again (S19), one latch is enough.
+ */
+function isThisService(i: Input, expected: readonly HostNode[], size: number): boolean {
+  const mine = expected.filter((n) => isDesired(i, n.name));
+  const facts = (n: HostNode) => i.seen.nodes[n.name];
+  const traced = mine.filter((n) =>
+    hasLatch(facts(n)) || ["present", "damaged"].includes(facts(n)?.data.state ?? "")
+  );
+  const named = mine.filter((n) => traced.includes(n) || isLatchedVoter(i, n.name));
+  const latched = i.target.nodes.some((n) => hasLatch(facts(n)));
+  // A service that runs says whose data it has where its disk cannot be read.
+  const hasData = (n: HostNode) =>
+    typeof facts(n)?.data.identity === "object" ||
+    (facts(n)?.data.state === "unknown" && facts(n)?.view?.identity !== undefined &&
+      facts(n)?.view?.pristine !== "yes");
+  const whole = latched
+    ? i.target.nodes.filter((n) =>
+      hasData(n) && (expected.some((e) => e.name === n.name) || isLate(facts(n)))
+    )
+    : [];
+  const begunAgain = mine.some((n) => {
+    const latch = facts(n)?.latch;
+    return typeof latch === "object" && latch.former !== undefined;
+  });
+  return begunAgain ||
+    (traced.length > 0 && named.length >= quorumOf(i.target.desired.length, 0).needed) ||
+    (whole.length >= quorumOf(size, 0).needed && i.target.desired.some(hasData));
+}
+/**
+ * Fenced by us, and its data gone: it was removed (S15, S17), or it is wiped and about to be. Neither has anything to
+ * serve, and to believe the smaller size is safe.
+ */
+const putAway = (f: NodeFacts | undefined): boolean => f?.fenced === "yes" && isGone(f);
+const isGone = (f: NodeFacts): boolean => f.data.state === "empty" || f.data.state === "blank";
+/** As who is removed and joins again, and a host that was installed anew: it has nothing to serve either. */
+const leftItsLatch = (f: NodeFacts | undefined): boolean => f?.latch === "none" && isGone(f);
+const hasLatch = (f: NodeFacts | undefined): boolean => f !== undefined && typeof f.latch !== "string";
+const isLate = (f: NodeFacts | undefined): boolean => f?.latch === "none" && f.fenced === "no";
+const isLatchedVoter = (i: Input, node: string): boolean =>
+  Object.values(i.seen.nodes).some((f) => typeof f.latch !== "string" && f.latch.voters.includes(node));
+
+function startable(
+  i: Input,
+  n: HostNode,
+): { readonly is: "up" | "down" } | { readonly is: "out"; readonly why: string } {
+  const f = i.seen.nodes[n.name];
+  const why = cannotRun(i.seen, n);
+  if (why !== undefined || f === undefined) return { is: "out", why: why ?? `${n.name} was not checked` };
+  if (f.data.state === "unknown") return { is: "up" };
+  if (i.startedInVain?.includes(n.name)) {
+    const error = f.lastError === undefined ? "" : `: ${f.lastError}`;
+    return f.process === "no" || startsInVain(f)
+      ? { is: "out", why: hasMoved(f) ? movedText(f) : `${n.name} was started and has exited again${error}` }
+      : { is: "up" };
+  }
+  // One that finds no leader may find one by its newest settings: to start it anew costs nothing where nobody serves.
+  if (f.process === "yes") {
+    return { is: i.judge.outdated?.(f) || (startsInVain(f) && !i.patient) ? "down" : "up" };
+  }
+  // Whether it runs may not be known: then it may, and all that follows is that others start on their own data.
+  return { is: f.process === "unknown" ? "up" : "down" };
+}

@@ -1,0 +1,55 @@
+/**
+ * How long `apply` waits for another run, and what it reports when it stops waiting.
+ *
+ * @module
+ */
+import { whyStopped } from "../engine/steps/step_context.ts";
+import { CHECK_MS, type OtherRun, otherRunText } from "../engine/lock_wait.ts";
+import { duration } from "../report/format.ts";
+
+export interface ApplyWait {
+  /** `--wait`. */
+  readonly toTheEnd: boolean;
+  /**
+   * This machine's name, by which the runs of its other users are recognised. Undefined if this run was given a state
+   * directory: then it is a manager of its own.
+   */
+  readonly host: string | undefined;
+  readonly stop: AbortSignal;
+  /** A run that has waited must not apply a config that is outdated by now. */
+  readonly configChanged: () => boolean;
+}
+
+const isHere = ({ host }: ApplyWait, other: OtherRun): boolean =>
+  other.local || (host !== undefined && other.holder.startsWith(`${host}:`));
+
+/** Whether `apply` waits longer. */
+export const applyWaits = (wait: ApplyWait, other: OtherRun, waitedMs: number): boolean =>
+  (wait.toTheEnd || (isHere(wait, other) && other.changing === undefined && waitedMs < CHECK_MS)) &&
+  !wait.configChanged();
+
+/** Why `apply` exits with 5. Undefined if it leaves the service to a manager elsewhere, and exits with 0. */
+export function whyBusy(wait: ApplyWait, other: OtherRun, waitedMs: number): string | undefined {
+  if (!wait.toTheEnd && !isHere(wait, other)) return undefined;
+  const run = `another run (${otherRunText(other)})`;
+  if (wait.stop.aborted) return `stopped waiting for ${run}: ${whyStopped(wait.stop)}`;
+  if (wait.configChanged()) return `the config changed while waiting for ${run}; run the command again`;
+  const state = other.changing === undefined
+    ? `another run still holds its lock after ${duration(waitedMs)}`
+    : "another run is changing it";
+  return `${state} (${otherRunText(other)}); to wait for that run: quorate apply --wait`;
+}
+
+/** Returns a function that says whether the file was written or replaced since this call. Never true for a pipe. */
+export function changeWatch(path: string): () => boolean {
+  const stamp = (): string => {
+    try {
+      const { isFile, ino, size, mtime } = Deno.statSync(path);
+      return isFile ? `${ino} ${size} ${mtime?.getTime()}` : "";
+    } catch {
+      return "";
+    }
+  };
+  const before = stamp();
+  return () => stamp() !== before;
+}

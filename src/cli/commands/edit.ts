@@ -1,0 +1,208 @@
+/**
+ * `quorate edit` opens the config in an editor, shows the plan, and saves after confirmation.
+ *
+ * @module
+ */
+import { isAbsolute, join } from "node:path";
+import type { Config } from "../../config/config.ts";
+import { TooLarge } from "../../config/file.ts";
+import { loadConfigs, together } from "../../config/folder.ts";
+import { type Loaded, loadFile } from "../../config/load.ts";
+import { renderProblem, renderProblems } from "../../config/render.ts";
+import { type Cli, coloured, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
+import { noSuch, ownFiles, rehearsed } from "../config.ts";
+import { type Draft, DraftError, draftOf } from "../config_draft.ts";
+import { editorOf, openIn } from "../editor.ts";
+import { showPlans } from "./plan.ts";
+import { plugins } from "../../run/registry.ts";
+import { globalAliases, globalFlags, output, services } from "../flags.ts";
+import { command } from "../command.ts";
+
+export default command<GlobalFlags, [string | undefined]>("edit", edit, {
+  flags: globalFlags,
+  aliases: globalAliases,
+  positional: {
+    kind: "tuple",
+    parameters: [{
+      parse: String,
+      optional: true,
+      placeholder: "FILE",
+      brief: "The file to edit, if the config is a folder",
+    }],
+  },
+});
+
+/** The file to edit, and those beside it where the config is a folder. */
+interface Edited {
+  readonly path: string;
+  readonly others: readonly Loaded[];
+  readonly services: readonly string[];
+}
+
+export async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number> {
+  const { ask } = cli;
+  if (ask === undefined || flags.noInput) {
+    return misused(
+      cli,
+      flags,
+      "edit asks a person at a terminal, and there is none; a program can write a copy, check it with " +
+        "`quorate validate -c COPY`, and rename it",
+    );
+  }
+  const edited = await find(cli, flags, file);
+  if (typeof edited === "number") return edited;
+  let draft: Draft;
+  try {
+    draft = await draftOf(absolute(cli, edited.path));
+  } catch (error) {
+    return failed(cli, flags, error);
+  }
+  const kept = (why: string, code: number): number => {
+    say(cli, flags, [[`${why}; ${edited.path} is as it was, and your text is kept in ${draft.copy}`]]);
+    return code;
+  };
+  // Ctrl-C is the editor's while it runs.
+  let inEditor = false;
+  const silent = cli.signals.on("SIGINT", () => {
+    if (!inEditor) cli.signals.leave(kept("interrupted", EXIT.interrupted));
+  });
+  try {
+    for (;;) {
+      inEditor = true;
+      const code = await openIn(editorOf(cli), draft.copy);
+      inEditor = false;
+      const text = await draft.read();
+      if (text === draft.before) {
+        await draft.remove();
+        say(cli, flags, [[
+          code === 0
+            ? `${edited.path} is as it was: nothing was edited`
+            : `${
+              editorOf(cli)
+            } ended with ${code}, and nothing was edited; $VISUAL or $EDITOR names another editor`,
+        ]]);
+        return code === 0 ? EXIT.ok : EXIT.failed;
+      }
+      if (code !== 0) return kept(`${editorOf(cli)} ended with ${code}`, EXIT.failed);
+      const config = await check(cli, flags, edited, draft.copy);
+      if (config === undefined) {
+        if (
+          choice(ask, "Edit it again, or give up? [E/g]", { e: "again", "": "again", g: "leave" }) === "again"
+        ) {
+          continue;
+        }
+        return kept("given up", EXIT.config);
+      }
+      const left = new Set(config.services.map((s) => s.name));
+      const gone = edited.services.filter((name) => !left.has(name));
+      if (gone.length > 0) {
+        say(cli, flags, [[
+          ["yellow", `no longer in the config: ${gone.join(", ")}`],
+          "; the members run on",
+        ]]);
+      }
+      const services = config.services.map((service) => ({ config, service }));
+      await showPlans(cli, { ...flags, output: "text", detailedExitcode: false }, services);
+      const answer = choice(ask, "Put it in place, edit it again, or give up? [p/e/g]", {
+        p: "place",
+        e: "again",
+        g: "leave",
+      });
+      if (answer === "again") continue;
+      if (answer === "leave") return kept("given up", EXIT.failed);
+      await draft.place(text);
+      await draft.remove();
+      say(cli, flags, [[["green", `${edited.path} is in place`], ": the next `quorate apply` goes by it"]]);
+      return EXIT.ok;
+    }
+  } catch (error) {
+    if (!(error instanceof DraftError)) throw error;
+    return kept(error.message, codeOf(error));
+  } finally {
+    silent();
+  }
+}
+
+type Answer = "place" | "again" | "leave";
+
+/** Asks until it is told one of the letters; who ends the input leaves. */
+function choice(
+  ask: NonNullable<Cli["ask"]>,
+  question: string,
+  answers: Readonly<Record<string, Answer>>,
+): Answer {
+  for (;;) {
+    const said = ask(question);
+    if (said === null) return "leave";
+    const letter = said.trim().toLowerCase().slice(0, 1);
+    const answer = Object.hasOwn(answers, letter) ? answers[letter] : undefined;
+    if (answer !== undefined) return answer;
+  }
+}
+
+const absolute = ({ cwd }: Cli, path: string): string => isAbsolute(path) ? path : join(cwd, path);
+
+function failed(cli: Cli, flags: GlobalFlags, error: unknown): number {
+  if (!(error instanceof DraftError)) throw error;
+  say(cli, flags, [[["red", "quorate: "], error.message]]);
+  return codeOf(error);
+}
+
+const codeOf = ({ cause }: DraftError): number => cause instanceof TooLarge ? EXIT.config : EXIT.failed;
+
+/** The file that the config is, or the named one of its folder; or the exit code where there is none. */
+async function find(cli: Cli, flags: GlobalFlags, name: string | undefined): Promise<Edited | number> {
+  const { env, cwd } = cli;
+  const wanted = { env, cwd, ...(flags.config === undefined ? {} : { path: flags.config }) };
+  const { path, files } = await loadConfigs(wanted, plugins, ownFiles);
+  const nameOf = (file: Loaded): string => file.path.slice(path.length).replace(/^\/+/, "");
+  const isFolder = files.some((file) => file.path !== path);
+  const [only] = files;
+  const one = isFolder ? files.find((file) => nameOf(file) === name) : only;
+  if (isFolder && one === undefined) {
+    const names = files.map(nameOf);
+    return misused(
+      cli,
+      flags,
+      name === undefined
+        ? `${path} is a folder: say which file to edit: ${names.join(", ")}`
+        : noSuch("file", name, names, { path }),
+    );
+  }
+  if (!isFolder && name !== undefined) {
+    return misused(
+      cli,
+      flags,
+      `${path} is one file, and not a folder that has ${name}: to edit another one, use -c`,
+    );
+  }
+  if (one === undefined || !await isFile(absolute(cli, one.path))) {
+    for (const problem of one?.problems ?? []) {
+      cli.err.write(renderProblem(problem, "", { colour: coloured(cli, cli.err, flags) }) + "\n");
+    }
+    return EXIT.config;
+  }
+  const services = (one.config ?? one.claims)?.services.map((s) => s.name) ?? [];
+  return { path: one.path, others: files.filter((file) => file !== one), services };
+}
+
+const isFile = (path: string): Promise<boolean> =>
+  Deno.stat(path).then((found) => found.isFile).catch(() => false);
+
+/** Reads the copy as if it stood in the config's place; its problems are told, and undefined says that it has errors. */
+async function check(
+  cli: Cli,
+  flags: GlobalFlags,
+  { path, others }: Edited,
+  copy: string,
+): Promise<Config | undefined> {
+  const read = await loadFile({ path: copy, named: "-c" }, cli.cwd, plugins, ownFiles);
+  const file = read === undefined ? undefined : together([read, ...others])[0];
+  if (file === undefined) return undefined;
+  const problems = [...file.problems, ...await rehearsed(file)];
+  const placed = problems.map((problem) => problem.path === copy ? { ...problem, path } : problem);
+  const colour = coloured(cli, cli.err, flags);
+  if (placed.length > 0) cli.err.write(renderProblems(placed, file.text, { colour }) + "\n");
+  const wrong = problems.some((problem) => problem.severity === "error");
+  return wrong || file.config === undefined ? undefined : { ...file.config, path };
+}

@@ -1,0 +1,89 @@
+/**
+ * `quorate explain` explains a rule, a config key or a case.
+ *
+ * @module
+ */
+import { isCase } from "../../model/change.ts";
+import { explainCase } from "../../plan/explain.ts";
+import { blank } from "../../report/lines.ts";
+import { refusalBlock } from "../../report/blocks.ts";
+import { changeText } from "../../report/plan_text.ts";
+import { cases } from "../cases.ts";
+import { type Cli, EXIT, misused, print } from "../cli.ts";
+import { chosen, noSuch, readConfigs } from "../config.ts";
+import { type PrintedPlan, printPlans } from "../plan_output.ts";
+import { bind } from "../../run/registry.ts";
+import { keyText, noTopic, ruleText } from "../explain_topics.ts";
+import { globalFlags, oneNode, oneService, output, services, withOutput } from "../flags.ts";
+import { command } from "../command.ts";
+
+export type ExplainFlags = PrintedPlan & { readonly node?: string };
+
+export default command<ExplainFlags, [string, string | undefined]>("explain", explain, {
+  flags: {
+    output: output(["text", "json", "yaml", "sh"]),
+    node: { ...oneNode, brief: "With a case: the node to change" },
+    ...globalFlags,
+  },
+  aliases: withOutput,
+  positional: {
+    kind: "tuple",
+    parameters: [
+      {
+        parse: String,
+        placeholder: "TOPIC",
+        brief: "A rule that a refusal names, a key of the config, or a case of `quorate plan`",
+        proposeCompletions: async () => (await import("../explain_topics.ts")).topics(),
+      },
+      { ...oneService, brief: "A service of the config [default: the first]" },
+    ],
+  },
+});
+
+export async function explain(
+  cli: Cli,
+  flags: ExplainFlags,
+  kind: string,
+  name?: string,
+): Promise<number> {
+  if (!isCase(kind)) {
+    const said = ruleText(kind) ?? keyText(kind);
+    if (said === undefined) return misused(cli, flags, noTopic(kind));
+    print(cli, flags, said);
+    return EXIT.ok;
+  }
+  const read = await readConfigs(cli, flags, false);
+  if (read === undefined) return EXIT.config;
+  const services = chosen(cli, flags, read, name === undefined ? [] : [name]);
+  if (typeof services === "number") return services;
+  const [first] = services;
+  if (first === undefined) return misused(cli, flags, `${read.path} has no service`);
+  const { config } = first;
+  const { service, target } = bind(config, first.service);
+  const nodes = target.nodes.map((n) => n.name);
+  if (flags.node !== undefined && !nodes.includes(flags.node)) {
+    return misused(cli, flags, noSuch("node", flags.node, nodes, config));
+  }
+  const plan = explainCase(service, target, kind, flags.node);
+  if (flags.output !== "text") {
+    await printPlans(cli, flags, [plan], services);
+    return EXIT.ok;
+  }
+  print(cli, flags, [
+    [["bold", `${kind} `], [
+      "dim",
+      `of ${plan.name} (${plan.plugin}), with sample data; no host was contacted`,
+    ]],
+    [["dim", "  when  "], cases[kind].when],
+    [["dim", "  does  "], cases[kind].does],
+    ...plan.changes.flatMap((planned) => [
+      blank,
+      // Its only step is to refuse.
+      ...(planned.change.case === "quorumLost"
+        ? refusalBlock([planned.change.refusal])
+        : changeText(planned)),
+    ]),
+    ...refusalBlock(plan.refusals),
+  ]);
+  return EXIT.ok;
+}

@@ -1,0 +1,122 @@
+/**
+ * `quorate forget` deletes the records of a cluster that was destroyed.
+ *
+ * @module
+ */
+import { forgetCluster, type Forgotten, type Remains } from "../../engine/forget.ts";
+import { CHECK_MS } from "../../engine/lock_wait.ts";
+import { refusalBlock } from "../../report/blocks.ts";
+import type { Line } from "../../report/lines.ts";
+import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir, viaSsh } from "../cli.ts";
+import { confirmed } from "../confirm.ts";
+import { clock, compose } from "../../run/compose.ts";
+import { chosen, readConfigs } from "../config.ts";
+import { globalAliases, globalFlags, services, theService, toggle } from "../flags.ts";
+import { command } from "../command.ts";
+
+export type ForgetFlags = GlobalFlags & { readonly clusterId: string; readonly yes: boolean };
+
+export default command<ForgetFlags, [string]>("forget", forget, {
+  flags: {
+    clusterId: {
+      kind: "parsed",
+      parse: String,
+      placeholder: "ID",
+      brief: "The id of the destroyed cluster; refusals name it",
+    },
+    yes: toggle("Do not ask for confirmation"),
+    ...globalFlags,
+  },
+  aliases: globalAliases,
+  positional: theService,
+});
+
+const POLL_MS = 100;
+
+export async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<number> {
+  const { clusterId } = flags;
+  if (!/^[0-9A-Za-z]{1,64}$/.test(clusterId)) {
+    return misused(
+      cli,
+      flags,
+      `${clusterId} is no cluster id: copy it from a refusal, \`quorate status\` or a latch`,
+    );
+  }
+  const asks = cli.ask !== undefined && !flags.noInput;
+  if (!flags.yes && !asks) {
+    return misused(cli, flags, "forget asks for confirmation on a terminal; without one, add --yes");
+  }
+  const read = await readConfigs(cli, flags, false);
+  if (read === undefined) return EXIT.config;
+  const services = chosen(cli, flags, read, [name]);
+  if (typeof services === "number") return services;
+  const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  try {
+    const [run] = composed.runs;
+    if (run === undefined) throw new TypeError(`${name} was not bound`);
+    let asked = false;
+    const confirm = (remains: Remains): Promise<boolean> => {
+      asked = true;
+      say(cli, flags, [[`to delete: ${remainsText(name, remains)}`]]);
+      return Promise.resolve(flags.yes || confirmed(cli, "forget the cluster for good", clusterId));
+    };
+    // The timer's check must not make the command fail.
+    for (const until = clock.now() + CHECK_MS;; await clock.sleep(POLL_MS)) {
+      const end = await forgetCluster(run, clusterId, confirm);
+      if (end.kind !== "busy" || asked || clock.now() > until) return told(cli, flags, name, end);
+    }
+  } finally {
+    await composed.close();
+  }
+}
+
+const remainsText = (service: string, { nodes, memory }: Remains): string =>
+  [
+    ...(nodes.length === 0
+      ? []
+      : [`latch, started and intent in /var/lib/quorate/${service} on ${nodes.join(", ")}`]),
+    ...(memory ? ["this manager's memory of the cluster"] : []),
+  ].join("; ") || "nothing";
+
+function told(cli: Cli, flags: ForgetFlags, service: string, end: Forgotten): number {
+  const id = flags.clusterId;
+  const bad = (lines: readonly Line[], code: number): number => {
+    say(cli, flags, lines);
+    return code;
+  };
+  switch (end.kind) {
+    case "forgotten":
+      if (!flags.quiet) {
+        print(cli, flags, [[
+          ["green", `cluster ${id} is forgotten: `],
+          `deleted: ${remainsText(service, end.remains)}`,
+        ]]);
+      }
+      return EXIT.ok;
+    case "nothing":
+      if (!flags.quiet) {
+        const others = end.others.length === 0
+          ? "no node has a latch"
+          : `latches are of ${end.others.join(", ")}`;
+        print(cli, flags, [[`there is no record of cluster ${id}: ${others}`]]);
+      }
+      return EXIT.ok;
+    case "refused":
+      return bad(
+        [[["yellow", `${service}: nothing was deleted`]], ...refusalBlock(end.refusals)],
+        EXIT.refused,
+      );
+    case "busy":
+      return bad(
+        [[["red", "quorate: "], `another manager is at work (${end.holder}): try again`]],
+        EXIT.failed,
+      );
+    case "declined":
+      return bad([["nothing was deleted"]], EXIT.failed);
+    case "failed":
+      return bad([
+        [["red", `quorate: ${end.node}: `], end.why],
+        [`deleted on ${end.gone.join(", ") || "no node"}; run the same command again to continue`],
+      ], EXIT.failed);
+  }
+}

@@ -1,0 +1,63 @@
+/**
+ * `quorate hosts` reports whether each host can be managed.
+ *
+ * @module
+ */
+import { lookAtHosts } from "../../engine/examine.ts";
+import { type HostLook, hostsDocument } from "../../report/hosts.ts";
+import { hostsText } from "../../report/hosts_text.ts";
+import { jsonText, yamlText } from "../../report/json.ts";
+import { sharing } from "../../ssh/shared.ts";
+import { type Cli, EXIT, print, stateDir, viaSsh } from "../cli.ts";
+import { compose, type Composition } from "../../run/compose.ts";
+import { chosen, type Configs, readConfigs, withBroken } from "../config.ts";
+import { type DocumentFlags, documentFlags, services, withOutput } from "../flags.ts";
+import { command } from "../command.ts";
+
+export default command<DocumentFlags, []>("hosts", hosts, {
+  flags: documentFlags,
+  aliases: withOutput,
+});
+
+export async function hosts(cli: Cli, flags: DocumentFlags): Promise<number> {
+  const read = await readConfigs(cli, flags, false);
+  if (read === undefined) return EXIT.config;
+  const services = chosen(cli, flags, read, []);
+  if (typeof services === "number") return services;
+  const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  try {
+    const found = hostsDocument(await look(read, composed.runs));
+    if (flags.output === "json") cli.out.write(jsonText(found));
+    else if (flags.output === "yaml") cli.out.write(await yamlText(found));
+    else print(cli, flags, hostsText(found, flags.quiet));
+    return withBroken(read, found.hosts.every((one) => one.manageable) ? EXIT.ok : EXIT.refused);
+  } finally {
+    await composed.close();
+  }
+}
+
+/** One look at each host, whatever several configs call it. */
+async function look({ configs }: Configs, runs: readonly Composition[]): Promise<readonly HostLook[]> {
+  const { names } = sharing(configs.map((config) => config.nodes));
+  const services = await Promise.all(runs.map(async (run) => ({ ...run, ...await lookAtHosts(run) })));
+  const looks = configs.flatMap((config, i) =>
+    config.nodes.map((node) => {
+      const here = services.filter(({ configPath, target }) =>
+        configPath === config.path && target.nodes.some((one) => one.name === node.name)
+      );
+      const glimpses = here.flatMap(({ target, seen, blocked }) => {
+        const facts = seen.nodes[node.name];
+        const desired = target.desired.some((one) => one.name === node.name);
+        return facts === undefined
+          ? []
+          : [{ facts, desired, blocked: blocked.filter((p) => p.to === node.name) }];
+      });
+      return { key: names[i]?.get(node.name), node, glimpses };
+    })
+  );
+  return [...Map.groupBy(looks, ({ key }) => key).values()].flatMap(([first, ...others]) =>
+    first === undefined
+      ? []
+      : [{ node: first.node, glimpses: [first, ...others].flatMap(({ glimpses }) => glimpses) }]
+  );
+}

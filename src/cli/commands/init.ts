@@ -1,0 +1,121 @@
+/**
+ * `quorate init` writes a config.
+ *
+ * @module
+ */
+import { dirname, isAbsolute, join } from "node:path";
+import { candidates } from "../../config/load.ts";
+import { sampleConfig } from "../../config/sample.ts";
+import { builtIn } from "../built_in.ts";
+import { type Cli, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
+import { plugins } from "../../run/registry.ts";
+import { nearest } from "../../config/nearest.ts";
+import { anyText, globalAliases, globalFlags, output } from "../flags.ts";
+import { command } from "../command.ts";
+
+export type InitFlags = GlobalFlags & {
+  readonly from?: readonly string[];
+  readonly option?: readonly string[];
+  readonly service?: string;
+};
+
+export default command<InitFlags, [string]>("init", init, {
+  flags: {
+    from: {
+      ...anyText,
+      variadic: true,
+      placeholder: "HOST",
+      brief: "Describe the cluster that runs on this host, [user@]host[:port]; can be repeated",
+    },
+    option: {
+      ...anyText,
+      variadic: true,
+      placeholder: "NAME=VALUE",
+      brief: "With --from: an option of the service that the hosts do not reveal",
+    },
+    service: {
+      ...anyText,
+      placeholder: "PLUGIN",
+      brief: `${builtIn.join(" or ")} [default: ${builtIn[0]}; with --from, the service that runs there]`,
+    },
+    ...globalFlags,
+  },
+  aliases: globalAliases,
+  positional: {
+    kind: "tuple",
+    parameters: [{
+      parse: String,
+      default: "quorate.yaml",
+      placeholder: "FILE",
+      brief: "The file to write; - is standard output [default: quorate.yaml]",
+    }],
+  },
+});
+
+export async function init(cli: Cli, flags: InitFlags, file: string): Promise<number> {
+  const { service = builtIn[0] } = flags;
+  const plugin = plugins.find((p) => p.name === service);
+  if (plugin === undefined) {
+    const names = plugins.map((p) => p.name);
+    const near = nearest(service, names);
+    return misused(
+      cli,
+      flags,
+      `there is no plugin ${service}: --service takes ${names.join(" or ")}` +
+        (near === undefined ? "" : `; did you mean ${near}?`),
+    );
+  }
+  if ((flags.from ?? []).length > 0) return await (await import("../init_from.ts")).default(cli, flags, file);
+  if ((flags.option ?? []).length > 0) return misused(cli, flags, "--option needs --from");
+  if (!await writeNew(cli, flags, file, sampleConfig([plugin]))) return EXIT.failed;
+  if (!flags.quiet && file !== "-") {
+    const flag = configFlag(cli, file);
+    say(cli, flags, [[
+      `wrote ${file}: put your hosts in, then run \`quorate hosts${flag}\` and \`quorate plan${flag}\``,
+    ]]);
+  }
+  return EXIT.ok;
+}
+
+/** The flag that names this file; none for the one that a command finds by itself. */
+export function configFlag({ env, cwd }: Cli, file: string): string {
+  const at = (path: string): string => isAbsolute(path) ? path : join(cwd, path);
+  const found = candidates({ env }).map(({ path }) => at(path)).find(isThere);
+  return file === "-" || found === at(file) ? "" : ` -c ${file}`;
+}
+
+function isThere(path: string): boolean {
+  try {
+    return Deno.statSync(path).isFile;
+  } catch {
+    return false;
+  }
+}
+
+/** Writes a file that is not there yet, or says why it cannot. */
+export async function writeNew(cli: Cli, flags: InitFlags, file: string, text: string): Promise<boolean> {
+  if (file === "-") {
+    cli.out.write(text);
+    return true;
+  }
+  const path = isAbsolute(file) ? file : join(cli.cwd, file);
+  try {
+    await Deno.mkdir(dirname(path), { recursive: true });
+    // createNew: between a look and a write somebody else could have written it.
+    await Deno.writeTextFile(path, text, { createNew: true });
+    return true;
+  } catch (error) {
+    const why = error instanceof Deno.errors.AlreadyExists
+      ? THERE
+      : error instanceof Deno.errors.NotADirectory
+      ? `${dirname(path)} is not a folder`
+      : error instanceof Deno.errors.PermissionDenied
+      ? "this user may not write there"
+      : error instanceof Error
+      ? error.message
+      : String(error);
+    say(cli, flags, [[["red", "quorate: "], `cannot write ${file}: ${why}`]]);
+    return false;
+  }
+}
+export const THERE = "the file exists; delete or rename it first";

@@ -1,0 +1,130 @@
+/**
+ * `quorate journal` shows past runs.
+ *
+ * @module
+ */
+import { type Damaged, followJournal, type JournalRun, readJournal } from "../../state/journal_reader.ts";
+import type { Event } from "../../model/event.ts";
+import { ndjson } from "../../report/json.ts";
+import { gistOfRun, journalList, journalText, runHeading } from "../../report/journal_text.ts";
+import { blank, type Line } from "../../report/lines.ts";
+import { plain } from "../../report/plain.ts";
+import { count } from "../../report/format.ts";
+import { type Cli, EXIT, type GlobalFlags, isVerbose, print, say, stateDir } from "../cli.ts";
+import { atLeastOne, globalFlags, oneService, output, toggle, withOutput } from "../flags.ts";
+import { command } from "../command.ts";
+
+export type JournalFlags = GlobalFlags & {
+  readonly output: "text" | "json";
+  readonly number: number;
+  readonly follow: boolean;
+};
+
+export default command<JournalFlags, [string | undefined]>("journal", journal, {
+  flags: {
+    output: output(["text", "json"]),
+    number: {
+      kind: "parsed",
+      parse: atLeastOne,
+      default: "10",
+      placeholder: "N",
+      brief: "Show the newest N runs",
+    },
+    follow: toggle("Keep printing what runs do"),
+    ...globalFlags,
+  },
+  aliases: { ...withOutput, n: "number", f: "follow" },
+  positional: {
+    kind: "tuple",
+    parameters: [{
+      ...oneService,
+      placeholder: "RUN|SERVICE",
+      brief: "The start of a run's id, to see its steps; or a service, to see its runs",
+    }],
+  },
+});
+
+export async function journal(cli: Cli, flags: JournalFlags, what?: string): Promise<number> {
+  const dir = stateDir(cli, flags);
+  const filter = what === undefined ? {} : await meant(dir, what);
+  const isRun = filter.run !== undefined;
+  const lists = flags.output === "text" && !isRun && !isVerbose(flags);
+  const { runs, damaged } = await readJournal(dir, {
+    ...filter,
+    runs: isRun ? ALL : flags.number,
+    ...(lists ? { gist: gistOfRun } : {}),
+  });
+  const text = (run: JournalRun): readonly Line[] => journalText(run.events, isRun || isVerbose(flags));
+  if (flags.follow) return await follow(cli, flags, dir, filter);
+  if (flags.output === "json") {
+    runs.forEach((run) => run.events.forEach((event) => cli.out.write(ndjson(event))));
+  } else {
+    print(cli, flags, lists ? journalList(runs) : runs.flatMap(text));
+  }
+  if (flags.quiet) return EXIT.ok;
+  if (runs.length === 0) {
+    const lacks = what === undefined ? "is empty" : `has no run and no service ${what}`;
+    say(cli, flags, [[`quorate: the journal in ${dir} ${lacks}`]]);
+  }
+  damaged.slice(0, NAMED).forEach((line) => say(cli, flags, [leftOut(line)]));
+  if (damaged.length > NAMED) {
+    say(cli, flags, [[[
+      "yellow",
+      `quorate: ${count(damaged.length - NAMED, "more damaged line")} left out`,
+    ]]]);
+  }
+  return EXIT.ok;
+}
+
+const ALL = Number.MAX_SAFE_INTEGER;
+/** The start of a run's id. The list shows eight digits. */
+const RUN = /^(?:[0-9a-f]{1,8}|[0-9a-f]{8}-[0-9a-f-]*)$/;
+
+/** One run, or the runs of a service. `cafe` may be either: with less than eight digits it is a service, if there is one. */
+async function meant(
+  dir: string,
+  what: string,
+): Promise<{ readonly run?: string; readonly service?: string }> {
+  const service = { service: what };
+  if (!RUN.test(what)) return service;
+  if (what.length < 8 && (await readJournal(dir, { ...service, runs: 1 })).runs.length > 0) return service;
+  const { runs } = await readJournal(dir, { run: what, runs: ALL });
+  const newest = runs.at(-1);
+  return newest === undefined ? service : { run: newest.run };
+}
+const NAMED = 3;
+const LOOK_MS = 300;
+
+const leftOut = (
+  { path, line }: Damaged,
+): Line => [["yellow", `quorate: ${path}:${line} is damaged and was left out`]];
+
+/** Prints what is written from now on, until it is interrupted or nobody reads any more. */
+async function follow(
+  cli: Cli,
+  flags: JournalFlags,
+  dir: string,
+  filter: { readonly run?: string; readonly service?: string },
+): Promise<number> {
+  const stop = new AbortController();
+  const runs = new Map<string, (event: Event) => readonly Line[]>();
+  const shown = (event: Event): readonly Line[] => {
+    const key = `${event.run} ${event.service}`;
+    const begun = runs.get(key);
+    const lines = begun ?? plain({ quiet: false, verbose: true });
+    if (event.event === "runEnded") runs.delete(key);
+    else runs.set(key, lines);
+    return [...begun === undefined ? [blank, runHeading(event)] : [], ...lines(event)];
+  };
+  const tick = async (): Promise<void> => {
+    await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    if (cli.out.closed?.()) stop.abort();
+  };
+  for await (const one of followJournal(dir, filter, stop.signal, tick)) {
+    if (!("event" in one)) {
+      if (!flags.quiet) say(cli, flags, [leftOut(one)]);
+    } else if (flags.output === "json") cli.out.write(ndjson(one));
+    else print(cli, flags, shown(one));
+  }
+  return EXIT.ok;
+}

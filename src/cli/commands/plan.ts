@@ -1,0 +1,75 @@
+/**
+ * `quorate plan` checks the hosts, and shows the changes that `apply` would make.
+ *
+ * @module
+ */
+import { lookAt, type ServiceRun } from "../../engine/mod.ts";
+import { StateError } from "../../state/store.ts";
+import { worstExit } from "../../model/event.ts";
+import type { ServicePlan } from "../../model/plan.ts";
+import { planService } from "../../plan/plan.ts";
+import { badArchives } from "../archive_check.ts";
+import { type Cli, EXIT, say, stateDir, viaSsh } from "../cli.ts";
+import { compose } from "../../run/compose.ts";
+import { type Chosen, chosen, readConfigs, withBroken } from "../config.ts";
+import { exitCode, type PrintedPlan, printPlans } from "../plan_output.ts";
+import { globalFlags, output, services, toggle, withOutput } from "../flags.ts";
+import { command } from "../command.ts";
+
+export type PlanFlags = PrintedPlan & { readonly detailedExitcode: boolean };
+
+export default command<PlanFlags, string[]>("plan", plan, {
+  flags: {
+    output: output(["text", "json", "yaml", "sh"]),
+    detailedExitcode: toggle("Exit with 2 if there are changes to make"),
+    ...globalFlags,
+  },
+  aliases: withOutput,
+  positional: services,
+});
+
+export async function plan(cli: Cli, flags: PlanFlags, ...names: string[]): Promise<number> {
+  const read = await readConfigs(cli, flags);
+  if (read === undefined) return EXIT.config;
+  const services = chosen(cli, flags, read, names);
+  if (typeof services === "number") return services;
+  return withBroken(read, await showPlans(cli, flags, services));
+}
+
+/** Looks at the hosts of these services, and prints what would be done. */
+export async function showPlans(
+  cli: Cli,
+  flags: PlanFlags,
+  services: readonly Chosen[],
+  rebuild?: string,
+): Promise<number> {
+  const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  try {
+    const found = await Promise.all(
+      composed.runs.map((run) => planOf({ ...run, ...(rebuild !== undefined && { rebuild }) })),
+    );
+    const plans = found.filter((one): one is ServicePlan => "changes" in one);
+    const failed = found.flatMap((one) => "failed" in one ? [one] : []);
+    await printPlans(cli, flags, plans, services);
+    say(cli, flags, failed.map((one) => [["red", "quorate: "], `${one.service}: ${one.failed}`]));
+    const bad = await badArchives(services, plans);
+    say(cli, flags, bad.filter(({ needed }) => needed || !flags.quiet).map(({ line }) => line));
+    const code = exitCode(plans, flags.detailedExitcode && failed.length === 0);
+    if (failed.length > 0) return worstExit([code, EXIT.failed]);
+    return withBroken({ broken: bad.filter(({ needed }) => needed).length }, code);
+  } finally {
+    await composed.close();
+  }
+}
+
+/** A memory that cannot be read is told for its service, and hides no other's plan. */
+async function planOf(
+  run: ServiceRun,
+): Promise<ServicePlan | { readonly service: string; readonly failed: string }> {
+  try {
+    return planService(run.service, run.target, await lookAt(run));
+  } catch (error) {
+    if (!(error instanceof StateError)) throw error;
+    return { service: run.service.name, failed: error.message };
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * `quorate recover` starts a new cluster from the newest disk of one that has lost its quorum.
+ *
+ * @module
+ */
+import { recoverBy, type RecoveryMethod } from "../../engine/recovery.ts";
+import { judgeRecovery } from "../../rules/s19_recover.ts";
+import { again, type RecoveryFlags, recoveryFlags } from "../recovery.ts";
+import { type Cli, EXIT } from "../cli.ts";
+import { globalFlags, oneNode, theService, withOutput } from "../flags.ts";
+import { command } from "../command.ts";
+
+export default command<RecoveryFlags, [string]>("recover", recover, {
+  flags: {
+    ...recoveryFlags,
+    from: { ...oneNode, brief: "Use the disk of this node [default: the one with the newest data]" },
+    ...globalFlags,
+  },
+  aliases: withOutput,
+  positional: theService,
+});
+
+export function recover(cli: Cli, flags: RecoveryFlags, name: string): Promise<number> {
+  return again(cli, flags, name, async ({ service, target, outside }) => {
+    if (service.survey === undefined) {
+      return { why: `the plugin ${service.plugin} cannot recover a service`, code: EXIT.failed };
+    }
+    const wishes = {
+      gone: flags.gone ?? [],
+      known: await outside.store.readMemory(),
+      ...(flags.from === undefined ? {} : { from: flags.from }),
+    };
+    const how: Pick<RecoveryMethod, "judge" | "change"> = {
+      judge: (seen, surveyed) => judgeRecovery(target, seen, surveyed, wishes),
+      change: (begins, token) => {
+        if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
+        return recoverBy(begins, token);
+      },
+    };
+    return { how };
+  });
+}

@@ -1,0 +1,333 @@
+/**
+ * `quorate schedule` installs, shows or removes the timer.
+ *
+ * @module
+ */
+import { dirname, isAbsolute, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { Config } from "../../config/config.ts";
+import { quote } from "../../playbook/render.ts";
+import { diffLines } from "../../report/diff.ts";
+import { hang, type Line } from "../../report/lines.ts";
+import { cronFile, lastRun } from "../../schedule/cron.ts";
+import { logrotate } from "../../schedule/logrotate.ts";
+import {
+  differs,
+  find,
+  type Found,
+  hasCron,
+  hasLogrotate,
+  isFolder,
+  kindOf,
+  type Machine,
+  put,
+  runsCron,
+  runsSystemd,
+} from "../../schedule/machine.ts";
+import { runsOf } from "../../schedule/runs.ts";
+import {
+  type Asked,
+  askedIn,
+  flawOf,
+  type Kind,
+  type Schedule,
+  type Wanted,
+} from "../../schedule/schedule.ts";
+import { units } from "../../schedule/systemd.ts";
+import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir } from "../cli.ts";
+import { readConfigs } from "../config.ts";
+import { here } from "../../run/local_exec.ts";
+import { KIND } from "../version.ts";
+import { buildChoiceParser } from "@stricli/core";
+import { anyText, globalAliases, globalFlags, toggle } from "../flags.ts";
+import { command } from "../command.ts";
+
+const scheduleActions = ["install", "show", "remove"] as const;
+export type ScheduleAction = typeof scheduleActions[number];
+export type ScheduleFlags = GlobalFlags & {
+  readonly every?: string;
+  readonly with?: "systemd" | "cron";
+  readonly dryRun: boolean;
+};
+
+export default command<ScheduleFlags, [ScheduleAction]>("schedule", schedule, {
+  flags: {
+    every: {
+      ...anyText,
+      placeholder: "TIME",
+      brief: "The interval, such as 30s or 5m [default: 1m]",
+    },
+    with: {
+      kind: "enum",
+      values: ["systemd", "cron"],
+      optional: true,
+      brief: "Which timer to use [default: systemd, or cron where systemd does not run]",
+    },
+    dryRun: toggle("Only show the files"),
+    ...globalFlags,
+  },
+  aliases: globalAliases,
+  positional: {
+    kind: "tuple",
+    parameters: [{
+      parse: buildChoiceParser(scheduleActions),
+      placeholder: "ACTION",
+      brief: scheduleActions.join(", "),
+      proposeCompletions: () => scheduleActions,
+    }],
+  },
+});
+
+export function schedule(cli: Cli, flags: ScheduleFlags, action: ScheduleAction): Promise<number> {
+  const { install, show, remove } = actions;
+  return { install, show, remove }[action](cli, flags, machine);
+}
+
+const EVERY_MS = 60_000;
+/** What a run may take beyond the longest deadline of a service: its end, and signals to people. */
+const BEYOND_MS = 5 * 60_000;
+const SH_MS = 60_000;
+
+const machine: Machine = {
+  root: "",
+  async sh(line) {
+    const reply = await here(line, { timeoutMs: SH_MS });
+    const said = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
+    if (reply.kind === "exited" && reply.code === 0) return said(reply.stdout);
+    const why = reply.kind === "exited"
+      ? said(reply.stderr).trim() || `exit code ${reply.code}`
+      : reply.kind === "timedOut"
+      ? `no end within ${SH_MS / 1000} s`
+      : "it could not be started";
+    throw new ScheduleError(`\`${line}\`: ${why}`);
+  },
+};
+
+class ScheduleError extends Error {
+  override readonly name = "ScheduleError";
+}
+
+const actions = {
+  async install(cli: Cli, flags: ScheduleFlags, on: Machine): Promise<number> {
+    const everyMs = flags.every === undefined ? EVERY_MS : spanOf(flags.every);
+    if (everyMs === undefined) {
+      return misused(cli, flags, `--every cannot be ${flags.every}; it is a duration such as 30s, 1m or 1h`);
+    }
+    const read = await readConfigs(cli, flags, false);
+    if (read === undefined || read.broken > 0) return EXIT.config;
+    const { configs } = read;
+    const path = isAbsolute(read.path) ? read.path : join(cli.cwd, read.path);
+    const before = find(on, []).map(askedOf).find((one) => one !== undefined)?.config ?? path;
+    const cache = Deno.env.get("QUORATE_CACHE");
+    const asked = { config: path, state: stateDir(cli, flags), everyMs, ...(cache ? { cache } : {}) };
+    const kind = flags.with ?? (runsSystemd(on) ? "systemd" : "cron");
+    const wanted = filesOf(scheduleOf(asked, configs), kind, on);
+    if (typeof wanted === "string") return failed(cli, flags, wanted);
+    const found = find(on, wanted);
+    const foreign = found.find((one) => one.wanted !== undefined && one.text !== undefined && !one.ours);
+    if (foreign !== undefined) {
+      return failed(
+        cli,
+        flags,
+        `${foreign.path} was not written by \`quorate schedule\` and is left alone: ` +
+          "move it away, or do without this command",
+      );
+    }
+    if (kind === "cron" && !await runsCron(on)) {
+      return failed(
+        cli,
+        flags,
+        "no cron daemon is running, so nothing would start the runs: install and start cron, or leave --with out",
+      );
+    }
+    return await carryOut(cli, flags, on, found, async () => {
+      for (const folder of foldersOf(configs, asked.state)) {
+        await Deno.mkdir(`${on.root}${folder}`, { recursive: true, mode: 0o700 });
+      }
+    }, () => {
+      const isSilent = configs.every((one) => one.alerts === undefined && one.metrics === undefined);
+      return [
+        `${kind} runs \`quorate apply\` every ${everyMs / 1000} s from now on`,
+        ...(before === path
+          ? []
+          : [`it applies ${path}, and no longer ${before}: for both, put them in a folder and name that`]),
+        ...(isSilent
+          ? ["problems go to the log only: set alerts or metrics in the config to hear of them"]
+          : []),
+        ...withoutFolder(on, configs),
+      ];
+    });
+  },
+
+  async remove(cli: Cli, flags: ScheduleFlags, on: Machine): Promise<number> {
+    const found = find(on, []);
+    const states = [...new Set(found.flatMap((one) => askedOf(one)?.state ?? []))];
+    return await carryOut(cli, flags, on, found, () => Promise.resolve(), () => {
+      for (const state of states) {
+        // What a schedule alone has made there; where anything else lies, it stays.
+        attempt(() => Deno.removeSync(`${on.root}${lastRun(state)}`));
+        attempt(() => Deno.removeSync(`${on.root}${state}/locks`));
+        attempt(() => Deno.removeSync(`${on.root}${state}`));
+      }
+      return ["the timer is removed; a run that has started still finishes"];
+    });
+  },
+
+  async show(cli: Cli, flags: ScheduleFlags, on: Machine): Promise<number> {
+    const bare = find(on, []);
+    const kind = kindOf(bare);
+    const asked = bare.map(askedOf).find((one) => one !== undefined);
+    if (kind === undefined || asked === undefined) {
+      print(cli, flags, [["there is no timer: `quorate schedule install` makes one"]]);
+      return EXIT.failed;
+    }
+    const read = await readConfigs(cli, { ...flags, config: asked.config }, false);
+    const wanted = read === undefined || read.broken > 0
+      ? "its config has errors"
+      : filesOf(scheduleOf(asked, read.configs), kind, on);
+    const found = typeof wanted === "string" ? bare.filter((one) => one.ours) : find(on, wanted);
+    const { next, last, stopped } = await runsOf(on, kind, asked, new Date());
+    print(cli, flags, [
+      [["bold", `${kind}, every ${asked.everyMs / 1000} s`]],
+      ["  config  ", asked.config],
+      ["  next    ", next],
+      ["  last    ", last],
+      ["  state   ", asked.state],
+      ...found.filter((one) => one.ours || one.wanted !== undefined).map((
+        one,
+      ) => ["  file    ", one.path, ...stateOf(one, wanted)]),
+      ...(found.some(differs) && typeof wanted !== "string" ? [["  do      ", installing(asked, kind)]] : []),
+      ...withoutFolder(on, read?.configs ?? []).map((text): Line => [["yellow", "  ! "], text]),
+    ]);
+    return stopped || typeof wanted === "string" || found.some(differs) ? EXIT.failed : EXIT.ok;
+  },
+};
+
+/** The command that installs the same timer again: without a flag `install` takes that flag's default. */
+export const installing = ({ config, state, everyMs, cache }: Asked, kind: Kind): string =>
+  `${cache === undefined ? "" : `QUORATE_CACHE=${quote(cache)} `}quorate schedule install --with ${kind} ` +
+  `--every ${everyMs / 1000}s -c ${quote(config)} --state ${quote(state)}`;
+
+function stateOf(one: Found, wanted: readonly Wanted[] | string): Line {
+  if (typeof wanted === "string") return [": not compared: ", ["yellow", wanted]];
+  if (!differs(one)) return [": as `install` writes it"];
+  return [": ", [
+    "yellow",
+    one.text === undefined ? "it is not there" : "not as `install` would write it now",
+  ]];
+}
+
+/** Shows what is to be written and taken away, and does it unless it is only to be shown. */
+async function carryOut(
+  cli: Cli,
+  flags: ScheduleFlags,
+  on: Machine,
+  found: readonly Found[],
+  before: () => Promise<void>,
+  after: () => readonly string[],
+): Promise<number> {
+  const changes = found.filter(differs);
+  if (!flags.quiet || flags.dryRun) {
+    print(cli, flags, changes.flatMap((one) => diffLines(one.path, one.text, one.wanted?.text)));
+  }
+  if (flags.dryRun) return EXIT.ok;
+  if (Deno.uid() !== 0) return failed(cli, flags, "only root can do this: use sudo");
+  try {
+    await before();
+    await put(on, found);
+  } catch (error) {
+    const known = error instanceof ScheduleError ||
+      Object.values(Deno.errors).some((one) => error instanceof one);
+    if (!known || !(error instanceof Error)) throw error;
+    return failed(cli, flags, error.message);
+  }
+  const said = after();
+  if (!flags.quiet && changes.length > 0) say(cli, flags, said.map((line) => [`quorate: ${line}`]));
+  return EXIT.ok;
+}
+
+/** What a file of ours was asked to be; nothing of others. */
+const askedOf = (one: Found): Asked | undefined =>
+  one.ours && one.text !== undefined ? askedIn(one.text) : undefined;
+
+/** The files of a schedule, or why there can be none. */
+function filesOf(schedule: Schedule, kind: Kind, on: Machine): readonly Wanted[] | string {
+  const flaw = flawOf(schedule, kind);
+  if (flaw !== undefined) return flaw;
+  const rotated = hasLogrotate(on) ? [logrotate(schedule)] : [];
+  if (kind === "systemd") {
+    return runsSystemd(on)
+      ? [...units(schedule), ...rotated]
+      : "systemd does not run here: use --with cron, or leave --with out";
+  }
+  if (!hasCron(on)) return "this machine has no /etc/cron.d: install cron first";
+  const file = cronFile(schedule);
+  return typeof file === "string" ? file : [file, ...rotated];
+}
+
+const scheduleOf = (asked: Asked, configs: readonly Config[]): Schedule => {
+  const limitMs = Math.max(...servicesOf(configs).map((s) => s.policy.deadlineMs)) + BEYOND_MS;
+  return {
+    ...asked,
+    program: program(),
+    limitMs,
+    unpacks: KIND === "self-extracting",
+    writes: [
+      ...backupsOf(configs),
+      ...metricsOf(configs),
+    ],
+  };
+};
+
+const servicesOf = (configs: readonly Config[]) => configs.flatMap((one) => one.services);
+const backupsOf = (configs: readonly Config[]): readonly string[] => [
+  ...new Set(
+    servicesOf(configs).flatMap(({ policy: { backup } }) => backup === false ? [] : backup.dir ?? []),
+  ),
+];
+const metricsOf = (configs: readonly Config[]): readonly string[] => [
+  ...new Set(configs.flatMap(({ metrics }) => metrics === undefined ? [] : [dirname(metrics.textfile)])),
+];
+
+/** Folders for metrics that do not exist. node_exporter makes its own: one that we make might not be the one it reads. */
+export const withoutFolder = (
+  { root }: Pick<Machine, "root">,
+  configs: readonly Config[],
+): readonly string[] =>
+  metricsOf(configs).filter((folder) => !isFolder(`${root}${folder}`))
+    .map((folder) => `no metrics are written: there is no folder ${folder}`);
+
+/** Those that the hardened service cannot make by itself. */
+const foldersOf = (
+  configs: readonly Config[],
+  state: string,
+): readonly string[] => [state, ...backupsOf(configs)];
+
+/** What started this process, to be started again. */
+function program(): readonly string[] {
+  if (KIND === "self-extracting") return [Deno.env.get("QUORATE_EXE") ?? Deno.execPath()];
+  if (KIND === "deno compile") return [Deno.execPath()];
+  // npm installs the sources below a node_modules, where Deno looks for no config by itself.
+  const config = fileURLToPath(new URL("../../../deno.json", import.meta.url));
+  return [Deno.execPath(), "run", "-q", "-A", "-c", config, fileURLToPath(Deno.mainModule)];
+}
+
+/** A whole number and a unit, from one second on. */
+function spanOf(text: string): number | undefined {
+  const [, n, unit] = /^(\d{1,6})(s|m|h)$/.exec(text) ?? [];
+  const ms = Number(n) * (unit === "s" ? 1000 : unit === "m" ? 60_000 : 3_600_000);
+  return ms >= 1000 && ms <= 86_400_000 ? ms : undefined;
+}
+
+function failed(cli: Cli, flags: ScheduleFlags, why: string): number {
+  say(cli, flags, hang("quorate: ", why));
+  return EXIT.failed;
+}
+
+function attempt(work: () => void): void {
+  try {
+    work();
+  } catch {
+    // it is not there, or not empty
+  }
+}

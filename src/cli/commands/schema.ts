@@ -1,0 +1,18 @@
+/**
+ * `quorate schema` prints the JSON Schema of the config.
+ *
+ * @module
+ */
+import { configJsonSchema } from "../../config/json_schema.ts";
+import { jsonText } from "../../report/json.ts";
+import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
+import { plugins } from "../../run/registry.ts";
+import { globalAliases, globalFlags } from "../flags.ts";
+import { command } from "../command.ts";
+
+export default command<GlobalFlags, []>("schema", schema, { flags: globalFlags, aliases: globalAliases });
+
+export function schema(cli: Cli, _flags: GlobalFlags): Promise<number> {
+  cli.out.write(jsonText(configJsonSchema(plugins)));
+  return Promise.resolve(EXIT.ok);
+}

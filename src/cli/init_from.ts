@@ -1,0 +1,177 @@
+/**
+ * `quorate init --from HOST`: a config of a cluster that others built.
+ *
+ * @module
+ */
+import { isIPv6 } from "node:net";
+import { isAbsolute, join } from "node:path";
+import { adopt, type Adopter, type Adoption, type From, onlyLatches, type Refused } from "../adopt/adopt.ts";
+import { firstApplyText } from "../adopt/first_apply.ts";
+import { namesakes } from "../adopt/names.ts";
+import { parseConfig } from "../config/read.ts";
+import { lookAt } from "../engine/mod.ts";
+import type { ServicePlan } from "../model/plan.ts";
+import { planService } from "../plan/plan.ts";
+import type { Remark } from "../playbook/adopt.ts";
+import { changeText } from "../report/plan_text.ts";
+import { refusalBlock } from "../report/blocks.ts";
+import { disabledNotices } from "../report/notices.ts";
+import { hang, type Line } from "../report/lines.ts";
+import { count } from "../report/format.ts";
+import { parseHop } from "../ssh/endpoint.ts";
+import { sshFleet } from "../ssh/fleet.ts";
+import type { InitFlags } from "./commands/init.ts";
+import { type Cli, EXIT, misused, say, stateDir, viaSsh } from "./cli.ts";
+import { compose } from "../run/compose.ts";
+import { configFlag, THERE, writeNew } from "./commands/init.ts";
+import { exitCode } from "./plan_output.ts";
+import { plugins } from "../run/registry.ts";
+
+const QUORUM_LOST = 4;
+
+export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string): Promise<number> {
+  const from = (flags.from ?? []).map(readFrom);
+  const wrong = from.find((f) => typeof f === "string");
+  if (typeof wrong === "string") {
+    return misused(
+      cli,
+      flags,
+      `cannot read --from ${wrong}: write [user@]host[:port], and an IPv6 address with a port as [2001:db8::11]:22`,
+    );
+  }
+  const wishes = (flags.option ?? []).map((text) => /^([A-Za-z][A-Za-z0-9.]*)=(.+)$/.exec(text) ?? text);
+  const unread = wishes.find((w) => typeof w === "string");
+  if (typeof unread === "string") {
+    return misused(cli, flags, `cannot read --option ${unread}: write NAME=VALUE`);
+  }
+  const able = plugins.filter((p) => flags.service === undefined || p.name === flags.service)
+    .flatMap(({ name, adopt }): readonly Adopter[] => adopt === undefined ? [] : [{ name, adopt }]);
+  if (able.length === 0) return misused(cli, flags, `${flags.service} takes over no clusters yet`);
+  // Before a minute of looking.
+  if (file !== "-" && await exists(isAbsolute(file) ? file : join(cli.cwd, file))) {
+    say(cli, flags, [[["red", "quorate: "], `cannot write ${file}: ${THERE}`]]);
+    return EXIT.failed;
+  }
+  let known: string | undefined;
+  const adoption = await adopt(
+    {
+      plugins: able,
+      fleet: (targets) =>
+        sshFleet(targets, {
+          told: viaSsh(cli, flags),
+          ...(cli.ssh === undefined ? {} : { surroundings: cli.ssh }),
+        }),
+      plan: (text) => planOf(cli, text, file, stateDir(cli, flags), (cluster) => known = cluster),
+    },
+    distinct(from.flatMap((f) => typeof f === "string" ? [] : [f])),
+    Object.fromEntries(wishes.flatMap((w) => typeof w === "string" ? [] : [[w[1] ?? "", w[2] ?? ""]])),
+  );
+  if (adoption.kind !== "config") {
+    say(cli, flags, [
+      [["red", "quorate: "], headline[adoption.kind]],
+      ...adoption.remarks.flatMap(remarkLines),
+    ]);
+    return codes[adoption.kind];
+  }
+  if (!await writeNew(cli, flags, file, adoption.text)) return EXIT.failed;
+  const empty = onlyLatches(adoption.plan);
+  if (!flags.quiet || !empty) say(cli, flags, told(cli, adoption, file, known));
+  return empty ? EXIT.ok : exitCode([adoption.plan], true);
+}
+
+const headline = {
+  unkeepable: "this cannot be taken over as it is; nothing was written",
+  unreached: "not every host can be looked at; nothing was written",
+  quorumLost: "the quorum is lost; nothing was written",
+} as const;
+const codes = { unkeepable: EXIT.config, unreached: EXIT.failed, quorumLost: QUORUM_LOST } as const;
+
+/** Reads one `--from`, or gives it back. An IPv6 address needs brackets only where a port follows. */
+export function readFrom(text: string): From | string {
+  const at = text.lastIndexOf("@") + 1;
+  const hop = parseHop(isIPv6(text.slice(at)) ? `${text.slice(0, at)}[${text.slice(at)}]` : text);
+  return hop === undefined ? text : { text, ...hop };
+}
+const distinct = (
+  from: readonly From[],
+): readonly From[] => [...new Map(from.map((f) => [f.text, f])).values()];
+
+/** The ordinary loader and the ordinary look. `remembers` gets the cluster that the state directory has under the service's name. */
+async function planOf(
+  cli: Cli,
+  text: string,
+  file: string,
+  state: string,
+  remembers: (cluster: string | undefined) => void,
+): Promise<ServicePlan | Refused> {
+  const { config, problems } = parseConfig(text, file, plugins);
+  if (config === undefined) {
+    const wrong = problems.filter((p) => p.severity === "error");
+    return {
+      kind: "unkeepable",
+      remarks: wrong.map((p) => ({
+        kind: "stop",
+        what: `a config of it would not be valid: ${p.message}`,
+        now: `it takes ${
+          p.expected ?? p.hint ?? "something else"
+        }: change it on the hosts, or name it by --option`,
+      })),
+    };
+  }
+  const composed = compose(config.services.map((service) => ({ config, service })), state, cli);
+  try {
+    const [run] = composed.runs;
+    if (run === undefined) throw new Error("the config that was made has no service");
+    remembers((await run.outside.store.readMemory()).clusterId);
+    return planService(run.service, run.target, await lookAt(run));
+  } finally {
+    await composed.close();
+  }
+}
+
+function told(
+  cli: Cli,
+  { plan, remarks, unseen }: Extract<Adoption, { kind: "config" }>,
+  file: string,
+  known: string | undefined,
+): readonly Line[] {
+  const written = file === "-" ? "the config" : `${file} is written: it`;
+  const more = plan.changes.filter(({ change }) => change.case !== "repairConfig" || !change.latchOnly);
+  return [
+    [`${written} keeps ${count(plan.seen.members.length, "member")} of cluster ${plan.seen.clusterId ?? ""}`],
+    ...[...remarks, ...namesakes(plan, known), ...disabled(plan)].flatMap(remarkLines),
+    ...(onlyLatches(plan) ? [[["green", firstApplyText(plan)] as const]] : [
+      [["yellow", "the first `quorate apply` would do more than latch:"] as const],
+      ...more.slice(0, 1).flatMap((change) => changeText(change)),
+      ...(more.length < 2 ? [] : [[`  and ${count(more.length - 1, "change")} more`]]),
+      ...refusalBlock(plan.refusals),
+    ]),
+    [`read it, then run \`quorate plan${configFlag(cli, file)}\`${
+      unseen.length === 0 ? "" : ` once ${unseen.join(", ")} can be reached`
+    }`],
+  ];
+}
+
+const disabled = ({ seen }: ServicePlan): readonly Remark[] => {
+  const nodes = disabledNotices(seen).map(({ node }) => node);
+  return nodes.length === 0 ? [] : [{
+    kind: "note",
+    what: `the unit is disabled on ${nodes.join(", ")}: nothing starts it there after a reboot`,
+    now: "`systemctl enable` it there",
+  }];
+};
+
+const remarkLines = (remark: Remark): readonly Line[] => [
+  ...hang(remark.kind === "stop" ? "  what    " : "  note    ", remark.what, "yellow"),
+  ...hang("  now     ", remark.now, "bold"),
+];
+
+async function exists(path: string): Promise<boolean> {
+  try {
+    await Deno.lstat(path);
+    return true;
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) return false;
+    throw error;
+  }
+}

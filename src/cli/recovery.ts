@@ -1,0 +1,176 @@
+/**
+ * The common part of `recover` and `restore`: it shows what would be done, asks for confirmation, and reports and
+ * records the run like any other.
+ *
+ * @module
+ */
+import { type Proposal, proposeRecovery, type RecoveryMethod, runRecovery } from "../engine/recovery.ts";
+import { fileJournal, recorder } from "../state/journal.ts";
+import type { ServiceRun } from "../engine/mod.ts";
+import { type Event, exitCodeOf, type Happening } from "../model/event.ts";
+import type { ServicePlan } from "../model/plan.ts";
+import type { Refusal } from "../model/refusal.ts";
+import type { SnapshotSight } from "../playbook/snapshot.ts";
+import { statement } from "../report/recovery.ts";
+import { refusalBlock } from "../report/blocks.ts";
+import { blank } from "../report/lines.ts";
+import { planText } from "../report/plan_text.ts";
+import { duration } from "../report/format.ts";
+import { type Cli, EXIT, type GlobalFlags, misused, say, stateDir, viaSsh } from "./cli.ts";
+import { compose, type Composition } from "../run/compose.ts";
+import { confirmed } from "./confirm.ts";
+import { type Chosen, chosen, readConfigs } from "./config.ts";
+import { printPlans } from "./plan_output.ts";
+import { reporter } from "./reporter.ts";
+import { stopSignals } from "./signals.ts";
+import { VERSION } from "./version.ts";
+import { oneNode, output, services, time, toggle } from "./flags.ts";
+
+export type RecoveryFlags = GlobalFlags & {
+  readonly output: "text" | "json" | "sh";
+  readonly gone?: readonly string[];
+  readonly from?: string;
+  readonly dryRun: boolean;
+  readonly yesLoseWrites: boolean;
+};
+export const recoveryFlags = {
+  output: output(["text", "json", "sh"]),
+  gone: {
+    ...oneNode,
+    variadic: true,
+    brief: "This host is gone for good, with its disk; can be repeated",
+  },
+  dryRun: toggle("Only show the steps; -o sh implies this"),
+  yesLoseWrites: toggle("Do not ask for confirmation"),
+} as const;
+
+/** How a service begins again; `snapshot` is what that says of itself. */
+export interface Prepared {
+  readonly how: Pick<RecoveryMethod, "judge" | "change">;
+  readonly snapshot?: SnapshotSight;
+}
+
+/** Why a service cannot begin again, before any host is asked: 3 where what it would begin with is refused, 1 where there is none. */
+export interface Unready {
+  readonly why: string;
+  readonly code: typeof EXIT.refused | typeof EXIT.failed;
+}
+
+/** Runs one of the two; `prepare` may say why not. */
+export async function again(
+  cli: Cli,
+  flags: RecoveryFlags,
+  name: string,
+  prepare: (run: ServiceRun, one: Chosen) => Promise<Prepared | Unready> | Prepared | Unready,
+): Promise<number> {
+  const dryRun = flags.dryRun || flags.output === "sh";
+  const asks = cli.ask !== undefined && !flags.noInput;
+  if (!flags.yesLoseWrites && !asks && !dryRun) {
+    return misused(
+      cli,
+      flags,
+      "this asks for confirmation on a terminal; without one, add --yes-lose-writes",
+    );
+  }
+  const read = await readConfigs(cli, flags, false);
+  if (read === undefined) return EXIT.config;
+  const services = chosen(cli, flags, read, [name]);
+  if (typeof services === "number") return services;
+  const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  try {
+    const [run] = composed.runs, [one] = services;
+    if (run === undefined || one === undefined) throw new TypeError(`${name} was not bound`);
+    const prepared = await prepare(run, one);
+    if ("why" in prepared) {
+      say(cli, flags, [[["red", "quorate: "], prepared.why]]);
+      return prepared.code;
+    }
+    return dryRun
+      ? await show(cli, flags, run, services, prepared)
+      : await carryOut(cli, flags, run, prepared);
+  } finally {
+    await composed.close();
+  }
+}
+
+async function show(
+  cli: Cli,
+  flags: RecoveryFlags,
+  run: ServiceRun,
+  services: readonly Chosen[],
+  { how, snapshot }: Prepared,
+): Promise<number> {
+  const nobody: RecoveryMethod = { ...how, watching: () => {}, confirm: () => Promise.resolve(false) };
+  const found = await proposeRecovery(run, nobody);
+  if (isRefused(found)) {
+    say(cli, flags, [[["yellow", `${run.service.name}: refused by a safety rule`]], ...refusalBlock(found)]);
+    return EXIT.refused;
+  }
+  say(cli, flags, statement(found.begins, snapshot));
+  await printPlans(cli, flags, [planOf(run, found)], services);
+  return EXIT.ok;
+}
+
+const isRefused = (found: Proposal | readonly Refusal[]): found is readonly Refusal[] => Array.isArray(found);
+
+const planOf = ({ service }: ServiceRun, { change, seen, planned }: Proposal): ServicePlan => ({
+  name: service.name,
+  plugin: service.plugin,
+  case: change.case,
+  seen,
+  changes: [planned],
+  refusals: [],
+});
+
+async function carryOut(
+  cli: Cli,
+  flags: RecoveryFlags,
+  run: Composition,
+  { how, snapshot }: Prepared,
+): Promise<number> {
+  const output = flags.output === "json" ? "json" : "text";
+  const report = reporter(cli, { ...flags, output });
+  const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
+  const dir = stateDir(cli, flags);
+  const record = recorder(fileJournal(dir));
+  const id = crypto.randomUUID();
+  const emit = (happening: Happening): void => {
+    const event: Event = { time: new Date().toISOString(), run: id, service: run.service.name, ...happening };
+    report.onEvent(event);
+    try {
+      record(event);
+    } catch (error) {
+      report.warn(
+        `the journal in ${dir} could not be written: ${error instanceof Error ? error.message : error}`,
+      );
+    }
+  };
+  const watching = (ms: number): void => {
+    if (!flags.quiet) {
+      report.say([[`${run.service.name}: checking for ${duration(ms)} that no member serves`]]);
+    }
+  };
+  const waiting = (other: string): void => {
+    if (!flags.quiet) report.say([[`${run.service.name}: waiting for another run (${other})`]]);
+  };
+  const confirm = (proposal: Proposal): Promise<boolean> => {
+    const word = proposal.begins.former[0] ?? run.service.name;
+    report.say([
+      [["bold", `${run.service.name}: a new cluster would replace the old one`]],
+      ...statement(proposal.begins, snapshot),
+      blank,
+      ...planText(planOf(run, proposal)),
+    ]);
+    return Promise.resolve(
+      flags.yesLoseWrites || confirmed(cli, "replace the old cluster with the new one", word),
+    );
+  };
+  emit({ event: "runStarted", config: run.configPath, version: VERSION });
+  try {
+    const { outcome } = await runRecovery(run, { ...how, watching, waiting, confirm }, emit, stop.signal);
+    return exitCodeOf[outcome];
+  } finally {
+    report.close();
+    stop.close();
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * The checks that are too expensive for every run: the hashes of the members' data (S27), and the network between them (S28).
+ * `apply` makes them before a change that depends on them; `plan`, `status` and `hosts` make them too.
+ *
+ * @module
+ */
+import type { BlockedPath, Path } from "../../model/network.ts";
+import type { Fingerprint, HostNode, Notice } from "../../model/node.ts";
+import {
+  type Member,
+  memberOn,
+  memberText,
+  type Memory,
+  type Observation,
+  voters,
+} from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { divergenceOf, type Fingerprints } from "../../model/divergence.ts";
+import { fingerprintsOf, type Inspection } from "../../observe/observe.ts";
+import { joinBlocked } from "../../rules/s28_network.ts";
+import type { ServiceRun } from "../outside.ts";
+import type { View } from "./view.ts";
+
+/** A compaction or an election between two answers makes them incomparable; another round usually works. */
+const ROUNDS = 3;
+
+/** The voters that serve and whose nodes can be asked. */
+function serving({ target }: ServiceRun, seen: Observation): readonly { member: Member; node: HostNode }[] {
+  return voters(seen).flatMap((member) => {
+    const node = target.nodes.find((n) => n.name === member.node);
+    const facts = seen.nodes[member.node ?? ""];
+    const serves = member.health === "healthy" || (member.diverged === true && facts?.process === "yes");
+    return serves && node !== undefined && facts?.reached === true ? [{ member, node }] : [];
+  });
+}
+
+/** Names the voters that an inspection covers. When this changes, the inspection is made again. */
+export const coverageOf = (run: ServiceRun, seen: Observation): string =>
+  serving(run, seen).map(({ member }) => member.id).sort().join();
+
+/** What a comparison has found. */
+export interface DataFindings extends Inspection {
+  /** Every voter was compared, so the absence of a difference proves that there is none. */
+  readonly complete?: true;
+}
+
+/** Compares the data of all voters that serve. A healthy voter that cannot be compared with any other gets a warning. */
+export async function compareData(run: ServiceRun, view: View, first: Observation): Promise<DataFindings> {
+  const found: Record<string, readonly Fingerprint[]> = {};
+  const add = (more: Fingerprints): void => {
+    for (const [id, prints] of Object.entries(more)) found[id] = [...found[id] ?? [], ...prints];
+  };
+  let seen = first;
+  for (let round = 1;; round++) {
+    const asked = serving(run, seen);
+    const isThorough = run.service.comparison !== undefined && asked.length > 1;
+    const now = seen;
+    const hashes: Fingerprints = Object.fromEntries(
+      await Promise.all(
+        (isThorough ? asked : []).map(async ({ member, node }) =>
+          [member.id, await run.outside.checks.fingerprints(run.service, node, now)] as const
+        ),
+      ),
+    );
+    add(hashes);
+    add(fingerprintsOf(Object.values(seen.nodes).map((f) => f.view), seen.clusterId));
+    const divergence = divergenceOf(seen.members, found);
+    const alone = isThorough ? asked.filter(({ member }) => !isCompared(member.id, hashes)) : [];
+    if (alone.length === 0 || round === ROUNDS) {
+      const left = voters(seen).filter((m) =>
+        !asked.some(({ member }) => member.id === m.id) || alone.some(({ member }) => member.id === m.id)
+      );
+      const missed = run.service.comparison === undefined ? [] : left.filter((m) => m.health !== "unhealthy");
+      const text = `the data of ${
+        missed.map(memberText).join(", ")
+      } could not be compared with that of the other members`;
+      return {
+        ...(divergence && { divergence }),
+        ...(missed.length > 0 && { notices: [{ code: "alarm", text }] }),
+        ...(left.length === 0 && { complete: true }),
+      };
+    }
+    view.invalidate();
+    seen = await view.see("all");
+  }
+}
+
+const isCompared = (id: string, all: Fingerprints): boolean =>
+  Object.entries(all).some(([other, prints]) =>
+    other !== id && prints.some(({ at }) => all[id]?.some((own) => own.at === at))
+  );
+
+/** What the network means for the voters, and for the nodes that are about to join. */
+export interface NetworkFindings extends Inspection {
+  /** The blocked paths of the joiners too; `blocked` has only those between voters. */
+  readonly all?: readonly BlockedPath[];
+  /** Why the joiners must not get a vote. */
+  readonly refusal?: Refusal;
+}
+
+/** Tests every port between any two of the voters and the joiners. `listen`: see `PathQuery`. */
+export async function checkNetwork(
+  run: ServiceRun,
+  seen: Observation,
+  joiners: readonly HostNode[],
+  listen: boolean,
+): Promise<NetworkFindings> {
+  const { service, target, outside } = run;
+  const joining = joiners.map((n) => n.name);
+  // A member that is recorded with another address than the config's is about to move.
+  const members = serving(run, seen)
+    .filter(({ member, node }) => !joining.includes(node.name) && service.claims(member, node));
+  const nodes = [...members.map(({ node }) => node), ...joiners];
+  const paths = nodes.flatMap((to) =>
+    (service.ports?.(to) ?? []).flatMap((port) =>
+      nodes.filter((from) => from !== to).map((from): Path => ({
+        from: from.name,
+        to: to.name,
+        address: to.address,
+        ...port,
+      }))
+    )
+  );
+  if (paths.length === 0) return {};
+  const result = await outside.checks.paths(service, { paths, joiners, listen });
+  const leader = seen.members.find((m) => m.leader)?.node;
+  const blocked = result.blocked.filter((p) => !joining.includes(p.from) && !joining.includes(p.to))
+    .map((p): BlockedPath => p.from === leader || p.to === leader ? { ...p, bridged: true } : p);
+  const notices: readonly Notice[] = [
+    ...result.untested.map((node) =>
+      `the network could not be checked from ${node}: that needs an answer over SSH, and bash or perl`
+    ),
+    ...result.outside.filter(({ node }) => memberOn(seen, node.name) === undefined).map(({ node, subnet }) =>
+      `the address of ${node.name}, ${node.address}, is outside ${subnet}, which all members share; if the node has an ` +
+      `address there, set it as \`address\` in the config`
+    ),
+  ].map((text) => ({ code: "network", text }));
+  const refusal = joinBlocked(result.blocked, joining, target.desired.map((n) => n.name));
+  return {
+    all: result.blocked,
+    ...(blocked.length > 0 && { blocked }),
+    ...(notices.length > 0 && { notices }),
+    ...(refusal && { refusal }),
+  };
+}
+
+/** The findings of both. */
+export function together(a: Inspection, b: Inspection): Inspection {
+  const divergence = b.divergence ?? a.divergence, blocked = b.blocked ?? a.blocked;
+  const notices = [...new Map([...a.notices ?? [], ...b.notices ?? []].map((n) => [n.text, n])).values()];
+  return {
+    ...(divergence && { divergence }),
+    ...(blocked && { blocked }),
+    ...(notices.length > 0 && { notices }),
+  };
+}
+
+/** Whether this check, or an earlier run, has found different data. Under load a check alone often cannot compare it. */
+export const isInDoubt = (seen: Observation, memory: Memory): boolean =>
+  seen.state === "held" && (seen.divergence !== undefined || memory.diverged === true ||
+    divergenceOf(
+        seen.members,
+        fingerprintsOf(Object.values(seen.nodes).map((f) => f.view), seen.clusterId, true),
+      ) !== undefined);

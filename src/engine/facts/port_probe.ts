@@ -1,0 +1,141 @@
+/**
+ * Tests the TCP paths between nodes, from the nodes themselves (S28).
+ *
+ * @module
+ */
+import { BlockList, isIP } from "node:net";
+import type { Fleet } from "../../model/fleet.ts";
+import type { BlockedPath, Path } from "../../model/network.ts";
+import type { HostNode } from "../../model/node.ts";
+import { askScript } from "../../node/check.ts";
+import { readAsks } from "../../node/parse.ts";
+import type { Asks, Service } from "../../playbook/plugin.ts";
+import { quote } from "../../playbook/render.ts";
+
+/** What to test. */
+export interface PathQuery {
+  readonly paths: readonly Path[];
+  /** Nodes that are about to join. */
+  readonly joiners: readonly HostNode[];
+  /** Whether the joiners may listen on their free ports for the test. Only a run that holds the locks allows it. */
+  readonly listen: boolean;
+}
+
+export interface PathResult {
+  readonly blocked: readonly BlockedPath[];
+  /** Nodes that could not test all of their paths. */
+  readonly untested: readonly string[];
+  /** Joiners whose address is outside the subnet that all voters share. */
+  readonly outside: readonly { readonly node: HostNode; readonly subnet: string }[];
+}
+
+/** A lost SYN is sent again after one second and after three, so the second attempt is longer. */
+const CONNECT_SECONDS = [2, 4] as const;
+const LISTEN_SECONDS = 15;
+const TIMEOUT_MS = 15_000;
+
+/** Tests all paths at once. A path counts as blocked only if two attempts in a row fail. */
+export async function testPaths(fleet: Fleet, service: Service, query: PathQuery): Promise<PathResult> {
+  const ask = async (node: string, lines: readonly string[]): Promise<Asks> => {
+    const reply = await fleet.run(node, askScript(service, lines.join("\n")), { timeoutMs: TIMEOUT_MS });
+    return (reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined) ?? {};
+  };
+  const listeners = await Promise.all((query.listen ? query.joiners : []).map(async ({ name }) => {
+    const ports = new Set(query.paths.filter((p) => p.to === name).map((p) => p.port));
+    const asks = await ask(name, [`ask pids 0 quorate_listen ${LISTEN_SECONDS} ${[...ports].join(" ")}`]);
+    return { name, pids: asks.pids?.out.match(/\d+/g) ?? [] };
+  }));
+  try {
+    const [first, outside] = await Promise.all([
+      attempt(ask, query.paths, CONNECT_SECONDS[0]),
+      outsideSubnet(ask, query),
+    ]);
+    const { blocked } = first.blocked.length === 0
+      ? first
+      : await attempt(ask, first.blocked, CONNECT_SECONDS[1]);
+    return { blocked, untested: first.untested, outside };
+  } finally {
+    await Promise.all(
+      listeners.filter(({ pids }) => pids.length > 0)
+        .map(({ name, pids }) => ask(name, [`ask stopped 0 quorate_unlisten ${pids.join(" ")}`])),
+    );
+  }
+}
+
+type Ask = (node: string, lines: readonly string[]) => Promise<Asks>;
+
+async function attempt(
+  ask: Ask,
+  paths: readonly Path[],
+  seconds: number,
+): Promise<Omit<PathResult, "outside">> {
+  const results = await onEach(
+    ask,
+    paths,
+    "from",
+    (p) => `quorate_connect ${quote(p.address)} ${p.port} ${seconds}`,
+  );
+  const failed = paths.flatMap((path, i) => {
+    const why = results[i];
+    return why === undefined || why === "open" ? [] : [{ ...path, why }];
+  });
+  // A refusal proves a firewall only if a process listens on the port.
+  const refused = failed.filter((p) => p.why === "refused");
+  const accepts = await onEach(ask, refused, "to", (p) => `quorate_accepts ${quote(p.address)} ${p.port}`);
+  return {
+    blocked: failed.filter((p) => p.why !== "refused" || accepts[refused.indexOf(p)] !== undefined),
+    untested: [...new Set(paths.filter((_, i) => results[i] === undefined).map((p) => p.from))],
+  };
+}
+
+/** Runs a command for each path on one of its ends. Returns each output, or undefined where the command failed. */
+async function onEach(
+  ask: Ask,
+  paths: readonly Path[],
+  end: "from" | "to",
+  command: (path: Path) => string,
+): Promise<readonly (string | undefined)[]> {
+  const numbered = paths.map((path, i) => ({ node: path[end], line: `ask path.${i} 0 ${command(path)} &` }));
+  const answers = await Promise.all(
+    [...Map.groupBy(numbered, ({ node }) => node)].map(([node, all]) =>
+      ask(node, [...all.map((p) => p.line), "wait"])
+    ),
+  );
+  return paths.map((_, i) => {
+    const asked = answers.map((asks) => asks[`path.${i}`]).find((one) => one !== undefined);
+    return asked?.code === 0 ? asked.out.trim() : undefined;
+  });
+}
+
+/** Asks one voter for its subnets and for the addresses of all nodes. */
+async function outsideSubnet(ask: Ask, { paths, joiners }: PathQuery): Promise<PathResult["outside"]> {
+  const voters = [...new Map(paths.map((p) => [p.to, p.address]))]
+    .filter(([name]) => joiners.every((n) => n.name !== name));
+  const [first] = voters;
+  if (first === undefined || voters.length < 2 || joiners.length === 0) return [];
+  const addresses = [...voters.map(([, address]) => address), ...joiners.map((n) => n.address)];
+  const asks = await ask(first[0], [
+    "ask subnets 2 ip -o address show",
+    ...addresses.map((address, i) => `ask ip.${i} 0 quorate_resolve ${quote(address)}`),
+  ]);
+  const ips = addresses.map((_, i) => asks[`ip.${i}`]?.out.trim() ?? "");
+  const subnet = sharedSubnet(asks.subnets?.out ?? "", ips.slice(0, voters.length));
+  return subnet === undefined ? [] : joiners.flatMap((node, i) => {
+    const ip = ips[voters.length + i] ?? "";
+    return isIP(ip) === 0 || contains(subnet, ip) ? [] : [{ node, subnet }];
+  });
+}
+
+/** The subnet from the output of `ip -o address` that contains all these addresses, as `ADDRESS/BITS`. */
+export const sharedSubnet = (interfaces: string, ips: readonly string[]): string | undefined =>
+  [...interfaces.matchAll(/ inet6? ([0-9a-f.:]+\/\d{1,3})/g)].map((found) => found[1] ?? "")
+    .find((subnet) => ips.every((ip) => contains(subnet, ip)));
+
+function contains(subnet: string, ip: string): boolean {
+  const [base = "", bits] = subnet.split("/");
+  if (isIP(base) === 0 || isIP(base) !== isIP(ip) || Number(bits) > (isIP(ip) === 4 ? 32 : 128)) return false;
+  const family = isIP(ip) === 4 ? "ipv4" : "ipv6";
+  const list = new BlockList();
+  list.addSubnet(base, Number(bits), family);
+  return list.check(ip, family);
+}

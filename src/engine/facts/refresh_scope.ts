@@ -1,0 +1,123 @@
+/**
+ * Decides which nodes a question has to ask. The member record is the same on all of them, so one healthy voter is
+ * enough for it. The health of a service is known only to its own node. The processes and data of a host change only by
+ * steps on that host. When votes are counted, every node is asked.
+ *
+ * @module
+ */
+import { memberById, memberOn, type Observation } from "../../model/observation.ts";
+import type { Subject } from "../../playbook/command.ts";
+import { type Effect, votesByItself, type Written } from "../../playbook/effect.ts";
+import type { FactName, Probe } from "../../playbook/probe.ts";
+import type { Where } from "../../playbook/where.ts";
+
+/** Everybody who has a part in the change; or these nodes, and whoever reads the record, who is looked at in any case. */
+export type Whom = "all" | {
+  /** Asked how the service on them is: seen after the last deed, wherever it was done. */
+  readonly service: readonly string[];
+  /** Asked what runs and lies on them: seen after the last deed there. */
+  readonly host: readonly string[];
+  /** Asked what our own files on them say: seen after what was last written there. */
+  readonly files: readonly { readonly node: string; readonly fact: Written }[];
+};
+
+const nobody = { service: [], host: [], files: [] } as const;
+/** The record alone. */
+export const anyReader: Whom = nobody;
+
+/** The voters that do not lead. */
+export const followers = (seen: Observation): Whom => ({
+  ...nobody,
+  service: seen.members.flatMap((m) => m.role === "voter" && !m.leader ? m.node ?? [] : []),
+});
+
+const everyOf = (whoms: readonly Whom[]): Whom => {
+  const named = whoms.filter((w) => w !== "all");
+  return named.length < whoms.length ? "all" : {
+    service: named.flatMap((w) => w.service),
+    host: named.flatMap((w) => w.host),
+    files: named.flatMap((w) => w.files),
+  };
+};
+
+/** For the answer to a probe. */
+export function whomToAsk(probe: Probe, seen: Observation): Whom {
+  switch (probe.ask) {
+    case "fact":
+      return forFact(probe.fact, probe.of, seen);
+    case "setting":
+      // A running service tells some of them, and changes those without a step that writes.
+      return { ...nobody, host: [probe.node], files: [{ node: probe.node, fact: "setting" }] };
+    case "quorum":
+    case "command":
+      return anyReader;
+    case "settled":
+      return "all";
+    case "not":
+      return whomToAsk(probe.probe, seen);
+    case "all":
+    case "any":
+      return everyOf(probe.probes.map((p) => whomToAsk(p, seen)));
+  }
+}
+
+function forFact(fact: FactName, of: Subject, seen: Observation): Whom {
+  const node = "node" in of ? of.node : memberById(seen, of.member)?.node;
+  switch (fact) {
+    case "recorded":
+    case "started":
+    case "voter":
+    case "learner":
+    case "leader":
+      return anyReader;
+    case "healthy":
+      // Of a member on no node of the config only the others can tell.
+      return node === undefined ? "all" : { ...nobody, service: [node] };
+    case "caughtUp": {
+      // Both indexes have to come from one look. For a leader that cannot be asked all who can stand in (`observe.ts`).
+      const voters = seen.members.filter((m) =>
+        m.role === "voter" && seen.nodes[m.node ?? ""]?.reached === true
+      );
+      const leads = voters.filter((m) => m.leader);
+      const told = (leads.length > 0 ? leads : voters).map((m) => m.node);
+      return { ...nobody, service: [node, ...told].filter((n) => n !== undefined) };
+    }
+    case "running":
+    case "up":
+    case "dataEmpty":
+    case "dataBlank":
+    case "dataPristine":
+      return node === undefined ? anyReader : { ...nobody, host: [node] };
+    case "latched":
+    case "intended":
+    case "markedStarted":
+    case "enabled":
+    case "fenced":
+      return node === undefined ? anyReader : { ...nobody, host: [node], files: [{ node, fact }] };
+  }
+}
+
+/** For the rules on an effect, at the place where it runs. */
+export function whomItConcerns(effect: Effect, on: Where, seen: Observation): Whom {
+  const host = (nodes: readonly string[]): Whom => ({ ...nobody, host: nodes });
+  switch (effect.does) {
+    case "registersLearner":
+    case "promotes":
+    case "removes":
+    case "movesLeaderFrom":
+    case "updatesPeerUrl":
+    case "restarts":
+    case "succeeds":
+    case "prunes":
+      return "all";
+    case "fences":
+      return memberOn(seen, effect.node) === undefined ? host([effect.node]) : "all";
+    case "starts":
+      return votesByItself(effect) ? "all" : host([effect.node]);
+    case "setsAside":
+      return effect.rebuilds ? "all" : host([effect.node]);
+    default:
+      // Who is well enough to run it has to be seen.
+      return on.on === "leader" || on.on === "voter" ? "all" : anyReader;
+  }
+}

@@ -1,0 +1,286 @@
+/**
+ * What one run knows of one service: the newest facts of each node, their age, and what has been done since. A question
+ * asks only the nodes whose own answer it needs (`refresh_scope.ts`). When votes are counted, that is every node.
+ *
+ * A node that was not looked at since the record was changed keeps its facts, but not its member list: the record has to
+ * come from somebody who was asked after that (S2).
+ *
+ * @module
+ */
+import type { NodeFacts } from "../../model/node.ts";
+import { memberById, type Observation } from "../../model/observation.ts";
+import type { Tri } from "../../model/tri.ts";
+import type { Inspection } from "../../observe/observe.ts";
+import { type CommandProbe, commandsOf, evaluate } from "../../playbook/evaluate.ts";
+import type { Probe } from "../../playbook/probe.ts";
+import { truthful } from "../../rules/s02_member_list.ts";
+import type { AppliedEffect, FactCache } from "./fact_cache.ts";
+import { Looks } from "./refresh.ts";
+import type { ServiceRun } from "../outside.ts";
+import { Seen } from "./current_observation.ts";
+import { type Whom, whomToAsk } from "./refresh_scope.ts";
+
+/** Facts that are older than this are read again before a decision. */
+const FRESH_MS = 5_000;
+/** The same before a step that cannot be undone. */
+export const JUST_NOW_MS = 2_000;
+/** A look that ended so shortly ago is as new as another one would be. */
+const AT_ONCE_MS = 100;
+/**
+ * How long something may be unknown (an election, a node that just started) before it stops the case (S24); and in how
+ * many looks at least, because on a busy fleet a single one may take as long.
+ */
+const UNKNOWN_PATIENCE_MS = 8_000;
+const UNKNOWN_LOOKS = 3;
+const POLL_MS = 100;
+const POLL_GROWTH = 1.3;
+const LONGEST_POLL_MS = 1_000;
+/** So old may be what was seen on a host that has no part in anything, while the quorum is held. */
+const BYSTANDER_MS = 60_000;
+
+export interface View {
+  /**
+   * Looks at every host of the config that was not seen just now and after all that was done. `hasty`: does not wait for a
+   * host that does not answer once all who hold the quorum have said that its member is dead; it counts as not reached.
+   */
+  observe(hasty?: boolean): Promise<Observation>;
+  /**
+   * What is known once every host has answered that nobody waited for; undefined: there is none. `toTheEnd`: it is the last
+   * word of the run, so that they cannot be reached has to be true at this moment.
+   */
+  awaited(toTheEnd?: boolean): Promise<Observation> | undefined;
+  /** What is known, however old. */
+  readonly newest: Observation;
+  /** These were seen after the last deed, at most `maxAgeMs` ago; the others as they were seen before. */
+  see(whom: Whom, maxAgeMs?: number): Promise<Observation>;
+  /** Whether this member is still dead has to be seen anew on its own host, unless that has answered just now. */
+  recheck(member: string): void;
+  /** What was seen before does not count any more. */
+  invalidate(): void;
+  /** This was done on a node, or was tried: what it changes has to be seen anew, unless its command has proven it. */
+  recordEffect(deed: AppliedEffect): void;
+  /** All of it is old: somebody else may have been at work. */
+  forget(): void;
+  /** Every observation includes these findings, until others replace them. Returns the current one. */
+  include(inspection: Inspection): Observation;
+  /** Hosts that have a part in what comes, beside members, desired ones and those that hold something. */
+  concern(nodes: readonly string[]): void;
+  /** Answers a probe; unknown only after some patience. */
+  ask(probe: Probe): Promise<Tri>;
+  /** Looks until a probe is answered with yes, at `first` to begin with; undefined when `giveUp` says so first. */
+  until(
+    probe: Probe,
+    giveUp: (answer: Tri, seen: Observation) => boolean,
+    first?: Whom,
+  ): Promise<Observation | undefined>;
+}
+
+/** The view of one run. `answer` runs the command of a probe on its node. */
+export const viewOf = (
+  run: ServiceRun,
+  answer: (probe: CommandProbe, seen: Observation) => Promise<Tri>,
+): View => new CachedView(run, answer);
+
+class CachedView implements View {
+  readonly #seen: Seen;
+  readonly #cache: FactCache;
+  readonly #looks: Looks;
+  #concerned: readonly string[] = [];
+  #looked = false;
+
+  constructor(
+    readonly run: ServiceRun,
+    readonly answer: (probe: CommandProbe, seen: Observation) => Promise<Tri>,
+  ) {
+    this.#seen = new Seen(run);
+    this.#cache = this.#seen.ledger;
+    this.#looks = new Looks(run, this.#seen);
+  }
+
+  async observe(hasty = false): Promise<Observation> {
+    const { nodes } = this.run.target;
+    const first = !this.#looked;
+    this.#looked = true;
+    // Nothing was found on the others when the run began, and nothing that is done concerns them: only time makes that old,
+    // and who has begun something there since is the next run's. Without a quorum every host is part of the proof (S1).
+    const aside = this.newest.state === "held" ? BYSTANDER_MS : FRESH_MS;
+    const asked = new Set<string>();
+    // Twice, because the record that is read may name members of whom nobody knew.
+    for (let looks = 0; looks < 2; looks++) {
+      const part = new Set(first ? nodes.map((n) => n.name) : this.#part());
+      const old = nodes.filter(({ name }) =>
+        !asked.has(name) &&
+        (part.has(name)
+          ? this.#cache.wrote(name) ||
+            !(this.#cache.knowsService(name, JUST_NOW_MS) || this.#cache.knowsEmpty(name, JUST_NOW_MS))
+          : this.#cache.age(name) > aside)
+      );
+      await this.#looks.at(old, { maxAgeMs: JUST_NOW_MS, hasty });
+      old.forEach(({ name }) => asked.add(name));
+    }
+    return (hasty ? undefined : await this.awaited()) ?? this.#seen.now;
+  }
+
+  awaited(toTheEnd = false): Promise<Observation> | undefined {
+    const ledger = this.#cache;
+    const { names, answered } = this.#looks.left;
+    // Who answered while the others were looked at is not waited for any more, and has not been seen yet.
+    const late = this.run.target.nodes.map((n) => n.name).filter((n) =>
+      ledger.reached(n) === undefined || (toTheEnd && ledger.reached(n) === false)
+    );
+    if (names.length + late.length === 0) return undefined;
+    return answered.then(async () => {
+      // What came late may be older than what was done meanwhile, and what the others said may be old by now.
+      const old = [...names, ...late, ...this.#part()].filter((n) =>
+        ledger.reached(n) === false ? toTheEnd : !ledger.knowsService(n, JUST_NOW_MS)
+      );
+      await this.#looks.at(this.#looks.hosts(old), { maxAgeMs: JUST_NOW_MS, toTheEnd });
+      return this.#seen.now;
+    });
+  }
+
+  see(whom: Whom, maxAgeMs = FRESH_MS): Promise<Observation> {
+    return this.#see(whom, maxAgeMs, false);
+  }
+
+  async #see(whom: Whom, maxAgeMs: number, alsoWritten: boolean): Promise<Observation> {
+    const ledger = this.#cache;
+    const reader = whom === "all" ? undefined : this.#reader(whom.service);
+    // Where nobody has served in this run there is no record to read, and what runs and lies on a host its own word tells:
+    // not to ask the others lets a node start while those that started before it wait for it. A quorum that was seen and
+    // is not seen now is another matter: then everybody is asked.
+    const alone = whom !== "all" && this.#seen.served === undefined && whom.service.length === 0 &&
+      whom.host.length + whom.files.length > 0;
+    if (whom !== "all" && (reader !== undefined || alone)) {
+      await this.#looks.at(
+        this.#looks.hosts([
+          ...whom.service.filter((n) => !ledger.knowsService(n, maxAgeMs)),
+          ...whom.host.filter((n) => !ledger.knowsHost(n, maxAgeMs)),
+          ...whom.files.filter(({ node, fact }) => ledger.wrote(node, fact)).map(({ node }) => node),
+          ...(reader === undefined || ledger.knowsRecord(reader, maxAgeMs) ? [] : [reader]),
+        ]),
+        { maxAgeMs, strangers: false },
+      );
+      const seen = this.#seen.now;
+      if (reader === undefined) return seen;
+      // Who was to read the record may have lost the quorum, or have been removed: then everybody is asked (S2).
+      const view = seen.nodes[reader]?.view;
+      if (view !== undefined && truthful(view) && seen.state === "held" && seen.conflicts.length === 0) {
+        return seen;
+      }
+    }
+    const named = whom === "all" ? [] : [...whom.service, ...whom.host, ...whom.files.map((f) => f.node)];
+    // A look may have waited long for one node, and what the others said is old by then: those are asked once more. Where
+    // the quorum was held and is not seen any more, the others have a part in it, too.
+    for (let looks = 0; looks < 2; looks++) {
+      const old = this.#looks.hosts([...this.#voting(), ...named]).filter(({ name }) =>
+        (alsoWritten && ledger.wrote(name)) || !ledger.knowsService(name, maxAgeMs)
+      );
+      await this.#looks.at(old, { maxAgeMs });
+    }
+    return this.#seen.now;
+  }
+
+  get newest(): Observation {
+    return this.#seen.newest;
+  }
+  recheck(member: string): void {
+    const node = memberById(this.newest, member)?.node;
+    // A silent host says nothing against what the others said seconds ago: then each of them is looked at anew.
+    if (node === undefined || this.#cache.reached(node) !== true) return this.invalidate();
+    // A slow host may have read long before it answered.
+    if (!this.#cache.hasAnswered(node, AT_ONCE_MS) || this.#cache.age(node) > JUST_NOW_MS) {
+      this.#cache.recheck(node);
+    }
+  }
+  invalidate(): void {
+    this.#cache.invalidate();
+  }
+  recordEffect(deed: AppliedEffect): void {
+    this.#cache.recordEffect(deed, this.#seen.now);
+  }
+  forget(): void {
+    this.#looked = false;
+    this.invalidate();
+  }
+  include(inspection: Inspection): Observation {
+    this.#seen.inspection = inspection;
+    return this.#seen.now;
+  }
+  concern(nodes: readonly string[]): void {
+    this.#concerned = nodes;
+  }
+
+  async ask(probe: Probe): Promise<Tri> {
+    const { clock } = this.run.outside;
+    const since = clock.now();
+    for (let looks = 1;; looks++) {
+      const said = await this.#judge(probe, await this.#see(whomToAsk(probe, this.newest), FRESH_MS, true));
+      const patient = looks < UNKNOWN_LOOKS || clock.now() - since < UNKNOWN_PATIENCE_MS;
+      if (said !== "unknown" || !patient) return said;
+      await clock.sleep(POLL_MS);
+      this.invalidate();
+    }
+  }
+
+  async until(probe: Probe, giveUp: (answer: Tri, seen: Observation) => boolean, first?: Whom) {
+    const { clock } = this.run.outside;
+    let pauseMs = POLL_MS;
+    for (let whom = first ?? whomToAsk(probe, this.newest);; whom = whomToAsk(probe, this.newest)) {
+      const seen = await this.#see(whom, FRESH_MS, true);
+      const said = await this.#judge(probe, seen);
+      if (said === "yes") return seen;
+      if (giveUp(said, seen)) return undefined;
+      await clock.sleep(pauseMs);
+      // Looks cost the very members that are waited for.
+      pauseMs = Math.min(pauseMs * POLL_GROWTH, LONGEST_POLL_MS);
+      this.invalidate();
+    }
+  }
+
+  async #judge(probe: Probe, seen: Observation): Promise<Tri> {
+    const answers = new Map<CommandProbe, Tri>();
+    for (const c of commandsOf(probe)) answers.set(c, await this.answer(c, seen));
+    return evaluate(probe, seen, answers);
+  }
+
+  // ---- whom to look at ---------------------------------------------------------------------------------------------
+
+  /**
+   * On all others nothing was found when the run began. In a large fleet they are most, and looking is the cost. Without a
+   * quorum also whom members list since: a person may have added one.
+   */
+  #part(): readonly string[] {
+    const held = this.#cache.known.map((k) => k.facts).filter(holdsSomething).map((f) => f.node);
+    return [
+      ...this.run.target.desired.map((n) => n.name),
+      ...[...this.#seen.served ?? this.newest.members, ...this.#seen.now.members].flatMap((m) =>
+        m.node ?? []
+      ),
+      ...held,
+      ...this.#concerned,
+    ];
+  }
+
+  /** Whose votes a quorum that is held is made of; whatever lies on other nodes adds none and takes none. */
+  #voting(): readonly string[] {
+    const { state, members } = this.#seen.now;
+    return state === "held" ? members.flatMap((m) => m.node ?? []) : this.#part();
+  }
+
+  /** A healthy voter of the newest observation who reads the record, rather one of these nodes; undefined: there is none. */
+  #reader(nodes: readonly string[]): string | undefined {
+    const { members, nodes: facts, state } = this.newest;
+    if (state !== "held") return undefined;
+    const able = members.filter((m) =>
+      m.role === "voter" && m.health === "healthy" && m.node !== undefined &&
+      facts[m.node]?.reached === true && facts[m.node]?.view?.couldRead !== true
+    );
+    const fresh = able.find((m) => this.#cache.knowsRecord(m.node ?? "", FRESH_MS));
+    return (able.find((m) => nodes.includes(m.node ?? "")) ?? fresh ?? able.find((m) => m.leader) ?? able[0])
+      ?.node;
+  }
+}
+
+const holdsSomething = (f: NodeFacts): boolean =>
+  f.reached && (f.process !== "no" || f.data.state !== "empty");

@@ -1,0 +1,365 @@
+/**
+ * `recover` and `restore` start a new cluster on an operator's order (S19). They run the steps of a playbook like any
+ * other change, with two differences: the locks are held on every node that can be reached, because a majority cannot be
+ * locked, and a person has confirmed what will be lost. Then the ordinary loop adds the other nodes with fresh disks.
+ *
+ * A run that is broken off leaves everything fenced. Until the new cluster is decided on, by one latch, the old one comes
+ * back by itself when enough of its hosts do; from then on the same command goes on.
+ *
+ * @module
+ */
+import { type Change, type KeptSnapshot, subjectOf } from "../model/change.ts";
+import type { Happening } from "../model/event.ts";
+import type { Observation } from "../model/observation.ts";
+import type { PlannedChange } from "../model/plan.ts";
+import { plain, type Refusal } from "../model/refusal.ts";
+import { planChange } from "../plan/steps.ts";
+import type { Surveyed } from "../playbook/plugin.ts";
+import { titleOf } from "../playbook/step.ts";
+import { badOrder } from "../rules/order.ts";
+import { servesNow } from "../rules/s19_split_brain.ts";
+import type { Recovery, Restore } from "../rules/s19_recover.ts";
+import { answerOn } from "./facts/command_probe.ts";
+import { cannotRecord, loopOver } from "./apply.ts";
+import { type Applied, begin, type End, type Held } from "./run_lock.ts";
+import { failureText, runSteps } from "./steps/runner.ts";
+import { nodeLocks } from "./node_locks.ts";
+import { remember } from "./memory.ts";
+import type { ServiceRun } from "./outside.ts";
+import { whyStopped } from "./steps/step_context.ts";
+import { StateError } from "../state/state_error.ts";
+import { inTurn, otherRunText, type Patience } from "./lock_wait.ts";
+import { type View, viewOf } from "./facts/view.ts";
+
+export type Begins = Recovery | Restore;
+
+/** What a person is asked about. */
+export interface Proposal {
+  readonly begins: Begins;
+  readonly change: Change;
+  readonly seen: Observation;
+  readonly planned: PlannedChange;
+}
+
+/** How a service begins again: what it comes to in the eyes of the rules, and the change that follows. */
+export interface RecoveryMethod {
+  readonly judge: (
+    seen: Observation,
+    surveyed: Readonly<Record<string, Surveyed>>,
+  ) => Begins | readonly Refusal[];
+  readonly change: (begins: Begins, token: string) => Change;
+  /** Told before the loss is watched for so long. */
+  readonly watching: (ms: number) => void;
+  /** Reports that the run waits for this other run. */
+  readonly waiting?: (other: string) => void;
+  /** A person's yes. */
+  readonly confirm: (proposal: Proposal) => Promise<boolean>;
+}
+
+const POLL_MS = 1_000;
+
+/** Lets a service begin again. Trouble on nodes is an outcome, never an exception. */
+export async function runRecovery(
+  run: ServiceRun,
+  how: RecoveryMethod,
+  emit: (h: Happening) => void,
+  stop: AbortSignal,
+): Promise<Applied> {
+  const patience = patienceOf(run, how);
+  // A timer may leave the work to another run in silence. A person has asked for this one, and has to run it again.
+  const told = (h: Happening): void => {
+    if (h.event === "yielded") return;
+    emit(h.event === "runEnded" && h.outcome === "yielded" ? { ...h, outcome: "failed" } : h);
+  };
+  const end = await inTurn(run, patience, told, stop, (emit) =>
+    begin(run, emit, (held) => {
+      run.outside.store.announce?.("recover or restore");
+      return new Beginning(run, how, held, emit, stop).run();
+    }));
+  return end.outcome === "yielded" ? { ...end, outcome: "failed" } : end;
+}
+
+/** The timer stops a run five minutes after `policy.deadline`, and gives its last step ten more. */
+const OVERTIME_MS = 15 * 60_000;
+
+/** Waits for as long as a run of the timer can take. */
+function patienceOf({ target }: ServiceRun, { waiting }: RecoveryMethod): Patience {
+  let reported = false;
+  return {
+    waits(other, waitedMs) {
+      if (!reported) waiting?.(otherRunText(other));
+      reported = true;
+      return waitedMs < target.policy.deadlineMs + OVERTIME_MS;
+    },
+    why: (other) => busy(otherRunText(other)),
+  };
+}
+
+const busy = (holder: string): string =>
+  `another run is changing it (${holder}); when that has ended, run the same command again`;
+
+/** What it would do, without locks or changes. */
+export async function proposeRecovery(
+  run: ServiceRun,
+  how: RecoveryMethod,
+): Promise<Proposal | readonly Refusal[]> {
+  const view = viewOf(run, answerOn(run));
+  return await propose(run, how, view, "<token>");
+}
+
+async function propose(
+  run: ServiceRun,
+  how: RecoveryMethod,
+  view: View,
+  token: string,
+): Promise<Proposal | readonly Refusal[]> {
+  const seen = await view.observe();
+  const begins = how.judge(seen, await survey(run, seen));
+  if (isRefused(begins)) return begins;
+  const change = how.change(begins, token);
+  const stop = run.service.forbids(change, seen);
+  if (stop !== undefined) return [plain(stop)];
+  const { planned } = planChange(run.service, run.target, seen, change, true);
+  return { begins, change, seen, planned };
+}
+
+/** Every node that can be reached tells of its disk, and of hosts that cannot. */
+async function survey(
+  { service, target, outside }: ServiceRun,
+  seen: Observation,
+): Promise<Readonly<Record<string, Surveyed>>> {
+  const reached = target.nodes.filter((n) => seen.nodes[n.name]?.reached === true);
+  const silent = target.nodes.filter((n) => !reached.includes(n));
+  const said = await Promise.all(
+    reached.map(async (n) => [n.name, await outside.checks.survey(service, n, silent)] as const),
+  );
+  return Object.fromEntries(
+    said.map((
+      [name, one],
+    ) => [
+      name,
+      one ?? { log: "unknown" as const, why: "it could not be asked", answering: [], ready: "unknown" },
+    ]),
+  );
+}
+
+const isRefused = (found: Begins | Proposal | readonly Refusal[]): found is readonly Refusal[] =>
+  Array.isArray(found);
+
+class Beginning {
+  constructor(
+    readonly service: ServiceRun,
+    readonly how: RecoveryMethod,
+    readonly held: Held,
+    readonly emit: (h: Happening) => void,
+    readonly stop: AbortSignal,
+  ) {}
+
+  async run(): Promise<End> {
+    const { outside } = this.service;
+    const unwritten = this.held.unwritten ?? await outside.store.trouble();
+    if (unwritten !== undefined) return this.#refused([cannotRecord(unwritten)]);
+    const view = viewOf(this.service, answerOn(this.service));
+    const token = outside.token();
+    const first = await propose(this.service, this.how, view, token);
+    if (isRefused(first)) return this.#refused(first);
+    // What was decided on before is not watched again.
+    const back = first.begins.kind === "decided" ? undefined : await this.#watch(view, first.seen);
+    if (back !== undefined) return back;
+    if (!await this.how.confirm(first)) {
+      return { outcome: "failed", changed: 0, why: "not confirmed, nothing was changed" };
+    }
+
+    const nodes = this.#locked(first);
+    const { locks, short } = await this.#lock(nodes, first.seen);
+    try {
+      if (short?.kind === "refused") return this.#refused([short.refusal]);
+      if (short?.kind === "busy") {
+        return { outcome: "failed", changed: 0, why: busy(short.holder) };
+      }
+      // A person may have taken long to answer, and others may have been at work.
+      const judgedNow = async (): Promise<Proposal | readonly Refusal[]> => {
+        view.forget();
+        const now = await propose(this.service, this.how, view, token);
+        if (isRefused(now)) return now;
+        const same = nameOf(now) === nameOf(first) && this.#locked(now).every((n) => nodes.includes(n));
+        return same ? now : [CHANGED];
+      };
+      const now = await judgedNow();
+      if (isRefused(now)) return this.#refused(now);
+      const end = await this.#carryOut(now, view, locks, judgedNow);
+      if (end !== undefined) return end;
+    } finally {
+      await locks.close();
+    }
+    const rest = await loopOver(this.service, this.held, this.emit, this.stop);
+    const outcome = rest.outcome === "steady"
+      ? "converged"
+      : rest.outcome === "refused" || rest.outcome === "yielded"
+      ? "unfinished"
+      : rest.outcome;
+    return { ...rest, outcome, changed: rest.changed + 1 };
+  }
+
+  /** Takes the node locks. While another manager holds one of them this run holds none, so the two cannot block each other. */
+  async #lock(nodes: readonly string[], seen: Observation) {
+    const { target, outside: { clock } } = this.service;
+    const patience = patienceOf(this.service, this.how);
+    for (const began = clock.now();;) {
+      const locks = nodeLocks(this.service, nodes);
+      const short = await locks.majority(target, seen);
+      const waits = short?.kind === "busy" && !this.stop.aborted &&
+        patience.waits({ holder: short.holder, local: false, changing: undefined }, clock.now() - began);
+      if (!waits) return { locks, short };
+      await locks.close();
+      await clock.sleep(POLL_MS, this.stop);
+    }
+  }
+
+  /** S19: the loss has to last. An election, or a switch that starts again, looks just like one. */
+  async #watch(view: View, seen: Observation): Promise<End | undefined> {
+    const { target, outside: { clock } } = this.service;
+    const until = clock.now() + target.policy.deadAfterMs;
+    this.how.watching(target.policy.deadAfterMs);
+    for (let now = seen;;) {
+      const serving = servesNow(now);
+      if (serving !== undefined) return this.#refused([serving]);
+      if (this.stop.aborted) return { outcome: "failed", changed: 0, why: whyStopped(this.stop) };
+      if (clock.now() >= until) return undefined;
+      await clock.sleep(Math.min(POLL_MS, until - clock.now()), this.stop);
+      view.invalidate();
+      now = await view.see("all");
+    }
+  }
+
+  /** Every node that can be reached and has a part in it: whoever else is at work holds one of these locks. */
+  #locked({ begins, seen }: Proposal): readonly string[] {
+    const part = [begins.node, ...begins.others, ...this.service.target.desired].map((n) => n.name);
+    return this.service.target.nodes.map((n) => n.name).filter((n) =>
+      part.includes(n) && seen.nodes[n]?.reached === true
+    );
+  }
+
+  async #carryOut(
+    { change, seen }: Proposal,
+    view: View,
+    locks: ReturnType<typeof nodeLocks>,
+    judgedNow: () => Promise<Proposal | readonly Refusal[]>,
+  ): Promise<End | undefined> {
+    const { service, target, outside } = this.service;
+    const steps = service.steps(change, {
+      seen,
+      desired: target.desired,
+      backup: target.policy.backup !== false,
+      joinTimeoutMs: target.policy.joinTimeoutMs,
+    });
+    const bad = badOrder(steps, false);
+    if (bad !== undefined) return this.#refused([bad]);
+    const subject = subjectOf(change);
+    const began = outside.clock.now();
+    this.emit({
+      event: "changeStarted",
+      case: change.case,
+      subject,
+      steps: steps.map((s) => ({ id: s.id, title: titleOf(s) })),
+    });
+    // A host that comes back meanwhile may hold what is given up, whatever the config wants of it (S19).
+    view.concern(target.nodes.map((n) => n.name));
+    const scene = {
+      run: this.service,
+      view,
+      locks,
+      lease: this.held.lease,
+      emit: this.emit,
+      stop: this.stop,
+      deadlineAt: Infinity,
+    };
+    // What must be known to work comes before the first fence. It may take as long as the replay of a log, and a majority may
+    // have come back meanwhile, served and gone again: so all is judged once more.
+    const fence = Math.max(0, steps.findIndex((s) => s.effect.does === "fences"));
+    let end = await runSteps(scene, steps.slice(0, fence));
+    if (end.kind === "done") {
+      const now = fence === 0 ? undefined : await judgedNow();
+      if (now !== undefined && isRefused(now)) return this.#refused(now);
+      end = await runSteps(scene, steps.slice(fence));
+    }
+    await this.#remember(view.newest);
+    switch (end.kind) {
+      case "done":
+        this.emit({ event: "changeDone", case: change.case, subject, ms: outside.clock.now() - began });
+        return undefined;
+      case "refused":
+        this.emit({ event: "refused", refusals: [end.refusal] });
+        return {
+          outcome: "unfinished",
+          changed: 0,
+          why: `${end.refusal.evidence}; run the same command again to continue`,
+        };
+      case "yielded":
+        return { outcome: "unfinished", changed: 0, why: busy(end.holder) };
+      case "interrupted":
+        return {
+          outcome: "unfinished",
+          changed: 0,
+          why: `${end.why}; run the same command again to continue`,
+        };
+      case "failed":
+        return { outcome: "failed", changed: 0, why: failureText(end.failure) };
+    }
+  }
+
+  /** It only forbids what latches forbid, too: where it cannot be written any more, what was begun is told all the same. */
+  async #remember(seen: Observation): Promise<void> {
+    const { store, clock } = this.service.outside;
+    try {
+      await store.writeMemory(remember(await store.readMemory(), seen, clock.wall()));
+    } catch (error) {
+      if (!(error instanceof StateError)) throw error;
+    }
+  }
+
+  #refused(refusals: readonly Refusal[]): End {
+    this.emit({ event: "refused", refusals });
+    return { outcome: "refused", changed: 0, why: refusals[0]?.evidence ?? "" };
+  }
+}
+
+const CHANGED: Refusal = {
+  rule: "S19",
+  evidence: "the state of the hosts has changed since you were asked",
+  unblock: "run the command again, and check what it would do now",
+  reason: { kind: "changedMeanwhile" },
+};
+
+/** What a person said yes to. A member without a quorum adds nothing to its log. */
+const nameOf = ({ begins: b }: Proposal): string => {
+  const logs = b.kind === "decided" ? [] : b.survivors.map((s) => `${s.node.name}=${s.log.index}`).sort();
+  return [b.kind, b.node.name, b.memberId, ...b.others.map((n) => n.name), ...b.former, ...logs].join(" ");
+};
+
+/** The change of a recovery. */
+export const recoverBy = (b: Recovery, token: string): Change => ({
+  case: "recover",
+  node: b.node,
+  others: b.others,
+  former: b.former,
+  memberId: b.memberId,
+  token,
+  decided: b.kind === "decided",
+});
+
+/** The change of a restore. */
+export const restoreBy = (
+  { node, others, former, memberId }: Restore,
+  token: string,
+  snapshot: KeptSnapshot,
+): Change => ({
+  case: "restore",
+  node,
+  others,
+  former,
+  ...(memberId === undefined ? {} : { memberId }),
+  token,
+  decided: false,
+  snapshot,
+});

@@ -1,0 +1,377 @@
+/**
+ * One acting step: its guard, the rules, the locks, the command, and what became of it.
+ *
+ * @module
+ */
+import type { Reply, Session } from "../../model/fleet.ts";
+import type { Failure, StepName } from "../../model/event.ts";
+import type { RecordedMember } from "../../model/node.ts";
+import { memberById, type Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { shortened } from "../../node/last_error.ts";
+import { changesMembership, type Effect, irreversible } from "../../playbook/effect.ts";
+import { placedAt } from "../../playbook/placement.ts";
+import { type Probe, probeText } from "../../playbook/probe.ts";
+import { type Acting, type Step, transferText } from "../../playbook/step.ts";
+import { forbidsEffect, forbidsUnseen } from "../../rules/effects.ts";
+import { maySpare } from "../../rules/s15_set_aside.ts";
+import { fetchFile } from "./download.ts";
+import { shown, type Source, sourceOf, withInput } from "./piped_input.ts";
+import type { ServiceRun } from "../outside.ts";
+import { putFile } from "./upload.ts";
+import { resolveWhere } from "../../playbook/late_values.ts";
+import { type AppliedEffect, learns } from "../facts/fact_cache.ts";
+import { saysNo } from "./node_refusal.ts";
+import { JUST_NOW_MS } from "../facts/view.ts";
+import { followers, whomItConcerns } from "../facts/refresh_scope.ts";
+import { untilStarted } from "./slow_start.ts";
+import {
+  brokenOff,
+  filledIn,
+  lastLines,
+  leaseForbids,
+  type Scene,
+  script,
+  sessionOn,
+  type StepEnd,
+} from "./step_context.ts";
+
+/** A command that cannot be taken back starts within this time on the node, or never (S16). */
+export const NOT_AFTER_MS = 10_000;
+/** After a lost connection: as often is a step tried again that says why twice is safe (S13). */
+const LOST_TRIES = 3;
+const LOST_PAUSE_MS = 1_000;
+const VERIFY_MS = 10_000;
+/** After a member has stopped, the others may not serve for this long. Ceph's monitors wait 10 s for it, and elect for 5 s. */
+const ELECTION_MS = 45_000;
+
+/**
+ * Runs a step that changes something, as often as its own retry and a lost connection allow. `renew` makes anew, right before
+ * the command, what an earlier step has proven for it, and says how that ended if it proves it no more.
+ */
+export async function act(
+  scene: Scene,
+  step: Step,
+  action: Acting,
+  name: StepName,
+  renew?: () => Promise<StepEnd | undefined>,
+): Promise<StepEnd> {
+  const { view, run: { outside: { clock } } } = scene;
+  const began = clock.now();
+  let told = false;
+  for (let lost = 0;;) {
+    // Before every try, not only the first: what a retry is told "not yet" about may have changed its meaning.
+    const guard = await guarded(scene, step);
+    if (await isElecting(scene, step, guard, began)) continue;
+    if (guard.kind !== "go") {
+      // An earlier try of ours whose answer was lost has done it.
+      if (guard.kind === "already" && told) return done(scene, step, name, began, undefined);
+      if (guard.kind === "already") {
+        scene.emit({ event: "stepSkipped", step: name, why: guard.why });
+        return { kind: "skipped" };
+      }
+      return guard;
+    }
+    const prepared = await prepare(scene, step, action);
+    if (await isElecting(scene, step, prepared, began)) continue;
+    if (prepared.kind !== "ready") return prepared;
+    const { on, text, source } = prepared;
+    const judgedAt = clock.now();
+    const session = on === "management" ? undefined : await sessionOn(scene, on);
+    if (session !== undefined && "kind" in session) return session;
+    const forbidden = step.effect.does === "nothing" ? undefined : await leaseForbids(scene);
+    if (forbidden !== undefined) return forbidden;
+    const unproven = await renew?.();
+    if (unproven !== undefined) return unproven;
+    // A lock of our own that was lost, or the lease, may have been waited for: what was judged before that is old.
+    if (clock.now() - judgedAt > JUST_NOW_MS) {
+      const why = brokenOff(scene);
+      if (why !== undefined) return { kind: "interrupted", why };
+      continue;
+    }
+    if (!told) scene.emit({ event: "stepStarted", step: name, on, command: shown(text, source) });
+    told = true;
+    const sentAt = clock.now();
+    // They are counted for its promotion, and looked at while it starts.
+    if (learns(step.effect, view.newest)) void view.see(followers(view.newest), JUST_NOW_MS);
+    const first = await send(scene, step, action, session, text, source);
+    const { reply, end } = await untilStarted(scene, step, name, { on, text, sentAt, first });
+    view.recordEffect(deedOf(scene, step, prepared, reply));
+    if (end !== undefined) return end;
+    if (reply.kind === "exited" && reply.code === 0) {
+      const output = lastLines(reply.stdout);
+      return await verified(scene, step, on, text) ?? done(scene, step, name, began, output);
+    }
+    const no = saysNo(step, reply);
+    if (no !== undefined) return { kind: "refused", refusal: no };
+    const said = reply.kind === "exited" || reply.kind === "timedOut"
+      ? lastLines(reply.stdout, reply.stderr)
+      : reply.kind === "lost"
+      ? reply.detail
+      : reply.trouble.detail;
+    const failed: StepEnd = {
+      kind: "failed",
+      failure: failure({ on, text }, reply, quoted(scene, step, said)),
+    };
+    // A step that would be tried again is left to the next run: what it is part of must not be undone for that.
+    const broken = brokenOff(scene);
+    if (reply.kind === "lost" || reply.kind === "timedOut") {
+      // What hung for its whole deadline is tried once more at most.
+      lost += reply.kind === "lost" ? 1 : LOST_TRIES - 1;
+      if (lost >= LOST_TRIES) {
+        // The start may go on, and a member that joins would be removed for a failure.
+        return step.effect.does === "starts"
+          ? {
+            kind: "interrupted",
+            why: `${on} cannot be asked whether ${
+              placedAt(scene.run.service, scene.run.target.nodes, on).unit
+            } is up`,
+          }
+          : failed;
+      }
+      if (broken !== undefined) return { kind: "interrupted", why: broken };
+      view.invalidate();
+      await clock.sleep(LOST_PAUSE_MS);
+      continue;
+    }
+    const retry = step.retry;
+    if (
+      retry === undefined || clock.now() - began > retry.forMs ||
+      (retry.when !== undefined && !said.includes(retry.when))
+    ) return failed;
+    if (broken !== undefined) return { kind: "interrupted", why: broken };
+    scene.emit({ event: "stepWaiting", step: name, why: said.split("\n").at(-1) ?? "" });
+    await clock.sleep(retry.everyMs);
+    view.invalidate();
+  }
+}
+
+/** A failed start prints the end of the service's log. Its fatal line is enough, and long lines are shortened. */
+function quoted({ run }: Scene, { effect }: Step, output: string): string {
+  if (effect.does !== "starts" && effect.does !== "restarts") return output;
+  const fatal = run.service.fatalLine?.(output)?.line;
+  return (fatal ?? output).split("\n").map(shortened).join("\n");
+}
+
+/** A step that waits for elections, and for which nobody can tell enough just now (S24): another look may. */
+async function isElecting(
+  scene: Scene,
+  { retry }: Step,
+  end: Guarded | Prepared,
+  began: number,
+): Promise<boolean> {
+  const { clock } = scene.run.outside;
+  const waits = end.kind === "refused" && end.refusal.rule === "S24" && retry?.unserved === true &&
+    clock.now() - began <= retry.forMs && brokenOff(scene) === undefined;
+  if (!waits) return false;
+  await clock.sleep(retry.everyMs);
+  scene.view.invalidate();
+  return true;
+}
+
+/** What became of a step's command, and what its answer proves. */
+function deedOf(
+  { run, view }: Scene,
+  { effect }: Step,
+  { on, text, counted }: Ready,
+  reply: Reply,
+): AppliedEffect {
+  if (reply.kind !== "exited" || reply.code !== 0) return { effect, on, ended: false };
+  const record = changesMembership(effect)
+    ? run.service.recordIn?.(new TextDecoder().decode(reply.stdout), counted)
+    : undefined;
+  return { effect, on, ended: true, proven: isProven(run, view.newest, effect, text), record };
+}
+
+/**
+ * These functions of ours end well only once nothing runs on the node, and once its data lies aside. Another command may
+ * declare the same and see to neither. Where so much lies aside that some of it may go, it is looked at.
+ */
+function isProven({ target }: ServiceRun, seen: Observation, effect: Effect, text: string): boolean {
+  if (effect.does === "fences") return text.startsWith("quorate_fence ");
+  const { backup } = target.policy;
+  return effect.does === "setsAside" && text.startsWith("quorate_set_aside ") &&
+    (backup === false || (seen.nodes[effect.node]?.aside.length ?? Infinity) < backup.keep);
+}
+
+function done(scene: Scene, step: Step, name: StepName, began: number, output: string | undefined): StepEnd {
+  const ms = scene.run.outside.clock.now() - began;
+  const tell = step.effect.does === "nothing" && output !== undefined && output !== "";
+  scene.emit({ event: "stepDone", step: name, ms, ...(tell ? { output } : {}) });
+  return { kind: "done" };
+}
+
+type Guarded =
+  | { readonly kind: "go" }
+  | { readonly kind: "already"; readonly why: string }
+  | { readonly kind: "refused"; readonly refusal: Refusal };
+
+/** Unknown is not false: it neither skips nor runs a step (S24). */
+async function guarded(scene: Scene, step: Step): Promise<Guarded> {
+  const probe = step.unless ?? step.onlyIf;
+  if (probe === undefined) return { kind: "go" };
+  const said = await scene.view.ask(probe);
+  if (said === "unknown") return { kind: "refused", refusal: notKnown(step.id, probe) };
+  const go = step.unless === undefined ? said === "yes" : said === "no";
+  return go ? { kind: "go" } : { kind: "already", why: `${step.unless ? "" : "not: "}${probeText(probe)}` };
+}
+
+export const notKnown = (id: string, probe: Probe): Refusal => ({
+  rule: "S24",
+  evidence: `step ${id} depends on whether ${probeText(probe)}, and that is not known`,
+  unblock:
+    "see `quorate status`: first repair the node that cannot be asked, or the service that does not answer",
+  reason: { kind: "stepUnknown", step: id },
+});
+
+interface Ready {
+  readonly kind: "ready";
+  readonly on: string;
+  readonly text: string;
+  readonly source: Source | "none";
+  /** The members that the rules went by. */
+  readonly counted: readonly RecordedMember[];
+}
+type Prepared = Ready | StepEnd;
+
+/** The rules, the place and the late values, all from one fresh observation. */
+async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepared> {
+  const { run, view, locks } = scene;
+  const { clock } = run.outside;
+  // A restart takes a vote away for a while, and two managers that each take one would cost the quorum.
+  // `quorate rebuild` may stop a member that still votes.
+  const spared = step.effect.does === "fences" && step.effect.node === run.rebuild ? run.rebuild : undefined;
+  const cannot = irreversible(step.effect) || changesMembership(step.effect) ||
+    step.effect.does === "restarts";
+  const since = clock.now();
+  // Whether a member is still dead is asked for right before it loses its place.
+  if (step.effect.does === "removes" && step.effect.member === scene.dead) view.recheck(scene.dead);
+  // The other members must be seen to serve after this one has stopped (S15).
+  const rebuilds = step.effect.does === "setsAside" && step.effect.rebuilds === true;
+  if (rebuilds) view.invalidate();
+  for (let waited = false;;) {
+    const begun = clock.now();
+    // The locks first: one that was heard of stays held for a while, and what was seen does not stay as it is.
+    const alive = cannot ? await locks.alive() : undefined;
+    const whom = spared !== undefined ? "all" : whomItConcerns(step.effect, step.on, view.newest);
+    const seen = await view.see(whom, cannot ? JUST_NOW_MS : undefined);
+    // A silent node delayed this look, so some facts are old by now. A second look does not wait for that node.
+    if (cannot && !waited && clock.now() - begun > JUST_NOW_MS) {
+      waited = true;
+      continue;
+    }
+    if (isBack(scene, step.effect, seen)) return { kind: "outdated" };
+    const lost = alive === undefined ? undefined : locks.lost(run.target, seen, alive);
+    if (lost !== undefined) return { kind: "refused", refusal: lost };
+    // What contradicts itself proves nothing (S2, S3), and without a quorum in sight nothing can be counted (S24).
+    const unclear = seen.conflicts[0] ?? forbidsUnseen(seen, step.effect);
+    const forbidden = unclear ?? forbidsEffect(seen, step.effect) ??
+      (spared === undefined ? undefined : maySpare(seen, spared));
+    const isEarly = rebuilds && forbidden?.reason?.kind === "lastCopy" && clock.now() - since < ELECTION_MS;
+    if (isEarly && brokenOff(scene) === undefined) {
+      await clock.sleep(500);
+      view.invalidate();
+      continue;
+    }
+    if (forbidden !== undefined && unclear === undefined) return { kind: "refused", refusal: forbidden };
+    const on = resolveWhere(step.on, seen);
+    const text = action.do === "run" ? filledIn(action.command, seen, run) : transferText(action);
+    const source = sourceOf(action, seen, run);
+    if (unclear === undefined && on !== undefined && text !== undefined && source !== undefined) {
+      return { kind: "ready", on, text, source, counted: seen.members };
+    }
+    // An election, or a list that was just changed: worth a few looks.
+    if (clock.now() - since > VERIFY_MS) {
+      const what = on === undefined
+        ? "no healthy voter can be reached to run it on"
+        : "a value that it needs does not exist";
+      return {
+        kind: "refused",
+        refusal: unclear ??
+          {
+            rule: "S24",
+            evidence: `step ${step.id}: ${what}`,
+            unblock: "see `quorate status`",
+            reason: { kind: "stepUnknown", step: step.id },
+          },
+      };
+    }
+    await clock.sleep(200);
+    view.invalidate();
+  }
+}
+
+/** S4: who was dead when the change was chosen may have restarted since. */
+const isBack = ({ dead }: Scene, effect: Effect, seen: Observation): boolean =>
+  effect.does === "removes" && effect.member === dead && seen.state === "held" &&
+  memberById(seen, dead)?.health === "healthy";
+
+/** Without a session: on the management node. */
+async function send(
+  scene: Scene,
+  step: Step,
+  action: Acting,
+  session: Session | undefined,
+  text: string,
+  source: Source | "none",
+): Promise<Reply> {
+  if (session === undefined) return await scene.run.outside.here(text, { timeoutMs: step.timeoutMs });
+  if (action.do === "fetch") return await fetchFile(scene.run, session, action, step.timeoutMs);
+  if (action.do === "put") return await putFile(scene.run, session, action, step.timeoutMs);
+  const { clock } = scene.run.outside;
+  const latest = clock.now() + NOT_AFTER_MS;
+  const own = script(text, scene.run, session.node);
+  const body = source === "none" ? own : await withInput(own, source, scene.run, step.timeoutMs);
+  if (typeof body !== "string") return body;
+  return await session.run(body, {
+    timeoutMs: step.timeoutMs,
+    about: { step: step.id, effect: step.effect },
+    // What was judged gets no newer while another node is asked for the input.
+    ...(irreversible(step.effect) ? { notAfterMs: Math.max(0, latest - clock.now()) } : {}),
+  });
+}
+
+/** A step that says how to see its effect has failed unless it is seen. */
+async function verified(scene: Scene, step: Step, on: string, text: string): Promise<StepEnd | undefined> {
+  if (step.verify === undefined) return undefined;
+  const { clock } = scene.run.outside;
+  const until = clock.now() + VERIFY_MS;
+  // A leader hands over before it is touched, and then all votes are counted: one look is enough for both.
+  const first = step.effect.does === "movesLeaderFrom" ? "all" : undefined;
+  const seen = await scene.view.until(step.verify, () => clock.now() > until, first);
+  if (seen !== undefined) return undefined;
+  return {
+    kind: "failed",
+    failure: {
+      on,
+      command: text,
+      what: `the command succeeded, but afterwards this is not true: ${probeText(step.verify)}`,
+      next: "see `quorate status`; the next run goes on from what it finds",
+      cause: "notVerified",
+    },
+  };
+}
+
+const failure = (step: Source, reply: Reply, output: string, { on, text } = reply.of ?? step): Failure => {
+  // What this machine's own disk says is the whole reason: alerts have no room for the output.
+  const here = reply.kind === "exited" && output !== "" ? reply.here : undefined;
+  return {
+    on,
+    command: text,
+    cause: reply.kind,
+    what: here !== undefined
+      ? output
+      : reply.kind === "exited"
+      ? `it ended with exit code ${reply.code}`
+      : reply.kind === "timedOut"
+      ? "it did not end in time"
+      : reply.kind === "lost"
+      ? "the connection was lost, so it is unknown whether the command finished"
+      : "the node cannot be reached",
+    ...(output === "" || here !== undefined ? {} : { output }),
+    next: reply.kind === "unreachable" ? reply.trouble.unblock : here ??
+      (on === "management"
+        ? "this command ran on this machine: correct what it complains about; the next run tries again"
+        : `see the service's log on ${on}; the next run goes on from what it finds`),
+  };
+};

@@ -1,0 +1,60 @@
+/**
+ * Brings a snapshot from a node to the management node (S18): what arrives must have the hash that the node computed.
+ *
+ * @module
+ */
+import type { Reply, Session } from "../../model/fleet.ts";
+import { quote } from "../../playbook/render.ts";
+import type { Acting } from "../../playbook/step.ts";
+import type { ServiceRun, SnapshotFile } from "../outside.ts";
+import { reasonOf } from "../../state/state_error.ts";
+
+/** Fetches, verifies, keeps; and takes the file on the node away. */
+export async function fetchFile(
+  { target, outside }: ServiceRun,
+  session: Session,
+  action: Extract<Acting, { do: "fetch" }>,
+  timeoutMs: number,
+): Promise<Reply> {
+  let file: SnapshotFile | undefined;
+  let kept = false;
+  // The node computes while the file is on its way.
+  const summing = session.run(`sha256sum < ${quote(action.from)}`, { timeoutMs });
+  try {
+    file = await outside.store.snapshot(action.kind);
+    const into = file;
+    const [summed, reply] = await Promise.all([
+      summing,
+      outside.fleet.fetch(session.node, action.from, (p) => into.write(p), { timeoutMs }),
+    ]);
+    if (summed.kind !== "exited" || summed.code !== 0) return summed;
+    if (reply.kind !== "exited" || reply.code !== 0) return reply;
+    const theirs = new TextDecoder().decode(summed.stdout).slice(0, 64);
+    const ours = file.sha256();
+    if (ours !== theirs) return said(1, "", `${file.path}: SHA-256 is ${ours}, on the node it was ${theirs}`);
+    await file.keep(target.policy.backup === false ? 1 : target.policy.backup.keep);
+    kept = true;
+    await session.run(`rm -f -- ${quote(action.from)}`, { timeoutMs });
+    return said(0, `${file.path} (SHA-256 ${ours})`, "");
+  } catch (error) {
+    return failedHere(file?.path ?? "the snapshot", error);
+  } finally {
+    await summing;
+    if (!kept) await file?.drop();
+  }
+}
+
+const encoder = new TextEncoder();
+/** The result of a step that runs on the management node, in the form of a command's reply. */
+export const said = (code: number, out: string, err: string): Extract<Reply, { kind: "exited" }> => ({
+  kind: "exited",
+  code,
+  stdout: encoder.encode(out),
+  stderr: encoder.encode(err),
+});
+
+/** The management node's own disk: full, read-only, not ours to read or write. */
+export const failedHere = (path: string, error: unknown): Reply => ({
+  ...said(1, "", `${path}: ${reasonOf(error)}`),
+  here: `check ${path} on this machine, not on the node; the next run goes on from what it finds`,
+});

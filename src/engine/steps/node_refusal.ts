@@ -1,0 +1,71 @@
+/**
+ * Handles a node's refusal to join: before it becomes a member, the node tries whether it can start the service (S12).
+ *
+ * @module
+ */
+import type { Judge } from "../../classify/input.ts";
+import type { Change } from "../../model/change.ts";
+import type { Reply } from "../../model/fleet.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { triedBy } from "../../playbook/effect.ts";
+import { tryKey } from "../memory.ts";
+import type { Step } from "../../playbook/step.ts";
+
+/** A line on standard error; then comes what is wrong, then what helps. */
+const REFUSES = "quorate-refuses";
+
+/** Why a node refuses to take a seat, if it does. Nothing has failed then: the change is not counted as tried. */
+export function saysNo({ effect }: Step, reply: Reply): Refusal | undefined {
+  const node = triedBy(effect);
+  if (reply.kind !== "exited" || reply.code === 0 || node === undefined) return undefined;
+  const [mark, evidence, unblock] = new TextDecoder().decode(reply.stderr).trimEnd().split("\n").slice(-3);
+  return mark !== REFUSES || evidence === undefined || unblock === undefined
+    ? undefined
+    : cannotStart(node, evidence, unblock);
+}
+
+/** S12: a service would not start on this node. */
+export const cannotStart = (node: string, evidence: string, unblock: string): Refusal => ({
+  rule: "S12",
+  evidence,
+  unblock,
+  reason: { kind: "unsupported", what: "start", node },
+});
+
+/**
+ * Nodes that have refused a seat in this run. They are not asked again, and no member gives its seat up for them; what can be
+ * done without them goes on.
+ */
+export class Unable {
+  readonly #nodes = new Map<string, Refusal>();
+  readonly #changes = new Map<string, Refusal>();
+
+  /** Whether this is such a refusal. */
+  note(change: Change, refusal: Refusal): boolean {
+    const { rule, reason } = refusal;
+    if (rule !== "S12" || reason?.kind !== "unsupported" || reason.node === undefined) return false;
+    this.refuse(change, reason.node, refusal);
+    return true;
+  }
+
+  /** The change is not tried again in this run, because this node cannot join. */
+  refuse(change: Change, node: string, refusal: Refusal): void {
+    this.#changes.set(tryKey(change), refusal);
+    if (change.case === "add" || change.case === "replace") this.#nodes.set(node, refusal);
+  }
+
+  /** A judge that knows them, too. */
+  judge(judge: Judge): Judge {
+    return {
+      drift: (facts, node, member, seen) => judge.drift(facts, node, member, seen),
+      ...(judge.outdated === undefined ? {} : { outdated: (facts) => judge.outdated?.(facts) ?? false }),
+      ...(judge.exchanged === undefined ? {} : { exchanged: (facts) => judge.exchanged?.(facts) ?? false }),
+      ...(judge.upgrades === undefined
+        ? {}
+        : { upgrades: (version, seen, back) => judge.upgrades?.(version, seen, back) ?? [] }),
+      ...(judge.joinsAs === undefined ? {} : { joinsAs: judge.joinsAs }),
+      unable: (node) => this.#nodes.get(node.name),
+      forbids: (change, seen) => this.#changes.get(tryKey(change)) ?? judge.forbids(change, seen),
+    };
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * A step's standard input that comes from another node, such as a key that new members need. It passes through the memory
+ * of this process only: no event, no error and no file has any of it, and no list of processes on a node.
+ *
+ * @module
+ */
+import type { Reply } from "../../model/fleet.ts";
+import type { Observation } from "../../model/observation.ts";
+import { resolveWhere } from "../../playbook/late_values.ts";
+import { type Acting, withInputText } from "../../playbook/step.ts";
+import type { ServiceRun } from "../outside.ts";
+import { filledIn, script } from "./step_context.ts";
+
+/** A command and the node that it runs on. */
+export interface Source {
+  readonly on: string;
+  readonly text: string;
+}
+
+/** Where the input of a step comes from now; `none` where it has none, undefined while that cannot be told. */
+export function sourceOf(action: Acting, seen: Observation, run: ServiceRun): Source | "none" | undefined {
+  if (action.do !== "run" || action.input === undefined) return "none";
+  const on = resolveWhere(action.input.on, seen);
+  const text = filledIn(action.input.of, seen, run);
+  return on === undefined || text === undefined ? undefined : { on, text };
+}
+
+/** As events and errors name the command. */
+export const shown = (text: string, source: Source | "none"): string =>
+  source === "none" ? text : withInputText(text, source.text, source.on);
+
+/** The script with its input; or what the other node said where that gave none. */
+export async function withInput(
+  body: string,
+  source: Source,
+  run: ServiceRun,
+  timeoutMs: number,
+): Promise<string | Reply> {
+  const { on, text } = source;
+  const reply = await run.outside.fleet.run(on, script(text, run, on), { timeoutMs });
+  if (reply.kind === "unreachable" || reply.kind === "lost") return { ...reply, of: source };
+  if (reply.kind === "timedOut" || reply.code !== 0) {
+    return { ...reply, stdout: new Uint8Array(), of: source };
+  }
+  // printf is a part of the shell, so that no process has the text among its arguments.
+  return `printf %s ${reply.stdout.toBase64()} | base64 -d | {\n${body}\n}\n`;
+}

@@ -1,0 +1,106 @@
+/**
+ * Runs the steps of one change in order, and cleans up after an add that failed (S13).
+ *
+ * @module
+ */
+import type { Failure } from "../../model/event.ts";
+import { isActing, type Step } from "../../playbook/step.ts";
+import { needsNetwork } from "../../rules/s28_network.ts";
+import { act } from "./command_step.ts";
+import { ask } from "./wait_step.ts";
+import { lanesOf, type Named, stretchesOf } from "./lanes.ts";
+import { brokenOff, type Scene, type StepEnd } from "./step_context.ts";
+import { Trials } from "./preflight_renewal.ts";
+import { undo } from "./undo.ts";
+
+export type ChangeEnd =
+  & {
+    /** Something on a node was changed, if only by an earlier step than the one that ended it. */
+    readonly acted: boolean;
+    /** Member ids that were removed from the record. */
+    readonly removed: readonly string[];
+  }
+  & ({ readonly kind: "done" } | Broken);
+
+/** Runs the steps of one change. */
+export async function runSteps(scene: Scene, steps: readonly Step[]): Promise<ChangeEnd> {
+  const tried: Step[] = [];
+  const trials = new Trials(scene);
+  const removed: string[] = [];
+  let acted = false;
+  let fetchingMs = 0;
+  for (const stretch of stretchesOf(steps)) {
+    const lanes = lanesOf(stretch, scene.view.newest);
+    let broken: Broken | undefined;
+    // What runs well beside a failure stays: the next run goes on from there.
+    let failed: readonly Step[] = [];
+    const begun: Step[] = [];
+    const runLane = async (lane: readonly Named[]): Promise<void> => {
+      const own: Step[] = [];
+      for (const one of lane) {
+        // What runs beside it has failed: no further step is begun.
+        if (broken !== undefined) return;
+        const why = brokenOff(scene);
+        if (why !== undefined) {
+          broken ??= { kind: "interrupted", why: `${why}${tooShort(scene, fetchingMs)}` };
+          return;
+        }
+        own.push(one.step);
+        begun.push(one.step);
+        const began = scene.run.outside.clock.now();
+        const end = await runStep(scene, one, steps[one.name.index], trials);
+        if (one.step.action.do === "fetch") fetchingMs += scene.run.outside.clock.now() - began;
+        if (end.kind === "skipped") continue;
+        const { effect } = one.step;
+        if (end.kind === "done" || end.kind === "failed") acted ||= effect.does !== "nothing";
+        if (end.kind === "done") {
+          trials.done(one);
+          if (effect.does === "removes") removed.push(effect.member);
+          continue;
+        }
+        // A failure is what has to be undone, whatever else came to an end beside it.
+        if (end.kind === "failed") failed = [...failed, ...own];
+        if (broken === undefined || end.kind === "failed") broken = end;
+      }
+    };
+    await Promise.all(lanes.map(runLane));
+    if (broken === undefined) {
+      tried.push(...begun);
+      continue;
+    }
+    if (broken.kind === "failed") await undo(scene, [...tried, ...failed]);
+    return { ...broken, acted, removed };
+  }
+  return { kind: "done", acted, removed };
+}
+
+/** Each run takes a snapshot of its own before members change: where that takes most of the time, no run gets further. */
+const tooShort = ({ stop, run: { target } }: Scene, fetchingMs: number): string =>
+  !stop.aborted && 2 * fetchingMs > target.policy.deadlineMs
+    ? `, and the snapshot took ${Math.round(fetchingMs / 1000)} s of it: raise policy.deadline`
+    : "";
+
+type Broken = Exclude<StepEnd, { readonly kind: "done" } | { readonly kind: "skipped" }>;
+
+async function runStep(
+  scene: Scene,
+  { step, name }: Named,
+  next: Step | undefined,
+  trials: Trials,
+): Promise<StepEnd> {
+  const { clock } = scene.run.outside;
+  const began = clock.now();
+  const { action } = step;
+  const blocked = needsNetwork(step.effect) ? await scene.lateNetworkCheck?.() : undefined;
+  if (blocked !== undefined) return { kind: "refused", refusal: blocked };
+  const end = isActing(action)
+    ? await act(scene, step, action, name, trials.renewal(step.effect))
+    : await ask(scene, step, action, name, next);
+  if (end.kind === "failed") {
+    scene.emit({ event: "stepFailed", step: name, ms: clock.now() - began, failure: end.failure });
+  }
+  return end;
+}
+
+/** What a failure was, for the run's last line. */
+export const failureText = (f: Failure): string => `${f.what}${f.on === "everywhere" ? "" : ` (on ${f.on})`}`;

@@ -1,0 +1,76 @@
+/**
+ * Takes back the steps of a change that failed (S13).
+ *
+ * @module
+ */
+import type { Step } from "../../playbook/step.ts";
+import { probeText } from "../../playbook/probe.ts";
+import { resolveWhere } from "../../playbook/late_values.ts";
+import { forbidsEffect } from "../../rules/effects.ts";
+import { NOT_AFTER_MS } from "./command_step.ts";
+import { filledIn, leaseForbids, type Scene, script, sessionOn } from "./step_context.ts";
+import { JUST_NOW_MS } from "../facts/view.ts";
+
+/** An undo may have to install a program again, and to wait for another installation before that. */
+const UNDO_MS = 900_000;
+
+/** On a host or a line that is always slow the last judgement counts, however old it is by then. */
+const JUDGEMENTS = 5;
+
+type Undo = NonNullable<Step["undo"]>;
+interface Ended {
+  readonly ok: boolean;
+  readonly detail: string;
+}
+
+/** Takes back what can and must be taken back, the last first; each only if it still is what it was. */
+export async function undo(scene: Scene, tried: readonly Step[]): Promise<void> {
+  for (const step of [...tried].reverse()) {
+    const end = step.undo === undefined ? undefined : await takeBack(scene, step, step.undo);
+    if (end !== undefined) scene.emit({ event: "undone", step: step.id, ...end });
+  }
+}
+
+async function takeBack(scene: Scene, step: Step, how: Undo): Promise<Ended | undefined> {
+  const { clock } = scene.run.outside;
+  for (let judgements = 1;; judgements++) {
+    const judged = await judge(scene, step, how);
+    if (judged === undefined || "ok" in judged) return judged;
+    const { on, text } = judged;
+    const judgedAt = clock.now();
+    const session = await leaseForbids(scene) ?? await sessionOn(scene, on);
+    const detail = `${on}: ${text}`;
+    if ("kind" in session) return { ok: false, detail };
+    // A lock that was lost, or the lease, may have been waited for: a member may have come back since.
+    if (clock.now() - judgedAt > JUST_NOW_MS && judgements < JUDGEMENTS) continue;
+    const reply = await session.run(script(text, scene.run, on), {
+      timeoutMs: UNDO_MS,
+      notAfterMs: NOT_AFTER_MS,
+    });
+    scene.view.invalidate();
+    return { ok: reply.kind === "exited" && reply.code === 0, detail };
+  }
+}
+
+/** The command and its node, or why there is none; undefined: there is nothing to take back. */
+async function judge(
+  scene: Scene,
+  step: Step,
+  how: Undo,
+): Promise<{ readonly on: string; readonly text: string } | Ended | undefined> {
+  const alive = await scene.locks.alive();
+  // One look answers whether it still is what it was, and what the command is: between two it may have become a voter.
+  scene.view.invalidate();
+  await scene.view.see("all");
+  const still = await scene.view.ask(how.if);
+  if (still === "no") return undefined;
+  if (still === "unknown") return { ok: false, detail: `it is unknown whether ${probeText(how.if)}` };
+  const seen = scene.view.newest;
+  const stop = seen.conflicts[0] ?? forbidsEffect(seen, how.effect) ??
+    scene.locks.lost(scene.run.target, seen, alive);
+  const on = resolveWhere(step.on, seen);
+  const text = filledIn(how.command, seen, scene.run);
+  return stop !== undefined || on === undefined || text === undefined
+    ? { ok: false, detail: stop?.evidence ?? "there is no node to run it on" }
+    : { on, text };
+}

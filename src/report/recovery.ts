@@ -1,0 +1,94 @@
+/**
+ * Shows a person what `recover` or `restore` will do: what it starts from, which nodes it fences, and what is lost.
+ *
+ * @module
+ */
+import type { Begins } from "../engine/recovery.ts";
+import type { FromDisk } from "../rules/s19_recover.ts";
+import type { Survivor } from "../rules/s19_survivors.ts";
+import type { SnapshotSight } from "../playbook/snapshot.ts";
+import { hang, type Line } from "./lines.ts";
+
+const logText = ({ log }: Survivor): string => log.called ?? `term ${log.term}, index ${log.index}`;
+const revisionText = (snapshot: SnapshotSight | undefined): string | undefined =>
+  snapshot?.called ?? (snapshot?.revision === undefined ? undefined : `revision ${snapshot.revision}`);
+const names = (list: readonly { readonly name: string }[]): string => list.map((n) => n.name).join(", ");
+
+/** The statement, a line each. */
+export function statement(begins: Begins, snapshot?: SnapshotSight): readonly Line[] {
+  return [
+    ...hang("  begins with  ", beginning(begins, snapshot), "bold"),
+    ...hang("  may be lost  ", lost(begins, snapshot), "yellow"),
+    ...(begins.kind === "disk" ? begins.survivors : []).flatMap(({ node, gap }) =>
+      gap === undefined ? [] : hang("  damaged      ", `the log on ${node.name}: ${gap}`, "yellow")
+    ),
+    ...(begins.former.length === 0 ? [] : hang(
+      "  replaced     ",
+      `cluster ${begins.former.join(", ")}: it never serves again; its data is renamed, not deleted`,
+    )),
+    ...(begins.others.length === 0
+      ? []
+      : hang("  fenced       ", `${names(begins.others)}: they join the new cluster with empty disks`)),
+    ...(begins.gone.length === 0 ? [] : hang(
+      "  gone         ",
+      `${
+        begins.gone.join(", ")
+      }, as you say. Keep them off: if enough of them come back with their disks, they serve ` +
+        "the old cluster until the next run of apply fences them",
+      "yellow",
+    )),
+  ];
+}
+
+function beginning(begins: Begins, snapshot: SnapshotSight | undefined): string {
+  const { node } = begins;
+  if (begins.kind === "decided") {
+    return `the data that an earlier run has prepared on ${node.name}`;
+  }
+  if (begins.kind === "snapshot") {
+    const at = revisionText(snapshot);
+    return `the snapshot${at === undefined ? "" : `, ${at}`}, on ${node.name}`;
+  }
+  const [own, ...others] = [
+    ...begins.survivors.filter((s) => s.node === node),
+    ...begins.survivors.filter((s) => s.node !== node),
+  ];
+  const rest = others.map((s) => `${s.node.name} to ${logText(s)}`).join("; ");
+  return `the disk of ${node.name}, whose log goes to ${own === undefined ? "" : logText(own)}` +
+    (rest === "" ? "; no other disk could be read" : `; of the others ${rest}`);
+}
+
+function lost(begins: Begins, snapshot: SnapshotSight | undefined): string {
+  if (begins.kind === "decided") return "nothing more than that run has shown";
+  if (begins.kind === "snapshot") {
+    const holding = names(begins.survivors.map((s) => s.node));
+    return `every write since ${revisionText(snapshot) ?? "it was taken"}` +
+      (holding === "" ? "" : `; ${holding} may hold some of them: quorate recover keeps those`) +
+      (begins.ready === undefined
+        ? ""
+        : `; ${begins.ready.name} has the data ready that an earlier recovery chose: quorate recover goes on with it`);
+  }
+  const own = begins.survivors.find((s) => s.node === begins.node);
+  const unread = begins.voters.filter((v) => !begins.survivors.some((s) => s.node.name === v));
+  const ahead = begins.survivors.filter((s) =>
+    own !== undefined &&
+    (s.log.term > own.log.term || (s.log.term === own.log.term && s.log.index > own.log.index))
+  );
+  return older(begins, own?.clusterId) +
+    `writes that were acknowledged and that ${begins.node.name} never received` +
+    (own === undefined ? "" : `, all after ${own.log.called ?? `index ${own.log.index}`}`) +
+    (unread.length === 0 ? "" : `: what only ${unread.join(", ")} held`) +
+    (begins.damaged === undefined ? "" : ` (the data on ${begins.damaged.join(", ")} is damaged)`) +
+    (ahead.length === 0
+      ? ""
+      : `. ${ahead.map((s) => s.node.name).join(", ")} HOLDS MORE, and you chose another disk`) +
+    ". All writes that can be read from its log are kept, also any that were never acknowledged";
+}
+
+/** Said first: it may be weeks, where a log that lacks its end is moments. */
+function older({ later, node }: FromDisk, clusterId: string | undefined): string {
+  if (later === undefined) return "";
+  return later.is === "certain"
+    ? `ALL WRITES since cluster ${clusterId} was replaced in an earlier recovery; and `
+    : `ALL WRITES since ${node.name} was stopped, if ${later.on} started a new cluster then: ${later.on} cannot tell. And `;
+}

@@ -1,0 +1,28 @@
+/**
+ * The troubles of a service that are shown before everything else about it.
+ *
+ * @module
+ */
+import type { Observation } from "../model/observation.ts";
+import { keyOf, type Refusal } from "../model/refusal.ts";
+import { standing } from "../rules/alarms.ts";
+import type { NodeNotice } from "./notices.ts";
+
+/** Trouble that stands whatever there is to change, and those of the refusals that are not among it. */
+export function firstOf(
+  seen: Observation,
+  refusals: readonly Refusal[],
+): { readonly first: readonly Refusal[]; readonly rest: readonly Refusal[] } {
+  const first = standing(seen);
+  const said = new Set(first.map(keyOf));
+  return { first, rest: refusals.filter((r) => !said.has(keyOf(r))) };
+}
+
+/** A notice that says no more than these refusals do. */
+export const isSaid = (notice: NodeNotice, refusals: readonly Refusal[]): boolean =>
+  refusals.some(({ reason }) =>
+    reason?.kind === "refusesWrites"
+      ? notice.alarm?.name === reason.alarm
+      : notice.code === "reach" && (reason?.kind === "unreachable" || reason?.kind === "notRoot") &&
+        notice.node === reason.node
+  );

@@ -1,0 +1,82 @@
+/**
+ * The one place where the real outside is put together: SSH, the clock, files, randomness.
+ *
+ * @module
+ */
+import { targetIn } from "../config/targets.ts";
+import { type Clock, nodeChecks, type ServiceRun } from "../engine/mod.ts";
+import { fileStore } from "../state/store.ts";
+import type { Told } from "../ssh/pool.ts";
+import { sharedFleets } from "../ssh/shared.ts";
+import type { Around } from "../cli/process_env.ts";
+import type { Chosen } from "../cli/config.ts";
+import { here } from "./local_exec.ts";
+import { leasesOf } from "./leases.ts";
+import { bind } from "./registry.ts";
+
+export interface Composed {
+  readonly runs: readonly Composition[];
+  close(): Promise<void>;
+}
+/** A service with the real world around it, and the config file that it is in. */
+export interface Composition extends ServiceRun {
+  readonly configPath: string;
+}
+
+/**
+ * Services with the real world around them. They share one connection a node. `told` hears why a host is reached by the
+ * system's `ssh`.
+ */
+export function compose(
+  services: readonly Chosen[],
+  stateDir: string,
+  { ssh }: Pick<Around, "ssh"> = {},
+  told?: Told,
+): Composed {
+  const holder = `${Deno.hostname()}:${Deno.pid} since ${new Date().toISOString()}`;
+  const configs = [...new Set(services.map(({ config }) => config))];
+  const fleets = sharedFleets(configs.map((config) => config.nodes), {
+    holder,
+    ...(ssh === undefined ? {} : { surroundings: ssh }),
+    ...(told === undefined ? {} : { told }),
+  });
+  const shared = new Map(configs.map((config, i) => {
+    const fleet = fleets[i];
+    if (fleet === undefined) throw new TypeError("Cannot compose: a config has no fleet");
+    const outside = { fleet, checks: nodeChecks(fleet, clock), here, clock, token, holder };
+    return [config, { outside, targetOf: targetIn(config), leases: leasesOf(config, holder, clock) }];
+  }));
+  return {
+    runs: services.flatMap(({ config, service: one }) => {
+      const around = shared.get(config);
+      if (around === undefined) return [];
+      const { service, target } = bind(config, one, around.targetOf);
+      const { backup } = target.policy;
+      const store = fileStore(stateDir, service.name, backup === false ? undefined : backup.dir);
+      const leases = around.leases?.of(one);
+      const outside = { ...around.outside, store, ...(leases === undefined ? {} : { leases }) };
+      return [{ service, target, outside, configPath: config.path }];
+    }),
+    async close() {
+      await Promise.all([fleets[0]?.close(), ...[...shared.values()].map(({ leases }) => leases?.close())]);
+    },
+  };
+}
+
+export const clock: Clock = {
+  now: () => performance.now(),
+  wall: () => Date.now(),
+  sleep: (ms, signal) =>
+    new Promise((resolve) => {
+      const done = (): void => {
+        clearTimeout(timer);
+        signal?.removeEventListener("abort", done);
+        resolve();
+      };
+      const timer = setTimeout(done, ms);
+      if (signal?.aborted) done();
+      else signal?.addEventListener("abort", done);
+    }),
+};
+
+const token = (): string => crypto.getRandomValues(new Uint8Array(16)).toHex();

@@ -1,0 +1,45 @@
+/**
+ * Loads an operator's own playbooks and plugins. They import the same modules that run here. This file is imported only
+ * if a config names one of them.
+ *
+ * @module
+ */
+import type { Config, Problem } from "../config/config.ts";
+import { targetIn } from "../config/targets.ts";
+import { Own } from "../load/extensions.ts";
+import { rehearse } from "../load/rehearse.ts";
+import { isCases } from "../playbook/playbook.ts";
+import * as testing from "../testing/mod.ts";
+import * as cephMon from "../../plugins/ceph-mon/mod.ts";
+import * as etcd from "../../plugins/etcd/mod.ts";
+import * as zookeeper from "../../plugins/zookeeper/mod.ts";
+import * as quorate from "../../mod.ts";
+import { plugins, serviceOf } from "./registry.ts";
+
+/** The one of this process. */
+export const own = new Own(
+  {
+    "quorate": quorate,
+    "quorate/plugins/ceph-mon": cephMon,
+    "quorate/plugins/etcd": etcd,
+    "quorate/plugins/zookeeper": zookeeper,
+    "quorate/testing": testing,
+  },
+  plugins,
+);
+
+/** What is wrong with the files that a config names, each of their cases run on sample facts. */
+export function rehearsed(config: Config): readonly Problem[] {
+  const targetOf = targetIn(config);
+  const problems = config.services.flatMap((service) => {
+    const path = service.playbook?.path ?? service.own?.path;
+    if (path === undefined) return [];
+    return rehearse({
+      bind: () => serviceOf(config, service, service.playbook?.cases),
+      bindTo: (playbook) => isCases(playbook) ? serviceOf(config, service, playbook) : undefined,
+      target: targetOf(service),
+      path,
+    }, own.modules);
+  });
+  return [...new Map(problems.map((p) => [`${p.path}:${p.line}:${p.message}`, p])).values()];
+}

@@ -1,0 +1,377 @@
+/**
+ * One schedule: a cluster as it was found or none at all, managers on a timer, faults while they work; then the faults
+ * end, and the runs have to come to what the config says, or to a refusal that stays. An operator then follows its advice.
+ *
+ * @module
+ */
+import type { Case } from "../model/change.ts";
+import type { Happening, Outcome } from "../model/event.ts";
+import type { HostNode } from "../model/node.ts";
+import type { Target } from "../model/observation.ts";
+import { keyOf, type Refusal } from "../model/refusal.ts";
+import type { Service } from "../playbook/plugin.ts";
+import { begin } from "./beginning.ts";
+import { runCommand, valuesOf } from "./command_line.ts";
+import { Edited } from "./edits.ts";
+import { judgeEnd } from "./ending.ts";
+import { strike } from "./faults.ts";
+import type { Host } from "./host.ts";
+import { begins, completes, NOTICE_MS } from "./invariants.ts";
+import { planLastingFaults } from "./lasting_faults.ts";
+import { Manager, Run } from "./manager.ts";
+import { Operator, type Result, type Terminal } from "./operator.ts";
+import { isVoter } from "./peer.ts";
+import { Random } from "./random.ts";
+import { lost, type Truth, untrue } from "./reasons.ts";
+import { dataIn, leadersIn } from "./rest.ts";
+import { told } from "./story.ts";
+import type { Model } from "./model.ts";
+import { World } from "./world.ts";
+import { editForTheDead, strikeAt } from "./worst.ts";
+
+/** What is simulated: a service of a config, its nodes in memory instead of its hosts. */
+export interface Subject {
+  readonly service: Service;
+  readonly target: Target;
+  readonly model: Model;
+  /** Hosts fail just when a change needs them, not at any time. @default false */
+  readonly worst?: boolean;
+}
+
+export interface Schedule {
+  readonly seed: number;
+  readonly violation: { readonly invariant: string; readonly story: string } | undefined;
+  readonly outcome: Outcome;
+  readonly refusals: readonly Refusal[];
+  readonly runs: number;
+  /** How often each kind of thing went wrong. */
+  readonly faults: Readonly<Record<string, number>>;
+  /** How many runs ended so. */
+  readonly ends: Readonly<Record<string, number>>;
+  /** Rules that ended runs, with how many runs each. */
+  readonly rules: Readonly<Record<string, number>>;
+  readonly changes: number;
+  readonly writes: number;
+  readonly trace: readonly string[];
+}
+
+const FAULTS_MS = 150_000;
+/** Pauses between the runs after the faults; the last one, longer than any backoff between tries, comes again. */
+const PAUSES_MS = [5_000, 15_000, 15_000, 30_000, 60_000, 120_000, 240_000, 480_000];
+/** The same after an operator has followed advice. */
+const ADVISED_PAUSES_MS = [20_000];
+const LAST_PAUSE_MS = 700_000;
+/** Each of several changes may be tried in vain, one after the other. */
+const MOST_RUNS = 30;
+const RUN_MS = 3_600_000;
+/** So many of 100 schedules with faults also have faults that last. */
+const LASTING_PERCENT = 40;
+const APPLY = ["apply"];
+
+/** Plays one seed to its end. The same seed gives the same trace, byte for byte. */
+export async function playSchedule(subject: Subject, seed: number): Promise<Schedule> {
+  const played = new Played(subject, seed);
+  await played.play();
+  return played.result(seed);
+}
+
+class Played {
+  readonly #random: Random;
+  readonly #world: World;
+  readonly #managers = [new Manager("manager"), new Manager("another")];
+  readonly #config: Edited;
+  #last: Result = { outcome: "failed", refusals: [] };
+  #runs = 0;
+  #changes = 0;
+  #faulty = false;
+  /** Of the last run. */
+  #target: Target;
+  readonly #ends = new Map<string, number>();
+  readonly #rules = new Map<string, number>();
+  /** Runs that failed at a change, by manager and change. */
+  readonly #failed = new Map<string, number>();
+
+  constructor(readonly subject: Subject, readonly seed: number) {
+    this.#random = new Random(seed);
+    const version = this.#random.pick(subject.model.versions) ?? "";
+    this.#world = new World(
+      this.#random.fork(),
+      subject.target.nodes,
+      subject.model,
+      version,
+      subject.service.dataDir,
+    );
+    this.#target = subject.target;
+    this.#config = new Edited(this.#world, this.#random, subject.target.desired);
+  }
+
+  async play(): Promise<void> {
+    const random = this.#random;
+    const world = this.#world;
+    begin(world, random, this.#config.desired);
+    const faulty = this.#faulty = !random.percent(10);
+    this.#writeOn();
+    if (!await this.#settle(1_500)) return;
+    const end = world.time.now + FAULTS_MS;
+    const luck = new Random(this.seed ^ 0x5bd1e995);
+    const lasting = faulty && this.subject.worst !== true && luck.percent(LASTING_PERCENT);
+    if (faulty && this.subject.worst === true) world.begins = (...step) => strikeAt(world, ...step);
+    // A manager does not answer for what has just happened, so half of these schedules have no other faults of hosts.
+    else if (faulty && !(lasting && luck.percent(50))) this.#misfortune(end);
+    if (lasting) planLastingFaults(world, luck, this.#config, FAULTS_MS);
+    const edits = random.int(0, 3);
+    const edit = (): void =>
+      world.begins === undefined ? this.#config.edit() : editForTheDead(world, this.#config);
+    for (let i = 0; i < edits; i++) world.time.after(random.int(0, FAULTS_MS), edit);
+    this.#wantVersions();
+    while (world.time.now < end) {
+      const [one, other] = this.#managers;
+      if (one === undefined || other === undefined) return;
+      // An operator may ask to rebuild any member at any time, also a healthy one.
+      const suspect = lasting && luck.percent(15) ? luck.pick(this.#config.desired) : undefined;
+      const runs = [this.#run(one, faulty, suspect && ["rebuild", this.#target.service, suspect.name])];
+      if (random.percent(15)) {
+        world.count("two managers at once");
+        runs.push(this.#run(other, faulty));
+      }
+      if (!await this.#until(runs, RUN_MS) || !await this.#settle(random.int(1_000, 20_000))) return;
+    }
+    world.tell("-", "the faults end");
+    world.begins = undefined;
+    this.#config.paused = false;
+    for (const mend of [...world.mends]) mend();
+    await this.#finish();
+  }
+
+  /** Has random numbers of its own, so that the rest of a seed's schedule stays the same. */
+  #wantVersions(): void {
+    const { wanted = [] } = this.subject.model;
+    const random = new Random(-1 - this.seed);
+    if (wanted.length === 0 || !random.percent(15)) return;
+    for (let left = random.int(1, 2); left > 0; left--) {
+      // Mostly upgrades.
+      const version = random.pick(random.percent(80) ? wanted.slice(-2) : wanted) ?? "";
+      this.#world.time.after(random.int(0, FAULTS_MS), () => this.#config.ask(version));
+    }
+  }
+
+  result(seed: number): Schedule {
+    const world = this.#world;
+    return {
+      seed,
+      violation: world.violation,
+      ...this.#last,
+      runs: this.#runs,
+      faults: Object.fromEntries(world.faults),
+      ends: Object.fromEntries(this.#ends),
+      rules: Object.fromEntries(this.#rules),
+      changes: this.#changes,
+      writes: world.writes,
+      trace: world.trace,
+    };
+  }
+
+  /** The timer runs on, and an operator follows the advice of a refusal that stays. */
+  async #finish(): Promise<void> {
+    const terminal: Terminal = {
+      run: async (args) => await this.#runAlone(args) ? this.#last : undefined,
+      wait: () => this.#converge(ADVISED_PAUSES_MS),
+    };
+    const end = await this.#converge(PAUSES_MS);
+    if (end !== undefined) await new Operator(this.#world, this.#config, terminal).followAdvice(end);
+  }
+
+  async #runAlone(args: readonly string[]): Promise<boolean> {
+    const [manager] = this.#managers;
+    return manager !== undefined && await this.#until([this.#run(manager, false, args)], RUN_MS);
+  }
+
+  /** Runs until nothing is left to do, or until the same refusal has outlasted every backoff; then judges the result. */
+  async #converge(pausesMs: readonly number[]): Promise<Result | undefined> {
+    const world = this.#world;
+    let before = "";
+    for (let runs = 0; runs < MOST_RUNS; runs++) {
+      const changes = this.#changes;
+      const [fault, data, election] = [world.lastFault, dataIn(world), world.lastElection];
+      const pause = pausesMs[runs] ?? LAST_PAUSE_MS;
+      if (!await this.#runAlone(APPLY)) return undefined;
+      const leaders = leadersIn(world);
+      if (!await this.#settle(pause)) return undefined;
+      // A disk may be mounted late, under a member that then ends. And who was removed may get its data only now.
+      const isQuiet = changes === this.#changes && fault === world.lastFault && data === dataIn(world);
+      // A member that is still being elected reports no version.
+      if (this.#last.outcome === "steady" && isQuiet && election === world.lastElection) break;
+      const said = this.#last.refusals.map(keyOf).join("\n");
+      // The same refusal after the longest pause stays, unless a start that hung has ended meanwhile.
+      if (
+        pause === LAST_PAUSE_MS && said !== "" && changes === this.#changes && said === before &&
+        leaders === leadersIn(world)
+      ) break;
+      before = said;
+    }
+    judgeEnd(this.#truth(), this.#last);
+    return world.violation === undefined ? this.#last : undefined;
+  }
+
+  #truth(manager = this.#managers[0]): Truth {
+    const own = `${manager?.name} `;
+    const failed = [...this.#failed].filter(([key]) => key.startsWith(own)).map(([key, count]) =>
+      [key.slice(own.length), count] as const
+    );
+    return { world: this.#world, target: this.#target, failed: new Map(failed) };
+  }
+
+  // ---- what happens ------------------------------------------------------------------------------------------------
+
+  #writeOn(): void {
+    const world = this.#world;
+    const again = (): void => {
+      world.write();
+      world.time.after(world.time.now > FAULTS_MS ? 20_000 : world.random.int(300, 1_500), again);
+    };
+    world.time.after(500, again);
+  }
+
+  #misfortune(end: number): void {
+    const world = this.#world;
+    const pause = world.random.pick([4_000, 12_000, 40_000]) ?? 0;
+    const again = (): void => {
+      if (world.time.now >= end) return;
+      strike(world, this.#managers);
+      world.time.after(world.random.int(pause / 4, 2 * pause), again);
+    };
+    world.time.after(world.random.int(0, 2 * pause), again);
+  }
+
+  async #run(manager: Manager, faulty: boolean, args: readonly string[] = APPLY): Promise<void> {
+    const world = this.#world;
+    const random = this.#random.fork();
+    const { desired, paused, version } = this.#config;
+    const id = ++this.#runs;
+    const policy = { ...this.subject.target.policy, ...this.#config.policy, paused };
+    const wanted = version === undefined ? {} : { version };
+    const target: Target = { ...this.subject.target, desired, ...wanted, policy };
+    const run = new Run(world, manager, random, `${id}`, target, (h) => this.#mayTouch(h, desired));
+    const { deeds } = run;
+    if (args !== APPLY) world.tell(manager.name, `quorate ${args.join(" ")}`);
+    if (args[0] === "rebuild") deeds.rebuilds = args[2];
+    deeds.gone = valuesOf(args, "--gone");
+    if (faulty) {
+      run.lossPerMille = random.pick([0, 0, 20, 100]) ?? 0;
+      if (random.percent(30)) run.diesAt = random.int(1, random.percent(50) ? 60 : 600);
+    }
+    const outside = run.outside();
+    const before = new Set(world.registered);
+    let undone = false;
+    let refusals: readonly Refusal[] = [];
+    let change = "";
+    // A manager that is killed right after a failure may have remembered it.
+    let failed = false;
+    let failedOn: string | undefined;
+    const fails = (): void => {
+      if (!failed) more(this.#failed, `${manager.name} ${change}`);
+      failed = true;
+    };
+    const emit = (h: Happening): void => {
+      if (h.event === "refused") refusals = h.refusals;
+      if (h.event === "quorumLost") refusals = [h.refusal];
+      if (h.event === "changeStarted") {
+        begins(world, deeds, h.case as Case, h.subject);
+        change = h.case === "replace" ? `add:${h.subject.split("→")[1]}` : `${h.case}:${h.subject}`;
+      }
+      if (h.event === "changeDone") completes(world, deeds);
+      // Its start is ended first, and that alone takes nothing back.
+      undone ||= h.event === "undone" && (!h.ok || !h.step.startsWith("start-"));
+      if (h.event === "stepFailed") failedOn = h.failure.on;
+      if (h.event === "stepFailed" || (h.event === "runEnded" && h.outcome === "failed")) fails();
+      const line = told(h);
+      if (line !== undefined) world.tell(manager.name, line);
+    };
+    const applied = runCommand({ service: this.subject.service, target, outside }, args, emit);
+    const end = await Promise.race([applied, run.death]);
+    if (end === undefined) return more(this.#ends, "killed");
+    this.#changes += end.changed;
+    this.#last = { outcome: end.outcome, refusals };
+    this.#target = target;
+    more(this.#ends, end.outcome);
+    for (const rule of new Set(refusals.map((r) => r.rule))) more(this.#rules, rule);
+    if (end.outcome === "steady") this.#failed.clear();
+    if (end.outcome === "failed" && !undone && run.lossPerMille === 0) this.#judgeUndo(before);
+    if (!this.#faulty && args === APPLY && !["steady", "converged", "yielded"].includes(end.outcome)) {
+      this.#judgeSmooth(manager, end.outcome, failedOn);
+    }
+  }
+
+  /** S13: whoever fails and can still reach everybody takes back what it has registered. */
+  #judgeUndo(before: ReadonlySet<string>): void {
+    const world = this.#world;
+    const all = [...world.hosts.keys()];
+    if (!all.every((a) => this.#managers.every((m) => world.linked(a, m.name)))) return;
+    // One that runs well beside what has failed stays: the next run goes on with it.
+    // Nor does one go whose id the others count: it has taken that of a dead member over.
+    const left = world.record()?.find((m) =>
+      m.role === "learner" && world.registered.has(m.id) && !before.has(m.id) &&
+      [...world.cluster.peers].every((p) => (p.id !== m.id || !p.ready) && !isVoter(p.electorate, m.id))
+    );
+    if (left !== undefined) {
+      world.violate("a join that failed is taken back", `${left.id} is left as a learner`);
+    }
+  }
+
+  /** Where nothing goes wrong nothing is refused, and nothing fails but for want of a host that never could start its service. */
+  #judgeSmooth(manager: Manager, outcome: Outcome, failedOn: string | undefined): void {
+    if (outcome === "failed" && this.#wantsBroken(manager, failedOn)) return;
+    const { refusals } = this.#last;
+    const wrong = refusals.map((r) => untrue(r, this.#truth(manager))).find((why) => why !== undefined);
+    if (refusals.length > 0 && wrong === undefined) return;
+    // Only etcd sees before each join that it would fail.
+    const { hosts, cluster } = this.#world;
+    if (!cluster.notifies && [...hosts.values()].some((h) => h.broken !== undefined)) return;
+    this.#world.violate("without faults every run reaches the config", `${outcome}, ${wrong ?? ""}`);
+  }
+
+  /** A step failed on a host that cannot start its service, or the others are no quorum without it. */
+  #wantsBroken(manager: Manager, failedOn: string | undefined): boolean {
+    const { hosts } = this.#world;
+    return hosts.get(failedOn ?? "")?.broken !== undefined ||
+      ([...hosts.values()].some((h) => h.broken !== undefined) && lost(this.#truth(manager)));
+  }
+
+  /** Who has to do with the service, or had when the manager may have looked. */
+  #mayTouch(h: Host, desired: readonly HostNode[]): boolean {
+    const { model, recorded, time } = this.#world;
+    return desired.some((n) => n.name === h.name) || h.own.disk !== undefined || h.own.aside.length > 0 ||
+      h.marks.size > 0 || recorded.has(model.peerUrl(h.node)) || time.now - h.lostAt < NOTICE_MS;
+  }
+
+  /** Lets time pass until these runs have ended. */
+  async #until(runs: readonly Promise<void>[], limitMs: number): Promise<boolean> {
+    const world = this.#world;
+    const all = { ended: false };
+    const ended = Promise.all(runs).then(() => {
+      all.ended = true;
+    });
+    const inTime = await world.time.pass(
+      () => all.ended || world.violation !== undefined,
+      world.time.now + limitMs,
+    );
+    if (world.violation !== undefined) return false;
+    if (!inTime) {
+      world.violate("a run comes to its end", `it has not after ${limitMs / 60_000} minutes`);
+      return false;
+    }
+    await ended;
+    return true;
+  }
+
+  async #settle(ms: number): Promise<boolean> {
+    const world = this.#world;
+    const at = world.time.now + ms;
+    await world.time.pass(() => world.time.now >= at || world.violation !== undefined, at);
+    return world.violation === undefined;
+  }
+}
+
+function more(counts: Map<string, number>, key: string): void {
+  counts.set(key, (counts.get(key) ?? 0) + 1);
+}

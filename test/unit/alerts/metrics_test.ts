@@ -1,0 +1,120 @@
+import assert from "node:assert/strict";
+import type { Event } from "../../../src/model/event.ts";
+import { quorumOf } from "../../../src/model/quorum.ts";
+import { type Account, add } from "../../../src/alerts/run_summary.ts";
+import { metricsText, type Samples, samplesIn, updated } from "../../../src/alerts/metrics.ts";
+import { events, runs } from "../report/samples.ts";
+
+const account = (service: string, name: keyof typeof runs): Account => {
+  const sum = events(service, runs[name]).reduce<Account | undefined>((a, e: Event) => add(a, e), undefined);
+  assert.ok(sum !== undefined);
+  return sum;
+};
+const none: Samples = new Map();
+const FILE = "/metrics/quorate.prom";
+
+Deno.test("the file says how the newest run ended, what it saw, and counts", () => {
+  const once = updated(none, [account("a", "refused")], ["a"]);
+  const twice = updated(samplesIn(metricsText(once, "1.2.3", FILE)), [account("a", "converged")], ["a"]);
+  const text = metricsText(twice, "1.2.3", FILE);
+  for (
+    const line of [
+      'quorate_build_info{version="1.2.3",file="/metrics/quorate.prom"} 1',
+      'quorate_run_outcome{service="a",outcome="converged"} 1',
+      'quorate_run_outcome{service="a",outcome="refused"} 0',
+      'quorate_runs_total{service="a",outcome="refused"} 1',
+      'quorate_runs_total{service="a",outcome="converged"} 1',
+      'quorate_changes_total{service="a"} 1',
+      'quorate_quorum_held{service="a"} 1',
+      'quorate_voters{service="a"} 4',
+      'quorate_run_duration_seconds{service="a"} 9.8',
+    ]
+  ) assert.ok(text.includes(`\n${line}\n`), line);
+  assert.ok(!text.includes("quorate_refused"), "what refused before does not any more");
+  assert.ok(metricsText(once, "1", FILE).includes('\nquorate_refused{service="a",rule="S9"} 1\n'));
+});
+
+Deno.test("a service that a run was not about keeps its lines, and one that left the config loses them", () => {
+  const both = updated(none, [account("a", "steady"), account("b", "refused")], ["a", "b"]);
+  const one = updated(samplesIn(metricsText(both, "1", FILE)), [account("a", "steady")], ["a", "b"]);
+  assert.equal(one.get('quorate_runs_total{service="b",outcome="refused"}'), 1);
+  assert.equal(one.get('quorate_runs_total{service="a",outcome="steady"}'), 2);
+  const left = updated(one, [], ["a"]);
+  assert.deepEqual([...left.keys()].filter((key) => key.includes('"b"')), []);
+});
+
+Deno.test("a file that is no file of ours is begun anew", () => {
+  assert.deepEqual(samplesIn("# x\nnode_load1 0.5\nquorate_voters{service=\n\0\0"), none);
+});
+
+Deno.test("hosts that cannot be managed and a service that refuses writes are measured at once", () => {
+  const steady = account("a", "steady");
+  assert.ok(steady.seen !== undefined);
+  const alarm = { kind: "refusesWrites", alarm: "NOSPACE" } as const;
+  const troubles = [{ rule: "alarm", evidence: "e", unblock: "u", reason: alarm }] as const;
+  const bad = updated(none, [{
+    ...steady,
+    seen: { ...steady.seen, troubles, manageable: { n1: true, n3: false } },
+  }], ["a"]);
+  const node = (name: string): string => `quorate_node_manageable{service="a",node="${name}"}`;
+  assert.deepEqual(
+    [bad.get('quorate_writes_refused{service="a"}'), bad.get(node("n1")), bad.get(node("n3"))],
+    [1, 1, 0],
+  );
+  const well = updated(bad, [{ ...steady, seen: { ...steady.seen, manageable: { n1: true } } }], ["a"]);
+  assert.deepEqual([well.get('quorate_writes_refused{service="a"}'), well.get(node("n3"))], [0, undefined]);
+});
+
+Deno.test("files of several configs have no sample in common", () => {
+  const lines = (service: string, file: string): readonly string[] =>
+    metricsText(updated(none, [account(service, "steady")], [service]), "1", file).split("\n")
+      .filter((line) => line !== "" && !line.startsWith("#"));
+  const other = lines("b", '/metrics/b "2".prom');
+  assert.ok(
+    other.includes('quorate_build_info{version="1",file="/metrics/b \\"2\\".prom"} 1'),
+    other.join("\n"),
+  );
+  assert.deepEqual(lines("a", FILE).filter((line) => other.includes(line)), []);
+});
+
+Deno.test("a run that no host answers takes back nothing that was seen of the service", () => {
+  const steady = account("a", "steady");
+  assert.ok(steady.seen !== undefined);
+  const alarm = { rule: "alarm", evidence: "e", unblock: "u" } as const;
+  const troubles = [{ ...alarm, reason: { kind: "refusesWrites", alarm: "NOSPACE" } }] as const;
+  const full = updated(none, [{ ...steady, seen: { ...steady.seen, troubles } }], ["a"]);
+  const unknown = { state: "unknown", quorum: quorumOf(0, 0), manageable: { n1: false }, troubles: [] };
+  const blind = updated(full, [{ ...steady, seen: unknown }], ["a"]);
+  const values = ["writes_refused", "voters", "voters_needed", "voters_healthy", "quorum_held"].map((name) =>
+    blind.get(`quorate_${name}{service="a"}`)
+  );
+  assert.deepEqual(values, [1, 3, 2, 0, 0]);
+  const first = updated(none, [{ ...steady, seen: unknown }], ["a"]);
+  assert.equal(first.get('quorate_voters{service="a"}'), undefined, "nothing is made up");
+});
+
+Deno.test("members that run and cannot be read are no lost quorum, and end no alarm about one", () => {
+  const steady = account("a", "steady");
+  assert.ok(steady.seen !== undefined);
+  const lost = { ...steady.seen, state: "lost" };
+  const refusal = { rule: "S24", evidence: "e", unblock: "u" } as const;
+  const unread = [{ ...refusal, reason: { kind: "quorumUnknown", nodes: ["n1"] } }] as const;
+  const held = (...accounts: readonly Account[]) =>
+    accounts.reduce((before, one) => updated(before, [one], ["a"]), none).get(
+      'quorate_quorum_held{service="a"}',
+    );
+  const blind = { ...steady, seen: lost, refusals: unread };
+  assert.deepEqual([held(steady, blind), held(blind)], [1, undefined]);
+  assert.deepEqual([held({ ...steady, seen: lost }), held({ ...steady, seen: lost }, blind)], [0, 0]);
+  const listless = [{ ...refusal, reason: { kind: "membersUnread", nodes: ["n1"] } }] as const;
+  assert.equal(held({ ...steady, seen: { ...lost, state: "unknown" }, refusals: listless }), 1);
+});
+
+Deno.test("the pause before the next try of a change counts as no rule that refused", () => {
+  const paused = account("a", "refused");
+  const reason = { kind: "triedJustNow", change: "add:n4", tries: 1, waitMs: 8_000 } as const;
+  const waits = { rule: "S8", evidence: "e", unblock: "u", reason, actionable: false } as const;
+  const samples = updated(none, [{ ...paused, refusals: [waits, ...paused.refusals] }], ["a"]);
+  const rules = [...samples.keys()].filter((key) => key.startsWith("quorate_refused"));
+  assert.deepEqual(rules, ['quorate_refused{service="a",rule="S9"}']);
+});

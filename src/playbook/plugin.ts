@@ -21,6 +21,7 @@ import type { Late } from "./command.ts";
 import type { Probe } from "./probe.ts";
 import type { SnapshotSight } from "./snapshot.ts";
 import type { Step } from "./step.ts";
+import type { Supervisor } from "./supervisor.ts";
 
 /** The answer of one command that a check ran on a node; output decoded as UTF-8, at most 256 KiB of it. */
 export interface Asked {
@@ -142,6 +143,8 @@ export interface Service {
   readonly brings?: readonly string[];
   /** Shell functions (POSIX sh) that this plugin's checks and commands call; sent along where they are called. */
   readonly shell: string;
+  /** What runs the process. Left out: systemd. */
+  readonly supervisor?: Supervisor;
 
   /**
    * Shell text that asks the service on this node: lines of `ask NAME SECONDS COMMAND…`. `reads`: a member that leaves the

@@ -1,0 +1,26 @@
+/**
+ * The supervisor contract: what starts, stops and fences the process of a service on a node. systemd is the default
+ * (`src/supervisors/systemd`). A supervisor holds no I/O: it gives shell functions, and reads their output.
+ *
+ * @module
+ */
+import type { UnitFacts } from "../model/node.ts";
+
+/** The output of `sv_show`, decoded. */
+export interface UnitReading {
+  readonly facts: UnitFacts;
+  /** The unit's own name, if it is known. The config may have an alias. */
+  readonly id: string | undefined;
+  /** The supervisor has loaded the unit without a fence, so a fence on the disk has no effect yet. */
+  readonly ignoresFence: boolean;
+}
+
+/** Runs the process of a service. `test/unit/supervisors/contract.ts` tests an implementation. */
+export interface Supervisor {
+  /** POSIX sh that defines the `sv_*` functions; `src/supervisors/README.md` specifies them. */
+  readonly shell: string;
+  /** The programs that a node needs for them. */
+  readonly programs: readonly string[];
+  /** Decodes the output of `sv_show`. Without output, everything is unknown. */
+  read(shown: string): UnitReading;
+}

@@ -40,6 +40,7 @@ export { type LateText, quote, renderCommand, terse } from "./src/playbook/rende
 export * from "./src/playbook/effect.ts";
 export {
   type Binding,
+  type Capabilities,
   definePlugin,
   type Described,
   type Options,

@@ -63,27 +63,15 @@ export const cephMon = definePlugin({
       ...(options.createCluster ? ["ceph-authtool"] : []),
     ],
     shell: cephMonShell,
-    joinsAs: "voter",
-    namesMembers: true,
     check: (node, reads) => monitorCheck(options, node, reads),
     read: (asks, node) => readMonitor(asks, monitorOn(node, options)),
-    ports: () => portsOf(options),
-    comparison: storeComparison,
-    fatalLine,
-    askPeers: (members, from) => askPeers(options, members, from),
-    readPeers,
     claims: (member, node) => member.peerUrls.some((url) => hostOf(url) === node.address),
-    // There are no learners.
-    caughtUp: () => "no",
     forbids: (change, seen) =>
       nameTwice(options, nodes) ??
         (change.case === "bootstrap"
           ? noSuchNode(options, nodes) ?? mayNotCreate(options, seen) ??
             change.nodes.map((n) => outsideNetwork(n, seen, options)).find((found) => found !== undefined)
           : upgradeForbids(change, seen, name) ?? monitorForbids(change, seen, options, nodes)),
-    upgrades: upgradesOf(name, options, nodes),
-    survey: monitorSurvey(options),
-    cannotRestore,
     derived: (key, seen) =>
       seen.state !== "held"
         ? undefined
@@ -94,7 +82,18 @@ export const cephMon = definePlugin({
         : key === "election"
         ? electionOf(seen)
         : undefined,
-    // Whoever types the steps of a runbook judges by what is there then.
-    lateShell: (late) => late.late === "derived" && late.key === "election" ? "echo" : undefined,
+    membership: {
+      joinsAs: "voter",
+      namesMembers: true,
+      askPeers: (members, from) => askPeers(options, members, from),
+      readPeers,
+    },
+    inspection: { ports: () => portsOf(options), comparison: storeComparison, fatalLine },
+    upgrade: { upgrades: upgradesOf(name, options, nodes) },
+    recovery: { survey: monitorSurvey(options), cannotRestore },
+    runbook: {
+      // Whoever types the steps of a runbook judges by what is there then.
+      lateShell: (late) => late.late === "derived" && late.key === "election" ? "echo" : undefined,
+    },
   }),
 });

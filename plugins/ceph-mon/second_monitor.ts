@@ -8,7 +8,6 @@ import {
   all,
   type Change,
   type HostNode,
-  type Kept,
   node,
   type NodeFacts,
   not,
@@ -17,6 +16,7 @@ import {
   quorumHeld,
   recorded,
   run,
+  type ServiceLayout,
   sh,
   starts,
   step,
@@ -28,7 +28,7 @@ import { STATE } from "./check/read.ts";
 export const isNoMember = (n: HostNode) => all(quorumHeld, not(recorded(n)));
 
 /** Its unit is enabled once it has joined, as in every join. */
-export const startSecond = (n: HostNode, o: CephMonOptions, first: string, k: Kept) =>
+export const startSecond = (n: HostNode, o: CephMonOptions, first: string, k: ServiceLayout) =>
   step(
     `start:${n.name}`,
     run(

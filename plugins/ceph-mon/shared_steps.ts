@@ -13,7 +13,6 @@ import {
   given,
   healthy,
   type HostNode,
-  type Kept,
   latch,
   type Member,
   member,
@@ -25,6 +24,7 @@ import {
   removes,
   run,
   running,
+  type ServiceLayout,
   sh,
   stageNode,
   starts,
@@ -47,7 +47,7 @@ export interface Scene {
 }
 
 /** What the common pieces have to know of the monitor on a node. */
-export const kept = (n: HostNode, s: Scene): Kept => {
+export const kept = (n: HostNode, s: Scene): ServiceLayout => {
   const { unit, dataDir } = placeOf(monitorOn(n, s.options));
   return {
     service: s.service,

@@ -60,29 +60,38 @@ export const etcd = definePlugin({
     shell: etcdShell,
     check: (node) => etcdCheck(options, node, version),
     read: (asks, node) => readEtcd(asks, node, options, name),
-    askPeers: (members, from) => etcdAskPeers(options, members, from),
-    readPeers,
-    ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
-    comparison: etcdComparison(options),
-    fatalLine: etcdFatalLine,
     claims: (member, node) => member.peerUrls.includes(peerUrl(node, options)),
-    caughtUp,
-    recordIn: (output, before) => membersIn(output) ?? promotedIn(output, before),
-    drift: (facts, node, member, seen) => {
-      const drift = etcdDrift(options, facts, node, member);
-      const left = leftover(facts, member, seen);
-      return Object.keys(left).length === 0
-        ? drift
-        : { ...drift, firstStart: { ...drift.firstStart, ...left } };
-    },
-    exchanged: ({ settings }) => settings?.[AGE] !== undefined,
-    upgrades: (wanted, seen, back) => upgradesOf(options, nodes, wanted, seen, back),
     forbids: forbidsOf({ etcd: options, nodes, version }),
-    survey: etcdSurvey(options),
-    cannotRestore,
     derived: (key, seen, desired) =>
       key === "leaderUrl" ? leaderUrl(seen, nodes, options) : derive(key, seen, desired),
-    lateShell: (late, seen, desired) => lateShell(late, seen, desired, nodes, options),
-    probeShell: (probe, seen) => probeShell(probe, seen, nodes, options),
+    membership: {
+      askPeers: (members, from) => etcdAskPeers(options, members, from),
+      readPeers,
+      caughtUp,
+      recordIn: (output, before) => membersIn(output) ?? promotedIn(output, before),
+    },
+    configuration: {
+      drift: (facts, node, member, seen) => {
+        const drift = etcdDrift(options, facts, node, member);
+        const left = leftover(facts, member, seen);
+        return Object.keys(left).length === 0
+          ? drift
+          : { ...drift, firstStart: { ...drift.firstStart, ...left } };
+      },
+    },
+    inspection: {
+      ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
+      comparison: etcdComparison(options),
+      fatalLine: etcdFatalLine,
+    },
+    upgrade: {
+      exchanged: ({ settings }) => settings?.[AGE] !== undefined,
+      upgrades: (wanted, seen, back) => upgradesOf(options, nodes, wanted, seen, back),
+    },
+    recovery: { survey: etcdSurvey(options), cannotRestore },
+    runbook: {
+      lateShell: (late, seen, desired) => lateShell(late, seen, desired, nodes, options),
+      probeShell: (probe, seen) => probeShell(probe, seen, nodes, options),
+    },
   }),
 });

@@ -20,7 +20,6 @@ import {
   healthy,
   type HostNode,
   inLane,
-  type Kept,
   latch,
   leader,
   learner,
@@ -37,6 +36,7 @@ import {
   removes,
   run,
   running,
+  type ServiceLayout,
   setAside,
   sh,
   stageNode,
@@ -111,7 +111,7 @@ export function snapshot(s: Scene, leaving?: Member) {
 }
 
 /** What the common pieces have to know of etcd. */
-export const kept = (s: Scene): Kept => ({
+export const kept = (s: Scene): ServiceLayout => ({
   service: s.service,
   unit: s.options.unit,
   dataDir: s.options.dataDir,

@@ -80,49 +80,52 @@ export const zookeeper = definePlugin({
     shell: shellOf(options),
     check: (node) => zookeeperCheck(options, node),
     read: (asks, node) => readZooKeeper(asks, options, nodes, node),
-    // Only the leader listens on the quorum port.
-    ports: () => [
-      { port: options.quorumPort, use: "peer" },
-      { port: options.electionPort, use: "peer" },
-      { port: options.clientPort, use: "client" },
-    ],
-    comparison: zookeeperComparison(options),
-    fatalLine,
-    askPeers: (members) => zookeeperAskPeers(members),
-    readPeers,
-    sampleSettings: (members) => {
-      const list = listText(members);
-      return {
-        ...firstSettings(options),
-        [HIGHEST]: String(Math.max(0, ...members.map((m) => Number(m.id)))),
-        [VERSION]: "1",
-        ...(isStatic(options) ? { [SERVERS]: list, [RUNNING]: list, [WRITTEN]: list } : {}),
-      };
-    },
     claims: (member, node) => member.peerUrls.includes(peerAddress(node, options)),
-    caughtUp,
-    drift: (facts, node, member, seen) => {
-      const list = listToJoin(seen, member);
-      const drift = zookeeperDrift(options, facts, seen, list);
-      // One that has to join by the leader's list serves nothing.
-      const mayStop = drift.shared && (growsAgain(seen) || list !== listText(seen.members));
-      const firstStart = unsettled(facts, member);
-      return {
-        ...drift,
-        ...(Object.keys(firstStart).length > 0 ? { firstStart, awaited: true } : {}),
-        ...(mayStop ? { mayStop } : {}),
-        ...(isElsewhere(options, nodes, node, member) ? { peerUrl: peerAddress(node, options) } : {}),
-      };
-    },
-    exchanged: ({ settings }) => settings?.[AGE] !== undefined,
-    upgrades: upgradesOf(name, options, nodes),
-    outdated: (facts) => isStatic(options) && facts.settings?.[RESTART] !== undefined,
     forbids: (change, seen) =>
       unverifiedForbids(change, seen) ?? unprovenForbids(change, seen) ??
         zookeeperForbids(options, nodes, change, seen),
     derived: (key, seen) => derive(key, seen, options, nodes),
-    survey: zookeeperSurvey(options, nodes),
-    cannotRestore,
-    lateShell: (late, seen) => lateShell(late, seen, nodes, options),
+    membership: { askPeers: (members) => zookeeperAskPeers(members), readPeers, caughtUp },
+    configuration: {
+      sampleSettings: (members) => {
+        const list = listText(members);
+        return {
+          ...firstSettings(options),
+          [HIGHEST]: String(Math.max(0, ...members.map((m) => Number(m.id)))),
+          [VERSION]: "1",
+          ...(isStatic(options) ? { [SERVERS]: list, [RUNNING]: list, [WRITTEN]: list } : {}),
+        };
+      },
+      drift: (facts, node, member, seen) => {
+        const list = listToJoin(seen, member);
+        const drift = zookeeperDrift(options, facts, seen, list);
+        // One that has to join by the leader's list serves nothing.
+        const mayStop = drift.shared && (growsAgain(seen) || list !== listText(seen.members));
+        const firstStart = unsettled(facts, member);
+        return {
+          ...drift,
+          ...(Object.keys(firstStart).length > 0 ? { firstStart, awaited: true } : {}),
+          ...(mayStop ? { mayStop } : {}),
+          ...(isElsewhere(options, nodes, node, member) ? { peerUrl: peerAddress(node, options) } : {}),
+        };
+      },
+      outdated: (facts) => isStatic(options) && facts.settings?.[RESTART] !== undefined,
+    },
+    inspection: {
+      // Only the leader listens on the quorum port.
+      ports: () => [
+        { port: options.quorumPort, use: "peer" },
+        { port: options.electionPort, use: "peer" },
+        { port: options.clientPort, use: "client" },
+      ],
+      comparison: zookeeperComparison(options),
+      fatalLine,
+    },
+    upgrade: {
+      exchanged: ({ settings }) => settings?.[AGE] !== undefined,
+      upgrades: upgradesOf(name, options, nodes),
+    },
+    recovery: { survey: zookeeperSurvey(options, nodes), cannotRestore },
+    runbook: { lateShell: (late, seen) => lateShell(late, seen, nodes, options) },
   }),
 });

@@ -19,7 +19,6 @@ import {
   given,
   healthy,
   type HostNode,
-  type Kept,
   latch,
   type Late,
   learner,
@@ -35,6 +34,7 @@ import {
   removes,
   run,
   running,
+  type ServiceLayout,
   sh,
   stageNode,
   startExisting,
@@ -66,7 +66,7 @@ export interface Scene {
 }
 
 /** What the common pieces have to know of ZooKeeper. */
-export const kept = (s: Scene): Kept => ({
+export const kept = (s: Scene): ServiceLayout => ({
   service: s.service,
   unit: s.options.unit,
   dataDir: s.options.dataDir,

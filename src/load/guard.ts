@@ -8,7 +8,7 @@ import type { Problem } from "../config/config.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Change } from "../model/change.ts";
 import { isLate } from "../playbook/malformed.ts";
-import type { Service, Sight, StepContext } from "../playbook/plugin.ts";
+import type { NodeReading, Service, StepContext } from "../playbook/plugin.ts";
 import { refuse, type Step, step } from "../playbook/step.ts";
 import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
@@ -61,7 +61,7 @@ function stepsOf(
   return no(refusalOf(wrong.rule ?? kind, `in the case ${change.case}`, wrong.problem));
 }
 
-const NOTHING_KNOWN: Sight = {
+const NOTHING_KNOWN: NodeReading = {
   view: undefined,
   disk: "unknown",
   dataPath: undefined,
@@ -70,66 +70,86 @@ const NOTHING_KNOWN: Sight = {
   notices: [],
 };
 
-/** A service that an author's plugin describes. What it threw once forbids every change of this run. */
+/** For each function of `T`, the answer that replaces its own if it throws. A hook without one is a type error. */
+type Fallbacks<T> = {
+  readonly [K in keyof T as NonNullable<T[K]> extends (...args: never) => unknown ? K : never]-?: NonNullable<
+    T[K]
+  >;
+};
+
+/** A service that an author's plugin describes. After an exception, this bound service refuses every change. */
 export function guardPlugin(service: Service, modules: Modules, path: string): Service {
   let broken: Refusal | undefined;
-  const attempt = <T>(what: string, otherwise: T, call: () => T): T => {
-    try {
-      const answer = call();
-      if (isLate(answer)) throw new TypeError("it is async, and its answer is needed at once");
-      return answer;
-    } catch (error) {
-      broken ??= refusalOf("plugin", `${what} threw`, modules.problemOf(error, path));
-      return otherwise;
-    }
+  let warning: Refusal | undefined;
+  const guard = <T extends object>(hooks: T, fallbacks: Fallbacks<T>, prefix = ""): T => {
+    const guarded = Object.entries(fallbacks).flatMap(([name, fallback]) => {
+      const hook: unknown = Reflect.get(hooks, name);
+      if (typeof hook !== "function" || typeof fallback !== "function") return [];
+      return [[name, (...args: readonly unknown[]): unknown => {
+        try {
+          const answer: unknown = hook.apply(hooks, args);
+          if (isLate(answer)) throw new TypeError("it is async, and its answer is needed at once");
+          return answer;
+        } catch (error) {
+          const refusal = refusalOf("plugin", `${prefix}${name} threw`, modules.problemOf(error, path));
+          // `recordIn` only saves a check, and runs in the middle of a change, which has to go on.
+          if (name === "recordIn") warning ??= refusal;
+          else broken ??= refusal;
+          return fallback(...args);
+        }
+      }]];
+    });
+    return { ...hooks, ...Object.fromEntries(guarded) };
   };
+  const { comparison, survey, unit, dataDir } = service;
+  const safe = guard<Omit<Service, "steps">>(service, {
+    placeOn: () => ({ unit, dataDir }),
+    check: () => "ask broken 0 false",
+    read: () => NOTHING_KNOWN,
+    claims: () => false,
+    forbids: () => undefined,
+    derived: () => undefined,
+    caughtUp: () => "unknown",
+    recordIn: () => undefined,
+    askPeers: () => "",
+    readPeers: () => ({}),
+    drift: () => ({ settings: {} }),
+    outdated: () => false,
+    sampleSettings: () => ({}),
+    ports: () => [],
+    fatalLine: () => undefined,
+    exchanged: () => false,
+    upgrades: () => [],
+    cannotRestore: () => broken,
+    lateShell: () => "false",
+    probeShell: () => undefined,
+  });
   return {
-    ...service,
-    check: (node, reads) => attempt("check", "ask broken 0 false", () => service.check(node, reads)),
+    ...safe,
+    ...(comparison && { comparison: guard(comparison, { ask: () => "", read: () => [] }, "comparison.") }),
+    survey: survey && guard(survey, {
+      ask: () => "",
+      // Nothing proves that the silent hosts are down.
+      read: (_, silent) => ({
+        log: "unknown",
+        why: broken?.evidence ?? "",
+        answering: silent.map((n) => n.name),
+      }),
+    }, "survey."),
     read: (asks, node) => {
-      const sight = attempt("read", NOTHING_KNOWN, () => service.read(asks, node));
-      return broken === undefined
-        ? sight
-        : { ...sight, disk: "unknown", notices: [...sight.notices, { code: "tool", text: broken.evidence }] };
+      const reading = safe.read(asks, node);
+      const text = (broken ?? warning)?.evidence;
+      if (text === undefined) return reading;
+      return {
+        ...reading,
+        ...(broken && { disk: "unknown" }),
+        notices: [...reading.notices, { code: "tool", text }],
+      };
     },
-    askPeers: (members, from) => attempt("askPeers", "", () => service.askPeers(members, from)),
-    readPeers: (asks, members) => attempt("readPeers", {}, () => service.readPeers(asks, members)),
-    claims: (member, node) => attempt("claims", false, () => service.claims(member, node)),
-    caughtUp: (learner, leader) => attempt("caughtUp", "unknown", () => service.caughtUp(learner, leader)),
-    drift: (facts, node, member, seen) =>
-      attempt("drift", { settings: {} }, () => service.drift(facts, node, member, seen)),
-    ...(service.outdated === undefined ? {} : {
-      outdated: (facts) => attempt("outdated", false, () => service.outdated?.(facts) ?? false),
-    }),
-    ...(service.exchanged === undefined ? {} : {
-      exchanged: (facts) => attempt("exchanged", false, () => service.exchanged?.(facts) ?? false),
-    }),
-    ...(service.upgrades === undefined ? {} : {
-      upgrades: (version, seen, back) =>
-        attempt("upgrades", [], () => service.upgrades?.(version, seen, back) ?? []),
-    }),
-    ...(service.ports === undefined
-      ? {}
-      : { ports: (node) => attempt("ports", [], () => service.ports?.(node) ?? []) }),
-    ...(service.fatalLine === undefined
-      ? {}
-      : { fatalLine: (log) => attempt("fatalLine", undefined, () => service.fatalLine?.(log)) }),
-    ...(service.comparison === undefined ? {} : {
-      comparison: {
-        ask: (node, seen) => attempt("comparison.ask", "", () => service.comparison?.ask(node, seen) ?? ""),
-        read: (asks, node) =>
-          attempt("comparison.read", [], () => service.comparison?.read(asks, node) ?? []),
-      },
-    }),
     forbids: (change, seen) => {
-      const forbidden = attempt("forbids", undefined, () => service.forbids(change, seen));
+      const forbidden = safe.forbids(change, seen);
       return broken ?? forbidden;
     },
-    derived: (key, seen, desired) => attempt("derived", undefined, () => service.derived(key, seen, desired)),
-    lateShell: (late, seen, desired) =>
-      attempt("lateShell", "false", () => service.lateShell(late, seen, desired)),
-    probeShell: (probe, seen, desired) =>
-      attempt("probeShell", undefined, () => service.probeShell(probe, seen, desired)),
     steps: (change, context) => {
       const steps = stepsOf("plugin", service, change, context, modules, path);
       return broken === undefined ? steps : no(broken);

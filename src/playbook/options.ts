@@ -5,7 +5,16 @@
  * @module
  */
 import type { HostNode } from "../model/node.ts";
-import type { Service } from "./plugin.ts";
+import type {
+  ConfigurationCapability,
+  InspectionCapability,
+  MembershipCapability,
+  RecoveryCapability,
+  RunbookCapability,
+  Service,
+  ServiceCore,
+  UpgradeCapability,
+} from "./plugin.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Late } from "./command.ts";
 import { lateValue } from "./late_values.ts";
@@ -110,42 +119,37 @@ export interface Plugin {
   readSnapshot?(file: SnapshotBytes): Promise<SnapshotSight>;
 }
 
-/** What a plugin may leave out, and what stands for it. */
-interface Optional {
-  /** No programs beyond those that every node needs. */
-  readonly programs?: Service["programs"];
-  /** No functions of its own. */
-  readonly shell?: Service["shell"];
-  /** Nobody can tell about a member whose own node cannot be asked (S4). */
-  readonly askPeers?: Service["askPeers"];
-  readonly readPeers?: Service["readPeers"];
-  /** No setting is looked after. */
-  readonly drift?: Service["drift"];
-  readonly outdated?: NonNullable<Service["outdated"]>;
-  readonly exchanged?: NonNullable<Service["exchanged"]>;
-  /** New members are learners first. */
-  readonly joinsAs?: NonNullable<Service["joinsAs"]>;
-  /** The unit and the directories are the same on all nodes. */
-  readonly placeOn?: NonNullable<Service["placeOn"]>;
-  /** The service cannot be upgraded. */
-  readonly upgrades?: NonNullable<Service["upgrades"]>;
-  /** No rules of versions. */
-  readonly forbids?: Service["forbids"];
-  /** The values `clusterId` and `voters` (node names with commas between) are there for every service. */
-  readonly derived?: Service["derived"];
-  /** A runbook shows the value as it is now, or a word that a person has to replace. */
-  readonly lateShell?: (...args: Parameters<Service["lateShell"]>) => string | undefined;
-  /** A person has to see for themselves. */
-  readonly probeShell?: Service["probeShell"];
-  /** A lost quorum stays lost, whatever a person says. */
-  readonly survey?: Service["survey"];
-  readonly cannotRestore?: Service["cannotRestore"];
+/** The optional capabilities, by the name under which a description groups their members. */
+export interface Capabilities {
+  readonly membership?: Partial<MembershipCapability>;
+  readonly configuration?: Partial<ConfigurationCapability>;
+  readonly inspection?: InspectionCapability;
+  readonly upgrade?: UpgradeCapability;
+  readonly recovery?: Partial<RecoveryCapability>;
+  readonly runbook?: Partial<Pick<RunbookCapability, "probeShell">> & {
+    /** Undefined: the runbook shows the current value, or a word that the operator has to replace. */
+    readonly lateShell?: (...args: Parameters<Service["lateShell"]>) => string | undefined;
+  };
 }
 
-/** A service as its plugin describes it: all but its steps, which its playbook gives. */
+/** Members of the core that have a default. `derived` always knows `clusterId` and `voters` (node names, separated by commas). */
+type Defaulted = "programs" | "shell" | "forbids" | "derived";
+type Groups = Required<Capabilities>;
+
+/**
+ * A service as its plugin describes it: the core without the steps, which its playbook gives, and any capabilities. The members
+ * of a capability may also be written directly in the description.
+ */
 export type Described<B> =
-  & Omit<Service, "plugin" | "name" | "steps" | keyof Optional>
-  & Optional
+  & Omit<ServiceCore, "plugin" | "name" | "steps" | Defaulted>
+  & Partial<Pick<ServiceCore, Defaulted>>
+  & Capabilities
+  & Groups["membership"]
+  & Groups["configuration"]
+  & Groups["inspection"]
+  & Groups["upgrade"]
+  & Groups["recovery"]
+  & Groups["runbook"]
   & {
     /** What the cases of the playbook find as `options`. */
     readonly facts: B;
@@ -165,11 +169,11 @@ const needed: {
  * ```ts
  * import { type Cases, definePlugin, type Described } from "quorate";
  *
- * interface Kept {
+ * interface Facts {
  *   readonly unit: string;
  *   readonly port: number | undefined;
  * }
- * export const pluginOf = (playbook: Cases<Kept>, described: (kept: Kept) => Described<Kept>) =>
+ * export const pluginOf = (playbook: Cases<Facts>, described: (facts: Facts) => Described<Facts>) =>
  *   definePlugin({
  *     name: "example",
  *     options: {
@@ -198,7 +202,17 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
     if (!areOptionsOf(plugin.options, options)) {
       throw new TypeError(`Cannot bind ${plugin.name} to ${name}: its options were not read by its own spec`);
     }
-    const { facts, ...own } = plugin.describe({ name, options, nodes, version });
+    const { facts, membership, configuration, inspection, upgrade, recovery, runbook, ...flat } = plugin
+      .describe({ name, options, nodes, version });
+    const own = {
+      ...flat,
+      ...membership,
+      ...configuration,
+      ...inspection,
+      ...upgrade,
+      ...recovery,
+      ...runbook,
+    };
     const given: Readonly<Record<string, unknown>> = { ...own };
     const lacking = needed.texts.find((name) => typeof given[name] !== "string") ??
       needed.functions.find((name) => typeof given[name] !== "function");
@@ -209,6 +223,10 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
     return {
       programs: [],
       shell: "",
+      caughtUp: () => {
+        if (own.joinsAs === "voter") return "no";
+        throw new TypeError("what describe() returns has no caughtUp, and a member is a learner");
+      },
       askPeers: () => "",
       readPeers: (_, members) => Object.fromEntries(members.map((m) => [m.id, "unknown"])),
       drift: () => ({ settings: {} }),

@@ -8,7 +8,7 @@ import type { HostNode } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Command } from "./command.ts";
 import { nothing } from "./effect.ts";
-import { fenceFor, type Kept, startAlone, succeed } from "./shared_steps.ts";
+import { fenceFor, type ServiceLayout, startAlone, succeed } from "./shared_steps.ts";
 import { given, put, run, type Step, step } from "./step.ts";
 import type { Asked } from "./plugin.ts";
 import { node } from "./where.ts";
@@ -32,7 +32,7 @@ export interface Successor<Id extends string> {
 export function again<Id extends string>(
   { node: n, others, former, decided }: Beginning,
   seen: Observation,
-  kept: Kept | ((node: HostNode) => Kept),
+  kept: ServiceLayout | ((node: HostNode) => ServiceLayout),
   { whose, unit, steps, start }: Successor<Id>,
 ) {
   const keptOn = typeof kept === "function" ? kept : () => kept;

@@ -13,7 +13,7 @@ import { given, run, type Step, step, wait } from "./step.ts";
 import { node } from "./where.ts";
 
 /** What the pieces have to know of a service. */
-export interface Kept {
+export interface ServiceLayout {
   readonly service: string;
   readonly unit: string;
   readonly dataDir: string;
@@ -29,7 +29,10 @@ export interface Kept {
   readonly diskId: string;
 }
 
-const calledBy = (k: Kept): string => k.called ?? k.process;
+/** The former name of {@linkcode ServiceLayout}. */
+export type Kept = ServiceLayout;
+
+const calledBy = (k: ServiceLayout): string => k.called ?? k.process;
 
 /** The same steps in one lane, beside steps of other lanes that stand next to them; see `lane` of a step. */
 export const inLane = <S extends Step>(lane: string, steps: readonly S[]): readonly S[] =>
@@ -42,10 +45,10 @@ export const eachInLane = <S extends Step>(
 ): readonly S[] => nodes.flatMap((n) => inLane(n.name, steps(n)));
 
 /** S16: stopped, and nothing is left that could start it again. `pristine` remembers whose default data lay there. */
-export const fence = (n: HostNode, k: Kept, pristine?: string) =>
+export const fence = (n: HostNode, k: ServiceLayout, pristine?: string) =>
   fenceWith(n, k, pristine === undefined ? [] : [text`pristine=${pristine}`]);
 
-const fenceWith = (n: HostNode, k: Kept, lines: readonly ReturnType<typeof text>[]) =>
+const fenceWith = (n: HostNode, k: ServiceLayout, lines: readonly ReturnType<typeof text>[]) =>
   step(
     `fence:${n.name}`,
     run(sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir} ${lines}`),
@@ -61,7 +64,7 @@ const fenceWith = (n: HostNode, k: Kept, lines: readonly ReturnType<typeof text>
  * S16, S19: the same for a service that is to begin again on one node, which alone tells from then on whether it has. Done
  * anew where it is fenced already: that may have been for another.
  */
-export const fenceFor = (decider: HostNode, n: HostNode, k: Kept, pristine?: string) =>
+export const fenceFor = (decider: HostNode, n: HostNode, k: ServiceLayout, pristine?: string) =>
   step(
     `fence:${n.name}`,
     run(
@@ -78,7 +81,7 @@ export const fenceFor = (decider: HostNode, n: HostNode, k: Kept, pristine?: str
   );
 
 /** S14, S15: renamed beside itself, after the node has seen again whose it is and that nothing runs. */
-export const setAside = (n: HostNode, whose: string, k: Kept) =>
+export const setAside = (n: HostNode, whose: string, k: ServiceLayout) =>
   step(
     `set-aside:${n.name}`,
     run(
@@ -98,7 +101,7 @@ export const setAside = (n: HostNode, whose: string, k: Kept) =>
  * What is left of a member that has lost its data, or one of its two disks. Its latch stays: that proves that the data was lost,
  * should this be broken off before it has its data again.
  */
-export const setRestAside = (n: HostNode, m: Member, k: Kept) =>
+export const setRestAside = (n: HostNode, m: Member, k: ServiceLayout) =>
   step(
     `set-aside:${n.name}`,
     run(sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}`),
@@ -114,7 +117,7 @@ export const setRestAside = (n: HostNode, m: Member, k: Kept) =>
  * The steps of the case `rebuild`: stop the member, and set its data aside while the others hold the quorum without it (S15).
  * The latch stays, or is written first, so that the next change finds a wiped member.
  */
-export const discardData = (n: HostNode, m: Member, seen: Observation, k: Kept) => [
+export const discardData = (n: HostNode, m: Member, seen: Observation, k: ServiceLayout) => [
   fence(n, k),
   ...given(
     seen.nodes[n.name]?.latch === "none" && n,
@@ -139,7 +142,7 @@ export const discardData = (n: HostNode, m: Member, seen: Observation, k: Kept) 
 ];
 
 /** S14: the node sees again that newer data of the same cluster lies aside, and that nobody uses what goes. */
-export const prune = (n: HostNode, paths: readonly string[], k: Kept) =>
+export const prune = (n: HostNode, paths: readonly string[], k: ServiceLayout) =>
   step(`prune:${n.name}`, run(sh`quorate_prune ${k.dataDir} ${k.process} ${paths}`), {
     title: `delete the oldest data that was set aside on ${n.name}`,
     on: node(n),
@@ -148,18 +151,18 @@ export const prune = (n: HostNode, paths: readonly string[], k: Kept) =>
   });
 
 /** S17: what was removed must not come back. A node that cannot be reached now is retired as soon as it can. */
-export const putAway = (n: HostNode | undefined, m: Member, seen: Observation, k: Kept) =>
+export const putAway = (n: HostNode | undefined, m: Member, seen: Observation, k: ServiceLayout) =>
   given(n !== undefined && seen.nodes[n.name]?.reached === true && n, (at) => [
     fenceForGood(at, seen, k),
     setAside(at, m.id, k),
   ]);
 
 /** Dependent units stop for good too (S29): they must not start if the node joins again some day. */
-const fenceForGood = (n: HostNode, seen: Observation, k: Kept) =>
+const fenceForGood = (n: HostNode, seen: Observation, k: ServiceLayout) =>
   fenceWith(n, k, seen.nodes[n.name]?.unit.dependents === undefined ? [] : [text`removed=yes`]);
 
 /** The intent of a bootstrap on a node: also over that of an attempt with other members, none of which ever started. */
-export const writeIntent = (n: HostNode, all: readonly HostNode[], token: string, k: Kept) => {
+export const writeIntent = (n: HostNode, all: readonly HostNode[], token: string, k: ServiceLayout) => {
   const members = all.map((m) => m.name);
   return step(
     `intent:${n.name}`,
@@ -174,18 +177,18 @@ export const writeIntent = (n: HostNode, all: readonly HostNode[], token: string
 };
 
 /** The first start as `new`, marked before it; `command` ends in `quorate_start_new` for this service. */
-export const startNew = (n: HostNode, k: Kept, command: Command = startNewShell(k)) =>
+export const startNew = (n: HostNode, k: ServiceLayout, command: Command = startNewShell(k)) =>
   step(`start-new:${n.name}`, run(command), {
     title: `mark ${n.name} as started, then start ${calledBy(k)} in the new cluster`,
     on: node(n),
     effect: starts(n, "new"),
     unless: markedStarted(n),
   });
-const startNewShell = (k: Kept): Command =>
+const startNewShell = (k: ServiceLayout): Command =>
   sh`quorate_start_new ${k.service} ${k.unit} ${k.dataDir} ${k.diskId} ${k.process}`;
 
 /** The cluster is formed and latched: the intent has done its work. */
-export const takeIntentAway = (n: HostNode, k: Kept) =>
+export const takeIntentAway = (n: HostNode, k: ServiceLayout) =>
   step(`formed:${n.name}`, run(sh`quorate_unmark ${k.service} intent`), {
     title: `delete the bootstrap intent on ${n.name}`,
     on: node(n),
@@ -196,7 +199,7 @@ export const takeIntentAway = (n: HostNode, k: Kept) =>
 /** Makes a node ready, its fence lifted, and nothing registered yet (S12). */
 export const stageNode = (
   n: HostNode,
-  k: Kept,
+  k: ServiceLayout,
   command: Command = sh`quorate_stage ${k.service} ${k.unit} ${k.dataDir}`,
 ) =>
   step(`stage:${n.name}`, run(command), {
@@ -207,14 +210,14 @@ export const stageNode = (
   });
 
 /** A fence has disabled the unit: one that is neither fenced nor enabled would pass for stopped by a person. */
-const unfenceToStart = (k: Kept): Command =>
+const unfenceToStart = (k: ServiceLayout): Command =>
   sh`quorate_enable ${k.unit} && quorate_unfence ${k.unit} ${k.service} && `;
 
 /** Starts a member on its own data, which never lowers the quorum; its fence is lifted first. */
 export const startOwn = (
   n: HostNode,
   seen: Observation,
-  k: Kept,
+  k: ServiceLayout,
   command: Command = sh`quorate_start_own ${k.unit}`,
 ) => {
   const unfence = seen.nodes[n.name]?.fenced === "yes" ? unfenceToStart(k) : sh``;
@@ -230,7 +233,7 @@ export const startOwn = (
  * The first start of a member that was registered before. When its join is taken back, it may run, or still start, and may have
  * written nothing yet by which it could be told from a stranger. So it is fenced first, while it has no vote.
  */
-export const startExisting = (n: HostNode, k: Kept) =>
+export const startExisting = (n: HostNode, k: ServiceLayout) =>
   step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {
     title: `start ${calledBy(k)} on ${n.name}`,
     on: node(n),
@@ -253,7 +256,7 @@ export function backupSource(seen: Observation, leaving?: Member): Member | unde
 }
 
 /** S19: what was made ready beside the data takes its place, and the former clusters are given up for it. */
-export const succeed = (n: HostNode, whose: string, former: readonly string[], k: Kept) =>
+export const succeed = (n: HostNode, whose: string, former: readonly string[], k: ServiceLayout) =>
   step(
     `succeed:${n.name}`,
     run(
@@ -271,7 +274,11 @@ export const succeed = (n: HostNode, whose: string, former: readonly string[], k
   );
 
 /** The one voter of a new cluster starts on the data that was put in its place. */
-export const startAlone = (n: HostNode, k: Kept, command: Command = sh`quorate_start_own ${k.unit}`) => [
+export const startAlone = (
+  n: HostNode,
+  k: ServiceLayout,
+  command: Command = sh`quorate_start_own ${k.unit}`,
+) => [
   step(`start:${n.name}`, run(sh`${unfenceToStart(k)}${command}`), {
     title: `start ${calledBy(k)} on ${n.name}`,
     on: node(n),
@@ -301,7 +308,7 @@ export const waitSettled = <const Id extends string>(
   });
 
 /** S3: who a node is and who the others are, written down on it; and which clusters were given up for this one (S19). */
-export const latch = (n: HostNode, k: Kept, former: readonly string[] = []) =>
+export const latch = (n: HostNode, k: ServiceLayout, former: readonly string[] = []) =>
   step(
     `latch:${n.name}`,
     run(
@@ -324,7 +331,7 @@ export const latch = (n: HostNode, k: Kept, former: readonly string[] = []) =>
  * that latch names, and should the quorum be lost before it is latched anew, it would not be counted in. A latch that
  * cannot be read stays (S24).
  */
-export const leaveLatch = (n: HostNode, seen: Observation, k: Kept) =>
+export const leaveLatch = (n: HostNode, seen: Observation, k: ServiceLayout) =>
   given(typeof seen.nodes[n.name]?.latch === "object" && n, (at) => [
     step(`leave-latch:${at.name}`, run(sh`quorate_unmark ${k.service} latch`), {
       title: `delete the record on ${at.name} of which member it was (latch)`,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Asked, Asks, Observation, RecordedMember, ServiceView, Sight, Tri } from "quorate";
+import type { Asked, Asks, NodeReading, Observation, RecordedMember, ServiceView, Tri } from "quorate";
 import { TRACE } from "../bootstrap.ts";
 import { isLoginRefused, keyNotice } from "../settings/cephx.ts";
 import { damageIn } from "./damage.ts";
@@ -14,7 +14,7 @@ import { exchanged, FORMER, upgradeIn } from "../upgrade/marks.ts";
 
 const good = (asked: Asked | undefined): string | undefined => asked?.code === 0 ? asked.out : undefined;
 
-/** The key of {@linkcode Sight.settings} under which a monitor's own word for what it does stands. */
+/** The key of {@linkcode NodeReading.settings} under which a monitor's own word for what it does stands. */
 export const STATE = "state";
 /** The lowest major version that may join. */
 export const MIN_RELEASE = "minRelease";
@@ -22,7 +22,7 @@ export const MIN_RELEASE = "minRelease";
 export const STRETCHED = "stretched";
 
 /** `id`: the name of the node's monitor. */
-export function readMonitor(asks: Asks, id: string): Sight {
+export function readMonitor(asks: Asks, id: string): NodeReading {
   const [first, second, ...configured] = listIn(good(asks.status));
   const status = readStatus(first);
   const settings = settingsIn(asks, status, configured);
@@ -65,7 +65,7 @@ const listIn = (text: string | undefined): readonly unknown[] => {
 };
 
 /** `ceph_disk_id`. */
-function diskOf(asked: Asked | undefined): Sight["disk"] {
+function diskOf(asked: Asked | undefined): NodeReading["disk"] {
   if (asked?.code === 1) return "none";
   const [, clusterId, memberId] = /^([0-9a-f]{32}T\d{14}) (\S+)(?: blank)?\n$/.exec(good(asked) ?? "") ?? [];
   return clusterId === undefined || memberId === undefined ? "unknown" : { clusterId, memberId };

@@ -8,10 +8,10 @@ import type {
   Asks,
   HostNode,
   Identity,
+  NodeReading,
   Notice,
   RecordedMember,
   ServiceView,
-  Sight,
   Tri,
 } from "quorate";
 import { lastingAddress, readStale } from "../settings/address_change.ts";
@@ -40,7 +40,12 @@ import { hasKnownFormat } from "../recovery/verified_releases.ts";
 import { versionSaid } from "../versions/version.ts";
 
 /** Reads a check's answers. */
-export function readEtcd(given: Asks, node: HostNode, options: EtcdOptions, service = "SERVICE"): Sight {
+export function readEtcd(
+  given: Asks,
+  node: HostNode,
+  options: EtcdOptions,
+  service = "SERVICE",
+): NodeReading {
   const asks = withGateway(given);
   const status = readStatus(asks.status);
   const told = readTold(asks, options);
@@ -100,7 +105,7 @@ function viewOf(
   status: JsonObject | undefined,
   node: HostNode,
   options: EtcdOptions,
-  settings: Sight["settings"],
+  settings: NodeReading["settings"],
 ): ServiceView | undefined {
   if (asks.port === undefined && asks.taken?.code !== 0) return undefined;
   const identity = identityOf(status?.header);
@@ -174,7 +179,7 @@ function pristineOf(
 }
 
 /** A config with TLS for a cluster without, or the other way: etcdctl would only say that time ran out. */
-function otherScheme(settings: Sight["settings"], options: EtcdOptions): string | undefined {
+function otherScheme(settings: NodeReading["settings"], options: EtcdOptions): string | undefined {
   const urls = inEffect(settings ?? {}, "ETCD_LISTEN_CLIENT_URLS")?.value;
   const wanted = scheme(options);
   if (!urls || urls.split(",").some((url) => url.trim().startsWith(`${wanted}:`))) {
@@ -238,7 +243,7 @@ function readDisk(asked: Asked | undefined): Identity | "none" | "unknown" {
 /** 3.6 tells its quota; before, it is the setting's, or 2 GiB where that is none or 0. A negative one is no quota. */
 function quotaNotices(
   status: JsonObject | undefined,
-  settings: Sight["settings"],
+  settings: NodeReading["settings"],
 ): readonly Notice[] {
   const size = wholeOf(status?.dbSize);
   const set = inEffect(settings ?? {}, "ETCD_QUOTA_BACKEND_BYTES")?.value;

@@ -10,7 +10,7 @@
  *
  * @module
  */
-import type { Asks, Sight } from "quorate";
+import type { Asks, NodeReading } from "quorate";
 import { certificates } from "../check/check.ts";
 import { readEnvFile } from "./envfile.ts";
 import { listOf, objectOf, parseJson, textOf } from "../check/json.ts";
@@ -122,7 +122,7 @@ export const shadowed = (told: Told): readonly string[] =>
  * and the restart would otherwise leave a member that never takes the settings. `ETCD_INITIAL_*` only matters before a first
  * start, so there the file is right.
  */
-export function readTold(asks: Asks, options: EtcdOptions): Sight["settings"] {
+export function readTold(asks: Asks, options: EtcdOptions): NodeReading["settings"] {
   const { env, told, unit, status, forced, nested } = asks;
   const { envFile } = options;
   const file = env?.code === 0

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Asks, FatalLine, Sight } from "quorate";
+import type { Asks, FatalLine, NodeReading } from "quorate";
 import { good } from "./identity.ts";
 
 /** The line with which a server gives up (QuorumPeerMain, QuorumCnxManager, ZooKeeperCriticalThread), or Java does. */
@@ -87,7 +87,7 @@ const withoutPrefix = ([first = "", second = ""]: readonly string[]): string =>
 const printable = (text: string): string => text.replace(/[^ -~]+/g, "?");
 
 /** What the check found beside the journal: the fatal line of a log file, and damage that the files confirm. */
-export function failureOf(asks: Asks): Pick<Sight, "damage" | "lastError"> {
+export function failureOf(asks: Asks): Pick<NodeReading, "damage" | "lastError"> {
   const inFile = fatalLine(good(asks["log-file"]) ?? "");
   const fatal = inFile ?? fatalLine(asks["last-log"]?.out ?? "");
   if (fatal === undefined) return {};

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Asked, Asks, Identity, Sight } from "quorate";
+import type { Asked, Asks, Identity, NodeReading } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
 import { type Name, readName } from "./member_list.ts";
 import type { Session } from "./session.ts";
@@ -25,7 +25,7 @@ export interface Named extends Name {
 export function nameOf(
   asks: Asks,
   session: Session | undefined,
-  written: Sight["disk"],
+  written: NodeReading["disk"],
   options: ZooKeeperOptions,
 ): Named | undefined {
   const read = (text: string, given: boolean): Named | undefined => {
@@ -44,7 +44,7 @@ const isAbsent = (asked: Asked | undefined): boolean =>
 /** One that is being formed has no name yet, and goes by what was written beside its data. */
 export function identityOf(
   session: Session,
-  written: Sight["disk"],
+  written: NodeReading["disk"],
   name: Named | undefined,
 ): Identity | undefined {
   const memberId = session.server;
@@ -59,12 +59,12 @@ export function identityOf(
  * 3.8.0 at least, a leader that has been an observer takes its window of changes to begin at 0, where an empty server is
  * (`Observer` makes requests that have no zxid). Whoever promoted such a server, or let it lead, would lose the rest.
  */
-export const hollow = (asks: Asks, session: Session | undefined, written: Sight["disk"]): boolean =>
+export const hollow = (asks: Asks, session: Session | undefined, written: NodeReading["disk"]): boolean =>
   session?.own === "none" && (typeof written === "object" || asks.latch?.code === 0) &&
   asks.intent?.code !== 0;
 
 /** `zk_disk_id`. */
-export function writtenDisk(asks: Asks): Sight["disk"] {
+export function writtenDisk(asks: Asks): NodeReading["disk"] {
   if (asks.disk?.code === 1) return "none";
   const [, clusterId, memberId] = /^([0-9A-Za-z]+) (\d{1,3})(?: blank)?\n$/.exec(good(asks.disk) ?? "") ?? [];
   return clusterId === undefined || memberId === undefined
@@ -73,16 +73,16 @@ export function writtenDisk(asks: Asks): Sight["disk"] {
 }
 
 /** There is data, and Quorate has written no name beside it, as in an ensemble that others built. */
-const isUnnamed = (asks: Asks, written: Sight["disk"]): boolean =>
+const isUnnamed = (asks: Asks, written: NodeReading["disk"]): boolean =>
   written === "unknown" && (asks.disk?.code === 3 || asks.disk?.code === 4);
 
 /** Where no name is beside the data, the running server says of which ensemble it is, and myid who it is. */
 export const readDisk = (
   asks: Asks,
   session: Session | undefined,
-  written: Sight["disk"],
+  written: NodeReading["disk"],
   name: Named | undefined,
-): Sight["disk"] =>
+): NodeReading["disk"] =>
   isUnnamed(asks, written) && name !== undefined && session !== undefined &&
     good(asks.myid)?.trim() === session.server
     ? { clusterId: name.ensemble, memberId: session.server }

@@ -8,10 +8,10 @@ import type {
   Asks,
   HostNode,
   Identity,
+  NodeReading,
   Notice,
   RecordedMember,
   ServiceView,
-  Sight,
   Tri,
 } from "quorate";
 import { programsIn } from "../upgrade/marks.ts";
@@ -54,7 +54,7 @@ export function readZooKeeper(
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   node?: HostNode,
-): Sight {
+): NodeReading {
   const session = readSession(good(asks.read) ?? "");
   const written = writtenDisk(asks);
   const name = nameOf(asks, session, written, options);
@@ -120,7 +120,7 @@ function pathsOf(
   used: string | undefined,
   settings: Readonly<Record<string, string>> | undefined,
   { dataLogDir }: ZooKeeperOptions,
-): Pick<Sight, "dataPath" | "logPath"> {
+): Pick<NodeReading, "dataPath" | "logPath"> {
   const logPath = used ?? settings?.dataLogDir;
   return dataLogDir === undefined
     ? { dataPath: logPath ?? settings?.dataDir }
@@ -188,7 +188,7 @@ function viewOf(
   asks: Asks,
   session: Session | undefined,
   ensemble: Ensemble | undefined,
-  written: Sight["disk"],
+  written: NodeReading["disk"],
   name: Named | undefined,
   settings: Readonly<Record<string, string>> | undefined,
   options: ZooKeeperOptions,

@@ -64,7 +64,18 @@ function commands(): readonly (readonly [string, readonly string[]])[] {
   });
 }
 
-/** The exports of a module, each with the fields and the words of its type. */
+/** What `deno doc` reports of one export. */
+interface Documented {
+  readonly name: string;
+  readonly declarations: readonly {
+    readonly def?: {
+      readonly extends?: unknown;
+      readonly tsType?: { readonly kind?: string; readonly repr?: string };
+    };
+  }[];
+}
+
+/** The exports of a module, each with the fields and the words of its type, and of the types that it extends or renames. */
 async function typesOf(
   module: string,
   names?: readonly string[],
@@ -72,11 +83,15 @@ async function typesOf(
   const args = ["doc", "--json", module];
   const { stdout } = await new Deno.Command(Deno.execPath(), { args, cwd: root }).output();
   const { nodes } = JSON.parse(new TextDecoder().decode(stdout));
-  const symbols: readonly { readonly name: string; readonly declarations: unknown }[] = nodes[
-    new URL(module, root).href
-  ].symbols;
+  const symbols: readonly Documented[] = nodes[new URL(module, root).href].symbols;
+  const wordsOf = (name: string | undefined): readonly string[] =>
+    (symbols.find((one) => one.name === name)?.declarations ?? []).flatMap((declaration) => {
+      const { extends: bases, tsType } = declaration.def ?? {};
+      const named = [...Array.isArray(bases) ? bases : [], ...tsType?.kind === "typeRef" ? [tsType] : []];
+      return [...found(declaration, ""), ...named.flatMap(({ repr }) => wordsOf(repr))];
+    });
   return symbols.filter(({ name }) => names?.includes(name) ?? true)
-    .map(({ name, declarations }) => [`${module} ${name}`, [...new Set(found(declarations, ""))]]);
+    .map(({ name }) => [`${module} ${name}`, [...new Set(wordsOf(name))]]);
 }
 
 /** Parts of a description in which names are no contract. */

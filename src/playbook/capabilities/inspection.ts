@@ -1,0 +1,38 @@
+import type { Fingerprint, HostNode } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Asks } from "../plugin.ts";
+
+/** Checks that go beyond the health of one member: the network, the data, and the cause of a failed start. */
+export interface InspectionCapability {
+  /** The ports that a member on this node listens on. Left out: the network between the members is not checked (S28). */
+  ports?(node: HostNode): readonly ServicePort[];
+  /** Left out: only the fingerprints of a check are compared. */
+  readonly comparison?: Comparison;
+  /** Finds the fatal line in the end of the journal of a failed start. Left out: the last line is quoted, and proves nothing. */
+  fatalLine?(log: string): FatalLine | undefined;
+}
+
+/** A TCP port at a node's address. Members talk to each other on `peer` ports. */
+export interface ServicePort {
+  readonly port: number;
+  readonly use: "peer" | "client";
+}
+
+/** The line of a log that says why the service exited. */
+export interface FatalLine {
+  /** Without timestamps and stack traces. Quorate shortens it. */
+  readonly line: string;
+  /** The line proves that the data is damaged. Wrong permissions, a full disk and wrong settings are no damage. */
+  readonly damaged: boolean;
+}
+
+/** Compares the members' data more thoroughly than a check does, for example by a hash of all keys (S27). */
+export interface Comparison {
+  /**
+   * Shell text for the node of one voter: lines of `ask NAME SECONDS COMMAND…`. All voters get the same `seen`, so that they
+   * can be asked about the same point of the history.
+   */
+  ask(node: HostNode, seen: Observation): string;
+  /** No fingerprints: the member gave no usable answer. */
+  read(asks: Asks, node: HostNode): readonly Fingerprint[];
+}

@@ -1,5 +1,6 @@
 /**
- * The possible configs for a cluster that others built. There can be several, because only a try shows which credentials work.
+ * Builds the candidate configs for an existing cluster. There can be several, because only a check shows which
+ * credentials work.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * The member record of a cluster that no config names yet: by the ordinary check, with the options that its own
- * processes were started with.
+ * Reads the member list of a cluster that has no config yet. It uses the ordinary node check, with the options that the
+ * cluster's processes were started with.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Looks at hosts that no config names yet.
+ * Probes hosts that are in no config yet.
  *
  * @module
  */

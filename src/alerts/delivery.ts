@@ -1,5 +1,5 @@
 /**
- * The ways to people: a webhook and a program. Each has a deadline, and neither throws.
+ * Delivers an alert to a webhook or a command. Each has a timeout, and neither throws.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * One message for one incident, one for its end. An incident begins with a run that meets trouble and ends with one that
- * meets none; a further trouble in it is told once, however often runs go from one to the other.
+ * Decides which alerts are due. An incident starts with a run that finds a problem and ends with a run that finds none.
+ * Its start, its end and each further problem are reported once, even if runs alternate between problems.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What people are told of a run.
+ * Builds the alert message for a run.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Prometheus metrics in the text format. The file is its own memory: counters go on from what it says, and services that
- * a run was not about keep their lines.
+ * Renders Prometheus metrics in the text format. The file is the only state: counters continue from its values, and
+ * services outside the run keep their lines.
  *
  * @module
  */

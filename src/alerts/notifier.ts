@@ -1,5 +1,5 @@
 /**
- * Signals to people and to Prometheus. Nothing here changes how a run ends: what goes wrong is told, and that is all.
+ * Sends alerts and writes metrics after a run. A failure here is a warning, and never changes the run's outcome.
  *
  * @module
  */

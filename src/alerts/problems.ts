@@ -1,6 +1,6 @@
 /**
- * Lists the troubles of a run one by one. Each has a fingerprint, so it is reported once, whatever else is wrong and
- * however it is worded.
+ * Lists the problems of a run. Each has a fingerprint, so it is reported once, regardless of its wording and of other
+ * problems.
  *
  * @module
  */

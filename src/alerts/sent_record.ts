@@ -1,6 +1,6 @@
 /**
- * What alerts remember of a service from one run to the next, as a file in the state directory. While nothing can be written
- * there it is kept in memory (`/dev/shm`), so that a full disk does not send the same alert each minute.
+ * Records the sent alerts of a service in the state directory. If that is not writable, the record is kept in `/dev/shm`,
+ * so that a full disk does not repeat the same alert every minute.
  *
  * @module
  */

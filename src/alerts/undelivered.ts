@@ -1,6 +1,6 @@
 /**
- * Changes that people have not heard of, because a webhook or a command did not take the message. The next message that
- * arrives has them all, so there is one, however long the receiver was down.
+ * Tracks changes whose alert a webhook or command did not accept. The next delivered message lists them all, however long
+ * the receiver was down.
  *
  * @module
  */

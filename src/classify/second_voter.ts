@@ -1,6 +1,6 @@
 /**
- * Where members vote by themselves, a lone one can take a second one into its list right before that ends. It then serves nothing
- * without it, and the second one has no data of its own yet by which it would count as a member.
+ * Handles an interrupted join of a second voter. Where members join as voters, the new one can exit right after it was
+ * added. The first then has no quorum, and the second has no data yet that would identify it as a member.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What a shell completes from the config.
+ * Reads service and node names for shell completion.
  *
  * @module
  */

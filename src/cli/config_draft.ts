@@ -1,5 +1,5 @@
 /**
- * A copy of a config that a person edits, and its way into place: by one rename, so that no run ever reads half of it.
+ * Makes the copy of a config that an operator edits. One rename installs it, so no run reads a partial file.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * What `quorate explain` says of a rule and of a key of the config. All of it is in the program: a management node has no
- * docs, and perhaps no internet.
+ * The texts of `quorate explain` for rules and config keys. They are built in, because a management node may have neither
+ * docs nor internet.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * `quorate init --from HOST`: a config of a cluster that others built.
+ * `quorate init --from HOST` writes the config of an existing cluster.
  *
  * @module
  */

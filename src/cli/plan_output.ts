@@ -1,5 +1,5 @@
 /**
- * Plans as a command prints them, and the exit code that they come to.
+ * Prints plans, and computes their exit code.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * What the process gives to a command line: streams, environment, working directory, signals, the person at the
- * terminal. A test gives its own, so that many command lines run in one process.
+ * The environment of a command: streams, variables, working directory, signals and prompts. Tests supply their own, so
+ * that many commands run in one process.
  *
  * @module
  */

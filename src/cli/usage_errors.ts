@@ -1,5 +1,5 @@
 /**
- * What is said of a command line that cannot be read.
+ * Error messages for an invalid command line.
  *
  * @module
  */

@@ -1,12 +1,12 @@
 /**
- * S20 one manager: through a change, `flock` is held on a majority of recorded ∪ desired nodes, and of each of the
- * two, by sessions that end with their connection. Two managers that both saw a difference can then never both act: their majorities share a
- * node. Whoever loses leaves quietly. The node that sorts first is locked before the others, so that of two managers
- * that start at the same moment one gets through.
+ * S20, one manager at a time. During a change, SSH sessions hold `flock` on a majority of the recorded nodes, of the
+ * desired nodes, and of their union. A lock is released when its connection closes. Any two majorities share a node, so
+ * two managers never both act; the loser yields without an error. The node that sorts first is locked first, so that one
+ * of two simultaneous managers succeeds.
  *
- * What was seen before the locks were taken may be another manager's half-done work. Whoever lets a lock go writes down
- * when, and whoever takes it reads what stood there. So where every lock that we took still holds the line that the look
- * found, and that line is older than the look, nobody was at work since it began: he would have held one of them.
+ * Facts from before the locks may show another manager's unfinished work. So each release writes its time into the lock
+ * file. If every lock taken still has the line that the check found, and that line is older than the check, no manager
+ * has been active since: it would have held one of these locks.
  *
  * @module
  */

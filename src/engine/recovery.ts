@@ -1,10 +1,10 @@
 /**
- * `recover` and `restore` start a new cluster on an operator's order (S19). They run the steps of a playbook like any
- * other change, with two differences: the locks are held on every node that can be reached, because a majority cannot be
- * locked, and a person has confirmed what will be lost. Then the ordinary loop adds the other nodes with fresh disks.
+ * Runs `recover` and `restore`, which start a new cluster at an operator's request (S19). They run playbook steps like
+ * any change, with two differences: every reachable node is locked, because a majority cannot be, and the operator has
+ * confirmed the data loss. Then the ordinary loop adds the other nodes with empty disks.
  *
- * A run that is broken off leaves everything fenced. Until the new cluster is decided on, by one latch, the old one comes
- * back by itself when enough of its hosts do; from then on the same command goes on.
+ * An interrupted run leaves the nodes fenced. Writing one latch commits to the new cluster. Before that, the old cluster
+ * returns automatically when enough of its hosts do; after that, the same command resumes the recovery.
  *
  * @module
  */

@@ -1,6 +1,5 @@
 /**
- * The begin and the end of a run: it takes the local lock and the service's lease first, and reports the result at the
- * end.
+ * Wraps a run: takes the local lock and the service's lease first, and reports the result at the end.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Formats numbers for people.
+ * Formats states, durations and sizes for display.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Shows a person what `recover` or `restore` will do: what it starts from, which nodes it fences, and what is lost.
+ * Shows what `recover` or `restore` will do: which data it starts from, which nodes it fences, and what is lost.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The troubles of a service that are shown before everything else about it.
+ * Selects the problems of a service that are shown first.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Reports trouble that exists even if no change is due: a service that refuses writes, hosts that could not be changed
- * if necessary, a manager that reaches no host. With any of these, a service does not count as steady.
+ * Reports problems that exist even if no change is due: a service that refuses writes, hosts that cannot be managed, a
+ * manager that reaches no host. With any of these, a service is not steady.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Bounded tries with backoff over runs: what fails again and again is reported, not repeated for ever. The memory of
- * tries only delays and forbids (S4); when the clock jumped back, there is no wait rather than one without end.
+ * Limits the retries of a change across runs, with backoff, and reports a change that keeps failing. Recorded attempts
+ * only delay or forbid (S4). If the clock jumped back, the wait is skipped so that it cannot be endless.
  *
  * @module
  */

@@ -1,7 +1,7 @@
 /**
- * S1 absent means proven absent. A service that does not answer is not a service that does not exist: bootstrapping
- * beside a living cluster, or over the disks of a stopped one, loses every key. So a bootstrap needs proof from each
- * host of the config, and one host that cannot be asked stops it. The manager's own memory may forbid, never permit.
+ * S1 absent means proven absent. A service that does not answer may still exist, and a bootstrap beside a running
+ * cluster, or over the disks of a stopped one, loses every key. So a bootstrap needs proof from every host of the config,
+ * and one unreachable host stops it. The manager's stored state can forbid a bootstrap, but never permit one.
  *
  * Source: etcd-druid#361, cozystack#355 (a bootstrap over existing members).
  *

@@ -1,7 +1,7 @@
 /**
- * S5 two health signals, and S4 unreachable is not dead. A member is healthy when a linearizable read through it
- * succeeds and its own status answers. When its node cannot be asked, SSH's silence says nothing: the members that
- * hold the quorum are asked, and what they do not know stays unknown.
+ * S5 two health signals, and S4 unreachable is not dead. A member is healthy if it serves a linearizable read and answers
+ * a status request. An SSH failure proves nothing about it: the members that hold the quorum are asked instead, and if
+ * they cannot tell, its health is unknown.
  *
  * Source: etcd's `/health` is true on a learner and on a stray cluster; ceph PR 42690 (a monitor evicted because the
  * manager could not reach it).

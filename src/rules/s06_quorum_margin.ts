@@ -1,11 +1,11 @@
 /**
- * S6 project the quorum, S7 never spend safety. Before each effect the arithmetic is done for the moment after it
- * (for a restart: for the moment in it). A new voter counts as down until it has been seen in sync.
+ * S6 project the quorum, S7 never spend safety. Before each effect, the quorum is computed for the moment after it (for a
+ * restart: during it). A new voter counts as down until it is seen in sync. An effect that would lose the quorum is
+ * refused.
  *
- * S7: with margin < 0 after it the service would stop: never. With another member out of order already, a change may
- * go on only if it leaves the margin no lower than it found it: a cluster that has lost one member has no safety to
- * spend on a change. etcd's strict-reconfig-check does not do this: it accepts a fourth voter while the third is
- * silently cut off (seen up to 30 s after the cut on 3.5.30), and the quorum is gone by one accepted command.
+ * S7: while another member is unhealthy, a change must not lower the number of failures that the cluster tolerates.
+ * etcd's strict-reconfig-check does not ensure this: it accepts a fourth voter while the third is silently partitioned
+ * (seen up to 30 s after the partition on 3.5.30), and that one command loses the quorum.
  *
  * Source: HashiCorp raft-autopilot; Ongaro's thesis, chapter 4; etcd's runtime reconfiguration guide.
  *

@@ -1,13 +1,14 @@
 /**
- * S15 never set aside data that belongs to a current member id, never the last copy, never another cluster's. Whose
- * data it is, is read from the disk; data that cannot be read belongs to nobody that we could name, so it stays. A cluster
- * that this one has replaced (S19) counts as this one: its members would start again by themselves.
+ * S15 never set aside the data of a current member, the last copy, or another cluster's data. The owner is read from the
+ * disk; data whose owner cannot be read stays. A cluster that this one has replaced (S19) counts as this one, because its
+ * members would start again automatically.
  *
- * A member that has lost its log, or one of its two disks (`blank`), is different: nothing could start from what is left. So
- * this may be set aside while the others hold the quorum, although the member stays.
+ * There are two exceptions for current members:
  *
- * So is a member that is rebuilt. It is stopped first. Then a majority of the voters, without it, must each serve a
- * linearizable read: each of them has applied every acknowledged write, so its copy is not needed.
+ * - The member has lost its log or one of its two disks (`blank`). Nothing can start from the rest, so it may be set
+ *   aside while the others hold the quorum.
+ * - The member is rebuilt. It is stopped first, and then a majority of the voters, without it, must each serve a
+ *   linearizable read. Each of them has applied every acknowledged write, so its copy is not needed.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * S19: what a person can do when the quorum is lost. Members whose disks are there come back when their hosts do; `apply`
- * never gives up what they may hold.
+ * S19: advises the operator when the quorum is lost. Members with intact disks return when their hosts do, so `apply`
+ * never discards the writes that they may hold.
  *
  * @module
  */

@@ -1,7 +1,7 @@
 /**
  * S19: a cluster that `recover` has replaced must not come back. The latches of the new cluster name the old one. If the
- * new cluster's hosts cannot be asked and the old ones are back, only a manager that saw the new one remembers it. It
- * then refuses every change, and a person has to say which cluster has the data.
+ * new cluster's hosts are unreachable and the old ones are back, only a manager that saw the new cluster knows of it.
+ * That manager refuses every change until an operator decides which cluster has the data.
  *
  * @module
  */

@@ -1,10 +1,10 @@
 /**
- * S19, the part that keeps two clusters from serving at once. Before a new cluster is forced:
+ * S19: prevents two clusters from serving at once. Before a new cluster is forced:
  * - no member of the old cluster serves,
  * - every host with data of the old cluster is fenced,
- * - a person has confirmed that all other hosts are gone for good.
+ * - an operator has confirmed that all other hosts are permanently gone.
  *
- * Members that Quorate cannot reach may still serve together. So a host that still answers anybody is not gone.
+ * Members that Quorate cannot reach may still form a quorum. So a host that answers any node is not gone.
  *
  * @module
  */

@@ -1,8 +1,8 @@
 /**
- * What a run of a manager must never do, judged by what is so in the simulated fleet and not by what the run saw: each
- * invariant stands here once more, on grounds of its own, beside the rule that keeps it.
+ * The safety invariants of a run, checked against the true state of the simulated fleet instead of the run's observation.
+ * Each is implemented independently of the rule that enforces it.
  *
- * A manager can only know what was so a moment ago, so nothing is held against it that happened within `NOTICE_MS`.
+ * A manager's facts always lag, so it is not held responsible for events within the last `NOTICE_MS`.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * One schedule: a cluster as it was found or none at all, managers on a timer, faults while they work; then the faults
- * end, and the runs have to come to what the config says, or to a refusal that stays. An operator then follows its advice.
+ * Plays one seeded scenario: an existing cluster or none, managers on a timer, and random faults. After the faults stop,
+ * the runs must converge on the config or on a stable refusal. A simulated operator then follows its advice.
  *
  * @module
  */

@@ -1,6 +1,7 @@
 /**
- * Which SSH client a host is reached by. The built-in one costs a seventh of the CPU; the system's `ssh` knows certificates,
- * security keys and other sources of host keys. Files and the agent decide before any connection wherever they can.
+ * Chooses the SSH client for a host. The built-in client needs a seventh of the CPU; the system's `ssh` supports
+ * certificates, security keys and other sources of host keys. Where possible, files and the agent decide before any
+ * connection.
  *
  * @module
  */

@@ -1,7 +1,7 @@
 /**
- * Servers turn connections away at random while many are logging in (`MaxStartups`). That happens when several hosts are
- * reached through one, each by a ProxyCommand of its own. OpenSSH 9.8 and later close a connection in the same way
- * while its address is penalised for failed logins (`PerSourcePenalties`), which affects everybody behind one jump host.
+ * Retries connections that sshd drops at random while many clients log in (`MaxStartups`). That happens when several
+ * hosts share a jump host, each with its own ProxyCommand. OpenSSH 9.8 and later drop connections in the same way while
+ * an address is penalised for failed logins (`PerSourcePenalties`), which affects all users of a jump host.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Hands a file of a node on, piece by piece.
+ * Streams a file from a node.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Question and answer with a program on a node: scripts go in, framed answers come out.
+ * Runs a script on a node, and reads its framed reply.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What the messages of the system's `ssh` mean. It says why by text only. Does no I/O.
+ * Parses the error messages of the system's `ssh`, which reports causes only as text. Does no I/O.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Which connection a command goes over: lines are opened at first use, kept, shared, and opened anew when they broke.
+ * The connection pool. Connections are opened at first use, shared, and reopened after a failure.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Programs that must not outlive the manager: what ProxyCommand starts, and the masters of the system's `ssh`.
+ * Kills the processes that must not outlive the manager: each ProxyCommand, and the masters of the system's `ssh`.
  *
  * @module
  */

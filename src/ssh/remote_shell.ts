@@ -1,11 +1,10 @@
 /**
- * What runs on a node: command lines for its login shell, and the small sh programs that they start. A script goes
- * over standard input, never in an argument (secrets), and is read whole before it starts: its commands find an empty
- * standard input, and a script that a lost connection cut short does not run.
+ * Builds the command lines for a node's login shell, and the small sh programs that they start. A script may contain
+ * secrets, so it is sent on standard input, never as an argument. It is read completely before it starts: its commands
+ * get an empty standard input, and a truncated script does not run.
  *
- * Every answer is framed by a random tag: `TAG begin` where the script's output starts, `TAG end CODE UPTIME` where it
- * ends, on both streams. So what a login shell prints on its own stays out, and a daemon that keeps the streams open
- * keeps nobody waiting.
+ * A random tag frames each reply on both streams: `TAG begin` before the script's output, and `TAG end CODE UPTIME` after
+ * it. This excludes the login shell's own output, and a daemon that keeps the streams open does not block the reply.
  *
  * @module
  */

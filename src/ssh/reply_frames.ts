@@ -1,5 +1,5 @@
 /**
- * Reads the framed answers of a node, byte by byte as they were written.
+ * Extracts the framed replies of a node from its output, byte for byte.
  *
  * @module
  */

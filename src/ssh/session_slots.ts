@@ -1,3 +1,9 @@
+/**
+ * Limits the concurrent commands on one connection.
+ *
+ * @module
+ */
+
 /** OpenSSH takes 10 sessions on a connection (`MaxSessions`); some are left for connections through it. */
 const SEATS = 8;
 /** For how long a connection counts as full after a refusal. A server frees a session shortly after its command ended. */

@@ -1,5 +1,5 @@
 /**
- * Files that are replaced as a whole.
+ * Replaces files atomically and durably.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * The journal: what runs did, one event a line. It is an audit for people and never read back by the engine. A run
- * that had nothing to do, or left the work to another manager, leaves no line: a timer would bury all others.
+ * Writes the journal, one event per line. It is an audit log that the engine never reads. A run that has nothing to do,
+ * or yields to another manager, writes nothing, because such runs of a timer would bury the rest.
  *
  * @module
  */

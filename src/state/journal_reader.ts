@@ -1,5 +1,5 @@
 /**
- * Reading the journal: former runs, and what is written now. Rotated files are part of it, whoever rotated them.
+ * Reads past runs from the journal, and follows new events. Includes rotated files, whichever tool rotated them.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Files that are read in pieces.
+ * Reads and hashes a snapshot file in chunks.
  *
  * @module
  */

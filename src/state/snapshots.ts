@@ -1,5 +1,5 @@
 /**
- * The snapshots that are kept of a service, as files of the management node.
+ * Lists the snapshots of a service on the management node.
  *
  * @module
  */

@@ -1,4 +1,6 @@
 /**
+ * Errors of the state directory.
+ *
  * @module
  */
 

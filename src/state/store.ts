@@ -1,5 +1,5 @@
 /**
- * What a manager keeps between runs, as files: its memory, its local lock, and snapshots.
+ * Stores a manager's state between runs as files: its memory, its local lock, and snapshots.
  *
  * @module
  */

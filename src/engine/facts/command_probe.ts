@@ -1,5 +1,5 @@
 /**
- * Questions that only a command on a node can answer, for guards that an operator's own step brings.
+ * Runs the command of a probe, for the guards of custom steps.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * What one run knows of one service, as one observation: the facts of its nodes that still count, compared with each
- * other, and what members said of those whose own nodes could not be asked.
+ * Builds a run's current observation of a service, from the node facts that are still valid and from what members report
+ * about unreachable nodes.
  *
  * @module
  */

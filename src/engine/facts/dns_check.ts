@@ -1,6 +1,6 @@
 /**
- * S12: a member gets no address that no other host can find. `host` may be a Host of ssh_config, which only the management
- * node knows, and without an `address` the members would be told to reach each other by it.
+ * S12: refuses a member address that no other host can resolve. `host` may be an ssh_config alias that only the
+ * management node knows, and without `address` the members would be configured with it.
  *
  * @module
  */

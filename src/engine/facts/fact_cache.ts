@@ -1,15 +1,14 @@
 /**
- * The newest facts of each node, their age, and what has been done since. The ledger answers one question: can a
- * decision still use these facts? Only this makes them old:
+ * Caches the facts of each node, and decides whether a decision may still use them. Only these make facts stale:
  *
- * - time, when they are older than the question allows;
+ * - age, beyond what the query allows;
  * - a step on the same host, for its processes and data;
- * - a step that other members notice, for the health of all. They do not notice when a dead member, or a process that is no
- *   member's, is stopped or removed. A learner that starts is noticed by the leader, whose log it follows;
- * - a change of the member record, for the member list (S2).
+ * - a step that other members notice, for the health of all. Stopping or removing a dead member, or a process that is not
+ *   a member, goes unnoticed. Only the leader notices that a learner starts, because it sends the log;
+ * - a membership change, for the member list (S2).
  *
- * What a command's answer proves needs no further look: the member list after a change of members, a mark that was synced
- * before the command ended, a fence that succeeds only when nothing runs, data that was set aside.
+ * What a command's result proves needs no new check: the member list after a membership change, a mark that was synced
+ * before the command exited, a fence that succeeds only when nothing runs, and data that was set aside.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * The node checks of a run. Several services look at the same nodes at the same moment: what is asked of one node in
- * one turn of the event loop travels as one script, so that an observation costs each node one round trip.
+ * Runs node checks. Services check the same nodes at the same time, so all checks of a node in one turn of the event loop
+ * are sent as one script. An observation then costs one round trip per node.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Looks at nodes, all at once, and asks the others about those that keep us waiting. Nobody waits for a host that is dead by
- * what the others say; its answer still counts when it comes.
+ * Checks nodes in parallel, and asks the other members about nodes that answer late. A host that they report as dead is
+ * not waited for, but its answer still counts if it arrives.
  *
  * @module
  */

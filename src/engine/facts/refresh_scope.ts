@@ -1,7 +1,7 @@
 /**
- * Decides which nodes a question has to ask. The member record is the same on all of them, so one healthy voter is
- * enough for it. The health of a service is known only to its own node. The processes and data of a host change only by
- * steps on that host. When votes are counted, every node is asked.
+ * Decides which nodes a query has to check. The member list is the same on all of them, so one healthy voter is enough
+ * for it. Only a member's own node knows its health. The processes and data of a host change only by steps on that host.
+ * To count votes, every node is checked.
  *
  * @module
  */

@@ -1,9 +1,9 @@
 /**
- * What one run knows of one service: the newest facts of each node, their age, and what has been done since. A question
- * asks only the nodes whose own answer it needs (`refresh_scope.ts`). When votes are counted, that is every node.
+ * A run's cached view of one service. A query checks only the nodes that it depends on (`refresh_scope.ts`); counting
+ * votes depends on every node.
  *
- * A node that was not looked at since the record was changed keeps its facts, but not its member list: the record has to
- * come from somebody who was asked after that (S2).
+ * A node that was last checked before a membership change keeps its facts, except for its member list. That list must
+ * come from a node that was checked after the change (S2).
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * One acting step: its guard, the rules, the locks, the command, and what became of it.
+ * Runs one step that changes something: its guard, the rules, the locks, the command and its result.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Brings a snapshot from a node to the management node (S18): what arrives must have the hash that the node computed.
+ * Downloads a snapshot to the management node (S18), and verifies it against the hash that the node computed.
  *
  * @module
  */

@@ -1,9 +1,9 @@
 /**
- * Which steps of a change run side by side. The list of steps is an order that a person could follow one by one; a playbook
- * says by lanes which of them need not wait for each other.
+ * Decides which steps of a change run in parallel. The list of steps is always a valid sequential order; a playbook
+ * assigns lanes to steps that need not wait for each other.
  *
- * Whatever it says, at most one lane touches votes at a time: the quorum is counted for the moment after one effect (S6), so
- * a second one beside it would not be counted. Where more lanes do, all steps run in the order of the list.
+ * At most one lane may affect votes, because the quorum is projected for one effect at a time (S6). If several lanes do,
+ * all steps run in list order.
  *
  * @module
  */

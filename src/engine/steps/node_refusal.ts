@@ -1,5 +1,5 @@
 /**
- * Handles a node's refusal to join: before it becomes a member, the node tries whether it can start the service (S12).
+ * Handles a failed preflight: a node that cannot start the service refuses to become a member (S12).
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * A step's standard input that comes from another node, such as a key that new members need. It passes through the memory
- * of this process only: no event, no error and no file has any of it, and no list of processes on a node.
+ * Pipes output from another node into a step, such as a key that new members need. The data passes only through this
+ * process's memory. It appears in no event, error, file or process list.
  *
  * @module
  */

@@ -1,7 +1,6 @@
 /**
- * S12: the nodes that have proven in this change that they can start the service. Between that proof and the moment when a
- * member gives its seat up there may be a long snapshot, or hosts that do not answer. So an old proof is made anew right
- * before that moment, after everything that may have to be waited for.
+ * S12: tracks the nodes that passed their preflight in this change. A long snapshot or an unresponsive host can delay the
+ * membership change that depends on it. So a stale preflight is repeated right before that change, after all waits.
  *
  * @module
  */

@@ -1,7 +1,7 @@
 /**
- * Starts that take long: a member may load its data, or fetch the leader's, for half an hour. `quorate_start` and
- * `quorate_restart` (`src/node/shell.sh`) end after some seconds with a code that says that the start goes on, and are
- * called again until it is over. So a run can end in between, and the next one joins the same start.
+ * Waits for slow starts: a member may load its data, or fetch the leader's, for half an hour. `quorate_start` and
+ * `quorate_restart` exit after a few seconds with a code that means "still starting", and are called again until the
+ * start is over. So a run can exit in between, and the next run waits for the same start.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What the steps of one change share: the newest observation, the locks, the deadline, and whom to tell.
+ * The context that the steps of one change share: the view, the locks, the deadline and the event sink.
  *
  * @module
  */

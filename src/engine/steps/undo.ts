@@ -1,5 +1,5 @@
 /**
- * Takes back the steps of a change that failed (S13).
+ * Undoes the steps of a failed change (S13).
  *
  * @module
  */

@@ -1,6 +1,5 @@
 /**
- * Brings a file of the management node to a node, piece by piece, under the node's lock; what arrives must have the hash
- * that its step names.
+ * Uploads a file to a node in chunks, under the node's lock, and verifies it against the hash in its step.
  *
  * @module
  */

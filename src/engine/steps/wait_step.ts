@@ -1,5 +1,5 @@
 /**
- * Steps that only look: a wait, a condition that must hold, a refusal.
+ * Runs the steps that change nothing: waits, required conditions and refusals.
  *
  * @module
  */

@@ -4,20 +4,21 @@
  */
 import assert from "node:assert/strict";
 import { type Mutant, playbookMutants, staticMutants, zookeeperMutants } from "./mutants.ts";
+import { readDetections } from "./detections.ts";
 import type { Hunted } from "./hunt.ts";
 import { lastingMutants } from "./lasting_mutants.ts";
 import { Copy } from "./plant.ts";
-import { seedOf, told } from "./proof.ts";
 import { ruleMutants } from "./rule_mutants.ts";
 
-const page = await Deno.readTextFile(new URL("../../docs/proof.md", import.meta.url));
+const detections = readDetections();
 const copy = new Copy();
 globalThis.addEventListener("unload", () => copy[Symbol.dispose]());
 
-/** The seed that the page names is played first; the others where it has come to notice nothing. */
+/** Plays the recorded seed first, and the others only if it no longer catches the bug. */
 const hunt = (mutant: Mutant, seeds: number): Promise<Hunted> =>
   copy.with(mutant, async () => {
-    const known = seedOf(page, mutant.name);
+    const recorded = detections[mutant.name];
+    const known = recorded?.by === "simulator" ? recorded.seed : undefined;
     const first = known === undefined || known > seeds ? undefined : await copy.hunt(mutant, 1, known);
     return first?.seed === undefined ? await copy.hunt(mutant, seeds) : first;
   });
@@ -57,13 +58,3 @@ for (const [name, invariant] of Object.entries(quick)) {
     assert.match((await hunt(mutant, seeds)).invariant ?? "nothing", invariant);
   });
 }
-
-Deno.test("every rule that is code has a mutant, and the page tells who noticed each of them", () => {
-  const code = Array.from({ length: 29 }, (_, i) => `S${i + 1}`).filter((rule) => rule !== "S21");
-  assert.deepEqual(code.filter((rule) => !ruleMutants.some((m) => m.rule === rule)), []);
-  for (const { name } of [...ruleMutants, ...bugs]) {
-    assert.ok(page.includes(name), name);
-  }
-  assert.ok(!page.includes("**nobody**") && !page.includes("**not found**"), "somebody noticed each");
-  assert.throws(() => told("no marks", { rules: [], bugs: [] }), RangeError);
-});

@@ -1,5 +1,7 @@
 /** Planted bugs follow the source: whoever changes a line that one of them edits learns it here, not hours later. */
 import assert from "node:assert/strict";
+import { readDetections } from "../sim/detections.ts";
+import { lastingMutants } from "../sim/lasting_mutants.ts";
 import { cephMutants, playbookMutants, staticMutants, zookeeperMutants } from "../sim/mutants.ts";
 import { edited } from "../sim/plant.ts";
 import { ruleMutants } from "../sim/rule_mutants.ts";
@@ -14,4 +16,14 @@ Deno.test("a text that is not there, or there twice, is refused", () => {
   const bug = (find: string) => ({ name: "a bug", edits: [{ file: "mod.ts", find, plant: "" }] });
   assert.throws(() => edited(bug("no such text")), /mod\.ts has this text 0 times/);
   assert.throws(() => edited(bug("export")), /mod\.ts has this text \d+ times/);
+});
+
+Deno.test("every rule that is code has a planted bug", () => {
+  const code = Array.from({ length: 29 }, (_, i) => `S${i + 1}`).filter((rule) => rule !== "S21");
+  assert.deepEqual(code.filter((rule) => !ruleMutants.some((m) => m.rule === rule)), []);
+});
+
+Deno.test("detections.json records what caught each planted bug: else run `deno task mutants`", () => {
+  const bugs = [...ruleMutants, ...playbookMutants, ...zookeeperMutants, ...staticMutants, ...lastingMutants];
+  assert.deepEqual(Object.keys(readDetections()).toSorted(), bugs.map((m) => m.name).toSorted());
 });

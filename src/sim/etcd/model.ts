@@ -222,7 +222,10 @@ export class Etcd implements Cluster, Medium {
       urls.includes(world.model.peerUrl(world.host(p.host).node))
     );
     if (env.get("ETCD_INITIAL_CLUSTER_STATE") === "existing") {
-      if (others.some((p) => this.programs.goesBackTo(p.disk.realm) !== undefined)) {
+      const isDowngrading = (p: Peer): boolean => this.programs.goesBackTo(p.disk.realm) !== undefined;
+      // The leader ends a finished downgrade within seconds, also if nobody writes.
+      for (const leader of others.filter((p) => p.reigns && isDowngrading(p))) this.agree(leader);
+      if (others.some(isDowngrading)) {
         return "incompatible with current running cluster";
       }
       return tooOld(this.installed(host), others.map((p) => this.programOf(p)))

@@ -2,7 +2,7 @@
 import type { Edit, Mutant } from "./mutants.ts";
 
 const edit = (file: string, find: string, plant: string): Edit => ({ file, find, plant });
-const COMPARED = '["add", "remove", "replace", "rebuild", "repairWiped"].includes(change.case)';
+const COMPARED = "caseTraits(change.case).renewsData";
 
 /** One for each fault. They are planted for each service. */
 const everywhere: readonly Mutant[] = [

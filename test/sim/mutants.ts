@@ -95,10 +95,10 @@ export const playbookMutants: readonly Mutant[] = [
 
 const zk = (file: string) => (find: string, plant: string): Edit =>
   edit(`plugins/zookeeper/${file}.ts`, find, plant);
-const zkPieces = zk("pieces");
+const zkPieces = zk("shared_steps");
 const zkPlaybook = zk("playbook");
 /** An empty server makes a database of its own, and votes, as ZooKeeper does unless told otherwise. */
-const emptyOnesVote = zk("drift")('"db.autocreate": "false"', '"db.autocreate": "true"');
+const emptyOnesVote = zk("settings/drift")('"db.autocreate": "false"', '"db.autocreate": "true"');
 
 const zookeeperBugs: readonly Mutant[] = [
   {
@@ -156,7 +156,7 @@ const zookeeperBugs: readonly Mutant[] = [
   {
     name: "ZooKeeper: a server that joins gets the lowest id that nobody has now",
     edits: [
-      zk("derive")(
+      zk("late_values")(
         "  return next > lastId(o, seen) ? undefined : String(next);",
         "  const free = Array.from({ length: lastId(o, seen) }, (_, i) => String(i + 1)).find((id) => seen.members.every((m) => m.id !== id));\n  return next > lastId(o, seen) ? undefined : free;",
       ),
@@ -185,7 +185,7 @@ const staticBugs: readonly Mutant[] = [
       "static ZooKeeper: servers are restarted without asking whether the others hold the quorum by each list",
     service: "worst",
     edits: [
-      zk("rolling")(
+      zk("static/rolling_restart")(
         "sh`zk_reload ${",
         "sh`zk_restart ${",
       ),
@@ -194,30 +194,33 @@ const staticBugs: readonly Mutant[] = [
   {
     name: "static ZooKeeper: the next change begins although some have not got the list of the one before",
     edits: [
-      zk("servers")("const list = hasTheList(seen, m);", 'const list = "yes" as string;'),
-      zk("list_forbids")(
+      zk("static/server_list")("const list = hasTheList(seen, m);", 'const list = "yes" as string;'),
+      zk("static/forbids")(
         "return fixed(seen) ?? unread(change, seen) ?? unfinished(o, nodes, change, seen) ??",
         "return fixed(seen) ?? unread(change, seen) ??",
       ),
-      zk("list_forbids")("isDown(change, seen) ?? rolls(", "rolls("),
-      zk("list_costs")("if (!shareQuorum(list, next, gone)) return", "if (list.size < 0 && gone) return"),
+      zk("static/forbids")("isDown(change, seen) ?? rolls(", "rolls("),
+      zk("static/quorum_cost")(
+        "if (!shareQuorum(list, next, gone)) return",
+        "if (list.size < 0 && gone) return",
+      ),
     ],
   },
   {
     name:
       "static ZooKeeper: a dead member gives its seat up for a node that has not tried whether it can start",
     service: "worst",
-    edits: [zk("trial")("given(peers.length > 0 && n", "given(peers.length > 99 && n")],
+    edits: [zk("preflight/preflight")("given(peers.length > 0 && n", "given(peers.length > 99 && n")],
   },
   {
     name: "static ZooKeeper: an id is taken over whose data was not seen to be put away",
     service: "worst",
     edits: [
-      zk("servers")(
+      zk("static/server_list")(
         'return f?.reached === true && f.process !== "unknown" && f.data.state === "present" &&',
         'return f?.reached === true || f?.data.state === "present" &&',
       ),
-      zk("servers")(
+      zk("static/server_list")(
         "return gone && !left && unseen(seen, nodes).length === 0 ? id : undefined;",
         "return gone !== left ? id : id;",
       ),
@@ -255,12 +258,15 @@ export const cephMutants: readonly SeededMutant[] = [
     name: "Ceph: the vote of a monitor that joins is not counted",
     seed: 41,
     edits: [
-      ceph("pieces")('effect: starts(n, "existing", { votes: true }),', 'effect: starts(n, "existing"),'),
+      ceph("shared_steps")(
+        'effect: starts(n, "existing", { votes: true }),',
+        'effect: starts(n, "existing"),',
+      ),
       ceph("mod")('    joinsAs: "voter",\n', '    joinsAs: "learner",\n'),
       edit(
         "src/rules/changes.ts",
-        "  for (const effect of decisive(seen, change, joinsAs)) {",
-        '  if (change.case === "add") return undefined;\n  for (const effect of decisive(seen, change, joinsAs)) {',
+        "  for (const effect of effects) {",
+        '  if (change.case === "add") return undefined;\n  for (const effect of effects) {',
       ),
     ],
   },

@@ -19,9 +19,9 @@ const pieces = (find: string, plant: string): Edit => edit("plugins/etcd/shared_
 const shared = (find: string, plant: string): Edit => edit("src/playbook/shared_steps.ts", find, plant);
 const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/playbook.ts", find, plant);
 
-const s01 = rules("s01_absent");
+const s01 = rules("s01_bootstrap");
 const s03 = rules("s03_identity");
-const s05 = rules("s05_two_signals");
+const s05 = rules("s05_health");
 const s08 = rules("s08_learner_first");
 const order = rules("order");
 const seeing = ["test/unit/rules/seeing_test.ts", "test/unit/observe", "test/unit/classify"];
@@ -100,13 +100,13 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S2",
     "a member list counts without a linearizable read",
     seeing,
-    rules("s02_truth")('v.linearizable === "yes" && v.identity', "v.identity"),
+    rules("s02_member_list")('v.linearizable === "yes" && v.identity', "v.identity"),
   ),
   beyond(
     "S2",
     "lists that differ are no reason to look again",
     seeing,
-    rules("s02_truth")(
+    rules("s02_member_list")(
       "  const [first, ...rest] = truths;",
       "  const [first, ...rest] = truths.slice(0, 1);",
     ),
@@ -179,13 +179,13 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S6",
     "the quorum is not projected",
     changing,
-    rules("s06_project")("if (after.quorum.margin < 0) {", "if (after.quorum.margin < -99) {"),
+    rules("s06_quorum_margin")("if (after.quorum.margin < 0) {", "if (after.quorum.margin < -99) {"),
   ),
   mutant(
     "S7",
     "safety is spent while another member is out of order",
     changing,
-    rules("s06_project")(
+    rules("s06_quorum_margin")(
       "if (hurt.length > 0 && after",
       "if (hurt.length > 99 && after",
     ),
@@ -234,7 +234,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S9",
     "one run removes as many as it likes",
     [...changing, ...engine],
-    rules("s09_cap")(
+    rules("s09_removal_limit")(
       "if (removals.done < cap) return undefined;",
       "if (removals.done < cap + 99) return undefined;",
     ),
@@ -333,7 +333,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       'if ((e.does === "setsAside" || e.does === "succeeds") && !earlier',
       'if (e.does === "succeeds" && !earlier',
     ),
-    rules("s15_data")('if (facts.process !== "no") {', 'if (facts.process === "unknown") {'),
+    rules("s15_set_aside")('if (facts.process !== "no") {', 'if (facts.process === "unknown") {'),
     shared(
       "    fenceForGood(at, seen, k),\n    setAside(at, m.id, k),",
       "    setAside(at, m.id, k),\n    fenceForGood(at, seen, k),",
@@ -342,7 +342,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "sh`quorate_set_aside ${k.dataDir} ${whose} ${k.diskId} ${k.unit} ${k.process} && quorate_unmark",
       "sh`mv ${k.dataDir} ${k.dataDir}.old && quorate_unmark",
     ),
-    rules("s15_data")(
+    rules("s15_set_aside")(
       "if (seen.members.some((m) => m.id === memberId)) {",
       'if (seen.members.some((m) => m.id === memberId + "?")) {',
     ),

@@ -101,11 +101,11 @@ Deno.test("mod.ts re-exports of the model and the playbook only, and never with 
   assert.doesNotMatch(codeOf("mod.ts"), /^\s*(export )?(const|let|function|class)\b/m);
 });
 
-Deno.test("nothing imports the command line but the executable, and no plugin but the command line", () => {
+Deno.test("nothing imports the command line but the executable, and no plugin but src/run", () => {
   const into = (folder: string) =>
     imports.filter((i) => i.to.startsWith(folder) && !i.from.startsWith(folder));
   assert.deepEqual([...new Set(into("src/cli/").map((i) => i.from))], ["src/main.ts"]);
-  assert.deepEqual([...new Set(into("plugins/").map((i) => folderOf(i.from)))], ["src/cli"]);
+  assert.deepEqual([...new Set(into("plugins/").map((i) => folderOf(i.from)))], ["src/run"]);
 });
 
 /** Where plugins are bound by name, and where a model of the simulator is. */

@@ -125,7 +125,7 @@ Deno.test("a journal that is full is rotated, and the runs of former files are s
 Deno.test("processes that write and rotate at once lose and mix no line", () =>
   inDir(async (dir) => {
     const script = `
-      import { fileJournal } from ${JSON.stringify(import.meta.resolve("../../../src/engine/journal.ts"))};
+      import { fileJournal } from ${JSON.stringify(import.meta.resolve("../../../src/state/journal.ts"))};
       const journal = fileJournal(${JSON.stringify(dir)}, { maxBytes: 40_000, keep: 9 });
       for (let i = 0; i < 200; i++) {
         journal.append({

@@ -81,7 +81,7 @@ Deno.test("of two holders in one process only one gets the lock, until it lets g
 Deno.test("a process that is killed frees its lock, and not before", () =>
   inDir(async (dir) => {
     const script = `
-      import { fileStore } from ${JSON.stringify(import.meta.resolve("../../../src/engine/store.ts"))};
+      import { fileStore } from ${JSON.stringify(import.meta.resolve("../../../src/state/store.ts"))};
       const held = await fileStore(${JSON.stringify(dir)}, "metadata").lock();
       console.log(held === undefined ? "busy" : "held");
       await new Promise((resolve) => setTimeout(resolve, 600_000));`;

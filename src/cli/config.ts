@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Config, OwnFiles, Problem, ServiceConfig } from "../config/config.ts";
+import type { Chosen, Config, OwnFiles, Problem } from "../config/config.ts";
 import { loadConfigs } from "../config/folder.ts";
 import type { Loaded } from "../config/load.ts";
 import { nearest } from "../config/nearest.ts";
@@ -19,12 +19,6 @@ export interface Configs {
   readonly configs: readonly Config[];
   /** So many files have errors, which are told: their services take no part. Only in a folder. */
   readonly broken: number;
-}
-
-/** A service and the file that it is in. */
-export interface Chosen {
-  readonly config: Config;
-  readonly service: ServiceConfig;
 }
 
 /**

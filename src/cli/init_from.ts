@@ -20,10 +20,9 @@ import { hang, type Line } from "../report/lines.ts";
 import { count } from "../report/format.ts";
 import { parseHop } from "../ssh/endpoint.ts";
 import { sshFleet } from "../ssh/fleet.ts";
-import type { InitFlags } from "./commands/init.ts";
+import { configFlag, type InitFlags, THERE, writeNew } from "./commands/init.ts";
 import { type Cli, EXIT, misused, say, stateDir, viaSsh } from "./cli.ts";
 import { compose } from "../run/compose.ts";
-import { configFlag, THERE, writeNew } from "./commands/init.ts";
 import { exitCode } from "./plan_output.ts";
 import { plugins } from "../run/registry.ts";
 
@@ -120,7 +119,7 @@ async function planOf(
   }
   const composed = compose(config.services.map((service) => ({ config, service })), state, cli);
   try {
-    const [run] = composed.runs;
+    const [run] = composed.runs();
     if (run === undefined) throw new Error("the config that was made has no service");
     remembers((await run.outside.store.readMemory()).clusterId);
     return planService(run.service, run.target, await lookAt(run));

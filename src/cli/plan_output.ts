@@ -10,9 +10,8 @@ import { blank } from "../report/lines.ts";
 import { planDocument } from "../report/plan_json.ts";
 import { planText } from "../report/plan_text.ts";
 import { runbook } from "../report/runbook.ts";
-import type { Chosen } from "./config.ts";
 import { type Cli, EXIT, type GlobalFlags, print } from "./cli.ts";
-import { output, services } from "./flags.ts";
+import type { Chosen } from "../config/config.ts";
 
 export type PrintedPlan = GlobalFlags & { readonly output: "text" | "json" | "yaml" | "sh" };
 

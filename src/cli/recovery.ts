@@ -5,9 +5,8 @@
  * @module
  */
 import { type Proposal, proposeRecovery, type RecoveryMethod, runRecovery } from "../engine/recovery.ts";
-import { fileJournal, recorder } from "../state/journal.ts";
 import type { ServiceRun } from "../engine/mod.ts";
-import { type Event, exitCodeOf, type Happening } from "../model/event.ts";
+import { exitCodeOf } from "../model/event.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { SnapshotSight } from "../playbook/snapshot.ts";
@@ -17,14 +16,16 @@ import { blank } from "../report/lines.ts";
 import { planText } from "../report/plan_text.ts";
 import { duration } from "../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, say, stateDir, viaSsh } from "./cli.ts";
-import { compose, type Composition } from "../run/compose.ts";
+import { compose, type Composed } from "../run/compose.ts";
 import { confirmed } from "./confirm.ts";
-import { type Chosen, chosen, readConfigs } from "./config.ts";
+import { chosen, readConfigs } from "./config.ts";
 import { printPlans } from "./plan_output.ts";
 import { reporter } from "./reporter.ts";
 import { stopSignals } from "./signals.ts";
 import { VERSION } from "./version.ts";
-import { oneNode, output, services, time, toggle } from "./flags.ts";
+import { oneNode, output, toggle } from "./flags.ts";
+import type { Chosen } from "../config/config.ts";
+import { Manager, type Work } from "../run/manager.ts";
 
 export type RecoveryFlags = GlobalFlags & {
   readonly output: "text" | "json" | "sh";
@@ -78,7 +79,7 @@ export async function again(
   if (typeof services === "number") return services;
   const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   try {
-    const [run] = composed.runs, [one] = services;
+    const [run] = composed.runs(), [one] = services;
     if (run === undefined || one === undefined) throw new TypeError(`${name} was not bound`);
     const prepared = await prepare(run, one);
     if ("why" in prepared) {
@@ -87,7 +88,7 @@ export async function again(
     }
     return dryRun
       ? await show(cli, flags, run, services, prepared)
-      : await carryOut(cli, flags, run, prepared);
+      : await carryOut(cli, flags, composed, run, prepared);
   } finally {
     await composed.close();
   }
@@ -125,26 +126,13 @@ const planOf = ({ service }: ServiceRun, { change, seen, planned }: Proposal): S
 async function carryOut(
   cli: Cli,
   flags: RecoveryFlags,
-  run: Composition,
+  composed: Composed,
+  run: ServiceRun,
   { how, snapshot }: Prepared,
 ): Promise<number> {
   const output = flags.output === "json" ? "json" : "text";
   const report = reporter(cli, { ...flags, output });
   const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
-  const dir = stateDir(cli, flags);
-  const record = recorder(fileJournal(dir));
-  const id = crypto.randomUUID();
-  const emit = (happening: Happening): void => {
-    const event: Event = { time: new Date().toISOString(), run: id, service: run.service.name, ...happening };
-    report.onEvent(event);
-    try {
-      record(event);
-    } catch (error) {
-      report.warn(
-        `the journal in ${dir} could not be written: ${error instanceof Error ? error.message : error}`,
-      );
-    }
-  };
   const watching = (ms: number): void => {
     if (!flags.quiet) {
       report.say([[`${run.service.name}: checking for ${duration(ms)} that no member serves`]]);
@@ -165,10 +153,12 @@ async function carryOut(
       flags.yesLoseWrites || confirmed(cli, "replace the old cluster with the new one", word),
     );
   };
-  emit({ event: "runStarted", config: run.configPath, version: VERSION });
+  const { onEvent, warn } = report;
+  const settings = { dir: stateDir(cli, flags), version: VERSION, configs: [], torn: false, onEvent, warn };
+  const work: Work = async (bound, emit) =>
+    exitCodeOf[(await runRecovery(bound, { ...how, watching, waiting, confirm }, emit, stop.signal)).outcome];
   try {
-    const { outcome } = await runRecovery(run, { ...how, watching, waiting, confirm }, emit, stop.signal);
-    return exitCodeOf[outcome];
+    return await new Manager(composed, settings).pass(work, { stop: stop.signal });
   } finally {
     report.close();
     stop.close();

@@ -24,6 +24,12 @@ export interface Config {
   readonly alerts?: Alerts;
 }
 
+/** A service and the file that it is in. */
+export interface Chosen {
+  readonly config: Config;
+  readonly service: ServiceConfig;
+}
+
 /** Who is told of what. */
 export interface Alerts {
   readonly webhook?: string;

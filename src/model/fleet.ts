@@ -82,6 +82,8 @@ export type SessionReply =
 
 /** All nodes of a config. One connection a node is opened at first use and kept until `close`. */
 export interface Fleet {
+  /** Forgets failed lookups and the known host keys. Open connections stay. */
+  renew?(): void;
   /** Runs a POSIX sh script on a node, as root, its text sent on standard input. */
   run(node: string, script: string, options: { readonly timeoutMs: number }): Promise<Reply>;
   /** Opens a shell on a node that holds `flock` on `lockPath` (made if missing) without waiting for it. */

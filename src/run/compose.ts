@@ -8,14 +8,15 @@ import { type Clock, nodeChecks, type ServiceRun } from "../engine/mod.ts";
 import { fileStore } from "../state/store.ts";
 import type { Told } from "../ssh/pool.ts";
 import { sharedFleets } from "../ssh/shared.ts";
-import type { Around } from "../cli/process_env.ts";
-import type { Chosen } from "../cli/config.ts";
+import type { Chosen } from "../config/config.ts";
+import type { Surroundings } from "../ssh/endpoint.ts";
 import { here } from "./local_exec.ts";
 import { leasesOf } from "./leases.ts";
 import { bind } from "./registry.ts";
 
 export interface Composed {
-  readonly runs: readonly Composition[];
+  /** The services, bound afresh. Of earlier calls only the connections and the leases' client are reused. */
+  runs(): readonly Composition[];
   close(): Promise<void>;
 }
 /** A service with the real world around it, and the config file that it is in. */
@@ -30,7 +31,7 @@ export interface Composition extends ServiceRun {
 export function compose(
   services: readonly Chosen[],
   stateDir: string,
-  { ssh }: Pick<Around, "ssh"> = {},
+  { ssh }: { readonly ssh?: Surroundings } = {},
   told?: Told,
 ): Composed {
   const holder = `${Deno.hostname()}:${Deno.pid} since ${new Date().toISOString()}`;
@@ -40,25 +41,31 @@ export function compose(
     ...(ssh === undefined ? {} : { surroundings: ssh }),
     ...(told === undefined ? {} : { told }),
   });
-  const shared = new Map(configs.map((config, i) => {
+  const shared = configs.map((config, i) => {
     const fleet = fleets[i];
     if (fleet === undefined) throw new TypeError("Cannot compose: a config has no fleet");
-    const outside = { fleet, checks: nodeChecks(fleet, clock), here, clock, token, holder };
-    return [config, { outside, targetOf: targetIn(config), leases: leasesOf(config, holder, clock) }];
-  }));
+    return { config, fleet, targetOf: targetIn(config), leases: leasesOf(config, holder, clock) };
+  });
   return {
-    runs: services.flatMap(({ config, service: one }) => {
-      const around = shared.get(config);
-      if (around === undefined) return [];
-      const { service, target } = bind(config, one, around.targetOf);
-      const { backup } = target.policy;
-      const store = fileStore(stateDir, service.name, backup === false ? undefined : backup.dir);
-      const leases = around.leases?.of(one);
-      const outside = { ...around.outside, store, ...(leases === undefined ? {} : { leases }) };
-      return [{ service, target, outside, configPath: config.path }];
-    }),
+    runs() {
+      fleets[0]?.renew?.();
+      const byConfig = new Map(
+        shared.map((one) => [one.config, { ...one, checks: nodeChecks(one.fleet, clock) }]),
+      );
+      return services.flatMap(({ config, service: one }) => {
+        const around = byConfig.get(config);
+        if (around === undefined) return [];
+        const { fleet, checks, targetOf } = around;
+        const { service, target } = bind(config, one, targetOf);
+        const { backup } = target.policy;
+        const store = fileStore(stateDir, service.name, backup === false ? undefined : backup.dir);
+        const leases = around.leases?.of(one);
+        const outside = { fleet, checks, here, clock, token, holder, store, ...(leases && { leases }) };
+        return [{ service, target, outside, configPath: config.path }];
+      });
+    },
     async close() {
-      await Promise.all([fleets[0]?.close(), ...[...shared.values()].map(({ leases }) => leases?.close())]);
+      await Promise.all([fleets[0]?.close(), ...shared.map(({ leases }) => leases?.close())]);
     },
   };
 }

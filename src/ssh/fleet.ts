@@ -59,6 +59,7 @@ class SshFleet implements Fleet {
   readonly #end = new AbortController();
   readonly #maxOutput: number;
   readonly #holder: string;
+  readonly #given: Surroundings | undefined;
   #around: Surroundings | undefined;
 
   constructor(targets: readonly SshTarget[], options: SshFleetOptions) {
@@ -77,7 +78,7 @@ class SshFleet implements Fleet {
     );
     this.#maxOutput = options.maxOutput ?? 8 * 1024 * 1024;
     this.#holder = options.holder ?? `${hostname()}:${Deno.pid} since ${new Date().toISOString()}`;
-    this.#around = options.surroundings;
+    this.#around = this.#given = options.surroundings;
   }
 
   async run(name: string, script: string, { timeoutMs }: { readonly timeoutMs: number }): Promise<Reply> {
@@ -107,6 +108,12 @@ class SshFleet implements Fleet {
     return replied(
       await node.runs(() => this.#use(node, (connection, how) => fetchFile(connection, path, sink, ms, how))),
     );
+  }
+
+  renew(): void {
+    for (const node of this.#nodes.values()) if (node.lines.length === 0) node.endpoint = undefined;
+    this.#around = this.#given;
+    this.#lines.renew();
   }
 
   async close(): Promise<void> {

@@ -10,12 +10,12 @@ import type { ServerHostKeyAlgorithm } from "ssh2";
 import {
   type HostName,
   type HostVerdict,
+  keyTypeOf,
   type KnownHosts,
   knownHosts,
   lookupNames,
   parseKnownHosts,
 } from "./known_hosts.ts";
-import { keyTypeOf } from "./known_hosts.ts";
 import { shellWord } from "./trouble.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { Trouble } from "../model/fleet.ts";
@@ -33,9 +33,13 @@ const ALGORITHMS: readonly ServerHostKeyAlgorithm[] = [
 /** What came of a host key. `askFor`: known are other types, which the host was not asked for first. */
 export type Judgement = "known" | { readonly askFor: readonly string[] } | Trouble;
 
-/** The known_hosts files of all endpoints, each read once. */
+/** The known_hosts files of all endpoints, each read once until `forget`. */
 export class HostKeys {
   readonly #known = new Map<string, KnownHosts>();
+
+  forget(): void {
+    this.#known.clear();
+  }
 
   /** The key types known for an endpoint, as far as they can be told without hashing. */
   types(endpoint: Endpoint): readonly string[] {

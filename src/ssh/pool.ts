@@ -103,6 +103,11 @@ export class Lines {
   readonly #builtIn: Network<BuiltIn>;
   readonly #openSsh: Network<OpenSsh>;
 
+  /** New connections read known_hosts again. */
+  renew(): void {
+    this.#hosts.forget();
+  }
+
   /** `home`: where the user's own `.ssh` is. */
   constructor(connecting: Limit, life: Life, home: () => string, told: Told) {
     this.#told = told;

@@ -9,7 +9,7 @@ import { testMessage } from "../../alerts/message.ts";
 import type { Line } from "../../report/lines.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir } from "../cli.ts";
 import { readConfigs, withBroken } from "../config.ts";
-import { globalAliases, globalFlags, services, toggle } from "../flags.ts";
+import { globalAliases, globalFlags, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 
 export type AlertFlags = GlobalFlags & { readonly test: boolean };

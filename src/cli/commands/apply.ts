@@ -5,22 +5,19 @@
  */
 import { resolve } from "node:path";
 import { applyService } from "../../engine/mod.ts";
-import { fileJournal, recorder } from "../../state/journal.ts";
-import { shuffled, sideBySide } from "../../run/parallel.ts";
-import { StateError } from "../../state/store.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
-import { type Event, exitCodeOf, type Happening, worstExit } from "../../model/event.ts";
+import { exitCodeOf, type Happening } from "../../model/event.ts";
 import { duration } from "../../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, stateDir, viaSshLine } from "../cli.ts";
 import { clock, compose, type Composition } from "../../run/compose.ts";
 import { chosen, isNodeOf, readConfigs, withBroken } from "../config.ts";
 import { type ApplyWait, applyWaits, changeWatch, whyBusy } from "../apply_wait.ts";
 import { type Reporter, reporter } from "../reporter.ts";
-import { whyStopped } from "../../engine/steps/step_context.ts";
 import { stopSignals } from "../signals.ts";
 import { VERSION } from "../version.ts";
 import { atLeastOne, globalFlags, output, services, time, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
+import { Manager, type Work } from "../../run/manager.ts";
 
 export type ApplyFlags = GlobalFlags & {
   readonly output: "text" | "json";
@@ -86,17 +83,8 @@ export async function applyTo(
   const composed = compose(services, dir, cli, (host, why) => {
     if (isVerbose(flags)) report.say([viaSshLine(host, why)]);
   });
-  const run = crypto.randomUUID();
-  const journal = fileJournal(dir);
-  const told = read.configs.every((one) => one.alerts === undefined && one.metrics === undefined)
-    ? undefined
-    : (await import("../../alerts/notifier.ts")).signals(read.configs, {
-      dir,
-      host: Deno.hostname(),
-      version: VERSION,
-      warn: report.warn,
-      torn: read.broken > 0,
-    });
+  const { onEvent, warn } = report;
+  const settings = { dir, version: VERSION, configs: read.configs, torn: read.broken > 0, onEvent, warn };
 
   const { wait = false } = flags;
   const host = flags.state === undefined && !cli.env["QUORATE_STATE"] ? Deno.hostname() : undefined;
@@ -108,73 +96,18 @@ export async function applyTo(
     configChanged: () => watches.get(configPath)?.() === true,
   });
 
-  const applyOne = async (one: Composition): Promise<number> => {
-    const record = recorder(journal);
-    const tell = (happening: Happening): Event => {
-      const event: Event = { time: new Date().toISOString(), run, service: one.service.name, ...happening };
-      report.onEvent(event);
-      told?.onEvent(event);
-      return event;
-    };
-    const emit = (happening: Happening): void => {
-      const event = tell(happening);
-      try {
-        record(event);
-      } catch (error) {
-        // Neither a full disk nor a missing right may end a change halfway.
-        report.warn(
-          `the journal in ${dir} could not be written: ${error instanceof Error ? error.message : error}`,
-        );
-      }
-    };
-    emit({ event: "runStarted", config: one.configPath, version: VERSION });
-    // A deadline that has passed while others were at work is heard before this one begins.
-    await clock.sleep(0);
-    if (stop.signal.aborted) {
-      // Nothing that the journal should keep: with a deadline that is too short it would hold nothing else.
-      tell({
-        event: "runEnded",
-        outcome: "unfinished",
-        changed: 0,
-        ms: 0,
-        why: `not begun: ${whyStopped(stop.signal)}`,
-      });
-      return exitCodeOf.unfinished;
-    }
-    try {
-      return await applyInTurn(
-        { ...one, ...(rebuild !== undefined && { rebuild }) },
-        waitOf(one),
-        report,
-        emit,
-        isVerbose(flags) || (wait && !flags.quiet),
-      );
-    } catch (error) {
-      const known = error instanceof StateError;
-      const why = error instanceof Error ? error.message : String(error);
-      emit({
-        event: "runEnded",
-        outcome: "failed",
-        changed: 0,
-        ms: 0,
-        why: known ? why : `a defect: ${why}`,
-      });
-      if (!known) throw error;
-      return EXIT.failed;
-    } finally {
-      await told?.ended(one.service.name);
-    }
-  };
+  const work: Work = (one, emit) =>
+    applyInTurn(
+      { ...one, ...(rebuild !== undefined && { rebuild }) },
+      waitOf(one),
+      report,
+      emit,
+      isVerbose(flags) || (wait && !flags.quiet),
+    );
   try {
-    // A defect in one service must not cut off another in the middle of a change.
-    const atATime = flags.parallel ?? composed.runs.length;
-    const ends = await sideBySide(shuffled(composed.runs), atATime, clock, applyOne);
-    const broken = ends.find((end) => end.status === "rejected");
-    if (broken !== undefined) throw broken.reason;
-    const worst = worstExit(ends.flatMap((end) => end.status === "fulfilled" ? [end.value] : []));
-    return withBroken(read, worst);
+    const manager = new Manager(composed, settings);
+    return withBroken(read, await manager.pass(work, { stop: stop.signal, parallel: flags.parallel }));
   } finally {
-    await told?.close();
     report.close();
     stop.close();
     await composed.close();

@@ -19,7 +19,7 @@ import { chosen, readConfigs } from "../config.ts";
 import { own, rehearsed } from "../../run/extensions.ts";
 import { plugins, serviceOf } from "../../run/registry.ts";
 import { KIND } from "../version.ts";
-import { globalAliases, globalFlags, services } from "../flags.ts";
+import { globalAliases, globalFlags } from "../flags.ts";
 import { command } from "../command.ts";
 
 export default command<GlobalFlags, [string]>("check", check, {

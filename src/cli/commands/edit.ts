@@ -15,7 +15,7 @@ import { type Draft, DraftError, draftOf } from "../config_draft.ts";
 import { editorOf, openIn } from "../editor.ts";
 import { showPlans } from "./plan.ts";
 import { plugins } from "../../run/registry.ts";
-import { globalAliases, globalFlags, output, services } from "../flags.ts";
+import { globalAliases, globalFlags } from "../flags.ts";
 import { command } from "../command.ts";
 
 export default command<GlobalFlags, [string | undefined]>("edit", edit, {

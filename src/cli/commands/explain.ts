@@ -14,7 +14,7 @@ import { chosen, noSuch, readConfigs } from "../config.ts";
 import { type PrintedPlan, printPlans } from "../plan_output.ts";
 import { bind } from "../../run/registry.ts";
 import { keyText, noTopic, ruleText } from "../explain_topics.ts";
-import { globalFlags, oneNode, oneService, output, services, withOutput } from "../flags.ts";
+import { globalFlags, oneNode, oneService, output, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 
 export type ExplainFlags = PrintedPlan & { readonly node?: string };

@@ -11,7 +11,7 @@ import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir, viaSsh
 import { confirmed } from "../confirm.ts";
 import { clock, compose } from "../../run/compose.ts";
 import { chosen, readConfigs } from "../config.ts";
-import { globalAliases, globalFlags, services, theService, toggle } from "../flags.ts";
+import { globalAliases, globalFlags, theService, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 
 export type ForgetFlags = GlobalFlags & { readonly clusterId: string; readonly yes: boolean };
@@ -52,7 +52,7 @@ export async function forget(cli: Cli, flags: ForgetFlags, name: string): Promis
   if (typeof services === "number") return services;
   const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   try {
-    const [run] = composed.runs;
+    const [run] = composed.runs();
     if (run === undefined) throw new TypeError(`${name} was not bound`);
     let asked = false;
     const confirm = (remains: Remains): Promise<boolean> => {

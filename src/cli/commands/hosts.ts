@@ -11,7 +11,7 @@ import { sharing } from "../../ssh/shared.ts";
 import { type Cli, EXIT, print, stateDir, viaSsh } from "../cli.ts";
 import { compose, type Composition } from "../../run/compose.ts";
 import { chosen, type Configs, readConfigs, withBroken } from "../config.ts";
-import { type DocumentFlags, documentFlags, services, withOutput } from "../flags.ts";
+import { type DocumentFlags, documentFlags, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 
 export default command<DocumentFlags, []>("hosts", hosts, {
@@ -26,7 +26,7 @@ export async function hosts(cli: Cli, flags: DocumentFlags): Promise<number> {
   if (typeof services === "number") return services;
   const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   try {
-    const found = hostsDocument(await look(read, composed.runs));
+    const found = hostsDocument(await look(read, composed.runs()));
     if (flags.output === "json") cli.out.write(jsonText(found));
     else if (flags.output === "yaml") cli.out.write(await yamlText(found));
     else print(cli, flags, hostsText(found, flags.quiet));

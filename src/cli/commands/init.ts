@@ -10,7 +10,7 @@ import { builtIn } from "../built_in.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
 import { plugins } from "../../run/registry.ts";
 import { nearest } from "../../config/nearest.ts";
-import { anyText, globalAliases, globalFlags, output } from "../flags.ts";
+import { anyText, globalAliases, globalFlags } from "../flags.ts";
 import { command } from "../command.ts";
 
 export type InitFlags = GlobalFlags & {

@@ -8,7 +8,7 @@ import { appFor, isName } from "../app.ts";
 import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
 import { partsOf, type Row, usageLines } from "../help.ts";
 import { VERSION } from "../version.ts";
-import { globalAliases, globalFlags, output, services, time } from "../flags.ts";
+import { globalAliases, globalFlags } from "../flags.ts";
 import { command } from "../command.ts";
 
 export default command<GlobalFlags, []>("man", man, { flags: globalFlags, aliases: globalAliases });

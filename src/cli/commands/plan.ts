@@ -11,10 +11,11 @@ import { planService } from "../../plan/plan.ts";
 import { badArchives } from "../archive_check.ts";
 import { type Cli, EXIT, say, stateDir, viaSsh } from "../cli.ts";
 import { compose } from "../../run/compose.ts";
-import { type Chosen, chosen, readConfigs, withBroken } from "../config.ts";
+import { chosen, readConfigs, withBroken } from "../config.ts";
 import { exitCode, type PrintedPlan, printPlans } from "../plan_output.ts";
 import { globalFlags, output, services, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
+import type { Chosen } from "../../config/config.ts";
 
 export type PlanFlags = PrintedPlan & { readonly detailedExitcode: boolean };
 
@@ -46,7 +47,7 @@ export async function showPlans(
   const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   try {
     const found = await Promise.all(
-      composed.runs.map((run) => planOf({ ...run, ...(rebuild !== undefined && { rebuild }) })),
+      composed.runs().map((run) => planOf({ ...run, ...(rebuild !== undefined && { rebuild }) })),
     );
     const plans = found.filter((one): one is ServicePlan => "changes" in one);
     const failed = found.flatMap((one) => "failed" in one ? [one] : []);

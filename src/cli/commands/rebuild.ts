@@ -7,7 +7,7 @@ import { applyTo } from "./apply.ts";
 import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
 import { chosen, isNodeOf, readConfigs } from "../config.ts";
 import { showPlans } from "./plan.ts";
-import { globalFlags, oneService, output, services, toggle, withOutput } from "../flags.ts";
+import { globalFlags, oneService, output, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 
 export type RebuildFlags = GlobalFlags & { readonly output: "text" | "json"; readonly dryRun: boolean };

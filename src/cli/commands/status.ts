@@ -27,7 +27,7 @@ export async function status(cli: Cli, flags: DocumentFlags, ...names: string[])
   if (typeof services === "number") return services;
   const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   try {
-    const glances = await Promise.all(composed.runs.map(glanceAt));
+    const glances = await Promise.all(composed.runs().map(glanceAt));
     const looked = glances.filter((one): one is Looked => "verdict" in one);
     const failed = glances.flatMap((one) => "failed" in one ? [one] : []);
     if (flags.output === "json") cli.out.write(jsonText(statusDocument(looked)));

@@ -1,0 +1,116 @@
+/**
+ * A manager runs passes over its services. Each pass has its own run id, facts, alerts and metrics, and its own bindings of
+ * the plugins. Only the connections outlive it, so a process can run any number of passes.
+ *
+ * @module
+ */
+import type { Config } from "../config/config.ts";
+import { whyStopped } from "../engine/steps/step_context.ts";
+import { type Event, exitCodeOf, type Happening, worstExit } from "../model/event.ts";
+import { fileJournal, recorder } from "../state/journal.ts";
+import { StateError } from "../state/state_error.ts";
+import { clock, type Composed, type Composition } from "./compose.ts";
+import { shuffled, sideBySide } from "./parallel.ts";
+
+export interface ManagerSettings {
+  /** The state directory. */
+  readonly dir: string;
+  readonly version: string;
+  /** The configs whose alerts and metrics are wanted. */
+  readonly configs: readonly Config[];
+  /** Some config files have errors, so the metrics of their services are kept. */
+  readonly torn: boolean;
+  onEvent(event: Event): void;
+  warn(text: string): void;
+}
+
+/** The work of a pass on one service. It emits the end of its run, and returns the exit code. */
+export type Work = (run: Composition, emit: (h: Happening) => void) => Promise<number>;
+
+export interface Pass {
+  readonly stop: AbortSignal;
+  /** At most so many services at a time. Left out: all. */
+  readonly parallel?: number | undefined;
+  /** The names of the services. Left out: all. */
+  readonly only?: ReadonlySet<string>;
+}
+
+export class Manager {
+  constructor(readonly composed: Composed, readonly settings: ManagerSettings) {}
+
+  /** Does the work for each service, side by side, and returns the worst exit code. */
+  async pass(work: Work, { stop, parallel, only }: Pass): Promise<number> {
+    const { dir, version, configs, torn, onEvent, warn } = this.settings;
+    const runs = this.composed.runs().filter(({ service }) => only?.has(service.name) ?? true);
+    const id = crypto.randomUUID();
+    const journal = fileJournal(dir);
+    const notifier = configs.every((one) => one.alerts === undefined && one.metrics === undefined)
+      ? undefined
+      : (await import("../alerts/notifier.ts")).signals(configs, {
+        dir,
+        host: Deno.hostname(),
+        version,
+        warn,
+        torn,
+      });
+
+    const runOne = async (run: Composition): Promise<number> => {
+      const record = recorder(journal);
+      const report = (happening: Happening): Event => {
+        const event: Event = {
+          time: new Date().toISOString(),
+          run: id,
+          service: run.service.name,
+          ...happening,
+        };
+        onEvent(event);
+        notifier?.onEvent(event);
+        return event;
+      };
+      const emit = (happening: Happening): void => {
+        const event = report(happening);
+        try {
+          record(event);
+        } catch (error) {
+          // Neither a full disk nor a missing permission may interrupt a change.
+          warn(`the journal in ${dir} could not be written: ${messageOf(error)}`);
+        }
+      };
+      emit({ event: "runStarted", config: run.configPath, version });
+      // Lets a deadline fire that has passed while other services were handled.
+      await clock.sleep(0);
+      if (stop.aborted) {
+        // Not for the journal: with a deadline that is too short it would hold nothing else.
+        report({
+          event: "runEnded",
+          outcome: "unfinished",
+          changed: 0,
+          ms: 0,
+          why: `not begun: ${whyStopped(stop)}`,
+        });
+        return exitCodeOf.unfinished;
+      }
+      try {
+        return await work(run, emit);
+      } catch (error) {
+        const why = error instanceof StateError ? error.message : `a defect: ${messageOf(error)}`;
+        emit({ event: "runEnded", outcome: "failed", changed: 0, ms: 0, why });
+        if (!(error instanceof StateError)) throw error;
+        return exitCodeOf.failed;
+      } finally {
+        await notifier?.ended(run.service.name);
+      }
+    };
+    try {
+      // A defect in one service must not interrupt a change of another.
+      const ends = await sideBySide(shuffled(runs), parallel ?? runs.length, clock, runOne);
+      const broken = ends.find((end) => end.status === "rejected");
+      if (broken !== undefined) throw broken.reason;
+      return worstExit(ends.flatMap((end) => end.status === "fulfilled" ? [end.value] : []));
+    } finally {
+      await notifier?.close();
+    }
+  }
+}
+
+const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error);

@@ -1,0 +1,43 @@
+/** A manager runs many passes, and nothing but its connections outlives one. */
+import assert from "node:assert/strict";
+import { parseConfig } from "../../../src/config/read.ts";
+import type { Event } from "../../../src/model/event.ts";
+import { compose, type Composition } from "../../../src/run/compose.ts";
+import { Manager } from "../../../src/run/manager.ts";
+import { plugins } from "../../../src/run/registry.ts";
+
+Deno.test("each pass has its own run id, bindings, checks and metrics, over the same connections", async () => {
+  const dir = await Deno.makeTempDir();
+  const textfile = `${dir}/quorate.prom`;
+  const text = `{ version: 1, nodes: { n1: { host: n1.invalid } }, metrics: { textfile: ${textfile} },
+    services: { kv: { plugin: etcd, members: [n1] } } }`;
+  const config = parseConfig(text, "q.yaml", plugins).config ?? assert.fail();
+  const composed = compose(config.services.map((service) => ({ config, service })), dir);
+  const events: Event[] = [], runs: Composition[] = [], metrics: string[] = [];
+  const manager = new Manager(composed, {
+    dir,
+    version: "0",
+    configs: [config],
+    torn: false,
+    onEvent: (event) => events.push(event),
+    warn: assert.fail,
+  });
+  try {
+    for (const outcome of ["failed", "steady"] as const) {
+      await manager.pass((run, emit) => {
+        runs.push(run);
+        emit({ event: "runEnded", outcome, changed: 0, ms: 1 });
+        return Promise.resolve(0);
+      }, { stop: new AbortController().signal });
+      metrics.push(await Deno.readTextFile(textfile));
+    }
+    const [first, second] = runs;
+    assert.equal(new Set(events.map((event) => event.run)).size, 2);
+    assert.ok(first?.service !== second?.service && first?.outside.checks !== second?.outside.checks);
+    assert.equal(first?.outside.fleet, second?.outside.fleet);
+    assert.notEqual(metrics[0], metrics[1]);
+  } finally {
+    await composed.close();
+    await Deno.remove(dir, { recursive: true });
+  }
+});

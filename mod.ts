@@ -3,7 +3,7 @@
  *
  * @module
  */
-export type { Beginning, Case, Change, Changes, KeptSnapshot } from "./src/model/change.ts";
+export type { Beginning, Case, Change, Changes, Due, KeptSnapshot } from "./src/model/change.ts";
 export type {
   DataFacts,
   DataPlace,
@@ -38,6 +38,7 @@ export * from "./src/playbook/recovery.ts";
 export * from "./src/playbook/command.ts";
 export { type LateText, quote, renderCommand, terse } from "./src/playbook/render.ts";
 export * from "./src/playbook/effect.ts";
+export * from "./src/playbook/effect_traits.ts";
 export {
   type Binding,
   type Capabilities,
@@ -58,6 +59,7 @@ export * from "./src/playbook/probe.ts";
 export * from "./src/playbook/install_source.ts";
 export type * from "./src/playbook/snapshot.ts";
 export * from "./src/playbook/step.ts";
+export { type Task, type TaskFacts, withTasks } from "./src/playbook/task.ts";
 export { type TarBytes, tarEntries, type TarEntry } from "./src/playbook/tar.ts";
 export * from "./src/playbook/unit_text.ts";
 export * from "./src/playbook/upgrades.ts";

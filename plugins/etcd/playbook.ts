@@ -334,6 +334,8 @@ export const etcdPlaybook = playbook<Bound>()({
 
   prune: (f) => [prune(f.node, f.paths, kept(scene(f)))],
 
+  task: (f) => handOver(f.member, scene(f)),
+
   recover: (f) => beginFromDisk(f, scene(f)),
 
   restore: (f) => beginFromSnapshot(f, scene(f)),

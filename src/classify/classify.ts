@@ -24,6 +24,7 @@ import { requestedRebuild } from "./rebuild.ts";
 import { findRetirees, findRisen } from "./retire.ts";
 import { findBegunUpgrade, findUpgrades } from "./upgrades.ts";
 import { bootstrapOr, restartOrLost, servedUnread } from "./no_quorum.ts";
+import { asRestart, findTasks } from "./tasks.ts";
 
 /**
  * Names the difference. A service that refuses writes is repaired like any other, and is not steady when nothing differs:
@@ -85,7 +86,7 @@ function judged(i: Input): Verdict {
       const requested = requestedRebuild(i);
       if (requested !== undefined) return pick(i, [...findRisen(i), ...findFirstLatches(i), requested]);
       const [drift, begun] = [findDrift(i, staysOrIsWell), findBegunUpgrade(i)];
-      return pick(i, [
+      const found = [
         ...findRisen(i),
         ...findUnfinishedBootstrap(i),
         ...findFirstLatches(i),
@@ -100,7 +101,12 @@ function judged(i: Input): Verdict {
         // Who is ill and is to go is replaced rather than mended; where it cannot be, to mend it may be what helps.
         ...findDrift(i, (m) => !staysOrIsWell(m)),
         ...findUpgrades(i),
-      ], findSurplus);
+      ];
+      const isSettled = found.length === 0;
+      return pick(i, [
+        ...(isSettled ? findSurplus(i) : found),
+        ...findTasks(i, isSettled && alarms(i.seen).length === 0),
+      ]);
     }
   }
 }
@@ -112,12 +118,8 @@ const nodeOf = (f: Finding): string | undefined =>
 const isAtRest = (f: Finding): boolean =>
   f.kind === "change" && f.change.case === "repairConfig" && f.change.latchOnly;
 
-/**
- * The first finding that may be acted on; what is worth a wait holds back what comes after it. `last` is asked where
- * nothing was found.
- */
-function pick(i: Input, findings: readonly Finding[], last?: (i: Input) => readonly Finding[]): Verdict {
-  if (findings.length === 0 && last !== undefined) return pick(i, last(i));
+/** The first finding that may be acted on; what is worth a wait holds back what comes after it. */
+function pick(i: Input, findings: readonly Finding[]): Verdict {
   const refusals: Refusal[] = [];
   for (const found of findings) {
     const f = found.kind === "change" ? unlessForbidden(i, found.change) : found;
@@ -130,7 +132,9 @@ function pick(i: Input, findings: readonly Finding[], last?: (i: Input) => reado
 }
 
 function unlessForbidden(i: Input, c: Change): Finding {
-  const stop: Objection | undefined = i.judge.forbids(c, i.seen) ?? forbidsChange(i.seen, c, i.judge.joinsAs);
+  const asked = c.case === "task" ? asRestart(c) : c;
+  const stop: Objection | undefined = (asked && i.judge.forbids(asked, i.seen)) ??
+    forbidsChange(i.seen, c, i.judge.joinsAs);
   if (stop === undefined) return change(c);
   const unhealthy = stop.rule === "S7" && stop.reason?.kind === "marginAtRisk" ? stop.reason.members : [];
   const remedies = i.seen.members.filter((m) => unhealthy.includes(m.id) && dead(m)).flatMap((m) =>

@@ -5,9 +5,10 @@
  */
 import type { Change } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
-import type { Member, Memory, Observation, Target } from "../model/observation.ts";
+import type { Member, Memory, Observation, Removals, Target } from "../model/observation.ts";
 import type { Objection, Refusal } from "../model/refusal.ts";
 import type { Drift, Upgrade } from "../playbook/plugin.ts";
+import type { ServiceTask } from "../playbook/task.ts";
 
 /** What of a plugin's service classifying needs. */
 export interface Judge {
@@ -30,8 +31,8 @@ export interface Input {
   readonly wallMs: number;
   /** A fresh one-time token for a bootstrap. */
   readonly token: string;
-  /** Removals of this run that no replacement has made up for, and the voters at its start (S9). */
-  readonly removals: { readonly done: number; readonly votersAtStart: number };
+  readonly removals: Removals;
+  readonly tasks?: readonly ServiceTask[] | undefined;
   /** False once the longest wait is over: what was worth a wait becomes a refusal. */
   readonly patient: boolean;
   /** An operator has asked to rebuild the member on this node, and its data has not been set aside yet. */

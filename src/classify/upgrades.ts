@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Change, subjectOf } from "../model/change.ts";
+import { type Change, tryKey } from "../model/change.ts";
 import { type Objection, plain } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
@@ -55,7 +55,7 @@ function judged(i: Input, c: Extract<Change, { readonly case: "upgrade" | "downg
   const not = unfit(node, facts) ?? full(node, facts) ??
     (facts === undefined ? undefined : heldByPerson(node, facts, "masked")) ??
     pausedBefore(i.target, c) ??
-    triedEnough(i.memory, `${c.case}:${subjectOf(c)}`, i.target.policy.repairTries, i.wallMs);
+    triedEnough(i.memory, tryKey(c), i.target.policy.repairTries, i.wallMs);
   if (not !== undefined) return refusal(not);
   const stop: Objection | undefined = forbidsChange(i.seen, c, i.judge.joinsAs) ?? i.judge.forbids(c, i.seen);
   if (stop === undefined) return change({ ...c, member });

@@ -8,7 +8,7 @@ import { openSnapshot } from "../state/snapshot_file.ts";
 import type { PlannedChange } from "../model/plan.ts";
 import { checksumLine, type ProgramFile } from "../playbook/install_source.ts";
 import type { Line } from "../report/lines.ts";
-import type { Chosen } from "./config.ts";
+import type { Chosen } from "../config/config.ts";
 
 /** Of the plan of a service. */
 interface Planned {

@@ -71,6 +71,10 @@ export const cases: Readonly<Record<Case, CaseWords>> = {
     when: "everything is healthy, and a node has more renamed data than policy.backup.keep allows",
     does: "deletes the oldest of it, but never the newest of a cluster",
   },
+  task: {
+    when: "a task of the playbook is due on a member",
+    does: "runs its steps, one member at a time, the leader last",
+  },
   recover: {
     when: "you run `quorate recover`, because the quorum is lost for good",
     does:

@@ -4,7 +4,7 @@
  * @module
  */
 import type { FlagParametersForType, TypedPositionalParameters } from "@stricli/core";
-import { LONGEST_MS, millis } from "../config/duration.ts";
+import { LONGEST_MS, millis } from "../model/duration.ts";
 import type { Cli, GlobalFlags } from "./cli.ts";
 
 const text = (input: string): string => input;

@@ -4,7 +4,7 @@
  * @module
  */
 import * as v from "valibot";
-import { DURATION, LONGEST_MS, millis } from "./duration.ts";
+import { DURATION, LONGEST_MS, millis } from "../model/duration.ts";
 import { AS_WRITTEN } from "./pasted.ts";
 
 const CONTROL = "\\x00-\\x1f\\x7f";
@@ -64,6 +64,15 @@ export const duration = (doc: string, minMs = 0, maxMs = LONGEST_MS) => {
       minMs,
       minMs > 1 ? `${expected}, ${minMs / 1000} s at least` : `${expected}, longer than nothing`,
     ),
-    v.maxValue(maxMs, `a duration of at most ${maxMs === LONGEST_MS ? "596h" : `${maxMs / 1000}s`}`),
+    v.maxValue(
+      maxMs,
+      `a duration of at most ${
+        maxMs === LONGEST_MS ? "596h" : maxMs === TEN_YEARS_MS ? "3650d" : `${maxMs / 1000}s`
+      }`,
+    ),
   );
 };
+
+const TEN_YEARS_MS = 3650 * 86_400_000;
+/** A duration that no timer waits for, such as the age of a backup. */
+export const interval = (doc: string, minMs = 0) => duration(doc, minMs, TEN_YEARS_MS);

@@ -6,7 +6,7 @@
 import { posix } from "node:path";
 import * as v from "valibot";
 import type { Options, OptionSpec, OptionsSpec, OptionValue } from "../playbook/options.ts";
-import { duration, flag, integer, path, text } from "./fields.ts";
+import { flag, integer, interval, path, text } from "./fields.ts";
 
 type OptionSchema = v.GenericSchema<unknown, OptionValue>;
 
@@ -47,7 +47,7 @@ function valueSchema(option: OptionSpec): OptionSchema {
     case "boolean":
       return flag;
     case "duration":
-      return duration(option.doc);
+      return interval(option.doc);
     case "map": {
       const keys = option.keys === undefined
         ? text("a name")

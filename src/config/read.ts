@@ -298,6 +298,7 @@ const policyOf = (written: WrittenPolicy): Policy => ({
   joinTimeoutMs: written.joinTimeout,
   backup: written.backup,
   paused: written.paused,
+  removalWindowMs: written.removalWindow,
   moveAll: written.moveAll,
   removeUnfenced: written.removeUnfenced,
   ...(written.stopDependents ? { stopDependents: written.stopDependents } : {}),

@@ -125,6 +125,10 @@ export const policySchema = v.strictObject(
       {},
     ),
     paused: optional(v.pipe(flag, about("Look, but change nothing.")), false),
+    removalWindow: optional(
+      duration("Less than half of the voters are removed within this time, however often Quorate runs."),
+      "1m",
+    ),
     moveAll: optional(v.pipe(flag, about("Allow a change that replaces every member.")), false),
     stopDependents: optional(
       v.pipe(
@@ -179,7 +183,7 @@ export const policySchema = v.strictObject(
       about("How Quorate applies the `version:` of the service."),
     )),
   },
-  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, paused, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
+  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, paused, removalWindow, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
 );
 export type WrittenPolicy = v.InferOutput<typeof policySchema>;
 

@@ -5,10 +5,10 @@
  * @module
  */
 import { classify } from "../classify/classify.ts";
-import { type Change, subjectOf, type Verdict } from "../model/change.ts";
+import { caseTraits, type Change, disturbs, subjectOf, type Verdict } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
-import { memberById, type Memory, type Observation, voters } from "../model/observation.ts";
+import { memberById, type Memory, type Observation, type Removals, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Inspection } from "../observe/observe.ts";
 import { badOrder } from "../rules/order.ts";
@@ -32,16 +32,17 @@ import { whyStopped } from "./steps/step_context.ts";
 import { StateError } from "../state/state_error.ts";
 import { stabilize } from "./stabilize.ts";
 import { type View, viewOf } from "./facts/view.ts";
+import { afterTask } from "../classify/tasks.ts";
+import { inWindow } from "../rules/s09_removal_limit.ts";
 
 /** What is worth a second look gets at least this long before it is a refusal. */
 const PATIENCE_MS = 15_000;
 const POLL_MS = 300;
+const WINDOW_POLL_MS = 2_000;
 /** What was seen longer ago is looked at again once the locks are held. */
 const OLD_MS = 5_000;
 /** As often may the same change be completed in one run and yet be found again. */
 const SAME_CHANGE_LIMIT = 3;
-/** After these cases a node no longer has the data that it had before. */
-const RENEWING: readonly Change["case"][] = ["rebuild", "repairWiped", "remove", "add", "replace"];
 
 /**
  * Brings one service to what its config says, as far as is safe now. Trouble on nodes is an outcome, never an
@@ -79,7 +80,12 @@ class Loop {
   #acted = false;
   #locked = false;
   #memory: Memory = { attempts: {} };
-  #removals: { readonly done: number; readonly votersAtStart: number } | undefined;
+  #removals: Removals | undefined;
+  /** The wall clock at which the window of `#removals` began. */
+  #windowSince: number;
+  /** This run has removed a voter, so it is limited as a whole, however long it takes. */
+  #hasRemoved = false;
+  #awaitsWindow = false;
   #waitingSince: number | undefined;
   /** Nodes whose start brought no quorum back. */
   #startedInVain: readonly string[] | undefined;
@@ -108,6 +114,7 @@ class Loop {
   ) {
     this.#unwritten = trouble;
     this.#rebuild = service.rebuild;
+    this.#windowSince = service.outside.clock.wall();
     this.#view = viewOf(service, answerOn(service));
   }
 
@@ -120,11 +127,11 @@ class Loop {
         case "steady":
           await this.#remember(atRest(this.#memory));
           return {
-            outcome: this.#acted ? "converged" : "steady",
+            outcome: this.#acted || this.changed > 0 ? "converged" : "steady",
             ...(this.#unwritten === undefined ? {} : { why: this.#unwritten }),
           };
         case "refused":
-          if (await this.#pause(verdict.refusals)) continue;
+          if (await this.#pause(verdict.refusals) || await this.#awaitWindow(verdict.refusals)) continue;
           return await this.#refused(verdict.refusals);
         case "quorumLost":
           return await this.#quorumLost(verdict.refusal);
@@ -157,7 +164,7 @@ class Loop {
     const own = seen.conflicts.length === 0 && serviceOfAnother(this.service.target, seen).length === 0;
     const memory = own ? remember(this.#memory, seen, outside.clock.wall()) : this.#memory;
     await this.#remember(memory);
-    if (seen.state === "held") this.#removals ??= { done: 0, votersAtStart: voters(seen).length };
+    if (seen.state === "held" && !this.#hasRemoved) this.#openWindow(seen);
     const ms = outside.clock.now() - began;
     this.emit({
       event: "observed",
@@ -289,7 +296,7 @@ class Loop {
         : undefined,
     }, steps);
     this.#acted ||= end.acted;
-    this.#count(change, seen, end);
+    await this.#count(change, seen, end);
     if (end.kind === "outdated") return undefined;
     if (end.kind === "refused") {
       return this.#unable.note(change, end.refusal) ? undefined : this.#refused([end.refusal]);
@@ -304,8 +311,15 @@ class Loop {
       return inVain ? await this.#lostAfter(change.nodes, failed) : failed;
     }
     this.changed++;
+    await this.#remember(afterTask(this.#memory, change, outside.clock.wall()));
+    if (steps.some(({ effect }) => effect.does === "reboots")) {
+      // The reboot has ended the lock on that node. The next change takes all locks again, like a new run.
+      await this.locks.close();
+      this.#locked = false;
+      this.#view.forget();
+    }
     // Once its data is gone, the member is repaired like any other.
-    if (RENEWING.includes(change.case) && "node" in change && change.node?.name === this.#rebuild) {
+    if (caseTraits(change.case).renewsData && "node" in change && change.node?.name === this.#rebuild) {
       this.#rebuild = undefined;
     }
     this.#inspected = { found: {} };
@@ -348,11 +362,37 @@ class Loop {
     return next.some((n) => !tried.includes(n.name)) ? undefined : failed;
   }
 
-  /** S9: removals that no replacement has made up for; a learner's eviction takes no vote away. */
-  #count(change: Change, before: Observation, end: ChangeEnd): void {
+  /** S9: continues the count of an earlier run while its window lasts. */
+  #openWindow(seen: Observation): void {
+    const wallMs = this.service.outside.clock.wall();
+    const earlier = inWindow(this.#memory, this.service.target.policy, wallMs);
+    if (earlier !== undefined) [this.#removals, this.#windowSince] = [earlier, earlier.sinceMs];
+    else if (this.#removals?.done !== 0) {
+      if (this.#removals !== undefined) this.#windowSince = wallMs;
+      this.#removals = { done: 0, votersAtStart: voters(seen).length };
+    }
+  }
+
+  /** S9: waits a moment if only the window of an earlier run is in the way. Repairs go on meanwhile. */
+  async #awaitWindow(refusals: readonly Refusal[]): Promise<boolean> {
+    if (this.#hasRemoved || this.#over() || refusals.every((r) => r.rule !== "S9")) return false;
+    if (!this.#awaitsWindow) {
+      this.emit({ event: "warned", text: "the next removal waits for the end of policy.removalWindow (S9)" });
+    }
+    this.#awaitsWindow = true;
+    await this.service.outside.clock.sleep(WINDOW_POLL_MS, this.stop);
+    this.#view.invalidate();
+    return true;
+  }
+
+  /** S9: counts removals that no replacement has made up for; a learner's eviction takes no vote away. */
+  async #count(change: Change, before: Observation, end: ChangeEnd): Promise<void> {
     if (this.#removals === undefined || (end.kind === "done" && change.case !== "remove")) return;
     const votes = end.removed.filter((id) => memberById(before, id)?.role === "voter").length;
+    if (votes === 0) return;
+    this.#hasRemoved = true;
     this.#removals = { ...this.#removals, done: this.#removals.done + votes };
+    await this.#remember({ ...this.#memory, removals: { ...this.#removals, sinceMs: this.#windowSince } });
   }
 
   /** Waits for the next try of a change where that is due within seconds: the next run would come later. */
@@ -406,7 +446,3 @@ export const cannotRecord = (evidence: string): Refusal => ({
   unblock: "make room there or make it writable, or name another state directory; until then runs only look",
   reason: { kind: "notWritable" },
 });
-
-/** Whether a change touches what serves: then the cluster has to be seen healthy for a while. */
-const disturbs = (c: Change): boolean =>
-  c.case !== "retire" && c.case !== "prune" && !(c.case === "repairConfig" && c.latchOnly);

@@ -28,6 +28,7 @@ export const inputOf = (
   seen,
   memory,
   judge: service,
+  tasks: service.tasks,
   wallMs: outside.clock.wall(),
   token: outside.token(),
   removals,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Change, subjectOf } from "../model/change.ts";
+import { caseTraits, type Change, isCase, tryKey } from "../model/change.ts";
 import {
   formerClusters,
   memberOn,
@@ -14,9 +14,6 @@ import {
 
 type Attempts = Memory["attempts"];
 
-/** The key of a change's tries. Adding the new half of a replacement counts as adding. */
-export const tryKey = (c: Change): string =>
-  c.case === "replace" ? `add:${c.node.name}` : `${c.case}:${subjectOf(c)}`;
 /** The key of a completed change. It contains the settings, because a run may change those of a member more than once. */
 export const completedKey = (c: Change): string =>
   c.case === "repairConfig" ? `${tryKey(c)} ${JSON.stringify(c.settings)}` : tryKey(c);
@@ -44,9 +41,9 @@ export function remember(memory: Memory, seen: Observation, wallMs: number): Mem
     ...Object.fromEntries(fresh.map((key) => [key, { count: 0, lastMs: wallMs }])),
   };
   return {
+    ...memory,
     clusterId: seen.clusterId,
     ...(former.length === 0 ? {} : { former }),
-    ...(memory.diverged && { diverged: true }),
     attempts,
   };
 }
@@ -67,8 +64,8 @@ export const atRest = (memory: Memory): Memory =>
  * upgrades and pruning: their tries still count.
  */
 function isWell(seen: Observation, key: string): boolean {
-  const [kind, node = ""] = key.split(/:(.*)/s, 2);
-  if (kind === "repairConfig" || kind === "upgrade" || kind === "downgrade" || kind === "prune") return false;
+  const [kind = "", node = ""] = key.split(/:(.*)/s, 2);
+  if (isCase(kind) && !caseTraits(kind).provenByHealth) return false;
   const m = memberOn(seen, node);
   return m?.role === "voter" && m.health === "healthy";
 }

@@ -33,6 +33,7 @@ export interface Locks {
   alive(): Promise<ReadonlySet<string>>;
   /** Why these nodes are not a majority any more. */
   lost(target: Target, seen: Observation, alive: ReadonlySet<string>): Refusal | undefined;
+  /** Releases all locks. They can be taken again. */
   close(): Promise<void>;
 }
 
@@ -117,6 +118,8 @@ export function nodeLocks(
     },
     async close() {
       await Promise.all([...sessions.values()].map((s) => s.close()));
+      sessions.clear();
+      broken.clear();
     },
   };
 }

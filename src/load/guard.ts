@@ -13,6 +13,7 @@ import { refuse, type Step, step } from "../playbook/step.ts";
 import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
 import { judgeSteps } from "./steps.ts";
+import type { ServiceTask } from "../playbook/task.ts";
 
 type Kind = Extract<Refusal["rule"], "playbook" | "plugin">;
 
@@ -39,7 +40,30 @@ export const guardPlaybook = (service: Service, modules: Modules, path: string):
   steps: (change, context) =>
     stepsOf("playbook", service, change, context, modules, path)
       .map((one) => placeOfStep(one) === undefined ? one : { ...one, custom: true }),
+  tasks: guardTasks(service, modules, path),
 });
+
+/** What a task throws refuses that task, and nothing else. */
+function guardTasks({ tasks = [] }: Service, modules: Modules, path: string): readonly ServiceTask[] {
+  return tasks.map((task) => {
+    let thrown: Refusal | undefined;
+    const attempt = <T>(call: () => T): T | undefined => {
+      try {
+        return call();
+      } catch (error) {
+        thrown = refusalOf("playbook", `the task ${task.name} threw`, modules.problemOf(error, path));
+        return undefined;
+      }
+    };
+    return {
+      ...task,
+      check: task.check && ((node) => attempt(() => task.check?.(node))),
+      due: (facts) => [attempt(() => task.due(facts)), thrown].findLast((one) => one !== undefined),
+      // Faulty steps are reported when the change asks for them.
+      steps: (due, context) => attempt(() => task.steps(due, context).filter((one) => one.effect.does)) ?? [],
+    };
+  });
+}
 
 function stepsOf(
   kind: Kind,
@@ -126,6 +150,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
   });
   return {
     ...safe,
+    tasks: guardTasks(service, modules, path),
     ...(comparison && { comparison: guard(comparison, { ask: () => "", read: () => [] }, "comparison.") }),
     survey: survey && guard(survey, {
       ask: () => "",

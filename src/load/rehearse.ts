@@ -8,7 +8,7 @@ import type { Problem } from "../config/config.ts";
 import { nearest } from "../config/nearest.ts";
 import { type Case, caseNames, isCase } from "../model/change.ts";
 import type { Target } from "../model/observation.ts";
-import { samplesOf } from "../plan/sample.ts";
+import { ofTasks, samplesOf } from "../plan/sample.ts";
 import type { Service } from "../playbook/plugin.ts";
 import { baseId, type Step } from "../playbook/step.ts";
 import { extended } from "./call_sites.ts";
@@ -60,7 +60,7 @@ function rehearseCase(
   path: string,
 ): Problem | undefined {
   const backup = target.policy.backup !== false;
-  for (const { about, seen, change } of samplesOf(target, kind)) {
+  for (const { about, seen, change } of samplesOf(target, kind).flatMap((one) => ofTasks(one, service))) {
     // A config of one node has no other to replace it by.
     if (change.case === "replace" && change.oldNode?.name === change.node.name) continue;
     const hint = `found in the case ${kind}${about === "" ? "" : ` ${about}`}, with sample members`;

@@ -7,7 +7,7 @@ import type { HostNode } from "./node.ts";
 import type { Member } from "./observation.ts";
 import type { Refusal } from "./refusal.ts";
 
-/** What each case is about. A plugin may add cases of its own. */
+/** What each case is about. */
 export interface Changes {
   /** Never formed, or an unfinished bootstrap of ours; `token` is fresh, or that of the intent that was found. */
   readonly bootstrap: { readonly nodes: readonly HostNode[]; readonly token: string };
@@ -52,6 +52,12 @@ export interface Changes {
   readonly downgrade: VersionChange;
   /** More data lies aside on the node than policy.backup.keep allows (S14). */
   readonly prune: { readonly node: HostNode; readonly paths: readonly string[] };
+  /** Recurring work that is not a difference in membership; see `src/playbook/task.ts`. */
+  readonly task: Due & {
+    readonly task: string;
+    /** Its steps affect a running member. */
+    readonly disturbs: boolean;
+  };
   /**
    * A person gives up a cluster whose quorum is lost, and begins again from what one node's disk holds (S19). `others`
    * are all other hosts that can be reached; `former` the clusters that are given up.
@@ -67,6 +73,14 @@ export interface Changes {
     readonly memberId?: string;
   };
   readonly quorumLost: { readonly lost: readonly string[]; readonly refusal: Refusal };
+}
+
+/** A task is due on this member. */
+export interface Due {
+  readonly member: Member;
+  readonly node: HostNode;
+  /** The measured reason, for the plan: "etcd uses 2300 MiB". */
+  readonly why: string;
 }
 
 /** A member gets another version: that of the config, or one on the way there. */
@@ -103,33 +117,53 @@ export interface KeptSnapshot {
 
 export type Case = keyof Changes;
 
-const everyCase: Readonly<Record<Case, true>> = {
-  bootstrap: true,
-  restart: true,
-  add: true,
-  remove: true,
-  replace: true,
-  retire: true,
-  repairCrashed: true,
-  repairWiped: true,
-  rebuild: true,
-  repairConfig: true,
-  upgrade: true,
-  downgrade: true,
-  prune: true,
-  recover: true,
-  restore: true,
-  quorumLost: true,
-};
-export const isCase = (name: string): name is Case => Object.hasOwn(everyCase, name);
-export const caseNames: readonly Case[] = Object.keys(everyCase).filter(isCase);
+/** What the engine has to know of a case. There are no defaults: a new case needs a decision for each trait. */
+interface CaseTraits {
+  /** Every playbook has it. The others came after the first release. */
+  readonly required: boolean;
+  /** It affects running members, so the cluster must stay healthy for a while afterwards (S7). */
+  readonly disturbs: boolean;
+  /** The node no longer has its former data afterwards, so the members' data is compared first (S27). */
+  readonly renewsData: boolean;
+  /** A healthy voter on the node proves that earlier failures are over. */
+  readonly provenByHealth: boolean;
+}
 
-/** Cases added after the first release: an older playbook does not have them. */
-export type LaterCase = "upgrade" | "downgrade" | "rebuild";
-/** The cases that every playbook has. */
-export const neededCases: readonly Case[] = caseNames.filter((name) =>
-  name !== "upgrade" && name !== "downgrade" && name !== "rebuild"
-);
+const TRAITS = {
+  bootstrap: { required: true, disturbs: true, renewsData: false, provenByHealth: true },
+  restart: { required: true, disturbs: true, renewsData: false, provenByHealth: true },
+  add: { required: true, disturbs: true, renewsData: true, provenByHealth: true },
+  remove: { required: true, disturbs: true, renewsData: true, provenByHealth: true },
+  replace: { required: true, disturbs: true, renewsData: true, provenByHealth: true },
+  retire: { required: true, disturbs: false, renewsData: false, provenByHealth: true },
+  repairCrashed: { required: true, disturbs: true, renewsData: false, provenByHealth: true },
+  repairWiped: { required: true, disturbs: true, renewsData: true, provenByHealth: true },
+  rebuild: { required: false, disturbs: true, renewsData: true, provenByHealth: true },
+  repairConfig: { required: true, disturbs: true, renewsData: false, provenByHealth: false },
+  upgrade: { required: false, disturbs: true, renewsData: false, provenByHealth: false },
+  downgrade: { required: false, disturbs: true, renewsData: false, provenByHealth: false },
+  prune: { required: true, disturbs: false, renewsData: false, provenByHealth: false },
+  task: { required: false, disturbs: true, renewsData: false, provenByHealth: false },
+  recover: { required: true, disturbs: true, renewsData: false, provenByHealth: true },
+  restore: { required: true, disturbs: true, renewsData: false, provenByHealth: true },
+  quorumLost: { required: true, disturbs: true, renewsData: false, provenByHealth: true },
+} as const satisfies Readonly<Record<Case, CaseTraits>>;
+
+export const isCase = (name: string): name is Case => Object.hasOwn(TRAITS, name);
+export const caseNames: readonly Case[] = Object.keys(TRAITS).filter(isCase);
+export const caseTraits = (kind: Case): CaseTraits => TRAITS[kind];
+
+/** The cases that a playbook may leave out. */
+export type LaterCase = { [K in Case]: typeof TRAITS[K]["required"] extends true ? never : K }[Case];
+export const neededCases: readonly Case[] = caseNames.filter((name) => TRAITS[name].required);
+
+/** Whether this change affects running members. */
+export const disturbs = (c: Change): boolean =>
+  c.case === "task" ? c.disturbs : TRAITS[c.case].disturbs && !(c.case === "repairConfig" && c.latchOnly);
+
+/** The key under which the tries of a change are counted. Adding the new half of a replacement counts as adding. */
+export const tryKey = (c: Change): string =>
+  c.case === "replace" ? `add:${c.node.name}` : `${c.case}:${subjectOf(c)}`;
 
 /** One change: its case, and what the case is about. */
 export type Change = { readonly [K in Case]: { readonly case: K } & Changes[K] }[Case];
@@ -158,6 +192,8 @@ export function subjectOf(change: Change): string {
     case "upgrade":
     case "downgrade":
       return `${change.node.name} to ${change.to}`;
+    case "task":
+      return `${change.task} on ${change.node.name}`;
     default:
       return change.node.name;
   }

@@ -229,6 +229,10 @@ export interface NodeFacts {
   readonly settings: Readonly<Record<string, string>> | undefined;
   /** Version of the installed program, e.g. "3.5.16". */
   readonly installed: string | undefined;
+  /** Changes with every boot of the host. Only read for a service that has tasks. */
+  readonly boot?: string;
+  /** The output of each task's check, by the name of the task; none if the check failed. */
+  readonly tasks?: Readonly<Record<string, string>>;
   /** Tools that are missing on the node. */
   readonly missing: readonly string[];
   /** The node's clock minus ours, in milliseconds. */

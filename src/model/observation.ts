@@ -80,6 +80,8 @@ export interface Policy {
   readonly joinTimeoutMs: number;
   readonly backup: { readonly dir?: string; readonly keep: number } | false;
   readonly paused: boolean;
+  /** S9: the limit on removals holds for this long, over all runs. Left out: for one run. */
+  readonly removalWindowMs?: number;
   /** S10. */
   readonly moveAll: boolean;
   /** S17. */
@@ -106,8 +108,18 @@ export interface Memory {
   readonly former?: readonly string[];
   /** The members' data differed at the last comparison, so the next run compares it thoroughly again (S27). */
   readonly diverged?: true;
+  /** When each task was last completed on each node, by the key of its tries. */
+  readonly done?: Readonly<Record<string, number>>;
+  /** The removals of the last run that made any, and the wall clock at its start (S9). */
+  readonly removals?: Removals & { readonly sinceMs: number };
   /** Tries by change, e.g. "repairCrashed:n2", with the wall clock of the last. */
   readonly attempts: Readonly<Record<string, { readonly count: number; readonly lastMs: number }>>;
+}
+
+/** Removals that no replacement has made up for, and the number of voters before them (S9). */
+export interface Removals {
+  readonly done: number;
+  readonly votersAtStart: number;
 }
 
 // ---- questions that many ask -------------------------------------------------------------------------------------

@@ -10,6 +10,7 @@ import { placedOn } from "../playbook/placement.ts";
 import { quote, terse } from "../playbook/render.ts";
 import checkShell from "./check.sh" with { type: "text" };
 import { logDirFor, shellFor } from "./shell.ts";
+import { withTaskChecks } from "./task_checks.ts";
 
 /**
  * Where a plugin's part of the check finds what is known already: `$service`, `$unit`, `$process`, `$dir` (the data
@@ -50,7 +51,10 @@ export const tools: readonly string[] = (
 /** The script for these services, all of one node. */
 export const checkScript = (services: readonly Service[], node: HostNode): string =>
   script(
-    services.map((s) => ({ service: placedOn(s, node), text: `look\n${s.check(node)}\nlook_place` })),
+    services.map((s) => ({
+      service: placedOn(s, node),
+      text: `look\n${withTaskChecks(s, node, s.check(node))}\nlook_place`,
+    })),
     [...tools, ...services.flatMap((s) => s.programs)],
   );
 

@@ -15,6 +15,7 @@ import { dataOf, placeOf, readAsides } from "./data.ts";
 import { type Document, readDocument } from "./document.ts";
 import { fatalLineOf, shortened } from "./last_error.ts";
 import { type Fence, readFence, readIntent, readLatch, readStarted } from "./marks.ts";
+import { readTaskChecks } from "./task_checks.ts";
 
 /** Facts from a check that ran to its end. Never throws: output that is not a whole document is as good as none. */
 export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock: Sent): NodeFacts {
@@ -66,6 +67,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     view: sight.view,
     settings: sight.settings,
     installed: sight.installed,
+    ...readTaskChecks(asks),
     missing: missingOf(document, service, data),
     clockOffsetMs,
     disk,

@@ -16,6 +16,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { runsAgain } from "./outcome.ts";
 import { Settled } from "./settled.ts";
 import { planChange } from "./steps.ts";
+import { afterTask } from "../classify/tasks.ts";
 
 /** A plan goes no further than this: what comes so late will be planned anew many times. */
 const MOST_CHANGES = 32;
@@ -26,7 +27,7 @@ export function planService(service: Service, target: Target, looked: Looked): S
   const settled = new Settled();
   let votersAtStart = voters(looked.seen).length;
   let removed = 0;
-  let { seen, verdict } = looked;
+  let { seen, verdict, memory } = looked;
   let restarted = false;
   while (verdict.kind === "change" && changes.length < MOST_CHANGES) {
     const { change } = verdict;
@@ -44,6 +45,7 @@ export function planService(service: Service, target: Target, looked: Looked): S
     }
     changes.push(planned);
     settled.by(change, steps);
+    memory = afterTask(memory, change, looked.wallMs);
     if (change.case === "remove" && memberById(seen, change.member.id)?.role === "voter") removed++;
     const next = change.case === "restart" ? runsAgain(after) : after;
     if (next === undefined) break;
@@ -53,7 +55,8 @@ export function planService(service: Service, target: Target, looked: Looked): S
     verdict = classify({
       target,
       seen,
-      memory: looked.memory,
+      memory,
+      tasks: service.tasks,
       judge: {
         drift: (facts, node, m, o) =>
           isFuture(m) ? { settings: {} } : settled.rest(m, node.name, service.drift(facts, node, m, o)),

@@ -10,6 +10,7 @@ import type { Member, Observation, Policy, Target } from "../model/observation.t
 import { quorumOf } from "../model/quorum.ts";
 import { recount } from "../rules/project.ts";
 import { wayOut } from "../rules/s19_lost_quorum_advice.ts";
+import type { Service } from "../playbook/plugin.ts";
 
 const clusterId = "c1a5700000000000";
 const place = { dataPath: "/var/lib/data", fsId: "1" };
@@ -200,6 +201,10 @@ export function sampleCase(
       const seen = facts({ aside }, "healthy");
       return { seen, change: { case: kind, node, paths: aside.slice(0, 1).map((a) => a.path) } };
     }
+    case "task": {
+      const change = { case: kind, task: "<task>", member, node, why: "it is due", disturbs: true };
+      return { seen: facts({}, "healthy"), change };
+    }
     case "recover":
     case "restore": {
       const clusterIds = [clusterId];
@@ -335,3 +340,9 @@ const intentOf = (change: Extract<Change, { readonly case: "bootstrap" }>) => ({
   token: change.token,
   members: change.nodes.map((n) => n.name),
 });
+
+/** A sample of the case `task` once for each task of the service; any other sample as it is. */
+export const ofTasks = ({ about, seen, change }: Sample, { tasks = [] }: Service): readonly Sample[] =>
+  change.case === "task"
+    ? tasks.map(({ name }) => ({ about: name, seen, change: { ...change, task: name } }))
+    : [{ about, seen, change }];

@@ -5,7 +5,6 @@
  * @module
  */
 import type { HostNode, Intent } from "../model/node.ts";
-import type { Observation } from "../model/observation.ts";
 
 /**
  * `new`: by the intent alone, never at a boot. `existing`: nothing is left of a bootstrap. `formed`: a bootstrap is over.
@@ -42,6 +41,10 @@ export type Effect =
   /** Starts the process. `new` also marks the node as started, in the same shell, before the start. */
   | { readonly does: "starts"; readonly node: string; readonly as: "new" | "existing" | "itself" } & Vote
   | { readonly does: "restarts"; readonly node: string } & Election
+  /** The member keeps running, and does not serve until the command ends, as during a defragmentation. */
+  | { readonly does: "pauses"; readonly node: string } & Election
+  /** Reboots the host. The command is sent once, and the step ends when the host has another boot id. */
+  | { readonly does: "reboots"; readonly node: string } & Election
   /** Stops the process, and sees that none is left and that none comes back. */
   | { readonly does: "fences"; readonly node: string }
   | { readonly does: "unfences"; readonly node: string }
@@ -117,83 +120,9 @@ export const restarts = (n: HostNode, how: Election = {}): Effect => ({
   node: n.name,
   ...how,
 });
+export const pauses = (n: HostNode): Effect => ({ does: "pauses", node: n.name });
+export const reboots = (n: HostNode): Effect => ({ does: "reboots", node: n.name });
 export const movesLeaderFrom = (m: { readonly id: string }): Effect => ({
   does: "movesLeaderFrom",
   member: m.id,
 });
-
-/** Its start is all that gives it a vote. */
-export const votesByItself = (
-  e: Effect,
-): e is Extract<Effect, { readonly does: "starts" }> & { readonly votes: true } =>
-  e.does === "starts" && e.votes === true;
-
-/** S16: what cannot be taken back; the locks are checked again right before it. */
-export const irreversible = (e: Effect): boolean =>
-  e.does === "removes" || e.does === "setsAside" || e.does === "prunes" || e.does === "promotes" ||
-  e.does === "fences" || e.does === "succeeds" ||
-  (e.does === "starts" && e.as === "new") || votesByItself(e);
-
-/** The member list changes: a snapshot comes first (S18), and only one such change is in flight (S7). */
-export const changesMembership = (e: Effect): boolean =>
-  e.does === "registersLearner" || e.does === "promotes" || e.does === "removes" ||
-  e.does === "updatesPeerUrl" || votesByItself(e);
-
-/** The host whose process, unit or disk an effect changes, if any. */
-export const hostOf = (e: Effect): string | undefined =>
-  "node" in e && (e.does === "starts" || !changesMembership(e)) ? e.node : undefined;
-
-/** What the record says, or who leads, is another thing afterwards; a first start gives its member a name. */
-export const changesRecord = (e: Effect): boolean =>
-  changesMembership(e) || e.does === "starts" || e.does === "movesLeaderFrom" || e.does === "succeeds";
-
-/** Stops or puts away what is on one host. Where no member is on it, no member notices. */
-export const putsAway = (
-  e: Effect,
-): e is Effect & { readonly does: "fences" | "setsAside" | "prunes" } =>
-  e.does === "fences" || e.does === "setsAside" || e.does === "prunes";
-
-/**
- * Leaves everything as it is that a member list, a late value or a rule is read from: files and marks on the node itself.
- * Only who asks for what they say has to look anew.
- */
-export const quiet = (e: Effect): boolean =>
-  e.does === "nothing" || e.does === "intends" || e.does === "latches" || e.does === "unlatches" ||
-  e.does === "formed" ||
-  e.does === "configures" || e.does === "unfences";
-
-/** What is read from files of ours on a node. */
-export type Written = "setting" | "enabled" | "fenced" | "latched" | "intended" | "markedStarted";
-/** Which of these an effect changes without being more than files: they have to be read anew before they are asked for. */
-export function writes(e: Effect): readonly Written[] {
-  switch (e.does) {
-    case "configures":
-      return e.join === "new" ? ["setting", "enabled"] : ["setting", "enabled", "intended", "markedStarted"];
-    case "unfences":
-      return ["fenced", "enabled"];
-    case "intends":
-    case "formed":
-      return ["intended"];
-    case "latches":
-    case "unlatches":
-      return ["latched"];
-    default:
-      return [];
-  }
-}
-
-/** Writes a mark of ours on a node, or takes it away, and nothing else. */
-export const keepsMarks = (
-  e: Effect,
-): e is Effect & { readonly does: "intends" | "latches" | "unlatches" | "formed" } =>
-  e.does === "intends" || e.does === "latches" || e.does === "unlatches" || e.does === "formed";
-
-/** Takes a vote away, gives one, or moves the lead; `seen`, because to stop what belongs to no member takes none. */
-export const touchesVotes = (e: Effect, seen: Observation): boolean =>
-  changesMembership(e) || e.does === "restarts" || e.does === "movesLeaderFrom" || e.does === "succeeds" ||
-  (e.does === "fences" && (seen.state !== "held" || seen.members.some((m) => m.node === e.node)));
-
-/** May be done on several nodes at once: none of these takes a vote away or gives one. */
-export const sideBySide = (e: Effect): boolean =>
-  e.does === "intends" || e.does === "configures" || e.does === "unfences" ||
-  (e.does === "starts" && !votesByItself(e)) || e.does === "latches" || e.does === "formed";

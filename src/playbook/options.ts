@@ -21,6 +21,7 @@ import { lateValue } from "./late_values.ts";
 import type { Adopt } from "./adopt.ts";
 import { type Cases, stepsOf } from "./playbook.ts";
 import type { SnapshotBytes, SnapshotSight } from "./snapshot.ts";
+import { bindTask } from "./task.ts";
 
 interface About {
   /** One sentence for editors and error messages. */
@@ -242,6 +243,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
       lateShell: (late, seen, desired) =>
         own.lateShell?.(late, seen, desired) ??
           `echo ${lateValue(late, seen, { derived }, desired) ?? `REPLACE-WITH-${lateName(late)}`}`,
+      tasks: (cases.tasks ?? []).map((task) => bindTask(task, { service: name, options: facts })),
       steps: (change, context) => stepsOf(cases, change, { ...context, service: name, options: facts }),
     };
   },

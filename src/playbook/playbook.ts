@@ -14,6 +14,7 @@ import {
 } from "../model/change.ts";
 import { made, noList, NoSteps } from "./malformed.ts";
 import type { StepContext } from "./plugin.ts";
+import { type Task, taskSteps } from "./task.ts";
 import { baseId, refuse, type Step, step } from "./step.ts";
 
 /** What a case may look at: its change, the observation, the config. Nothing else: no clock, no disk, no network. */
@@ -31,7 +32,8 @@ export type CaseSteps<K extends Case, O, Id extends string = string> = (
 type Needed<O> = { readonly [K in Exclude<Case, LaterCase>]: CaseSteps<K, O> };
 export type Cases<O> =
   & Needed<O>
-  & { readonly [K in LaterCase]?: CaseSteps<K, O> };
+  & { readonly [K in LaterCase]?: CaseSteps<K, O> }
+  & { readonly tasks?: readonly Task<O>[] };
 
 /** Whether a value has a function for every case; what these take and give is for the compiler to see. */
 export function isCases(value: unknown): value is Cases<unknown> {
@@ -110,24 +112,12 @@ export function extend(
         ];
       });
   };
-  return Object.freeze({
-    bootstrap: amended("bootstrap", base.bootstrap),
-    restart: amended("restart", base.restart),
-    add: amended("add", base.add),
-    remove: amended("remove", base.remove),
-    replace: amended("replace", base.replace),
-    retire: amended("retire", base.retire),
-    repairCrashed: amended("repairCrashed", base.repairCrashed),
-    repairWiped: amended("repairWiped", base.repairWiped),
-    ...(base.rebuild === undefined ? {} : { rebuild: amended("rebuild", base.rebuild) }),
-    repairConfig: amended("repairConfig", base.repairConfig),
-    ...(base.upgrade === undefined ? {} : { upgrade: amended("upgrade", base.upgrade) }),
-    ...(base.downgrade === undefined ? {} : { downgrade: amended("downgrade", base.downgrade) }),
-    prune: amended("prune", base.prune),
-    recover: amended("recover", base.recover),
-    restore: amended("restore", base.restore),
-    quorumLost: amended("quorumLost", base.quorumLost),
-  });
+  const cases: { readonly [K in Case]?: CaseSteps<K, unknown> } = base;
+  const entry = <K extends Case>(kind: K) => {
+    const steps = cases[kind];
+    return steps === undefined ? [] : [[kind, amended<K>(kind, steps)] as const];
+  };
+  return Object.freeze({ ...base, ...Object.fromEntries(caseNames.flatMap(entry)) });
 }
 
 /** What an amendment gives, if anything: it may have been written without a compiler. */
@@ -145,7 +135,7 @@ function stepsAt<A extends readonly unknown[]>(
   return steps;
 }
 
-const without = (kind: LaterCase): readonly Step[] => [
+const without = (kind: Case): readonly Step[] => [
   step(
     "refuse",
     refuse({
@@ -169,41 +159,8 @@ export function stepsOf<O>(
   change: Change,
   rest: Surroundings<O>,
 ): readonly Step[] {
-  const needed: Needed<O> = cases;
-  const of = <K extends keyof Needed<O>>(kind: K, about: Changes[K]): readonly Step[] =>
-    needed[kind]({ ...about, ...rest });
-  switch (change.case) {
-    case "bootstrap":
-      return of("bootstrap", change);
-    case "restart":
-      return of("restart", change);
-    case "add":
-      return of("add", change);
-    case "remove":
-      return of("remove", change);
-    case "replace":
-      return of("replace", change);
-    case "retire":
-      return of("retire", change);
-    case "repairCrashed":
-      return of("repairCrashed", change);
-    case "repairWiped":
-      return of("repairWiped", change);
-    case "rebuild":
-      return cases.rebuild?.({ ...change, ...rest }) ?? without("rebuild");
-    case "repairConfig":
-      return of("repairConfig", change);
-    case "upgrade":
-      return cases.upgrade?.({ ...change, ...rest }) ?? without("upgrade");
-    case "downgrade":
-      return cases.downgrade?.({ ...change, ...rest }) ?? without("downgrade");
-    case "prune":
-      return of("prune", change);
-    case "recover":
-      return of("recover", change);
-    case "restore":
-      return of("restore", change);
-    case "quorumLost":
-      return of("quorumLost", change);
-  }
+  if (change.case === "task") return taskSteps(cases, { ...change, ...rest });
+  const all: { readonly [K in Case]?: CaseSteps<K, O> } = cases;
+  const of = <K extends Case>(kind: K, about: Changes[K]) => all[kind]?.({ ...about, ...rest });
+  return all[change.case] === undefined ? without(change.case) : of(change.case, change) as readonly Step[];
 }

@@ -24,6 +24,7 @@ export type * from "./capabilities/recovery.ts";
 export type * from "./capabilities/runbook.ts";
 export type * from "./capabilities/upgrade.ts";
 import type { Supervisor } from "./supervisor.ts";
+import type { ServiceTask } from "./task.ts";
 
 /** The answer of one command that a check ran on a node; output decoded as UTF-8, at most 256 KiB of it. */
 export interface Asked {
@@ -126,6 +127,8 @@ export interface ServiceCore {
 
   /** A derived value of the newest observation, or undefined while it does not exist. */
   derived(key: string, seen: Observation, desired: readonly HostNode[]): string | undefined;
+  /** The tasks of its playbook. */
+  readonly tasks?: readonly ServiceTask[];
   /** The steps of a change. */
   steps(change: Change, context: StepContext): readonly Step[];
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Effect } from "./effect.ts";
+import { effectTraits } from "./effect_traits.ts";
 import type { Probe } from "./probe.ts";
 import type { Acting, Asking, Safe } from "./step.ts";
 import type { Where } from "./where.ts";
@@ -31,26 +31,6 @@ const actions: Readonly<Record<(Acting | Asking)["do"], readonly string[]>> = {
   wait: ["until"],
   must: ["hold", "why", "unblock"],
   refuse: ["rule", "why", "unblock"],
-};
-const effects: Readonly<Record<Effect["does"], readonly string[]>> = {
-  nothing: [],
-  intends: ["node", "intent"],
-  configures: ["node", "join"],
-  starts: ["node", "as"],
-  restarts: ["node"],
-  fences: ["node"],
-  unfences: ["node"],
-  setsAside: ["node", "whose"],
-  prunes: ["node", "paths"],
-  latches: ["node"],
-  unlatches: ["node"],
-  succeeds: ["node", "former"],
-  formed: ["node"],
-  registersLearner: ["node"],
-  promotes: ["node"],
-  removes: ["member"],
-  movesLeaderFrom: ["member"],
-  updatesPeerUrl: ["member", "peerUrl"],
 };
 const places: Readonly<Record<Where["on"], readonly string[]>> = {
   node: ["node"],
@@ -118,9 +98,9 @@ function wrongPlace(on: unknown): string | undefined {
 
 function wrongEffect(effect: unknown): string | undefined {
   const does = fieldsOf(effect);
-  const needed = Object.entries(effects).find(([word]) => word === does?.does)?.[1];
+  const needed = effectTraits(String(does?.does))?.fields;
   if (does === undefined || needed === undefined) {
-    const isWord = typeof effect === "string" && Object.hasOwn(effects, effect);
+    const isWord = typeof effect === "string" && effectTraits(effect) !== undefined;
     return `its effect is ${written(effect)}: ${isWord ? "write it without quotes: " : ""}${EFFECTS}`;
   }
   const missing = needed.find((name) => does[name] === undefined);

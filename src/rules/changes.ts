@@ -8,9 +8,10 @@
 import type { Change } from "../model/change.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { type Effect, movesLeaderFrom, removes, votesByItself } from "../playbook/effect.ts";
+import { type Effect, movesLeaderFrom, removes } from "../playbook/effect.ts";
+import { votesByItself } from "../playbook/effect_traits.ts";
 import type { Service } from "../playbook/plugin.ts";
-import { forbidsEffect } from "./effects.ts";
+import { forbidsEffect, unknown } from "./effects.ts";
 import { expect, project } from "./project.ts";
 import { nobodyToSpare } from "./s06_quorum_margin.ts";
 import { whileDiverged } from "./s27_diverged.ts";
@@ -28,11 +29,13 @@ export function forbidsChange(
 ): Refusal | undefined {
   const spreads = whileDiverged(seen, change);
   if (spreads !== undefined) return spreads;
+  const effects = decisive(seen, change, joinsAs);
+  if ("rule" in effects) return effects;
   let now = seen;
-  for (const effect of decisive(seen, change, joinsAs)) {
+  for (const effect of effects) {
     const stop = forbidsEffect(now, effect);
     const restarts = change.case === "repairConfig" || change.case === "upgrade" ||
-      change.case === "downgrade";
+      change.case === "downgrade" || change.case === "task";
     if (stop?.rule === "S6" && restarts) {
       return nobodyToSpare(seen, change) ?? stop;
     }
@@ -43,7 +46,7 @@ export function forbidsChange(
   return undefined;
 }
 
-function decisive(seen: Observation, change: Change, joinsAs: JoinsAs): readonly Effect[] {
+function decisive(seen: Observation, change: Change, joinsAs: JoinsAs): readonly Effect[] | Refusal {
   const joins = joinsAs === "voter" ? startsVoting : registers;
   switch (change.case) {
     case "add":
@@ -74,8 +77,22 @@ function decisive(seen: Observation, change: Change, joinsAs: JoinsAs): readonly
     case "upgrade":
     case "downgrade":
       return [movesLeaderFrom(change.member), { does: "restarts", node: change.node.name }];
-    default:
+    case "task":
+      return change.disturbs
+        ? [movesLeaderFrom(change.member), { does: "pauses", node: change.node.name }]
+        : [];
+    // These take no vote away, or there is no quorum to keep.
+    case "bootstrap":
+    case "restart":
+    case "retire":
+    case "repairCrashed":
+    case "prune":
+    case "recover":
+    case "restore":
+    case "quorumLost":
       return [];
+    default:
+      return unknown(change);
   }
 }
 const startsVoting = (node: string): readonly Effect[] => [{

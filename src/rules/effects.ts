@@ -3,11 +3,18 @@
  *
  * @module
  */
-import type { Member, Observation } from "../model/observation.ts";
-import { memberById, memberOn, memberText, voters } from "../model/observation.ts";
+import {
+  type Member,
+  memberById,
+  memberOn,
+  memberText,
+  type Observation,
+  voters,
+} from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { during, recount } from "./project.ts";
-import { changesMembership, type Effect, votesByItself } from "../playbook/effect.ts";
+import type { Effect } from "../playbook/effect.ts";
+import { changesMembership, interrupts, votesByItself } from "../playbook/effect_traits.ts";
 import { newBesideLatched } from "./s01_bootstrap.ts";
 import { neverSpendSafety } from "./s06_quorum_margin.ts";
 import { oneLearner, promoteInSync } from "./s08_learner_first.ts";
@@ -45,9 +52,11 @@ export function forbidsEffect(seen: Observation, effect: Effect): Refusal | unde
         quorum(seen, effect, `removing ${memberText(member)}`, member) ??
         (effect.elects ? undefined : leaderLast(seen, member));
     }
-    case "restarts": {
+    case "restarts":
+    case "pauses":
+    case "reboots": {
       const member = memberOn(seen, effect.node);
-      return quorum(seen, effect, `restarting ${effect.node}`, member) ??
+      return quorum(seen, effect, `${effect.does.replace(/e?s$/, "ing")} ${effect.node}`, member) ??
         (member === undefined || effect.elects ? undefined : leaderLast(seen, member));
     }
     case "updatesPeerUrl":
@@ -66,17 +75,35 @@ export function forbidsEffect(seen: Observation, effect: Effect): Refusal | unde
       return nobodyElse(seen, effect.node);
     case "prunes":
       return onlyOlder(seen, effect.node, effect.paths);
-    default:
+    // These take no vote away. A leadership transfer is the service's own, and keeps the quorum.
+    case "nothing":
+    case "intends":
+    case "configures":
+    case "unfences":
+    case "latches":
+    case "unlatches":
+    case "formed":
+    case "movesLeaderFrom":
       return undefined;
+    default:
+      return unknown(effect);
   }
 }
+
+/** The compiler rejects a call for any known case or effect. A playbook that was not type-checked may still give another. */
+export const unknown = (what: never): Refusal => ({
+  rule: "playbook",
+  evidence: `no safety rule covers ${JSON.stringify(what)}`,
+  unblock: "use a case and an effect that this version of Quorate has; `quorate check` finds the place",
+  reason: { kind: "wrongStep", step: "unknown" },
+});
 
 /**
  * Without a quorum in sight there is nothing that the arithmetic could be done with, and an election looks just like a
  * loss: what a change of members or a restart would leave is unknown then, and unknown never runs a step (S24).
  */
 export function forbidsUnseen(seen: Observation, effect: Effect): Refusal | undefined {
-  const counts = effect.does === "restarts" || changesMembership(effect);
+  const counts = interrupts(effect) || changesMembership(effect);
   if (seen.state === "held" || !counts) return undefined;
   return {
     rule: "S24",

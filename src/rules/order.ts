@@ -10,7 +10,8 @@
  *
  * @module
  */
-import { changesMembership, type Effect, triedBy, votesByItself } from "../playbook/effect.ts";
+import { type Effect, triedBy } from "../playbook/effect.ts";
+import { changesMembership, votesByItself } from "../playbook/effect_traits.ts";
 import type { Step } from "../playbook/step.ts";
 import type { Refusal } from "../model/refusal.ts";
 

@@ -6,10 +6,10 @@
  */
 import { quorumOver } from "../model/network.ts";
 import type { Latch, NodeFacts } from "../model/node.ts";
-import type { Member, Observation } from "../model/observation.ts";
-import { formerClusters, memberOn } from "../model/observation.ts";
+import { formerClusters, type Member, memberOn, type Observation } from "../model/observation.ts";
 import { amongMembers } from "../model/divergence.ts";
-import { type Effect, type Join, votesByItself } from "../playbook/effect.ts";
+import type { Effect, Join } from "../playbook/effect.ts";
+import { interrupts, votesByItself } from "../playbook/effect_traits.ts";
 
 /** The id that a member will be given: it stands in plans as this text. */
 export const futureId = (node: string): string => `<id of ${node}>`;
@@ -21,6 +21,7 @@ export const isFuture = (m: { readonly id: string }): boolean => m.id.startsWith
 export function project(seen: Observation, effect: Effect): Observation {
   switch (effect.does) {
     case "nothing":
+    case "pauses":
       return seen;
     case "configures":
       return withNode(seen, effect.node, (f) => ({
@@ -38,6 +39,7 @@ export function project(seen: Observation, effect: Effect): Observation {
     case "starts":
       return started(seen, effect);
     case "restarts":
+    case "reboots":
       return withMember(seen, memberOn(seen, effect.node)?.id, (m) => ({
         ...m,
         version: seen.nodes[effect.node]?.installed ?? m.version,
@@ -94,7 +96,7 @@ export function project(seen: Observation, effect: Effect): Observation {
  * address is cut off until it listens there.
  */
 export const during = (seen: Observation, effect: Effect): Observation =>
-  effect.does === "restarts"
+  interrupts(effect)
     ? withMember(seen, memberOn(seen, effect.node)?.id, down)
     : effect.does === "updatesPeerUrl"
     ? withMember(project(seen, effect), effect.member, down)

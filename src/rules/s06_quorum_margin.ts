@@ -12,8 +12,7 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
-import type { Observation } from "../model/observation.ts";
-import { memberText, voters } from "../model/observation.ts";
+import { memberText, type Observation, voters } from "../model/observation.ts";
 import { quorumText } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 
@@ -70,11 +69,20 @@ export function neverSpendSafety(
  */
 export function nobodyToSpare(
   seen: Observation,
-  change: Extract<Change, { readonly case: "repairConfig" | "upgrade" | "downgrade" }>,
+  change: Extract<Change, { readonly case: "repairConfig" | "upgrade" | "downgrade" | "task" }>,
 ): Refusal | undefined {
   const { member, node } = change;
   const n = seen.quorum.voters;
   if (n > 2 || member.role !== "voter") return undefined;
+  if (change.case === "task") {
+    return {
+      rule: "S6",
+      evidence:
+        `the task ${change.task} interrupts the member on ${node.name}, and a cluster of fewer than 3 voters does not serve then`,
+      unblock: "do it by hand when clients can wait, or add members",
+      reason: { kind: "restartStopsAll", node: node.name, settings: {}, voters: n },
+    };
+  }
   const by = change.case === "repairConfig"
     ? "restart it by hand"
     : `install version ${change.to} on ${node.name} and restart it by hand`;

@@ -1,19 +1,26 @@
 /**
- * S9 cap: at most max(1, ⌊(n−1)/2⌋) removals a run, n being the voters at its start; those whose replacement has
- * joined are not counted. A mistake in a config, or in what is seen, then costs at most a minority before a person can
- * notice. The config is the floor: what is seen never lowers it.
+ * S9: at most max(1, ⌊(n−1)/2⌋) removals in one run and in one `policy.removalWindow`, where n is the number of voters before
+ * them. A removal whose replacement has joined does not count. A mistake in a config or in an observation then costs at most a
+ * minority before an operator can notice, however quickly runs follow each other.
  *
  * Source: consul#5922, rancher#11093.
  *
  * @module
  */
+import type { Memory, Policy, Removals } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 export const removalCap = (votersAtStart: number): number => Math.max(1, Math.floor((votersAtStart - 1) / 2));
 
+/** The removals of an earlier run, while their window lasts. A clock that was set back ends the window. */
+export function inWindow({ removals }: Memory, policy: Policy, wallMs: number): Memory["removals"] {
+  const age = wallMs - (removals?.sinceMs ?? -Infinity);
+  return age >= 0 && age < (policy.removalWindowMs ?? 0) ? removals : undefined;
+}
+
 /** Refuses one more removal when the run has made as many as it may. */
 export function capped(
-  removals: { readonly done: number; readonly votersAtStart: number },
+  removals: Removals,
   who: string,
 ): Refusal | undefined {
   const cap = removalCap(removals.votersAtStart);

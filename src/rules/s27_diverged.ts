@@ -12,7 +12,7 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
+import { caseTraits, type Change } from "../model/change.ts";
 import { memberById, memberText, type Observation, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
@@ -98,7 +98,7 @@ export function copiesDiverged(seen: Observation): Refusal | undefined {
  * An upgrade takes its snapshot at the beginning. Later the members run different versions, whose hashes need not agree.
  */
 export const needsComparison = (change: Change, seen: Observation): boolean =>
-  ["add", "remove", "replace", "rebuild", "repairWiped"].includes(change.case) ||
+  caseTraits(change.case).renewsData ||
   (change.case === "repairConfig" && change.peerUrl !== undefined) ||
   ((change.case === "upgrade" || change.case === "downgrade") &&
     voters(seen).every((m) => m.version === change.from));

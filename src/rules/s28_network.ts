@@ -11,7 +11,8 @@ import type { Change } from "../model/change.ts";
 import { type BlockedPath, openPorts, pathText } from "../model/network.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { changesMembership, type Effect } from "../playbook/effect.ts";
+import type { Effect } from "../playbook/effect.ts";
+import { changesMembership } from "../playbook/effect_traits.ts";
 import { isActing, type Step } from "../playbook/step.ts";
 
 /** The network must have been checked before a step with this effect. */

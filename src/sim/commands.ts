@@ -10,6 +10,7 @@ import * as judge from "./invariants.ts";
 import type { Disk } from "./peer.ts";
 import type { Program, Said } from "./shell.ts";
 import type { World } from "./world.ts";
+import { powerOff } from "./faults.ts";
 
 export const ok: Said = { code: 0 };
 export const failed = (err: string, code = 1): Said => ({ code, err });
@@ -157,6 +158,8 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
   };
   const special = w.cluster.commands(h, by);
   return async (words, env) => {
+    // Only the effect says what such a command does to the member.
+    if (effect?.does === "pauses" || effect?.does === "reboots") return await declared(w, h, by, effect);
     const [name = ""] = words;
     const mine = Object.hasOwn(special, name) ? special[name] : undefined;
     if (mine !== undefined) return await mine(words, env);
@@ -330,6 +333,15 @@ async function declared(w: World, h: Host, by: judge.Deeds, effect: Effect | und
       return await startAndWait(w, of);
     case "restarts":
       return await systemctl(w, of, ["restart"]);
+    case "pauses":
+      judge.stops(w, of, "pausing");
+      await w.time.sleep(w.random.int(50, 2_000));
+      return ok;
+    case "reboots":
+      judge.restarts(w, of);
+      judge.stops(w, of, "rebooting");
+      if (of.up) powerOff(w, of, 3_000, 20_000);
+      return ok;
     case "fences":
       of.fence = true;
       of.marks.set("fenced", new Map());

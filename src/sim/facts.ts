@@ -62,6 +62,7 @@ export function factsOf(w: World, h: Host): NodeFacts {
     settings: w.cluster.settings(h),
     installed: w.cluster.installed(h),
     missing: [],
+    boot: String(h.boots),
     clockOffsetMs: h.clockMs,
     disk: { freeBytes: h.full ? 0 : 1e11, totalBytes: 2e11, readOnly: false },
     notices: [],

@@ -236,7 +236,7 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       // What a file says already has come into effect only after the restart that is due.
       const due = h?.marks.has("restart") === true;
       const differ = Object.entries(reason.settings).filter(([key, value]) => due || has[key] !== value);
-      return differ.length > 0 && differ.length === Object.keys(reason.settings).length &&
+      return differ.length === Object.keys(reason.settings).length &&
         reason.voters <= 2 && record(t).filter((m) => m.role === "voter").length === reason.voters;
     }
     case "marginAtRisk":

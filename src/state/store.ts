@@ -128,7 +128,9 @@ function isMemory(value: unknown): value is Memory {
   if (!isRecord(value) || !isRecord(value["attempts"])) return false;
   const id = value["clusterId"];
   const former = value["former"];
-  return (id === undefined || typeof id === "string") &&
+  const { done = {}, removals = {} } = value;
+  return [done, removals].every((one) => isRecord(one) && Object.values(one).every(Number.isFinite)) &&
+    (id === undefined || typeof id === "string") &&
     (former === undefined || (Array.isArray(former) && former.every((one) => typeof one === "string"))) &&
     Object.values(value["attempts"]).every((a) =>
       isRecord(a) && typeof a["count"] === "number" && typeof a["lastMs"] === "number"

@@ -14,7 +14,8 @@ import type { Memory, Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { known } from "../model/tri.ts";
 import { sampleNode } from "../plan/sample.ts";
-import { type Effect, votesByItself } from "../playbook/effect.ts";
+import type { Effect } from "../playbook/effect.ts";
+import { votesByItself } from "../playbook/effect_traits.ts";
 import type { Service } from "../playbook/plugin.ts";
 import { blank, type Host, nodeOf, urlOf } from "./host.ts";
 import { bound, type Subject } from "./subject.ts";
@@ -160,6 +161,7 @@ export class FakeFleet {
         this.#start(effect.node, effect.as);
         break;
       case "restarts":
+      case "reboots":
         // Meanwhile another one was elected.
         if (this.#leads(effect.node)) this.#elect(effect.node);
         break;

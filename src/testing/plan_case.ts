@@ -6,7 +6,7 @@
 import type { Case } from "../model/change.ts";
 import type { PlannedStep } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";
-import { samplesOf } from "../plan/sample.ts";
+import { ofTasks, samplesOf } from "../plan/sample.ts";
 import { planChange } from "../plan/steps.ts";
 import { flawOf } from "../playbook/validate_step.ts";
 import { badOrder } from "../rules/order.ts";
@@ -23,7 +23,7 @@ export interface PlannedCase {
 export interface WhichCase {
   /** The node that the change is about; the last desired one unless told. */
   readonly node?: string;
-  /** One of the forms in which the case is found, such as "of a dead one". */
+  /** One of the forms in which the case is found, such as "of a dead one"; of the case `task`, the name of the task. */
   readonly form?: string;
 }
 
@@ -43,7 +43,7 @@ export interface WhichCase {
  */
 export function planCase(of: Subject, kind: Case, which: WhichCase = {}): PlannedCase {
   const { service, target } = bound(of);
-  const samples = samplesOf(target, kind, which.node);
+  const samples = samplesOf(target, kind, which.node).flatMap((one) => ofTasks(one, service));
   const sample = samples.find(({ about }) => about === (which.form ?? ""));
   if (sample === undefined) {
     const forms = samples.map(({ about }) => about).filter((about) => about !== "");

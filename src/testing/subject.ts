@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { millis } from "../model/duration.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Target } from "../model/observation.ts";
 import type { Options, OptionsSpec, OptionValue, Plugin } from "../playbook/options.ts";
@@ -58,8 +59,6 @@ export function bound(of: Subject): { readonly service: Service; readonly target
   };
 }
 
-const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
-
 function withDefaults(spec: OptionsSpec, given: Options): Options {
   const filled = Object.entries(spec).flatMap(
     ([name, option]): readonly (readonly [string, OptionValue])[] => {
@@ -69,10 +68,7 @@ function withDefaults(spec: OptionsSpec, given: Options): Options {
       }
       if (value !== undefined) return [[name, value]];
       if (option.default === undefined) return [];
-      const [, count, unit] = option.kind === "duration"
-        ? /^(\d+)(ms|s|m|h)$/.exec(option.default) ?? []
-        : [];
-      return [[name, unit === undefined ? option.default : Number(count) * (units[unit] ?? NaN)]];
+      return [[name, option.kind === "duration" ? millis(option.default) ?? NaN : option.default]];
     },
   );
   return Object.fromEntries(filled);

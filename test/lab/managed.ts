@@ -13,7 +13,7 @@ import { until } from "../../lab/process.ts";
 const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
 
 /** Policy for tests: quick, and without waits that a test does not look at; cases.ts has one that stabilizes. */
-export const policy = { stabilize: "0s", deadline: "3m" };
+export const policy = { stabilize: "0s", removalWindow: "0s", deadline: "3m" };
 
 export interface Ran {
   readonly code: number;

@@ -3,7 +3,7 @@ import { TRACE } from "../../plugins/ceph-mon/bootstrap.ts";
 import type { Effect } from "../../mod.ts";
 import type { Judge } from "../../src/classify/input.ts";
 import type { NodeFacts } from "../../src/model/node.ts";
-import { votesByItself } from "../../src/playbook/effect.ts";
+import { votesByItself } from "../../src/playbook/effect_traits.ts";
 import { SmallWorld } from "./small_world.ts";
 
 export class CephWorld extends SmallWorld {

@@ -21,6 +21,7 @@ import { forbidsChange } from "../../src/rules/changes.ts";
 import { during, project, recount } from "../../src/rules/project.ts";
 import { host, place, policy, unreachable } from "../unit/core_samples.ts";
 import { fakeService } from "../unit/fake_service.ts";
+import { node, pauses, run, sh, step } from "../../mod.ts";
 
 const all = ["n1", "n2", "n3", "n4", "n5", "n6"].map(host);
 const tri = fc.constantFrom<Tri>("yes", "no", "unknown");
@@ -138,11 +139,13 @@ const situation: fc.Arbitrary<Input> = fc.record({
           fc.record({ count: fc.nat(4), lastMs: fc.nat(2_000_000) }),
         ),
         formed: fc.boolean(),
+        chore: fc.constantFrom("none", "upgrade", "downgrade", "task", "task"),
       }).map((x): Input => {
         const target: Target = {
           service: "kv",
           desired: asked ?? (members.length > 0 ? members : all.slice(0, 3)),
           nodes: all,
+          ...(x.chore.endsWith("grade") ? { version: "2" } : {}),
           policy: {
             ...policy,
             moveAll: x.moveAll,
@@ -160,7 +163,21 @@ const situation: fc.Arbitrary<Input> = fc.record({
           judge: {
             drift: (_, n) => ({ settings: x.drifts.includes(n.name) ? { A: "b" } : {} }),
             forbids: () => undefined,
+            upgrades: (to, { members }) =>
+              members.flatMap((member) =>
+                all.filter((n) => n.name === member.node).map((node) => (
+                  { member, node, from: "1", to, ...(x.chore === "downgrade" && { down: true as const }) }
+                ))
+              ),
           },
+          tasks: x.chore !== "task" ? [] : [{
+            name: "pause",
+            everyMs: 1,
+            due: () => "always",
+            steps: (
+              { node: n },
+            ) => [step("pause", run(sh`true`), { on: node(n), effect: pauses(n), idempotent: true })],
+          }],
           wallMs: 1_000_000,
           token: "fresh",
           removals: { done: x.done, votersAtStart: voters(seen).length },
@@ -202,6 +219,9 @@ Deno.test("the situations are of all kinds: every case and every kind of verdict
     "repairWiped",
     "repairConfig",
     "prune",
+    "upgrade",
+    "downgrade",
+    "task",
   ];
   assert.deepEqual(kinds.filter((k) => !seen.has(k)), []);
 });
@@ -255,6 +275,10 @@ function path(seen: Observation, change: Change): readonly Observation[] {
     }
     case "repairConfig":
       return change.latchOnly ? [] : [during(seen, { does: "restarts", node: change.node.name })];
+    case "upgrade":
+    case "downgrade":
+    case "task":
+      return [during(seen, { does: "restarts", node: change.node.name })];
     default:
       return [];
   }

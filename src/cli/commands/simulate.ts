@@ -12,7 +12,7 @@ import { type Cli, EXIT, type GlobalFlags, misused, print, say } from "../cli.ts
 import { chosen, readConfigs } from "../config.ts";
 import { modelOf, simulated } from "../../run/simulator_models.ts";
 import { bind } from "../../run/registry.ts";
-import { atLeastOne, globalAliases, globalFlags, oneService, services } from "../flags.ts";
+import { atLeastOne, globalAliases, globalFlags, oneService } from "../flags.ts";
 import { command } from "../command.ts";
 
 export type SimulateFlags = GlobalFlags & { readonly seeds: number; readonly seed?: number };
@@ -67,7 +67,11 @@ export async function simulate(cli: Cli, flags: SimulateFlags, name?: string): P
     );
   }
   const target = { ...bound.target, policy: { ...bound.target.policy, paused: false } };
-  const subject: Subject = { service: withoutInput(bound.service), target, model };
+  // The simulator runs no checks of tasks, so such a task is always due.
+  const tasks = (bound.service.tasks ?? []).map((task) =>
+    task.check ? { ...task, due: () => "it is simulated" } : task
+  );
+  const subject: Subject = { service: { ...withoutInput(bound.service), tasks }, target, model };
 
   if (flags.seed !== undefined) {
     const played = await playSchedule(subject, flags.seed);

@@ -15,16 +15,16 @@
 import type { HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
 import { memberById, memberOn, type Observation } from "../../model/observation.ts";
 import { unreached } from "../../node/parse.ts";
+import type { Effect } from "../../playbook/effect.ts";
 import {
   changesRecord,
-  type Effect,
   hostOf,
   keepsMarks,
   putsAway,
   quiet,
   writes,
   type Written,
-} from "../../playbook/effect.ts";
+} from "../../playbook/effect_traits.ts";
 import type { Service } from "../../playbook/plugin.ts";
 import { project } from "../../rules/project.ts";
 import type { Clock } from "../outside.ts";

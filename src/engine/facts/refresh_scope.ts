@@ -7,7 +7,8 @@
  */
 import { memberById, memberOn, type Observation } from "../../model/observation.ts";
 import type { Subject } from "../../playbook/command.ts";
-import { type Effect, votesByItself, type Written } from "../../playbook/effect.ts";
+import type { Effect } from "../../playbook/effect.ts";
+import { votesByItself, type Written } from "../../playbook/effect_traits.ts";
 import type { FactName, Probe } from "../../playbook/probe.ts";
 import type { Where } from "../../playbook/where.ts";
 
@@ -107,6 +108,8 @@ export function whomItConcerns(effect: Effect, on: Where, seen: Observation): Wh
     case "movesLeaderFrom":
     case "updatesPeerUrl":
     case "restarts":
+    case "pauses":
+    case "reboots":
     case "succeeds":
     case "prunes":
       return "all";

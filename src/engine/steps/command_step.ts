@@ -9,7 +9,8 @@ import type { RecordedMember } from "../../model/node.ts";
 import { memberById, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { shortened } from "../../node/last_error.ts";
-import { changesMembership, type Effect, irreversible } from "../../playbook/effect.ts";
+import type { Effect } from "../../playbook/effect.ts";
+import { changesMembership, interrupts, irreversible } from "../../playbook/effect_traits.ts";
 import { placedAt } from "../../playbook/placement.ts";
 import { type Probe, probeText } from "../../playbook/probe.ts";
 import { type Acting, type Step, transferText } from "../../playbook/step.ts";
@@ -24,6 +25,7 @@ import { type AppliedEffect, learns } from "../facts/fact_cache.ts";
 import { saysNo } from "./node_refusal.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 import { followers, whomItConcerns } from "../facts/refresh_scope.ts";
+import { untilRebooted } from "./reboot.ts";
 import { untilStarted } from "./slow_start.ts";
 import {
   brokenOff,
@@ -92,9 +94,18 @@ export async function act(
     if (!told) scene.emit({ event: "stepStarted", step: name, on, command: shown(text, source) });
     told = true;
     const sentAt = clock.now();
+    const boots = view.newest.nodes;
     // They are counted for its promotion, and looked at while it starts.
     if (learns(step.effect, view.newest)) void view.see(followers(view.newest), JUST_NOW_MS);
     const first = await send(scene, step, action, session, text, source);
+    if (
+      step.effect.does === "reboots" && first.kind !== "unreachable" &&
+      (first.kind !== "exited" || first.code === 0)
+    ) {
+      // The reboot itself may have cut the answer off, so the command is never sent again.
+      return await untilRebooted(scene, step.effect.node, boots[step.effect.node]?.boot) ??
+        done(scene, step, name, began, undefined);
+    }
     const { reply, end } = await untilStarted(scene, step, name, { on, text, sentAt, first });
     view.recordEffect(deedOf(scene, step, prepared, reply));
     if (end !== undefined) return end;
@@ -241,8 +252,7 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
   // A restart takes a vote away for a while, and two managers that each take one would cost the quorum.
   // `quorate rebuild` may stop a member that still votes.
   const spared = step.effect.does === "fences" && step.effect.node === run.rebuild ? run.rebuild : undefined;
-  const cannot = irreversible(step.effect) || changesMembership(step.effect) ||
-    step.effect.does === "restarts";
+  const cannot = irreversible(step.effect) || changesMembership(step.effect) || interrupts(step.effect);
   const since = clock.now();
   // Whether a member is still dead is asked for right before it loses its place.
   if (step.effect.does === "removes" && step.effect.member === scene.dead) view.recheck(scene.dead);

@@ -9,7 +9,7 @@
  */
 import type { StepName } from "../../model/event.ts";
 import type { Observation } from "../../model/observation.ts";
-import { quiet, sideBySide, touchesVotes } from "../../playbook/effect.ts";
+import { quiet, sideBySide, touchesVotes } from "../../playbook/effect_traits.ts";
 import { baseId, type Step, titleOf } from "../../playbook/step.ts";
 
 export interface Named {

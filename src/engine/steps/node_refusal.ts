@@ -4,11 +4,10 @@
  * @module
  */
 import type { Judge } from "../../classify/input.ts";
-import type { Change } from "../../model/change.ts";
+import { type Change, tryKey } from "../../model/change.ts";
 import type { Reply } from "../../model/fleet.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { triedBy } from "../../playbook/effect.ts";
-import { tryKey } from "../memory.ts";
 import type { Step } from "../../playbook/step.ts";
 
 /** A line on standard error; then comes what is wrong, then what helps. */

@@ -32,7 +32,7 @@ export function nodeFiles() {
 /** The ids of each case on sample facts, and every id in the source. */
 export function stepIds(): [string, string[]][] {
   const planned = plugins.flatMap((plugin) =>
-    caseNames.map((name): [string, string[]] => {
+    caseNames.filter((name) => name !== "task").map((name): [string, string[]] => {
       const ids = samplesOf(bound({ plugin }).target, name)
         .flatMap(({ about }) => planCase({ plugin }, name, { form: about }).ids);
       return [`steps of ${plugin.name} ${name}`, ids.filter((id) => id !== "refuse")];

@@ -1,0 +1,107 @@
+/**
+ * Tasks: recurring work that is not a difference in membership. A task says when it is due and gives its steps. Locks, plan,
+ * journal, safety rules and the simulator treat it like any other change, one member at a time and the leader last.
+ *
+ * @module
+ */
+import type { Changes, Due } from "../model/change.ts";
+import { millis } from "../model/duration.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import type { Member, Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import type { Command } from "./command.ts";
+import { interrupts } from "./effect_traits.ts";
+import type { Cases, Facts } from "./playbook.ts";
+import type { StepContext } from "./plugin.ts";
+import { renderCommand } from "./render.ts";
+import { waitSettled } from "./shared_steps.ts";
+import type { Step } from "./step.ts";
+
+/** What a task knows of one healthy member when it decides whether it is due there. */
+export interface TaskFacts<O> {
+  readonly service: string;
+  readonly options: O;
+  readonly seen: Observation;
+  readonly member: Member;
+  readonly node: HostNode;
+  readonly host: NodeFacts;
+  /** The output of the task's `check` on this node; undefined if that failed, and in the simulator. */
+  readonly output: string | undefined;
+  /** The wall clock, in milliseconds since 1970. */
+  readonly nowMs: number;
+}
+
+export interface Task<O> {
+  /** Lower-case letters, digits and hyphens. */
+  readonly name: string;
+  /** It runs at most once in this time on each member, such as `7d`. The manager's state directory has the times. */
+  readonly every: string;
+  /** A command that only reads, and ends within 3 s. It runs on each node in every check; `$pid` is the service's process. */
+  check?(on: Pick<TaskFacts<O>, "service" | "options" | "node">): Command;
+  /** Why it is due on this member; undefined if it is not. Left out: it is due whenever `every` has passed. */
+  due?(facts: TaskFacts<O>): string | Refusal | undefined;
+  steps(facts: Facts<"task", O>): readonly Step[];
+}
+
+/** A task of one service, as the engine sees it. */
+export interface ServiceTask {
+  readonly name: string;
+  readonly everyMs: number;
+  readonly check?: ((node: HostNode) => string | undefined) | undefined;
+  due(facts: Omit<TaskFacts<never>, "service" | "options">): string | Refusal | undefined;
+  /** The task's own steps. */
+  steps(due: Due, context: StepContext): readonly Step[];
+}
+
+/** A playbook with more tasks. Throws TypeError for a task whose name or interval is wrong. */
+export function withTasks<const C extends Cases<never>>(
+  base: C,
+  ...more: readonly Task<C extends Cases<infer O> ? O : never>[]
+): C {
+  const tasks = [...base.tasks ?? [], ...more];
+  for (const [at, { name, every, steps }] of tasks.entries()) {
+    const wrong = typeof name !== "string" || !/^[a-z][a-z0-9-]*$/.test(name)
+      ? "its name must consist of lower-case letters, digits and hyphens"
+      : tasks.findIndex((one) => one.name === name) !== at
+      ? "another task has the same name"
+      : !millis(every)
+      ? 'it needs `every`, a duration such as "6h" or "7d"'
+      : typeof steps !== "function"
+      ? "it needs `steps`, a function"
+      : undefined;
+    if (wrong !== undefined) throw new TypeError(`Cannot add the task ${name}: ${wrong}`);
+  }
+  return Object.freeze({ ...base, tasks });
+}
+
+export const bindTask = <O>(
+  task: Task<O>,
+  bound: { readonly service: string; readonly options: O },
+): ServiceTask => ({
+  name: task.name,
+  everyMs: millis(task.every) ?? NaN,
+  check: task.check && ((node) => {
+    const command = task.check?.({ ...bound, node });
+    return command && renderCommand(command, () => "''");
+  }),
+  due: (facts) => task.due === undefined ? `it runs every ${task.every}` : task.due({ ...facts, ...bound }),
+  steps: (due, context) => task.steps({ ...due, ...context, ...bound, task: task.name, disturbs: false }),
+});
+
+/**
+ * All steps of a task. Before one that disturbs a member comes the playbook's case `task`, which transfers leadership. A service
+ * without that case elects another leader automatically.
+ */
+export function taskSteps<O>(cases: Cases<O>, facts: Changes["task"] & Facts<"task", O>): readonly Step[] {
+  const own = cases.tasks?.find(({ name }) => name === facts.task)?.steps(facts) ?? [];
+  if (!facts.disturbs) return own;
+  const electing = (one: Step): Step =>
+    cases.task === undefined && interrupts(one.effect)
+      ? { ...one, effect: { ...one.effect, elects: true } }
+      : one;
+  return [
+    ...cases.task?.(facts) ?? [],
+    ...own.map(electing),
+    waitSettled("wait-all", [facts.node], facts.seen),
+  ];
+}

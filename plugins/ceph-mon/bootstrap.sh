@@ -1,4 +1,4 @@
-# A new storage cluster.
+# Creates the key and the first map of a new storage cluster, and starts its monitors.
 
 # DIR: prints the first thing on this host that belongs to a storage cluster. The data of this monitor does not count, and what
 # was set aside of it.
@@ -39,6 +39,5 @@ ceph_start_new() (
 		quorate_first "$1" "$unit" "/var/lib/ceph/mon/ceph-$2" ceph_disk_id ceph-mon || exit
 	# Nothing was started yet that could have forgotten anything.
 	printf '%s\n' "$seed" | ceph_make "$2" '' || { quorate_unmark "$1" started; exit 1; }
-	systemctl reset-failed "$unit" 2>/dev/null
-	systemctl start --no-block "$unit"
+	sv_launch "$unit"
 )

@@ -1,5 +1,5 @@
 /**
- * Shell functions of the plugin, sent along where they are called; `mod.ts` lists them.
+ * The shell functions that the monitors' steps can call. Each is documented at its definition.
  *
  * @module
  */

@@ -1,4 +1,4 @@
-# What the steps of the playbook call.
+# Adds, removes, restarts and backs up monitors, for the steps of the playbook.
 
 # MONITORS WORD…: a command through the cluster, with the key of the monitor that runs here. Where no quorum is held it must not wait
 # for the next one: a monitor that has died since would make it another change. That is noticed after 10 s at the earliest.

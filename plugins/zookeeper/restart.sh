@@ -1,4 +1,4 @@
-# Shell functions that restart a server; see shell.ts.
+# Restarts a server, and transfers leadership first if it is the leader.
 
 # SERVICE UNIT [ADDRESS:PORT]: restarts the server, which takes clients there. If it leads, it starts again once another server does:
 # its start and its vote would delay their election.
@@ -24,8 +24,7 @@ zk_keeps_log() {
 
 # ADDRESS:PORT: sets zk_host and zk_port.
 zk_place() {
-	zk_host=${1%:*} zk_port=${1##*:}
-	zk_host=${zk_host#\[} zk_host=${zk_host%\]}
+	quorate_endpoint "$1" && zk_host=$quorate_host zk_port=$quorate_port
 }
 
 # HOST PORT MODE: the server there says that it is a leader, or a follower.
@@ -37,7 +36,7 @@ zk_has_mode() {
 # stopped would pass for stopped by a person.
 zk_electors() (
 	zk_has_mode "$zk_host" "$zk_port" leader &&
-		[ "$(timeout 10 systemctl show -p UnitFileState --value -- "$1")" != disabled ] || exit
+		[ "$(sv_value "$1" UnitFileState)" != disabled ] || exit
 	all=$(zk_running "$zk_host" "$zk_port") up=' ' others=''
 	for line in $all; do
 		zk_server "$line" && zk_has_mode "$zk_host" "$zk_client" follower && up="$up$zk_id " others="$others $line"
@@ -55,7 +54,7 @@ zk_depose() {
 	zk_drop=/run/systemd/system/$1.d/quorate-leader.conf
 	quorate_note_dependents "$zk_service" "$1" && mkdir -p -- "${zk_drop%/*}" &&
 		printf '%s\n' '[Service]' ExecStop= KillMode=control-group KillSignal=SIGKILL SuccessExitStatus=SIGKILL >"$zk_drop" &&
-		timeout 30 systemctl daemon-reload && timeout 60 systemctl stop -- "$1" || return
+		systemd_reload && sv_stop "$1" 60 || return
 	zk_tries=$2
 	shift 2
 	until [ "$zk_tries" -eq 0 ]; do
@@ -68,8 +67,7 @@ zk_depose() {
 
 # UNIT: systemd stops it as its own files say again, also after a shell was killed in `zk_depose`.
 zk_usual_stop() {
-	[ -e "/run/systemd/system/$1.d/quorate-leader.conf" ] || return 0
-	rm -f -- "/run/systemd/system/$1.d/quorate-leader.conf" && timeout 30 systemctl daemon-reload
+	systemd_remove_drop_in "/run/systemd/system/$1.d/quorate-leader.conf"
 }
 
 # UNIT: another server leads after this; the one here is to go, and nobody with a list without it would follow it. It has
@@ -82,6 +80,7 @@ zk_yield() (
 	zk_depose "$1" 50 $others
 	led=$?
 	zk_usual_stop "$1"
-	timeout 60 systemctl start -- "$1" && quorate_start_dependents "$zk_service" || exit
+	unset quorate_waited
+	sv_start "$1" && quorate_start_dependents "$zk_service" || exit
 	[ "$led" = 0 ] || quorate_fail "no other server became the leader"
 )

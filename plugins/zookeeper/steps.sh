@@ -1,10 +1,8 @@
-# Shell functions that the steps of the ZooKeeper playbook call; see shell.ts.
+# Prepares and configures a server, changes the members of a dynamic ensemble, and takes backups.
 
-# UNIT USER CONTENT
+# UNIT USER CONTENT: writes the unit, and creates its user.
 zk_unit() {
-	id -u "$2" >/dev/null 2>&1 || useradd --system --user-group --home-dir /var/lib/zookeeper --no-create-home \
-		--shell /usr/sbin/nologin "$2" || return 1
-	printf '%s' "$3" | quorate_write "/etc/systemd/system/$1" 644 && systemctl daemon-reload
+	systemd_write_unit "$1" "$2" "$3" /var/lib/zookeeper
 }
 
 # UNIT: starts at boot as soon as its file is there. Enabled only after that, it would pass for stopped by a person if the host failed
@@ -28,7 +26,7 @@ zk_stage() {
 # UNIT: it is not what systemd makes of an init script, as Debian's zookeeperd has one. Such a unit stays active when Java has
 # died, so no start would start it again; and it has a zoo.cfg and variables of its own.
 zk_native() {
-	zk_script=$(timeout 10 systemctl show -p SourcePath --value -- "$1") || { quorate_fail "systemd does not say where $1 comes from"; return; }
+	zk_script=$(sv_value "$1" SourcePath) || { quorate_fail "systemd does not say where $1 comes from"; return; }
 	case $zk_script in
 	*/init.d/*) quorate_fail "systemd generated $1 from the init script $zk_script, and such a unit does not show whether ZooKeeper runs: stop and disable it (systemctl disable --now $1), and set options.unit to another name, for which Quorate writes a unit; or write a unit of this name in /etc/systemd/system that starts Java itself" ;;
 	esac
@@ -36,31 +34,19 @@ zk_native() {
 
 # CLASSPATH: some jar of ZooKeeper's is there.
 zk_has_server() {
-	zk_has_jar "$1" 'zookeeper*.jar'
+	zk_find_jar "$1" 'zookeeper*.jar' >/dev/null
 }
-
-# CLASSPATH PATTERN: some jar of such a name is there.
-zk_has_jar() (
-	IFS=:
-	set -f
-	for place in $1; do
-		set +f
-		# shellcheck disable=SC2254
-		for jar in $place; do case ${jar##*/} in $2) [ ! -e "$jar" ] || exit 0 ;; esac; done
-	done
-	exit 1
-)
 
 # The credentials as ZooKeeper's shell has to be told them: JLine 3, which Apache's releases have from 3.8.6 and 3.9.5 on, takes
 # a backslash away.
 zk_credentials() {
-	if zk_has_jar "$zk_classes" 'jline-3*.jar'; then sed 's/\\/&&/g' "$zk_auth"; else cat -- "$zk_auth"; fi
+	if zk_find_jar "$zk_classes" 'jline-3*.jar' >/dev/null; then sed 's/\\/&&/g' "$zk_auth"; else cat -- "$zk_auth"; fi
 }
 
 # UNIT DIR: a folder of the unit's user, in which the server writes its lists. One that is there and is somebody else's is
 # not taken: it may be /etc.
 zk_owned() {
-	zk_user=$(timeout 10 systemctl show -p User --value -- "$1")
+	zk_user=$(sv_value "$1" User)
 	zk_user=${zk_user:-root}
 	if [ -d "$2" ]; then
 		zk_may_write "$zk_user" "$2" || quorate_fail "$2 does not belong to $zk_user, and ZooKeeper has to write there: set options.config to a file in a folder of its own, or change the owner"
@@ -88,6 +74,7 @@ zk_super() (
 	[ -n "$2" ] || printf 'digest %s\n' "$who" | quorate_replace "$dir/super" 600
 )
 
+# Prints `super:PASSWORD` with a random password.
 zk_new_super() {
 	printf 'super:%s' "$(od -An -N 24 -tx1 /dev/urandom | tr -d ' \n')"
 }
@@ -207,7 +194,7 @@ zk_start_new() {
 # UNIT FILE…: what it runs can use TLS between servers, which takes Netty (`X509Util`), and can read its keys. Otherwise a server
 # says nothing, and takes part in no election any more.
 zk_can_tls() {
-	zk_pid=$(timeout 10 systemctl show -p MainPID --value -- "$1") zk_unit=$1
+	zk_pid=$(sv_value "$1" MainPID) zk_unit=$1
 	shift
 	[ "${zk_pid:-0}" -gt 0 ] && [ -r "/proc/$zk_pid/cmdline" ] || return 0
 	for zk_file; do
@@ -232,7 +219,7 @@ zk_reads() (
 
 # CLASSPATH WHERE: Netty is there.
 zk_has_netty() {
-	zk_has_jar "$1" 'netty-handler*.jar' ||
+	zk_find_jar "$1" 'netty-handler*.jar' >/dev/null ||
 		quorate_fail "the class path in $2 has no netty-handler*.jar, which ZooKeeper needs for TLS: add Netty there (if ZooKeeper runs, restart it), and apply again"
 }
 

@@ -1,7 +1,7 @@
-# What every node check is made of. Its standard output becomes one JSON document; every byte that others wrote
+# The part of the node check that is the same for all services. Its standard output becomes one JSON document; every byte that others wrote
 # travels in base64, so that nothing a node says can break it. Answers wait in memory-backed files, never on a data disk.
 #
-# A process costs a host about a millisecond, and every run looks at every node: so the shell itself does what it can.
+# A process costs a host about a millisecond, and every run checks every node, so shell builtins are used where possible.
 
 # NAME SECONDS COMMAND…: keeps its exit code, also in $asked, and its output. 0 seconds for what sees to its own deadline
 # or cannot hang, e.g. a shell function.
@@ -39,23 +39,9 @@ look() {
 		if [ -w "$quorate_near" ]; then tell mount rw; else tell mount ro; fi
 		ask aside 0 quorate_asides "$quorate_path"
 	fi
-	ask unit 3 systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p NRestarts -p Result -p MainPID \
-		-p ControlGroup -p FragmentPath -p DropInPaths -p EnvironmentFiles -p InvocationID -p RequiredBy -p BoundBy \
-		-p ConsistsOf -- "$unit"
-	pid='' main='' cgroup='' name='' id='' started_as='' has_failed='' needed_by=''
-	while IFS='=' read -r key value; do
-		case $key=$value in
-		Id=*) id=$value ;;
-		MainPID=*) main=${value#0} ;;
-		ControlGroup=*) cgroup=$value ;;
-		InvocationID=*) started_as=$value ;;
-		ActiveState=failed | ActiveState=activating) has_failed=yes ;;
-		RequiredBy=?* | BoundBy=?* | ConsistsOf=?*) needed_by=yes ;;
-		esac
-	done <unit.out
-	[ -z "$needed_by" ] || ask dependents 0 quorate_dependents "$unit"
+	sv_check "$unit"
 	[ ! -e "/var/lib/quorate/$service/dependents" ] || tell stopped-dependents yes
-	[ -z "$has_failed" ] || [ -z "$started_as" ] || [ -n "$main" ] || ask last-log 0 look_last_log "$started_as"
+	pid='' name=''
 	[ -z "$main" ] || read -r name <"/proc/$main/comm"
 	if [ "$name" = "$process" ]; then
 		pid=$main
@@ -78,8 +64,6 @@ look() {
 		*) ask "$mark" 0 cat -- "$file" ;;
 		esac
 	done
-	# In 0.1.0 the fence of an alias lay under that.
-	ask fence 0 test -e "/etc/systemd/system/${id:-$unit}.d/quorate-fence.conf" -o -e "/etc/systemd/system/$unit.d/quorate-fence.conf"
 	line=none lock=/run/quorate/$unit.lock
 	[ ! -e "$lock" ] || { line=''; read -r line <"$lock"; }
 	tell lock "$line"
@@ -91,17 +75,6 @@ look() {
 		ask disk-free 3 stat -f -c '%i %S %b %a %f' -- "$quorate_near"
 	fi
 	[ -z "${quorate_log_dir-}" ] || look_log
-}
-
-# INVOCATION: the end of the journal of a failed start, without stack traces. Lines from before the last change of the data
-# say nothing about the data that is there now: an operator may have repaired it since.
-look_last_log() {
-	changed=0
-	for time in $(timeout 1 stat -c %Z -- "$dir" "$dir"/* "$dir"/*/* "$dir"/*/*/* ${quorate_log_dir:+"$quorate_log_dir"/*/*} 2>/dev/null); do
-		[ "$time" -le "$changed" ] || changed=$time
-	done
-	timeout 2 journalctl -q -n 500 --no-pager -o cat --since "@$((changed > 2 ? changed - 2 : 0))" "_SYSTEMD_INVOCATION_ID=$1" |
-		sed -e '/^goroutine [0-9].*\[/,$d' -e '/^[[:space:]]*at [^ ]*(.*)$/d' | tail -n 60 | cut -c 1-2000
 }
 
 # The same for a log that has its own directory.

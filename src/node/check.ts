@@ -2,42 +2,19 @@
  * The node check: one POSIX sh script for all services of a node, over one exec, and one JSON document back. It only
  * looks. Every command in it has a deadline of its own; services are asked side by side.
  *
+ * A plugin's part can use `$service`, `$unit`, `$process`, `$dir` (the data directory), `$pid` (one live process, or nothing) and
+ * the answers of `look` in check.sh. An answer that it calls `disk` says on standard error why it failed.
+ *
  * @module
  */
 import type { HostNode } from "../model/node.ts";
 import type { Service } from "../playbook/plugin.ts";
 import { placedOn } from "../playbook/placement.ts";
 import { quote, terse } from "../playbook/render.ts";
+import { systemd } from "../supervisors/systemd/mod.ts";
 import checkShell from "./check.sh" with { type: "text" };
 import { logDirFor, shellFor } from "./shell.ts";
 import { withTaskChecks } from "./task_checks.ts";
-
-/**
- * Where a plugin's part of the check finds what is known already: `$service`, `$unit`, `$process`, `$dir` (the data
- * directory of the config), `$pid` (one live process of the service, or nothing). Answers of these names are the node
- * check's own; a plugin may read them, too. One that a plugin calls `disk` says on standard error why it failed.
- */
-export const ownAsks = [
-  "rights",
-  "unit",
-  "pids",
-  "latch",
-  "intent",
-  "started",
-  "fenced",
-  "fence",
-  "lock",
-  "aside",
-  "path",
-  "disk-free",
-  "disk-place",
-  "mount",
-  "log-path",
-  "log-disk-free",
-  "log-disk-place",
-  "log-mount",
-  "time",
-] as const;
 
 /** Deadline for the whole check in milliseconds: what to give to `Fleet.run`. Its parts need 8 s at most. */
 export const checkTimeoutMs = 12_000;
@@ -45,7 +22,7 @@ export const checkTimeoutMs = 12_000;
 /** Programs that every node needs, whatever runs there. */
 export const tools: readonly string[] = (
   "base64 cat chmod chown cp cut date flock grep head ln mkdir mktemp mountpoint mv od readlink rm sed sha256sum sleep " +
-  "stat sync systemctl timeout tr wc"
+  "stat sync timeout tr wc"
 ).split(" ");
 
 /** The script for these services, all of one node. */
@@ -55,7 +32,7 @@ export const checkScript = (services: readonly Service[], node: HostNode): strin
       service: placedOn(s, node),
       text: `look\n${withTaskChecks(s, node, s.check(node))}\nlook_place`,
     })),
-    [...tools, ...services.flatMap((s) => s.programs)],
+    [...tools, ...services.flatMap((s) => [...(s.supervisor ?? systemd).programs, ...s.programs])],
   );
 
 /** A script of lines of `ask NAME SECONDS COMMAND…` alone, e.g. those of {@linkcode Service.askPeers}. */
@@ -75,14 +52,14 @@ export const probeScript = (probes: readonly ProbeOf[]): string =>
       service: { name, unit: "", process: "", dataDir: "", shell: "" },
       text: `ask uid 0 id -u\nask hostname 0 cat /proc/sys/kernel/hostname\n${probe}`,
     })),
-    tools,
+    [...tools, ...systemd.programs],
   );
 
 let ours: string | undefined;
 /** What every check is made of, the same for all nodes. */
 const common = (): string => ours ??= terse(`${shellFor(checkShell, "")}${checkShell}\n`);
 
-type Asking = Pick<Service, "name" | "unit" | "process" | "dataDir" | "logDir" | "shell">;
+type Asking = Pick<Service, "name" | "unit" | "process" | "dataDir" | "logDir" | "shell" | "supervisor">;
 
 function script(
   parts: readonly { readonly service: Asking; readonly text: string }[],
@@ -90,12 +67,15 @@ function script(
 ): string {
   // The folder itself is that of a service alone on its node: one process less.
   const folder = (i: number): string => parts.length === 1 ? '"$tmp"' : `"$tmp/${i}"`;
+  // The common part has systemd's functions; those of another supervisor replace them in its service's subshell.
   const blocks = parts.map(({ service: s, text }, i) =>
     `(
 cd ${folder(i)} || exit
 service=${quote(s.name)} unit=${quote(s.unit)} process=${quote(s.process)} dir=${quote(s.dataDir)}
 ulimit -S -f 512 # at most 256 KiB of each answer; a plugin may lift that for files that are none
-${logDirFor(s)}${shellFor(text, s.shell)}${text}
+${logDirFor(s)}${
+      shellFor(s.supervisor === undefined ? text : `${checkShell}${text}`, s.shell, s.supervisor)
+    }${text}
 ) >/dev/null 2>&1 &
 `
   );

@@ -1,5 +1,5 @@
 /**
- * What a node's answers say of its disks and its clock.
+ * Reads the free disk space and the clock offset of a node from its check, and creates notices about them.
  *
  * @module
  */

@@ -19,9 +19,6 @@
 import type { DataPlace, Intent, Latch } from "../model/node.ts";
 import type { Asked } from "../playbook/plugin.ts";
 
-export const markNames = ["latch", "intent", "started", "fenced"] as const;
-export type MarkName = typeof markNames[number];
-
 /** What `fenced` says. */
 export interface Fence {
   readonly unit: string;

@@ -1,6 +1,6 @@
 /**
- * S3: whether an empty data directory proves that its data is gone. A disk that is not mounted leaves the same empty
- * directory, so the file system there is compared with what the node's mark says of the data's.
+ * Decides whether an empty data directory proves that its data is gone (S3). A disk that is not mounted leaves the same
+ * empty directory, so the file system there is compared with the one that the node's mark records.
  *
  * 1. Something else is mounted there than when the mark was written: nothing is proven. So a disk, a bind mount or a
  *    subvolume that is not mounted never counts as wiped, whatever the file system below it looks like.

@@ -9,6 +9,8 @@ import type { DataFacts, HostNode, Latch, NodeFacts, UnitFacts } from "../model/
 import type { Tri } from "../model/tri.ts";
 import type { Asked, Asks, Service, Sight } from "../playbook/plugin.ts";
 import { placedOn } from "../playbook/placement.ts";
+import type { UnitReading } from "../playbook/supervisor.ts";
+import { systemd } from "../supervisors/systemd/mod.ts";
 import { tools } from "./check.ts";
 import { clockNotices, diskNotices, offsetOf, readDisk, type Sent } from "./disk_and_clock.ts";
 import { dataOf, placeOf, readAsides } from "./data.ts";
@@ -29,8 +31,9 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   const sight = service.read(asks, node);
   const started = readStarted(asks.started);
   const fence = readFence(asks.fenced);
-  const unit = readUnit(asks.unit, asks.dependents);
-  const isSpared = (isOf(fence, asks, service) || asks["stopped-dependents"] !== undefined) &&
+  const reading = (service.supervisor ?? systemd).read(asks);
+  const unit = reading.facts;
+  const isSpared = (isOf(fence, reading, service) || asks["stopped-dependents"] !== undefined) &&
     unit.active === "active";
   const latch = outdatedBy(readLatch(asks.latch), service, asks, sight, isSpared);
   const process = processOf(asks.pids, unit);
@@ -60,7 +63,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     latch,
     intent: readIntent(asks.intent),
     started,
-    fenced: fencedOf(asks, fence, service, process),
+    fenced: fencedOf(asks, fence, reading, service, process),
     ...(typeof fence === "string" || fence.decider === undefined ? {} : { decider: fence.decider }),
     ...(sight.joining === true ? { joining: true as const } : {}),
     lock: lockOf(asks.lock, document.begunMs),
@@ -82,12 +85,13 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
 /** One script asks for all services of the node: what another one needs is not missing here. */
 function missingOf(
   { missing }: Document,
-  { programs, brings = [] }: Service,
+  { programs, brings = [], supervisor = systemd }: Service,
   data: DataFacts,
 ): readonly string[] {
   const joins = data.state === "empty" || data.state === "pristine" || data.state === "blank";
   const brought = joins && brings.every((one) => missing.includes(one)) ? brings : [];
-  return missing.filter((one) => tools.includes(one) || (programs.includes(one) && !brought.includes(one)));
+  const needed = [...tools, ...supervisor.programs, ...programs.filter((one) => !brought.includes(one))];
+  return missing.filter((one) => needed.includes(one));
 }
 
 /** When the node was booted, by its own clock. */
@@ -129,7 +133,7 @@ const blank = (node: HostNode, detail: string, unblock: string): NodeFacts => ({
   node: node.name,
   reached: false,
   trouble: { code: "unreachable", detail, unblock },
-  unit: readUnit(undefined),
+  unit: systemd.read({}).facts,
   process: "unknown",
   data: { state: "unknown", identity: "unknown", place: undefined, why: "the node was not seen" },
   aside: [],
@@ -148,29 +152,6 @@ const blank = (node: HostNode, detail: string, unblock: string): NodeFacts => ({
 });
 
 // ---- unit and process --------------------------------------------------------------------------------------------
-
-const loads = ["loaded", "masked", "not-found"] as const;
-const actives = ["active", "activating", "deactivating", "inactive", "failed"] as const;
-const oneOf = <T extends string>(known: readonly T[], value: string | undefined): T | "unknown" =>
-  known.find((k) => k === value) ?? "unknown";
-
-function readUnit(asked: Asked | undefined, needing?: Asked): UnitFacts {
-  const lines = asked?.code === 0 ? asked.out.split("\n") : [];
-  const get = (key: string) => lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
-  const count = (key: string) => (/^\d+$/.test(get(key) ?? "") ? Number(get(key)) : undefined);
-  const pid = count("MainPID");
-  const dependents = needing?.out.split("\n").filter((name) => name !== "").sort() ?? [];
-  return {
-    load: oneOf(loads, get("LoadState")),
-    // "reloading" and "maintenance" are states in which systemd has a process.
-    active: oneOf(actives, get("ActiveState")?.replace(/^(reloading|refreshing)$/, "active")),
-    enabled: get("UnitFileState") ?? "",
-    restarts: count("NRestarts"),
-    result: get("Result") ?? "",
-    mainPid: pid === 0 ? undefined : pid,
-    ...(dependents.length === 0 ? {} : { dependents }),
-  };
-}
 
 /** A unit's main process counts whatever its name is: it may be a wrapper. */
 function processOf(pids: Asked | undefined, unit: UnitFacts): Tri {
@@ -197,23 +178,20 @@ function outdatedBy(
   return isMoved || latchOutdated || isSpared ? { ...latch, outdated: true } : latch;
 }
 
+type Fenced = Fence | "none" | "unknown";
+
 /** The mark alone is not a fence: somebody may have taken the drop-in away, or systemd may not have read it yet. */
-function fencedOf(asks: Asks, fence: Fence | "none" | "unknown", service: Service, process: Tri): Tri {
+function fencedOf(asks: Asks, fence: Fenced, reading: UnitReading, service: Service, process: Tri): Tri {
   if (fence === "none") return "no";
   const dropIn = asks.fence?.code;
   if (fence === "unknown" || (dropIn !== 0 && dropIn !== 1)) return "unknown";
-  if (dropIn === 1 || !isOf(fence, asks, service) || isUnread(asks.unit)) return "no";
+  if (dropIn === 1 || !isOf(fence, reading, service) || reading.ignoresFence) return "no";
   return process === "no" ? "yes" : process === "yes" ? "no" : "unknown";
 }
 
 /** A unit is fenced by its own name, and a config may have an alias of it, by which 0.1.0 fenced it. */
-const isOf = (fence: Fence | "none" | "unknown", { unit }: Asks, service: Service): boolean =>
-  typeof fence !== "string" &&
-  [service.unit, /^Id=(.+)$/m.exec(unit?.out ?? "")?.[1]].includes(fence.unit);
-
-const isUnread = (unit: Asked | undefined): boolean =>
-  /^LoadState=loaded$/m.test(unit?.out ?? "") &&
-  /^DropInPaths=(?!.*\/quorate-fence\.conf)/m.test(unit?.out ?? "");
+const isOf = (fence: Fenced, { id }: UnitReading, service: Service): boolean =>
+  typeof fence !== "string" && [service.unit, id].includes(fence.unit);
 
 /** `free UPTIME HOLDER`, with the uptime in hundredths of a second: what an agent leaves in a lock that it lets go. */
 function lockOf(asked: Asked | undefined, begunMs: number | undefined): NodeFacts["lock"] {

@@ -5,8 +5,9 @@
  * @module
  */
 import type { UnitFacts } from "../model/node.ts";
+import type { Asks } from "./plugin.ts";
 
-/** The output of `sv_show`, decoded. */
+/** The answers of `sv_check`, decoded. */
 export interface UnitReading {
   readonly facts: UnitFacts;
   /** The unit's own name, if it is known. The config may have an alias. */
@@ -17,10 +18,10 @@ export interface UnitReading {
 
 /** Runs the process of a service. `test/unit/supervisors/contract.ts` tests an implementation. */
 export interface Supervisor {
-  /** POSIX sh that defines the `sv_*` functions; `src/supervisors/README.md` specifies them. */
+  /** POSIX sh that defines the `sv_*` functions; `src/supervisors/systemd/primitives.sh` specifies them. */
   readonly shell: string;
   /** The programs that a node needs for them. */
   readonly programs: readonly string[];
-  /** Decodes the output of `sv_show`. Without output, everything is unknown. */
-  read(shown: string): UnitReading;
+  /** A missing answer is unknown. */
+  read(asks: Asks): UnitReading;
 }

@@ -1,4 +1,4 @@
-# What of Ceph's monitors runs on a host that no config names yet; see adopt.ts. It only looks.
+# Discovers the Ceph monitors on a host for `quorate init --from`, and changes nothing; see adopt.ts.
 
 # PID: its command line, one argument a line, and whether Rook runs it.
 ceph_started_with() {

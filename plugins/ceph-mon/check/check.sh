@@ -1,5 +1,5 @@
-# What of a Ceph monitor both the node check and steps read. Nothing here needs Python, a quorum or a credential of its own,
-# but for ceph_ask: it starts a Python program, so a look runs it on the leader's node alone.
+# Reads the state of a Ceph monitor, for the node check and for steps. Only ceph_ask needs Python, a quorum and a key, so a check
+# runs it on the leader's node alone.
 
 # ID WORD…: the monitor (or the socket of that path): its own answers to these words, as a JSON list. The word `=NAME` asks for a setting,
 # and is answered with null by a release that lacks it. perl-base is on every Debian, and the shell cannot open such a socket.

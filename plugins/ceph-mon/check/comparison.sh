@@ -1,5 +1,4 @@
-# shellcheck shell=sh disable=SC2154
-# A hash of the replicated data in a monitor's store; see comparison.ts.
+# Hashes the replicated data in a monitor's store; see comparison.ts.
 
 # DIR SECONDS: prints `VERSION KEYS HASH` of the store as it is SECONDS after the last full second. Monitors keep their clocks within
 # 0.05 s of each other, so they all copy their stores at the same moment.

@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Reads a monitor's store through a temporary copy, and tells damage of the store from a failure of that copy.
 
 # Sets ceph_work, a folder in memory for keys and copies of stores. It goes when the shell that calls this ends; what a shell that

@@ -1,4 +1,4 @@
-# Monitors that run apart from the cluster's: with a directory, a map and addresses of their own.
+# Runs temporary monitors that are isolated from the cluster, with their own directory, map and addresses.
 
 # FILE NAME ADDRESSES…: a first map of monitors, with the fsid on standard input. When it was made tells these monitors from those
 # that are given up. They add to it what they all can do. ceph_ciphers, if set, has flags from ceph_ciphers_of.

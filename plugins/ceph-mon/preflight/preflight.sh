@@ -1,9 +1,12 @@
+# The preflight (S12): proves that a monitor can start on a node.
+
 # NODE ID ADDRESSES MONITORS: before a dead monitor gives its place up, this node shows that one can start here: a monitor of a cluster
 # of its own, with an empty store beside the data directory, which listens on localhost alone. Nothing is left of it.
 ceph_try() (
 	umask 077
 	node=$1 id=$2 unit=ceph-mon@$2.service dir=/var/lib/ceph/mon/ceph-$2 called='the monitor' own='' ceph_guard=''
-	quorate_ports_free ceph-mon $(ceph_ports "$3") && ceph_reaches_one "$4" && ceph_home || exit
+	quorate_ports_free ceph-mon $(ceph_endpoints "$3" | sed 's/.*://') &&
+		quorate_reaches_one "monitor: $4" monitors $(ceph_endpoints "$4") && ceph_home || exit
 	next=$dir.quorate-trial
 	ceph_end "$next" || exit
 	trap 'kill -9 $ceph_guard $own 2>/dev/null; rm -rf -- "$next" "$next".*' EXIT && trap 'exit 143' HUP INT TERM
@@ -28,17 +31,7 @@ ceph_refuses() {
 	quorate_refuse "no monitor starts on $node: ${why:-it said nothing}" "correct that on $node; no member was touched, and the next run tries again"
 }
 
-# ADDRESSES, as `[v2:10.0.0.14:3300,v1:10.0.0.14:6789]`: the ports.
-ceph_ports() {
-	printf '%s\n' "$1" | tr -d '[]' | tr , '\n' | sed 's/.*://'
-}
-
-# MONITORS: one of them takes a connection from here.
-ceph_reaches_one() {
-	for ceph_peer in $(printf '%s\n' "$1" | grep -oE 'v[12]:(\[[^]]*\]|[^],]*):[0-9]+'); do
-		ceph_peer=${ceph_peer#v?:}
-		ceph_host=${ceph_peer%:*} ceph_host=${ceph_host#[}
-		! ceph_connects "${ceph_host%]}" "${ceph_peer##*:}" || return 0
-	done
-	quorate_refuse "$node reaches no monitor: $1" "let $node and the monitors reach each other on these ports"
+# ADDRESSES, as `[v2:10.0.0.14:3300,v1:10.0.0.14:6789]`: prints each as ADDRESS:PORT.
+ceph_endpoints() {
+	printf '%s\n' "$1" | grep -oE 'v[12]:(\[[^]]*\]|[^],]*):[0-9]+' | cut -c 4-
 }

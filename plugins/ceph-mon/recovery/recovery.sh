@@ -1,4 +1,4 @@
-# Monitors begin again from one store.
+# Prepares a store from which one monitor restarts a cluster that has lost its quorum (S19).
 
 # DIR: how far a store goes: `LAST 0`, the last write that it knows to be committed, or `LAST 1 PROPOSAL` where it has accepted one
 # more, which the others may have acknowledged. 1: there is no store. 2: it cannot be read. 3: the store is damaged.

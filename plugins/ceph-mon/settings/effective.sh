@@ -1,5 +1,4 @@
-# shellcheck shell=sh
-# What a monitor that is not running would start with. effective.ts reads the answers.
+# Reads the settings with which a stopped monitor would start. effective.ts decodes the answers.
 
 # ID UNIT: prints the settings that decide whether the monitor can join, as `NAME = VALUE`. Ceph's own tool evaluates the sections of
 # ceph.conf, with the flags that the unit would pass.
@@ -13,7 +12,7 @@ ceph_settings() (
 # UNIT: prints its flags for the config file, networks and authentication: from ExecStart=, from the variables that it names, and
 # from CEPH_ARGS and CEPH_CONF.
 ceph_flags() {
-	timeout 3 systemctl show -p ExecStart -p Environment -p EnvironmentFiles -- "$1" | perl -e '
+	sv_show 3 "$1" ExecStart Environment EnvironmentFiles | perl -e '
 		my (%env, @files, $command);
 		for my $line (<STDIN>) {
 			$command = $1 if $line =~ /^ExecStart=.*?argv\[\]=(.*?) ; /;

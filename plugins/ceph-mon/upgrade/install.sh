@@ -1,13 +1,13 @@
-# Installs another version of Ceph under a monitor that runs; see steps.ts.
+# Installs another version of Ceph while the monitor keeps running; see steps.ts.
 #
-# The mark `former` is there as long as an upgrade is not over: version= is the version before.
+# The mark `former` exists until the upgrade is complete. Its line version= is the previous version.
 
 # SERVICE ID VERSION HOW FROM HOWFROM PROGRAM: installs VERSION by HOW, and lets it serve a copy of the store. If it cannot, HOWFROM
 # installs the present version FROM again, and PROGRAM is remembered. Nothing of this restarts the monitor.
 ceph_install() (
 	service=$1 id=$2 version=$3 from=$5 unit=ceph-mon@$2.service code=0
 	quorate_installed "$unit" || exit
-	pid=$(timeout 10 systemctl show -p MainPID --value -- "$unit") && quorate_mark "$service" former "version=$from" || exit
+	pid=$(sv_value "$unit" MainPID) && quorate_mark "$service" former "version=$from" || exit
 	[ "$(ceph_installed)" = "$version" ] || {
 		why=$(quorate_install "$unit" /etc/ceph/ceph.conf "$4" 2>&1)
 		code=$?
@@ -34,7 +34,7 @@ ceph_installed() {
 
 # The process is still the one that ran before the installation; shares the variables of ceph_install.
 ceph_is_same() {
-	[ "$(timeout 10 systemctl show -p MainPID --value -- "$unit")" = "$pid" ] ||
+	[ "$(sv_value "$unit" MainPID)" = "$pid" ] ||
 		quorate_fail "$unit ended or was restarted during the installation of Ceph $version, which only Quorate may do: correct the" \
 			"packages' scripts, or the command"
 }

@@ -1,4 +1,4 @@
-# What of etcd runs on a host that no config names yet; see adopt.ts. It only looks.
+# Discovers the etcd members on a host for `quorate init --from`, and changes nothing; see adopt.ts.
 
 # PID: its own variables, a line "--", its command line, one argument a line.
 etcd_started_with() {
@@ -64,7 +64,7 @@ etcd_adopt() {
 		ask "binary.$id" 0 readlink -- "/proc/$id/exe"
 		ask "open.$id" 0 etcd_open_files "$id"
 		ask "config.$id" 0 etcd_config_file "$id"
-		ask "unit.$id" 3 systemctl show -p LoadState -p EnvironmentFiles -p User -p ExecStart -- "$unit"
+		ask "unit.$id" 0 sv_show 3 "$unit" LoadState EnvironmentFiles User ExecStart
 		ask "names.$id" 0 etcd_env_names "$id"
 		ask "next.$id" 0 etcd_next_start "$id"
 		ask "foreign.$id" 0 etcd_foreign_in "$id"

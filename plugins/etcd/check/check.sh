@@ -1,4 +1,4 @@
-# What the check of a node runs for etcd; see check.ts.
+# etcd's part of the node check: reads its settings and its disk, and queries the member; see check.ts.
 
 # ENDPOINTS SECONDS ARGUMENT…: etcdctl refuses a flag for what a variable says, and the node's own variables hold its
 # credentials; so variables say all but the timeouts, which it takes from flags only. ETCDCTL_API is for 3.3, so that it is
@@ -11,7 +11,7 @@ etcd_ctl() (
 	unset ETCDCTL_WRITE_OUT ETCDCTL_HEX ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT
 	seconds=$2
 	shift 2
-	quorate_exec_timeout -k 1 $((seconds + 1)) etcdctl --dial-timeout="${seconds}s" --command-timeout="${seconds}s" "$@"
+	sv_exec $((seconds + 1)) etcdctl --dial-timeout="${seconds}s" --command-timeout="${seconds}s" "$@"
 )
 
 # ENDPOINT OTHERS SECONDS: the status of a learner, which checks no password: 3.4 tells it to who shows none, 3.5 to who
@@ -108,7 +108,7 @@ etcd_effective() {
 		ETCD_DATA_DIR) used=$value ;;
 		ETCD_WAL_DIR) wal=$value ;;
 		ETCD_LISTEN_CLIENT_URLS) etcd_urls=$value ;;
-		# A member that joins reads an amended copy of its file from this descriptor (once.sh).
+		# A member that joins reads an amended copy of its file from this descriptor (settings/join_wrapper.sh).
 		ETCD_CONFIG_FILE) [ "$value" = /dev/fd/9 ] || etcd_config=$value ;;
 		ETCD_FORCE_NEW_CLUSTER) etcd_force=$value ;;
 		ETCD_INITIAL_CLUSTER) etcd_cluster=$value ;;

@@ -1,5 +1,4 @@
-# shellcheck shell=sh
-# The questions of a comparison; see comparison.ts.
+# Asks a member for the hash of its keys at one revision; see comparison.ts.
 
 # ENDPOINT MEMBER REVISION: the linearizable read also makes the member apply everything up to REVISION.
 etcd_compare() {

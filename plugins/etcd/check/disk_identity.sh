@@ -1,7 +1,8 @@
-# Whose data lies on a disk, read without etcd; see disk_identity.ts.
+# Reads the cluster id and the member id from a data directory, without etcd; see disk_identity.ts.
 
-# DIR [WALDIR]: the cluster id and the member id of the data, from the first segment of the log that names them. 1: there is no
-# data. 2: unknown. 3: the data is too damaged to name them.
+# DIR [WALDIR]: prints the cluster id and the member id, in hexadecimal as etcd does, from the first segment of the log that names
+# them. Then `pristine` for the ids of a package's default, and `unwritten` if nobody wrote to that; or `blank` for an empty log.
+# 1: there is no data. 2: unknown. 3: the data is too damaged to name them.
 etcd_disk_id() {
 	data=$1
 	for segment in "${2:-$1/member/wal}"/*.wal; do break; done
@@ -172,15 +173,9 @@ etcd_varint() {
 etcd_hex() {
 	etcd_left=$etcd_number etcd_number=''
 	while :; do
-		case $((etcd_left & 15)) in
-		10) etcd_number=a$etcd_number ;;
-		11) etcd_number=b$etcd_number ;;
-		12) etcd_number=c$etcd_number ;;
-		13) etcd_number=d$etcd_number ;;
-		14) etcd_number=e$etcd_number ;;
-		15) etcd_number=f$etcd_number ;;
-		*) etcd_number=$((etcd_left & 15))$etcd_number ;;
-		esac
+		set -- 0 1 2 3 4 5 6 7 8 9 a b c d e f
+		shift $((etcd_left & 15))
+		etcd_number=$1$etcd_number
 		# The sign of a shell's number goes along to the right.
 		etcd_left=$((etcd_left >> 4 & 0xfffffffffffffff))
 		[ "$etcd_left" != 0 ] || return 0

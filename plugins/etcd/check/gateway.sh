@@ -1,4 +1,5 @@
-# URL IDS CLUSTER PORT: asks the etcd at URL, whose IDS lie on this node's disk, and prints its answers; see gateway.ts.
+# A bash script that queries etcd's HTTP gateway.
+# URL IDS CLUSTER PORT: asks the etcd at URL, whose IDS are on this node's disk, and prints its answers; see gateway.ts.
 # CLUSTER lists voters as NAME=PEERURL,…, and PORT is their client port. Without IDS any member may answer.
 # With `voters` as IDS, URL is a peer URL, and the voters are printed in the form of CLUSTER.
 # HTTP counts bytes, and in this locale a letter is one.

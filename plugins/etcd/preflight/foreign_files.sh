@@ -1,5 +1,4 @@
-# shellcheck shell=sh
-# Files in a data directory that are not etcd's. They may belong to something else, so they block the repair of a wiped member.
+# Finds files in a data directory that are not etcd's. They may belong to something else, so they block the repair of a wiped member.
 
 # DIR: prints the names in a data directory that are neither etcd's nor left by common tools. The directory is often the home of
 # etcd's user, so it gets the files of /etc/skel and those of Ansible. Packages and Git leave .keep files, Kubernetes' migration

@@ -1,13 +1,7 @@
-# What is known to keep etcd from starting on a node, or from being heard by the members.
-
-# URL: sets etcd_host and etcd_port.
-etcd_place() {
-	etcd_host=${1#*://} etcd_host=${etcd_host%%/*} etcd_port=${etcd_host##*:} etcd_host=${etcd_host%:*}
-	etcd_host=${etcd_host#\[} etcd_host=${etcd_host%\]}
-}
+# Checks a node for known reasons why etcd would not start or not reach the members: ports, paths, network and certificates.
 
 etcd_ports_free() {
-	etcd_place "$client" && set -- "$etcd_port" && etcd_place "$peer" && quorate_ports_free etcd "$etcd_port" "$1"
+	quorate_endpoint "$client" && set -- "$quorate_port" && quorate_endpoint "$peer" && quorate_ports_free etcd "$quorate_port" "$1"
 }
 
 # Sets etcd_list, the words of the unit's command, and etcd_flags, what it gives to etcd by flags. By them, or by its config file, etcd keeps its data where it is looked for.
@@ -24,13 +18,11 @@ etcd_data_there() {
 		esac
 	done
 	etcd_heard=$etcd_flags etcd_config='' etcd_where="$unit and from the files that it reads"
-	case $etcd_flags in
-	*"$nl--config-file="*)
-		etcd_config=${etcd_flags##*"$nl--config-file="} etcd_config=${etcd_config%%"$nl"*}
+	if etcd_pick "$etcd_flags" --config-file; then
+		etcd_config=$value
 		[ -r "$etcd_config" ] || return 0
 		etcd_heard=$nl$(etcd_config_told "$etcd_config")$nl etcd_where=$etcd_config
-		;;
-	esac
+	fi
 	# etcd does not start with a list of members beside discovery, and a member that joins needs that list.
 	for etcd_word in ETCD_DISCOVERY ETCD_DISCOVERY_SRV; do
 		value=''
@@ -40,26 +32,17 @@ etcd_data_there() {
 			"remove that setting from $etcd_where: only the first start of a cluster needs it"
 		return
 	done
-	etcd_named=''
-	case $etcd_heard in
-	*"${nl}ETCD_DATA_DIR="*) etcd_named=${etcd_heard##*"${nl}ETCD_DATA_DIR="} etcd_named=${etcd_named%%"$nl"*} ;;
-	esac
+	etcd_pick "$etcd_heard" ETCD_DATA_DIR
 	# One that is relative, or not told, shows only when etcd runs.
-	case $etcd_named in /*) ;; *) return 0 ;; esac
-	[ "$(readlink -m -- "$etcd_named")" = "$(readlink -m -- "$dir")" ] ||
-		quorate_refuse "$unit lets etcd on $node keep its data in $etcd_named, not in $dir" "name the same place in options.dataDir and in $unit"
+	case $value in /*) ;; *) return 0 ;; esac
+	[ "$(readlink -m -- "$value")" = "$(readlink -m -- "$dir")" ] ||
+		quorate_refuse "$unit lets etcd on $node keep its data in $value, not in $dir" "name the same place in options.dataDir and in $unit"
 }
 
 # A member that joins asks another one for the member list, at its peer URL. Each checks the other's certificate.
 etcd_reaches_one() {
-	command -v bash >/dev/null || return 0
-	for etcd_url in $(printf '%s\n' "$peers" | tr , ' '); do
-		etcd_place "$etcd_url"
-		timeout 3 bash -c 'exec 3<>"/dev/tcp/$1/$2"' - "$etcd_host" "$etcd_port" 2>/dev/null || continue
-		case $etcd_url in https:*) etcd_trusted ;; esac
-		return
-	done
-	quorate_refuse "$node reaches no member at its peer URL: $peers" "let $node and the members reach each other on these ports"
+	quorate_reaches_one "member at its peer URL: $peers" members $(printf '%s\n' "$peers" | tr , ' ') || return
+	case $quorate_peer in https:*) etcd_url=$quorate_peer && etcd_trusted ;; esac
 }
 
 # The member at etcd_url and this node trust each other. With TLS 1.3 a client hears only with the answer that its certificate
@@ -67,8 +50,8 @@ etcd_reaches_one() {
 etcd_trusted() {
 	command -v openssl >/dev/null || { echo "no openssl on $node: it was not seen whether members trust its certificate"; return 0; }
 	[ -n "$peer_cert" ] || return 0
-	case $etcd_host in *:*) etcd_host="[$etcd_host]" ;; esac
-	etcd_said=$(printf 'GET /version HTTP/1.0\r\n\r\n' | timeout 5 openssl s_client -connect "$etcd_host:$etcd_port" -quiet \
+	case $quorate_host in *:*) quorate_host="[$quorate_host]" ;; esac
+	etcd_said=$(printf 'GET /version HTTP/1.0\r\n\r\n' | timeout 5 openssl s_client -connect "$quorate_host:$quorate_port" -quiet \
 		-partial_chain -verify_return_error -CAfile "$peer_ca" -cert "$peer_cert" -key "$peer_key" 2>&1 | tr -d '\000\r')
 	case $etcd_said in *HTTP/1*) return 0 ;; esac
 	etcd_why=$(printf '%s\n' "$etcd_said" | sed -nE 's/^verify error:num=[0-9]+://p;s/.*:(tls[^:]*|sslv3)? ?alert ([^:]*):.*/\2/p;s/^(Could not (open|read) .*)/\1/p' | head -n 1)
@@ -86,12 +69,12 @@ etcd_signer() {
 # FILE URL: the certificate names the host of that URL, and has not expired. One that cannot be read etcd will tell of.
 etcd_certified() {
 	[ -n "$1" ] && openssl x509 -noout -in "$1" 2>/dev/null || return 0
-	etcd_place "$2"
-	case $etcd_host in *:*) etcd_check=-checkip ;; *[!0-9.]*) etcd_check=-checkhost ;; *) etcd_check=-checkip ;; esac
-	case $(openssl x509 -noout "$etcd_check" "$etcd_host" -in "$1") in
+	quorate_endpoint "$2"
+	case $quorate_host in *:*) etcd_check=-checkip ;; *[!0-9.]*) etcd_check=-checkhost ;; *) etcd_check=-checkip ;; esac
+	case $(openssl x509 -noout "$etcd_check" "$quorate_host" -in "$1") in
 	*"NOT match"*)
-		quorate_refuse "the certificate $1 of $node does not name $etcd_host, but $(openssl x509 -noout -ext subjectAltName -in "$1" 2>/dev/null | sed -n 's/^ *//;2p' | grep . || echo nothing)" \
-			"have it signed for $etcd_host by the CA of the members"
+		quorate_refuse "the certificate $1 of $node does not name $quorate_host, but $(openssl x509 -noout -ext subjectAltName -in "$1" 2>/dev/null | sed -n 's/^ *//;2p' | grep . || echo nothing)" \
+			"have it signed for $quorate_host by the CA of the members"
 		return
 		;;
 	esac

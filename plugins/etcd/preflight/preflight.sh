@@ -1,4 +1,4 @@
-# Whether etcd would start on a node, before a member gives its seat up for that; see preflight.ts.
+# The preflight (S12): proves that etcd can start on a node before a member is removed for it; see preflight.ts.
 
 # UNIT FILE PEERS KEY=VALUE…: etcd would start here with these settings and join PEERS, the peer URLs of members: one of them
 # answers this node and trusts its certificate, and etcd serves when UNIT starts it once, alone.
@@ -30,7 +30,7 @@ etcd_try() (
 	if [ -n "$etcd_ready" ]; then etcd_trial; else etcd_untried "${quorate_cannot:-${trial_why:-its files cannot be written}}"; fi
 )
 
-# WHY: that is no reason to refuse, unless etcd would have to be told in the same way which cluster to join (once.sh).
+# WHY: that is no reason to refuse, unless the join needs the same mechanism (settings/join_wrapper.sh).
 etcd_untried() {
 	case $etcd_flags in
 	*"$nl--config-file="* | *"${nl}ETCD_NAME="* | *"${nl}ETCD_INITIAL_"*) set -- "$1" told ;;
@@ -57,21 +57,21 @@ etcd_trial_files() {
 	etcd_stand_in "$trial_dir" etcd-trial "ETCD_NAME=$node" "ETCD_INITIAL_ADVERTISE_PEER_URLS=$peer" "ETCD_INITIAL_CLUSTER=$node=$peer" \
 		ETCD_INITIAL_CLUSTER_STATE=new ETCD_HEARTBEAT_INTERVAL=1 ETCD_ELECTION_TIMEOUT=10 ETCD_LOG_OUTPUTS=stderr || return
 	[ -x "$trial_dir/etcd" ] || { quorate_cannot="no program may run in /var/lib/quorate"; return 1; }
-	etcd_place "$client" && etcd_named=$etcd_host && etcd_place "$peer" && quorate_trial_unit "Type=notify
+	quorate_endpoint "$client" && etcd_named=$quorate_host && quorate_endpoint "$peer" && quorate_trial_unit "Type=notify
 NotifyAccess=all
 RuntimeMaxSec=10
-$etcd_mounts" "$etcd_host" "$etcd_named"
+$etcd_mounts" "$quorate_host" "$etcd_named"
 }
 
 # Starts that unit, looks, and ends it.
 etcd_trial() {
 	etcd_code=0 etcd_elsewhere='' etcd_deaf='' etcd_pid=''
-	timeout 60 systemctl start -- "$trial_unit" 2>/dev/null || etcd_code=$?
+	quorate_trial_start || etcd_code=$?
 	if [ "$etcd_code" = 0 ]; then
 		[ -e "$trial_scratch/member" ] || etcd_elsewhere=yes
 		etcd_pid=$(sed -n 's/^quorate-reached //p' "$trial_dir/log" | tail -n 1)
 		# The last one that was started may only have told its version, or have another number there.
-		etcd_hears "$etcd_pid" || etcd_hears "$(systemctl show -p MainPID --value -- "$trial_unit")"
+		etcd_hears "$etcd_pid" || etcd_hears "$(sv_value "$trial_unit" MainPID)"
 	fi
 	if [ "$etcd_code" = 0 ] && [ -n "$etcd_pid" ] && [ -z "$etcd_elsewhere$etcd_deaf" ]; then
 		quorate_trial_well
@@ -91,8 +91,8 @@ etcd_trial() {
 etcd_hears() {
 	etcd_deaf=''
 	for etcd_url in "$peer" "$client"; do
-		etcd_place "$etcd_url"
-		quorate_listens "$1" "$(quorate_address "$etcd_host")" "$etcd_port" || { etcd_deaf=$etcd_url; return 1; }
+		quorate_endpoint "$etcd_url"
+		quorate_listens "$1" "$(quorate_address "$quorate_host")" "$quorate_port" || { etcd_deaf=$etcd_url; return 1; }
 	done
 }
 

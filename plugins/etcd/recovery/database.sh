@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Reads the member list from etcd's database without etcd. snapshot.ts describes the format of the file (bbolt).
 
 # DIR: prints the values of the bucket `members`, one JSON object a line. A search for these would also find removed members in

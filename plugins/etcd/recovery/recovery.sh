@@ -1,4 +1,4 @@
-# Shell functions with which a cluster begins again from one disk or from a snapshot; see shell.ts.
+# Prepares the data of a new cluster from one member's disk or from a snapshot (S19); see steps.ts.
 
 # DIR: how far the log goes, read without etcd: the term and the index of its last entry; then the segment that it ends in,
 # the length of what is written in there, and the checksum so far. 1: there is no log. 2: it cannot be told.
@@ -88,7 +88,8 @@ etcd_log_survey() {
 
 # DIR: Raft's state, written at the end of the log, says that all of it is committed. A member hears that an entry is
 # committed with the next one at the earliest, and writes it down later still; etcd takes off what it has not heard of when
-# it is forced to begin alone, although those who are gone may have acknowledged it.
+# it is forced to begin alone, although those who are gone may have acknowledged it. The bytes are computed here, not by the
+# manager: they depend on the end of a copy that this same command makes, and a runbook has to work without Quorate.
 etcd_commit_all() {
 	etcd_read_end "$1" || { quorate_fail "the end of the log cannot be read"; return; }
 	etcd_state="8 $(etcd_encoded "$etcd_end_term") 16 0 24 $(etcd_encoded "$etcd_end_index")"
@@ -192,21 +193,16 @@ etcd_next_empty() {
 
 # UNIT DIR BINARY: what the log holds goes into the database, in a network of its own. READY comes when all is applied.
 etcd_replay() {
-	user=$(systemctl show -p User --value "$1") replay=quorate-replay-${1%.service}
 	here=http://127.83.79.83
-	systemctl stop "$replay" 2>/dev/null
-	systemctl reset-failed "$replay" 2>/dev/null
-	timeout 900 systemd-run -q --unit="$replay" --service-type=notify -p User="${user:-root}" -p PrivateNetwork=yes \
-		-p TimeoutStartSec=900 -p LimitNOFILE=65536 --setenv=ETCD_UNSUPPORTED_ARCH=arm64 "$3" --data-dir="$2" \
-		--force-new-cluster --quota-backend-bytes=-1 --listen-client-urls=$here:2379 --advertise-client-urls=$here:2379 \
-		--listen-peer-urls=$here:2380 || {
-		run=$(systemctl show -p InvocationID --value "$replay")
-		quorate_last_words "_SYSTEMD_INVOCATION_ID=$run" + "INVOCATION_ID=$run" >&2
-		systemctl stop "$replay" 2>/dev/null
+	systemd_replay "$1" --service-type=notify -p PrivateNetwork=yes -p TimeoutStartSec=900 --setenv=ETCD_UNSUPPORTED_ARCH=arm64 \
+		"$3" --data-dir="$2" --force-new-cluster --quota-backend-bytes=-1 --listen-client-urls=$here:2379 \
+		--advertise-client-urls=$here:2379 --listen-peer-urls=$here:2380 || {
+		sv_logs "$systemd_replay" >&2
+		sv_stop "$systemd_replay" 120 2>/dev/null
 		quorate_fail "etcd cannot replay its log: try \`quorate restore\`, or the database without its log (docs/recovery.md, \"By hand\")"
 		return
 	}
-	timeout 120 systemctl stop "$replay"
+	sv_stop "$systemd_replay" 120
 }
 
 # DIR DATABASE NODE URL TOKEN [FLAG]: ids of its own keep members of the cluster of then away, and clients that have seen

@@ -16,27 +16,25 @@ const SECTOR = 512;
 
 /** Reads a snapshot; never throws for what the file holds. */
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
-  const sight = (revision?: bigint, hash?: string, damage?: string): SnapshotSight => ({
-    revision,
-    hash,
-    damage,
-  });
+  const damaged = (hash: string | undefined, damage: string) => ({ revision: undefined, hash, damage });
   if (file.size % SECTOR !== SUM || file.size <= SUM) {
-    return sight(undefined, undefined, "it was cut off, or is no snapshot: no SHA-256 follows the data");
+    return damaged(undefined, "it was cut off, or is no snapshot: no SHA-256 follows the data");
   }
   const length = file.size - SUM;
   const [told, hash] = [(await file.read(length, SUM)).toHex(), await file.sha256(length)];
   if (told !== hash) {
-    return sight(undefined, told, `it is damaged: its data has the SHA-256 ${hash}, not the one at its end`);
+    return damaged(told, `it is damaged: its data has the SHA-256 ${hash}, not the one at its end`);
   }
   const tree = await treeOf(file, length);
   const revision = tree === undefined ? undefined : await revisionOf(tree);
   if (tree === undefined || revision === undefined) {
-    return sight(undefined, hash, "its database cannot be read, or is not etcd's");
+    return damaged(hash, "its database cannot be read, or is not etcd's");
   }
   const [version, members] = [await versionOf(tree), await membersOf(tree)];
   return {
-    ...sight(revision, hash),
+    revision,
+    hash,
+    damage: undefined,
     ...(version === undefined ? {} : { version }),
     ...(members === undefined ? {} : { members }),
   };
@@ -68,15 +66,10 @@ interface Tree {
   readonly root: bigint;
 }
 
-async function treeOf(file: SnapshotBytes, end: number): Promise<Tree | undefined> {
-  const meta = await newestMeta(file, end);
-  return meta === undefined ? undefined : { file, pageSize: meta.pageSize, end, root: meta.root };
-}
-
 /** The version that the cluster had agreed on. */
 async function versionOf(tree: Tree): Promise<string | undefined> {
   const entries = await entriesIn(tree, "cluster");
-  const found = entries?.find(({ key }) => text(key) === "clusterVersion");
+  const found = entries.find(({ key }) => text(key) === "clusterVersion");
   const version = found === undefined ? "" : text(found.value);
   return /^\d+\.\d+\.\d+$/.test(version) ? version : undefined;
 }
@@ -84,7 +77,7 @@ async function versionOf(tree: Tree): Promise<string | undefined> {
 /** Whose snapshot it is: the store of members that 3.4 and later keep. */
 async function membersOf(tree: Tree): Promise<readonly RecordedMember[] | undefined> {
   const entries = await entriesIn(tree, "members");
-  const members = entries?.map(({ value }) => objectOf(parseJson(new TextDecoder().decode(value)))).map((
+  const members = entries.map(({ value }) => objectOf(parseJson(new TextDecoder().decode(value)))).map((
     m,
   ) => ({
     id: idOf(m.id) ?? "",
@@ -93,27 +86,24 @@ async function membersOf(tree: Tree): Promise<readonly RecordedMember[] | undefi
     peerUrls: textsOf(m.peerURLs),
     clientUrls: textsOf(m.clientURLs),
   }));
-  return members === undefined || members.length === 0 ? undefined : members;
+  return members.length === 0 ? undefined : members;
 }
 
 /** 0 for a database that nobody has written to. */
 async function revisionOf(tree: Tree): Promise<bigint | undefined> {
-  const bucket = await bucketIn(tree, "key");
-  if (bucket === undefined) return undefined;
-  const page = bucket.root === 0n ? pageOf(bucket.inline) : await pageAt(tree, bucket.root);
-  const last = await lastKey(tree, page);
+  const last = await lastKey(tree, await bucketIn(tree, "key"));
   if (last === "none") return 0n;
   if (last === undefined || last.length < 17 || last[8] !== "_".charCodeAt(0)) return undefined;
   return viewOf(last).getBigUint64(0);
 }
 
-async function newestMeta(file: SnapshotBytes, end: number) {
+async function treeOf(file: SnapshotBytes, end: number): Promise<Tree | undefined> {
   // The second meta page begins at the page size, which only the first one tells.
   const first = metaOf(await file.read(0, 80), end);
   const size = first?.pageSize ?? 4096;
   const second = metaOf(await file.read(size, 80), end);
-  if (first === undefined || second === undefined) return first ?? second;
-  return second.txid > first.txid ? second : first;
+  const newest = first && second && second.txid > first.txid ? second : first ?? second;
+  return newest && { file, end, ...newest };
 }
 function metaOf(bytes: Uint8Array, end: number) {
   if (bytes.length < 80) return undefined;
@@ -126,15 +116,16 @@ function metaOf(bytes: Uint8Array, end: number) {
   return { pageSize, root: view.getBigUint64(HEADER + 16, true), txid: view.getBigUint64(HEADER + 48, true) };
 }
 
-/** A bucket of the root, whose own pages come with its value while they are few. */
-async function bucketIn(tree: Tree, name: string) {
+/** The first page of a bucket of the root. A small bucket is stored in its value. */
+async function bucketIn(tree: Tree, name: string): Promise<Page | undefined> {
   let page = await pageAt(tree, tree.root);
   for (let level = 0; page !== undefined && level < MOST_LEVELS; level++) {
     if (page.leaf) {
       for (let i = 0; i < page.count; i++) {
         const { key, value } = leafAt(page, i) ?? {};
         if (key === undefined || value === undefined || value.length < 16 || text(key) !== name) continue;
-        return { root: viewOf(value).getBigUint64(0, true), inline: value.subarray(16) };
+        const root = viewOf(value).getBigUint64(0, true);
+        return root === 0n ? pageOf(value.subarray(16)) : await pageAt(tree, root);
       }
       return undefined;
     }
@@ -149,11 +140,9 @@ async function bucketIn(tree: Tree, name: string) {
   return undefined;
 }
 
-/** All of a small bucket; undefined where there is none, or it cannot be read. */
+/** All of a small bucket; nothing if there is none, or it cannot be read. */
 async function entriesIn(tree: Tree, name: string) {
-  const bucket = await bucketIn(tree, name);
-  if (bucket === undefined) return undefined;
-  const first = bucket.root === 0n ? pageOf(bucket.inline) : await pageAt(tree, bucket.root);
+  const first = await bucketIn(tree, name);
   const pages = first === undefined ? [] : [first];
   const found: { readonly key: Uint8Array; readonly value: Uint8Array }[] = [];
   for (let at = 0; at < pages.length && at < MOST_PAGES; at++) {

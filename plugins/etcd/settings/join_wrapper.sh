@@ -1,4 +1,4 @@
-# One start for which etcd is told more than its unit says, whatever the unit's form; see join_wrapper.ts.
+# Overrides the settings of etcd for the one start with which it joins, whatever the form of its unit; see join_wrapper.ts.
 
 # DIR NAME KEY=VALUE…: makes DIR/etcd, which takes the place of etcd's program for one start: sets etcd_mounts, the line of a
 # unit that puts it there. A unit, a shell, a script, variables, flags and a config file all come together at that program. This one
@@ -71,31 +71,26 @@ etcd_program() {
 etcd_join() (
 	unit=$1 file=$2
 	shift 2
-	etcd_show "$unit" || exit
+	etcd_unit_flags "$unit" || exit
 	case $etcd_shown in *LoadState=loaded*) ;; *) quorate_set_keys "$file" "$@"; exit ;; esac
-	etcd_read_unit
-	told=$nl$(etcd_words | etcd_told)$nl etcd_flagged=' '
+	etcd_flagged=' '
 	for pair; do
 		key=${pair%%=*}
-		case $told in *"$nl$key="*) ;; *) continue ;; esac
+		etcd_pick "$etcd_flags" "$key" || continue
 		etcd_flagged="$etcd_flagged$key "
-		said=${told##*"$nl$key="} said=${said%%"$nl"*}
-		[ "$key" != ETCD_DATA_DIR ] || [ "$(readlink -m -- "$said")" = "$(readlink -m -- "${pair#*=}")" ] || {
-			quorate_fail "$unit lets etcd keep its data in $said, not in ${pair#*=}: say the same in options.dataDir and in the unit"
+		[ "$key" != ETCD_DATA_DIR ] || [ "$(readlink -m -- "$value")" = "$(readlink -m -- "${pair#*=}")" ] || {
+			quorate_fail "$unit lets etcd keep its data in $value, not in ${pair#*=}: say the same in options.dataDir and in the unit"
 			exit
 		}
 	done
-	case $told in *"$nl--config-file="*) hears='' ;; *) hears=yes && etcd_write "$unit" "$file" "$@" || exit ;; esac
+	case $etcd_flags in *"$nl--config-file="*) hears='' ;; *) hears=yes && etcd_write "$unit" "$file" "$@" || exit ;; esac
 	# A list of this node alone goes with data that is there already.
 	case " $* " in *" ETCD_INITIAL_CLUSTER="*,*" ETCD_INITIAL_CLUSTER_STATE="*) etcd_read_unit ;; *) exit 0 ;; esac
 	for pair; do
 		shift
 		key=${pair%%=*}
 		case $key in ETCD_NAME | ETCD_INITIAL_*) set -- "$@" "$pair" ;; *) continue ;; esac
-		case $told in
-		*"$nl$key="*) value=${told##*"$nl$key="} && value=${value%%"$nl"*} ;;
-		*) etcd_value "$key" ;;
-		esac
+		etcd_pick "$etcd_flags" "$key" || etcd_value "$key"
 		[ "$value" = "${pair#*=}" ] || hears=''
 	done
 	if [ -n "$hears" ]; then etcd_once_over "$unit"; else etcd_once "$unit" "$@"; fi
@@ -122,23 +117,19 @@ etcd_once() {
 		systemctl daemon-reload
 	end
 		{ quorate_fail "cannot write $etcd_drop"; return; }
-	timeout 30 systemctl daemon-reload || quorate_fail "systemctl daemon-reload failed"
+	systemd_reload
 }
 
 # UNIT: takes away what is left of such a start: by a run that was killed before it, or by a host that lost its power.
 etcd_once_over() {
-	etcd_drop=/run/systemd/system/$1.d/zz-quorate-join.conf
 	if [ -e /var/lib/quorate/.start ]; then
 		rm -rf -- "/var/lib/quorate/.start/$1" && rmdir -- /var/lib/quorate/.start 2>/dev/null
 	fi
-	[ -e "$etcd_drop" ] || return 0
-	rm -f -- "$etcd_drop" || return
-	rmdir -- "${etcd_drop%/*}" 2>/dev/null
-	timeout 30 systemctl daemon-reload
+	systemd_remove_drop_in "/run/systemd/system/$1.d/zz-quorate-join.conf"
 }
 
 # UNIT: a member that has joined by such a start goes on as its unit starts it.
 etcd_start_itself() {
-	[ ! -e "/run/systemd/system/$1.d/zz-quorate-join.conf" ] || timeout 90 systemctl stop -- "$1" || return
+	[ ! -e "/run/systemd/system/$1.d/zz-quorate-join.conf" ] || sv_stop "$1" 90 || return
 	etcd_once_over "$1" && quorate_start "$1"
 }

@@ -1,4 +1,4 @@
-# How a unit passes settings to etcd; see sources.ts.
+# Reads etcd's settings from flags, variables and config files, and writes its environment file; see sources.ts.
 
 # [FILE…]: words that end with NUL. Prints variables of etcd as they are, and each flag twice: as a flag, `--data-dir=/x`, and
 # as the variable of the same setting. One program, because every look at every node runs it: the words are the lines of the
@@ -20,21 +20,21 @@ P;D' -- "$@"
 
 # UNIT: sets etcd_shown, what systemd knows of it.
 etcd_show() {
-	etcd_shown=$(timeout 10 systemctl show -p LoadState -p ExecStart -p Environment -p EnvironmentFile -p EnvironmentFiles -- "$1") ||
+	etcd_shown=$(sv_show 10 "$1" LoadState ExecStart Environment EnvironmentFile EnvironmentFiles) ||
 		quorate_fail "systemctl show $1 failed"
+}
+
+# LINES KEY: sets value to that of the last KEY=VALUE in LINES, which begin with $nl. 1: there is none, and value is empty.
+etcd_pick() {
+	value=''
+	case $1 in *"$nl$2="*) value=${1##*"$nl$2="} && value=${value%%"$nl"*} ;; *) return 1 ;; esac
 }
 
 # NAME: sets value, what the unit in etcd_shown has for this variable: environment files go before its own lines.
 etcd_value() {
-	value=''
-	case $assigned in
-	*"$nl$1="*) value=${assigned##*"$nl$1="} && value=${value%%"$nl"*} ;;
-	*)
-		case $environment in
-		*" $1="*) value=${environment##*" $1="} && value=${value%% *} ;;
-		*" \"$1="*) value=${environment##*" \"$1="} && value=${value%%\"*} ;;
-		esac
-		;;
+	etcd_pick "$assigned" "$1" || case $environment in
+	*" $1="*) value=${environment##*" $1="} && value=${value%% *} ;;
+	*" \"$1="*) value=${environment##*" \"$1="} && value=${value%%\"*} ;;
 	esac
 	value=${value#[\"\']} && value=${value%[\"\']}
 }
@@ -86,12 +86,13 @@ etcd_is_script() {
 	[ "$(head -c 2 -- "$1" 2>/dev/null)" = '#!' ]
 }
 
-# What the next start of the unit in etcd_shown gives to etcd by flags, as etcd_told prints it. Flags stand in its command, in
-# variables that the command names, and in a script that it starts. Also a config file that a variable names.
-etcd_unit_told() (
+# UNIT: sets etcd_flags to what its next start gives to etcd by flags, as etcd_told prints it, for etcd_pick. Flags are in its
+# command, in variables that the command names, and in a script that it starts. Also a config file that a variable names.
+etcd_unit_flags() {
+	etcd_show "$1" || return
 	etcd_read_unit
-	etcd_words | etcd_told
-)
+	etcd_flags=$nl$(etcd_words | etcd_told)$nl
+}
 
 # PID: what the running process was told, the strongest last.
 etcd_told_process() {
@@ -164,45 +165,36 @@ b pair' -- "$1"
 # UNIT: prints the flag or the variable with which the next start removes all other members (force_new_cluster.ts). The unit counts, because
 # the running process may have been started from files that were corrected since.
 etcd_forced() (
-	etcd_show "$1" || exit
-	etcd_read_unit
-	told=$nl$(etcd_words | etcd_told)$nl
-	case $told in
-	*"$nl--force-new-cluster="*) by=--force-new-cluster value=${told##*"$nl--force-new-cluster="} && value=${value%%"$nl"*} ;;
-	*) by=ETCD_FORCE_NEW_CLUSTER && etcd_value "$by" ;;
-	esac
+	etcd_unit_flags "$1" || exit
+	by=--force-new-cluster
+	etcd_pick "$etcd_flags" "$by" || { by=ETCD_FORCE_NEW_CLUSTER && etcd_value "$by"; }
 	case $value in 1 | [tT] | true | True | TRUE) printf '%s\n' "$by" ;; esac
 )
 
 # UNIT FILE KEY=VALUE…: variables in FILE reach etcd and do not end it. Sets etcd_flagged: the keys that are left to a flag. It
 # says the same, word for word, or it is about something without which a member can join, such as the quota.
 etcd_takes() {
-	etcd_flagged=' ' etcd_nl='
-'
-	etcd_show "$1" || return
+	etcd_flagged=' '
+	etcd_unit_flags "$1" || return
 	case $etcd_shown in *LoadState=loaded*) ;; *) return 0 ;; esac
-	etcd_flags=$etcd_nl$(etcd_unit_told)$etcd_nl
-	case $etcd_flags in
-	*"$etcd_nl--config-file="*)
-		etcd_said=${etcd_flags##*"$etcd_nl--config-file="}
-		quorate_fail "$1 starts etcd with the config file ${etcd_said%%"$etcd_nl"*}, so etcd ignores variables: let $1 read its settings from $2 instead"
+	if etcd_pick "$etcd_flags" --config-file; then
+		quorate_fail "$1 starts etcd with the config file $value, so etcd ignores variables: let $1 read its settings from $2 instead"
 		return
-		;;
-	esac
+	fi
 	etcd_unit=$1 etcd_file=$2
 	shift 2
 	for etcd_pair; do
 		etcd_key=${etcd_pair%%=*}
 		case $etcd_flags in
-		*"$etcd_nl$etcd_pair$etcd_nl"*) etcd_flagged="$etcd_flagged$etcd_key " ;;
-		*"$etcd_nl$etcd_key="*)
+		*"$nl$etcd_pair$nl"*) etcd_flagged="$etcd_flagged$etcd_key " ;;
+		*"$nl$etcd_key="*)
 			case $etcd_key in
 			ETCD_NAME | ETCD_DATA_DIR | ETCD_INITIAL_* | ETCD_*_URLS | ETCD_*_FILE | ETCD_*_CERT_AUTH) ;;
 			*) etcd_flagged="$etcd_flagged$etcd_key " && continue ;;
 			esac
-			etcd_said=${etcd_flags##*"$etcd_nl$etcd_key="}
+			etcd_pick "$etcd_flags" "$etcd_key"
 			etcd_flag=$(printf '%s\n' "${etcd_key#ETCD_}" | tr A-Z_ a-z-)
-			quorate_fail "$etcd_unit passes --$etcd_flag=${etcd_said%%"$etcd_nl"*} to etcd, which does not start with $etcd_key in $etcd_file beside it: remove that flag from $etcd_unit and the files that it reads"
+			quorate_fail "$etcd_unit passes --$etcd_flag=$value to etcd, which does not start with $etcd_key in $etcd_file beside it: remove that flag from $etcd_unit and the files that it reads"
 			return
 			;;
 		esac
@@ -214,7 +206,8 @@ etcd_takes() {
 #
 # With a name they are those of a first start. Which cluster that one joins etcd hears in any case (join_wrapper.sh).
 etcd_set_keys() (
-	case " $* " in *" ETCD_NAME="*) etcd_unseal "$1" || exit ;; esac
+	# A first start finds an empty disk, so the seal has to go.
+	case " $* " in *" ETCD_NAME="*) systemd_remove_drop_in "/etc/systemd/system/$1.d/quorate-seal.conf" || exit ;; esac
 	case " $* " in
 	*" ETCD_NAME="*" ETCD_INITIAL_CLUSTER_STATE=existing "*) etcd_join "$@" ;;
 	" $1 $2 ETCD_DATA_DIR="*" ETCD_INITIAL_CLUSTER="*" ETCD_INITIAL_CLUSTER_STATE=existing ") etcd_seal "$@" ;;
@@ -255,12 +248,9 @@ etcd_rename() (
 etcd_seal() {
 	etcd_unit=$1 etcd_file=$2 etcd_data=${3#*=}
 	shift 3
-	etcd_show "$etcd_unit" || return
-	etcd_nl='
-'
-	etcd_flags=$etcd_nl$(etcd_unit_told)$etcd_nl
+	etcd_unit_flags "$etcd_unit" || return
 	case $etcd_flags in
-	*"$etcd_nl--config-file="* | *"${etcd_nl}ETCD_INITIAL_CLUSTER"*) ;;
+	*"$nl--config-file="* | *"${nl}ETCD_INITIAL_CLUSTER"*) ;;
 	*)
 		etcd_flagged=' '
 		# What a later file says would win.
@@ -269,7 +259,7 @@ etcd_seal() {
 		;;
 	esac
 	etcd_drop=/etc/systemd/system/$etcd_unit.d/quorate-seal.conf
-	mkdir -p -- "${etcd_drop%/*}" && quorate_replace "$etcd_drop" 644 <<-end && timeout 30 systemctl daemon-reload
+	mkdir -p -- "${etcd_drop%/*}" && quorate_replace "$etcd_drop" 644 <<-end && systemd_reload
 		# Quorate: on an empty disk this member would start with its vote, and without what it voted for. To begin anew by hand,
 		# remove the member from its cluster first, then this file.
 		[Unit]
@@ -277,12 +267,4 @@ etcd_seal() {
 		RequiresMountsFor=$(quorate_unit_word "$etcd_data") $(quorate_unit_word "$(readlink -f -- "$etcd_data")")
 		AssertPathExists=$(printf '%s\n' "$etcd_data" | sed 's/%/%%/g')/member
 	end
-}
-
-# UNIT: a first start finds an empty disk.
-etcd_unseal() {
-	[ -e "/etc/systemd/system/$1.d/quorate-seal.conf" ] || return 0
-	rm -f -- "/etc/systemd/system/$1.d/quorate-seal.conf" || return
-	rmdir -- "/etc/systemd/system/$1.d" 2>/dev/null
-	timeout 30 systemctl daemon-reload
 }

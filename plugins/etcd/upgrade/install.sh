@@ -1,5 +1,5 @@
-# Installs another version of etcd's programs on a node, and puts the former ones back; see steps.ts. etcd itself is replaced
-# last: if it has the new version, the other programs have it, too.
+# Installs another version of etcd's binaries on a node, and restores the previous ones; see steps.ts. etcd itself is replaced
+# last: if it has the new version, the other binaries have it, too.
 
 # BINARY: sets etcd_paths, the paths of all programs.
 etcd_programs() {
@@ -61,7 +61,7 @@ etcd_starts() {
 	for pid in $(quorate_pids etcd "$1" "$2"); do
 		started=$(tr '\000' '\n' <"/proc/$pid/cmdline" | head -n 1)
 		# The unit may have changed since that start. What a script would start is not known.
-		case $(timeout 10 systemctl show -p ExecStart -- "$1") in
+		case $(sv_show 10 "$1" ExecStart) in
 		*"path=$started ;"*)
 			[ "$started" -ef "$3" ] || etcd_is "$started" "$4" || {
 				quorate_fail "$1 starts $started, and options.binary is $3: name the program that $1 starts"
@@ -230,7 +230,7 @@ etcd_put_back() (
 # goes on: a host that was switched on again needs some seconds until its member elects a leader with the others.
 etcd_put_back_unless_up() {
 	while quorate_goes_on "$1"; do
-		etcd_pid=$(timeout 10 systemctl show -p MainPID -- "$1" | sed -n 's/^MainPID=//p')
+		etcd_pid=$(sv_value "$1" MainPID)
 		etcd_age=$(quorate_age "${etcd_pid:-0}" 2>/dev/null) && [ "$etcd_age" -lt 15 ] || break
 		sleep 0.5
 	done

@@ -1,5 +1,5 @@
-# What of ZooKeeper runs on a host that no config names yet; see adopt.ts. It only looks, and of passwords and digests it
-# tells no more than that they are there.
+# Discovers the ZooKeeper servers on a host for `quorate init --from`, and changes nothing; see adopt.ts. Passwords and digests
+# are masked.
 
 # Live servers: PID, where it runs, its unit or "-".
 zk_processes() {
@@ -78,7 +78,7 @@ zk_logins() {
 	done
 }
 
-zk_adopt() {
+zk_probe() {
 	# A name that an ensemble without one could get.
 	ask token 0 od -An -N 16 -tx1 /dev/urandom
 	ask java 0 readlink -f /usr/bin/java
@@ -88,7 +88,7 @@ zk_adopt() {
 		ask "started.$id" 0 zk_started_with "$id"
 		ask "binary.$id" 0 readlink -- "/proc/$id/exe"
 		ask "cwd.$id" 0 readlink -- "/proc/$id/cwd"
-		ask "unit.$id" 3 systemctl show -p LoadState -p User -p SourcePath -- "$unit"
+		ask "unit.$id" 0 sv_show 3 "$unit" LoadState User SourcePath
 		ask "used.$id" 0 zk_used "$id"
 		ask "file.$id" 0 zk_config_path "$id"
 		read -r file <"file.$id.out" || continue
@@ -106,4 +106,4 @@ zk_adopt() {
 		ask "session.$id" 0 zk_session_of "$id" "$myid"
 	done <processes.out
 }
-zk_adopt
+zk_probe

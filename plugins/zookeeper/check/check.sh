@@ -1,4 +1,4 @@
-# What the check of a node runs for ZooKeeper; see check.ts. Java is never started for it.
+# ZooKeeper's part of the node check: reads its files and queries the server, without starting Java; see check.ts.
 
 # HOST PORT SECONDS BYTES…: says this to the server there, as printf has it, and prints what comes back until it hangs up.
 zk_talk() {
@@ -85,15 +85,11 @@ zk_word() {
 }
 
 # HOST PORT: opens a session, reads /quorate and /zookeeper/config, and ends the session, all in one go; prints what comes
-# back byte for byte.
+# back byte for byte. Each packet has its length before it; 4 is getData.
 zk_session() {
-	zk_converse zk_talk "$@"
-}
-
-# TALK HOST PORT: the same by this function. Each packet has its length before it; 4 is getData.
-zk_converse() {
 	zk_packets
-	"$1" "$2" "$3" 3 "$zk_hello" '\0\0\0\025\0\0\0\001\0\0\0\004\0\0\0\010/quorate\0\0\0\0\036\0\0\0\002\0\0\0\004\0\0\0\021/zookeeper/config\0' "$zk_close"
+	if zk_by_login; then zk_by=zk_login; else zk_by=zk_talk; fi
+	"$zk_by" "$1" "$2" 3 "$zk_hello" '\0\0\0\025\0\0\0\001\0\0\0\004\0\0\0\010/quorate\0\0\0\0\036\0\0\0\002\0\0\0\004\0\0\0\021/zookeeper/config\0' "$zk_close"
 }
 
 # Sets zk_hello to the packet that opens a session of 4 s, and zk_close to the one that closes it.
@@ -231,19 +227,25 @@ zk_is_latched() {
 	return 1
 }
 
-# CLASSPATH: ZooKeeper's jar, as Java finds it there.
-zk_jar() (
-	IFS=:
+# CLASSPATH PATTERN…: prints the first jar with such a name, as Java finds it there.
+zk_find_jar() (
+	IFS=: places=$1
+	shift
 	set -f
-	for place in $1; do
+	for place in $places; do
 		set +f
 		for jar in $place; do
-			case ${jar##*/} in zookeeper.jar | zookeeper-[0-9]*.jar) ;; *) continue ;; esac
-			[ ! -e "$jar" ] || { printf '%s\n' "$jar"; exit; }
+			# shellcheck disable=SC2254
+			for name; do case ${jar##*/} in $name) [ ! -e "$jar" ] || { printf '%s\n' "$jar"; exit; } ;; esac; done
 		done
 	done
 	exit 1
 )
+
+# CLASSPATH: prints ZooKeeper's jar.
+zk_jar() {
+	zk_find_jar "$1" zookeeper.jar 'zookeeper-[0-9]*.jar'
+}
 
 # CLASSPATH: the version of ZooKeeper there, by the name of its jar, or by one with which that is the same file.
 zk_installed() (

@@ -1,5 +1,4 @@
-# shellcheck shell=sh disable=SC2154,SC2034
-# Reads what the servers' data is compared by; comparison.ts explains both methods.
+# Reads the digests and znode counts by which the servers' data is compared; comparison.ts explains both methods.
 
 # HOST PORT WRITES OTHER…: asks the server of this node. Each OTHER is the ADDRESS:PORT of another voter.
 zk_compare() {

@@ -1,5 +1,4 @@
-# shellcheck shell=sh disable=SC2154
-# What the check reads from a server that is not running; damage.ts interprets it.
+# Reads the log file and the snapshots of a server that has failed; damage.ts interprets them.
 
 # UNIT DIR CLASSPATH: asks why the last start failed. It starts no process for a unit that has not failed.
 zk_check_failure() {
@@ -15,7 +14,7 @@ zk_check_failure() {
 # UNIT CLASSPATH DIR: prints the end of a log file in which the unit's last start has written that it exits. 1: there is none, or
 # the data in DIR has changed since: an operator may have repaired it.
 zk_log_file_end() (
-	since=$(timeout 3 systemctl show -p ExecMainStartTimestamp -p InactiveExitTimestamp --value -- "$1" | grep -m 1 .) &&
+	since=$(sv_show 3 "$1" ExecMainStartTimestamp InactiveExitTimestamp | cut -d = -f 2 | grep -m 1 .) &&
 		since=$(date -d "${since% *}" +%s) || exit 1
 	for changed in $(stat -c %Z -- "$3"/myid "$3"/version-2 "$3"/version-2/* ${quorate_log_dir:+"$quorate_log_dir"/version-2/*} 2>/dev/null); do
 		[ "$changed" -le "$since" ] || since=$changed

@@ -1,10 +1,5 @@
-# Shell functions for ensembles whose clients have to log in with SASL; see sasl_login.ts. Names and passwords go from a file through
-# pipes into the answer to the server: they are in no command line, and in no output.
-
-# HOST PORT: what `zk_session` of the check does, for who has logged in.
-zk_session() {
-	if zk_by_login; then zk_converse zk_login "$@"; else zk_converse zk_talk "$@"; fi
-}
+# Logs in to a server with SASL; see sasl_login.ts. Names and passwords go from a file through pipes to the server, so they are
+# in no command line and in no output.
 
 # HOST PORT SECONDS HELLO QUESTIONS END: what `zk_talk` does, with a login behind HELLO, and questions about the rights of who has
 # logged in before END. What comes back is without the login. 4: the login failed, and only the answer to HELLO comes back.

@@ -1,4 +1,4 @@
-# Whether ZooKeeper would start on a node, before a dead member gives its seat up for it; see preflight.ts.
+# The preflight (S12): proves that ZooKeeper can start on a node before a member is removed for it; see preflight.ts.
 
 # NODE SERVICE UNIT DIR CONFIG QUORUMPORT SERVER PEERS DEFAULTS KEY=VALUE…: this node reaches one of PEERS, the election ports of members,
 # and UNIT starts ZooKeeper there once, as SERVER alone, with these keys in CONFIG, and with DEFAULTS where it has none of its own.
@@ -6,21 +6,14 @@ zk_try() (
 	node=$1 unit=$3 dir=$4 called=ZooKeeper file=/var/lib/quorate/$2/java.env
 	zk_config=$(readlink -m -- "$5") zk_quorum=$6 zk_line=$7 zk_peers=$8 zk_words=$9
 	shift 9
-	quorate_unit_show && quorate_unit_fits && zk_reaches_one && quorate_trial || exit
+	quorate_unit_show && quorate_unit_fits && quorate_reaches_one "member at its election port: $zk_peers" members $zk_peers &&
+		quorate_trial || exit
 	if quorate_can_try && zk_trial_files "$@"; then zk_trial; else zk_untried "${trial_why:-its files cannot be written}"; fi
 )
 
 # WHY: that is no reason to refuse.
 zk_untried() {
 	echo "whether ZooKeeper starts on $node is not known: ${quorate_cannot:-$1}"
-}
-
-zk_reaches_one() {
-	for zk_peer in $zk_peers; do
-		zk_answers "${zk_peer%:*}" "${zk_peer##*:}" 2>/dev/null
-		[ $? = 1 ] || return 0
-	done
-	quorate_refuse "$node reaches no member at its election port: $zk_peers" "let $node and the members reach each other on these ports"
 }
 
 # KEY=VALUE…: writes what the trial needs: an ensemble of this server alone, which elects itself at once. It has no admin server:
@@ -45,8 +38,8 @@ zk_trial_files() {
 
 # Starts that unit, looks, and ends it. Only where Java or ZooKeeper itself ended with an error does the node refuse.
 zk_trial() {
-	timeout 60 systemctl start -- "$trial_unit" 2>/dev/null
-	zk_pid=$(systemctl show -p MainPID --value -- "$trial_unit") zk_tries=0
+	quorate_trial_start
+	zk_pid=$(sv_value "$trial_unit" MainPID) zk_tries=0
 	# When it ends, its files go.
 	while [ -e "$trial_dir" ] && [ "$zk_tries" -lt 120 ]; do
 		# Only a leader listens on its quorum port.

@@ -1,4 +1,4 @@
-# Shell functions with which an ensemble begins again from one disk or from a snapshot; see shell.ts.
+# Prepares the data of a new ensemble from one server's disk or from a snapshot (S19).
 
 # log or snapshot: these files of the working directory, the newest first.
 zk_newest() {
@@ -173,7 +173,7 @@ zk_is_static() {
 # Without extendedTypesEnabled it takes nodes that expire for those of sessions that have ended, and deletes them. With it only
 # sessions of a server 255 are read otherwise (`EphemeralType`), and after that id there is none to begin again with.
 zk_replay() {
-	zk_user=$(systemctl show -p User --value "$unit") zk_there=quorate-replay-${unit%.service} zk_replaying=yes
+	zk_replaying=yes
 	# Where clients need TLS, a list has no port for them.
 	case $spec in *\;*) zk_at=$spec ;; *) zk_at="$spec;0.0.0.0:$(printf '%s\n' "$@" | sed -n 's/^secureClientPort=//p')" ;; esac
 	printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 "dataDir=$replay" reconfigEnabled=true standaloneEnabled=false \
@@ -184,16 +184,14 @@ zk_replay() {
 	# A super user of the replay alone: whom the members know may be written down where only they can use it.
 	zk_who=$(zk_new_super) && zk_super_env "$replay" "$zk_who" &&
 		printf 'digest %s\n' "$zk_who" | quorate_replace "$replay/super" 600 || return
-	systemctl reset-failed "$zk_there" 2>/dev/null
 	# shellcheck disable=SC2086
-	systemd-run -q --unit="$zk_there" --service-type=exec -p User="${zk_user:-root}" \
-		-p SuccessExitStatus=143 -p RuntimeMaxSec=3600 -p LimitNOFILE=65536 -p "EnvironmentFile=$replay/java.env" \
+	systemd_replay "$unit" --service-type=exec -p SuccessExitStatus=143 -p RuntimeMaxSec=3600 -p "EnvironmentFile=$replay/java.env" \
 		"$java" $jvm -Dzookeeper.sessionRequireClientSASLAuth=false -Dzookeeper.enforce.auth.enabled=false -cp "$classes" org.apache.zookeeper.server.quorum.QuorumPeerMain "$replay/zoo.cfg" || return
-	zk_run=$(systemctl show -p InvocationID --value "$zk_there")
+	zk_run=$(sv_value "$systemd_replay" InvocationID)
 	zk_with "$service" "${zk_at##*:}" "$java" "$classes" "$replay/super" && zk_host=127.83.79.83 || return
 	until zk_record; do
-		[ "$(systemctl is-active "$zk_there")" = active ] || {
-			quorate_last_words "_SYSTEMD_INVOCATION_ID=$zk_run" + "INVOCATION_ID=$zk_run" >&2
+		[ "$(sv_state "$systemd_replay")" = active ] || {
+			sv_logs "$systemd_replay" "$zk_run" >&2
 			quorate_fail "ZooKeeper cannot replay its data"
 			return
 		}
@@ -223,8 +221,8 @@ zk_replay() {
 
 # UNIT: what was replayed is on disk when the process is gone.
 zk_replay_stop() {
-	timeout 60 systemctl stop "quorate-replay-${1%.service}" 2>/dev/null
-	case $(systemctl is-active "quorate-replay-${1%.service}" 2>/dev/null) in
+	sv_stop "quorate-replay-${1%.service}" 60 2>/dev/null
+	case $(sv_state "quorate-replay-${1%.service}") in
 	inactive | failed | unknown) ;;
 	*) quorate_fail "the replay does not end" ;;
 	esac
@@ -235,28 +233,22 @@ zk_start() {
 	zk_native "$1" && zk_begin "$@" && zk_keeps_log && zk_usual_stop "$1" && quorate_start_own "$1"
 }
 zk_begin() (
-	begin=$2/quorate-begin config=$3
+	unit=$1 begin=$2/quorate-begin config=$3
 	[ -e "$begin" ] || exit 0
-	zk_move_logs "$1" "$2" && { read -r version && read -r server; } <"$begin" || exit
-	if grep -qx reconfigEnabled=false -- "$begin"; then
-		IFS='
-'
-		set -f
-		# shellcheck disable=SC2046
-		mkdir -p -- "${config%/*}" && quorate_set_keys "$config" $(tail -n +3 -- "$begin") && unset IFS &&
+	zk_move_logs "$1" "$2" && exec <"$begin" && read -r version && read -r server || exit
+	set --
+	while IFS= read -r pair; do set -- "$@" "$pair"; done
+	if zk_is_static "$@"; then
+		mkdir -p -- "${config%/*}" && quorate_set_keys "$config" "$@" &&
 			zk_servers "$config" "$server" "$(zk_number "${begin%/*}/myid")" && rm -f -- "$begin" && quorate_sync "${begin%/*}"
 		exit
 	fi
-	zk_owned "$1" "${config%/*}" || exit
+	zk_owned "$unit" "${config%/*}" || exit
 	# A list that is as new is that one, or has followed it: the last time was cut off behind its last move but one.
 	if [ "$(zk_list_version "$config")" -lt "$((0x$version))" ]; then
 		zk_drop_lists "$config"
 		printf '%s\n' "$server" | quorate_replace "$config.dynamic.$version" 644 || exit
-		IFS='
-'
-		set -f
-		# shellcheck disable=SC2046
-		zk_without_list "$config" && zk_set_keys "$config" $(tail -n +3 -- "$begin") "dynamicConfigFile=$config.dynamic.$version" &&
+		zk_without_list "$config" && zk_set_keys "$config" "$@" "dynamicConfigFile=$config.dynamic.$version" &&
 			chown --reference="${config%/*}" -- "$config.dynamic.$version" || exit
 	fi
 	rm -f -- "$begin" && quorate_sync "${begin%/*}"

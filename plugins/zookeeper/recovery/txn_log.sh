@@ -1,4 +1,3 @@
-# shellcheck shell=sh
 # Reads transaction logs without Java.
 #
 # A log is a header of 16 bytes, then one record after the other: a checksum (8 bytes), the length of the transaction (4), the

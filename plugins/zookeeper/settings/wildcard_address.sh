@@ -1,5 +1,4 @@
-# shellcheck shell=sh disable=SC2154
-# A server's own line in its list of servers, which may have a wildcard address; wildcard_address.ts explains why.
+# Handles a wildcard address in a server's own line of the server list; wildcard_address.ts explains why.
 
 # CONFIG: prints the server.N lines of zoo.cfg and of its dynamic file. It starts no process, because every check calls it.
 zk_list_of() {

@@ -1,4 +1,4 @@
-# Shell functions for ensembles whose list of servers stands in each server's zoo.cfg; see shell.ts. A list is given as
+# Changes the server list of a static ensemble, which is in each server's zoo.cfg. A list is given as
 # words `server.N=ADDRESS:QUORUMPORT:ELECTIONPORT:ROLE;CLIENTADDRESS`, SERVERS being all of them with blanks between.
 
 # CONFIG SERVERS [MYID]: these are the servers in zoo.cfg from the next start on. A line of the operator's that says the same stays
@@ -119,7 +119,7 @@ zk_note() {
 # SERVICE UNIT: who may write /quorate where no file of the ensemble's says who may: the super user, whom a unit lets in that
 # reads what `zk_super` wrote; and where there is none, anybody, for nobody could.
 zk_writers() {
-	zk_files=$(timeout 10 systemctl show -p EnvironmentFiles --value -- "$2") || { quorate_fail "cannot read the variables of $2"; return 1; }
+	zk_files=$(sv_value "$2" EnvironmentFiles) || { quorate_fail "cannot read the variables of $2"; return 1; }
 	case $zk_files in
 	*"/var/lib/quorate/$1/java.env "*) echo world:anyone:r ;;
 	*) echo world:anyone:rw ;;
@@ -223,14 +223,11 @@ zk_majority() (
 )
 
 # SERVICE UNIT ID SERVERS: lets the server work with what its zoo.cfg says now. One that says that it serves nobody, or that
-# does not listen, is not missed; one that answers late, or may not tell, may serve. One that was stopped meanwhile, maybe by
-# a person, stays so.
+# does not listen, is not missed; one that answers late, or may not tell, may serve.
 zk_reload() {
 	# It was spared when its restart began, which goes on.
 	[ "${quorate_waited:-0}" -eq 0 ] || { zk_restart "$1" "$2"; return; }
-	case $(timeout 10 systemctl show -p ActiveState --value -- "$2") in
-	inactive | failed) quorate_fail "$2 was stopped meanwhile"; return ;;
-	esac
+	zk_not_stopped "$2" || return
 	case $(zk_word localhost "$zk_port" srvr 2>&1) in
 	*'not currently serving'*) ;;
 	*'Connection refused'*)
@@ -243,13 +240,10 @@ zk_reload() {
 	zk_restart "$1" "$2" "localhost:$zk_port"
 }
 
-# SERVICE UNIT SERVERS: the server starts anew with what its zoo.cfg says, unless it works with these servers. One that was
-# stopped meanwhile, maybe by a person, stays so.
+# SERVICE UNIT SERVERS: restarts the server with its zoo.cfg, unless it already uses these servers.
 zk_renew() {
 	if [ "${quorate_waited:-0}" -eq 0 ]; then
-		case $(timeout 10 systemctl show -p ActiveState --value -- "$2") in
-		inactive | failed) quorate_fail "$2 was stopped meanwhile"; return ;;
-		esac
+		zk_not_stopped "$2" || return
 		[ "$(zk_ids $(zk_running localhost "$zk_port"))" != "$(zk_ids $3)" ] || { quorate_unmark "$1" restart; return; }
 	fi
 	zk_restart "$1" "$2"
@@ -260,4 +254,9 @@ zk_anew() {
 	[ "${quorate_waited:-0}" -eq 0 ] || { zk_restart "$1" "$2"; return; }
 	case $(zk_word localhost "$zk_port" srvr 2>/dev/null) in *'Mode: '*) return ;; esac
 	zk_restart "$1" "$2"
+}
+
+# UNIT: a server that was stopped meanwhile, maybe by an operator, stays stopped.
+zk_not_stopped() {
+	case $(sv_state "$1") in inactive | failed) quorate_fail "$1 was stopped meanwhile" ;; esac
 }

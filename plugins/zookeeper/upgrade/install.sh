@@ -1,14 +1,14 @@
-# Installs another version of ZooKeeper on a node, and puts the former one back; see steps.ts.
+# Installs another version of ZooKeeper on a node, and restores the previous one; see steps.ts.
 #
-# The mark `former` is there as long as an upgrade is not over: from before the installation until the server has been healthy.
-# version=: the version before. process=: the process that still runs it. program=: what did not start, once the way back has begun.
+# The mark `former` exists from before the installation until the server has been healthy. version=: the previous version.
+# process=: the process that still runs it. program=: the version that did not start, once the rollback has begun.
 
 # SERVICE UNIT CLASSPATH VERSION CONFIG HOW FROM HOWFROM: installs VERSION by HOW, without a restart. A running server keeps its
 # jars. HOWFROM installs the present version FROM again.
 zk_install() (
 	service=$1 unit=$2 jars=$3 version=$4 config=$5 from=$7 back=$8
 	quorate_installed "$unit" || exit
-	pid=$(timeout 10 systemctl show -p MainPID --value -- "$unit") && zk_alone "$unit" "$jars" || exit
+	pid=$(sv_value "$unit" MainPID) && zk_alone "$unit" "$jars" || exit
 	process=$(zk_process "$pid")
 	# Once a run that was broken off has installed VERSION, the class path may lead to another folder than this process has.
 	grep -qsxF "process=$process" "/var/lib/quorate/$service/former" || zk_takes "$unit" "$pid" "$jars" || exit
@@ -16,7 +16,7 @@ zk_install() (
 	[ "$(zk_installed "$jars")" != "$version" ] || exit 0
 	why=$(quorate_install "$unit" "$config" "$6" 2>&1)
 	code=$?
-	[ "$(timeout 10 systemctl show -p MainPID --value -- "$unit")" = "$pid" ] || {
+	[ "$(sv_value "$unit" MainPID)" = "$pid" ] || {
 		quorate_fail "the installation of ZooKeeper $version ended or restarted $unit, which only Quorate may do: correct the package's scripts, or the command"
 		exit
 	}
@@ -31,7 +31,7 @@ zk_install() (
 # UNIT CLASSPATH: fails if another server on this node uses the same jar. Its next start would upgrade it unwatched.
 zk_alone() {
 	zk_shared=$(zk_jar "$2") || return 0
-	zk_other=$(zk_others "$zk_shared" "$(timeout 10 systemctl show -p ControlGroup --value -- "$1")" 2>/dev/null)
+	zk_other=$(zk_others "$zk_shared" "$(sv_value "$1" ControlGroup)" 2>/dev/null)
 	[ -z "$zk_other" ] ||
 		quorate_fail "another server uses $zk_shared as well (pid $zk_other): give each its own jars and options.classPath, or upgrade ZooKeeper by hand"
 }
@@ -82,12 +82,12 @@ zk_settle() (
 	quorate_installed "$unit" || exit
 	[ "$(zk_installed "$jars")" = "$version" ] || {
 		# A crash since then has started the other version, whose data VERSION may not be able to read.
-		pid=$(timeout 10 systemctl show -p MainPID --value -- "$unit") && runs=$(zk_runs "$3")
+		pid=$(sv_value "$unit" MainPID) && runs=$(zk_runs "$3")
 		[ "$runs" = "$version" ] || { quorate_fail "the server runs ZooKeeper ${runs:-of an unknown version}, not $version any more: the next run looks again"; exit; }
 		zk_install_again "$unit" "$6" "$7" "$version" || exit
 		is=$(zk_installed "$jars")
 		[ "$is" = "$version" ] || { quorate_fail "ZooKeeper in $jars is ${is:-unknown}, not $version, after its installation"; exit; }
-		[ "$(timeout 10 systemctl show -p MainPID --value -- "$unit")" = "$pid" ] || { quorate_fail "$unit restarted during the installation: the next run looks again"; exit; }
+		[ "$(sv_value "$unit" MainPID)" = "$pid" ] || { quorate_fail "$unit restarted during the installation: the next run looks again"; exit; }
 	}
 	zk_over "$1" "$version"
 )

@@ -1,5 +1,58 @@
-# shellcheck shell=sh
-# Tests TCP connections between nodes (S28).
+# Finds listening ports, and tests TCP connections between nodes (S12, S28).
+
+# PORT…: succeeds if a process listens on one of these ports.
+quorate_listening() {
+	quorate_ports=$(for quorate_port; do printf '|%04X' "$quorate_port"; done)
+	quorate_listens_at self '[0-9A-F]+' "${quorate_ports#|}"
+}
+
+# PID ADDRESS PORT: the same in the network of a process. For IPv6, or without an ADDRESS, only the port counts.
+quorate_listens() {
+	quorate_hex='[0-9A-F]+'
+	case $2 in
+	*:*) ;;
+	*.*.*.*)
+		quorate_rest=${2#*.} quorate_last=${2#*.*.}
+		quorate_hex=$(printf '(0{8}|%02X%02X%02X%02X|0{32})' "${2##*.}" "${quorate_last%.*}" "${quorate_rest%%.*}" "${2%%.*}")
+		;;
+	esac
+	quorate_listens_at "$1" "$quorate_hex" "$(printf %04X "$3")"
+}
+
+# PID ADDRESSES PORTS: expressions, as the kernel writes them.
+quorate_listens_at() {
+	grep -qsE "^ *[0-9]+: ($2):($3) [0-9A-F]+:0000 0A " "/proc/$1/net/tcp" "/proc/$1/net/tcp6"
+}
+
+# PROCESS PORT…: another program that listens there while the service is stopped would be in its way.
+quorate_ports_free() {
+	trial_process=$1
+	shift
+	quorate_listening "$@" && quorate_stopped "$unit" "$trial_process" "$dir" 2>/dev/null || return 0
+	for port; do
+		quorate_listening "$port" || continue
+		quorate_refuse "port $port of $node is in use by another program than $called" "end that program: \`ss -ltnp\` on $node names it"
+		return
+	done
+}
+
+# ADDRESS:PORT, or a URL: sets quorate_host, without brackets, and quorate_port.
+quorate_endpoint() {
+	quorate_host=${1#*://} quorate_host=${quorate_host%%/*} quorate_port=${quorate_host##*:} quorate_host=${quorate_host%:*}
+	quorate_host=${quorate_host#\[} quorate_host=${quorate_host%\]}
+}
+
+# WHAT WHOM ENDPOINT…: refuses unless one endpoint accepts a connection. Sets quorate_peer to it; to nothing if that cannot be tested.
+quorate_reaches_one() {
+	quorate_what=$1 quorate_whom=$2 quorate_peer=''
+	shift 2
+	command -v bash >/dev/null || command -v perl >/dev/null || return 0
+	for quorate_peer; do
+		quorate_endpoint "$quorate_peer"
+		[ "$(quorate_connect "$quorate_host" "$quorate_port" 3)" != open ] || return 0
+	done
+	quorate_refuse "$node reaches no $quorate_what" "let $node and the $quorate_whom reach each other on these ports"
+}
 
 # HOST PORT SECONDS: prints "open", "refused", or the error. Returns 2 if this node has no program to test with.
 quorate_connect() {
@@ -68,4 +121,9 @@ quorate_unlisten() {
 			sleep 0.05
 		done
 	done
+}
+
+# HOST: prints its address in numbers, or nothing.
+quorate_address() {
+	quorate_resolve "$1" || :
 }

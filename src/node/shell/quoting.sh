@@ -1,7 +1,6 @@
-# shellcheck shell=sh
-# Functions that escape text for the units and scripts that Quorate writes on a node. shell.ts says what each of them is for.
+# Escapes text for the units and scripts that Quorate writes on a node.
 
-# TEXT
+# TEXT: prints it as one word of a unit setting that takes a list, such as BindPaths=.
 quorate_unit_word() {
 	case $1 in
 	*[!A-Za-z0-9/._@-]*) printf '%s\n' "$1" | sed 's/[\\"]/\\&/g;s/%/%%/g;s/.*/"&"/' ;;
@@ -9,7 +8,7 @@ quorate_unit_word() {
 	esac
 }
 
-# TEXT
+# TEXT: prints it as one word of a shell script.
 quorate_script_word() {
 	case $1 in
 	*\'*) printf '%s\n' "$1" | sed "s/'/'\\\\''/g;s/.*/'&'/" ;;

@@ -43,7 +43,7 @@ Deno.test("the probe finds a process, how it was started, and its unit's files; 
   assert.doesNotMatch(JSON.stringify(asks), /secret/);
   assert.equal(asks.hostname?.out.trim(), Deno.hostname());
   assert.deepEqual(host.list("etc"), ["env file", "plain"], "nothing was written");
-  assert.deepEqual(host.calls(), ["--version"], "systemctl changed nothing");
+  assert.deepEqual(host.calls(), [], "systemctl changed nothing");
 });
 
 Deno.test("where nothing runs, the probe says so", async () => {

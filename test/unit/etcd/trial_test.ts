@@ -7,23 +7,18 @@ import { node, run, sh, step, tries as triesOn } from "../../../mod.ts";
 import { Host, n1 } from "../node/host.ts";
 
 /** systemd: what it knows of the unit, and how the trial's unit ends. */
-const SYSTEMCTL = `
-case $1 in
---version) echo "systemd $(cat ROOT/version) (deb)" ;;
-cat)
-	cat ROOT/text
-	[ ! -s ROOT/warns ] || { sleep 0.5; cat ROOT/warns >&2; } ;;
-show) cat ROOT/unit ;;
-is-active) cat ROOT/active ;;
-start)
-	cp ROOT/run/quorate-trial-kv.service ROOT/tried
-	cp ROOT/state/.trial/kv.service/env ROOT/env
-	mkdir ROOT/data.quorate-trial/member
-	cat ROOT/says >>ROOT/state/.trial/kv.service/log
-	exit "$(cat ROOT/code)" ;;
-stop) [ "$2" != --no-block ] || sh ROOT/state/.trial/kv.service/over ;;
-esac
-`;
+const SYSTEMCTL = {
+  "--version": 'exec echo "systemd $(cat $root/version) (deb)"',
+  cat: "cat $root/text; [ ! -s $root/warns ] || { sleep 0.5; cat $root/warns >&2; }",
+  "is-active": "exec cat $root/active",
+  start: `
+    cp $root/run/quorate-trial-kv.service $root/tried
+    cp $root/state/.trial/kv.service/env $root/env
+    mkdir $root/data.quorate-trial/member
+    cat $root/says >>$root/state/.trial/kv.service/log
+    exit "$(cat $root/code)"`,
+  stop: '[ "$2" != --no-block ] || sh $root/state/.trial/kv.service/over',
+};
 
 interface Node {
   readonly systemd?: number;
@@ -46,7 +41,7 @@ interface Node {
 async function tries(of: Node, more: (host: Host) => readonly string[] = () => []) {
   await using host = new Host();
   using member = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  host.program("systemctl", SYSTEMCTL.replaceAll("ROOT", host.root));
+  host.onSystemctl(SYSTEMCTL);
   Deno.copyFileSync("/bin/true", host.path("bin/etcd"));
   const etcd = host.path("bin/etcd");
   host.unit({

@@ -139,7 +139,7 @@ Deno.test("what hangs is ended at its deadline, and the rest of the check is the
 
 Deno.test("a systemctl that hangs leaves unit and process unknown", async () => {
   await using host = new Host();
-  host.program("systemctl", "exec sleep 60\n");
+  host.onSystemctl({ show: "exec sleep 60" });
   host.program("timeout", `shift 3\n[ "$1" != systemctl ] || exit 124\nexec "$@"\n`);
   const { facts } = await look(host);
   assert.deepEqual([facts.unit.load, facts.unit.active, facts.process], ["unknown", "unknown", "unknown"]);
@@ -166,7 +166,7 @@ Deno.test("a disk that hangs leaves the data unknown, and nobody waits for it an
 
 Deno.test("the disk is known on a host that is too busy to have asked it meanwhile", async () => {
   await using host = new Host();
-  host.program("systemctl", `rm -f .free\ncat ${host.path("unit")}\n`);
+  host.onSystemctl({ show: "rm -f .free" });
   const { facts } = await look(host);
   assert.equal(facts.data.place?.dataPath, Deno.realPathSync(host.path("data")));
   assert.ok((facts.disk?.totalBytes ?? 0) > 0);

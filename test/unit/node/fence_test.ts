@@ -220,7 +220,7 @@ Deno.test("quorate_disable disables a unit by its alias, too", async () => {
   await using host = new Host();
   host.unit({ Id: "own.service" });
   Deno.symlinkSync("/lib/systemd/system/own.service", host.path("units/etcd.service"));
-  host.program("systemctl", `[ "$1" != is-enabled ] || exec echo alias\n${host.read("bin/systemctl")}`);
+  host.onSystemctl({ "is-enabled": "exec echo alias" });
   host.write("units/multi-user.target.wants/own.service", "");
   assert.equal((await run(host, "quorate_disable etcd.service")).code, 0);
   assert.deepEqual(host.list("units/multi-user.target.wants"), []);

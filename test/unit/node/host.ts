@@ -5,6 +5,7 @@
 import type { HostNode, Identity, ServiceView } from "../../../src/model/node.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import type { Asks, Service, Sight } from "../../../src/playbook/plugin.ts";
+import { systemctlIn } from "./systemctl.ts";
 
 export const n1: HostNode = { name: "n1", host: "10.0.0.11", address: "10.9.0.11", labels: {} };
 
@@ -23,7 +24,7 @@ export class Host implements AsyncDisposable {
 
   constructor() {
     for (const dir of ["bin", "state", "units", "data", "etc"]) Deno.mkdirSync(this.path(dir));
-    this.program("systemctl", systemctl.replaceAll("ROOT", this.root));
+    this.program("systemctl", systemctlIn(this.root));
     this.unit({ LoadState: "loaded", ActiveState: "inactive", UnitFileState: "enabled", MainPID: "0" });
   }
 
@@ -46,6 +47,10 @@ export class Host implements AsyncDisposable {
   program(name: string, script: string): void {
     Deno.writeTextFileSync(this.path(`bin/${name}`), `#!/bin/sh\n${script}`, { mode: 0o755 });
   }
+  /** Shell text that `systemctl` runs first, by its first argument. */
+  onSystemctl(scripts: Readonly<Record<string, string>>): void {
+    for (const [verb, script] of Object.entries(scripts)) this.write(`bin/systemctl.${verb}`, script);
+  }
   /** What `systemctl show` says. */
   unit(properties: Readonly<Record<string, string>>): void {
     this.write("unit", Object.entries(properties).map(([k, v]) => `${k}=${v}\n`).join(""));
@@ -62,7 +67,7 @@ export class Host implements AsyncDisposable {
   }
   #mounts: string | undefined;
 
-  /** What was asked of systemctl, but `show`. */
+  /** The calls of systemctl that change something. */
   calls(): readonly string[] {
     try {
       return this.read("calls").trimEnd().split("\n");
@@ -122,23 +127,6 @@ export class Host implements AsyncDisposable {
     await Deno.remove(this.root, { recursive: true });
   }
 }
-
-/** Properties come from a file; a stop is what `stopping` says, or changes the state. */
-const systemctl = `
-case $1 in
-show)
-	shift
-	case "$*" in
-	*ControlGroup*--value*) sed -n 's/^ControlGroup=//p' ROOT/unit ;;
-	"-p Id --value"*) sed -n 's/^Id=//p' ROOT/unit ;;
-	*) cat ROOT/unit ;;
-	esac ;;
-is-active) sed -n 's/^ActiveState=//p' ROOT/unit ;;
-*)
-	echo "$*" >>ROOT/calls
-	case $1 in stop) [ ! -e ROOT/stopping ] || . ROOT/stopping; sed -i s/^ActiveState=.*/ActiveState=inactive/ ROOT/unit ;; esac ;;
-esac
-`;
 
 /** A service of a plugin that asks nothing but what a test tells it to. */
 export function service(host: Host, more: Partial<Service> = {}): Service {

@@ -4,25 +4,22 @@ import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "./host.ts";
 
 /** As systemd runs a unit of `Type=oneshot`; `RefuseManualStop` is what the drop-in says. */
-const systemctl = `
-case $1 in
-start)
-	unit=ROOT/run/$3
-	$(sed -n 's/^ExecStart=//p' "$unit"); code=$?
-	$(sed -n 's/^ExecStopPost=-//p' "$unit")
-	exit $code ;;
-show)
-	case "$*" in *PartOf*) shift 6; for unit; do cat "ROOT/part-of/$unit" 2>/dev/null; done; exit 0 ;; esac
-	echo LoadState=loaded; cat ROOT/run/etcd.service.d/*.conf 2>/dev/null || echo RefuseManualStop=no ;;
-is-active) echo inactive ;;
-esac
-`;
+const systemctl = {
+  start: `
+    unit=$root/run/$3
+    $(sed -n 's/^ExecStart=//p' "$unit"); code=$?
+    $(sed -n 's/^ExecStopPost=-//p' "$unit")
+    exit $code`,
+  show: `
+    case "$*" in *PartOf*) shift 6; for unit; do cat "$root/part-of/$unit" 2>/dev/null; done; exit 0 ;; esac
+    echo LoadState=loaded; cat $root/run/etcd.service.d/*.conf 2>/dev/null || echo RefuseManualStop=no; exit`,
+};
 
 async function installing(
   work: (host: Host, install: (how: string) => ReturnType<Host["sh"]>) => Promise<void>,
 ): Promise<void> {
   await using host = new Host();
-  host.program("systemctl", systemctl.replaceAll("ROOT", host.root));
+  host.onSystemctl(systemctl);
   const settings = host.write("etc/default", "ETCD_NAME=n1\n");
   const install = (how: string) => {
     const command = `quorate_install etcd.service ${settings} '${how}'`;

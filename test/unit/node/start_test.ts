@@ -19,19 +19,12 @@ function starting(start: string, state: Readonly<Record<string, string>> = {}): 
     StateChangeTimestampMonotonic: `${uptime() * 1_000_000}`,
     ...state,
   });
-  host.program(
-    "systemctl",
-    `
-case "$*" in
-'show -p SubState --value'*) sed -n 's/^SubState=//p' ${host.root}/unit ;;
-show*) cat ${host.root}/unit; echo NeedDaemonReload=no ;;
-is-enabled*) echo enabled ;;
-is-active*) sed -n 's/^ActiveState=//p' ${host.root}/unit ;;
-'start -- x.service' | 'restart -- x.service') echo "$*" >>${host.root}/calls; ${start} ;;
-*) echo "$*" >>${host.root}/calls ;;
-esac
-`,
-  );
+  const starts = `[ "$2" != -- ] || { ${start}; exit; }`;
+  host.onSystemctl({
+    start: starts,
+    restart: starts,
+    show: '[ "$4" = --value ] || echo NeedDaemonReload=no',
+  });
   host.write("units/multi-user.target.wants/x.service", "");
   // Nobody waits for a start that takes long, nor between two questions.
   host.program("timeout", 'shift; "$@"\n');

@@ -40,7 +40,7 @@ Deno.test("the probe finds a server, how it was started, and its files; of secre
 
 Deno.test("of the unit it is asked who runs it, and whether an init script is behind it", async () => {
   await using host = new Host();
-  host.program("systemctl", 'case $* in *LoadState*) echo "$*" ;; esac');
+  host.onSystemctl({ show: 'exec echo "$*"' });
   const pid = await host.start();
   const asks = await probed(host);
   assert.match(asks[`unit.${pid}`]?.out ?? "", /^show -p LoadState -p User -p SourcePath -- \S+\n$/);

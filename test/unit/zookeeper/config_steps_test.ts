@@ -17,7 +17,7 @@ Deno.test("a first start is configured whole: lists of an earlier membership are
   host.write("data/initialize", "");
   const dirs = `${host.path("data")} ${host.path("etc/zoo.cfg")}`;
   // The unit's user is all that is asked of systemctl here.
-  host.program("systemctl", "echo root");
+  host.unit({ User: "root" });
   const { code, err } = await run(
     host,
     `zk_configure kv kv.service ${dirs} 4 abc 'server.1=a server.4=b' tickTime=2000`,
@@ -36,7 +36,7 @@ Deno.test("a first start is configured whole: lists of an earlier membership are
 Deno.test("a lost zoo.cfg that is written in part still counts as lost: dataDir comes after the list", async () => {
   for (const [command, file] of [["zk_configure", "zoo.cfg.dynamic"], ["zk_configure_static", "zoo.cfg"]]) {
     await using host = new Host();
-    host.program("systemctl", "echo root");
+    host.unit({ User: "root" });
     const config = host.path("etc/zoo.cfg");
     const cutOff = "quorate_set_keys() { exit 9; }";
     const words = `kv kv.service ${host.path("data")} ${config} 1 abc server.1=a dataDir=/data`;
@@ -58,7 +58,7 @@ Deno.test("a runbook reads how votes count from the record, with the servers", a
 
 Deno.test("a server keeps its port for clients where the leader's list names none for it", async () => {
   await using host = new Host();
-  host.program("systemctl", "echo root");
+  host.unit({ User: "root" });
   const list = "server.1=a:1:2:participant;0.0.0.0:2181 server.4=[fd00::4]:1:2:participant;0.0.0.0:2182";
   for (const before of ["clientPort = 2182\n", "clientPort=9\nclientPortAddress=10.0.0.4\n", ""]) {
     const config = host.write("etc/zoo.cfg", before);
@@ -130,7 +130,7 @@ Deno.test("TLS between servers is not turned on where ZooKeeper could not use it
     host.unit({ MainPID: `${child.pid}` });
     const ran = await run(
       host,
-      `systemctl() { sed -n s/^MainPID=//p unit; }\ntimeout() { shift; "$@"; }\nzk_can_tls zookeeper.service ${key}`,
+      `zk_can_tls zookeeper.service ${key}`,
     );
     child.kill("SIGKILL");
     await child.stdin.close().catch(() => {});

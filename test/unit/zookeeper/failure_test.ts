@@ -79,12 +79,10 @@ Deno.test("a missing snapshot is damage only if root finds no complete one eithe
 Deno.test("a log file is found by the unit's settings, and counts only if the last start wrote it", async () => {
   await using host = new Host();
   const read = async (started: string) => {
-    host.program(
-      "systemctl",
-      `case $1 in show) date -d '${started}' '+%a %F %T %Z' ;; cat) echo 'Environment=ZOO_LOG_DIR=${
-        host.path("logs")
-      }' ;; esac`,
-    );
+    host.onSystemctl({
+      show: `exec date -d '${started}' '+ExecMainStartTimestamp=%a %F %T %Z'`,
+      cat: "echo Environment=ZOO_LOG_DIR=$root/logs",
+    });
     const { code, out } = await host.sh(
       `${nodeShell}\n${zookeeperShell}\nzk_log_file_end zk.service /zk.jar ${host.path("data")}`,
     );

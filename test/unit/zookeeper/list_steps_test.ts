@@ -103,10 +103,9 @@ async function spared(
   command = `zk_reload kv kv.service ${own} '${next}'`,
 ): Promise<Ran> {
   await using host = new Host();
-  host.program(
-    "systemctl",
-    `case $1 in restart | stop | start) echo "$1" >>${host.root}/did ;; esac; [ "$1" != show ] || echo active`,
-  );
+  host.unit({ ActiveState: "active" });
+  const did = 'echo "$1" >>$root/did; exit';
+  host.onSystemctl({ restart: did, stop: did, start: did });
   const confs = [1, 2, 3, 4].map((id) => {
     const words = lists[id] === undefined && config[id] !== undefined
       ? "'conf is not executed because it is not in the whitelist.'"
@@ -213,7 +212,7 @@ Deno.test("a leader is killed by its unit, which does not fail, and stops the us
     "[Service]\nExecStop=\nKillMode=control-group\nKillSignal=SIGKILL\nSuccessExitStatus=SIGKILL\n",
   );
   assert.deepEqual(host.calls(), RESTARTED);
-  assert.deepEqual(host.list("run/kv.service.d"), []);
+  assert.deepEqual(host.list("run"), []);
 });
 
 Deno.test("a leader that was stopped for another one is started again whatever signal ends the session", async () => {
@@ -223,7 +222,7 @@ Deno.test("a leader that was stopped for another one is started again whatever s
     host.program("sleep", `read -r _ _ _ caller _ </proc/$PPID/stat; kill -${signal} $PPID $caller`);
     await deposed(host, `[ ! -e ${host.path("asked")} ] || echo Mode: leader; : >${host.path("asked")}`);
     assert.deepEqual(host.calls(), RESTARTED, signal);
-    assert.deepEqual(host.list("run/kv.service.d"), []);
+    assert.deepEqual(host.list("run"), []);
   }
 });
 
@@ -240,7 +239,7 @@ Deno.test("what a killed shell left of the stop of a leader is gone before the n
     host.write(DROP, "[Service]\nKillSignal=SIGKILL\n");
     await run(host, command);
     assert.equal(host.calls()[0], "daemon-reload", command);
-    assert.deepEqual(host.list("run/kv.service.d"), [], command);
+    assert.deepEqual(host.list("run"), [], command);
   }
 });
 
@@ -343,7 +342,7 @@ Deno.test("how often /quorate was written is read out of a session's bytes", asy
 Deno.test("who may write /quorate follows from a file, or from whether the unit lets the super user in", async () => {
   const asked = async (unit: Readonly<Record<string, string>> | undefined, acl = "") => {
     await using host = new Host();
-    if (unit === undefined) host.program("systemctl", "exit 1");
+    if (unit === undefined) host.onSystemctl({ show: "exit 1" });
     else host.unit(unit);
     const own =
       "zk_running() { echo server.1=a:1:2; echo server.4=b:1:2; }\nzk_name() { printf '%s|' \"$@\"; }\n";

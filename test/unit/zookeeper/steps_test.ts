@@ -312,13 +312,13 @@ Deno.test("where a file names the super user, the unit that Quorate writes lets 
 
 Deno.test("a unit that systemd makes of an init script is not started: it would not be, and nobody would be told", async () => {
   await using host = new Host();
-  host.program("systemctl", "echo /etc/init.d/zookeeper");
+  host.unit({ SourcePath: "/etc/init.d/zookeeper" });
   const start = (unit: string) =>
     run(host, `quorate_start_own() { echo started; }\nzk_start ${unit} ${host.path("data")} x`);
   const { code, out, err } = await start("zk.service");
   assert.deepEqual([code, out], [1, ""]);
   assert.match(err, /init script \/etc\/init\.d\/zookeeper/);
-  host.program("systemctl", "echo");
+  host.unit({ LoadState: "loaded" });
   assert.equal((await start("zk.service")).out, "started\n");
 });
 
@@ -332,7 +332,7 @@ Deno.test("nothing is staged on a unit that systemd makes of an init script, nor
         host.path("etc/zoo.cfg")
       } ${java} ${host.path("lib/zookeeper.jar")} dynamic`,
     );
-  host.program("systemctl", "echo /etc/init.d/zookeeper");
+  host.unit({ SourcePath: "/etc/init.d/zookeeper" });
   const { code, err } = await stage();
   assert.equal(code, 1);
   assert.match(
@@ -340,11 +340,11 @@ Deno.test("nothing is staged on a unit that systemd makes of an init script, nor
     /^systemd generated zk\.service from the init script \/etc\/init\.d\/zookeeper.* disable --now zk\.service/,
   );
   assert.deepEqual(host.list("state"), [], "nothing was written");
-  host.program("systemctl", "echo");
+  host.unit({ LoadState: "loaded" });
   const native = await stage();
   assert.equal(native.code, 0, native.err);
   assert.match((await stage("no-such-java")).err, /install a Java runtime, 9 or later/);
-  host.program("systemctl", "exit 1");
+  host.onSystemctl({ show: "exit 1" });
   assert.match((await stage()).err, /systemd does not say where zk\.service comes from/);
 });
 
@@ -439,7 +439,7 @@ Deno.test("the version that is installed stands in a name of the jar, whichever 
 Deno.test("a folder of somebody else's is never made the server's: it may be /etc", async () => {
   await using host = new Host();
   const user = async (name: string, folder: string) => {
-    host.program("systemctl", `echo ${name}`);
+    host.unit({ User: name });
     const { code, err } = await run(host, `zk_owned kv.service ${host.path(folder)}`);
     return { code, err };
   };

@@ -7,19 +7,17 @@ import { node, run, sh, step, tries as triesOn } from "../../../mod.ts";
 import { Host, n1 } from "../node/host.ts";
 
 /** systemd: what it knows of the unit, and a service that ends at once. */
-const SYSTEMCTL = `
-case $1 in
---version) echo "systemd $(cat ROOT/version) (deb)" ;;
-cat) printf '[Service]\\nExecStart=/bin/java\\n' ;;
-show) case $* in *MainPID*) echo 0 ;; *) cat ROOT/unit ;; esac ;;
-is-active) echo inactive ;;
-start)
-	cp ROOT/state/.trial/kv.service/zoo.cfg ROOT/tried
-	{ cat ROOT/run/quorate-trial-kv.service; stat -c log=%a ROOT/state/.trial/kv.service/log; } >ROOT/began
-	cat ROOT/says >>ROOT/state/.trial/kv.service/log
-	sh ROOT/state/.trial/kv.service/over ;;
-esac
-`;
+const SYSTEMCTL = {
+  "--version": 'exec echo "systemd $(cat $root/version) (deb)"',
+  cat: "printf '[Service]\\nExecStart=/bin/java\\n'",
+  show: "case $* in *MainPID*) exec echo 0 ;; esac",
+  "is-active": "exec echo inactive",
+  start: `
+    cp $root/state/.trial/kv.service/zoo.cfg $root/tried
+    { cat $root/run/quorate-trial-kv.service; stat -c log=%a $root/state/.trial/kv.service/log; } >$root/began
+    cat $root/says >>$root/state/.trial/kv.service/log
+    sh $root/state/.trial/kv.service/over`,
+};
 
 interface Node {
   readonly systemd?: number;
@@ -34,7 +32,7 @@ interface Node {
 async function tries(of: Node) {
   await using host = new Host();
   using member = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  host.program("systemctl", SYSTEMCTL.replaceAll("ROOT", host.root));
+  host.onSystemctl(SYSTEMCTL);
   host.write("version", `${of.systemd ?? 252}`);
   host.write("says", (of.says ?? "").replaceAll("ROOT", host.root));
   if (of.shown !== undefined) host.unit(of.shown);

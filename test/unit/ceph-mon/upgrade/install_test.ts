@@ -10,9 +10,7 @@ function install(host: Host, copy: string, how = "echo 18.2.7"): Promise<Ran> {
   host.write("state/storage/ceph-16.2.15/a.deb", "");
   return run(
     host,
-    `timeout() { shift; "$@"; }
-systemctl() { cat ${host.path("pid")}; }
-quorate_installed() { :; }
+    `quorate_installed() { :; }
 quorate_install() { sh -c "$3" >${host.path("release")}; }
 ceph_serves_copy() { ${copy}; }
 ceph_install storage n1 18.2.7 '${how}' 16.2.15 'echo 16.2.15' '18.2.7 abc'`,
@@ -22,7 +20,7 @@ const left = (host: Host) => [host.read("release").trim(), ...host.list("state/s
 
 Deno.test("a release that serves a copy of the store stays, and the mark says which one was there", async () => {
   await using host = new Host();
-  host.write("pid", "7\n");
+  host.unit({ MainPID: "7" });
   const { code, err } = await install(host, ":");
   assert.deepEqual([code, err], [0, ""]);
   assert.deepEqual(left(host), ["18.2.7", "ceph-16.2.15", "former"]);
@@ -31,7 +29,7 @@ Deno.test("a release that serves a copy of the store stays, and the mark says wh
 
 Deno.test("one that cannot serve it gives way to the former one, and is remembered", async () => {
   await using host = new Host();
-  host.write("pid", "7\n");
+  host.unit({ MainPID: "7" });
   const { code, err } = await install(host, "echo 'bad store' >&2; return 1");
   assert.deepEqual([code, err], [1, "bad store\n"]);
   assert.deepEqual(left(host), ["16.2.15", "failed"]);
@@ -40,15 +38,15 @@ Deno.test("one that cannot serve it gives way to the former one, and is remember
 
 Deno.test("one that could not be tried gives way as well, and may be tried again", async () => {
   await using host = new Host();
-  host.write("pid", "7\n");
+  host.unit({ MainPID: "7" });
   assert.equal((await install(host, "echo 'no room' >&2; return 2")).code, 1);
   assert.deepEqual(left(host), ["16.2.15"]);
 });
 
 Deno.test("the former release never comes back under a monitor that was restarted with the new one", async () => {
   await using host = new Host();
-  host.write("pid", "7\n");
-  const restarts = `echo 8 >${host.path("pid")}`;
+  host.unit({ MainPID: "7" });
+  const restarts = `echo MainPID=8 >${host.path("unit")}`;
   const during = await install(host, ":", `${restarts}; echo 18.2.7`);
   assert.equal(during.code, 1);
   assert.match(
@@ -57,7 +55,7 @@ Deno.test("the former release never comes back under a monitor that was restarte
   );
   assert.deepEqual(left(host), ["18.2.7", "ceph-16.2.15", "former"]);
 
-  host.write("pid", "7\n");
+  host.unit({ MainPID: "7" });
   const meanwhile = await install(host, `${restarts}; return 1`);
   assert.equal(meanwhile.code, 1);
   assert.equal(left(host)[0], "18.2.7");

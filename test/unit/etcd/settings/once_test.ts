@@ -33,11 +33,7 @@ interface Unit {
 /** Tells a host's etcd to join. What it hears then if it is started with `words`, and what lies on the host. */
 async function joins(unit: Unit, ...words: readonly string[]) {
   await using host = new Host();
-  Deno.renameSync(host.path("bin/systemctl"), host.path("bin/known"));
-  host.program(
-    "systemctl",
-    `[ "$1" != --version ] || { echo "systemd ${unit.systemd ?? 252}"; exit; }\nexec known "$@"`,
-  );
+  host.onSystemctl({ "--version": `exec echo systemd ${unit.systemd ?? 252}` });
   // A program, not a script.
   Deno.copyFileSync("/bin/true", host.path("bin/etcd"));
   const file = host.write("etc/etcd.conf", unit.config ?? "");

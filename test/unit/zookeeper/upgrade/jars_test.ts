@@ -14,16 +14,11 @@ class Node extends Host {
     const env = { CLASSPATH: `/etc/zookeeper:${this.path(runs)}/zookeeper-3.8.0.jar` };
     this.#server = new Deno.Command("sleep", { args: ["600"], env, stdin: "null", stdout: "null" }).spawn();
     this.write("lib/zookeeper-3.8.0.jar", "");
-    this.program(
-      "systemctl",
-      `case "$*" in
-show*MainPID*) if [ -e ${this.root}/crashed ]; then echo 1; else echo ${this.#server.pid}; fi ;;
-show*ControlGroup*) echo '${group}' ;;
-show*) echo ActiveState=active ;;
-is-active*) echo inactive ;;
-*) echo "$*" >>${this.root}/calls ;;
-esac`,
-    );
+    this.unit({ MainPID: `${this.#server.pid}`, ControlGroup: group, ActiveState: "active" });
+    this.onSystemctl({
+      show: "case $* in *MainPID*) [ ! -e $root/crashed ] || exec echo 1 ;; esac",
+      "is-active": "exec echo inactive",
+    });
   }
 
   /** Runs a function with the words `UNIT CLASSPATH …`; packages come to the node without systemd. */

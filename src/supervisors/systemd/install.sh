@@ -1,6 +1,7 @@
-# Functions that install a program on a node under a service that goes on running. shell.ts says what each of them is for.
+# Installs packages on a node while the service keeps running.
 
-# UNIT FILE HOW
+# UNIT FILE HOW: installs the packages in the folder HOW, or runs the command HOW. Meanwhile systemd refuses to start or stop UNIT,
+# and FILE keeps its content. The installation runs in a unit of its own, so a lost connection does not interrupt it.
 quorate_install() (
 	unit=$1 file=$2 command=$3 job=quorate-install-$(printf '%s\n' "$1" | tr @ -) work=/var/lib/quorate/.install/$1
 	quorate_installed "$unit" || exit
@@ -14,7 +15,7 @@ quorate_install() (
 	printf '%s\n' '[Unit]' 'CollectMode=inactive-or-failed' '[Service]' 'Type=oneshot' 'TimeoutStartSec=900' \
 		"ExecStart=/bin/sh $(quorate_unit_word "$work/run")" "ExecStopPost=-/bin/sh $(quorate_unit_word "$work/over")" \
 		>"/run/systemd/system/$job" || exit
-	timeout 30 systemctl daemon-reload
+	systemd_reload
 	systemctl start -- "$job" 2>/dev/null && exit 0
 	quorate_fail "$(tail -n 8 <&7)"
 )
@@ -36,19 +37,6 @@ quorate_owners() (
 	done
 )
 
-# NODE DIR: see shell.ts.
-quorate_room() {
-	for quorate_folder in "$2" /var/lib/quorate; do
-		quorate_near "$quorate_folder" && quorate_free=$(stat -f -c '%a %S' -- "$quorate_near") || return
-		quorate_free=$((${quorate_free% *} * ${quorate_free#* } / 1048576))
-		[ "$quorate_free" -ge 200 ] || {
-			quorate_refuse "$1 has $quorate_free MB free in $quorate_folder, and a new version beside the present one may need 200 MB" \
-				"free some space on $1; the next run continues"
-			return
-		}
-	done
-}
-
 # DIR: prints what installs the packages in it, also over a newer version. Both package managers see whether all that a package
 # needs is there before they change anything, and download nothing: apt-get is given no sources.
 quorate_packages() {
@@ -67,11 +55,11 @@ quorate_packages() {
 	quorate_fail "there is no package in $1"
 }
 
-# UNIT
+# UNIT: waits until the installation of an earlier run has ended.
 quorate_installed() {
 	set -- "quorate-install-$(printf '%s\n' "$1" | tr @ -)"
 	quorate_tries=0
-	while [ "$(timeout 10 systemctl is-active -- "$1" 2>/dev/null)" = activating ]; do
+	while [ "$(sv_state "$1")" = activating ]; do
 		quorate_tries=$((quorate_tries + 1))
 		[ "$quorate_tries" -le 600 ] || { quorate_fail "$1 has not ended: \`systemctl status $1\` shows what it waits for"; return; }
 		sleep 1

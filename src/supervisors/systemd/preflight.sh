@@ -1,15 +1,7 @@
-# Functions with which a node tries whether it could start a service, before a member gives its seat up for it (S12). The
-# service's own unit is started once: in a network of its own, with an empty folder in place of the data, and with all else
-# read-only. Nothing that the node has is touched. shell.ts says what each of them is for.
-#
-# A caller sets these first: `node`, `unit`, `dir` (the data directory), `called` (the service's name for a person), and `file`
-# (an environment file that Quorate writes before the first start).
-
-# WHAT NOW
-quorate_refuse() {
-	printf '%s\n' quorate-refuses "$1" "$2" >&2
-	return 1
-}
+# The preflight (S12): proves that a node can start a service before a member is removed for it. The service's own unit is started
+# once, in its own network, with an empty folder in place of the data, and with everything else read-only. The caller sets `node`,
+# `unit`, `dir` (the data directory), `called` (the service's name in messages) and `file` (the environment file that Quorate
+# writes), and then calls quorate_trial, _can_try, _trial_files, _trial_unit, _trial_start, and _trial_well or _trial_tells.
 
 # Sets trial_shown, what systemd knows of the unit. A question costs it a hundredth of a second, so all is asked at once.
 quorate_unit_show() {
@@ -18,7 +10,8 @@ quorate_unit_show() {
 		-p LogsDirectory -- "$unit") || quorate_fail "systemctl show $unit failed"
 }
 
-# Of the unit in trial_shown. Sets trial_own, where it has a user or a root that the trial cannot give to another unit.
+# Checks that the user, folder and environment files of the unit in trial_shown exist. Sets trial_own if the unit has a user or a
+# root that another unit cannot get.
 quorate_unit_fits() {
 	trial_own='' trial_makes='' trial_name=$unit quorate_user='' trial_now="correct $unit on $node, or what it names"
 	while IFS= read -r trial_line; do
@@ -58,18 +51,7 @@ quorate_unit_fits() {
 	end
 }
 
-# PROCESS PORT…: another program that listens there while the service is stopped would be in its way.
-quorate_ports_free() {
-	trial_process=$1
-	shift
-	quorate_listening "$@" && quorate_stopped "$unit" "$trial_process" "$dir" 2>/dev/null || return 0
-	for port; do
-		quorate_listening "$port" || continue
-		quorate_refuse "port $port of $node is in use by another program than $called" "end that program: \`ss -ltnp\` on $node names it"
-		return
-	done
-}
-
+# Succeeds if systemd can put a file in the place of another for one unit. Otherwise quorate_cannot says what is missing.
 quorate_can_bind() {
 	quorate_cannot=''
 	quorate_version=$(systemctl --version) && quorate_version=${quorate_version#systemd } && quorate_version=${quorate_version%%[!0-9]*}
@@ -78,8 +60,8 @@ quorate_can_bind() {
 	command -v nsenter >/dev/null || { quorate_cannot="that takes nsenter"; return 1; }
 }
 
-# FILE: these commands also see what is mounted for that process, which cannot be deleted from there: so they are run where
-# systemd is.
+# FILE: prints the line of a unit that runs FILE after its process has exited. Such a command also sees the mounts of that
+# process, and cannot delete them from there, so it runs in the namespace of systemd.
 quorate_after() {
 	printf '%s\n' "ExecStopPost=-+/bin/sh -c 'exec nsenter -m -t 1 /bin/sh \"\$\$0\"' $(quorate_unit_word "$1")"
 }
@@ -98,7 +80,7 @@ quorate_trial() {
 # Takes a trial away, also one of a run that was killed before it began. Its unit does the same when it ends.
 quorate_trial_over() {
 	[ -e "$trial_dir" ] || return 0
-	timeout 60 systemctl stop -- "$trial_unit" 2>/dev/null
+	sv_stop "$trial_unit" 60 2>/dev/null
 	[ ! -e "$trial_dir" ] || sh "$trial_dir/over" || rm -rf -- "$trial_dir"
 }
 
@@ -168,12 +150,6 @@ quorate_trial_hosts() {
 	done
 }
 
-# HOST
-quorate_address() {
-	case $1 in *:*) ;; *[!0-9.]*) getent ahosts "$1" | awk '{ print $1; exit }' && return ;; esac
-	printf '%s\n' "$1"
-}
-
 # The text of a unit that runs the service as $unit does, and nothing beside it: in a network of its own, with an empty folder in
 # place of the data, and with all else read-only. What systemd would read of the unit's name is written out.
 quorate_trial_text() {
@@ -232,11 +208,16 @@ quorate_trial_text() {
 	end
 }
 
+# Starts the unit of the preflight.
+quorate_trial_start() {
+	timeout 60 systemctl start -- "$trial_unit" 2>/dev/null
+}
+
 # CODE PATTERN: ends the trial, whose start came to CODE. Sets trial_said, what the service said, and trial_why, the end of that.
 # 1: it proves nothing about the service. PATTERN: the service itself was reached, as this shows. All before it, such as a script
 # that asks a server, may fail only because the trial is alone.
 quorate_trial_tells() {
-	timeout 30 systemctl stop -- "$trial_unit" 2>/dev/null
+	sv_stop "$trial_unit" 30 2>/dev/null
 	# Java repeats variables that it reads, such as the hash of a password.
 	trial_said=$(sed '/Picked up /d' <&7)
 	trial_why=$(printf '%s\n' "$trial_said" | tail -n 2 | tr '\n' ' ' | cut -c 1-300)

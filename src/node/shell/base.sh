@@ -1,0 +1,24 @@
+# Failures, refusals and deadlines, which all other functions use.
+
+# TEXT…: prints the reason on standard error, and returns 1.
+quorate_fail() {
+	printf '%s\n' "$*" >&2
+	return 1
+}
+
+# WHAT NOW: the node refuses to join: WHAT is wrong there, and NOW is what helps (src/engine/steps/node_refusal.ts).
+quorate_refuse() {
+	printf '%s\n' quorate-refuses "$1" "$2" >&2
+	return 1
+}
+
+# SECONDS COMMAND…: up to 0.8, uutils' timeout sees only every 0.1 s whether the command has ended. Ubuntu, which has it, keeps
+# GNU's beside it.
+timeout() {
+	if command -v gnutimeout >/dev/null; then gnutimeout "$@"; else command timeout "$@"; fi
+}
+
+# SECONDS COMMAND…: the same in place of this shell.
+quorate_exec_timeout() {
+	if command -v gnutimeout >/dev/null; then exec gnutimeout "$@"; else exec timeout "$@"; fi
+}

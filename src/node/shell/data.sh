@@ -1,0 +1,193 @@
+# Creates, sets aside, prunes and replaces data directories. IDFN is a function of the plugin: `IDFN DIR` prints `CLUSTER MEMBER`,
+# then `pristine` for the ids of a package's default. It returns 1 if there is no data, 3 if the data is too damaged to name its
+# member, and another code if it cannot tell, with the reason on standard error.
+
+# UNIT DIR: creates DIR for the unit's user. The top folder of a new disk is root's, and is given to that user while it is empty.
+quorate_data_dir() {
+	if [ -d "$2" ]; then
+		[ -O "$2" ] && mountpoint -q -- "$2" || return 0
+		for quorate_entry in "$2"/* "$2"/.[!.]*; do
+			case ${quorate_entry##*/} in lost+found) ;; *) [ ! -e "$quorate_entry" ] || return 0 ;; esac
+		done
+	fi
+	user=${quorate_user-$(sv_value "$1" User)}
+	[ -n "$user" ] || user=root
+	group=$(id -gn "$user") || return 1
+	mkdir -p -- "${2%/*}/" && install -d -m 700 -o "$user" -g "$group" "$2"
+}
+
+# DIR WHOSE IDFN UNIT PROCESS [unreadable]: renames the data to DIR.quorate-TIME-CLUSTER-MEMBER and leaves an empty directory, if
+# nothing runs and the data belongs to WHOSE: a member id, or `pristine` (S14–S16). With `unreadable`, an operator has asked for it
+# although the data cannot be read.
+quorate_set_aside() (
+	dir=$(readlink -m -- "$1") || exit 1
+	log=''
+	[ -z "${quorate_log_dir-}" ] || { log=$(readlink -m -- "$quorate_log_dir") && quorate_put_empty "$log"; } || exit 1
+	ids=$("$3" "$dir")
+	case $? in
+	0) ;;
+	1)
+		quorate_put_empty "$dir"
+		exit
+		;;
+	# The data is too damaged to say whose it is, so it is named after the latch.
+	3) ids="$(quorate_latched_cluster "$dir" "$2") $2" ;;
+	2) [ "${6-}" = unreadable ] && ids="$(quorate_latched_cluster "$dir" "$2") $2" || exit 1 ;;
+	*) exit 1 ;;
+	esac
+	id=${ids#* } id=${id%% *}
+	[ -n "$id" ] || { quorate_fail "$3 does not say whose data $dir holds"; exit; }
+	case "$2 $ids" in
+	"$id $ids" | "pristine "*" pristine"*) ;;
+	*) quorate_fail "$dir holds the data of member $id, not of $2"; exit ;;
+	esac
+	quorate_stopped "$4" "$5" "$dir" || exit
+	# Member ids that are names may have what parts the name of a directory.
+	whose=${ids%% *}-$(printf %s "$id" | tr -dc '[:alnum:]')
+	aside=quorate-$(date -u +%Y%m%dT%H%M%SZ)-$whose
+	if [ -n "$log" ]; then
+		# Data and log get the same name, also if a crash came between the two renames.
+		if quorate_is_bare "$log"; then
+			for entry in "$log".quorate-*-"$whose" "$log"/.quorate-*-"$whose"; do
+				name=quorate-${entry##*.quorate-}
+				[ ! -d "$entry" ] || [ -d "$dir.$name" ] || [ -d "$dir/.$name" ] || aside=$name
+			done
+		else
+			quorate_rename_aside "$log" "$aside" || exit
+		fi
+		! quorate_is_bare "$dir" || exit 0
+	fi
+	quorate_rename_aside "$dir" "$aside"
+)
+
+# DIR: a crash may have come between the two renames.
+quorate_put_empty() {
+	[ -e "$1" ] || [ ! -d "$1.quorate-new" ] || mv -T -- "$1.quorate-new" "$1"
+}
+
+# DIR: true if it is empty, apart from data that was set aside.
+quorate_is_bare() {
+	for quorate_entry in "$1"/*; do
+		case ${quorate_entry##*/} in lost+found) ;; *) [ ! -e "$quorate_entry" ] || return ;; esac
+	done
+}
+
+# DIR NAME: renames DIR to DIR.NAME, and puts an empty directory in its place.
+quorate_rename_aside() {
+	if mountpoint -q -- "$1"; then
+		# A mount point cannot be renamed: what it holds moves into a folder inside.
+		mkdir -m 700 -- "$1/.$2" || return
+		for quorate_entry in "$1"/*; do
+			case ${quorate_entry##*/} in lost+found) ;; *) mv -- "$quorate_entry" "$1/.$2/" || return ;; esac
+		done
+		quorate_sync "$1"
+		return
+	fi
+	[ -d "$1.quorate-new" ] || mkdir -m 700 -- "$1.quorate-new" || return
+	chown --reference="$1" -- "$1.quorate-new" && chmod --reference="$1" -- "$1.quorate-new" &&
+		mv -T -- "$1" "$1.$2" && mv -T -- "$1.quorate-new" "$1" && quorate_sync "${1%/*}/"
+}
+
+# PATH: prints the copies of this data directory that were set aside, one path a line. PATH has no symbolic links. A log that
+# was set aside is only printed if the data of the same name is missing.
+quorate_asides() {
+	for quorate_aside in "$1".quorate-*-*-* "$1"/.quorate-*-*-*; do
+		[ ! -d "$quorate_aside" ] || [ -L "$quorate_aside" ] || printf '%s\n' "$quorate_aside"
+	done
+	[ -n "${quorate_log_dir-}" ] && quorate_log=$(readlink -m -- "$quorate_log_dir") || return 0
+	for quorate_aside in "$quorate_log".quorate-*-*-* "$quorate_log"/.quorate-*-*-*; do
+		quorate_name=quorate-${quorate_aside##*.quorate-}
+		[ ! -d "$quorate_aside" ] || [ -L "$quorate_aside" ] || [ -d "$1.$quorate_name" ] || [ -d "$1/.$quorate_name" ] ||
+			printf '%s\n' "$quorate_aside"
+	done
+}
+
+# DIR PROCESS PATH…: deletes data that was set aside, if newer data of its cluster is there and no process uses it (S14).
+quorate_prune() (
+	dir=$(readlink -m -- "$1") process=$2 log=''
+	[ -z "${quorate_log_dir-}" ] || log=$(readlink -m -- "$quorate_log_dir") || exit
+	# Else quorate_pids would also find the processes that use the current log directory.
+	quorate_log_dir=''
+	shift 2
+	for path; do
+		name=${path#"$dir"} cluster=${path%-*} cluster=${cluster##*-}
+		[ -z "$log" ] || case $path in "$log"[./]*) name=${path#"$log"} ;; esac
+		case ${name#/} in
+		*/*) quorate_fail "$path was not set aside of $dir"; exit ;;
+		.quorate-*-*-*) ;;
+		*) quorate_fail "$path was not set aside of $dir"; exit ;;
+		esac
+		[ -d "$path" ] && [ ! -L "$path" ] || continue
+		newer=''
+		for other in "$dir".quorate-*-"$cluster"-* "$dir"/.quorate-*-"$cluster"-* \
+			${log:+"$log".quorate-*-"$cluster"-* "$log"/.quorate-*-"$cluster"-*}; do
+			[ -d "$other" ] && [ "$(quorate_aside_time "$other")" -gt "$(quorate_aside_time "$path")" ] && newer=yes
+		done
+		[ -n "$newer" ] || { quorate_fail "$path is the newest data of cluster $cluster here"; exit; }
+		# The log is deleted first: it is found by the name of the data.
+		for part in ${log:+"$log${name#/}" "$log/${name#/}"} "$path"; do
+			[ -d "$part" ] || continue
+			pids=$(quorate_pids "$process" - "$part" none) || { quorate_fail "cannot tell who uses $part"; exit; }
+			[ -z "$pids" ] || { quorate_fail "process $(echo "$pids" | tr '\n' ' ')uses $part"; exit; }
+			why=$(rm -rf --one-file-system -- "$part" 2>&1) || { quorate_fail "cannot delete $part: ${why##*: }"; exit; }
+		done
+	done
+)
+
+# PATH: when it was set aside, as a number.
+quorate_aside_time() {
+	quorate_when=${1##*.quorate-}
+	quorate_when=${quorate_when%%Z-*}
+	printf '%s\n' "${quorate_when%T*}${quorate_when#*T}"
+}
+
+# DIR: sets quorate_next, the directory on the same disk in which data is prepared to replace that of DIR.
+quorate_next() {
+	quorate_next=$(readlink -m -- "$1") || return
+	# Of a mount point the place beside it is another disk.
+	if mountpoint -q -- "$quorate_next"; then
+		quorate_next=$quorate_next/.quorate-next
+	else
+		quorate_next=$quorate_next.quorate-next
+	fi
+}
+
+# DIR IDFN: whose data lies ready to take the place of DIR's. 1: there is none. Others: it cannot be told.
+quorate_ready() (
+	quorate_next "$1" || exit 2
+	[ -d "$quorate_next" ] || exit 1
+	# A log of its own is moved only when the service starts.
+	quorate_log_dir=''
+	"$2" "$quorate_next"
+)
+
+# SERVICE UNIT PROCESS DIR IDFN WHOSE NODE [FORMER]: puts the prepared data of a new cluster in place. It may be interrupted
+# at any point: latch and data never contradict each other, and the same command again does the rest. First the latch names
+# the new cluster, and the former one as given up. Then the former data is set aside. Then one rename puts the new data in
+# its place. The files that identify the data are copied before that, so the data is never without them.
+# WHOSE (a member id, `pristine` or `none`) owns the former data, NODE is the one voter, and FORMER are the clusters given up (S19).
+quorate_succeed() (
+	service=$1 unit=$2 process=$3 dir=$(readlink -m -- "$4") idfn=$5 whose=$6 node=$7 former=${8:+former=$8}
+	quorate_next "$dir" && quorate_stopped "$unit" "$process" "$dir" || exit
+	ids=$("$idfn" "$quorate_next" 2>/dev/null) || {
+		ids=$("$idfn" "$dir") && grep -qsxF "clusterId=${ids%% *}" "/var/lib/quorate/$service/latch" && {
+			[ ! -d "$quorate_next" ] || quorate_drop_next
+			exit
+		}
+		quorate_fail "no data is ready in $quorate_next"
+		exit
+	}
+	cluster=${ids%% *} member=${ids#* } member=${member%% *}
+	quorate_mark_place "$service" latch "$dir" "clusterId=$cluster" "memberId=$member" "voters=$node" ${former:+"$former"} &&
+		quorate_unmark "$service" started intent && quorate_set_aside "$dir" "$whose" "$idfn" "$unit" "$process" || exit
+	for entry in "$quorate_next"/*; do
+		[ -d "$entry" ] || { cp -p -- "$entry" "$dir/" && quorate_sync "$dir/${entry##*/}"; } || exit
+	done
+	for entry in "$quorate_next"/*/; do mv -- "${entry%/}" "$dir/" || exit; done
+	quorate_sync "$dir" && quorate_drop_next
+)
+
+# Deletes the files in quorate_next, which were copied. If a folder is left there, it is data, and stays.
+quorate_drop_next() {
+	rm -f -- "$quorate_next"/* && rmdir -- "$quorate_next"
+}

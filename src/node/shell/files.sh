@@ -1,0 +1,117 @@
+# Writes files durably and atomically, and edits environment files.
+
+# Files and folders onto the disk, and nothing else. With uutils `sync FILE` writes all disks, and `sync -d FILE` that file; for a
+# folder -d would be too little (ext4 leaves its entries in the journal), so its file system is written. uutils' is a link to the
+# one program that is all of them. A `sync` without arguments is for coreutils older than 8.24.
+quorate_sync() {
+	[ -n "${quorate_syncs-}" ] || if command -v gnusync >/dev/null; then
+		quorate_syncs=gnusync
+	elif [ -L "$(command -v sync)" ]; then
+		quorate_syncs="a link to $(sync --version 2>/dev/null)"
+	else
+		quorate_syncs=sync
+	fi
+	case $quorate_syncs in
+	gnusync) gnusync -- "$@" ;;
+	*uutils*)
+		for quorate_file; do
+			if [ -d "$quorate_file" ]; then sync -f -- "$quorate_file"; else sync -d -- "$quorate_file"; fi || return
+		done
+		;;
+	*) sync -- "$@" 2>/dev/null || sync ;;
+	esac
+}
+
+# PATH MODE [TEXT]: TEXT, or standard input, becomes PATH, whole or not at all.
+quorate_replace() (
+	new=$1.quorate-new
+	umask 077
+	why=$({
+		if [ $# -gt 2 ]; then printf '%s\n' "$3"; else cat; fi >"$new" && chmod -- "$2" "$new" &&
+			quorate_sync "$new" && mv -f -- "$new" "$1" && quorate_sync "${1%/*}/"
+	} 2>&1) && exit 0
+	rm -f -- "$new"
+	quorate_fail "cannot write $1: ${why##*: }"
+)
+
+# PATH MODE [CHANGED]: replaces PATH atomically with standard input. An existing file keeps its owner and mode, and its
+# former content stays as PATH.quorate-TIME. Unchanged content is not written; CHANGED skips that comparison.
+quorate_write() (
+	umask 077
+	path=$1
+	[ ! -L "$path" ] || path=$(readlink -m -- "$1") || exit 1
+	[ -e "$path" ] || { quorate_replace "$path" "$2"; exit; }
+	new=$path.quorate-new former=$path.quorate-$(date -u +%Y%m%dT%H%M%SZ)
+	# With the owner and the mode of the former one.
+	why=$({ cp -p -- "$path" "$new" && cat >"$new"; } 2>&1) || { rm -f -- "$new"; quorate_fail "cannot write $path: ${why##*: }"; exit; }
+	if [ -z "${3-}" ] && [ "$(sha256sum <"$new")" = "$(sha256sum <"$path")" ]; then rm -f -- "$new"; exit 0; fi
+	why=$({
+		quorate_sync "$new" && { ln -- "$path" "$former" 2>/dev/null || [ -e "$former" ] || cp -p -- "$path" "$former"; } &&
+			mv -f -- "$new" "$path" && quorate_sync "${path%/*}/"
+	} 2>&1) && exit 0
+	rm -f -- "$new"
+	quorate_fail "cannot write $path: ${why##*: }"
+)
+
+# FILE KEY=VALUE…: sets keys in an environment file. Other lines stay byte for byte, and missing keys are appended.
+quorate_set_keys() (
+	file=$1 nl='
+' done=' ' out='' changed='' goes_on='' unended=''
+	shift
+	if [ -e "$file" ]; then
+		exec <"$file" || exit
+		sed -n '/\x00/q 1' -- "$file" || { quorate_fail "$file holds NUL bytes"; exit; }
+		while :; do
+			IFS= read -r line || { [ -n "$line" ] || break; unended=yes; }
+			key='' bare=${line#"${line%%[! 	]*}"}
+			# A line that the one before continues belongs to that one's value.
+			[ -n "$goes_on" ] || for pair; do
+				case $bare in "${pair%%=*}="*) key=${pair%%=*} want=${pair#*=} ;; esac
+			done
+			case $line in *\\) goes_on=yes ;; *) goes_on='' ;; esac
+			if [ -n "$key" ]; then
+				[ -z "$goes_on" ] || { quorate_fail "$file: the value of $key goes on in the next line"; exit; }
+				done="$done$key "
+				if ! quorate_is_value "${bare#*=}" "$want"; then
+					quorate_value "$want" || exit
+					line=$key=$quorate_written changed=yes
+				fi
+			fi
+			[ -n "$unended" ] && out=$out$line || out=$out$line$nl
+		done
+	fi
+	for pair; do
+		case $done in *" ${pair%%=*} "*) continue ;; esac
+		quorate_value "${pair#*=}" || exit
+		[ -z "$unended" ] || out=$out$nl unended=''
+		out=$out${pair%%=*}=$quorate_written$nl done="$done${pair%%=*} " changed=yes
+	done
+	[ -z "$changed" ] || printf '%s' "$out" | quorate_write "$file" 644 "$changed"
+)
+
+# WRITTEN WANTED: systemd reads what is written in an environment file as this value.
+quorate_is_value() {
+	quorate_now=${1#"${1%%[! 	]*}"} quorate_now=${quorate_now%"${quorate_now##*[! 	]}"}
+	case $quorate_now in
+	*\\*) return 1 ;;
+	\"*\" | \'*\') quorate_now=${quorate_now#?} quorate_now=${quorate_now%?} ;;
+	esac
+	case $quorate_now in *[\"\']*) return 1 ;; esac
+	[ "$quorate_now" = "$2" ]
+}
+
+# VALUE: sets quorate_written, the same as it is written in an environment file.
+quorate_value() {
+	quorate_written=$1
+	case $1 in
+	*'
+'*) quorate_fail "a value must not hold a line break" ;;
+	*[!A-Za-z0-9_./:=,@%+*-]*) quorate_written=\"$(printf '%s\n' "$1" | sed 's/["\\$`]/\\&/g')\" ;;
+	esac
+}
+
+# FILE OFFSET: standard input, in base64, becomes that part of the file.
+quorate_part() (
+	umask 077
+	base64 -d | dd of="$1" oflag=seek_bytes seek="$2" conv=notrunc iflag=fullblock bs=64k status=none
+)

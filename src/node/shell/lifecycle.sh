@@ -1,0 +1,109 @@
+# Starts, restarts and fences a service through its supervisor's `sv_*` functions.
+
+# UNIT: the unit starts at boot.
+quorate_enable() {
+	sv_boot enable "$1"
+}
+
+# UNIT: the unit does not start at boot.
+quorate_disable() {
+	sv_boot disable "$1"
+}
+
+# SERVICE UNIT DIR: prepares a start: checks that the unit exists, removes its fence, and creates its directories.
+quorate_stage() {
+	# No answer is no proof that there is none.
+	case $(sv_value "$2" LoadState 2>/dev/null) in
+	not-found) quorate_fail "there is no unit $2 here"; return 1 ;;
+	'') quorate_fail "systemd does not answer whether there is a unit $2"; return 1 ;;
+	esac
+	if [ -e "/var/lib/quorate/$1/fenced" ]; then quorate_unfence "$2" "$1"; else sv_unfence "$2"; fi || return
+	quorate_data_dir "$2" "$3" || return
+	[ -z "${quorate_log_dir-}" ] || quorate_data_dir "$2" "$quorate_log_dir"
+}
+
+# UNIT [later]: enables and starts the unit, and waits as sv_start does; with `later`, the playbook enables it after the join.
+# A unit that fails is stopped, so that its supervisor does not start it again beside what follows.
+quorate_start() {
+	quorate_start_own "$@"
+	set -- "$1" $?
+	[ "$2" -ne 1 ] || sv_stop "$1" 30
+	return "$2"
+}
+
+# UNIT: a member with its own data. One that has failed is left to its unit, which may start it again: it may have been slow, or
+# cut off from the others, and then it comes back without us.
+quorate_start_own() {
+	[ "${quorate_waited:-0}" -gt 0 ] || [ "${2-}" = later ] || sv_boot check "$1" || quorate_enable "$1" || return
+	sv_start "$1"
+}
+
+# UNIT: starts one that is not up before those on other nodes are.
+quorate_start_together() {
+	sv_launch "$1" || return
+	sv_extend "$1" "${quorate_patience:-1800}" || :
+}
+
+# SERVICE UNIT DIR IDFN PROCESS [SECONDS]: the first start in a new cluster, after quorate_first; waits at most SECONDS. It is
+# started once: an operator who stops it meanwhile wants it stopped.
+quorate_start_new() {
+	quorate_first "$@" && sv_launch "$2" ${6:+"$6"}
+}
+
+# UNIT: restarts the unit and waits as sv_start does, unless an operator has stopped and disabled it.
+quorate_restart() {
+	[ "${quorate_waited:-0}" -gt 0 ] || ! quorate_held "$1" || { quorate_fail "$1 is stopped and disabled: a person did that"; return 1; }
+	sv_restart "$1"
+}
+
+# UNIT: a person may have stopped and disabled it since the last look.
+quorate_held() {
+	quorate_state=$(sv_show 10 "$1" ActiveState UnitFileState)
+	case $quorate_state in *ActiveState=inactive*) ;; *) return 1 ;; esac
+	case $quorate_state in *UnitFileState=disabled*) ;; *) return 1 ;; esac
+}
+
+# UNIT SERVICE PROCESS DIR [LINE…]: stops the unit so that not even a reboot starts it (S17), proves that no process is left, and
+# writes the mark `fenced` with these lines (marks.ts). With `removed=yes`, its dependent units are not started again later.
+quorate_fence() (
+	# The mark has the unit's own name: an alias may be deleted.
+	own=$(sv_value "$1" Id 2>/dev/null) unit=$1 service=$2 process=$3 dir=$4
+	shift 4
+	# Until nothing runs, somebody may still write to what is `pristine` now.
+	pristine=''
+	for line; do
+		shift
+		case $line in pristine=*) pristine=$line ;; *) set -- "$@" "$line" ;; esac
+	done
+	if sv_fenced "$unit" && grep -qsxF -- "${pristine:-none}" "/var/lib/quorate/$service/fenced" &&
+		quorate_stopped "$unit" "$process" "$dir" 2>/dev/null; then
+		# The fence holds already.
+		set -- "$@" "$pristine" && pristine=''
+	fi
+	# The mark goes first, so that the next latch finds a fence that is interrupted here.
+	quorate_mark "$service" fenced "unit=${own:-$unit}" "$@" || exit
+	case " $* " in *" removed=yes "*) ;; *) quorate_note_dependents "$service" "$unit" || exit ;; esac
+	sv_fence "$unit" || exit
+	tries=0
+	until why=$(quorate_stopped "$unit" "$process" "$dir" 2>&1); do
+		tries=$((tries + 1))
+		[ "$tries" -le 50 ] || { quorate_fail "$why"; exit; }
+		[ "$tries" -ne 25 ] || sv_kill "$unit"
+		sleep 0.2
+	done
+	[ "$tries" = 0 ] || sv_reset "$unit"
+	[ -z "$pristine" ] || quorate_mark "$service" fenced "unit=${own:-$unit}" "$@" "$pristine"
+)
+
+# UNIT SERVICE: removes the fence. It neither enables nor starts the unit.
+quorate_unfence() {
+	sv_unfence "$1" && quorate_unmark "$2" fenced
+}
+
+# SERVICE: takes away a fence that was broken off before it stopped the unit. One that holds stays.
+quorate_spare() {
+	[ -e "/var/lib/quorate/$1/fenced" ] || return 0
+	quorate_unit=$(sed -n 's/^unit=//p' "/var/lib/quorate/$1/fenced")
+	[ -n "$quorate_unit" ] && [ "$(sv_state "$quorate_unit")" = active ] || return 0
+	quorate_enable "$quorate_unit" && quorate_unfence "$quorate_unit" "$1"
+}

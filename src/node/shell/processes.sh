@@ -1,0 +1,73 @@
+# Finds the processes of a service in /proc, and proves that none is left.
+# shellcheck disable=SC2013,SC2016,SC2086,SC2140 # Lists from /proc are split into words; the rest is sed and patterns.
+
+# COMM: live processes of this name: PID, where it runs (host, user, container), its unit or "-".
+quorate_processes() (
+	for p in /proc/[0-9]*; do
+		read -r name <"$p/comm" && [ "$name" = "$1" ] && read -r stat <"$p/stat" || continue
+		case ${stat##*) } in Z* | X*) continue ;; esac
+		where=host unit=
+		[ "$p/root" -ef / ] || where=container
+		while read -r line; do
+			path=${line#*:*:}
+			case $path/ in
+			*/kubepods* | */docker/* | */docker-* | *libpod-* | *cri-containerd* | *crio-* | */lxc*) where=container ;;
+			*/user@*) where=user ;;
+			esac
+			case $path in *.service*) unit=$(printf '%s\n' "$path" | tr / '\n' | sed -n '/\.service$/h;${g;p}') ;; esac
+		done <"$p/cgroup"
+		printf '%s %s %s\n' "${p#/proc/}" "$where" "${unit:--}"
+	done 2>/dev/null
+)
+
+# PID: prints for how many seconds a process has run. The kernel counts in hundredths of a second on every machine.
+quorate_age() {
+	read -r stat <"/proc/$1/stat" && read -r up _ </proc/uptime || return
+	set -- ${stat##*) }
+	shift 19
+	echo $((${up%%.*} - $1 / 100))
+}
+
+# PROCESS UNIT DIR [CGROUP]: prints the live processes of a service; 3: unknown. They are those of its unit, and those that use
+# its data directory: started by hand, or in a container. Containers have units and paths of the same names, which are not ours.
+quorate_pids() (
+	nl='
+' unsure=''
+	for p in /proc/[0-9]*; do
+		read -r name <"$p/comm" && [ "$name" = "$1" ] && read -r stat <"$p/stat" || continue
+		case ${stat##*) } in Z* | X*) continue ;; esac
+		[ $# -gt 3 ] || set -- "$1" "$2" "$3" "$(sv_value "$2" ControlGroup)"
+		own=''
+		while read -r line; do
+			case ${line#*:*:}/ in "${4:-none}"/*) own=yes ;; esac
+		done <"$p/cgroup"
+		[ -n "$own" ] || {
+			says=$nl$(tr '\000' '\n' <"$p/cmdline"; tr '\000' '\n' <"$p/environ"; readlink -- "$p/cwd" "$p"/fd/*)$nl
+			for dir in "$3" ${quorate_log_dir:+"$quorate_log_dir"}; do
+				real=$(readlink -m -- "$dir")
+				case $says in
+				*["= $nl"]"$dir"["/$nl"]* | *["= $nl"]"$real"["/$nl"]*)
+					[ "$p/root" -ef / ] || [ "$p/root$real" -ef "$real" ] && own=yes
+					;;
+				"$nl$nl") [ ! -e "$p" ] || unsure=yes ;;
+				esac
+				[ "$p/root" -ef / ] || for bound in $(cut -d ' ' -f 4 "$p/mountinfo"); do
+					case $bound in /) continue ;; esac
+					case $real/ in "$bound"/*) own=yes ;; esac
+				done
+			done
+		}
+		[ -z "$own" ] || printf '%s\n' "${p#/proc/}"
+	done 2>/dev/null
+	[ -z "$unsure" ] || exit 3
+)
+
+# UNIT PROCESS DIR: nothing of the service runs.
+quorate_stopped() {
+	case $(sv_state "$1") in
+	inactive | failed | unknown) ;;
+	*) quorate_fail "$1 is not stopped"; return ;;
+	esac
+	quorate_left=$(quorate_pids "$2" "$1" "$3") || { quorate_fail "cannot tell whether a process of $1 is left"; return; }
+	[ -z "$quorate_left" ] || quorate_fail "process" $quorate_left "of $1 is left"
+}

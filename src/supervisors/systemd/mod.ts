@@ -1,0 +1,45 @@
+/**
+ * systemd as the supervisor of a service. Only systemd offers preflights, installation and replays.
+ *
+ * @module
+ */
+import type { Asks } from "../../playbook/plugin.ts";
+import type { Supervisor, UnitReading } from "../../playbook/supervisor.ts";
+import install from "./install.sh" with { type: "text" };
+import preflight from "./preflight.sh" with { type: "text" };
+import primitives from "./primitives.sh" with { type: "text" };
+import slowStart from "./slow_start.sh" with { type: "text" };
+import units from "./units.sh" with { type: "text" };
+
+export const systemd: Supervisor = {
+  shell: [primitives, units, slowStart, preflight, install].join("\n"),
+  programs: ["systemctl"],
+  read,
+};
+
+const loads = ["loaded", "masked", "not-found"] as const;
+const actives = ["active", "activating", "deactivating", "inactive", "failed"] as const;
+const oneOf = <T extends string>(known: readonly T[], value: string | undefined): T | "unknown" =>
+  known.find((k) => k === value) ?? "unknown";
+
+function read({ unit, dependents: needing }: Asks): UnitReading {
+  const lines = unit?.code === 0 ? unit.out.split("\n") : [];
+  const get = (key: string) => lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
+  const count = (key: string) => (/^\d+$/.test(get(key) ?? "") ? Number(get(key)) : undefined);
+  const dependents = needing?.out.split("\n").filter((name) => name !== "").sort() ?? [];
+  return {
+    id: get("Id"),
+    ignoresFence: get("LoadState") === "loaded" &&
+      get("DropInPaths")?.includes("/quorate-fence.conf") === false,
+    facts: {
+      load: oneOf(loads, get("LoadState")),
+      // "reloading" and "maintenance" are states in which systemd has a process.
+      active: oneOf(actives, get("ActiveState")?.replace(/^(reloading|refreshing)$/, "active")),
+      enabled: get("UnitFileState") ?? "",
+      restarts: count("NRestarts"),
+      result: get("Result") ?? "",
+      mainPid: count("MainPID") || undefined,
+      ...(dependents.length === 0 ? {} : { dependents }),
+    },
+  };
+}

@@ -1,0 +1,175 @@
+# The functions that every supervisor defines, implemented with systemd. Their comments are the contract.
+
+# UNIT: the supervisor's part of the node check. Asks `unit` (for Supervisor.read), `fence` (exit code 0: it is on the disk), and
+# optionally `dependents` and `last-log` (of a failed start). Sets $main, the main process or nothing, and $cgroup.
+sv_check() {
+	ask unit 3 systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p NRestarts -p Result -p MainPID \
+		-p ControlGroup -p FragmentPath -p DropInPaths -p EnvironmentFiles -p InvocationID -p RequiredBy -p BoundBy \
+		-p ConsistsOf -- "$1"
+	main='' cgroup='' id='' started_as='' has_failed='' needed_by=''
+	while IFS='=' read -r key value; do
+		case $key=$value in
+		Id=*) id=$value ;;
+		MainPID=*) main=${value#0} ;;
+		ControlGroup=*) cgroup=$value ;;
+		InvocationID=*) started_as=$value ;;
+		ActiveState=failed | ActiveState=activating) has_failed=yes ;;
+		RequiredBy=?* | BoundBy=?* | ConsistsOf=?*) needed_by=yes ;;
+		esac
+	done <unit.out
+	[ -z "$needed_by" ] || ask dependents 0 sv_dependents "$1"
+	[ -z "$has_failed" ] || [ -z "$started_as" ] || [ -n "$main" ] || ask last-log 0 systemd_last_log "$started_as"
+	# 0.1.0 fenced an alias under the name of the alias.
+	ask fence 0 test -e "/etc/systemd/system/${id:-$1}.d/quorate-fence.conf" -o -e "/etc/systemd/system/$1.d/quorate-fence.conf"
+}
+
+# SECONDS UNIT PROPERTY…: prints lines PROPERTY=VALUE, in systemd's names and values. A supervisor has to know Id, LoadState,
+# ActiveState, UnitFileState, MainPID, User and ControlGroup; it leaves out what it does not know.
+sv_show() {
+	sv_seconds=$1 sv_unit=$2
+	shift 2
+	for sv_property; do shift && set -- "$@" -p "$sv_property"; done
+	timeout "$sv_seconds" systemctl show "$@" -- "$sv_unit"
+}
+
+# UNIT PROPERTY: prints the value of one property.
+sv_value() {
+	timeout 10 systemctl show -p "$2" --value -- "$1"
+}
+
+# UNIT: prints active, activating, deactivating, inactive or failed; nothing if the supervisor does not answer.
+sv_state() {
+	timeout 10 systemctl is-active -- "$1" 2>/dev/null
+}
+
+# UNIT: starts it, and waits until it is up. 1: it failed, and the end of its log is printed. 75: it is still starting, and the run
+# calls again with $quorate_waited (src/engine/steps/slow_start.ts). The supervisor ends a start after $quorate_patience seconds.
+sv_start() {
+	quorate_up start "$1"
+}
+
+# UNIT: the same after a stop.
+sv_restart() {
+	quorate_up restart "$1"
+}
+
+# UNIT [SECONDS]: begins a start, and waits at most SECONDS. Fails only if the start never began: the next check sees its result.
+sv_launch() {
+	quorate_forgets_fence "$1" || return
+	sv_reset "$1"
+	[ $# -gt 1 ] || { timeout 30 systemctl start --no-block -- "$1"; return; }
+	timeout "$2" systemctl start -- "$1" || [ "$(sv_state "$1")" != inactive ] || quorate_fail "systemd does not start $1"
+}
+
+# UNIT SECONDS: lets a start that has begun take SECONDS more.
+sv_extend() {
+	quorate_limit "$1" "$2"
+}
+
+# UNIT SECONDS: stops it, and waits at most SECONDS.
+sv_stop() {
+	timeout "$2" systemctl stop -- "$1"
+}
+
+# UNIT: kills its processes.
+sv_kill() {
+	timeout 10 systemctl kill -s KILL -- "$1" 2>/dev/null
+}
+
+# UNIT: clears its failed state and its count of restarts.
+sv_reset() {
+	timeout 10 systemctl reset-failed -- "$1" 2>/dev/null
+}
+
+# enable|disable|check UNIT: whether it starts at boot. `check` is cheap, and may fail for a unit that is enabled.
+sv_boot() {
+	case $1 in
+	check) quorate_linked "$2" ;;
+	enable) { quorate_linked "$2" || quorate_boot enable "$2"; } && quorate_knows "$2" UnitFileState enabled ;;
+	disable)
+		case $(timeout 10 systemctl is-enabled -- "$2" 2>/dev/null) in
+		enabled* | alias) quorate_boot disable "$2" && quorate_knows "$2" UnitFileState disabled ;;
+		esac
+		;;
+	esac
+}
+
+# UNIT: prevents every start, also after a reboot, and then stops it. The caller proves that no process is left.
+sv_fence() {
+	# A drop-in of an alias has no effect once that alias is deleted.
+	quorate_name "$1"
+	sv_drop=/etc/systemd/system/$quorate_name.d/quorate-fence.conf
+	# An assertion that fails holds against a reboot, an operator's start and a dependency, wherever the unit file is. `mask`
+	# cannot be used for a file in /etc/systemd/system.
+	mkdir -p -- "${sv_drop%/*}" &&
+		quorate_replace "$sv_drop" 644 "# Quorate fenced this unit: its data must not be served. Quorate takes this file away again.
+[Unit]
+AssertPathExists=!/" || return
+	quorate_boot disable "$1" >/dev/null 2>&1
+	# Before it is stopped, so that no timer, socket or person starts it again. Once it is, systemd mostly forgets a unit that nothing
+	# wants, and needs no reload when the fence goes.
+	quorate_knows "$1" DropInPaths '*/quorate-fence.conf*' || return
+	sv_stop "$1" 30 >/dev/null 2>&1 || sv_kill "$1"
+	sv_reset "$1" || :
+}
+
+# UNIT: succeeds if its fence is on the disk.
+sv_fenced() {
+	quorate_name "$1"
+	[ -e "/etc/systemd/system/$quorate_name.d/quorate-fence.conf" ]
+}
+
+# UNIT: removes its fence, if it has one.
+sv_unfence() (
+	quorate_name "$1"
+	# 0.1.0 fenced an alias under the name of the alias.
+	for name in "$1" "$quorate_name"; do
+		drop=/etc/systemd/system/$name.d/quorate-fence.conf
+		[ -e "$drop" ] || continue
+		rm -f -- "$drop" && quorate_sync "${drop%/*}" || exit
+		rmdir -- "${drop%/*}" 2>/dev/null
+	done
+	# Also if an earlier call was interrupted before the reload.
+	case $(sv_value "$1" DropInPaths 2>/dev/null || echo "$drop") in *quorate-fence.conf*) systemd_reload ;; esac
+)
+
+# UNIT…: prints the active units that depend on these, directly or through others, one a line.
+sv_dependents() (
+	set -f
+	visited=" $* " next=$* depth=0
+	while [ -n "$next" ]; do
+		# shellcheck disable=SC2086
+		shown=$(timeout 5 systemctl show -p Id -p ActiveState -p RequiredBy -p BoundBy -p ConsistsOf -- $next) || exit
+		next='' id='' state='' by=''
+		while IFS='=' read -r key value; do
+			case $key in
+			Id) id=$value ;;
+			ActiveState) state=$value ;;
+			RequiredBy | BoundBy | ConsistsOf) by="$by $value" ;;
+			'')
+				# A target runs nothing; the units that it stops are listed themselves.
+				case $depth/$id/$state in 0/* | *.target/*) ;; */active | */activating | */reloading) printf '%s\n' "$id" ;; esac
+				for one in $by; do
+					case $visited in *" $one "*) ;; *) visited="$visited$one " next="$next $one" ;; esac
+				done
+				id='' state='' by=''
+				;;
+			esac
+		done <<-END
+			$shown
+
+		END
+		depth=$((depth + 1))
+	done
+)
+
+# UNIT [INVOCATION]: prints the end of the log of its last start, or of that one.
+sv_logs() {
+	set -- "${2-$(sv_value "$1" InvocationID)}"
+	quorate_last_words "_SYSTEMD_INVOCATION_ID=$1" + "INVOCATION_ID=$1"
+}
+
+# SECONDS COMMAND…: replaces this shell with one of the service's own tools, wherever those are installed.
+sv_exec() {
+	quorate_exec_timeout -k 1 "$@"
+}

@@ -1,0 +1,96 @@
+# Unit files, aliases, drop-ins, transient units and the journal.
+
+# UNIT: sets quorate_name, its own name if this is an alias, which is a link: of the unit, or of its template.
+quorate_name() {
+	quorate_name=$1
+	for quorate_folder in /etc/systemd/system /run/systemd/system /usr/local/lib/systemd/system /usr/lib/systemd/system /lib/systemd/system; do
+		[ -L "$quorate_folder/$1" ] || [ -L "$quorate_folder/${1%%@*}@.service" ] || continue
+		quorate_name=$(sv_value "$1" Id 2>/dev/null)
+		quorate_name=${quorate_name:-$1}
+		return
+	done
+}
+
+# VERB UNIT: enable or disable, on disk only. Those of a SysV script are nothing to systemd where there is a unit, and
+# cost Debian half a second. systemd enables nothing by an alias.
+quorate_boot() {
+	quorate_name "$2"
+	if [ "$1" = disable ] && [ -L "/etc/systemd/system/$2" ]; then
+		# systemd would delete this link, too: an alias, or the unit itself where its file lies elsewhere.
+		for quorate_link in /etc/systemd/system/*.wants /etc/systemd/system/*.requires; do
+			rm -f -- "$quorate_link/$quorate_name" "$quorate_link/$2" || return
+		done
+		return
+	fi
+	SYSTEMCTL_SKIP_SYSV=1 timeout 30 systemctl "$1" -q --no-reload -- "$quorate_name" 2>/dev/null ||
+		timeout 30 systemctl "$1" -q --no-reload -- "$quorate_name"
+}
+
+# UNIT: a target has it started. Where something else does, it is enabled once more, which changes nothing.
+quorate_linked() {
+	for quorate_link in /etc/systemd/system/*.wants/"$1"; do [ ! -e "$quorate_link" ] || return 0; done
+	return 1
+}
+
+# UNIT PROPERTY PATTERN: systemd knows what the files say. Of a unit that is not loaded it remembers nothing that could be old,
+# and reading all files again takes it an eighth of a second.
+quorate_knows() {
+	# shellcheck disable=SC2254
+	case $(sv_value "$1" "$2" 2>/dev/null) in
+	$3) ;;
+	*) systemd_reload ;;
+	esac
+}
+
+# UNIT: an end of a fence that was cut off has left its mark, and maybe systemd with the fence in mind: then no start succeeds.
+quorate_forgets_fence() {
+	for quorate_left in /var/lib/quorate/*/fenced; do
+		[ ! -e "$quorate_left" ] || quorate_knows "$1" NeedDaemonReload no || return
+	done
+}
+
+# Makes systemd read its files again.
+systemd_reload() {
+	timeout 30 systemctl daemon-reload || quorate_fail "systemctl daemon-reload failed"
+}
+
+# FILE: deletes a drop-in, if it exists.
+systemd_remove_drop_in() {
+	[ -e "$1" ] || return 0
+	rm -f -- "$1" || return
+	rmdir -- "${1%/*}" 2>/dev/null
+	systemd_reload
+}
+
+# UNIT USER CONTENT HOME: writes a unit, and creates its user.
+systemd_write_unit() {
+	id -u "$2" >/dev/null 2>&1 || useradd --system --user-group --home-dir "$4" --no-create-home --shell /usr/sbin/nologin "$2" || return 1
+	printf '%s' "$3" | quorate_write "/etc/systemd/system/$1" 644 && systemd_reload
+}
+
+# UNIT ARGUMENT…: runs systemd-run with these arguments as the user of UNIT, to replay a copy of its data. Sets systemd_replay, the
+# name of that transient unit.
+systemd_replay() {
+	systemd_replay=quorate-replay-${1%.service} systemd_user=$(sv_value "$1" User)
+	shift
+	sv_stop "$systemd_replay" 120 2>/dev/null
+	sv_reset "$systemd_replay"
+	timeout 900 systemd-run -q --unit="$systemd_replay" -p User="${systemd_user:-root}" -p LimitNOFILE=65536 "$@"
+}
+
+# MATCH…: the end of a log, without the stack traces of Go and Java: they would hide what went wrong.
+quorate_last_words() {
+	timeout 10 journalctl -q -n 500 --no-pager -o cat "$@" |
+		sed -e '/^goroutine [0-9].*\[/,$d' -e '/^[[:space:]]*at [^ ]*(.*)$/d' | tail -n 8
+}
+
+# INVOCATION: the end of the journal of a failed start, without stack traces. Lines from before the last change of the data
+# say nothing about the data that is there now: an operator may have repaired it since.
+systemd_last_log() {
+	changed=0
+	for time in $(timeout 1 stat -c %Z -- "$dir" "$dir"/* "$dir"/*/* "$dir"/*/*/* ${quorate_log_dir:+"$quorate_log_dir"/*/*} 2>/dev/null); do
+		[ "$time" -le "$changed" ] || changed=$time
+	done
+	timeout 2 journalctl -q -n 500 --no-pager -o cat --since "@$((changed > 2 ? changed - 2 : 0))" "_SYSTEMD_INVOCATION_ID=$1" |
+		sed -e '/^goroutine [0-9].*\[/,$d' -e '/^[[:space:]]*at [^ ]*(.*)$/d' | tail -n 60 | cut -c 1-2000
+}

@@ -1,0 +1,20 @@
+/**
+ * The one stand-in for `systemctl`. The properties of the unit are in the file `unit`, and what changes something is recorded in
+ * `calls`. A script of `Host.onSystemctl` runs first, with the same arguments and the host's folder in `$root`; it may `exit`.
+ */
+export const systemctlIn = (root: string): string => `
+root=${root}
+value() { sed -n "s/^$1=//p" "$root/unit"; }
+put() { sed -i "/^$1=/d" "$root/unit" && echo "$1=$2" >>"$root/unit"; }
+case $1 in show | is-active | is-enabled | cat | --version) ;; *) echo "$*" >>"$root/calls" ;; esac
+[ ! -e "$root/bin/systemctl.$1" ] || . "$root/bin/systemctl.$1"
+case $1 in
+--version) echo 'systemd 252 (stub)' ;;
+show) if [ "$4" = --value ]; then value "$3"; else cat "$root/unit"; fi ;;
+is-active) value ActiveState ;;
+is-enabled) value UnitFileState ;;
+stop)
+	[ ! -e "$root/stopping" ] || . "$root/stopping"
+	sed -i 's/^ActiveState=.*/ActiveState=inactive/' "$root/unit" ;;
+esac
+`;

@@ -1,0 +1,55 @@
+/** Only the supervisor calls systemd, and no shell function is defined twice. */
+import assert from "node:assert/strict";
+
+const root = new URL("../../../", import.meta.url).pathname;
+
+const filesIn = (folder: string): readonly string[] =>
+  [...Deno.readDirSync(`${root}${folder}`)].flatMap(({ name, isDirectory }) =>
+    isDirectory ? filesIn(`${folder}/${name}`) : [`${folder}/${name}`]
+  );
+const textOf = (path: string): string => Deno.readTextFileSync(`${root}${path}`);
+
+/** A command begins a line, a template, or follows an operator or a deadline; in a message it follows a word or a quote. */
+const CALL =
+  /(?:^\s*|(?:[;&|({!]|\bthen|\bdo|\belse|\bexec|\d) +|\$\(|\bsh`)((?:systemctl|journalctl|systemd-run) +[-\w$]+)/gm;
+const callsIn = (text: string): readonly string[] =>
+  [...text.replace(/^\s*(#|\/?\*|\/\/).*$/gm, "").matchAll(CALL)].map(([, call = ""]) => call);
+
+Deno.test("a call of systemd is recognised, and a mention in a message is not", () => {
+  for (
+    const call of [
+      "\tsystemctl stop x",
+      "a && timeout 9 systemctl stop x",
+      "v=$(systemctl stop x)",
+      "sh`systemctl stop x`",
+    ]
+  ) {
+    assert.deepEqual(callsIn(call), ["systemctl stop"], call);
+  }
+  assert.deepEqual(callsIn('# systemctl stop\nfail "run `systemctl stop x`, or systemctl start x"'), []);
+});
+
+Deno.test("plugins and the node's shell call systemd only through the supervisor", () => {
+  const calls = [...filesIn("plugins"), ...filesIn("src/node")]
+    .flatMap((path) => callsIn(textOf(path)).map((call) => `${path}: ${call}`));
+  assert.deepEqual(calls.toSorted(), [
+    // In a script that systemd itself runs later, without Quorate's functions.
+    "plugins/etcd/settings/join_wrapper.sh: systemctl daemon-reload",
+    "plugins/etcd/settings/join_wrapper.sh: systemctl stop",
+    // The text of the unit, to find log files.
+    "plugins/zookeeper/check/damage.sh: systemctl cat",
+  ]);
+});
+
+Deno.test("no shell function is defined twice, so none replaces another unnoticed", () => {
+  const shell = [...filesIn("src"), ...filesIn("plugins")].filter((path) => path.endsWith(".sh"));
+  const defined = shell.flatMap((path) =>
+    [...textOf(path).matchAll(/^(\w+)\(\)/gm)].map(([, name = ""]) => ({ name, path }))
+  );
+  assert.ok(defined.length > 300);
+  const twice = [...Map.groupBy(defined, ({ name }) => name)].filter(([, all]) => all.length > 1)
+    .map(([name, all]) => `${name}: ${all.map(({ path }) => path).toSorted().join(" ")}`);
+  // These two are switches: discovery, which has no options yet, sets them from the server's own files.
+  const switches = "plugins/zookeeper/adopt/probe.sh plugins/zookeeper/check/check.sh";
+  assert.deepEqual(twice.toSorted(), [`zk_by_login: ${switches}`, `zk_by_tls: ${switches}`]);
+});

@@ -1,5 +1,5 @@
 /**
- * Runs all tests: format, lint, types, units, goldens, properties, examples in doc comments, simulated schedules, a real
+ * Runs all tests: format, lint, ShellCheck, types, units, goldens, properties, examples in doc comments, simulated schedules, a real
  * sshd, real hosts. It first installs the Debian packages that the real ones need, and says so. The last line is
  * `N passed, N failed`; any failure exits with 1.
  *

@@ -31,6 +31,7 @@ interface Group {
 const groups: Readonly<Record<string, Group>> = {
   format: { args: ["fmt", "-q", "--check"] },
   lint: { args: ["lint", "-q"] },
+  shellcheck: { args: ["run", "-A", "--no-check", "scripts/shellcheck.ts"], real: true },
   types: { args: ["check", "-q", "--doc"] },
   unit: { args: [...test, "test/together.ts", "--"], each: ["test/unit", "test/golden", "test/property"] },
   doc: { args: ["test", "-A", "--no-check", "--doc", "mod.ts", "src", "plugins"] },

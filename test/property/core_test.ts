@@ -359,7 +359,7 @@ holds(
       assert.equal(change.paths.includes(one.path), surplus && !current);
     }
     const without = Object.entries(i.seen.nodes).map(([n, f]) => [n, { ...f, aside: [] }]);
-    assert.deepEqual(classify({ ...i, seen: { ...i.seen, nodes: Object.fromEntries(without) } }), {
+    assert.deepEqual(classify({ ...i, tasks: [], seen: { ...i.seen, nodes: Object.fromEntries(without) } }), {
       kind: "steady",
     });
   },

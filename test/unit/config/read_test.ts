@@ -110,10 +110,10 @@ const wrong: readonly (readonly [string, string, readonly string[]])[] = [
   ],
   [
     "durations that are none",
-    service("  policy: { stabilize: 5, deadAfter: 1d, deadline: -1s, joinTimeout: 1.5h }"),
+    service("  policy: { stabilize: 5, deadAfter: 1w, deadline: -1s, joinTimeout: 1.5h }"),
     [
       "8:24 error: stabilize cannot be 5",
-      "8:38 error: deadAfter cannot be 1d",
+      "8:38 error: deadAfter cannot be 1w",
       "8:52 error: deadline cannot be -1s",
       "8:70 error: joinTimeout cannot be 1.5h",
     ],
@@ -303,6 +303,7 @@ Deno.test("parseConfig() fills in the defaults", () => {
       backup: { keep: 10 },
       paused: false,
       moveAll: false,
+      removalWindowMs: 60_000,
       removeUnfenced: false,
       repairTries: 5,
       alertAfterMs: 300_000,

@@ -33,6 +33,8 @@ export type { Objection, Refusal } from "./src/model/refusal.ts";
 export type { Remedy } from "./src/model/remedy.ts";
 export { allTri, anyTri, known, notTri, type Tri } from "./src/model/tri.ts";
 export type * from "./src/playbook/adopt.ts";
+export * from "./src/playbook/answers.ts";
+export * from "./src/playbook/details.ts";
 export * from "./src/playbook/discovery.ts";
 export * from "./src/playbook/recovery.ts";
 export * from "./src/playbook/command.ts";

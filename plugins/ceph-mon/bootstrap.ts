@@ -26,9 +26,7 @@ import {
 } from "quorate";
 import { addressesOf, type CephMonOptions, monitorOn } from "./options.ts";
 import { kept, latchOn, monitors, type Scene, stage } from "./shared_steps.ts";
-
-/** The key of a node's settings for what on it belongs to a storage cluster; empty where nothing does. */
-export const TRACE = "trace";
+import { detailsOf } from "./details.ts";
 
 /** S1: why no storage cluster may be made now. */
 export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observation): Objection | undefined {
@@ -42,8 +40,8 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
       reason: { kind: "unsupported", what: "newCluster" },
     };
   }
-  for (const { node, latch, settings } of Object.values(seen.nodes)) {
-    const trace = settings?.[TRACE];
+  for (const { node, latch, details } of Object.values(seen.nodes)) {
+    const { trace } = detailsOf({ details });
     if (typeof latch !== "string" || trace === "") continue;
     return trace === undefined
       ? {

@@ -7,10 +7,9 @@ import type { Change, HostNode, NodeFacts, Objection, Observation, Remedy } from
 import { onlyKeyRejected, otherAuth } from "./settings/cephx.ts";
 import { ipOf, lacksAddress, outsideNetwork } from "./settings/public_network.ts";
 import { type CephMonOptions, hostOf, monitorOn, placeOf } from "./options.ts";
-import { STATE, STRETCHED } from "./check/read.ts";
 import { tooOld, unverified } from "./versions/rules.ts";
 import { mayNotStartSecond } from "./second_monitor.ts";
-import { BAD_CONFIG, STRANGERS } from "./settings/effective.ts";
+import { detailsOf } from "./details.ts";
 
 /** `mon_data_avail_crit`: a monitor that runs goes on below this, and one that is started refuses (exit code 28). */
 const LEAST_FREE = 0.05;
@@ -82,7 +81,7 @@ const cannotJoin = (n: HostNode, seen: Observation, o: CephMonOptions, nodes: re
 
 /** No monitor starts with such a file. */
 function hasBadConfig({ name }: HostNode, seen: Observation): Objection | undefined {
-  const error = seen.nodes[name]?.settings?.[BAD_CONFIG];
+  const error = detailsOf(seen.nodes[name]).badConfig;
   return error === undefined ? undefined : {
     rule: "S22",
     evidence: `Ceph cannot read its config file on ${name}: ${error}`,
@@ -93,7 +92,7 @@ function hasBadConfig({ name }: HostNode, seen: Observation): Objection | undefi
 
 /** Nobody knows what these files are, so no store is created beside them. */
 function holdsStrangers(n: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined {
-  const files = seen.nodes[n.name]?.settings?.[STRANGERS];
+  const files = detailsOf(seen.nodes[n.name]).strangers;
   return files === undefined ? undefined : {
     rule: "S22",
     evidence: `${placeOf(monitorOn(n, o)).dataDir} on ${n.name} holds files that are not Ceph's: ${files}`,
@@ -104,7 +103,7 @@ function holdsStrangers(n: HostNode, seen: Observation, o: CephMonOptions): Obje
 
 /** Who is in the list keeps its location there, also if it is made anew. */
 const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection | undefined =>
-  Object.values(seen.nodes).every((f) => f.settings?.[STRETCHED] === undefined) ? undefined : {
+  Object.values(seen.nodes).every((f) => detailsOf(f).stretched === undefined) ? undefined : {
     rule: "S22",
     evidence: "the storage cluster is in stretch mode, where no monitor joins without a location",
     unblock: `add the monitor on ${name} by hand, with its location; Quorate manages it from then on`,
@@ -146,7 +145,7 @@ function noRoom({ name }: HostNode, seen: Observation): Objection | undefined {
 
 /** Another run has started it, and it is a member in a moment. */
 const joinsNow = (f: NodeFacts | undefined): Objection | undefined =>
-  f?.settings?.[STATE] === "synchronizing" || f?.settings?.[STATE] === "electing"
+  f !== undefined && ["synchronizing", "electing"].includes(detailsOf(f).state ?? "")
     ? {
       rule: "S8",
       evidence: `the monitor on ${f.node} is joining`,

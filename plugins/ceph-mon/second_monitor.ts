@@ -22,7 +22,7 @@ import {
   step,
 } from "quorate";
 import { addressesOf, type CephMonOptions, monitorOn } from "./options.ts";
-import { STATE } from "./check/read.ts";
+import { detailsOf } from "./details.ts";
 
 /** Nobody waits for the monitor on this node. */
 export const isNoMember = (n: HostNode) => all(quorumHeld, not(recorded(n)));
@@ -53,7 +53,7 @@ export const hasBegun = (f: NodeFacts | undefined): boolean =>
 export function joinsAlone(n: HostNode, seen: Observation): string | undefined {
   const [first, ...more] = seen.members;
   const f = seen.nodes[n.name];
-  const looks = f?.settings?.[STATE] !== undefined && f.view?.identity?.clusterId === seen.clusterId;
+  const looks = detailsOf(f).state !== undefined && f?.view?.identity?.clusterId === seen.clusterId;
   return more.length === 0 && (f?.joining === true || looks) ? first?.id : undefined;
 }
 

@@ -17,13 +17,13 @@ import { etcdPlaybook } from "./playbook.ts";
 import { readEtcd, readPeers } from "./check/read.ts";
 import { membersIn, promotedIn } from "./check/member_list.ts";
 import { readSnapshot } from "./recovery/snapshot.ts";
-import { AGE } from "./settings/sources.ts";
 import { etcdShell } from "./shell.ts";
 import { etcdOptions } from "./options_spec.ts";
 import { etcdSurvey } from "./recovery/survey.ts";
 import { leftover } from "./upgrade/leftovers.ts";
 import { upgradesOf } from "./upgrade/path.ts";
 import { cannotRestore } from "./versions/rules.ts";
+import { detailsOf } from "./details.ts";
 
 export { etcdPlaybook } from "./playbook.ts";
 export type { EtcdOptions, EtcdTls } from "./options.ts";
@@ -85,7 +85,7 @@ export const etcd = definePlugin({
       fatalLine: etcdFatalLine,
     },
     upgrade: {
-      exchanged: ({ settings }) => settings?.[AGE] !== undefined,
+      exchanged: (facts) => detailsOf(facts).age !== undefined,
       upgrades: (wanted, seen, back) => upgradesOf(options, nodes, wanted, seen, back),
     },
     recovery: { survey: etcdSurvey(options), cannotRestore },

@@ -58,13 +58,12 @@ import {
 } from "./shared_steps.ts";
 import { initialSettings } from "./settings/first_start.ts";
 import { stayTogether } from "./settings/force_new_cluster.ts";
-import { AGE, FORMER } from "./settings/sources.ts";
 import { tellAgain, unshadow } from "./settings/unshadow.ts";
 import { downgradeSteps } from "./upgrade/downgrade.ts";
 import { forFirst } from "./upgrade/version_to_install.ts";
 import { cancelled } from "./upgrade/cancel.ts";
 import { readableAgain, readableTo } from "./upgrade/data.ts";
-import { tidy } from "./upgrade/leftovers.ts";
+import { FORMER, tidy } from "./upgrade/leftovers.ts";
 import {
   fitting,
   goesBackFrom,
@@ -78,6 +77,7 @@ import { otherName } from "./versions/settings.ts";
 import { proven } from "./preflight/preflight.ts";
 import { beginFromDisk, beginFromSnapshot } from "./recovery/steps.ts";
 import { endpoints, etcdctl } from "./etcdctl.ts";
+import { detailsOf } from "./details.ts";
 
 /** The options of one service, and the hosts that they are for. */
 export interface Bound {
@@ -228,7 +228,7 @@ export const etcdPlaybook = playbook<Bound>()({
       ...readdressOwn(f.node, f.seen, s.options),
       startFormer(f.node, s),
       served(f.node, s),
-      ...given(facts?.settings?.[AGE] && facts.installed, (version) => [works(f.node, version, s)]),
+      ...given(detailsOf(facts).age && facts?.installed, (version) => [works(f.node, version, s)]),
     ];
   },
 

@@ -20,9 +20,10 @@ import { staticForbids } from "./static/forbids.ts";
 import { isStatic, type ZooKeeperOptions } from "./options.ts";
 import { ownAddressForbids, wildcardIn } from "./settings/wildcard_address.ts";
 import { isTrue } from "./check/member_list.ts";
-import { CONFIG, HIGHEST, LOCAL, LOGIN, sessionsAreLocal, SUPER, UNNAMED } from "./check/read.ts";
+import { LOCAL, sessionsAreLocal } from "./check/read.ts";
 import { votersIn, withRestarts } from "./restart_advice.ts";
 import { weighedForbids } from "./settings/weights.ts";
+import { detailsOf } from "./details.ts";
 
 /** What zoo.cfg takes as it is. */
 export const PLAIN = /^[A-Za-z0-9_./:=,@%+*-]*$/;
@@ -134,7 +135,7 @@ function switchedAtOnce(
   const silent = unseenVoter(node.name, seen);
   if (silent !== undefined) {
     const who = silent.node ?? `server ${silent.id}`;
-    if (seen.nodes[who]?.settings?.[CONFIG] !== undefined) {
+    if (detailsOf(seen.nodes[who]).noConfig !== undefined) {
       return {
         rule: "S22",
         evidence: `zoo.cfg on ${who} is missing or has no dataDir, so it is unknown whether ${who} uses TLS`,
@@ -173,11 +174,13 @@ const goesThroughServers = (o: ZooKeeperOptions, change: Change, seen: Observati
 /** Nobody can log in to a server from its node: a change through it would stop half-way. One that leaves is not needed. */
 function loggedOut(change: Change, seen: Observation): Refusal | undefined {
   const leaves = change.case === "remove" ? change.member.node : undefined;
-  const out = Object.values(seen.nodes).filter((f) => f.node !== leaves && f.settings?.[LOGIN] !== undefined);
+  const out = Object.values(seen.nodes).filter((f) =>
+    f.node !== leaves && detailsOf(f).loginError !== undefined
+  );
   return out.length === 0 ? undefined : {
     rule: "S22",
     evidence: `Quorate cannot log in to ZooKeeper: ${
-      out.map((f) => `${f.node} (${f.settings?.[LOGIN]})`).join(", ")
+      out.map((f) => `${f.node} (${detailsOf(f).loginError})`).join(", ")
     }`,
     unblock: "correct that, and apply again; no server has to be restarted",
     reason: { kind: "unsupported", what: "noLogin", nodes: out.map((f) => f.node) },
@@ -189,7 +192,7 @@ function nobodyMay(o: ZooKeeperOptions, change: Change, seen: Observation): Refu
   const leaves = change.case === "remove" ? change.member.id : undefined;
   const through = voters(seen).filter((m) => m.health === "healthy" && m.id !== leaves)
     .flatMap((m) => m.node ?? [])
-    .filter((name) => seen.nodes[name]?.settings?.[SUPER] === "none");
+    .filter((name) => detailsOf(seen.nodes[name]).noSuperUser === true);
   if (through.length === 0) return undefined;
   const reason = { kind: "unsupported", what: "noSuperUser", nodes: through } as const;
   if (o.clientSasl !== undefined && o.auth === undefined) {
@@ -244,13 +247,13 @@ function beforeItsName(change: Change, seen: Observation): Refusal | undefined {
 
 /** `/quorate` is not there, and never was; or a plan has not yet made it. */
 export const isUnnamed = (seen: Observation): boolean =>
-  Object.values(seen.nodes).some((f) => f.settings?.[UNNAMED] !== undefined);
+  Object.values(seen.nodes).some((f) => detailsOf(f).unnamed !== undefined);
 
 const joins = (c: Change): c is Extract<Change, { readonly case: "add" | "replace" }> =>
   c.case === "add" || c.case === "replace";
 
 const idsAreWritten = (seen: Observation): boolean =>
-  Object.values(seen.nodes).some((f) => f.settings?.[HIGHEST] !== undefined);
+  Object.values(seen.nodes).some((f) => detailsOf(f).highest !== undefined);
 
 /** One that joins needs an id that nobody ever had. */
 function noId(o: ZooKeeperOptions, seen: Observation): Refusal {

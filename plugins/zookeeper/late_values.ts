@@ -14,10 +14,10 @@ import {
   type ZooKeeperOptions,
 } from "./options.ts";
 import { withoutWildcards } from "./settings/wildcard_address.ts";
-import { HIGHEST, VERSION } from "./check/read.ts";
 import { addressIn, formerLeader, idsIn, ledBy, runningLists, vacated } from "./static/server_list.ts";
 import { lastId } from "./settings/first_start.ts";
 import { weighedAs } from "./settings/weights.ts";
+import { detailsOf } from "./details.ts";
 
 /** A derived value, or undefined while it does not exist; only the linearizable record counts (S2). */
 export function derive(
@@ -34,7 +34,7 @@ export function derive(
       // By the time that one which a plan only expects is there, it is another.
       return seen.members.some((m) => m.peerUrls.length === 0)
         ? undefined
-        : newest(seen, VERSION, (text) => BigInt(`0x${text}`));
+        : newest(seen, "listVersion", (text) => BigInt(`0x${text}`));
     case "ensemble":
       // S12: the list of all recorded members. Of one that a plan only expects there is no address yet.
       return seen.members.some((m) => m.peerUrls.length === 0) ? undefined : [
@@ -89,7 +89,7 @@ function ofList(
       ...former,
     ].join(" ");
   }
-  const highest = newest(seen, HIGHEST, BigInt);
+  const highest = newest(seen, "highest", BigInt);
   // An id that a person gave, in the files of the servers, counts as given from then on, too.
   const text = (members: readonly Member[], more: readonly string[], id?: string): string | undefined => {
     if (highest === undefined) return undefined;
@@ -115,8 +115,12 @@ const free = (id: string | undefined, seen: Observation): string | undefined =>
   seen.members.some((m) => m.id === id) ? undefined : id;
 
 /** The value that the most advanced reader saw. */
-function newest(seen: Observation, key: string, order: (text: string) => bigint): string | undefined {
-  const told = Object.values(seen.nodes).flatMap((f) => f.settings?.[key] ?? []);
+function newest(
+  seen: Observation,
+  key: "listVersion" | "highest",
+  order: (text: string) => bigint,
+): string | undefined {
+  const told = Object.values(seen.nodes).flatMap((f) => detailsOf(f)[key] ?? []);
   return [...told].sort((a, b) => (order(a) < order(b) ? 1 : -1))[0];
 }
 
@@ -125,7 +129,7 @@ function newest(seen: Observation, key: string, order: (text: string) => bigint)
  * servers of one id would vote twice. The highest that was ever given is kept in the ensemble itself.
  */
 function nextId(seen: Observation, o: ZooKeeperOptions): string | undefined {
-  const highest = newest(seen, HIGHEST, BigInt);
+  const highest = newest(seen, "highest", BigInt);
   if (highest === undefined) return undefined;
   const known = Object.values(seen.nodes).flatMap((f) =>
     [f.latch, f.data.identity, ...f.aside].flatMap((i) =>
@@ -141,7 +145,7 @@ function nextId(seen: Observation, o: ZooKeeperOptions): string | undefined {
 
 /** The highest id of the record, where `/quorate` does not count it as given: a person has added its server. */
 export function unwrittenId(seen: Observation): string | undefined {
-  const highest = newest(seen, HIGHEST, BigInt);
+  const highest = newest(seen, "highest", BigInt);
   const used = Math.max(...seen.members.map((m) => Number(m.id)).filter(Number.isInteger));
   return highest !== undefined && used > Number(highest) ? String(used) : undefined;
 }

@@ -13,23 +13,16 @@ import { firstSettings, isElsewhere, zookeeperDrift } from "./settings/drift.ts"
 import { zookeeperForbids } from "./forbids.ts";
 import { isStatic, peerAddress } from "./options.ts";
 import { zookeeperPlaybook } from "./playbook.ts";
-import { HIGHEST, readPeers, readZooKeeper, VERSION } from "./check/read.ts";
-import {
-  growsAgain,
-  listText,
-  listToJoin,
-  RESTART,
-  RUNNING,
-  SERVERS,
-  WRITTEN,
-} from "./static/server_list.ts";
+import { readPeers, readZooKeeper } from "./check/read.ts";
+import { growsAgain, listText, listToJoin } from "./static/server_list.ts";
 import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
 import { shellOf } from "./shell.ts";
 import { zookeeperOptions } from "./options_spec.ts";
 import { zookeeperSurvey } from "./recovery/survey.ts";
 import { unverifiedForbids } from "./recovery/verified_releases.ts";
-import { AGE, unsettled } from "./upgrade/marks.ts";
+import { unsettled } from "./upgrade/marks.ts";
 import { unprovenForbids, upgradesOf } from "./upgrade/path.ts";
+import { detailsOf, type ZooKeeperDetails } from "./details.ts";
 
 export { zookeeperPlaybook } from "./playbook.ts";
 export type { ZooKeeperOptions } from "./options.ts";
@@ -87,14 +80,11 @@ export const zookeeper = definePlugin({
     derived: (key, seen) => derive(key, seen, options, nodes),
     membership: { askPeers: (members) => zookeeperAskPeers(members), readPeers, caughtUp },
     configuration: {
-      sampleSettings: (members) => {
-        const list = listText(members);
-        return {
-          ...firstSettings(options),
-          [HIGHEST]: String(Math.max(0, ...members.map((m) => Number(m.id)))),
-          [VERSION]: "1",
-          ...(isStatic(options) ? { [SERVERS]: list, [RUNNING]: list, [WRITTEN]: list } : {}),
-        };
+      sampleSettings: () => firstSettings(options),
+      sampleDetails: (members): ZooKeeperDetails => {
+        const list = isStatic(options) ? listText(members) : undefined;
+        const highest = String(Math.max(0, ...members.map((m) => Number(m.id))));
+        return { highest, listVersion: "1", servers: list, running: list, written: list };
       },
       drift: (facts, node, member, seen) => {
         const list = listToJoin(seen, member);
@@ -109,7 +99,7 @@ export const zookeeper = definePlugin({
           ...(isElsewhere(options, nodes, node, member) ? { peerUrl: peerAddress(node, options) } : {}),
         };
       },
-      outdated: (facts) => isStatic(options) && facts.settings?.[RESTART] !== undefined,
+      outdated: (facts) => isStatic(options) && detailsOf(facts).restartDue !== undefined,
     },
     inspection: {
       // Only the leader listens on the quorum port.
@@ -122,7 +112,7 @@ export const zookeeper = definePlugin({
       fatalLine,
     },
     upgrade: {
-      exchanged: ({ settings }) => settings?.[AGE] !== undefined,
+      exchanged: (facts) => detailsOf(facts).age !== undefined,
       upgrades: upgradesOf(name, options, nodes),
     },
     recovery: { survey: zookeeperSurvey(options, nodes), cannotRestore },

@@ -50,10 +50,10 @@ import { isUnnamed } from "./forbids.ts";
 import { isStatic, serverSpec, type ZooKeeperOptions } from "./options.ts";
 import { wildcardIn } from "./settings/wildcard_address.ts";
 import { toJoin, usesTls } from "./settings/quorum_tls.ts";
-import { SUPER } from "./check/read.ts";
 import { takesOver } from "./static/server_list.ts";
 import { defaultWords, digestOf, keepingExpiring, ownWords, unitFile } from "./settings/first_start.ts";
 import { weighedAs } from "./settings/weights.ts";
+import { detailsOf } from "./details.ts";
 
 /** What every piece looks at. */
 export interface Scene {
@@ -343,7 +343,7 @@ export const keepIds = (s: Scene) =>
   ]);
 
 const lacksSuper = (seen: Observation): boolean =>
-  Object.values(seen.nodes).some((f) => f.settings?.[SUPER] === "none");
+  Object.values(seen.nodes).some((f) => detailsOf(f).noSuperUser === true);
 
 const inherited = (n: HostNode, { seen, nodes, options: o }: Scene): string | undefined =>
   isStatic(o) ? takesOver(n, seen, nodes, o) : undefined;

@@ -1,8 +1,12 @@
+import { plugins } from "../run/registry.ts";
+
 /** Names under which authors import, and the module of Quorate that each is. */
 export const entries: Readonly<Record<string, string>> = {
   "quorate": "mod.ts",
-  "quorate/plugins/ceph-mon": "plugins/ceph-mon/mod.ts",
-  "quorate/plugins/etcd": "plugins/etcd/mod.ts",
-  "quorate/plugins/zookeeper": "plugins/zookeeper/mod.ts",
+  ...Object.fromEntries(
+    plugins.map(({ name }) => name).sort().map((
+      name,
+    ) => [`quorate/plugins/${name}`, `plugins/${name}/mod.ts`]),
+  ),
   "quorate/testing": "src/testing/mod.ts",
 };

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { builtIn } from "./built_in.ts";
 
 export interface Described {
   /** Behind `quorate NAME`. */
@@ -155,7 +154,7 @@ export const manual = {
     examples: [
       ["init", "writes ./quorate.yaml"],
       ["init /etc/quorate/quorate.yaml", "where every command of root finds it"],
-      [`init --service ${builtIn[1]}`, `for ${builtIn[1]} instead of ${builtIn[0]}`],
+      ["init --service zookeeper", "for zookeeper instead of etcd"],
       ["init --from root@n1", "for the cluster that runs on n1; changes no host"],
     ],
   },

@@ -140,6 +140,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     drift: () => ({ settings: {} }),
     outdated: () => false,
     sampleSettings: () => ({}),
+    sampleDetails: () => ({}),
     ports: () => [],
     fatalLine: () => undefined,
     exchanged: () => false,

@@ -227,6 +227,8 @@ export interface NodeFacts {
   readonly view: ServiceView | undefined;
   /** Keys of the service's own configuration as they stand on the node, for `repairConfig`. */
   readonly settings: Readonly<Record<string, string>> | undefined;
+  /** What else the plugin has read there, in a type of its own (`PluginDetails`). */
+  readonly details?: object | undefined;
   /** Version of the installed program, e.g. "3.5.16". */
   readonly installed: string | undefined;
   /** Changes with every boot of the host. Only read for a service that has tasks. */

@@ -69,6 +69,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     lock: lockOf(asks.lock, document.begunMs),
     view: sight.view,
     settings: sight.settings,
+    ...(sight.details && { details: sight.details }),
     installed: sight.installed,
     ...readTaskChecks(asks),
     missing: missingOf(document, service, data),

@@ -42,8 +42,9 @@ export function evaluate(
     case "fact":
       return factOf(probe.fact, probe.of, seen);
     case "setting": {
-      const settings = seen.nodes[probe.node]?.settings;
-      return settings === undefined ? "unknown" : known(settings[probe.key] === probe.is);
+      const { settings, details = {} } = seen.nodes[probe.node] ?? {};
+      if (settings === undefined) return "unknown";
+      return known((settings[probe.key] ?? Reflect.get(details, probe.key)) === probe.is);
     }
     case "quorum":
       return seen.state === "held" ? "yes" : seen.state === "unknown" ? "unknown" : "no";

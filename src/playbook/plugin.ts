@@ -64,6 +64,8 @@ export interface NodeReading {
   /** The same of the log, where the service has a {@linkcode Service.logDir}. */
   readonly logPath?: string | undefined;
   readonly settings: Readonly<Record<string, string>> | undefined;
+  /** Facts that are no settings, in a type of the plugin (`PluginDetails`). The plugin finds them again in `NodeFacts`. */
+  readonly details?: object | undefined;
   readonly installed: string | undefined;
   readonly notices: readonly Notice[];
 }

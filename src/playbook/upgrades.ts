@@ -17,6 +17,7 @@ import {
   versionsIn,
   versionText,
 } from "./version.ts";
+import type { DetailsOf } from "./details.ts";
 
 /** What a plugin declares of its service's upgrades. */
 export interface Upgrades {
@@ -32,8 +33,8 @@ export interface Upgrades {
   /** The earlier one cannot even start on what the later one has opened: the first restart of a member ends its way back. */
   readonly noWayBack?: true;
   readonly sources: ProgramSources;
-  /** The key of a node's settings with the program that did not start there, as {@linkcode programId} writes it. */
-  readonly failed: string;
+  /** For a plugin without upgrade marks in its `details`: the key of a node's settings that has the mark `failed`. */
+  readonly failed?: string;
   /** What helps if a member does not report its version. */
   readonly ifSilent: string;
   /** What helps on a node where a version did not start. */
@@ -68,7 +69,6 @@ function wantedOf(text: string, sources: ProgramSources): Wanted | undefined {
  *   called: "kv",
  *   paths: [["1.0", "1.1"]],
  *   sources: { installCommands: { "1.1.0": "apt-get install -y kv=1.1.0" } },
- *   failed: "failed",
  *   ifSilent: "restart it",
  *   ifFailed: (node) => `see the log on ${node}`,
  * }, []);
@@ -102,6 +102,8 @@ export const upgradesBy = (
   return steps.find((step) => "rule" in step) ??
     due.map((step) => due.length === 1 && !step.down && !isPatch(step) ? { ...step, last: true } : step);
 };
+
+const marksOf: DetailsOf = (facts) => facts?.details ?? {};
 
 const isPatch = ({ from, to }: Upgrade): boolean => {
   const [former, next] = [parseVersion(from), parseVersion(to)];
@@ -177,7 +179,9 @@ function upgradeOf(
       from,
     );
   }
-  const tried = Object.values(seen.nodes).find((f) => f.settings?.[failed] === programId(sources, next));
+  const tried = Object.values(seen.nodes).find((f) =>
+    (failed === undefined ? marksOf(f).failed : f.settings?.[failed]) === programId(sources, next)
+  );
   const step = { member, node, from, to: next, ...(noWayBack === true ? { noWayBack } : {}) };
   return tried === undefined ? down ? { ...step, down } : step : no(
     "failedBefore",

@@ -10,19 +10,14 @@ import { Own } from "../load/extensions.ts";
 import { rehearse } from "../load/rehearse.ts";
 import { isCases } from "../playbook/playbook.ts";
 import * as testing from "../testing/mod.ts";
-import * as cephMon from "../../plugins/ceph-mon/mod.ts";
-import * as etcd from "../../plugins/etcd/mod.ts";
-import * as zookeeper from "../../plugins/zookeeper/mod.ts";
 import * as quorate from "../../mod.ts";
-import { plugins, serviceOf } from "./registry.ts";
+import { builtIn, plugins, serviceOf } from "./registry.ts";
 
 /** The one of this process. */
 export const own = new Own(
   {
     "quorate": quorate,
-    "quorate/plugins/ceph-mon": cephMon,
-    "quorate/plugins/etcd": etcd,
-    "quorate/plugins/zookeeper": zookeeper,
+    ...Object.fromEntries(builtIn.map(({ plugin, module }) => [`quorate/plugins/${plugin.name}`, module])),
     "quorate/testing": testing,
   },
   plugins,

@@ -1,6 +1,11 @@
-import { cephMon } from "../../plugins/ceph-mon/mod.ts";
-import { etcd } from "../../plugins/etcd/mod.ts";
-import { zookeeper } from "../../plugins/zookeeper/mod.ts";
+/**
+ * The list of the built-in plugins, and the binding of a config's service to its plugin. A new plugin is added only here.
+ *
+ * @module
+ */
+import * as cephMon from "../../plugins/ceph-mon/mod.ts";
+import * as etcd from "../../plugins/etcd/mod.ts";
+import * as zookeeper from "../../plugins/zookeeper/mod.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
 import { targetIn } from "../config/targets.ts";
 import type { Target } from "../model/observation.ts";
@@ -8,8 +13,17 @@ import type { Plugin } from "../playbook/options.ts";
 import type { Cases } from "../playbook/playbook.ts";
 import type { Service } from "../playbook/plugin.ts";
 
-/** The plugins that are built in. */
-export const plugins: readonly Plugin[] = [etcd, zookeeper, cephMon];
+/**
+ * The first plugin is the default of `quorate init`. Authors import `module` as `quorate/plugins/NAME`. `simulation` is loaded
+ * only by the simulator.
+ */
+export const builtIn = [
+  { plugin: etcd.etcd, module: etcd, simulation: () => import("../sim/etcd/model.ts") },
+  { plugin: zookeeper.zookeeper, module: zookeeper, simulation: () => import("../sim/zookeeper/model.ts") },
+  { plugin: cephMon.cephMon, module: cephMon, simulation: () => import("../sim/ceph/model.ts") },
+] as const;
+
+export const plugins: readonly Plugin[] = builtIn.map(({ plugin }) => plugin);
 
 /** A service bound to its plugin, and what a run wants of it. */
 export interface Bound {

@@ -60,6 +60,7 @@ export function factsOf(w: World, h: Host): NodeFacts {
     fenced: known(h.fence && h.marks.has("fenced") && !h.process),
     view,
     settings: w.cluster.settings(h),
+    details: w.cluster.details(h),
     installed: w.cluster.installed(h),
     missing: [],
     boot: String(h.boots),

@@ -11,6 +11,7 @@ import type { Deeds } from "./invariants.ts";
 import type { Disk, Peer } from "./peer.ts";
 import type { Said } from "./shell.ts";
 import type { World } from "./world.ts";
+import type { PluginDetails } from "../playbook/details.ts";
 
 /** A service that can be simulated. */
 export interface Model {
@@ -90,6 +91,7 @@ export interface Cluster {
   /** What the process on a host says; a host without one is not asked. */
   view(h: Host): ServiceView;
   settings(h: Host): Readonly<Record<string, string>>;
+  details(h: Host): PluginDetails;
   /** Whose data lies there, as far as a check can tell; undefined where it cannot. */
   identity(h: Host, view: ServiceView | undefined): Identity | undefined;
   /** Its own programs and shell functions; `by`: the run that calls them. */
@@ -106,3 +108,19 @@ export interface Cluster {
   /** A person changes the members, or who leads; `mayLose`: what this host holds is not needed. */
   changeByHand(h: Host, mayLose: () => boolean): Promise<void>;
 }
+
+/** The view of a process that does not answer. */
+export const noAnswer: ServiceView = {
+  identity: undefined,
+  linearizable: "unknown",
+  local: "no",
+  members: undefined,
+  leaderId: undefined,
+  role: undefined,
+  term: undefined,
+  index: undefined,
+  version: undefined,
+  alarms: [],
+  pristine: "no",
+  trouble: undefined,
+};

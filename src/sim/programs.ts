@@ -72,6 +72,6 @@ export const ageOf = (programs: Programs, h: Host, now: number): string | undefi
     ? undefined
     : String(Math.floor((now - h.startedAt) / 1000));
 
-/** `{ key: value }`, or nothing if there is no value. */
-export const keyed = (key: string, value: string | undefined): Readonly<Record<string, string>> =>
-  value === undefined ? {} : { [key]: value };
+/** What `version:` can ask for: each version of the archives, and its minor version. */
+export const wantedOf = (archives: Readonly<Record<string, string>> = {}): readonly string[] =>
+  Object.keys(archives).flatMap((v) => [v, v.replace(/\.\d+$/, "")]);

@@ -297,8 +297,7 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       // A service that is only taken over, and there is none.
       if (reason.what === "newCluster") return hosts(t).every((x) => disk(x) === undefined);
       if (reason.what === "failedBefore") {
-        return h !== undefined &&
-          Object.values(cluster.settings(h)).some((text) => text.startsWith(`${reason.version} `));
+        return h !== undefined && cluster.details(h).failed?.startsWith(`${reason.version} `) === true;
       }
       if (reason.what === "silentVoter") return !serves(t, reason.member ?? "");
       if (reason.what === "start") return h?.broken !== undefined;

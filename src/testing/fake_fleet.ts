@@ -282,6 +282,7 @@ export class FakeFleet {
       intent: host.intent ?? "none",
       latch: host.latch ?? "none",
       settings: this.#service.sampleSettings?.(this.#members),
+      details: this.#service.sampleDetails?.(this.#members),
       data: identity === undefined
         ? { state: "empty", identity: "none", place }
         : { state: "present", identity, place },

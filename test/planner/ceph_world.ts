@@ -1,5 +1,4 @@
 /** Ceph's monitors, small enough to enumerate: a new one is in the record as soon as it has started beside a quorum. */
-import { TRACE } from "../../plugins/ceph-mon/bootstrap.ts";
 import type { Effect } from "../../mod.ts";
 import type { Judge } from "../../src/classify/input.ts";
 import type { NodeFacts } from "../../src/model/node.ts";
@@ -15,7 +14,7 @@ export class CephWorld extends SmallWorld {
 
   /** Nothing else on these hosts belongs to a storage cluster. */
   override told(): Partial<NodeFacts> {
-    return { settings: { [TRACE]: "" } };
+    return { details: { trace: "" } };
   }
 
   protected override happens(effect: Effect, texts: ReadonlyMap<string, string>): string | undefined {

@@ -3,9 +3,8 @@
  * they all should have stands in `/quorate`, which is the record. Who leads, who follows and what a quorum is follows from
  * the lists that are in use.
  */
-import { HIGHEST, VERSION } from "../../plugins/zookeeper/check/read.ts";
 import { readName, readServers } from "../../plugins/zookeeper/check/member_list.ts";
-import { listText, RESTART, RUNNING, SERVERS, WRITTEN } from "../../plugins/zookeeper/static/server_list.ts";
+import { listText } from "../../plugins/zookeeper/static/server_list.ts";
 import type { Effect } from "../../mod.ts";
 import type { NodeFacts, RecordedMember } from "../../src/model/node.ts";
 import type { Observation, Target } from "../../src/model/observation.ts";
@@ -227,13 +226,15 @@ export class StaticWorld extends SmallWorld {
         standaloneEnabled: "false",
         "db.autocreate": "false",
         tickTime: s.drifted ? "9999" : "2000",
-        [WRITTEN]: this.#text(written),
-        ...(this.#due.has(node) ? { [RESTART]: "due" } : {}),
+      },
+      details: written === undefined ? {} : {
+        written: this.#text(written),
+        ...(this.#due.has(node) ? { restartDue: true } : {}),
         ...(!serves || running === undefined ? {} : {
-          [RUNNING]: this.#text(running),
-          [HIGHEST]: `${this.#highest}`,
-          [VERSION]: `${this.#writes}`,
-          ...(this.#noted ? { [SERVERS]: this.#text(this.recorded) } : {}),
+          running: this.#text(running),
+          highest: `${this.#highest}`,
+          listVersion: `${this.#writes}`,
+          ...(this.#noted ? { servers: this.#text(this.recorded) } : {}),
         }),
       },
     };

@@ -3,7 +3,7 @@
  * write proves nothing.
  */
 import assert from "node:assert/strict";
-import { Ceph, cephModel } from "../../src/sim/ceph/model.ts";
+import { Ceph, modelFor } from "../../src/sim/ceph/model.ts";
 import { Store, storeOf } from "../../src/sim/ceph/store.ts";
 import type { Host } from "../../src/sim/host.ts";
 import { Random } from "../../src/sim/random.ts";
@@ -19,7 +19,7 @@ class Scene {
 
   private constructor() {
     const { nodes, desired } = target("n1 n2 n3", "n1 n2 n3 n4 n5");
-    const model = cephModel({ state: "s", minRelease: "r", trace: "t", former: "f", failed: "x" });
+    const model = modelFor({});
     this.world = new World(new Random(3), nodes, model, "16.2.15", "/data");
     this.world.cluster.form(desired);
     const { cluster } = this.world;

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { Comparison, Fingerprint } from "quorate";
+import { type Comparison, type Fingerprint, outputOf } from "quorate";
 
 /** The nodes do not start at the same time, and a busy cluster commits about once a second. Of two samples one is mostly shared. */
 const SAMPLES = [1, 2];
@@ -19,8 +19,7 @@ export const storeComparison: Comparison = {
   read: (asks) => {
     const found = SAMPLES.flatMap((second): readonly Fingerprint[] => {
       const asked = asks[`digest.${second}`];
-      const [, version, keys, hash] =
-        /^(\d+) (\d+) ([0-9a-f]{16})\n$/.exec(asked?.code === 0 ? asked.out : "") ?? [];
+      const [, version, keys, hash] = /^(\d+) (\d+) ([0-9a-f]{16})\n$/.exec(outputOf(asked) ?? "") ?? [];
       return version === undefined
         ? []
         : [{ at: `version ${version}`, is: `${keys} keys with hash ${hash}` }];

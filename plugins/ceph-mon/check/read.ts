@@ -3,57 +3,61 @@
  *
  * @module
  */
-import type { Asked, Asks, NodeReading, Observation, RecordedMember, ServiceView, Tri } from "quorate";
-import { TRACE } from "../bootstrap.ts";
+import {
+  type Asked,
+  type Asks,
+  lastErrorOf,
+  type NodeReading,
+  type Observation,
+  outputOf,
+  type RecordedMember,
+  type ServiceView,
+  type Tri,
+  upgradeMarksIn,
+} from "quorate";
 import { isLoginRefused, keyNotice } from "../settings/cephx.ts";
 import { damageIn } from "./damage.ts";
 import { staleAddressOf } from "../settings/public_network.ts";
-import { KEY_REJECTED, settingsIn } from "../settings/effective.ts";
+import { settingsIn } from "../settings/effective.ts";
 import { membersIn, type MonitorStatus, parseJson, readMap, readStatus, versionIn } from "./mon_status.ts";
-import { exchanged, FORMER, upgradeIn } from "../upgrade/marks.ts";
-
-const good = (asked: Asked | undefined): string | undefined => asked?.code === 0 ? asked.out : undefined;
-
-/** The key of {@linkcode NodeReading.settings} under which a monitor's own word for what it does stands. */
-export const STATE = "state";
-/** The lowest major version that may join. */
-export const MIN_RELEASE = "minRelease";
-/** There where the cluster is in stretch mode. */
-export const STRETCHED = "stretched";
+import { exchanged } from "../upgrade/marks.ts";
+import type { MonitorDetails } from "../details.ts";
 
 /** `id`: the name of the node's monitor. */
 export function readMonitor(asks: Asks, id: string): NodeReading {
-  const [first, second, ...configured] = listIn(good(asks.status));
+  const [first, second, ...configured] = listIn(outputOf(asks.status));
   const status = readStatus(first);
-  const settings = settingsIn(asks, status, configured);
-  const own = (status?.members ?? membersIn(good(asks.map) ?? "")).find((m) => m.id === id);
+  const { settings, details } = settingsIn(asks, status, configured);
+  const own = (status?.members ?? membersIn(outputOf(asks.map) ?? "")).find((m) => m.id === id);
   const version = versionIn(second);
-  const installed = versionIn(good(asks.program)) ?? version;
-  const upgrade = upgradeIn(asks);
-  const isUpgraded = upgrade[FORMER] !== undefined && version !== undefined && version === installed;
+  const installed = versionIn(outputOf(asks.program)) ?? version;
+  const upgrade = upgradeMarksIn(asks);
+  const isUpgraded = upgrade.former !== undefined && version !== undefined && version === installed;
   return {
     view: asks.status === undefined ? undefined : viewOf(asks, status, version),
     disk: diskOf(asks.disk),
     damage: damageIn(asks),
-    staleAddress: staleAddressOf(own, settings),
+    staleAddress: staleAddressOf(own, details),
     // In an unfinished bootstrap nothing was acknowledged yet, and its own store is what a monitor starts with.
-    blank: good(asks.disk)?.endsWith(" blank\n") === true && asks.intent?.code !== 0,
+    blank: outputOf(asks.disk)?.endsWith(" blank\n") === true && asks.intent?.code !== 0,
     joining: asks.joining?.code === 0,
     // What a join or an upgrade that was broken off has left to do is done with the latch.
     latchOutdated: asks.other?.code === 0 || asks.joining?.code === 0 || isUpgraded,
     dataPath: undefined,
-    settings: {
-      ...(status === undefined ? {} : { [STATE]: status.state }),
-      ...(status?.minRelease === undefined ? {} : { [MIN_RELEASE]: String(status.minRelease) }),
-      ...(status?.stretched ? { [STRETCHED]: "yes" } : {}),
-      ...(asks.trace?.code === 0 ? { [TRACE]: asks.trace.out.trim() } : {}),
-      ...(isLoginRefused(asks.record) ? { [KEY_REJECTED]: "yes" } : {}),
-      ...settings,
+    settings,
+    details: {
+      ...details,
       ...upgrade,
-    },
+      state: status?.state,
+      minRelease: status?.minRelease,
+      stretched: status?.stretched || undefined,
+      trace: outputOf(asks.trace)?.trim(),
+      keyRejected: isLoginRefused(asks.record) || undefined,
+      leveldb: asks.leveldb?.code === 0 || undefined,
+    } satisfies MonitorDetails,
     installed,
     notices: [
-      ...exchanged(version, installed, upgrade[FORMER]),
+      ...exchanged(version, installed, upgrade.former),
       ...(isLoginRefused(asks.record) ? [keyNotice(id)] : []),
     ],
   };
@@ -67,7 +71,8 @@ const listIn = (text: string | undefined): readonly unknown[] => {
 /** `ceph_disk_id`. */
 function diskOf(asked: Asked | undefined): NodeReading["disk"] {
   if (asked?.code === 1) return "none";
-  const [, clusterId, memberId] = /^([0-9a-f]{32}T\d{14}) (\S+)(?: blank)?\n$/.exec(good(asked) ?? "") ?? [];
+  const [, clusterId, memberId] = /^([0-9a-f]{32}T\d{14}) (\S+)(?: blank)?\n$/.exec(outputOf(asked) ?? "") ??
+    [];
   return clusterId === undefined || memberId === undefined ? "unknown" : { clusterId, memberId };
 }
 
@@ -77,7 +82,7 @@ function diskOf(asked: Asked | undefined): NodeReading["disk"] {
  * for its quorum holds for all of them.
  */
 function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string | undefined): ServiceView {
-  const record = readMap(parseJson(/^\{.*/m.exec(good(asks.record) ?? "")?.[0]));
+  const record = readMap(parseJson(/^\{.*/m.exec(outputOf(asks.record) ?? "")?.[0]));
   const takesPart = status !== undefined && (status.state === "leader" || status.state === "peon");
   const couldRead = status?.state === "peon" && asks.record === undefined;
   // A failed read proves nothing about the quorum: the host may be busy, or its key rejected. A monitor that is cut off stops calling
@@ -115,14 +120,14 @@ const isTimedOut = (asked: Asked | undefined): boolean => asked?.code === "timed
 
 function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: Tri): string | undefined {
   if (status === undefined) {
-    return asks.status?.err.trim().split("\n").at(-1) || "its admin socket gives no whole answer";
+    return lastErrorOf(asks.status) ?? "its admin socket gives no whole answer";
   }
   if (status.state === "probing") return "it looks for the other monitors";
   if (status.state === "synchronizing") return "it copies the others' data";
   if (status.state === "electing") return "it takes part in an election";
   if (isTimedOut(asks.record)) return "the cluster has not answered through it in time";
   if (linearizable === "yes" || (linearizable === "unknown" && asks.record === undefined)) return undefined;
-  return asks.record?.err.trim().split("\n").at(-1) || `it is in the state ${status.state}`;
+  return lastErrorOf(asks.record) ?? `it is in the state ${status.state}`;
 }
 
 /** `ceph_peers`: about monitors whose own nodes cannot be asked. */
@@ -130,7 +135,7 @@ export const readPeers = (
   asks: Asks,
   members: readonly RecordedMember[],
 ): Readonly<Record<string, Tri>> => {
-  const status = readStatus(listIn(good(asks.status))[0]);
+  const status = readStatus(listIn(outputOf(asks.status))[0]);
   return Object.fromEntries(members.map((m): readonly [string, Tri] => {
     const connects = asks[`peer.${m.id}`]?.code;
     // It stays in the quorum for seconds after its death, and then does not take a connection.

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Asked, quote, readyIn, type Survey, type Surveyed } from "quorate";
+import { type Asked, lastErrorOf, outputOf, quote, readyIn, type Survey, type Surveyed } from "quorate";
 import type { CephMonOptions } from "../options.ts";
 import { membersIn } from "../check/mon_status.ts";
 
@@ -41,7 +41,7 @@ const CORRUPT =
 
 /** An operator may have changed the map since the latches were written. */
 function listOf(asked: Asked | undefined): Pick<Surveyed, "members"> {
-  const members = membersIn(asked?.code === 0 ? asked.out : "");
+  const members = membersIn(outputOf(asked) ?? "");
   return members.length === 0 ? {} : { members };
 }
 
@@ -55,11 +55,11 @@ const PROPOSALS = 2n ** 65n;
  */
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "complete" | "why"> {
   if (asked?.code === 1) return { log: "none" };
-  const [, last, proposal] = /^(\d+) (?:0|1 (\d+))\n$/.exec(asked?.code === 0 ? asked.out : "") ?? [];
+  const [, last, proposal] = /^(\d+) (?:0|1 (\d+))\n$/.exec(outputOf(asked) ?? "") ?? [];
   if (last === undefined) {
     return {
       log: "unknown",
-      why: asked?.err.trim().split("\n").at(-1) || "how far its store goes cannot be read",
+      why: lastErrorOf(asked) ?? "how far its store goes cannot be read",
     };
   }
   const more = proposal === undefined ? "" : `, and one more accepted (proposal ${proposal})`;

@@ -5,7 +5,8 @@
  */
 import type { Asked, HostNode, Notice, Objection, Observation } from "quorate";
 import { placeOf } from "../options.ts";
-import { AUTH, healthyNodes, itemsOf, KEY_REJECTED } from "./effective.ts";
+import { AUTH, healthyNodes, itemsOf } from "./effective.ts";
+import { detailsOf } from "../details.ts";
 
 /** The `ceph` program names errno 13 for a wrong key, and 95 if cephx is required and it has found no key. */
 export const isLoginRefused = (asked: Asked | undefined): boolean =>
@@ -28,7 +29,7 @@ export function keyNotice(id: string): Notice {
 
 /** Monitors that only reject Quorate's key have lost nothing, so no recovery may stop them. */
 export function onlyKeyRejected({ nodes }: Observation): Objection | undefined {
-  const found = Object.values(nodes).find((f) => f.settings?.[KEY_REJECTED] !== undefined);
+  const found = Object.values(nodes).find((f) => detailsOf(f).keyRejected !== undefined);
   const id = found?.view?.identity?.memberId;
   return found === undefined || id === undefined ? undefined : {
     rule: "S24",

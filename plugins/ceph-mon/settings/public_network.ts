@@ -6,17 +6,8 @@
  */
 import type { HostNode, Objection, Observation, RecordedMember } from "quorate";
 import { type CephMonOptions, hostOf, monitorOn } from "../options.ts";
-import {
-  ADDRESSES,
-  BINDS_ELSEWHERE,
-  healthyNodes,
-  itemsOf,
-  NETWORK,
-  OWN_ADDRESS,
-  STORED_NETWORK,
-} from "./effective.ts";
-
-type Settings = Readonly<Record<string, string>> | undefined;
+import { healthyNodes, itemsOf } from "./effective.ts";
+import { detailsOf, type MonitorDetails } from "../details.ts";
 
 /** One spelling for each address; undefined for the name of a host. */
 export function ipOf(text: string): string | undefined {
@@ -55,30 +46,30 @@ const isInside = (address: string, networks: readonly string[]): boolean =>
 
 const ipsOf = (urls: readonly string[]): readonly string[] =>
   urls.flatMap((url) => ipOf(hostOf(url) ?? "") ?? []);
-const addressesIn = (settings: Settings): readonly string[] =>
-  itemsOf(settings?.[ADDRESSES]).flatMap((a) => ipOf(a) ?? []);
+const addressesIn = (details: MonitorDetails): readonly string[] =>
+  itemsOf(details.addresses).flatMap((a) => ipOf(a) ?? []);
 
 /** Whether the host is known not to have any of these addresses, although its monitor has to bind one. */
-function hasNone(addresses: readonly string[], settings: Settings): boolean {
-  const own = addressesIn(settings);
-  return own.length > 0 && settings?.[BINDS_ELSEWHERE] === undefined &&
+function hasNone(addresses: readonly string[], details: MonitorDetails): boolean {
+  const own = addressesIn(details);
+  return own.length > 0 && details.bindAddress === undefined &&
     // All of 127.0.0.0/8 is local, whatever the interface lists.
     !addresses.some((address) => own.includes(address) || address.startsWith("127."));
 }
 
 /** The address that a monitor has in its own map, if its host no longer has it. */
-export function staleAddressOf(own: RecordedMember | undefined, settings: Settings): string | undefined {
+export function staleAddressOf(own: RecordedMember | undefined, details: MonitorDetails): string | undefined {
   const recorded = ipsOf(own?.peerUrls ?? []);
-  return hasNone(recorded, settings) ? recorded[0] : undefined;
+  return hasNone(recorded, details) ? recorded[0] : undefined;
 }
 
 /** As in Ceph, the node's own setting comes first. A node without one takes the config database's, or that of the members' files. */
 function networksFor(n: HostNode, seen: Observation, o: CephMonOptions): readonly string[] {
-  const members = healthyNodes(seen).map((f) => f.settings ?? {});
+  const members = healthyNodes(seen).map(detailsOf);
   const stored = [`mon.${monitorOn(n, o)}`, `mon/host:${n.name}`, "mon", `global/host:${n.name}`, "global"]
-    .flatMap((section) => members.flatMap((settings) => settings[STORED_NETWORK + section] ?? []));
-  const own = seen.nodes[n.name]?.settings?.[NETWORK];
-  const lists = own === undefined ? [stored[0], ...members.map((settings) => settings[NETWORK])] : [own];
+    .flatMap((section) => members.flatMap((m) => m.storedNetworks?.[section] ?? []));
+  const own = detailsOf(seen.nodes[n.name]).network;
+  const lists = own === undefined ? [stored[0], ...members.map((m) => m.network)] : [own];
   return [...new Set(lists.flatMap(itemsOf))].filter((network) => networkOf(network) !== undefined);
 }
 
@@ -87,11 +78,11 @@ export function outsideNetwork(n: HostNode, seen: Observation, o: CephMonOptions
   const address = ipOf(n.address);
   const networks = networksFor(n, seen, o);
   if (address === undefined || networks.length === 0 || isInside(address, networks)) return undefined;
-  const settings = seen.nodes[n.name]?.settings;
-  const chosen = ipsOf(settings?.[OWN_ADDRESS]?.match(/(?:\[[0-9a-f:]+\]|[\d.]{7,}):\d+/gi) ?? []);
+  const details = detailsOf(seen.nodes[n.name]);
+  const chosen = ipsOf(details.ownAddress?.match(/(?:\[[0-9a-f:]+\]|[\d.]{7,}):\d+/gi) ?? []);
   const recorded = ipsOf(seen.members.flatMap((m) => m.peerUrls));
   if (chosen.includes(address) || recorded.includes(address)) return undefined;
-  const inside = addressesIn(settings).find((own) => isInside(own, networks));
+  const inside = addressesIn(details).find((own) => isInside(own, networks));
   // If neither a member nor this host is in that network, the setting is outdated: all addresses have changed since.
   const isInUse = seen.state === "held" && recorded.some((other) => isInside(other, networks));
   if (inside === undefined && !isInUse) return undefined;
@@ -113,9 +104,9 @@ export function outsideNetwork(n: HostNode, seen: Observation, o: CephMonOptions
 
 /** S22: a recovery would write an address into the new map that the monitor cannot listen on. */
 export function lacksAddress(n: HostNode, seen: Observation): Objection | undefined {
-  const [address, settings] = [ipOf(n.address), seen.nodes[n.name]?.settings];
-  if (address === undefined || !hasNone([address], settings)) return undefined;
-  const own = addressesIn(settings).filter((one) => !/^(127\.|::1$|fe80:)/.test(one));
+  const [address, details] = [ipOf(n.address), detailsOf(seen.nodes[n.name])];
+  if (address === undefined || !hasNone([address], details)) return undefined;
+  const own = addressesIn(details).filter((one) => !/^(127\.|::1$|fe80:)/.test(one));
   return {
     rule: "S22",
     evidence: `the config has ${n.name} at ${address}, and that host has only ${

@@ -1,26 +1,9 @@
 /**
- * What of an upgrade is seen on a node.
+ * Warns about a node on which another version of Ceph is installed than its monitor runs.
  *
  * @module
  */
-import type { Asks, Notice } from "quorate";
-
-/** The upgrade of this monitor is not over: the version before. */
-export const FORMER = "former";
-/** A version that could not serve a copy of the store. */
-export const FAILED = "failed";
-/** The store is of LevelDB, which Ceph 17 and later cannot open. */
-export const LEVELDB = "leveldb";
-
-export function upgradeIn({ former, failed, leveldb }: Asks): Readonly<Record<string, string>> {
-  const version = /^version=(.*)$/m.exec(former?.out ?? "")?.[1];
-  const program = /^program=(.*)$/m.exec(failed?.out ?? "")?.[1];
-  return {
-    ...(version === undefined ? {} : { [FORMER]: version }),
-    ...(program === undefined ? {} : { [FAILED]: program }),
-    ...(leveldb?.code === 0 ? { [LEVELDB]: "yes" } : {}),
-  };
-}
+import type { Notice } from "quorate";
 
 /** Another version was installed than the monitor runs, or has served with. */
 export function exchanged(

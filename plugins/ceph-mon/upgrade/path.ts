@@ -12,7 +12,7 @@ import {
   upgradesBy,
 } from "quorate";
 import type { CephMonOptions } from "../options.ts";
-import { FAILED, LEVELDB } from "./marks.ts";
+import { detailsOf } from "../details.ts";
 
 const RELEASES = [16, 17, 18, 19, 20];
 /** A monitor refuses a store that is more than two releases older. */
@@ -30,7 +30,6 @@ export const upgradesOf = (
     paths,
     noWayBack: true,
     sources: options,
-    failed: FAILED,
     ifSilent: "run `ceph daemon mon.NAME version` on its host. If only a restart helps, first check that " +
       "`ceph mon ok-to-stop NAME` agrees, and restart one monitor at a time",
     ifFailed: (node) =>
@@ -45,7 +44,7 @@ export function upgradeForbids(
   service: string,
 ): Objection | undefined {
   if (change.case !== "upgrade" || Number(change.to.split(".")[0]) < 17) return undefined;
-  const old = Object.values(nodes).find((f) => f.settings?.[LEVELDB] !== undefined);
+  const old = Object.values(nodes).find((f) => detailsOf(f).leveldb !== undefined);
   return old === undefined ? undefined : {
     rule: "S22",
     evidence: `the store of the monitor on ${old.node} is of LevelDB, which Ceph ${change.to} cannot open`,

@@ -24,7 +24,7 @@ import {
 } from "quorate";
 import { monitorOn } from "../options.ts";
 import { election, kept, monitors, type Scene, snapshot } from "../shared_steps.ts";
-import { FORMER } from "./marks.ts";
+import { detailsOf } from "../details.ts";
 
 const releaseOf = (version: string): string => version.split(".")[0] ?? "";
 
@@ -93,6 +93,6 @@ const over = (n: HostNode, s: Scene) =>
 /** Ends the upgrade of a monitor that runs what is installed, after a run that was broken off. */
 export function settle(n: HostNode, s: Scene) {
   const facts = s.seen.nodes[n.name];
-  const isOver = facts?.settings?.[FORMER] !== undefined && facts.view?.version === facts.installed;
+  const isOver = detailsOf(facts).former !== undefined && facts?.view?.version === facts?.installed;
   return given(isOver && n, (at) => [over(at, s)]);
 }

@@ -5,8 +5,8 @@
  */
 import type { HostNode, Objection, Observation } from "quorate";
 import type { CephMonOptions } from "../options.ts";
-import { MIN_RELEASE } from "../check/read.ts";
-import { HAS_FEATURES, healthyNodes, itemsOf, NEEDS_FEATURES } from "../settings/effective.ts";
+import { healthyNodes, itemsOf } from "../settings/effective.ts";
+import { detailsOf } from "../details.ts";
 
 /**
  * A recovery writes a new map of monitors, and what a map holds changes with the release: one that Ceph 20.2.4 creates locks out all
@@ -43,10 +43,10 @@ export function unverified({ name }: HostNode, seen: Observation, o: CephMonOpti
 
 /** The members would reject a monitor of this release, and it would look for them for ever. */
 export function tooOld({ name }: HostNode, seen: Observation): Objection | undefined {
-  const { installed, settings } = seen.nodes[name] ?? {};
+  const { installed } = seen.nodes[name] ?? {};
   const members = healthyNodes(seen);
   const reason = { kind: "unsupported", what: "olderThanMembers", node: name } as const;
-  const needed = Math.max(0, ...members.map((f) => Number(f.settings?.[MIN_RELEASE] ?? 0)));
+  const needed = Math.max(0, ...members.map((f) => detailsOf(f).minRelease ?? 0));
   if (Number(installed?.split(".")[0]) < needed) {
     return {
       rule: "S22",
@@ -55,9 +55,9 @@ export function tooOld({ name }: HostNode, seen: Observation): Objection | undef
       reason,
     };
   }
-  const has = itemsOf(settings?.[HAS_FEATURES]);
+  const has = itemsOf(detailsOf(seen.nodes[name]).hasFeatures);
   for (const member of has.length === 0 ? [] : members) {
-    const lacks = itemsOf(member.settings?.[NEEDS_FEATURES]).filter((feature) => !has.includes(feature));
+    const lacks = itemsOf(detailsOf(member).needsFeatures).filter((feature) => !has.includes(feature));
     if (lacks.length === 0) continue;
     return {
       rule: "S22",

@@ -5,10 +5,10 @@
  * @module
  */
 import {
-  type Asked,
   type Asks,
   isPath,
   linesOf,
+  outputOf,
   processesOf,
   type Remark,
   runningOn,
@@ -45,7 +45,6 @@ export interface Found {
   readonly cannotAmend: string | undefined;
 }
 
-const good = (asked: Asked | undefined): string | undefined => (asked?.code === 0 ? asked.out : undefined);
 const isUnit = new RegExp(etcdOptions.unit.pattern);
 const isUser = new RegExp(etcdOptions.user.pattern);
 
@@ -77,7 +76,7 @@ function readFound(
   stop: Stop,
   yaml: (text: string) => unknown,
 ): Found | Remark {
-  const started = good(asks[`started.${pid}`]);
+  const started = outputOf(asks[`started.${pid}`]);
   if (started === undefined) {
     return stop(
       `how etcd was started cannot be read: ${lastLine(asks[`started.${pid}`]?.err)}`,
@@ -89,7 +88,7 @@ function readFound(
   const environment = variables(at < 0 ? [] : said.slice(0, at));
   const flags = at < 0 ? {} : flagsOf(said.slice(at + 2));
   const configFile = flags.ETCD_CONFIG_FILE ?? environment.ETCD_CONFIG_FILE;
-  const config = good(asks[`config.${pid}`]);
+  const config = outputOf(asks[`config.${pid}`]);
   if (configFile !== undefined && !config) {
     return stop(`the config file of etcd, ${configFile}, cannot be read`, "look at it, and try again");
   }
@@ -101,7 +100,7 @@ function readFound(
     );
   }
 
-  const names = linesOf(good(asks[`names.${pid}`])).flatMap((line) => {
+  const names = linesOf(outputOf(asks[`names.${pid}`])).flatMap((line) => {
     const [, name, file] = /^(\S+) (\/.*)$/.exec(line) ?? [];
     return name === undefined || !isPath(file) ? [] : [{ name, file }];
   });
@@ -109,7 +108,7 @@ function readFound(
   const envFile = (names.find((n) => ofEtcd(n.name)) ?? names.find((n) => n.name === "-"))?.file;
   const ctlEnv = names.find((n) => /^ETCDCTL_(CERT|USER)$/.test(n.name))?.file;
 
-  const shown = linesOf(good(asks[`unit.${pid}`]));
+  const shown = linesOf(outputOf(asks[`unit.${pid}`]));
   const get = (key: string) => shown.find((l) => l.startsWith(`${key}=`))?.slice(key.length + 1);
   const opened = linesOf(asks[`open.${pid}`]?.out);
   const database = opened.find((l) => l.startsWith("/") && l.endsWith(DATABASE))?.slice(0, -DATABASE.length);
@@ -117,7 +116,7 @@ function readFound(
   // A relative one starts at the process's own folder: there only what it has open tells the place.
   const dataDir = isPath(told) ? told : isPath(database) ? database : undefined;
   const user = get("User") || "root";
-  const binary = linesOf(good(asks[`binary.${pid}`]))[0]?.replace(/ \(deleted\)$/, "");
+  const binary = linesOf(outputOf(asks[`binary.${pid}`]))[0]?.replace(/ \(deleted\)$/, "");
   const inFile = names.filter((n) => n.file === envFile && ofEtcd(n.name)).map((n) => n.name);
   return {
     unit,
@@ -126,7 +125,7 @@ function readFound(
     dataDir,
     settings,
     next: configFile === undefined
-      ? { ...environment, ...variables(linesOf(good(asks[`next.${pid}`]))), ...flags }
+      ? { ...environment, ...variables(linesOf(outputOf(asks[`next.${pid}`]))), ...flags }
       : settings,
     envFile,
     told: Object.fromEntries([
@@ -135,9 +134,9 @@ function readFound(
       ...(configFile === undefined ? [] : [["--config-file", configFile]]),
     ]),
     ctlEnv: names.some((n) => n.name === "sh" && n.file === ctlEnv) ? ctlEnv : undefined,
-    foreign: linesOf(good(asks[`foreign.${pid}`]))[0]?.slice(0, 300),
-    lacks: ["awk", "etcdutl"].filter((name) => linesOf(good(asks.lacks)).includes(name)),
-    cannotAmend: linesOf(good(asks.amend))[0]?.slice(0, 100),
+    foreign: linesOf(outputOf(asks[`foreign.${pid}`]))[0]?.slice(0, 300),
+    lacks: ["awk", "etcdutl"].filter((name) => linesOf(outputOf(asks.lacks)).includes(name)),
+    cannotAmend: linesOf(outputOf(asks.amend))[0]?.slice(0, 100),
   };
 }
 const DATABASE = "/member/snap/db";

@@ -11,6 +11,7 @@ import {
   type Fingerprint,
   memberOn,
   type Observation,
+  outputOf,
   quote,
   voters,
 } from "quorate";
@@ -20,9 +21,9 @@ import text from "./comparison.sh" with { type: "text" };
 import { type JsonObject, listOf, objectOf, parseJson, wholeOf } from "./json.ts";
 import { clientUrl, type EtcdOptions } from "../options.ts";
 import { identityOf } from "./member_list.ts";
-import { REVISION } from "../settings/sources.ts";
+import { detailsOf } from "../details.ts";
 
-const answerOf = (asked: Asked | undefined) => parseJson(asked?.code === 0 ? asked.out : "");
+const answerOf = (asked: Asked | undefined) => parseJson(outputOf(asked) ?? "");
 
 /** The revision in an answer, if it is from this member. */
 function revisionIn(answer: JsonObject, memberId: string | undefined): bigint | undefined {
@@ -58,7 +59,7 @@ function commonRevision(seen: Observation): bigint | undefined {
   const revisions = voters(seen).flatMap((m) => {
     const facts = seen.nodes[m.node ?? ""];
     const isIt = facts?.view?.identity?.memberId === m.id && facts.view.linearizable === "yes";
-    return isIt ? wholeOf(facts.settings?.[REVISION]) ?? [] : [];
+    return isIt ? detailsOf(facts).revision ?? [] : [];
   });
   return revisions.toSorted((a, b) => Number(a - b))[revisions.length >> 1];
 }

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Asked, Identity, RecordedMember } from "quorate";
+import { type Asked, type Identity, outputOf, type RecordedMember } from "quorate";
 import { idOf, type JsonObject, listOf, objectOf, parseJson, textOf, textsOf } from "./json.ts";
 
 /** Whose answer this is, and of which cluster. */
@@ -60,7 +60,7 @@ function storedMember(json: string): RecordedMember | undefined {
 
 /** The answer of `etcd_disk_members`: all members, or undefined. */
 export function storedMembers(asked: Asked | undefined): readonly RecordedMember[] | undefined {
-  const members = (asked?.code === 0 ? asked.out : "").split("\n").filter((line) => line !== "").map(
+  const members = (outputOf(asked) ?? "").split("\n").filter((line) => line !== "").map(
     storedMember,
   );
   return members.length > 0 && members.every((m) => m !== undefined) ? members : undefined;

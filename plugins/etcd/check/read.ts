@@ -3,16 +3,17 @@
  *
  * @module
  */
-import type {
-  Asked,
-  Asks,
-  HostNode,
-  Identity,
-  NodeReading,
-  Notice,
-  RecordedMember,
-  ServiceView,
-  Tri,
+import {
+  type Asked,
+  type Asks,
+  type HostNode,
+  type Identity,
+  type NodeReading,
+  type Notice,
+  outputOf,
+  type RecordedMember,
+  type ServiceView,
+  type Tri,
 } from "quorate";
 import { lastingAddress, readStale } from "../settings/address_change.ts";
 import { alarmNotices, alarmsOf } from "./alarms.ts";
@@ -35,9 +36,10 @@ import { etcdNotices } from "./warnings.ts";
 import { type EtcdOptions, peerUrl, scheme } from "../options.ts";
 import { identityOf, membersIn, storedMembers } from "./member_list.ts";
 import { inEffect } from "../settings/effective.ts";
-import { configFileOf, isUnread, readTold, REVISION, STALE } from "../settings/sources.ts";
+import { configFileOf, STALE } from "../settings/sources.ts";
 import { hasKnownFormat } from "../recovery/verified_releases.ts";
 import { versionSaid } from "../versions/version.ts";
+import { isUnread, readDetails, readTold } from "./read_settings.ts";
 
 /** Reads a check's answers. */
 export function readEtcd(
@@ -53,28 +55,26 @@ export function readEtcd(
   const own = storedMembers(asks.recorded)?.find((m) => typeof disk === "object" && m.id === disk.memberId);
   const stale = readStale(asks, told ?? {}, node, own);
   const revision = wholeOf(objectOf(status?.header).revision);
-  const settings = told && {
-    ...told,
-    ...(revision === undefined ? {} : { [REVISION]: `${revision}` }),
-    ...(stale.all.length === 0 ? {} : { [STALE]: stale.all.join(",") }),
-  };
+  const settings = told && { ...told, ...(stale.all.length === 0 ? {} : { [STALE]: stale.all.join(",") }) };
+  const details = told && { ...readDetails(asks, options), revision };
   const view = viewOf(asks, status, node, options, settings);
-  const installed = versionSaid(good(asks.version)) ?? textOf(status?.version);
+  const installed = versionSaid(outputOf(asks.version)) ?? textOf(status?.version);
   return {
     view,
     disk,
-    unwritten: good(asks.disk)?.endsWith(" pristine unwritten\n") === true,
-    common: / pristine( unwritten)?\n$/.test(good(asks.disk) ?? ""),
-    blank: good(asks.disk)?.endsWith(" blank\n") === true,
+    unwritten: outputOf(asks.disk)?.endsWith(" pristine unwritten\n") === true,
+    common: / pristine( unwritten)?\n$/.test(outputOf(asks.disk) ?? ""),
+    blank: outputOf(asks.disk)?.endsWith(" blank\n") === true,
     // A later release may write its log in another format.
     damage: asks.disk?.code === 3 && hasKnownFormat(installed) ? asks.disk.err.trim() : undefined,
-    lastError: etcdFatalLine(good(asks.logged) ?? "")?.line,
+    lastError: etcdFatalLine(outputOf(asks.logged) ?? "")?.line,
     staleAddress: lastingAddress(stale, settings ?? {}, node, options),
     dataPath: asks.used?.code === 0 && asks.used.out.startsWith("/") ? asks.used.out : undefined,
     settings,
+    details,
     installed,
     notices: [
-      ...etcdNotices(view, installed, settings, options),
+      ...etcdNotices(view, installed, settings, options, details?.former),
       ...alarmNotices(status, node, options, service),
       ...quotaNotices(status, settings),
       ...certificateNotices(asks, options),
@@ -85,14 +85,13 @@ export function readEtcd(
   };
 }
 
-const good = (asked: Asked | undefined): string | undefined => (asked?.code === 0 ? asked.out : undefined);
 const isLocal = (url: string): boolean =>
   /^[a-z]+:\/\/(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:|\/|$)/.test(url);
 
 // ---- the running service -----------------------------------------------------------------------------------------
 
 function readStatus(asked: Asked | undefined): JsonObject | undefined {
-  const status = objectOf(listOf(parseJson(good(asked) ?? ""))[0]).Status;
+  const status = objectOf(listOf(parseJson(outputOf(asked) ?? ""))[0]).Status;
   return isObject(status) && identityOf(status.header) !== undefined ? status : undefined;
 }
 
@@ -111,7 +110,7 @@ function viewOf(
   const identity = identityOf(status?.header);
   const members = identity === undefined
     ? undefined
-    : membersIn(good(asks.members) ?? "", identity.clusterId);
+    : membersIn(outputOf(asks.members) ?? "", identity.clusterId);
   const linearizable = identity === undefined ? "unknown" : linearizableOf(asks.get, identity, status);
   const revision = wholeOf(objectOf(status?.header).revision);
   return {
@@ -233,7 +232,7 @@ function readDisk(asked: Asked | undefined): Identity | "none" | "unknown" {
   if (asked?.code === 1) return "none";
   const [, clusterId, memberId] =
     /^([1-9a-f][0-9a-f]{0,15}) ([1-9a-f][0-9a-f]{0,15})( pristine| pristine unwritten| blank)?\n$/.exec(
-      good(asked) ?? "",
+      outputOf(asked) ?? "",
     ) ?? [];
   return clusterId === undefined || memberId === undefined ? "unknown" : { clusterId, memberId };
 }
@@ -268,7 +267,7 @@ const roleNotices = ({ get }: Asks): readonly Notice[] =>
     : [];
 
 const unitNotices = (asks: Asks, { unit, envFile }: EtcdOptions): readonly Notice[] =>
-  isUnread(good(asks.unit) ?? "", envFile)
+  isUnread(outputOf(asks.unit) ?? "", envFile)
     ? [{ code: "unit", text: `${unit} does not read ${envFile}` }]
     : [];
 

@@ -8,7 +8,7 @@ import { ONE_AT_A_TIME } from "../restart_advice.ts";
 import type { EtcdOptions } from "../options.ts";
 import { aloneBy } from "../settings/force_new_cluster.ts";
 import { movesBy } from "../settings/data_dir_moved.ts";
-import { configFileOf, flagged, flagOf, FORMER, shadowed, type Told } from "../settings/sources.ts";
+import { configFileOf, flagged, flagOf, shadowed, type Told } from "../settings/sources.ts";
 import { flawOf } from "../settings/nested_data.ts";
 import { etcdFaults } from "../versions/advisories.ts";
 import { crlWarnings } from "../versions/crl.ts";
@@ -20,10 +20,11 @@ export const etcdNotices = (
   installed: string | undefined,
   told: Told | undefined,
   options: EtcdOptions,
+  former?: string,
 ): readonly Notice[] => [
   ...etcdFaults.notices(view),
   ...exchangeNotices(view?.version, installed),
-  ...formerNotices(view, installed, told?.[FORMER]),
+  ...formerNotices(view, installed, former),
   ...(told === undefined ? [] : settingNotices(installed ?? view?.version, told, options)),
 ];
 

@@ -10,7 +10,8 @@
 import type { Change, HostNode, Observation, Refusal } from "quorate";
 import { ownSettings } from "./drift.ts";
 import { type EtcdOptions, peerUrl } from "../options.ts";
-import { configFileOf, flagged, flagOf, NO_CERTIFICATE, type Told } from "./sources.ts";
+import { configFileOf, flagged, flagOf, type Told } from "./sources.ts";
+import { detailsOf } from "../details.ts";
 
 /** Nodes whose etcd gets settings for a first start. */
 function configured(change: Change, seen: Observation): readonly HostNode[] {
@@ -36,7 +37,7 @@ export function untold(options: EtcdOptions, change: Change, seen: Observation):
   for (const node of configured(change, seen)) {
     const told = seen.nodes[node.name]?.settings;
     if (told === undefined) continue;
-    const why = withoutCertificate(node, told) ??
+    const why = withoutCertificate(node, seen) ??
       (change.case === "bootstrap" ? notNew(node, options, told) : undefined);
     if (why !== undefined) {
       const { what, ...text } = why;
@@ -51,8 +52,8 @@ interface Untold extends Pick<Refusal, "evidence" | "unblock"> {
   readonly what: "certificate" | "configFile" | "flag";
 }
 
-function withoutCertificate({ name }: HostNode, told: Told): Untold | undefined {
-  const certificate = told[NO_CERTIFICATE];
+function withoutCertificate({ name }: HostNode, { nodes }: Observation): Untold | undefined {
+  const certificate = detailsOf(nodes[name]).noCertificate;
   return certificate === undefined ? undefined : {
     what: "certificate",
     evidence: `${name} has no certificate ${certificate} (options.tls)`,

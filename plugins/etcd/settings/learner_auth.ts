@@ -10,7 +10,8 @@ import { ONE_AT_A_TIME } from "../restart_advice.ts";
 import type { EtcdOptions } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
 import { inEffect, placeOf } from "./effective.ts";
-import { isOn, NO_GATEWAY, PASSWORDS } from "./sources.ts";
+import { isOn } from "./sources.ts";
+import { detailsOf } from "../details.ts";
 
 /** Refuses a join that could not be finished, before a member is removed for it. */
 export function unreadableLearner(
@@ -22,13 +23,13 @@ export function unreadableLearner(
   if (start?.how !== "join" || options.tls?.clientCertAuth === true) return undefined;
   const { name } = start.node;
   const version = parseVersion(seen.nodes[name]?.installed);
-  const hasPasswords = Object.values(seen.nodes).some((f) => f.settings?.[PASSWORDS] !== undefined);
+  const hasPasswords = Object.values(seen.nodes).some((f) => detailsOf(f).passwords !== undefined);
   if (version === undefined || minorOf(version) < 306 || !hasPasswords) return undefined;
   const told = { ...seen.nodes[name]?.settings, ...options.env };
   const own = inEffect(told, "ETCD_ENABLE_GRPC_GATEWAY");
   const others = voters(seen).filter((m) => m.health === "healthy" && m.node !== name);
   const hasNoToken = others.length > 0 &&
-    others.every((m) => seen.nodes[m.node ?? ""]?.settings?.[NO_GATEWAY] !== undefined);
+    others.every((m) => detailsOf(seen.nodes[m.node ?? ""]).noGateway !== undefined);
   const edits = [
     ...(own === undefined || isOn(own.value)
       ? []

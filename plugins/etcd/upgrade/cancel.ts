@@ -30,13 +30,13 @@ import { endpoints, etcdctl } from "../etcdctl.ts";
 import type { EtcdOptions } from "../options.ts";
 import type { Scene } from "../shared_steps.ts";
 import type { Bound } from "../playbook.ts";
-import { DOWNGRADE, FORMER } from "../settings/sources.ts";
 import { again } from "./install.ts";
+import { detailsOf } from "../details.ts";
 
 /** Puts the program that the member runs back on its disk. */
 export function takeBack(n: HostNode, s: Scene) {
-  const { installed, settings } = s.seen.nodes[n.name] ?? {};
-  return given(settings?.[FORMER], (former) => [
+  const { installed } = s.seen.nodes[n.name] ?? {};
+  return given(detailsOf(s.seen.nodes[n.name]).former, (former) => [
     step(
       `take-back:${n.name}`,
       run(sh`etcd_give_up ${s.options.unit} ${s.options.binary} ${again(s, former)}`),
@@ -58,7 +58,7 @@ export function takeBack(n: HostNode, s: Scene) {
  * downgrade, and only their etcdctl can cancel it. `but`: the node that is upgraded next.
  */
 export function cancelled(s: Scene, but?: HostNode) {
-  const told = (n: HostNode): string | undefined => s.seen.nodes[n.name]?.settings?.[DOWNGRADE];
+  const told = (n: HostNode): string | undefined => detailsOf(s.seen.nodes[n.name]).downgrade;
   const on = s.nodes.filter((n) => told(n) !== undefined);
   return given(on.find((n) => n.name !== but?.name) ?? on[0], (at) => [
     ...s.nodes.filter((n) => n.name !== but?.name && waits(n, s)).flatMap((n) => takeBack(n, s)),
@@ -67,9 +67,9 @@ export function cancelled(s: Scene, but?: HostNode) {
       title: `cancel the unfinished downgrade to ${told(at)}`,
       on: node(at),
       effect: nothing,
-      onlyIf: setting(at, DOWNGRADE, told(at) ?? ""),
+      onlyIf: setting(at, "downgrade", told(at) ?? ""),
     }),
-    step("wait-cancelled", wait(all(...on.map((n) => not(setting(n, DOWNGRADE, told(n) ?? ""))))), {
+    step("wait-cancelled", wait(all(...on.map((n) => not(setting(n, "downgrade", told(n) ?? ""))))), {
       title: "wait until no member reports the downgrade",
       timeoutMs: 60_000,
     }),
@@ -78,9 +78,9 @@ export function cancelled(s: Scene, but?: HostNode) {
 
 /** Whether another program than the one that runs waits on the disk for the next start. */
 function waits({ name }: HostNode, { seen }: Scene): boolean {
-  const { installed, settings } = seen.nodes[name] ?? {};
   const runs = memberOn(seen, name)?.version;
-  return runs !== undefined && installed !== runs && settings?.[FORMER] === runs;
+  return runs !== undefined && seen.nodes[name]?.installed !== runs &&
+    detailsOf(seen.nodes[name]).former === runs;
 }
 
 /**
@@ -94,13 +94,13 @@ export function cancelForbids(
 ): Refusal | undefined {
   const { members, nodes } = seen;
   if (change.case !== "add" && change.case !== "replace" && change.case !== "repairWiped") return undefined;
-  const to = Object.values(nodes).map((f) => f.settings?.[DOWNGRADE]).find((one) => one !== undefined);
+  const to = Object.values(nodes).map((f) => detailsOf(f).downgrade).find((one) => one !== undefined);
   if (to === undefined) return undefined;
   const early = members.find((m) => {
-    const { installed, settings } = nodes[m.node ?? ""] ?? {};
-    const [next, runs] = [versionsIn([installed])[0], versionsIn([m.version])[0]];
+    const facts = nodes[m.node ?? ""];
+    const [next, runs] = [versionsIn([facts?.installed])[0], versionsIn([m.version])[0]];
     return next !== undefined && runs !== undefined && minorOf(next) < minorOf(runs) &&
-      settings?.[FORMER] !== m.version;
+      detailsOf(facts).former !== m.version;
   });
   if (bound.version !== undefined && early === undefined) return undefined;
   const first = early &&
@@ -126,7 +126,7 @@ export function cancelRemedies(
   nodes: readonly HostNode[],
   seen: Observation,
 ): readonly Remedy[] {
-  const on = nodes.find((n) => seen.nodes[n.name]?.settings?.[DOWNGRADE] !== undefined);
+  const on = nodes.find((n) => detailsOf(seen.nodes[n.name]).downgrade !== undefined);
   const command = sh`${etcdctl(options, endpoints({ seen, nodes, options }))} downgrade cancel`;
   return on === undefined ? [] : [{ do: "run", node: on.name, command: renderCommand(command, () => "") }];
 }

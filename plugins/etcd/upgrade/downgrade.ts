@@ -26,7 +26,6 @@ import {
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import { type Scene, snapshot } from "../shared_steps.ts";
 import { stayTogether } from "../settings/force_new_cluster.ts";
-import { DOWNGRADE, STORED } from "../settings/sources.ts";
 import { bring, startsIt } from "./install.ts";
 import { renameOn } from "./renamed_variables.ts";
 import { called } from "./stage.ts";
@@ -74,11 +73,11 @@ function enabled(minor: number, { node: n, seen }: Facts<"downgrade", unknown>, 
       title: `enable the downgrade of the cluster to ${to}`,
       on: node(at),
       effect: nothing,
-      unless: setting(n, DOWNGRADE, form),
+      unless: setting(n, "downgrade", form),
       // Some seconds after the last member has its new version, the cluster version rises, and a former downgrade ends.
       retry: { forMs: 60_000, everyMs: 500, when: "etcdserver: " },
     }),
-    step("wait-stored", wait(all(...nodes.flatMap((one) => [healthy(one), setting(one, STORED, form)]))), {
+    step("wait-stored", wait(all(...nodes.flatMap((one) => [healthy(one), setting(one, "stored", form)]))), {
       title: `wait until all members store their data in the format of ${to}`,
       timeoutMs: 120_000,
     }),

@@ -29,9 +29,9 @@ import {
   versionText,
 } from "quorate";
 import type { Scene } from "../shared_steps.ts";
-import { FORMER } from "../settings/sources.ts";
 import { later, wantedOf } from "./stage.ts";
 import { brought } from "./path.ts";
+import { detailsOf } from "../details.ts";
 
 const programsOf = ({ service, options }: Scene): Programmed => ({
   service,
@@ -74,8 +74,8 @@ export const bring = (n: HostNode, version: string, s: Scene, from?: string) =>
 
 /** For a version that other hands have installed: a restart of a unit that starts another program would change nothing. */
 export const startsIt = (n: HostNode, version: string, { seen, options }: Scene) => {
-  const { installed, settings } = seen.nodes[n.name] ?? {};
-  return given(installed === version && settings?.[FORMER] === undefined && options, (o) => [
+  const facts = seen.nodes[n.name];
+  return given(facts?.installed === version && detailsOf(facts).former === undefined && options, (o) => [
     step(`starts-it:${n.name}`, run(sh`etcd_install ${o.unit} ${o.dataDir} ${o.binary} ${version}`), {
       title: `check that ${o.unit} on ${n.name} starts ${o.binary}, which is etcd ${version} already`,
       on: node(n),

@@ -5,10 +5,12 @@
  */
 import { given, type HostNode, type Member, type NodeFacts, type Observation } from "quorate";
 import type { Scene } from "../shared_steps.ts";
-import { AGE, FORMER } from "../settings/sources.ts";
 import { takeBack } from "./cancel.ts";
 import { clean, isLike, works } from "./steps.ts";
+import { detailsOf } from "../details.ts";
 
+/** The key of a drift that asks to put in order what an upgrade has left. */
+export const FORMER = "former";
 const [BACK, WORKS, CLEAN] = ["is what runs", "is not needed by this member", "is not needed"];
 
 /**
@@ -18,11 +20,11 @@ const [BACK, WORKS, CLEAN] = ["is what runs", "is not needed by this member", "i
  * found before this (`findBegunUpgrade`); any other one begins anew when it may.
  */
 export function leftover(
-  { settings = {}, installed }: Pick<NodeFacts, "settings" | "installed">,
+  { details, installed }: Pick<NodeFacts, "details" | "installed">,
   { node, version, health }: Member,
   seen: Observation,
 ): Readonly<Record<string, string>> {
-  const { [FORMER]: former, [AGE]: age } = settings;
+  const { former, age } = detailsOf({ details });
   if (former === undefined || installed === undefined || version === undefined || health !== "healthy") {
     return {};
   }

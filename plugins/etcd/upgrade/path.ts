@@ -23,7 +23,6 @@ import {
   versionText,
 } from "quorate";
 import type { EtcdOptions } from "../options.ts";
-import { DOWNGRADE, FAILED } from "../settings/sources.ts";
 import { cancelRemedies } from "./cancel.ts";
 import {
   called,
@@ -36,6 +35,7 @@ import {
   type Wanted,
   wantedOf,
 } from "./stage.ts";
+import { detailsOf } from "../details.ts";
 
 interface Runs {
   readonly member: Member;
@@ -66,7 +66,7 @@ export function upgradesOf(
     const no = late && cannotGoBack(late, wanted, mayGoBack);
     if (no !== undefined) return no;
   }
-  const back = Object.values(seen.nodes).map((f) => f.settings?.[DOWNGRADE]).find((to) => to !== undefined);
+  const back = Object.values(seen.nodes).map((f) => detailsOf(f).downgrade).find((to) => to !== undefined);
   if (late === undefined && back !== undefined && minorIn(back) < wanted.minor) {
     return { ...underWay(back, wanted), remedies: cancelRemedies(options, nodes, seen) };
   }
@@ -78,7 +78,7 @@ export function upgradesOf(
     if (to === undefined) return noProgram(node, stage, seen.nodes[node.name]?.installed);
     if (missing !== undefined) return noWay(node, missing, wanted, stage);
     const failed = Object.values(seen.nodes).find((f) =>
-      f.settings?.[FAILED] === programId(options, versionText(to))
+      detailsOf(f).failed === programId(options, versionText(to))
     );
     if (failed !== undefined) return triedBefore(failed.node, versionText(to), options);
     if (!comesBack(options, seen.nodes[node.name]?.installed, versionText(version), versionText(to))) {

@@ -41,12 +41,12 @@ import {
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import { handOver, kept, type Scene, snapshot, startTogether } from "../shared_steps.ts";
 import { stayTogether } from "../settings/force_new_cluster.ts";
-import { AGE, FORMER } from "../settings/sources.ts";
 import { again, bring, startsIt, wholeWay } from "./install.ts";
 import { cancelled } from "./cancel.ts";
 import { forJoining } from "./version_to_install.ts";
 import { readable, readAsVoters, written } from "./data.ts";
 import { renameOn } from "./renamed_variables.ts";
+import { detailsOf } from "../details.ts";
 
 export function upgradeSteps(f: Facts<"upgrade", { readonly version?: string | undefined }>, s: Scene) {
   const { node: n, member, from, to, seen } = f;
@@ -92,7 +92,7 @@ export function restarted({ node: n, from, to, seen }: Facts<"upgrade", unknown>
     idempotent: true,
     timeoutMs: 90_000,
     // If the operator's own tools installed the new program, there may be no former one.
-    ...goesBack(n, s, facts?.installed === to ? facts.settings?.[FORMER] : from, to),
+    ...goesBack(n, s, facts?.installed === to ? detailsOf(facts).former : from, to),
   });
 }
 
@@ -183,8 +183,8 @@ export const startFormer = (n: HostNode, s: Scene) =>
  * upgrade is over, and the member failed for another reason.
  */
 function stillGoesBack(n: HostNode, s: Scene, putBack?: Command): Pick<Step, "undo"> {
-  const { installed, settings } = s.seen.nodes[n.name] ?? {};
-  const { [FORMER]: from, [AGE]: age } = settings ?? {};
+  const { installed } = s.seen.nodes[n.name] ?? {};
+  const { former: from, age } = detailsOf(s.seen.nodes[n.name]);
   if (from === undefined || installed === undefined) return {};
   const isUnderWay = versionsBeside(n, s.seen).some((v) => isLike(versionText(v), from, installed));
   return age !== undefined || isUnderWay ? goesBack(n, s, from, installed, putBack) : {};
@@ -199,13 +199,13 @@ export function isLike(version: string, from: string, to: string): boolean {
 
 /** For a restart that takes a program that the member, which runs `version`, has never run. */
 export const goesBackFrom = (n: HostNode, s: Scene, version: string | undefined): Pick<Step, "undo"> => {
-  const { installed, settings } = s.seen.nodes[n.name] ?? {};
-  return settings?.[FORMER] === version ? goesBack(n, s, version, installed) : {};
+  const facts = s.seen.nodes[n.name];
+  return detailsOf(facts).former === version ? goesBack(n, s, version, facts?.installed) : {};
 };
 
 /** Waits until a started member is healthy. */
 export const served = (n: HostNode, s: Scene) =>
-  waitServed(n, s.seen, s.joinTimeoutMs, s.seen.nodes[n.name]?.settings?.[AGE]);
+  waitServed(n, s.seen, s.joinTimeoutMs, detailsOf(s.seen.nodes[n.name]).age);
 
 /**
  * The same while the quorum is lost. If another member failed while this one was upgraded, only the former program may bring

@@ -17,7 +17,7 @@ import {
   versionText,
 } from "quorate";
 import type { EtcdOptions } from "../options.ts";
-import { NO_PROGRAM } from "../settings/sources.ts";
+import { detailsOf } from "../details.ts";
 
 /** Undefined if nothing is installed: the present program fits, or no archive has one that does. */
 export function broughtBy(options: EtcdOptions, change: Change, seen: Observation): string | undefined {
@@ -69,7 +69,7 @@ export function forFirst(
 }
 
 export const hasNone = ({ name }: HostNode, { nodes }: Observation): boolean =>
-  nodes[name]?.settings?.[NO_PROGRAM] !== undefined;
+  detailsOf(nodes[name]).noProgram !== undefined;
 
 function like(options: EtcdOptions, version: Version): string | undefined {
   const same = broughtVersions(options).filter((v) => minorOf(v) === minorOf(version)).toSorted(

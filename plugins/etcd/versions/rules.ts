@@ -22,9 +22,9 @@ import {
   versionsIn,
   versionText,
 } from "quorate";
-import { DOWNGRADE, PASSWORDS } from "../settings/sources.ts";
 import { etcdFaults } from "./advisories.ts";
 import { besideSilent } from "./unhealthy_cluster.ts";
+import { detailsOf } from "../details.ts";
 
 /** A start of etcd on a node, beside members that run. */
 export interface Start {
@@ -219,9 +219,9 @@ function apart(change: Change, seen: Observation): Refusal | undefined {
   if (starts === undefined || next === undefined) return undefined;
   const { node, how } = starts;
   const downgrade = change.case === "downgrade" ? next : parseVersion(
-    Object.values(seen.nodes).map((f) => f.settings?.[DOWNGRADE]).find((to) => to !== undefined),
+    Object.values(seen.nodes).map((f) => detailsOf(f).downgrade).find((to) => to !== undefined),
   );
-  const passwords = Object.values(seen.nodes).some((f) => f.settings?.[PASSWORDS] !== undefined);
+  const passwords = Object.values(seen.nodes).some((f) => detailsOf(f).passwords !== undefined);
   const broken = versionRules.find((r) =>
     r.when({ how, next, running: running(seen), downgrade, passwords })
   );

@@ -5,10 +5,10 @@
  * @module
  */
 import {
-  type Asked,
   type Asks,
   isPath,
   linesOf,
+  outputOf,
   type Remark,
   runningOn,
   type Stop,
@@ -97,7 +97,6 @@ export function ownLogDir({ settings: s }: Found): string | undefined {
 export const trimmed = (path: string): string =>
   path.length > 1 && path.endsWith("/") ? path.slice(0, -1) : path;
 
-const good = (asked: Asked | undefined): string | undefined => (asked?.code === 0 ? asked.out : undefined);
 const isUnit = new RegExp(zookeeperOptions.unit.pattern);
 const isUser = new RegExp(zookeeperOptions.user.pattern);
 const isClassPath = new RegExp(zookeeperOptions.classPath.pattern);
@@ -118,7 +117,7 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): Found |
 }
 
 function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | Remark {
-  const of = (name: string) => good(asks[`${name}.${pid}`]);
+  const of = (name: string) => outputOf(asks[`${name}.${pid}`]);
   const started = of("started");
   if (started === undefined) {
     return stop(
@@ -161,7 +160,7 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
     unit,
     user: isUser.test(user) ? user : undefined,
     script: /^\/[\w./-]*\binit\.d\/[\w.-]+$/.exec(property("SourcePath") ?? "")?.[0],
-    java: isPath(binary) && binary !== good(asks.java)?.trim() ? binary : undefined,
+    java: isPath(binary) && binary !== outputOf(asks.java)?.trim() ? binary : undefined,
     classPath: classPath !== undefined && isClassPath.test(classPath) ? classPath : undefined,
     flags: flags.filter((f) => isFlag.test(f) && !isClassPathFlag(f)),
     config,

@@ -10,11 +10,18 @@
  *
  * @module
  */
-import { type Asks, type Comparison, type Fingerprint, type Observation, quote, voters } from "quorate";
-import { good } from "./identity.ts";
+import {
+  type Asks,
+  type Comparison,
+  type Fingerprint,
+  type Observation,
+  outputOf,
+  quote,
+  voters,
+} from "quorate";
 import { hostAndPort, type ZooKeeperOptions } from "../options.ts";
-import { WILDCARD } from "../settings/wildcard_address.ts";
 import { packetsOf, type Session } from "./session.ts";
+import { detailsOf } from "../details.ts";
 
 /** `DataTree.DIGEST_LOG_INTERVAL` */
 const DIGEST_INTERVAL = 128n;
@@ -49,7 +56,7 @@ export const zookeeperComparison = (o: ZooKeeperOptions): Comparison => ({
   ask(node, seen) {
     const others = voters(seen).filter((m) => m.health === "healthy" && m.node !== node.name)
       .flatMap((m) => m.clientUrls.slice(0, 1).filter((url) => hostAndPort(url) !== undefined));
-    const host = seen.nodes[node.name]?.settings?.[WILDCARD] === undefined ? node.address : "localhost";
+    const host = detailsOf(seen.nodes[node.name]).wildcard === undefined ? node.address : "localhost";
     const [since, writes] = [newestZxid(seen), DIGEST_INTERVAL - newestZxid(seen) % DIGEST_INTERVAL];
     const words = [host, o.clientPort, writes, ...others].map((word) => quote(String(word)));
     return `ask since 0 echo ${since}\nzk_compare ${words.join(" ")}\n`;
@@ -62,15 +69,15 @@ const newestZxid = ({ nodes }: Observation): bigint =>
 
 /** Only digests that are newer than the observation: that older ones are equal proves nothing about the data now. */
 function digestsIn({ digests, since }: Asks): readonly Fingerprint[] {
-  const after = BigInt(/^\d+/.exec(good(since) ?? "")?.[0] ?? 0);
-  return [...(good(digests) ?? "").matchAll(/^([0-9a-f]{1,16}): (-?[1-9]\d*)$/gm)]
+  const after = BigInt(/^\d+/.exec(outputOf(since) ?? "")?.[0] ?? 0);
+  return [...(outputOf(digests) ?? "").matchAll(/^([0-9a-f]{1,16}): (-?[1-9]\d*)$/gm)]
     .filter(([, zxid]) => BigInt(`0x${zxid}`) > after)
     .map(([, zxid, digest]) => ({ at: `zxid 0x${zxid} (digest)`, is: `digest ${digest}` }));
 }
 
 /** An answer is the xid, the zxid, an error code and the count. */
 function countsIn({ counts }: Asks): readonly Fingerprint[] {
-  const hex = good(counts) ?? "";
+  const hex = outputOf(counts) ?? "";
   const answers = /^[0-9a-f]*$/.test(hex) ? packetsOf(hex) : [];
   return [...new Set(answers)]
     .filter((packet) =>

@@ -7,8 +7,7 @@
  *
  * @module
  */
-import type { Asks, FatalLine, NodeReading } from "quorate";
-import { good } from "./identity.ts";
+import { type Asks, type FatalLine, type NodeReading, outputOf } from "quorate";
 
 /** The line with which a server gives up (QuorumPeerMain, QuorumCnxManager, ZooKeeperCriticalThread), or Java does. */
 const FATAL =
@@ -88,11 +87,11 @@ const printable = (text: string): string => text.replace(/[^ -~]+/g, "?");
 
 /** What the check found beside the journal: the fatal line of a log file, and damage that the files confirm. */
 export function failureOf(asks: Asks): Pick<NodeReading, "damage" | "lastError"> {
-  const inFile = fatalLine(good(asks["log-file"]) ?? "");
+  const inFile = fatalLine(outputOf(asks["log-file"]) ?? "");
   const fatal = inFile ?? fatalLine(asks["last-log"]?.out ?? "");
   if (fatal === undefined) return {};
   // The check runs as root, so permissions do not matter to it.
-  const isConfirmed = NO_SNAPSHOT.test(fatal.line) && /^(torn|none)\n$/.test(good(asks.snapshots) ?? "");
+  const isConfirmed = NO_SNAPSHOT.test(fatal.line) && /^(torn|none)\n$/.test(outputOf(asks.snapshots) ?? "");
   return {
     ...(inFile === undefined ? {} : { lastError: inFile.line }),
     ...(fatal.damaged || isConfirmed ? { damage: fatal.line } : {}),

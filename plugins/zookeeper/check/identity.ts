@@ -4,14 +4,10 @@
  *
  * @module
  */
-import type { Asked, Asks, Identity, NodeReading } from "quorate";
+import { type Asked, type Asks, type Identity, type NodeReading, outputOf } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
 import { type Name, readName } from "./member_list.ts";
 import type { Session } from "./session.ts";
-
-export const good = (
-  asked: Asked | undefined,
-): string | undefined => (asked?.code === 0 ? asked.out : undefined);
 
 /** The name of an ensemble; `given`: by the options, for it has none yet. */
 export interface Named extends Name {
@@ -34,7 +30,7 @@ export function nameOf(
   };
   if (typeof session?.own === "object") return read(session.own.text, false);
   const never = session?.own === "none" && isUnnamed(asks, written) && isAbsent(asks.latch) &&
-    isAbsent(asks.intent) && good(asks.config) !== undefined;
+    isAbsent(asks.intent) && outputOf(asks.config) !== undefined;
   return never ? read(options.ensemble ?? "", true) : undefined;
 }
 
@@ -66,7 +62,8 @@ export const hollow = (asks: Asks, session: Session | undefined, written: NodeRe
 /** `zk_disk_id`. */
 export function writtenDisk(asks: Asks): NodeReading["disk"] {
   if (asks.disk?.code === 1) return "none";
-  const [, clusterId, memberId] = /^([0-9A-Za-z]+) (\d{1,3})(?: blank)?\n$/.exec(good(asks.disk) ?? "") ?? [];
+  const [, clusterId, memberId] = /^([0-9A-Za-z]+) (\d{1,3})(?: blank)?\n$/.exec(outputOf(asks.disk) ?? "") ??
+    [];
   return clusterId === undefined || memberId === undefined
     ? "unknown"
     : { clusterId, memberId: String(Number(memberId)) };
@@ -84,6 +81,6 @@ export const readDisk = (
   name: Named | undefined,
 ): NodeReading["disk"] =>
   isUnnamed(asks, written) && name !== undefined && session !== undefined &&
-    good(asks.myid)?.trim() === session.server
+    outputOf(asks.myid)?.trim() === session.server
     ? { clusterId: name.ensemble, memberId: session.server }
     : written;

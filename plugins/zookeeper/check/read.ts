@@ -3,50 +3,33 @@
  *
  * @module
  */
-import type {
-  Asked,
-  Asks,
-  HostNode,
-  Identity,
-  NodeReading,
-  Notice,
-  RecordedMember,
-  ServiceView,
-  Tri,
+import {
+  type Asked,
+  type Asks,
+  type HostNode,
+  type Identity,
+  type NodeReading,
+  type Notice,
+  outputOf,
+  type RecordedMember,
+  type ServiceView,
+  type Tri,
+  upgradeMarksIn,
 } from "quorate";
-import { programsIn } from "../upgrade/marks.ts";
 import { hostIn, readKernelAddress } from "../address.ts";
 import { fingerprintsOf } from "./comparison.ts";
 import { failureOf } from "./damage.ts";
 import { staleAddress } from "../settings/address_change.ts";
-import { addressing, hostOf, listedIn, ownId, ownLineSettings } from "../settings/wildcard_address.ts";
+import { addressing, hostOf, listedIn, ownId, ownLineDetails } from "../settings/wildcard_address.ts";
 import { zookeeperFaults } from "../versions/advisories.ts";
-import { good, hollow, identityOf, type Named, nameOf, readDisk, writtenDisk } from "./identity.ts";
+import { hollow, identityOf, type Named, nameOf, readDisk, writtenDisk } from "./identity.ts";
 import { NO_LOGIN } from "./sasl_login.ts";
 import { isStatic, peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { type Ensemble, isTrue, readEnsemble, readName, readProperties, readServers } from "./member_list.ts";
-import { listText, RESTART, RUNNING, SERVERS, WRITTEN } from "../static/server_list.ts";
+import { listText } from "../static/server_list.ts";
 import { readSession, type Session } from "./session.ts";
-import { COUNTS, NEXT_COUNTS, votesIn, weighing } from "../settings/weights.ts";
-
-/**
- * What the newest record says beside the members, among the settings of a node: a late value is made of it. No key of
- * zoo.cfg has a name like these.
- */
-export const VERSION = "/zookeeper/config version";
-export const HIGHEST = "/quorate highest";
-/** The ensemble has no name yet, and this server goes by the one that the options would give it. */
-export const UNNAMED = "/quorate none";
-
-/** Says "none" where a running server's node has nothing to say who may reconfigure (`zk_with`). */
-export const SUPER = "super user";
-/** Says "none" where no server could start with zoo.cfg: it is gone, or names no data directory. */
-export const CONFIG = "zoo.cfg";
-/** Says why nobody could log in to a running server from its node (`zk_login`). */
-export const LOGIN = "login that failed";
-
-/** The highest id in the list in a node's files, which an operator may have extended since the last run. */
-export const LISTED = "highest id in the list";
+import { votesIn, weighing } from "../settings/weights.ts";
+import type { ZooKeeperDetails } from "../details.ts";
 
 /** Reads the answers of the check on `node`. */
 export function readZooKeeper(
@@ -55,13 +38,13 @@ export function readZooKeeper(
   nodes: readonly HostNode[],
   node?: HostNode,
 ): NodeReading {
-  const session = readSession(good(asks.read) ?? "");
+  const session = readSession(outputOf(asks.read) ?? "");
   const written = writtenDisk(asks);
   const name = nameOf(asks, session, written, options);
   const disk = readDisk(asks, session, written, name);
   const settings = readSettings(asks.config);
   // See readLists: what a leader has of a static list may be old.
-  const isOld = isStatic(options) && /^Mode: leader/m.test(good(asks.srvr) ?? "");
+  const isOld = isStatic(options) && /^Mode: leader/m.test(outputOf(asks.srvr) ?? "");
   const running = toldList(asks) ??
     (typeof session?.config === "object" && !isOld ? session.config.text : "");
   const counts = weighing(running);
@@ -81,27 +64,23 @@ export function readZooKeeper(
     disk,
     ...failureOf(asks),
     ...(stale === undefined ? {} : { staleAddress: stale }),
-    blank: good(asks.disk)?.endsWith(" blank\n") === true,
-    ...pathsOf(good(asks.used)?.trim(), settings, options),
-    settings: settings && {
-      ...settings,
-      ...counts,
-      ...(running === "" ? {} : { [COUNTS]: Object.entries(counts).map((pair) => pair.join("=")).join(" ") }),
-      ...(settings.dataDir === undefined
-        ? { [CONFIG]: "none" }
-        : isStatic(options)
-        ? { [NEXT_COUNTS]: votesIn(settings) }
-        : {}),
-      ...(asks.restart?.code === 0 ? { [RESTART]: "due" } : {}),
-      ...(asks.super?.code === 1 && (session?.mayReconfigure ?? "no") === "no" ? { [SUPER]: "none" } : {}),
-      ...(asks.read?.code === NO_LOGIN ? { [LOGIN]: lastLine(asks.read.err) } : {}),
-      ...(ensemble === undefined ? {} : { [VERSION]: ensemble.version }),
-      ...(name === undefined ? {} : name.given ? { [UNNAMED]: "yes" } : { [HIGHEST]: String(name.highest) }),
-      ...lists?.settings,
-      ...ownLineSettings(asks),
-      ...(listed === undefined ? {} : { [LISTED]: String(Math.max(...listed.map((m) => Number(m.id)))) }),
-      ...programsIn(asks),
-    },
+    blank: outputOf(asks.disk)?.endsWith(" blank\n") === true,
+    ...pathsOf(outputOf(asks.used)?.trim(), settings, options),
+    settings: settings && { ...settings, ...counts },
+    details: settings && {
+      counts: running === "" ? undefined : Object.entries(counts).map((pair) => pair.join("=")).join(" "),
+      noConfig: settings.dataDir === undefined || undefined,
+      nextCounts: settings.dataDir !== undefined && isStatic(options) ? votesIn(settings) : undefined,
+      restartDue: asks.restart?.code === 0 || undefined,
+      noSuperUser: (asks.super?.code === 1 && (session?.mayReconfigure ?? "no") === "no") || undefined,
+      loginError: asks.read?.code === NO_LOGIN ? lastLine(asks.read.err) : undefined,
+      listVersion: ensemble?.version,
+      ...(name && (name.given ? { unnamed: true } : { highest: String(name.highest) })),
+      ...lists?.details,
+      ...ownLineDetails(asks),
+      listed: listed && String(Math.max(...listed.map((m) => Number(m.id)))),
+      ...upgradeMarksIn(asks),
+    } satisfies ZooKeeperDetails,
     installed: onDisk(asks, options) ?? versionOf(asks.srvr) ?? jarIn(asks),
     notices: [
       ...zookeeperFaults.notices(view),
@@ -113,7 +92,7 @@ export function readZooKeeper(
   };
 }
 
-const jarIn = ({ jar }: Asks): string | undefined => /^\d+\.\d+\.\d+/.exec(good(jar) ?? "")?.[0];
+const jarIn = ({ jar }: Asks): string | undefined => /^\d+\.\d+\.\d+/.exec(outputOf(jar) ?? "")?.[0];
 
 /** A running server has its log open, and no other file of its data. */
 function pathsOf(
@@ -145,7 +124,7 @@ function ensembleOf(
 
 /** What a server works with, as `conf` says it. */
 const toldList = ({ conf }: Asks): string | undefined =>
-  /^membership: *\n([^]*)$/m.exec(good(conf) ?? "")?.[1];
+  /^membership: *\n([^]*)$/m.exec(outputOf(conf) ?? "")?.[1];
 
 /**
  * The lists of a static ensemble. What it works with a server tells only by `conf`, which has to be let through. Its
@@ -171,12 +150,14 @@ function readLists(
     Object.entries(settings ?? {}).filter(([key]) => key.startsWith("server.")).map((pair) => pair.join("=")),
   );
   const said = typeof session?.config === "object" ? servers(session.config.text.split("\n")) : undefined;
-  const text = (key: string, members: readonly RecordedMember[] | undefined) =>
-    members === undefined ? {} : { [key]: listText(members) };
   return {
     members: session === undefined ? undefined : record ?? running ?? said,
     version: String(own?.version ?? 0),
-    settings: { ...text(SERVERS, record), ...text(RUNNING, running), ...text(WRITTEN, written) },
+    details: {
+      servers: record && listText(record),
+      running: running && listText(running),
+      written: written && listText(written),
+    },
   };
 }
 
@@ -201,7 +182,7 @@ function viewOf(
   // A local session gets no zxid.
   const fingerprints = session === undefined || sessionsAreLocal(settings)
     ? []
-    : fingerprintsOf(good(asks.srvr) ?? "", session);
+    : fingerprintsOf(outputOf(asks.srvr) ?? "", session);
   // What it lacks of the tree it may lack of the lists, too.
   const members = lacks ? undefined : ensemble?.members;
   return {
@@ -253,24 +234,24 @@ export const sessionsAreLocal = (settings: Readonly<Record<string, string>> | un
   isTrue(settings?.localSessionsEnabled);
 
 const MODE = /^Mode: (leader|follower|observer)$/m;
-const modeOf = (asked: Asked | undefined): string | undefined => MODE.exec(good(asked) ?? "")?.[1];
+const modeOf = (asked: Asked | undefined): string | undefined => MODE.exec(outputOf(asked) ?? "")?.[1];
 const versionOf = (asked: Asked | undefined): string | undefined =>
-  /^Zookeeper version: (\d+\.\d+\.\d+)/m.exec(good(asked) ?? "")?.[1];
+  /^Zookeeper version: (\d+\.\d+\.\d+)/m.exec(outputOf(asked) ?? "")?.[1];
 const zxidOf = (asked: Asked | undefined): bigint | undefined => {
-  const hex = /^Zxid: (0x[0-9a-f]{1,16})$/m.exec(good(asked) ?? "")?.[1];
+  const hex = /^Zxid: (0x[0-9a-f]{1,16})$/m.exec(outputOf(asked) ?? "")?.[1];
   return hex === undefined ? undefined : BigInt(hex);
 };
 /** It answers, and serves nobody: it finds no majority. */
 const silent = (asked: Asked | undefined): boolean =>
-  good(asked)?.includes("is not currently serving requests") === true;
+  outputOf(asked)?.includes("is not currently serving requests") === true;
 
 /** It served when it was asked first, and did not any more when it was asked with which list it works. */
 const gaveOver = ({ conf }: Asks): boolean =>
-  conf !== undefined && (good(conf) === undefined || silent(conf));
+  conf !== undefined && (outputOf(conf) === undefined || silent(conf));
 
 /** A follower does not say whom it follows, but it has one connection to a quorum port. */
 function leaderOf(asks: Asks, members: readonly RecordedMember[] | undefined): string | undefined {
-  const to = (good(asks.follows) ?? "").split("\n").map(readKernelAddress).filter((a) => a !== undefined);
+  const to = (outputOf(asks.follows) ?? "").split("\n").map(readKernelAddress).filter((a) => a !== undefined);
   const found = (members ?? []).filter((m) =>
     m.role === "voter" && m.peerUrls.some((url) => to.includes(hostIn(url)))
   );
@@ -322,7 +303,7 @@ const lastLine = (text: string | undefined): string => text?.trim().split("\n").
 // ---- the disk and the files of the node --------------------------------------------------------------------------
 
 function readSettings(asked: Asked | undefined): Readonly<Record<string, string>> | undefined {
-  const text = good(asked);
+  const text = outputOf(asked);
   if (text !== undefined) return readProperties(text);
   return asked !== undefined && /: No such file or directory\s*$/.test(asked.err) ? {} : undefined;
 }
@@ -352,9 +333,9 @@ function exchanged(asks: Asks, options: ZooKeeperOptions): readonly Notice[] {
 
 /** Nobody moves the log of a server that serves; who has named a directory for it should know. */
 function logElsewhere(asks: Asks, { dataLogDir }: ZooKeeperOptions): readonly Notice[] {
-  const used = good(asks.used)?.trim();
+  const used = outputOf(asks.used)?.trim();
   if (used === undefined || dataLogDir === undefined) return [];
-  return used === dataLogDir || used === good(asks["log-path"]) ? [] : [{
+  return used === dataLogDir || used === outputOf(asks["log-path"]) ? [] : [{
     code: "disk",
     text: `ZooKeeper has its log in ${used}, and options.dataLogDir is ${dataLogDir}: move it there, as ` +
       "docs/zookeeper.md says, or correct the option",

@@ -11,10 +11,9 @@ import { withConf, WORDS } from "../manual_advice.ts";
 import { firstSettings, ownSettings, wordsByFlag } from "../settings/drift.ts";
 import { isStatic, serverSpec } from "../options.ts";
 import { type Scene, superWord } from "../shared_steps.ts";
-import { UNUSABLE } from "../settings/wildcard_address.ts";
-import { CONFIG, LISTED } from "../check/read.ts";
-import { idsIn, RUNNING, WRITTEN } from "../static/server_list.ts";
+import { idsIn } from "../static/server_list.ts";
 import { keepingExpiring, placeSettings, settingWords } from "../settings/first_start.ts";
+import { detailsOf } from "../details.ts";
 
 /** What `zk_ready` takes. */
 const readyWords = (
@@ -56,8 +55,10 @@ export function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnap
   const o = s.options;
   const file = `/var/lib/quorate/${s.service}/restore.tgz`;
   // A host that never was a member has no zoo.cfg yet; that of one that was stays as it is.
-  const { [CONFIG]: _none, [UNUSABLE]: _unusable, ...there } = s.seen.nodes[n.name]?.settings ?? {};
-  const fresh = Object.keys(there).length === 0;
+  const { noConfig: _none, unusable: _unusable, ...details } = detailsOf(s.seen.nodes[n.name]);
+  const fresh = Object.values({ ...s.seen.nodes[n.name]?.settings, ...details }).every((v) =>
+    v === undefined
+  );
   const words = readyWords(n, token, s, fresh ? firstSettings(keepingExpiring(o, s.seen)) : settingsOn(n, s));
   return [
     putSnapshot(n, snapshot, file),
@@ -75,8 +76,8 @@ function highestKnown({ seen }: Scene): number {
     ...[f.view?.identity, f.latch, f.data.identity, ...f.aside].flatMap((i) =>
       i === undefined || typeof i === "string" ? [] : [i.memberId]
     ),
-    ...[RUNNING, WRITTEN].flatMap((list) => idsIn(f.settings?.[list] ?? "")),
-    f.settings?.[LISTED] ?? "",
+    ...[detailsOf(f).running, detailsOf(f).written].flatMap((list) => idsIn(list ?? "")),
+    detailsOf(f).listed ?? "",
   ]);
   return Math.max(
     0,

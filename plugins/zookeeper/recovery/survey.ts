@@ -5,8 +5,17 @@
  *
  * @module
  */
-import { type Asked, type Asks, type HostNode, quote, readyIn, type Survey, type Surveyed } from "quorate";
-import { good } from "../check/identity.ts";
+import {
+  type Asked,
+  type Asks,
+  type HostNode,
+  lastErrorOf,
+  outputOf,
+  quote,
+  readyIn,
+  type Survey,
+  type Surveyed,
+} from "quorate";
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { addressing, listedIn } from "../settings/wildcard_address.ts";
 
@@ -42,11 +51,11 @@ export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] 
 /** A history is newer by its epoch, then by its last transaction: so does an election judge (FastLeaderElection). */
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why"> {
   if (asked?.code === 1) return { log: "none" };
-  const [, epoch, zxid] = /^(\d+) (\d+)\n$/.exec(asked?.code === 0 ? asked.out : "") ?? [];
+  const [, epoch, zxid] = /^(\d+) (\d+)\n$/.exec(outputOf(asked) ?? "") ?? [];
   if (epoch === undefined || zxid === undefined) {
     return {
       log: "unknown",
-      why: asked?.err.trim().split("\n").at(-1) || "the end of its log cannot be read",
+      why: lastErrorOf(asked) ?? "the end of its log cannot be read",
     };
   }
   const index = BigInt(zxid);
@@ -55,7 +64,7 @@ function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why"> {
 
 /** A log with a gap counts only up to the gap, so that an intact disk with more transactions is preferred. */
 function gapOf(asked: Asked | undefined): Pick<Surveyed, "log" | "gap"> | undefined {
-  const [, file, last, later] = /^(log\.[0-9a-f]+) \d+ (\d+) (\d+)\n$/.exec(good(asked) ?? "") ?? [];
+  const [, file, last, later] = /^(log\.[0-9a-f]+) \d+ (\d+) (\d+)\n$/.exec(outputOf(asked) ?? "") ?? [];
   if (last === undefined || later === undefined) return undefined;
   const [index, term] = [BigInt(last), BigInt(last) >> 32n];
   return {
@@ -68,7 +77,7 @@ function gapOf(asked: Asked | undefined): Pick<Surveyed, "log" | "gap"> | undefi
 
 /** The list with which the server would start. */
 function membersOf(asks: Asks, o: ZooKeeperOptions, nodes: readonly HostNode[]): Pick<Surveyed, "members"> {
-  const node = nodes.find((n) => n.name === good(asks.node)?.trim());
+  const node = nodes.find((n) => n.name === outputOf(asks.node)?.trim());
   const listed = listedIn(asks, o.clientPort, (address) => nodes.some((n) => peerAddress(n, o) === address));
   const members = addressing(asks, node)(listed);
   return members === undefined ? {} : { members };

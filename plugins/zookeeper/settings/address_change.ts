@@ -3,16 +3,15 @@
  *
  * @module
  */
-import type { Asks } from "quorate";
+import { type Asks, outputOf } from "quorate";
 import { isWildcard, plainHost } from "../address.ts";
-import { good } from "../check/identity.ts";
 
 export const isLoopback = (address: string): boolean => /^(127\.|::1$)/.test(address);
 const isIpAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
 
 /** Reads the answer of `zk_host_addresses`; undefined if there is none. */
 export function hostAddresses({ addresses }: Asks): readonly string[] | undefined {
-  const text = good(addresses);
+  const text = outputOf(addresses);
   return text === undefined ? undefined : [
     ...text.match(/(?<=\|-- )[\d.]+$/gm) ?? [],
     ...(text.match(/^[0-9a-f]{32}/gm) ?? []).map((hex) => plainHost(hex.replace(/(.{4})(?!$)/g, "$1:"))),

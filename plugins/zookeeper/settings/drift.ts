@@ -8,7 +8,8 @@ import { withConf, WORDS } from "../manual_advice.ts";
 import { flagValue } from "./java_flags.ts";
 import { isStatic, peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { atThisMoment } from "./quorum_tls.ts";
-import { listText, RESTART, RUNNING, SERVERS, WRITTEN } from "../static/server_list.ts";
+import { listText, RESTART, SERVERS } from "../static/server_list.ts";
+import { detailsOf, type ZooKeeperDetails } from "../details.ts";
 
 /** What a server that is configured anew has in zoo.cfg, whatever was there before. */
 export const ownSettings = (o: ZooKeeperOptions): Readonly<Record<string, string>> => ({
@@ -62,18 +63,18 @@ export const firstSettings = (o: ZooKeeperOptions): Readonly<Record<string, stri
  */
 export function zookeeperDrift(
   o: ZooKeeperOptions,
-  facts: Pick<NodeFacts, "settings">,
+  facts: Pick<NodeFacts, "settings" | "details">,
   seen: Pick<Observation, "members" | "nodes">,
   list = listText(seen.members),
 ): Drift {
   const there = facts.settings;
   if (there === undefined) return { settings: {} };
-  const servers = isStatic(o) ? serversDrift(there, seen, list) : {};
+  const servers = isStatic(o) ? serversDrift(detailsOf(facts), seen, list) : {};
   // While one goes by another list than the rest, who has left is counted, and who stays cannot be latched.
   const shared = servers[SERVERS] === undefined ? {} : { shared: true } as const;
   if (!o.configureMembers) return { settings: servers, ...shared };
-  const due = there[RESTART] !== undefined;
-  const differs = Object.entries(atThisMoment(o, there, seen).settings).filter(([key, value]) =>
+  const due = detailsOf(facts).restartDue;
+  const differs = Object.entries(atThisMoment(o, facts, seen).settings).filter(([key, value]) =>
     due || there[key] !== value
   );
   const restart = due && differs.length === 0 ? { [RESTART]: "due" } : {};
@@ -97,13 +98,13 @@ export const isElsewhere = (
  * known to differ where `/quorate` has no list, and the servers' own ones are the record; nor where a plan looks ahead.
  */
 function serversDrift(
-  there: Readonly<Record<string, string>>,
+  there: ZooKeeperDetails,
   { members, nodes }: Pick<Observation, "members" | "nodes">,
   list: string,
 ): Readonly<Record<string, string>> {
   const recorded = listText(members);
-  if (Object.values(nodes).every((f) => f.settings?.[SERVERS] !== recorded)) return {};
+  if (Object.values(nodes).every((f) => detailsOf(f).servers !== recorded)) return {};
   // One that serves nothing does not tell with which list.
-  const running = there[RUNNING] ?? (there[RESTART] === undefined ? list : undefined);
-  return running === list && (there[WRITTEN] ?? list) === list ? {} : { [SERVERS]: list };
+  const running = there.running ?? (there.restartDue === undefined ? list : undefined);
+  return running === list && (there.written ?? list) === list ? {} : { [SERVERS]: list };
 }

@@ -8,11 +8,10 @@
  *
  * @module
  */
-import { type Member, type Observation, voters } from "quorate";
+import { type Member, type NodeFacts, type Observation, voters } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
-import { CONFIG } from "../check/read.ts";
 import { isTrue } from "../check/member_list.ts";
-import { RESTART } from "../static/server_list.ts";
+import { detailsOf } from "../details.ts";
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -21,28 +20,35 @@ const isInRounds = (wanted: Settings): boolean =>
   wanted.sslQuorum !== undefined && wanted.portUnification !== undefined;
 
 type Seen = Pick<Observation, "members" | "nodes">;
+/** The keys of zoo.cfg that matter here, and whether the server has yet to restart with them. */
+interface Server {
+  readonly sslQuorum?: string;
+  readonly portUnification?: string;
+  readonly restartDue?: true | undefined;
+}
 /** What this voter has in its zoo.cfg; undefined where that cannot be seen, or is lost: its server still runs with it. */
-const settingsOn = (m: Member, { nodes }: Seen): Settings | undefined => {
-  const there = nodes[m.node ?? ""]?.settings;
-  return there?.[CONFIG] === undefined ? there : undefined;
+const settingsOn = (m: Member, { nodes }: Seen): Server | undefined => {
+  const facts = nodes[m.node ?? ""];
+  const { noConfig, restartDue } = detailsOf(facts);
+  return noConfig ? undefined : facts?.settings && { ...facts.settings, restartDue };
 };
-const settingsOf = (seen: Seen): readonly (Settings | undefined)[] =>
+const settingsOf = (seen: Seen): readonly (Server | undefined)[] =>
   seen.members.filter((m) => m.role === "voter").map((m) => settingsOn(m, seen));
 
-/** The options with the settings that a server should have next; `own`: those in its zoo.cfg. */
+/** The options with the settings that a server should have next; `own`: the facts of its node. */
 export function atThisMoment(
   o: ZooKeeperOptions,
-  own: Settings,
+  own: Pick<NodeFacts, "settings" | "details">,
   seen: Seen,
 ): ZooKeeperOptions {
   if (!isInRounds(o.settings)) return o;
   // Lost, and written like that of a new server (`configuring`).
-  if (own[CONFIG] !== undefined) return toJoin(o, "", seen);
+  if (detailsOf(own).noConfig) return toJoin(o, "", seen);
   const all = settingsOf(seen);
   // What differs then is refused (`unseenVoter`): one that is not seen may be in an earlier round.
   if (all.includes(undefined) || all.every((s) => connects(s, o.settings))) return o;
-  const takeBoth = all.every((s) => s?.[RESTART] === undefined && isTrue(s?.portUnification));
-  return inBetween(o, takeBoth ? o.settings : own);
+  const takeBoth = all.every((s) => !s?.restartDue && isTrue(s?.portUnification));
+  return inBetween(o, takeBoth ? o.settings : own.settings ?? {});
 }
 
 /** The same for a server that starts without data: it has to find the others now, also where not all of them are seen. */
@@ -53,7 +59,7 @@ export function toJoin(
 ): ZooKeeperOptions {
   if (!isInRounds(o.settings)) return o;
   const all = settingsOf({ members: members.filter((m) => m.node !== node), nodes });
-  const isThrough = (s: Settings) =>
+  const isThrough = (s: Server) =>
     connects(s, o.settings) && isTrue(s.portUnification) === isTrue(o.settings.portUnification);
   const others = all.filter((s) => s !== undefined);
   return others.every((s) => connects(s, o.settings)) &&
@@ -63,11 +69,11 @@ export function toJoin(
 }
 
 /** It runs with this way to connect to others. */
-const connects = (s: Settings | undefined, wanted: Settings): boolean =>
-  s?.[RESTART] === undefined && isTrue(s?.sslQuorum) === isTrue(wanted.sslQuorum);
+const connects = (s: Server | undefined, wanted: Settings): boolean =>
+  !s?.restartDue && isTrue(s?.sslQuorum) === isTrue(wanted.sslQuorum);
 
 /** A server that accepts both, and connects as these settings say. */
-const inBetween = (o: ZooKeeperOptions, { sslQuorum }: Settings): ZooKeeperOptions => ({
+const inBetween = (o: ZooKeeperOptions, { sslQuorum }: Server): ZooKeeperOptions => ({
   ...o,
   settings: { ...o.settings, portUnification: "true", sslQuorum: String(isTrue(sslQuorum)) },
 });

@@ -6,8 +6,8 @@
  */
 import { type Command, configures, type HostNode, type Late, node, run, running, sh, step } from "quorate";
 import { configureRecorded, type Scene, stage, tlsWord, unit } from "../shared_steps.ts";
-import { CONFIG } from "../check/read.ts";
 import { settingWords } from "./first_start.ts";
+import { detailsOf } from "../details.ts";
 
 /** For a member that has lost its data or its files. */
 export const configureAgain = (n: HostNode, s: Scene) =>
@@ -22,7 +22,7 @@ export const configureAgain = (n: HostNode, s: Scene) =>
 export const tellAgain = (n: HostNode, s: Scene) =>
   hasNoConfig(n, s) ? [...stage([n], s), configureAgain(n, s)] : unit(n, s);
 const hasNoConfig = (n: HostNode, { seen }: Scene): boolean =>
-  seen.nodes[n.name]?.settings?.[CONFIG] === "none";
+  detailsOf(seen.nodes[n.name]).noConfig === true;
 
 /** Has zoo.cfg say this, before a restart. One that is lost is written whole: with these keys alone no server would start. */
 export const setKeys = (

@@ -5,14 +5,9 @@
  * @module
  */
 import { type Change, type Observation, type Refusal, voters } from "quorate";
+import { detailsOf } from "../details.ts";
 
 type Settings = Readonly<Record<string, string>>;
-
-/** How a server that runs counts votes: `KEY=VALUE` words, as one text among the settings of its node; "" with plain majorities. */
-export const COUNTS = "groups and weights that run";
-
-/** How its next start would count them by zoo.cfg, as `votesIn` says it; only of a static ensemble, whose list is there. */
-export const NEXT_COUNTS = "groups and weights in zoo.cfg";
 
 /** The lines of a server's list that say how votes count, as settings. */
 export const weighing = (config: string): Settings =>
@@ -56,7 +51,7 @@ const weighingKey = (settings: Settings | undefined): string | undefined =>
  */
 export function weighedAs(seen: Observation): readonly string[] | undefined {
   const told = voters(seen).filter((m) => m.health === "healthy")
-    .flatMap((m) => seen.nodes[m.node ?? ""]?.settings?.[COUNTS] ?? []);
+    .flatMap((m) => detailsOf(seen.nodes[m.node ?? ""]).counts ?? []);
   return told.length === 0 ? undefined : told.find((words) => words !== "")?.split(" ") ?? [];
 }
 
@@ -114,7 +109,7 @@ function countsApart(change: Change, seen: Observation): Refusal | undefined {
     ? change.nodes.map((n) => n.name)
     : [];
   const votes = votesIn(weighing(running.join("\n")));
-  const node = starts.find((name) => (seen.nodes[name]?.settings?.[NEXT_COUNTS] ?? votes) !== votes);
+  const node = starts.find((name) => (detailsOf(seen.nodes[name]).nextCounts ?? votes) !== votes);
   return node === undefined ? undefined : {
     rule: "S22",
     evidence: `zoo.cfg on ${node} has other groups or weights of votes than the servers that run: ` +
@@ -132,7 +127,7 @@ function countsApart(change: Change, seen: Observation): Refusal | undefined {
 function nextApart(change: Change, seen: Observation): Refusal | undefined {
   if (change.case !== "restart" && change.case !== "repairCrashed") return undefined;
   const next = voters(seen).flatMap(({ node = "" }) => {
-    const votes = seen.nodes[node]?.settings?.[NEXT_COUNTS];
+    const votes = detailsOf(seen.nodes[node]).nextCounts;
     return votes === undefined ? [] : [{ node, votes }];
   });
   const [first] = next;

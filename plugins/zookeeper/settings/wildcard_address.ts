@@ -10,19 +10,21 @@
  *
  * @module
  */
-import type { Asks, Change, HostNode, Observation, RecordedMember, Refusal } from "quorate";
+import {
+  type Asks,
+  type Change,
+  type HostNode,
+  type Observation,
+  outputOf,
+  type RecordedMember,
+  type Refusal,
+} from "quorate";
 import { bracketed, hostIn, isWildcard, plainHost } from "../address.ts";
 import { hostAddresses, isLoopback } from "./address_change.ts";
-import { good } from "../check/identity.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 import { isTrue, readServers, serverLines } from "../check/member_list.ts";
 import { readSession } from "../check/session.ts";
-
-/** Among the settings of a node: the wildcard in its server's own line, as a list spells it. */
-export const WILDCARD = "own line";
-/** Among the settings of a node: why its server could not listen on the node's address. */
-export const UNUSABLE = "own address";
-const LOOPBACK = "loopback", FOREIGN = "foreign", UNRESOLVED = "unresolved";
+import { detailsOf, type ZooKeeperDetails } from "../details.ts";
 
 type Members = readonly RecordedMember[];
 
@@ -46,11 +48,11 @@ export const listedIn = (
   { list }: Asks,
   clientPort: number,
   isHost: (peerAddress: string) => boolean = () => false,
-): Members | undefined => readServers(serverLines(good(list) ?? ""), clientPort, isHost);
+): Members | undefined => readServers(serverLines(outputOf(list) ?? ""), clientPort, isHost);
 
 /** The id in a node's `myid`. */
 export const ownId = ({ myid }: Asks): string | undefined =>
-  /^\s*0*(\d{1,3})\s*$/.exec(good(myid) ?? "")?.[1];
+  /^\s*0*(\d{1,3})\s*$/.exec(outputOf(myid) ?? "")?.[1];
 
 /**
  * Returns a function that replaces the wildcards in a list from this node by the addresses that the other servers use. `record` is
@@ -75,34 +77,33 @@ export function addressing(
 /** The answers of `zk_ask_others`. */
 const listsOfOthers = (asks: Asks): readonly (Members | undefined)[] =>
   Object.keys(asks).filter((name) => name.startsWith("other.")).map((name) => {
-    const config = readSession(good(asks[name]) ?? "")?.config;
+    const config = readSession(outputOf(asks[name]) ?? "")?.config;
     return typeof config === "object" ? readServers(config.text.split("\n"), 1, () => false) : undefined;
   });
 
-/** The settings {@linkcode WILDCARD} and {@linkcode UNUSABLE} of a node. */
-export function ownLineSettings(asks: Asks): Readonly<Record<string, string>> {
+/** The details of a node that concern its own line in the list. */
+export function ownLineDetails(asks: Asks): ZooKeeperDetails {
   const host = hostOf(listedIn(asks, 1)?.find((m) => m.id === ownId(asks)));
-  const unusable = whyUnusable(asks);
   return {
-    ...(host !== undefined && isWildcard(host) ? { [WILDCARD]: bracketed(host) } : {}),
-    ...(unusable === undefined ? {} : { [UNUSABLE]: unusable }),
+    wildcard: host !== undefined && isWildcard(host) ? bracketed(host) : undefined,
+    unusable: whyUnusable(asks),
   };
 }
 
-function whyUnusable(asks: Asks): string | undefined {
-  if (asks.resolved === undefined) return asks.loopback?.code === 0 ? LOOPBACK : undefined;
-  const found = good(asks.resolved)?.match(/^[0-9a-f.:]+(?=\s)/gm) ?? [];
+function whyUnusable(asks: Asks): ZooKeeperDetails["unusable"] {
+  if (asks.resolved === undefined) return asks.loopback?.code === 0 ? "loopback" : undefined;
+  const found = outputOf(asks.resolved)?.match(/^[0-9a-f.:]+(?=\s)/gm) ?? [];
   // Java prefers IPv4.
   const address = found.find((one) => !one.includes(":")) ?? found[0];
-  if (address === undefined) return UNRESOLVED;
-  if (isLoopback(address)) return LOOPBACK;
-  return hostAddresses(asks)?.includes(plainHost(address)) === true ? undefined : FOREIGN;
+  if (address === undefined) return "unresolved";
+  if (isLoopback(address)) return "loopback";
+  return hostAddresses(asks)?.includes(plainHost(address)) === true ? undefined : "foreign";
 }
 
 /** The wildcard that members have in their own lines, or that the record has; undefined if there is none. */
 export function wildcardIn({ members, nodes }: Observation): string | undefined {
   const recorded = hostOf(members.find(hasWildcard));
-  return members.flatMap((m) => nodes[m.node ?? ""]?.settings?.[WILDCARD] ?? [])[0] ??
+  return members.flatMap((m) => detailsOf(nodes[m.node ?? ""]).wildcard ?? [])[0] ??
     (recorded === undefined ? undefined : bracketed(recorded));
 }
 
@@ -110,7 +111,7 @@ export function wildcardIn({ members, nodes }: Observation): string | undefined 
 export const withoutWildcards = (seen: Observation, nodes: readonly HostNode[]): Members =>
   seen.members.map((m) => {
     const address = nodes.find((n) => n.name === m.node)?.address;
-    if (address === undefined || seen.nodes[m.node ?? ""]?.settings?.[WILDCARD] === undefined) {
+    if (address === undefined || detailsOf(seen.nodes[m.node ?? ""]).wildcard === undefined) {
       return at(m, address);
     }
     return at(
@@ -127,21 +128,23 @@ export function ownAddressForbids(
   seen: Observation,
 ): Refusal | undefined {
   if (isStatic(o)) return undefined;
-  const settingsOf = (name: string) => seen.nodes[name]?.settings ?? {};
   const listensOnAll = (name: string): boolean =>
     isTrue(
-      settingsOf(name).quorumListenOnAllIPs ??
-        (settingsOf(name)[WILDCARD] ? "" : o.settings.quorumListenOnAllIPs),
+      seen.nodes[name]?.settings?.quorumListenOnAllIPs ??
+        (detailsOf(seen.nodes[name]).wildcard ? "" : o.settings.quorumListenOnAllIPs),
     );
   const concerned = nodes.filter((n) => getsAddress(n.name, change, seen));
-  const those = (why: string) => concerned.filter((n) => settingsOf(n.name)[UNUSABLE] === why);
+  const those = (why: ZooKeeperDetails["unusable"]) =>
+    concerned.filter((n) => detailsOf(seen.nodes[n.name]).unusable === why);
   const named = (found: readonly HostNode[]): string =>
     found.map((n) => `${n.address} on ${n.name}`).join(", ");
   const why =
     "a dynamic ensemble has one list for all servers, so each server must listen on its address there";
   const unnamed = [
-    ...those(LOOPBACK).filter((n) => settingsOf(n.name)[WILDCARD] !== undefined || !listensOnAll(n.name)),
-    ...those(UNRESOLVED),
+    ...those("loopback").filter((n) =>
+      detailsOf(seen.nodes[n.name]).wildcard !== undefined || !listensOnAll(n.name)
+    ),
+    ...those("unresolved"),
   ];
   if (unnamed[0] !== undefined) {
     return {
@@ -153,7 +156,7 @@ export function ownAddressForbids(
       reason: { kind: "unsupported", what: "otherAddress", node: unnamed[0].name },
     };
   }
-  const foreign = those(FOREIGN).filter((n) => !listensOnAll(n.name));
+  const foreign = those("foreign").filter((n) => !listensOnAll(n.name));
   return foreign[0] === undefined ? undefined : {
     rule: "S22",
     evidence: `${why}, but no network interface has these addresses: ${named(foreign)}`,
@@ -171,5 +174,5 @@ function getsAddress(name: string, change: Change, seen: Observation): boolean {
   if (change.case !== "remove" && change.node.name === name) return true;
   const member = seen.members.find((m) => m.node === name);
   const leaves = change.case !== "add" && member?.id === change.member.id && member.health !== "healthy";
-  return member !== undefined && !leaves && seen.nodes[name]?.settings?.[WILDCARD] !== undefined;
+  return member !== undefined && !leaves && detailsOf(seen.nodes[name]).wildcard !== undefined;
 }

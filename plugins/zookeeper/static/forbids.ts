@@ -29,15 +29,14 @@ import {
   isCounted,
   isLate,
   listText,
-  RUNNING,
   runningLists,
   SERVERS,
   serving,
   unseen,
   vacated,
-  WRITTEN,
 } from "./server_list.ts";
 import { FORMER } from "../upgrade/marks.ts";
+import { detailsOf } from "../details.ts";
 
 /** Why this change must not be made, or undefined. Asked of changes that concern members. */
 export function staticForbids(
@@ -162,7 +161,7 @@ const withoutDisk = ({ id }: Member): string =>
 
 /** A latch with these voters says that all of them have had the list (`hasTheList`). */
 function halfway(seen: Observation): Refusal | undefined {
-  const changed = Object.values(seen.nodes).some((f) => f.settings?.[SERVERS] !== undefined);
+  const changed = Object.values(seen.nodes).some((f) => detailsOf(f).servers !== undefined);
   const late = voters(seen).find((m) => hasTheList(seen, m) !== "yes");
   return late === undefined || !changed ? undefined : {
     rule: "S7",
@@ -210,7 +209,7 @@ function listUnread(o: ZooKeeperOptions, change: Membership, seen: Observation):
         reason: { kind: "memberSilent", member: m.id, node: m.node },
       };
     }
-    if (m.health !== "healthy" || facts.settings?.[RUNNING] !== undefined) continue;
+    if (m.health !== "healthy" || detailsOf(facts).running !== undefined) continue;
     // Others were asked about it a moment later, when it had come to serve.
     const { process, view } = facts;
     if (process === "yes" && view !== undefined && view.linearizable !== "yes" && view.local !== "unknown") {
@@ -314,9 +313,9 @@ function unfinished(
   }
   // Without a list in /quorate, the lists that the servers run with are the record. A zoo.cfg that was edited differs.
   const edited = voters(seen).filter((m) => m.id !== leaves?.id).find((m) => {
-    const there = m.node === undefined ? undefined : seen.nodes[m.node]?.settings;
-    return there?.[SERVERS] === undefined && there?.[WRITTEN] !== undefined && there[RUNNING] !== undefined &&
-      there[WRITTEN] !== there[RUNNING];
+    const there = detailsOf(seen.nodes[m.node ?? ""]);
+    return there.servers === undefined && there.written !== undefined && there.running !== undefined &&
+      there.written !== there.running;
   });
   return edited === undefined ? undefined : {
     rule: "S2",

@@ -11,13 +11,12 @@ import {
   growsAgain,
   idsIn,
   listText,
-  RESTART,
   serving,
   shareQuorum,
   strayLeader,
   toldLists,
-  WRITTEN,
 } from "./server_list.ts";
+import { detailsOf } from "../details.ts";
 
 export type Ids = ReadonlySet<string>;
 export const voterIds = (seen: Observation): Ids => new Set(voters(seen).map((m) => m.id));
@@ -87,7 +86,7 @@ function workedLists(seen: Observation): Map<string, Ids> {
 export function apartOnceTaken(seen: Observation): Refusal | undefined {
   const now = voterIds(seen);
   const written = voters(seen).filter((m) => toldLists(seen).has(m.id))
-    .flatMap((m) => seen.nodes[m.node ?? ""]?.settings?.[WRITTEN] ?? []);
+    .flatMap((m) => detailsOf(seen.nodes[m.node ?? ""]).written ?? []);
   const lists = [...workedLists(seen).values(), ...written.map((list): Ids => new Set(idsIn(list)))];
   const other = lists.some((list) => told(list) === told(now))
     ? lists.find((list) => !shareQuorum(list, now))
@@ -185,7 +184,7 @@ function byHand(seen: Observation, stray: string, counted: Ids, up: Ids): string
   const others = voters(seen).filter((m) => {
     const f = m.node === undefined ? undefined : seen.nodes[m.node];
     return m.health === "unhealthy" && f?.process === "yes" && counted.has(m.id) &&
-      f.settings?.[WRITTEN] === listText(seen.members) && f.settings[RESTART] === undefined;
+      detailsOf(f).written === listText(seen.members) && detailsOf(f).restartDue === undefined;
   });
   const former = seen.members.every((m) => m.id !== stray);
   if (!former || !isMajority(counted, new Set([...up, ...others.map((m) => m.id)]))) return undefined;

@@ -26,13 +26,10 @@ import {
   voters,
 } from "quorate";
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
+import { detailsOf } from "../details.ts";
 
-/** What a server works with, what its zoo.cfg says, and what `/quorate` says, among the settings of its node. */
-export const RUNNING = "servers that run";
-export const WRITTEN = "servers in zoo.cfg";
-export const SERVERS = "servers";
-/** A restart is due: what zoo.cfg says has not come into effect. */
-export const RESTART = "restart";
+/** The keys of a drift that are no settings: the list that a server is to get, and a restart that is due. */
+export const SERVERS = "servers", RESTART = "restart";
 
 /** The voters of a list, comparable: `1=10.0.0.1:2888:3888 2=…`. */
 export const listText = (members: readonly Pick<RecordedMember, "id" | "role" | "peerUrls">[]): string =>
@@ -53,8 +50,8 @@ export function shareQuorum(a: ReadonlySet<string>, b: ReadonlySet<string>, ghos
 }
 
 /** A node's facts are as old as this observation: in a plan later changes are judged by what is expected. */
-const isNow = ({ settings: s }: NodeFacts, seen: Observation): boolean =>
-  (s?.[SERVERS] ?? s?.[RUNNING] ?? listText(seen.members)) === listText(seen.members);
+const isNow = (f: NodeFacts, seen: Observation): boolean =>
+  (detailsOf(f).servers ?? detailsOf(f).running ?? listText(seen.members)) === listText(seen.members);
 
 /**
  * The lists that voters work with; where a plan looks ahead, the one that is recorded then. Who does not run works with what
@@ -101,8 +98,8 @@ export const toldLists = (seen: Observation): ReadonlyMap<string, string> =>
       return facts === undefined || list === undefined || !isNow(facts, seen) ? [] : [[m.id, list] as const];
     }),
   );
-const listOf = ({ settings: s, process }: NodeFacts): string | undefined =>
-  s?.[RUNNING] ?? (process === "no" ? s?.[WRITTEN] : undefined);
+const listOf = (f: NodeFacts): string | undefined =>
+  detailsOf(f).running ?? (f.process === "no" ? detailsOf(f).written : undefined);
 
 /**
  * The list of a voter that is to go: a leader that goes by one from before the last change could lead beside those that
@@ -113,7 +110,7 @@ export function hasTheList(seen: Observation, m: Member): Tri {
   const facts = m.node === undefined ? undefined : seen.nodes[m.node];
   const list = facts?.reached ? listOf(facts) : undefined;
   // Where there is no list nobody goes by one.
-  if (facts?.reached && facts.process === "no" && facts.settings?.[WRITTEN] === undefined) {
+  if (facts?.reached && facts.process === "no" && detailsOf(facts).written === undefined) {
     return facts.settings === undefined ? "unknown" : "yes";
   }
   if (list !== undefined && facts !== undefined && isNow(facts, seen)) {
@@ -147,11 +144,11 @@ export const serving = (seen: Observation): ReadonlySet<string> =>
 export function isLate(seen: Observation, m: Member): boolean {
   const facts = m.node === undefined ? undefined : seen.nodes[m.node];
   const list = hasTheList(seen, m);
-  const there = facts?.settings;
+  const there = detailsOf(facts);
   return m.health === "healthy"
     ? list === "no"
     : m.health === "unhealthy" && facts?.reached === true && facts.process === "yes" && list !== "yes" &&
-      (there?.[RESTART] !== undefined || there?.[WRITTEN] !== listText(seen.members));
+      (there.restartDue !== undefined || there.written !== listText(seen.members));
 }
 
 /**

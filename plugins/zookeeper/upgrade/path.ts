@@ -13,7 +13,7 @@ import {
   upgradesBy,
 } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
-import { FAILED, FORMER } from "./marks.ts";
+import { detailsOf } from "../details.ts";
 
 export const upgradesOf = (
   service: string,
@@ -26,7 +26,6 @@ export const upgradesOf = (
     // 3.8.0 was tried on the disk of a 3.9.6 that had led the ensemble.
     mayGiveUp: true,
     sources: options,
-    failed: FAILED,
     ifSilent: "add srvr to 4lw.commands.whitelist in its zoo.cfg",
     ifFailed: (node) =>
       `see \`journalctl -u ${options.unit}\` on ${node}, then name another version or package. To try the same one again, ` +
@@ -40,7 +39,7 @@ export const upgradesOf = (
 export function unprovenForbids(change: Change, { members, nodes }: Observation): Refusal | undefined {
   if (!restartsHealthy(change)) return undefined;
   const member = members.find(({ node = "", version, health }) =>
-    health === "healthy" && version !== undefined && nodes[node]?.settings?.[FORMER] !== undefined &&
+    health === "healthy" && version !== undefined && detailsOf(nodes[node]).former !== undefined &&
     nodes[node]?.installed !== version
   );
   const node = member?.node;

@@ -33,7 +33,7 @@ import {
 import { clientAddress, isStatic } from "../options.ts";
 import { kept, type Scene, snapshot, startCommand } from "../shared_steps.ts";
 import { reload } from "../static/rolling_restart.ts";
-import { AGE, BACK, FORMER } from "./marks.ts";
+import { detailsOf } from "../details.ts";
 
 const programsOf = ({ service, options }: Scene): Programmed => ({
   service,
@@ -128,8 +128,8 @@ export function settle(n: HostNode, version: string, s: Scene) {
 
 /** Starts a server with its own data. If it stopped during its upgrade and does not start, the former version is put back. */
 export function startFormer(n: HostNode, s: Scene) {
-  const { installed, settings } = s.seen.nodes[n.name] ?? {};
-  const { [FORMER]: former, [BACK]: program, [AGE]: age } = settings ?? {};
+  const { installed } = s.seen.nodes[n.name] ?? {};
+  const { former, back: program, age } = detailsOf(s.seen.nodes[n.name]);
   if (former !== undefined && program !== undefined) {
     return [
       ...bringPackages(n, programsOf(s), former),

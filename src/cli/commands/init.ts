@@ -6,9 +6,8 @@
 import { dirname, isAbsolute, join } from "node:path";
 import { candidates } from "../../config/load.ts";
 import { sampleConfig } from "../../config/sample.ts";
-import { builtIn } from "../built_in.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
-import { plugins } from "../../run/registry.ts";
+import { builtIn, plugins } from "../../run/registry.ts";
 import { nearest } from "../../config/nearest.ts";
 import { anyText, globalAliases, globalFlags } from "../flags.ts";
 import { command } from "../command.ts";
@@ -36,7 +35,9 @@ export default command<InitFlags, [string]>("init", init, {
     service: {
       ...anyText,
       placeholder: "PLUGIN",
-      brief: `${builtIn.join(" or ")} [default: ${builtIn[0]}; with --from, the service that runs there]`,
+      brief: `${plugins.map((p) => p.name).join(" or ")} [default: ${
+        builtIn[0].plugin.name
+      }; with --from, the service that runs there]`,
     },
     ...globalFlags,
   },
@@ -53,7 +54,7 @@ export default command<InitFlags, [string]>("init", init, {
 });
 
 export async function init(cli: Cli, flags: InitFlags, file: string): Promise<number> {
-  const { service = builtIn[0] } = flags;
+  const { service = builtIn[0].plugin.name } = flags;
   const plugin = plugins.find((p) => p.name === service);
   if (plugin === undefined) {
     const names = plugins.map((p) => p.name);

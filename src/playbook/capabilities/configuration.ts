@@ -15,6 +15,8 @@ export interface ConfigurationCapability {
    * (`FakeFleet`). Left out: they need nothing.
    */
   sampleSettings?(members: readonly RecordedMember[]): Readonly<Record<string, string>>;
+  /** The same for `details`. */
+  sampleDetails?(members: readonly RecordedMember[]): object;
 }
 
 /** What differs between a member's configuration on its node and what the config asks for. */

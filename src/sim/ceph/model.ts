@@ -17,20 +17,10 @@ import { Mon } from "./monitor.ts";
 import { type Medium, Paxos } from "./paxos.ts";
 import { Releases, releases } from "./releases.ts";
 import { clusterOf, type MonMap, names, storeOf } from "./store.ts";
-import { settingsOf, viewOf } from "./view.ts";
-
-/** What the plugin calls what it reads of a monitor. */
-export interface Keys {
-  /** What the monitor says that it does. */
-  readonly state: string;
-  /** The lowest major version that may join. */
-  readonly minRelease: string;
-  /** What on the host belongs to a storage cluster. */
-  readonly trace: string;
-  /** The version before an upgrade that is not over, and the one that could not serve. */
-  readonly former: string;
-  readonly failed: string;
-}
+import { detailsOf, viewOf } from "./view.ts";
+import type { MonitorDetails } from "../../../plugins/ceph-mon/details.ts";
+import { wantedOf } from "../programs.ts";
+import type { CephMonOptions } from "../../../plugins/ceph-mon/options.ts";
 
 /** So long the others may not talk to a monitor whose host was a member until then. */
 const RECENTLY_MS = 60_000;
@@ -40,13 +30,13 @@ export const addressesOf = ({ address }: HostNode): readonly string[] => [
   `v1:${address}:6789`,
 ];
 
-/** Monitors on Ceph's own ports. `wanted`: see {@linkcode Model}. */
-export const cephModel = (keys: Keys, wanted: readonly string[] = []): Model => ({
+/** Monitors on Ceph's own ports. */
+export const modelFor = ({ archives }: Pick<CephMonOptions, "archives">): Model => ({
   peerUrl: (n) => addressesOf(n)[0] ?? "",
   clientUrl: (n) => addressesOf(n)[0] ?? "",
   versions: releases,
-  wanted,
-  members: (world, version) => new Ceph(world, version, keys),
+  wanted: wantedOf(archives),
+  members: (world, version) => new Ceph(world, version),
 });
 
 export class Ceph implements Cluster, Medium {
@@ -70,7 +60,7 @@ export class Ceph implements Cluster, Medium {
   /** A person has installed an old release on a host. */
   outdated = false;
 
-  constructor(readonly world: World, readonly version: string, readonly keys: Keys) {
+  constructor(readonly world: World, readonly version: string) {
     this.programs = new Releases(this, version);
   }
 
@@ -201,8 +191,11 @@ export class Ceph implements Cluster, Medium {
   identity({ volume: { disk } }: Host): Identity | undefined {
     return disk && { clusterId: disk.clusterId, memberId: disk.memberId };
   }
-  settings(h: Host): Readonly<Record<string, string>> {
-    return settingsOf(this, h);
+  settings(): Readonly<Record<string, string>> {
+    return {};
+  }
+  details(h: Host): MonitorDetails {
+    return detailsOf(this, h);
   }
   commands(h: Host, by: Deeds): Commands {
     this.lastBy.set(h.name, { by, at: this.time.now });

@@ -6,10 +6,11 @@
  */
 import type { ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
-import { keyed } from "../programs.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";
 import { clusterOf } from "./store.ts";
+import { noAnswer } from "../model.ts";
+import type { MonitorDetails } from "../../../plugins/ceph-mon/details.ts";
 
 /** As monitors call it. */
 function stateOf(mon: Mon): "leader" | "peon" | "synchronizing" | "electing" | "probing" {
@@ -21,20 +22,7 @@ function stateOf(mon: Mon): "leader" | "peon" | "synchronizing" | "electing" | "
 /** The file that clients have, and that people make first. */
 export const CONFIG = "/etc/ceph/ceph.conf";
 
-const silent: ServiceView = {
-  identity: undefined,
-  linearizable: "unknown",
-  local: "unknown",
-  members: undefined,
-  leaderId: undefined,
-  role: undefined,
-  term: undefined,
-  index: undefined,
-  version: undefined,
-  alarms: [],
-  pristine: "no",
-  trouble: "its admin socket gives no answer",
-};
+const silent: ServiceView = { ...noAnswer, local: "unknown", trouble: "its admin socket gives no answer" };
 
 export function viewOf(ceph: Ceph, h: Host): ServiceView {
   const mon = ceph.on(h);
@@ -58,17 +46,12 @@ export function viewOf(ceph: Ceph, h: Host): ServiceView {
   };
 }
 
-export function settingsOf(ceph: Ceph, h: Host): Readonly<Record<string, string>> {
+export function detailsOf(ceph: Ceph, h: Host): MonitorDetails {
   const mon = ceph.on(h);
-  const told = {
-    ...(h.marks.has("latch") ? {} : { [ceph.keys.trace]: h.env.get(CONFIG) ?? "" }),
-    ...keyed(ceph.keys.former, h.marks.get("former")?.get("version")),
-    ...keyed(ceph.keys.failed, h.marks.get("failed")?.get("program")),
-  };
-  if (mon === undefined || mon.listensAt > ceph.time.now) return told;
   return {
-    ...told,
-    [ceph.keys.state]: stateOf(mon),
-    [ceph.keys.minRelease]: String(ceph.programs.least),
+    trace: h.marks.has("latch") ? undefined : h.env.get(CONFIG) ?? "",
+    former: h.marks.get("former")?.get("version"),
+    failed: h.marks.get("failed")?.get("program"),
+    ...(mon && mon.listensAt <= ceph.time.now && { state: stateOf(mon), minRelease: ceph.programs.least }),
   };
 }

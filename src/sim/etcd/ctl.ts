@@ -46,7 +46,7 @@ export async function etcdctl(
     await w.time.sleep(w.random.int(2_000, 7_000));
     return failed("etcdserver: request timed out");
   }
-  if (noun === "promote" && etcd.passwords !== undefined && peer !== leader) {
+  if (noun === "promote" && etcd.passwords && peer !== leader) {
     if (!followersPromote(etcd.programOf(peer))) {
       await w.time.sleep(7_000);
       return failed("etcdserver: request timed out");

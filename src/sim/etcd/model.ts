@@ -16,32 +16,18 @@ import { changeByHand, form } from "./operator.ts";
 import { type Medium, Raft } from "./raft.ts";
 import { EtcdPrograms } from "./programs.ts";
 import { endsOn, minorOf, tooOld, type Upgrade, upgrades, usersDiffer, versions } from "./versions.ts";
-import { settingsOf, viewOf } from "./view.ts";
+import { detailsOf, settingsOf, viewOf } from "./view.ts";
+import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
+import { wantedOf } from "../programs.ts";
+import { clientUrl, type EtcdOptions, peerUrl } from "../../../plugins/etcd/options.ts";
 
-/** How etcd is used. */
-export interface Use extends Pick<Model, "peerUrl" | "clientUrl"> {
-  /** The key of a member's settings that says that it requires passwords; undefined if it does not. */
-  readonly passwords?: string;
-  /** The key of a node's settings that has the version of the former program kept beside etcd's. */
-  readonly former: string;
-  /** The key with the seconds for which a new program has run that is not known to work yet. */
-  readonly age: string;
-  /** The key with the program that did not start there. */
-  readonly failed: string;
-  /** The keys with the version to which the cluster is being downgraded, and with the version of the data's format. */
-  readonly downgrade: string;
-  readonly stored: string;
-  /** Versions that managers can install, as a config asks for them. */
-  readonly wanted: readonly string[];
-}
-
-/** etcd at these URLs. */
-export const etcdModel = (use: Use): Model => ({
-  peerUrl: use.peerUrl,
-  clientUrl: use.clientUrl,
+/** etcd with these options. A file of credentials means that authentication is on. */
+export const modelFor = (options: EtcdOptions): Model => ({
+  peerUrl: (n) => peerUrl(n, options),
+  clientUrl: (n) => clientUrl(n, options),
   versions,
-  wanted: use.wanted,
-  members: (world, version) => new Etcd(world, version, use),
+  wanted: wantedOf(options.archives),
+  members: (world, version) => new Etcd(world, version, options.ctlEnv !== undefined),
 });
 
 const TOO_OLD = "incompatible with current running cluster";
@@ -59,16 +45,9 @@ export class Etcd implements Cluster, Medium {
   readonly programs: EtcdPrograms;
 
   /** `version`: of all hosts at first. */
-  constructor(
-    readonly world: World,
-    version: string,
-    readonly use: Pick<Use, "passwords" | "former" | "age" | "failed" | "downgrade" | "stored">,
-  ) {
+  constructor(readonly world: World, version: string, readonly passwords: boolean) {
     this.upgrade = world.random.pick(upgrades[version] ?? []);
     this.programs = new EtcdPrograms(version);
-  }
-  get passwords(): string | undefined {
-    return this.use.passwords;
   }
 
   // ---- versions ----------------------------------------------------------------------------------------------------
@@ -90,7 +69,7 @@ export class Etcd implements Cluster, Medium {
     const others = [...this.peers].filter((p) => p.host !== h.name && p.disk.realm === leader.disk.realm)
       .map((p) => this.programOf(p));
     if (own === undefined ? tooOld(next, others) : this.programs.unfit(own.realm, next)) return TOO_OLD;
-    return this.passwords !== undefined && usersDiffer(next, others)
+    return this.passwords && usersDiffer(next, others)
       ? "members would come to differ in their users"
       : endsOn(
         next,
@@ -254,7 +233,10 @@ export class Etcd implements Cluster, Medium {
     return viewOf(this, h.peer);
   }
   settings(h: Host): Readonly<Record<string, string>> {
-    return settingsOf(this, h);
+    return settingsOf(h);
+  }
+  details(h: Host): EtcdDetails {
+    return detailsOf(this, h);
   }
   identity({ volume: { disk } }: Host): Identity | undefined {
     return disk;

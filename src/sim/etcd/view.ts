@@ -8,21 +8,23 @@ import { known } from "../../model/tri.ts";
 import type { Host } from "../host.ts";
 import { countOf } from "../inspections.ts";
 import { emptyLog, isVoter, type Peer } from "../peer.ts";
-import { ageOf, keyed } from "../programs.ts";
+import { ageOf } from "../programs.ts";
 import type { Etcd } from "./model.ts";
 import { listsAlone, minorOf } from "./versions.ts";
+import { noAnswer } from "../model.ts";
+import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
 
-/** Those in effect: what the file says now is for the next start. A member that serves tells whether it asks for passwords. */
-export const settingsOf = (
-  { passwords, programs, use, world }: Etcd,
-  h: Host,
-): Readonly<Record<string, string>> => ({
-  ...Object.fromEntries(h.process && h.told !== undefined ? inEffect(h.env, h.told) : h.env),
-  ...(passwords === undefined || !h.peer?.ready ? {} : { [passwords]: "yes" }),
-  ...keyed(use.former, programs.former(h.name)),
-  ...keyed(use.age, ageUnproven(programs, h, world.time.now)),
-  ...keyed(use.failed, programs.failed.get(h.name)),
-  ...(h.peer?.ready && minorOf(programs.of(h.peer)) >= 6 ? formOf(h.peer.disk.realm, programs, use) : {}),
+/** Those in effect: what the file says now is for the next start. */
+export const settingsOf = (h: Host): Readonly<Record<string, string>> =>
+  Object.fromEntries(h.process && h.told !== undefined ? inEffect(h.env, h.told) : h.env);
+
+/** A member that serves reports whether it asks for passwords. */
+export const detailsOf = ({ passwords, programs, world }: Etcd, h: Host): EtcdDetails => ({
+  passwords: (passwords && h.peer?.ready) || undefined,
+  former: programs.former(h.name),
+  age: ageUnproven(programs, h, world.time.now),
+  failed: programs.failed.get(h.name),
+  ...(h.peer?.ready && minorOf(programs.of(h.peer)) >= 6 ? formOf(h.peer.disk.realm, programs) : {}),
 });
 function ageUnproven(programs: Etcd["programs"], h: Host, now: number): string | undefined {
   const former = programs.former(h.name);
@@ -31,16 +33,9 @@ function ageUnproven(programs: Etcd["programs"], h: Host, now: number): string |
 }
 
 /** What the status of 3.6 and later has in addition. */
-function formOf(
-  realm: string,
-  programs: Etcd["programs"],
-  use: Etcd["use"],
-): Readonly<Record<string, string>> {
-  const [back, agreed] = [programs.goesBackTo(realm), programs.agreed(realm)];
-  return {
-    ...keyed(use.downgrade, back === undefined ? undefined : `3.${back}.0`),
-    ...keyed(use.stored, agreed === undefined ? undefined : `3.${agreed}.0`),
-  };
+function formOf(realm: string, programs: Etcd["programs"]): EtcdDetails {
+  const version = (minor: number | undefined) => minor === undefined ? undefined : `3.${minor}.0`;
+  return { downgrade: version(programs.goesBackTo(realm)), stored: version(programs.agreed(realm)) };
 }
 const inEffect = (file: ReadonlyMap<string, string>, told: ReadonlyMap<string, string>) =>
   [...file].flatMap(([key, value]): readonly (readonly [string, string])[] => {
@@ -49,20 +44,7 @@ const inEffect = (file: ReadonlyMap<string, string>, told: ReadonlyMap<string, s
     return now === undefined ? [] : [[key, now]];
   });
 
-const silent: ServiceView = {
-  identity: undefined,
-  linearizable: "unknown",
-  local: "no",
-  members: undefined,
-  leaderId: undefined,
-  role: undefined,
-  term: undefined,
-  index: undefined,
-  version: undefined,
-  alarms: [],
-  pristine: "unknown",
-  trouble: "etcd does not listen yet",
-};
+const silent: ServiceView = { ...noAnswer, pristine: "unknown", trouble: "etcd does not listen yet" };
 
 export function viewOf(etcd: Etcd, peer: Peer | undefined): ServiceView {
   const { world: w, raft } = etcd;
@@ -74,7 +56,7 @@ export function viewOf(etcd: Etcd, peer: Peer | undefined): ServiceView {
   const follows = peer.leads || peer.hearing || w.time.now - peer.heard < 1_000;
   const role = disk.log === emptyLog || !isVoter(disk.commit.config, peer.id) ? "learner" : "voter";
   // A learner checks no password: it takes the token that a voter has given.
-  if (role === "learner" && etcd.passwords !== undefined && leader === undefined) {
+  if (role === "learner" && etcd.passwords && leader === undefined) {
     return { ...silent, local: "unknown", trouble: "etcdserver: rpc not supported for learner" };
   }
   const reads = role === "learner" ? "no" : leader !== undefined ? "yes" : follows ? "unknown" : "no";

@@ -9,45 +9,30 @@ import type { Host } from "../host.ts";
 import type { Deeds } from "../invariants.ts";
 import type { Cluster, Commands, Model } from "../model.ts";
 import { type Disk, emptyLog, type Peer } from "../peer.ts";
-import { Programs } from "../programs.ts";
+import { Programs, wantedOf } from "../programs.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
 import { changeByHand, form } from "./operator.ts";
 import { readList, readNote, SERVERS, versionIn, writeList } from "./list.ts";
-import { identityOf, settingsOf, viewOf } from "./view.ts";
+import { detailsOf, identityOf, viewOf } from "./view.ts";
 import { type Medium, Server, Zab } from "./zab.ts";
+import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
+import {
+  clientAddress,
+  isStatic,
+  peerAddress,
+  type ZooKeeperOptions,
+} from "../../../plugins/zookeeper/options.ts";
 
-/** What the plugin calls what it reads beside zoo.cfg. */
-export interface Keys {
-  readonly version: string;
-  readonly highest: string;
-  readonly restart: string;
-  readonly running: string;
-  readonly written: string;
-  readonly servers: string;
-  readonly unnamed: string;
-  readonly former: string;
-  readonly age: string;
-  readonly back: string;
-  readonly failed: string;
-}
-
-/** ZooKeeper at these addresses. */
-export const zookeeperModel = (
-  { keys, fixed, ensemble, twoDisks, ...urls }: Pick<Model, "peerUrl" | "clientUrl" | "wanted"> & {
-    readonly keys: Keys;
-    /** The list of servers stands in their files, and is no business of the ensemble's. */
-    readonly fixed: boolean;
-    /** The name that one built by hand is to get, where its people do not give it one themselves. */
-    readonly ensemble?: string;
-    /** Its log has a disk of its own. */
-    readonly twoDisks: boolean;
-  },
-): Model => ({
-  ...urls,
+/** ZooKeeper with these options. */
+export const modelFor = (o: ZooKeeperOptions): Model => ({
+  peerUrl: (n) => peerAddress(n, o),
+  clientUrl: (n) => clientAddress(n, o),
   versions: ["3.8.0", "3.9.3"],
-  ...(fixed ? { fewest: 3 } : {}),
-  members: (world, version) => new ZooKeeper(world, version, keys, fixed, ensemble, twoDisks),
+  wanted: wantedOf(o.archives),
+  ...(isStatic(o) ? { fewest: 3 } : {}),
+  members: (world, version) =>
+    new ZooKeeper(world, version, isStatic(o), o.ensemble, o.dataLogDir !== undefined),
 });
 
 export class ZooKeeper implements Cluster, Medium {
@@ -68,8 +53,9 @@ export class ZooKeeper implements Cluster, Medium {
   constructor(
     readonly world: World,
     version: string,
-    readonly keys: Keys,
+    /** The list of servers is in their files. */
     readonly fixed: boolean,
+    /** The name for an ensemble built by hand, unless its operators give it one. */
     readonly ensemble: string | undefined,
     readonly twoDisks: boolean,
   ) {
@@ -222,7 +208,10 @@ export class ZooKeeper implements Cluster, Medium {
     return identityOf(h, view);
   }
   settings(h: Host): Readonly<Record<string, string>> {
-    return settingsOf(this, h);
+    return Object.fromEntries([...h.env].filter(([key]) => key !== SERVERS));
+  }
+  details(h: Host): ZooKeeperDetails {
+    return detailsOf(this, h);
   }
   commands(h: Host, by: Deeds): Commands {
     return commandsOf(this, h, by);

@@ -6,25 +6,14 @@
 import type { Fingerprint, Identity, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
 import { countOf } from "../inspections.ts";
-import { ageOf, keyed } from "../programs.ts";
+import { ageOf } from "../programs.ts";
 import { readList, readNote, SERVERS, voterText } from "./list.ts";
 import type { ZooKeeper } from "./model.ts";
 import { type Server, SILENT_MS, zxidOf } from "./zab.ts";
+import { noAnswer } from "../model.ts";
+import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 
-const silent: ServiceView = {
-  identity: undefined,
-  linearizable: "unknown",
-  local: "no",
-  members: undefined,
-  leaderId: undefined,
-  role: undefined,
-  term: undefined,
-  index: undefined,
-  version: undefined,
-  alarms: [],
-  pristine: "no",
-  trouble: "ZooKeeper does not listen yet",
-};
+const silent: ServiceView = { ...noAnswer, trouble: "ZooKeeper does not listen yet" };
 
 /** The server on a host, if it serves, and the leader that it serves by. */
 function session(zk: ZooKeeper, h: Host): { readonly server: Server; readonly leader: Server } | undefined {
@@ -101,23 +90,19 @@ export function identityOf({ volume: { disk } }: Host, view: ServiceView | undef
   return view?.identity?.memberId === memberId ? view.identity : undefined;
 }
 
-export function settingsOf(zk: ZooKeeper, h: Host): Readonly<Record<string, string>> {
+export function detailsOf(zk: ZooKeeper, h: Host): ZooKeeperDetails {
   const at = session(zk, h);
-  const note = at === undefined ? undefined : noteOf(at.server);
-  const { keys } = zk;
   return {
-    ...Object.fromEntries([...h.env].filter(([key]) => key !== SERVERS)),
-    ...(h.marks.has("restart") ? { [keys.restart]: "due" } : {}),
-    ...(zk.fixed ? listsOf(zk, h, at?.server) : {}),
-    ...keyed(keys.former, zk.programs.former(h.name)),
-    ...keyed(keys.age, isUpgraded(zk, h) ? ageOf(zk.programs, h, zk.time.now) : undefined),
-    ...keyed(keys.back, zk.back.get(h.name)),
-    ...keyed(keys.failed, zk.programs.failed.get(h.name)),
-    ...(at === undefined || zk.fixed
-      ? {}
-      : { [keys.version]: zk.zab.versionOf(at.server.list).toString(16) }),
-    ...(note === undefined ? {} : { [keys.highest]: note.highest }),
-    ...(at !== undefined && nameToGet(zk, h, at.server) !== undefined ? { [keys.unnamed]: "yes" } : {}),
+    restartDue: h.marks.has("restart") || undefined,
+    ...(zk.fixed
+      ? listsOf(h, at?.server)
+      : { listVersion: at && zk.zab.versionOf(at.server.list).toString(16) }),
+    former: zk.programs.former(h.name),
+    age: isUpgraded(zk, h) ? ageOf(zk.programs, h, zk.time.now) : undefined,
+    back: zk.back.get(h.name),
+    failed: zk.programs.failed.get(h.name),
+    highest: at && noteOf(at.server)?.highest,
+    unnamed: (at && nameToGet(zk, h, at.server) !== undefined) || undefined,
   };
 }
 
@@ -128,15 +113,13 @@ function isUpgraded(zk: ZooKeeper, h: Host): boolean {
 }
 
 /** What a static ensemble's server works with, and its files and `/quorate` say. */
-function listsOf({ keys }: ZooKeeper, { env }: Host, server: Server | undefined): Record<string, string> {
+function listsOf({ env }: Host, server: Server | undefined): ZooKeeperDetails {
   const written = readList(env.get(SERVERS) ?? "");
-  const files = written.length === 0 ? {} : { [keys.written]: voterText(written) };
-  if (server === undefined) return files;
-  const note = noteOf(server);
+  const note = server && noteOf(server);
   return {
-    ...files,
-    [keys.running]: voterText(server.list),
-    [keys.version]: String(note?.version ?? 0),
-    ...(note?.list === undefined ? {} : { [keys.servers]: voterText(note.list) }),
+    written: written.length === 0 ? undefined : voterText(written),
+    running: server && voterText(server.list),
+    listVersion: server && String(note?.version ?? 0),
+    servers: note?.list && voterText(note.list),
   };
 }

@@ -1,15 +1,7 @@
 /** Monitors that could not start, or never join, are not started. */
 import assert from "node:assert/strict";
 import { monitorForbids, nameTwice } from "../../../plugins/ceph-mon/forbids.ts";
-import { MIN_RELEASE, STATE, STRETCHED } from "../../../plugins/ceph-mon/check/read.ts";
-import {
-  AUTH,
-  HAS_FEATURES,
-  KEY_REJECTED,
-  NEEDS_FEATURES,
-  settingsIn,
-  STRANGERS,
-} from "../../../plugins/ceph-mon/settings/effective.ts";
+import { AUTH, settingsIn } from "../../../plugins/ceph-mon/settings/effective.ts";
 import type { Change, NodeFacts } from "../../../mod.ts";
 import { cluster, holds, host, target } from "../core_samples.ts";
 import { view } from "../node/host.ts";
@@ -28,7 +20,7 @@ Deno.test("a disk with less than 5 % free takes no monitor, and 5 % are enough",
 });
 
 Deno.test("a release that the others would not let in does not join", () => {
-  const needs = (release: string) => ({ settings: { [MIN_RELEASE]: release } });
+  const needs = (release: string) => ({ details: { minRelease: Number(release) } });
   assert.match(
     said(add, { installed: "16.2.15" }, needs("18"))?.evidence ?? "",
     /Ceph 16\.2\.15.*older than 18/,
@@ -38,8 +30,8 @@ Deno.test("a release that the others would not let in does not join", () => {
 });
 
 Deno.test("a patch release that lacks a feature of the monitors' map does not join", () => {
-  const member = { settings: { [NEEDS_FEATURES]: "tentacle cephx_auth_aes256k" } };
-  const has = (features: string) => ({ installed: "20.2.3", settings: { [HAS_FEATURES]: features } });
+  const member = { details: { needsFeatures: "tentacle cephx_auth_aes256k" } };
+  const has = (features: string) => ({ installed: "20.2.3", details: { hasFeatures: features } });
   assert.equal(
     said(add, has("squid tentacle"), member)?.evidence,
     "Ceph 20.2.3 on n4 lacks cephx_auth_aes256k, which the monitors require",
@@ -48,7 +40,7 @@ Deno.test("a patch release that lacks a feature of the monitors' map does not jo
 });
 
 Deno.test("what a monitor outside the cluster requires does not count", () => {
-  const stray = { installed: "16.2.15", settings: { [MIN_RELEASE]: "18" } };
+  const stray = { installed: "16.2.15", details: { minRelease: 18 } };
   assert.equal(said(add, stray), undefined);
 });
 
@@ -65,13 +57,13 @@ Deno.test("a node that shares no method of authentication with the members does 
 
 Deno.test("a node whose ceph.conf cannot be parsed does not join", () => {
   const err = "global_init: error reading config file. parse error: expected '<empty_line>' in line 6\n";
-  const settings = settingsIn({ settings: { code: 1, out: "", err } }, undefined, []);
-  assert.match(said(add, { settings })?.evidence ?? "", /config file on n4: parse error: .* in line 6$/);
+  const read = settingsIn({ settings: { code: 1, out: "", err } }, undefined, []);
+  assert.match(said(add, read)?.evidence ?? "", /config file on n4: parse error: .* in line 6$/);
 });
 
 Deno.test("unknown files in an empty data directory are named before anything is done", () => {
   assert.equal(
-    said(add, { settings: { [STRANGERS]: "a.txt, store.db.old" } })?.evidence,
+    said(add, { details: { strangers: "a.txt, store.db.old" } })?.evidence,
     "/var/lib/ceph/mon/ceph-n4 on n4 holds files that are not Ceph's: a.txt, store.db.old",
   );
 });
@@ -85,7 +77,7 @@ Deno.test("recover and restore are refused on a release that was not tested, unl
       .filter((installed) => said(change, { installed }) !== undefined);
     assert.deepEqual(refused, ["17.2.8", "19.2.3", "20.1.0", "21.2.0", undefined]);
   }
-  const rejected = { settings: { [KEY_REJECTED]: "yes" }, view: view({}) };
+  const rejected = { details: { keyRejected: true }, view: view({}) };
   assert.equal(said(recover, { installed: "20.2.4" }, rejected)?.rule, "S24", "the monitors serve");
   const squid = { installed: "19.2.3" };
   assert.deepEqual(said(recover, squid)?.remedies, [{
@@ -99,7 +91,7 @@ Deno.test("recover and restore are refused on a release that was not tested, unl
 });
 
 Deno.test("in stretch mode no monitor joins without a location, and one that has its place is repaired", () => {
-  const stretched = { settings: { [STRETCHED]: "yes" } };
+  const stretched = { details: { stretched: true } };
   assert.deepEqual(said(add, {}, stretched)?.reason, {
     kind: "unsupported",
     what: "stretchMode",
@@ -112,8 +104,8 @@ Deno.test("in stretch mode no monitor joins without a location, and one that has
 
 Deno.test("a monitor that joins at this moment is waited for, and one that only looks for others is not", () => {
   const retire: Change = { case: "retire", node, staleId: "n4" };
-  assert.equal(said(retire, { settings: { [STATE]: "synchronizing" } })?.passes, true);
-  assert.equal(said(retire, { settings: { [STATE]: "probing" } }), undefined);
+  assert.equal(said(retire, { details: { state: "synchronizing" } })?.passes, true);
+  assert.equal(said(retire, { details: { state: "probing" } }), undefined);
 });
 
 Deno.test("two nodes with monitors of one name are refused", () => {

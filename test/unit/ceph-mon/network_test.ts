@@ -34,8 +34,8 @@ function seenAt(
   return cluster(t, "n1", {
     members: { n1: { peerUrls: [`v2:${member}:3300`] } },
     nodes: {
-      n1: { settings: settingsIn(leader, undefined, [{ public_network: running }, null]) },
-      n4: { settings: settingsIn({ settings: answered(own), addresses: answered(has) }, undefined, []) },
+      n1: settingsIn(leader, undefined, [{ public_network: running }, null]),
+      n4: settingsIn({ settings: answered(own), addresses: answered(has) }, undefined, []),
     },
   });
 }

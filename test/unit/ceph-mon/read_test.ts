@@ -1,10 +1,10 @@
 /** What monitors answer, in both spellings of their releases, and what follows from it. */
 import assert from "node:assert/strict";
 import { cephMon } from "../../../plugins/ceph-mon/mod.ts";
-import { STRETCHED } from "../../../plugins/ceph-mon/check/read.ts";
 import type { Asked, Asks, HostNode, RecordedMember } from "../../../mod.ts";
 import { observe } from "../../../src/observe/observe.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
+import { detailsOf } from "../../../plugins/ceph-mon/details.ts";
 
 const host = (name: string, at: number): HostNode => ({
   name,
@@ -150,8 +150,8 @@ Deno.test("with another election strategy only the leader says who leads", () =>
 
 Deno.test("a cluster in stretch mode says so", () => {
   const said = (stretched: boolean) =>
-    service.read({ status: status("n1", "peon", { stretched }) }, n1).settings;
-  assert.deepEqual([said(true)?.[STRETCHED], said(false)?.[STRETCHED]], ["yes", undefined]);
+    detailsOf(service.read({ status: status("n1", "peon", { stretched }) }, n1));
+  assert.deepEqual([said(true).stretched, said(false).stretched], [true, undefined]);
 });
 
 for (const state of ["probing", "synchronizing", "electing"]) {

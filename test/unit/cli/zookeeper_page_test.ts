@@ -1,6 +1,5 @@
 /** What docs/zookeeper.md shows can be typed as it stands. */
 import assert from "node:assert/strict";
-import { builtIn } from "../../../src/cli/built_in.ts";
 import { plugins } from "../../../src/run/registry.ts";
 import { shellOf } from "../../docs.ts";
 import { inFolder } from "./run.ts";
@@ -52,6 +51,5 @@ Deno.test("init --service with a name that no plugin has says which there are", 
 
 Deno.test("the help names the plugins that there are", () =>
   inFolder(async ({ run }) => {
-    assert.deepEqual([...builtIn], plugins.map((p) => p.name));
     assert.match((await run("init", "--help")).out, /etcd or zookeeper or ceph-mon \[default: etcd; with/);
   }));

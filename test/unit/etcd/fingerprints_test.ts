@@ -75,7 +75,7 @@ Deno.test("all voters are asked about the median revision; an idle one hashes it
     {
       ...base,
       node,
-      settings: { revision },
+      details: { revision: BigInt(revision) },
       view: { ...view, identity: { clusterId: "1", memberId: node } },
     },
   ];

@@ -5,6 +5,7 @@ import { askScript } from "../../../src/node/check.ts";
 import { readAsks } from "../../../src/node/parse.ts";
 import { n1 } from "../node/host.ts";
 import { EtcdHost, type Gateway, recorded } from "./host.ts";
+import { detailsOf } from "../../../plugins/etcd/details.ts";
 
 const healthy = await recorded("3.5.30-healthy");
 
@@ -157,11 +158,15 @@ Deno.test("that authentication is on is seen where users log in by certificate, 
   // Before 3.5.28 the status was told to everybody.
   for (const said of [refused, answer(status) + refused]) {
     await using one = await host(() => said);
-    const { settings, view } = await one.look();
-    assert.deepEqual([settings?.passwords, view?.linearizable, one.asked().length], ["yes", "yes", 3]);
+    const { details, view } = await one.look();
+    assert.deepEqual([detailsOf({ details }).passwords, view?.linearizable, one.asked().length], [
+      true,
+      "yes",
+      3,
+    ]);
   }
   await using off = await host(() => all);
-  assert.equal((await off.look()).settings?.passwords, undefined);
+  assert.equal(detailsOf(await off.look()).passwords, undefined);
 });
 
 Deno.test("a password before authentication is on is no matter", async () => {

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { forbidsOf } from "../../../plugins/etcd/forbids.ts";
 import { etcdNotices } from "../../../plugins/etcd/check/warnings.ts";
 import type { EtcdOptions } from "../../../plugins/etcd/options.ts";
-import { FORMER, readTold } from "../../../plugins/etcd/settings/sources.ts";
 import type { Change } from "../../../src/model/change.ts";
 import { n1, view } from "../node/host.ts";
 import { options, tls } from "./options.ts";
 import { seeing } from "./seeing.ts";
+import { readDetails } from "../../../plugins/etcd/check/read_settings.ts";
 
 const runs = (version: string, leads = true) =>
   view({ version, identity: { clusterId: "c1", memberId: "a1" }, leaderId: leads ? "a1" : "b2" });
@@ -29,7 +29,7 @@ Deno.test("a program that was exchanged under a running member is told, with wha
 
 Deno.test("a member that was upgraded and does not serve is reported, with what puts its former program back", () => {
   const said = (linearizable: "yes" | "no", former: string) =>
-    etcdNotices(view({ linearizable, version: undefined }), "3.6.17", { [FORMER]: former }, options)
+    etcdNotices(view({ linearizable, version: undefined }), "3.6.17", {}, options, former)
       .map((n) => n.text);
   assert.match(
     said("no", "3.5.33")[0] ?? "",
@@ -114,10 +114,11 @@ Deno.test("no member is touched where etcd would end of its settings", () => {
 Deno.test("a downgrade that was enabled is read from the status", () => {
   const status = (info: string) => ({ code: 0, out: `[{"Status":{"downgradeInfo":{${info}}}}]`, err: "" });
   const env = { code: 0, out: "", err: "" };
-  assert.deepEqual(readTold({ env, status: status('"enabled":true,"targetVersion":"3.6.0"') }, options), {
-    downgrade: "3.6.0",
-  });
-  assert.deepEqual(readTold({ env, status: status("") }, options), {});
+  assert.equal(
+    readDetails({ env, status: status('"enabled":true,"targetVersion":"3.6.0"') }, options).downgrade,
+    "3.6.0",
+  );
+  assert.equal(readDetails({ env, status: status("") }, options).downgrade, undefined);
   const stored = { code: 0, out: '[{"Status":{"storageVersion":"3.7.0"}}]', err: "" };
-  assert.deepEqual(readTold({ env, status: stored }, options), { stored: "3.7.0" });
+  assert.equal(readDetails({ env, status: stored }, options).stored, "3.7.0");
 });

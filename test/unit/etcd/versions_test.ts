@@ -5,6 +5,7 @@ import type { Member, Observation } from "../../../src/model/observation.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";
 import { unreached } from "../../../src/node/parse.ts";
 import { n1 } from "../node/host.ts";
+import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
 
 const member = (version: string | undefined, role: Member["role"] = "voter"): Member => ({
   id: `a${version}`,
@@ -113,9 +114,9 @@ Deno.test("a program that was exchanged under a member is judged before its next
 });
 
 /** The same cluster, whose members say this as well. */
-const saying = (cluster: Observation, settings: Readonly<Record<string, string>>): Observation => ({
+const saying = (cluster: Observation, details: EtcdDetails): Observation => ({
   ...cluster,
-  nodes: Object.fromEntries(Object.entries(cluster.nodes).map(([name, f]) => [name, { ...f, settings }])),
+  nodes: Object.fromEntries(Object.entries(cluster.nodes).map(([name, f]) => [name, { ...f, details }])),
 });
 
 Deno.test("while a downgrade is enabled its target may start", () => {
@@ -128,7 +129,7 @@ Deno.test("with authentication on no 3.5 starts beside 3.4", () => {
   const cluster = seen("3.5.33", member("3.4.23"));
   assert.equal(etcdForbids(add, cluster), undefined);
   const reason = { kind: "unsupported", what: "passwords", node: "n1" };
-  assert.deepEqual(etcdForbids(add, saying(cluster, { passwords: "yes" }))?.reason, reason);
+  assert.deepEqual(etcdForbids(add, saying(cluster, { passwords: true }))?.reason, reason);
 });
 
 Deno.test("no member update while a learner exists", () => {

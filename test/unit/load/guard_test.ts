@@ -1,14 +1,13 @@
 /** What an author's file does wrong only on real facts ends as a refusal of its own service. */
 import assert from "node:assert/strict";
-import { baseId, type HostNode } from "../../../mod.ts";
-import { bind } from "../../../src/run/registry.ts";
+import { baseId, type HostNode, type Service } from "../../../mod.ts";
+import { bind, plugins } from "../../../src/run/registry.ts";
 import { own, rehearsed } from "../../../src/run/extensions.ts";
 import { validate } from "../../../src/cli/commands/validate.ts";
 import { loadConfig } from "../../../src/config/load.ts";
 import { caseNames } from "../../../src/model/change.ts";
 import { sampleCluster, samplesOf } from "../../../src/plan/sample.ts";
 import { planService } from "../../../src/plan/plan.ts";
-import { plugins } from "../../../src/run/registry.ts";
 import { host, target } from "../core_samples.ts";
 import { World } from "../engine/world.ts";
 import { options as etcdDefaults } from "../etcd/options.ts";
@@ -116,6 +115,50 @@ Deno.test("a plugin that throws leaves its service unknown, with a reason, and f
   assert.match(sight.notices[0]?.text ?? "", /mine\.ts:10:23: check threw: SyntaxError: /);
   const refusal = service.forbids({ case: "add", node }, sampleCluster(target("n1 n2 n3"), []));
   assert.equal(refusal?.rule, "plugin");
+});
+
+const throwing = (hooks: string) =>
+  broken.replace(/    read: [^]*"\{"\),\n/, hooks) + "function fail() { throw new Error('no'); }\n";
+
+Deno.test("every hook of a plugin is guarded, and a service that is bound again has forgotten the exception", async () => {
+  const hooks =
+    "placeOn: fail, sampleSettings: fail, cannotRestore: fail, survey: { ask: fail, read: fail },";
+  using author = new Author({ "q.yaml": configOf(undefined, "./mine.ts"), "mine.ts": throwing(hooks) });
+  const { config } = await loadConfig(
+    { path: "q.yaml", env: {}, cwd: author.dir },
+    plugins,
+    () => Promise.resolve(own),
+  );
+  const one = config?.services[0];
+  assert.ok(config && one);
+  const [node, seen] = [host("n1"), sampleCluster(target("n1 n2 n3"), [])];
+  const snapshot = { revision: undefined, hash: "", damage: undefined };
+  const calls: Readonly<Record<string, (service: Service) => void>> = {
+    placeOn: (s) => assert.equal(s.placeOn?.(node).unit, s.unit),
+    sampleSettings: (s) => assert.deepEqual(s.sampleSettings?.([]), {}),
+    cannotRestore: (s) =>
+      assert.equal(s.cannotRestore?.(snapshot, seen.nodes.n1 ?? assert.fail())?.rule, "plugin"),
+    "survey.ask": (s) => assert.equal(s.survey?.ask(node, []), ""),
+    "survey.read": (s) => assert.deepEqual(s.survey?.read({}, [node]).answering, ["n1"]),
+  };
+  for (const [hook, call] of Object.entries(calls)) {
+    const { service } = bind(config, one);
+    assert.notEqual(service.forbids({ case: "add", node }, seen)?.rule, "plugin");
+    call(service);
+    assert.ok(service.forbids({ case: "add", node }, seen)?.evidence.includes(`${hook} threw: no`), hook);
+  }
+});
+
+Deno.test("an exception in recordIn is reported, and does not end the change under way", async () => {
+  using author = new Author({
+    "q.yaml": configOf(undefined, "./mine.ts"),
+    "mine.ts": throwing("recordIn: fail,"),
+  });
+  const { service } = await bound(author);
+  assert.equal(service.recordIn?.("{}"), undefined);
+  const { disk, notices } = service.read({ disk: { code: 1, out: "", err: "" } }, host("n1"));
+  assert.equal(disk, "none");
+  assert.match(notices.at(-1)?.text ?? "", /recordIn threw: no/);
 });
 
 Deno.test("an async function of a plugin is no answer", async () => {

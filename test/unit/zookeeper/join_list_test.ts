@@ -1,23 +1,17 @@
 /** Lists of servers where nobody can be spared: an ensemble that begins again, and a server that its own list keeps away. */
 import assert from "node:assert/strict";
-import {
-  ledBy,
-  listToJoin,
-  RUNNING,
-  SERVERS,
-  WRITTEN,
-} from "../../../plugins/zookeeper/static/server_list.ts";
+import { ledBy, listToJoin, SERVERS } from "../../../plugins/zookeeper/static/server_list.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { forbidsChange } from "../../../src/rules/changes.ts";
 import {
   add,
+  detail,
   list,
   memberOf,
   node,
   options,
   seenOf,
-  setting,
   stepsOf,
   unwell,
   why,
@@ -25,6 +19,7 @@ import {
 } from "./lists.ts";
 import { nodes } from "./options.ts";
 import { view } from "../core_samples.ts";
+import { detailsOf } from "../../../plugins/zookeeper/details.ts";
 
 /** A person let it begin again. */
 const begun = (seen: Observation): Observation => {
@@ -60,10 +55,10 @@ Deno.test("a server that its own list keeps from following the leader joins with
   // An addition was broken off: n1 leads by the former list, only n2 has the new one and follows.
   const half = [3, 4].reduce(
     (seen, id) => {
-      const { [RUNNING]: _, ...left } = seen.nodes[`n${id}`]?.settings ?? {};
-      return unwell(withNode(seen, `n${id}`, { settings: left }), `${id}`);
+      const { running: _, ...left } = detailsOf(seen.nodes[`n${id}`]);
+      return unwell(withNode(seen, `n${id}`, { details: left }), `${id}`);
     },
-    setting(seenOf([1, 2, 3, 4]), "n1", { [RUNNING]: list(1, 2, 3), [WRITTEN]: list(1, 2, 3) }),
+    detail(seenOf([1, 2, 3, 4]), "n1", { running: list(1, 2, 3), written: list(1, 2, 3) }),
   );
   const service = zookeeper.bind({ name: "kv", options, nodes });
   assert.equal(ledBy(half), list(1, 2, 3));
@@ -107,10 +102,10 @@ Deno.test("where a former server leads, who cannot follow it by the recorded lis
   const stray = withNode(seenOf([1, 2, 3], former), "n4", {
     process: "yes",
     view: view("4", { leaderId: "4" }),
-    settings: { [RUNNING]: former, [WRITTEN]: former, [SERVERS]: list(1, 2, 3) },
+    details: { running: former, written: former, servers: list(1, 2, 3) },
   });
-  const { [RUNNING]: _, ...left } = stray.nodes["n3"]?.settings ?? {};
-  const alone = withNode(stray, "n3", { settings: { ...left, [WRITTEN]: list(1, 2, 3) } });
+  const { running: _, ...left } = detailsOf(stray.nodes["n3"]);
+  const alone = withNode(stray, "n3", { details: { ...left, written: list(1, 2, 3) } });
   const ill = unwell(alone, "3");
   const seen = { ...ill, members: ill.members.map((m) => ({ ...m, leader: false })) };
   const service = zookeeper.bind({ name: "kv", options, nodes });

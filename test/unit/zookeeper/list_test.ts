@@ -6,15 +6,12 @@ import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import {
   isLate,
   listText,
-  RESTART,
-  RUNNING,
   SERVERS,
   serving,
   shareQuorum,
-  WRITTEN,
 } from "../../../plugins/zookeeper/static/server_list.ts";
 import { FORMER } from "../../../plugins/zookeeper/upgrade/marks.ts";
-import { COUNTS, NEXT_COUNTS, votesIn } from "../../../plugins/zookeeper/settings/weights.ts";
+import { votesIn } from "../../../plugins/zookeeper/settings/weights.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
@@ -26,6 +23,7 @@ import { view } from "../core_samples.ts";
 import { nodes, recorded } from "./options.ts";
 import {
   add,
+  detail,
   list,
   memberOf,
   node,
@@ -39,6 +37,7 @@ import {
   why,
   withNode,
 } from "./lists.ts";
+import { detailsOf, type ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 
 // ---- quorums -----------------------------------------------------------------------------------------------------
 
@@ -85,9 +84,9 @@ Deno.test("a list is changed where each server can be spared for its restart, by
 });
 
 Deno.test("who alone still counts one that is gone is given the list: nobody else misses that vote", () => {
-  const gone = setting(seenOf([1, 2, 3]), "n3", { [RUNNING]: list(1, 2, 3, 4), [WRITTEN]: list(1, 2, 3, 4) });
+  const gone = detail(seenOf([1, 2, 3]), "n3", { running: list(1, 2, 3, 4), written: list(1, 2, 3, 4) });
   assert.equal(why(given(gone, 3, { [SERVERS]: list(1, 2, 3) }), gone), undefined);
-  const two = setting(gone, "n2", { [RUNNING]: list(1, 2, 3, 4), [WRITTEN]: list(1, 2, 3, 4) });
+  const two = detail(gone, "n2", { running: list(1, 2, 3, 4), written: list(1, 2, 3, 4) });
   assert.match(
     why(given(two, 3, { [SERVERS]: list(1, 2, 3) }), two) ?? "",
     /^S6: serverNeeded members=1,2,3,4 needed=3 healthy=3$/,
@@ -101,7 +100,7 @@ const leftBy = (...late: readonly number[]): Observation => {
     process: "yes",
     view: view("4", { leaderId: "4" }),
   });
-  const seen = late.reduce((s, id) => setting(s, `n${id}`, { [RUNNING]: with4 }), left);
+  const seen = late.reduce((s, id) => detail(s, `n${id}`, { running: with4 }), left);
   return { ...seen, members: seen.members.map((m) => ({ ...m, leader: false })) };
 };
 const given = (seen: Observation, id: number, settings: Readonly<Record<string, string>>): Change => ({
@@ -122,14 +121,14 @@ Deno.test("a former server that leads gives way only where the others hold a maj
   );
   // Server 3 has the recorded list, and finds no leader by it: maybe only because of that.
   const waits = unwell(
-    setting(withNode(leftBy(1, 2), "n3", { process: "yes" }), "n3", { [WRITTEN]: without4 }),
+    detail(withNode(leftBy(1, 2), "n3", { process: "yes" }), "n3", { written: without4 }),
     "3",
   );
   const advice = (seen: Observation) =>
     zookeeperForbids(options, nodes, given(seen, 2, { [SERVERS]: without4 }), seen)?.unblock;
   assert.match(advice(waits) ?? "", /^check in the log of n3 .* stop ZooKeeper on n4, whose server 4/);
   assert.match(
-    advice(setting(waits, "n3", { [WRITTEN]: with4 })) ?? "",
+    advice(detail(waits, "n3", { written: with4 })) ?? "",
     /^first repair other servers/,
   );
   const away = withNode(leads, "n4", { reached: false, view: undefined });
@@ -144,7 +143,7 @@ Deno.test("a restart for another setting is counted by the lists that the others
 });
 
 Deno.test("lists that share no majority are put right by hand, and /quorate with what lets it be written", () => {
-  const odd = setting(seenOf([2, 3, 4]), "n2", { [RUNNING]: list(1, 2) });
+  const odd = detail(seenOf([2, 3, 4]), "n2", { running: list(1, 2) });
   const stop = zookeeperForbids(options, nodes, given(odd, 2, { [SERVERS]: list(2, 3, 4) }), odd);
   assert.equal(stop?.reason?.kind, "listsApart");
   assert.match(stop?.unblock ?? "", /enter `addauth` .*, then set \/quorate "NAME HIGHEST"/);
@@ -154,14 +153,14 @@ Deno.test("lists that share no majority are put right by hand, and /quorate with
 
 Deno.test("what is not known of a server's list is not taken for the recorded one", () => {
   const three = seenOf([1, 2, 3]);
-  const { [RUNNING]: _, ...silent } = three.nodes["n3"]?.settings ?? {};
+  const { running: _, ...silent } = detailsOf(three.nodes["n3"]);
   // It is well as the others say, and nothing on its own host can be told.
-  const blind = withNode(three, "n3", { settings: silent, process: "unknown" });
+  const blind = withNode(three, "n3", { details: silent, process: "unknown" });
   assert.match(why(add("n4"), blind) ?? "", /^S24: unreadable node=n3 what=processes$/);
   const four = seenOf([1, 2, 3, 4]);
-  const { [RUNNING]: __, ...untold } = four.nodes["n4"]?.settings ?? {};
+  const { running: __, ...untold } = detailsOf(four.nodes["n4"]);
   const doubtful = recount({
-    ...withNode(four, "n4", { settings: untold, process: "unknown" }),
+    ...withNode(four, "n4", { details: untold, process: "unknown" }),
     members: four.members.map((m) => m.id === "4" ? { ...m, health: "unknown" } : m),
   });
   const halfway = ["n1", "n2", "n3"].reduce(
@@ -176,23 +175,23 @@ Deno.test("what is not known of a server's list is not taken for the recorded on
 
 Deno.test("one that was started with the recorded list and serves nothing is not started again for that", () => {
   const four = unwell(seenOf([1, 2, 3, 4]), "3");
-  const { [RUNNING]: _, ...there } = four.nodes["n3"]?.settings ?? {};
+  const { running: _, ...there } = detailsOf(four.nodes["n3"]);
   const latches = ["n1", "n2", "n4"].reduce((seen, name) => withNode(seen, name, { latch: "none" }), four);
-  const started = (settings: Readonly<Record<string, string>>) => withNode(latches, "n3", { settings });
+  const started = (details: ZooKeeperDetails) => withNode(latches, "n3", { details });
   assert.match(why(remove(four, 4), started(there)) ?? "", /^S7: listNotSeen member=3$/);
-  assert.ok(isLate(started({ ...there, [RESTART]: "due" }), memberOf(four, 3)));
+  assert.ok(isLate(started({ ...there, restartDue: true }), memberOf(four, 3)));
   assert.ok(!isLate(started(there), memberOf(four, 3)));
 });
 
 Deno.test("nothing is begun that could not be finished, or whose lists are not known", () => {
   const three = seenOf([1, 2, 3]);
-  const { [RUNNING]: _, ...silent } = three.nodes["n2"]?.settings ?? {};
+  const { running: _, ...silent } = detailsOf(three.nodes["n2"]);
   assert.match(
-    why(add("n4"), withNode(three, "n2", { settings: silent, view: view("2") })) ?? "",
+    why(add("n4"), withNode(three, "n2", { details: silent, view: view("2") })) ?? "",
     /^S22: unsupported what=confNotAllowed node=n2$/,
   );
   // Others said a moment later that it serves.
-  const early = { settings: silent, view: { ...view("2"), linearizable: "no" } } as const;
+  const early = { details: silent, view: { ...view("2"), linearizable: "no" } } as const;
   assert.match(
     why(add("n4"), withNode(three, "n2", early)) ?? "",
     /^S24: listNotSeen member=2$/,
@@ -201,7 +200,7 @@ Deno.test("nothing is begun that could not be finished, or whose lists are not k
     zookeeperForbids(options, nodes, add("n4"), withNode(three, "n2", more));
   assert.equal(objection(early)?.passes, true, "it will serve in a moment");
   // What is not let through is not told in a moment, either.
-  const shut = objection({ settings: silent, view: { ...early.view, local: "unknown" } });
+  const shut = objection({ details: silent, view: { ...early.view, local: "unknown" } });
   assert.deepEqual([shut?.rule, shut?.passes], ["S22", undefined]);
   assert.match(shut?.unblock ?? "", /4lw\.commands\.whitelist: "srvr,conf" under/);
   assert.deepEqual(shut?.remedies, [{
@@ -210,7 +209,8 @@ Deno.test("nothing is begun that could not be finished, or whose lists are not k
     value: "srvr,conf",
   }]);
   const probed = objection({
-    settings: { ...silent, "4lw.commands.whitelist": "mntr, ruok" },
+    details: silent,
+    settings: { "4lw.commands.whitelist": "mntr, ruok" },
     view: { ...early.view, local: "unknown" },
   });
   assert.match(
@@ -231,22 +231,22 @@ Deno.test("nothing is begun that could not be finished, or whose lists are not k
     /^S22: unsupported what=weights node=n1$/,
   );
   // Without a list in /quorate the servers' own are the record, and a file that was edited is not yet one of them.
-  const { [SERVERS]: __, ...own } = three.nodes["n1"]?.settings ?? {};
-  const adopted = ["n1", "n2", "n3"].reduce((seen, name) => withNode(seen, name, { settings: own }), three);
+  const { servers: __, ...own } = detailsOf(three.nodes["n1"]);
+  const adopted = ["n1", "n2", "n3"].reduce((seen, name) => withNode(seen, name, { details: own }), three);
   assert.equal(why(add("n4"), adopted), undefined);
   assert.match(
-    why(add("n4"), setting(adopted, "n2", { [WRITTEN]: list(1, 2) })) ?? "",
+    why(add("n4"), detail(adopted, "n2", { written: list(1, 2) })) ?? "",
     /^S2: listEdited member=2 node=n2$/,
   );
 });
 
 Deno.test("a change that was broken off is finished as the first steps of the next one", () => {
-  const late = setting(seenOf([1, 2, 3, 4]), "n3", { [RUNNING]: list(1, 2, 3) });
+  const late = detail(seenOf([1, 2, 3, 4]), "n3", { running: list(1, 2, 3) });
   assert.equal(why(remove(late, 4), late), undefined);
   const ids = stepsOf(remove(late, 4), late).map((s) => s.id);
   assert.ok(ids.indexOf("finish-reload:n3") >= 0);
   assert.ok(ids.indexOf("finish-reload:n3") < ids.indexOf("remove:n4"));
-  const stuck = withNode(unwell(late, "3"), "n3", { process: "no", settings: { [WRITTEN]: list(1, 2, 3) } });
+  const stuck = withNode(unwell(late, "3"), "n3", { process: "no", details: { written: list(1, 2, 3) } });
   assert.match(why(remove(stuck, 4), stuck) ?? "", /^S7: listNotSeen member=3$/);
 });
 
@@ -271,16 +271,16 @@ Deno.test("one that is to go and cannot be asked has the list where the latches 
 });
 
 Deno.test("a former server is not stopped while others count it, and nobody is latched before all have the list", () => {
-  const left = setting(seenOf([1, 2, 3]), "n2", { [RUNNING]: list(1, 2, 3, 4) });
+  const left = detail(seenOf([1, 2, 3]), "n2", { running: list(1, 2, 3, 4) });
   const runs = withNode(left, "n4", {
     process: "yes",
     view: view("4"),
   });
   const retire: Change = { case: "retire", node: node("n4"), staleId: "4" };
   assert.match(why(retire, runs) ?? "", /^S7: stillCounted node=n4$/);
-  assert.equal(why(retire, setting(runs, "n2", { [RUNNING]: list(1, 2, 3) })), undefined);
+  assert.equal(why(retire, detail(runs, "n2", { running: list(1, 2, 3) })), undefined);
   // Its vote may be what holds the quorum of one whose list nobody can see.
-  const silent = withNode(runs, "n2", { reached: false, settings: undefined });
+  const silent = withNode(runs, "n2", { reached: false, settings: undefined, details: undefined });
   const before = withNode(silent, "n1", { latch: latchOf("n1", ["n1", "n2", "n3", "n4"]) });
   assert.match(why(retire, before) ?? "", /^S7: listNotSeen member=2$/);
   assert.equal(why(retire, unwell(before, "2")), undefined);
@@ -341,21 +341,24 @@ Deno.test("the cases of a static ensemble keep the order of the rules, and resta
 
 Deno.test("a server that lacks the recorded list is given it; one in a plan that looks ahead is not", () => {
   const seen = seenOf([1, 2, 3, 4]);
-  const drift = (more: Readonly<Record<string, string>>, o = seen) =>
-    zookeeperDrift(options, { settings: { ...seen.nodes["n2"]?.settings, ...more } }, o).settings;
+  const drift = (more: ZooKeeperDetails, o = seen) =>
+    zookeeperDrift(options, { settings: {}, details: { ...seen.nodes["n2"]?.details, ...more } }, o).settings;
   assert.deepEqual(drift({}), {});
-  assert.deepEqual(drift({ [RUNNING]: list(1, 2, 3) }), { [SERVERS]: list(1, 2, 3, 4) });
-  assert.deepEqual(drift({ [WRITTEN]: list(1, 2, 3) }), { [SERVERS]: list(1, 2, 3, 4) });
+  assert.deepEqual(drift({ running: list(1, 2, 3) }), { [SERVERS]: list(1, 2, 3, 4) });
+  assert.deepEqual(drift({ written: list(1, 2, 3) }), { [SERVERS]: list(1, 2, 3, 4) });
   assert.deepEqual(drift({}, { ...seen, members: seen.members.slice(0, 3) }), {}, "a plan that removes one");
   assert.equal(
-    zookeeperDrift(options, { settings: { ...seen.nodes["n2"]?.settings, [RUNNING]: list(1, 2, 3) } }, seen)
+    zookeeperDrift(options, {
+      settings: {},
+      details: { ...seen.nodes["n2"]?.details, running: list(1, 2, 3) },
+    }, seen)
       .shared,
     true,
     "also one that is to leave",
   );
   const told = zookeeperDrift(
     { ...options, configureMembers: false },
-    { settings: { [RESTART]: "due" } },
+    { settings: {}, details: { restartDue: true } },
     seen,
   );
   assert.deepEqual(
@@ -373,11 +376,11 @@ Deno.test("the record is what /quorate lists; what a server works with is told b
     "server.2=10.90.132.12:2888:3888:participant;0.0.0.0:2181\nversion=0";
   const sight = (out: string, code: number) =>
     readZooKeeper({ ...asks, conf: { code, out, err: "" } }, options, nodes);
-  const { view, settings } = sight(conf, 0);
-  assert.equal(settings?.[RUNNING], list(1, 2));
+  const { view, details } = sight(conf, 0);
+  assert.equal(detailsOf({ details }).running, list(1, 2));
   assert.deepEqual(view?.members?.map((m) => m.id), ["1", "2"], "nothing is listed in /quorate yet");
   const silent = sight("conf is not executed because it is not in the whitelist.", 0);
-  assert.equal(silent.settings?.[RUNNING], undefined);
+  assert.equal(detailsOf(silent).running, undefined);
   assert.equal(listText(silent.view?.members ?? []), list(1, 2, 3), "/zookeeper/config says the same on 3.8");
   assert.equal(silent.view?.linearizable, "yes", "it serves all the same");
 });
@@ -387,12 +390,12 @@ Deno.test("how votes count is told by a server that runs, not by what its zoo.cf
   const config = { code: 0, out: "dataDir=/data\nweight.1=3\n", err: "" };
   const counts = (more: string) => {
     const conf = { code: 0, out: `membership: \nserver.1=a:1:2:participant\n${more}version=0`, err: "" };
-    return readZooKeeper({ ...asks, config, conf }, options, nodes).settings;
+    return readZooKeeper({ ...asks, config, conf }, options, nodes);
   };
-  assert.equal(counts("")?.[COUNTS], "");
-  assert.equal(counts("")?.["weight.1"], "3", "the next restart would bring it into effect");
-  assert.equal(counts("group.1=1:2\nweight.1=2\n")?.[COUNTS], "group.1=1:2 weight.1=2");
-  assert.equal(counts("group.1=1:2\nweight.1=2\n")?.[NEXT_COUNTS], "weight.1=3");
+  assert.equal(detailsOf(counts("")).counts, "");
+  assert.equal(counts("").settings?.["weight.1"], "3", "the next restart would bring it into effect");
+  assert.equal(detailsOf(counts("group.1=1:2\nweight.1=2\n")).counts, "group.1=1:2 weight.1=2");
+  assert.equal(detailsOf(counts("group.1=1:2\nweight.1=2\n")).nextCounts, "weight.1=3");
 });
 
 Deno.test("no server is started with other groups or weights than the others run with: it could lead beside their leader", () => {
@@ -407,7 +410,7 @@ Deno.test("no server is started with other groups or weights than the others run
   const other = { ...restart, member: memberOf(three, 2), node: node("n2") };
   const crashed: Change = { case: "repairCrashed", ...about };
   const next = (settings: Readonly<Record<string, string>>) =>
-    setting(three, "n1", { [NEXT_COUNTS]: votesIn(settings) });
+    detail(three, "n1", { nextCounts: votesIn(settings) });
   const edited = next({ "group.1": "1:2:3", "weight.1": "3" });
   for (const change of [restart, other, crashed]) {
     assert.equal(why(change, edited), "S22: unsupported what=weights node=n1");
@@ -417,12 +420,12 @@ Deno.test("no server is started with other groups or weights than the others run
   assert.equal(why({ case: "repairWiped", ...about }, edited), undefined, "its zoo.cfg is corrected");
   assert.equal(why({ ...crashed, member: memberOf(three, 2), node: node("n2") }, edited), undefined);
   // A server tells each weight, and the ids in order.
-  const runs = setting(next({ "group.1": "3:1:2" }), "n2", {
-    [COUNTS]: "group.1=1:2:3 weight.1=1 weight.2=1",
+  const runs = detail(next({ "group.1": "3:1:2" }), "n2", {
+    counts: "group.1=1:2:3 weight.1=1 weight.2=1",
   });
   assert.equal(why(crashed, runs), undefined);
   assert.equal(
-    why(crashed, setting(runs, "n1", { [NEXT_COUNTS]: "" })),
+    why(crashed, detail(runs, "n1", { nextCounts: "" })),
     "S22: unsupported what=weights node=n1",
   );
 });
@@ -432,8 +435,8 @@ Deno.test("where no server tells how votes count, all start with the same groups
   const down = { ...three, members: three.members.map((m) => ({ ...m, health: "unhealthy" as const })) };
   const counting = (votes: string) =>
     ["n2", "n3"].reduce(
-      (seen, n) => setting(seen, n, { [NEXT_COUNTS]: "" }),
-      setting(down, "n1", { [NEXT_COUNTS]: votes }),
+      (seen, n) => detail(seen, n, { nextCounts: "" }),
+      detail(down, "n1", { nextCounts: votes }),
     );
   const restart: Change = { case: "restart", nodes: ["n1", "n2", "n3"].map(node) };
   const crashed: Change = { case: "repairCrashed", member: memberOf(three, 2), node: node("n2") };
@@ -447,8 +450,9 @@ Deno.test("a leader of a static ensemble may have old groups and weights in its 
   const asks = await recorded("follower");
   const conf = { code: 0, out: "conf is not executed because it is not in the whitelist.", err: "" };
   const counts = (mode: string) =>
-    readZooKeeper({ ...asks, conf, srvr: { code: 0, out: `Mode: ${mode}\n`, err: "" } }, options, nodes)
-      .settings?.[COUNTS];
+    detailsOf(
+      readZooKeeper({ ...asks, conf, srvr: { code: 0, out: `Mode: ${mode}\n`, err: "" } }, options, nodes),
+    ).counts;
   assert.deepEqual([counts("follower"), counts("leader")], ["", undefined]);
 });
 

@@ -3,9 +3,6 @@ import assert from "node:assert/strict";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
-import { HIGHEST, VERSION } from "../../../plugins/zookeeper/check/read.ts";
-import { RUNNING, SERVERS, WRITTEN } from "../../../plugins/zookeeper/static/server_list.ts";
-import { COUNTS } from "../../../plugins/zookeeper/settings/weights.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation, Target } from "../../../src/model/observation.ts";
@@ -13,6 +10,7 @@ import { sampleCluster } from "../../../src/plan/sample.ts";
 import { recount } from "../../../src/rules/project.ts";
 import { target as targetOf } from "../core_samples.ts";
 import { nodes, options as dynamic } from "./options.ts";
+import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 
 export const options = { ...dynamic, membership: "static" } as const;
 export const target: Target = { ...targetOf("n1 n2 n3"), service: "kv", nodes, desired: nodes };
@@ -35,13 +33,13 @@ export function seenOf(ids: readonly number[], running = list(...ids)): Observat
       clientUrls: [`${address}:2181`],
     };
   });
-  const settings = {
-    [HIGHEST]: "4",
-    [COUNTS]: "",
-    [VERSION]: "7",
-    [RUNNING]: running,
-    [WRITTEN]: running,
-    [SERVERS]: list(...ids),
+  const details: ZooKeeperDetails = {
+    highest: "4",
+    counts: "",
+    listVersion: "7",
+    running,
+    written: running,
+    servers: list(...ids),
   };
   const facts = Object.entries(seen.nodes).map(([name, f]): [string, NodeFacts] => {
     const id = name.slice(1);
@@ -50,7 +48,8 @@ export function seenOf(ids: readonly number[], running = list(...ids)): Observat
       members.some((m) => m.node === name)
         ? {
           ...f,
-          settings,
+          settings: {},
+          details,
           view: undefined,
           process: "yes",
           latch: typeof f.latch === "object" ? { ...f.latch, memberId: id } : f.latch,
@@ -77,6 +76,11 @@ export const setting = (
   name: string,
   more: Readonly<Record<string, string>>,
 ): Observation => withNode(seen, name, { settings: { ...seen.nodes[name]?.settings, ...more } });
+export const detail = (seen: Observation, name: string, more: ZooKeeperDetails): Observation =>
+  withNode(seen, name, {
+    settings: seen.nodes[name]?.settings ?? {},
+    details: { ...seen.nodes[name]?.details, ...more },
+  });
 export const unwell = (seen: Observation, id: string): Observation =>
   recount({ ...seen, members: seen.members.map((m) => m.id === id ? { ...m, health: "unhealthy" } : m) });
 

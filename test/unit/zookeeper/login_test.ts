@@ -1,6 +1,6 @@
 /** Servers whose clients must log in with SASL: how Quorate does, and what it says where it cannot. */
 import assert from "node:assert/strict";
-import { readPeers, readZooKeeper, SUPER } from "../../../plugins/zookeeper/check/read.ts";
+import { readPeers, readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readSession } from "../../../plugins/zookeeper/check/session.ts";
 import { shellOf } from "../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
@@ -9,6 +9,7 @@ import { target } from "../core_samples.ts";
 import { Host, type Ran } from "../node/host.ts";
 import { LoginServer, type LoginServerOptions } from "./login_server.ts";
 import { nodes, options, recorded } from "./options.ts";
+import { detailsOf } from "../../../plugins/zookeeper/details.ts";
 
 const MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule";
 const jaas = (user: string, password: string) =>
@@ -145,7 +146,7 @@ Deno.test("who logs in may be who changes the members", async () => {
   const lacks = { code: 1, out: "", err: "" };
   const of = async (more: Partial<LoginServerOptions>) => {
     const read = await look({ users: { kv: "x" }, ...more }, jaas("kv", "x"));
-    return readZooKeeper({ ...follower, super: lacks, read }, options, nodes).settings?.[SUPER];
+    return detailsOf(readZooKeeper({ ...follower, super: lacks, read }, options, nodes)).noSuperUser;
   };
   assert.equal(await of({}), "none");
   assert.equal(await of({ superUser: "kv" }), undefined);

@@ -2,13 +2,11 @@
 import assert from "node:assert/strict";
 import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
-import { CONFIG } from "../../../plugins/zookeeper/check/read.ts";
-import { COUNTS } from "../../../plugins/zookeeper/settings/weights.ts";
 import type { Change, KeptSnapshot } from "../../../src/model/change.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { renderCommand } from "../../../src/playbook/render.ts";
 import { badOrder } from "../../../src/rules/order.ts";
-import { memberOf, node, options, seenOf, setting, stepsOf, unwell, withNode } from "./lists.ts";
+import { detail, memberOf, node, options, seenOf, setting, stepsOf, unwell, withNode } from "./lists.ts";
 import { nodes } from "./options.ts";
 
 const three = seenOf([1, 2, 3]);
@@ -21,13 +19,18 @@ function configured(change: Change, seen: Observation, o?: ZooKeeperOptions, id 
 
 Deno.test("a server that gets a new zoo.cfg counts votes as the others do, or it could lead without their quorum", () => {
   const wiped: Change = { case: "repairWiped", ...about };
-  const weighed = setting(three, "n2", { [COUNTS]: "group.1=1:2:3 weight.1=3", "weight.2": "9" });
+  const weighed = setting(detail(three, "n2", { counts: "group.1=1:2:3 weight.1=3" }), "n2", {
+    "weight.2": "9",
+  });
   assert.match(configured(wiped, unwell(weighed, "1")), / group\.1=1:2:3 weight\.1=3$/);
   assert.doesNotMatch(configured(wiped, unwell(three, "1")), /group|weight| $/);
   // A person may have written others into its zoo.cfg, which no server runs with.
   assert.match(configured(wiped, unwell(weighed, "1")), /^zk_weigh \S+ group\.1=1:2:3 weight\.1=3 && /);
   assert.match(configured(wiped, unwell(three, "1")), /^zk_weigh \S+ && /);
-  const untold = ["n2", "n3"].reduce((seen, name) => withNode(seen, name, { settings: undefined }), three);
+  const untold = ["n2", "n3"].reduce(
+    (seen, name) => withNode(seen, name, { settings: undefined, details: undefined }),
+    three,
+  );
   assert.doesNotMatch(configured(wiped, unwell(untold, "1")), /zk_weigh/, "nobody tells how votes count");
   const edited = setting(three, "n2", { "weight.1": "3" });
   assert.doesNotMatch(configured(wiped, unwell(edited, "1")), /weight/, "no server counts like that yet");
@@ -39,7 +42,7 @@ for (const membership of ["static", "dynamic"] as const) {
   Deno.test(`a zoo.cfg that is lost is written whole before its server is started: ${membership}`, () => {
     const settings = { tickTime: "3000" };
     const o = { ...options, membership, settings };
-    const lost = setting(three, "n1", { [CONFIG]: "none" });
+    const lost = detail(three, "n1", { noConfig: true });
     const crashed: Change = { case: "repairCrashed", ...about };
     const ids = (seen: Observation) => stepsOf(crashed, unwell(seen, "1"), o).map((s) => s.id);
     assert.deepEqual(ids(three), ["start:n1", "wait-all"]);
@@ -62,7 +65,7 @@ for (const membership of ["static", "dynamic"] as const) {
 Deno.test("a new host that an ensemble is restored on gets a whole zoo.cfg", () => {
   const snapshot = { path: "/s.tgz", sha256: "0" } as unknown as KeptSnapshot;
   const begun = { node: node("n4"), others: [], former: [], token: "t", decided: false } as const;
-  const bare = withNode(three, "n4", { settings: { [CONFIG]: "none" } });
+  const bare = withNode(three, "n4", { settings: {}, details: { noConfig: true } });
   const ready = configured({ case: "restore", snapshot, ...begun }, bare, options, "ready:n4");
   assert.match(ready, / initLimit=10 /);
 });

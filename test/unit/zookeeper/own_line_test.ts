@@ -2,21 +2,16 @@
 import assert from "node:assert/strict";
 import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
-import {
-  addressing,
-  ownLineSettings,
-  UNUSABLE,
-  WILDCARD,
-} from "../../../plugins/zookeeper/settings/wildcard_address.ts";
+import { addressing, ownLineDetails } from "../../../plugins/zookeeper/settings/wildcard_address.ts";
 import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readServers } from "../../../plugins/zookeeper/check/member_list.ts";
-import { WRITTEN } from "../../../plugins/zookeeper/static/server_list.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import type { Asks } from "../../../src/playbook/plugin.ts";
 import { answered, Host } from "../node/host.ts";
-import { add, list, node, options as fixed, seenOf, setting, stepsOf } from "./lists.ts";
+import { add, detail, list, node, options as fixed, seenOf, setting, stepsOf } from "./lists.ts";
 import { nodes, options, recorded } from "./options.ts";
+import { detailsOf } from "../../../plugins/zookeeper/details.ts";
 
 const lines = (...hosts: readonly string[]): string =>
   hosts.map((host, i) => `server.${i + 1}=${host}:2888:3888\n`).join("");
@@ -35,8 +30,11 @@ Deno.test("a wildcard in any spelling is read as the address of the node", () =>
   ) {
     const hosts = [wildcard, "10.90.132.12", "10.90.132.13"];
     const asks = { ...files(...hosts), config: answered(`dataDir=/d\n${lines(...hosts)}`) };
-    const { settings } = readZooKeeper(asks, fixed, nodes, node("n1"));
-    assert.deepEqual([settings?.[WRITTEN], settings?.[WILDCARD]], [list(1, 2, 3), spelled]);
+    const { details } = readZooKeeper(asks, fixed, nodes, node("n1"));
+    assert.deepEqual([detailsOf({ details }).written, detailsOf({ details }).wildcard], [
+      list(1, 2, 3),
+      spelled,
+    ]);
   }
 });
 
@@ -91,7 +89,7 @@ Deno.test("a static list keeps the wildcard, gets one instead of a loopback name
 
 Deno.test("a dynamic ensemble gets addresses before its members change, if its servers can listen on them", () => {
   const seen = ["n1", "n2", "n3"].reduce(
-    (all, name) => setting(all, name, { reconfigEnabled: "true", [WILDCARD]: "0.0.0.0" }),
+    (all, name) => detail(setting(all, name, { reconfigEnabled: "true" }), name, { wildcard: "0.0.0.0" }),
     seenOf([1, 2, 3]),
   );
   const ids = stepsOf(add("n4"), seen, options).map((s) => s.id);
@@ -107,11 +105,16 @@ Deno.test("a dynamic ensemble gets addresses before its members change, if its s
   );
 
   const refusal = (address: string, more: Readonly<Record<string, string>> = {}) => {
-    const found = ownLineSettings({
+    const found = ownLineDetails({
       resolved: answered(`${address} STREAM n2\n`),
       addresses: answered(HOST),
     });
-    return zookeeperForbids(options, nodes, add("n4"), setting(seen, "n2", { ...found, ...more }));
+    return zookeeperForbids(
+      options,
+      nodes,
+      add("n4"),
+      setting(detail(seen, "n2", { unusable: found.unusable }), "n2", more),
+    );
   };
   assert.equal(refusal("10.90.132.11"), undefined);
   assert.match(refusal("127.0.1.1", { quorumListenOnAllIPs: "true" })?.unblock ?? "", /nodes\.n2\.address/);
@@ -119,7 +122,7 @@ Deno.test("a dynamic ensemble gets addresses before its members change, if its s
     { do: "set", key: "options.settings.quorumListenOnAllIPs", value: "true" },
   ]);
   assert.equal(refusal("192.0.2.1", { quorumListenOnAllIPs: "true" }), undefined);
-  const joiner = setting(seen, "n4", { [UNUSABLE]: "loopback" });
+  const joiner = detail(seen, "n4", { unusable: "loopback" });
   assert.match(zookeeperForbids(options, nodes, add("n4"), joiner)?.unblock ?? "", /nodes\.n4\.address/);
 });
 

@@ -5,7 +5,6 @@ import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
-import { HIGHEST, LOGIN, SUPER, UNNAMED, VERSION } from "../../../plugins/zookeeper/check/read.ts";
 import { RESTART } from "../../../plugins/zookeeper/static/server_list.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { zookeeperOptions } from "../../../plugins/zookeeper/options_spec.ts";
@@ -20,10 +19,18 @@ import { badOrder } from "../../../src/rules/order.ts";
 import { target as targetOf } from "../core_samples.ts";
 import { Host, view } from "../node/host.ts";
 import { nodes, options } from "./options.ts";
+import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 
 const target: Target = { ...targetOf("n1 n2 n3"), service: "kv", nodes, desired: nodes.slice(0, 3) };
+/** The details of a node, and the keys of its zoo.cfg that these tests vary. */
+type Found = ZooKeeperDetails & Partial<Record<typeof KEYS[number], string>>;
+const KEYS = ["reconfigEnabled", "extendedTypesEnabled", "localSessionsEnabled"] as const;
+const factsOf = (found: Found) => ({
+  settings: Object.fromEntries(KEYS.flatMap((key) => found[key] === undefined ? [] : [[key, found[key]]])),
+  details: found,
+});
 /** Three servers of ids 1 to 3, whose nodes tell this. */
-function seenWith(settings: Readonly<Record<string, string>>, n4: Partial<NodeFacts> = {}): Observation {
+function seenWith(found: Found, n4: Partial<NodeFacts> = {}): Observation {
   const seen = sampleCluster(target, nodes.slice(0, 3));
   const members = seen.members.map((m, i) => ({
     ...m,
@@ -33,29 +40,29 @@ function seenWith(settings: Readonly<Record<string, string>>, n4: Partial<NodeFa
   const told = (name: string, f: NodeFacts): NodeFacts =>
     name === "n4"
       ? { ...f, ...n4 }
-      : { ...f, settings, latch: "none", data: { ...f.data, identity: "unknown" } };
+      : { ...f, ...factsOf(found), latch: "none", data: { ...f.data, identity: "unknown" } };
   const facts = Object.entries(seen.nodes).map(([name, f]) => [name, told(name, f)] as const);
   return { ...seen, members, nodes: Object.fromEntries(facts) };
 }
 /** What a refusal finds unsupported. */
 const whatOf = (stop: Refusal | undefined): string | undefined =>
   stop?.reason?.kind === "unsupported" ? stop.reason.what : undefined;
-const named = { [HIGHEST]: "3", [VERSION]: "100000000", reconfigEnabled: "true" };
+const named = { highest: "3", listVersion: "100000000", reconfigEnabled: "true" };
 
 Deno.test("an id is one that nobody ever had, as far as the ensemble, the disks and what lies aside tell", () => {
-  const next = (settings: Readonly<Record<string, string>>, n4?: Partial<NodeFacts>) =>
+  const next = (settings: Found, n4?: Partial<NodeFacts>) =>
     derive("nextId", seenWith(settings, n4), options, nodes);
   const { clusterId = "" } = seenWith(named);
   assert.equal(next(named), "4");
-  assert.equal(next({ ...named, [HIGHEST]: "9" }), "10");
+  assert.equal(next({ ...named, highest: "9" }), "10");
   const aside = { path: "/d.quorate-x", at: "20260101T000000Z", clusterId, memberId: "6" };
   assert.equal(next(named, { aside: [aside] }), "7");
   assert.equal(next(named, { aside: [{ ...aside, clusterId: "other" }] }), "4");
   assert.equal(next({}), undefined, "nothing tells what was given");
-  assert.equal(next({ ...named, [HIGHEST]: "255" }), undefined, "there are no more");
+  assert.equal(next({ ...named, highest: "255" }), undefined, "there are no more");
   const expiring = { ...named, extendedTypesEnabled: "True" };
-  assert.equal(next({ ...expiring, [HIGHEST]: "253" }), "254");
-  assert.equal(next({ ...expiring, [HIGHEST]: "254" }), undefined, "ZooKeeper does not start as 255 then");
+  assert.equal(next({ ...expiring, highest: "253" }), "254");
+  assert.equal(next({ ...expiring, highest: "254" }), undefined, "ZooKeeper does not start as 255 then");
 });
 
 Deno.test("a server joins or begins again with znodes that expire where another one has them, or it would delete them", () => {
@@ -105,9 +112,9 @@ Deno.test("an id that a person gave is written down before its server is latched
       change.case,
     );
   }
-  const known = { ...grown, nodes: seenWith({ ...named, [HIGHEST]: "4" }).nodes };
+  const known = { ...grown, nodes: seenWith({ ...named, highest: "4" }).nodes };
   assert.ok(!ids(latch, known).includes("keep-ids"));
-  const open = { ...grown, nodes: seenWith({ ...named, [SUPER]: "none" }).nodes };
+  const open = { ...grown, nodes: seenWith({ ...named, noSuperUser: true }).nodes };
   assert.ok(!ids(latch, open).includes("keep-ids"), "nobody could write it, and a latch does not need it");
 });
 
@@ -131,10 +138,10 @@ Deno.test("the version that a change goes by is the newest that was seen, in exa
   const seen = seenWith(named);
   const n3 = seen.nodes["n3"];
   assert.ok(n3);
-  const newer = { ...n3, settings: { ...named, [VERSION]: "7ffffffffffffffe" } };
+  const newer = { ...n3, ...factsOf({ ...named, listVersion: "7ffffffffffffffe" }) };
   const n1 = seen.nodes["n1"];
   assert.ok(n1);
-  const newest = { ...n1, settings: { ...named, [VERSION]: "7fffffffffffffff" } };
+  const newest = { ...n1, ...factsOf({ ...named, listVersion: "7fffffffffffffff" }) };
   assert.equal(
     derive("version", { ...seen, nodes: { ...seen.nodes, n1: newest, n3: newer } }, options, nodes),
     "7fffffffffffffff",
@@ -149,16 +156,19 @@ Deno.test("the list of servers has all that are recorded, each with its role", (
 
 Deno.test("settings drift where the options name them, and a restart that is due does", () => {
   const o = { ...options, settings: { "autopurge.purgeInterval": "24" } };
-  const drift = (settings: NodeFacts["settings"]) =>
-    zookeeperDrift(o, { settings }, { members: [], nodes: {} }).settings;
+  const drift = (settings: NodeFacts["settings"], details: ZooKeeperDetails = {}) =>
+    zookeeperDrift(o, { settings, details }, { members: [], nodes: {} }).settings;
   assert.deepEqual(drift({ tickTime: "2000" }), { "autopurge.purgeInterval": "24" });
   assert.deepEqual(drift({ "autopurge.purgeInterval": "24", reconfigEnabled: "true" }), {});
   assert.deepEqual(
-    drift({ "autopurge.purgeInterval": "24", [RESTART]: "due" }),
+    drift({ "autopurge.purgeInterval": "24" }, { restartDue: true }),
     { "autopurge.purgeInterval": "24" },
     "whether it is in effect is not known",
   );
-  const bare = zookeeperDrift(options, { settings: { [RESTART]: "due" } }, { members: [], nodes: {} });
+  const bare = zookeeperDrift(options, { settings: {}, details: { restartDue: true } }, {
+    members: [],
+    nodes: {},
+  });
   assert.deepEqual(bare.settings, { [RESTART]: "due" }, "nothing else of zoo.cfg is touched");
   assert.deepEqual(drift(undefined), {});
   assert.deepEqual(
@@ -171,20 +181,19 @@ Deno.test("members are not changed where servers run without reconfiguration, or
   const [, , , n4] = nodes;
   assert.ok(n4);
   const add = { case: "add", node: n4 } as const;
-  const why = (settings: Readonly<Record<string, string>>, o = options) =>
-    whatOf(zookeeperForbids(o, nodes, add, seenWith(settings)));
+  const why = (settings: Found, o = options) => whatOf(zookeeperForbids(o, nodes, add, seenWith(settings)));
   assert.equal(why(named), undefined);
   assert.equal(why({ ...named, reconfigEnabled: "false" }), "reconfigDisabled");
-  assert.equal(why({ reconfigEnabled: "true", [VERSION]: "1" }), "idsNotWritten");
-  assert.equal(why({ ...named, [HIGHEST]: "255" }), "allIdsGiven");
+  assert.equal(why({ reconfigEnabled: "true", listVersion: "1" }), "idsNotWritten");
+  assert.equal(why({ ...named, highest: "255" }), "allIdsGiven");
   // A bootstrap that was broken off has written no ids yet.
-  const begun = seenWith({ [VERSION]: "1" });
+  const begun = seenWith({ listVersion: "1" });
   const [leaving] = begun.members;
   assert.ok(leaving);
   const remove = { case: "remove", member: leaving } as const;
   const inFiles = { ...options, membership: "static" } as const;
   assert.equal(whatOf(zookeeperForbids(inFiles, nodes, remove, begun)), "idsNotWritten");
-  const all = seenWith({ ...named, [HIGHEST]: "255" });
+  const all = seenWith({ ...named, highest: "255" });
   const advice = (o = options) => zookeeperForbids(o, nodes, add, all)?.unblock ?? "";
   assert.match(
     advice(),
@@ -265,7 +274,7 @@ Deno.test("members are not changed where no server's node says who may change th
   assert.ok(n4);
   const add = { case: "add", node: n4 } as const;
   const why = (o: typeof options, seen: Observation) => zookeeperForbids(o, nodes, add, seen);
-  const none = seenWith({ ...named, [SUPER]: "none" });
+  const none = seenWith({ ...named, noSuperUser: true });
   const nobody = (...names: readonly string[]) => ({
     kind: "unsupported",
     what: "noSuperUser",
@@ -285,10 +294,13 @@ Deno.test("members are not changed where no server's node says who may change th
     "S22",
   );
   const all = seenWith(named);
-  const lacks = { ...all, nodes: { ...all.nodes, n1: { ...n1, settings: { ...named, [SUPER]: "none" } } } };
+  const lacks = {
+    ...all,
+    nodes: { ...all.nodes, n1: { ...n1, ...factsOf({ ...named, noSuperUser: true }) } },
+  };
   const leaves = { case: "remove", member: first, node: n4 } as const;
   assert.equal(zookeeperForbids(options, nodes, leaves, lacks), undefined, "who leaves is not asked");
-  const some = { ...none, nodes: { ...none.nodes, n1: { ...n1, settings: named } } };
+  const some = { ...none, nodes: { ...none.nodes, n1: { ...n1, ...factsOf(named) } } };
   assert.deepEqual(why(options, some)?.reason, nobody("n2", "n3"), "it may be made through one of these");
   const fixed = zookeeperForbids({ ...options, membership: "static" }, nodes, add, none);
   assert.ok(fixed !== undefined && whatOf(fixed) !== "noSuperUser", "a static ensemble needs nobody");
@@ -303,7 +315,7 @@ Deno.test("no change is begun through servers that Quorate cannot log in to, or 
   const all = seenWith(named);
   const [first] = all.members, n1 = all.nodes["n1"];
   assert.ok(first && n1);
-  const out = { ...n1, settings: { ...named, [LOGIN]: "cannot read /etc/zk/jaas.conf" } };
+  const out = { ...n1, ...factsOf({ ...named, loginError: "cannot read /etc/zk/jaas.conf" }) };
   const locked = { ...all, nodes: { ...all.nodes, n1: out } };
   assert.equal(whatOf(why(locked)), "noLogin");
   assert.match(why(locked)?.evidence ?? "", /n1 \(cannot read \/etc\/zk\/jaas\.conf\)/);
@@ -313,7 +325,7 @@ Deno.test("no change is begun through servers that Quorate cannot log in to, or 
     undefined,
     "who leaves is not asked",
   );
-  const weak = why(seenWith({ ...named, [SUPER]: "none" }));
+  const weak = why(seenWith({ ...named, noSuperUser: true }));
   assert.equal(whatOf(weak), "noSuperUser");
   assert.match(weak?.unblock ?? "", /^set superUser to the name of that user in zoo\.cfg/);
 
@@ -363,7 +375,7 @@ Deno.test("a wiped server is started only after the others were seen to hold the
 Deno.test("an ensemble that others built is named with the first latch, once, while each of its servers serves", () => {
   const o = { ...options, ensemble: "abc 9" };
   const service = zookeeper.bind({ name: "kv", options: o, nodes });
-  const told = seenWith({ [UNNAMED]: "yes", [VERSION]: "1", reconfigEnabled: "true" });
+  const told = seenWith({ unnamed: true, listVersion: "1", reconfigEnabled: "true" });
   /** Each node's server says who it is. */
   const heard = (name: string, f: NodeFacts, memberId: string | undefined): readonly [string, NodeFacts] => [
     name,

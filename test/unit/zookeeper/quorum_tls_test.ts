@@ -2,10 +2,9 @@
 import assert from "node:assert/strict";
 import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import { cutOff, toJoin } from "../../../plugins/zookeeper/settings/quorum_tls.ts";
-import { CONFIG } from "../../../plugins/zookeeper/check/read.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Observation } from "../../../src/model/observation.ts";
-import { memberOf, node, options, seenOf, setting, why, withNode } from "./lists.ts";
+import { detail, memberOf, node, options, seenOf, setting, why, withNode } from "./lists.ts";
 
 const ON = { sslQuorum: "true", portUnification: "false", "ssl.quorum.keyStore.location": "/etc/zk/own.pem" };
 const OFF = { sslQuorum: "false", portUnification: "false" };
@@ -33,7 +32,7 @@ for (const [way, before, after] of [["on", {}, ON], ["off", ON, OFF]] as const) 
           assert.equal(why(restart(seen, id, settings), seen), undefined);
           // One that has lost its data now joins with settings by which the others hear it.
           for (const silent of order.filter((other) => other !== id)) {
-            const less = withNode(seen, `n${silent}`, { settings: undefined });
+            const less = withNode(seen, `n${silent}`, { settings: undefined, details: undefined });
             assert.equal(cutOff(`n${id}`, toJoin(o, `n${id}`, less).settings, seen), undefined);
           }
           seen = setting(seen, `n${id}`, settings);
@@ -54,8 +53,8 @@ Deno.test("a server that runs without its zoo.cfg gets one with which the others
   const drift = (seen: Observation, id: number, settings: Readonly<Record<string, string>>) =>
     zookeeperDrift({ ...options, settings }, seen.nodes[`n${id}`] ?? assert.fail(), seen).settings;
   const lost = (before: Readonly<Record<string, string>>) =>
-    setting([2, 3].reduce((all, id) => setting(all, `n${id}`, before), seenOf([1, 2, 3])), "n1", {
-      [CONFIG]: "none",
+    detail([2, 3].reduce((all, id) => setting(all, `n${id}`, before), seenOf([1, 2, 3])), "n1", {
+      noConfig: true,
     });
   for (const [before, after] of [[ON, ON], [ON, OFF], [{}, ON], [{ ...ON, portUnification: "true" }, OFF]]) {
     const seen = lost(before ?? {});
@@ -67,9 +66,9 @@ Deno.test("a server that runs without its zoo.cfg gets one with which the others
   const seen = lost(ON);
   // It runs, so nobody could bring it back.
   assert.equal(why(restart(seen, 2, drift(seen, 2, OFF)), seen), "S22: unsupported what=configLost node=n1");
-  const both = setting(seen, "n2", { [CONFIG]: "none" });
+  const both = detail(seen, "n2", { noConfig: true });
   assert.equal(why(restart(both, 1, drift(both, 1, ON)), both), "S22: unsupported what=configLost node=n2");
-  const silent = withNode(seen, "n1", { settings: undefined });
+  const silent = withNode(seen, "n1", { settings: undefined, details: undefined });
   assert.equal(why(restart(silent, 2, ON), silent), "S24: memberSilent member=1 node=n1");
 });
 

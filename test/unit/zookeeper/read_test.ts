@@ -1,19 +1,12 @@
 import assert from "node:assert/strict";
 import { checkShell, zookeeperCheck } from "../../../plugins/zookeeper/check/check.ts";
-import {
-  HIGHEST,
-  readPeers,
-  readZooKeeper,
-  SUPER,
-  UNNAMED,
-  VERSION,
-} from "../../../plugins/zookeeper/check/read.ts";
-import { RESTART } from "../../../plugins/zookeeper/static/server_list.ts";
+import { readPeers, readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readSession } from "../../../plugins/zookeeper/check/session.ts";
 import type { RecordedMember } from "../../../src/model/node.ts";
 import type { Asked, Asks } from "../../../src/playbook/plugin.ts";
 import { Host } from "../node/host.ts";
 import { cluster, nodes, options, recorded } from "./options.ts";
+import { detailsOf } from "../../../plugins/zookeeper/details.ts";
 
 const names = ["leader", "follower", "observer", "no-quorum", "stopped", "bare"] as const;
 const asks = new Map(await Promise.all(names.map(async (name) => [name, await recorded(name)] as const)));
@@ -25,7 +18,7 @@ const hexOf = (name: typeof names[number]): string => answers(name)["read"]?.out
 
 Deno.test("a leader and a follower tell who they are, who leads, and who the others are", () => {
   for (const [name, id] of [["leader", "3"], ["follower", "1"]] as const) {
-    const { view, disk, settings, dataPath, installed } = sight(name);
+    const { view, disk, details, dataPath, installed } = sight(name);
     assert.deepEqual(view?.identity, { clusterId: cluster, memberId: id });
     assert.deepEqual([view.linearizable, view.local, view.role, view.leaderId], ["yes", "yes", "voter", "3"]);
     assert.deepEqual(view.members?.map((m) => `${m.id} ${m.role} ${m.peerUrls} ${m.clientUrls}`), [
@@ -37,7 +30,11 @@ Deno.test("a leader and a follower tell who they are, who leads, and who the oth
     assert.ok((view.index ?? 0n) > 0x100000000n, "a zxid is 64 bits, exact");
     assert.deepEqual([view.version, installed, view.trouble], ["3.8.0", "3.8.0", undefined]);
     assert.deepEqual([disk, dataPath], [view.identity, options.dataDir]);
-    assert.deepEqual([settings?.[VERSION], settings?.[HIGHEST], settings?.[RESTART]], [
+    assert.deepEqual([
+      detailsOf({ details }).listVersion,
+      detailsOf({ details }).highest,
+      detailsOf({ details }).restartDue,
+    ], [
       "100000000",
       "3",
       undefined,
@@ -78,13 +75,13 @@ Deno.test("a server that finds no majority says so itself; a stopped one and a b
 });
 
 Deno.test("what is installed is what the next start runs, also while another version runs", () => {
-  const { view, installed, settings, notices } = sight("follower", {
+  const { view, installed, details, notices } = sight("follower", {
     jar: said("3.9.6\n"),
     former: said("quorate=1\nversion=3.8.0\nprocess=1 1\n"),
     age: said("", 1),
   });
   assert.deepEqual([view?.version, installed], ["3.8.0", "3.9.6"]);
-  assert.deepEqual([settings?.former, settings?.age], ["3.8.0", undefined]);
+  assert.deepEqual([detailsOf({ details }).former, detailsOf({ details }).age], ["3.8.0", undefined]);
   assert.deepEqual(notices.map((n) => n.code), ["version"]);
 });
 
@@ -158,11 +155,11 @@ Deno.test("an ensemble that nobody has named goes by the name that the options w
   assert.match(bare.view?.trouble ?? "", /set options.ensemble to "NAME 3"/);
   const o = { ...options, ensemble: "abc 9" };
   const seen = (more: Asks = {}) => readZooKeeper({ ...asks, ...more }, o, nodes);
-  const { view, disk, settings } = seen();
+  const { view, disk, details } = seen();
   assert.deepEqual([view?.identity, disk], Array(2).fill({ clusterId: "abc", memberId: "1" }));
   assert.deepEqual([view?.linearizable, view?.trouble], ["yes", undefined]);
   assert.deepEqual(
-    [settings?.[UNNAMED], settings?.[HIGHEST]],
+    [detailsOf({ details }).unnamed, detailsOf({ details }).highest],
     ["yes", undefined],
     "no id is given by it yet",
   );
@@ -177,8 +174,8 @@ Deno.test("an ensemble that nobody has named goes by the name that the options w
       { intent: said("quorate=1\n") },
     ]
   ) {
-    const { view, settings } = seen(told);
-    assert.equal(settings?.[UNNAMED], undefined, JSON.stringify(told));
+    const { view, details } = seen(told);
+    assert.equal(detailsOf({ details }).unnamed, undefined, JSON.stringify(told));
     assert.ok(view?.identity === undefined || view.local === "no" || "intent" in told);
   }
   assert.match(seen({ latch: said("quorate=1\n") }).view?.trouble ?? "", /serves without \/quorate/);
@@ -186,9 +183,9 @@ Deno.test("an ensemble that nobody has named goes by the name that the options w
 });
 
 Deno.test("that nothing on a node says who may reconfigure is told only where it was seen", () => {
-  assert.equal(sight("follower", { super: said("", 1) }).settings?.[SUPER], "none");
+  assert.equal(detailsOf(sight("follower", { super: said("", 1) })).noSuperUser, true);
   for (const more of [{}, { super: said("") }, { super: said("", "timedOut") }]) {
-    assert.equal(sight("follower", more).settings?.[SUPER], undefined);
+    assert.equal(detailsOf(sight("follower", more)).noSuperUser, undefined);
   }
 });
 

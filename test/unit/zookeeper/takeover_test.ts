@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
-import { RUNNING, SERVERS, vacated, WRITTEN } from "../../../plugins/zookeeper/static/server_list.ts";
+import { vacated } from "../../../plugins/zookeeper/static/server_list.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
 import { badOrder } from "../../../src/rules/order.ts";
@@ -12,18 +12,19 @@ import { nodes } from "./options.ts";
 import {
   add,
   at,
+  detail,
   list,
   memberOf,
   node,
   options,
   replace,
   seenOf,
-  setting,
   stepsOf,
   unwell,
   why,
   withNode,
 } from "./lists.ts";
+import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 
 const aside = (seen: Observation, id: number) => ({
   path: "/d.quorate-x",
@@ -62,7 +63,7 @@ Deno.test("one of three is dead: its id is taken over, but only once it is seen 
   // What could not be put away, or leaves two ids that nobody has, is not begun.
   const untold = withNode(dead, "n3", { process: "unknown" });
   assert.match(why(replace(untold, 3, "n4", true), untold) ?? "", /^S6/);
-  const late = setting(dead, "n2", { [RUNNING]: list(1, 2, 3, 4) });
+  const late = detail(dead, "n2", { running: list(1, 2, 3, 4) });
   assert.match(why(replace(late, 3, "n4", true), late) ?? "", /^S6/);
 
   const ids = stepsOf(replace(dead, 3, "n4", true), dead).map((s) => s.id);
@@ -109,7 +110,7 @@ Deno.test("one of three is dead: its id is taken over, but only once it is seen 
   );
   // Another may have got a list without it before it was put away.
   assert.equal(
-    vacated(setting(withNode(left, "n3", put), "n1", { [RUNNING]: list(1, 2) }), nodes, options),
+    vacated(detail(withNode(left, "n3", put), "n1", { running: list(1, 2) }), nodes, options),
     "3",
   );
   // A host that cannot be seen may hold what an earlier one that took it over has left.
@@ -123,7 +124,7 @@ Deno.test("one of three is dead: its id is taken over, but only once it is seen 
   const member = takerOf(left);
   const joins = recount({ ...withNode(left, "n3", put), members: [...left.members, member] });
   const record = list(1, 2);
-  const begun = ["n1", "n2"].reduce((seen, name) => setting(seen, name, { [SERVERS]: record }), joins);
+  const begun = ["n1", "n2"].reduce((seen, name) => detail(seen, name, { servers: record }), joins);
   assert.equal(why(add("n4"), begun), undefined);
   assert.ok(stepsOf(add("n4"), begun).every((s) => !s.id.startsWith("finish")));
   assert.notEqual(derive("nextId", begun, options, nodes), "3", "an id is taken over once");
@@ -181,16 +182,16 @@ Deno.test("no id is taken over while lists are in use that would share no quorum
     process: "no",
     aside: [aside(seenOf([1]), 2)],
   });
-  const mixed = setting(left, "n3", { [RUNNING]: list(1, 2, 3), [WRITTEN]: list(1, 2, 3) });
+  const mixed = detail(left, "n3", { running: list(1, 2, 3), written: list(1, 2, 3) });
   assert.equal(vacated(mixed, nodes, options), "2");
   const stop = /^S6: listsApart lists=1,2,3,1,3,4$/;
   assert.match(why(add("n2"), mixed) ?? "", stop);
   assert.match(why(add("n2"), unwell(mixed, "4")) ?? "", stop, "n3 cannot be spared for the recorded list");
-  const others = (more: Readonly<Record<string, string>>) =>
-    ["n1", "n4"].reduce((seen, name) => setting(seen, name, more), mixed);
-  const former = { [RUNNING]: list(1, 2, 3, 4) };
+  const others = (more: ZooKeeperDetails) =>
+    ["n1", "n4"].reduce((seen, name) => detail(seen, name, more), mixed);
+  const former = { running: list(1, 2, 3, 4) };
   assert.match(why(add("n2"), others(former)) ?? "", stop, "they would start with the recorded list");
-  assert.equal(why(add("n2"), others({ ...former, [WRITTEN]: list(1, 2, 3, 4) })), undefined);
+  assert.equal(why(add("n2"), others({ ...former, written: list(1, 2, 3, 4) })), undefined);
 });
 
 Deno.test("who joins with the leader's list counts the one that takes an id over, as the leader does", () => {

@@ -1,7 +1,6 @@
 /** Which monitors come to another release of Ceph, by which steps, and what keeps them as they are. */
 import assert from "node:assert/strict";
 import { cephMon } from "../../../../plugins/ceph-mon/mod.ts";
-import { FAILED, FORMER, LEVELDB } from "../../../../plugins/ceph-mon/upgrade/marks.ts";
 import type { Policy } from "../../../../src/model/observation.ts";
 import { classify } from "../../../../src/classify/classify.ts";
 import { cephOptions } from "../../../sim/subject.ts";
@@ -21,8 +20,8 @@ const seenAs = (running: string, n2: Node = {}) => {
   return cluster(t, "n1 n2 n3", { members, nodes: { n2 } });
 };
 
-function way(running: string, wanted: string, archives = ALL, settings = {}): string {
-  const due = bound(archives).upgrades?.(wanted, seenAs(running, { settings }), true) ?? [];
+function way(running: string, wanted: string, archives = ALL, details = {}): string {
+  const due = bound(archives).upgrades?.(wanted, seenAs(running, { details }), true) ?? [];
   if (!("rule" in due)) return due.map(({ node, to }) => `${node.name} ${to}`).join(", ");
   return due.reason?.kind === "unsupported" ? due.reason.what : "";
 }
@@ -47,7 +46,7 @@ Deno.test("they never go back, also where one of them runs the former release", 
 Deno.test("without the packages of both releases, or after one that could not serve, no upgrade begins", () => {
   assert.equal(way("16.2.15 16.2.15 16.2.15", "18.2", packages("16.2.15")), "noProgram");
   assert.equal(way("16.2.15 16.2.15 16.2.15", "18.2", packages("18.2.7")), "noFormer");
-  const failed = { [FAILED]: `18.2.7 ${"0".repeat(12)}` };
+  const failed = { failed: `18.2.7 ${"0".repeat(12)}` };
   assert.equal(way("16.2.15 16.2.15 16.2.15", "18.2", ALL, failed), "failedBefore");
 });
 
@@ -59,7 +58,7 @@ function next(running: string, version: string, n2: Node = {}, policy: Policy = 
 }
 
 Deno.test("a store of LevelDB on any monitor keeps all from a later release", () => {
-  const leveldb = { settings: { [LEVELDB]: "yes" } };
+  const leveldb = { details: { leveldb: true } };
   assert.equal(next("16.2.15 16.2.15 16.2.15", "18.2", leveldb), "refused S22");
   assert.match(next("16.2.15 16.2.15 16.2.15", "18.2"), /^upgrade n\d to 18\.2\.7$/);
 });
@@ -119,7 +118,7 @@ Deno.test("the former packages are on the node before the new ones are installed
 
 Deno.test("what an upgrade has left is deleted once the monitor runs what is installed", () => {
   const steps = (installed: string) => {
-    const n2 = { installed, settings: { [FORMER]: "16.2.15" } };
+    const n2 = { installed, details: { former: "16.2.15" } };
     const plain = seenAs("16.2.15 18.2.7 16.2.15", n2);
     const facts = plain.nodes.n2 ?? assert.fail();
     const seen = {

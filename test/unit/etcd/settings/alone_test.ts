@@ -4,14 +4,7 @@ import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { etcdDrift } from "../../../../plugins/etcd/settings/drift.ts";
 import { etcdNotices } from "../../../../plugins/etcd/check/warnings.ts";
 import { stayTogether, wouldLeave } from "../../../../plugins/etcd/settings/force_new_cluster.ts";
-import {
-  FORCE,
-  FORCED,
-  OVERRULED,
-  readTold,
-  type Told,
-  UNREAD,
-} from "../../../../plugins/etcd/settings/sources.ts";
+import { FORCE, FORCED, OVERRULED, type Told, UNREAD } from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import type { Change } from "../../../../src/model/change.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";
@@ -19,6 +12,7 @@ import { Host, n1 } from "../../node/host.ts";
 import { EtcdHost } from "../host.ts";
 import { options } from "../options.ts";
 import { member, seeing } from "../seeing.ts";
+import { readTold } from "../../../../plugins/etcd/check/read_settings.ts";
 
 const saying = (settings: Told) => seeing({ settings });
 const { tls: _tls, ctlEnv: _ctlEnv, ...plain } = options;

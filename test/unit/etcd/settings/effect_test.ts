@@ -151,8 +151,9 @@ Deno.test("a PEM revocation list on any member refuses the upgrade to 3.6", asyn
 });
 
 Deno.test("with passwords, 3.6 cannot join without its gateway", () => {
-  const settings = { ...inFile({ ETCD_ENABLE_GRPC_GATEWAY: "false" }), passwords: "yes" };
-  const refusal = (installed: string) => forbids({ case: "add", node: n1 }, seeing({ installed, settings }));
+  const settings = inFile({ ETCD_ENABLE_GRPC_GATEWAY: "false" });
+  const refusal = (installed: string) =>
+    forbids({ case: "add", node: n1 }, seeing({ installed, settings, details: { passwords: true } }));
   assert.match(refusal("3.6.17")?.unblock ?? "", /^remove enable-grpc-gateway from \/e.yaml on n1/);
   assert.equal(refusal("3.5.33"), undefined);
 });

@@ -1,10 +1,11 @@
 /** A member whose data directory was changed in the environment file while it runs. */
 import assert from "node:assert/strict";
 import { wouldMove } from "../../../../plugins/etcd/settings/data_dir_moved.ts";
-import { MOVES, readTold } from "../../../../plugins/etcd/settings/sources.ts";
+import { MOVES } from "../../../../plugins/etcd/settings/sources.ts";
 import { n1 } from "../../node/host.ts";
 import { options } from "../options.ts";
 import { member, seeing } from "../seeing.ts";
+import { readTold } from "../../../../plugins/etcd/check/read_settings.ts";
 
 const said = (out: string) => ({ code: 0, out, err: "" });
 const read = (file: string, told: string, files: readonly string[] = [options.envFile]) =>

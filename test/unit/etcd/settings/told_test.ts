@@ -1,11 +1,12 @@
 /** What a look reads of how etcd is told its settings, by the shell functions that the check calls. */
 import assert from "node:assert/strict";
-import { readTold, shadowed } from "../../../../plugins/etcd/settings/sources.ts";
+import { shadowed } from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";
 import type { Asked } from "../../../../src/playbook/plugin.ts";
 import { Host } from "../../node/host.ts";
 import { options, tls } from "../options.ts";
+import { readDetails, readTold } from "../../../../plugins/etcd/check/read_settings.ts";
 
 const said = (out: string): Asked => ({ code: 0, out, err: "" });
 const read = (env: string, told: string, unit = "") =>
@@ -104,7 +105,11 @@ Deno.test("a unit that does not read the environment file is told among the sett
 Deno.test("a certificate of the config that the node lacks is told among the settings", () => {
   const asks = { env: said(""), certificates: { code: 2, out: `${tls.cert}\n-----BEGIN\n`, err: "" } };
   const more = { ...tls, clientCert: "/pki/client.crt", clientKey: "/pki/client.key" };
-  assert.deepEqual(readTold(asks, { ...options, tls }), {});
-  assert.deepEqual(readTold(asks, { ...options, tls: more }), { noCertificate: "/pki/client.crt" });
-  assert.deepEqual(readTold({ env: said("") }, { ...options, tls: more }), {}, "it was not looked for");
+  assert.equal(readDetails(asks, { ...options, tls }).noCertificate, undefined);
+  assert.equal(readDetails(asks, { ...options, tls: more }).noCertificate, "/pki/client.crt");
+  assert.equal(
+    readDetails({ env: said("") }, { ...options, tls: more }).noCertificate,
+    undefined,
+    "it was not looked for",
+  );
 });

@@ -1,7 +1,6 @@
 /** The program that a node gets before it joins. */
 import assert from "node:assert/strict";
 import { forFirst, forJoining } from "../../../../plugins/etcd/upgrade/version_to_install.ts";
-import { NO_PROGRAM } from "../../../../plugins/etcd/settings/sources.ts";
 import { cluster, host, target } from "../../core_samples.ts";
 import { options } from "../options.ts";
 
@@ -9,7 +8,7 @@ const t = target("n1 n2 n3", "n1 n2 n3 n4");
 const archives = Object.fromEntries(
   ["3.5.33", "3.6.11", "3.6.17"].map((v) => [v, `${"0".repeat(64)}  /srv/${v}`]),
 );
-const none = { settings: { [NO_PROGRAM]: "yes" } };
+const none = { details: { noProgram: true } };
 function joins(installed: string | undefined, running: string): string | undefined {
   const runs = running.split(" ");
   const seen = cluster(t, "n1 n2 n3", {

@@ -1,12 +1,12 @@
 /** What the next run makes of an upgrade whose run ended early, or whose config was changed half way. */
 import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
-import { AGE, DOWNGRADE, FORMER } from "../../../../plugins/etcd/settings/sources.ts";
 import { classify } from "../../../../src/classify/classify.ts";
 import type { Policy } from "../../../../src/model/observation.ts";
 import { text } from "../../classify/judge.ts";
 import { cluster, input, type Over, target } from "../../core_samples.ts";
 import { options } from "../options.ts";
+import { FORMER } from "../../../../plugins/etcd/upgrade/leftovers.ts";
 
 const { tls: _tls, ctlEnv: _env, ...plain } = options;
 const versions = ["3.5.33", "3.6.16", "3.6.17", "3.7.4"];
@@ -44,7 +44,8 @@ function next(version: string | undefined, { runs, has, told = {}, leader = "n1"
     nodes: Object.fromEntries(
       base.nodes.map(({ name }, i) => [name, {
         installed: installed[i],
-        settings: told[name] ?? {},
+        settings: {},
+        details: told[name],
         ...(running[i] === "-" ? { process: "no" } : {}),
       }]),
     ),
@@ -77,13 +78,13 @@ function next(version: string | undefined, { runs, has, told = {}, leader = "n1"
   return { said: text(verdict), ids: steps.map((s) => `${s.id}${s.undo === undefined ? "" : "!"}`), steps };
 }
 
-const was = (version: string, more = {}) => ({ [FORMER]: version, ...more });
+const was = (version: string, more = {}) => ({ former: version, ...more });
 
 Deno.test("a node that has the next program installed is upgraded first, also if its member leads by now", () => {
   const { said } = next("3.6.17", {
     runs: "3.5.33 3.5.33 3.5.33",
     has: "3.5.33 3.6.17 3.5.33",
-    told: { n2: was("3.5.33", { [AGE]: "9000" }) },
+    told: { n2: was("3.5.33", { age: "9000" }) },
     leader: "n2",
   });
   assert.equal(said, "upgrade n2 to 3.6.17");
@@ -126,7 +127,7 @@ Deno.test("a member that is healthy with its new program keeps it, even if the r
   const { ids } = next("3.6.17", {
     runs: "3.5.33 3.6.17 3.5.33",
     has: "3.5.33 3.6.17 3.5.33",
-    told: { n2: was("3.5.33", { [AGE]: "864000" }) },
+    told: { n2: was("3.5.33", { age: "864000" }) },
     policy: { upgrade: { pause: "before-last" } },
   });
   assert.deepEqual(ids.filter((id) => !id.startsWith("latch")), ["works:n2"]);
@@ -149,7 +150,7 @@ Deno.test("a member that crashes after a finished downgrade is not upgraded agai
   const crashed = (told: Readonly<Record<string, string>>) =>
     next("3.6.17", { runs: "3.6.17 - 3.6.17", has: "3.6.17 3.6.17 3.6.17", told: { n2: told } }).ids[0];
   assert.equal(crashed(was("3.7.4")), "start:n2");
-  assert.equal(crashed(was("3.7.4", { [AGE]: "0" })), "start:n2!", "it has never worked with 3.6.17");
+  assert.equal(crashed(was("3.7.4", { age: "0" })), "start:n2!", "it has never worked with 3.6.17");
 });
 
 Deno.test("the last member of a patch goes back if it does not start, in the same run and in the next", () => {
@@ -158,13 +159,13 @@ Deno.test("the last member of a patch goes back if it does not start, in the sam
   const then = next("3.6.17", {
     runs: "3.6.17 3.6.17 -",
     has: "3.6.17 3.6.17 3.6.17",
-    told: { n3: was("3.6.16", { [AGE]: "0" }) },
+    told: { n3: was("3.6.16", { age: "0" }) },
   });
   assert.ok(then.ids.includes("start:n3!"), then.ids.join(" "));
 });
 
 Deno.test("a downgrade to 3.5 that is given up is cancelled on a member that can", () => {
-  const on = { [DOWNGRADE]: "3.5.0" };
+  const on = { downgrade: "3.5.0" };
   const { steps } = next("3.6.17", {
     runs: "3.5.33 3.6.17 3.6.17",
     has: "3.5.33 3.6.17 3.6.17",
@@ -172,13 +173,13 @@ Deno.test("a downgrade to 3.5 that is given up is cancelled on a member that can
   });
   const cancel = steps.find((s) => s.id.startsWith("cancel"));
   assert.deepEqual(cancel?.on, { on: "node", node: "n2" });
-  assert.deepEqual(cancel?.onlyIf, { ask: "setting", node: "n2", key: DOWNGRADE, is: "3.5.0" });
+  assert.deepEqual(cancel?.onlyIf, { ask: "setting", node: "n2", key: "downgrade", is: "3.5.0" });
 });
 
 Deno.test("no member can join during a downgrade, so it is cancelled first", () => {
-  const on = { [DOWNGRADE]: "3.5.0" };
+  const on = { downgrade: "3.5.0" };
   const service = etcd.bind({ name: "kv", options: plain, nodes: base.nodes });
-  const seen = cluster(base, "n1 n2 n3", { nodes: { n2: { settings: on }, n3: { settings: on } } });
+  const seen = cluster(base, "n1 n2 n3", { nodes: { n2: { details: on }, n3: { details: on } } });
   const [node, member] = [base.nodes[0] ?? assert.fail(), seen.members[0] ?? assert.fail()];
   for (
     const change of [
@@ -204,10 +205,10 @@ Deno.test("a downgrade by hand is not cancelled, and none while an earlier progr
       nodes: base.nodes,
       ...(version === undefined ? {} : { version }),
     });
-    const settings = { [DOWNGRADE]: "3.5.0", ...(former === undefined ? {} : { [FORMER]: former }) };
+    const details = { downgrade: "3.5.0", ...(former === undefined ? {} : { former: former }) };
     const seen = cluster(base, "n1 n2 n3", {
       members: { n1: { version: "3.6.17" }, n2: { version: "3.6.17" } },
-      nodes: { n1: { installed: n1, settings }, n2: { installed: "3.6.17" }, n3: { installed: "3.6.17" } },
+      nodes: { n1: { installed: n1, details }, n2: { installed: "3.6.17" }, n3: { installed: "3.6.17" } },
     });
     return service.forbids({ case: "repairWiped", node, member }, seen)?.reason;
   };
@@ -218,7 +219,7 @@ Deno.test("a downgrade by hand is not cancelled, and none while an earlier progr
 });
 
 Deno.test("a downgrade is enabled and cancelled by an etcdctl that can, and leaves no earlier program for the next start", () => {
-  const begun = { installed: "3.5.33", settings: { [DOWNGRADE]: "3.5.0", [FORMER]: "3.6.17" } };
+  const begun = { installed: "3.5.33", details: { downgrade: "3.5.0", former: "3.6.17" } };
   const seen = (n1: typeof begun | { readonly installed: string }) =>
     cluster(base, "n1 n2 n3", {
       members: Object.fromEntries(base.nodes.map(({ name }) => [name, { version: "3.6.17" }])),

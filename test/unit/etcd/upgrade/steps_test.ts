@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import type { Change } from "../../../../src/model/change.ts";
 import { memberOn } from "../../../../src/model/observation.ts";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
-import { AGE, DOWNGRADE, FORMER } from "../../../../plugins/etcd/settings/sources.ts";
 import { renderCommand } from "../../../../src/playbook/render.ts";
 import { sampleNode } from "../../../../src/plan/sample.ts";
 import { cluster, host, type Over, target } from "../../core_samples.ts";
@@ -101,7 +100,7 @@ Deno.test("where members get different patches, the first and the last one are t
 Deno.test("a run that died after the installation: the next one restarts, and can still go back", () => {
   const steps = stepsOf("upgrade", "3.6.17 3.5.33", {
     installed: "3.6.17",
-    settings: { [FORMER]: "3.5.33" },
+    details: { former: "3.5.33" },
   });
   assert.equal(ids(steps), "check-data record-voters hand-over restart wait-all works");
   assert.ok(goesBack(steps));
@@ -111,18 +110,18 @@ Deno.test("where other hands installed the program there is no former one to go 
   const theirs = stepsOf("upgrade", "3.6.17 3.5.33", { installed: "3.6.17" });
   assert.ok(!goesBack(theirs));
   assert.match(ids(theirs), /^starts-it .* restart /, "else the restart might change nothing");
-  const before = { installed: "3.6.17", settings: { [FORMER]: "3.4.45" } };
+  const before = { installed: "3.6.17", details: { former: "3.4.45" } };
   assert.ok(!goesBack(stepsOf("upgrade", "3.6.17 3.5.33", before)));
 });
 
 Deno.test("a member that crashed in its upgrade goes back as well, as long as another one runs the former version", () => {
-  const crashed = { installed: "3.6.17", settings: { [FORMER]: "3.5.33" }, process: "no" } as const;
+  const crashed = { installed: "3.6.17", details: { former: "3.5.33" }, process: "no" } as const;
   assert.ok(goesBack(stepsOf("repairCrashed", "3.5.33 3.5.33", crashed)));
   assert.ok(
     !goesBack(stepsOf("repairCrashed", "3.6.17 3.6.17", crashed)),
     "it has worked, and the others, too",
   );
-  assert.ok(!goesBack(stepsOf("repairCrashed", "3.5.33 3.5.33", { ...crashed, settings: {} })));
+  assert.ok(!goesBack(stepsOf("repairCrashed", "3.5.33 3.5.33", { ...crashed, details: {} })));
 });
 
 Deno.test("a quorum that was lost in an upgrade is not kept away by the new program of one member", () => {
@@ -142,7 +141,7 @@ Deno.test("a quorum that was lost in an upgrade is not kept away by the new prog
         : `${id} ${undo.effect.does} ${renderCommand(undo.command, () => assert.fail()).split(" ")[0]}`
     );
   };
-  const upgraded = { installed: "3.6.17", settings: { [FORMER]: "3.5.33" } };
+  const upgraded = { installed: "3.6.17", details: { former: "3.5.33" } };
   assert.deepEqual(restart(upgraded), ["start:n3 starts etcd_put_back_unless_up"]);
   assert.deepEqual(restart(upgraded, "3.6.17"), [], "the cluster may go by 3.6");
   assert.deepEqual(restart({ installed: "3.5.33" }), []);
@@ -239,15 +238,15 @@ Deno.test("an earlier program comes to the first node only once all data is in i
 });
 
 Deno.test("an upgrade ends a downgrade that was not finished", () => {
-  const steps = stepsOf("upgrade", "3.6.17 3.7.4", { ...old, settings: { [DOWNGRADE]: "3.6.0" } }, "3.7.4");
+  const steps = stepsOf("upgrade", "3.6.17 3.7.4", { ...old, details: { downgrade: "3.6.0" } }, "3.7.4");
   assert.match(ids(steps), /^cancel /);
 });
 
 Deno.test("a program that hangs where systemd takes it for up has no more time than one that is seen to start", () => {
   const waits = (age: string) => {
-    const settings = { [FORMER]: "3.5.33", [AGE]: age };
+    const details = { former: "3.5.33", age: age };
     const unit = { ...sampleNode("n3").unit, active: "active" } as const;
-    const runs = { installed: "3.6.17", settings, process: "yes", unit } as const;
+    const runs = { installed: "3.6.17", details, process: "yes", unit } as const;
     const steps = stepsOf("repairCrashed", "3.5.33 3.5.33", runs, "3.6.17", 60_000);
     return steps.find((s) => s.id === "wait-all")?.timeoutMs;
   };

@@ -1,6 +1,5 @@
 /** Which version each member comes to next. */
 import assert from "node:assert/strict";
-import { FAILED } from "../../../../plugins/etcd/settings/sources.ts";
 import { upgradesOf } from "../../../../plugins/etcd/upgrade/path.ts";
 import { cluster, target } from "../../core_samples.ts";
 import { options } from "../options.ts";
@@ -31,7 +30,7 @@ function way(
     members: Object.fromEntries(names.map((name, i) => [name, { version: runs[i] }])),
     nodes: Object.fromEntries(names.map((name, i) => [name, {
       installed: there[i],
-      ...(failed === undefined || name !== "n2" ? {} : { settings: { [FAILED]: failed } }),
+      ...(failed === undefined || name !== "n2" ? {} : { details: { failed: failed } }),
     }])),
   });
   const lines = archives.split(" ").filter((v) => v !== "").map((

@@ -1,7 +1,6 @@
 /** What an upgrade leaves on a node when its run ends early, and what the next run makes of it. */
 import assert from "node:assert/strict";
 import { zookeeper } from "../../../../plugins/zookeeper/mod.ts";
-import { AGE, BACK, FORMER } from "../../../../plugins/zookeeper/upgrade/marks.ts";
 import { ownSettings } from "../../../../plugins/zookeeper/settings/drift.ts";
 import type { Step } from "../../../../mod.ts";
 import type { Memory, Policy, Target } from "../../../../src/model/observation.ts";
@@ -60,7 +59,7 @@ function next(
 const ids = (steps: readonly Step[]) => steps.map((s) => s.id).join(" ");
 
 Deno.test("a version that a broken-off run installed, and that never ran, gives way before anything else", () => {
-  const left: Node = { installed: "3.9.6", settings: { [FORMER]: "3.8.0" } };
+  const left: Node = { installed: "3.9.6", details: { former: "3.8.0" } };
   for (const version of ["3.8.0", "3.9.6"]) {
     const [, steps] = next("3.8.0 3.8.0 3.8.0", left, version);
     assert.match(ids(steps), /^bring:n2 take-back:n2/, version);
@@ -70,7 +69,7 @@ Deno.test("a version that a broken-off run installed, and that never ran, gives 
 });
 
 Deno.test("it gives way also on a server that is to leave: no other could be restarted", () => {
-  const left: Node = { installed: "3.9.6", settings: { [FORMER]: "3.8.0" } };
+  const left: Node = { installed: "3.9.6", details: { former: "3.8.0" } };
   for (const desired of [base.desired.filter((n) => n.name !== "n2"), target("n4", "n1 n2 n3 n4").desired]) {
     const [verdict, steps] = next("3.8.0 3.8.0 3.8.0", left, "3.9.6", { desired });
     assert.equal(verdict, "repairConfig n2 latch");
@@ -82,7 +81,7 @@ Deno.test("a server that works with its new version is recorded, also if the run
   for (const others of ["3.8.0", "3.9.6"]) {
     const [, steps] = next(`${others} 3.9.6 ${others}`, {
       installed: "3.9.6",
-      settings: { [FORMER]: "3.8.0", [AGE]: "4000" },
+      details: { former: "3.8.0", age: "4000" },
     });
     assert.match(ids(steps), /^works:n2/, others);
   }
@@ -95,8 +94,8 @@ Deno.test("after that, a crash puts no former version back", () => {
 });
 
 Deno.test("a way back that was broken off is gone to its end, also where the server hangs", () => {
-  const settings = { [FORMER]: "3.8.0", [AGE]: "4000", [BACK]: "3.9.6 000000000000" };
-  const [verdict, steps] = next("3.8.0 - 3.8.0", { process: "yes", installed: "3.8.0", settings });
+  const details = { former: "3.8.0", age: "4000", back: "3.9.6 000000000000" };
+  const [verdict, steps] = next("3.8.0 - 3.8.0", { process: "yes", installed: "3.8.0", details });
   assert.equal(verdict, "repairCrashed n2");
   assert.equal(ids(steps), "bring:n2 start:n2 wait-all");
   const start = steps.find((s) => s.id === "start:n2") ?? assert.fail();
@@ -106,7 +105,7 @@ Deno.test("a way back that was broken off is gone to its end, also where the ser
 });
 
 Deno.test("if that version cannot be installed again, no other server is restarted", () => {
-  const left: Node = { installed: "3.9.6", settings: { [FORMER]: "3.8.0" } };
+  const left: Node = { installed: "3.9.6", details: { former: "3.8.0" } };
   const tried = { attempts: { "repairConfig:n2": { count: 9, lastMs: 0 } } };
   assert.deepEqual(next("3.8.0 3.8.0 3.8.0", left, "3.9.6", { memory: tried }), ["refused S8 S26", []]);
 });

@@ -1,7 +1,6 @@
 /** Which servers come to another version of ZooKeeper, by which steps, and what keeps them as they are. */
 import assert from "node:assert/strict";
 import { zookeeper } from "../../../../plugins/zookeeper/mod.ts";
-import { AGE, FAILED, FORMER } from "../../../../plugins/zookeeper/upgrade/marks.ts";
 import { zookeeperOptions } from "../../../sim/subject.ts";
 import { cluster, host, type Over, target } from "../../core_samples.ts";
 import { voterOn } from "../../members.ts";
@@ -17,8 +16,8 @@ const seenAs = (running: string, n2: NonNullable<Over["nodes"]>[string] = {}) =>
   return cluster(t, "n1 n2 n3", { members, nodes: { n2 } });
 };
 
-function way(running: string, wanted: string, archives = packages("3.8.0", "3.9.6"), settings = {}): string {
-  const due = bound(archives).upgrades?.(wanted, seenAs(running, { settings }), true) ?? [];
+function way(running: string, wanted: string, archives = packages("3.8.0", "3.9.6"), details = {}): string {
+  const due = bound(archives).upgrades?.(wanted, seenAs(running, { details }), true) ?? [];
   if (!("rule" in due)) return due.map(({ node, to }) => `${node.name} ${to}`).join(", ");
   return due.reason?.kind === "unsupported" ? due.reason.what : "";
 }
@@ -37,7 +36,7 @@ Deno.test("where no way leads there, all servers stay as they are", () => {
   assert.equal(way("3.8.0 3.8.0 3.8.0", "3.9", packages("3.8.0")), "noProgram");
   assert.equal(way("3.8.0 3.8.0 3.8.0", "3.9", packages("3.9.6")), "noFormer");
   assert.equal(way("3.8.0 3.8.0 3.8.0", "latest"), "version");
-  const failed = { [FAILED]: `3.9.6 ${"0".repeat(12)}` };
+  const failed = { failed: `3.9.6 ${"0".repeat(12)}` };
   assert.equal(way("3.8.0 3.8.0 3.8.0", "3.9", undefined, failed), "failedBefore");
 });
 
@@ -101,8 +100,8 @@ Deno.test("a server that hangs in its upgrade is repaired, and gets no more time
     result: "success",
     mainPid: 1,
   } as const;
-  const settings = { [FORMER]: "3.8.0", [AGE]: "50" };
-  const seen = seenAs("3.8.0 3.8.0 3.8.0", { installed: "3.9.6", settings, process: "yes", unit });
+  const details = { former: "3.8.0", age: "50" };
+  const seen = seenAs("3.8.0 3.8.0 3.8.0", { installed: "3.9.6", details, process: "yes", unit });
   const service = bound(packages("3.8.0", "3.9.6"));
   assert.equal(service.exchanged?.(seen.nodes.n2 ?? assert.fail()), true);
   const change = {
@@ -115,8 +114,8 @@ Deno.test("a server that hangs in its upgrade is repaired, and gets no more time
 });
 
 Deno.test("a server that stopped in its upgrade gets the former version back", () => {
-  const back = (settings: Readonly<Record<string, string>>) => {
-    const seen = seenAs("3.8.0 3.8.0 3.8.0", { installed: "3.9.6", settings, process: "no" });
+  const back = (details: Readonly<Record<string, string>>) => {
+    const seen = seenAs("3.8.0 3.8.0 3.8.0", { installed: "3.9.6", details, process: "no" });
     const member = seen.members[1] ?? assert.fail();
     const context = { seen, desired: t.desired, backup: true, joinTimeoutMs: 1 };
     return bound(packages("3.8.0", "3.9.6")).steps(
@@ -125,6 +124,6 @@ Deno.test("a server that stopped in its upgrade gets the former version back", (
     )
       .some((s) => s.undo !== undefined);
   };
-  assert.equal(back({ [FORMER]: "3.8.0" }), true);
+  assert.equal(back({ former: "3.8.0" }), true);
   assert.equal(back({}), false);
 });

@@ -1,0 +1,37 @@
+import type { DetailsOf, PluginDetails } from "quorate";
+
+/** What a check reads of a monitor besides its settings. */
+interface Own {
+  /** The state that the monitor reports, e.g. `probing`. */
+  readonly state: string;
+  /** The lowest major version that may join. */
+  readonly minRelease: number;
+  /** The cluster is in stretch mode. */
+  readonly stretched: true;
+  /** What on the node belongs to a storage cluster; empty where nothing does. */
+  readonly trace: string;
+  /** The monitors have rejected the key of this node. */
+  readonly keyRejected: true;
+  /** The store is of LevelDB, which Ceph 17 and later cannot open. */
+  readonly leveldb: true;
+  /** `public_network` from the node's own files, variables and flags. */
+  readonly network: string;
+  /** `public_network` in the config database, by section: `global`, `mon`, `mon.NAME` or `mon/host:NAME`. */
+  readonly storedNetworks: Readonly<Record<string, string>>;
+  /** `public_addr` or `public_addrv`, which Ceph prefers to `public_network`. */
+  readonly ownAddress: string;
+  /** `public_bind_addr`: with it the monitor is known by an address that its host need not have. */
+  readonly bindAddress: string;
+  /** The host's addresses, separated by blanks. Not read while the monitor is in the quorum. */
+  readonly addresses: string;
+  /** The features that the monitor's map requires, and those that the installed release has. Separated by blanks. */
+  readonly needsFeatures: string;
+  readonly hasFeatures: string;
+  /** Why Ceph cannot read the node's config file. */
+  readonly badConfig: string;
+  /** The unknown files in a data directory that has no store. */
+  readonly strangers: string;
+}
+export type MonitorDetails = PluginDetails<Own>;
+
+export const detailsOf: DetailsOf<Own> = (facts) => facts?.details ?? {};

@@ -1,0 +1,168 @@
+/**
+ * Reads etcd's settings, and the plugin's details, from the answers of a node check.
+ *
+ * @module
+ */
+import { type Asks, type NodeReading, outputOf } from "quorate";
+import { certificates } from "./check.ts";
+import { readEnvFile } from "../settings/envfile.ts";
+import { listOf, objectOf, parseJson, textOf } from "./json.ts";
+import type { EtcdOptions } from "../options.ts";
+import { isVersioned, otherName } from "../versions/settings.ts";
+import { versionSaid } from "../versions/version.ts";
+import {
+  flagOf,
+  FORCE,
+  FORCED,
+  IN_CONFIG,
+  IN_UNIT,
+  keyOf,
+  MOVES,
+  NESTED,
+  OLD_CRL,
+  OVERRULED,
+  UNHEARD,
+  UNREAD,
+} from "../settings/sources.ts";
+import type { EtcdDetails } from "../details.ts";
+
+/**
+ * Reads the answers `env` (the environment file), `told` (sources.sh) and `unit`. Undefined where the file could not be read.
+ *
+ * What the process was started with counts, not what the file says by now: a run that was killed between writing the file
+ * and the restart would otherwise leave a member that never takes the settings. `ETCD_INITIAL_*` only matters before a first
+ * start, so there the file is right.
+ */
+export function readTold(asks: Asks, options: EtcdOptions): NodeReading["settings"] {
+  const { env, told, unit, forced, nested } = asks;
+  const { envFile } = options;
+  const file = env?.code === 0
+    ? readEnvFile(env.out)
+    : env !== undefined && /: No such file or directory\s*$/.test(env.err)
+    ? {}
+    : undefined;
+  if (file === undefined) return undefined;
+  const [first, ...rest] = told?.code === 0 ? told.out.split("\n") : [];
+  const said = new Map([first ?? "", ...rest].flatMap(assignment));
+  const now = ([key, value]: readonly [string, string]): readonly (readonly [string, string])[] => {
+    if (first !== "process" || !key.startsWith("ETCD_") || key.startsWith("ETCD_INITIAL_") || key === FORCE) {
+      return [[key, value]];
+    }
+    // The next version may call it by another name, and is not running yet.
+    const running = said.get(key) ?? said.get(otherName(key) ?? "");
+    return running === undefined ? [] : [[key, running]];
+  };
+  const next = atNextStart(said, asks.next);
+  const isUnused = unit?.code === 0 && isUnread(unit.out, envFile);
+  const elsewhere = ([key, value]: readonly [string, string]): boolean =>
+    isJudged(key) && !next.has(flagOf(key)) &&
+    (isUnused || (file[key] ?? file[otherName(key) ?? ""]) === undefined ||
+      (first !== "process" && file[key] !== value));
+  return Object.fromEntries([
+    ...Object.entries(file).flatMap(now),
+    ...[...next].filter(([key]) => key.startsWith("--") || key === "ETCD_CONFIG_FILE"),
+    ...[...next].filter(elsewhere).map(([key, value]) => [IN_UNIT + key, value] as const),
+    ...assignmentsIn(asks.config).filter(([key]) => isJudged(key)).map(([key, value]) =>
+      [IN_CONFIG + key, value] as const
+    ),
+    ...(asks.moves?.code === 0 ? [[MOVES, asks.moves.out] as const] : []),
+    ...(asks.crl?.code === 0 ? [[OLD_CRL, asks.crl.out] as const] : []),
+    ...(told?.code === 0 && isUnheard(said) ? [[UNHEARD, "yes"] as const] : []),
+    ...(first === "process" && unit?.code === 0 && filesOf(unit.out).at(-1) === envFile
+      ? moved(file, said)
+      : []),
+    ...(forced?.code === 0 && forced.out !== "" ? [[FORCED, forced.out.trim()] as const] : []),
+    ...(nested?.code === 0 ? [[NESTED, nested.out.trim()] as const] : []),
+    ...(isUnused ? [[UNREAD, envFile] as const] : []),
+    ...(unit?.code === 0 && isOverruled(unit.out, envFile) ? [[OVERRULED, envFile] as const] : []),
+  ]);
+}
+
+/** All details but the revision. */
+export const readDetails = (asks: Asks, options: EtcdOptions): EtcdDetails => ({
+  ...downgradeIn(asks.status),
+  former: versionSaid(asks.former?.out),
+  age: outputOf(asks.age)?.trim(),
+  failed: outputOf(asks.failed)?.trimEnd(),
+  // A shell exits with 127 if it finds no such binary.
+  noProgram: asks.version?.code === 127 || undefined,
+  // The answer names each file that could be read.
+  noCertificate: certificates(options).find((file) =>
+    asks.certificates?.out.split("\n").includes(file) === false
+  ),
+  noGateway: /\b404\b/.test(asks.gateway?.err ?? "") || undefined,
+  passwords: hasPasswords(asks) || undefined,
+});
+
+/** Settings that some rule judges, wherever they are set. */
+const isJudged = (key: string): boolean =>
+  isVersioned(key) || /^ETCD_(\w+_URLS|WAL_DIR|QUOTA_BACKEND_BYTES|ENABLE_GRPC_GATEWAY)$/.test(key);
+
+const assignmentsIn = (asked: Asks[string] | undefined): readonly (readonly [string, string])[] =>
+  asked?.code === 0 ? asked.out.split("\n").flatMap(assignment) : [];
+
+/**
+ * The settings of the process, with those that can forbid its next start as the unit has them now. Otherwise a refusal would
+ * outlast the correction that it asks for.
+ */
+function atNextStart(
+  said: ReadonlyMap<string, string>,
+  next: Asks[string] | undefined,
+): ReadonlyMap<string, string> {
+  if (next?.code !== 0) return said;
+  const forbids = ([name]: readonly [string, string]): boolean => {
+    const key = name.startsWith("--") ? keyOf(name) : name;
+    return isVersioned(key) || key.endsWith("_URLS");
+  };
+  // A flag that a shell fills from a variable is only known from the process.
+  const now = assignmentsIn(next).filter(forbids).map(([name, value]) =>
+    [name, value.includes("$") ? said.get(name) ?? value : value] as const
+  );
+  return new Map([...[...said].filter((one) => !forbids(one)), ...now]);
+}
+
+/** Without the gateway, etcdctl shows it: it logs a warning for a user that it did not need. */
+const hasPasswords = ({ gateway, user, status }: Asks): boolean =>
+  gateway?.err.includes("authentication is on") === true ||
+  (user?.code === 0 && status?.code === 0 && !status.err.includes("authentication is not enabled"));
+
+/** Flags stand among these as variables, too. */
+const isUnheard = (said: ReadonlyMap<string, string>): boolean =>
+  !["ETCD_LISTEN_PEER_URLS", "ETCD_LISTEN_CLIENT_URLS", "ETCD_CONFIG_FILE"].some((key) => said.has(key));
+
+function moved(
+  file: Readonly<Record<string, string>>,
+  said: ReadonlyMap<string, string>,
+): readonly (readonly [string, string])[] {
+  // A process that systemd has just made is not etcd yet, and knows none of its settings.
+  if (said.size === 0 || said.has("ETCD_CONFIG_FILE")) return [];
+  const plain = (path: string | undefined): string => (path ?? "").replace(/\/+$/, "");
+  const key = ["ETCD_DATA_DIR", "ETCD_WAL_DIR"].find((key) =>
+    file[key] !== undefined && !said.has(flagOf(key)) && plain(file[key]) !== plain(said.get(key))
+  );
+  return key === undefined ? [] : [[MOVES, `${key}=${file[key]}`]];
+}
+
+function assignment(line: string): readonly (readonly [string, string])[] {
+  const [, key, value] = /^(--[a-z][a-z0-9-]*|ETCD_[A-Z0-9_]+)=(.*)$/.exec(line) ?? [];
+  return key === undefined || value === undefined ? [] : [[key, value]];
+}
+
+/** Settings in a file that the unit does not read would never take effect. */
+export const isUnread = (shown: string, envFile: string): boolean =>
+  /^LoadState=loaded$/m.test(shown) && !filesOf(shown).includes(envFile);
+
+const isOverruled = (shown: string, envFile: string): boolean =>
+  filesOf(shown).includes(envFile) && filesOf(shown).at(-1) !== envFile;
+
+const filesOf = (shown: string): readonly (string | undefined)[] =>
+  [...shown.matchAll(/^EnvironmentFiles?=(.*) \(ignore_errors=(?:yes|no)\)$/gm)].map((m) => m[1]);
+
+/** 3.6 and later tell it in their status: `"storageVersion":"3.6.0","downgradeInfo":{"enabled":true,"targetVersion":"3.5.0"}`. */
+function downgradeIn(status: Asks[string] | undefined): EtcdDetails {
+  if (status?.code !== 0 || !/"(?:storageVersion|downgradeInfo)"/.test(status.out)) return {};
+  const [first] = listOf(parseJson(status.out));
+  const { storageVersion, downgradeInfo } = objectOf(objectOf(first).Status);
+  const { enabled, targetVersion } = objectOf(downgradeInfo);
+  return { downgrade: enabled === true ? textOf(targetVersion) : undefined, stored: textOf(storageVersion) };
+}

@@ -1,0 +1,22 @@
+import type { DetailsOf, PluginDetails } from "quorate";
+
+/** What a check reads of etcd besides its settings. */
+interface Own {
+  /** The cluster is being downgraded: the version that it will have. */
+  readonly downgrade: string;
+  /** etcd 3.6 and later: the version in whose format the member's data is stored. */
+  readonly stored: string;
+  /** The member requires a user and a password. */
+  readonly passwords: true;
+  /** The node has no etcd. */
+  readonly noProgram: true;
+  /** The running member has no HTTP gateway (settings/learner_auth.ts). */
+  readonly noGateway: true;
+  /** The member's revision at the time of the check (check/comparison.ts). */
+  readonly revision: bigint;
+  /** The first certificate path of the config that is missing on the node. */
+  readonly noCertificate: string;
+}
+export type EtcdDetails = PluginDetails<Own>;
+
+export const detailsOf: DetailsOf<Own> = (facts) => facts?.details ?? {};

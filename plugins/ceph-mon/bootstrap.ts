@@ -6,8 +6,8 @@
  */
 import {
   anyVoter,
-  configures,
   effect,
+  enableFormed,
   type Facts,
   given,
   type HostNode,
@@ -21,7 +21,7 @@ import {
   startOwn,
   starts,
   step,
-  wait,
+  waitFormed,
   writeIntent,
 } from "quorate";
 import { addressesOf, type CephMonOptions, monitorOn } from "./options.ts";
@@ -104,19 +104,8 @@ export function bootstrap<B>(f: Facts<"bootstrap", B>, s: Scene) {
     ]),
     ...fresh.map(startNew),
     ...f.nodes.filter((n) => !fresh.includes(n)).map((n) => startOwn(n, f.seen, kept(n, s))),
-    step("wait-all", wait({ ask: "settled", well: f.nodes.map((n) => ({ node: n.name })), before: [] }), {
-      title: "wait until all are healthy",
-      timeoutMs: 120_000,
-    }),
-    // Only now may it start by itself: a disk that is lost before a reboot must not be started as `new` again.
-    ...f.nodes.map((n) =>
-      step(`existing:${n.name}`, run(sh`quorate_enable ${kept(n, s).unit}`), {
-        title: `let the monitor start at boot on ${n.name}`,
-        on: node(n),
-        effect: configures(n, "formed"),
-        idempotent: true,
-      })
-    ),
+    waitFormed(f.nodes),
+    ...f.nodes.map((n) => enableFormed(n, kept(n, s))),
     ...f.nodes.map((n) => latchOn(n, s)),
     ...f.nodes.map((n) =>
       step(`formed:${n.name}`, run(sh`quorate_unmark ${s.service} seed intent`), {

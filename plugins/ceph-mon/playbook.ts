@@ -5,29 +5,28 @@
  */
 import {
   again,
-  type Case,
-  dataBlank,
-  dataEmpty,
   discardData,
-  type Facts,
   fence,
   given,
   holdsItsData,
   type HostNode,
   makeReady,
   must,
+  mustBeEmpty,
+  mustBeServed,
   playbook,
-  prune,
   putAway,
   putSnapshot,
-  quorumHeld,
-  refuse,
+  sceneOf,
   setAside,
   setRestAside,
   sh,
+  standardCases,
   startOwn,
   step,
+  type Surroundings,
   wait,
+  waitQuorum,
   waitSettled,
 } from "quorate";
 import { bootstrap } from "./bootstrap.ts";
@@ -57,14 +56,7 @@ export interface Bound {
   readonly nodes: readonly HostNode[];
 }
 
-const scene = <K extends Case>(f: Facts<K, Bound>): Scene => ({
-  service: f.service,
-  seen: f.seen,
-  nodes: f.options.nodes,
-  options: f.options.ceph,
-  backup: f.backup,
-  joinTimeoutMs: f.joinTimeoutMs,
-});
+const scene = (f: Surroundings<Bound>): Scene => sceneOf(f, f.options.ceph);
 
 const ready = (n: HostNode, { options }: Scene) =>
   sh`ceph_ready ${monitorOn(n, options)} ${addressesOf(n, options)}`;
@@ -80,7 +72,7 @@ export const cephMonPlaybook = playbook<Bound>()({
         : undefined;
       return first === undefined ? startOwn(n, f.seen, k) : startSecond(n, f.options.ceph, first.id, k);
     }),
-    step("wait-quorum", wait(quorumHeld), { title: "wait until they elect a leader", timeoutMs: 60_000 }),
+    waitQuorum(),
   ],
 
   add: (f) => {
@@ -162,24 +154,9 @@ export const cephMonPlaybook = playbook<Bound>()({
     const isBlank = f.seen.nodes[f.node.name]?.data.state === "blank";
     return [
       ...given(isBlank && f.node, (n) => [fence(n, k)]),
-      step(
-        "must-be-empty",
-        must(
-          isBlank ? dataBlank(f.node) : dataEmpty(f.node),
-          `${f.node.name} holds data again`,
-          "nothing to do: the next run looks again",
-          { actionable: false },
-        ),
-      ),
+      mustBeEmpty(f.node, isBlank),
       ...given(isBlank && f.node, (n) => [setRestAside(n, f.member, k)]),
-      step(
-        "must-be-served",
-        must(
-          quorumHeld,
-          `the others hold no quorum without ${f.node.name}`,
-          "bring the others back first; the next run continues",
-        ),
-      ),
+      mustBeServed(f.node),
       stageToJoin(f.node, s),
       make(f.node, s, f.member),
       ...enterAgain(f.node, s),
@@ -206,7 +183,7 @@ export const cephMonPlaybook = playbook<Bound>()({
 
   upgrade: (f) => upgradeSteps(f, scene(f)),
 
-  prune: (f) => [prune(f.node, f.paths, kept(f.node, scene(f)))],
+  ...standardCases<Bound>((f) => kept(f.node, scene(f))),
 
   /**
    * The one monitor has the fsid, the keys and the maps of the storage cluster. When its first map was made tells it from the
@@ -239,6 +216,4 @@ export const cephMonPlaybook = playbook<Bound>()({
       ],
     });
   },
-
-  quorumLost: (f) => [step("refuse", refuse(f.refusal))],
 });

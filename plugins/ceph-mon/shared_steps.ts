@@ -5,12 +5,9 @@
  */
 import {
   anyVoter,
-  backupSource,
   configures,
   derived,
-  fetch,
   formerClusters,
-  given,
   healthy,
   type HostNode,
   latch,
@@ -19,13 +16,14 @@ import {
   node,
   not,
   nothing,
-  type Observation,
   recorded,
   removes,
   run,
   running,
+  type SceneOf,
   type ServiceLayout,
   sh,
+  snapshotSteps,
   stageNode,
   starts,
   step,
@@ -36,15 +34,7 @@ import {
 } from "quorate";
 import { addressesOf, type CephMonOptions, monitorOn, placeOf } from "./options.ts";
 
-/** What every piece looks at. */
-export interface Scene {
-  readonly service: string;
-  readonly seen: Observation;
-  readonly nodes: readonly HostNode[];
-  readonly options: CephMonOptions;
-  readonly backup: boolean;
-  readonly joinTimeoutMs: number;
-}
+export type Scene = SceneOf<CephMonOptions>;
 
 /** What the common pieces have to know of the monitor on a node. */
 export const kept = (n: HostNode, s: Scene): ServiceLayout => {
@@ -65,21 +55,11 @@ export const monitors = derived("monitors");
 export const election = derived("election");
 
 /** S18: it helps only if a majority of the disks is lost, since clients and OSDs are ahead of any older store. */
-export function snapshot(s: Scene, leaving?: Member) {
-  const from = backupSource(s.seen, leaving);
-  const host = s.nodes.find((n) => n.name === from?.node);
-  return given(s.backup && host, (at) => {
-    const file = `/var/lib/quorate/${s.service}/store.tgz`;
-    const options = { on: node(at), effect: nothing, idempotent: true, timeoutMs: 600_000 } as const;
-    return [
-      step("snapshot", run(sh`ceph_backup ${monitorOn(at, s.options)} ${file}`), {
-        title: `pack a copy of the store of ${at.name}`,
-        ...options,
-      }),
-      step("fetch-snapshot", fetch(file, "snapshot"), { title: "fetch it and verify its hash", ...options }),
-    ];
-  });
-}
+export const snapshot = (s: Scene, leaving?: Member) =>
+  snapshotSteps(s, leaving, "store.tgz", (file, host) => ({
+    title: `pack a copy of the store of ${host.name}`,
+    command: sh`ceph_backup ${monitorOn(host, s.options)} ${file}`,
+  }));
 
 /** After the death of a monitor the others elect a leader, which takes 15 s. */
 const notYet = { forMs: 60_000, everyMs: 1_000, unserved: true } as const;

@@ -4,35 +4,34 @@
  * @module
  */
 import {
-  type Case,
   configures,
-  dataBlank,
-  dataEmpty,
   discardData,
   eachInLane,
   effect,
-  type Facts,
+  enableFormed,
   fence,
   given,
   holdsItsData,
   type HostNode,
   inLane,
   markedStarted,
-  must,
+  mustBeEmpty,
   node,
   playbook,
-  prune,
   putAway,
-  quorumHeld,
-  refuse,
   run,
+  sceneOf,
   setAside,
   sh,
+  standardCases,
   startNew,
   step,
+  type Surroundings,
   takeIntentAway,
   text,
   wait,
+  waitFormed,
+  waitQuorum,
   waitSettled,
   writeIntent,
 } from "quorate";
@@ -87,14 +86,7 @@ export interface Bound {
   readonly version?: string | undefined;
 }
 
-const scene = <K extends Case>(f: Facts<K, Bound>): Scene => ({
-  service: f.service,
-  seen: f.seen,
-  nodes: f.options.nodes,
-  options: f.options.etcd,
-  backup: f.backup,
-  joinTimeoutMs: f.joinTimeoutMs,
-});
+const scene = (f: Surroundings<Bound>): Scene => sceneOf(f, f.options.etcd);
 
 export const etcdPlaybook = playbook<Bound>()({
   bootstrap: (f) => {
@@ -132,23 +124,20 @@ export const etcdPlaybook = playbook<Bound>()({
       ]),
       ...fresh.map((n) => startNew(n, kept(s), sh`etcd_start_new ${s.service} ${o.unit} ${o.dataDir}`)),
       ...f.nodes.filter((n) => !fresh.includes(n)).map((n) => startTogether(n, s)),
-      step("wait-all", wait({ ask: "settled", well: f.nodes.map((n) => ({ node: n.name })), before: [] }), {
-        title: "wait until all are healthy",
-        timeoutMs: 120_000,
-      }),
-      // Only now may it start by itself: a disk that is lost before a reboot must not be started as `new` again.
-      ...eachInLane(f.nodes, (n) => [
-        step(
-          `existing:${n.name}`,
-          run(sh`${seal(n, s)} && quorate_enable ${o.unit}`),
-          {
-            title: `let etcd start at boot on ${n.name}, but never on an empty disk`,
-            on: node(n),
-            effect: configures(n, "formed"),
-            idempotent: true,
-          },
-        ),
-      ]),
+      waitFormed(f.nodes),
+      ...eachInLane(
+        f.nodes,
+        (
+          n,
+        ) => [
+          enableFormed(
+            n,
+            kept(s),
+            sh`${seal(n, s)} && quorate_enable ${o.unit}`,
+            ", but never on an empty disk",
+          ),
+        ],
+      ),
       ...eachInLane(f.nodes, (n) => [latchOn(n, s)]),
       ...f.nodes.map((n) => takeIntentAway(n, kept(s))),
     ];
@@ -158,7 +147,7 @@ export const etcdPlaybook = playbook<Bound>()({
     ...f.nodes.flatMap((n) => stayTogether(n, f.seen, f.options.etcd)),
     ...f.nodes.flatMap((n) => readdressOwn(n, f.seen, f.options.etcd)),
     ...f.nodes.map((n) => startFormerTogether(n, scene(f))),
-    step("wait-quorum", wait(quorumHeld), { title: "wait until they elect a leader", timeoutMs: 60_000 }),
+    waitQuorum(),
   ],
 
   add: (f) => {
@@ -243,16 +232,8 @@ export const etcdPlaybook = playbook<Bound>()({
       ...proven(f.node, s, { again: true }),
       ...inLane("backup", snapshot(s, f.member)),
       ...inLane(f.node.name, [fence(f.node, kept(s))]),
-      // Last of all: a disk may have been mounted meanwhile, and no rule would notice that its data is back.
-      step(
-        "must-be-empty",
-        must(
-          blank ? dataBlank(f.node) : dataEmpty(f.node),
-          `${f.node.name} holds data again`,
-          "nothing to do: the next run looks again",
-          { actionable: false },
-        ),
-      ),
+      // The last check before the member is removed.
+      mustBeEmpty(f.node, blank),
       removeMember(f.member, s),
       ...given(blank && f.node, (n) => [setAside(n, f.member.id, kept(s))]),
       ...ready(f.node, s),
@@ -332,13 +313,11 @@ export const etcdPlaybook = playbook<Bound>()({
 
   downgrade: (f) => downgradeSteps(f, scene(f)),
 
-  prune: (f) => [prune(f.node, f.paths, kept(scene(f)))],
+  ...standardCases<Bound>((f) => kept(scene(f))),
 
   task: (f) => handOver(f.member, scene(f)),
 
   recover: (f) => beginFromDisk(f, scene(f)),
 
   restore: (f) => beginFromSnapshot(f, scene(f)),
-
-  quorumLost: (f) => [step("refuse", refuse(f.refusal))],
 });

@@ -7,14 +7,12 @@ import {
   all,
   any,
   anyVoter,
-  backupSource,
   caughtUp,
   configures,
   derived,
   eachInLane,
   effect,
   fence,
-  fetch,
   formerClusters,
   given,
   healthy,
@@ -31,14 +29,15 @@ import {
   node,
   not,
   nothing,
-  type Observation,
   recorded,
   removes,
   run,
   running,
+  type SceneOf,
   type ServiceLayout,
   setAside,
   sh,
+  snapshotSteps,
   stageNode,
   started,
   startExisting,
@@ -58,15 +57,7 @@ import { needsMore, startsItself } from "./settings/join_wrapper.ts";
 import { programOf } from "./upgrade/version_to_install.ts";
 import { flagged } from "./settings/sources.ts";
 
-/** What every piece looks at. */
-export interface Scene {
-  readonly service: string;
-  readonly seen: Observation;
-  readonly nodes: readonly HostNode[];
-  readonly options: EtcdOptions;
-  readonly backup: boolean;
-  readonly joinTimeoutMs: number;
-}
+export type Scene = SceneOf<EtcdOptions>;
 
 /** etcdctl over all voters that serve, without the member that is about to go. */
 const ctl = (s: Scene, not?: Member) => etcdctl(s.options, endpoints(s, not));
@@ -90,25 +81,15 @@ const withLeader = (s: Scene, m: Member) => {
 const unhealthyCluster = { forMs: 30_000, everyMs: 300, when: "unhealthy cluster" };
 
 /** S18: one snapshot, after a linearizable read through the same member, taken and fetched from the same node. */
-export function snapshot(s: Scene, leaving?: Member) {
-  const from = backupSource(s.seen, leaving);
-  const host = s.nodes.find((n) => n.name === from?.node);
-  return given(s.backup && from !== undefined && host !== undefined && { from, host }, ({ from, host }) => {
-    const file = `/var/lib/quorate/${s.service}/snapshot.db`;
+export const snapshot = (s: Scene, leaving?: Member) =>
+  snapshotSteps(s, leaving, "snapshot.db", (file, host, from) => {
     const here = etcdctl(s.options, [ownEndpoint(from, host, s.options) ?? clientUrl(host, s.options)]);
-    const options = { on: node(host), effect: nothing, idempotent: true, timeoutMs: 600_000 } as const;
-    return [
-      step(
-        "snapshot",
-        run(
-          sh`mkdir -p ${`/var/lib/quorate/${s.service}`} && ${here} get quorate >/dev/null && ${here} snapshot save ${file}`,
-        ),
-        { title: "take a snapshot after a linearizable read", ...options },
-      ),
-      step("fetch-snapshot", fetch(file, "snapshot"), { title: "fetch it and verify its hash", ...options }),
-    ];
+    const folder = `/var/lib/quorate/${s.service}`;
+    return {
+      title: "take a snapshot after a linearizable read",
+      command: sh`mkdir -p ${folder} && ${here} get quorate >/dev/null && ${here} snapshot save ${file}`,
+    };
   });
-}
 
 /** What the common pieces have to know of etcd. */
 export const kept = (s: Scene): ServiceLayout => ({

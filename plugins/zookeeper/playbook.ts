@@ -6,36 +6,36 @@
 import {
   again,
   anyVoter,
-  type Case,
   configures,
-  dataBlank,
-  dataEmpty,
   discardData,
-  type Facts,
+  enableFormed,
   fence,
   given,
   holdsItsData,
   type HostNode,
   markedStarted,
-  must,
+  mustBeEmpty,
+  mustBeServed,
   node,
   nothing,
   playbook,
-  prune,
   putAway,
-  quorumHeld,
-  refuse,
   restarts,
   run,
+  sceneOf,
   setAside,
   setRestAside,
   sh,
+  standardCases,
   startExisting,
   startNew,
   startOwn,
   step,
+  type Surroundings,
   takeIntentAway,
   wait,
+  waitFormed,
+  waitQuorum,
   waitSettled,
   writeIntent,
 } from "quorate";
@@ -75,14 +75,7 @@ export interface Bound {
   readonly nodes: readonly HostNode[];
 }
 
-const scene = <K extends Case>(f: Facts<K, Bound>): Scene => ({
-  service: f.service,
-  seen: f.seen,
-  nodes: f.options.nodes,
-  options: f.options.zookeeper,
-  backup: f.backup,
-  joinTimeoutMs: f.joinTimeoutMs,
-});
+const scene = (f: Surroundings<Bound>): Scene => sceneOf(f, f.options.zookeeper);
 
 export const zookeeperPlaybook = playbook<Bound>()({
   bootstrap: (f) => {
@@ -115,10 +108,7 @@ export const zookeeperPlaybook = playbook<Bound>()({
       ),
       ...fresh.map((n) => startNew(n, kept(s), sh`zk_start_new ${s.service} ${o.unit} ${o.dataDir}`)),
       ...f.nodes.filter((n) => !fresh.includes(n)).map((n) => startOwn(n, f.seen, kept(s), startCommand(s))),
-      step("wait-all", wait({ ask: "settled", well: f.nodes.map((n) => ({ node: n.name })), before: [] }), {
-        title: "wait until all are healthy",
-        timeoutMs: 120_000,
-      }),
+      waitFormed(f.nodes),
       step("name-ensemble", run(through(s, name)), {
         title: "write the ensemble's name into /quorate",
         on: anyVoter(),
@@ -126,15 +116,7 @@ export const zookeeperPlaybook = playbook<Bound>()({
         idempotent: true,
         retry: { forMs: 20_000, everyMs: 500 },
       }),
-      // Only now may it start by itself: a disk that is lost before a reboot must not be started as `new` again.
-      ...f.nodes.map((n) =>
-        step(`existing:${n.name}`, run(sh`quorate_enable ${o.unit}`), {
-          title: `let ZooKeeper start at boot on ${n.name}`,
-          on: node(n),
-          effect: configures(n, "formed"),
-          idempotent: true,
-        })
-      ),
+      ...f.nodes.map((n) => enableFormed(n, kept(s))),
       ...f.nodes.map((n) => latchOn(n, s)),
       ...f.nodes.map((n) => takeIntentAway(n, kept(s))),
     ];
@@ -142,7 +124,7 @@ export const zookeeperPlaybook = playbook<Bound>()({
 
   restart: (f) => [
     ...f.nodes.map((n) => startAgain(n, scene(f))),
-    step("wait-quorum", wait(quorumHeld), { title: "wait until they elect a leader", timeoutMs: 60_000 }),
+    waitQuorum(),
   ],
 
   add: (f) => {
@@ -214,26 +196,11 @@ export const zookeeperPlaybook = playbook<Bound>()({
     const isBlank = f.seen.nodes[f.node.name]?.data.state === "blank";
     return [
       ...given(isBlank && f.node, (n) => [fence(n, kept(s))]),
-      step(
-        "must-be-empty",
-        must(
-          isBlank ? dataBlank(f.node) : dataEmpty(f.node),
-          `${f.node.name} holds data again`,
-          "nothing to do: the next run looks again",
-          { actionable: false },
-        ),
-      ),
+      mustBeEmpty(f.node, isBlank),
       ...given(isBlank && f.node, (n) => [setRestAside(n, f.member, kept(s))]),
       ...stage([f.node], s, isBlank),
       configureAgain(f.node, s),
-      step(
-        "must-be-served",
-        must(
-          quorumHeld,
-          `the others hold no quorum without ${f.node.name}`,
-          "bring the others back first; the next run continues",
-        ),
-      ),
+      mustBeServed(f.node),
       startExisting(f.node, kept(s)),
       waitSettled("wait-all", [f.node], f.seen, f.member),
       ...latchAll(s, [f.node], f.member),
@@ -243,12 +210,10 @@ export const zookeeperPlaybook = playbook<Bound>()({
   /** To stop a leader causes an election. Its data is set aside only once the others have won that. */
   rebuild: (f) => {
     const steps = discardData(f.node, f.member, f.seen, kept(scene(f)));
-    const elected = given(f.seen.nodes[f.node.name]?.process !== "no" && f.node, () => [
-      step("wait-quorum", wait(quorumHeld), {
-        title: "wait until the others hold the quorum",
-        timeoutMs: 60_000,
-      }),
-    ]);
+    const elected = given(
+      f.seen.nodes[f.node.name]?.process !== "no" && f.node,
+      () => [waitQuorum("wait until the others hold the quorum")],
+    );
     return [...steps.slice(0, -1), ...elected, ...steps.slice(-1)];
   },
 
@@ -306,7 +271,7 @@ export const zookeeperPlaybook = playbook<Bound>()({
   /** An upgrade is given up before its last server. */
   downgrade: (f) => upgradeSteps(f, scene(f)),
 
-  prune: (f) => [prune(f.node, f.paths, kept(scene(f)))],
+  ...standardCases<Bound>((f) => kept(scene(f))),
 
   recover: (f) => {
     const s = scene(f);
@@ -326,6 +291,4 @@ export const zookeeperPlaybook = playbook<Bound>()({
       start: startCommand(s),
     });
   },
-
-  quorumLost: (f) => [step("refuse", refuse(f.refusal))],
 });

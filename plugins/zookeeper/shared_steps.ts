@@ -8,13 +8,11 @@ import {
   any,
   anyVoter,
   type Arg,
-  backupSource,
   caughtUp,
   type Command,
   configures,
   derived,
   effect,
-  fetch,
   formerClusters,
   given,
   healthy,
@@ -34,8 +32,10 @@ import {
   removes,
   run,
   running,
+  type SceneOf,
   type ServiceLayout,
   sh,
+  snapshotSteps,
   stageNode,
   startExisting,
   step,
@@ -55,15 +55,7 @@ import { defaultWords, digestOf, keepingExpiring, ownWords, unitFile } from "./s
 import { weighedAs } from "./settings/weights.ts";
 import { detailsOf } from "./details.ts";
 
-/** What every piece looks at. */
-export interface Scene {
-  readonly service: string;
-  readonly seen: Observation;
-  readonly nodes: readonly HostNode[];
-  readonly options: ZooKeeperOptions;
-  readonly backup: boolean;
-  readonly joinTimeoutMs: number;
-}
+export type Scene = SceneOf<ZooKeeperOptions>;
 
 /** What the common pieces have to know of ZooKeeper. */
 export const kept = (s: Scene): ServiceLayout => ({
@@ -94,21 +86,11 @@ const overtaken = { forMs: 30_000, everyMs: 300, when: "is not valid" };
 const notYet = { forMs: 30_000, everyMs: 500 };
 
 /** S18: the data as of now, after a read in a new session at the same server, fetched from there. */
-export function snapshot(s: Scene, leaving?: Member) {
-  const from = backupSource(s.seen, leaving);
-  const host = s.nodes.find((n) => n.name === from?.node);
-  return given(s.backup && host, (at) => {
-    const file = `/var/lib/quorate/${s.service}/snapshot.tgz`;
-    const options = { on: node(at), effect: nothing, idempotent: true, timeoutMs: 600_000 } as const;
-    return [
-      step("snapshot", run(through(s, sh`zk_backup ${s.options.dataDir} ${file}`)), {
-        title: "after a linearizable read, pack the newest snapshot and the logs since then",
-        ...options,
-      }),
-      step("fetch-snapshot", fetch(file, "snapshot"), { title: "fetch it and verify its hash", ...options }),
-    ];
-  });
-}
+export const snapshot = (s: Scene, leaving?: Member) =>
+  snapshotSteps(s, leaving, "snapshot.tgz", (file) => ({
+    title: "after a linearizable read, pack the newest snapshot and the logs since then",
+    command: through(s, sh`zk_backup ${s.options.dataDir} ${file}`),
+  }));
 
 /** A unit that Quorate writes has the class path of the options. */
 const nettyWord = (o: ZooKeeperOptions): Command =>

@@ -4,7 +4,16 @@
  *
  * @module
  */
-import { type Asked, lastErrorOf, outputOf, quote, readyIn, type Survey, type Surveyed } from "quorate";
+import {
+  answeringHosts,
+  type Asked,
+  askPorts,
+  noLogEnd,
+  outputOf,
+  readyIn,
+  type Survey,
+  type Surveyed,
+} from "quorate";
 import type { CephMonOptions } from "../options.ts";
 import { membersIn } from "../check/mon_status.ts";
 
@@ -17,11 +26,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
         'ask map 0 ceph_stored_map "$dir" &',
         'ask whole 0 ceph_is_whole "$dir" &',
         'ask ready 0 quorate_ready "$dir" ceph_disk_id &',
-        ...silent.flatMap((n) =>
-          ports.map((port) =>
-            `ask ${quote(`host.${n.name}.${port}`)} 0 ceph_connects ${quote(n.address)} ${port} &`
-          )
-        ),
+        ...askPorts("ceph_connects", silent, ports),
         "wait",
       ].join("\n"),
     read: (asks, silent) => ({
@@ -29,9 +34,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
       ...listOf(asks.map),
       ...(asks.whole?.code === 3 ? { gap: CORRUPT } : {}),
       ready: readyIn(asks.ready),
-      // That nothing listens has to be proven.
-      answering: silent.filter((n) => ports.some((port) => asks[`host.${n.name}.${port}`]?.code !== 1))
-        .map((n) => n.name),
+      answering: answeringHosts(asks, silent, ports),
     }),
   };
 };
@@ -54,14 +57,8 @@ const PROPOSALS = 2n ** 65n;
  * choose, too, since the former one may have reached no majority.
  */
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "complete" | "why"> {
-  if (asked?.code === 1) return { log: "none" };
   const [, last, proposal] = /^(\d+) (?:0|1 (\d+))\n$/.exec(outputOf(asked) ?? "") ?? [];
-  if (last === undefined) {
-    return {
-      log: "unknown",
-      why: lastErrorOf(asked) ?? "how far its store goes cannot be read",
-    };
-  }
+  if (last === undefined) return noLogEnd(asked, "how far its store goes cannot be read");
   const more = proposal === undefined ? "" : `, and one more accepted (proposal ${proposal})`;
   const accepted = proposal === undefined ? 0n : BigInt(proposal) + 1n;
   return {

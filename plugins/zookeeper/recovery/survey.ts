@@ -6,10 +6,12 @@
  * @module
  */
 import {
+  answeringHosts,
   type Asked,
+  askPorts,
   type Asks,
   type HostNode,
-  lastErrorOf,
+  noLogEnd,
   outputOf,
   quote,
   readyIn,
@@ -30,34 +32,22 @@ export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] 
         'ask myid 0 cat -- "$dir/myid"',
         `ask node 0 echo ${quote(node.name)}`,
         'ask ready 0 quorate_ready "$dir" zk_disk_id &',
-        ...silent.flatMap((n) =>
-          ports.map((port) =>
-            `ask ${quote(`host.${n.name}.${port}`)} 0 zk_answers ${quote(n.address)} ${port} &`
-          )
-        ),
+        ...askPorts("zk_answers", silent, ports),
         "wait",
       ].join("\n"),
     read: (asks, silent) => ({
       ...gapOf(asks.gap) ?? logOf(asks.log),
       ...membersOf(asks, o, nodes),
       ready: readyIn(asks.ready),
-      // That nothing listens has to be proven.
-      answering: silent.filter((n) => ports.some((port) => asks[`host.${n.name}.${port}`]?.code !== 1))
-        .map((n) => n.name),
+      answering: answeringHosts(asks, silent, ports),
     }),
   };
 };
 
 /** A history is newer by its epoch, then by its last transaction: so does an election judge (FastLeaderElection). */
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why"> {
-  if (asked?.code === 1) return { log: "none" };
   const [, epoch, zxid] = /^(\d+) (\d+)\n$/.exec(outputOf(asked) ?? "") ?? [];
-  if (epoch === undefined || zxid === undefined) {
-    return {
-      log: "unknown",
-      why: lastErrorOf(asked) ?? "the end of its log cannot be read",
-    };
-  }
+  if (epoch === undefined || zxid === undefined) return noLogEnd(asked);
   const index = BigInt(zxid);
   return { log: { term: BigInt(epoch), index, called: `epoch ${epoch}, zxid 0x${index.toString(16)}` } };
 }

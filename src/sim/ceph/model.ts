@@ -21,6 +21,7 @@ import { detailsOf, viewOf } from "./view.ts";
 import type { MonitorDetails } from "../../../plugins/ceph-mon/details.ts";
 import { wantedOf } from "../programs.ts";
 import type { CephMonOptions } from "../../../plugins/ceph-mon/options.ts";
+import { BaseCluster } from "../consensus.ts";
 
 /** So long the others may not talk to a monitor whose host was a member until then. */
 const RECENTLY_MS = 60_000;
@@ -39,7 +40,7 @@ export const modelFor = ({ archives }: Pick<CephMonOptions, "archives">): Model 
   members: (world, version) => new Ceph(world, version),
 });
 
-export class Ceph implements Cluster, Medium {
+export class Ceph extends BaseCluster implements Cluster, Medium {
   readonly called = "the monitor";
   readonly notifies = false;
   readonly namesMembers = true;
@@ -60,32 +61,18 @@ export class Ceph implements Cluster, Medium {
   /** A person has installed an old release on a host. */
   outdated = false;
 
-  constructor(readonly world: World, readonly version: string) {
+  constructor(world: World, readonly version: string) {
+    super(world);
     this.programs = new Releases(this, version);
   }
 
-  installed(h: Host): string {
-    return this.programs.on(h.name);
-  }
   unsuited(h: Host, program = this.installed(h)): string | undefined {
     return this.programs.unsuited(h, program);
   }
 
   // ---- what monitors ask, and tell -----------------------------------------------------------------------------------
 
-  get time() {
-    return this.world.time;
-  }
-  get random() {
-    return this.world.random;
-  }
-  linked(a: string, b: string): boolean {
-    return this.world.linked(a, b);
-  }
-  awake(host: string): boolean {
-    return this.world.awake(host);
-  }
-  elected(mon: Mon): void {
+  override elected(mon: Mon): void {
     judgeElection(this, mon);
     this.world.elected(mon);
   }

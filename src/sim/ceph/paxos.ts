@@ -10,19 +10,12 @@
  */
 import type { RecordedMember } from "../../model/node.ts";
 import { emptyLog, type Peer } from "../peer.ts";
-import type { Random } from "../random.ts";
-import type { Time } from "../time.ts";
 import { type Mon, type Reign, takesFrom } from "./monitor.ts";
 import { holds, isSame, next } from "./store.ts";
+import { type BaseMedium, Consensus } from "../consensus.ts";
 
 /** What monitors ask of the world, and tell it. */
-export interface Medium {
-  readonly time: Time;
-  readonly random: Random;
-  /** Both directions between two hosts are open, and both are awake. */
-  linked(a: string, b: string): boolean;
-  awake(host: string): boolean;
-  elected(mon: Mon): void;
+export interface Medium extends BaseMedium {
   /** The list does not name it any more. */
   expelled(mon: Mon): void;
   /** Two monitors of one quorum have different data, and go on. */
@@ -38,22 +31,14 @@ const DRIFT = 10;
 /** Who is further behind than the others' history reaches is emptied first. In Ceph these are 500 writes or more. */
 const HISTORY = 40;
 
-export class Paxos {
+export class Paxos extends Consensus<Medium> {
   readonly mons = new Set<Mon>();
-  #due = Infinity;
 
-  constructor(readonly medium: Medium) {}
-
-  /** Lets all happen that was due before now. */
-  catchUp(): void {
-    const { time } = this.medium;
-    while (this.#due <= time.now) this.#stir(this.#due);
-  }
   /** Something in the world changes now. */
   change(happen: () => void): void {
     this.catchUp();
     happen();
-    this.#stir(this.medium.time.now);
+    this.stir(this.medium.time.now);
   }
 
   /** Who leads this monitor's quorum, if all of the quorum answer. */
@@ -62,7 +47,7 @@ export class Paxos {
     const mon = [...this.mons].find((m) => m === peer);
     const leader = mon?.reign?.leader;
     return leader !== undefined && leader.lostSince === undefined &&
-        (leader === mon || this.#linked(leader, peer))
+        (leader === mon || this.linked(leader, peer))
       ? leader
       : undefined;
   }
@@ -74,11 +59,7 @@ export class Paxos {
     return leader.store.commit !== before;
   }
 
-  #linked(a: Peer, b: Peer): boolean {
-    return this.medium.linked(a.host, b.host);
-  }
-
-  #stir(now: number): void {
+  protected stir(now: number): void {
     const { medium } = this;
     for (;;) {
       const up = [...this.mons].filter((m) =>
@@ -89,7 +70,7 @@ export class Paxos {
         !this.#elect(up, now)
       ) break;
     }
-    this.#due = this.#nextDue(now);
+    this.due = this.#nextDue(now);
   }
 
   // ---- a quorum that is held ---------------------------------------------------------------------------------------
@@ -102,7 +83,7 @@ export class Paxos {
   #hold(up: readonly Mon[], now: number): boolean {
     for (const reign of this.#reigns) {
       const { leader, members } = reign;
-      if (members.some((m) => !up.includes(m) || (m !== leader && !this.#linked(m, leader)))) {
+      if (members.some((m) => !up.includes(m) || (m !== leader && !this.linked(m, leader)))) {
         leader.lostSince ??= now;
         if (now < leader.lostSince + SILENT_MS) continue;
         this.#end(reign);
@@ -144,7 +125,7 @@ export class Paxos {
     if (reign === undefined || store.log !== store.commit) return;
     const entry = { term: store.term, index: store.log.index + 1, prev: store.log, config: members };
     for (const m of reign.members) {
-      if (m.store !== store && !(this.mons.has(m) && this.#linked(m, reign.leader))) continue;
+      if (m.store !== store && !(this.mons.has(m) && this.linked(m, reign.leader))) continue;
       m.store.commit = store.commit;
       m.store.log = entry;
     }
@@ -156,7 +137,7 @@ export class Paxos {
   #hear(up: readonly Mon[]): boolean {
     for (const mon of up) {
       const from = up.find((other) =>
-        !isSame(other.map, mon.map) && other.map.fsid === mon.map.fsid && this.#linked(mon, other) &&
+        !isSame(other.map, mon.map) && other.map.fsid === mon.map.fsid && this.linked(mon, other) &&
         takesFrom(mon, other)
       );
       if (from === undefined) continue;
@@ -185,7 +166,7 @@ export class Paxos {
     for (const mon of up) {
       if (mon.reign !== undefined) continue;
       const near = up.filter((o) =>
-        o !== mon && isSame(o.map, mon.map) && !o.store.copying && this.#linked(mon, o)
+        o !== mon && isSame(o.map, mon.map) && !o.store.copying && this.linked(mon, o)
       );
       const ahead = near.reduce<Mon | undefined>(
         (best, o) => o.store.commit.index > (best?.store.commit.index ?? 0) ? o : best,
@@ -244,7 +225,7 @@ export class Paxos {
       m.reign === undefined && m.rank >= 0 && !m.store.copying && m.fetchedAt === undefined
     );
     for (const mon of this.mons) {
-      const near = free.filter((o) => o === mon || (isSame(o.map, mon.map) && this.#linked(o, mon)));
+      const near = free.filter((o) => o === mon || (isSame(o.map, mon.map) && this.linked(o, mon)));
       const all = mon.members.length;
       if (!near.includes(mon) || near.some((o) => o.rank < mon.rank) || 2 * near.length <= all) {
         mon.stands = undefined;

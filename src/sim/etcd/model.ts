@@ -20,6 +20,7 @@ import { detailsOf, settingsOf, viewOf } from "./view.ts";
 import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
 import { wantedOf } from "../programs.ts";
 import { clientUrl, type EtcdOptions, peerUrl } from "../../../plugins/etcd/options.ts";
+import { BaseCluster } from "../consensus.ts";
 
 /** etcd with these options. A file of credentials means that authentication is on. */
 export const modelFor = (options: EtcdOptions): Model => ({
@@ -32,7 +33,7 @@ export const modelFor = (options: EtcdOptions): Model => ({
 
 const TOO_OLD = "incompatible with current running cluster";
 
-export class Etcd implements Cluster, Medium {
+export class Etcd extends BaseCluster implements Cluster, Medium {
   readonly called = "etcd";
   readonly notifies = true;
   readonly handsOver = true;
@@ -45,16 +46,14 @@ export class Etcd implements Cluster, Medium {
   readonly programs: EtcdPrograms;
 
   /** `version`: of all hosts at first. */
-  constructor(readonly world: World, version: string, readonly passwords: boolean) {
+  constructor(world: World, version: string, readonly passwords: boolean) {
+    super(world);
     this.upgrade = world.random.pick(upgrades[version] ?? []);
     this.programs = new EtcdPrograms(version);
   }
 
   // ---- versions ----------------------------------------------------------------------------------------------------
 
-  installed(h: Host): string {
-    return this.programs.on(h.name);
-  }
   /** What a process was started from. */
   programOf(peer: Peer): string {
     return this.programs.of(peer);
@@ -97,21 +96,6 @@ export class Etcd implements Cluster, Medium {
 
   // ---- what Raft asks ----------------------------------------------------------------------------------------------
 
-  get time() {
-    return this.world.time;
-  }
-  get random() {
-    return this.world.random;
-  }
-  linked(a: string, b: string): boolean {
-    return this.world.linked(a, b);
-  }
-  awake(host: string): boolean {
-    return this.world.awake(host);
-  }
-  elected(peer: Peer): void {
-    this.world.elected(peer);
-  }
   expelled(peer: Peer): void {
     const host = this.world.host(peer.host);
     this.world.tell(peer.host, `member ${peer.id} was removed, its process ends`);

@@ -7,17 +7,10 @@
  */
 import type { RecordedMember } from "../../model/node.ts";
 import { emptyLog, isVoter, majority, newer, type Peer, votersOf } from "../peer.ts";
-import type { Random } from "../random.ts";
-import type { Time } from "../time.ts";
+import { type BaseMedium, Consensus } from "../consensus.ts";
 
 /** What Raft asks of the world, and tells it. */
-export interface Medium {
-  readonly time: Time;
-  readonly random: Random;
-  /** Both directions between two hosts are open, and both are awake. */
-  linked(a: string, b: string): boolean;
-  awake(host: string): boolean;
-  elected(peer: Peer): void;
+export interface Medium extends BaseMedium {
   /** The record says that it is no member any more. */
   expelled(peer: Peer): void;
   /** It learned of a leader for the first time; the record has no name for it yet. */
@@ -26,17 +19,8 @@ export interface Medium {
 
 const ELECTION_MS = 1_000;
 
-export class Raft {
+export class Raft extends Consensus<Medium> {
   readonly peers = new Set<Peer>();
-  #due = Infinity;
-
-  constructor(readonly medium: Medium) {}
-
-  /** Lets all elections happen that were due before now. */
-  catchUp(): void {
-    const { time } = this.medium;
-    while (this.#due <= time.now) this.#stir(this.#due);
-  }
 
   /** Something in the world changes now. */
   change(happen: () => void): void {
@@ -44,7 +28,7 @@ export class Raft {
     const { now } = this.medium.time;
     for (const p of this.peers) if (p.hearing) p.heard = now;
     happen();
-    this.#stir(now);
+    this.stir(now);
   }
 
   /** The one that leads this peer's cluster and still has a majority, as far as the peer can hear it. */
@@ -54,7 +38,7 @@ export class Raft {
       ? peer.lostSince === undefined ? peer : undefined
       : peer.hearing
       ? [...this.peers].find((p) =>
-        p.leads && p.id === peer.leader && p.disk.realm === peer.disk.realm && this.#linked(p, peer)
+        p.leads && p.id === peer.leader && p.disk.realm === peer.disk.realm && this.linked(p, peer)
       )
       : undefined;
   }
@@ -98,11 +82,7 @@ export class Raft {
     return gone ? undefined : contact.since;
   }
 
-  #linked(a: Peer, b: Peer): boolean {
-    return this.medium.linked(a.host, b.host);
-  }
-
-  #stir(now: number): void {
+  protected stir(now: number): void {
     const { medium } = this;
     for (;;) {
       const up = [...this.peers].filter((p) => p.listensAt <= now && medium.awake(p.host));
@@ -116,14 +96,14 @@ export class Raft {
       }
     }
     this.#meet(now);
-    this.#due = this.#nextDue(now);
+    this.due = this.#nextDue(now);
   }
 
   /** One round of a leader; true when the world is to be looked at anew. */
   #lead(leader: Peer, up: readonly Peer[], now: number): boolean {
     const { disk } = leader;
     if (!leader.leads) return false;
-    const group = up.filter((p) => p === leader || (p.disk.realm === disk.realm && this.#linked(p, leader)));
+    const group = up.filter((p) => p === leader || (p.disk.realm === disk.realm && this.linked(p, leader)));
     if (group.some((p) => p.disk.term > disk.term && disk.log.config.some((m) => m.id === p.id))) {
       this.#stepDown(leader, now);
       return true;
@@ -186,7 +166,7 @@ export class Raft {
   #stand(p: Peer, up: readonly Peer[], now: number): boolean {
     if (!isVoter(p.members, p.id)) return false;
     const voters = up.filter((q) =>
-      q !== p && q.disk.realm === p.disk.realm && isVoter(p.members, q.id) && this.#linked(p, q)
+      q !== p && q.disk.realm === p.disk.realm && isVoter(p.members, q.id) && this.linked(p, q)
     );
     const granted = voters.filter((q) =>
       !q.hearing && (q.leads ? q.lostSince !== undefined : now - q.heard >= ELECTION_MS) &&
@@ -219,7 +199,7 @@ export class Raft {
         if (m.id === p.id) continue;
         const other = [...this.peers].find((q) => q.id === m.id && q.disk.realm === p.disk.realm);
         const contact = p.contacts.get(m.id);
-        if (other !== undefined && other.listensAt <= now && this.#linked(p, other)) {
+        if (other !== undefined && other.listensAt <= now && this.linked(p, other)) {
           if (contact === undefined) p.contacts.set(m.id, { since: now, silent: undefined });
           else contact.silent = undefined;
         } else if (other !== undefined) {

@@ -23,6 +23,7 @@ import {
   peerAddress,
   type ZooKeeperOptions,
 } from "../../../plugins/zookeeper/options.ts";
+import { BaseCluster } from "../consensus.ts";
 
 /** ZooKeeper with these options. */
 export const modelFor = (o: ZooKeeperOptions): Model => ({
@@ -35,7 +36,7 @@ export const modelFor = (o: ZooKeeperOptions): Model => ({
     new ZooKeeper(world, version, isStatic(o), o.ensemble, o.dataLogDir !== undefined),
 });
 
-export class ZooKeeper implements Cluster, Medium {
+export class ZooKeeper extends BaseCluster implements Cluster, Medium {
   readonly called = "java";
   readonly notifies = false;
   readonly handsOver = false;
@@ -51,7 +52,7 @@ export class ZooKeeper implements Cluster, Medium {
   changed: { readonly at: number; readonly by: Deeds | undefined } = { at: -Infinity, by: undefined };
 
   constructor(
-    readonly world: World,
+    world: World,
     version: string,
     /** The list of servers is in their files. */
     readonly fixed: boolean,
@@ -59,24 +60,15 @@ export class ZooKeeper implements Cluster, Medium {
     readonly ensemble: string | undefined,
     readonly twoDisks: boolean,
   ) {
+    super(world);
     this.programs = new Programs(version);
     this.zab = new Zab(this, fixed);
     if (fixed) this.goesBy = ({ env }) => readList(env.get(SERVERS) ?? "");
   }
 
-  installed(h: Host): string {
-    return this.programs.on(h.name);
-  }
-
   // ---- what the servers ask, and tell ------------------------------------------------------------------------------
 
-  get time() {
-    return this.world.time;
-  }
-  get random() {
-    return this.world.random;
-  }
-  linked(a: string, b: string): boolean {
+  override linked(a: string, b: string): boolean {
     return this.world.linked(a, b) && this.#reaches(a, b) && this.#reaches(b, a);
   }
   /** Whether the TLS settings allow a connection: those that both processes were started with. */
@@ -86,12 +78,6 @@ export class ZooKeeper implements Cluster, Medium {
   }
   addressOf(host: string): string {
     return this.world.model.peerUrl(this.world.host(host).node);
-  }
-  awake(host: string): boolean {
-    return this.world.awake(host);
-  }
-  elected(server: Server): void {
-    this.world.elected(server);
   }
   listed(s: Server): void {
     this.world.host(s.host).env.set(SERVERS, writeList(s.list, this.zab.versionOf(s.list)));

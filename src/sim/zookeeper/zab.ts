@@ -10,20 +10,12 @@
  */
 import type { RecordedMember } from "../../model/node.ts";
 import { type Disk, emptyLog, type Entry, isVoter, majority, newer, Peer } from "../peer.ts";
-import type { Random } from "../random.ts";
-import type { Time } from "../time.ts";
+import { type BaseMedium, Consensus } from "../consensus.ts";
 
 export type List = readonly RecordedMember[];
 
 /** What an ensemble asks of the world, and tells it. */
-export interface Medium {
-  readonly time: Time;
-  readonly random: Random;
-  /** Both directions between two hosts are open, and both are awake. */
-  linked(a: string, b: string): boolean;
-  awake(host: string): boolean;
-  /** It has brought its history to a majority. */
-  elected(server: Server): void;
+export interface Medium extends BaseMedium {
   /** The list that a server has been told, which it keeps beside its configuration, not with its data. */
   listed(server: Server): void;
   /** It has all that its leader has, for the first time since it was started. */
@@ -75,14 +67,15 @@ export class Server extends Peer {
   }
 }
 
-export class Zab {
+export class Zab extends Consensus<Medium> {
   readonly servers = new Set<Server>();
   /** The transaction that brought a list; a list that was only ever in a file has none. */
   readonly #versions = new WeakMap<List, number>();
-  #due = Infinity;
 
   /** `fixed`: each server goes by the list that it was started with, and none travels. */
-  constructor(readonly medium: Medium, readonly fixed = false) {}
+  constructor(medium: Medium, readonly fixed = false) {
+    super(medium);
+  }
 
   versionOf(list: List): number {
     return this.#versions.get(list) ?? 0;
@@ -93,18 +86,13 @@ export class Zab {
     return list;
   }
 
-  /** Lets all elections happen that were due before now. */
-  catchUp(): void {
-    const { time } = this.medium;
-    while (this.#due <= time.now) this.#stir(this.#due);
-  }
   /** Something in the world changes now. */
   change(happen: () => void): void {
     this.catchUp();
     const { now } = this.medium.time;
     for (const s of this.servers) if (s.hearing) s.heard = now;
     happen();
-    this.#stir(now);
+    this.stir(now);
   }
 
   /** Who leads this server, and still has a majority, as far as it can hear it. */
@@ -137,14 +125,11 @@ export class Zab {
     const observes = (s: Server) => leader.list.some((m) => m.id === s.id && m.role !== "voter");
     const able = [...this.servers].filter((s) =>
       s === leader || (s.follows === leader && !observes(s) && s.disk.log === leader.disk.log &&
-        (this.#linked(s, leader) || now - s.heard < SYNC_MS))
+        (this.linked(s, leader) || now - s.heard < SYNC_MS))
     );
     return majority(list, able);
   }
 
-  #linked(a: Server, b: Server): boolean {
-    return this.medium.linked(a.host, b.host);
-  }
   /** The lists by which it counts a majority: the one in force, and the one that was proposed last. */
   #views(s: Server): readonly List[] {
     const { config } = s.disk.log;
@@ -165,7 +150,7 @@ export class Zab {
     this.medium.listed(s);
   }
 
-  #stir(now: number): void {
+  protected stir(now: number): void {
     const { medium } = this;
     for (;;) {
       const up = [...this.servers].filter((s) => s.listensAt <= now && medium.awake(s.host));
@@ -182,7 +167,7 @@ export class Zab {
         candidate.patience = now - candidate.heard + medium.random.int(300, 900);
       }
     }
-    this.#due = this.#nextDue(now);
+    this.due = this.#nextDue(now);
   }
 
   /**
@@ -191,7 +176,7 @@ export class Zab {
    * that it has accepted (Learner.registerWithLeader).
    */
   #leaderFor(s: Server, leaders: readonly Server[]): Server | undefined {
-    const near = leaders.filter((l) => this.#linked(s, l));
+    const near = leaders.filter((l) => this.linked(s, l));
     return near.find((l) => l === s.follows) ??
       near.find((l) =>
         this.#counts(s, l.id) && this.#reaches(s, l) && l.disk.term >= s.disk.term &&
@@ -207,7 +192,7 @@ export class Zab {
       heard = false;
       for (const s of looking) {
         const told = up.filter((q) =>
-          q !== s && this.#linked(s, q) && (this.#counts(s, q.id) || this.#counts(q, s.id)) &&
+          q !== s && this.linked(s, q) && (this.#counts(s, q.id) || this.#counts(q, s.id)) &&
           this.versionOf(q.list) > this.versionOf(s.list)
         );
         for (const q of told) this.#takes(s, q.list);
@@ -220,7 +205,7 @@ export class Zab {
   #lead(leader: Server, up: readonly Server[], now: number): boolean {
     const { disk } = leader;
     const group = up.filter((s) =>
-      s === leader || (!s.leads && s.follows === leader && this.#linked(s, leader))
+      s === leader || (!s.leads && s.follows === leader && this.linked(s, leader))
     );
     const views = this.#views(leader);
     if (views.every((list) => majority(list, group))) leader.lostSince = undefined;
@@ -284,9 +269,7 @@ export class Zab {
       q === s || (!q.leads && !q.hearing && q.votes && now - q.heard >= SILENT_MS / 2)
     );
     const near = (a: Server) =>
-      looking.filter((b) =>
-        b === a || (this.#linked(a, b) && this.#counts(a, b.id) && this.#counts(b, a.id))
-      );
+      looking.filter((b) => b === a || (this.linked(a, b) && this.#counts(a, b.id) && this.#counts(b, a.id)));
     const votesFor = (a: Server) =>
       near(a).filter((b) => isVoter(b.list, b.id)).reduce((best, b) => better(b, best) ? b : best, s);
     const supporters = near(s).filter((q) => votesFor(q) === s);

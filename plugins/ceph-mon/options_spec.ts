@@ -1,5 +1,5 @@
 /**
- * The `options:` of a service of Ceph monitors, as the config takes them.
+ * The schema of `options:` for a service of Ceph monitors.
  *
  * @module
  */

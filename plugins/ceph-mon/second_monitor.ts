@@ -1,6 +1,6 @@
 /**
- * A lone monitor takes the second one into its list at any moment, and then holds no quorum without it. Whoever stops or loses the
- * second one before it has joined has stopped the service.
+ * Handles the join of a second monitor. A single monitor can add the second one to its map at any moment, and then has no
+ * quorum without it. Stopping or losing the second one before it has joined stops the service.
  *
  * @module
  */

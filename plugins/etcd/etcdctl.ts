@@ -1,5 +1,5 @@
 /**
- * `etcdctl` as an operator would type it on a member's node.
+ * Builds `etcdctl` command lines for a member's node.
  *
  * @module
  */

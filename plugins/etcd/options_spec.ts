@@ -1,5 +1,5 @@
 /**
- * The `options:` of an etcd service, as the config takes them.
+ * The schema of `options:` for an etcd service.
  *
  * @module
  */

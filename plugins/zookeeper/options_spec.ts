@@ -1,5 +1,5 @@
 /**
- * The `options:` of a ZooKeeper service, as the config takes them.
+ * The schema of `options:` for a ZooKeeper service.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The pieces that several cases of the ZooKeeper playbook share: functions that return steps.
+ * Steps that several cases of the ZooKeeper playbook share.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * What an author's file imports as `"quorate"`: the running module, whose `step` and `extend` also remember where they
- * were called, so that a mistake in what they made can be shown at its line.
+ * Wraps the module that an author's file imports as `"quorate"`, so that `step` and `extend` record their call sites. A
+ * mistake in their result can then be shown at its line.
  *
  * @module
  */

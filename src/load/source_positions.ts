@@ -1,5 +1,5 @@
 /**
- * Where in an author's file something is: from a stack, from what the runtime says, or by looking for it in the text.
+ * Finds a position in an author's file: from a stack trace, from an error of the runtime, or by searching the text.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Which of a host's processes is the service that is to be taken over, as `quorate_processes` tells them, and what hosts
- * have to have in common: what every plugin's {@linkcode Adopt} needs.
+ * Helpers for every plugin's {@linkcode Adopt}: they find the service's process in the output of `quorate_processes`, and
+ * the values that all hosts must have in common.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * How a version of a service's program is installed on a node: from files of the management node, or by a command of the config.
- * For plugins that upgrade their members.
+ * Installs a version of a service's binary on a node, from files of the management node or by a command of the config. For
+ * plugins that upgrade their members.
  *
  * @module
  */

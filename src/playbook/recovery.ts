@@ -1,5 +1,5 @@
 /**
- * The order in which a service begins again on one node, the same for every service (S19).
+ * The steps that start a new cluster on one node after a lost quorum, in the same order for every service (S19).
  *
  * @module
  */

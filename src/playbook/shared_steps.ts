@@ -1,6 +1,6 @@
 /**
- * Pieces that every service's playbook needs and none should write anew: steps that keep the marks, fence a node and set
- * data aside, each with the checks that its shell function makes on the node in the same shell.
+ * Steps that every playbook needs: they keep the marks, fence a node and set data aside. Each shell function checks its
+ * preconditions on the node, in the same shell.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What is wrong with the form of a step. The compiler finds all of this, but a playbook may run without a compiler.
+ * Validates the form of a step. The compiler finds all of these errors, but a playbook may run without a compiler.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The one place where the real outside is put together: SSH, the clock, files, randomness.
+ * Builds the real environment of a run: SSH, the clock, files and randomness.
  *
  * @module
  */

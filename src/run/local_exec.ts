@@ -1,5 +1,5 @@
 /**
- * Scripts on the management node itself, for steps that an operator adds there.
+ * Runs scripts on the management node itself, for steps that an operator adds there.
  *
  * @module
  */

@@ -118,7 +118,7 @@ const zookeeperBugs: readonly Mutant[] = [
         '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(i.seen, n);',
       ),
       zkPlaybook(
-        '    ...f.nodes.map((n) => startAgain(n, scene(f))),\n    step("wait-quorum"',
+        "    ...f.nodes.map((n) => startAgain(n, scene(f))),\n    waitQuorum(",
         `    ...f.nodes.flatMap((n) => {
       const latchOf = (name: string) => {
         const l = f.seen.nodes[name]?.latch;
@@ -138,7 +138,7 @@ const zookeeperBugs: readonly Mutant[] = [
       })];
     }),
     ...f.nodes.map((n) => startOwn(n, f.seen, kept(scene(f)))),
-    step("wait-quorum"`,
+    waitQuorum(`,
       ),
     ],
   },
@@ -262,7 +262,7 @@ export const cephMutants: readonly SeededMutant[] = [
         'effect: starts(n, "existing", { votes: true }),',
         'effect: starts(n, "existing"),',
       ),
-      ceph("mod")('    joinsAs: "voter",\n', '    joinsAs: "learner",\n'),
+      ceph("mod")('joinsAs: "voter",', 'joinsAs: "learner", caughtUp: () => "no",'),
       edit(
         "src/rules/changes.ts",
         "  for (const effect of effects) {",

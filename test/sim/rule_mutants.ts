@@ -17,6 +17,7 @@ const rules = (file: string) => (find: string, plant: string): Edit =>
   edit(`src/rules/${file}.ts`, find, plant);
 const pieces = (find: string, plant: string): Edit => edit("plugins/etcd/shared_steps.ts", find, plant);
 const shared = (find: string, plant: string): Edit => edit("src/playbook/shared_steps.ts", find, plant);
+const standard = (find: string, plant: string): Edit => edit("src/playbook/standard_steps.ts", find, plant);
 const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/playbook.ts", find, plant);
 
 const s01 = rules("s01_bootstrap");
@@ -138,11 +139,11 @@ export const ruleMutants: readonly RuleMutant[] = [
       '  (f.data.state === "empty" || f.data.state === "blank") &&\n  (typeof f.latch !== "string" || typeof f.started !== "string" ||\n    (f.joining === true && f.data.state === "blank"));',
       '  f.data.state !== "present" && f.reached;',
     ),
-    playbook(
-      "blank ? dataBlank(f.node) : dataEmpty(f.node)",
-      "oneOf(dataEmpty(f.node), isNot(dataEmpty(f.node)), isNot(quorumHeld), quorumHeld)",
+    standard(
+      "isBlank ? dataBlank(n) : dataEmpty(n)",
+      "any(dataEmpty(n), not(dataEmpty(n)), not(quorumHeld), quorumHeld)",
     ),
-    playbook(" * @module\n */", ' * @module\n */\nimport { any as oneOf, not as isNot } from "quorate";'),
+    standard(" * @module\n */", ' * @module\n */\nimport { any, not } from "./probe.ts";'),
   ),
   beyond(
     "S3",
@@ -371,7 +372,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "if (changesMembership(e) && backup && !fetched) {",
       'if (changesMembership(e) && backup && !fetched && step.id === "") {',
     ),
-    pieces("return given(s.backup && from !== undefined", "return given(!s.backup && from !== undefined"),
+    standard("return given(s.backup && from !== undefined", "return given(!s.backup && from !== undefined"),
   ),
   beyond(
     "S18",

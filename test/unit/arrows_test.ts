@@ -101,21 +101,18 @@ Deno.test("mod.ts re-exports of the model and the playbook only, and never with 
   assert.doesNotMatch(codeOf("mod.ts"), /^\s*(export )?(const|let|function|class)\b/m);
 });
 
-Deno.test("nothing imports the command line but the executable, and no plugin but src/run", () => {
+Deno.test("nothing imports the command line but the executable, and no plugin but src/run and src/sim", () => {
   const into = (folder: string) =>
     imports.filter((i) => i.to.startsWith(folder) && !i.from.startsWith(folder));
   assert.deepEqual([...new Set(into("src/cli/").map((i) => i.from))], ["src/main.ts"]);
-  assert.deepEqual([...new Set(into("plugins/").map((i) => folderOf(i.from)))], ["src/run"]);
+  assert.deepEqual([...new Set(into("plugins/").map((i) => folderOf(i.from)))].sort(), [
+    "src/run",
+    "src/sim",
+  ]);
 });
 
-/** Where plugins are bound by name, and where a model of the simulator is. */
-const bound = [
-  "src/author/entries.ts",
-  "src/cli/built_in.ts",
-  "src/run/simulator_models.ts",
-  "src/run/extensions.ts",
-  "src/run/registry.ts",
-];
+/** The registry, and an example in the help. */
+const bound = ["src/run/registry.ts", "src/cli/manual.ts"];
 /** What `lock:` in the config names is an etcd, whatever the services are. */
 const locks = [
   "src/run/leases.ts",

@@ -1,6 +1,6 @@
 /**
- * Taking over monitors that others built: which config keeps them as they are. Containers of cephadm and Rook are left to
- * those, which start what somebody else stops.
+ * Derives the config that manages existing monitors without changing them. Containers of cephadm and Rook are not adopted:
+ * these tools restart a monitor that is stopped.
  *
  * @module
  */

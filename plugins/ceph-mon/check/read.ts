@@ -1,5 +1,5 @@
 /**
- * What a node's check says of its monitor.
+ * Reads the state of a monitor from the answers of its node check.
  *
  * @module
  */

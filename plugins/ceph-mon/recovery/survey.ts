@@ -1,6 +1,6 @@
 /**
- * Looks at monitors that have lost their quorum (S19): how far each store goes, and whether something still listens on hosts
- * that the management node cannot reach.
+ * Surveys monitors that have lost their quorum (S19): the last version in each store, and whether something still listens
+ * on hosts that the management node cannot reach.
  *
  * @module
  */

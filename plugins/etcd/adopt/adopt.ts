@@ -1,5 +1,5 @@
 /**
- * Taking over an etcd cluster that others built: what config keeps it as it is, and what a person has to know.
+ * Derives the config that manages an existing etcd cluster without changing it, and notes for the operator.
  *
  * @module
  */

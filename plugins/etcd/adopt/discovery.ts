@@ -1,6 +1,6 @@
 /**
- * The etcd that runs on a host which no config names yet: how it was started, by what unit, where its data lies. Read
- * from the answers of `probe.sh`, which a host may have made up.
+ * Discovers the etcd on a host that no config names yet: its command line, its unit and its data directory. The input is
+ * the output of `probe.sh`, which is not trusted.
  *
  * @module
  */

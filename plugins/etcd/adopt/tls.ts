@@ -1,5 +1,5 @@
 /**
- * The certificates of a cluster that others built, as one set of options says them.
+ * Derives `options.tls` from the certificates of an existing cluster.
  *
  * @module
  */

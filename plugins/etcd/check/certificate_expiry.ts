@@ -1,6 +1,6 @@
 /**
- * Reads when a certificate is valid. The manager does this itself: openssl on the node would cost the host more
- * than the rest of a look.
+ * Reads the validity period of a certificate. The manager does this itself: openssl on the node would cost the host more
+ * than the rest of a check.
  *
  * @module
  */

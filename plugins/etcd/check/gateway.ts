@@ -1,6 +1,6 @@
 /**
- * The short way to ask a healthy member: etcd's client port also takes JSON over plain HTTP/1 (its "gateway"), so one
- * process of the node's own bash asks what etcdctl needs three for.
+ * Checks a healthy member through etcd's HTTP gateway. The client port also takes JSON over plain HTTP/1, so one bash
+ * process on the node replaces three runs of etcdctl.
  *
  * It asks for the member's own status, then for a linearizable read, and only then for the member list, over one
  * connection, on which etcd answers one request after the other. What etcd lists is what this member knows; after its

@@ -1,5 +1,5 @@
 /**
- * What etcd's answers say.
+ * Reads the state of an etcd member from the answers of its node check.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Warnings about a node's etcd: its version, the program of its next start, its settings.
+ * Warnings about a node's etcd: its version, the binary of its next start, and its settings.
  *
  * @module
  */

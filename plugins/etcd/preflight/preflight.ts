@@ -1,6 +1,6 @@
 /**
- * No member gives its seat up, and none is registered, before the node that is to take the seat is known to be able to start
- * (S12): a member that cannot start counts against the quorum, and one that was removed for it is missed.
+ * Checks that etcd can start on a new node before a member is removed or registered for it (S12). A member that cannot
+ * start counts against the quorum, and the vote of one that was removed for it is missing.
  *
  * The node itself sees to that, in about half a second:
  *

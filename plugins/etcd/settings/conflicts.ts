@@ -1,9 +1,10 @@
 /**
- * Why a node's etcd could not be told what a change has to tell it. Judged before the change begins: `replace` and
- * `repairWiped` remove a member first, and would leave the cluster smaller.
+ * Refuses a change if etcd on a node would not take the settings that the change has to write. This is checked before the
+ * change begins: `replace` and `repairWiped` remove a member first, and would leave the cluster smaller.
  *
- * Who joins a cluster that exists can be told in any form (join_wrapper.ts), and whether it would start is tried (trial.ts). Members
- * of a new cluster are told `new` first and `existing` from then on, which no flag and no config file can say.
+ * A member that joins an existing cluster can be configured in any form (join_wrapper.ts), and the preflight checks that
+ * it starts. Members of a new cluster need the state `new` first and `existing` from then on, which no flag and no config
+ * file can express.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Files that systemd reads as `EnvironmentFile=`.
+ * Parses files that systemd reads as `EnvironmentFile=`.
  *
  * @module
  */

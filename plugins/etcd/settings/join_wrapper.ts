@@ -1,6 +1,6 @@
 /**
- * A first start for which etcd is told more than its unit says: which cluster to join. It matters for that one start, and a
- * unit can say it in any form: flags, `Environment=` lines, a config file, through a shell. So nothing of that is edited.
+ * Passes the cluster to join to etcd's first start, whatever its unit says. These settings matter for that one start, and
+ * a unit can have them in any form: flags, `Environment=` lines, a config file, or a shell. So none of these is edited.
  *
  * - `etcd_join` (join_wrapper.sh) writes what lasts into the environment file. Where etcd would still hear another cluster from its
  *   unit, a drop-in in `/run` puts a small program in the place of etcd's, which adds the right words and becomes etcd.

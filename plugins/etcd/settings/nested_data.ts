@@ -1,5 +1,6 @@
 /**
- * Quorate renames the data directory of a member that leaves. So all of its data has to lie in there, and nobody else's:
+ * Finds data directories that cannot be renamed as a whole. Quorate renames the directory of a member that leaves, so it
+ * must hold all data of that member, and no other data:
  *
  * - Another etcd may run with a directory inside. It would lose its data, so the fence counts its process as the member's.
  * - A log elsewhere (`ETCD_WAL_DIR`) would stay behind, where the next member on that node would find it.

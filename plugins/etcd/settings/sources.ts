@@ -1,12 +1,12 @@
 /**
- * How etcd on a node is told its settings. One setting can come as a flag, as an `ETCD_…` variable or from a config file:
+ * The sources of etcd's settings on a node. One setting can come as a flag, as an `ETCD_…` variable or from a config file:
  * - Flags stand in the unit's command, in a variable that it names (`$DAEMON_ARGS`), or in a script that it starts.
  * - Variables come from environment files, else from the unit's `Environment=` lines.
  * - With a config file etcd ignores all flags and variables.
  *
- * Quorate writes variables. etcd 3.4 and later end at once where a setting comes as a flag **and** as a variable, even with
+ * Quorate writes variables. etcd 3.4 and later exit at once where a setting comes as a flag **and** as a variable, even with
  * equal values or an empty one (`verifyEnv` in pkg/flags/flag.go; tried on 3.4.23). So a variable is never written beside its
- * flag: plans leave it out by what the last look saw, and `etcd_set_keys` (sources.sh) refuses by what is on the node.
+ * flag: plans leave it out by what the last check found, and `etcd_set_keys` (sources.sh) refuses by what is on the node.
  *
  * @module
  */

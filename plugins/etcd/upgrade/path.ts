@@ -1,6 +1,6 @@
 /**
- * Which members to upgrade or downgrade next, on the way to the version in the config. Nothing begins unless every version on
- * the way can be had.
+ * Chooses the members to upgrade or downgrade next, on the way to the version in the config. Nothing begins unless every
+ * version on the way is available.
  *
  * @module
  */

@@ -1,7 +1,7 @@
 /**
- * S22: the rules of etcd's versions, as data. They are asked before each start of etcd on a node: when a member joins, when it
- * is restarted for its settings, when it is started after a crash. Its program may have been exchanged meanwhile, and then a
- * start is an upgrade.
+ * The rules of etcd's versions, as data (S22). They are checked before each start of etcd on a node: when a member joins,
+ * restarts for its settings, or starts after a crash. Its binary may have been replaced meanwhile, and then a start is an
+ * upgrade.
  *
  * A version that is not known forbids nothing here: a member that cannot start stays a learner that is evicted, and costs no
  * quorum.

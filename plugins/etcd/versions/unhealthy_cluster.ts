@@ -1,6 +1,6 @@
 /**
- * etcd adds no member while it misses another one, and answers only "unhealthy cluster". So this is known before a member gives
- * its seat up for one that cannot be added.
+ * Predicts when etcd rejects `member add` with "unhealthy cluster", which it does while another member is missing. So no
+ * member is removed for one that cannot be added.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * Taking over a ZooKeeper ensemble that others built: what config keeps it as it is, and what a person has to know.
+ * Derives the config that manages an existing ZooKeeper ensemble without changing it, and notes for the operator.
  *
  * @module
  */

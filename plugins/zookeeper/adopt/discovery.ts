@@ -1,6 +1,6 @@
 /**
- * The ZooKeeper that runs on a host which no config names yet: how it was started, by what unit, what its files say. Read
- * from the answers of `probe.sh`, which a host may have made up.
+ * Discovers the ZooKeeper on a host that no config names yet: its command line, its unit and its files. The input is the
+ * output of `probe.sh`, which is not trusted.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What the user may do who has logged in for a session: answers of ZooKeeper to `whoAmI` (since 3.7) and `getACL`.
+ * Reads the permissions of a session's user from ZooKeeper's answers to `whoAmI` (since 3.7) and `getACL`.
  *
  * @module
  */

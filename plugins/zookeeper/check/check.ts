@@ -1,7 +1,7 @@
 /**
  * ZooKeeper's part of the node check, and the questions to healthy members about others (S4).
  *
- * No Java is started for it. The four-letter word `srvr`, which every server lets through unless told otherwise, says
+ * No Java is started for it. The four-letter word `srvr`, which every server allows by default, says
  * how the server takes itself; all else is read in one short session of ZooKeeper's own protocol: opening a session is a
  * write, so that it is answered at all proves that a majority took part just now (S2, S5), and what is read in it is at
  * least as new. The first byte of the session's id is the id of the server that opened it. Both go through bash's

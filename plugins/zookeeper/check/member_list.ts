@@ -1,5 +1,5 @@
 /**
- * What is written in an ensemble's znodes and files: the members, the ensemble's name, zoo.cfg.
+ * Parses an ensemble's znodes and files: the members, the ensemble's name, and zoo.cfg.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * What a node's answers say. Nothing here has a default that could be taken for proof: what cannot be read is unknown.
+ * Reads the state of a server from the answers of its node check. Nothing here has a default that could be taken for
+ * proof: what cannot be read is unknown.
  *
  * @module
  */

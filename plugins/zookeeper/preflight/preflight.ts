@@ -1,6 +1,6 @@
 /**
- * No member of a static ensemble is fenced, nor taken out of the record, before the node that is to take its seat is known to
- * be able to start (S12). In an ensemble whose members change while it runs, the new server joins as an observer first.
+ * Checks that ZooKeeper can start on a new node before a member of a static ensemble is fenced or removed for it (S12). In
+ * a dynamic ensemble, the new server joins as an observer first.
  *
  * The node starts ZooKeeper once, as its own unit does and with its own zoo.cfg. Only the list of servers
  * differs: it has this server alone, so that it comes up without the others. That takes a second or two.

@@ -1,7 +1,7 @@
 /**
- * Looks at a lost ensemble (S19). How far the data of each server goes is read without Java, because a server that finds
- * no majority answers nothing. It also finds out whether something still listens on hosts that the management node
- * cannot reach.
+ * Surveys an ensemble that has lost its quorum (S19). The last transaction of each server is read without Java, because a
+ * server that finds no majority answers nothing. It also finds out whether something still listens on hosts that the
+ * management node cannot reach.
  *
  * @module
  */

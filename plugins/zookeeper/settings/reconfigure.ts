@@ -1,6 +1,6 @@
 /**
- * What a server that is a member already is told before its start: its settings, its id and the live list of servers. A host that
- * has lost these files gets them back whole.
+ * Configures an existing member before its start: its settings, its id and the live list of servers. A host that has lost
+ * these files gets all of them again.
  *
  * @module
  */

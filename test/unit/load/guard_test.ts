@@ -187,7 +187,12 @@ Deno.test("a plugin whose description lacks what tells whether the service runs 
 });
 
 Deno.test("every step of the built-in playbook can be amended: each is in some sample", () => {
-  const files = ["plugins/etcd/shared_steps.ts", "plugins/etcd/playbook.ts", "src/playbook/shared_steps.ts"];
+  const files = [
+    "plugins/etcd/shared_steps.ts",
+    "plugins/etcd/playbook.ts",
+    "src/playbook/shared_steps.ts",
+    "src/playbook/standard_steps.ts",
+  ];
   const source = files.map((name) => Deno.readTextFileSync(new URL(`../../../${name}`, import.meta.url)))
     .join();
   const written = new Set([...source.matchAll(/\b(?:step)\(\s*["`]([a-z-]+)/g)].map((m) => m[1] ?? ""));
@@ -197,5 +202,9 @@ Deno.test("every step of the built-in playbook can be amended: each is in some s
   const seen = caseNames.flatMap((kind) => samplesOf(t, kind)).flatMap(({ change, seen }) =>
     etcd?.steps(change, { seen, desired: t.desired, backup: true, joinTimeoutMs: 1 }) ?? []
   );
-  assert.deepEqual([...written].filter((id) => !seen.some((s) => baseId(s.id) === id)), []);
+  assert.deepEqual(
+    [...written].filter((id) => !seen.some((s) => baseId(s.id) === id)),
+    ["must-be-served"],
+    "etcd removes a wiped member instead",
+  );
 });

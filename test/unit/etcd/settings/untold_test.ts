@@ -19,7 +19,10 @@ Deno.test("a node joins whatever form its settings have", () => {
   );
   assert.equal(on({ "--config-file": "/etc/e.yaml" }), undefined);
   assert.equal(on({ unread: "/etc/default/etcd" }), undefined);
-  assert.match(on({ noCertificate: "/pki/n.crt" })?.evidence ?? "", /^n1 has no certificate \/pki\/n\.crt/);
+  assert.match(
+    untold(options, add, seeing({ settings: {}, details: { noCertificate: "/pki/n.crt" } }))?.evidence ?? "",
+    /^n1 has no certificate \/pki\/n\.crt/,
+  );
 });
 
 const bootstrap: Change = { case: "bootstrap", nodes: [n1], token: "t" };

@@ -25,7 +25,6 @@ import {
   startOwn,
   step,
   type Surroundings,
-  wait,
   waitQuorum,
   waitSettled,
 } from "quorate";

@@ -29,7 +29,6 @@ import {
   type Surroundings,
   takeIntentAway,
   text,
-  wait,
   waitFormed,
   waitQuorum,
   waitSettled,

@@ -28,7 +28,6 @@ import {
   movesLeaderFrom,
   node,
   not,
-  nothing,
   recorded,
   removes,
   run,

@@ -33,7 +33,6 @@ import {
   step,
   type Surroundings,
   takeIntentAway,
-  wait,
   waitFormed,
   waitQuorum,
   waitSettled,

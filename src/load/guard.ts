@@ -14,6 +14,7 @@ import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
 import { judgeSteps } from "./steps.ts";
 import type { ServiceTask } from "../playbook/task.ts";
+import { systemd } from "../supervisors/systemd/mod.ts";
 
 type Kind = Extract<Refusal["rule"], "playbook" | "plugin">;
 
@@ -125,7 +126,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     });
     return { ...hooks, ...Object.fromEntries(guarded) };
   };
-  const { comparison, survey, unit, dataDir } = service;
+  const { comparison, supervisor, survey, unit, dataDir } = service;
   const safe = guard<Omit<Service, "steps">>(service, {
     placeOn: () => ({ unit, dataDir }),
     check: () => "ask broken 0 false",
@@ -153,6 +154,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     ...safe,
     tasks: guardTasks(service, modules, path),
     ...(comparison && { comparison: guard(comparison, { ask: () => "", read: () => [] }, "comparison.") }),
+    ...(supervisor && { supervisor: guard(supervisor, { read: () => systemd.read({}) }, "supervisor.") }),
     survey: survey && guard(survey, {
       ask: () => "",
       // Nothing proves that the silent hosts are down.

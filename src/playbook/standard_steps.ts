@@ -6,7 +6,7 @@
 import type { HostNode } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
 import { type Command, sh } from "./command.ts";
-import { configures, effect, nothing } from "./effect.ts";
+import { configures, nothing } from "./effect.ts";
 import type { Facts, Surroundings } from "./playbook.ts";
 import { dataBlank, dataEmpty, quorumHeld, settled } from "./probe.ts";
 import { backupSource, prune, type ServiceLayout } from "./shared_steps.ts";

@@ -1,6 +1,5 @@
 /** What docs/zookeeper.md shows can be typed as it stands. */
 import assert from "node:assert/strict";
-import { plugins } from "../../../src/run/registry.ts";
 import { shellOf } from "../../docs.ts";
 import { inFolder } from "./run.ts";
 

@@ -9,6 +9,7 @@ import { caseNames } from "../../../src/model/change.ts";
 import { sampleCluster, samplesOf } from "../../../src/plan/sample.ts";
 import { planService } from "../../../src/plan/plan.ts";
 import { host, target } from "../core_samples.ts";
+import { systemd } from "../../../src/supervisors/systemd/mod.ts";
 import { World } from "../engine/world.ts";
 import { options as etcdDefaults } from "../etcd/options.ts";
 import { fakeService } from "../fake_service.ts";
@@ -118,11 +119,12 @@ Deno.test("a plugin that throws leaves its service unknown, with a reason, and f
 });
 
 const throwing = (hooks: string) =>
-  broken.replace(/    read: [^]*"\{"\),\n/, hooks) + "function fail() { throw new Error('no'); }\n";
+  broken.replace(/ {4}read: [^]*"\{"\),\n/, hooks) + "function fail() { throw new Error('no'); }\n";
 
 Deno.test("every hook of a plugin is guarded, and a service that is bound again has forgotten the exception", async () => {
   const hooks =
-    "placeOn: fail, sampleSettings: fail, cannotRestore: fail, survey: { ask: fail, read: fail },";
+    "placeOn: fail, sampleSettings: fail, cannotRestore: fail, survey: { ask: fail, read: fail }, " +
+    "supervisor: { shell: '', programs: [], read: fail },";
   using author = new Author({ "q.yaml": configOf(undefined, "./mine.ts"), "mine.ts": throwing(hooks) });
   const { config } = await loadConfig(
     { path: "q.yaml", env: {}, cwd: author.dir },
@@ -138,6 +140,7 @@ Deno.test("every hook of a plugin is guarded, and a service that is bound again 
     sampleSettings: (s) => assert.deepEqual(s.sampleSettings?.([]), {}),
     cannotRestore: (s) =>
       assert.equal(s.cannotRestore?.(snapshot, seen.nodes.n1 ?? assert.fail())?.rule, "plugin"),
+    "supervisor.read": (s) => assert.deepEqual(s.supervisor?.read({}), systemd.read({})),
     "survey.ask": (s) => assert.equal(s.survey?.ask(node, []), ""),
     "survey.read": (s) => assert.deepEqual(s.survey?.read({}, [node]).answering, ["n1"]),
   };

@@ -67,10 +67,10 @@ Deno.test("a server that finds no majority says so itself; a stopped one and a b
     clusterId: cluster,
     memberId: "1",
   }]);
-  assert.deepEqual([sight("bare").view, sight("bare").disk, sight("bare").settings], [
+  assert.deepEqual([sight("bare").view, sight("bare").disk, detailsOf(sight("bare")).noConfig], [
     undefined,
     "none",
-    { "zoo.cfg": "none" },
+    true,
   ]);
 });
 
@@ -160,7 +160,7 @@ Deno.test("an ensemble that nobody has named goes by the name that the options w
   assert.deepEqual([view?.linearizable, view?.trouble], ["yes", undefined]);
   assert.deepEqual(
     [detailsOf({ details }).unnamed, detailsOf({ details }).highest],
-    ["yes", undefined],
+    [true, undefined],
     "no id is given by it yet",
   );
   // Who was told a name once lacks /quorate: S3 must not take a new ensemble for it, or a hollow server for a whole one.

@@ -6,6 +6,7 @@ options:
     3.7.4: 2222222222222222222222222222222222222222222222222222222222222222  /srv/etcd/etcd-3.7.4.x86_64.rpm
 nodes: {
   n1: {
+    settings: {},
     details: { noProgram: true },
     unit: { load: not-found, active: inactive, enabled: "", restarts: 0, result: success },
   },

@@ -3,7 +3,7 @@ hosts: [n1, n2, n3, n4]
 desired: [n1, n2, n3]
 options: { createCluster: true }
 nodes:
-  n1: { settings: { trace: "" } }
-  n2: { settings: { trace: "" } }
-  n3: { settings: { trace: "" } }
-  n4: { settings: { trace: /var/lib/ceph/osd/ceph-0 } }
+  n1: { details: { trace: "" } }
+  n2: { details: { trace: "" } }
+  n3: { details: { trace: "" } }
+  n4: { details: { trace: /var/lib/ceph/osd/ceph-0 } }

@@ -2,6 +2,6 @@ plugin: ceph-mon
 desired: [n1, n2, n3]
 options: { createCluster: true }
 nodes:
-  n1: { settings: { trace: "" } }
-  n2: { settings: { trace: "" } }
-  n3: { settings: { trace: "" } }
+  n1: { details: { trace: "" } }
+  n2: { details: { trace: "" } }
+  n3: { details: { trace: "" } }

@@ -148,6 +148,6 @@ Deno.test("who logs in may be who changes the members", async () => {
     const read = await look({ users: { kv: "x" }, ...more }, jaas("kv", "x"));
     return detailsOf(readZooKeeper({ ...follower, super: lacks, read }, options, nodes)).noSuperUser;
   };
-  assert.equal(await of({}), "none");
+  assert.equal(await of({}), true);
   assert.equal(await of({ superUser: "kv" }), undefined);
 });

@@ -17,7 +17,11 @@ import { builtIn, plugins, serviceOf } from "./registry.ts";
 export const own = new Own(
   {
     "quorate": quorate,
-    ...Object.fromEntries(builtIn.map(({ plugin, module }) => [`quorate/plugins/${plugin.name}`, module])),
+    ...Object.fromEntries(
+      builtIn.toSorted((a, b) => a.plugin.name.localeCompare(b.plugin.name)).map((
+        { plugin, module },
+      ) => [`quorate/plugins/${plugin.name}`, module]),
+    ),
     "quorate/testing": testing,
   },
   plugins,

@@ -338,7 +338,8 @@ export function succeeds(w: World, h: Host, { gone }: Deeds): void {
     }
   }
   // What nobody has any more was lost with the majority, and clients are told so; all that the log held is kept.
-  if (h.volume.disk !== undefined) w.givenUp.add(h.volume.disk.realm);
+  // A monitor that has copied the store and never voted still has a realm of its own.
+  for (const realm of [h.volume.disk?.realm, w.acknowledgedIn]) if (realm !== undefined) w.givenUp.add(realm);
   if (w.restored !== undefined) {
     [...w.hosts.values()].forEach(({ own: { disk } }) => disk && w.givenUp.add(disk.realm));
   }

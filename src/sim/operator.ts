@@ -182,7 +182,7 @@ export class Operator {
     const volume = reason?.kind === "unreadable" ? world.hosts.get(reason.node)?.volume : undefined;
     const isFormer = world.record()?.every((m) => m.id !== volume?.disk?.memberId) === true ||
       world.givenUp.has(volume?.disk?.realm ?? "");
-    if (volume?.disk?.damage === undefined || !isFormer) return undefined;
+    if (volume?.disk === undefined || !isFormer) return undefined;
     const work = (): void => {
       volume.disk = undefined;
       volume.files.clear();

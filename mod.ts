@@ -62,6 +62,7 @@ export * from "./src/playbook/install_source.ts";
 export type * from "./src/playbook/snapshot.ts";
 export * from "./src/playbook/standard_steps.ts";
 export * from "./src/playbook/step.ts";
+export type * from "./src/playbook/supervisor.ts";
 export * from "./src/playbook/survey.ts";
 export { type Task, type TaskFacts, withTasks } from "./src/playbook/task.ts";
 export { type TarBytes, tarEntries, type TarEntry } from "./src/playbook/tar.ts";

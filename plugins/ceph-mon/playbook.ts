@@ -50,7 +50,7 @@ import { hasBegun, isNoMember, joinsAlone, startSecond } from "./second_monitor.
 import { settle, upgradeSteps } from "./upgrade/steps.ts";
 
 /** The options of one service, and the hosts that they are for. */
-export interface Bound {
+interface Bound {
   readonly ceph: CephMonOptions;
   readonly nodes: readonly HostNode[];
 }

@@ -69,7 +69,7 @@ import { FORMER } from "./upgrade/marks.ts";
 import { settle, startFormer, upgradeSteps } from "./upgrade/steps.ts";
 
 /** The options of one service, and the hosts that they are for. */
-export interface Bound {
+interface Bound {
   readonly zookeeper: ZooKeeperOptions;
   readonly nodes: readonly HostNode[];
 }

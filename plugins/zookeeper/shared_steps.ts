@@ -69,9 +69,9 @@ export const kept = (s: Scene): ServiceLayout => ({
 
 const words = ({ service, options: o }: Scene): Command =>
   sh`${service} ${o.clientPort} ${o.java} ${o.classPath}${authWord(o)}`;
-export const authWord = (o: ZooKeeperOptions): Command => o.auth === undefined ? sh`` : sh` ${o.auth}`;
+const authWord = (o: ZooKeeperOptions): Command => o.auth === undefined ? sh`` : sh` ${o.auth}`;
 /** By what algorithm the servers compare digests, where that is not SHA-1. */
-export const digestWord = (o: ZooKeeperOptions): Command => {
+const digestWord = (o: ZooKeeperOptions): Command => {
   const algorithm = digestOf(o);
   return algorithm === undefined ? sh`` : sh`zk_algorithm=${algorithm} && `;
 };

@@ -11,7 +11,7 @@ import { namesFor, serviceName, shortName } from "./names.ts";
 import { type AdoptedNode, adoptedText } from "./render.ts";
 import { readYaml } from "./yaml.ts";
 
-export interface Ways {
+interface Ways {
   /** Texts of configs, the likeliest first; none where no config keeps it as it is: then remarks say why. */
   readonly texts: readonly string[];
   /** The names of the hosts' nodes, in the order of the hosts. */
@@ -77,7 +77,7 @@ function commentOf({ member, trouble }: Host): string {
 }
 
 /** What a person named lies over what was read. */
-export const wished = (options: WrittenOptions, wishes: Wishes): WrittenOptions =>
+const wished = (options: WrittenOptions, wishes: Wishes): WrittenOptions =>
   Object.entries(wishes).reduce((all, [name, value]) => put(all, name.split("."), value), options);
 
 function put(

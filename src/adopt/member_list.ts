@@ -12,7 +12,7 @@ import type { Adopter, Adopting, Refused } from "./adopt.ts";
 const CHECKS = 3;
 
 /** A checked member serves no reads. That does not show whether the other members hold the quorum. */
-export interface MemberOut {
+interface MemberOut {
   readonly kind: "memberOut";
   readonly seen: Observation;
 }

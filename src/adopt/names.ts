@@ -7,7 +7,7 @@ import type { ServicePlan } from "../model/plan.ts";
 import type { Remark, Wishes } from "../playbook/adopt.ts";
 
 /** What a host could be called, the best first. */
-export type Candidates = readonly (string | undefined)[];
+type Candidates = readonly (string | undefined)[];
 
 /** What the config takes for a name. */
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;

@@ -19,7 +19,7 @@ export interface AdoptedNode {
   readonly comment: string;
 }
 
-export interface AdoptedConfig {
+interface AdoptedConfig {
   /** What `--from` named. */
   readonly from: readonly string[];
   readonly login: SshLogin;

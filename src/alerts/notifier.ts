@@ -19,7 +19,7 @@ import { metricsText, samplesIn, updated } from "./metrics.ts";
 import { recordAt, type Told } from "./sent_record.ts";
 import { isOfManager } from "./problems.ts";
 
-export interface Signals {
+interface Signals {
   onEvent(event: Event): void;
   /** The run of a service has ended: people are told of it. */
   ended(service: string): Promise<void>;
@@ -27,7 +27,7 @@ export interface Signals {
   close(): Promise<void>;
 }
 
-export interface SignalOptions {
+interface SignalOptions {
   /** The state directory. */
   readonly dir: string;
   readonly host: string;

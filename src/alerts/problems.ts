@@ -9,8 +9,8 @@ import { needsPerson, type Refusal } from "../model/refusal.ts";
 import type { Account } from "./run_summary.ts";
 
 /** Kinds of messages that say that something is wrong, the worst first. */
-export const WRONG = ["quorumLost", "failure", "refusal"] as const;
-export type Wrong = typeof WRONG[number];
+const WRONG = ["quorumLost", "failure", "refusal"] as const;
+type Wrong = typeof WRONG[number];
 
 export interface Trouble {
   readonly kind: Wrong;

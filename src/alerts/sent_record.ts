@@ -17,7 +17,7 @@ export interface Told {
   readonly begun?: Readonly<Partial<Record<Channel, string>>>;
 }
 
-export interface Recorded {
+interface Recorded {
   readonly told: Told;
   /** Writes what is to be known next time. Throws what the file system says where it can be kept nowhere. */
   keep(told: Told): Promise<void>;

@@ -16,7 +16,7 @@ interface Planned {
   readonly changes: readonly Pick<PlannedChange, "steps">[];
 }
 
-export interface BadArchive {
+interface BadArchive {
   /** A step of the plan uses the file, so `apply` would fail. Any other file may never be needed again. */
   readonly needed: boolean;
   readonly line: Line;

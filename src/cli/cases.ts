@@ -5,7 +5,7 @@
  */
 import type { Case } from "../model/change.ts";
 
-export interface CaseWords {
+interface CaseWords {
   readonly when: string;
   readonly does: string;
 }

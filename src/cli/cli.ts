@@ -8,6 +8,7 @@ import { isAbsolute, join } from "node:path";
 import type { Size } from "../report/live.ts";
 import { ink, type Line } from "../report/lines.ts";
 import type { Around } from "./process_env.ts";
+import { jsonText, yamlText } from "../report/json.ts";
 
 /** Exit codes that are not an outcome of a run: sysexits.h. */
 export const EXIT = {
@@ -82,4 +83,15 @@ export function stateDir({ env, cwd }: Cli, { state }: GlobalFlags): string {
   return xdg && isAbsolute(xdg)
     ? join(xdg, "quorate")
     : join(env["HOME"] ?? cwd, ".local", "state", "quorate");
+}
+
+/** Prints a document as JSON or YAML, or its text. */
+export async function printDocument(
+  cli: Cli,
+  flags: GlobalFlags & { readonly output: string },
+  document: object,
+  text: () => readonly Line[],
+): Promise<void> {
+  if (flags.output === "text") print(cli, flags, text());
+  else cli.out.write(flags.output === "json" ? jsonText(document) : await yamlText(document));
 }

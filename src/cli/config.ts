@@ -52,6 +52,19 @@ export const rehearsed = async ({ config }: Loaded): Promise<readonly Problem[]>
 /** What loads the files that a config names. */
 export const ownFiles = async (): Promise<OwnFiles> => (await import("../run/extensions.ts")).own;
 
+/** The config with the services that were named, or the exit code if either is wrong. */
+export async function selectServices(
+  cli: Cli,
+  flags: GlobalFlags,
+  names: readonly string[],
+  warn?: boolean,
+): Promise<Configs & { readonly services: readonly Chosen[] } | number> {
+  const read = await readConfigs(cli, flags, warn);
+  if (read === undefined) return EXIT.config;
+  const services = chosen(cli, flags, read, names);
+  return typeof services === "number" ? services : { ...read, services };
+}
+
 /** The services that were named, all where none was; or the exit code of a name that is none. */
 export function chosen(
   cli: Cli,

@@ -120,3 +120,6 @@ export const theService = {
 /** The flags of a command that prints a document. */
 export type DocumentFlags = GlobalFlags & { readonly output: "text" | "json" | "yaml" };
 export const documentFlags = { output: output(["text", "json", "yaml"]), ...globalFlags } as const;
+
+/** The arguments of a command that takes one. */
+export const oneArgument = <const P>(parameter: P) => ({ kind: "tuple", parameters: [parameter] }) as const;

@@ -13,7 +13,7 @@ import { type Described, manual, type Name, purpose } from "./manual.ts";
 export type Row = readonly [name: string, meaning: string];
 
 /** A command in parts, for the help and for the man page. */
-export interface Parts extends Described {
+interface Parts extends Described {
   readonly args: readonly Row[];
   /** Flags of this command alone. */
   readonly own: readonly Row[];

@@ -9,7 +9,7 @@ import { adopt, type Adopter, type Adoption, type From, onlyLatches, type Refuse
 import { firstApplyText } from "../adopt/first_apply.ts";
 import { namesakes } from "../adopt/names.ts";
 import { parseConfig } from "../config/read.ts";
-import { lookAt } from "../engine/mod.ts";
+import { lookAt } from "../engine/examine.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import { planService } from "../plan/plan.ts";
 import type { Remark } from "../playbook/adopt.ts";
@@ -117,15 +117,11 @@ async function planOf(
       })),
     };
   }
-  const composed = compose(config.services.map((service) => ({ config, service })), state, cli);
-  try {
-    const [run] = composed.runs();
-    if (run === undefined) throw new Error("the config that was made has no service");
-    remembers((await run.outside.store.readMemory()).clusterId);
-    return planService(run.service, run.target, await lookAt(run));
-  } finally {
-    await composed.close();
-  }
+  await using composed = compose(config.services.map((service) => ({ config, service })), state, cli);
+  const [run] = composed.runs();
+  if (run === undefined) throw new Error("the config that was made has no service");
+  remembers((await run.outside.store.readMemory()).clusterId);
+  return planService(run.service, run.target, await lookAt(run));
 }
 
 function told(

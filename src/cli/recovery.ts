@@ -5,7 +5,7 @@
  * @module
  */
 import { type Proposal, proposeRecovery, type RecoveryMethod, runRecovery } from "../engine/recovery.ts";
-import type { ServiceRun } from "../engine/mod.ts";
+import type { ServiceRun } from "../engine/outside.ts";
 import { exitCodeOf } from "../model/event.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -18,7 +18,7 @@ import { duration } from "../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, say, stateDir, viaSsh } from "./cli.ts";
 import { compose, type Composed } from "../run/compose.ts";
 import { confirmed } from "./confirm.ts";
-import { chosen, readConfigs } from "./config.ts";
+import { selectServices } from "./config.ts";
 import { printPlans } from "./plan_output.ts";
 import { reporter } from "./reporter.ts";
 import { stopSignals } from "./signals.ts";
@@ -73,25 +73,19 @@ export async function again(
       "this asks for confirmation on a terminal; without one, add --yes-lose-writes",
     );
   }
-  const read = await readConfigs(cli, flags, false);
-  if (read === undefined) return EXIT.config;
-  const services = chosen(cli, flags, read, [name]);
-  if (typeof services === "number") return services;
-  const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  try {
-    const [run] = composed.runs(), [one] = services;
-    if (run === undefined || one === undefined) throw new TypeError(`${name} was not bound`);
-    const prepared = await prepare(run, one);
-    if ("why" in prepared) {
-      say(cli, flags, [[["red", "quorate: "], prepared.why]]);
-      return prepared.code;
-    }
-    return dryRun
-      ? await show(cli, flags, run, services, prepared)
-      : await carryOut(cli, flags, composed, run, prepared);
-  } finally {
-    await composed.close();
+  const read = await selectServices(cli, flags, [name], false);
+  if (typeof read === "number") return read;
+  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const [run] = composed.runs(), [one] = read.services;
+  if (run === undefined || one === undefined) throw new TypeError(`${name} was not bound`);
+  const prepared = await prepare(run, one);
+  if ("why" in prepared) {
+    say(cli, flags, [[["red", "quorate: "], prepared.why]]);
+    return prepared.code;
   }
+  return dryRun
+    ? await show(cli, flags, run, read.services, prepared)
+    : await carryOut(cli, flags, composed, run, prepared);
 }
 
 async function show(

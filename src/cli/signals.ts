@@ -9,7 +9,7 @@ import { EXIT } from "./cli.ts";
 
 const ASKS: readonly Deno.Signal[] = ["SIGINT", "SIGTERM", "SIGHUP"];
 
-export interface Stop {
+interface Stop {
   readonly signal: AbortSignal;
   /** From now on the run has so long; then it is asked to stop by itself. */
   deadline(ms: number): void;

@@ -42,7 +42,7 @@ interface Clash {
 }
 
 /** Two services that claim the same on a node, and what is wrong with that. */
-export interface Pair {
+interface Pair {
   readonly services: readonly [string, string];
   readonly finding: Finding;
 }

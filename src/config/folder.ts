@@ -18,7 +18,7 @@ import { pairsOnNodes } from "./conflicts.ts";
 import { candidates, type Loaded, loadFile, notFound, reasonOf, type Wanted, without } from "./load.ts";
 import { limited, type Said } from "./source.ts";
 
-export interface LoadedConfigs {
+interface LoadedConfigs {
   /** The file or the folder, as it was found. */
   readonly path: string;
   /** In the order of their names; one, unless it is a folder. */

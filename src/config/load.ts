@@ -25,7 +25,7 @@ export interface Loaded extends Reading {
 }
 
 /** A place where the config may be; one that somebody named, or that a folder has, must be there. */
-export interface Candidate {
+interface Candidate {
   readonly path: string;
   readonly named?: "-c" | "$QUORATE_CONFIG" | "folder";
 }

@@ -6,7 +6,7 @@
 import type { Plugin } from "../playbook/options.ts";
 import { configJsonSchema } from "./json_schema.ts";
 
-export interface Key {
+interface Key {
   /** From the top of its part, with dots: `backup.keep`. */
   readonly name: string;
   /** What may stand there, in words: "duration", "`true` or `false`". */

@@ -21,14 +21,14 @@ import {
 } from "./fields.ts";
 import { optionsSchema } from "./options.ts";
 
-export const VERSION = 1;
+const VERSION = 1;
 
 const ENDPOINT = /^https?:\/\/(?:[A-Za-z0-9_][A-Za-z0-9_.-]*|\[[0-9A-Fa-f:.]+\])(?::[0-9]{1,5})?\/?$/;
 
 const about = v.description;
 const optional = v.exactOptional;
 
-export const sshSchema = v.strictObject({
+const sshSchema = v.strictObject({
   user: optional(
     v.pipe(
       text("a login name", WORD),
@@ -86,7 +86,7 @@ export const nodeSchema = v.strictObject({
   ssh: optional(v.pipe(sshSchema, about("Settings that differ from ssh: at the top.")), {}),
 }, "a map with host, such as { host: 10.0.0.11 }");
 
-export const policySchema = v.strictObject(
+const policySchema = v.strictObject(
   {
     stabilize: optional(
       duration("How long all members must have been healthy before the next change."),
@@ -187,7 +187,7 @@ export const policySchema = v.strictObject(
 );
 export type WrittenPolicy = v.InferOutput<typeof policySchema>;
 
-export const metricsSchema = v.strictObject({
+const metricsSchema = v.strictObject({
   textfile: v.pipe(
     promFile,
     about("A file for the textfile collector of node_exporter, replaced after each run."),
@@ -195,9 +195,9 @@ export const metricsSchema = v.strictObject({
 }, "a map with textfile");
 
 /** What people may be told of. */
-export const ALERTS = ["change", "refusal", "failure", "quorumLost", "recovery"] as const;
+const ALERTS = ["change", "refusal", "failure", "quorumLost", "recovery"] as const;
 
-export const alertsSchema = v.strictObject({
+const alertsSchema = v.strictObject({
   webhook: optional(
     v.pipe(
       text("an http or https URL", /^https?:\/\/[^\s/?#]\S*$/),

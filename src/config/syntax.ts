@@ -9,7 +9,7 @@ import { firstInvisible, pastedHint } from "./pasted.ts";
 import type { Said } from "./source.ts";
 import { nodesOf } from "./tree.ts";
 
-export interface Slip {
+interface Slip {
   /** From and to which character of the text. */
   readonly range: readonly [number, number];
   readonly said: Said;

@@ -60,7 +60,7 @@ export function* nodesOf(doc: Document.Parsed): Generator<Node> {
 }
 
 /** A value, and its key if it is in a map. */
-export interface Entry {
+interface Entry {
   readonly key?: Node;
   readonly value: Node | undefined;
 }

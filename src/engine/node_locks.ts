@@ -17,7 +17,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { placedAt } from "../playbook/placement.ts";
 import type { ServiceRun } from "./outside.ts";
 
-export type LockReply =
+type LockReply =
   | { readonly kind: "held"; readonly session: Session }
   | { readonly kind: "busy"; readonly holder: string }
   | { readonly kind: "refused"; readonly refusal: Refusal };

@@ -27,7 +27,7 @@ import { Unreachable } from "./unreachable.ts";
 /** What is asked of etcd, so that tests can answer in its place. */
 export type Keeper = Pick<Etcd, "grant" | "renew" | "revoke" | "claim" | "owner" | "release" | "close">;
 
-export interface LeasesOptions {
+interface LeasesOptions {
   readonly ttlMs: number;
   /** Before the service's name. */
   readonly prefix: string;

@@ -5,7 +5,7 @@
  * @module
  */
 /** `extend` was called: what was amended by id, and on what. */
-export interface Extension {
+interface Extension {
   readonly base: unknown;
   /** The ids that an amendment of each case names. */
   readonly ids: readonly { readonly case: string; readonly id: string }[];

@@ -13,7 +13,7 @@ export interface Distrust {
 }
 
 /** What of a file or folder decides whether it is trusted. */
-export type Owned = Pick<Deno.FileInfo, "uid" | "mode">;
+type Owned = Pick<Deno.FileInfo, "uid" | "mode">;
 
 const WRITABLE = 0o022;
 const STICKY = 0o1000;

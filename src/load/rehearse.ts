@@ -16,7 +16,7 @@ import type { Modules } from "./modules.ts";
 import { spotOfKey } from "./source_positions.ts";
 import { judgeSteps } from "./steps.ts";
 
-export interface Rehearsal {
+interface Rehearsal {
   /** The service by its own playbook, unguarded: `bind` may throw what the author's file throws. */
   readonly bind: () => Service;
   /** The same service by another playbook: what `extend` was called on. */

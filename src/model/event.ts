@@ -70,7 +70,7 @@ export type Happening =
  * How a step failed: what became of its command; or the command ended well, and what the step is for is not so; or what was
  * waited for did not come true, or its service ended.
  */
-export type FailureCause =
+type FailureCause =
   | "exited"
   | "timedOut"
   | "lost"

@@ -151,7 +151,7 @@ export interface ServiceView {
 }
 
 /** The lock of a service on a node (S20) that nobody held when the node was looked at. */
-export interface FreeLock {
+interface FreeLock {
   /** What the last holder left in it; empty where nobody has held it since the node was booted. */
   readonly line: string;
   /** For how long it had been free, by the node's own clock. */
@@ -178,7 +178,7 @@ export interface Notice {
   readonly alarm?: Alarm;
 }
 
-export interface Alarm {
+interface Alarm {
   /** The service's own word: NOSPACE, CORRUPT … */
   readonly name: string;
   /** What a person has to do, with the commands. */

@@ -8,7 +8,7 @@ import type { HostNode, Identity, NodeFacts, RecordedMember } from "../model/nod
 import type { Refusal } from "../model/refusal.ts";
 import { twoNodesOneMember } from "../rules/s03_identity.ts";
 
-export interface Matched {
+interface Matched {
   /** Member id → node name. */
   readonly nodeOf: ReadonlyMap<string, string>;
   readonly conflicts: readonly Refusal[];

@@ -58,13 +58,9 @@ export function planService(service: Service, target: Target, looked: Looked): S
       memory,
       tasks: service.tasks,
       judge: {
+        ...service,
         drift: (facts, node, m, o) =>
           isFuture(m) ? { settings: {} } : settled.rest(m, node.name, service.drift(facts, node, m, o)),
-        ...(service.upgrades === undefined
-          ? {}
-          : { upgrades: (version, o, back) => service.upgrades?.(version, o, back) ?? [] }),
-        ...(service.joinsAs === undefined ? {} : { joinsAs: service.joinsAs }),
-        forbids: (c, o) => service.forbids(c, o),
       },
       wallMs: looked.wallMs,
       token: "<token>",

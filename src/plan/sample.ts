@@ -60,10 +60,10 @@ export const sampleNode = (node: string): NodeFacts => ({
 });
 
 /** The id of the member on the i-th node. */
-export const sampleId = (at: number): string => `a${at + 1}00000000000000`;
+const sampleId = (at: number): string => `a${at + 1}00000000000000`;
 
 /** A member that runs on a node, the first one the leader. */
-export const sampleMember = (n: HostNode, at: number): Member => ({
+const sampleMember = (n: HostNode, at: number): Member => ({
   id: sampleId(at),
   name: n.name,
   node: n.name,
@@ -77,7 +77,7 @@ export const sampleMember = (n: HostNode, at: number): Member => ({
 });
 
 /** A node whose member runs. */
-export const sampleRunning = (n: HostNode, at: number, voters: readonly HostNode[]): NodeFacts => {
+const sampleRunning = (n: HostNode, at: number, voters: readonly HostNode[]): NodeFacts => {
   const identity = { clusterId, memberId: sampleId(at) };
   const latch: Latch = { ...identity, ...place, voters: voters.map((v) => v.name) };
   return {

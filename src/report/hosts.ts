@@ -10,7 +10,7 @@ import { diskNotices } from "../node/disk_and_clock.ts";
 import { full, unfit } from "../rules/node_fit.ts";
 
 /** What the node check of one service found on a host. */
-export interface Glimpse {
+interface Glimpse {
   readonly facts: NodeFacts;
   /** The host is a member of this service by the config. */
   readonly desired: boolean;

@@ -10,7 +10,7 @@ import { failureBlock, refusalBlock } from "./blocks.ts";
 import { hang, type Line } from "./lines.ts";
 import { count, duration, placeText, quorumLine } from "./format.ts";
 
-export interface Loudness {
+interface Loudness {
   /** Only what went wrong. */
   readonly quiet: boolean;
   /** Also what was seen, each command, and that there was nothing to do. */

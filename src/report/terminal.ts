@@ -15,7 +15,7 @@ export interface Screen {
   now(): number;
 }
 
-export interface Drawing {
+interface Drawing {
   onEvent(event: Event): void;
   /** Lines that have nothing to do with an event, put above the list. */
   say(lines: readonly Line[]): void;

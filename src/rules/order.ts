@@ -16,7 +16,7 @@ import type { Step } from "../playbook/step.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 /** A step that breaks one of these rules. */
-export interface Misplaced {
+interface Misplaced {
   readonly rule: Refusal["rule"];
   readonly step: Step;
   readonly what: string;

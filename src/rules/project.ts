@@ -12,7 +12,7 @@ import type { Effect, Join } from "../playbook/effect.ts";
 import { interrupts, votesByItself } from "../playbook/effect_traits.ts";
 
 /** The id that a member will be given: it stands in plans as this text. */
-export const futureId = (node: string): string => `<id of ${node}>`;
+const futureId = (node: string): string => `<id of ${node}>`;
 const FUTURE_CLUSTER = "<id of the cluster>";
 /** A member of a plan that does not exist yet. */
 export const isFuture = (m: { readonly id: string }): boolean => m.id.startsWith("<");

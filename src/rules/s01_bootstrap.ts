@@ -167,7 +167,7 @@ export function newBesideLatched(seen: Observation, node: string): Refusal | und
   );
 }
 
-export interface Resumption {
+interface Resumption {
   /** Nodes that may start: never started ones as `new`, started ones on their own data. */
   readonly startable: readonly HostNode[];
   readonly token: string | undefined;

@@ -10,7 +10,7 @@ import type { Observation, Target } from "../model/observation.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 
-export interface Forgetting {
+interface Forgetting {
   /** Nodes whose latch is of this cluster, in config order. */
   readonly nodes: readonly string[];
   /** Why nothing is taken away; then `nodes` does not matter. */

@@ -17,7 +17,7 @@ import { quorumText } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 /** What a step does, and to which node or member: as text, and as data. */
-export interface About {
+interface About {
   readonly text: string;
   readonly step: string;
   readonly of: string;

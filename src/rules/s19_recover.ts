@@ -58,7 +58,7 @@ export interface FromDisk extends Begun {
   readonly later?: Later;
 }
 /** Goes on with what was decided before: what is ready on the node only has to be put in place. */
-export interface Decided extends Begun {
+interface Decided extends Begun {
   readonly kind: "decided";
   readonly memberId: string;
 }
@@ -72,7 +72,7 @@ export interface Restore extends Begun {
 export type Recovery = FromDisk | Decided;
 
 /** Every cluster that lies or is written down on these hosts, but this one. Those that were replaced before come last. */
-export function clustersSeen(seen: Observation, but?: string): readonly string[] {
+function clustersSeen(seen: Observation, but?: string): readonly string[] {
   const replaced = formerClusters(seen.nodes);
   const found = Object.values(seen.nodes).flatMap((f) =>
     f.data.state === "pristine"

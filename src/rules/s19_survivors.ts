@@ -25,7 +25,7 @@ export type Later = { readonly is: "certain" } | { readonly is: "possible"; read
 /** What this manager remembers of the service: the hosts that would tell may be gone. */
 export type Known = Partial<Pick<Memory, "clusterId" | "former" | "attempts">>;
 
-export interface Survivors {
+interface Survivors {
   /** Disks with data of the lost cluster, the most advanced first. */
   readonly current: readonly Survivor[];
   /** The same of clusters that were given up before, the last of these clusters first: logs of two clusters do not compare. */

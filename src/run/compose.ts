@@ -4,7 +4,8 @@
  * @module
  */
 import { targetIn } from "../config/targets.ts";
-import { type Clock, nodeChecks, type ServiceRun } from "../engine/mod.ts";
+import type { Clock, ServiceRun } from "../engine/outside.ts";
+import { nodeChecks } from "../engine/facts/node_checks.ts";
 import { fileStore } from "../state/store.ts";
 import type { Told } from "../ssh/pool.ts";
 import { sharedFleets } from "../ssh/shared.ts";
@@ -14,10 +15,9 @@ import { here } from "./local_exec.ts";
 import { leasesOf } from "./leases.ts";
 import { bind } from "./registry.ts";
 
-export interface Composed {
+export interface Composed extends AsyncDisposable {
   /** The services, bound afresh. Of earlier calls only the connections and the leases' client are reused. */
   runs(): readonly Composition[];
-  close(): Promise<void>;
 }
 /** A service with the real world around it, and the config file that it is in. */
 export interface Composition extends ServiceRun {
@@ -64,7 +64,7 @@ export function compose(
         return [{ service, target, outside, configPath: config.path }];
       });
     },
-    async close() {
+    async [Symbol.asyncDispose]() {
       await Promise.all([fleets[0]?.close(), ...shared.map(({ leases }) => leases?.close())]);
     },
   };

@@ -12,7 +12,7 @@ import { EtcdLeases } from "../lease/leases.ts";
 import type { Options } from "../playbook/options.ts";
 import { clientUrl, type EtcdOptions } from "../../plugins/etcd/options.ts";
 
-export interface ConfigLeases {
+interface ConfigLeases {
   of(service: ServiceConfig): Leases;
   close(): Promise<void>;
 }

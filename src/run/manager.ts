@@ -12,7 +12,7 @@ import { StateError } from "../state/state_error.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";
 
-export interface ManagerSettings {
+interface ManagerSettings {
   /** The state directory. */
   readonly dir: string;
   readonly version: string;
@@ -27,7 +27,7 @@ export interface ManagerSettings {
 /** The work of a pass on one service. It emits the end of its run, and returns the exit code. */
 export type Work = (run: Composition, emit: (h: Happening) => void) => Promise<number>;
 
-export interface Pass {
+interface Pass {
   readonly stop: AbortSignal;
   /** At most so many services at a time. Left out: all. */
   readonly parallel?: number | undefined;

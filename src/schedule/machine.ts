@@ -27,7 +27,7 @@ export interface Found {
 }
 
 /** All files that a schedule of any kind has. */
-export const FILES = [
+const FILES = [
   `/etc/systemd/system/${SERVICE}`,
   `/etc/systemd/system/${TIMER}`,
   CRON_FILE,

@@ -8,7 +8,7 @@ import { type Machine, runsCron } from "./machine.ts";
 import type { Asked, Kind } from "./schedule.ts";
 import { SERVICE, TIMER } from "./systemd.ts";
 
-export interface Runs {
+interface Runs {
   /** As a person reads it. */
   readonly next: string;
   /** Nothing starts a next run. */

@@ -29,7 +29,7 @@ export interface Wanted {
   readonly mode: number;
 }
 
-export const KINDS = ["systemd", "cron"] as const;
+const KINDS = ["systemd", "cron"] as const;
 /** Who starts the runs. */
 export type Kind = typeof KINDS[number];
 

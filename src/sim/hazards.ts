@@ -8,9 +8,10 @@
  */
 import type { RecordedMember } from "../model/node.ts";
 import type { Host } from "./host.ts";
-import { type Deeds, NOTICE_MS } from "./invariants.ts";
+import type { Deeds } from "./invariants.ts";
 import { type Gap, votersOf } from "./peer.ts";
 import type { World } from "./world.ts";
+import { NOTICE_MS } from "./time.ts";
 
 /** What was true when a change began. */
 export interface Outset {
@@ -28,7 +29,7 @@ export interface Outset {
 /** Whether a majority of the voters holds some writes, a majority lacks them, or neither. */
 type Share = "held" | "open" | "lost";
 
-export const LEAVES_MAJORITY = "no acknowledged write leaves the majority";
+const LEAVES_MAJORITY = "no acknowledged write leaves the majority";
 
 const hostOf = (w: World, m: RecordedMember): Host | undefined =>
   [...w.hosts.values()].find((h) => m.peerUrls.includes(w.model.peerUrl(h.node)));

@@ -21,7 +21,7 @@ export interface Volume {
 }
 
 /** Data that was set aside, under the name that a real node gives it. */
-export interface SetAside {
+interface SetAside {
   readonly path: string;
   readonly at: string;
   readonly disk: Disk;
@@ -41,7 +41,7 @@ export const placeOf = ({ mount, fsUuid }: Volume): DataPlace => ({
 export type Mark = ReadonlyMap<string, string>;
 /** How long a unit gives a start, if nobody says otherwise: less than `policy.joinTimeout`, as on real hosts. */
 export const UNIT_LIMIT_MS = 40_000;
-export type Restart = "on-abnormal" | "always" | "no";
+type Restart = "on-abnormal" | "always" | "no";
 
 export class Host {
   readonly name: string;

@@ -17,9 +17,8 @@ import type { Host } from "./host.ts";
 import { differs } from "./inspections.ts";
 import { emptyLog, isVoter, majority, type Peer, votersOf } from "./peer.ts";
 import type { World } from "./world.ts";
+import { NOTICE_MS } from "./time.ts";
 
-/** So old is what a manager may have judged by: an observation, the way to the node, the time until which it may start. */
-export const NOTICE_MS = 15_000;
 /** So long a restart takes at most from the stop of a process to the next start. */
 const RESTART_MS = 300;
 

@@ -16,7 +16,7 @@ import { Edited } from "./edits.ts";
 import { judgeEnd } from "./ending.ts";
 import { strike } from "./faults.ts";
 import type { Host } from "./host.ts";
-import { begins, completes, NOTICE_MS } from "./invariants.ts";
+import { begins, completes } from "./invariants.ts";
 import { planLastingFaults } from "./lasting_faults.ts";
 import { Manager, Run } from "./manager.ts";
 import { Operator, type Result, type Terminal } from "./operator.ts";
@@ -28,6 +28,7 @@ import { told } from "./story.ts";
 import type { Model } from "./model.ts";
 import { World } from "./world.ts";
 import { editForTheDead, strikeAt } from "./worst.ts";
+import { NOTICE_MS } from "./time.ts";
 
 /** What is simulated: a service of a config, its nodes in memory instead of its hosts. */
 export interface Subject {

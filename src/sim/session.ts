@@ -12,7 +12,7 @@ import { acts, type Deeds } from "./invariants.ts";
 import type { Run } from "./manager.ts";
 import { runShell } from "./shell.ts";
 
-export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
+const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const exited = (code: number, out = "", err = ""): Reply => ({
   kind: "exited",
   code,

@@ -6,7 +6,7 @@
 import type { Schedule } from "./scenario.ts";
 
 /** How often each thing was counted. */
-export type Counts = Readonly<Record<string, number>>;
+type Counts = Readonly<Record<string, number>>;
 
 export interface Tally {
   readonly schedules: number;

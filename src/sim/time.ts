@@ -86,3 +86,6 @@ export class Time {
 
 const sooner = (a: Moment, b: Moment | undefined): boolean =>
   b === undefined || a.at < b.at || (a.at === b.at && a.order < b.order);
+
+/** So old is what a manager may have judged by: an observation, the way to the node, the time until which it may start. */
+export const NOTICE_MS = 15_000;

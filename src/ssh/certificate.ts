@@ -6,7 +6,7 @@
 import { Buffer } from "node:buffer";
 
 /** A certificate for a key. */
-export interface Certificate {
+interface Certificate {
   /** When it ends, in milliseconds since 1970; Infinity if never. */
   readonly endsAt: number;
 }

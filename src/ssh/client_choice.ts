@@ -18,7 +18,7 @@ export type Choice =
   | { readonly client: "built-in"; readonly second: readonly Second[] };
 
 /** A reason to try `ssh` after the built-in client has failed in one of these ways. */
-export interface Second {
+interface Second {
   readonly why: string;
   readonly after: readonly Trouble["code"][];
 }

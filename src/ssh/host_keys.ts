@@ -31,7 +31,7 @@ const ALGORITHMS: readonly ServerHostKeyAlgorithm[] = [
 ];
 
 /** What came of a host key. `askFor`: known are other types, which the host was not asked for first. */
-export type Judgement = "known" | { readonly askFor: readonly string[] } | Trouble;
+type Judgement = "known" | { readonly askFor: readonly string[] } | Trouble;
 
 /** The known_hosts files of all endpoints, each read once until `forget`. */
 export class HostKeys {

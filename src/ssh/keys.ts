@@ -13,7 +13,7 @@ import { codeOf, messageOf, unlockKey } from "./trouble.ts";
 import type { Endpoint, Identity } from "./endpoint.ts";
 
 /** A key file as it was found. */
-export type KeyFile =
+type KeyFile =
   | { readonly kind: "key"; readonly key: ParsedKey }
   | { readonly kind: "missing" }
   | { readonly kind: "unusable"; readonly why: string; readonly unblock: string };

@@ -8,7 +8,7 @@ import { createHmac } from "node:crypto";
 import { Buffer } from "node:buffer";
 
 /** One usable line of a known_hosts file. */
-export interface KnownHostLine {
+interface KnownHostLine {
   readonly file: string;
   /** Counted from 1. */
   readonly line: number;
@@ -148,7 +148,7 @@ export function lookupNames({ host, port, alias }: HostName): readonly string[] 
 }
 
 /** Whether the first field of a line names a host: `name` in lower case, as `lookupNames` gives it. */
-export function namesHost(hosts: string, name: string): boolean {
+function namesHost(hosts: string, name: string): boolean {
   if (hosts.startsWith("|")) return hashedNames(hosts, name);
   let found = false;
   for (const pattern of hosts.split(",")) {

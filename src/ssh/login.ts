@@ -17,7 +17,7 @@ import type { KeyFiles } from "./keys.ts";
 import type { Trouble } from "../model/fleet.ts";
 
 /** One attempt to log in. */
-export interface Login {
+interface Login {
   readonly authHandler: AuthHandlerMiddleware;
   /** Why it was refused, once it was; `words` are the server's own or the library's. */
   refused(words: string): Trouble;

@@ -14,7 +14,7 @@ export interface Place {
 }
 
 /** How long the connection lives, in seconds. */
-export interface Seconds {
+interface Seconds {
   readonly connect: number;
   readonly alive: number;
 }

@@ -7,7 +7,7 @@ import { isYes, type SshOptions } from "./ssh_config.ts";
 import type { Trouble } from "../model/fleet.ts";
 
 /** What the tokens of a ProxyCommand stand for. */
-export interface ProxyTokens {
+interface ProxyTokens {
   /** The host to connect to, after `HostName`. */
   readonly h: string;
   /** `HostKeyAlias`, or the host as it was named. */

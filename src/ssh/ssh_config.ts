@@ -37,7 +37,7 @@ const KEYWORDS = [
 ] as const;
 
 /** A keyword of ssh_config that Quorate knows. */
-export type SshKeyword = typeof KEYWORDS[number];
+type SshKeyword = typeof KEYWORDS[number];
 
 /** What ssh_config says about a host: the arguments of each keyword, tokens such as `%h` not yet expanded. */
 export type SshOptions = Readonly<Partial<Record<SshKeyword, readonly string[]>>>;

@@ -7,12 +7,12 @@
 import { dirname, join } from "node:path";
 import type { Event } from "../model/event.ts";
 
-export interface Journal {
+interface Journal {
   /** Adds one line. Throws what the file system says. */
   append(event: Event): void;
 }
 
-export interface Rotation {
+interface Rotation {
   readonly maxBytes: number;
   /** Former files that are kept beside the current one: `journal.jsonl.1` is the newest of them. */
   readonly keep: number;

@@ -17,9 +17,9 @@ export interface JournalRun {
 }
 
 /** What a run came to; undefined where each such run counts by itself. */
-export type Gist = (events: readonly Event[]) => string | undefined;
+type Gist = (events: readonly Event[]) => string | undefined;
 
-export interface JournalFilter {
+interface JournalFilter {
   readonly service?: string;
   /** How the id of the run begins. */
   readonly run?: string;

@@ -9,7 +9,7 @@
  */
 import type { LockNote } from "../engine/outside.ts";
 
-export interface LockFile {
+interface LockFile {
   /** Undefined if the lock is held. Throws what the file system says. */
   take(): AsyncDisposable | undefined;
   announce(change: string): void;

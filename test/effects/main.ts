@@ -18,5 +18,5 @@ if (run === undefined) throw new Error(`${path} has no service`);
 try {
   console.log(JSON.stringify(await watchChange(run)));
 } finally {
-  await composed.close();
+  await composed[Symbol.asyncDispose]();
 }

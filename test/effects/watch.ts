@@ -5,7 +5,9 @@
  *
  * @module
  */
-import { applyService, lookAt, type ServiceRun } from "../../src/engine/mod.ts";
+import { applyService } from "../../src/engine/apply.ts";
+import { lookAt } from "../../src/engine/examine.ts";
+import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { About, Fleet, Reply, Session } from "../../src/model/fleet.ts";
 import type { Happening, Outcome } from "../../src/model/event.ts";
 import type { Observation } from "../../src/model/observation.ts";

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { etcd } from "../../plugins/etcd/mod.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
-import type { ServiceRun } from "../../src/engine/mod.ts";
+import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { Target } from "../../src/model/observation.ts";
 import { versions as etcdVersions } from "../../src/sim/etcd/versions.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";

@@ -1,44 +1,7 @@
 /** The arrows between folders, read from the import lines. */
 import assert from "node:assert/strict";
-import { dirname, join, normalize } from "node:path";
+import { codeOf, files, type Import, imports } from "./imports.ts";
 
-const root = new URL("../../", import.meta.url).pathname;
-
-interface Import {
-  readonly from: string;
-  /** A path from the root for what is ours, else what stands there. */
-  readonly to: string;
-  readonly typeOnly: boolean;
-}
-
-function filesIn(folder: string): readonly string[] {
-  return [...Deno.readDirSync(join(root, folder))].flatMap((e) => {
-    const path = `${folder}/${e.name}`;
-    return e.isDirectory ? filesIn(path) : path.endsWith(".ts") ? [path] : [];
-  });
-}
-
-/** A file without its comments: examples in them import what the file does not. */
-const codeOf = (path: string): string =>
-  Deno.readTextFileSync(join(root, path)).replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm, "");
-
-function importsOf(path: string): readonly Import[] {
-  const named = /^(?:import|export)( type)?\s+(?:\{[^}]*\}|\*(?: as \w+)?|\w+)\s+from\s+"([^"]+)"/gm;
-  const bare = /^import()\s+"([^"]+)"|\bimport\("([^"]+)"\)/gm;
-  const code = codeOf(path);
-  return [...code.matchAll(named), ...code.matchAll(bare)].map(([, type, first, lazy]) => {
-    const target = first ?? lazy ?? "";
-    const to = target === "quorate"
-      ? "mod.ts"
-      : target.startsWith(".")
-      ? normalize(join(dirname(path), target))
-      : target;
-    return { from: path, to, typeOnly: type === " type" };
-  });
-}
-
-const files = [...filesIn("src"), ...filesIn("plugins"), "mod.ts"];
-const imports = files.flatMap(importsOf);
 const folderOf = (path: string): string => path.split("/").slice(0, 2).join("/");
 const told = (list: readonly Import[]): readonly string[] => list.map((i) => `${i.from} imports ${i.to}`);
 

@@ -58,6 +58,7 @@ Deno.test("links between pages lead somewhere", () => {
       "ARCHITECTURE.md",
       "examples/metad/README.md",
       ...pages.map((e) => `docs/${e.name}`),
+      ...[...Deno.readDirSync(new URL("docs/design", root))].map((e) => `docs/design/${e.name}`),
     ]
   ) {
     for (const [, link = "", anchor] of read(page).matchAll(/\]\(([^)#:]*)(?:#([^)]*))?\)/g)) {

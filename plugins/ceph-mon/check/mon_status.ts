@@ -13,7 +13,7 @@ const listOf = (value: unknown): readonly unknown[] => Array.isArray(value) ? va
 export const textOf = (value: unknown): string | undefined => typeof value === "string" ? value : undefined;
 
 /** A monitor's list of monitors: the record, as far as it knows. */
-export interface MonitorMap {
+interface MonitorMap {
   /** See {@linkcode clusterOf}. */
   readonly clusterId: string;
   readonly members: readonly RecordedMember[];

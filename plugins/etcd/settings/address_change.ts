@@ -39,7 +39,7 @@ function canonical(address: string): string | undefined {
   return isIp(plain) ? hostIn(`http://${plain.includes(":") ? `[${plain}]` : plain}`) : undefined;
 }
 
-export interface Stale {
+interface Stale {
   /** Addresses that the host does not have. If there are any, the node's address is among them if the host lacks that too. */
   readonly all: readonly string[];
   /** The one by which the other members know this member. */

@@ -17,8 +17,6 @@ import {
   nothing,
   type Observation,
   type Refusal,
-  type Remedy,
-  renderCommand,
   run,
   setting,
   sh,
@@ -27,11 +25,11 @@ import {
   wait,
 } from "quorate";
 import { endpoints, etcdctl } from "../etcdctl.ts";
-import type { EtcdOptions } from "../options.ts";
 import type { Scene } from "../shared_steps.ts";
 import type { Bound } from "../playbook.ts";
 import { again } from "./install.ts";
 import { detailsOf } from "../details.ts";
+import { cancelRemedies } from "./path.ts";
 
 /** Puts the program that the member runs back on its disk. */
 export function takeBack(n: HostNode, s: Scene) {
@@ -118,15 +116,4 @@ export function cancelForbids(
     reason: { kind: "unsupported", what: "downgradeUnderWay", version: to },
     ...(early === undefined ? { remedies: cancelRemedies(bound.etcd, bound.nodes, seen) } : {}),
   };
-}
-
-/** The command that cancels a downgrade, on a node that reports it. */
-export function cancelRemedies(
-  options: EtcdOptions,
-  nodes: readonly HostNode[],
-  seen: Observation,
-): readonly Remedy[] {
-  const on = nodes.find((n) => detailsOf(seen.nodes[n.name]).downgrade !== undefined);
-  const command = sh`${etcdctl(options, endpoints({ seen, nodes, options }))} downgrade cancel`;
-  return on === undefined ? [] : [{ do: "run", node: on.name, command: renderCommand(command, () => "") }];
 }

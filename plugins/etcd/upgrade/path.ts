@@ -16,6 +16,9 @@ import {
   programId,
   quote,
   type Refusal,
+  type Remedy,
+  renderCommand,
+  sh,
   sourceOf,
   type Upgrade,
   type Version,
@@ -23,7 +26,8 @@ import {
   versionText,
 } from "quorate";
 import type { EtcdOptions } from "../options.ts";
-import { cancelRemedies } from "./cancel.ts";
+import { endpoints, etcdctl } from "../etcdctl.ts";
+import { detailsOf } from "../details.ts";
 import {
   called,
   fits,
@@ -35,7 +39,6 @@ import {
   type Wanted,
   wantedOf,
 } from "./stage.ts";
-import { detailsOf } from "../details.ts";
 
 interface Runs {
   readonly member: Member;
@@ -203,3 +206,14 @@ const noWay = ({ name }: HostNode, missing: Programs, { text }: Wanted, { down }
   } version first`,
   reason: { kind: "unsupported", what: "noProgram", node: name, version: nameOf(missing) },
 });
+
+/** The command that cancels a downgrade, on a node that reports it. */
+export function cancelRemedies(
+  options: EtcdOptions,
+  nodes: readonly HostNode[],
+  seen: Observation,
+): readonly Remedy[] {
+  const on = nodes.find((n) => detailsOf(seen.nodes[n.name]).downgrade !== undefined);
+  const command = sh`${etcdctl(options, endpoints({ seen, nodes, options }))} downgrade cancel`;
+  return on === undefined ? [] : [{ do: "run", node: on.name, command: renderCommand(command, () => "") }];
+}

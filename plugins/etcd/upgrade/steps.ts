@@ -225,7 +225,7 @@ export function startFormerTogether(n: HostNode, s: Scene) {
  * member runs it, whatever its patch. After the last member was restarted, the cluster is asked: its version only rises once that
  * member has told its own.
  */
-export function goesBack(
+function goesBack(
   n: HostNode,
   s: Scene,
   from: string | undefined,

@@ -27,7 +27,7 @@ import { besideSilent } from "./unhealthy_cluster.ts";
 import { detailsOf } from "../details.ts";
 
 /** A start of etcd on a node, beside members that run. */
-export interface Start {
+interface Start {
   /** `join`: for the first time; `restart`: it runs until then; `start`: it was stopped. */
   readonly how: "join" | "restart" | "start";
   /** The program that starts. */
@@ -41,7 +41,7 @@ export interface Start {
 }
 
 /** Two versions that must not meet, or a version that must not do something. */
-export interface VersionRule {
+interface VersionRule {
   /** A stable word for programs. */
   readonly code: string;
   readonly when: (start: Start) => boolean;

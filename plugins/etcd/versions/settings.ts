@@ -152,7 +152,7 @@ const versioned = new Set([...gone, ...came, ...fatal].map(({ key }) => key));
 /** Some version rejects or ignores this setting. */
 export const isVersioned = (key: string): boolean => versioned.has(key);
 
-export interface Unfit extends Pick<Setting, "by"> {
+interface Unfit extends Pick<Setting, "by"> {
   /** The variable, flag or key, as it is written on the node. */
   readonly what: string;
   readonly why: string;

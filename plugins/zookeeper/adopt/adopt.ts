@@ -46,7 +46,7 @@ export const adoptZooKeeper: Adopt = {
 };
 
 /** A host with what runs there, and where the record (or else its own files) says that it is. */
-export interface Placed extends Pick<FoundHost, "name" | "member"> {
+interface Placed extends Pick<FoundHost, "name" | "member"> {
   readonly zk: Found | undefined;
   readonly peer: Peer | undefined;
   readonly clientPort: number | undefined;

@@ -17,7 +17,7 @@ import { isTrue } from "../check/member_list.ts";
 import { LOCAL, sessionsAreLocal } from "../check/read.ts";
 
 /** Why a server cannot be taken over as it is, and the change that helps. */
-export interface Limit {
+interface Limit {
   readonly what: string;
   readonly now: string;
   /** The change takes effect with a restart of the server. */

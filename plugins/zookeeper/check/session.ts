@@ -8,7 +8,7 @@ import type { Tri } from "quorate";
 import { mayReconfigure } from "./acl.ts";
 
 /** What one znode held. */
-export interface Znode {
+interface Znode {
   readonly text: string;
   /** The transaction that wrote it last, as hexadecimal digits. */
   readonly modified: string;

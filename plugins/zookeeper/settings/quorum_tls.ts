@@ -88,7 +88,7 @@ export const unseenVoter = (node: string, seen: Observation): Member | undefined
 
 /** A server with these settings can connect to the other one. */
 type Reaches = (from: Settings, to: Settings) => boolean;
-export const byTls: Reaches = (from, to) =>
+const byTls: Reaches = (from, to) =>
   isTrue(to.portUnification) || isTrue(from.sslQuorum) === isTrue(to.sslQuorum);
 /**
  * A server that logs in can only connect to one that expects this (`SaslQuorumAuthLearner`). One that requires it refuses all

@@ -25,7 +25,7 @@ export const without = (ids: Ids, id: string): Ids => new Set([...ids].filter((o
 const told = (ids: Iterable<string>): string => [...ids].sort((a, b) => Number(a) - Number(b)).join(",");
 
 /** A list that servers are restarted with: these, or all that it names. */
-export interface Roll {
+interface Roll {
   readonly list: Ids;
   readonly whom?: Ids;
 }

@@ -12,7 +12,7 @@ import { readConfigs, withBroken } from "../config.ts";
 import { globalAliases, globalFlags, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 
-export type AlertFlags = GlobalFlags & { readonly test: boolean };
+type AlertFlags = GlobalFlags & { readonly test: boolean };
 
 export default command<AlertFlags, []>("alert", alert, {
   flags: {

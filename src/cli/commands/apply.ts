@@ -4,13 +4,13 @@
  * @module
  */
 import { resolve } from "node:path";
-import { applyService } from "../../engine/mod.ts";
+import { applyService } from "../../engine/apply.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
 import { exitCodeOf, type Happening } from "../../model/event.ts";
 import { duration } from "../../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, stateDir, viaSshLine } from "../cli.ts";
 import { clock, compose, type Composition } from "../../run/compose.ts";
-import { chosen, isNodeOf, readConfigs, withBroken } from "../config.ts";
+import { isNodeOf, selectServices, withBroken } from "../config.ts";
 import { type ApplyWait, applyWaits, changeWatch, whyBusy } from "../apply_wait.ts";
 import { type Reporter, reporter } from "../reporter.ts";
 import { stopSignals } from "../signals.ts";
@@ -73,14 +73,12 @@ export async function applyTo(
   // Nothing was begun, and the next run is as good.
   if (stop.signal.aborted) return leave(EXIT.ok);
   if (flags.deadline !== undefined) stop.deadline(flags.deadline);
-  const read = await readConfigs(cli, flags, false);
-  if (read === undefined) return leave(EXIT.config);
-  const services = chosen(cli, flags, read, names);
-  if (typeof services === "number") return leave(services);
-  if (rebuild !== undefined && !isNodeOf(cli, flags, services, rebuild)) return leave(EXIT.usage);
+  const read = await selectServices(cli, flags, names, false);
+  if (typeof read === "number") return leave(read);
+  if (rebuild !== undefined && !isNodeOf(cli, flags, read.services, rebuild)) return leave(EXIT.usage);
 
   const dir = stateDir(cli, flags);
-  const composed = compose(services, dir, cli, (host, why) => {
+  const composed = compose(read.services, dir, cli, (host, why) => {
     if (isVerbose(flags)) report.say([viaSshLine(host, why)]);
   });
   const { onEvent, warn } = report;
@@ -110,7 +108,7 @@ export async function applyTo(
   } finally {
     report.close();
     stop.close();
-    await composed.close();
+    await composed[Symbol.asyncDispose]();
   }
 }
 

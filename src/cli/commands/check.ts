@@ -19,20 +19,17 @@ import { chosen, readConfigs } from "../config.ts";
 import { own, rehearsed } from "../../run/extensions.ts";
 import { plugins, serviceOf } from "../../run/registry.ts";
 import { KIND } from "../version.ts";
-import { globalAliases, globalFlags } from "../flags.ts";
+import { globalAliases, globalFlags, oneArgument } from "../flags.ts";
 import { command } from "../command.ts";
 
 export default command<GlobalFlags, [string]>("check", check, {
   flags: globalFlags,
   aliases: globalAliases,
-  positional: {
-    kind: "tuple",
-    parameters: [{
-      parse: String,
-      placeholder: "FILE",
-      brief: "A playbook or a plugin, written in TypeScript",
-    }],
-  },
+  positional: oneArgument({
+    parse: String,
+    placeholder: "FILE",
+    brief: "A playbook or a plugin, written in TypeScript",
+  }),
 });
 
 interface Checked {

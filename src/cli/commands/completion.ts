@@ -5,24 +5,21 @@
  */
 import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
 import { buildChoiceParser } from "@stricli/core";
-import { globalAliases, globalFlags } from "../flags.ts";
+import { globalAliases, globalFlags, oneArgument } from "../flags.ts";
 import { command } from "../command.ts";
 
-export type Shell = "bash" | "zsh" | "fish";
+type Shell = "bash" | "zsh" | "fish";
 const shells: readonly Shell[] = ["bash", "zsh", "fish"];
 
 export default command<GlobalFlags, [Shell]>("completion", completion, {
   flags: globalFlags,
   aliases: globalAliases,
-  positional: {
-    kind: "tuple",
-    parameters: [{
-      parse: buildChoiceParser(shells),
-      placeholder: "SHELL",
-      brief: shells.join(", "),
-      proposeCompletions: () => shells,
-    }],
-  },
+  positional: oneArgument({
+    parse: buildChoiceParser(shells),
+    placeholder: "SHELL",
+    brief: shells.join(", "),
+    proposeCompletions: () => shells,
+  }),
 });
 
 export function completion(cli: Cli, _flags: GlobalFlags, shell: Shell): Promise<number> {

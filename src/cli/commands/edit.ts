@@ -15,21 +15,18 @@ import { type Draft, DraftError, draftOf } from "../config_draft.ts";
 import { editorOf, openIn } from "../editor.ts";
 import { showPlans } from "./plan.ts";
 import { plugins } from "../../run/registry.ts";
-import { globalAliases, globalFlags } from "../flags.ts";
+import { globalAliases, globalFlags, oneArgument } from "../flags.ts";
 import { command } from "../command.ts";
 
 export default command<GlobalFlags, [string | undefined]>("edit", edit, {
   flags: globalFlags,
   aliases: globalAliases,
-  positional: {
-    kind: "tuple",
-    parameters: [{
-      parse: String,
-      optional: true,
-      placeholder: "FILE",
-      brief: "The file to edit, if the config is a folder",
-    }],
-  },
+  positional: oneArgument({
+    parse: String,
+    optional: true,
+    placeholder: "FILE",
+    brief: "The file to edit, if the config is a folder",
+  }),
 });
 
 /** The file to edit, and those beside it where the config is a folder. */

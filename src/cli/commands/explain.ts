@@ -10,14 +10,14 @@ import { refusalBlock } from "../../report/blocks.ts";
 import { changeText } from "../../report/plan_text.ts";
 import { cases } from "../cases.ts";
 import { type Cli, EXIT, misused, print } from "../cli.ts";
-import { chosen, noSuch, readConfigs } from "../config.ts";
+import { noSuch, selectServices } from "../config.ts";
 import { type PrintedPlan, printPlans } from "../plan_output.ts";
 import { bind } from "../../run/registry.ts";
 import { keyText, noTopic, ruleText } from "../explain_topics.ts";
 import { globalFlags, oneNode, oneService, output, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 
-export type ExplainFlags = PrintedPlan & { readonly node?: string };
+type ExplainFlags = PrintedPlan & { readonly node?: string };
 
 export default command<ExplainFlags, [string, string | undefined]>("explain", explain, {
   flags: {
@@ -52,11 +52,9 @@ export async function explain(
     print(cli, flags, said);
     return EXIT.ok;
   }
-  const read = await readConfigs(cli, flags, false);
-  if (read === undefined) return EXIT.config;
-  const services = chosen(cli, flags, read, name === undefined ? [] : [name]);
-  if (typeof services === "number") return services;
-  const [first] = services;
+  const read = await selectServices(cli, flags, name === undefined ? [] : [name], false);
+  if (typeof read === "number") return read;
+  const [first] = read.services;
   if (first === undefined) return misused(cli, flags, `${read.path} has no service`);
   const { config } = first;
   const { service, target } = bind(config, first.service);
@@ -66,7 +64,7 @@ export async function explain(
   }
   const plan = explainCase(service, target, kind, flags.node);
   if (flags.output !== "text") {
-    await printPlans(cli, flags, [plan], services);
+    await printPlans(cli, flags, [plan], read.services);
     return EXIT.ok;
   }
   print(cli, flags, [

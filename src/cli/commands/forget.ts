@@ -10,11 +10,11 @@ import type { Line } from "../../report/lines.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir, viaSsh } from "../cli.ts";
 import { confirmed } from "../confirm.ts";
 import { clock, compose } from "../../run/compose.ts";
-import { chosen, readConfigs } from "../config.ts";
+import { selectServices } from "../config.ts";
 import { globalAliases, globalFlags, theService, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 
-export type ForgetFlags = GlobalFlags & { readonly clusterId: string; readonly yes: boolean };
+type ForgetFlags = GlobalFlags & { readonly clusterId: string; readonly yes: boolean };
 
 export default command<ForgetFlags, [string]>("forget", forget, {
   flags: {
@@ -46,27 +46,21 @@ export async function forget(cli: Cli, flags: ForgetFlags, name: string): Promis
   if (!flags.yes && !asks) {
     return misused(cli, flags, "forget asks for confirmation on a terminal; without one, add --yes");
   }
-  const read = await readConfigs(cli, flags, false);
-  if (read === undefined) return EXIT.config;
-  const services = chosen(cli, flags, read, [name]);
-  if (typeof services === "number") return services;
-  const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  try {
-    const [run] = composed.runs();
-    if (run === undefined) throw new TypeError(`${name} was not bound`);
-    let asked = false;
-    const confirm = (remains: Remains): Promise<boolean> => {
-      asked = true;
-      say(cli, flags, [[`to delete: ${remainsText(name, remains)}`]]);
-      return Promise.resolve(flags.yes || confirmed(cli, "forget the cluster for good", clusterId));
-    };
-    // The timer's check must not make the command fail.
-    for (const until = clock.now() + CHECK_MS;; await clock.sleep(POLL_MS)) {
-      const end = await forgetCluster(run, clusterId, confirm);
-      if (end.kind !== "busy" || asked || clock.now() > until) return told(cli, flags, name, end);
-    }
-  } finally {
-    await composed.close();
+  const read = await selectServices(cli, flags, [name], false);
+  if (typeof read === "number") return read;
+  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const [run] = composed.runs();
+  if (run === undefined) throw new TypeError(`${name} was not bound`);
+  let asked = false;
+  const confirm = (remains: Remains): Promise<boolean> => {
+    asked = true;
+    say(cli, flags, [[`to delete: ${remainsText(name, remains)}`]]);
+    return Promise.resolve(flags.yes || confirmed(cli, "forget the cluster for good", clusterId));
+  };
+  // The timer's check must not make the command fail.
+  for (const until = clock.now() + CHECK_MS;; await clock.sleep(POLL_MS)) {
+    const end = await forgetCluster(run, clusterId, confirm);
+    if (end.kind !== "busy" || asked || clock.now() > until) return told(cli, flags, name, end);
   }
 }
 

@@ -6,11 +6,10 @@
 import { lookAtHosts } from "../../engine/examine.ts";
 import { type HostLook, hostsDocument } from "../../report/hosts.ts";
 import { hostsText } from "../../report/hosts_text.ts";
-import { jsonText, yamlText } from "../../report/json.ts";
 import { sharing } from "../../ssh/shared.ts";
-import { type Cli, EXIT, print, stateDir, viaSsh } from "../cli.ts";
+import { type Cli, EXIT, printDocument, stateDir, viaSsh } from "../cli.ts";
 import { compose, type Composition } from "../../run/compose.ts";
-import { chosen, type Configs, readConfigs, withBroken } from "../config.ts";
+import { type Configs, selectServices, withBroken } from "../config.ts";
 import { type DocumentFlags, documentFlags, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 
@@ -20,20 +19,12 @@ export default command<DocumentFlags, []>("hosts", hosts, {
 });
 
 export async function hosts(cli: Cli, flags: DocumentFlags): Promise<number> {
-  const read = await readConfigs(cli, flags, false);
-  if (read === undefined) return EXIT.config;
-  const services = chosen(cli, flags, read, []);
-  if (typeof services === "number") return services;
-  const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  try {
-    const found = hostsDocument(await look(read, composed.runs()));
-    if (flags.output === "json") cli.out.write(jsonText(found));
-    else if (flags.output === "yaml") cli.out.write(await yamlText(found));
-    else print(cli, flags, hostsText(found, flags.quiet));
-    return withBroken(read, found.hosts.every((one) => one.manageable) ? EXIT.ok : EXIT.refused);
-  } finally {
-    await composed.close();
-  }
+  const read = await selectServices(cli, flags, [], false);
+  if (typeof read === "number") return read;
+  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const found = hostsDocument(await look(read, composed.runs()));
+  await printDocument(cli, flags, found, () => hostsText(found, flags.quiet));
+  return withBroken(read, found.hosts.every((one) => one.manageable) ? EXIT.ok : EXIT.refused);
 }
 
 /** One look at each host, whatever several configs call it. */

@@ -9,7 +9,7 @@ import { sampleConfig } from "../../config/sample.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
 import { builtIn, plugins } from "../../run/registry.ts";
 import { nearest } from "../../config/nearest.ts";
-import { anyText, globalAliases, globalFlags } from "../flags.ts";
+import { anyText, globalAliases, globalFlags, oneArgument } from "../flags.ts";
 import { command } from "../command.ts";
 
 export type InitFlags = GlobalFlags & {
@@ -42,15 +42,12 @@ export default command<InitFlags, [string]>("init", init, {
     ...globalFlags,
   },
   aliases: globalAliases,
-  positional: {
-    kind: "tuple",
-    parameters: [{
-      parse: String,
-      default: "quorate.yaml",
-      placeholder: "FILE",
-      brief: "The file to write; - is standard output [default: quorate.yaml]",
-    }],
-  },
+  positional: oneArgument({
+    parse: String,
+    default: "quorate.yaml",
+    placeholder: "FILE",
+    brief: "The file to write; - is standard output [default: quorate.yaml]",
+  }),
 });
 
 export async function init(cli: Cli, flags: InitFlags, file: string): Promise<number> {

@@ -11,10 +11,10 @@ import { blank, type Line } from "../../report/lines.ts";
 import { plain } from "../../report/plain.ts";
 import { count } from "../../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, print, say, stateDir } from "../cli.ts";
-import { atLeastOne, globalFlags, oneService, output, toggle, withOutput } from "../flags.ts";
+import { atLeastOne, globalFlags, oneArgument, oneService, output, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 
-export type JournalFlags = GlobalFlags & {
+type JournalFlags = GlobalFlags & {
   readonly output: "text" | "json";
   readonly number: number;
   readonly follow: boolean;
@@ -34,14 +34,11 @@ export default command<JournalFlags, [string | undefined]>("journal", journal, {
     ...globalFlags,
   },
   aliases: { ...withOutput, n: "number", f: "follow" },
-  positional: {
-    kind: "tuple",
-    parameters: [{
-      ...oneService,
-      placeholder: "RUN|SERVICE",
-      brief: "The start of a run's id, to see its steps; or a service, to see its runs",
-    }],
-  },
+  positional: oneArgument({
+    ...oneService,
+    placeholder: "RUN|SERVICE",
+    brief: "The start of a run's id, to see its steps; or a service, to see its runs",
+  }),
 });
 
 export async function journal(cli: Cli, flags: JournalFlags, what?: string): Promise<number> {

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { lookAt, type ServiceRun } from "../../engine/mod.ts";
+import { lookAt } from "../../engine/examine.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
 import { StateError } from "../../state/store.ts";
 import { worstExit } from "../../model/event.ts";
 import type { ServicePlan } from "../../model/plan.ts";
@@ -11,13 +12,13 @@ import { planService } from "../../plan/plan.ts";
 import { badArchives } from "../archive_check.ts";
 import { type Cli, EXIT, say, stateDir, viaSsh } from "../cli.ts";
 import { compose } from "../../run/compose.ts";
-import { chosen, readConfigs, withBroken } from "../config.ts";
+import { selectServices, withBroken } from "../config.ts";
 import { exitCode, type PrintedPlan, printPlans } from "../plan_output.ts";
 import { globalFlags, output, services, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
 
-export type PlanFlags = PrintedPlan & { readonly detailedExitcode: boolean };
+type PlanFlags = PrintedPlan & { readonly detailedExitcode: boolean };
 
 export default command<PlanFlags, string[]>("plan", plan, {
   flags: {
@@ -30,11 +31,9 @@ export default command<PlanFlags, string[]>("plan", plan, {
 });
 
 export async function plan(cli: Cli, flags: PlanFlags, ...names: string[]): Promise<number> {
-  const read = await readConfigs(cli, flags);
-  if (read === undefined) return EXIT.config;
-  const services = chosen(cli, flags, read, names);
-  if (typeof services === "number") return services;
-  return withBroken(read, await showPlans(cli, flags, services));
+  const read = await selectServices(cli, flags, names);
+  if (typeof read === "number") return read;
+  return withBroken(read, await showPlans(cli, flags, read.services));
 }
 
 /** Looks at the hosts of these services, and prints what would be done. */
@@ -44,23 +43,19 @@ export async function showPlans(
   services: readonly Chosen[],
   rebuild?: string,
 ): Promise<number> {
-  const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  try {
-    const found = await Promise.all(
-      composed.runs().map((run) => planOf({ ...run, ...(rebuild !== undefined && { rebuild }) })),
-    );
-    const plans = found.filter((one): one is ServicePlan => "changes" in one);
-    const failed = found.flatMap((one) => "failed" in one ? [one] : []);
-    await printPlans(cli, flags, plans, services);
-    say(cli, flags, failed.map((one) => [["red", "quorate: "], `${one.service}: ${one.failed}`]));
-    const bad = await badArchives(services, plans);
-    say(cli, flags, bad.filter(({ needed }) => needed || !flags.quiet).map(({ line }) => line));
-    const code = exitCode(plans, flags.detailedExitcode && failed.length === 0);
-    if (failed.length > 0) return worstExit([code, EXIT.failed]);
-    return withBroken({ broken: bad.filter(({ needed }) => needed).length }, code);
-  } finally {
-    await composed.close();
-  }
+  await using composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const found = await Promise.all(
+    composed.runs().map((run) => planOf({ ...run, ...(rebuild !== undefined && { rebuild }) })),
+  );
+  const plans = found.filter((one): one is ServicePlan => "changes" in one);
+  const failed = found.flatMap((one) => "failed" in one ? [one] : []);
+  await printPlans(cli, flags, plans, services);
+  say(cli, flags, failed.map((one) => [["red", "quorate: "], `${one.service}: ${one.failed}`]));
+  const bad = await badArchives(services, plans);
+  say(cli, flags, bad.filter(({ needed }) => needed || !flags.quiet).map(({ line }) => line));
+  const code = exitCode(plans, flags.detailedExitcode && failed.length === 0);
+  if (failed.length > 0) return worstExit([code, EXIT.failed]);
+  return withBroken({ broken: bad.filter(({ needed }) => needed).length }, code);
 }
 
 /** A memory that cannot be read is told for its service, and hides no other's plan. */

@@ -5,12 +5,12 @@
  */
 import { applyTo } from "./apply.ts";
 import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
-import { chosen, isNodeOf, readConfigs } from "../config.ts";
+import { isNodeOf, selectServices } from "../config.ts";
 import { showPlans } from "./plan.ts";
 import { globalFlags, oneService, output, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 
-export type RebuildFlags = GlobalFlags & { readonly output: "text" | "json"; readonly dryRun: boolean };
+type RebuildFlags = GlobalFlags & { readonly output: "text" | "json"; readonly dryRun: boolean };
 
 export default command<RebuildFlags, [string, string]>("rebuild", rebuild, {
   flags: {
@@ -39,10 +39,8 @@ export async function rebuild(
   node: string,
 ): Promise<number> {
   if (!flags.dryRun) return await applyTo(cli, { ...flags, wait: true }, [service], node);
-  const read = await readConfigs(cli, flags);
-  if (read === undefined) return EXIT.config;
-  const services = chosen(cli, flags, read, [service]);
-  if (typeof services === "number") return services;
-  if (!isNodeOf(cli, flags, services, node)) return EXIT.usage;
-  return await showPlans(cli, { ...flags, detailedExitcode: false }, services, node);
+  const read = await selectServices(cli, flags, [service]);
+  if (typeof read === "number") return read;
+  if (!isNodeOf(cli, flags, read.services, node)) return EXIT.usage;
+  return await showPlans(cli, { ...flags, detailedExitcode: false }, read.services, node);
 }

@@ -11,13 +11,13 @@ import { reasonOf } from "../../state/state_error.ts";
 import { fitsHere, judgeRestore } from "../../rules/s19_recover.ts";
 import { again, type Prepared, type RecoveryFlags, recoveryFlags, type Unready } from "../recovery.ts";
 import { type Cli, EXIT, stateDir } from "../cli.ts";
-import type { ServiceRun } from "../../engine/mod.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
 import type { SnapshotSight } from "../../playbook/snapshot.ts";
 import { anyText, globalFlags, oneNode, theService, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
 
-export type RestoreFlags = RecoveryFlags & { readonly snapshot?: string; readonly foreign: boolean };
+type RestoreFlags = RecoveryFlags & { readonly snapshot?: string; readonly foreign: boolean };
 
 export default command<RestoreFlags, [string]>("restore", restore, {
   flags: {

@@ -39,12 +39,12 @@ import { readConfigs } from "../config.ts";
 import { here } from "../../run/local_exec.ts";
 import { KIND } from "../version.ts";
 import { buildChoiceParser } from "@stricli/core";
-import { anyText, globalAliases, globalFlags, toggle } from "../flags.ts";
+import { anyText, globalAliases, globalFlags, oneArgument, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 
 const scheduleActions = ["install", "show", "remove"] as const;
-export type ScheduleAction = typeof scheduleActions[number];
-export type ScheduleFlags = GlobalFlags & {
+type ScheduleAction = typeof scheduleActions[number];
+type ScheduleFlags = GlobalFlags & {
   readonly every?: string;
   readonly with?: "systemd" | "cron";
   readonly dryRun: boolean;
@@ -67,15 +67,12 @@ export default command<ScheduleFlags, [ScheduleAction]>("schedule", schedule, {
     ...globalFlags,
   },
   aliases: globalAliases,
-  positional: {
-    kind: "tuple",
-    parameters: [{
-      parse: buildChoiceParser(scheduleActions),
-      placeholder: "ACTION",
-      brief: scheduleActions.join(", "),
-      proposeCompletions: () => scheduleActions,
-    }],
-  },
+  positional: oneArgument({
+    parse: buildChoiceParser(scheduleActions),
+    placeholder: "ACTION",
+    brief: scheduleActions.join(", "),
+    proposeCompletions: () => scheduleActions,
+  }),
 });
 
 export function schedule(cli: Cli, flags: ScheduleFlags, action: ScheduleAction): Promise<number> {

@@ -9,13 +9,13 @@ import { noTally, rowsOf, type Tally, tallyOf, together } from "../../sim/tally.
 import type { Line } from "../../report/lines.ts";
 import { duration } from "../../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say } from "../cli.ts";
-import { chosen, readConfigs } from "../config.ts";
+import { selectServices } from "../config.ts";
 import { modelOf, simulated } from "../../run/simulator_models.ts";
 import { bind } from "../../run/registry.ts";
-import { atLeastOne, globalAliases, globalFlags, oneService } from "../flags.ts";
+import { atLeastOne, globalAliases, globalFlags, oneArgument, oneService } from "../flags.ts";
 import { command } from "../command.ts";
 
-export type SimulateFlags = GlobalFlags & { readonly seeds: number; readonly seed?: number };
+type SimulateFlags = GlobalFlags & { readonly seeds: number; readonly seed?: number };
 
 export default command<SimulateFlags, [string | undefined]>("simulate", simulate, {
   flags: {
@@ -36,10 +36,7 @@ export default command<SimulateFlags, [string | undefined]>("simulate", simulate
     ...globalFlags,
   },
   aliases: globalAliases,
-  positional: {
-    kind: "tuple",
-    parameters: [{ ...oneService, brief: "A service of the config [default: the first]" }],
-  },
+  positional: oneArgument({ ...oneService, brief: "A service of the config [default: the first]" }),
 });
 
 /** So much of a timeline shows how it came to a violation; `--seed` prints all of it. */
@@ -47,11 +44,9 @@ const STORY_LINES = 40;
 const BAR_MS = 200;
 
 export async function simulate(cli: Cli, flags: SimulateFlags, name?: string): Promise<number> {
-  const read = await readConfigs(cli, flags);
-  if (read === undefined) return EXIT.config;
-  const services = chosen(cli, flags, read, name === undefined ? [] : [name]);
-  if (typeof services === "number") return services;
-  const [first] = services;
+  const read = await selectServices(cli, flags, name === undefined ? [] : [name]);
+  if (typeof read === "number") return read;
+  const [first] = read.services;
   if (first === undefined) return misused(cli, flags, `${read.path} has no service`);
   const { service } = first;
   const bound = bind(first.config, service);

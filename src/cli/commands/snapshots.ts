@@ -6,15 +6,14 @@
 import type { ServiceConfig } from "../../config/config.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
 import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
-import { jsonText, yamlText } from "../../report/json.ts";
 import {
   type ListedSnapshot,
   type ServiceSnapshots,
   snapshotsDocument,
   snapshotsText,
 } from "../../report/snapshots.ts";
-import { type Cli, EXIT, print, stateDir } from "../cli.ts";
-import { chosen, readConfigs, withBroken } from "../config.ts";
+import { type Cli, EXIT, printDocument, stateDir } from "../cli.ts";
+import { selectServices, withBroken } from "../config.ts";
 import { type DocumentFlags, documentFlags, services, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 
@@ -25,13 +24,11 @@ export default command<DocumentFlags, string[]>("snapshots", snapshots, {
 });
 
 export async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string[]): Promise<number> {
-  const read = await readConfigs(cli, flags, false);
-  if (read === undefined) return EXIT.config;
-  const services = chosen(cli, flags, read, names);
-  if (typeof services === "number") return services;
+  const read = await selectServices(cli, flags, names, false);
+  if (typeof read === "number") return read;
   const dir = stateDir(cli, flags);
   const listed: ServiceSnapshots[] = [];
-  for (const { service } of services) {
+  for (const { service } of read.services) {
     const { backup } = service.policy;
     const kept = await listSnapshots(dir, service.name, backup === false ? undefined : backup.dir);
     const all: ListedSnapshot[] = [];
@@ -39,9 +36,7 @@ export async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string
     for (const one of kept) all.push(await sightOf(service, one));
     listed.push({ name: service.name, plugin: service.plugin.name, snapshots: all });
   }
-  if (flags.output === "json") cli.out.write(jsonText(snapshotsDocument(listed)));
-  else if (flags.output === "yaml") cli.out.write(await yamlText(snapshotsDocument(listed)));
-  else print(cli, flags, snapshotsText(listed, Date.now()));
+  await printDocument(cli, flags, snapshotsDocument(listed), () => snapshotsText(listed, Date.now()));
   return withBroken(read, EXIT.ok);
 }
 

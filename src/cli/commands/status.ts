@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { lookAt, type ServiceRun } from "../../engine/mod.ts";
+import { lookAt } from "../../engine/examine.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
 import { StateError } from "../../state/store.ts";
 import { fleetText, type Glance } from "../../report/fleet.ts";
-import { jsonText, yamlText } from "../../report/json.ts";
 import { type Looked, statusDocument } from "../../report/status.ts";
-import { type Cli, EXIT, isVerbose, print, say, stateDir, viaSsh } from "../cli.ts";
+import { type Cli, EXIT, isVerbose, printDocument, say, stateDir, viaSsh } from "../cli.ts";
 import { compose } from "../../run/compose.ts";
-import { chosen, readConfigs, withBroken } from "../config.ts";
+import { selectServices, withBroken } from "../config.ts";
 import { type DocumentFlags, documentFlags, services, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 
@@ -21,25 +21,17 @@ export default command<DocumentFlags, string[]>("status", status, {
 });
 
 export async function status(cli: Cli, flags: DocumentFlags, ...names: string[]): Promise<number> {
-  const read = await readConfigs(cli, flags, false);
-  if (read === undefined) return EXIT.config;
-  const services = chosen(cli, flags, read, names);
-  if (typeof services === "number") return services;
-  const composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  try {
-    const glances = await Promise.all(composed.runs().map(glanceAt));
-    const looked = glances.filter((one): one is Looked => "verdict" in one);
-    const failed = glances.flatMap((one) => "failed" in one ? [one] : []);
-    if (flags.output === "json") cli.out.write(jsonText(statusDocument(looked)));
-    else if (flags.output === "yaml") cli.out.write(await yamlText(statusDocument(looked)));
-    else print(cli, flags, fleetText(glances, isVerbose(flags)));
-    if (flags.output !== "text") {
-      say(cli, flags, failed.map((one) => [["red", "quorate: "], `${one.service}: ${one.failed}`]));
-    }
-    return withBroken(read, failed.length > 0 ? EXIT.failed : EXIT.ok);
-  } finally {
-    await composed.close();
+  const read = await selectServices(cli, flags, names, false);
+  if (typeof read === "number") return read;
+  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const glances = await Promise.all(composed.runs().map(glanceAt));
+  const looked = glances.filter((one): one is Looked => "verdict" in one);
+  const failed = glances.flatMap((one) => "failed" in one ? [one] : []);
+  await printDocument(cli, flags, statusDocument(looked), () => fleetText(glances, isVerbose(flags)));
+  if (flags.output !== "text") {
+    say(cli, flags, failed.map((one) => [["red", "quorate: "], `${one.service}: ${one.failed}`]));
   }
+  return withBroken(read, failed.length > 0 ? EXIT.failed : EXIT.ok);
 }
 
 /** A memory that cannot be read is told for its service, and hides no other. */

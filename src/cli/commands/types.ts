@@ -7,21 +7,18 @@ import { dirname, isAbsolute, join } from "node:path";
 import { denoJson, EXAMPLE, LIBRARY, tsconfigJson } from "../../author/folder.ts";
 import { library } from "../../author/library.ts";
 import { type Cli, EXIT, type GlobalFlags, say } from "../cli.ts";
-import { globalAliases, globalFlags } from "../flags.ts";
+import { globalAliases, globalFlags, oneArgument } from "../flags.ts";
 import { command } from "../command.ts";
 
 export default command<GlobalFlags, [string]>("types", types, {
   flags: globalFlags,
   aliases: globalAliases,
-  positional: {
-    kind: "tuple",
-    parameters: [{
-      parse: String,
-      default: ".",
-      placeholder: "DIR",
-      brief: "The folder [default: this one]",
-    }],
-  },
+  positional: oneArgument({
+    parse: String,
+    default: ".",
+    placeholder: "DIR",
+    brief: "The folder [default: this one]",
+  }),
 });
 
 export async function types(cli: Cli, flags: GlobalFlags, folder: string): Promise<number> {

@@ -39,7 +39,7 @@ export const coverageOf = (run: ServiceRun, seen: Observation): string =>
   serving(run, seen).map(({ member }) => member.id).sort().join();
 
 /** What a comparison has found. */
-export interface DataFindings extends Inspection {
+interface DataFindings extends Inspection {
   /** Every voter was compared, so the absence of a difference proves that there is none. */
   readonly complete?: true;
 }
@@ -91,7 +91,7 @@ const isCompared = (id: string, all: Fingerprints): boolean =>
   );
 
 /** What the network means for the voters, and for the nodes that are about to join. */
-export interface NetworkFindings extends Inspection {
+interface NetworkFindings extends Inspection {
   /** The blocked paths of the joiners too; `blocked` has only those between voters. */
   readonly all?: readonly BlockedPath[];
   /** Why the joiners must not get a vote. */

@@ -13,7 +13,7 @@ import { stillSilent } from "./fact_cache.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { Seen } from "./current_observation.ts";
 
-export interface LookFor {
+interface LookFor {
   readonly maxAgeMs: number;
   /** Whether members on no node of the config are asked about, too. */
   readonly strangers?: boolean;

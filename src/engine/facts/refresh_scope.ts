@@ -24,7 +24,7 @@ export type Whom = "all" | {
 
 const nobody = { service: [], host: [], files: [] } as const;
 /** The record alone. */
-export const anyReader: Whom = nobody;
+const anyReader: Whom = nobody;
 
 /** The voters that do not lead. */
 export const followers = (seen: Observation): Whom => ({

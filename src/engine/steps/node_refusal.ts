@@ -56,13 +56,7 @@ export class Unable {
   /** A judge that knows them, too. */
   judge(judge: Judge): Judge {
     return {
-      drift: (facts, node, member, seen) => judge.drift(facts, node, member, seen),
-      ...(judge.outdated === undefined ? {} : { outdated: (facts) => judge.outdated?.(facts) ?? false }),
-      ...(judge.exchanged === undefined ? {} : { exchanged: (facts) => judge.exchanged?.(facts) ?? false }),
-      ...(judge.upgrades === undefined
-        ? {}
-        : { upgrades: (version, seen, back) => judge.upgrades?.(version, seen, back) ?? [] }),
-      ...(judge.joinsAs === undefined ? {} : { joinsAs: judge.joinsAs }),
+      ...judge,
       unable: (node) => this.#nodes.get(node.name),
       forbids: (change, seen) => this.#changes.get(tryKey(change)) ?? judge.forbids(change, seen),
     };

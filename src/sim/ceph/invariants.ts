@@ -6,11 +6,12 @@
  */
 import { quorumOf } from "../../model/quorum.ts";
 import type { Host } from "../host.ts";
-import { changesMembers, type Deeds, NOTICE_MS, strength } from "../invariants.ts";
+import { changesMembers, type Deeds, strength } from "../invariants.ts";
 import type { World } from "../world.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";
 import type { Store } from "./store.ts";
+import { NOTICE_MS } from "../time.ts";
 
 const isCalm = ({ time, lastFault, lastMend }: World): boolean =>
   time.now - Math.max(lastFault, lastMend) > NOTICE_MS;

@@ -13,7 +13,7 @@ import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
 import { changeByHand, form } from "./operator.ts";
 import { judgeDifference, judgeElection, judgeStart } from "./invariants.ts";
-import { Mon } from "./monitor.ts";
+import { addressesOf, Mon } from "./monitor.ts";
 import { type Medium, Paxos } from "./paxos.ts";
 import { Releases, releases } from "./releases.ts";
 import { clusterOf, type MonMap, names, storeOf } from "./store.ts";
@@ -25,11 +25,6 @@ import { BaseCluster } from "../consensus.ts";
 
 /** So long the others may not talk to a monitor whose host was a member until then. */
 const RECENTLY_MS = 60_000;
-
-export const addressesOf = ({ address }: HostNode): readonly string[] => [
-  `v2:${address}:3300`,
-  `v1:${address}:6789`,
-];
 
 /** Monitors on Ceph's own ports. */
 export const modelFor = ({ archives }: Pick<CephMonOptions, "archives">): Model => ({

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "../../model/node.ts";
+import type { HostNode, RecordedMember } from "../../model/node.ts";
 import { Peer } from "../peer.ts";
 import { type MonMap, names, type Store } from "./store.ts";
 
@@ -58,3 +58,8 @@ export function takesFrom(mon: Mon, other: Mon): boolean {
   const areInTouch = names(mon.map, other.id) || (isOutside && names(other.map, mon.id));
   return areInTouch && other.store.joined && (isNewer || mon.seeded);
 }
+
+export const addressesOf = ({ address }: HostNode): readonly string[] => [
+  `v2:${address}:3300`,
+  `v1:${address}:6789`,
+];

@@ -23,7 +23,7 @@ export interface Medium extends BaseMedium {
 }
 
 /** So long the leader waits for a silent member of its quorum. */
-export const SILENT_MS = 10_000;
+const SILENT_MS = 10_000;
 /** `mon_election_timeout`: so long an election waits for a monitor of the list that does not answer. */
 const ELECTION_MS = 5_000;
 /** `paxos_max_join_drift`: who is further behind copies first. */

@@ -38,7 +38,7 @@ export const versionIn = (text: string): number =>
   parseInt(/^version=([0-9a-f]+)$/m.exec(text)?.[1] ?? "0", 16);
 
 /** What an ensemble has written into `/quorate`: its name, the highest id that was given, and, if it is static, its servers. */
-export interface Note {
+interface Note {
   readonly name: string;
   readonly highest: string;
   readonly list: List | undefined;

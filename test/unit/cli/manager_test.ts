@@ -37,7 +37,7 @@ Deno.test("each pass has its own run id, bindings, checks and metrics, over the 
     assert.equal(first?.outside.fleet, second?.outside.fleet);
     assert.notEqual(metrics[0], metrics[1]);
   } finally {
-    await composed.close();
+    await composed[Symbol.asyncDispose]();
     await Deno.remove(dir, { recursive: true });
   }
 });

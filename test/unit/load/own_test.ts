@@ -60,7 +60,7 @@ const wrong: readonly Wrong[] = [
     says: `playbook.ts:1:8: error: this is no playbook
   1 | export default 7;
     |        ^^^^^^^
-  expected: a function for each of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, repairConfig, prune, task, recover, restore, quorumLost, as playbook() and extend() give them
+  expected: a function for each of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, repairConfig, prune, recover, restore, quorumLost, as playbook() and extend() give them
 `,
   },
   {
@@ -70,7 +70,7 @@ const wrong: readonly Wrong[] = [
   3 | const { add, retire, ...rest } = etcdPlaybook;
   4 | export default rest;
     |        ^^^^^^^
-  expected: a function for each of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, repairConfig, prune, task, recover, restore, quorumLost, as playbook() and extend() give them
+  expected: a function for each of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, repairConfig, prune, recover, restore, quorumLost, as playbook() and extend() give them
 `,
   },
   {

@@ -1,0 +1,42 @@
+/** The source files and their import lines, for the tests of the code's structure. */
+import { dirname, join, normalize } from "node:path";
+
+const root = new URL("../../", import.meta.url).pathname;
+
+export interface Import {
+  readonly from: string;
+  /** A path from the root for what is ours, else what stands there. */
+  readonly to: string;
+  readonly typeOnly: boolean;
+  /** It is imported only when the code gets there. */
+  readonly lazy: boolean;
+}
+
+export function filesIn(folder: string): readonly string[] {
+  return [...Deno.readDirSync(join(root, folder))].flatMap((e) => {
+    const path = `${folder}/${e.name}`;
+    return e.isDirectory ? filesIn(path) : path.endsWith(".ts") ? [path] : [];
+  });
+}
+
+/** A file without its comments: examples in them import what the file does not. */
+export const codeOf = (path: string): string =>
+  Deno.readTextFileSync(join(root, path)).replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm, "");
+
+export function importsOf(path: string): readonly Import[] {
+  const named = /^(?:import|export)( type)?\s+(?:\{[^}]*\}|\*(?: as \w+)?|\w+)\s+from\s+"([^"]+)"/gm;
+  const bare = /^import()\s+"([^"]+)"|\bimport\("([^"]+)"\)/gm;
+  const code = codeOf(path);
+  return [...code.matchAll(named), ...code.matchAll(bare)].map(([, type, first, lazy]) => {
+    const target = first ?? lazy ?? "";
+    const to = target === "quorate"
+      ? "mod.ts"
+      : target.startsWith(".")
+      ? normalize(join(dirname(path), target))
+      : target;
+    return { from: path, to, typeOnly: type === " type", lazy: lazy !== undefined };
+  });
+}
+
+export const files = [...filesIn("src"), ...filesIn("plugins"), "mod.ts"];
+export const imports = files.flatMap(importsOf);

@@ -1,0 +1,42 @@
+/** No import cycle at run time, and no export that nothing uses. */
+import assert from "node:assert/strict";
+import { codeOf, files, filesIn, imports, importsOf } from "./imports.ts";
+
+Deno.test("no files import each other in a cycle at run time", () => {
+  const next = Map.groupBy(imports.filter((i) => !i.typeOnly && !i.lazy), (i) => i.from);
+  const done = new Set<string>(), cycles: string[] = [];
+  const visit = (file: string, path: readonly string[]): void => {
+    if (path.includes(file)) cycles.push([...path.slice(path.indexOf(file)), file].join(" → "));
+    if (path.includes(file) || done.has(file)) return;
+    for (const { to } of next.get(file) ?? []) visit(to, [...path, file]);
+    done.add(file);
+  };
+  files.forEach((file) => visit(file, []));
+  assert.deepEqual(cycles, []);
+});
+
+/** What playbooks and plugins import. */
+const isEntry = (file: string) => /^(mod|src\/testing\/mod|plugins\/[^/]+\/mod)\.ts$/.test(file);
+
+Deno.test("every export is public, or named by a file that imports its module", () => {
+  const all = [...files, ...["test", "lab", "scripts", "bench", "examples"].flatMap(filesIn)];
+  const words = new Map(all.map((file) => [file, new Set(codeOf(file).match(/\w+/g))]));
+  const importers = Map.groupBy(all.flatMap(importsOf), (i) => i.to);
+  const isPublic = (file: string): boolean =>
+    isEntry(file) ||
+    (importers.get(file) ?? []).some(({ from }) =>
+      new RegExp(`export (type )?\\* from "[^"]*/${file.split("/").at(-1)}"`).test(codeOf(from)) &&
+      isPublic(from)
+    );
+  // test/unit/released reads the types of JSON output by name, and the registry leads to each simulator model.
+  const pinned = new Set([...words.get("test/unit/released/surface.ts") ?? [], "modelFor"]);
+  const unused = files.filter((file) => !isPublic(file)).flatMap((file) =>
+    [...codeOf(file).matchAll(/^export (?:async )?(?:const|function\*?|class|type|interface) (\w+)/gm)]
+      .flatMap(([, name = ""]) =>
+        pinned?.has(name) || importers.get(file)?.some(({ from }) => words.get(from)?.has(name))
+          ? []
+          : `${file} ${name}`
+      )
+  );
+  assert.deepEqual(unused, []);
+});

@@ -8,6 +8,7 @@ import * as v from "valibot";
 import type { Policy } from "../model/observation.ts";
 import type { Plugin } from "../playbook/options.ts";
 import type { SshSettings } from "../ssh/settings.ts";
+import type { WrittenAlerts } from "./alerts.ts";
 import {
   alertProblems,
   isFile,
@@ -36,7 +37,6 @@ import {
   fileSchema,
   nodeSchema,
   serviceSchema,
-  type WrittenAlerts,
   type WrittenLock,
   type WrittenPolicy,
   type WrittenSsh,

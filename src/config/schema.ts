@@ -5,6 +5,7 @@
  */
 import * as v from "valibot";
 import type { Options, Plugin } from "../playbook/options.ts";
+import { alertsSchema } from "./alerts.ts";
 import {
   duration,
   file,
@@ -193,40 +194,6 @@ const metricsSchema = v.strictObject({
     about("A file for the textfile collector of node_exporter, replaced after each run."),
   ),
 }, "a map with textfile");
-
-/** What people may be told of. */
-const ALERTS = ["change", "refusal", "failure", "quorumLost", "recovery"] as const;
-
-const alertsSchema = v.strictObject({
-  webhook: optional(
-    v.pipe(
-      text("an http or https URL", /^https?:\/\/[^\s/?#]\S*$/),
-      about("A URL that gets each alert as JSON by POST. Quorate prints only its host."),
-    ),
-  ),
-  command: optional(
-    v.pipe(
-      v.array(text("text, in quotes where it could be read as a number"), "a list of words"),
-      v.minLength(1, "a list of words, the first an absolute path"),
-      about(
-        "A program, by its absolute path, and its arguments. It gets each alert as JSON on its standard input.",
-      ),
-    ),
-  ),
-  on: optional(
-    v.pipe(
-      v.array(v.picklist(ALERTS, `one of ${ALERTS.join(", ")}`), `a list of ${ALERTS.join(", ")}`),
-      about("Which events send an alert. Default: all."),
-    ),
-    [...ALERTS],
-  ),
-  timeout: optional(
-    duration("How long the webhook and the command may take; at most 60s.", 1, 60_000),
-    "10s",
-  ),
-}, "a map of webhook, command, on, timeout");
-
-export type WrittenAlerts = v.InferOutput<typeof alertsSchema>;
 
 /** Options of a plugin that is not there: nobody can tell what is wrong with them. */
 const UNREAD: v.GenericSchema<unknown, Options> = v.custom<Options>(() => true);

@@ -129,7 +129,7 @@ function replacement(i: Input, member: Member, node: HostNode): Finding {
 }
 
 /** Why a node must not join now: it is not fit, a person holds it, or something lies or runs there (S3, S15). */
-function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
+export function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
   const f = i.seen.nodes[n.name];
   const held = f === undefined ? undefined : heldByPerson(n, f, "masked") ?? full(n, f);
   const not = unfit(n, f) ?? held ?? i.judge.unable?.(n) ?? tooOften(i, n);

@@ -143,9 +143,10 @@ export function* memberProblems(
   nodes: ReadonlySet<string>,
   unknownNode: (name: string) => Said,
   place: Place,
+  namedBefore: unknown = [],
 ): Generator<Finding> {
   if (!Array.isArray(members)) return;
-  const seen = new Set<unknown>();
+  const seen = new Set<unknown>(Array.isArray(namedBefore) ? namedBefore : []);
   for (const [i, member] of members.entries()) {
     if (typeof member !== "string") continue;
     if (seen.has(member)) {

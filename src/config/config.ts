@@ -61,6 +61,8 @@ export interface ServiceConfig {
   readonly own?: Own;
   /** The desired members, in config order. */
   readonly members: readonly HostNode[];
+  /** Left out: none. */
+  readonly spares?: readonly HostNode[];
   /** That all members should run. */
   readonly version?: string;
   /** Read by the plugin's own spec, so its `bind` takes them. */

@@ -7,6 +7,7 @@ import { posix } from "node:path";
 import type { Options, OptionsSpec } from "../playbook/options.ts";
 import type { ServiceConfig } from "./config.ts";
 import type { Finding, Place } from "./source.ts";
+import type { HostNode } from "../model/node.ts";
 
 /** Options that are given without the one that they need. */
 export function* optionProblems(spec: OptionsSpec, options: Options, place: Place): Generator<Finding> {
@@ -58,7 +59,7 @@ export function pairsOnNodes(services: readonly ServiceConfig[]): readonly Pair[
   for (const service of services) {
     const claims = [...claimsOf(service.plugin.options, service.options, service.name, [])]
       .map((mine) => ({ mine, holds: heldKeys(mine), clashing: clashingKeys(mine) }));
-    for (const { name: node } of service.members) {
+    for (const { name: node } of hostsOf(service)) {
       const on = held.get(node) ?? new Map<string, Claim>();
       held.set(node, on);
       for (const { mine, holds, clashing } of claims) {
@@ -150,3 +151,8 @@ function sharedText({ mine, theirs }: Clash): string {
     ? `${other} and ${option} ${mine.value}`
     : `${other} ${theirs.value} and ${option} ${mine.value}`;
 }
+
+/** The nodes on which a service runs, or may run without an edit of the config. */
+export const hostsOf = (
+  { members, spares = [] }: ServiceConfig,
+): readonly HostNode[] => [...members, ...spares];

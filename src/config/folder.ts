@@ -14,7 +14,7 @@
 import { isAbsolute, join } from "node:path";
 import type { Plugin } from "../playbook/options.ts";
 import type { Config, NodeConfig, OwnFiles, ServiceConfig } from "./config.ts";
-import { pairsOnNodes } from "./conflicts.ts";
+import { hostsOf, pairsOnNodes } from "./conflicts.ts";
 import { candidates, type Loaded, loadFile, notFound, reasonOf, type Wanted, without } from "./load.ts";
 import { limited, type Said } from "./source.ts";
 
@@ -160,7 +160,8 @@ function onMachines(file: Loaded): readonly ServiceConfig[] {
   const machines = new Map(nodes.map((node) => [node.name, loginOf(node)]));
   return services.map((service) => ({
     ...service,
-    members: service.members.map((m) => ({ ...m, name: machines.get(m.name) ?? m.name })),
+    spares: [],
+    members: hostsOf(service).map((m) => ({ ...m, name: machines.get(m.name) ?? m.name })),
   }));
 }
 /** Where SSH goes. */

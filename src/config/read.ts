@@ -168,6 +168,9 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
     note(
       pluginProblem(raw.plugin, plugins, [...place, "plugin"]),
       nodeNames.size === 0 ? [] : memberProblems(raw.members, nodeNames, unknownNode, [...place, "members"]),
+      nodeNames.size === 0
+        ? []
+        : memberProblems(raw.spares, nodeNames, unknownNode, [...place, "spares"], raw.members),
     );
     const playbook = service?.playbook === undefined ? undefined : named.playbooks.get(service.playbook);
     if (typeof raw.plugin === "string" && isFile(raw.plugin) && loaded === undefined) {
@@ -185,6 +188,9 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
       ...(own === undefined ? {} : { own }),
       ...(playbook === undefined ? {} : { playbook }),
       members: [...new Set(service.members)].flatMap((m) => byName.get(m) ?? []),
+      ...(service.spares?.length
+        ? { spares: [...new Set(service.spares)].flatMap((n) => byName.get(n) ?? []) }
+        : {}),
       ...(service.version === undefined ? {} : { version: withoutV(service.version) }),
       options: withSources(service.options, isAbsolute(folder) ? folder : join(cwd, folder)),
       policy: policyOf(service.policy),
@@ -299,6 +305,8 @@ const policyOf = (written: WrittenPolicy): Policy => ({
   backup: written.backup,
   paused: written.paused,
   removalWindowMs: written.removalWindow,
+  replaceAfterMs: written.replaceAfter,
+  replaceLimit: written.replaceLimit,
   moveAll: written.moveAll,
   removeUnfenced: written.removeUnfenced,
   ...(written.stopDependents ? { stopDependents: written.stopDependents } : {}),

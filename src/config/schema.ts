@@ -130,6 +130,14 @@ const policySchema = v.strictObject(
       duration("Less than half of the voters are removed within this time, however often Quorate runs."),
       "1m",
     ),
+    replaceAfter: optional(
+      duration("With `spares:`: how long a member must be down before a spare replaces it.", 1_000),
+      "10m",
+    ),
+    replaceLimit: optional(
+      v.pipe(integer(1, 1_000), about("With `spares:`: how many members are replaced in 24 hours.")),
+      2,
+    ),
     moveAll: optional(v.pipe(flag, about("Allow a change that replaces every member.")), false),
     stopDependents: optional(
       v.pipe(
@@ -184,7 +192,7 @@ const policySchema = v.strictObject(
       about("How Quorate applies the `version:` of the service."),
     )),
   },
-  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, paused, removalWindow, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
+  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, paused, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
 );
 export type WrittenPolicy = v.InferOutput<typeof policySchema>;
 
@@ -213,6 +221,13 @@ export const serviceSchema = (plugin: Plugin | undefined, written = plugin?.name
       v.minLength(1, "a list of node names, one at least"),
       about("The nodes that should be members; usually 3 or 5."),
     ),
+    spares: optional(v.pipe(
+      v.array(
+        text("the name of a node, in quotes where it could be read as a number"),
+        "a list of node names",
+      ),
+      about("Nodes that replace a dead member automatically. Default: none."),
+    )),
     version: optional(
       v.pipe(
         versionText,

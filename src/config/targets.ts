@@ -6,7 +6,7 @@
 import type { HostNode } from "../model/node.ts";
 import type { Target } from "../model/observation.ts";
 import type { Config, ServiceConfig } from "./config.ts";
-import { claimKeys } from "./conflicts.ts";
+import { claimKeys, hostsOf } from "./conflicts.ts";
 
 /** One target a service, in config order. */
 export const targetsOf = (config: Config): readonly Target[] => config.services.map(targetIn(config));
@@ -22,7 +22,7 @@ export function targetIn({ nodes, services }: Config): (service: ServiceConfig) 
     for (const key of claimKeys(service).held) {
       const on = taken.get(key) ?? new Set<string>();
       taken.set(key, on);
-      for (const { name } of service.members) on.add(name);
+      for (const { name } of hostsOf(service)) on.add(name);
     }
   }
   const position = new Map(nodes.map((node, i) => [node.name, i]));
@@ -34,10 +34,11 @@ export function targetIn({ nodes, services }: Config): (service: ServiceConfig) 
     const some = freeOf.get(widest) ?? nodes.filter(({ name }) => !widest.has(name));
     freeOf.set(widest, some);
     const free = some.filter(({ name }) => others.every((on) => !on.has(name)));
-    const own = service.members.flatMap(({ name }) => nodes[position.get(name) ?? -1] ?? []);
+    const own = hostsOf(service).flatMap(({ name }) => nodes[position.get(name) ?? -1] ?? []);
     return {
       service: service.name,
       desired: service.members,
+      ...(service.spares && { spares: service.spares }),
       nodes: [...new Set([...free, ...own])]
         .sort((a, b) => (position.get(a.name) ?? 0) - (position.get(b.name) ?? 0)),
       ...(service.version === undefined ? {} : { version: service.version }),

@@ -8,7 +8,14 @@ import { classify } from "../classify/classify.ts";
 import { caseTraits, type Change, disturbs, subjectOf, type Verdict } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
-import { memberById, type Memory, type Observation, type Removals, voters } from "../model/observation.ts";
+import {
+  memberById,
+  type Memory,
+  type Observation,
+  type Removals,
+  type Target,
+  voters,
+} from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Inspection } from "../observe/observe.ts";
 import { badOrder } from "../rules/order.ts";
@@ -34,6 +41,7 @@ import { stabilize } from "./stabilize.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { afterTask } from "../classify/tasks.ts";
 import { inWindow } from "../rules/s09_removal_limit.ts";
+import { afterReplacement, type WithSpares, withSpares } from "../spares/desired.ts";
 
 /** What is worth a second look gets at least this long before it is a refusal. */
 const PATIENCE_MS = 15_000;
@@ -77,6 +85,8 @@ type Ending = Omit<End, "changed">;
 
 class Loop {
   changed = 0;
+  /** The configured service, with the nodes that are desired now. */
+  service: ServiceRun;
   #acted = false;
   #locked = false;
   #memory: Memory = { attempts: {} };
@@ -104,7 +114,7 @@ class Loop {
   #rebuild: string | undefined;
 
   constructor(
-    readonly service: ServiceRun,
+    readonly configured: ServiceRun,
     readonly locks: Locks,
     readonly lease: Lease,
     readonly emit: (h: Happening) => void,
@@ -112,6 +122,7 @@ class Loop {
     readonly deadlineAt: number,
     trouble: string | undefined,
   ) {
+    const service = this.service = configured;
     this.#unwritten = trouble;
     this.#rebuild = service.rebuild;
     this.#windowSince = service.outside.clock.wall();
@@ -164,6 +175,9 @@ class Loop {
     const own = seen.conflicts.length === 0 && serviceOfAnother(this.service.target, seen).length === 0;
     const memory = own ? remember(this.#memory, seen, outside.clock.wall()) : this.#memory;
     await this.#remember(memory);
+    if (this.configured.target.spares !== undefined) {
+      await this.#remember(this.#withSpares(seen).input.memory);
+    }
     if (seen.state === "held" && !this.#hasRemoved) this.#openWindow(seen);
     const ms = outside.clock.now() - began;
     this.emit({
@@ -230,18 +244,29 @@ class Loop {
   }
 
   #classify(seen: Observation): Verdict {
+    const { input, explained } = this.#withSpares(seen);
+    const names = ({ desired }: Target): string => desired.map((n) => n.name).join();
+    if (names(input.target) !== names(this.service.target)) {
+      this.service = { ...this.configured, target: input.target };
+      // A majority of other nodes has to be locked now.
+      this.#locked = false;
+    }
+    return explained(classify(input));
+  }
+
+  #withSpares(seen: Observation): WithSpares {
     const { clock } = this.service.outside;
     const { stabilizeMs, deadlineMs } = this.service.target.policy;
     // Waiting ends early enough to act on its result in the same run.
     const patience = Math.min(Math.max(2 * stabilizeMs, PATIENCE_MS), deadlineMs / 2);
     const patient = this.#waitingSince === undefined || clock.now() - this.#waitingSince < patience;
-    const input = inputOf(this.service, seen, this.#memory, patient, this.#removals);
-    return classify({
+    const input = inputOf(this.configured, seen, this.#memory, patient, this.#removals);
+    return withSpares({
       ...input,
       judge: this.#unable.judge(input.judge),
       startedInVain: this.#startedInVain,
       rebuild: this.#rebuild,
-    });
+    }, this.configured.failback);
   }
 
   /** One change, or the reason why the run ends here. */
@@ -297,6 +322,11 @@ class Loop {
     }, steps);
     this.#acted ||= end.acted;
     await this.#count(change, seen, end);
+    if (
+      change.case === "replace" && end.removed.length > 0 && this.#memory.down?.[change.member.node ?? ""]
+    ) {
+      await this.#remember(afterReplacement(this.#memory, outside.clock.wall()));
+    }
     if (end.kind === "outdated") return undefined;
     if (end.kind === "refused") {
       return this.#unable.note(change, end.refusal) ? undefined : this.#refused([end.refusal]);

@@ -15,6 +15,7 @@ import { checkNetwork, compareData, isInDoubt, together } from "./facts/inspecti
 import type { ServiceRun } from "./outside.ts";
 import { Unable } from "./steps/node_refusal.ts";
 import { viewOf } from "./facts/view.ts";
+import { withSpares } from "../spares/desired.ts";
 
 /** What classify is asked. */
 export const inputOf = (
@@ -41,15 +42,18 @@ export async function lookAt(run: ServiceRun): Promise<Looked> {
   const view = viewOf(run, answerOn(run));
   const [checked, memory] = await Promise.all([view.observe(), run.outside.store.readMemory()]);
   const wallMs = run.outside.clock.wall();
-  const first = classify(inputOf(run, checked, memory, false));
+  const spared = withSpares(inputOf(run, checked, memory, false), run.failback);
+  const first = classify(spared.input);
   const change = first.kind === "change" ? first.change : undefined;
   const joiners = change === undefined ? [] : joinersOf(change);
   const comparing = isInDoubt(checked, memory) || (change !== undefined && needsComparison(change, checked));
   const [data, network] = await Promise.all([
     comparing ? compareData(run, view, checked) : {},
-    checked.state === "held" || joiners.length > 0 ? checkNetwork(run, checked, joiners, false) : undefined,
+    checked.state === "held" || joiners.length > 0
+      ? checkNetwork({ ...run, target: spared.input.target }, checked, joiners, false)
+      : undefined,
   ]);
-  const context = { seen: checked, desired: run.target.desired, backup: false, joinTimeoutMs: 0 };
+  const context = { seen: checked, desired: spared.input.target.desired, backup: false, joinTimeoutMs: 0 };
   const isEarly = change !== undefined && network?.refusal !== undefined &&
     mayOpenPorts(run.service.steps(change, context));
   const refusal = isEarly ? undefined : network?.refusal;
@@ -59,16 +63,23 @@ export async function lookAt(run: ServiceRun): Promise<Looked> {
     together(data, network ?? {}),
     isEarly ? { notices: [{ code: "network", text: warning }] } : {},
   );
-  if (Object.keys(found).length === 0 && refusal === undefined) {
-    return { seen: checked, memory, wallMs, verdict: first };
-  }
-  const seen = view.include(found);
+  const seen = Object.keys(found).length === 0 ? checked : view.include(found);
   const unable = new Unable();
   if (change !== undefined && refusal !== undefined) {
     unable.refuse(change, joiners.map((n) => n.name).join(), refusal);
   }
   const input = inputOf(run, seen, memory, false);
-  return { seen, memory, wallMs, verdict: classify({ ...input, judge: unable.judge(input.judge) }) };
+  const { input: final, notices, explained } = withSpares(
+    { ...input, judge: unable.judge(input.judge) },
+    run.failback,
+  );
+  return {
+    seen: notices.length === 0 ? seen : { ...seen, notices: [...notices, ...seen.notices ?? []] },
+    memory,
+    wallMs,
+    target: final.target,
+    verdict: explained(classify(final)),
+  };
 }
 
 /** One check of all nodes, and the blocked paths between the voters and the desired nodes that have not joined yet. */

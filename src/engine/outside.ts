@@ -78,10 +78,16 @@ export interface Outside {
 }
 
 /** One service of a config, and the world that it is kept in. */
-export interface ServiceRun {
+export interface ServiceRun extends Request {
   readonly service: Service;
   readonly target: Target;
   readonly outside: Outside;
+}
+
+/** What an operator asks of one run, beyond the config. */
+export interface Request {
   /** The node whose member an operator wants rebuilt before anything else. */
   readonly rebuild?: string;
+  /** An operator wants the configured members in place of the spares. */
+  readonly failback?: true;
 }

@@ -170,6 +170,7 @@ export interface Notice {
     | "network"
     | "unit"
     | "tool"
+    | "spare"
     | "aside";
   readonly text: string;
   /** Nothing is wrong: only `--verbose` shows it. */

@@ -65,6 +65,8 @@ export interface Target {
   readonly service: string;
   /** Desired members, in config order. */
   readonly desired: readonly HostNode[];
+  /** Nodes that may replace a dead member. */
+  readonly spares?: readonly HostNode[];
   /** Every host under `nodes:`. */
   readonly nodes: readonly HostNode[];
   /** `version:` of the config: what all members should run. `3.6` means any 3.6.x. Left out: members keep their version. */
@@ -82,6 +84,9 @@ export interface Policy {
   readonly paused: boolean;
   /** S9: the limit on removals holds for this long, over all runs. Left out: for one run. */
   readonly removalWindowMs?: number;
+  /** How long a member must be down before a spare replaces it, and how many are replaced in 24 hours. */
+  readonly replaceAfterMs?: number;
+  readonly replaceLimit?: number;
   /** S10. */
   readonly moveAll: boolean;
   /** S17. */
@@ -112,6 +117,10 @@ export interface Memory {
   readonly done?: Readonly<Record<string, number>>;
   /** The removals of the last run that made any, and the wall clock at its start (S9). */
   readonly removals?: Removals & { readonly sinceMs: number };
+  /** By node: for how long its member has been seen down, and the wall clock of the last such check. */
+  readonly down?: Readonly<Record<string, { readonly forMs: number; readonly seenMs: number }>>;
+  /** The wall clock of each recent replacement by a spare. */
+  readonly replaced?: readonly number[];
   /** Tries by change, e.g. "repairCrashed:n2", with the wall clock of the last. */
   readonly attempts: Readonly<Record<string, { readonly count: number; readonly lastMs: number }>>;
 }

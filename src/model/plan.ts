@@ -4,7 +4,7 @@
  * @module
  */
 import type { Change, Verdict } from "./change.ts";
-import type { Memory, Observation } from "./observation.ts";
+import type { Memory, Observation, Target } from "./observation.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 
@@ -12,6 +12,8 @@ import type { Refusal } from "./refusal.ts";
 export interface Looked {
   readonly seen: Observation;
   readonly verdict: Verdict;
+  /** Has the spares that stand in for members. Left out: the target of the config. */
+  readonly target?: Target;
   readonly memory: Memory;
   /** The wall clock of the look, milliseconds since 1970. */
   readonly wallMs: number;

@@ -22,7 +22,8 @@ import { afterTask } from "../classify/tasks.ts";
 const MOST_CHANGES = 32;
 
 /** Plans one service. Pure. */
-export function planService(service: Service, target: Target, looked: Looked): ServicePlan {
+export function planService(service: Service, configured: Target, looked: Looked): ServicePlan {
+  const { target = configured } = looked;
   const changes: PlannedChange[] = [];
   const settled = new Settled();
   let votersAtStart = voters(looked.seen).length;

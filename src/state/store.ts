@@ -128,8 +128,11 @@ function isMemory(value: unknown): value is Memory {
   if (!isRecord(value) || !isRecord(value["attempts"])) return false;
   const id = value["clusterId"];
   const former = value["former"];
-  const { done = {}, removals = {} } = value;
-  return [done, removals].every((one) => isRecord(one) && Object.values(one).every(Number.isFinite)) &&
+  const { done = {}, removals = {}, down = {}, replaced = [] } = value;
+  return Array.isArray(replaced) && isRecord(down) &&
+    [done, removals, ...Object.values(down)].every((one) =>
+      isRecord(one) && Object.values(one).every(Number.isFinite)
+    ) &&
     (id === undefined || typeof id === "string") &&
     (former === undefined || (Array.isArray(former) && former.every((one) => typeof one === "string"))) &&
     Object.values(value["attempts"]).every((a) =>

@@ -18,6 +18,7 @@ import { VERSION } from "../version.ts";
 import { atLeastOne, globalFlags, output, services, time, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 import { Manager, type Work } from "../../run/manager.ts";
+import type { Request } from "../../engine/outside.ts";
 
 export type ApplyFlags = GlobalFlags & {
   readonly output: "text" | "json";
@@ -51,12 +52,12 @@ export function apply(cli: Cli, flags: ApplyFlags, ...names: string[]): Promise<
   return applyTo(cli, flags, names);
 }
 
-/** The same; `rebuild` names a node whose member is rebuilt first. */
+/** The same with an operator's request. */
 export async function applyTo(
   cli: Cli,
   flags: ApplyFlags,
   names: readonly string[],
-  rebuild?: string,
+  request: Request = {},
 ): Promise<number> {
   const report = reporter(cli, flags);
   const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
@@ -75,6 +76,7 @@ export async function applyTo(
   if (flags.deadline !== undefined) stop.deadline(flags.deadline);
   const read = await selectServices(cli, flags, names, false);
   if (typeof read === "number") return leave(read);
+  const { rebuild } = request;
   if (rebuild !== undefined && !isNodeOf(cli, flags, read.services, rebuild)) return leave(EXIT.usage);
 
   const dir = stateDir(cli, flags);
@@ -96,7 +98,7 @@ export async function applyTo(
 
   const work: Work = (one, emit) =>
     applyInTurn(
-      { ...one, ...(rebuild !== undefined && { rebuild }) },
+      { ...one, ...request },
       waitOf(one),
       report,
       emit,
@@ -147,7 +149,7 @@ async function applyInTurn(
     wait.stop,
     (emit) => applyService(run, emit, wait.stop),
   );
-  if (run.rebuild !== undefined && outcome === "yielded" && !busy) {
+  if ((run.rebuild ?? run.failback) && outcome === "yielded" && !busy) {
     // A timer may leave the work to another manager. That one does not know of this request.
     report.busy(name, "another manager is changing it; run the same command again when that has ended");
     return exitCodeOf.unfinished;

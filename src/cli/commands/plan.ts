@@ -4,7 +4,7 @@
  * @module
  */
 import { lookAt } from "../../engine/examine.ts";
-import type { ServiceRun } from "../../engine/outside.ts";
+import type { Request, ServiceRun } from "../../engine/outside.ts";
 import { StateError } from "../../state/store.ts";
 import { worstExit } from "../../model/event.ts";
 import type { ServicePlan } from "../../model/plan.ts";
@@ -41,11 +41,11 @@ export async function showPlans(
   cli: Cli,
   flags: PlanFlags,
   services: readonly Chosen[],
-  rebuild?: string,
+  request: Request = {},
 ): Promise<number> {
   await using composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const found = await Promise.all(
-    composed.runs().map((run) => planOf({ ...run, ...(rebuild !== undefined && { rebuild }) })),
+    composed.runs().map((run) => planOf({ ...run, ...request })),
   );
   const plans = found.filter((one): one is ServicePlan => "changes" in one);
   const failed = found.flatMap((one) => "failed" in one ? [one] : []);

@@ -304,6 +304,8 @@ Deno.test("parseConfig() fills in the defaults", () => {
       paused: false,
       moveAll: false,
       removalWindowMs: 60_000,
+      replaceAfterMs: 600_000,
+      replaceLimit: 2,
       removeUnfenced: false,
       repairTries: 5,
       alertAfterMs: 300_000,

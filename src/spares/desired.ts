@@ -1,0 +1,134 @@
+/**
+ * A member that has been down for `policy.replaceAfter` is replaced by a spare. This only decides which nodes are desired.
+ * The replacement is the ordinary case `replace`, with all its rules: it needs a quorum, and removes the dead member only after
+ * the spare has passed its preflight (S12). A spare that fails is not chosen again in that run, and the dead member stays.
+ *
+ * Source: Rook waits 10 minutes and replaces one monitor at a time. Consul shrank its quorum by removals without a replacement
+ * (consul#5922), and Cluster API retried without end.
+ *
+ * @module
+ */
+import type { Input } from "../classify/input.ts";
+import { cannotJoin } from "../classify/membership.ts";
+import type { Verdict } from "../model/change.ts";
+import type { HostNode, Notice } from "../model/node.ts";
+import { memberOn, type Memory } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { forbidsChange } from "../rules/changes.ts";
+import { stopsForGood } from "../rules/s29_dependents.ts";
+import { isDown, withDowntime } from "./downtime.ts";
+import { recordedNodes, substituted, substitutionsIn } from "./substitution.ts";
+
+const DAY_MS = 86_400_000;
+
+/** What becomes of a node that is down. */
+interface Outlook {
+  readonly node: HostNode;
+  readonly text: string;
+  /** The spare that replaces it, now or later. */
+  readonly spare?: HostNode;
+  readonly isDue?: boolean;
+}
+
+export interface WithSpares {
+  /** Its target has the nodes that are desired now, and its memory the new downtimes. */
+  readonly input: Input;
+  readonly notices: readonly Notice[];
+  /** Adds to the refusals about a node that is down whether a spare will replace it. */
+  explained(verdict: Verdict): Verdict;
+}
+
+/** `failback`: an operator wants the configured members again. Pure. */
+export function withSpares(i: Input, failback = false): WithSpares {
+  if (!i.target.spares?.length || failback) return { input: i, notices: [], explained: (verdict) => verdict };
+  const current = substitutionsIn(i.target, i.seen);
+  const members = substituted(i.target.desired, current);
+  const timed = { ...i, memory: withDowntime(i, members), target: { ...i.target, desired: members } };
+  const free = [...i.target.spares, ...current.map(({ member }) => member)].filter((n) =>
+    !members.includes(n)
+  );
+  const outlooks: Outlook[] = [];
+  for (const node of members.filter((n) => isDown(timed, n))) {
+    outlooks.push(outlookOf(timed, node, free.filter((n) => outlooks.every(({ spare }) => spare !== n))));
+  }
+  // One at a time: a join that has begun is finished first.
+  const isJoining = i.seen.members.some((m) => m.role === "learner");
+  const next = isJoining ? undefined : outlooks.find(({ isDue }) => isDue);
+  const desired = members.map((n) => n === next?.node ? next.spare ?? n : n);
+  const texts = [
+    ...current.map(({ spare, member }) =>
+      `the spare ${spare.name} stands in for ${member.name}; to switch back: quorate failback ${i.target.service}`
+    ),
+    ...outlooks.map(({ node, text }) => `${node.name} is down; ${text}`),
+  ];
+  return {
+    input: { ...timed, target: { ...i.target, desired } },
+    notices: texts.map((text) => ({ code: "spare", text })),
+    explained: (verdict) =>
+      verdict.kind === "refused"
+        ? { ...verdict, refusals: verdict.refusals.map((r) => explained(r, outlooks)) }
+        : verdict,
+  };
+}
+
+function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook {
+  const { replaceAfterMs = 0, replaceLimit = Infinity } = i.target.policy;
+  // If the member is gone already, its replacement was counted when it began.
+  if (memberOn(i.seen, node.name) !== undefined && recent(i.memory, i.wallMs).length >= replaceLimit) {
+    return {
+      node,
+      text: `no spare replaces it, because policy.replaceLimit (${replaceLimit} a day) is reached`,
+    };
+  }
+  const rank = (n: HostNode): number =>
+    recordedNodes(i.seen).has(n.name) ? 0 : n.labels["zone"] === node.labels["zone"] ? 1 : 2;
+  const judged = free.toSorted((a, b) => rank(a) - rank(b)).map((spare) => ({
+    spare,
+    not: obstacle(i, node, spare),
+  }));
+  const spare = judged.find(({ not }) => not === undefined)?.spare;
+  if (spare === undefined) {
+    const why = judged.map(({ spare, not }) => `${spare.name}: ${not?.evidence}`).join("; ");
+    return { node, text: why === "" ? "no spare is left" : `no spare can replace it (${why})` };
+  }
+  const leftMs = replaceAfterMs - (i.memory.down?.[node.name]?.forMs ?? 0);
+  const when = leftMs <= 0
+    ? "now"
+    : leftMs < 120_000
+    ? `in ${Math.ceil(leftMs / 1000)} s`
+    : `in ${Math.ceil(leftMs / 60_000)} min`;
+  return { node, spare, isDue: leftMs <= 0, text: `the spare ${spare.name} replaces it ${when}` };
+}
+
+/** Why this spare cannot replace this node. */
+function obstacle(i: Input, oldNode: HostNode, node: HostNode): Refusal | undefined {
+  if (recordedNodes(i.seen).has(node.name)) return undefined;
+  const member = memberOn(i.seen, oldNode.name);
+  const change = member === undefined
+    ? { case: "add", node } as const
+    : { case: "replace", member, oldNode, node, dead: true } as const;
+  return cannotJoin(i, node) ?? (member && stopsForGood({ ...i.target, desired: [] }, i.seen, member.node)) ??
+    i.judge.forbids(change, i.seen) ?? forbidsChange(i.seen, change, i.judge.joinsAs);
+}
+
+/** Nobody has to act while a spare is ready. */
+function explained(r: Refusal, outlooks: readonly Outlook[]): Refusal {
+  const { reason } = r;
+  const about = reason?.kind === "triedInVain"
+    ? reason.change.split(":")[1]
+    : reason && "node" in reason && reason.node;
+  const outlook = outlooks.find(({ node }) => node.name === about);
+  if (outlook === undefined) return r;
+  return outlook.spare === undefined
+    ? { ...r, evidence: `${r.evidence}; ${outlook.text}` }
+    : { ...r, unblock: `nothing to do: ${outlook.text}, unless it recovers`, actionable: false };
+}
+
+const recent = ({ replaced = [] }: Memory, wallMs: number): readonly number[] =>
+  replaced.filter((at) => Math.abs(wallMs - at) < DAY_MS);
+
+/** Counts one replacement by a spare against the limit per day. */
+export const afterReplacement = (memory: Memory, wallMs: number): Memory => ({
+  ...memory,
+  replaced: [...recent(memory, wallMs), wallMs],
+});

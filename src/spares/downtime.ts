@@ -1,0 +1,56 @@
+/**
+ * Measures for how long each member has been down. The times are in the manager's memory, where they can only delay a
+ * replacement: a manager that has lost them starts again from zero.
+ *
+ * @module
+ */
+import type { Input } from "../classify/input.ts";
+import { cannotJoin } from "../classify/membership.ts";
+import type { HostNode } from "../model/node.ts";
+import { memberOn, type Memory, neverStarted } from "../model/observation.ts";
+import { heldByPerson, isStarting, startsInVain } from "../rules/node_fit.ts";
+import { dead } from "../rules/s05_health.ts";
+
+/** Checks that follow each other faster are not written down. */
+const RESOLUTION_MS = 1_000;
+
+/**
+ * The members that hold the quorum report this node's member as dead (S4), or it has no member and cannot get one. A unit that
+ * an operator has stopped is not down, nor is a member that still loads its data, joins, or has diverged.
+ */
+export function isDown(i: Input, node: HostNode): boolean {
+  const member = memberOn(i.seen, node.name), facts = i.seen.nodes[node.name];
+  if (i.seen.state !== "held" || i.seen.conflicts.length > 0 || facts === undefined) return false;
+  if (facts.reached && heldByPerson(node, facts, member === undefined ? "masked" : "stopped")) return false;
+  if (member === undefined) return cannotJoin(i, node) !== undefined;
+  const isLoading = isStarting(facts) && !startsInVain(facts);
+  return dead(member) && member.role === "voter" && !neverStarted(member) && !member.diverged && !isLoading;
+}
+
+/**
+ * Adds the time since the last check to each node that is still down; the same object if nothing has changed. One gap counts
+ * for at most half of `policy.replaceAfter`: neither a clock that jumps, nor a manager that was off between two reboots, may
+ * use a spare up. A node whose health is unknown keeps its time and gains none.
+ */
+export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
+  const { memory, wallMs, seen, target: { policy: { replaceAfterMs = 0 } } } = i;
+  const before = memory.down ?? {};
+  const entries = nodes.flatMap((node) => {
+    const known = before[node.name];
+    const gap = wallMs - (known?.seenMs ?? wallMs);
+    if (
+      known !== undefined && gap >= 0 && gap < RESOLUTION_MS &&
+      memberOn(seen, node.name)?.health !== "healthy"
+    ) {
+      return [[node.name, known] as const];
+    }
+    const counted = isDown(i, node);
+    const isOpen = seen.state === "held" && memberOn(seen, node.name)?.health === "unknown";
+    if (!counted && !(isOpen && known !== undefined)) return [];
+    const more = counted ? Math.min(Math.max(gap, 0), Math.ceil(replaceAfterMs / 2)) : 0;
+    return [[node.name, { forMs: (known?.forMs ?? 0) + more, seenMs: wallMs }] as const];
+  });
+  const isSame = entries.length === Object.keys(before).length &&
+    entries.every(([n, one]) => before[n] === one);
+  return isSame ? memory : { ...memory, down: Object.fromEntries(entries) };
+}

@@ -1,0 +1,127 @@
+/**
+ * One seed of a cluster with spares, under two managers that are killed at random. Hosts reboot, die for long, or are cut off
+ * from the managers only. `deno run -A test/sim/spares_schedule.ts SERVICE FIRST LAST` plays a range.
+ */
+import { applyService } from "../../src/engine/apply.ts";
+import type { Case } from "../../src/model/change.ts";
+import type { Happening } from "../../src/model/event.ts";
+import { powerOff } from "../../src/sim/faults.ts";
+import { begins, completes } from "../../src/sim/invariants.ts";
+import { Manager, Run } from "../../src/sim/manager.ts";
+import { Random } from "../../src/sim/random.ts";
+import type { Subject } from "../../src/sim/scenario.ts";
+import { told } from "../../src/sim/story.ts";
+import { World } from "../../src/sim/world.ts";
+import { isSubject, subjects } from "./subject.ts";
+
+const AFTER_MS = 120_000;
+
+export async function playSpares(subject: Subject, seed: number) {
+  const random = new Random(seed);
+  const { nodes, desired } = subject.target;
+  const policy = { ...subject.target.policy, replaceAfterMs: AFTER_MS, replaceLimit: 9 };
+  const target = { ...subject.target, spares: nodes.slice(desired.length), policy };
+  const version = random.pick(subject.model.versions) ?? "";
+  const world = new World(random.fork(), nodes, subject.model, version, subject.service.dataDir);
+  const managers = [new Manager("manager"), new Manager("another")];
+  const recorded = () =>
+    nodes.filter((n) => world.record()?.some((m) => m.peerUrls.includes(world.model.peerUrl(n))));
+  /** When each host died for long. */
+  const died = new Map<string, number>();
+  let runs = 0, replaced = 0, outcome = "";
+
+  const pass = async (ms: number, isOver = () => false) => {
+    const until = world.time.now + ms;
+    await world.time.pass(() => isOver() || world.time.now >= until || world.violation !== undefined, until);
+  };
+  const judge = (kind: string, text: string) => {
+    const [old = "", joining = old] = text.split("→");
+    const isForDead = kind === "replace"
+      ? world.time.now - (died.get(old) ?? Infinity) >= AFTER_MS
+      : kind !== "add" || desired.some((n) => n.name === joining) || replaced > 0;
+    if (kind === "replace") replaced++;
+    if (!isForDead) world.violate("a spare only replaces a member that was dead for long", `${kind} ${text}`);
+  };
+  const runOnce = async (manager: Manager, mayDie: boolean) => {
+    const run = new Run(
+      world,
+      manager,
+      random.fork(),
+      `${++runs}`,
+      { ...target, desired: nodes },
+      () => true,
+    );
+    if (mayDie && random.percent(40)) run.diesAt = random.int(1, 150);
+    const emit = (h: Happening) => {
+      if (h.event === "changeStarted") {
+        begins(world, run.deeds, h.case as Case, h.subject);
+        judge(h.case, h.subject);
+      }
+      if (h.event === "changeDone") completes(world, run.deeds);
+      const line = told(h);
+      if (line !== undefined) world.tell(manager.name, line);
+    };
+    const service = { service: subject.service, target, outside: run.outside() };
+    const end = await Promise.race([applyService(service, emit, new AbortController().signal), run.death]);
+    outcome = end?.outcome ?? "killed";
+  };
+  const tick = async (faulty: boolean) => {
+    let isOver = false;
+    const all = Promise.all(
+      managers.filter((_, at) => at === 0 || (faulty && random.percent(60))).map((m) => runOnce(m, faulty)),
+    );
+    all.then(() => isOver = true);
+    await pass(3_600_000, () => isOver);
+    world.write();
+    await pass(random.int(30_000, 60_000));
+  };
+
+  world.cluster.form(desired);
+  await pass(3_000);
+  await tick(false);
+  for (let round = 0; round < 2 && world.violation === undefined; round++) {
+    const host = world.host(random.pick(recorded())?.name ?? "n1");
+    const fault = random.pick(["reboots", "is cut off from the managers", "dies", "dies"]);
+    const ms = random.int(300_000, 500_000);
+    world.tell(host.name, fault ?? "");
+    if (fault === "is cut off from the managers") {
+      const cut = (closed: boolean) => managers.forEach((m) => world.cut(m.name, host.name, closed));
+      cut(true);
+      world.lastCut = world.time.now;
+      world.time.after(ms, () => cut(false));
+    } else {
+      const downMs = fault === "dies" ? ms : random.int(10_000, AFTER_MS - 30_000);
+      if (fault === "dies") died.set(host.name, world.time.now);
+      powerOff(world, host, downMs, downMs);
+      world.lastFault = world.time.now;
+    }
+    for (const until = world.time.now + ms; world.time.now < until && !world.violation;) await tick(true);
+    for (let left = 12; left > 0 && !world.violation && (left === 12 || outcome !== "steady"); left--) {
+      await tick(false);
+    }
+    const voters = world.record()?.filter((m) => m.role === "voter").length;
+    if (outcome !== "steady" || voters !== 3 || recorded().length !== 3) {
+      world.violate("the cluster gets its size back", `${outcome}, with ${recorded().map((n) => n.name)}`);
+    }
+    died.clear();
+  }
+  return { violation: world.violation, trace: world.trace, replaced };
+}
+
+if (import.meta.main) {
+  const [name = "", first = "1", last = first] = Deno.args;
+  if (!isSubject(name)) throw new RangeError(`Name one of ${Object.keys(subjects).join(", ")}`);
+  const subject = subjects[name]();
+  let replaced = 0, violations = 0;
+  for (let seed = Number(first); seed <= Number(last); seed++) {
+    const played = await playSpares(subject, seed);
+    replaced += played.replaced;
+    if (first === last) console.log(played.trace.join("\n"));
+    if (played.violation) {
+      console.log(`seed ${seed}: ${played.violation.invariant}: ${played.violation.story}`);
+    }
+    if (played.violation) violations++;
+  }
+  console.log(`${name}: ${replaced} replacements were begun, ${violations} violations`);
+  Deno.exit(violations === 0 ? 0 : 1);
+}

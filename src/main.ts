@@ -13,6 +13,7 @@ const WRITING = [
   "alert",
   "apply",
   "edit",
+  "failback",
   "forget",
   "hosts",
   "init",
@@ -23,6 +24,7 @@ const WRITING = [
   "schedule",
   "status",
   "types",
+  "watch",
 ];
 if (!Deno.args.some((word) => WRITING.includes(word))) Deno.permissions.revokeSync({ name: "write" });
 

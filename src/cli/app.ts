@@ -23,6 +23,8 @@ import { versionText } from "./version.ts";
 const commands: Readonly<Record<Name, () => Promise<{ readonly default: Command<Cli> }>>> = {
   plan: () => import("./commands/plan.ts"),
   apply: () => import("./commands/apply.ts"),
+  watch: () => import("./commands/watch.ts"),
+  failback: () => import("./commands/failback.ts"),
   status: () => import("./commands/status.ts"),
   hosts: () => import("./commands/hosts.ts"),
   snapshots: () => import("./commands/snapshots.ts"),

@@ -33,6 +33,19 @@ export const manual = {
       ["apply --wait", "for scripts: waits for the timer's run instead of exiting with 5"],
     ],
   },
+  watch: {
+    usage: "[-o text|json] [--every DURATION] [--listen ADDRESS] [SERVICE...]",
+    brief: "Keep running, and apply when a member exits or the config changes",
+    examples: [
+      ["watch", "all services, until SIGTERM"],
+      ["watch --listen 9463", "also serve /metrics and /healthz on loopback"],
+    ],
+  },
+  failback: {
+    usage: "[-o text|json] [--dry-run] SERVICE",
+    brief: "Replace spares by the members that they stand in for",
+    examples: [["failback metadata", "after the dead host has come back"]],
+  },
   status: {
     usage: "[-o text|json|yaml] [SERVICE...]",
     brief: "Show members, nodes and problems",
@@ -134,7 +147,7 @@ export const manual = {
     ],
   },
   schedule: {
-    usage: "install|show|remove [--every TIME] [--with systemd|cron] [--dry-run]",
+    usage: "install|show|remove [--every TIME] [--with systemd|cron|watch] [--dry-run]",
     brief: "Run apply from a timer",
     examples: [
       ["schedule install", "every minute; shows the files that it writes"],

@@ -22,6 +22,9 @@ export const placeOfStep = (step: object): Error | undefined => madeAt.get(step)
 /** Every call of `extend` so far in an author's file. */
 export const extended = (): readonly Extension[] => extensions;
 
+/** The files are about to be loaded again. */
+export const forgetExtensions = (): void => void (extensions.length = 0);
+
 type Call = (...args: readonly unknown[]) => unknown;
 
 /** The module with those two functions watched. */

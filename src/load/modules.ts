@@ -14,7 +14,7 @@ import type { Problem } from "../config/config.ts";
 import { nearest } from "../config/nearest.ts";
 import { decode } from "../config/load.ts";
 import { NoSteps } from "../playbook/malformed.ts";
-import { located } from "./call_sites.ts";
+import { forgetExtensions, located } from "./call_sites.ts";
 import { isBuiltin, registerHooks } from "./runtime.ts";
 import { javaScriptOf, NotTypeScript, type Spot } from "./source.ts";
 import { fileOf, SCHEME, spotOfImport, spotOfKey, stackSpot, textOfError } from "./source_positions.ts";
@@ -28,8 +28,6 @@ const RUNNING = `${SCHEME}running/`;
 /** Where the modules that stand for the running ones find them: one process, one of each. */
 const KEY = Symbol.for("quorate.running");
 
-const urlOf = (path: string): string => pathToFileURL(path).href.replace(/^file:/, SCHEME);
-
 const WAITS = "it does not finish loading: it waits for an `await` that stands outside of all functions";
 
 /** A problem that was found while the runtime asked for a module. */
@@ -39,12 +37,13 @@ class Found extends Error {
   }
 }
 
-/** Loads files of an author's own. One a process: what is loaded stays loaded. */
+/** Loads files of an author's own. One a process. */
 export class Modules {
   readonly #texts = new Map<string, string>();
   readonly #imports = new Map<string, Set<string>>();
   readonly #running: Running;
   #found: Problem | undefined;
+  #generation = 0;
 
   constructor(running: Running) {
     this.#running = Object.fromEntries(
@@ -53,6 +52,17 @@ export class Modules {
     Object.assign(globalThis, { [KEY]: this.#running });
     // Standard output is for what was asked for, often by a program: what an author's file prints is not a part of it.
     Object.assign(console, new Console(process.stderr));
+  }
+
+  /** Files are read again when they are next loaded. The runtime keeps their former modules. */
+  reload(): void {
+    this.#generation++;
+    this.#imports.clear();
+    forgetExtensions();
+  }
+  #urlOf(path: string): string {
+    return pathToFileURL(path).href.replace(/^file:/, SCHEME) +
+      (this.#generation === 0 ? "" : `?${this.#generation}`);
   }
 
   /** A file and all that it imports, the nearest first: files by their paths, what runs here by its names. */
@@ -83,7 +93,7 @@ export class Modules {
     const late = Promise.withResolvers<never>();
     const timer = setTimeout(() => late.reject(new Error(WAITS)), limitMs);
     try {
-      return await Promise.race([import(urlOf(path)), late.promise]);
+      return await Promise.race([import(this.#urlOf(path)), late.promise]);
     } catch (error) {
       return this.#found ?? this.problemOf(error, path);
     } finally {
@@ -163,7 +173,7 @@ export class Modules {
       if (!exists(path)) {
         refuse({ message: `there is no file ${path}`, expected: "a relative path with its ending, .ts" });
       }
-      return urlOf(path);
+      return this.#urlOf(path);
     }
     const download = /^(?:npm|jsr|https?|data|blob):/.test(specifier);
     return refuse({

@@ -47,6 +47,7 @@ export const ruleNames = [
   "alarm",
   "reach",
   "state",
+  "config",
   "playbook",
   "plugin",
 ] as const;

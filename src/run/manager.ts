@@ -33,13 +33,15 @@ interface Pass {
   readonly parallel?: number | undefined;
   /** The names of the services. Left out: all. */
   readonly only?: ReadonlySet<string>;
+  /** The run of this service has ended, and its alerts are sent. */
+  onEnded?(service: string): void;
 }
 
 export class Manager {
   constructor(readonly composed: Composed, readonly settings: ManagerSettings) {}
 
   /** Does the work for each service, side by side, and returns the worst exit code. */
-  async pass(work: Work, { stop, parallel, only }: Pass): Promise<number> {
+  async pass(work: Work, { stop, parallel, only, onEnded }: Pass): Promise<number> {
     const { dir, version, configs, torn, onEvent, warn } = this.settings;
     const runs = this.composed.runs().filter(({ service }) => only?.has(service.name) ?? true);
     const id = crypto.randomUUID();
@@ -99,6 +101,7 @@ export class Manager {
         return exitCodeOf.failed;
       } finally {
         await notifier?.ended(run.service.name);
+        onEnded?.(run.service.name);
       }
     };
     try {

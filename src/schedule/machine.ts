@@ -8,7 +8,7 @@ import { writeAside } from "../state/atomic_write.ts";
 import { CRON_FILE } from "./cron.ts";
 import { LOGROTATE_FILE } from "./logrotate.ts";
 import { isOurs, type Kind, type Wanted } from "./schedule.ts";
-import { SERVICE, TIMER } from "./systemd.ts";
+import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 
 /** Where a machine's root is; another one in tests. */
 export interface Machine {
@@ -32,6 +32,7 @@ const FILES = [
   `/etc/systemd/system/${TIMER}`,
   CRON_FILE,
   LOGROTATE_FILE,
+  `/etc/systemd/system/${WATCH}`,
 ] as const;
 
 /** As sd_booted(3) tells it. */
@@ -75,7 +76,7 @@ export const differs = ({ text, ours, wanted }: Found): boolean =>
 
 export const kindOf = (found: readonly Found[]): Kind | undefined => {
   const has = (path: string): boolean => found.some((one) => one.path === path && one.ours);
-  return has(FILES[1]) ? "systemd" : has(CRON_FILE) ? "cron" : undefined;
+  return has(FILES[4]) ? "watch" : has(FILES[1]) ? "systemd" : has(CRON_FILE) ? "cron" : undefined;
 };
 
 /** A run that ends badly after its unit has gone would be remembered as failed; one that takes longer is let go on. */
@@ -91,15 +92,19 @@ export async function put(machine: Machine, found: readonly Found[]): Promise<vo
   for (const { path, wanted } of changes) {
     if (wanted !== undefined) await writeAside(`${machine.root}${path}`, wanted.text, wanted.mode);
   }
-  const timer = found.find((one) => one.path === FILES[1]);
-  if (timer?.wanted !== undefined) {
+  const starters = [[FILES[1], TIMER], [FILES[4], WATCH]].map(([path, unit]) => ({
+    unit,
+    ...found.find((one) => one.path === path),
+  }));
+  for (const { unit } of starters.filter(({ wanted }) => wanted !== undefined)) {
     // Also when the files are as they shall be: an install that was killed may have told systemd none of it.
     await machine.sh("systemctl daemon-reload");
-    await machine.sh(`systemctl enable --quiet ${TIMER}`);
-    // A timer that runs keeps the times that it was started with.
-    await machine.sh(`systemctl restart ${TIMER}`);
-  } else if (timer?.ours) {
-    await machine.sh(`systemctl disable --quiet --now ${TIMER}`);
+    await machine.sh(`systemctl enable --quiet ${unit}`);
+    // A timer that runs keeps the times that it was started with. A watch first finishes its step, which may take long.
+    await machine.sh(`systemctl restart ${unit === WATCH ? "--no-block " : ""}${unit}`);
+  }
+  for (const { unit } of starters.filter(({ wanted, ours }) => wanted === undefined && ours)) {
+    await machine.sh(`systemctl disable --quiet --now ${unit}`);
     await machine.sh(AWAIT_END);
   }
   const gone = changes.filter((one) => one.wanted === undefined);

@@ -6,7 +6,7 @@
 import { lastRun } from "./cron.ts";
 import { type Machine, runsCron } from "./machine.ts";
 import type { Asked, Kind } from "./schedule.ts";
-import { SERVICE, TIMER } from "./systemd.ts";
+import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 
 interface Runs {
   /** As a person reads it. */
@@ -18,7 +18,20 @@ interface Runs {
 
 /** What systemd, or the file that cron's line leaves, tells. */
 export const runsOf = (machine: Machine, kind: Kind, asked: Asked, now: Date): Promise<Runs> =>
-  kind === "systemd" ? bySystemd(machine, now) : byCron(machine, asked, now);
+  kind === "watch"
+    ? byWatch(machine)
+    : kind === "systemd"
+    ? bySystemd(machine, now)
+    : byCron(machine, asked, now);
+
+async function byWatch(machine: Machine): Promise<Runs> {
+  const state = (await machine.sh(`systemctl show -p ActiveState --value ${WATCH}`)).trim();
+  const stopped = state !== "active";
+  const next = stopped
+    ? `never: ${WATCH} is ${state}; see \`journalctl -u ${WATCH}\``
+    : "as soon as something happens";
+  return { next, last: "see `quorate journal`", stopped };
+}
 
 async function bySystemd(machine: Machine, now: Date): Promise<Runs> {
   const shown = async (unit: string, ...names: readonly string[]): Promise<ReadonlyMap<string, string>> => {

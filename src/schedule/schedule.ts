@@ -29,7 +29,7 @@ export interface Wanted {
   readonly mode: number;
 }
 
-const KINDS = ["systemd", "cron"] as const;
+const KINDS = ["systemd", "cron", "watch"] as const;
 /** Who starts the runs. */
 export type Kind = typeof KINDS[number];
 
@@ -37,9 +37,9 @@ export type Kind = typeof KINDS[number];
 export const GRACE_S = 600;
 
 /** The words of one run. */
-export const words = ({ program, config, state }: Schedule): readonly string[] => [
+export const words = ({ program, config, state }: Schedule, command = "apply"): readonly string[] => [
   ...program,
-  "apply",
+  command,
   "--config",
   config,
   "--state",
@@ -96,14 +96,14 @@ export function flawOf(schedule: Schedule, kind: Kind): string | undefined {
     } has a quotation mark, a backslash or a control character, which cannot be written into a unit or a ` +
       "crontab: give it another path";
   }
-  if (kind === "systemd" && program[0]?.includes("'")) {
+  if (kind !== "cron" && program[0]?.includes("'")) {
     return `systemd does not start ${
       program[0]
     }, because its path has an apostrophe: move it, /usr/local/bin is usual`;
   }
   // A unit with PrivateTmp= has a /tmp of its own: what is written there goes with each run, and nobody else sees it.
   const hidden = named.find((one) => /^\/(?:var\/)?tmp(?:\/|$)/.test(one));
-  return kind === "systemd" && hidden !== undefined
+  return kind !== "cron" && hidden !== undefined
     ? `${hidden} is in a temporary folder, which a timer must not depend on: move it, /etc/quorate and ` +
       "/usr/local/bin are usual"
     : undefined;

@@ -8,21 +8,54 @@ import { GRACE_S, heading, jitterS, type Schedule, type Wanted, words } from "./
 
 export const SERVICE = "quorate.service";
 export const TIMER = "quorate.timer";
+export const WATCH = "quorate-watch.service";
 const FOLDER = "/etc/systemd/system";
 
 /** Both units. */
 export const units = (schedule: Schedule): readonly Wanted[] => [
-  { path: `${FOLDER}/${SERVICE}`, text: service(schedule), mode: 0o644 },
+  { path: `${FOLDER}/${SERVICE}`, text: service(schedule, SERVICE, oneRun(schedule)), mode: 0o644 },
   { path: `${FOLDER}/${TIMER}`, text: timer(schedule), mode: 0o644 },
 ];
+
+/** The service that runs `quorate watch`, in place of both. */
+export const watchUnit = (schedule: Schedule): Wanted => ({
+  path: `${FOLDER}/${WATCH}`,
+  text: `${service(schedule, WATCH, watching(schedule))}\n[Install]\nWantedBy=multi-user.target\n`,
+  mode: 0o644,
+});
+
+const oneRun = (schedule: Schedule): string =>
+  `Type=oneshot
+User=root
+ExecStart=${unitCommand(words(schedule))}
+SyslogIdentifier=quorate
+# 5: something was changed, and the next run goes on. A failed step (1), a refusal (3) and a lost quorum (4) fail the
+# unit; what it was says \`systemctl show -p ExecMainStatus ${SERVICE}\`.
+SuccessExitStatus=5
+# A run that hangs is asked to stop; whoever stops it lets the running step come to its end.
+TimeoutStartSec=${Math.ceil(schedule.limitMs / 1000)}
+`;
+
+const watching = (schedule: Schedule): string =>
+  `Type=simple
+User=root
+ExecStart=${unitCommand([...words(schedule, "watch"), "--every", `${schedule.everyMs / 1000}s`])}
+SyslogIdentifier=quorate
+Restart=always
+RestartSec=10
+# A process that hangs is killed and restarted. It reports through systemd-notify, which is another process.
+WatchdogSec=120
+WatchdogSignal=SIGKILL
+NotifyAccess=all
+`;
 
 /**
  * What the hardening leaves: SSH out, reading (keys and configs may lie anywhere), the state directory, the executable's
  * cache, and scripts that a playbook runs on the management node. `MemoryDenyWriteExecute` would stop the runtime, which
  * compiles as it runs.
  */
-function service(schedule: Schedule): string {
-  const { limitMs, cache, unpacks, state, writes } = schedule;
+function service(schedule: Schedule, name: string, kind: string): string {
+  const { cache, unpacks, state, writes } = schedule;
   const [, under] = /^\/var\/lib\/([A-Za-z0-9_][A-Za-z0-9_.-]*)$/.exec(state) ?? [];
   const written = [
     ...(under === undefined ? [unitWord(state)] : []),
@@ -30,7 +63,7 @@ function service(schedule: Schedule): string {
     ...writes.map((folder) => unitWord(`-${folder}`)),
     ...(cache === undefined ? [] : [unitWord(`-${cache}`)]),
   ];
-  return `${heading(schedule, `Changes of your own: systemctl edit ${SERVICE}`)}
+  return `${heading(schedule, `Changes of your own: systemctl edit ${name}`)}
 [Unit]
 Description=Quorate: keep the members of quorum services
 Documentation=man:quorate(1)
@@ -40,16 +73,7 @@ After=network-online.target
 StartLimitIntervalSec=0
 
 [Service]
-Type=oneshot
-User=root
-ExecStart=${unitCommand(words(schedule))}
-SyslogIdentifier=quorate
-# 5: something was changed, and the next run goes on. A failed step (1), a refusal (3) and a lost quorum (4) fail the
-# unit; what it was says \`systemctl show -p ExecMainStatus ${SERVICE}\`.
-SuccessExitStatus=5
-# A run that hangs is asked to stop; whoever stops it lets the running step come to its end.
-TimeoutStartSec=${Math.ceil(limitMs / 1000)}
-TimeoutStopSec=${GRACE_S}
+${kind}TimeoutStopSec=${GRACE_S}
 KillMode=mixed
 UMask=0077
 ${under === undefined ? "" : `StateDirectory=${under}\nStateDirectoryMode=0700\n`}${

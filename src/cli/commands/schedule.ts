@@ -33,7 +33,7 @@ import {
   type Schedule,
   type Wanted,
 } from "../../schedule/schedule.ts";
-import { units } from "../../schedule/systemd.ts";
+import { units, watchUnit } from "../../schedule/systemd.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir } from "../cli.ts";
 import { readConfigs } from "../config.ts";
 import { here } from "../../run/local_exec.ts";
@@ -46,7 +46,7 @@ const scheduleActions = ["install", "show", "remove"] as const;
 type ScheduleAction = typeof scheduleActions[number];
 type ScheduleFlags = GlobalFlags & {
   readonly every?: string;
-  readonly with?: "systemd" | "cron";
+  readonly with?: Kind;
   readonly dryRun: boolean;
 };
 
@@ -59,9 +59,10 @@ export default command<ScheduleFlags, [ScheduleAction]>("schedule", schedule, {
     },
     with: {
       kind: "enum",
-      values: ["systemd", "cron"],
+      values: ["systemd", "cron", "watch"],
       optional: true,
-      brief: "Which timer to use [default: systemd, or cron where systemd does not run]",
+      brief:
+        "A timer, or a service that runs `quorate watch` [default: systemd, or cron where systemd does not run]",
     },
     dryRun: toggle("Only show the files"),
     ...globalFlags,
@@ -144,7 +145,9 @@ const actions = {
     }, () => {
       const isSilent = configs.every((one) => one.alerts === undefined && one.metrics === undefined);
       return [
-        `${kind} runs \`quorate apply\` every ${everyMs / 1000} s from now on`,
+        kind === "watch"
+          ? "systemd runs `quorate watch` from now on"
+          : `${kind} runs \`quorate apply\` every ${everyMs / 1000} s from now on`,
         ...(before === path
           ? []
           : [`it applies ${path}, and no longer ${before}: for both, put them in a folder and name that`]),
@@ -252,9 +255,9 @@ function filesOf(schedule: Schedule, kind: Kind, on: Machine): readonly Wanted[]
   const flaw = flawOf(schedule, kind);
   if (flaw !== undefined) return flaw;
   const rotated = hasLogrotate(on) ? [logrotate(schedule)] : [];
-  if (kind === "systemd") {
+  if (kind !== "cron") {
     return runsSystemd(on)
-      ? [...units(schedule), ...rotated]
+      ? [...(kind === "watch" ? [watchUnit(schedule)] : units(schedule)), ...rotated]
       : "systemd does not run here: use --with cron, or leave --with out";
   }
   if (!hasCron(on)) return "this machine has no /etc/cron.d: install cron first";

@@ -1,0 +1,163 @@
+/**
+ * `quorate watch` keeps its connections open, and runs the same pass as `apply` whenever something happens.
+ *
+ * @module
+ */
+import { join, resolve } from "node:path";
+import type { Config } from "../../config/config.ts";
+import { applyService } from "../../engine/apply.ts";
+import { inTurn } from "../../engine/lock_wait.ts";
+import { exitCodeOf } from "../../model/event.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { clock, compose } from "../../run/compose.ts";
+import { Manager, type Work } from "../../run/manager.ts";
+import { stampOf } from "../../watch/file_stamp.ts";
+import { type Address, addressOf, type Page, serve } from "../../watch/http.ts";
+import { runPasses } from "../../watch/passes.ts";
+import { watchdog } from "../../watch/watchdog.ts";
+import { type Cli, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
+import { command } from "../command.ts";
+import { selectServices } from "../config.ts";
+import { globalFlags, output, services, time, withOutput } from "../flags.ts";
+import { reporter } from "../reporter.ts";
+import { stopSignals } from "../signals.ts";
+import { VERSION } from "../version.ts";
+import { metricsText, samplesIn } from "../../alerts/metrics.ts";
+
+type WatchFlags = GlobalFlags & {
+  readonly output: "text" | "json";
+  readonly every?: number;
+  readonly listen?: Address;
+};
+
+export default command<WatchFlags, string[]>("watch", watch, {
+  flags: {
+    output: output(["text", "json"]),
+    every: { ...time, brief: "Check each service at least this often [default: 1m]" },
+    listen: {
+      kind: "parsed",
+      parse: addressOf,
+      optional: true,
+      placeholder: "ADDRESS",
+      brief: "Serve /metrics and /healthz; a bare port means loopback",
+    },
+    ...globalFlags,
+  },
+  aliases: withOutput,
+  positional: services,
+});
+
+async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<number> {
+  let read = await selectServices(cli, flags, names);
+  if (typeof read === "number") return read;
+  const dir = stateDir(cli, flags);
+  const report = reporter(cli, flags);
+  const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
+  using _watchdog = watchdog();
+  const state = { isValid: true, configs: read.configs };
+  try {
+    await using _server = flags.listen && listen(flags.listen, state);
+    for (;;) {
+      const { path, broken } = read;
+      const configs = state.configs = flags.listen
+        ? read.configs.map((one) => withMetrics(one, dir))
+        : read.configs;
+      const files = await filesOf(cli, path, configs), stamp = stampOf(files);
+      const work = state.isValid ? apply : refuse(path);
+      await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
+      const { onEvent, warn } = report;
+      const manager = new Manager(composed, {
+        dir,
+        version: VERSION,
+        configs,
+        torn: broken > 0,
+        onEvent,
+        warn,
+      });
+      await runPasses(manager, work, {
+        intervalMs: flags.every ?? 60_000,
+        stop: stop.signal,
+        goesOn: () => stampOf(files) === stamp,
+      });
+      if (stop.signal.aborted) return EXIT.ok;
+      // An editor may still be writing.
+      await clock.sleep(200);
+      (await import("../../run/extensions.ts")).own.modules.reload();
+      const next = await selectServices(cli, flags, names);
+      state.isValid = typeof next !== "number" && next.broken <= broken;
+      if (typeof next !== "number" && state.isValid) read = next;
+      if (!flags.quiet && state.isValid) report.say([[`quorate: read ${path} again`]]);
+    }
+  } catch (error) {
+    if (!(error instanceof Deno.errors.AddrInUse || error instanceof Deno.errors.AddrNotAvailable)) {
+      throw error;
+    }
+    say(cli, flags, [[["red", "quorate: "], `cannot listen there: ${error.message}; name another address`]]);
+    return EXIT.failed;
+  } finally {
+    report.close();
+    stop.close();
+  }
+}
+
+/** A pass never waits for another run: it comes again soon. */
+const apply = (stop: AbortSignal): Work => async (run, emit) => {
+  const impatient = { waits: () => false, why: () => undefined };
+  const { outcome } = await inTurn(run, impatient, emit, stop, (emit) => applyService(run, emit, stop));
+  return exitCodeOf[outcome === "yielded" ? "unfinished" : outcome];
+};
+
+/** While the config has errors, the last valid one is only used to send the alert. */
+const refuse = (path: string) => (): Work => (_run, emit) => {
+  const refusal: Refusal = {
+    rule: "config",
+    evidence: `${path} has errors, so Quorate changes and repairs nothing`,
+    unblock: "run `quorate validate`, and correct the file; `watch` reads it again automatically",
+  };
+  emit({ event: "refused", refusals: [refusal] });
+  emit({ event: "runEnded", outcome: "refused", changed: 0, ms: 0, why: refusal.evidence });
+  return Promise.resolve(exitCodeOf.refused);
+};
+
+/** What was read for these configs. known_hosts is read again in every pass. */
+async function filesOf(
+  { cwd, env }: Cli,
+  path: string,
+  configs: readonly Config[],
+): Promise<readonly string[]> {
+  const home = env["HOME"] ?? "";
+  const custom = configs.flatMap((c) =>
+    c.services.flatMap((s) => [s.own?.path, s.playbook?.path].flatMap((p) => p ?? []))
+  );
+  const keys = configs.flatMap((c) => c.nodes.flatMap((n) => n.ssh.identityFiles ?? []));
+  const { modules } = custom.length === 0 ? {} : (await import("../../run/extensions.ts")).own;
+  const imported = custom.flatMap((one) => [...modules?.reach(one) ?? []]).filter((one) =>
+    one.endsWith(".ts")
+  );
+  const defaults = ["config", "id_ed25519", "id_ecdsa", "id_rsa"].map((name) => join(home, ".ssh", name));
+  return [...new Set([path, ...imported, ...keys.map((key) => key.replace(/^~/, home)), ...defaults])].map((
+    one,
+  ) => resolve(cwd, one));
+}
+
+/** `/metrics` serves the file that each pass writes. */
+const withMetrics = (config: Config, dir: string): Config => ({
+  metrics: { textfile: join(dir, "quorate.prom") },
+  ...config,
+});
+
+function listen(
+  address: Address,
+  state: { readonly isValid: boolean; readonly configs: readonly Config[] },
+): AsyncDisposable {
+  const plain = (text: string, status = 200): Page => ({ type: "text/plain", text, status });
+  return serve(address, {
+    "/healthz": () => Promise.resolve(state.isValid ? plain("ok\n") : plain("the config has errors\n", 503)),
+    "/metrics": async () => {
+      const files = [...new Set(state.configs.flatMap(({ metrics }) => metrics?.textfile ?? []))];
+      const texts = await Promise.all(files.map((file) => Deno.readTextFile(file).catch(() => "")));
+      const samples = texts.flatMap((text) => [...samplesIn(text)]);
+      return plain(metricsText(new Map(samples), VERSION, "/metrics"));
+    },
+  });
+}

@@ -1,0 +1,25 @@
+/**
+ * Detects changes of the files that `watch` has read: configs, playbooks and SSH keys.
+ *
+ * @module
+ */
+import { join } from "node:path";
+
+/** A text that changes when one of these files, or an entry of one of these folders, is written, replaced or deleted. */
+export const stampOf = (paths: readonly string[]): string =>
+  paths.map((path) => stamp(path, true)).join("\n");
+
+function stamp(path: string, withEntries: boolean): string {
+  try {
+    const { isDirectory, isFile, ino, size, mtime, mode } = Deno.statSync(path);
+    if (!isDirectory) return isFile ? `${ino} ${size} ${mtime?.getTime()} ${mode}` : "";
+    // Editors keep hidden files beside the one that is edited.
+    const names = withEntries
+      ? [...Deno.readDirSync(path)].map(({ name }) => name).filter((name) => !name.startsWith("."))
+      : [];
+    return names.sort().map((name) => [name, stamp(join(path, name), false)]).filter(([, one]) => one !== "")
+      .join(" ");
+  } catch {
+    return "missing";
+  }
+}

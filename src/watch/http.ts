@@ -1,0 +1,45 @@
+/**
+ * The read-only HTTP server of `watch --listen`.
+ *
+ * @module
+ */
+
+export interface Address {
+  readonly hostname: string;
+  readonly port: number;
+}
+
+/** `PORT`, which means loopback, `HOST:PORT` or `[IPV6]:PORT`. Throws RangeError for anything else. */
+export function addressOf(text: string): Address {
+  const [, six, host, port] = /^(?:(?:\[([0-9A-Fa-f:.]+)\]|([\w.-]+)):)?(\d{1,5})$/.exec(text) ?? [];
+  if (!(Number(port) >= 1 && Number(port) <= 65_535)) {
+    throw new RangeError("it must be a port, which means loopback, or an address such as 0.0.0.0:9463");
+  }
+  return { hostname: six ?? host ?? "127.0.0.1", port: Number(port) };
+}
+
+export interface Page {
+  readonly type: string;
+  readonly text: string;
+  readonly status?: number;
+}
+
+/** Serves these pages by their path. Throws if the address cannot be used. */
+export function serve(
+  address: Address,
+  pages: Readonly<Record<string, () => Promise<Page>>>,
+): AsyncDisposable {
+  return Deno.serve({ ...address, onListen: () => {} }, async ({ method, url }) => {
+    const { pathname } = new URL(url);
+    const page = Object.hasOwn(pages, pathname) ? pages[pathname] : undefined;
+    if (page === undefined) return new Response(`try ${Object.keys(pages).join(", ")}\n`, { status: 404 });
+    if (method !== "GET" && method !== "HEAD") {
+      return new Response(null, { status: 405, headers: { allow: "GET, HEAD" } });
+    }
+    const { type, text, status = 200 } = await page();
+    return new Response(text, {
+      status,
+      headers: { "content-type": `${type}; charset=utf-8`, "cache-control": "no-store" },
+    });
+  });
+}

@@ -1,0 +1,68 @@
+/**
+ * Runs the passes of `watch` for one version of the config. Each service has its own pace, so a long change of one service
+ * does not delay the repair of another.
+ *
+ * @module
+ */
+import { clock } from "../run/compose.ts";
+import type { Manager, Work } from "../run/manager.ts";
+import { ExitTrigger } from "./exit_trigger.ts";
+import { Pace } from "./pace.ts";
+
+const TICK_MS = 1_000;
+
+export interface Watched {
+  readonly intervalMs: number;
+  readonly stop: AbortSignal;
+  /** Called about once a second, also while passes run. False ends the passes after their current step. */
+  goesOn(): boolean;
+}
+
+/** Returns when `stop` aborts or `goesOn` is false, and all passes have ended. Throws the first defect of a pass. */
+export async function runPasses(
+  manager: Manager,
+  work: (stop: AbortSignal) => Work,
+  { intervalMs, stop: asked, goesOn }: Watched,
+): Promise<void> {
+  const end = new AbortController();
+  const stop = AbortSignal.any([asked, end.signal]);
+  const runs = manager.composed.runs();
+  const paces = new Map(runs.map(({ service }) => [service.name, new Pace(intervalMs)]));
+  const busy = new Set<string>(), passes = new Set<Promise<void>>(), defects: unknown[] = [];
+  let nap = new AbortController();
+  const trigger = new ExitTrigger((name) => {
+    paces.get(name)?.triggered(clock.now());
+    nap.abort();
+  }, stop);
+  const timed: Work = async (run, emit) => {
+    const { name } = run.service;
+    let code = 1;
+    try {
+      return code = await work(stop)(run, emit);
+    } finally {
+      paces.get(name)?.ended(clock.now(), code === 0);
+      if (!stop.aborted) trigger.arm(runs);
+    }
+  };
+  while (!stop.aborted) {
+    if (!goesOn()) end.abort("the config has changed");
+    const due = new Set(
+      [...paces].filter(([name, pace]) => !busy.has(name) && pace.isDue(clock.now())).map(([name]) => name),
+    );
+    if (due.size > 0 && !stop.aborted) {
+      for (const name of due) {
+        busy.add(name);
+        paces.get(name)?.began();
+      }
+      const onEnded = (name: string): void => void busy.delete(name);
+      const pass = manager.pass(timed, { stop, only: due, onEnded }).then(() => {}, (error) => {
+        defects.push(error);
+        end.abort("another service has met a defect");
+      }).finally(() => passes.delete(pass));
+      passes.add(pass);
+    }
+    await clock.sleep(TICK_MS, (nap = new AbortController()).signal);
+  }
+  await Promise.all(passes);
+  if (defects.length > 0) throw defects[0];
+}

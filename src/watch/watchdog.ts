@@ -1,0 +1,15 @@
+/**
+ * Tells systemd's watchdog that `watch` is alive.
+ *
+ * @module
+ */
+
+/** Reports while the event loop runs, until it is disposed. It does nothing unless the unit has `WatchdogSec=`. */
+export function watchdog(): Disposable {
+  const everyMs = Number(Deno.env.get("WATCHDOG_USEC")) / 4_000;
+  // Deno has no stable API for the datagram socket. If this fails, systemd restarts the service and logs why.
+  const notify = () =>
+    Promise.try(() => new Deno.Command("systemd-notify", { args: ["WATCHDOG=1"] }).output()).catch(() => {});
+  const timer = everyMs > 0 ? setInterval(notify, everyMs) : undefined;
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}

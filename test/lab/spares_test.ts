@@ -1,0 +1,108 @@
+/** Spares and `quorate watch` on real hosts. With `--long`: all three services, under a timer and under `watch`. */
+import assert from "node:assert/strict";
+import { parse, stringify } from "yaml";
+import { until } from "../../lab/mod.ts";
+import { Monitors } from "./ceph_kit.ts";
+import { Site } from "./kit.ts";
+import type { Managed } from "./managed.ts";
+import { furtherTest } from "./scope.ts";
+import { Ensemble } from "./zookeeper_kit.ts";
+
+const THREE = ["n1", "n2", "n3"];
+const LIMIT_MS = 150_000;
+
+function edit(config: string, change: (service: Record<string, unknown>) => void) {
+  const all = parse(Deno.readTextFileSync(config));
+  change(Object.values<Record<string, unknown>>(all.services)[0]!);
+  Deno.writeTextFileSync(config, stringify(all));
+}
+
+async function withSpare(site: Managed) {
+  const config = await site.config(THREE, { policy: { replaceAfter: "4s" } });
+  edit(config, (service) => service.spares = ["n4"]);
+  await site.apply(config);
+  return config;
+}
+
+/** The timer's runs, until one finds nothing to do. */
+const timer = (site: Managed, config: string) =>
+  until("the service is steady", async () => (await site.quorate(config, "apply")).code === 0, LIMIT_MS);
+
+async function underTimer(site: Managed) {
+  const config = await withSpare(site);
+  await site.lab.kill("n3");
+  await until(
+    "n3 is reported",
+    async () => /the spare n4 replaces it/.test((await site.quorate(config, "status")).out),
+    LIMIT_MS,
+  );
+  await timer(site, config);
+  await site.mustBe("n1", "n2", "n4");
+  site.forget();
+  await site.lab.boot("n3");
+  await timer(site, config);
+  await site.mustBe("n1", "n2", "n4");
+  assert.match((await site.quorate(config, "status")).out, /the spare n4 stands in for n3/);
+  const { code, err } = await site.quorate(
+    config,
+    "failback",
+    Object.keys(parse(Deno.readTextFileSync(config)).services)[0]!,
+  );
+  assert.equal(code, 0, err);
+  await site.mustBe(...THREE);
+}
+
+async function underWatch(site: Managed) {
+  const config = await withSpare(site);
+  // Only a trigger can start a pass within the time that this test waits.
+  const watch = site.start(config, "watch", "--every", "10m", "--listen", "9463", "-o", "json");
+  const get = async (path: string) =>
+    (await site.lab.exec([
+      Deno.execPath(),
+      "eval",
+      `console.log(await (await fetch("http://127.0.0.1:9463${path}")).text())`,
+    ])).stdout;
+  const ends = (outcome: string, after = "") =>
+    watch.says(new RegExp(`${after}[^]*"outcome":"${outcome}"`), LIMIT_MS);
+  await ends("steady");
+  await until(
+    "n2 is watched",
+    async () => (await site.lab.on("n2", "grep -qsx tail /proc/[0-9]*/comm")).code === 0,
+  );
+  await site.lab.must("n2", `systemctl stop ${site.unitOn("n2")}`);
+  await ends("converged", '"changeDone","case":"repairCrashed"');
+  assert.match(await get("/metrics"), /^quorate_build_info/m);
+
+  const valid = Deno.readTextFileSync(config);
+  Deno.writeTextFileSync(config, `${valid}\nsparse: true\n`);
+  await ends("refused", '"rule":"config"');
+  assert.match(await get("/healthz"), /the config has errors/);
+  await site.lab.kill("n3");
+  Deno.writeTextFileSync(config, valid);
+  await ends("converged", '"changeDone","case":"replace"');
+  await site.mustBe("n1", "n2", "n4");
+
+  await site.lab.boot("n3");
+  edit(config, (service) => service.spares = ["n4"]);
+  await ends("converged", '"changeDone","case":"retire"');
+  await site.mustBe("n1", "n2", "n4");
+  watch.kill("SIGTERM");
+  assert.equal((await watch.exited).code, 0);
+}
+
+const services = {
+  etcd: (name: string) => Site.up(name, { hosts: 4 }),
+  ZooKeeper: (name: string) => Ensemble.up(name, 4),
+  Ceph: (name: string) => Monitors.up(name, 4),
+};
+for (const [name, up] of Object.entries(services)) {
+  for (const [how, play] of [["a timer", underTimer], ["watch", underWatch]] as const) {
+    (name === "etcd" && how === "watch" ? Deno.test : furtherTest)(
+      `${name}: under ${how} a spare replaces a dead host, which then does no harm`,
+      async () => {
+        await using site = await up(`spare-${name.slice(0, 2).toLowerCase()}`);
+        await play(site);
+      },
+    );
+  }
+}

@@ -11,7 +11,7 @@ import { Pace } from "./pace.ts";
 
 const TICK_MS = 1_000;
 
-export interface Watched {
+interface Watched {
   readonly intervalMs: number;
   readonly stop: AbortSignal;
   /** Called about once a second, also while passes run. False ends the passes after their current step. */

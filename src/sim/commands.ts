@@ -5,21 +5,27 @@
  * @module
  */
 import type { Effect } from "../playbook/effect.ts";
-import { type Host, placeOf } from "./host.ts";
+import { erase, type Host, placeOf } from "./host.ts";
 import * as judge from "./invariants.ts";
 import type { Disk } from "./peer.ts";
 import type { Program, Said } from "./shell.ts";
 import type { World } from "./world.ts";
 import { powerOff } from "./faults.ts";
+import type { Commands } from "./model.ts";
 
 export const ok: Said = { code: 0 };
 export const failed = (err: string, code = 1): Said => ({ code, err });
 
+/** Makes commands that take some milliseconds before they act. */
+export const delayed =
+  (w: World, lowMs = 2, highMs = 15) => (command: Program): Program => async (words, env) => {
+    await w.time.sleep(w.random.int(lowMs, highMs));
+    return await command(words, env);
+  };
+
 /** The programs of one host, as a run of a manager calls them. */
 export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | undefined): Program {
-  const known: Readonly<
-    Record<string, (words: readonly string[], env: ReadonlyMap<string, string>) => Said | Promise<Said>>
-  > = {
+  const known: Commands = {
     true: () => ok,
     mkdir: () => ok,
     journalctl: () => ok,
@@ -28,8 +34,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
       if (words.some((x) => x.startsWith(w.dataDir))) {
         judge.deletes(w, h);
         if (h.process) w.end(h, "exit-code");
-        h.volume.disk = undefined;
-        h.volume.files.clear();
+        erase(h.volume);
       }
       words.forEach((x) => h.files.delete(x));
       return ok;
@@ -61,10 +66,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
       keys.forEach((key) => h.marks.delete(key));
       return ok;
     },
-    quorate_set_keys: ([, , ...lines]) => {
-      pairs(lines).forEach((value, key) => h.env.set(key, value));
-      return ok;
-    },
+    quorate_set_keys: ([, , ...lines]) => setKeys(h, lines),
     quorate_enable: () => systemctl(w, h, ["enable"]),
     quorate_disable: () => systemctl(w, h, ["disable"]),
     quorate_start_own: (_, env) => {
@@ -105,11 +107,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
       h.marks.set("fenced", pairs(lines));
       return ok;
     },
-    quorate_unfence: () => {
-      h.fence = false;
-      h.marks.delete("fenced");
-      return ok;
-    },
+    quorate_unfence: () => unfence(h),
     quorate_set_aside: async ([, , whose = "", , , , unreadable]) => {
       const disk = h.volume.disk;
       if (disk === undefined) return ok;
@@ -170,10 +168,21 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
 }
 
 /** Makes a node ready: a unit is there, its fence is lifted. */
-export function stage(h: Host): Said {
-  if (!h.unit.loaded) return failed("there is no unit here");
+export const stage = (h: Host): Said => h.unit.loaded ? unfence(h) : failed("there is no unit here");
+
+function unfence(h: Host): Said {
   h.fence = false;
   h.marks.delete("fenced");
+  return ok;
+}
+
+export function loadUnit(h: Host): Said {
+  h.unit.loaded = true;
+  return ok;
+}
+
+export function setKeys(h: Host, lines: readonly string[]): Said {
+  pairs(lines).forEach((value, key) => h.env.set(key, value));
   return ok;
 }
 
@@ -307,8 +316,7 @@ function putAside(w: World, { name, volume }: Host, disk: Disk): void {
   const at = new Date(1_700_000_000_000 + w.time.now).toISOString().replace(/[-:]|\.\d+/g, "");
   const path = `data.quorate-${at}-${disk.clusterId}-${disk.memberId}`;
   volume.aside = [...volume.aside, { path, at, disk }];
-  volume.disk = undefined;
-  volume.files.clear();
+  erase(volume);
 }
 
 /** S14 as an invariant: who has data of a cluster aside never loses the newest of it. */
@@ -348,9 +356,7 @@ async function declared(w: World, h: Host, by: judge.Deeds, effect: Effect | und
       stop(w, of, "fencing");
       return ok;
     case "unfences":
-      of.fence = false;
-      of.marks.delete("fenced");
-      return ok;
+      return unfence(of);
     case "setsAside":
       return setAside(w, of, by);
     case "prunes":

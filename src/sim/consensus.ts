@@ -1,26 +1,36 @@
 /**
- * What the models of Raft, Zab and Paxos have in common, and the simulated services that run them.
+ * What the models of Raft, Zab and Paxos have in common.
  *
  * @module
  */
-import type { Host } from "./host.ts";
-import type { Peer } from "./peer.ts";
-import type { Programs } from "./programs.ts";
-import type { World } from "./world.ts";
+import type { Cluster } from "./model.ts";
+import { emptyLog, type Peer } from "./peer.ts";
 
 /** What every protocol asks of the world, and reports to it. */
-export type BaseMedium = Pick<BaseCluster, "time" | "random" | "linked" | "awake" | "elected">;
+export type BaseMedium = Pick<Cluster, "world" | "linked" | "elected">;
 
 /** A protocol sends no messages: it runs when the world changes, and when one of its timeouts is due. */
-export abstract class Consensus<M extends BaseMedium> {
+export abstract class Consensus<P extends Peer, M extends BaseMedium = BaseMedium> {
+  readonly peers = new Set<P>();
   protected due = Infinity;
 
   constructor(readonly medium: M) {}
 
   /** Lets everything happen that was due before now. */
   catchUp(): void {
-    while (this.due <= this.medium.time.now) this.stir(this.due);
+    while (this.due <= this.medium.world.time.now) this.stir(this.due);
   }
+  change(happen: () => void): void {
+    this.catchUp();
+    const { now } = this.medium.world.time;
+    for (const p of this.peers) if (p.hearing) p.heard = now;
+    happen();
+    this.stir(now);
+  }
+  abstract leaderOf(peer: P): P | undefined;
+  /** A write through a leader: true when it is committed. */
+  abstract propose(leader: P): boolean;
+
   protected linked(a: Peer, b: Peer): boolean {
     return this.medium.linked(a.host, b.host);
   }
@@ -28,28 +38,42 @@ export abstract class Consensus<M extends BaseMedium> {
   protected abstract stir(now: number): void;
 }
 
-export abstract class BaseCluster {
-  abstract readonly programs: Pick<Programs, "on">;
+/** Raft and Zab: a leader without a majority steps down, and a voter that hears no leader stands for election. */
+export abstract class Elections<P extends Peer, M extends BaseMedium> extends Consensus<P, M> {
+  /** How long a silent leader is followed, and a leader without a majority goes on. */
+  protected abstract readonly timeoutMs: number;
+  protected abstract mayStand(peer: P): boolean;
 
-  constructor(readonly world: World) {}
+  protected stepDown(p: P, now: number): void {
+    p.leads = false;
+    p.leader = undefined;
+    p.lostSince = undefined;
+    p.heard = now;
+    p.patience = this.timeoutMs + this.medium.world.random.int(0, 1_000);
+  }
 
-  get time() {
-    return this.world.time;
+  /** For a leader without a majority: true when it has stepped down. */
+  protected givesUp(leader: P, now: number): boolean {
+    leader.lostSince ??= now;
+    if (now - leader.lostSince < this.timeoutMs) return false;
+    this.stepDown(leader, now);
+    return true;
   }
-  get random() {
-    return this.world.random;
+
+  /** A follower without data is still fetching the leader's. */
+  protected fetches(p: P, now: number): boolean {
+    return p.disk.log === emptyLog && now < (p.fetchedAt ??= now + p.fetchMs);
   }
-  installed(h: Host): string {
-    return this.programs.on(h.name);
-  }
-  /** Both directions between two hosts are open, and both are awake. */
-  linked(a: string, b: string): boolean {
-    return this.world.linked(a, b);
-  }
-  awake(host: string): boolean {
-    return this.world.awake(host);
-  }
-  elected(peer: Peer): void {
-    this.world.elected(peer);
+
+  protected nextDue(now: number): number {
+    let due = Infinity;
+    for (const p of this.peers) {
+      if (p.listensAt > now) due = Math.min(due, p.listensAt);
+      else if (!this.medium.world.awake(p.host)) continue;
+      else if (p.leads && p.lostSince !== undefined) due = Math.min(due, p.lostSince + this.timeoutMs);
+      else if (!p.leads && !p.hearing && this.mayStand(p)) due = Math.min(due, p.heard + p.patience);
+      else if (p.hearing && p.disk.log === emptyLog) due = Math.min(due, p.fetchedAt ?? Infinity);
+    }
+    return Math.max(due, now);
   }
 }

@@ -25,9 +25,7 @@ function judgeSteady({ world, target: { desired, version } }: Truth): void {
   const record = world.record();
   const hosts = [...world.hosts.values()];
   const wanted = desired.map((n) => n.name).sort().join(" ");
-  const are = record?.map((m) =>
-    world.nodes.find((n) => m.peerUrls.includes(world.model.peerUrl(n)))?.name ?? "?"
-  );
+  const are = record?.map((m) => world.nodeOf(m)?.name ?? "?");
   if (are?.sort().join(" ") !== wanted || record?.some((m) => m.role !== "voter")) {
     world.violate("steady means as desired", `recorded: ${are?.join(" ") ?? "nobody"}; desired: ${wanted}`);
   }

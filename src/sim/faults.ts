@@ -5,7 +5,7 @@
  * @module
  */
 import { quorumOf } from "../model/quorum.ts";
-import { type Host, UNIT_LIMIT_MS, type Volume } from "./host.ts";
+import { erase, type Host, UNIT_LIMIT_MS, type Volume } from "./host.ts";
 import type { Manager } from "./manager.ts";
 import { emptyLog } from "./peer.ts";
 import type { World } from "./world.ts";
@@ -15,11 +15,8 @@ type Fault = (w: World, h: Host, other: Host) => boolean;
 
 /** Takes a fault back after a while, and at the end of all faults. */
 export const later = (w: World, lowMs: number, highMs: number, mend: () => void): void => {
-  const once = { done: false };
   const take = (): void => {
-    if (once.done) return;
-    once.done = true;
-    w.mends.delete(take);
+    if (!w.mends.delete(take)) return;
     w.lastMend = w.time.now;
     mend();
   };
@@ -59,15 +56,23 @@ const cutBoth = (w: World, a: string, b: string, closed: boolean): void => {
   w.cut(a, b, closed);
   w.cut(b, a, closed);
 };
-const others = (w: World, h: Host): readonly Host[] => [...w.hosts.values()].filter((x) => x !== h);
 
-export function powerOff(w: World, h: Host, lowMs: number, highMs: number): void {
+/** Cuts all paths between a host and the other hosts, or opens them again. */
+export function isolate(w: World, h: Host, closed: boolean): void {
+  for (const other of w.hosts.keys()) if (other !== h.name) cutBoth(w, h.name, other, closed);
+}
+
+export function switchOff(w: World, h: Host): void {
   w.end(h, "success");
   w.cluster.change(() => {
     h.up = false;
   });
   h.lock = undefined;
   h.lockLine = "";
+}
+
+export function powerOff(w: World, h: Host, lowMs: number, highMs: number): void {
+  switchOff(w, h);
   later(w, lowMs, highMs, () => {
     w.tell(h.name, "is switched on");
     w.cluster.change(() => {
@@ -92,8 +97,7 @@ export function wipe(w: World, h: Host): boolean {
     w.end(h, "exit-code");
     return true;
   }
-  h.own.disk = undefined;
-  h.own.files.clear();
+  erase(h.own);
   w.end(h, "exit-code");
   return true;
 }
@@ -113,8 +117,8 @@ const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
     return true;
   }],
   [4, "is cut off from the other hosts", (w, h) => {
-    others(w, h).forEach((x) => cutBoth(w, h.name, x.name, true));
-    later(w, 1_000, 90_000, () => others(w, h).forEach((x) => cutBoth(w, h.name, x.name, false)));
+    isolate(w, h, true);
+    later(w, 1_000, 90_000, () => isolate(w, h, false));
     return true;
   }],
   [4, "cannot reach one other host", (w, h, other) => {
@@ -259,9 +263,7 @@ export function strike(w: World, managers: readonly Manager[]): void {
   if (w.random.percent(12)) return void w.cluster.changeByHand(h, () => mayLose(w, h));
   const [, name, fault] = pickOne(w, faults);
   if (!fault(w, h, other)) return;
-  w.tell(h.name, name);
-  w.count(`a host ${name}`);
-  w.lastFault = w.time.now;
+  w.fault(h.name, name, `a host ${name}`);
 }
 
 function pickOne<T extends readonly [number, ...unknown[]]>(w: World, list: readonly T[]): T {

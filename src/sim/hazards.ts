@@ -31,13 +31,10 @@ type Share = "held" | "open" | "lost";
 
 const LEAVES_MAJORITY = "no acknowledged write leaves the majority";
 
-const hostOf = (w: World, m: RecordedMember): Host | undefined =>
-  [...w.hosts.values()].find((h) => m.peerUrls.includes(w.model.peerUrl(h.node)));
-
 /** The hosts on which these voters have usable data. */
 const holders = (w: World, voters: readonly RecordedMember[]): readonly Host[] =>
   voters.flatMap((m) => {
-    const h = hostOf(w, m);
+    const h = w.hosts.get(w.nodeOf(m)?.name ?? "");
     const disk = h?.own.disk;
     const isUsable = disk?.memberId === m.id && disk.commit.index > 0 && disk.damage === undefined &&
       !w.cluster.blank(disk);

@@ -20,6 +20,12 @@ export interface Volume {
   aside: readonly SetAside[];
 }
 
+/** Empties the data directory. */
+export function erase(volume: Volume): void {
+  volume.disk = undefined;
+  volume.files.clear();
+}
+
 /** Data that was set aside, under the name that a real node gives it. */
 interface SetAside {
   readonly path: string;

@@ -15,7 +15,7 @@ import { changesMembership, irreversible } from "../playbook/effect_traits.ts";
 import { judgeProgress, judgeRebuild, type Outset, outsetOf } from "./hazards.ts";
 import type { Host } from "./host.ts";
 import { differs } from "./inspections.ts";
-import { emptyLog, isVoter, majority, type Peer, votersOf } from "./peer.ts";
+import { emptyLog, isVoter, majority, newer, type Peer, votersOf } from "./peer.ts";
 import type { World } from "./world.ts";
 import { NOTICE_MS } from "./time.ts";
 
@@ -63,7 +63,7 @@ const disturbing: readonly Case[] = [
 ];
 
 /** Nothing has happened for so long that whoever looked knows how it is. */
-const known = (w: World): boolean => w.time.now - Math.max(w.lastFault, w.lastMend) > NOTICE_MS;
+export const known = (w: World): boolean => w.time.now - Math.max(w.lastFault, w.lastMend) > NOTICE_MS;
 
 /** S11: a leader is touched while others could lead, and who leads has been so for long enough to be known. */
 const mustHandOver = (w: World, had: Quorum): boolean =>
@@ -96,9 +96,7 @@ export function completes(w: World, by: Deeds): void {
 export function acts(w: World, by: Deeds, step: string, effect: Effect): void {
   if (effect.does === "nothing") return;
   if (by.target.policy.paused) w.violate("nothing is changed while it is paused", step);
-  const nodes = (w.record() ?? []).flatMap((m) =>
-    w.nodes.filter((n) => m.peerUrls.includes(w.model.peerUrl(n)))
-  );
+  const nodes = (w.record() ?? []).flatMap((m) => w.nodeOf(m) ?? []);
   const locked = nodes.filter((n) => w.host(n.name).lock?.by === by).length;
   if (
     (irreversible(effect) || changesMembership(effect)) && 2 * locked <= nodes.length && nodes.length > 0 &&
@@ -128,9 +126,9 @@ export function changesMembers(
   leader: Peer,
   before: readonly RecordedMember[],
   after: readonly RecordedMember[],
-  had: Quorum,
-  has: Quorum,
+  has = strength(w, leader, after),
 ): void {
+  const had = strength(w, leader, before);
   const gone = before.find((m) => after.every((a) => a.id !== m.id));
   // Who comes back into the list and ran all the time is not new.
   const come = after.find((m) => before.every((b) => b.id !== m.id) && !w.cluster.started(m));
@@ -328,10 +326,9 @@ export function succeeds(w: World, h: Host, { gone }: Deeds): void {
         `${x.name} is not, and ${h.name} is made another cluster`,
       );
     }
-    const more = w.restored === undefined && disk.realm === h.volume.disk?.realm &&
-      disk.damage === undefined &&
-      (disk.log.term > (h.volume.disk?.log.term ?? 0) ||
-        (disk.log.term === h.volume.disk?.log.term && disk.log.index > h.volume.disk.log.index));
+    const own = h.volume.disk;
+    const more = w.restored === undefined && disk.realm === own?.realm && disk.damage === undefined &&
+      newer(disk.log, own.log);
     if (more && !gone.includes(x.name) && w.time.now - w.lastMend > NOTICE_MS) {
       w.violate("the most advanced disk is taken", `${x.name} goes further than ${h.name}`);
     }

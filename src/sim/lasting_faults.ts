@@ -17,9 +17,8 @@ export function diverge(w: World, h: Host, shows: boolean): boolean {
   const { disk } = h.volume;
   if (!isUsed(disk) || w.acknowledged === undefined || !mayLose(w, h)) return false;
   disk.gaps = [...disk.gaps ?? [], { name: `${h.name}@${w.time.now}`, since: w.time.now, shows }];
-  w.lastFault = w.time.now;
-  w.tell(h.name, `silently loses writes${shows ? "" : ", which only a hash shows"}`);
-  w.count(`a member silently loses writes${shows ? "" : ", which only a hash shows"}`);
+  const what = `silently loses writes${shows ? "" : ", which only a hash shows"}`;
+  w.fault(h.name, what, `a member ${what}`);
   return true;
 }
 
@@ -30,9 +29,8 @@ export function damage(w: World, h: Host, how: Damage): void {
   // Whatever the members did until now, they did with this data.
   w.end(h, "signal");
   disk.damage = how;
-  w.lastFault = w.time.now;
-  w.tell(h.name, `has damaged data (proof: ${how.proof}${how.nameless ? "; without its ids" : ""})`);
-  w.count(`a host has damaged data${how.proof === "none" ? ", and no error proves that" : ""}`);
+  const what = `has damaged data (proof: ${how.proof}${how.nameless ? "; without its ids" : ""})`;
+  w.fault(h.name, what, `a host has damaged data${how.proof === "none" ? ", and no error proves that" : ""}`);
 }
 
 /** A host accepts no connections but SSH from now on, or accepts them again. */
@@ -87,9 +85,7 @@ export function planLastingFaults(w: World, random: Random, config: Edited, forM
   const wipesAnother = (diverged: Host): void => {
     const h = random.pick(hosts.filter((other) => other !== diverged && other.peer?.ready));
     if (h === undefined || w.time.now > end || !wipe(w, h)) return;
-    w.tell(h.name, "loses its data");
-    w.count("a host loses its data");
-    w.lastFault = w.time.now;
+    w.fault(h.name, "loses its data", "a host loses its data");
   };
   const diverges = (h: Host): void => {
     if (!diverge(w, h, random.percent(40)) || !random.percent(30)) return;

@@ -11,21 +11,19 @@ import { applyService } from "../engine/apply.ts";
 import { recoverBy, type RecoveryMethod, restoreBy, runRecovery } from "../engine/recovery.ts";
 import type { Applied } from "../engine/run_lock.ts";
 import type { ServiceRun } from "../engine/outside.ts";
-import type { Case } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Target } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import { judgeRecovery, judgeRestore } from "../rules/s19_recover.ts";
-import type { Host } from "./host.ts";
-import { begins, completes } from "./invariants.ts";
+import { erase, type Host } from "./host.ts";
 import { losesItsOnlyDisk, withOlderData } from "./lost_again.ts";
 import { Manager, Run } from "./manager.ts";
-import type { Entry } from "./peer.ts";
+import { holds } from "./peer.ts";
 import { Random } from "./random.ts";
 import type { Subject } from "./scenario.ts";
-import { told } from "./story.ts";
 import { World } from "./world.ts";
+import { isolate, switchOff } from "./faults.ts";
 
 export interface Loss {
   readonly seed: number;
@@ -93,7 +91,7 @@ class Played {
     };
     world.time.after(500, write);
     if (this.way === "restore" && !await this.#snapshotIsKept()) return;
-    if (!await this.#until(this.#apply(), "steady") || !await this.#settle(5_000)) return;
+    if (!await this.#until(this.#apply(), "steady") || !await world.settle(5_000)) return;
     const members = this.#target.desired.map((n) => world.host(n.name));
     const { needed } = quorumOf(members.length, 0);
     const most = this.way === "restore" ? members.length : members.length - 1;
@@ -117,7 +115,7 @@ class Played {
       const begins = calm ? this.#isStuck(end) : random.percent(70);
       const asked = begins ? this.#runRecovery() : this.#apply(calm);
       end = await this.#until(asked);
-      if (!await this.#settle(calm ? 60_000 : random.int(500, 30_000))) return;
+      if (!await world.settle(calm ? 60_000 : random.int(500, 30_000))) return;
       if (calm && end === "steady" && lost.every((h) => h.up)) return this.#judgeEnd();
       // To go on with a host that is no member, a person would have to change the config first.
       const allWanted = lost.every((h) => members.includes(h));
@@ -134,7 +132,7 @@ class Played {
     this.#target = { ...this.#target, desired: desired.slice(0, -1) };
     const formed = await this.#until(this.#apply(), "steady");
     this.#target = { ...this.#target, desired };
-    return formed !== undefined && await this.#settle(5_000);
+    return formed !== undefined && await this.world.settle(5_000);
   }
 
   /** Some hosts come back soon with an empty disk; at least one, where none is left. */
@@ -145,8 +143,7 @@ class Played {
     );
     for (const h of lost.slice(0, few)) {
       this.world.tell(h.name, "gets a new disk");
-      h.volume.disk = undefined;
-      h.volume.files.clear();
+      erase(h.volume);
       h.volume.aside = [];
       this.#comesBack(h);
     }
@@ -164,11 +161,13 @@ class Played {
     const { desired } = this.#target;
     this.#off(first);
     this.#target = { ...this.#target, desired: [...desired.slice(1), spare] };
-    if (await this.#until(this.#apply(), "steady") === undefined || !await this.#settle(5_000)) return false;
+    if (await this.#until(this.#apply(), "steady") === undefined || !await this.world.settle(5_000)) {
+      return false;
+    }
     await this.#lose([], this.#target.desired.map((n) => this.world.host(n.name)));
     this.#target = { ...this.#target, desired };
     this.#comesBack(first);
-    return await this.#settle(1_000);
+    return await this.world.settle(1_000);
   }
 
   /** A majority loses power within a moment; some of the others may have been cut off before, and lack what was written. */
@@ -176,31 +175,19 @@ class Played {
     const { world } = this;
     const random = this.#random;
     const behind = left.filter(() => random.percent(40));
-    const set = (h: Host, closed: boolean): void => {
-      for (const other of world.hosts.keys()) {
-        if (other === h.name) continue;
-        world.cut(h.name, other, closed);
-        world.cut(other, h.name, closed);
-      }
-    };
-    behind.forEach((h) => set(h, true));
-    await this.#settle(random.int(1_000, 10_000));
+    behind.forEach((h) => isolate(world, h, true));
+    await world.settle(random.int(1_000, 10_000));
     for (const h of lost) {
       this.#off(h);
-      await this.#settle(random.int(0, 800));
+      await world.settle(random.int(0, 800));
     }
-    behind.forEach((h) => set(h, false));
+    behind.forEach((h) => isolate(world, h, false));
     world.lastFault = world.lastMend = world.time.now;
   }
 
   #off(h: Host): void {
     this.world.tell(h.name, "loses power for a long time");
-    this.world.end(h, "success");
-    this.world.cluster.change(() => {
-      h.up = false;
-    });
-    h.lock = undefined;
-    h.lockLine = "";
+    switchOff(this.world, h);
   }
   #comesBack(h: Host): void {
     if (h.up) return;
@@ -237,9 +224,7 @@ class Played {
   #judgeEnd(): void {
     const { world } = this;
     const wanted = this.#target.desired.map((n) => n.name).sort().join(" ");
-    const are = world.record()?.map((m) =>
-      world.nodes.find((n) => m.peerUrls.includes(world.model.peerUrl(n)))?.name ?? "?"
-    ).sort().join(" ");
+    const are = world.record()?.map((m) => world.nodeOf(m)?.name ?? "?").sort().join(" ");
     if (are !== wanted) world.violate("steady means as desired", `recorded: ${are}; desired: ${wanted}`);
     const [leader] = world.leaders();
     const realm = leader?.disk.realm;
@@ -263,7 +248,7 @@ class Played {
   // ---- runs --------------------------------------------------------------------------------------------------------
 
   #apply(calm = true): Promise<string> {
-    return this.#run(calm, (run, emit, stop) => applyService(run, emit, stop));
+    return this.#run(calm, applyService);
   }
 
   /** A person's yes is given; what is not up is said to be gone. */
@@ -300,14 +285,11 @@ class Played {
       run.lossPerMille = random.pick([0, 0, 20]) ?? 0;
       if (random.percent(50)) run.diesAt = random.int(1, 150);
     }
-    const emit = (h: Happening): void => {
-      if (h.event === "changeStarted") begins(world, run.deeds, h.case as Case, h.subject);
-      if (h.event === "changeDone") completes(world, run.deeds);
-      const line = told(h);
-      if (line !== undefined) world.tell(this.#manager.name, line);
-    };
     const around = { service: this.subject.service, target: this.#target, outside: run.outside() };
-    const end = await Promise.race([work(around, emit, new AbortController().signal), run.death]);
+    const end = await Promise.race([
+      work(around, (h) => run.follow(h), new AbortController().signal),
+      run.death,
+    ]);
     return end?.outcome ?? "killed";
   }
 
@@ -316,27 +298,12 @@ class Played {
     const { world } = this;
     let end: string | undefined;
     asked.then((outcome) => end = outcome);
-    const inTime = await world.time.pass(
-      () => end !== undefined || world.violation !== undefined,
-      world.time.now + RUN_MS,
-    );
-    if (!inTime) world.violate("a run comes to its end", "it has not");
+    if (!await world.pass(RUN_MS, () => end !== undefined)) {
+      world.violate("a run comes to its end", "it has not");
+    }
     if (wanted !== undefined && end !== wanted && end !== "converged") {
       world.violate("without faults every run reaches the config", `${end}`);
     }
     return world.violation === undefined ? end : undefined;
   }
-
-  async #settle(ms: number): Promise<boolean> {
-    const { world } = this;
-    const at = world.time.now + ms;
-    await world.time.pass(() => world.time.now >= at || world.violation !== undefined, at);
-    return world.violation === undefined;
-  }
-}
-
-function holds(log: Entry, entry: Entry): boolean {
-  let at: Entry | undefined = log;
-  while (at !== undefined && at !== entry) at = at.prev;
-  return at !== undefined;
 }

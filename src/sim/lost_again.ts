@@ -9,7 +9,7 @@ import type { Refusal } from "../model/refusal.ts";
 import type { Surveyed } from "../playbook/plugin.ts";
 import { judgeRecovery, type Recovery, type Wishes } from "../rules/s19_recover.ts";
 import { survivorsOf } from "../rules/s19_survivors.ts";
-import type { Host } from "./host.ts";
+import { erase, type Host } from "./host.ts";
 import type { World } from "./world.ts";
 
 /** Takes the disk of the one host that has data of the new cluster, if there is one and others have older data. */
@@ -24,8 +24,7 @@ export function losesItsOnlyDisk(world: World): boolean {
   world.tell(only.name, "loses the only disk of the new cluster");
   // Whatever the members did until then, they did with the disk.
   world.end(only, "exit-code");
-  only.own.disk = undefined;
-  only.own.files.clear();
+  erase(only.own);
   only.own.aside = [];
   only.next = undefined;
   // Nobody has any more what was written since the recovery.

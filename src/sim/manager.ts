@@ -16,10 +16,13 @@ import { factsOf, peersOf, surveyOf } from "./facts.ts";
 import { judgeSnapshot } from "./hazards.ts";
 import type { Host } from "./host.ts";
 import { hashOf, pathsIn } from "./inspections.ts";
-import { Deeds } from "./invariants.ts";
+import { begins, completes, Deeds } from "./invariants.ts";
 import type { Random } from "./random.ts";
 import { exited, SimSession, unreachable } from "./session.ts";
 import type { World } from "./world.ts";
+import { told } from "./story.ts";
+import type { Case } from "../model/change.ts";
+import type { Happening } from "../model/event.ts";
 
 const CONNECT_MS = 3_000;
 const lucks = {
@@ -34,13 +37,15 @@ export class Manager {
   memory: Memory = { attempts: {} };
   clockMs = 1_700_000_000_000;
   busy = false;
+  /** How many of its runs failed at each change since all was last well. */
+  readonly failed = new Map<string, number>();
   constructor(readonly name: string) {}
 }
 
 /** One process on a management host: one run. */
 export class Run {
   readonly deeds: Deeds;
-  #dead = false;
+  dead = false;
   #moves = 0;
   readonly #sessions = new Set<SimSession>();
   /** In so many of 1000 commands the answer gets lost. */
@@ -62,14 +67,11 @@ export class Run {
 
   readonly #died = Promise.withResolvers<undefined>();
 
-  get dead(): boolean {
-    return this.#dead;
-  }
   get death(): Promise<undefined> {
     return this.#died.promise;
   }
   kill(): void {
-    this.#dead = true;
+    this.dead = true;
     this.#died.resolve(undefined);
     this.world.time.wakes();
     this.manager.busy = false;
@@ -78,11 +80,19 @@ export class Run {
     for (const session of this.#sessions) session.abandon();
   }
 
+  /** Judges and traces an event of this run. */
+  follow(h: Happening): void {
+    if (h.event === "changeStarted") begins(this.world, this.deeds, h.case as Case, h.subject);
+    if (h.event === "changeDone") completes(this.world, this.deeds);
+    const line = told(h);
+    if (line !== undefined) this.world.tell(this.manager.name, line);
+  }
+
   /** Each answer that the run waits for is a place where it may die; a dead process waits for ever. */
   async move<T>(answer: Promise<T>): Promise<T> {
     const value = await answer;
-    if (++this.#moves === this.diesAt && !this.#dead) this.kill();
-    return this.#dead ? await new Promise<never>(() => {}) : value;
+    if (++this.#moves === this.diesAt && !this.dead) this.kill();
+    return this.dead ? await new Promise<never>(() => {}) : value;
   }
 
   /** The way to a host or back, waiting out what TCP waits out; false when the connection is given up. */
@@ -239,7 +249,7 @@ export class Run {
     host.lockLine = session.holder;
     host.lock = session;
     this.#sessions.add(session);
-    if (this.#dead) session.abandon();
+    if (this.dead) session.abandon();
     if (!await this.way(host.name, manager.name, CONNECT_MS)) {
       session.abandon();
       return { kind: "failed", reply: unreachable(host.name, "no answer") };

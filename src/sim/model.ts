@@ -9,9 +9,11 @@ import type { HostNode, Identity, RecordedMember, ServiceView } from "../model/n
 import type { Host } from "./host.ts";
 import type { Deeds } from "./invariants.ts";
 import type { Disk, Peer } from "./peer.ts";
-import type { Said } from "./shell.ts";
+import type { Program } from "./shell.ts";
 import type { World } from "./world.ts";
 import type { PluginDetails } from "../playbook/details.ts";
+import type { Programs } from "./programs.ts";
+import type { Consensus } from "./consensus.ts";
 
 /** A service that can be simulated. */
 export interface Model {
@@ -29,27 +31,31 @@ export interface Model {
 }
 
 /** The commands of a host, by name: each takes its own words, its name first. */
-export type Commands = Readonly<
-  Record<string, (words: readonly string[], env: ReadonlyMap<string, string>) => Said | Promise<Said>>
->;
+export type Commands = Readonly<Record<string, Program>>;
 
 /** The members of a service in one world: those that run, and what of them lies on disks. */
-export interface Cluster {
+export abstract class Cluster<P extends Peer = Peer> {
   /** As messages call it. */
-  readonly called: string;
+  abstract readonly called: string;
   /** Its unit is up once it serves (`Type=notify`), not as soon as a process is there. */
-  readonly notifies: boolean;
+  abstract readonly notifies: boolean;
   /** Member ids are names, and can be given again. */
   readonly namesMembers?: true;
   /** Leadership is handed over by a command, before a leader is touched (S11). */
-  readonly handsOver: boolean;
+  abstract readonly handsOver: boolean;
   /** A member that has lost its data starts again with its old id, and empty. */
-  readonly returnsEmpty: boolean;
+  abstract readonly returnsEmpty: boolean;
   /** Its log has its own disk, so that either disk can be lost alone. */
   readonly twoDisks?: boolean;
+  abstract readonly programs: Programs;
+  protected abstract readonly consensus: Consensus<P>;
+
+  constructor(readonly world: World) {}
 
   /** The version of the program that lies on a host: the next start runs it. */
-  installed(h: Host): string;
+  installed(h: Host): string {
+    return this.programs.on(h.name);
+  }
   /**
    * Why the installed program cannot run in the present cluster, or would do harm there; undefined if it can. `program`:
    * judge this version instead of the installed one.
@@ -58,55 +64,86 @@ export interface Cluster {
 
   // ---- processes ---------------------------------------------------------------------------------------------------
 
-  readonly peers: ReadonlySet<Peer>;
+  get peers(): ReadonlySet<P> {
+    return this.consensus.peers;
+  }
+  on(h: Host): P | undefined {
+    return [...this.peers].find((p) => p.host === h.name);
+  }
   /** Lets all happen that was due before now. */
-  catchUp(): void;
+  catchUp(): void {
+    this.consensus.catchUp();
+  }
   /** Something in the world changes now. */
-  change(happen: () => void): void;
+  change(happen: () => void): void {
+    this.consensus.change(happen);
+  }
   /** Who leads this peer and still has a majority, as far as the peer can hear it. */
-  leaderOf(peer: Peer): Peer | undefined;
+  leaderOf(peer: P): P | undefined {
+    return this.consensus.leaderOf(peer);
+  }
   /** A client's write through a leader: true when a majority holds it. */
-  write(leader: Peer): boolean;
+  write(leader: P): boolean {
+    const still = this.leaderOf(leader);
+    return still !== undefined && this.consensus.propose(still);
+  }
+  /** Both directions between two hosts are open, and both are awake. */
+  linked(a: string, b: string): boolean {
+    return this.world.linked(a, b);
+  }
+  elected(peer: P): void {
+    this.world.elected(peer);
+  }
   /** The data that a process finds or makes when it starts, which lies in the volume from then on; or why it exits. */
-  open(h: Host): Disk | string;
+  abstract open(h: Host): Disk | string;
   /** A process on this data, from within `change`. */
-  run(h: Host, disk: Disk): Peer;
+  run(h: Host, disk: Disk): P {
+    const peer = this.launch(h, disk);
+    this.programs.starts(peer);
+    this.consensus.peers.add(peer);
+    return peer;
+  }
+  protected abstract launch(h: Host, disk: Disk): P;
   /** It is gone, from within `change`. */
-  gone(peer: Peer): void;
+  gone(peer: P): void {
+    this.consensus.peers.delete(peer);
+  }
   /** The cluster that a host would make or join by its settings, if nothing of any lies there. */
-  realmTold(h: Host): string;
+  abstract realmTold(h: Host): string;
   /** The disk tells that it has the ids of a member, and nothing else. */
-  blank(disk: Disk): boolean;
+  abstract blank(disk: Disk): boolean;
   /** What starts on a host has no data, and a vote all the same. */
-  votesEmpty(h: Host): boolean;
+  abstract votesEmpty(h: Host): boolean;
   /** Whose votes a host's process counts once it is started, where its files say that and not its history. */
   goesBy?(h: Host): readonly RecordedMember[];
   /** The member list that `recover` reads on a host with this data. */
-  stored(h: Host, disk: Disk): readonly RecordedMember[];
+  abstract stored(h: Host, disk: Disk): readonly RecordedMember[];
   /** It has run once, so its vote can count. */
-  started(m: RecordedMember): boolean;
+  abstract started(m: RecordedMember): boolean;
 
   // ---- what is seen and done on a host -----------------------------------------------------------------------------
 
   /** What the process on a host says; a host without one is not asked. */
-  view(h: Host): ServiceView;
-  settings(h: Host): Readonly<Record<string, string>>;
-  details(h: Host): PluginDetails;
+  abstract view(h: Host): ServiceView;
+  abstract settings(h: Host): Readonly<Record<string, string>>;
+  abstract details(h: Host): PluginDetails;
   /** Whose data lies there, as far as a check can tell; undefined where it cannot. */
-  identity(h: Host, view: ServiceView | undefined): Identity | undefined;
+  identity(h: Host, _view?: ServiceView): Identity | undefined {
+    return h.volume.disk;
+  }
   /** Its own programs and shell functions; `by`: the run that calls them. */
-  commands(h: Host, by: Deeds): Commands;
+  abstract commands(h: Host, by: Deeds): Commands;
 
   // ---- other hands -------------------------------------------------------------------------------------------------
 
   /** A person builds one by hand, never seen by a manager. */
-  form(nodes: readonly HostNode[]): void;
+  abstract form(nodes: readonly HostNode[]): void;
   /** What a shell command that a refusal names does on a host; undefined if it is not simulated. */
   advised?(h: Host, command: string): (() => void) | undefined;
   /** A person edits its settings on a host; false where there is nothing to edit. */
-  edit(h: Host): boolean;
+  abstract edit(h: Host): boolean;
   /** A person changes the members, or who leads; `mayLose`: what this host holds is not needed. */
-  changeByHand(h: Host, mayLose: () => boolean): Promise<void>;
+  abstract changeByHand(h: Host, mayLose: () => boolean): Promise<void>;
 }
 
 /** The view of a process that does not answer. */

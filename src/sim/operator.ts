@@ -9,7 +9,7 @@ import { keyOf, type Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
 import { simulatedCommands } from "./command_line.ts";
 import type { Edited } from "./edits.ts";
-import type { Host } from "./host.ts";
+import { erase, type Host } from "./host.ts";
 import { setFirewall } from "./lasting_faults.ts";
 import { type Disk, newer } from "./peer.ts";
 import type { World } from "./world.ts";
@@ -183,11 +183,7 @@ export class Operator {
     const isFormer = world.record()?.every((m) => m.id !== volume?.disk?.memberId) === true ||
       world.givenUp.has(volume?.disk?.realm ?? "");
     if (volume?.disk === undefined || !isFormer) return undefined;
-    const work = (): void => {
-      volume.disk = undefined;
-      volume.files.clear();
-    };
-    return { name: "moves unreadable data of a former member away", work };
+    return { name: "moves unreadable data of a former member away", work: () => erase(volume) };
   }
 
   /** S27 without a majority: all members are stopped, and the service starts again from the one with the right data. */
@@ -211,15 +207,13 @@ export class Operator {
 
   /** No advice is left. */
   #judgeDeadEnd({ outcome, refusals }: Result): void {
-    const { model, hosts } = this.world;
-    const leaving = hosts.get(this.#leaving ?? "")?.node;
-    if (
-      leaving !== undefined && this.world.record()?.some((m) => m.peerUrls.includes(model.peerUrl(leaving)))
-    ) {
-      this.world.violate(HELPS, `${leaving.name} was taken out on advice, and stays: ${textOf(refusals)}`);
+    const { world } = this;
+    const leaving = this.#leaving;
+    if (leaving !== undefined && world.record()?.some((m) => world.nodeOf(m)?.name === leaving)) {
+      world.violate(HELPS, `${leaving} was taken out on advice, and stays: ${textOf(refusals)}`);
     }
-    if (this.world.record() !== undefined || outcome !== "quorumLost" || !this.#hasHope()) return;
-    this.world.violate("an intact newest disk leads back to a cluster", textOf(refusals));
+    if (world.record() !== undefined || outcome !== "quorumLost" || !this.#hasHope()) return;
+    world.violate("an intact newest disk leads back to a cluster", textOf(refusals));
   }
 
   /** The cluster serves; or a newest disk is intact, has every acknowledged write, and says whose it is. */

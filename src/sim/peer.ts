@@ -16,6 +16,22 @@ export interface Entry {
 }
 export const emptyLog: Entry = { term: 0, index: 0, prev: undefined, config: [] };
 
+/** The next entry of a log. It keeps the playbook's note unless it brings one. */
+export const following = (prev: Entry, term: number, config = prev.config, note = prev.note): Entry => ({
+  term,
+  index: prev.index + 1,
+  prev,
+  config,
+  ...(note === undefined ? {} : { note }),
+});
+
+/** One log contains all of the other. */
+export function holds(log: Entry, entry: Entry): boolean {
+  let at: Entry | undefined = log;
+  while (at !== undefined && at.index > entry.index) at = at.prev;
+  return at === entry || entry === emptyLog;
+}
+
 /** Acknowledged writes that are missing in a member's data, although its log goes on after them. A copy of the data lacks them too. */
 export interface Gap {
   readonly name: string;
@@ -53,6 +69,11 @@ export interface Disk {
   damage?: Damage | undefined;
   /** A package's default: one member on localhost that nobody ever wrote to. */
   readonly pristine: boolean;
+}
+
+/** The data of a member that has committed all of this log. */
+export function diskWith(log: Entry, clusterId: string, memberId: string, realm = clusterId): Disk {
+  return { clusterId, memberId, realm, term: log.term, log, commit: log, pristine: false };
 }
 
 /** A running process of the service. */

@@ -10,7 +10,7 @@ import type { Reason, ReasonKind } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Host } from "./host.ts";
 import { contentOf, differs } from "./inspections.ts";
-import { type Disk, isVoter, votersOf } from "./peer.ts";
+import { type Disk, isVoter, newer, votersOf } from "./peer.ts";
 import type { World } from "./world.ts";
 
 /** What a refusal is held against. */
@@ -74,8 +74,8 @@ const disk = (
 const mark = (h: Host | undefined, name: string, key: string): string | undefined =>
   h?.marks.get(name)?.get(key);
 const sorted = (names: Iterable<string>): string => [...names].sort().join(",");
-const nodeOf = ({ world }: Truth, m: RecordedMember): string | undefined =>
-  world.nodes.find((n) => m.peerUrls.includes(world.model.peerUrl(n)))?.name;
+const voterText = (list: readonly RecordedMember[]): string =>
+  sorted(votersOf(list).map((m) => `${m.id} ${m.peerUrls[0]}`));
 
 /** Nothing tells whose the data of a node is, or where it was, or it lies elsewhere than it was. */
 const noProof = (t: Truth, h: Host | undefined): boolean =>
@@ -106,16 +106,14 @@ export function startable(t: Truth): string | undefined {
   });
   for (const { d } of disks) {
     const own = disks.filter((x) => x.d.realm === d.realm);
-    const { config: newest } = own.map((x) => x.d.commit).reduce((a, b) =>
-      b.term > a.term || (b.term === a.term && b.index > a.index) ? b : a
-    );
+    const { config: newest } = own.map((x) => x.d.commit).reduce((a, b) => newer(b, a) ? b : a);
     const wanted = own.some(({ h }) => t.target.desired.some((n) => n.name === h.name));
     // Where each goes by a list of its own, those who have the same one have to be enough.
     const listed = ({ h }: typeof own[number]) => t.world.cluster.goesBy?.(h) ?? newest;
-    const text = (list: readonly RecordedMember[]) =>
-      sorted(votersOf(list).map((m) => `${m.id} ${m.peerUrls[0]}`));
     for (const config of own.map(listed)) {
-      const able = own.filter((x) => isVoter(config, x.d.memberId) && text(listed(x)) === text(config));
+      const able = own.filter((x) =>
+        isVoter(config, x.d.memberId) && voterText(listed(x)) === voterText(config)
+      );
       if (wanted && able.length > votersOf(config).length / 2) {
         return `${able.map((x) => x.h.name).join(", ")} could be started`;
       }
@@ -133,12 +131,10 @@ const isSound = (t: Truth, id: string): boolean =>
   serves(t, id) && hosts(t).every((h) => h.peer?.id !== id || !differs(t.world, h.peer));
 /** There is a server that counts other votes, or would once it is started, than those of the members. */
 const listsDiffer = (t: Truth): boolean => {
-  const voters = (list: readonly RecordedMember[]) =>
-    sorted(list.filter((m) => m.role === "voter").map((m) => `${m.id} ${m.peerUrls[0]}`));
-  const named = hosts(t).filter((h) => record(t).some((m) => nodeOf(t, m) === h.name));
+  const named = hosts(t).filter((h) => record(t).some((m) => t.world.nodeOf(m)?.name === h.name));
   const files = named.map((h) => t.world.cluster.goesBy?.(h) ?? record(t));
   const running = [...t.world.cluster.peers].map((p) => p.electorate);
-  return [...files, ...running].some((list) => voters(list) !== voters(record(t)));
+  return [...files, ...running].some((list) => voterText(list) !== voterText(record(t)));
 };
 /** The members hold different data; `minority` are members whose data is not that of a majority of the voters. */
 function isDiverged(t: Truth, minority: readonly string[]): boolean {
@@ -175,7 +171,7 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
         lost(t);
     }
     case "notThisService": {
-      const members = record(t).filter((m) => m.role === "voter").map((m) => nodeOf(t, m));
+      const members = votersOf(record(t)).map((m) => t.world.nodeOf(m)?.name);
       const mine = t.target.desired.filter((n) => members.includes(n.name)).length;
       return hosts(t).every((h) => !h.marks.has("latch")) && 2 * mine <= t.target.desired.length;
     }
@@ -214,7 +210,7 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
         const named = record(t).find((m) => m.id === reason.member);
         return at(node)?.own.disk?.memberId === reason.member ||
           mark(at(node), "latch", "memberId") === reason.member ||
-          (named !== undefined && nodeOf(t, named) === node);
+          (named !== undefined && t.world.nodeOf(named)?.name === node);
       });
     case "twoClusters":
       return new Set(t.world.leaders().map((l) => l.disk.realm)).size > 1;
@@ -225,7 +221,7 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       return reason.healthy - 1 < reason.needed && up <= reason.healthy && up >= reason.healthy - 1;
     }
     case "quorumAtRisk": {
-      const voters = record(t).filter((m) => m.role === "voter");
+      const voters = votersOf(record(t));
       return voters.length === reason.voters &&
         reason.healthy <= voters.filter((m) => serves(t, m.id)).length &&
         reason.healthy >= voters.filter((m) => isSound(t, m.id)).length;
@@ -237,7 +233,7 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       const due = h?.marks.has("restart") === true;
       const differ = Object.entries(reason.settings).filter(([key, value]) => due || has[key] !== value);
       return differ.length === Object.keys(reason.settings).length &&
-        reason.voters <= 2 && record(t).filter((m) => m.role === "voter").length === reason.voters;
+        reason.voters <= 2 && votersOf(record(t)).length === reason.voters;
     }
     case "marginAtRisk":
       return reason.members.length > 0 &&
@@ -267,8 +263,8 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
         m.id === reason.member && (m.role === "learner" || !t.world.cluster.started(m))
       );
     case "keepsNobody":
-      return record(t).filter((m) => m.role === "voter").every((m) =>
-        t.target.desired.every((n) => n.name !== nodeOf(t, m))
+      return votersOf(record(t)).every((m) =>
+        t.target.desired.every((n) => n.name !== t.world.nodeOf(m)?.name)
       );
     case "dataDamaged":
       return disk(at(reason.node))?.damage !== undefined;

@@ -4,7 +4,6 @@
  *
  * @module
  */
-import type { Case } from "../model/change.ts";
 import type { Happening, Outcome } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Target } from "../model/observation.ts";
@@ -16,7 +15,6 @@ import { Edited } from "./edits.ts";
 import { judgeEnd } from "./ending.ts";
 import { strike } from "./faults.ts";
 import type { Host } from "./host.ts";
-import { begins, completes } from "./invariants.ts";
 import { planLastingFaults } from "./lasting_faults.ts";
 import { Manager, Run } from "./manager.ts";
 import { Operator, type Result, type Terminal } from "./operator.ts";
@@ -24,7 +22,6 @@ import { isVoter } from "./peer.ts";
 import { Random } from "./random.ts";
 import { lost, type Truth, untrue } from "./reasons.ts";
 import { dataIn, leadersIn } from "./rest.ts";
-import { told } from "./story.ts";
 import type { Model } from "./model.ts";
 import { World } from "./world.ts";
 import { editForTheDead, strikeAt } from "./worst.ts";
@@ -73,13 +70,13 @@ const APPLY = ["apply"];
 export async function playSchedule(subject: Subject, seed: number): Promise<Schedule> {
   const played = new Played(subject, seed);
   await played.play();
-  return played.result(seed);
+  return played.result();
 }
 
 class Played {
   readonly #random: Random;
   readonly #world: World;
-  readonly #managers = [new Manager("manager"), new Manager("another")];
+  readonly #managers = [new Manager("manager"), new Manager("another")] as const;
   readonly #config: Edited;
   #last: Result = { outcome: "failed", refusals: [] };
   #runs = 0;
@@ -89,21 +86,14 @@ class Played {
   #target: Target;
   readonly #ends = new Map<string, number>();
   readonly #rules = new Map<string, number>();
-  /** Runs that failed at a change, by manager and change. */
-  readonly #failed = new Map<string, number>();
 
   constructor(readonly subject: Subject, readonly seed: number) {
     this.#random = new Random(seed);
-    const version = this.#random.pick(subject.model.versions) ?? "";
-    this.#world = new World(
-      this.#random.fork(),
-      subject.target.nodes,
-      subject.model,
-      version,
-      subject.service.dataDir,
-    );
-    this.#target = subject.target;
-    this.#config = new Edited(this.#world, this.#random, subject.target.desired);
+    const { model, service, target } = subject;
+    const version = this.#random.pick(model.versions) ?? "";
+    this.#world = new World(this.#random.fork(), target.nodes, model, version, service.dataDir);
+    this.#target = target;
+    this.#config = new Edited(this.#world, this.#random, target.desired);
   }
 
   async play(): Promise<void> {
@@ -112,7 +102,7 @@ class Played {
     begin(world, random, this.#config.desired);
     const faulty = this.#faulty = !random.percent(10);
     this.#writeOn();
-    if (!await this.#settle(1_500)) return;
+    if (!await world.settle(1_500)) return;
     const end = world.time.now + FAULTS_MS;
     const luck = new Random(this.seed ^ 0x5bd1e995);
     const lasting = faulty && this.subject.worst !== true && luck.percent(LASTING_PERCENT);
@@ -127,7 +117,6 @@ class Played {
     this.#wantVersions();
     while (world.time.now < end) {
       const [one, other] = this.#managers;
-      if (one === undefined || other === undefined) return;
       // An operator may ask to rebuild any member at any time, also a healthy one.
       const suspect = lasting && luck.percent(15) ? luck.pick(this.#config.desired) : undefined;
       const runs = [this.#run(one, faulty, suspect && ["rebuild", this.#target.service, suspect.name])];
@@ -135,7 +124,7 @@ class Played {
         world.count("two managers at once");
         runs.push(this.#run(other, faulty));
       }
-      if (!await this.#until(runs, RUN_MS) || !await this.#settle(random.int(1_000, 20_000))) return;
+      if (!await this.#until(runs) || !await world.settle(random.int(1_000, 20_000))) return;
     }
     world.tell("-", "the faults end");
     world.begins = undefined;
@@ -156,10 +145,10 @@ class Played {
     }
   }
 
-  result(seed: number): Schedule {
+  result(): Schedule {
     const world = this.#world;
     return {
-      seed,
+      seed: this.seed,
       violation: world.violation,
       ...this.#last,
       runs: this.#runs,
@@ -182,9 +171,8 @@ class Played {
     if (end !== undefined) await new Operator(this.#world, this.#config, terminal).followAdvice(end);
   }
 
-  async #runAlone(args: readonly string[]): Promise<boolean> {
-    const [manager] = this.#managers;
-    return manager !== undefined && await this.#until([this.#run(manager, false, args)], RUN_MS);
+  #runAlone(args: readonly string[]): Promise<boolean> {
+    return this.#until([this.#run(this.#managers[0], false, args)]);
   }
 
   /** Runs until nothing is left to do, or until the same refusal has outlasted every backoff; then judges the result. */
@@ -197,7 +185,7 @@ class Played {
       const pause = pausesMs[runs] ?? LAST_PAUSE_MS;
       if (!await this.#runAlone(APPLY)) return undefined;
       const leaders = leadersIn(world);
-      if (!await this.#settle(pause)) return undefined;
+      if (!await world.settle(pause)) return undefined;
       // A disk may be mounted late, under a member that then ends. And who was removed may get its data only now.
       const isQuiet = changes === this.#changes && fault === world.lastFault && data === dataIn(world);
       // A member that is still being elected reports no version.
@@ -215,11 +203,7 @@ class Played {
   }
 
   #truth(manager = this.#managers[0]): Truth {
-    const own = `${manager?.name} `;
-    const failed = [...this.#failed].filter(([key]) => key.startsWith(own)).map(([key, count]) =>
-      [key.slice(own.length), count] as const
-    );
-    return { world: this.#world, target: this.#target, failed: new Map(failed) };
+    return { world: this.#world, target: this.#target, failed: manager.failed };
   }
 
   // ---- what happens ------------------------------------------------------------------------------------------------
@@ -270,23 +254,20 @@ class Played {
     let failed = false;
     let failedOn: string | undefined;
     const fails = (): void => {
-      if (!failed) more(this.#failed, `${manager.name} ${change}`);
+      if (!failed) more(manager.failed, change);
       failed = true;
     };
     const emit = (h: Happening): void => {
       if (h.event === "refused") refusals = h.refusals;
       if (h.event === "quorumLost") refusals = [h.refusal];
       if (h.event === "changeStarted") {
-        begins(world, deeds, h.case as Case, h.subject);
         change = h.case === "replace" ? `add:${h.subject.split("→")[1]}` : `${h.case}:${h.subject}`;
       }
-      if (h.event === "changeDone") completes(world, deeds);
       // Its start is ended first, and that alone takes nothing back.
       undone ||= h.event === "undone" && (!h.ok || !h.step.startsWith("start-"));
       if (h.event === "stepFailed") failedOn = h.failure.on;
       if (h.event === "stepFailed" || (h.event === "runEnded" && h.outcome === "failed")) fails();
-      const line = told(h);
-      if (line !== undefined) world.tell(manager.name, line);
+      run.follow(h);
     };
     const applied = runCommand({ service: this.subject.service, target, outside }, args, emit);
     const end = await Promise.race([applied, run.death]);
@@ -296,7 +277,7 @@ class Played {
     this.#target = target;
     more(this.#ends, end.outcome);
     for (const rule of new Set(refusals.map((r) => r.rule))) more(this.#rules, rule);
-    if (end.outcome === "steady") this.#failed.clear();
+    if (end.outcome === "steady") this.#managers.forEach((m) => m.failed.clear());
     if (end.outcome === "failed" && !undone && run.lossPerMille === 0) this.#judgeUndo(before);
     if (!this.#faulty && args === APPLY && !["steady", "converged", "yielded"].includes(end.outcome)) {
       this.#judgeSmooth(manager, end.outcome, failedOn);
@@ -346,29 +327,13 @@ class Played {
   }
 
   /** Lets time pass until these runs have ended. */
-  async #until(runs: readonly Promise<void>[], limitMs: number): Promise<boolean> {
+  async #until(runs: readonly Promise<void>[]): Promise<boolean> {
     const world = this.#world;
-    const all = { ended: false };
-    const ended = Promise.all(runs).then(() => {
-      all.ended = true;
-    });
-    const inTime = await world.time.pass(
-      () => all.ended || world.violation !== undefined,
-      world.time.now + limitMs,
-    );
-    if (world.violation !== undefined) return false;
-    if (!inTime) {
-      world.violate("a run comes to its end", `it has not after ${limitMs / 60_000} minutes`);
-      return false;
+    let ended = false;
+    Promise.all(runs).then(() => ended = true);
+    if (!await world.pass(RUN_MS, () => ended)) {
+      world.violate("a run comes to its end", `it has not after ${RUN_MS / 60_000} minutes`);
     }
-    await ended;
-    return true;
-  }
-
-  async #settle(ms: number): Promise<boolean> {
-    const world = this.#world;
-    const at = world.time.now + ms;
-    await world.time.pass(() => world.time.now >= at || world.violation !== undefined, at);
     return world.violation === undefined;
   }
 }

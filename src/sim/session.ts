@@ -27,28 +27,25 @@ const GONE_MS = 20_000;
 /** An agent on a node lets its lock go when nothing is heard of its manager for so long. */
 const PATIENCE_MS = 45_000;
 
+type RunOptions = Parameters<Session["run"]>[1];
+
 export class SimSession implements Session {
   readonly node: string;
-  #alive = true;
+  readonly holder: string;
+  readonly by: Deeds;
+  held = true;
   #running = 0;
 
   constructor(readonly run_: Run, readonly host: Host, readonly found: string) {
     this.node = host.name;
-  }
-  get holder(): string {
-    return `${this.run_.manager.name}:${this.run_.id}`;
-  }
-  get by(): Deeds {
-    return this.run_.deeds;
-  }
-  get held(): boolean {
-    return this.#alive;
+    this.by = run_.deeds;
+    this.holder = run_.deeds.who;
   }
 
   /** The manager knows nothing more of it; the agent on the node lets go once its script has ended and it has noticed. */
   abandon(): void {
-    if (!this.#alive) return;
-    this.#alive = false;
+    if (!this.held) return;
+    this.held = false;
     const { world, manager } = this.run_;
     const noticed = world.linked(manager.name, this.node) && this.run_.dead ? 50 : PATIENCE_MS;
     world.time.after(noticed, () => this.#release());
@@ -61,7 +58,7 @@ export class SimSession implements Session {
     }
   }
   close(): Promise<void> {
-    this.#alive = false;
+    this.held = false;
     const { world, manager } = this.run_;
     world.time.after(world.linked(manager.name, this.node) ? 5 : PATIENCE_MS, () => this.#release());
     return this.run_.move(Promise.resolve());
@@ -71,24 +68,14 @@ export class SimSession implements Session {
     const reply = await this.run("true", { timeoutMs: 5_000 });
     return reply.kind === "exited";
   }
-  run(
-    script: string,
-    options: { readonly timeoutMs: number; readonly notAfterMs?: number; readonly about?: About },
-  ): Promise<Reply> {
+  run(script: string, options: RunOptions): Promise<Reply> {
     return this.run_.move(this.#run(script, options));
   }
 
-  async #run(
-    script: string,
-    { timeoutMs, notAfterMs = 10_000, about }: {
-      readonly timeoutMs: number;
-      readonly notAfterMs?: number;
-      readonly about?: About;
-    },
-  ): Promise<Reply> {
+  async #run(script: string, { timeoutMs, notAfterMs = 10_000, about }: RunOptions): Promise<Reply> {
     const { world, manager } = this.run_;
     const { time } = world;
-    if (!this.#alive) return unreachable(this.node, "the session that held the lock is over");
+    if (!this.held) return unreachable(this.node, "the session that held the lock is over");
     const lost = (): Reply => {
       this.abandon();
       return { kind: "lost", detail: "the connection went away" };
@@ -130,15 +117,15 @@ export class SimSession implements Session {
     const effect = about?.effect as Effect | undefined;
     // What its first turn has changed was not there when it was begun.
     if (about !== undefined && effect !== undefined && !again) {
-      acts(world, this.run_.deeds, about.step, effect);
+      acts(world, this.by, about.step, effect);
       world.begins?.(host, effect);
     }
     let steps = broken ? this.run_.random.int(0, 3) : Infinity;
     const stop = () => !host.up || host.boots !== turn || world.time.now > deadline || steps-- <= 0;
     this.#running++;
-    const said = await runShell(script, programs(world, host, this.run_.deeds, effect), stop);
+    const said = await runShell(script, programs(world, host, this.by, effect), stop);
     this.#running--;
-    if (about !== undefined) judgeProgress(world, this.run_.deeds, about.step);
+    if (about !== undefined) judgeProgress(world, this.by, about.step);
     if (host.boots !== turn || !host.up) return { kind: "lost", detail: "the host went away" };
     if (world.time.now > deadline) return undefined;
     if (said.code !== 0) world.tell(this.node, `exit code ${said.code} ${said.err ?? ""}`);

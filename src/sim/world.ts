@@ -7,7 +7,7 @@ import type { HostNode, RecordedMember } from "../model/node.ts";
 import type { Effect } from "../playbook/effect.ts";
 import { Host } from "./host.ts";
 import type { Cluster, Model } from "./model.ts";
-import type { Entry, Peer } from "./peer.ts";
+import { type Entry, holds, type Peer } from "./peer.ts";
 import type { Random } from "./random.ts";
 import { Time } from "./time.ts";
 
@@ -33,9 +33,8 @@ export class World {
   writes = 0;
   /** Peer URLs that were ever recorded. */
   readonly recorded = new Set<string>();
-  /** Members by id that managers registered, and those of another hand. */
+  /** Members by id that managers registered. */
   readonly registered = new Set<string>();
-  readonly byHand = new Set<string>();
   /** Faults that last, each to be taken back. */
   readonly mends = new Set<() => void>();
   /** When chance last took away something that votes, gave something back, or touched a manager's way to the hosts. */
@@ -62,12 +61,33 @@ export class World {
     if (host === undefined) throw new TypeError(`Cannot find the simulated host ${name}`);
     return host;
   }
+  /** The node at the peer URL of a member. */
+  nodeOf(m: RecordedMember): HostNode | undefined {
+    return this.nodes.find((n) => m.peerUrls.includes(this.model.peerUrl(n)));
+  }
   tell(who: string, what: string): void {
     this.trace.push(`${(this.time.now / 1000).toFixed(3).padStart(9)} ${who.padEnd(8)} ${what}`);
   }
   violate(invariant: string, story: string): void {
     this.tell("!", `${invariant}: ${story}`);
     this.violation ??= { invariant, story };
+  }
+  /** Traces and counts a fault that may have taken away something that votes. */
+  fault(who: string, what: string, kind: string): void {
+    this.tell(who, what);
+    this.count(kind);
+    this.lastFault = this.time.now;
+  }
+
+  /** Lets time pass until `over` says so or an invariant is violated; false if neither happens within `ms`. */
+  pass(ms: number, over: () => boolean): Promise<boolean> {
+    return this.time.pass(() => over() || this.violation !== undefined, this.time.now + ms);
+  }
+  /** Lets `ms` pass; false once an invariant is violated. */
+  async settle(ms: number): Promise<boolean> {
+    const at = this.time.now + ms;
+    await this.pass(ms, () => this.time.now >= at);
+    return this.violation === undefined;
   }
 
   // ---- network -----------------------------------------------------------------------------------------------------
@@ -150,13 +170,8 @@ export class World {
   isCopy(host: Host): boolean {
     const { disk } = host.volume;
     const safe = this.acknowledged;
-    if (disk?.damage !== undefined) return false;
-    if (disk === undefined || disk.pristine || safe === undefined) {
-      return disk !== undefined && !disk.pristine;
-    }
-    let entry: Entry | undefined = disk.log;
-    while (entry !== undefined && entry.index > safe.index) entry = entry.prev;
-    return entry === safe;
+    if (disk === undefined || disk.pristine || disk.damage !== undefined) return false;
+    return safe === undefined || holds(disk.log, safe);
   }
 
   // ---- processes ---------------------------------------------------------------------------------------------------
@@ -208,6 +223,15 @@ export class World {
       host.restarts++;
       this.start(host);
     });
+  }
+
+  /** A member has learned of its removal, and its process ends by itself. */
+  expel(peer: Peer, called: string): void {
+    const host = this.host(peer.host);
+    this.tell(peer.host, `${called} was removed, its process ends`);
+    host.peer = undefined;
+    host.turn++;
+    host.unit = { ...host.unit, active: "inactive", result: "success" };
   }
 
   #boot(host: Host): void {

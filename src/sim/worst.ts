@@ -45,9 +45,7 @@ export function editForTheDead(w: World, config: Edited): void {
 function dies(w: World, when: string, hosts = [...w.hosts.values()]): HostNode | undefined {
   const host = w.random.pick(hosts.filter((h) => h.peer !== undefined && h.broken === undefined));
   if (host === undefined) return undefined;
-  w.tell(host.name, "dies");
-  w.count(`a host dies ${when}`);
-  w.lastFault = w.time.now;
+  w.fault(host.name, "dies", `a host dies ${when}`);
   const forMs = w.random.int(30_000, 120_000);
   if (w.random.percent(50)) powerOff(w, host, forMs, forMs);
   else {

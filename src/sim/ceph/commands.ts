@@ -5,15 +5,14 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
-import { failed, ok, pairs, stage, startNew, tried } from "../commands.ts";
+import { delayed, failed, ok, pairs, stage, startNew, tried } from "../commands.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../invariants.ts";
+import { changesMembers, type Deeds } from "../invariants.ts";
 import type { Commands } from "../model.ts";
 import type { Entry } from "../peer.ts";
 import type { Said } from "../shell.ts";
-import { judgeRemoval } from "./invariants.ts";
 import type { Ceph } from "./model.ts";
-import type { Mon } from "./monitor.ts";
+import { type Mon, monitorWith } from "./monitor.ts";
 import { type MonMap, names, Store, storeOf } from "./store.ts";
 
 /**
@@ -23,21 +22,16 @@ import { type MonMap, names, Store, storeOf } from "./store.ts";
 const COMMAND_MS = 8_000;
 
 /** The time as a map tells when it was made. */
-export const stamp = ({ time }: Ceph): string =>
+export const stamp = ({ world: { time } }: Ceph): string =>
   new Date(1_700_000_000_000 + time.now).toISOString().replaceAll(/\D/g, "").slice(0, 14);
 
 /** `[v2:10.0.0.14:3300,v1:10.0.0.14:6789]` */
-function monitorAt(id: string, addresses: string): RecordedMember {
-  const urls = addresses.replaceAll(/[[\]]/g, "").split(",");
-  return { id, name: id, role: "voter", peerUrls: urls, clientUrls: urls };
-}
+const monitorAt = (id: string, addresses: string): RecordedMember =>
+  monitorWith(id, addresses.replaceAll(/[[\]]/g, "").split(","));
 
 export function commandsOf(ceph: Ceph, h: Host, by: Deeds): Commands {
   const { world: w } = ceph;
-  const soon = async (said: () => Said | Promise<Said>, low = 2, high = 15): Promise<Said> => {
-    await w.time.sleep(w.random.int(low, high));
-    return await said();
-  };
+  const soon = delayed(w);
   /** A store that has never been in a quorum is thrown away: nothing was written to it. */
   const isBare = (): boolean => {
     const { disk } = h.volume;
@@ -50,61 +44,54 @@ export function commandsOf(ceph: Ceph, h: Host, by: Deeds): Commands {
     return map;
   };
   return {
-    ceph_stage: ([, , id]) => soon(() => isBare() ? stage(h) : failed(`ceph-${id} holds a store`)),
+    ceph_stage: soon(([, , id]) => isBare() ? stage(h) : failed(`ceph-${id} holds a store`)),
     ceph_try: () => tried(w, h),
     quorate_given: async ([, node = "", ...words]) => {
       const [manager = ""] = by.who.split(":");
-      if (!w.linked(manager, node)) return await soon(() => failed(`${node} is gone`), 3_000, 3_000);
+      if (!w.linked(manager, node)) {
+        await w.time.sleep(w.random.int(3_000, 3_000));
+        return failed(`${node} is gone`);
+      }
       const map = await hand(ceph, w.host(node), words);
       if (typeof map === "string") return failed(map);
       ceph.handed.set(h.name, map);
       return ok;
     },
-    ceph_make: ([, id = "", addresses = ""]) =>
-      soon(
-        () => {
-          const map = takeMap();
-          if (map === undefined) return failed("the monitors' map and key did not come");
-          if (h.full) return failed("No space left on device");
-          if (!isBare()) return failed(`ceph-${id} holds a store`);
-          // A bootstrap that was broken off has not enabled the unit either.
-          if (!h.marks.has("latch")) h.stoppedByPerson = undefined;
-          const members = names(map, id) ? map.members : [...map.members, monitorAt(id, addresses)];
-          h.volume.disk = new Store(id, names(map, id) ? map : { ...map, members });
-          return ok;
-        },
-        150,
-        400,
-      ),
-    ceph_joined: () =>
-      soon(() => {
-        if (!h.marks.has("joining") || ceph.on(h)?.reign === undefined) return ok;
-        h.unit.enabled = true;
-        h.marks.delete("joining");
-        return ok;
-      }),
-    ceph_found: ([, , ...monitors]) =>
-      soon(() => {
-        const members = monitors.flatMap((id, i) =>
-          i % 2 === 0 ? [monitorAt(id, monitors[i + 1] ?? "")] : []
-        );
-        const fsid = w.random.hex(32);
-        // Ranks go by address, not by the order in a config, and anybody may have the lowest.
-        const first = w.random.int(0, members.length - 1);
-        const ranked = [...members.slice(first), ...members.slice(0, first)];
-        ceph.seeds.set(fsid, { epoch: 0, fsid, created: stamp(ceph), members: ranked });
-        h.marks.set("seed", pairs([`map=${fsid}`]));
-        return ok;
-      }),
-    ceph_start_new: ([, , id = ""]) =>
-      soon(async () => {
-        const map = takeMap();
-        if (map === undefined) return failed("the first map and the key did not come");
-        h.marks.set("seed", pairs([`map=${map.fsid}`]));
-        const said = await startNew(w, h);
-        if (said.code === 0) h.volume.disk = new Store(id, map);
-        return said;
-      }),
+    ceph_make: delayed(w, 150, 400)(([, id = "", addresses = ""]) => {
+      const map = takeMap();
+      if (map === undefined) return failed("the monitors' map and key did not come");
+      if (h.full) return failed("No space left on device");
+      if (!isBare()) return failed(`ceph-${id} holds a store`);
+      // A bootstrap that was broken off has not enabled the unit either.
+      if (!h.marks.has("latch")) h.stoppedByPerson = undefined;
+      const members = names(map, id) ? map.members : [...map.members, monitorAt(id, addresses)];
+      h.volume.disk = new Store(id, names(map, id) ? map : { ...map, members });
+      return ok;
+    }),
+    ceph_joined: soon(() => {
+      if (!h.marks.has("joining") || ceph.on(h)?.reign === undefined) return ok;
+      h.unit.enabled = true;
+      h.marks.delete("joining");
+      return ok;
+    }),
+    ceph_found: soon(([, , ...monitors]) => {
+      const members = monitors.flatMap((id, i) => i % 2 === 0 ? [monitorAt(id, monitors[i + 1] ?? "")] : []);
+      const fsid = w.random.hex(32);
+      // Ranks go by address, not by the order in a config, and anybody may have the lowest.
+      const first = w.random.int(0, members.length - 1);
+      const ranked = [...members.slice(first), ...members.slice(0, first)];
+      ceph.seeds.set(fsid, { epoch: 0, fsid, created: stamp(ceph), members: ranked });
+      h.marks.set("seed", pairs([`map=${fsid}`]));
+      return ok;
+    }),
+    ceph_start_new: soon(async ([, , id = ""]) => {
+      const map = takeMap();
+      if (map === undefined) return failed("the first map and the key did not come");
+      h.marks.set("seed", pairs([`map=${map.fsid}`]));
+      const said = await startNew(w, h);
+      if (said.code === 0) h.volume.disk = new Store(id, map);
+      return said;
+    }),
     ceph_do: async ([, monitors = "", , verb, id = ""]) => {
       if (verb !== "remove") return failed("the simulated monitors know no such command", 22);
       const leader = await leaderBy(ceph, h, monitors);
@@ -116,15 +103,14 @@ export function commandsOf(ceph: Ceph, h: Host, by: Deeds): Commands {
       const isSame = typeof leader !== "string" && String(leader.store.term) === election;
       return isSame ? ok : failed(`the others cannot spare ${h.name} now`);
     },
-    ceph_rejoin: ([, id = "", other = ""]) =>
-      soon(() => {
-        const store = ofStore(h);
-        if (store === undefined || store.map.members.some((m) => m.id !== id && m.id !== other)) {
-          return failed("the store knows other monitors");
-        }
-        store.listed = true;
-        return ok;
-      }),
+    ceph_rejoin: soon(([, id = "", other = ""]) => {
+      const store = ofStore(h);
+      if (store === undefined || store.map.members.some((m) => m.id !== id && m.id !== other)) {
+        return failed("the store knows other monitors");
+      }
+      store.listed = true;
+      return ok;
+    }),
     ceph_install: async ([, , , version = "", , from = "", , program = ""]) => {
       h.marks.set("former", pairs([`version=${from}`]));
       await w.time.sleep(w.random.int(1_000, 20_000));
@@ -139,49 +125,40 @@ export function commandsOf(ceph: Ceph, h: Host, by: Deeds): Commands {
       h.marks.delete("former");
       return failed(why);
     },
-    ceph_upgraded: () =>
-      soon(() => {
-        h.marks.delete("former");
-        return ok;
-      }),
-    ceph_backup: ([, , file = ""]) =>
-      soon(
-        () => {
-          const { disk } = h.volume;
-          if (disk === undefined) return failed("there is no store");
-          ceph.copies.set(disk.commit, storeOf(disk).map);
-          h.files.set(file, disk.commit);
-          return ok;
-        },
-        100,
-        2_000,
-      ),
-    ceph_disk_id: () =>
-      soon(() => {
-        const { disk } = h.volume;
-        if (disk === undefined) return { code: 1 };
-        return { code: 0, out: `${disk.clusterId} ${disk.memberId}${ceph.blank(disk) ? " blank" : ""}\n` };
-      }),
+    ceph_upgraded: soon(() => {
+      h.marks.delete("former");
+      return ok;
+    }),
+    ceph_backup: delayed(w, 100, 2_000)(([, , file = ""]) => {
+      const { disk } = h.volume;
+      if (disk === undefined) return failed("there is no store");
+      ceph.copies.set(disk.commit, storeOf(disk).map);
+      h.files.set(file, disk.commit);
+      return ok;
+    }),
+    ceph_disk_id: soon(() => {
+      const { disk } = h.volume;
+      if (disk === undefined) return { code: 1 };
+      return { code: 0, out: `${disk.clusterId} ${disk.memberId}${ceph.blank(disk) ? " blank" : ""}\n` };
+    }),
     // `--inject-monmap`: who is alone then forgets what it has only accepted.
-    "ceph-mon": ([, , id = ""]) =>
-      soon(() => {
-        const from = ofStore(h);
-        const self = from?.map.members.find((m) => m.id === id);
-        if (h.process || from === undefined || self === undefined) return failed("the store cannot be used");
-        h.next = successorOf({ map: from.map, log: from.commit }, self, stamp(ceph));
-        return ok;
-      }),
-    ceph_log_end: () => soon(() => logEnd(h)),
-    ceph_ready: ([, id = "", addresses = "", archive]) =>
-      soon(async () => {
-        if (h.process) return failed("the unit is not stopped");
-        const from = archive === undefined ? ofStore(h) : ofCopy(ceph, h.files.get(archive));
-        if (from === undefined) return failed("there is no whole store");
-        h.next = undefined;
-        await w.time.sleep(w.random.int(3_000, 20_000));
-        h.next = successorOf(from, monitorAt(id, addresses), stamp(ceph));
-        return ok;
-      }),
+    "ceph-mon": soon(([, , id = ""]) => {
+      const from = ofStore(h);
+      const self = from?.map.members.find((m) => m.id === id);
+      if (h.process || from === undefined || self === undefined) return failed("the store cannot be used");
+      h.next = successorOf({ map: from.map, log: from.commit }, self, stamp(ceph));
+      return ok;
+    }),
+    ceph_log_end: soon(() => logEnd(h)),
+    ceph_ready: soon(async ([, id = "", addresses = "", archive]) => {
+      if (h.process) return failed("the unit is not stopped");
+      const from = archive === undefined ? ofStore(h) : ofCopy(ceph, h.files.get(archive));
+      if (from === undefined) return failed("there is no whole store");
+      h.next = undefined;
+      await w.time.sleep(w.random.int(3_000, 20_000));
+      h.next = successorOf(from, monitorAt(id, addresses), stamp(ceph));
+      return ok;
+    }),
   };
 }
 
@@ -242,7 +219,7 @@ export async function leaderFrom(
 
 /**
  * `mon remove`: it takes a name, and knows of no condition. It is answered as soon as the leader has it, and done once the quorum has
- * accepted it: if somebody in that is dead, after the next election.
+ * accepted it: if somebody in that is dead, after the next election. `by` is undefined where a person runs it.
  */
 export async function removeMonitor(
   ceph: Ceph,
@@ -254,10 +231,11 @@ export async function removeMonitor(
   const { members } = leader;
   if (!names(leader.map, id)) return { code: 0, err: `mon.${id} does not exist or has already been removed` };
   if (members.length === 1) return failed("cannot remove the last monitor", 22);
-  judgeRemoval(ceph, leader, id, by);
+  const left = members.filter((m) => m.id !== id);
+  if (by !== undefined) changesMembers(w, by, `mon remove ${id}`, leader, members, left);
   w.tell(leader.host, `mon remove ${id}`);
   ceph.ran.delete(id);
-  paxos.propose(leader, members.filter((m) => m.id !== id));
+  paxos.propose(leader, left);
   await w.time.sleep(w.random.int(700, 2_000));
   return ok;
 }

@@ -6,15 +6,12 @@
  */
 import { quorumOf } from "../../model/quorum.ts";
 import type { Host } from "../host.ts";
-import { changesMembers, type Deeds, strength } from "../invariants.ts";
-import type { World } from "../world.ts";
+import { changesMembers, known, strength } from "../invariants.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";
 import type { Store } from "./store.ts";
 import { NOTICE_MS } from "../time.ts";
-
-const isCalm = ({ time, lastFault, lastMend }: World): boolean =>
-  time.now - Math.max(lastFault, lastMend) > NOTICE_MS;
+import type { World } from "../world.ts";
 
 /** Two quorums of one storage cluster would both take writes, and clients would get answers from either. A new one has all writes. */
 export function judgeElection({ world, peers }: Ceph, mon: Mon): void {
@@ -32,7 +29,7 @@ export function judgeElection({ world, peers }: Ceph, mon: Mon): void {
 }
 
 /** Each of them answers reads from its own data. */
-export function judgeDifference({ world }: Ceph, a: Mon, b: Mon): void {
+export function judgeDifference(world: World, a: Mon, b: Mon): void {
   world.violate(
     "the monitors of a quorum have the same data",
     `${a.host} has version ${a.store.commit.index}, ${b.host} another version ${b.store.commit.index}`,
@@ -54,31 +51,14 @@ export function judgeStart(ceph: Ceph, h: Host, { joined, map, memberId }: Store
   const had = strength(w, leader, members);
   const what = `the start of a monitor on ${h.name}`;
   const size = members.length + 1;
-  changesMembers(w, by, what, leader, members, [...members, self], had, quorumOf(size, had.healthy + 1));
+  changesMembers(w, by, what, leader, members, [...members, self], quorumOf(size, had.healthy + 1));
   // A lone monitor has no other way to a second one. What the run saw before a start that took long may be too old.
   const isRecent = w.time.now - last.at < NOTICE_MS;
   const failsAlone = had.margin >= 0 && quorumOf(size, had.healthy).margin < 0;
-  if (members.length > 1 && failsAlone && isRecent && isCalm(w)) {
+  if (members.length > 1 && failsAlone && isRecent && known(w)) {
     w.violate(
       "no action of ours costs the quorum",
       `${what}: if it fails after its join, ${had.healthy} of ${size} are left`,
     );
   }
-}
-
-/** `mon remove`; nobody's `by` is another hand's. */
-export function judgeRemoval({ world }: Ceph, leader: Mon, id: string, by: Deeds | undefined): void {
-  if (by === undefined) return;
-  const { members } = leader;
-  const left = members.filter((m) => m.id !== id);
-  changesMembers(
-    world,
-    by,
-    `mon remove ${id}`,
-    leader,
-    members,
-    left,
-    strength(world, leader, members),
-    strength(world, leader, left),
-  );
 }

@@ -4,15 +4,15 @@
  *
  * @module
  */
-import type { HostNode, Identity, RecordedMember, ServiceView } from "../../model/node.ts";
+import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
 import type { Deeds } from "../invariants.ts";
-import type { Cluster, Commands, Model } from "../model.ts";
-import type { Disk, Entry, Peer } from "../peer.ts";
+import { Cluster, type Commands, type Model } from "../model.ts";
+import type { Disk, Entry } from "../peer.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
 import { changeByHand, form } from "./operator.ts";
-import { judgeDifference, judgeElection, judgeStart } from "./invariants.ts";
+import { judgeElection, judgeStart } from "./invariants.ts";
 import { addressesOf, Mon } from "./monitor.ts";
 import { type Medium, Paxos } from "./paxos.ts";
 import { Releases, releases } from "./releases.ts";
@@ -21,7 +21,6 @@ import { detailsOf, viewOf } from "./view.ts";
 import type { MonitorDetails } from "../../../plugins/ceph-mon/details.ts";
 import { wantedOf } from "../programs.ts";
 import type { CephMonOptions } from "../../../plugins/ceph-mon/options.ts";
-import { BaseCluster } from "../consensus.ts";
 
 /** So long the others may not talk to a monitor whose host was a member until then. */
 const RECENTLY_MS = 60_000;
@@ -35,13 +34,14 @@ export const modelFor = ({ archives }: Pick<CephMonOptions, "archives">): Model 
   members: (world, version) => new Ceph(world, version),
 });
 
-export class Ceph extends BaseCluster implements Cluster, Medium {
+export class Ceph extends Cluster<Mon> implements Medium {
   readonly called = "the monitor";
   readonly notifies = false;
-  readonly namesMembers = true;
+  override readonly namesMembers = true;
   readonly handsOver = false;
   readonly returnsEmpty = true;
   readonly paxos = new Paxos(this);
+  protected readonly consensus = this.paxos;
   /** Hosts whose monitor has run since it was last removed. */
   readonly ran = new Set<string>();
   readonly removedAt = new Map<string, number>();
@@ -61,7 +61,7 @@ export class Ceph extends BaseCluster implements Cluster, Medium {
     this.programs = new Releases(this, version);
   }
 
-  unsuited(h: Host, program = this.installed(h)): string | undefined {
+  override unsuited(h: Host, program = this.installed(h)): string | undefined {
     return this.programs.unsuited(h, program);
   }
 
@@ -72,38 +72,12 @@ export class Ceph extends BaseCluster implements Cluster, Medium {
     this.world.elected(mon);
   }
   expelled(mon: Mon): void {
-    const host = this.world.host(mon.host);
-    this.world.tell(mon.host, "the monitor was removed, its process ends");
-    host.peer = undefined;
-    host.turn++;
-    host.unit = { ...host.unit, active: "inactive", result: "success" };
-    this.removedAt.set(mon.host, this.time.now);
-  }
-  differ(a: Mon, b: Mon): void {
-    judgeDifference(this, a, b);
+    this.world.expel(mon, "the monitor");
+    this.removedAt.set(mon.host, this.world.time.now);
   }
 
   // ---- processes ---------------------------------------------------------------------------------------------------
 
-  get peers(): ReadonlySet<Mon> {
-    return this.paxos.mons;
-  }
-  on(h: Host): Mon | undefined {
-    return [...this.paxos.mons].find((m) => m.host === h.name);
-  }
-  catchUp(): void {
-    this.paxos.catchUp();
-  }
-  change(happen: () => void): void {
-    this.paxos.change(happen);
-  }
-  leaderOf(peer: Peer): Mon | undefined {
-    return this.paxos.leaderOf(peer);
-  }
-  write(leader: Peer): boolean {
-    const mon = this.paxos.leaderOf(leader);
-    return mon !== undefined && this.paxos.propose(mon);
-  }
   stored(_: Host, disk: Disk): readonly RecordedMember[] {
     return storeOf(disk).map.members;
   }
@@ -135,8 +109,8 @@ export class Ceph extends BaseCluster implements Cluster, Medium {
       ? "not in monmap and have been in a quorum before; must have been removed"
       : store;
   }
-  run(h: Host, disk: Disk): Mon {
-    const { random, time } = this;
+  protected launch(h: Host, disk: Disk): Mon {
+    const { random, time } = this.world;
     const store = storeOf(disk);
     const fetch = random.weighted([[6, 300], [2, 2_000], [1, 9_000]]) ?? 0;
     const removedAt = this.removedAt.get(h.name) ?? -Infinity;
@@ -146,14 +120,8 @@ export class Ceph extends BaseCluster implements Cluster, Medium {
       : time.now + (isShunned ? random.int(6_000, 40_000) : 0);
     const mon = new Mon(h.name, store, time.now + random.int(100, 700), fetch, heededAt);
     this.ran.add(store.memberId);
-    this.programs.starts(mon);
     judgeStart(this, h, store);
-    this.paxos.mons.add(mon);
     return mon;
-  }
-  gone(peer: Peer): void {
-    const mon = [...this.paxos.mons].find((m) => m === peer);
-    if (mon !== undefined) this.paxos.mons.delete(mon);
   }
   realmTold(h: Host): string {
     const map = this.seedOn(h);
@@ -169,10 +137,6 @@ export class Ceph extends BaseCluster implements Cluster, Medium {
   view(h: Host): ServiceView {
     return viewOf(this, h);
   }
-  /** A store that was emptied for a copy has kept its list of monitors. */
-  identity({ volume: { disk } }: Host): Identity | undefined {
-    return disk && { clusterId: disk.clusterId, memberId: disk.memberId };
-  }
   settings(): Readonly<Record<string, string>> {
     return {};
   }
@@ -180,7 +144,7 @@ export class Ceph extends BaseCluster implements Cluster, Medium {
     return detailsOf(this, h);
   }
   commands(h: Host, by: Deeds): Commands {
-    this.lastBy.set(h.name, { by, at: this.time.now });
+    this.lastBy.set(h.name, { by, at: this.world.time.now });
     return commandsOf(this, h, by);
   }
   form(nodes: readonly HostNode[]): void {

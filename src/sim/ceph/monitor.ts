@@ -63,3 +63,7 @@ export const addressesOf = ({ address }: HostNode): readonly string[] => [
   `v2:${address}:3300`,
   `v1:${address}:6789`,
 ];
+
+export function monitorWith(id: string, urls: readonly string[]): RecordedMember {
+  return { id, name: id, role: "voter", peerUrls: urls, clientUrls: urls };
+}

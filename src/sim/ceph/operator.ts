@@ -9,18 +9,12 @@ import type { Host } from "../host.ts";
 import { idOf } from "../random.ts";
 import { leaderFrom, removeMonitor, stamp } from "./commands.ts";
 import type { Ceph } from "./model.ts";
-import { addressesOf, type Mon } from "./monitor.ts";
+import { addressesOf, type Mon, monitorWith } from "./monitor.ts";
 import { releases } from "./releases.ts";
 import { Store } from "./store.ts";
 import { CONFIG } from "./view.ts";
 
-const memberOf = (n: HostNode): RecordedMember => ({
-  id: n.name,
-  name: n.name,
-  role: "voter",
-  peerUrls: addressesOf(n),
-  clientUrls: addressesOf(n),
-});
+const memberOf = (n: HostNode): RecordedMember => monitorWith(n.name, addressesOf(n));
 
 /** A storage cluster whose monitors have run for a while. */
 export function form(ceph: Ceph, nodes: readonly HostNode[]): void {
@@ -47,11 +41,7 @@ export async function changeByHand(ceph: Ceph, h: Host, mayLose: () => boolean):
   const [leader] = w.leaders();
   const record = w.record();
   if (leader === undefined || record === undefined) return;
-  const tell = (what: string): void => {
-    w.tell("hand", `${what}: ${h.name}`);
-    w.count(`another hand: ${what}`);
-    w.lastFault = w.time.now;
-  };
+  const tell = (what: string): void => w.fault("hand", `${what}: ${h.name}`, `another hand: ${what}`);
   const own = record.find((m) => m.id === h.name);
   if (own !== undefined && w.random.percent(50)) return fillUp(ceph, h, tell);
   if (own === undefined) return await add(ceph, h, tell);

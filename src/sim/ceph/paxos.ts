@@ -9,17 +9,16 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
-import { emptyLog, type Peer } from "../peer.ts";
+import { emptyLog, holds, type Peer } from "../peer.ts";
 import { type Mon, type Reign, takesFrom } from "./monitor.ts";
-import { holds, isSame, next } from "./store.ts";
+import { isSame, next } from "./store.ts";
 import { type BaseMedium, Consensus } from "../consensus.ts";
+import { judgeDifference } from "./invariants.ts";
 
 /** What monitors ask of the world, and tell it. */
 export interface Medium extends BaseMedium {
   /** The list does not name it any more. */
   expelled(mon: Mon): void;
-  /** Two monitors of one quorum have different data, and go on. */
-  differ(a: Mon, b: Mon): void;
 }
 
 /** So long the leader waits for a silent member of its quorum. */
@@ -31,20 +30,11 @@ const DRIFT = 10;
 /** Who is further behind than the others' history reaches is emptied first. In Ceph these are 500 writes or more. */
 const HISTORY = 40;
 
-export class Paxos extends Consensus<Medium> {
-  readonly mons = new Set<Mon>();
-
-  /** Something in the world changes now. */
-  change(happen: () => void): void {
-    this.catchUp();
-    happen();
-    this.stir(this.medium.time.now);
-  }
-
+export class Paxos extends Consensus<Mon, Medium> {
   /** Who leads this monitor's quorum, if all of the quorum answer. */
   leaderOf(peer: Peer): Mon | undefined {
     this.catchUp();
-    const mon = [...this.mons].find((m) => m === peer);
+    const mon = [...this.peers].find((m) => m === peer);
     const leader = mon?.reign?.leader;
     return leader !== undefined && leader.lostSince === undefined &&
         (leader === mon || this.linked(leader, peer))
@@ -62,8 +52,8 @@ export class Paxos extends Consensus<Medium> {
   protected stir(now: number): void {
     const { medium } = this;
     for (;;) {
-      const up = [...this.mons].filter((m) =>
-        m.listensAt <= now && medium.awake(m.host) && m.heededAt <= now
+      const up = [...this.peers].filter((m) =>
+        m.listensAt <= now && medium.world.awake(m.host) && m.heededAt <= now
       );
       if (
         !this.#hold(up, now) && !this.#hear(up) && !this.#expel(up) && !this.#join(up, now) &&
@@ -76,7 +66,7 @@ export class Paxos extends Consensus<Medium> {
   // ---- a quorum that is held ---------------------------------------------------------------------------------------
 
   get #reigns(): ReadonlySet<Reign> {
-    return new Set([...this.mons].flatMap((m) => m.reign ?? []));
+    return new Set([...this.peers].flatMap((m) => m.reign ?? []));
   }
 
   /** True when a quorum has ended. */
@@ -95,7 +85,7 @@ export class Paxos extends Consensus<Medium> {
         const isNewList = store.log.config !== store.commit.config;
         for (const m of members) m.store.log = store.log;
         store.commit = store.log;
-        reign.tellsAt = now + this.medium.random.int(5, 120);
+        reign.tellsAt = now + this.medium.world.random.int(5, 120);
         if (isNewList) {
           store.map = leader.map = next(leader.map, store.log.config);
           this.#end(reign);
@@ -125,7 +115,7 @@ export class Paxos extends Consensus<Medium> {
     if (reign === undefined || store.log !== store.commit) return;
     const entry = { term: store.term, index: store.log.index + 1, prev: store.log, config: members };
     for (const m of reign.members) {
-      if (m.store !== store && !(this.mons.has(m) && this.linked(m, reign.leader))) continue;
+      if (m.store !== store && !(this.peers.has(m) && this.linked(m, reign.leader))) continue;
       m.store.commit = store.commit;
       m.store.log = entry;
     }
@@ -156,7 +146,7 @@ export class Paxos extends Consensus<Medium> {
     if (mon.reign !== undefined) this.#end(mon.reign);
     // If it has accepted its removal, it knows of it at its next start.
     if (mon.store.log.config === mon.members) mon.store.map = mon.map;
-    this.mons.delete(mon);
+    this.peers.delete(mon);
     this.medium.expelled(mon);
     return true;
   }
@@ -224,7 +214,7 @@ export class Paxos extends Consensus<Medium> {
     const free = up.filter((m) =>
       m.reign === undefined && m.rank >= 0 && !m.store.copying && m.fetchedAt === undefined
     );
-    for (const mon of this.mons) {
+    for (const mon of this.peers) {
       const near = free.filter((o) => o === mon || (isSame(o.map, mon.map) && this.linked(o, mon)));
       const all = mon.members.length;
       if (!near.includes(mon) || near.some((o) => o.rank < mon.rank) || 2 * near.length <= all) {
@@ -232,7 +222,7 @@ export class Paxos extends Consensus<Medium> {
         continue;
       }
       if (mon.stands?.with !== near.length) {
-        const tookMs = near.length === all ? this.medium.random.int(200, 900) : ELECTION_MS;
+        const tookMs = near.length === all ? this.medium.world.random.int(200, 900) : ELECTION_MS;
         mon.stands = { with: near.length, until: now + tookMs };
       }
       if (now < mon.stands.until) continue;
@@ -247,7 +237,7 @@ export class Paxos extends Consensus<Medium> {
     const newest = members.reduce((a, b) => b.store.commit.index > a.store.commit.index ? b : a);
     const { commit } = newest.store;
     const other = members.find((m) => !holds(commit, m.store.commit));
-    if (other !== undefined) this.medium.differ(newest, other);
+    if (other !== undefined) judgeDifference(this.medium.world, newest, other);
     const accepted = members.length === 1
       ? undefined
       : members.map((m) => m.store.log).filter((e) => e.prev === commit).sort((a, b) => b.term - a.term)[0];
@@ -279,7 +269,7 @@ export class Paxos extends Consensus<Medium> {
   }
 
   #nextDue(now: number): number {
-    const moments = [...this.mons].flatMap((m) => [m.listensAt, m.stands?.until, m.fetchedAt, m.heededAt]);
+    const moments = [...this.peers].flatMap((m) => [m.listensAt, m.stands?.until, m.fetchedAt, m.heededAt]);
     for (const { leader, tellsAt } of this.#reigns) {
       moments.push(leader.lostSince === undefined ? tellsAt : leader.lostSince + SILENT_MS);
     }

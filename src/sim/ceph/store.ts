@@ -55,6 +55,7 @@ export class Store implements Disk {
       this.commit.config.some((m) => m.id === this.memberId);
   }
 
+  /** A store that was emptied for a copy has kept its list of monitors. */
   get clusterId(): string {
     return clusterOf(this.map);
   }
@@ -70,11 +71,4 @@ export class Store implements Disk {
 export function storeOf(disk: Disk): Store {
   if (disk instanceof Store) return disk;
   throw new TypeError("Cannot start a monitor on the data of another service");
-}
-
-/** One history has all of the other. */
-export function holds(log: Entry, entry: Entry): boolean {
-  let at: Entry | undefined = log;
-  while (at !== undefined && at.index > entry.index) at = at.prev;
-  return at === entry || entry === emptyLog;
 }

@@ -26,7 +26,7 @@ const silent: ServiceView = { ...noAnswer, local: "unknown", trouble: "its admin
 
 export function viewOf(ceph: Ceph, h: Host): ServiceView {
   const mon = ceph.on(h);
-  if (mon === undefined || mon.listensAt > ceph.time.now) return silent;
+  if (mon === undefined || mon.listensAt > ceph.world.time.now) return silent;
   const leader = ceph.leaderOf(mon);
   // For 10 s it takes a quorum for whole that is not: a command through the cluster hangs then.
   const believes = mon.reign !== undefined;
@@ -52,6 +52,7 @@ export function detailsOf(ceph: Ceph, h: Host): MonitorDetails {
     trace: h.marks.has("latch") ? undefined : h.env.get(CONFIG) ?? "",
     former: h.marks.get("former")?.get("version"),
     failed: h.marks.get("failed")?.get("program"),
-    ...(mon && mon.listensAt <= ceph.time.now && { state: stateOf(mon), minRelease: ceph.programs.least }),
+    ...(mon && mon.listensAt <= ceph.world.time.now &&
+      { state: stateOf(mon), minRelease: ceph.programs.least }),
   };
 }

@@ -3,23 +3,32 @@
  *
  * @module
  */
-import { failed, heldNow, ok, stage, startNew, systemctl, tried } from "../commands.ts";
+import {
+  delayed,
+  failed,
+  heldNow,
+  loadUnit,
+  ok,
+  setKeys,
+  stage,
+  startNew,
+  systemctl,
+  tried,
+} from "../commands.ts";
 import type { Host } from "../host.ts";
 import type { Deeds } from "../invariants.ts";
 import type { Commands } from "../model.ts";
-import type { Disk, Entry } from "../peer.ts";
+import { type Disk, diskWith, type Entry, following } from "../peer.ts";
 import { idOf } from "../random.ts";
 import type { Said } from "../shell.ts";
 import { etcdctl } from "./ctl.ts";
 import type { Etcd } from "./model.ts";
+import { newVoter } from "./raft.ts";
 
 /** `etcdctl`, and the functions of the plugin's shell text. */
 export function commandsOf(etcd: Etcd, h: Host, by: Deeds): Commands {
   const { world: w } = etcd;
-  const soon = async (said: () => Said | Promise<Said>): Promise<Said> => {
-    await w.time.sleep(w.random.int(2, 15));
-    return await said();
-  };
+  const soon = delayed(w);
   const putBack = async (program: string): Promise<Said> => {
     if (!etcd.programs.putBack(h.name)) return failed("there is no former program");
     const said = heldNow(h) ?? await systemctl(w, h, ["restart"]);
@@ -33,35 +42,24 @@ export function commandsOf(etcd: Etcd, h: Host, by: Deeds): Commands {
       const verbs = words.slice(1).filter((x) => !/^--(endpoints|cacert|cert|key)=/.test(x));
       return await etcdctl(etcd, h.name, endpoints, verbs, by);
     },
-    etcd_unit: () =>
-      soon(() => {
-        h.unit.loaded = true;
-        return ok;
-      }),
-    etcd_stage: () => soon(() => stage(h)),
+    etcd_unit: soon(() => loadUnit(h)),
+    etcd_stage: soon(() => stage(h)),
     etcd_try: () => tried(w, h),
     // No unit of a simulated host passes flags.
     etcd_takes: () => ok,
-    etcd_set_keys: ([, , , ...pairs]) => {
-      for (const pair of pairs) {
-        h.env.set(pair.slice(0, pair.indexOf("=")), pair.slice(pair.indexOf("=") + 1));
-      }
+    etcd_set_keys: ([, , , ...lines]) => setKeys(h, lines),
+    etcd_install: soon(async ([, , , , version = ""]) => {
+      await w.time.sleep(w.random.int(200, 3_000));
+      etcd.programs.exchange(h.name, version);
       return ok;
-    },
-    etcd_install: ([, , , , version = ""]) =>
-      soon(async () => {
-        await w.time.sleep(w.random.int(200, 3_000));
-        etcd.programs.exchange(h.name, version);
-        return ok;
-      }),
-    etcd_put_back: ([, , , program = ""]) => soon(() => putBack(program)),
-    etcd_put_back_unless_up: ([, , , program = ""]) =>
-      soon(async () => {
-        while (h.process && !h.peer?.ready && h.restarts === 0 && w.time.now - h.startedAt < 15_000) {
-          await w.time.sleep(500);
-        }
-        return h.peer?.ready ? ok : await putBack(program);
-      }),
+    }),
+    etcd_put_back: soon(([, , , program = ""]) => putBack(program)),
+    etcd_put_back_unless_up: soon(async ([, , , program = ""]) => {
+      while (h.process && !h.peer?.ready && h.restarts === 0 && w.time.now - h.startedAt < 15_000) {
+        await w.time.sleep(500);
+      }
+      return h.peer?.ready ? ok : await putBack(program);
+    }),
     etcd_give_up: () => {
       etcd.programs.putBack(h.name);
       return ok;
@@ -75,43 +73,37 @@ export function commandsOf(etcd: Etcd, h: Host, by: Deeds): Commands {
       return ok;
     },
     // No client here uses the v2 API, and every cluster has writes: the check always passes.
-    etcd_check_data: () => soon(() => ok),
-    etcd_start_new: () => soon(() => startNew(w, h)),
-    etcd_rehearse: () =>
-      soon(async () => {
-        if (h.volume.disk === undefined) return failed("there is no data");
-        await w.time.sleep(w.random.int(500, 20_000));
-        return h.volume.disk?.damage === undefined ? ok : failed("etcd does not start on a copy of the data");
-      }),
-    etcd_ready_disk: ([, , , , , url = "", token = ""]) =>
-      soon(async () => {
-        if (h.process) return failed("the unit is not stopped");
-        const disk = h.volume.disk;
-        if (disk === undefined) return failed("there is no data");
-        h.next = undefined;
-        await w.time.sleep(w.random.int(500, 20_000));
-        if (disk.damage !== undefined) return failed("etcd does not start on a copy of the data");
-        h.next = { ...successorOf(disk.log, url, token), gaps: disk.gaps };
-        etcd.programs.writes(h.name, h.next);
-        return ok;
-      }),
-    etcd_ready_snapshot: ([, , , file = "", , url = "", token = ""]) =>
-      soon(async () => {
-        const kept = h.files.get(file);
-        if (kept === undefined) return failed("open: no such file or directory");
-        h.next = undefined;
-        await w.time.sleep(w.random.int(500, 5_000));
-        h.next = successorOf(kept, url, token);
-        return ok;
-      }),
+    etcd_check_data: soon(() => ok),
+    etcd_start_new: soon(() => startNew(w, h)),
+    etcd_rehearse: soon(async () => {
+      if (h.volume.disk === undefined) return failed("there is no data");
+      await w.time.sleep(w.random.int(500, 20_000));
+      return h.volume.disk?.damage === undefined ? ok : failed("etcd does not start on a copy of the data");
+    }),
+    etcd_ready_disk: soon(async ([, , , , , url = "", token = ""]) => {
+      if (h.process) return failed("the unit is not stopped");
+      const disk = h.volume.disk;
+      if (disk === undefined) return failed("there is no data");
+      h.next = undefined;
+      await w.time.sleep(w.random.int(500, 20_000));
+      if (disk.damage !== undefined) return failed("etcd does not start on a copy of the data");
+      h.next = { ...successorOf(disk.log, url, token), gaps: disk.gaps };
+      etcd.programs.writes(h.name, h.next);
+      return ok;
+    }),
+    etcd_ready_snapshot: soon(async ([, , , file = "", , url = "", token = ""]) => {
+      const kept = h.files.get(file);
+      if (kept === undefined) return failed("open: no such file or directory");
+      h.next = undefined;
+      await w.time.sleep(w.random.int(500, 5_000));
+      h.next = successorOf(kept, url, token);
+      return ok;
+    }),
   };
 }
 
 /** All of a log, committed, as that of a cluster of one voter with ids of its own. */
 function successorOf(log: Entry, url: string, token: string): Disk {
   const memberId = idOf(`${url} ${token}`);
-  const realm = idOf(memberId);
-  const voter = { id: memberId, name: "", role: "voter", peerUrls: [url], clientUrls: [] } as const;
-  const own = { term: log.term + 1, index: log.index + 1, prev: log, config: [voter] };
-  return { clusterId: realm, memberId, realm, term: own.term, log: own, commit: own, pristine: false };
+  return diskWith(following(log, log.term + 1, [newVoter(memberId, url)]), idOf(memberId), memberId);
 }

@@ -6,7 +6,7 @@
  */
 import type { RecordedMember } from "../../model/node.ts";
 import { quorumOf } from "../../model/quorum.ts";
-import { changesMembers, type Deeds, strength } from "../invariants.ts";
+import { changesMembers, type Deeds } from "../invariants.ts";
 import { type Peer, votersOf } from "../peer.ts";
 import type { Said } from "../shell.ts";
 import type { Etcd } from "./model.ts";
@@ -23,7 +23,7 @@ export async function etcdctl(
   words: readonly string[],
   by: Deeds | undefined,
 ): Promise<Said> {
-  const { world: w, raft } = etcd;
+  const { world: w, consensus: raft } = etcd;
   await w.time.sleep(w.random.int(10, 30));
   const peers = [...raft.peers].filter((p) =>
     endpoints.includes(w.model.clientUrl(w.host(p.host).node)) && p.listensAt <= w.time.now &&
@@ -46,11 +46,9 @@ export async function etcdctl(
     await w.time.sleep(w.random.int(2_000, 7_000));
     return failed("etcdserver: request timed out");
   }
-  if (noun === "promote" && etcd.passwords && peer !== leader) {
-    if (!followersPromote(etcd.programOf(peer))) {
-      await w.time.sleep(7_000);
-      return failed("etcdserver: request timed out");
-    }
+  if (noun === "promote" && etcd.passwords && peer !== leader && !followersPromote(etcd.programs.of(peer))) {
+    await w.time.sleep(7_000);
+    return failed("etcdserver: request timed out");
   }
   if (verb === "member" && noun !== "list") return change(etcd, peer, leader, words, by);
   if (verb === "downgrade") {
@@ -85,7 +83,7 @@ function change(
   words: readonly string[],
   by: Deeds | undefined,
 ): Said {
-  const { world: w, raft } = etcd;
+  const { world: w, consensus: raft } = etcd;
   const config = leader.members;
   const [, verb = "", subject = ""] = words;
   const flag = (name: string) => words.find((x) => x.startsWith(`--${name}=`))?.slice(name.length + 3);
@@ -102,7 +100,7 @@ function change(
   if (refusal !== undefined) return failed(`etcdserver: ${refusal}`);
   const role = words.includes("--learner") ? "learner" as const : "voter" as const;
   const added = { id: w.random.hex(16).replace(/^0/, "b"), name: "", role, peerUrls: urls, clientUrls: [] };
-  if (verb === "add") (by === undefined ? w.byHand : w.registered).add(added.id);
+  if (verb === "add" && by !== undefined) w.registered.add(added.id);
   const next = verb === "add"
     ? [...config, added]
     : verb === "remove"
@@ -111,7 +109,6 @@ function change(
       m.id !== subject ? m : verb === "promote" ? { ...m, role: "voter" as const } : { ...m, peerUrls: urls }
     );
   next.forEach((m) => m.peerUrls.forEach((u) => w.recorded.add(u)));
-  const before = strength(w, leader, config);
   const what = `member ${verb} ${verb === "add" ? urls.join() : subject}`;
   w.tell(
     leader.host,
@@ -119,7 +116,7 @@ function change(
   );
   // Who is only written anew is no change.
   if (by !== undefined && (verb !== "update" || own?.peerUrls.join() !== urls.join())) {
-    changesMembers(w, by, what, leader, config, next, before, strength(w, leader, next));
+    changesMembers(w, by, what, leader, config, next);
   }
   if (!raft.propose(leader, next)) return failed("etcdserver: request timed out");
   return {
@@ -149,11 +146,11 @@ function answer({ disk, id }: Peer, members: readonly RecordedMember[]): string 
 // ---- server/etcdserver/server.go: mayAddMember, mayRemoveMember, mayPromoteMember --------------------------------
 
 const connectedSince = (etcd: Etcd, peer: Peer, id: string): number | undefined =>
-  etcd.raft.connectedSince(peer, id, silentMs(etcd.programOf(peer)));
+  etcd.consensus.connectedSince(peer, id, silentMs(etcd.programs.of(peer)));
 
 function connected(etcd: Etcd, peer: Peer, id: string): boolean {
   const since = connectedSince(etcd, peer, id);
-  return since !== undefined && etcd.time.now - since >= HEALTHY_FOR_MS;
+  return since !== undefined && etcd.world.time.now - since >= HEALTHY_FOR_MS;
 }
 
 function mayAdd(
@@ -171,7 +168,9 @@ function mayAdd(
     return "re-configuration failed due to not enough started members";
   }
   const active = voters.filter((m) => connected(etcd, peer, m.id)).length;
-  const needed = addsBesideDead(etcd.programOf(peer)) ? quorumOf(voters.length + 1, 0).needed : voters.length;
+  const needed = addsBesideDead(etcd.programs.of(peer))
+    ? quorumOf(voters.length + 1, 0).needed
+    : voters.length;
   if (voters.length > 1 && active < needed) return "unhealthy cluster";
   if (config.some((m) => m.peerUrls.some((u) => urls.includes(u)))) return "Peer URLs already exists";
   if (learner && config.some((m) => m.role === "learner")) return "too many learner members in cluster";
@@ -195,7 +194,7 @@ function mayRemove(
 }
 
 function mayPromote(
-  { raft, world: w }: Etcd,
+  { consensus: raft, world: w }: Etcd,
   leader: Peer,
   own: RecordedMember | undefined,
 ): string | undefined {
@@ -207,7 +206,7 @@ function mayPromote(
 }
 
 async function moveLeader(
-  { world: w, raft }: Etcd,
+  { world: w, consensus: raft }: Etcd,
   peers: readonly Peer[],
   leader: Peer,
   to: string,

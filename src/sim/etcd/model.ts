@@ -4,23 +4,22 @@
  *
  * @module
  */
-import type { HostNode, Identity, RecordedMember, ServiceView } from "../../model/node.ts";
+import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
 import type { Deeds } from "../invariants.ts";
-import type { Cluster, Commands, Model } from "../model.ts";
-import { type Disk, emptyLog, type Entry, Peer, votersOf } from "../peer.ts";
+import { Cluster, type Commands, type Model } from "../model.ts";
+import { type Disk, diskWith, emptyLog, type Entry, Peer, votersOf } from "../peer.ts";
 import { idOf } from "../random.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
 import { changeByHand, form } from "./operator.ts";
-import { type Medium, Raft } from "./raft.ts";
+import { type Medium, newVoter, Raft } from "./raft.ts";
 import { EtcdPrograms } from "./programs.ts";
 import { endsOn, minorOf, tooOld, type Upgrade, upgrades, usersDiffer, versions } from "./versions.ts";
-import { detailsOf, settingsOf, viewOf } from "./view.ts";
+import { detailsOf, viewOf } from "./view.ts";
 import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
 import { wantedOf } from "../programs.ts";
 import { clientUrl, type EtcdOptions, peerUrl } from "../../../plugins/etcd/options.ts";
-import { BaseCluster } from "../consensus.ts";
 
 /** etcd with these options. A file of credentials means that authentication is on. */
 export const modelFor = (options: EtcdOptions): Model => ({
@@ -33,12 +32,12 @@ export const modelFor = (options: EtcdOptions): Model => ({
 
 const TOO_OLD = "incompatible with current running cluster";
 
-export class Etcd extends BaseCluster implements Cluster, Medium {
+export class Etcd extends Cluster implements Medium {
   readonly called = "etcd";
   readonly notifies = true;
   readonly handsOver = true;
   readonly returnsEmpty = false;
-  readonly raft = new Raft(this);
+  readonly consensus: Raft = new Raft(this);
   readonly #roots = new Map<string, Entry>();
   /** What people install in place of the first version, and the hosts where they have done so. */
   upgrade: Upgrade | undefined;
@@ -54,19 +53,15 @@ export class Etcd extends BaseCluster implements Cluster, Medium {
 
   // ---- versions ----------------------------------------------------------------------------------------------------
 
-  /** What a process was started from. */
-  programOf(peer: Peer): string {
-    return this.programs.of(peer);
-  }
   /** It joins, or goes on as a member with the data that it has. */
-  unsuited(h: Host, next = this.installed(h)): string | undefined {
+  override unsuited(h: Host, next = this.installed(h)): string | undefined {
     this.catchUp();
     const leader = this.world.leaders()[0];
     if (leader === undefined) return undefined;
     const { disk } = h.volume;
     const own = leader.members.some((m) => m.id === disk?.memberId) ? disk : undefined;
     const others = [...this.peers].filter((p) => p.host !== h.name && p.disk.realm === leader.disk.realm)
-      .map((p) => this.programOf(p));
+      .map((p) => this.programs.of(p));
     if (own === undefined ? tooOld(next, others) : this.programs.unfit(own.realm, next)) return TOO_OLD;
     return this.passwords && usersDiffer(next, others)
       ? "members would come to differ in their users"
@@ -81,7 +76,7 @@ export class Etcd extends BaseCluster implements Cluster, Medium {
     return this.programs.lastOn(disk) ?? this.#oldest(disk.realm);
   }
   #oldest(realm: string): string {
-    const all = [...this.peers].filter((p) => p.disk.realm === realm).map((p) => this.programOf(p));
+    const all = [...this.peers].filter((p) => p.disk.realm === realm).map((p) => this.programs.of(p));
     return all.toSorted((a, b) => minorOf(a) - minorOf(b))[0] ?? this.programs.first;
   }
   /** The leader learns the version of each voter. Called for each write, and for each read of the cluster version. */
@@ -96,13 +91,6 @@ export class Etcd extends BaseCluster implements Cluster, Medium {
 
   // ---- what Raft asks ----------------------------------------------------------------------------------------------
 
-  expelled(peer: Peer): void {
-    const host = this.world.host(peer.host);
-    this.world.tell(peer.host, `member ${peer.id} was removed, its process ends`);
-    host.peer = undefined;
-    host.turn++;
-    host.unit = { ...host.unit, active: "inactive", result: "success" };
-  }
   nameOf(name: string): { readonly name: string; readonly clientUrls: readonly string[] } {
     const host = this.world.host(name);
     return {
@@ -115,21 +103,9 @@ export class Etcd extends BaseCluster implements Cluster, Medium {
 
   // ---- processes ---------------------------------------------------------------------------------------------------
 
-  get peers(): ReadonlySet<Peer> {
-    return this.raft.peers;
-  }
-  catchUp(): void {
-    this.raft.catchUp();
-  }
-  change(happen: () => void): void {
-    this.raft.change(happen);
-  }
-  leaderOf(peer: Peer): Peer | undefined {
-    return this.raft.leaderOf(peer);
-  }
-  write(leader: Peer): boolean {
+  override write(leader: Peer): boolean {
     this.agree(leader);
-    return this.raft.propose(leader, undefined) === true;
+    return this.consensus.propose(leader);
   }
   blank({ log }: Disk): boolean {
     return log === emptyLog;
@@ -143,17 +119,11 @@ export class Etcd extends BaseCluster implements Cluster, Medium {
   started(m: RecordedMember): boolean {
     return m.name !== "";
   }
-  run(h: Host, disk: Disk): Peer {
+  protected launch(h: Host, disk: Disk): Peer {
     const { random, time } = this.world;
     const patience = 1_000 + random.int(0, 1_000);
     const fetch = random.weighted([[6, 300], [2, 2_000], [1, 9_000]]) ?? 0;
-    const peer = new Peer(h.name, disk, time.now + 50, fetch, patience);
-    this.programs.starts(peer);
-    this.raft.peers.add(peer);
-    return peer;
-  }
-  gone(peer: Peer): void {
-    this.raft.peers.delete(peer);
+    return new Peer(h.name, disk, time.now + 50, fetch, patience);
   }
   open(h: Host): Disk | string {
     const found = h.volume.disk ?? this.#firstStart(h);
@@ -166,7 +136,7 @@ export class Etcd extends BaseCluster implements Cluster, Medium {
     const knows = (p: Peer) =>
       p.leads && p.disk.realm === found.realm && p.followers.has(found.memberId) &&
       this.world.linked(h.name, p.host);
-    return found.log === emptyLog && [...this.raft.peers].some(knows)
+    return found.log === emptyLog && [...this.peers].some(knows)
       ? "panic: tocommit is out of range [lastIndex(0)]"
       : found;
   }
@@ -179,7 +149,7 @@ export class Etcd extends BaseCluster implements Cluster, Medium {
     if (own === undefined || urls.length === 0) return packageDefault(host);
     if (!urls.includes(own)) return "couldn't find local name in the initial cluster configuration";
     const { world } = this;
-    const others = [...this.raft.peers].filter((p) =>
+    const others = [...this.peers].filter((p) =>
       p.host !== host.name && !p.disk.pristine && p.listensAt <= world.time.now &&
       world.connects(host.name, p.host) &&
       urls.includes(world.model.peerUrl(world.host(p.host).node))
@@ -188,10 +158,8 @@ export class Etcd extends BaseCluster implements Cluster, Medium {
       const isDowngrading = (p: Peer): boolean => this.programs.goesBackTo(p.disk.realm) !== undefined;
       // The leader ends a finished downgrade within seconds, also if nobody writes.
       for (const leader of others.filter((p) => p.reigns && isDowngrading(p))) this.agree(leader);
-      if (others.some(isDowngrading)) {
-        return "incompatible with current running cluster";
-      }
-      return tooOld(this.installed(host), others.map((p) => this.programOf(p)))
+      if (others.some(isDowngrading)) return TOO_OLD;
+      return tooOld(this.installed(host), others.map((p) => this.programs.of(p)))
         ? TOO_OLD
         : join(urls, own, others);
     }
@@ -203,7 +171,7 @@ export class Etcd extends BaseCluster implements Cluster, Medium {
     const log = this.#roots.get(realm) ??
       { term: 1, index: members.length, prev: undefined, config: members };
     this.#roots.set(realm, log);
-    return { clusterId: realm, memberId, realm, term: 1, log, commit: log, pristine: false };
+    return diskWith(log, realm, memberId);
   }
 
   /** The cluster that a host's settings would make as `new`: its ids follow from the peer URLs and the token. */
@@ -216,14 +184,16 @@ export class Etcd extends BaseCluster implements Cluster, Medium {
   view(h: Host): ServiceView {
     return viewOf(this, h.peer);
   }
-  settings(h: Host): Readonly<Record<string, string>> {
-    return settingsOf(h);
+  /** Those in effect: what the file says now is for the next start. */
+  settings({ process, env, told }: Host): Readonly<Record<string, string>> {
+    if (!process || told === undefined) return Object.fromEntries(env);
+    return Object.fromEntries([...env].flatMap(([key, value]) => {
+      const now = key.startsWith("ETCD_INITIAL_") ? value : told.get(key);
+      return now === undefined ? [] : [[key, now]];
+    }));
   }
   details(h: Host): EtcdDetails {
     return detailsOf(this, h);
-  }
-  identity({ volume: { disk } }: Host): Identity | undefined {
-    return disk;
   }
   commands(h: Host, by: Deeds): Commands {
     return commandsOf(this, h, by);
@@ -231,7 +201,7 @@ export class Etcd extends BaseCluster implements Cluster, Medium {
   form(nodes: readonly HostNode[]): void {
     form(this.world, nodes);
   }
-  advised(h: Host, command: string): (() => void) | undefined {
+  override advised(h: Host, command: string): (() => void) | undefined {
     return /^rm \S+\.quorate-failed'?$/.test(command) ? () => this.programs.failed.delete(h.name) : undefined;
   }
   edit(h: Host): boolean {
@@ -253,28 +223,13 @@ function join(urls: readonly string[], own: string, others: readonly Peer[]): Di
   if (me === undefined || !theirs.every((u) => urls.includes(u))) {
     return "error validating peerURLs: unmatched";
   }
-  const { clusterId, realm } = remote.disk;
-  return { clusterId, memberId: me.id, realm, term: 0, log: emptyLog, commit: emptyLog, pristine: false };
+  return diskWith(emptyLog, remote.disk.clusterId, me.id, remote.disk.realm);
 }
 
 function packageDefault(host: Host): Disk {
-  const member: RecordedMember = {
-    id: "8e9e05c52164694d",
-    name: "",
-    role: "voter",
-    peerUrls: ["http://localhost:2380"],
-    clientUrls: [],
-  };
+  const member = newVoter("8e9e05c52164694d", "http://localhost:2380");
   const log = { term: 1, index: 1, prev: undefined, config: [member] };
-  return {
-    clusterId: "cdf818194e3a8c32",
-    memberId: member.id,
-    realm: `default on ${host.name}`,
-    term: 1,
-    log,
-    commit: log,
-    pristine: true,
-  };
+  return { ...diskWith(log, "cdf818194e3a8c32", member.id, `default on ${host.name}`), pristine: true };
 }
 
 type Env = ReadonlyMap<string, string>;
@@ -283,10 +238,6 @@ const initialUrls = (env: Env): readonly string[] =>
   (env.get("ETCD_INITIAL_CLUSTER") ?? "").split(",").filter((p) => p !== "")
     .map((p) => p.slice(p.indexOf("=") + 1));
 const initialMembers = (env: Env): readonly RecordedMember[] =>
-  initialUrls(env).map((url) => ({
-    id: idOf(`${url} ${env.get("ETCD_INITIAL_CLUSTER_TOKEN") ?? "etcd-cluster"}`),
-    name: "",
-    role: "voter",
-    peerUrls: [url],
-    clientUrls: [],
-  }));
+  initialUrls(env).map((url) =>
+    newVoter(idOf(`${url} ${env.get("ETCD_INITIAL_CLUSTER_TOKEN") ?? "etcd-cluster"}`), url)
+  );

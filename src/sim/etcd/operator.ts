@@ -53,9 +53,7 @@ function upgrade(etcd: Etcd, h: Host): boolean {
   }
   upgraded.add(h.name);
   etcd.programs.install(h.name, to);
-  w.tell(h.name, `gets etcd ${to}`);
-  w.count("another hand: installs another version");
-  w.lastFault = w.time.now;
+  w.fault(h.name, `gets etcd ${to}`, "another hand: installs another version");
   if (w.random.percent(50)) restart(h);
   return true;
 }
@@ -68,9 +66,11 @@ export async function changeByHand(etcd: Etcd, h: Host, mayLose: () => boolean):
   if (record === undefined || leader === undefined) return;
   if (w.random.percent(25) && upgrade(etcd, h)) return;
   const ctl = (...words: readonly string[]) => {
-    w.tell("hand", words.join(" "));
-    w.count(`another hand: ${words.slice(0, words[0] === "member" ? 2 : 1).join(" ")}`);
-    w.lastFault = w.time.now;
+    w.fault(
+      "hand",
+      words.join(" "),
+      `another hand: ${words.slice(0, words[0] === "member" ? 2 : 1).join(" ")}`,
+    );
     return etcdctl(etcd, leader.host, [w.model.clientUrl(w.host(leader.host).node)], words, undefined);
   };
   const url = w.model.peerUrl(h.node);

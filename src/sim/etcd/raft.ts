@@ -6,29 +6,27 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
-import { emptyLog, isVoter, majority, newer, type Peer, votersOf } from "../peer.ts";
-import { type BaseMedium, Consensus } from "../consensus.ts";
+import { emptyLog, following, isVoter, majority, newer, type Peer, votersOf } from "../peer.ts";
+import { type BaseMedium, Elections } from "../consensus.ts";
 
 /** What Raft asks of the world, and tells it. */
 export interface Medium extends BaseMedium {
-  /** The record says that it is no member any more. */
-  expelled(peer: Peer): void;
   /** It learned of a leader for the first time; the record has no name for it yet. */
   nameOf(host: string): { readonly name: string; readonly clientUrls: readonly string[] };
 }
 
 const ELECTION_MS = 1_000;
 
-export class Raft extends Consensus<Medium> {
-  readonly peers = new Set<Peer>();
+/** A voter that has not published its name yet. */
+export function newVoter(id: string, url: string): RecordedMember {
+  return { id, name: "", role: "voter", peerUrls: [url], clientUrls: [] };
+}
 
-  /** Something in the world changes now. */
-  change(happen: () => void): void {
-    this.catchUp();
-    const { now } = this.medium.time;
-    for (const p of this.peers) if (p.hearing) p.heard = now;
-    happen();
-    this.stir(now);
+export class Raft extends Elections<Peer, Medium> {
+  protected readonly timeoutMs = ELECTION_MS;
+
+  protected mayStand(p: Peer): boolean {
+    return isVoter(p.members, p.id);
   }
 
   /** The one that leads this peer's cluster and still has a majority, as far as the peer can hear it. */
@@ -43,31 +41,26 @@ export class Raft extends Consensus<Medium> {
       : undefined;
   }
 
-  /** Appends to a leader's log: true when a majority holds it, undefined when that is not known yet. */
-  propose(leader: Peer, config: readonly RecordedMember[] | undefined): true | undefined {
+  /** Appends to a leader's log: true when a majority holds it, false when that is not known yet. */
+  propose(leader: Peer, config?: readonly RecordedMember[]): boolean {
     const { disk } = leader;
     // One change of members at a time: the last one has to be committed first.
-    if (config !== undefined && disk.commit !== disk.log) return undefined;
-    const entry = {
-      term: disk.term,
-      index: disk.log.index + 1,
-      prev: disk.log,
-      config: config ?? disk.log.config,
-    };
+    if (config !== undefined && disk.commit !== disk.log) return false;
+    const entry = following(disk.log, disk.term, config);
     this.change(() => {
       disk.log = entry;
     });
-    return disk.commit.index >= entry.index && leader.leads ? true : undefined;
+    return disk.commit.index >= entry.index && leader.leads;
   }
 
   /** `move-leader`: the heir stands at once, and nobody holds it up. */
   handOver(leader: Peer, heir: Peer): void {
     this.change(() => {
-      this.#stepDown(leader, this.medium.time.now);
+      this.stepDown(leader, this.medium.world.time.now);
       for (const p of this.peers) {
         if (p.disk.realm !== leader.disk.realm) continue;
         p.hearing = false;
-        p.heard = this.medium.time.now - (p === heir ? 3 : 1) * ELECTION_MS;
+        p.heard = this.medium.world.time.now - (p === heir ? 3 : 1) * ELECTION_MS;
         p.patience = p === heir ? 0 : 2 * ELECTION_MS;
       }
     });
@@ -78,25 +71,25 @@ export class Raft extends Consensus<Medium> {
     if (peer.id === id) return 0;
     const contact = peer.contacts.get(id);
     if (contact === undefined) return undefined;
-    const gone = contact.silent !== undefined && this.medium.time.now - contact.silent > silentMs;
+    const gone = contact.silent !== undefined && this.medium.world.time.now - contact.silent > silentMs;
     return gone ? undefined : contact.since;
   }
 
   protected stir(now: number): void {
     const { medium } = this;
     for (;;) {
-      const up = [...this.peers].filter((p) => p.listensAt <= now && medium.awake(p.host));
+      const up = [...this.peers].filter((p) => p.listensAt <= now && medium.world.awake(p.host));
       for (const p of this.peers) p.hearing = false;
       const leaders = up.filter((p) => p.leads).sort((a, b) => b.disk.term - a.disk.term);
       if (leaders.some((l) => this.#lead(l, up, now))) continue;
       const candidate = up.find((p) => !p.leads && !p.hearing && now >= p.heard + p.patience);
-      if (candidate === undefined || !this.#stand(candidate, up, now)) {
-        if (candidate === undefined) break;
-        candidate.patience = now - candidate.heard + medium.random.int(300, 900);
+      if (candidate === undefined) break;
+      if (!this.#stand(candidate, up, now)) {
+        candidate.patience = now - candidate.heard + medium.world.random.int(300, 900);
       }
     }
     this.#meet(now);
-    this.due = this.#nextDue(now);
+    this.due = this.nextDue(now);
   }
 
   /** One round of a leader; true when the world is to be looked at anew. */
@@ -105,28 +98,20 @@ export class Raft extends Consensus<Medium> {
     if (!leader.leads) return false;
     const group = up.filter((p) => p === leader || (p.disk.realm === disk.realm && this.linked(p, leader)));
     if (group.some((p) => p.disk.term > disk.term && disk.log.config.some((m) => m.id === p.id))) {
-      this.#stepDown(leader, now);
+      this.stepDown(leader, now);
       return true;
     }
     const config = disk.commit.config;
-    if (majority(config, group)) leader.lostSince = undefined;
-    else {
-      leader.lostSince ??= now;
-      if (now - leader.lostSince < ELECTION_MS) return false;
-      this.#stepDown(leader, now);
-      return true;
-    }
+    if (!majority(config, group)) return this.givesUp(leader, now);
+    leader.lostSince = undefined;
     for (const p of group) {
       // Who leaves still gets the entry that removes it: its vote counts for that one.
       if (p === leader || ![...disk.log.config, ...config].some((m) => m.id === p.id)) continue;
-      if (p.leads) this.#stepDown(p, now);
+      if (p.leads) this.stepDown(p, now);
       p.disk.term = disk.term;
       p.leader = leader.id;
       p.hearing = true;
-      if (p.disk.log === emptyLog && p.fetchMs > 0) {
-        p.fetchedAt ??= now + p.fetchMs;
-        if (now < p.fetchedAt) continue;
-      }
+      if (this.fetches(p, now)) continue;
       if (p.disk.log === emptyLog) p.disk.gaps = disk.gaps;
       p.disk.log = disk.log;
       leader.followers.add(p.id);
@@ -142,7 +127,7 @@ export class Raft extends Consensus<Medium> {
     const expelled = group.find((p) => !disk.log.config.some((m) => m.id === p.id));
     if (expelled !== undefined) {
       this.peers.delete(expelled);
-      this.medium.expelled(expelled);
+      this.medium.world.expel(expelled, `member ${expelled.id}`);
       return true;
     }
     return this.#publish(leader, group);
@@ -158,13 +143,13 @@ export class Raft extends Consensus<Medium> {
     const config = disk.commit.config.map((m) =>
       m.id === nameless.id ? { ...m, ...this.medium.nameOf(nameless.host) } : m
     );
-    disk.log = { term: disk.term, index: disk.log.index + 1, prev: disk.log, config };
+    disk.log = following(disk.log, disk.term, config);
     return true;
   }
 
   /** Pre-vote and vote in one: a voter grants who is not behind it, unless it hears a leader. */
   #stand(p: Peer, up: readonly Peer[], now: number): boolean {
-    if (!isVoter(p.members, p.id)) return false;
+    if (!this.mayStand(p)) return false;
     const voters = up.filter((q) =>
       q !== p && q.disk.realm === p.disk.realm && isVoter(p.members, q.id) && this.linked(p, q)
     );
@@ -176,21 +161,13 @@ export class Raft extends Consensus<Medium> {
     const term = Math.max(p.disk.term, ...voters.map((q) => q.disk.term)) + 1;
     const { disk } = p;
     disk.term = term;
-    disk.log = { term, index: disk.log.index + 1, prev: disk.log, config: disk.log.config };
+    disk.log = following(disk.log, term);
     p.leads = true;
     p.followers.clear();
     p.lostSince = undefined;
-    for (const q of granted) if (q.leads) this.#stepDown(q, now);
+    for (const q of granted) if (q.leads) this.stepDown(q, now);
     this.medium.elected(p);
     return true;
-  }
-
-  #stepDown(p: Peer, now: number): void {
-    p.leads = false;
-    p.leader = undefined;
-    p.lostSince = undefined;
-    p.heard = now;
-    p.patience = ELECTION_MS + this.medium.random.int(0, 1_000);
   }
 
   #meet(now: number): void {
@@ -208,19 +185,5 @@ export class Raft extends Consensus<Medium> {
       }
       if (p.hearing) p.patience = Math.max(ELECTION_MS, Math.min(p.patience, 2 * ELECTION_MS));
     }
-  }
-
-  #nextDue(now: number): number {
-    let due = Infinity;
-    for (const p of this.peers) {
-      if (p.listensAt > now) due = Math.min(due, p.listensAt);
-      else if (!this.medium.awake(p.host)) continue;
-      else if (p.leads && p.lostSince !== undefined) due = Math.min(due, p.lostSince + ELECTION_MS);
-      else if (!p.leads && !p.hearing && isVoter(p.members, p.id)) due = Math.min(due, p.heard + p.patience);
-      else if (p.hearing && p.disk.log === emptyLog && p.fetchedAt !== undefined) {
-        due = Math.min(due, p.fetchedAt);
-      }
-    }
-    return Math.max(due, now);
   }
 }

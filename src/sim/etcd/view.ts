@@ -14,10 +14,6 @@ import { listsAlone, minorOf } from "./versions.ts";
 import { noAnswer } from "../model.ts";
 import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
 
-/** Those in effect: what the file says now is for the next start. */
-export const settingsOf = (h: Host): Readonly<Record<string, string>> =>
-  Object.fromEntries(h.process && h.told !== undefined ? inEffect(h.env, h.told) : h.env);
-
 /** A member that serves reports whether it asks for passwords. */
 export const detailsOf = ({ passwords, programs, world }: Etcd, h: Host): EtcdDetails => ({
   passwords: (passwords && h.peer?.ready) || undefined,
@@ -37,17 +33,11 @@ function formOf(realm: string, programs: Etcd["programs"]): EtcdDetails {
   const version = (minor: number | undefined) => minor === undefined ? undefined : `3.${minor}.0`;
   return { downgrade: version(programs.goesBackTo(realm)), stored: version(programs.agreed(realm)) };
 }
-const inEffect = (file: ReadonlyMap<string, string>, told: ReadonlyMap<string, string>) =>
-  [...file].flatMap(([key, value]): readonly (readonly [string, string])[] => {
-    if (key.startsWith("ETCD_INITIAL_")) return [[key, value]];
-    const now = told.get(key);
-    return now === undefined ? [] : [[key, now]];
-  });
 
 const silent: ServiceView = { ...noAnswer, pristine: "unknown", trouble: "etcd does not listen yet" };
 
 export function viewOf(etcd: Etcd, peer: Peer | undefined): ServiceView {
-  const { world: w, raft } = etcd;
+  const { world: w, consensus: raft } = etcd;
   if (peer === undefined || peer.listensAt > w.time.now) return silent;
   // It listens from the beginning, and serves once it has heard of a leader.
   if (!peer.ready) return { ...silent, local: "unknown", trouble: "etcdctl did not answer in time" };
@@ -61,7 +51,7 @@ export function viewOf(etcd: Etcd, peer: Peer | undefined): ServiceView {
   }
   const reads = role === "learner" ? "no" : leader !== undefined ? "yes" : follows ? "unknown" : "no";
   // etcd before 3.5 answers from its own state; later ones do not answer without a leader.
-  const version = etcd.programOf(peer);
+  const version = etcd.programs.of(peer);
   const lists = reads === "yes" || (role === "voter" && listsAlone(version));
   return {
     identity: { clusterId: disk.clusterId, memberId: disk.memberId },

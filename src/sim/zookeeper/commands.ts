@@ -4,17 +4,30 @@
  *
  * @module
  */
-import { failed, heldNow, ok, pairs, stage, startNew, systemctl, tried } from "../commands.ts";
+import {
+  delayed,
+  failed,
+  heldNow,
+  loadUnit,
+  ok,
+  pairs,
+  setKeys,
+  stage,
+  startNew,
+  systemctl,
+  tried,
+} from "../commands.ts";
 import type { Host } from "../host.ts";
 import type { Deeds } from "../invariants.ts";
 import type { Commands } from "../model.ts";
 import type { Said } from "../shell.ts";
-import type { Disk, Entry } from "../peer.ts";
+import { type Disk, diskWith, type Entry, following } from "../peer.ts";
 import { readNote, readServer, SERVERS, writeList, writeServer } from "./list.ts";
 import { lacksLog, listCommands, restart } from "./list_commands.ts";
 import type { ZooKeeper } from "./model.ts";
 import { reconfigure, type Wish } from "./reconfig.ts";
 import { type List, zxidOf } from "./zab.ts";
+import { session } from "./view.ts";
 
 const TRIES = 60;
 /** `zk_ready`: so many ids and epochs may have been given that the disk has never heard of. */
@@ -22,16 +35,10 @@ const IDS_LEFT_OUT = 10;
 const EPOCHS_LEFT_OUT = 1_000;
 
 export function commandsOf(zk: ZooKeeper, h: Host, by: Deeds): Commands {
-  const { world: w, zab } = zk;
+  const { world: w, consensus: zab } = zk;
   const pause = (low: number, high: number) => w.time.sleep(w.random.int(low, high));
-  const soon = async (said: () => Said | Promise<Said>): Promise<Said> => {
-    await pause(2, 15);
-    return await said();
-  };
-  const leader = () => {
-    const server = zk.on(h);
-    return server === undefined || server.listensAt > w.time.now ? undefined : zk.leaderOf(server);
-  };
+  const soon = delayed(w);
+  const leader = () => session(zk, h)?.leader;
   /** `zk_record`: a session of its own. */
   const record = async (): Promise<List | undefined> => {
     await pause(20, 80);
@@ -88,45 +95,37 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: Deeds): Commands {
     const own = readNote(text)?.name;
     return readNote(leader()?.disk.commit.note)?.name === own ? ok : failed("KeeperErrorCode = NodeExists");
   };
-  const configure = ([, , , , , myid = "", ensemble = "", servers = "", ...lines]: readonly string[]) =>
-    soon(() => {
-      if (!/^\d+$/.test(myid)) return failed("no id was given to this server");
-      pairs(lines).forEach((value, key) => h.env.set(key, value));
-      h.env.set(SERVERS, servers.split(" ").join("\n"));
-      // Over the data of a server these files only say what they said.
-      h.volume.files.set("quorate-ensemble", ensemble);
-      h.volume.files.set("myid", myid);
-      // The folder exists again. The data of a server without its log is useless.
-      if (h.volume.disk?.torn === true) h.volume.disk = undefined;
-      h.volume.files.delete("initialize");
-      return ok;
-    });
+  const configure = soon(([, , , , , myid = "", ensemble = "", servers = "", ...lines]) => {
+    if (!/^\d+$/.test(myid)) return failed("no id was given to this server");
+    setKeys(h, lines);
+    h.env.set(SERVERS, servers.split(" ").join("\n"));
+    // Over the data of a server these files only say what they said.
+    h.volume.files.set("quorate-ensemble", ensemble);
+    h.volume.files.set("myid", myid);
+    // The folder exists again. The data of a server without its log is useless.
+    if (h.volume.disk?.torn === true) h.volume.disk = undefined;
+    h.volume.files.delete("initialize");
+    return ok;
+  });
 
   return {
     ...listCommands(zk, h, by, { leader, role, note }),
-    zk_unit: () =>
-      soon(() => {
-        h.unit.loaded = true;
-        return ok;
-      }),
+    zk_unit: soon(() => loadUnit(h)),
     zk_super: () => ok,
-    zk_stage: () =>
-      soon(() => {
-        h.marks.delete("restart");
-        return stage(h);
-      }),
+    zk_stage: soon(() => {
+      h.marks.delete("restart");
+      return stage(h);
+    }),
     zk_try: () => tried(w, h),
     zk_can_tls: () => ok,
     zk_has_netty: () => ok,
-    zk_defaults: ([, , ...lines]) =>
-      soon(() => {
-        pairs(lines).forEach((value, key) => h.env.has(key) || h.env.set(key, value));
-        return ok;
-      }),
+    zk_defaults: soon(([, , ...lines]) => {
+      pairs(lines).forEach((value, key) => h.env.has(key) || h.env.set(key, value));
+      return ok;
+    }),
     zk_configure: configure,
     zk_configure_static: configure,
-    zk_start: async () => {
-      await pause(2, 15);
+    zk_start: soon(async () => {
       const { disk } = h.volume;
       disk?.brings?.forEach((value, key) => h.env.set(key, value));
       if (disk !== undefined) disk.brings = undefined;
@@ -134,87 +133,73 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: Deeds): Commands {
       if (lost !== undefined) return lost;
       h.unit.enabled = true;
       return await systemctl(w, h, ["start"]);
-    },
-    zk_ready_disk: ([, , , , , , , , spec = "", token = "", known = "0", ...lines]) =>
-      soon(async () => {
-        if (h.process) return failed("the unit is not stopped");
-        const { disk } = h.volume;
-        if (disk === undefined) return failed("there is no data");
-        h.next = undefined;
-        await pause(2_000, 20_000);
-        if (disk.damage !== undefined) return failed("ZooKeeper does not start on a copy of the data");
-        const next = successorOf(disk.log, disk.term, spec, token, Number(known), zk.fixed);
-        return begins(next && { ...next, gaps: disk.gaps }, lines);
-      }),
-    zk_ready_snapshot: ([, file = "", , , , , , , , spec = "", token = "", known = "0", ...lines]) =>
-      soon(async () => {
+    }),
+    zk_ready_disk: soon(async ([, , , , , , , , spec = "", token = "", known = "0", ...lines]) => {
+      if (h.process) return failed("the unit is not stopped");
+      const { disk } = h.volume;
+      if (disk === undefined) return failed("there is no data");
+      h.next = undefined;
+      await pause(2_000, 20_000);
+      if (disk.damage !== undefined) return failed("ZooKeeper does not start on a copy of the data");
+      const next = successorOf(disk.log, disk.term, spec, token, Number(known), zk.fixed);
+      return begins(next && { ...next, gaps: disk.gaps }, lines);
+    }),
+    zk_ready_snapshot: soon(
+      async ([, file = "", , , , , , , , spec = "", token = "", known = "0", ...lines]) => {
         if (h.process) return failed("the unit is not stopped");
         const kept = h.files.get(file);
         if (kept === undefined) return failed("cannot unpack the snapshot");
         h.next = undefined;
         await pause(2_000, 20_000);
-        const next = successorOf(
-          kept,
-          Math.max(kept.term, h.volume.disk?.term ?? 0),
-          spec,
-          token,
-          Number(known),
-          zk.fixed,
-        );
-        return begins(next, lines);
-      }),
-    zk_start_new: () =>
-      soon(async () => {
-        h.volume.files.set("initialize", "");
-        const said = await startNew(w, h);
-        if (said.code !== 0) h.volume.files.delete("initialize");
-        return said;
-      }),
-    zk_set: ([, , , ...lines]) =>
-      soon(() => {
-        h.marks.set("restart", new Map());
-        pairs(lines).forEach((value, key) => h.env.set(key, value));
-        return ok;
-      }),
+        const term = Math.max(kept.term, h.volume.disk?.term ?? 0);
+        return begins(successorOf(kept, term, spec, token, Number(known), zk.fixed), lines);
+      },
+    ),
+    zk_start_new: soon(async () => {
+      h.volume.files.set("initialize", "");
+      const said = await startNew(w, h);
+      if (said.code !== 0) h.volume.files.delete("initialize");
+      return said;
+    }),
+    zk_set: soon(([, , , ...lines]) => {
+      h.marks.set("restart", new Map());
+      return setKeys(h, lines);
+    }),
     zk_restart: ([, , , at]) => restart(zk, h, at?.includes(":") === true),
-    zk_install: ([, , , , version = ""]) =>
-      soon(async () => {
+    zk_install: soon(async ([, , , , version = ""]) => {
+      await pause(200, 3_000);
+      zk.programs.exchange(h.name, version);
+      return ok;
+    }),
+    zk_put_back: soon(async ([, , , , , program = ""]) => {
+      const former = zk.programs.former(h.name);
+      if (former === undefined) return failed("no other version was installed here");
+      zk.back.set(h.name, program);
+      await pause(200, 3_000);
+      zk.programs.install(h.name, former);
+      const said = lacksLog(h) ?? heldNow(h) ?? await systemctl(w, h, ["restart"]);
+      if (said.code === 0) over(former);
+      return said;
+    }),
+    zk_settle: soon(async ([, , , , , version = ""]) => {
+      if (zk.programs.on(h.name) !== version) {
+        const own = zk.on(h);
+        if (own === undefined || zk.programs.of(own) !== version) return failed("it runs another version");
         await pause(200, 3_000);
-        zk.programs.exchange(h.name, version);
-        return ok;
-      }),
-    zk_put_back: ([, , , , , program = ""]) =>
-      soon(async () => {
-        const former = zk.programs.former(h.name);
-        if (former === undefined) return failed("no other version was installed here");
-        zk.back.set(h.name, program);
-        await pause(200, 3_000);
-        zk.programs.install(h.name, former);
-        const said = lacksLog(h) ?? heldNow(h) ?? await systemctl(w, h, ["restart"]);
-        if (said.code === 0) over(former);
-        return said;
-      }),
-    zk_settle: ([, , , , , version = ""]) =>
-      soon(async () => {
-        if (zk.programs.on(h.name) !== version) {
-          const own = zk.on(h);
-          if (own === undefined || zk.programs.of(own) !== version) return failed("it runs another version");
-          await pause(200, 3_000);
-          zk.programs.install(h.name, version);
-          if (zk.on(h) !== own) return failed("it restarted during the installation");
-        }
-        over(version);
-        return ok;
-      }),
-    zk_named: ([, , ensemble = "", myid]) =>
-      soon(() => {
-        const { disk } = h.volume;
-        if (disk === undefined || disk.clusterId !== "") return ok;
-        if (disk.memberId !== myid) return failed("it holds the data of another server");
-        disk.clusterId = ensemble;
-        return ok;
-      }),
-    zk_with: () => soon(() => ok),
+        zk.programs.install(h.name, version);
+        if (zk.on(h) !== own) return failed("it restarted during the installation");
+      }
+      over(version);
+      return ok;
+    }),
+    zk_named: soon(([, , ensemble = "", myid]) => {
+      const { disk } = h.volume;
+      if (disk === undefined || disk.clusterId !== "") return ok;
+      if (disk.memberId !== myid) return failed("it holds the data of another server");
+      disk.clusterId = ensemble;
+      return ok;
+    }),
+    zk_with: soon(() => ok),
     zk_name: ([, ensemble = "", highest = ""]) => name(`${ensemble} ${highest}`),
     zk_name_static: ([, ensemble = ""]) => {
       const list = leader()?.list ?? [];
@@ -283,21 +268,6 @@ function successorOf(
   const memberId = `${Math.min(given + IDS_LEFT_OUT, 255)}`;
   const server = readServer(`server.${memberId}=${spec}`);
   if (server === undefined || Number(memberId) <= given) return undefined;
-  const epoch = term + EPOCHS_LEFT_OUT;
-  const own = {
-    term: epoch,
-    index: log.index + 1,
-    prev: log,
-    config: [server],
-    note: fixed ? `0|${token} ${memberId} ${writeServer(server)}` : `${token} ${memberId}`,
-  };
-  return {
-    clusterId: token,
-    memberId,
-    realm: token,
-    term: epoch,
-    log: own,
-    commit: own,
-    pristine: false,
-  };
+  const note = fixed ? `0|${token} ${memberId} ${writeServer(server)}` : `${token} ${memberId}`;
+  return diskWith(following(log, term + EPOCHS_LEFT_OUT, [server], note), token, memberId);
 }

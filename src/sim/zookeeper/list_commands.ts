@@ -6,7 +6,7 @@
  */
 import { failed, heldNow, ok, systemctl } from "../commands.ts";
 import type { Host } from "../host.ts";
-import { changesMembers, type Deeds, restarts, strength } from "../invariants.ts";
+import { changesMembers, type Deeds, restarts } from "../invariants.ts";
 import type { Commands } from "../model.ts";
 import { isVoter, votersOf } from "../peer.ts";
 import type { Said } from "../shell.ts";
@@ -144,7 +144,7 @@ function notAlike(zk: ZooKeeper, own: Server, next: List): string | undefined {
 
 /** `set -v` of /quorate. */
 function write(zk: ZooKeeper, leader: Server, version: string, text: string, by: Deeds): Said {
-  const { world: w, zab } = zk;
+  const { world: w, consensus: zab } = zk;
   const was = readNote(leader.disk.log.note);
   if (was !== undefined && String(was.version) !== version) {
     return failed("version No is not valid : /quorate");
@@ -159,7 +159,7 @@ function write(zk: ZooKeeper, leader: Server, version: string, text: string, by:
     w.registered.add(come.id);
     judgeId(zk, leader, come.id, come.peerUrls[0]);
   }
-  changesMembers(w, by, what, leader, before, next, strength(w, leader, before), strength(w, leader, next));
+  changesMembers(w, by, what, leader, before, next);
   judgeLists(zk, what, before, next);
   const done = zab.propose(leader, { note: `${(was?.version ?? -1) + 1}|${text}` });
   return done && leader.leads ? ok : failed("KeeperErrorCode = ConnectionLoss");

@@ -7,14 +7,14 @@
 import type { HostNode, Identity, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
 import type { Deeds } from "../invariants.ts";
-import type { Cluster, Commands, Model } from "../model.ts";
-import { type Disk, emptyLog, type Peer } from "../peer.ts";
+import { Cluster, type Commands, type Model } from "../model.ts";
+import { type Disk, diskWith, emptyLog } from "../peer.ts";
 import { Programs, wantedOf } from "../programs.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
 import { changeByHand, form } from "./operator.ts";
 import { readList, readNote, SERVERS, versionIn, writeList } from "./list.ts";
-import { detailsOf, identityOf, viewOf } from "./view.ts";
+import { detailsOf, viewOf } from "./view.ts";
 import { type Medium, Server, Zab } from "./zab.ts";
 import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 import {
@@ -23,7 +23,6 @@ import {
   peerAddress,
   type ZooKeeperOptions,
 } from "../../../plugins/zookeeper/options.ts";
-import { BaseCluster } from "../consensus.ts";
 
 /** ZooKeeper with these options. */
 export const modelFor = (o: ZooKeeperOptions): Model => ({
@@ -36,12 +35,12 @@ export const modelFor = (o: ZooKeeperOptions): Model => ({
     new ZooKeeper(world, version, isStatic(o), o.ensemble, o.dataLogDir !== undefined),
 });
 
-export class ZooKeeper extends BaseCluster implements Cluster, Medium {
+export class ZooKeeper extends Cluster<Server> implements Medium {
   readonly called = "java";
   readonly notifies = false;
   readonly handsOver = false;
   readonly returnsEmpty = true;
-  readonly zab: Zab;
+  readonly consensus: Zab;
   readonly programs: Programs;
   /** By host: the program whose former one is being put back. */
   readonly back = new Map<string, string>();
@@ -58,11 +57,11 @@ export class ZooKeeper extends BaseCluster implements Cluster, Medium {
     readonly fixed: boolean,
     /** The name for an ensemble built by hand, unless its operators give it one. */
     readonly ensemble: string | undefined,
-    readonly twoDisks: boolean,
+    override readonly twoDisks: boolean,
   ) {
     super(world);
     this.programs = new Programs(version);
-    this.zab = new Zab(this, fixed);
+    this.consensus = new Zab(this, fixed);
     if (fixed) this.goesBy = ({ env }) => readList(env.get(SERVERS) ?? "");
   }
 
@@ -80,7 +79,7 @@ export class ZooKeeper extends BaseCluster implements Cluster, Medium {
     return this.world.model.peerUrl(this.world.host(host).node);
   }
   listed(s: Server): void {
-    this.world.host(s.host).env.set(SERVERS, writeList(s.list, this.zab.versionOf(s.list)));
+    this.world.host(s.host).env.set(SERVERS, writeList(s.list, this.consensus.versionOf(s.list)));
   }
   synced(s: Server): void {
     this.world.host(s.host).volume.disk = s.disk;
@@ -95,26 +94,6 @@ export class ZooKeeper extends BaseCluster implements Cluster, Medium {
 
   // ---- processes ---------------------------------------------------------------------------------------------------
 
-  get peers(): ReadonlySet<Server> {
-    return this.zab.servers;
-  }
-  on(h: Host): Server | undefined {
-    return [...this.zab.servers].find((s) => s.host === h.name);
-  }
-  catchUp(): void {
-    this.zab.catchUp();
-  }
-  change(happen: () => void): void {
-    this.zab.change(happen);
-  }
-  leaderOf(peer: Peer): Server | undefined {
-    return this.zab.leaderOf(peer);
-  }
-  write(leader: Peer): boolean {
-    const server = this.zab.leaderOf(leader);
-    return server !== undefined && this.zab.propose(server);
-  }
-  goesBy?: (h: Host) => readonly RecordedMember[];
   stored({ env }: Host): readonly RecordedMember[] {
     return readList(env.get(SERVERS) ?? "");
   }
@@ -143,26 +122,19 @@ export class ZooKeeper extends BaseCluster implements Cluster, Medium {
     }
     const votes = this.votesEmpty(h);
     volume.files.delete("initialize");
-    const disk = volume.disk ?? {
-      clusterId: volume.files.get("quorate-ensemble") ?? "",
-      memberId: myid,
-      realm: this.realmTold(h),
-      term: 0,
-      log: emptyLog,
-      commit: emptyLog,
-      pristine: false,
-    };
+    const disk = volume.disk ??
+      diskWith(emptyLog, volume.files.get("quorate-ensemble") ?? "", myid, this.realmTold(h));
     // Without a vote it has nothing before a leader has brought it up to date.
     if (votes) volume.disk = disk;
     return disk;
   }
-  run(h: Host, disk: Disk): Server {
+  protected launch(h: Host, disk: Disk): Server {
     const { random, time } = this.world;
     const patience = 1_000 + random.int(0, 1_000);
     const fetch = random.weighted([[6, 300], [2, 2_000], [1, 9_000]]) ?? 0;
     const text = h.env.get(SERVERS) ?? "";
-    const list = this.zab.read(readList(text), versionIn(text));
-    const server = new Server(
+    const list = this.consensus.read(readList(text), versionIn(text));
+    return new Server(
       h.name,
       disk,
       time.now + random.int(300, 1_500),
@@ -172,13 +144,6 @@ export class ZooKeeper extends BaseCluster implements Cluster, Medium {
       (own) => this.fixed ? readNote(own.disk.commit.note)?.list : undefined,
       h.volume.disk === disk,
     );
-    this.programs.starts(server);
-    this.zab.servers.add(server);
-    return server;
-  }
-  gone(peer: Peer): void {
-    const server = [...this.zab.servers].find((s) => s === peer);
-    if (server !== undefined) this.zab.servers.delete(server);
   }
   /** What Quorate writes beside the data; one that was built by hand is told by its first servers. */
   realmTold({ volume: { files } }: Host): string {
@@ -190,8 +155,10 @@ export class ZooKeeper extends BaseCluster implements Cluster, Medium {
   view(h: Host): ServiceView {
     return viewOf(this, h);
   }
-  identity(h: Host, view: ServiceView | undefined): Identity | undefined {
-    return identityOf(h, view);
+  /** Of an ensemble that others built no name lies beside the data; the running server tells it. */
+  override identity({ volume: { disk } }: Host, view?: ServiceView): Identity | undefined {
+    if (disk?.clusterId !== "") return disk;
+    return view?.identity?.memberId === disk.memberId ? view.identity : undefined;
   }
   settings(h: Host): Readonly<Record<string, string>> {
     return Object.fromEntries([...h.env].filter(([key]) => key !== SERVERS));

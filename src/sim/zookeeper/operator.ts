@@ -10,18 +10,13 @@ import { SERVERS, writeServer } from "./list.ts";
 import type { ZooKeeper } from "./model.ts";
 import { reconfigure, type Wish } from "./reconfig.ts";
 
+const lineOf = ({ world: { model } }: ZooKeeper, n: HostNode, id: string, role: "voter" | "learner") =>
+  writeServer({ id, name: "", role, peerUrls: [model.peerUrl(n)], clientUrls: [model.clientUrl(n)] });
+
 /** With settings of its own, never seen by a manager; and named soon, unless the manager's config has a name for it. */
 export function form(zk: ZooKeeper, nodes: readonly HostNode[]): void {
   const { world } = zk;
-  const serverOf = (n: HostNode, i: number) =>
-    writeServer({
-      id: `${i + 1}`,
-      name: "",
-      role: "voter",
-      peerUrls: [world.model.peerUrl(n)],
-      clientUrls: [world.model.clientUrl(n)],
-    });
-  const servers = nodes.map(serverOf).join("\n");
+  const servers = nodes.map((n, i) => lineOf(zk, n, `${i + 1}`, "voter")).join("\n");
   const name = idOf(servers);
   nodes.forEach((n, i) => {
     const h = world.host(n.name);
@@ -38,7 +33,7 @@ export function form(zk: ZooKeeper, nodes: readonly HostNode[]): void {
   const named = (): void => {
     zk.catchUp();
     const leader = [...zk.peers].find((s) => s.reigns && s.disk.realm === name);
-    if (leader === undefined || !zk.zab.propose(leader, { note: `${name} ${nodes.length}` })) {
+    if (leader === undefined || !zk.consensus.propose(leader, { note: `${name} ${nodes.length}` })) {
       world.time.after(1_000, named);
     }
   };
@@ -54,21 +49,11 @@ export async function changeByHand(zk: ZooKeeper, h: Host, mayLose: () => boolea
   const leader = w.leaders()[0];
   if (record === undefined || leader === undefined) return;
   const hand = async (what: string, wish: Wish) => {
-    w.tell("hand", `${what} ${wish.add ?? wish.remove}`);
-    w.count(`another hand: ${what}`);
-    w.lastFault = w.time.now;
+    w.fault("hand", `${what} ${wish.add ?? wish.remove}`, `another hand: ${what}`);
     await reconfigure(zk, w.host(leader.host), wish, undefined);
   };
   const own = record.find((m) => m.peerUrls.includes(w.model.peerUrl(h.node)));
   const voters = record.filter((m) => m.role === "voter");
-  const spec = (id: string, role: "voter" | "learner") =>
-    writeServer({
-      id,
-      name: "",
-      role,
-      peerUrls: [w.model.peerUrl(h.node)],
-      clientUrls: [w.model.clientUrl(h.node)],
-    });
   if (own === undefined) {
     // A server that was removed runs on: nobody would name it anew before it is stopped.
     if (h.process) return;
@@ -78,11 +63,12 @@ export async function changeByHand(zk: ZooKeeper, h: Host, mayLose: () => boolea
     // Somebody who does not know of observers adds a voter that does not run: while all are well that costs no quorum.
     const asVoter = voters.length > 2 && w.random.percent(40);
     await hand(`adds ${asVoter ? "a participant" : "an observer"}`, {
-      add: spec(id, asVoter ? "voter" : "learner"),
+      add: lineOf(zk, h.node, id, asVoter ? "voter" : "learner"),
     });
   } else if (own.role !== "voter") {
-    if (w.random.percent(50)) await hand("promotes an observer", { add: spec(own.id, "voter") });
-    else await hand("removes an observer", { remove: own.id });
+    if (w.random.percent(50)) {
+      await hand("promotes an observer", { add: lineOf(zk, h.node, own.id, "voter") });
+    } else await hand("removes an observer", { remove: own.id });
   } else if (!zk.started(own) || (voters.length > 2 && mayLose())) {
     await hand("removes a participant", { remove: own.id });
   }

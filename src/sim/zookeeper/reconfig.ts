@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { changesMembers, type Deeds, strength } from "../invariants.ts";
+import { changesMembers, type Deeds } from "../invariants.ts";
 import type { Host } from "../host.ts";
 import type { Said } from "../shell.ts";
 import { failed } from "../commands.ts";
@@ -40,7 +40,7 @@ export async function reconfigure(zk: ZooKeeper, h: Host, wish: Wish, by: Deeds 
 
 /** PrepRequestProcessor, OpCode.reconfig. */
 function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: Deeds | undefined): Said {
-  const { world: w, zab } = zk;
+  const { world: w, consensus: zab } = zk;
   const { list } = leader;
   if (zab.changing(leader)) return failed("Another reconfiguration is in progress");
   if (
@@ -63,13 +63,13 @@ function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: Deeds | undefine
   w.tell(leader.host, `${what}: ${told(next)}`);
   next.forEach((m) => m.peerUrls.forEach((url) => w.recorded.add(url)));
   const comes = added !== undefined && list.every((m) => m.id !== added.id);
-  if (comes) (by === undefined ? w.byHand : w.registered).add(added.id);
+  if (comes && by !== undefined) w.registered.add(added.id);
   if (by !== undefined) {
     if (zk.changed.by !== by && zk.changed.at > by.lookedAt) {
       w.violate("the list is changed only as it was seen", `${what}, and another has changed it since`);
     }
     if (comes) judgeId(zk, leader, added.id, added.peerUrls[0]);
-    changesMembers(w, by, what, leader, list, next, strength(w, leader, list), strength(w, leader, next));
+    changesMembers(w, by, what, leader, list, next);
   }
   zk.changed = { at: w.time.now, by };
   const done = zab.propose(leader, { list: next });

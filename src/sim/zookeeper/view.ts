@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Fingerprint, Identity, ServiceView } from "../../model/node.ts";
+import type { Fingerprint, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
 import { countOf } from "../inspections.ts";
 import { ageOf } from "../programs.ts";
@@ -16,9 +16,11 @@ import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 const silent: ServiceView = { ...noAnswer, trouble: "ZooKeeper does not listen yet" };
 
 /** The server on a host, if it serves, and the leader that it serves by. */
-function session(zk: ZooKeeper, h: Host): { readonly server: Server; readonly leader: Server } | undefined {
+export function session(zk: ZooKeeper, h: Host): Record<"server" | "leader", Server> | undefined {
   const server = zk.on(h);
-  const leader = server === undefined || server.listensAt > zk.time.now ? undefined : zk.leaderOf(server);
+  const leader = server === undefined || server.listensAt > zk.world.time.now
+    ? undefined
+    : zk.leaderOf(server);
   return server === undefined || leader === undefined ? undefined : { server, leader };
 }
 
@@ -45,11 +47,11 @@ function fingerprintsOf({ world }: ZooKeeper, { host, disk }: Server): readonly 
 
 export function viewOf(zk: ZooKeeper, h: Host): ServiceView {
   const server = zk.on(h);
-  if (server === undefined || server.listensAt > zk.time.now) return silent;
+  if (server === undefined || server.listensAt > zk.world.time.now) return silent;
   const at = session(zk, h);
   const follows = server.leads
     ? server.established
-    : server.hearing || zk.time.now - server.heard < SILENT_MS;
+    : server.hearing || zk.world.time.now - server.heard < SILENT_MS;
   if (at === undefined && (!server.ready || !follows)) {
     return { ...silent, linearizable: "no", trouble: "ZooKeeper finds no majority" };
   }
@@ -82,23 +84,15 @@ export function viewOf(zk: ZooKeeper, h: Host): ServiceView {
   };
 }
 
-/** Of an ensemble that others built no name lies beside the data; the running server tells it. */
-export function identityOf({ volume: { disk } }: Host, view: ServiceView | undefined): Identity | undefined {
-  if (disk === undefined) return undefined;
-  const { clusterId, memberId } = disk;
-  if (clusterId !== "") return { clusterId, memberId };
-  return view?.identity?.memberId === memberId ? view.identity : undefined;
-}
-
 export function detailsOf(zk: ZooKeeper, h: Host): ZooKeeperDetails {
   const at = session(zk, h);
   return {
     restartDue: h.marks.has("restart") || undefined,
     ...(zk.fixed
       ? listsOf(h, at?.server)
-      : { listVersion: at && zk.zab.versionOf(at.server.list).toString(16) }),
+      : { listVersion: at && zk.consensus.versionOf(at.server.list).toString(16) }),
     former: zk.programs.former(h.name),
-    age: isUpgraded(zk, h) ? ageOf(zk.programs, h, zk.time.now) : undefined,
+    age: isUpgraded(zk, h) ? ageOf(zk.programs, h, zk.world.time.now) : undefined,
     back: zk.back.get(h.name),
     failed: zk.programs.failed.get(h.name),
     highest: at && noteOf(at.server)?.highest,

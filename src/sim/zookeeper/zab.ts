@@ -9,8 +9,8 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
-import { type Disk, emptyLog, type Entry, isVoter, majority, newer, Peer } from "../peer.ts";
-import { type BaseMedium, Consensus } from "../consensus.ts";
+import { type Disk, emptyLog, type Entry, following, isVoter, majority, newer, Peer } from "../peer.ts";
+import { type BaseMedium, Elections } from "../consensus.ts";
 
 export type List = readonly RecordedMember[];
 
@@ -33,7 +33,7 @@ const SYNC_MS = 10_000;
 
 /** A running server. */
 export class Server extends Peer {
-  /** It has brought its history to a majority since it was elected. */
+  /** While it leads: it has brought its history to a majority since it was elected. */
   established = false;
   follows: Server | undefined;
 
@@ -67,8 +67,8 @@ export class Server extends Peer {
   }
 }
 
-export class Zab extends Consensus<Medium> {
-  readonly servers = new Set<Server>();
+export class Zab extends Elections<Server, Medium> {
+  protected readonly timeoutMs = SILENT_MS;
   /** The transaction that brought a list; a list that was only ever in a file has none. */
   readonly #versions = new WeakMap<List, number>();
 
@@ -86,19 +86,10 @@ export class Zab extends Consensus<Medium> {
     return list;
   }
 
-  /** Something in the world changes now. */
-  change(happen: () => void): void {
-    this.catchUp();
-    const { now } = this.medium.time;
-    for (const s of this.servers) if (s.hearing) s.heard = now;
-    happen();
-    this.stir(now);
-  }
-
   /** Who leads this server, and still has a majority, as far as it can hear it. */
   leaderOf(peer: Peer): Server | undefined {
     this.catchUp();
-    const s = [...this.servers].find((x) => x === peer);
+    const s = [...this.peers].find((x) => x === peer);
     const leader = s?.leads ? s : s?.hearing ? s.follows : undefined;
     return leader?.reigns && (leader === s || s?.disk.log === leader.disk.log) ? leader : undefined;
   }
@@ -121,9 +112,9 @@ export class Zab extends Consensus<Medium> {
 
   /** Leader.isQuorumSynced: a majority of these voters follows and is in sync; observers do not count, silent ones do. */
   inSync(leader: Server, list: List): boolean {
-    const { now } = this.medium.time;
+    const { now } = this.medium.world.time;
     const observes = (s: Server) => leader.list.some((m) => m.id === s.id && m.role !== "voter");
-    const able = [...this.servers].filter((s) =>
+    const able = [...this.peers].filter((s) =>
       s === leader || (s.follows === leader && !observes(s) && s.disk.log === leader.disk.log &&
         (this.linked(s, leader) || now - s.heard < SYNC_MS))
     );
@@ -153,21 +144,21 @@ export class Zab extends Consensus<Medium> {
   protected stir(now: number): void {
     const { medium } = this;
     for (;;) {
-      const up = [...this.servers].filter((s) => s.listensAt <= now && medium.awake(s.host));
-      for (const s of this.servers) s.hearing = false;
+      const up = [...this.peers].filter((s) => s.listensAt <= now && medium.world.awake(s.host));
+      for (const s of this.peers) s.hearing = false;
       const leaders = up.filter((s) => s.leads).sort((a, b) => b.disk.term - a.disk.term);
       this.#gossip(up, now);
       for (const s of up) if (!s.leads) s.follows = this.#leaderFor(s, leaders) ?? s.follows;
       if (leaders.some((l) => this.#lead(l, up, now))) continue;
       const candidate = up.find((s) =>
-        !s.leads && !s.hearing && s.votes && now >= s.heard + s.patience && isVoter(s.list, s.id)
+        !s.leads && !s.hearing && now >= s.heard + s.patience && this.mayStand(s)
       );
       if (candidate === undefined) break;
       if (!this.#stand(candidate, up, now)) {
-        candidate.patience = now - candidate.heard + medium.random.int(300, 900);
+        candidate.patience = now - candidate.heard + medium.world.random.int(300, 900);
       }
     }
-    this.due = this.#nextDue(now);
+    this.due = this.nextDue(now);
   }
 
   /**
@@ -180,7 +171,7 @@ export class Zab extends Consensus<Medium> {
     return near.find((l) => l === s.follows) ??
       near.find((l) =>
         this.#counts(s, l.id) && this.#reaches(s, l) && l.disk.term >= s.disk.term &&
-        majority(s.list, [...this.servers].filter((q) => q === l || q.follows === l))
+        majority(s.list, [...this.peers].filter((q) => q === l || q.follows === l))
       );
   }
 
@@ -208,13 +199,8 @@ export class Zab extends Consensus<Medium> {
       s === leader || (!s.leads && s.follows === leader && this.linked(s, leader))
     );
     const views = this.#views(leader);
-    if (views.every((list) => majority(list, group))) leader.lostSince = undefined;
-    else {
-      leader.lostSince ??= now;
-      if (now - leader.lostSince < SILENT_MS) return false;
-      this.#stepDown(leader, now);
-      return true;
-    }
+    if (!views.every((list) => majority(list, group))) return this.givesUp(leader, now);
+    leader.lostSince = undefined;
     for (const s of group) {
       s.hearing = true;
       s.leader = leader.id;
@@ -222,10 +208,7 @@ export class Zab extends Consensus<Medium> {
       s.patience = Math.min(s.patience, SILENT_MS + 1_000);
       if (s === leader) continue;
       s.disk.term = disk.term;
-      if (s.disk.log === emptyLog && s.fetchMs > 0) {
-        s.fetchedAt ??= now + s.fetchMs;
-        if (now < s.fetchedAt) continue;
-      }
+      if (this.fetches(s, now)) continue;
       if (s.disk.realm !== disk.realm) {
         if (s.disk.log !== emptyLog) this.medium.overwritten(s, leader);
         s.disk.realm = disk.realm;
@@ -252,14 +235,14 @@ export class Zab extends Consensus<Medium> {
 
   /** The list that is in force now does not name the leader as a voter: those of it who are in sync elect another. */
   #giveWay(leader: Server, holders: readonly Server[], now: number): void {
-    this.#stepDown(leader, now);
+    this.stepDown(leader, now);
     const heir = holders.find((s) => isVoter(s.list, s.id));
     for (const s of holders) {
       if (s === leader) continue;
       s.hearing = false;
       s.follows = undefined;
       s.heard = now - SILENT_MS;
-      s.patience = SILENT_MS + this.medium.random.int(200, 900) + (s === heir ? 0 : 1_000);
+      s.patience = SILENT_MS + this.medium.world.random.int(200, 900) + (s === heir ? 0 : 1_000);
     }
   }
 
@@ -292,41 +275,13 @@ export class Zab extends Consensus<Medium> {
     return true;
   }
 
-  #stepDown(s: Server, now: number): void {
-    s.leads = s.established = false;
-    s.leader = undefined;
-    s.lostSince = undefined;
-    s.heard = now;
-    s.patience = SILENT_MS + this.medium.random.int(0, 1_000);
-  }
-
-  #nextDue(now: number): number {
-    let due = Infinity;
-    for (const s of this.servers) {
-      if (s.listensAt > now) due = Math.min(due, s.listensAt);
-      else if (!this.medium.awake(s.host)) continue;
-      else if (s.leads && s.lostSince !== undefined) due = Math.min(due, s.lostSince + SILENT_MS);
-      else if (!s.leads && !s.hearing && s.votes && isVoter(s.list, s.id)) {
-        due = Math.min(due, s.heard + s.patience);
-      } else if (s.hearing && s.disk.log === emptyLog && s.fetchedAt !== undefined) {
-        due = Math.min(due, s.fetchedAt);
-      }
-    }
-    return Math.max(due, now);
+  protected mayStand(s: Server): boolean {
+    return s.votes && isVoter(s.list, s.id);
   }
 }
 
 /** A transaction's id: its epoch, and its place. */
 export const zxidOf = (e: Entry): number => e.term * 2 ** 32 + e.index;
-
-/** The next entry of a history; what a playbook has written stays unless it is written anew. */
-const following = (prev: Entry, term: number, config: List, note = prev.note): Entry => ({
-  term,
-  index: prev.index + 1,
-  prev,
-  config,
-  ...(note === undefined ? {} : { note }),
-});
 
 const better = (a: Server, b: Server): boolean =>
   newer(a.disk.log, b.disk.log) || (!newer(b.disk.log, a.disk.log) && Number(a.id) > Number(b.id));

@@ -91,7 +91,7 @@ export const whyUnread = (seen: Observation | undefined): string =>
     `${n.node}: ${n.view?.trouble ?? n.data.why ?? n.trouble?.detail ?? "it serves no reads"}`
   ).join("; ");
 
-const stop = (what: string, now: string): Refused => ({
-  kind: "unkeepable",
+export const stop = (what: string, now: string, kind: Refused["kind"] = "unkeepable"): Refused => ({
+  kind,
   remarks: [{ kind: "stop", what, now }],
 });

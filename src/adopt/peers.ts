@@ -11,7 +11,7 @@ import type { Wishes } from "../playbook/adopt.ts";
 import { isNowhere } from "../playbook/discovery.ts";
 import type { Adopter, Adopting, Refused } from "./adopt.ts";
 import { type Host, look, saidTo, type SshLogin } from "./probe.ts";
-import { isOut, whyUnread } from "./member_list.ts";
+import { isOut, stop, whyUnread } from "./member_list.ts";
 import { readYaml } from "./yaml.ts";
 
 /** How the hosts of a cluster are checked. */
@@ -79,24 +79,16 @@ export function withoutQuorum(seen: Observation, { listed, stopped, unreached }:
   ].join("; ");
   const unknown = unreached.length + checked.filter((f) => !isOut(f)).length;
   if (listed && unknown < quorumOf(checked.length + stopped.length + unreached.length, 0).needed) {
-    return {
-      kind: "quorumLost",
-      remarks: [{
-        kind: "stop",
-        what: `the cluster serves no reads, so its members are not certain: ${evidence}`,
-        now: "bring members back until it serves writes, then try again",
-      }],
-    };
+    return stop(
+      `the cluster serves no reads, so its members are not certain: ${evidence}`,
+      "bring members back until it serves writes, then try again",
+      "quorumLost",
+    );
   }
-  return {
-    kind: "unreached",
-    remarks: [{
-      kind: "stop",
-      what:
-        `no member that was checked serves reads, and it is unknown whether the others hold the quorum: ${evidence}`,
-      now:
-        "name the hosts of the other members as SSH reaches them, each with a further --from HOST. If no member " +
-        "serves, the quorum is lost: bring members back first. Do not restart a member that serves",
-    }],
-  };
+  return stop(
+    `no member that was checked serves reads, and it is unknown whether the others hold the quorum: ${evidence}`,
+    "name the hosts of the other members as SSH reaches them, each with a further --from HOST. If no member " +
+      "serves, the quorum is lost: bring members back first. Do not restart a member that serves",
+    "unreached",
+  );
 }

@@ -17,7 +17,7 @@ import { sampleNode } from "../plan/sample.ts";
 import type { Effect } from "../playbook/effect.ts";
 import { votesByItself } from "../playbook/effect_traits.ts";
 import type { Service } from "../playbook/plugin.ts";
-import { blank, type Host, nodeOf, urlOf } from "./host.ts";
+import { Host, nodeOf, urlOf } from "./host.ts";
 import { bound, type Subject } from "./subject.ts";
 
 export interface FakeFleetOptions extends Subject {
@@ -84,7 +84,7 @@ export class FakeFleet {
       derived: (key, seen, desired) => service.derived(key, seen, desired) ?? this.#inherited(key),
     };
     this.#target = target;
-    this.#hosts = new Map(target.nodes.map((node) => [node.name, blank(node)]));
+    this.#hosts = new Map(target.nodes.map((node) => [node.name, new Host(node)]));
     if (of.formed ?? true) { for (const n of target.desired) this.#form(n.name); }
     for (const n of target.desired) this.#latch(n.name);
   }

@@ -5,28 +5,18 @@
  */
 import type { HostNode, Intent, Latch, RecordedMember } from "../model/node.ts";
 
-export interface Host {
-  readonly node: HostNode;
-  reached: boolean;
-  running: boolean;
-  fenced: boolean;
-  enabled: boolean;
-  started: boolean;
+export class Host {
+  reached = true;
+  running = false;
+  fenced = false;
+  enabled = false;
+  started = false;
   data: string | undefined;
   latch: Latch | undefined;
   intent: Intent | undefined;
+
+  constructor(readonly node: HostNode) {}
 }
 
 export const urlOf = (node: string): string => `fake://${node}`;
 export const nodeOf = (m: RecordedMember): string => m.peerUrls[0]?.slice("fake://".length) ?? "";
-export const blank = (node: HostNode): Host => ({
-  node,
-  reached: true,
-  running: false,
-  fenced: false,
-  enabled: false,
-  started: false,
-  data: undefined,
-  latch: undefined,
-  intent: undefined,
-});

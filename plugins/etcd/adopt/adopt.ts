@@ -20,7 +20,7 @@ import { repairNotes } from "./repair_needs.ts";
 import { ONE_AT_A_TIME_BY_HAND } from "../restart_advice.ts";
 import foreign from "../preflight/foreign_files.sh" with { type: "text" };
 import { etcdDrift, inFile, startsEmpty } from "../settings/drift.ts";
-import { findEtcd, type Found } from "./discovery.ts";
+import { findEtcd, type Found, type Running } from "./discovery.ts";
 import { type EtcdOptions, peerUrl } from "../options.ts";
 import { etcdOptions } from "../options_spec.ts";
 import { configFileOf, flagged } from "../settings/sources.ts";
@@ -64,11 +64,12 @@ function read(
     return { name: h.name, member: h.member, etcd: known, ...urlsOf(h.member, known) };
   });
   const addresses = hosts.map((h) => h.peer?.host);
-  const [first] = hosts.flatMap((h) => h.etcd ?? []);
+  const running = hosts.flatMap(({ name, etcd }) => etcd === undefined ? [] : [{ name, etcd }]);
+  const first = running[0]?.etcd;
   if (first === undefined || stops.length > 0) return { addresses, options: [], remarks: stops };
 
   const same = sameOf(hosts, first, wishes);
-  const tls = tlsOf(hosts, same.scheme);
+  const tls = tlsOf(running, same.scheme);
   const extra = extraOf(hosts);
   const env = { ...tls.env, ...extra.env };
   const told: WrittenOptions = {
@@ -92,8 +93,8 @@ function read(
     ...same.remarks,
     ...tls.remarks,
     ...extra.remarks,
-    ...notesOf(hosts),
-    ...repairNotes(hosts, wishes.ctlEnv !== undefined || first.ctlEnv !== undefined),
+    ...notesOf(running),
+    ...repairNotes(running, wishes.ctlEnv !== undefined || first.ctlEnv !== undefined),
     ...differs,
     ...namesNote(hosts),
   ];
@@ -254,13 +255,10 @@ const NOT_KEPT = /^ETCD_(CONFIG_FILE|TRUSTED_CA_FILE|UNSUPPORTED_ARCH|PROXY.*|VE
 
 // ---- what a person should know ---------------------------------------------------------------------------------------
 
-function notesOf(hosts: readonly Placed[]): readonly Remark[] {
-  const found = hosts.flatMap(({ name, etcd }) =>
-    etcd === undefined ? [] : [{ name, told: etcd.told, open: startsEmpty(etcd.next) }]
-  );
+function notesOf(hosts: readonly Running[]): readonly Remark[] {
   const notes: Remark[] = [];
-  const open = found.filter((h) => h.open);
-  const sealed = open.filter(({ told }) =>
+  const open = hosts.filter((h) => startsEmpty(h.etcd.next));
+  const sealed = open.filter(({ etcd: { told } }) =>
     configFileOf(told) === undefined && inFile(told) && flagged(told, "ETCD_INITIAL_CLUSTER") === undefined &&
     (flagged(told, "ETCD_INITIAL_CLUSTER_STATE") ?? "existing") === "existing"
   );
@@ -284,7 +282,7 @@ function notesOf(hosts: readonly Placed[]): readonly Remark[] {
     "in the unit's flags or etcd's config file, set initial-cluster to the member alone and initial-cluster-state to " +
       "`existing`. Change both in one edit: `existing` with a list of all members is worse than `new`. No restart is needed",
   );
-  const files = new Set(hosts.flatMap((h) => h.etcd?.envFile ?? []));
+  const files = new Set(hosts.flatMap((h) => h.etcd.envFile ?? []));
   if (files.size > 1) {
     notes.push({
       kind: "note",
@@ -323,18 +321,11 @@ const optionsOf = (
   ...(tls.options === undefined ? {} : { tls: tls.options }),
 });
 
-const hostOf = (name: string, peer: Url | undefined): HostNode => ({
-  name,
-  host: peer?.host ?? name,
-  address: peer?.host ?? name,
-  labels: {},
-});
-
 /** What Quorate would change on members with these options: such members are left as they are. */
 function driftOf(hosts: readonly Placed[], options: EtcdOptions): readonly Remark[] {
   const differing = hosts.flatMap(({ name, etcd, peer, member }) => {
     if (etcd === undefined || peer === undefined) return [];
-    const node = hostOf(name, peer);
+    const node: HostNode = { name, host: peer.host, address: peer.host, labels: {} };
     const drift = etcdDrift(options, { settings: etcd.told }, node, {
       peerUrls: member?.peerUrls ?? [peerUrl(node, options)],
     });

@@ -45,6 +45,12 @@ export interface Found {
   readonly cannotAmend: string | undefined;
 }
 
+/** A host on which it was found. */
+export interface Running {
+  readonly name: string;
+  readonly etcd: Found;
+}
+
 const isUnit = new RegExp(etcdOptions.unit.pattern);
 const isUser = new RegExp(etcdOptions.user.pattern);
 

@@ -6,19 +6,14 @@
  */
 import type { Remark } from "quorate";
 import { ONE_AT_A_TIME_BY_HAND } from "../restart_advice.ts";
-import type { Found } from "./discovery.ts";
+import type { Found, Running } from "./discovery.ts";
 import { needsMore } from "../settings/join_wrapper.ts";
 import { configFileOf, isOn } from "../settings/sources.ts";
 
-interface Host {
-  readonly name: string;
-  readonly etcd: Found | undefined;
-}
-
 /** One note for each obstacle, with all hosts that have it. `withCredentials`: the config names a `ctlEnv`. */
-export function repairNotes(hosts: readonly Host[], withCredentials: boolean): readonly Remark[] {
+export function repairNotes(hosts: readonly Running[], withCredentials: boolean): readonly Remark[] {
   const found = hosts.flatMap(({ name, etcd }) =>
-    etcd === undefined ? [] : obstaclesOf(etcd, withCredentials).map((one) => ({ name, ...one }))
+    obstaclesOf(etcd, withCredentials).map((one) => ({ name, ...one }))
   );
   return [...Map.groupBy(found, ({ what, now }) => `${what}\n${now}`).values()].flatMap((same) =>
     same.slice(0, 1).map(({ what, now }): Remark => ({

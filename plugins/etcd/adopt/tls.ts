@@ -6,15 +6,10 @@
 import { isPath, type Remark, type WrittenOptions } from "quorate";
 import { ONE_AT_A_TIME_BY_HAND } from "../restart_advice.ts";
 import { isOn } from "../settings/sources.ts";
-import type { Found } from "./discovery.ts";
+import type { Running } from "./discovery.ts";
 import type { EtcdTls } from "../options.ts";
 
 export type Scheme = "http" | "https";
-
-interface Host {
-  readonly name: string;
-  readonly etcd: Found | undefined;
-}
 
 export interface Tls {
   /** Undefined without TLS, or where it cannot be said. */
@@ -36,8 +31,7 @@ const FILES = {
 } as const;
 
 /** What the options say of TLS on these hosts. */
-export function tlsOf(hosts: readonly Host[], scheme: Scheme): Tls {
-  const running = hosts.flatMap(({ name, etcd }) => etcd === undefined ? [] : [{ name, etcd }]);
+export function tlsOf(running: readonly Running[], scheme: Scheme): Tls {
   const ctlEnv = same(running.map((h) => h.etcd.ctlEnv));
   const withEnv = ctlEnv === undefined ? [] : [{ ctlEnv }];
   if (scheme === "http") return { options: undefined, env: {}, ways: [{}, ...withEnv], remarks: [] };

@@ -13,24 +13,18 @@ import { ownSettings } from "./drift.ts";
 import { type EtcdOptions, peerUrl } from "../options.ts";
 import { configFileOf, flagged, flagOf, type Told } from "./sources.ts";
 import { detailsOf } from "../details.ts";
+import { startOf } from "../versions/rules.ts";
 
 /** Nodes whose etcd gets settings for a first start. */
 function configured(change: Change, seen: Observation): readonly HostNode[] {
-  switch (change.case) {
-    case "bootstrap":
-      return change.nodes;
-    case "add":
-    case "replace":
-    case "repairWiped":
-      return [change.node];
-    case "restore": {
-      // A host that was a member keeps its settings.
-      const facts = seen.nodes[change.node.name];
-      return facts?.latch === "none" && facts.data.state !== "present" ? [change.node] : [];
-    }
-    default:
-      return [];
+  if (change.case === "bootstrap") return change.nodes;
+  if (change.case === "restore") {
+    // A host that was a member keeps its settings.
+    const facts = seen.nodes[change.node.name];
+    return facts?.latch === "none" && facts.data.state !== "present" ? [change.node] : [];
   }
+  const start = startOf(change);
+  return start?.how === "join" ? [start.node] : [];
 }
 
 /** Why one of these nodes would never learn what it is to do, or would end at its start; undefined where nothing is known. */

@@ -9,10 +9,8 @@ import {
   type Facts,
   given,
   type HostNode,
-  minorOf,
   node,
   nothing,
-  parseVersion,
   run,
   sh,
   step,
@@ -22,11 +20,7 @@ import { endpoints, etcdctl } from "../etcdctl.ts";
 import { URLS } from "../late_values.ts";
 import type { Scene } from "../shared_steps.ts";
 import { forJoining } from "./version_to_install.ts";
-
-const minorIn = (version: string | undefined): number | undefined => {
-  const parsed = parseVersion(version);
-  return parsed && minorOf(parsed);
-};
+import { minorIn } from "./stage.ts";
 
 /** Checks the data of every member before the first one is upgraded: 3.6 cannot read all data, and reads some differently. */
 export const readable = ({ from, to }: Facts<"upgrade", unknown>, s: Scene) =>

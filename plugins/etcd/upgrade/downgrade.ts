@@ -12,10 +12,8 @@ import {
   type Facts,
   given,
   healthy,
-  minorOf,
   node,
   nothing,
-  parseVersion,
   run,
   setting,
   sh,
@@ -28,7 +26,7 @@ import { type Scene, snapshot } from "../shared_steps.ts";
 import { stayTogether } from "../settings/force_new_cluster.ts";
 import { bring, startsIt } from "./install.ts";
 import { renameOn } from "./renamed_variables.ts";
-import { called } from "./stage.ts";
+import { called, minorIn } from "./stage.ts";
 import { cleaned, restarted, room, works, yielded } from "./steps.ts";
 
 export function downgradeSteps(f: Facts<"downgrade", unknown>, s: Scene) {
@@ -54,11 +52,6 @@ export function downgradeSteps(f: Facts<"downgrade", unknown>, s: Scene) {
     ...(ahead === others.length ? cleaned(s) : [works(n, to, s)]),
   ];
 }
-
-const minorIn = (version: string | undefined): number | undefined => {
-  const parsed = parseVersion(version);
-  return parsed && minorOf(parsed);
-};
 
 function enabled(minor: number, { node: n, seen }: Facts<"downgrade", unknown>, s: Scene) {
   const [to, form] = [called(minor), `${called(minor)}.0`];

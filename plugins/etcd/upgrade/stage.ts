@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { below, compareVersions, minorOf, type Version, versionText } from "quorate";
+import { below, compareVersions, minorOf, parseVersion, type Version, versionText } from "quorate";
 import { patchBefore } from "../versions/rules.ts";
 
 /** The version in the config. `3.6` means any 3.6.x; `exact` is undefined then. */
@@ -88,6 +88,11 @@ export function later({ minor }: Pick<Stage, "minor">, wanted: Wanted): readonly
 export const fits = (v: Version, { minor, exact, least }: Programs): boolean =>
   minorOf(v) === minor && (exact === undefined || compareVersions(v, exact) === 0) &&
   (least === undefined || !below(v, least));
+
+export const minorIn = (version: string | undefined): number | undefined => {
+  const parsed = parseVersion(version);
+  return parsed && minorOf(parsed);
+};
 
 export const called = (minor: number): string => `3.${minor - 300}`;
 export const nameOf = ({ minor, exact, least }: Programs): string =>

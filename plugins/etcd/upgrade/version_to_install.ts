@@ -18,20 +18,13 @@ import {
 } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { detailsOf } from "../details.ts";
+import { startOf } from "../versions/rules.ts";
 
 /** Undefined if nothing is installed: the present program fits, or no archive has one that does. */
 export function broughtBy(options: EtcdOptions, change: Change, seen: Observation): string | undefined {
-  switch (change.case) {
-    case "upgrade":
-    case "downgrade":
-      return change.to;
-    case "add":
-    case "replace":
-    case "repairWiped":
-      return forJoining(options, change.node, seen);
-    default:
-      return undefined;
-  }
+  if (change.case === "upgrade" || change.case === "downgrade") return change.to;
+  const start = startOf(change);
+  return start?.how === "join" ? forJoining(options, start.node, seen) : undefined;
 }
 
 /** The version to install on a new node: exactly that of the members, else the newest available one of their minor version. */

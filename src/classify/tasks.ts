@@ -10,6 +10,17 @@ import { quiet } from "../playbook/effect_traits.ts";
 import { unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { change, type Finding, hostNode, type Input, refusal } from "./input.ts";
+import type { Refusal } from "../model/refusal.ts";
+
+/** A task that has used its tries up is tried once more after this time. */
+const RETRY_MS = 86_400_000;
+
+const checkFailed = (task: string, node: string, error: string): Refusal => ({
+  rule: "playbook",
+  evidence: `the check of the task ${task} failed on ${node}: ${error}`,
+  unblock: "correct its command; it must end within 3 s",
+  reason: { kind: "stepUnknown", step: task },
+});
 
 /** `isSettled`: nothing else differs from the config. The leader comes last (S11). */
 export function findTasks(i: Input, isSettled: boolean): readonly Finding[] {
@@ -24,13 +35,21 @@ export function findTasks(i: Input, isSettled: boolean): readonly Finding[] {
       const unsure = { case: "task", task: task.name, member, node, why: "", disturbs: false } as const;
       // A clock that was set back must not suspend the task for longer than its interval.
       if (Math.abs(wallMs - (memory.done?.[tryKey(unsure)] ?? -Infinity)) < task.everyMs) return [];
+      const error = host.taskErrors?.[task.name];
+      if (error !== undefined) return [refusal(checkFailed(task.name, node.name, error))];
       const why = task.due({ seen, member, node, host, output: host.tasks?.[task.name], nowMs: wallMs });
       if (typeof why !== "string") return why ? [refusal(why)] : [];
       const steps = task.steps({ member, node, why }, { seen, desired, backup: false, joinTimeoutMs: 0 });
       const disturbs = steps.some(({ effect }) => !quiet(effect));
       if (disturbs && !(isSettled && healthy.length === seen.members.length)) return [];
       // A failure on one member stops the task for those after it, and is not repeated without end.
-      const tried = triedEnough(memory, tryKey(unsure), disturbs ? policy.repairTries : Infinity, wallMs);
+      const isRecent = Math.abs(wallMs - (memory.attempts[tryKey(unsure)]?.lastMs ?? 0)) < RETRY_MS;
+      const tried = triedEnough(
+        memory,
+        tryKey(unsure),
+        disturbs && isRecent ? policy.repairTries : Infinity,
+        wallMs,
+      );
       return [tried === undefined ? change({ ...unsure, why, disturbs }) : refusal(tried)];
     }).slice(0, 1)
   );

@@ -5,7 +5,7 @@
  * @module
  */
 import { classify } from "../classify/classify.ts";
-import { caseTraits, type Change, disturbs, subjectOf, type Verdict } from "../model/change.ts";
+import { caseTraits, type Change, disturbs, subjectOf, tryKey, type Verdict } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
 import {
@@ -32,7 +32,15 @@ import { checkNetwork, compareData, coverageOf, isInDoubt, together } from "./fa
 import type { Lease } from "./lease.ts";
 import { type Locks, nodeLocks } from "./node_locks.ts";
 import { Unable } from "./steps/node_refusal.ts";
-import { afterComparison, atRest, completedKey, failedOnce, joinTimeLeft, remember } from "./memory.ts";
+import {
+  afterComparison,
+  atRest,
+  bootBefore,
+  completedKey,
+  failedOnce,
+  joinTimeLeft,
+  remember,
+} from "./memory.ts";
 import { unfound } from "./facts/dns_check.ts";
 import type { ServiceRun } from "./outside.ts";
 import { whyStopped } from "./steps/step_context.ts";
@@ -316,6 +324,14 @@ class Loop {
       stop: this.stop,
       deadlineAt: this.deadlineAt,
       dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
+      reboot: {
+        before: bootBefore(this.#memory, change, outside.clock.wall()),
+        note: (boot) =>
+          this.#remember({
+            ...this.#memory,
+            reboot: { change: tryKey(change), boot, atMs: outside.clock.wall() },
+          }),
+      },
       lateNetworkCheck: isLate
         ? () => late ??= checkNetwork(this.service, seen, joiners, true).then(({ refusal }) => refusal)
         : undefined,
@@ -344,6 +360,8 @@ class Loop {
     await this.#remember(afterTask(this.#memory, change, outside.clock.wall()));
     if (steps.some(({ effect }) => effect.does === "reboots")) {
       // The reboot has ended the lock on that node. The next change takes all locks again, like a new run.
+      const { reboot: _, ...memory } = this.#memory;
+      await this.#remember(memory);
       await this.locks.close();
       this.#locked = false;
       this.#view.forget();

@@ -19,7 +19,7 @@ import { withSpares } from "../spares/desired.ts";
 
 /** What classify is asked. */
 export const inputOf = (
-  { service, target, outside, rebuild }: ServiceRun,
+  { service, target, outside, rebuild, failback }: ServiceRun,
   seen: Observation,
   memory: Memory,
   patient: boolean,
@@ -29,7 +29,8 @@ export const inputOf = (
   seen,
   memory,
   judge: service,
-  tasks: service.tasks,
+  // An operator who repairs something does not expect a rolling reboot.
+  tasks: rebuild !== undefined || failback ? [] : service.tasks,
   wallMs: outside.clock.wall(),
   token: outside.token(),
   removals,

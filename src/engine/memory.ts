@@ -92,3 +92,10 @@ export function joinTimeLeft(
   // A clock that jumped back gives the whole grace again, one that jumped ahead a second to be promoted in.
   return since === undefined || since > wallMs ? graceMs : Math.max(1_000, graceMs - (wallMs - since));
 }
+
+/** A reboot that was sent longer ago belongs to an earlier round of its task. */
+const REBOOT_MS = 86_400_000;
+
+/** The boot id at which an earlier run sent the reboot of this change. */
+export const bootBefore = ({ reboot }: Memory, change: Change, wallMs: number): string | undefined =>
+  reboot?.change === tryKey(change) && Math.abs(wallMs - reboot.atMs) < REBOOT_MS ? reboot.boot : undefined;

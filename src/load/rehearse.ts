@@ -6,8 +6,8 @@
  */
 import type { Problem } from "../config/config.ts";
 import { nearest } from "../config/nearest.ts";
-import { type Case, caseNames, isCase } from "../model/change.ts";
-import type { Target } from "../model/observation.ts";
+import { type Case, caseNames, type Changes, isCase } from "../model/change.ts";
+import type { Observation, Target } from "../model/observation.ts";
 import { ofTasks, samplesOf } from "../plan/sample.ts";
 import type { Service } from "../playbook/plugin.ts";
 import { baseId, type Step } from "../playbook/step.ts";
@@ -66,6 +66,7 @@ function rehearseCase(
     const hint = `found in the case ${kind}${about === "" ? "" : ` ${about}`}, with sample members`;
     let steps: readonly Step[];
     try {
+      if (change.case === "task") rehearseTask(service, change, seen);
       steps = service.steps(change, { seen, ...contextOf(target, backup) });
     } catch (error) {
       return { ...modules.problemOf(error, path), hint };
@@ -76,6 +77,17 @@ function rehearseCase(
     if (bad !== undefined) return { ...bad.problem, hint: bad.problem.hint ?? hint };
   }
   return undefined;
+}
+
+/** Throws what the task's `check` or `due` throws. */
+function rehearseTask(
+  { tasks = [] }: Service,
+  { task, member, node }: Changes["task"],
+  seen: Observation,
+): void {
+  const own = tasks.find(({ name }) => name === task), host = seen.nodes[node.name];
+  own?.check?.(node);
+  if (host !== undefined) own?.due({ seen, member, node, host, output: undefined, nowMs: 0 });
 }
 
 /** Where an amendment puts steps. `extend` looks at these keys and at no other: under a misspelt one steps are lost. */

@@ -234,6 +234,10 @@ export interface NodeFacts {
   readonly installed: string | undefined;
   /** Changes with every boot of the host. Only read for a service that has tasks. */
   readonly boot?: string;
+  /** A manager has sent a reboot, and the host is still up. */
+  readonly rebootPending?: true;
+  /** Why the check of a task has failed, by the name of the task. */
+  readonly taskErrors?: Readonly<Record<string, string>>;
   /** The output of each task's check, by the name of the task; none if the check failed. */
   readonly tasks?: Readonly<Record<string, string>>;
   /** Tools that are missing on the node. */

@@ -115,6 +115,8 @@ export interface Memory {
   readonly diverged?: true;
   /** When each task was last completed on each node, by the key of its tries. */
   readonly done?: Readonly<Record<string, number>>;
+  /** The reboot that was sent for a change which is not complete: the key of its tries, and the boot id before it. */
+  readonly reboot?: { readonly change: string; readonly boot: string; readonly atMs: number };
   /** The removals of the last run that made any, and the wall clock at its start (S9). */
   readonly removals?: Removals & { readonly sinceMs: number };
   /** By node: for how long its member has been seen down, and the wall clock of the last such check. */

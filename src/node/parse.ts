@@ -72,6 +72,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...(sight.details && { details: sight.details }),
     installed: sight.installed,
     ...readTaskChecks(asks),
+    ...(asks.rebooting && { rebootPending: true }),
     missing: missingOf(document, service, data),
     clockOffsetMs,
     disk,

@@ -24,11 +24,21 @@ export function withTaskChecks(service: Service, node: HostNode, text: string): 
   return `${BOOT}${asks.join("")}${text}\nwait`;
 }
 
-export function readTaskChecks(asks: Asks): Pick<NodeFacts, "boot" | "tasks"> {
+export function readTaskChecks(asks: Asks): Pick<NodeFacts, "boot" | "tasks" | "taskErrors"> {
   if (asks.boot === undefined) return {};
-  const answers = Object.entries(asks).filter(([name, { code }]) => name.startsWith("task.") && code === 0);
+  const answers = Object.entries(asks).flatMap(([key, asked]) =>
+    key.startsWith("task.") ? [{ name: key.slice("task.".length), ...asked }] : []
+  );
+  // Exit code 1 without a message is the "no" of `test` and `grep`.
+  const failed = answers.filter(({ code, err }) => code !== 0 && (code !== 1 || err !== ""));
   return {
     boot: asks.boot.out,
-    tasks: Object.fromEntries(answers.map(([name, { out }]) => [name.slice("task.".length), out.trim()])),
+    tasks: Object.fromEntries(
+      answers.filter(({ code }) => code === 0).map(({ name, out }) => [name, out.trim()]),
+    ),
+    taskErrors: Object.fromEntries(failed.map(({ name, code, err }) => [
+      name,
+      code === "timedOut" ? "it took more than 3 s" : `exit code ${code}: ${err.trim().split("\n").at(-1)}`,
+    ])),
   };
 }

@@ -53,14 +53,26 @@ export interface ServiceTask {
   steps(due: Due, context: StepContext): readonly Step[];
 }
 
+const FIELDS: Readonly<Record<keyof Task<never>, true>> = {
+  name: true,
+  every: true,
+  check: true,
+  due: true,
+  steps: true,
+};
+
 /** A playbook with more tasks. Throws TypeError for a task whose name or interval is wrong. */
 export function withTasks<const C extends Cases<never>>(
   base: C,
   ...more: readonly Task<C extends Cases<infer O> ? O : never>[]
 ): C {
   const tasks = [...base.tasks ?? [], ...more];
-  for (const [at, { name, every, steps }] of tasks.entries()) {
-    const wrong = typeof name !== "string" || !/^[a-z][a-z0-9-]*$/.test(name)
+  for (const [at, task] of tasks.entries()) {
+    const { name, every, steps } = task;
+    const unknown = Object.keys(task).find((key) => !Object.hasOwn(FIELDS, key));
+    const wrong = unknown !== undefined
+      ? `it has the unknown field ${unknown}; a task has ${Object.keys(FIELDS).join(", ")}`
+      : typeof name !== "string" || !/^[a-z][a-z0-9-]*$/.test(name)
       ? "its name must consist of lower-case letters, digits and hyphens"
       : tasks.findIndex((one) => one.name === name) !== at
       ? "another task has the same name"
@@ -82,9 +94,18 @@ export const bindTask = <O>(
   everyMs: millis(task.every) ?? NaN,
   check: task.check && ((node) => {
     const command = task.check?.({ ...bound, node });
-    return command && renderCommand(command, () => "''");
+    if (typeof command !== "object" || !("sh" in command)) {
+      throw new TypeError("`check` must return a command: sh`…`");
+    }
+    return renderCommand(command, () => "''");
   }),
-  due: (facts) => task.due === undefined ? `it runs every ${task.every}` : task.due({ ...facts, ...bound }),
+  due(facts) {
+    const why = task.due === undefined ? `it runs every ${task.every}` : task.due({ ...facts, ...bound });
+    if (!why || typeof why === "string" || (typeof why === "object" && "evidence" in why)) {
+      return why || undefined;
+    }
+    throw new TypeError("`due` must return at once the reason as a text, or undefined");
+  },
   steps: (due, context) => task.steps({ ...due, ...context, ...bound, task: task.name, disturbs: false }),
 });
 

@@ -8,7 +8,7 @@ import type { Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 /** `repairCrashed:n2` for a person. */
-const named = (key: string): string => key.replace(":", " of ");
+const named = (key: string): string => key.replace(":", key.startsWith("task:") ? " " : " of ");
 
 /**
  * After a failed upgrade or downgrade the member is healthy with its former program, so its health does not end the wait. Only a
@@ -19,7 +19,9 @@ const whenAgain = (key: string): string =>
     ? "correct what they name, and start the service there by hand"
     : /^(up|down)grade:/.test(key)
     ? "Quorate tries again once `version:` names another version, or after one `quorate apply` without `version:`"
-    : "Quorate tries again once the member has been healthy, or when you delete the entry from the state directory";
+    : `Quorate tries again ${
+      key.startsWith("task:") ? "after a day" : "once the member has been healthy"
+    }, or when you delete "${key}" from memory/SERVICE.json in the state directory`;
 
 /** 0, 10 s, 20 s, 40 s … at most 10 minutes between tries of the same change. */
 export const backoffMs = (tries: number): number =>
@@ -32,7 +34,7 @@ export function triedEnough(memory: Memory, key: string, limit: number, wallMs: 
   if (tried.count >= limit) {
     return {
       rule: "S8",
-      evidence: `${named(key)} failed ${tried.count} times`,
+      evidence: `${named(key)} failed ${tried.count === 1 ? "once" : `${tried.count} times`}`,
       unblock: `see \`quorate journal\` and the service's log on the node; ${whenAgain(key)}`,
       reason: { kind: "triedInVain", change: key, tries: tried.count },
     };

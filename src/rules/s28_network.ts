@@ -21,7 +21,8 @@ export const needsNetwork = (e: Effect): boolean => changesMembership(e) || e.do
 /** A step of the operator's own runs before the network matters. It may open the ports, so the check has to follow it. */
 export function mayOpenPorts(steps: readonly Step[]): boolean {
   const first = steps.find((s) => needsNetwork(s.effect) || (s.custom === true && isActing(s.action)));
-  return first !== undefined && !needsNetwork(first.effect);
+  // Without a later step to check before, as in a rebuild, the check cannot be deferred.
+  return first !== undefined && !needsNetwork(first.effect) && steps.some((s) => needsNetwork(s.effect));
 }
 
 /** The nodes that get a vote through this change. */

@@ -157,6 +157,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
   const special = w.cluster.commands(h, by);
   return async (words, env) => {
     // Only the effect says what such a command does to the member.
+    if (effect?.does === "reboots" && ["mkdir", ":"].includes(words[0] ?? "")) return ok;
     if (effect?.does === "pauses" || effect?.does === "reboots") return await declared(w, h, by, effect);
     const [name = ""] = words;
     const mine = Object.hasOwn(special, name) ? special[name] : undefined;

@@ -1,6 +1,7 @@
 /** Tasks of an operator's playbook on real hosts: the example, and a rolling reboot. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
+import { until } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
 
 const EXAMPLE = Deno.readTextFileSync(new URL("../../examples/task.ts", import.meta.url));
@@ -10,7 +11,7 @@ export default withTasks(etcdPlaybook, {
   name: "patch",
   every: "30d",
   due: (f) => f.node.name === "n1" ? undefined : "asked for",
-  steps: (f) => [step("reboot", run(sh\`systemctl reboot\`), { on: node(f.node), effect: reboots(f.node), idempotent: true })],
+  steps: (f) => [step("reboot", run(sh\`COMMAND\`), { on: node(f.node), effect: reboots(f.node), idempotent: true })],
 });`;
 
 Deno.test("a task runs when it is due, one member at a time", async (t) => {
@@ -42,12 +43,42 @@ Deno.test("a task runs when it is due, one member at a time", async (t) => {
   });
 
   await t.step("one run reboots two hosts in turn", async () => {
-    await use("reboot", REBOOT);
+    await use("reboot", REBOOT.replace("COMMAND", "systemctl reboot"));
     assert.deepEqual(await changed("cut -d ' ' -f 22 /proc/1/stat", () => site.apply(config)), [
       false,
       true,
       true,
     ]);
     await site.mustBe(...members);
+  });
+
+  await t.step("a pending reboot stops other restarts, and is not sent again by the next run", async () => {
+    site.forget();
+    await use("slow", REBOOT.replace("COMMAND", "echo >>/root/asked").replace('=== "n1"', '!== "n2"'));
+    const first = site.start(config, "apply");
+    await until(
+      "the reboot is sent",
+      async () => (await site.lab.on("n2", "test -e /root/asked")).code === 0,
+    );
+    first.kill("SIGTERM");
+    await first.exited;
+    const slow = await Deno.readTextFile(config);
+    await use(
+      "others",
+      EXAMPLE.replace("mib > LIMIT_MIB", "member.node !== 'n2'").replace("{ output }", "{ output, member }"),
+    );
+    assert.match((await site.apply(config, 3)).err, /n2 is about to reboot/);
+    await Deno.writeTextFile(config, slow);
+    await site.lab.reboot("n2");
+    await site.apply(config);
+    assert.equal(await site.lab.must("n2", "wc -l </root/asked"), "1");
+  });
+
+  await t.step("a check that fails is reported", async () => {
+    await use("typo", EXAMPLE.replace("grep VmRSS", "gerp VmRSS").replace("free-memory", "typo"));
+    assert.match(
+      (await site.apply(config, 3)).err,
+      /the check of the task typo failed on n\d: exit code 127/,
+    );
   });
 });

@@ -63,7 +63,11 @@ async function planOf(
   run: ServiceRun,
 ): Promise<ServicePlan | { readonly service: string; readonly failed: string }> {
   try {
-    return planService(run.service, run.target, await lookAt(run));
+    return planService(
+      run.rebuild !== undefined || run.failback ? { ...run.service, tasks: [] } : run.service,
+      run.target,
+      await lookAt(run),
+    );
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };

@@ -25,7 +25,7 @@ import { type AppliedEffect, learns } from "../facts/fact_cache.ts";
 import { saysNo } from "./node_refusal.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 import { followers, whomItConcerns } from "../facts/refresh_scope.ts";
-import { untilRebooted } from "./reboot.ts";
+import { maybeRebooting, untilRebooted, wasSent, withRebootMark } from "./reboot.ts";
 import { untilStarted } from "./slow_start.ts";
 import {
   brokenOff,
@@ -60,6 +60,12 @@ export async function act(
 ): Promise<StepEnd> {
   const { view, run: { outside: { clock } } } = scene;
   const began = clock.now();
+  if (step.effect.does === "reboots" && wasSent(scene, step.effect.node)) {
+    const { node } = step.effect;
+    scene.emit({ event: "stepStarted", step: name, on: node });
+    const before = scene.reboot?.before ?? view.newest.nodes[node]?.boot;
+    return await untilRebooted(scene, node, before) ?? done(scene, step, name, began, undefined);
+  }
   let told = false;
   for (let lost = 0;;) {
     // Before every try, not only the first: what a retry is told "not yet" about may have changed its meaning.
@@ -94,17 +100,15 @@ export async function act(
     if (!told) scene.emit({ event: "stepStarted", step: name, on, command: shown(text, source) });
     told = true;
     const sentAt = clock.now();
-    const boots = view.newest.nodes;
+    const rebooted = step.effect.does === "reboots" ? step.effect.node : undefined;
+    const boot = view.newest.nodes[rebooted ?? ""]?.boot;
+    if (boot !== undefined) await scene.reboot?.note(boot);
     // They are counted for its promotion, and looked at while it starts.
     if (learns(step.effect, view.newest)) void view.see(followers(view.newest), JUST_NOW_MS);
-    const first = await send(scene, step, action, session, text, source);
-    if (
-      step.effect.does === "reboots" && first.kind !== "unreachable" &&
-      (first.kind !== "exited" || first.code === 0)
-    ) {
-      // The reboot itself may have cut the answer off, so the command is never sent again.
-      return await untilRebooted(scene, step.effect.node, boots[step.effect.node]?.boot) ??
-        done(scene, step, name, began, undefined);
+    const marked = rebooted === on ? withRebootMark(text) : text;
+    const first = await send(scene, step, action, session, marked, source);
+    if (rebooted !== undefined && maybeRebooting(first)) {
+      return await untilRebooted(scene, rebooted, boot) ?? done(scene, step, name, began, undefined);
     }
     const { reply, end } = await untilStarted(scene, step, name, { on, text, sentAt, first });
     view.recordEffect(deedOf(scene, step, prepared, reply));

@@ -1,13 +1,30 @@
 /**
- * Waits for a reboot. Only another boot id proves it: a host may stay up and healthy for a while after the command.
+ * Reboots a host once. A host may stay up and healthy for minutes after the command, and a run may end meanwhile. So a mark in
+ * /run tells every manager that the reboot is pending, and this manager stores the boot id before it sends the command.
  *
  * @module
  */
+import type { Reply } from "../../model/fleet.ts";
+import { REBOOT_MARK } from "../../rules/s06_pending_reboot.ts";
 import { brokenOff, type Scene, type StepEnd } from "./step_context.ts";
 
 const POLL_MS = 1_000;
 
-/** Undefined once the host has another boot id than `before`, and its service is no longer waiting to be started. */
+/** The command with its mark, which stays unless the command fails. A shutdown may end the shell with a signal. */
+export const withRebootMark = (text: string): string =>
+  `mkdir -p /run/quorate && : >${REBOOT_MARK} || exit\n(\n${text}\n) || { code=$?; [ $code -gt 128 ] || rm -f ${REBOOT_MARK}; exit $code; }`;
+
+/** The reboot itself may have cut the answer off. */
+export const maybeRebooting = (reply: Reply): boolean =>
+  reply.kind !== "unreachable" && (reply.kind !== "exited" || reply.code === 0 || reply.code > 128);
+
+/** Whether an earlier run has sent the reboot of this change, or any run one that is still pending. */
+export function wasSent({ view, reboot }: Scene, node: string): boolean {
+  const { boot, rebootPending } = view.newest.nodes[node] ?? {};
+  return rebootPending === true || (reboot?.before !== undefined && reboot.before !== boot);
+}
+
+/** Undefined once the host has another boot id than `before`, and runs the service. */
 export async function untilRebooted(
   scene: Scene,
   node: string,
@@ -17,10 +34,8 @@ export async function untilRebooted(
   for (const until = clock.now() + policy.joinTimeoutMs; clock.now() < until;) {
     await clock.sleep(POLL_MS, scene.stop);
     view.invalidate();
-    const facts = (await view.see("all")).nodes[node];
-    if (
-      facts?.boot !== undefined && before !== undefined && facts.boot !== before && facts.process === "yes"
-    ) return undefined;
+    const { boot = before, process, rebootPending } = (await view.see("all")).nodes[node] ?? {};
+    if (before !== undefined && boot !== before && !rebootPending && process === "yes") return undefined;
     const why = brokenOff(scene);
     if (why !== undefined) return { kind: "interrupted", why };
   }

@@ -29,6 +29,8 @@ export interface Scene {
   readonly deadlineAt: number;
   /** The member that the change takes for dead: one that is back is not removed before another has its place. */
   readonly dead?: string | undefined;
+  /** `before`: the boot id at which an earlier run sent the reboot of this change. `note` stores it for the next run. */
+  readonly reboot?: { readonly before: string | undefined; note(boot: string): Promise<void> };
   /** Checks the network of the joining nodes, if that was left until the operator's own steps have run (S28). */
   readonly lateNetworkCheck?: (() => Promise<Refusal | undefined>) | undefined;
 }

@@ -119,4 +119,5 @@ Deno.test("etcd transfers leadership before a task, and ZooKeeper elects", () =>
   ]);
   assert.throws(() => withTasks(etcdPlaybook, task, task), /same name/);
   assert.throws(() => withTasks(etcdPlaybook, { ...task, every: "1 week" }), /a duration such as/);
+  assert.throws(() => withTasks(etcdPlaybook, { ...task, when: () => "" } as never), /unknown field when/);
 });

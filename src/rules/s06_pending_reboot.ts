@@ -1,0 +1,28 @@
+/**
+ * S6 while a reboot is pending: the member on that host is healthy now, and may be gone at any moment. So no other vote is
+ * taken or given until the host has rebooted.
+ *
+ * @module
+ */
+import { memberOn, type Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+
+/** The reboot deletes it. */
+export const REBOOT_MARK = "/run/quorate/rebooting";
+
+/** `what`: the step, such as `restarting n1`; `touched`: the id of its member. */
+export function rebootPending(
+  seen: Observation,
+  what: string,
+  touched: string | undefined,
+): Refusal | undefined {
+  const node = Object.values(seen.nodes).find(({ node, rebootPending }) =>
+    rebootPending && ![undefined, touched].includes(memberOn(seen, node)?.id)
+  )?.node;
+  return node === undefined ? undefined : {
+    rule: "S6",
+    evidence: `${what} has to wait, because ${node} is about to reboot`,
+    unblock: `wait for the reboot; if it was cancelled, delete ${REBOOT_MARK} on ${node}`,
+    reason: { kind: "notServing", node },
+  };
+}

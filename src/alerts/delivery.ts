@@ -3,35 +3,59 @@
  *
  * @module
  */
-import type { Alerts } from "../config/config.ts";
+import type { Receivers } from "../config/alerts.ts";
+import { reasonOf } from "../state/state_error.ts";
+import { type Request, requestsOf } from "./formats.ts";
 import type { Channel } from "./incident.ts";
 import type { Message } from "./message.ts";
 
 /**
- * Gives a message to one of them; why it did not arrive, without what is secret in a URL. What a program prints is kept in
- * `dir` while it runs.
+ * Sends a message, and returns why it did not arrive, without the secrets of a URL. The output of a command is kept in `dir`
+ * while it runs. `launch` turns the words of the command into those that are started.
  */
 export function deliver(
   channel: Channel,
-  alerts: Alerts,
+  alerts: Receivers,
   message: Message,
   dir: string,
+  launch: Launch = (words) => words,
 ): Promise<string | undefined> {
   const { webhook, command, timeoutMs } = alerts;
-  if (channel === "webhook" && webhook !== undefined) return post(webhook, message, timeoutMs);
-  if (channel === "command" && command !== undefined) return start(command, message, timeoutMs, dir);
+  if (channel === "webhook" && webhook !== undefined) return postAll(webhook, alerts, message);
+  if (channel === "command" && command !== undefined) return start(command, message, timeoutMs, dir, launch);
   return Promise.resolve(undefined);
+}
+
+type Launch = (words: readonly string[]) => readonly string[];
+
+async function postAll(url: string, alerts: Receivers, message: Message): Promise<string | undefined> {
+  const { format = "json", routingKeyFile, timeoutMs } = alerts;
+  let key = "";
+  if (format === "pagerduty") {
+    if (routingKeyFile === undefined) return "the format pagerduty needs alerts.routingKeyFile";
+    try {
+      key = (await Deno.readTextFile(routingKeyFile)).trim();
+    } catch (error) {
+      return `the integration key in ${routingKeyFile} cannot be read: ${reasonOf(error, "read")}`;
+    }
+    if (!/^\S+$/.test(key)) return `${routingKeyFile} must contain the integration key and nothing else`;
+  }
+  for (const request of requestsOf(format, url, message, key)) {
+    const error = await post(request, timeoutMs);
+    if (error !== undefined) return error;
+  }
+  return undefined;
 }
 
 const SENDING = "error sending request for url (";
 
-async function post(url: string, message: Message, timeoutMs: number): Promise<string | undefined> {
+async function post({ url, body }: Request, timeoutMs: number): Promise<string | undefined> {
   const to = `the webhook at ${hostOf(url)}`;
   try {
     const response = await fetch(url, {
       method: "POST",
       headers: { "content-type": "application/json", "user-agent": "quorate" },
-      body: JSON.stringify(message) + "\n",
+      body: JSON.stringify(body) + "\n",
       // Whatever another address would be sent was not meant for it.
       redirect: "manual",
       signal: AbortSignal.timeout(timeoutMs),
@@ -54,7 +78,7 @@ async function post(url: string, message: Message, timeoutMs: number): Promise<s
 }
 
 /** Where a message goes, as far as that may be shown. */
-export const placeOf = (channel: Channel, { webhook = "", command = [] }: Alerts): string =>
+export const placeOf = (channel: Channel, { webhook = "", command = [] }: Receivers): string =>
   channel === "webhook" ? `the webhook at ${hostOf(webhook)}` : `the command ${command[0]}`;
 
 function hostOf(url: string): string {
@@ -74,6 +98,7 @@ async function start(
   message: Message,
   timeoutMs: number,
   dir: string,
+  launch: Launch,
 ): Promise<string | undefined> {
   // A file and not a pipe: what the program leaves running may go on to print.
   const said = await Deno.makeTempFile({ dir, prefix: ".alert-" }).catch(() => "/dev/null");
@@ -81,7 +106,7 @@ async function start(
     const child = new Deno.Command("timeout", {
       args: [
         ...["-k", String(GRACE_S), String(timeoutMs / 1000)],
-        ...["sh", "-c", 'said=$1; shift; exec "$@" >"$said" 2>&1', "sh", said, program, ...args],
+        ...["sh", "-c", 'said=$1; shift; exec "$@" >"$said" 2>&1', "sh", said, ...launch([program, ...args])],
       ],
       clearEnv: true,
       env: ENVIRONMENT,

@@ -4,9 +4,10 @@
  *
  * @module
  */
+import type { Refusal } from "../model/refusal.ts";
 import type { Account } from "./run_summary.ts";
 import { type Late, withMissed } from "./undelivered.ts";
-import { isWell, type Kind, type Message, messageOf } from "./message.ts";
+import { isWell, type Kind, type Message, messageOf, servesAgain } from "./message.ts";
 import { hashOf, type Trouble, troublesOf } from "./problems.ts";
 
 export const CHANNELS = ["webhook", "command"] as const;
@@ -45,6 +46,8 @@ export interface Asked {
   readonly host: string;
   /** How long what may pass by itself must have lasted. */
   readonly alertAfterMs: number;
+  /** Completed routine tasks send a change alert, too. */
+  readonly tasks?: boolean | undefined;
   /** Changes of former runs that have not been told. */
   readonly late?: Late;
   /** The fingerprint of a change that was told and is not finished yet: later runs that go on with it are no news. */
@@ -71,6 +74,7 @@ export function judge(
   account: Account,
   asked: Asked,
 ): { readonly owed: readonly Owed[]; readonly incident?: Incident } {
+  if (servesAgain(account)) return recovered(recorded, account, asked);
   const troubles = troublesOf(account);
   const age = Date.parse(account.time) - Date.parse(recorded?.looked ?? account.time);
   const met = metBy(recorded, troubles, account);
@@ -88,11 +92,59 @@ export function judge(
     // Neither well nor in trouble that is due: another manager is at work, a change goes on, or a blip.
     : { owed: [], ...left(before, met) };
   const others = asked.channels.filter((c) => owed.every((one) => one.channel !== c));
+  const endsIncident = isWell(account) && due.length === 0 && newestOf(before) !== undefined;
+  const news = { ...asked, tasks: asked.tasks === true || endsIncident };
   return {
-    owed: [...owed, ...others.flatMap((channel) => changed(channel, account, asked, due.length > 0))],
+    owed: [...owed, ...others.flatMap((channel) => changed(channel, account, news, due.length > 0))],
     ...(incident === undefined ? {} : { incident: { ...incident, ...lookedAt(before, account, age) } }),
   };
 }
+
+/**
+ * `recover` and `restore` end the incident of the lost cluster, and every receiver hears of it. What is still wrong with the new
+ * cluster starts another incident at the next run.
+ */
+function recovered(
+  before: Incident | undefined,
+  account: Account,
+  asked: Asked,
+): { readonly owed: readonly Owed[]; readonly incident?: Incident } {
+  const { channels, on, host, late } = asked;
+  if (!on.includes("recovery")) {
+    return { owed: channels.flatMap((channel) => changed(channel, account, asked, true)) };
+  }
+  const about = { host, fingerprint: newestOf(before) ?? "", ...(before && { since: before.since }) };
+  return {
+    owed: channels.map((channel) => ({
+      channel,
+      message: messageOf("recovery", withMissed(account, late?.[channel]), about),
+      tells: [],
+    })),
+    ...(before && { incident: { ...before, ended: [], met: {} } }),
+  };
+}
+
+/** The current problem of a run, whether or not it was sent before: for a receiver that expects repetitions. */
+export function reminder(
+  incident: Incident | undefined,
+  account: Account,
+  asked: Asked,
+): Message | undefined {
+  if (incident === undefined || incident.ended !== undefined) return undefined;
+  const sent = troublesOf(account).filter((t) =>
+    asked.on.includes(t.kind) && incident.told[t.fingerprint]?.includes("webhook")
+  );
+  const [worst] = sent;
+  if (worst === undefined) return undefined;
+  const about = { host: asked.host, fingerprint: worst.fingerprint, since: incident.since };
+  return messageOf(worst.kind, account, about, standingOf(sent, account));
+}
+
+/** The refusals of these problems that did not decide how the run ended. */
+const standingOf = (troubles: readonly Trouble[], account: Account): readonly Refusal[] =>
+  troubles.flatMap(({ refusal }) =>
+    refusal === undefined || account.refusals.includes(refusal) ? [] : [refusal]
+  );
 
 /** Written once an hour, and not with each run. */
 const lookedAt = (
@@ -109,15 +161,18 @@ const lookedAt = (
 function changed(
   channel: Channel,
   account: Account,
-  { on, host, late, begun }: Asked,
+  { on, host, late, begun, tasks }: Asked,
   inTrouble: boolean,
 ): readonly Owed[] {
   const missed = late?.[channel];
   const whole = withMissed(account, missed);
-  const changes = account.end?.outcome === "unfinished" && !inTrouble ? whole.changes : whole.done;
+  const isNews = (change: Account["changes"][number]): boolean => tasks === true || change.case !== "task";
+  const changes = (account.end?.outcome === "unfinished" && !inTrouble ? whole.changes : whole.done).filter(
+    isNews,
+  );
   if (changes.length === 0 || !on.includes("change")) return [];
   const fingerprint = hashOf([account.service, account.end?.outcome, changes.at(-1)]);
-  if (fingerprint === begun?.[channel] && whole.done.length === 0) return [];
+  if (fingerprint === begun?.[channel] && !whole.done.some(isNews)) return [];
   const about = { host, fingerprint, ...(missed === undefined ? {} : { since: missed.since }) };
   // The journal has no run that changed nothing.
   const run = account.changes.length === 0 ? missed?.run ?? account.run : account.run;
@@ -175,9 +230,7 @@ function inTrouble(
     const [worst] = news;
     if (worst === undefined) return [];
     const all = troubles.filter((t) => on.includes(t.kind));
-    const standing = all.flatMap(({ refusal }) =>
-      refusal === undefined || account.refusals.includes(refusal) ? [] : [refusal]
-    );
+    const standing = standingOf(all, account);
     const about = { host, fingerprint: worst.fingerprint, since: open.since };
     const message = messageOf(worst.kind, withMissed(account, late?.[channel]), about, standing);
     return [{ channel, message, tells: all.flatMap((t) => [t.fingerprint, ...t.covers]) }];

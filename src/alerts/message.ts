@@ -4,8 +4,17 @@
  * @module
  */
 import type { Failure, Outcome } from "../model/event.ts";
-import { gistOf, type Refusal, RULED_OUT } from "../model/refusal.ts";
+import type { Refusal } from "../model/refusal.ts";
 import type { Account } from "./run_summary.ts";
+import {
+  changeTitle,
+  headlineOf,
+  isRecovery,
+  marginOf,
+  remedyOf,
+  rulesOf,
+  situationOf,
+} from "./situation.ts";
 
 export type Kind = "change" | "refusal" | "failure" | "quorumLost" | "recovery";
 
@@ -47,12 +56,14 @@ export function messageOf(
   const { service, run, time, changes, failure, end } = account;
   const refusals = [...account.refusals, ...standing];
   const outcome = end?.outcome ?? "failed";
+  const sentences = sentencesOf(kind, account, refusals, more.since).filter((one) => one !== undefined);
+  const rules = refusals.length === 0 || kind === "change" ? "" : `, ${rulesOf(refusals)}`;
   return {
     schemaVersion: 1,
     kind,
     service,
     outcome,
-    text: `quorate on ${more.host}: ${service}: ${textOf(kind, account, standing, more.since)}`,
+    text: `${service}: ${sentences.join(" ")} (quorate on ${more.host}${rules})`,
     ...more,
     time,
     run,
@@ -66,52 +77,74 @@ export function messageOf(
 export function joined(messages: readonly [Message, ...Message[]]): Message {
   const [first, ...others] = messages;
   if (others.length === 0) return first;
-  const names = others.map((m) => m.service);
-  return {
-    ...first,
-    services: [first.service, ...names],
-    text: `${first.text} — the same for ${names.join(", ")}`,
-  };
+  const services = messages.map((m) => m.service);
+  // The text starts with the name of its service.
+  return { ...first, services, text: `${services.join(", ")}${first.text.slice(first.service.length)}` };
 }
+
+/** Whether this run has brought a lost cluster back. */
+export const servesAgain = ({ done, end }: Pick<Account, "done" | "end">): boolean =>
+  done.some(isRecovery) && end?.outcome !== "quorumLost";
 
 /** Commands stand in lines of their own. */
 const inOneLine = (text: string): string => text.replaceAll(":\n", ": ").replaceAll("\n", "; ");
 
-const whyOf = (r: Refusal): string => `${r.rule}: ${r.evidence}; now: ${inOneLine(r.unblock)}`;
+const titlesOf = (changes: Account["changes"]): string => changes.map(changeTitle).join(", ");
 
-function textOf(
+const adviceOf = (r: Refusal): string => remedyOf(r) ?? `Fix: ${inOneLine(r.unblock)}.`;
+
+/** The situation, the margin, what helps, and then the evidence. */
+function sentencesOf(
   kind: Kind,
   account: Account,
-  standing: readonly Refusal[],
+  refusals: readonly Refusal[],
   since: string | undefined,
-): string {
-  const { changes, done, refusals, failure, end } = account;
-  const namesOf = (some: Account["changes"]): string => some.map((c) => `${c.case} ${c.subject}`).join(", ");
-  const did = namesOf(done);
-  const ended = refusals.length > 0
-    ? refusals.map(whyOf)
-    : kind === "refusal"
-    ? []
-    : failure !== undefined
-    ? [`${failure.what} (step ${failure.step} on ${failure.on}); now: ${failure.next}`]
-    : [end?.why ?? ""];
-  const why = [...ended, ...standing.map(whyOf), ...(did === "" ? [] : [`changed before: ${did}`])].join(
-    " — ",
-  );
+): readonly (string | undefined)[] {
+  const { changes, done, failure, end, seen } = account;
+  const margin = marginOf(seen);
+  const did = titlesOf(done);
+  const details = (causes: readonly Refusal[]): readonly string[] => [
+    ...new Set(refusals.map(adviceOf)),
+    ...causes.map((r) => `Cause: ${r.evidence}.`),
+    ...(did === "" ? [] : [`Completed before: ${did}.`]),
+  ];
   switch (kind) {
     case "change":
-      return `changed${since === undefined ? "" : ` since ${since}`}${
-        isWell(account) ? "" : ", not finished yet"
-      }: ${namesOf(changes)}`;
+      return [
+        `${isWell(account) ? "completed" : "in progress"}${since === undefined ? "" : ` since ${since}`}: ${
+          titlesOf(changes)
+        }.`,
+        margin,
+      ];
     case "recovery":
-      return `well again${did === "" ? "" : ` after ${did}`}`;
-    case "failure":
-      return `failed: ${why}`;
+      return [
+        `${servesAgain(account) ? "the cluster serves again" : "resolved"}${
+          did === "" ? "" : ` after ${did}`
+        }.`,
+        margin,
+        ...refusals.map((r) => `Next: ${situationOf(r) ?? r.evidence}. ${adviceOf(r)}`),
+      ];
+    case "failure": {
+      const last = changes.at(-1);
+      const why = failure === undefined
+        ? end?.why
+        : `${failure.what} (step ${failure.step} on ${failure.on})`;
+      return [
+        `${last === undefined ? "the run" : changeTitle(last)} failed${why === undefined ? "" : `: ${why}`}.`,
+        margin,
+        failure && `Fix: ${inOneLine(failure.next)}.`,
+        ...refusals.map((r) => `Also: ${r.evidence}. ${adviceOf(r)}`),
+        ...(did === "" ? [] : [`Completed before: ${did}.`]),
+      ];
+    }
     case "quorumLost":
-      return `the quorum is lost: ${why}`;
+      return ["the quorum is lost.", ...details(refusals)];
     case "refusal": {
-      const gist = gistOf([...refusals, ...standing]);
-      return `${gist !== RULED_OUT ? gist : refusals.length === 0 ? "needs a person" : "refused"}: ${why}`;
+      const headline = headlineOf(refusals);
+      const [first, ...others] = refusals;
+      return headline !== undefined || first === undefined
+        ? [`${headline ?? "an operator is needed"}.`, margin, ...details(refusals)]
+        : [`a change is blocked: ${first.evidence}.`, margin, ...details(others)];
     }
   }
 }
@@ -122,7 +155,7 @@ export const testMessage = (services: readonly string[], host: string, time: str
   kind: "test",
   service: services[0] ?? "",
   outcome: "steady",
-  text: `quorate on ${host}: this is a test; alerts of ${services.join(", ")} come this way`,
+  text: `This is a test. Alerts for ${services.join(", ")} arrive here. (quorate on ${host})`,
   fingerprint: "test",
   time,
   run: "test",

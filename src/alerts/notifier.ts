@@ -4,7 +4,8 @@
  * @module
  */
 import { dirname, join } from "node:path";
-import type { Alerts, Config } from "../config/config.ts";
+import type { Receivers } from "../config/alerts.ts";
+import type { Config } from "../config/config.ts";
 import { writeAside } from "../state/atomic_write.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { fileNameOf } from "../state/store.ts";
@@ -12,11 +13,12 @@ import type { Event } from "../model/event.ts";
 import type { Policy } from "../model/observation.ts";
 import { type Account, add } from "./run_summary.ts";
 import { deliver } from "./delivery.ts";
-import { after, CHANNELS, judge, type Owed } from "./incident.ts";
+import { isPager } from "./formats.ts";
+import { after, CHANNELS, judge, type Owed, reminder } from "./incident.ts";
 import { missedAfter } from "./undelivered.ts";
 import { isWell, joined } from "./message.ts";
 import { metricsText, samplesIn, updated } from "./metrics.ts";
-import { recordAt, type Told } from "./sent_record.ts";
+import { recordAt, recordPath, type Told } from "./sent_record.ts";
 import { isOfManager } from "./problems.ts";
 
 interface Signals {
@@ -44,7 +46,8 @@ const PATIENCE_MS = 5_000;
 const RETRY_MS = 100;
 
 /** A config, as far as it has to do with signals. */
-export interface Signalled extends Pick<Config, "alerts" | "metrics"> {
+export interface Signalled extends Pick<Config, "metrics"> {
+  readonly alerts?: Receivers;
   readonly services: readonly {
     readonly name: string;
     readonly policy: Pick<Policy, "alertAfterMs">;
@@ -54,13 +57,13 @@ export interface Signalled extends Pick<Config, "alerts" | "metrics"> {
 /** A service whose run has ended, and who is told of it. */
 interface Ended {
   readonly account: Account;
-  readonly alerts: Alerts;
+  readonly alerts: Receivers;
   readonly alertAfterMs: number;
 }
 
 interface Letter {
   readonly owed: Owed;
-  readonly alerts: Alerts;
+  readonly alerts: Receivers;
 }
 const isCommon = ({ message }: Owed): boolean => isOfManager(message.service, message.fingerprint);
 
@@ -85,19 +88,27 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     let told = false;
     await locked(ended.map((one) => `.alerts-${fileNameOf(one.account.service)}`), async () => {
       const judged = await Promise.all(ended.map(async ({ account, alerts, alertAfterMs }) => {
-        const record = await recordAt(join(dir, "alerts", `${fileNameOf(account.service)}.json`));
+        const record = await recordAt(recordPath(dir, account.service));
         const { incident: before, ...changes } = record.told;
         const channels = CHANNELS.filter((channel) => alerts[channel] !== undefined);
-        const now = judge(before, account, { channels, on: alerts.on, host, alertAfterMs, ...changes });
-        return { ...now, account, alerts, record };
+        const asked = { channels, on: alerts.on, tasks: alerts.tasks, host, alertAfterMs, ...changes };
+        const now = judge(before, account, asked);
+        // Alertmanager forgets its alerts when it restarts, and expects clients to repeat them.
+        const again = alerts.format === "alertmanager" ? reminder(now.incident, account, asked) : undefined;
+        const isSent = now.owed.some((one) => one.channel === "webhook" && one.tells.length > 0);
+        const repeated: readonly Owed[] = again === undefined || isSent
+          ? []
+          : [{ channel: "webhook", message: again, tells: [] }];
+        return { ...now, repeated, account, alerts, record };
       }));
-      const letters = judged.flatMap(({ owed, alerts }) =>
-        owed.map((one): Letter => ({ owed: one, alerts }))
+      const letters = judged.flatMap(({ owed, repeated, alerts }) =>
+        [...owed, ...repeated].map((one): Letter => ({ owed: one, alerts }))
       );
       if (letters.some(({ owed }) => waits(owed))) return;
       told = true;
-      const done = await send(letters);
-      for (const { account, record, incident, owed } of judged) {
+      const errors = await send(letters);
+      const done = new Set(letters.map((one) => one.owed).filter((one) => !errors.has(one)));
+      for (const { account, record, incident, owed, repeated } of judged) {
         const next = after(incident, owed, owed.filter((one) => done.has(one)));
         const late = missedAfter(record.told.late ?? {}, account, owed, done);
         try {
@@ -105,6 +116,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
             ...(next === undefined ? {} : { incident: next }),
             late,
             ...begunAfter(record.told, account, done),
+            ...unsentAfter(record.told, account, [...owed, ...repeated], errors),
           });
         } catch (error) {
           unwritten(
@@ -117,17 +129,18 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     return told;
   }
 
-  /** Sends these; what arrived. */
-  async function send(letters: readonly Letter[]): Promise<ReadonlySet<Owed>> {
+  /** Sends these, and returns the error of each that did not arrive. */
+  async function send(letters: readonly Letter[]): Promise<ReadonlyMap<Owed, string>> {
     const groups = Map.groupBy(
       letters,
       ({ owed, alerts }) =>
         // A change is told of its own service.
-        isCommon(owed) && owed.message.changes.length === 0
+        isCommon(owed) && owed.message.changes.length === 0 &&
+          !(owed.channel === "webhook" && isPager(alerts.format))
           ? JSON.stringify([owed.channel, alerts[owed.channel], owed.message.kind])
           : owed,
     );
-    const arrived = await Promise.all([...groups.values()].map(async (group) => {
+    const failed = await Promise.all([...groups.values()].map(async (group) => {
       const [first, ...others] = group;
       if (first === undefined) return [];
       const { owed: { channel, message }, alerts } = first;
@@ -137,12 +150,12 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
         joined([message, ...others.map((one) => one.owed.message)]),
         dir,
       );
-      if (trouble === undefined) return group.map((one) => one.owed);
+      if (trouble === undefined) return [];
       const names = group.map((one) => one.owed.message.service).join(", ");
       warn(`the ${message.kind} alert of ${names} was not sent: ${trouble}`);
-      return [];
+      return group.map((one) => [one.owed, trouble] as const);
     }));
-    return new Set(arrived.flat());
+    return new Map(failed.flat());
   }
 
   return {
@@ -183,6 +196,24 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
       if (inOrder.length > 0) await tell(inOrder, () => false);
     },
   };
+}
+
+/** The alerts that are still not delivered, for `status`. */
+function unsentAfter(
+  { unsent: before = [] }: Told,
+  { time, end }: Account,
+  owed: readonly Owed[],
+  errors: ReadonlyMap<Owed, string>,
+): Pick<Told, "unsent"> {
+  const unsent = CHANNELS.flatMap((channel) => {
+    const former = before.find((one) => one.channel === channel);
+    const own = owed.filter((one) => one.channel === channel);
+    // A run that left the service to another one has not tried again.
+    if (own.length === 0 && end?.outcome === "yielded") return former ?? [];
+    const [why] = own.flatMap((one) => errors.get(one) ?? []);
+    return why === undefined ? [] : { channel, since: former?.since ?? time, why };
+  });
+  return unsent.length === 0 ? {} : { unsent };
 }
 
 /** Who has heard of a change that goes on, and of which. */

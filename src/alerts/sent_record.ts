@@ -6,6 +6,7 @@
  */
 import { dirname, join } from "node:path";
 import { writeAside } from "../state/atomic_write.ts";
+import { fileNameOf } from "../state/store.ts";
 import type { Channel, Incident } from "./incident.ts";
 import type { Late } from "./undelivered.ts";
 import { hashOf } from "./problems.ts";
@@ -15,7 +16,21 @@ export interface Told {
   readonly late?: Late;
   /** The fingerprint of the message about a change that goes on, by who has got it. */
   readonly begun?: Readonly<Partial<Record<Channel, string>>>;
+  /** Alerts that the last run could not deliver. */
+  readonly unsent?: readonly Unsent[];
 }
+
+/** An alert that has not arrived. Each run tries again. */
+interface Unsent {
+  readonly channel: Channel;
+  /** Of the first attempt; ISO 8601 in UTC. */
+  readonly since: string;
+  readonly why: string;
+}
+
+/** Where the record of a service is in this state directory. */
+export const recordPath = (dir: string, service: string): string =>
+  join(dir, "alerts", `${fileNameOf(service)}.json`);
 
 interface Recorded {
   readonly told: Told;
@@ -35,8 +50,8 @@ export async function recordAt(path: string): Promise<Recorded> {
   const before = spared ?? await textAt(path) ?? "";
   return {
     told: toldIn(before),
-    async keep({ incident, late = {}, begun }) {
-      const all = { ...incident, ...(Object.keys(late).length === 0 ? {} : { late }), begun };
+    async keep({ incident, late = {}, begun, unsent }) {
+      const all = { ...incident, ...(Object.keys(late).length === 0 ? {} : { late }), begun, unsent };
       const text = JSON.stringify(all);
       const none = text === "{}";
       const now = none ? "" : text + "\n";
@@ -72,11 +87,12 @@ const removed = (path: string): Promise<void> =>
 
 function toldIn(text: string): Told {
   try {
-    const { late, begun, ...incident } = JSON.parse(text);
+    const { late, begun, unsent, ...incident } = JSON.parse(text);
     return {
       ...(isIncident(incident) ? { incident } : {}),
       ...(isLate(late) ? { late } : {}),
       ...(isRecord(begun) ? { begun } : {}),
+      ...(Array.isArray(unsent) && unsent.every(isUnsent) ? { unsent } : {}),
     };
   } catch {
     return {};
@@ -93,6 +109,9 @@ const isIncident = (
   ["met", "gone"].every((key) => value[key] === undefined || isRecord(value[key])) &&
   Object.values(value["told"]).every(Array.isArray) &&
   (value["ended"] === undefined || Array.isArray(value["ended"]));
+
+const isUnsent = (value: unknown): value is Unsent =>
+  isRecord(value) && ["channel", "since", "why"].every((key) => typeof value[key] === "string");
 
 const isLate = (value: unknown): value is Late =>
   isRecord(value) &&

@@ -4,7 +4,8 @@
  * @module
  */
 import * as v from "valibot";
-import { duration, text } from "./fields.ts";
+import type { Alerts } from "./config.ts";
+import { duration, flag, path, text } from "./fields.ts";
 
 const about = v.description;
 const optional = v.exactOptional;
@@ -12,12 +13,24 @@ const optional = v.exactOptional;
 /** The events that can send an alert. */
 const ALERTS = ["change", "refusal", "failure", "quorumLost", "recovery"] as const;
 
+/** The request bodies that a webhook can get. */
+const FORMATS = ["json", "slack", "mattermost", "pagerduty", "alertmanager"] as const;
+
 export const alertsSchema = v.strictObject({
   webhook: optional(
     v.pipe(
       text("an http or https URL", /^https?:\/\/[^\s/?#]\S*$/),
       about("A URL that gets each alert as JSON by POST. Quorate prints only its host."),
     ),
+  ),
+  format: optional(
+    v.pipe(
+      v.picklist(FORMATS, `one of ${FORMATS.join(", ")}`),
+      about("The body that the webhook gets. Default: json. The command always gets json."),
+    ),
+  ),
+  routingKeyFile: optional(
+    v.pipe(path, about("For the format pagerduty: a file that contains the integration key.")),
   ),
   command: optional(
     v.pipe(
@@ -35,10 +48,16 @@ export const alertsSchema = v.strictObject({
     ),
     [...ALERTS],
   ),
+  tasks: optional(
+    v.pipe(flag, about("Send a change alert for completed routine tasks, such as backups. Default: false.")),
+  ),
   timeout: optional(
     duration("How long the webhook and the command may take; at most 60s.", 1, 60_000),
     "10s",
   ),
-}, "a map of webhook, command, on, timeout");
+}, "a map of webhook, format, routingKeyFile, command, on, tasks, timeout");
 
 export type WrittenAlerts = v.InferOutput<typeof alertsSchema>;
+
+/** Where alerts go, and in which format. */
+export type Receivers = Alerts & Readonly<Pick<WrittenAlerts, "format" | "routingKeyFile" | "tasks">>;

@@ -122,7 +122,7 @@ Deno.test("a change is told while trouble goes on that was told before; a try th
 Deno.test("a change that was begun and refused is not told as made", () => {
   const begun = { event: "changeStarted", case: "replace", subject: "n2→n5", steps: [] } as const;
   const [one] = judge(undefined, accountOf([begun, ...runs.converged]), all).owed;
-  assert.match(one?.message.text ?? "", /: changed: add n4$/);
+  assert.match(one?.message.text ?? "", /: completed: add n4\. /);
 });
 
 Deno.test("a change that ended an incident is not lost with the message about the end", () => {
@@ -136,7 +136,7 @@ Deno.test("a change that ended an incident is not lost with the message about th
   const ended: Incident = { since: "t", told: { f: ["webhook"] }, ended: [] };
   const [end, ...others] = judge(ended, of("steady"), { ...webhook, late: missed }).owed;
   assert.deepEqual([end?.message.kind, others], ["recovery", []]);
-  assert.match(end?.message.text ?? "", /well again after add n4$/);
+  assert.match(end?.message.text ?? "", /resolved after add n4\. /);
   const [late] = judge(undefined, { ...of("steady"), run: "r2" }, { ...webhook, late: missed }).owed;
   assert.deepEqual([late?.message.kind, late?.message.run], ["change", "r1"], "the run that the journal has");
 });
@@ -402,7 +402,10 @@ Deno.test("hosts that are lost one after the other are one message", () => {
     cannotManage("n2").reason,
     cannotManage("n3").reason,
   ]);
-  assert.match(first?.message.text ?? "", /: needs a person: S4: n2 serves .* S4: n3 serves /);
+  assert.match(
+    first?.message.text ?? "",
+    /: n2 cannot be reached over SSH; n3 cannot .* n2 serves .* n3 serves /,
+  );
 });
 
 Deno.test("a failed change does not hide what else is wrong: its message says both", () => {
@@ -417,7 +420,7 @@ Deno.test("a failed change does not hide what else is wrong: its message says bo
   assert.equal(first?.message.kind, "failure");
   assert.match(
     first?.message.text ?? "",
-    /: failed: it ended with .*alarm: etcd refuses .*now: ctl alarm disarm$/,
+    /: add n4 failed: it ended with .*Also: etcd refuses .*Fix: ctl alarm disarm\. \(quorate on mg, alarm\)$/,
   );
   assert.deepEqual(first?.message.refusals, [alarm]);
   const refused = at(1, refusedBy(alarm), [alarm]);

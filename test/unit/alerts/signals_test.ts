@@ -76,7 +76,10 @@ Deno.test("a receiver sees one message for one incident and one for its end, and
           told[0]?.time,
         ]);
         assert.equal(told[1]?.fingerprint, told[0]?.fingerprint);
-        assert.match(told[0]?.text ?? "", /^quorate on mg: metadata: refused: S9: /);
+        assert.match(
+          told[0]?.text ?? "",
+          /^metadata: a change is blocked: the config .*\(quorate on mg, S9\)$/,
+        );
         assert.deepEqual(warned, []);
         assert.deepEqual([...Deno.readDirSync(`${dir}/alerts`)], []);
       }),
@@ -151,7 +154,7 @@ Deno.test("changes that a receiver has missed are told once, in one message, whe
         assert.deepEqual(told.map((m) => [m.kind, m.changes.map((c) => `${c.case} ${c.subject}`)]), [
           ["change", ["add n4", "add n4"]],
         ]);
-        assert.match(told[0]?.text ?? "", /: changed since 2026-01-02T03:04:\d\d\.000Z: add n4, add n4$/);
+        assert.match(told[0]?.text ?? "", /: completed since 2026-01-02T03:04:\d\d\.000Z: add n4, add n4\. /);
         assert.deepEqual([...Deno.readDirSync(`${dir}/alerts`)], []);
       }),
   );
@@ -347,7 +350,7 @@ Deno.test("the manager's own network is one message for all services, and what o
         assert.deepEqual(await run(every), [["refusal", "a", "b", "c"]]);
         assert.match(
           told[0]?.text ?? "",
-          /^quorate on mg: a: no host can be reached: .* — the same for b, c$/,
+          /^a, b, c: no host can be reached\. /,
         );
         assert.deepEqual(await run(every), []);
         const { steady, refused } = runs;

@@ -55,5 +55,5 @@ Deno.test("configs of a folder that name the same way send one test message", ()
     assert.deepEqual([code, out], [0, `sent    the command ${dir}/notify\n`]);
     const told = (await Deno.readTextFile(`${dir}/told`)).trim().split("\n");
     assert.equal(told.length, 1);
-    assert.match(told[0] ?? "", /alerts of metadata, locks come this way/);
+    assert.match(told[0] ?? "", /Alerts for metadata, locks arrive here/);
   }));

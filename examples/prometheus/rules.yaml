@@ -1,0 +1,53 @@
+# Alerting rules for the file that `metrics.textfile` names. Add this file to `rule_files` of Prometheus.
+# The durations assume a timer that runs every minute.
+groups:
+  - name: quorate
+    rules:
+      - alert: QuorateQuorumLost
+        expr: quorate_quorum_held == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.service }} has lost its quorum, or no host answers. Run `quorate status`."
+      - alert: QuorateWritesRefused
+        expr: quorate_writes_refused == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.service }} refuses writes. `quorate status` prints the commands that help."
+      - alert: QuorateMemberDown
+        expr: quorate_voters - quorate_voters_healthy > 0 and quorate_quorum_held == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.service }} has {{ $value }} unhealthy voter(s). Run `quorate status`."
+      - alert: QuorateHostUnmanageable
+        expr: quorate_node_manageable == 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.node }} cannot be managed. Run `quorate hosts`."
+      - alert: QuorateChangeFailing
+        # Runs between two tries have another outcome, so this counts failures over time.
+        expr: increase(quorate_runs_total{outcome="failed"}[30m]) > 1.5
+        labels: { severity: warning }
+        annotations:
+          summary: "A change of {{ $labels.service }} keeps failing. Run `quorate journal`."
+      - alert: QuorateChangeBlocked
+        # S23 is a pause that the config asks for.
+        expr: quorate_refused{rule!="S23"} == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "A change of {{ $labels.service }} is blocked. Run `quorate plan`. ({{ $labels.rule }})"
+      - alert: QuorateNotRunning
+        # Longer than `policy.deadline`: the file is written when a run ends.
+        expr: time() - quorate_run_timestamp_seconds > 15 * 60
+        labels: { severity: warning }
+        annotations:
+          summary: "No run has checked {{ $labels.service }} for 15 minutes. Run `quorate schedule show`."
+      - alert: QuorateMetricsMissing
+        expr: absent(quorate_build_info)
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Prometheus has no metrics from Quorate. Check `metrics.textfile` and node_exporter."

@@ -1,0 +1,121 @@
+/**
+ * Turns an alert into the requests that Slack, Mattermost, PagerDuty or Alertmanager expect.
+ *
+ * Pagers keep two alerts for each service and management node: one for a lost quorum, and one for all other problems. So a lost
+ * quorum pages even if someone has acknowledged a dead host. The end of an incident resolves both, whichever was sent.
+ *
+ * @module
+ */
+import type { Receivers } from "../config/alerts.ts";
+import type { Message } from "./message.ts";
+
+type Format = NonNullable<Receivers["format"]>;
+
+/** One POST with a JSON body. */
+export interface Request {
+  readonly url: string;
+  readonly body: unknown;
+}
+
+/** Whether the receiver keeps a state for each service. It then gets no message about several services. */
+export const isPager = (format: Format | undefined): boolean =>
+  format === "pagerduty" || format === "alertmanager";
+
+/** The requests for one alert, in their order. `routingKey` is only for PagerDuty. */
+export function requestsOf(
+  format: Format,
+  url: string,
+  message: Message,
+  routingKey = "",
+): readonly Request[] {
+  switch (format) {
+    case "json":
+      return [{ url, body: message }];
+    case "slack":
+      return [{ url, body: { text: `${SIGNS[message.kind]} ${forSlack(message.text)}` } }];
+    case "mattermost":
+      return [{ url, body: { text: `${SIGNS[message.kind]} ${forMattermost(message.text)}` } }];
+    case "pagerduty":
+      return pagerDutyEvents(url, message, routingKey);
+    case "alertmanager":
+      return [{ url, body: alertmanagerAlerts(message) }];
+  }
+}
+
+const SIGNS: Readonly<Record<Message["kind"], string>> = {
+  quorumLost: ":rotating_light:",
+  failure: ":red_circle:",
+  refusal: ":warning:",
+  recovery: ":white_check_mark:",
+  change: ":information_source:",
+  test: ":information_source:",
+};
+
+/** Slack reads `<…>` as a link or a mention, and a node's output must make neither. It decodes only these three entities. */
+const forSlack = (text: string): string =>
+  text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+
+/** Mattermost notifies at every `@name` and `<!channel>`. A zero-width space prevents that; `root@n1` stays as it is. */
+const forMattermost = (text: string): string => text.replaceAll(/(?<!\w)@|<(?=[!@])/g, "$&\u200b");
+
+const ALERTS = ["QuorateQuorumLost", "QuorateProblem"] as const;
+const nameOf = ({ kind }: Message): string =>
+  kind === "quorumLost"
+    ? "QuorateQuorumLost"
+    : kind === "change"
+    ? "QuorateChange"
+    : kind === "test"
+    ? "QuorateTest"
+    : "QuorateProblem";
+
+const severityOf = (name: string): string =>
+  name === "QuorateQuorumLost" ? "critical" : name === "QuorateProblem" ? "warning" : "info";
+
+/** The Events API v2 allows no longer summary. */
+const LONGEST_SUMMARY = 1024;
+
+function pagerDutyEvents(url: string, message: Message, routingKey: string): readonly Request[] {
+  const { kind, host, service, text, time, run } = message;
+  const event = (action: string, name: string) => ({
+    routing_key: routingKey,
+    event_action: action,
+    dedup_key: `${host}/${service}/${name}`,
+  });
+  if (kind === "recovery") return ALERTS.map((name) => ({ url, body: event("resolve", name) }));
+  const payload = {
+    summary: text.length <= LONGEST_SUMMARY
+      ? text
+      : `${text.slice(0, LONGEST_SUMMARY - 3).toWellFormed()}...`,
+    source: host,
+    timestamp: time,
+    custom_details: { text, journal: `quorate journal ${run}` },
+  };
+  // A change event appears beside incidents, and pages nobody.
+  if (kind === "change") {
+    return [{
+      url: url.replace(/\/enqueue\b/, "/change/enqueue"),
+      body: { routing_key: routingKey, payload },
+    }];
+  }
+  const name = nameOf(message);
+  const more = { severity: severityOf(name), component: service, class: kind };
+  return [{ url, body: { ...event("trigger", name), client: "Quorate", payload: { ...payload, ...more } } }];
+}
+
+/** Each run renews a firing alert. It outlasts the longest interval of the timer, so that it does not resolve between two runs. */
+const FIRING_MS = 48 * 3_600_000;
+/** A change and a test have no end that could be sent. */
+const NOTICE_MS = 5 * 60_000;
+
+function alertmanagerAlerts(message: Message): readonly unknown[] {
+  const { kind, host, service, text, time, since, run } = message;
+  const isNotice = kind === "change" || kind === "test";
+  const lastsMs = kind === "recovery" ? 0 : isNotice ? NOTICE_MS : FIRING_MS;
+  return (kind === "recovery" ? ALERTS : [nameOf(message)]).map((alertname) => ({
+    labels: { alertname, service, instance: host, severity: severityOf(alertname), ...(isNotice && { run }) },
+    annotations: { summary: text },
+    // It rejects an alert that ends before it starts, as after a clock was set back.
+    startsAt: !isNotice && since !== undefined && since < time ? since : time,
+    endsAt: new Date(Date.parse(time) + lastsMs).toISOString(),
+  }));
+}

@@ -1,0 +1,116 @@
+/**
+ * Describes a service in an operator's terms, for alerts and for the last line of a run: what has happened, how many more
+ * failures the cluster tolerates, and what helps. It reads the typed reasons of refusals, never their text.
+ *
+ * @module
+ */
+import type { Quorum } from "../model/quorum.ts";
+import { gistOf, type Refusal, RULED_OUT } from "../model/refusal.ts";
+
+/** A change as events name it: "add" and "n4". */
+interface NamedChange {
+  readonly case: string;
+  readonly subject: string;
+}
+
+/** A change in words: "add n4", "rejoin n2 after data loss". */
+export function changeTitle({ case: kind, subject }: NamedChange): string {
+  switch (kind) {
+    case "repairCrashed":
+      return `restart stopped member ${subject}`;
+    case "repairWiped":
+      return `rejoin ${subject} after data loss`;
+    case "repairConfig":
+      return `reconfigure ${subject}`;
+    case "task":
+      return subject;
+    default:
+      return `${kind} ${subject}`;
+  }
+}
+
+/** Whether this change has started a new cluster in place of a lost one. */
+export const isRecovery = (change: NamedChange): boolean =>
+  change.case === "recover" || change.case === "restore";
+
+/** What is wrong, such as "n3 is down"; undefined where a rule only forbids a change. */
+export function situationOf(refusal: Refusal): string | undefined {
+  const { reason, rule } = refusal;
+  switch (reason?.kind) {
+    case "memberSilent":
+      // S4: the other members have confirmed it. S24: nobody knows.
+      return `${reason.node ?? `member ${reason.member}`} ${rule === "S4" ? "is down" : "cannot be reached"}`;
+    case "unreachable":
+      return `${reason.node} cannot be reached over SSH`;
+    case "notRoot":
+    case "lacksPrograms":
+      return `${reason.node} cannot be managed`;
+    case "notServing":
+      return `${reason.node} is running but does not serve`;
+    case "heldByPerson":
+      return `the unit on ${reason.node} is ${reason.unit}`;
+    case "diskFull":
+      return `the disk of ${reason.node} is full`;
+    case "diskReadOnly":
+      return `the disk of ${reason.node} is read-only`;
+    case "dataDamaged":
+      return `the data on ${reason.node} is damaged`;
+    case "dataMissing":
+      return `the data on ${reason.node} is missing`;
+    case "pathBlocked":
+      return `${reason.from} cannot reach port ${reason.port} of ${reason.to}`;
+    case "triedInVain":
+      return "a change keeps failing";
+    case "quorumUnknown":
+      return "the state of the quorum is unknown";
+    case "paused":
+      return "changes are paused";
+    case "upgradePaused":
+      return `the upgrade to ${reason.version} is paused before ${reason.node}`;
+    case "refusesWrites":
+      return "the cluster refuses writes";
+    case "diverged":
+      return "the members hold different data";
+    case "triedJustNow":
+      return "waiting before the next try";
+    default: {
+      const gist = gistOf([refusal]);
+      return gist === RULED_OUT ? undefined : gist;
+    }
+  }
+}
+
+/** More situations than this do not fit into a headline. */
+const MOST_NAMED = 3;
+
+/** The situations of these refusals in one clause; undefined where all of them only forbid a change. */
+export function headlineOf(refusals: readonly Refusal[]): string | undefined {
+  // A wait between two tries is not the news if anything else is wrong.
+  const urgent = refusals.filter((r) => r.reason?.kind !== "triedJustNow");
+  const all = [...new Set((urgent.length > 0 ? urgent : refusals).flatMap((r) => situationOf(r) ?? []))];
+  if (all.length === 0) return undefined;
+  const more = all.length - MOST_NAMED;
+  return all.slice(0, MOST_NAMED).join("; ") + (more > 0 ? `; and ${more} more` : "");
+}
+
+/** "The cluster has 2 of 3 voters and cannot lose another."; undefined unless the quorum was seen. */
+export function marginOf(
+  seen: { readonly state: string; readonly quorum: Quorum } | undefined,
+): string | undefined {
+  if (seen?.state !== "held" || seen.quorum.margin < 0) return undefined;
+  const { healthy, voters, margin } = seen.quorum;
+  const left = margin > 0 ? `can lose ${margin}` : `cannot lose ${healthy < voters ? "another" : "any"}`;
+  return `The cluster has ${healthy} of ${voters} voter${voters === 1 ? "" : "s"} and ${left}.`;
+}
+
+/** The recommended remedy as a short sentence; undefined where only the refusal's own advice can say it. */
+export function remedyOf({ remedies }: Refusal): string | undefined {
+  const [first] = remedies ?? [];
+  return first?.do === "removeMember" && first.replace === true
+    ? `Bring ${first.node} back, or replace it under \`members:\` with \`quorate edit\`.`
+    : undefined;
+}
+
+/** "S4, S9". */
+export const rulesOf = (refusals: readonly Refusal[]): string =>
+  [...new Set(refusals.map((r) => r.rule))].join(", ");

@@ -1,0 +1,141 @@
+/** Alerts against Debian's Alertmanager on loopback, and the example rules against its promtool. Nothing is installed. */
+import assert from "node:assert/strict";
+import { parse, stringify } from "yaml";
+import { debianPackages } from "../../lab/packages.ts";
+import { sh, until } from "../../lab/process.ts";
+import { metricsText, updated } from "../../src/alerts/metrics.ts";
+import { type Account, add } from "../../src/alerts/run_summary.ts";
+import type { Happening } from "../../src/model/event.ts";
+import { quorumOf } from "../../src/model/quorum.ts";
+import { hostDown, runWith } from "../unit/alerts/receiver.ts";
+import { events, runs } from "../unit/report/samples.ts";
+import { furtherTest } from "./scope.ts";
+
+const RULES = new URL("../../examples/prometheus/rules.yaml", import.meta.url).pathname;
+const MS = { timeoutMs: 120_000 };
+
+/** A temporary folder with the files of a package. */
+async function unpacked(name: string): Promise<{ readonly dir: string } & AsyncDisposable> {
+  const dir = await Deno.makeTempDir({ prefix: "quorate-prometheus-" });
+  await debianPackages(dir, name);
+  await sh('dpkg-deb -x "$1"/*.deb "$1"', [dir], MS);
+  return { dir, [Symbol.asyncDispose]: () => Deno.remove(dir, { recursive: true }) };
+}
+
+async function alertmanager(dir: string, address: string): Promise<AsyncDisposable> {
+  await Deno.writeTextFile(
+    `${dir}/config.yml`,
+    "route: { receiver: nobody }\nreceivers: [{ name: nobody }]\n",
+  );
+  // Debian's build reads its templates from /usr/share, so it gets the unpacked folder there, in a namespace of its own.
+  const child = new Deno.Command("unshare", {
+    args: [
+      ...["--mount", "sh", "-c", 'mount --bind "$0/usr/share" /usr/share && exec "$@"', dir],
+      `${dir}/usr/bin/prometheus-alertmanager`,
+      `--config.file=${dir}/config.yml`,
+      `--storage.path=${dir}/data`,
+      `--web.listen-address=${address}`,
+      "--cluster.listen-address=",
+    ],
+    stderr: "null",
+  }).spawn();
+  const stop = async (): Promise<void> => {
+    child.kill();
+    await child.status;
+  };
+  const isReady = () =>
+    fetch(`http://${address}/-/ready`).then(async (r) => (await r.text(), r.ok), () => false);
+  await until("Alertmanager is ready", isReady, 20_000).catch(async (error) => {
+    await stop();
+    throw error;
+  });
+  return { [Symbol.asyncDispose]: stop };
+}
+
+furtherTest("Alertmanager fires, keeps and resolves the alerts of an incident", async () => {
+  await using files = await unpacked("prometheus-alertmanager");
+  const { dir } = files;
+  const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const address = `127.0.0.1:${listener.addr.port}`;
+  listener.close();
+  const webhook = `http://${address}/api/v2/alerts`;
+  const firingAfter = async (run: readonly Happening[]): Promise<readonly string[]> => {
+    assert.deepEqual(await runWith(dir, { webhook, format: "alertmanager" }, run), []);
+    const alerts: { labels: Record<string, string> }[] = await (await fetch(webhook)).json();
+    return alerts.map(({ labels }) => `${labels["alertname"]} ${labels["service"]} ${labels["severity"]}`)
+      .sort();
+  };
+  {
+    await using _server = await alertmanager(dir, address);
+    assert.deepEqual(await firingAfter(hostDown), ["QuorateProblem metadata warning"]);
+  }
+  await using _restarted = await alertmanager(dir, address);
+  assert.deepEqual(await firingAfter(hostDown), ["QuorateProblem metadata warning"], "it is sent again");
+  assert.deepEqual(await firingAfter(runs.quorumLost), [
+    "QuorateProblem metadata warning",
+    "QuorateQuorumLost metadata critical",
+  ]);
+  assert.deepEqual(await firingAfter(runs.steady), []);
+  assert.deepEqual(await firingAfter(runs.converged), ["QuorateChange metadata info"]);
+});
+
+/** The series that Quorate writes if this run is repeated every minute for 40 minutes. `stalled`: it ran only once. */
+function seriesOf(
+  run: readonly Happening[],
+  stalled: boolean,
+): readonly { series: string; values: string }[] {
+  const account = events("metadata", run).reduce<Account | undefined>(add, undefined);
+  assert.ok(account);
+  const samples = updated(new Map(), [account], ["metadata"]);
+  return metricsText(samples, "1", "/q.prom").split("\n").filter((line) => /^quorate/.test(line)).map(
+    (line) => {
+      const [series = "", value] = line.split(" ");
+      const values = series.includes("_timestamp_")
+        ? `0+${stalled ? 0 : 60}x40`
+        : `${value}+${series.includes("_total") ? value : 0}x40`;
+      return { series, values };
+    },
+  );
+}
+
+furtherTest("each Prometheus rule fires for its problem and for no other", async () => {
+  await using files = await unpacked("prometheus");
+  const seen = { event: "observed", case: "steady", state: "held", quorum: quorumOf(3, 3), ms: 1 } as const;
+  const end = { event: "runEnded", outcome: "steady", changed: 0, ms: 1 } as const;
+  const alarm = {
+    rule: "alarm",
+    evidence: "",
+    unblock: "",
+    reason: { kind: "refusesWrites", alarm: "NOSPACE" },
+  } as const;
+  const cases: readonly (readonly [readonly Happening[] | undefined, readonly string[], stalled?: true])[] = [
+    [runs.steady, []],
+    [runs.steady, ["QuorateNotRunning"], true],
+    [undefined, ["QuorateMetricsMissing"]],
+    [hostDown, ["QuorateChangeBlocked", "QuorateMemberDown"]],
+    [runs.failed, ["QuorateChangeFailing"]],
+    [[{ ...seen, state: "lost", quorum: quorumOf(3, 1) }, ...runs.quorumLost.slice(-1)], [
+      "QuorateQuorumLost",
+    ]],
+    [[{ ...seen, troubles: [alarm] }, end], ["QuorateWritesRefused"]],
+    [[{ ...seen, manageable: { n1: false } }, end], ["QuorateHostUnmanageable"]],
+    [[seen, { event: "refused", refusals: [{ rule: "S23", evidence: "", unblock: "" }] }, end], []],
+  ];
+  const tests = cases.map(([run, firing, stalled = false]) => ({
+    interval: "1m",
+    input_series: run === undefined ? [] : seriesOf(run, stalled),
+    promql_expr_test: [{
+      expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
+      eval_time: "35m",
+      exp_samples: firing.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 })),
+    }],
+  }));
+  await Deno.writeTextFile(`${files.dir}/tests.yml`, stringify({ rule_files: [RULES], tests }));
+  await sh('"$1/usr/bin/promtool" check rules "$2" && "$1/usr/bin/promtool" test rules "$1/tests.yml"', [
+    files.dir,
+    RULES,
+  ], MS);
+  const { groups }: { groups: { rules: { alert: string }[] }[] } = parse(await Deno.readTextFile(RULES));
+  const tested = new Set(cases.flatMap(([, firing]) => firing));
+  assert.deepEqual(groups.flatMap(({ rules }) => rules).filter(({ alert }) => !tested.has(alert)), []);
+});

@@ -1,0 +1,112 @@
+import assert from "node:assert/strict";
+import { requestsOf } from "../../../src/alerts/formats.ts";
+import { testMessage } from "../../../src/alerts/message.ts";
+import { recordAt, recordPath } from "../../../src/alerts/sent_record.ts";
+import type { Receivers } from "../../../src/config/alerts.ts";
+import type { Happening } from "../../../src/model/event.ts";
+import { runs } from "../report/samples.ts";
+import { hostDown, recovered, runWith } from "./receiver.ts";
+
+interface Posted {
+  readonly path: string;
+  readonly kind?: string;
+  readonly text?: string;
+  readonly routing_key?: string;
+  readonly event_action?: string;
+  readonly dedup_key?: string;
+  readonly payload?: { readonly summary: string; readonly source: string; readonly severity?: string };
+}
+
+/** What a receiver gets from these runs. */
+async function posted(
+  alerts: Partial<Receivers>,
+  ...all: readonly (readonly Happening[])[]
+): Promise<Posted[]> {
+  const got: Posted[] = [];
+  const dir = await Deno.makeTempDir();
+  await using server = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen: () => {} }, async (request) => {
+    got.push({ ...await request.json(), path: new URL(request.url).pathname });
+    return new Response(null, { status: 202 });
+  });
+  try {
+    await Deno.writeTextFile(`${dir}/key`, "k3y\n");
+    const to = { webhook: `http://127.0.0.1:${server.addr.port}/v2/enqueue`, routingKeyFile: `${dir}/key` };
+    for (const run of all) assert.deepEqual(await runWith(dir, { ...to, ...alerts }, run), []);
+    return got;
+  } finally {
+    await Deno.remove(dir, { recursive: true });
+  }
+}
+
+Deno.test("the alert for a dead host gives the situation, the margin and the command, and the rule last", async () => {
+  assert.deepEqual(
+    (await posted({ format: "slack" }, hostDown, hostDown, runs.steady)).map((one) => one.text),
+    [
+      ":warning: metadata: n3 is down. The cluster has 2 of 3 voters and cannot lose another. " +
+      "Bring n3 back, or replace it under `members:` with `quorate edit`. " +
+      "Cause: n3 cannot be reached over SSH (timed out). (quorate on mg, S4)",
+      ":white_check_mark: metadata: resolved. The cluster has 3 of 3 voters and can lose 1. (quorate on mg)",
+    ],
+  );
+});
+
+Deno.test("a recovery ends the incident, and what is still wrong starts another", async () => {
+  const got = await posted({}, runs.quorumLost, recovered, hostDown, runs.quorumLost);
+  assert.deepEqual(got.map((one) => one.kind), ["quorumLost", "recovery", "refusal", "quorumLost"]);
+  assert.match(
+    got[1]?.text ?? "",
+    /^metadata: the cluster serves again after recover n1\. .* Next: n3 is down\. /,
+  );
+});
+
+Deno.test("PagerDuty pages again for a lost quorum, resolves all that it opened, and pages for no change", async () => {
+  const got = await posted({ format: "pagerduty" }, hostDown, runs.quorumLost, runs.steady, runs.converged);
+  assert.deepEqual(got.map((one) => [one.path, one.event_action, one.dedup_key, one.payload?.severity]), [
+    ["/v2/enqueue", "trigger", "mg/metadata/QuorateProblem", "warning"],
+    ["/v2/enqueue", "trigger", "mg/metadata/QuorateQuorumLost", "critical"],
+    ["/v2/enqueue", "resolve", "mg/metadata/QuorateQuorumLost", undefined],
+    ["/v2/enqueue", "resolve", "mg/metadata/QuorateProblem", undefined],
+    ["/v2/change/enqueue", undefined, undefined, undefined],
+  ]);
+  assert.deepEqual(new Set(got.map((one) => one.routing_key)), new Set(["k3y"]));
+  assert.equal(got[0]?.payload?.source, "mg");
+});
+
+Deno.test("text from a node mentions nobody in a chat, and fits into PagerDuty's summary", () => {
+  const body = (format: "slack" | "mattermost" | "pagerduty", text: string): string =>
+    JSON.stringify(requestsOf(format, "", { ...testMessage(["a"], "mg", ""), text })[0]?.body);
+  assert.match(body("slack", "<!channel> a&b"), / &lt;!channel&gt; a&amp;b"/);
+  assert.match(body("mattermost", "@all <!here> root@n1"), / @\u200ball <\u200b!here> root@n1"/);
+  assert.equal(JSON.parse(body("pagerduty", "x".repeat(2000))).payload.summary.length, 1024);
+});
+
+Deno.test("a completed task sends no alert, unless the config asks for it or it ends an incident", async () => {
+  const change = { case: "task", subject: "backup on n1" };
+  const task: readonly Happening[] = [
+    { event: "changeStarted", ...change, steps: [] },
+    { event: "changeDone", ...change, ms: 1 },
+    { event: "runEnded", outcome: "converged", changed: 1, ms: 1 },
+  ];
+  const kinds = async (...args: Parameters<typeof posted>) => (await posted(...args)).map((one) => one.kind);
+  assert.deepEqual(await kinds({}, task), []);
+  assert.deepEqual(await kinds({ tasks: true }, task), ["change"]);
+  assert.deepEqual(await kinds({}, runs.failed, task, task), ["failure", "recovery"]);
+  assert.deepEqual(await kinds({ on: ["failure", "change"] }, runs.failed, task, task), [
+    "failure",
+    "change",
+  ]);
+});
+
+Deno.test("an alert that cannot be sent is recorded for status until it is sent", async () => {
+  const dir = await Deno.makeTempDir();
+  const unsent = async () => (await recordAt(recordPath(dir, "metadata"))).told.unsent?.map((one) => one.why);
+  try {
+    await runWith(dir, { command: ["/bin/false"] }, hostDown);
+    await runWith(dir, { command: ["/bin/false"] }, runs.yielded);
+    assert.deepEqual(await unsent(), ["/bin/false ended with exit code 1"]);
+    await runWith(dir, { command: ["/bin/true"] }, hostDown);
+    assert.equal(await unsent(), undefined);
+  } finally {
+    await Deno.remove(dir, { recursive: true });
+  }
+});

@@ -11,7 +11,7 @@ import type { Message } from "./message.ts";
 
 /**
  * Sends a message, and returns why it did not arrive, without the secrets of a URL. The output of a command is kept in `dir`
- * while it runs. `launch` turns the words of the command into those that are started.
+ * while it runs.
  */
 export function deliver(
   channel: Channel,
@@ -26,7 +26,8 @@ export function deliver(
   return Promise.resolve(undefined);
 }
 
-type Launch = (words: readonly string[]) => readonly string[];
+/** Turns the words of a command into those that are started. */
+export type Launch = (words: readonly string[]) => readonly string[];
 
 async function postAll(url: string, alerts: Receivers, message: Message): Promise<string | undefined> {
   const { format = "json", routingKeyFile, timeoutMs } = alerts;

@@ -101,7 +101,8 @@ function sentencesOf(
   since: string | undefined,
 ): readonly (string | undefined)[] {
   const { changes, done, failure, end, seen } = account;
-  const margin = marginOf(seen);
+  // The margin that was observed before a change does not hold if the change stopped halfway.
+  const margin = changes.length > done.length && !isWell(account) ? undefined : marginOf(seen);
   const did = titlesOf(done);
   const details = (causes: readonly Refusal[]): readonly string[] => [
     ...new Set(refusals.map(adviceOf)),

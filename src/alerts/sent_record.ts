@@ -21,7 +21,7 @@ export interface Told {
 }
 
 /** An alert that has not arrived. Each run tries again. */
-interface Unsent {
+export interface Unsent {
   readonly channel: Channel;
   /** Of the first attempt; ISO 8601 in UTC. */
   readonly since: string;

@@ -33,6 +33,10 @@ export function changeTitle({ case: kind, subject }: NamedChange): string {
 export const isRecovery = (change: NamedChange): boolean =>
   change.case === "recover" || change.case === "restore";
 
+/** Whether the config itself asks to stop here. */
+export const isPause = ({ reason }: Refusal): boolean =>
+  reason?.kind === "paused" || reason?.kind === "upgradePaused";
+
 /** What is wrong, such as "n3 is down"; undefined where a rule only forbids a change. */
 export function situationOf(refusal: Refusal): string | undefined {
   const { reason, rule } = refusal;

@@ -1,9 +1,10 @@
 /**
- * The texts of `quorate explain` for rules and config keys. They are built in, because a management node may have neither
+ * The texts of `quorate explain` for rules, config keys and terms. They are built in, because a management node may have neither
  * docs nor internet.
  *
  * @module
  */
+import glossary from "../../docs/glossary.md" with { type: "text" };
 import refusals from "../../docs/refusals.md" with { type: "text" };
 import { nearest } from "../config/nearest.ts";
 import { type Part, reference } from "../config/reference.ts";
@@ -20,6 +21,23 @@ export function ruleText(name: string): readonly Line[] | undefined {
   const [, section = ""] = refusals.split(new RegExp(`^### ${rule}$`, "m"));
   const [own = ""] = section.split(/^##/m);
   return [[["bold", rule]], ...own.trim().split(/\n\n+|\n(?=- )/).flatMap(paragraph)];
+}
+
+const TERMS = new Map(
+  glossary.split(/^### /m).slice(1).map((section) => {
+    const [term = "", ...rest] = section.split("\n");
+    return [term, rest.join("\n").trim()] as const;
+  }),
+);
+
+/** A term of docs/glossary.md, or all of them for `glossary`. A hyphen may stand for a blank. */
+export function termText(name: string): readonly Line[] | undefined {
+  const wanted = name.toLowerCase().replaceAll("-", " ");
+  const found = [...TERMS].filter(([term]) => wanted === term || wanted === "glossary");
+  if (found.length === 0) return undefined;
+  return found.flatMap((
+    [term, text],
+  ): readonly Line[] => [blank, [["bold", term]], ...paragraph(text).slice(1)]).slice(1);
 }
 
 /** A paragraph, or an item of a list, without its marks. Links lead to pages that are not there. */
@@ -74,12 +92,14 @@ const isMeant = (typed: readonly string[], path: readonly string[]): boolean =>
 export const topics = (): readonly string[] => [
   ...caseNames,
   ...ruleNames,
+  "glossary",
+  ...[...TERMS.keys()].map((term) => term.replaceAll(" ", "-")),
   ...new Set(keys().map(({ path }) => path.replace(/^(?:services|nodes)\.NAME\./, ""))),
 ];
 
 /** Why there is nothing to explain. */
 export function noTopic(name: string): string {
   const near = nearest(name, [...topics(), ...keys().map(({ path }) => path.replace(/^.*\./, ""))]);
-  return `there is no rule, key or case ${name}` +
+  return `there is no rule, key, case or term ${name}` +
     (near === undefined ? `; the cases are ${caseNames.join(", ")}` : `, did you mean ${near}?`);
 }

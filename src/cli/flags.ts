@@ -36,7 +36,7 @@ export const globalFlags: FlagParametersForType<GlobalFlags, Cli> = {
       "The folder for journal, memory, locks and snapshots [default: $QUORATE_STATE, for root /var/lib/quorate]",
   },
   quiet: { kind: "boolean", default: false, withNegated: false, brief: "Print problems only" },
-  verbose: { kind: "counter", optional: true, brief: "Print also what was observed, and each command" },
+  verbose: { kind: "counter", optional: true, brief: "Also print observations, step ids and commands" },
   color: {
     kind: "enum",
     values: ["auto", "always", "never"],

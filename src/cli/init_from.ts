@@ -13,7 +13,7 @@ import { lookAt } from "../engine/examine.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import { planService } from "../plan/plan.ts";
 import type { Remark } from "../playbook/adopt.ts";
-import { changeText } from "../report/plan_text.ts";
+import { changeText } from "../report/change_text.ts";
 import { refusalBlock } from "../report/blocks.ts";
 import { disabledNotices } from "../report/notices.ts";
 import { hang, type Line } from "../report/lines.ts";
@@ -137,7 +137,7 @@ function told(
     ...[...remarks, ...namesakes(plan, known), ...disabled(plan)].flatMap(remarkLines),
     ...(onlyLatches(plan) ? [[["green", firstApplyText(plan)] as const]] : [
       [["yellow", "the first `quorate apply` would do more than latch:"] as const],
-      ...more.slice(0, 1).flatMap((change) => changeText(change)),
+      ...more.slice(0, 1).flatMap((change) => changeText(change, undefined, true)),
       ...(more.length < 2 ? [] : [[`  and ${count(more.length - 1, "change")} more`]]),
       ...refusalBlock(plan.refusals),
     ]),
@@ -157,8 +157,8 @@ const disabled = ({ seen }: ServicePlan): readonly Remark[] => {
 };
 
 const remarkLines = (remark: Remark): readonly Line[] => [
-  ...hang(remark.kind === "stop" ? "  what    " : "  note    ", remark.what, "yellow"),
-  ...hang("  now     ", remark.now, "bold"),
+  ...hang(remark.kind === "stop" ? "  error   " : "  note    ", remark.what, "yellow"),
+  ...hang("  fix     ", remark.now, "bold"),
 ];
 
 async function exists(path: string): Promise<boolean> {

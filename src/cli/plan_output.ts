@@ -6,27 +6,35 @@
 import { worstExit } from "../model/event.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import { jsonText, yamlText } from "../report/json.ts";
-import { blank } from "../report/lines.ts";
+import type { ShownPlan } from "../report/impact.ts";
+import { blank, type Line } from "../report/lines.ts";
 import { planDocument } from "../report/plan_json.ts";
-import { planText } from "../report/plan_text.ts";
+import { hasProblems, planSummary, planText } from "../report/plan_text.ts";
 import { runbook } from "../report/runbook.ts";
-import { type Cli, EXIT, type GlobalFlags, print } from "./cli.ts";
+import { type Cli, EXIT, type GlobalFlags, isVerbose, print } from "./cli.ts";
 import type { Chosen } from "../config/config.ts";
 
 export type PrintedPlan = GlobalFlags & { readonly output: "text" | "json" | "yaml" | "sh" };
 
 const PENDING = 2;
 
-/** Plans in the format that was asked for. */
+/** Plans in the format that was asked for. As text, `beforeSummary` stands between them and their summary. */
 export async function printPlans(
   cli: Cli,
   flags: PrintedPlan,
-  plans: readonly ServicePlan[],
+  plans: readonly ShownPlan[],
   services: readonly Chosen[],
+  beforeSummary: readonly Line[] = [],
 ): Promise<void> {
   switch (flags.output) {
-    case "text":
-      return print(cli, flags, plans.flatMap((p, i) => i === 0 ? planText(p) : [blank, ...planText(p)]));
+    case "text": {
+      const shown = flags.quiet ? plans.filter(hasProblems) : plans;
+      const lines = [
+        ...shown.flatMap((one) => [...planText(one, isVerbose(flags)), blank]),
+        ...beforeSummary,
+      ];
+      return print(cli, flags, lines.length === 0 ? [] : [...lines, planSummary(plans, isVerbose(flags))]);
+    }
     case "json":
       return cli.out.write(jsonText(planDocument(plans)));
     case "yaml":

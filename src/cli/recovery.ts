@@ -6,16 +6,18 @@
  */
 import { type Proposal, proposeRecovery, type RecoveryMethod, runRecovery } from "../engine/recovery.ts";
 import type { ServiceRun } from "../engine/outside.ts";
-import { exitCodeOf } from "../model/event.ts";
+import { signals } from "../alerts/notifier.ts";
+import { isRecovery } from "../alerts/situation.ts";
+import { type Event, exitCodeOf } from "../model/event.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { SnapshotSight } from "../playbook/snapshot.ts";
-import { statement } from "../report/recovery.ts";
+import { lossInShort, statement } from "../report/recovery.ts";
 import { refusalBlock } from "../report/blocks.ts";
 import { blank } from "../report/lines.ts";
 import { planText } from "../report/plan_text.ts";
 import { duration } from "../report/format.ts";
-import { type Cli, EXIT, type GlobalFlags, misused, say, stateDir, viaSsh } from "./cli.ts";
+import { type Cli, EXIT, type GlobalFlags, isVerbose, misused, say, stateDir, viaSsh } from "./cli.ts";
 import { compose, type Composed } from "../run/compose.ts";
 import { confirmed } from "./confirm.ts";
 import { selectServices } from "./config.ts";
@@ -24,7 +26,7 @@ import { reporter } from "./reporter.ts";
 import { stopSignals } from "./signals.ts";
 import { VERSION } from "./version.ts";
 import { oneNode, output, toggle } from "./flags.ts";
-import type { Chosen } from "../config/config.ts";
+import type { Chosen, Config } from "../config/config.ts";
 import { Manager, type Work } from "../run/manager.ts";
 
 export type RecoveryFlags = GlobalFlags & {
@@ -41,7 +43,7 @@ export const recoveryFlags = {
     variadic: true,
     brief: "This host is gone for good, with its disk; can be repeated",
   },
-  dryRun: toggle("Only show the steps; -o sh implies this"),
+  dryRun: toggle("Only show the plan; -o sh implies this"),
   yesLoseWrites: toggle("Do not ask for confirmation"),
 } as const;
 
@@ -85,7 +87,7 @@ export async function again(
   }
   return dryRun
     ? await show(cli, flags, run, read.services, prepared)
-    : await carryOut(cli, flags, composed, run, prepared);
+    : await carryOut(cli, flags, composed, run, one.config, prepared);
 }
 
 async function show(
@@ -122,6 +124,7 @@ async function carryOut(
   flags: RecoveryFlags,
   composed: Composed,
   run: ServiceRun,
+  config: Config,
   { how, snapshot }: Prepared,
 ): Promise<number> {
   const output = flags.output === "json" ? "json" : "text";
@@ -139,21 +142,37 @@ async function carryOut(
     const word = proposal.begins.former[0] ?? run.service.name;
     report.say([
       [["bold", `${run.service.name}: a new cluster would replace the old one`]],
-      ...statement(proposal.begins, snapshot),
+      ...planText(planOf(run, proposal), isVerbose(flags)),
       blank,
-      ...planText(planOf(run, proposal)),
+      ...statement(proposal.begins, snapshot),
     ]);
-    return Promise.resolve(
-      flags.yesLoseWrites || confirmed(cli, "replace the old cluster with the new one", word),
-    );
+    report.hide();
+    const what = `replace the old cluster and risk losing ${lossInShort(proposal.begins, snapshot)}`;
+    return Promise.resolve(flags.yesLoseWrites || confirmed(cli, what, word));
   };
-  const { onEvent, warn } = report;
-  const settings = { dir: stateDir(cli, flags), version: VERSION, configs: [], torn: false, onEvent, warn };
+  const { warn } = report;
+  const dir = stateDir(cli, flags);
+  // Only a recovery that has worked is news for the receivers: the operator sees a refusal or a failure here.
+  const notifier = signals([{ services: config.services, ...(config.alerts && { alerts: config.alerts }) }], {
+    dir,
+    host: Deno.hostname(),
+    version: VERSION,
+    warn,
+    torn: false,
+  });
+  let recovered = false;
+  const onEvent = (event: Event): void => {
+    recovered ||= event.event === "changeDone" && isRecovery(event);
+    report.onEvent(event);
+    notifier.onEvent(event);
+  };
+  const settings = { dir, version: VERSION, configs: [], torn: false, onEvent, warn };
   const work: Work = async (bound, emit) =>
     exitCodeOf[(await runRecovery(bound, { ...how, watching, waiting, confirm }, emit, stop.signal)).outcome];
   try {
     return await new Manager(composed, settings).pass(work, { stop: stop.signal });
   } finally {
+    if (recovered) await notifier.ended(run.service.name).then(() => notifier.close());
     report.close();
     stop.close();
   }

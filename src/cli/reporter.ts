@@ -20,6 +20,8 @@ export interface Reporter {
   busy(service: string, why: string): void;
   /** Said once, however often it is true. */
   warn(text: string): void;
+  /** Erases the live list before a prompt. */
+  hide(): void;
   close(): void;
 }
 
@@ -79,6 +81,7 @@ function flat(
       ? (event) => cli.out.write(ndjson(event))
       : (event) => say(cli, flags, shown(event, lines(event))),
     say: (said) => say(cli, flags, said),
+    hide: () => {},
     close: () => {},
   };
 }

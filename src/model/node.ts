@@ -142,6 +142,8 @@ export interface ServiceView {
   readonly index: bigint | undefined;
   readonly fingerprints?: readonly Fingerprint[];
   readonly version: string | undefined;
+  /** For `status` only. No quota: the database has no limit. */
+  readonly database?: { readonly bytes: number; readonly quotaBytes?: number };
   /** NOSPACE, CORRUPT … */
   readonly alarms: readonly string[];
   /** One member, localhost URLs only, nothing ever written (S1). */

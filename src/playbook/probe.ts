@@ -86,54 +86,83 @@ export const not = (probe: Probe): Probe => ({ ask: "not", probe });
 export const all = (...probes: readonly Probe[]): Probe => ({ ask: "all", probes });
 export const any = (...probes: readonly Probe[]): Probe => ({ ask: "any", probes });
 
-/** A probe in words, for plans and journals. */
-export function probeText(probe: Probe): string {
+/** A probe in words, for plans and journals. With `members`, a member is named by its node instead of its id. */
+export function probeText(probe: Probe, members: readonly NamedMember[] = []): string {
+  const text = (inner: Probe): string => probeText(inner, members);
   switch (probe.ask) {
-    case "fact": {
-      const of = "node" in probe.of ? probe.of.node : `member ${probe.of.member}`;
-      return `${of} is ${words[probe.fact]}`;
-    }
+    case "fact":
+      return `${nameOf(probe.of, members)} ${words[probe.fact][0]}`;
     case "setting":
       return `${probe.key} on ${probe.node} is ${probe.is}`;
     case "quorum":
       return "the quorum is held";
     case "settled":
       return probe.well.length === 0
-        ? "no other member got worse"
-        : `${probe.well.map((s) => "node" in s ? s.node : s.member).join(", ")} ${
+        ? "no other member became unhealthy"
+        : `${probe.well.map((s) => nameOf(s, members)).join(", ")} ${
           probe.well.length === 1 ? "is" : "are"
-        } healthy, and no other member got worse`;
+        } healthy, and no other member became unhealthy`;
     case "command": {
       const command = renderCommand(probe.command, (l) => l.late === "derived" ? `<${l.key}>` : "<id>");
       return `\`${command}\` succeeds ${probe.on.on === "management" ? "" : "on "}${whereText(probe.on)}`;
     }
     case "not":
-      return `not (${probeText(probe.probe)})`;
+      return negatedText(probe.probe, members);
     case "all":
-      return probe.probes.map((p) =>
-        p.ask === "any" && p.probes.length > 1 ? `(${probeText(p)})` : probeText(p)
-      )
-        .join(" and ");
+      return probe.probes.map((p) => p.ask === "any" && p.probes.length > 1 ? `(${text(p)})` : text(p)).join(
+        " and ",
+      );
     case "any":
-      return probe.probes.map(probeText).join(" or ");
+      return probe.probes.map(text).join(" or ");
   }
 }
-const words: Readonly<Record<FactName, string>> = {
-  recorded: "recorded",
-  started: "started",
-  voter: "a voter",
-  learner: "a learner",
-  leader: "the leader",
-  healthy: "healthy",
-  caughtUp: "caught up",
-  running: "running",
-  up: "up",
-  dataEmpty: "proven empty",
-  dataBlank: "holding its ids alone",
-  dataPristine: "holding only a package's default",
-  latched: "latched",
-  intended: "holding the bootstrap intent",
-  markedStarted: "marked as started",
-  enabled: "enabled",
-  fenced: "fenced",
+
+interface NamedMember {
+  readonly id: string;
+  readonly node: string | undefined;
+}
+
+const nameOf = (of: Subject, members: readonly NamedMember[]): string =>
+  "node" in of ? of.node : members.find((m) => m.id === of.member)?.node ?? `member ${of.member}`;
+
+function negatedText(probe: Probe, members: readonly NamedMember[]): string {
+  switch (probe.ask) {
+    case "fact":
+      return `${nameOf(probe.of, members)} ${words[probe.fact][1]}`;
+    case "setting":
+      return `${probe.key} on ${probe.node} is not ${probe.is}`;
+    case "quorum":
+      return "the quorum is not held";
+    case "not":
+      return probeText(probe.probe, members);
+    case "all":
+      return probeText(any(...probe.probes.map(not)), members);
+    case "any":
+      return probeText(all(...probe.probes.map(not)), members);
+    default:
+      return `not (${probeText(probe, members)})`;
+  }
+}
+
+const is = (what: string): readonly [string, string] => [`is ${what}`, `is not ${what}`];
+
+/** Each fact as a predicate, and its negation. */
+const words: Readonly<Record<FactName, readonly [string, string]>> = {
+  recorded: is("in the member list"),
+  started: ["has started before", "has never started"],
+  voter: is("a voter"),
+  learner: is("a learner"),
+  leader: is("the leader"),
+  healthy: is("healthy"),
+  caughtUp: is("in sync"),
+  running: is("running"),
+  up: is("up"),
+  dataEmpty: ["has an empty data directory", "has no empty data directory"],
+  dataBlank: ["has a member id without data", "has no member id without data"],
+  dataPristine: ["has only the package's default data", "has no default data of the package"],
+  latched: is("latched"),
+  intended: ["has the bootstrap intent", "has no bootstrap intent"],
+  markedStarted: is("marked as started"),
+  enabled: is("enabled"),
+  fenced: is("fenced"),
 };

@@ -12,16 +12,16 @@ import type { NodeNotice } from "./notices.ts";
 export const failureBlock = (failure: Failure): readonly Line[] => [
   ...hang("  where  ", failure.on),
   ...(failure.command === undefined ? [] : hang("  ran    ", failure.command)),
-  ...hang("  what   ", failure.what, "red"),
-  ...(failure.output?.trim() ? hang("  said   ", failure.output) : []),
-  ...hang("  now    ", failure.next, "bold"),
+  ...hang("  error  ", failure.what, "red"),
+  ...(failure.output?.trim() ? hang("  output ", failure.output) : []),
+  ...hang("  fix    ", failure.next, "bold"),
 ];
 
 /** The rule, what was seen, what unblocks it. Several looks may come to the same refusal: it is said once. */
 export const refusalBlock = (refusals: readonly Refusal[]): readonly Line[] =>
   [...new Map(refusals.map((r) => [`${r.rule} ${r.evidence}`, r])).values()].flatMap((r) => [
     ...hang(`  ${r.rule.padEnd(6)} `, r.evidence, "yellow"),
-    ...hang("  now    ", r.unblock, "bold"),
+    ...hang("  fix    ", r.unblock, "bold"),
   ]);
 
 /** What to look after, in a line each. */

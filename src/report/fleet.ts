@@ -3,26 +3,25 @@
  *
  * @module
  */
-import { quorumText } from "../model/quorum.ts";
 import { hang, type Line, type Style } from "./lines.ts";
 import { noticesOf } from "./notices.ts";
-import { caseOf, type Looked } from "./status.ts";
+import type { Looked } from "./status.ts";
 import { statusText } from "./status_text.ts";
-import { count } from "./format.ts";
+import { count, votersText } from "./format.ts";
 
 /** What a look at a service came to; one that could not be made has failed. */
 export type Glance = Looked | { readonly service: string; readonly failed: string };
 
 /** From what needs a person most to what needs nobody. */
-const URGENCY = ["quorum lost", "failed", "refused", "waiting", "with changes pending", "steady"] as const;
+const URGENCY = ["quorum lost", "failed", "blocked", "waiting", "with changes pending", "in sync"] as const;
 type Urgency = typeof URGENCY[number];
 const style: Readonly<Record<Urgency, Style>> = {
   "quorum lost": "red",
   failed: "red",
-  refused: "yellow",
+  blocked: "yellow",
   waiting: "yellow",
   "with changes pending": "cyan",
-  steady: "green",
+  "in sync": "green",
 };
 
 const urgencyOf = (glance: Glance): Urgency => {
@@ -32,7 +31,7 @@ const urgencyOf = (glance: Glance): Urgency => {
     case "quorumLost":
       return "quorum lost";
     case "refused":
-      return "refused";
+      return "blocked";
     case "wait":
       return "waiting";
     case "change":
@@ -43,7 +42,7 @@ const urgencyOf = (glance: Glance): Urgency => {
         ? "failed"
         : "with changes pending";
     case "steady":
-      return "steady";
+      return "in sync";
   }
 };
 
@@ -56,7 +55,8 @@ export function fleetText(services: readonly Glance[], verbose: boolean): readon
   const sorted = byUrgency(services);
   // A notice about a version is the same for a whole fleet: it is counted, and `status SERVICE` shows it.
   const brief = (one: Glance): boolean =>
-    !verbose && services.length > 1 && "verdict" in one && urgencyOf(one) === "steady" &&
+    !verbose && services.length > 1 && "verdict" in one && urgencyOf(one) === "in sync" &&
+    !one.target.policy.paused && !one.unsent?.length &&
     noticesOf(one.seen, one.target.policy).every((n) => n.code === "version");
   const blocks = sorted.filter((one) => !brief(one)).flatMap((one): readonly Line[] => [
     ...("failed" in one ? failedText(one) : statusText(one, verbose)),
@@ -67,8 +67,8 @@ export function fleetText(services: readonly Glance[], verbose: boolean): readon
     const { length } = noticesOf(one.seen, one.target.policy);
     return [[
       ["bold", `${one.seen.service} (${one.plugin}): `],
-      ["green", caseOf(one.verdict)],
-      `, ${quorumText(one.seen.quorum)}`,
+      ["green", "in sync"],
+      `, ${votersText(one.seen.quorum)}`,
       ["yellow", length === 0 ? "" : `, ${count(length, "notice")} about its version`],
     ]];
   });
@@ -77,8 +77,8 @@ export function fleetText(services: readonly Glance[], verbose: boolean): readon
   return all.slice(0, -1);
 }
 
-/** "3 services: 1 quorum lost, 2 steady". */
-function summary(services: readonly Glance[]): Line {
+/** "3 services: 1 quorum lost, 2 in sync". */
+export function summary(services: readonly Glance[]): Line {
   const parts = URGENCY.flatMap((urgency) => {
     const n = services.filter((one) => urgencyOf(one) === urgency).length;
     return n === 0 ? [] : [[style[urgency], `${n} ${urgency}`] as const];
@@ -87,6 +87,6 @@ function summary(services: readonly Glance[]): Line {
 }
 
 const failedText = ({ service, failed }: { readonly service: string; readonly failed: string }) => [
-  [["bold", `${service}: `], ["red", "could not be looked at"]] as const,
-  ...hang("  what   ", failed, "red"),
+  [["bold", `${service}: `], ["red", "could not be checked"]] as const,
+  ...hang("  error  ", failed, "red"),
 ];

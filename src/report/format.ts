@@ -5,7 +5,7 @@
  */
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { type Quorum, quorumText } from "../model/quorum.ts";
+import type { Quorum } from "../model/quorum.ts";
 
 const states: Readonly<Record<string, string>> = {
   held: "quorum held",
@@ -20,9 +20,18 @@ export const stateText = (state: string): string => states[state] ?? state;
 export const stateOf = (state: Observation["state"], refusals: readonly Refusal[]): Observation["state"] =>
   state === "lost" && refusals.some((r) => r.reason?.kind === "quorumUnknown") ? "unknown" : state;
 
-/** "quorum held, 2 of 3 voters healthy, 2 needed, margin 0"; where no member is known, "no cluster yet". */
+/** "2 of 3 voters healthy, tolerates no failure"; without a quorum, "1 of 3 voters healthy, 2 needed". */
+export const votersText = ({ healthy, voters, needed, margin }: Quorum): string =>
+  `${healthy} of ${voters} voters healthy, ${
+    margin < 0 ? `${needed} needed` : `tolerates ${failures(margin)}`
+  }`;
+
+/** "no failure", "1 failure". */
+export const failures = (margin: number): string => margin === 0 ? "no failure" : count(margin, "failure");
+
+/** "quorum held, 3 of 3 voters healthy, tolerates 1 failure"; where no member is known, "no cluster yet". */
 export const quorumLine = (state: string, quorum: Quorum): string =>
-  quorum.voters === 0 ? stateText(state) : `${stateText(state)}, ${quorumText(quorum)}`;
+  quorum.voters === 0 ? stateText(state) : `${stateText(state)}, ${votersText(quorum)}`;
 
 /** Milliseconds as "0.2 s", "12.3 s", "2 min 5 s" or "1 h 3 min". */
 export function duration(ms: number): string {
@@ -43,5 +52,6 @@ export function bytes(n: number): string {
   return `${power === 0 || value >= 10 ? Math.round(value) : value.toFixed(1)} ${units[power]}`;
 }
 
-/** " on n1"; nothing for a wait, which looks at all nodes and does nothing on any. */
-export const placeText = (on = ""): string => (on === "" || on === "everywhere" ? "" : ` on ${on}`);
+/** " on n1"; nothing for a wait, which acts on no node, nor for a step whose id names the node. */
+export const placeText = (on = "", id = ""): string =>
+  on === "" || on === "everywhere" || id.endsWith(`:${on}`) ? "" : ` on ${on}`;

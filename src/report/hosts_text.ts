@@ -58,7 +58,7 @@ function troubleBlock(alike: readonly HostStatus[]): readonly Line[] {
       ["bold", `${alike.map(called).join(", ")}: `],
       ["red", troubles.map(({ code }) => gists[code] ?? code).join(", ")],
     ],
-    ...troubles.flatMap((one) => problemLines("  what   ", one)),
+    ...troubles.flatMap((one) => problemLines("  error  ", one)),
     ...notices.flatMap((one) => problemLines("  also   ", one)),
   ];
 }
@@ -70,7 +70,7 @@ const readyLines = (host: HostStatus): readonly Line[] => [
 
 const problemLines = (head: string, { detail, unblock }: HostProblem): readonly Line[] => [
   ...hang(head, detail, "yellow"),
-  ...hang("  now    ", unblock, "bold"),
+  ...hang("  fix    ", unblock, "bold"),
 ];
 
 /** What to begin with, and why to look again. */

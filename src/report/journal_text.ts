@@ -6,6 +6,7 @@
 import type { JournalRun } from "../state/journal_reader.ts";
 import type { Event } from "../model/event.ts";
 import { lasting } from "../alerts/problems.ts";
+import { changeTitle } from "../alerts/situation.ts";
 import { blank, columns, cut, type Line, type Span } from "./lines.ts";
 import { plain } from "./plain.ts";
 import { duration } from "./format.ts";
@@ -44,7 +45,13 @@ export function gistOfRun(events: readonly Event[]): string | undefined {
 
 /** A line a run: when, the beginning of its id, the service, how it ended, how long it took, what it was about. */
 export const journalList = (runs: readonly Pick<JournalRun, "events" | "since">[]): readonly Line[] =>
-  columns(runs.flatMap(({ events, since }): readonly (readonly Span[])[] => {
+  columns(journalRows(runs)).map((line) => cut(line, WIDTH));
+
+/** The cells of those lines. */
+export const journalRows = (
+  runs: readonly Pick<JournalRun, "events" | "since">[],
+): readonly (readonly Span[])[] =>
+  runs.flatMap(({ events, since }): readonly (readonly Span[])[] => {
     const [first] = events;
     const end = events.at(-1);
     if (first === undefined || end === undefined) return [];
@@ -57,7 +64,7 @@ export const journalList = (runs: readonly Pick<JournalRun, "events" | "since">[
       ended === undefined ? "" : duration(ended.ms),
       (since === undefined ? "" : `since ${clock(since)} or longer: `) + about(events),
     ]];
-  })).map((line) => cut(line, WIDTH));
+  });
 const WIDTH = 160;
 const colours: Readonly<Record<string, "green" | "red">> = {
   steady: "green",
@@ -67,7 +74,7 @@ const colours: Readonly<Record<string, "green" | "red">> = {
 };
 
 function about(events: readonly Event[]): string {
-  const changes = events.flatMap((e) => e.event === "changeStarted" ? [`${e.case} ${e.subject}`] : []);
+  const changes = events.flatMap((e) => e.event === "changeStarted" ? [changeTitle(e)] : []);
   const end = events.at(-1);
   const why = end?.event === "runEnded" ? end.why : undefined;
   const rules = events.flatMap((e) =>

@@ -5,6 +5,8 @@
  * @module
  */
 import type { Event } from "../model/event.ts";
+import { changeTitle, isRecovery } from "../alerts/situation.ts";
+import { type Course, resultOf } from "./last_line.ts";
 import { plain } from "./plain.ts";
 import type { Line, Span } from "./lines.ts";
 import { count, duration, placeText } from "./format.ts";
@@ -21,6 +23,7 @@ export interface Live {
 
 interface Row {
   readonly id: string;
+  readonly title: string;
   readonly mark: "open" | "active" | "done" | "skipped" | "failed";
   readonly on: string;
   readonly sinceMs: number;
@@ -54,12 +57,13 @@ const FRAME_MS = 100;
 /** Makes a live list. `unicode` false keeps to ASCII signs. */
 export function liveList(options: { readonly verbose: boolean; readonly unicode: boolean }): Live {
   const signs = options.unicode ? unicodeSigns : asciiSigns;
-  const words = plain({ quiet: false, verbose: true });
+  const words = plain({ quiet: false, verbose: true, ids: options.verbose });
+  const courses = new Map<string, Course>();
   const panels = new Map<string, Panel>();
 
   const rowLine = (row: Row, now: number): Line => {
     const mark: Span = row.mark === "active" ? ["cyan", spinAt(signs, now)] : signs.marks[row.mark];
-    const text = `${row.id}${placeText(row.on)}`;
+    const text = options.verbose ? `${row.id}${placeText(row.on, row.id)}` : row.title;
     const time = row.mark === "active"
       ? `  ${duration(now - row.sinceMs)}`
       : row.mark === "done" || row.mark === "failed"
@@ -99,7 +103,8 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
       const said = words(e); // always told, so that it knows what each service is at
       const aloud = options.verbose ? said : [];
       const panel = panels.get(e.service) ??
-        { service: e.service, title: "looking", sinceMs: now, rows: [] };
+        { service: e.service, title: "checking", sinceMs: now, rows: [] };
+      const course = courses.get(e.service) ?? { refusals: [], recovered: false };
       const put = (change: Partial<Panel>): Panel => {
         const next = { ...panel, ...change };
         panels.set(e.service, next);
@@ -109,16 +114,24 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
         put({ rows: panel.rows.map((row, i) => i === index - 1 ? { ...row, ...change } : row) });
       switch (e.event) {
         case "runStarted":
-          put({ title: "looking", sinceMs: now, rows: [] });
+          put({ title: "checking", sinceMs: now, rows: [] });
           return aloud;
         case "observed":
           put({});
           return aloud;
         case "changeStarted":
           put({
-            title: `${e.case} ${e.subject}`,
+            title: changeTitle(e),
             sinceMs: now,
-            rows: e.steps.map(({ id }) => ({ id, mark: "open", on: "", sinceMs: now, ms: 0, why: "" })),
+            rows: e.steps.map(({ id, title }) => ({
+              id,
+              title,
+              mark: "open",
+              on: "",
+              sinceMs: now,
+              ms: 0,
+              why: "",
+            })),
           });
           return [];
         case "stepStarted":
@@ -128,7 +141,7 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
           mark(e.step.index, { why: e.why });
           return [];
         case "stepSkipped":
-          mark(e.step.index, { mark: "skipped", why: e.why });
+          mark(e.step.index, { mark: "skipped", why: options.verbose ? e.why : "not needed" });
           return [];
         case "stepDone":
           mark(e.step.index, { mark: "done", ms: e.ms, why: "" });
@@ -139,10 +152,11 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
           return [...rows.map((row) => rowLine(row, now)), ...said];
         }
         case "changeDone":
-          put({ title: "looking again", sinceMs: now, rows: [] });
+          if (isRecovery(e)) courses.set(e.service, { refusals: [], recovered: true });
+          put({ title: "checking again", sinceMs: now, rows: [] });
           return [[
             signs.marks.done,
-            ` ${e.service}: ${e.case} ${e.subject}`,
+            ` ${e.service}: ${changeTitle(e)}`,
             ["dim", `  ${count(panel.rows.length, "step")}, ${duration(e.ms)}`],
           ]];
         case "stabilizing":
@@ -154,13 +168,13 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
           return [];
         case "runEnded": {
           panels.delete(e.service);
-          const sign = e.outcome === "steady" || e.outcome === "converged"
-            ? signs.marks.done
-            : e.outcome === "yielded"
-            ? signs.marks.skipped
-            : signs.marks.failed;
+          courses.delete(e.service);
+          const sign = signs.marks[resultOf(e, course)];
           return said.map((line) => [sign, " ", ...line]);
         }
+        case "refused":
+          courses.set(e.service, { ...course, refusals: e.refusals });
+          return said;
         default:
           return said;
       }

@@ -13,6 +13,8 @@ export interface NodeNotice extends Notice {
   readonly node?: string;
 }
 
+export const PAUSED = "policy.paused is true, so nothing is changed or repaired";
+
 /** With `policy.backup: false`, a node that keeps the data of more former members than this is reported. */
 const ASIDE_MANY = 10;
 

@@ -4,8 +4,10 @@
  *
  * @module
  */
-import type { Event } from "../model/event.ts";
-import { gistOf, RULED_OUT } from "../model/refusal.ts";
+import type { Event, StepName } from "../model/event.ts";
+import { changeTitle, headlineOf, isRecovery } from "../alerts/situation.ts";
+import { type Course, lastLine } from "./last_line.ts";
+import { problemText } from "./top_problems.ts";
 import { failureBlock, refusalBlock } from "./blocks.ts";
 import { hang, type Line } from "./lines.ts";
 import { count, duration, placeText, quorumLine } from "./format.ts";
@@ -15,6 +17,8 @@ interface Loudness {
   readonly quiet: boolean;
   /** Also what was seen, each command, and that there was nothing to do. */
   readonly verbose: boolean;
+  /** Name steps and changes by their ids, not by their titles. Default: `verbose`. */
+  readonly ids?: boolean;
 }
 
 /** What a service is at. */
@@ -24,28 +28,49 @@ interface At {
   readonly on: Map<string, string>;
   waiting: string;
   seen: string;
+  /** Steps run side by side, so their progress is counted, not numbered. */
+  readonly finished: Set<string>;
+  readonly titles: Map<string, string>;
   /** Why the run ends as it does was told already. */
   told: boolean;
-  /** What refused is a safety rule, and not the service's own trouble or a wait. */
-  ruledOut: boolean;
+  course: Course;
 }
 
 /** Makes a renderer: it remembers what each service is at, so events are given to it in their order. */
-export function plain({ quiet, verbose }: Loudness): (event: Event) => readonly Line[] {
+export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Event) => readonly Line[] {
   const at = new Map<string, At>();
+  const nameOf = (change: { readonly case: string; readonly subject: string }): string =>
+    ids ? `${change.case} ${change.subject}` : changeTitle(change);
   return (e) => {
-    const now = at.get(e.service) ??
-      { change: "", on: new Map(), waiting: "", seen: "", told: false, ruledOut: true };
+    const now: At = (e.event === "runStarted" ? undefined : at.get(e.service)) ?? {
+      change: "",
+      on: new Map(),
+      waiting: "",
+      seen: "",
+      finished: new Set(),
+      titles: new Map(),
+      told: false,
+      course: { refusals: [], recovered: false },
+    };
     at.set(e.service, now);
     const loud = (...lines: readonly Line[]): readonly Line[] => verbose && !quiet ? lines : [];
     const normal = (...lines: readonly Line[]): readonly Line[] => quiet ? [] : lines;
-    const step = (s: { readonly id: string; readonly index: number; readonly total: number }): string =>
-      `${e.service}: ${now.change} — step ${s.index}/${s.total} ${s.id}${placeText(now.on.get(s.id))}`;
+    const step = ({ id, title, index, total }: StepName): string =>
+      `${e.service}: ${now.change} — ${
+        ids ? `step ${index}/${total} ${id}${placeText(now.on.get(id), id)}` : title
+      }`;
+    /** The end of the line of a finished step. */
+    const progress = ({ id, total }: StepName): string => {
+      if (now.finished.has(id)) return " (again)";
+      now.finished.add(id);
+      return ids ? "" : ` (${now.finished.size}/${total})`;
+    };
 
     switch (e.event) {
       case "runStarted":
-        return loud([`${e.service}: looking, as ${e.config} asks`]);
+        return loud([`${e.service}: checking the hosts of ${e.config}`]);
       case "observed": {
+        now.course = { ...now.course, seen: e };
         // Members that run and cannot be read are no proof of a lost quorum (S24): the end of the run says what it is.
         const state = e.state === "lost" ? "no quorum seen" : e.state;
         const seen = `${e.service}: observed ${e.case} (${quorumLine(state, e.quorum)})`;
@@ -54,8 +79,12 @@ export function plain({ quiet, verbose }: Loudness): (event: Event) => readonly 
         return loud([`${seen} in ${duration(e.ms)}`]);
       }
       case "changeStarted":
-        now.change = `${e.case} ${e.subject}`;
+        now.change = nameOf(e);
+        // The margin that was observed before a change does not hold during it.
+        now.course = { refusals: [], recovered: now.course.recovered };
         now.on.clear();
+        now.finished.clear();
+        e.steps.forEach(({ id, title }) => now.titles.set(id, title));
         return normal([`${e.service}: ${now.change} — ${count(e.steps.length, "step")}`]);
       case "stepStarted":
         now.on.set(e.step.id, e.on);
@@ -65,14 +94,14 @@ export function plain({ quiet, verbose }: Loudness): (event: Event) => readonly 
           ...(e.command === undefined ? [] : hang("  $ ", e.command, "dim")),
         );
       case "stepSkipped":
-        return normal([`${step(e.step)} … skipped: ${e.why}`]);
+        return normal([`${step(e.step)} … ${ids ? `skipped: ${e.why}` : "not needed"}${progress(e.step)}`]);
       case "stepWaiting":
         if (now.waiting === e.why) return [];
         now.waiting = e.why;
         return normal([`${step(e.step)} … waiting: ${e.why}`]);
       case "stepDone":
         return [
-          ...normal([`${step(e.step)} … done in ${duration(e.ms)}`]),
+          ...normal([`${step(e.step)} … done in ${duration(e.ms)}${progress(e.step)}`]),
           ...(e.output?.trim() ? loud(...hang("  | ", e.output, "dim")) : []),
         ];
       case "stepFailed":
@@ -82,22 +111,30 @@ export function plain({ quiet, verbose }: Loudness): (event: Event) => readonly 
           [["red", `${step(e.step)} … failed after ${duration(e.ms)}`]],
           ...failureBlock(e.failure),
         ];
-      case "undone":
+      case "undone": {
+        const what = ids ? e.step : `"${now.titles.get(e.step) ?? e.step}"`;
         return e.ok
-          ? normal([`${e.service}: ${now.change} — undid ${e.step}: ${e.detail}`])
-          : [[["red", `${e.service}: ${now.change} — could not undo ${e.step}: ${e.detail}`]]];
+          ? normal([`${e.service}: ${now.change} — undid ${what}: ${e.detail}`])
+          : [[["red", `${e.service}: ${now.change} — could not undo ${what}: ${e.detail}`]]];
+      }
       case "changeDone":
-        return normal([`${e.service}: ${e.case} ${e.subject} … done in ${duration(e.ms)}`]);
+        if (isRecovery(e)) now.course = { ...now.course, recovered: true };
+        return normal([`${e.service}: ${nameOf(e)} … done in ${duration(e.ms)}`]);
       case "warned":
         return [[["yellow", `${e.service}: warning: `], e.text]];
       case "stabilizing":
         return loud([`${e.service}: waiting until all members have been healthy for ${duration(e.ms)}`]);
-      case "refused":
+      case "refused": {
         now.told = true;
-        now.ruledOut = gistOf(e.refusals) === RULED_OUT;
-        return [[["yellow", `${e.service}: ${gistOf(e.refusals)}`]], ...refusalBlock(e.refusals)];
+        now.course = { ...now.course, refusals: e.refusals };
+        const problem = now.course.recovered
+          ? headlineOf(e.refusals) ?? "the next change has to wait"
+          : problemText(e.refusals);
+        return [[["yellow", `${e.service}: ${problem}`]], ...refusalBlock(e.refusals)];
+      }
       case "quorumLost":
         now.told = true;
+        now.course = { ...now.course, refusals: [e.refusal] };
         return [[["red", `${e.service}: the quorum is lost`]], ...refusalBlock([e.refusal])];
       case "leased":
         return loud([`${e.service}: has its lease, token ${e.token}`]);
@@ -111,47 +148,16 @@ export function plain({ quiet, verbose }: Loudness): (event: Event) => readonly 
           `${e.service}: another run is changing it (${e.holder}); to watch it: quorate journal --follow`,
         ]);
       case "runEnded": {
-        const line = ended(e, now.told ? "" : `: ${e.why}`, now.ruledOut);
+        const line = lastLine(e, now.course, now.told);
         if (e.outcome === "steady" && e.why !== undefined) {
           return [[["yellow", `${e.service}: nothing to do, but ${e.why}`]]];
         }
         if (e.outcome === "steady") return loud(line);
         if (e.outcome === "yielded") return now.told ? [] : loud(line);
-        return e.outcome === "converged" ? normal(line) : [line];
+        return e.outcome === "converged" && !now.course.recovered ? normal(line) : [line];
       }
       default: // of a newer version, in a journal
         return [];
     }
   };
-}
-
-/** The last line of a run. */
-function ended(
-  e: Extract<Event, { readonly event: "runEnded" }>,
-  because: string,
-  ruledOut: boolean,
-): Line {
-  const why = e.why === undefined ? "" : because;
-  const after = e.changed === 0
-    ? `in ${duration(e.ms)}`
-    : `after ${count(e.changed, "change")} in ${duration(e.ms)}`;
-  switch (e.outcome) {
-    case "steady":
-      return [["green", `${e.service}: steady, nothing to do`], ` (${after})${why}`];
-    case "converged":
-      return [["green", `${e.service}: converged ${after}`], why];
-    case "yielded":
-      return [`${e.service}: left to the other run${why}`];
-    case "failed":
-      return [["red", `${e.service}: failed ${after}`], why];
-    case "refused":
-      return [
-        ["yellow", `${e.service}: ${ruledOut ? "refused" : "ended"} ${after}, nothing was changed`],
-        why,
-      ];
-    case "quorumLost":
-      return [["red", `${e.service}: quorum lost`], why];
-    case "unfinished":
-      return [["yellow", `${e.service}: not finished ${after}`], `${why}; the next run continues`];
-  }
 }

@@ -1,28 +1,52 @@
 /**
- * A plan for a person: each change, its steps, where each runs, the exact command, and the quorum afterwards.
+ * Plans as text: the problems of each service, one block for each change, and a summary of all.
  *
  * @module
  */
-import { subjectOf } from "../model/change.ts";
-import type { PlannedChange, PlannedStep, ServicePlan } from "../model/plan.ts";
-import { quorumText } from "../model/quorum.ts";
-import { gistOf, type Refusal } from "../model/refusal.ts";
+import { headlineOf } from "../alerts/situation.ts";
+import type { ServicePlan } from "../model/plan.ts";
+import type { Refusal } from "../model/refusal.ts";
 import { noticeBlock, refusalBlock } from "./blocks.ts";
-import { firstOf } from "./top_problems.ts";
-import { blank, hang, type Line, type Span } from "./lines.ts";
-import { serviceNotices } from "./notices.ts";
+import { changeText, tallyOf } from "./change_text.ts";
 import { count, quorumLine, stateOf } from "./format.ts";
+import type { ShownPlan } from "./impact.ts";
+import { blank, type Line, type Span } from "./lines.ts";
+import { PAUSED, serviceNotices } from "./notices.ts";
+import { firstOf, problemText } from "./top_problems.ts";
 
-/** One service's plan, after the trouble that no change ends, and what is known of the versions that run. */
-export function planText(plan: ServicePlan): readonly Line[] {
+/** One service's plan, after the problems that no change ends. `verbose` adds every step with its command. */
+export function planText(plan: ShownPlan, verbose = false): readonly Line[] {
   const { first, rest } = firstOf(plan.seen, plan.refusals);
   return [
     [["bold", `${plan.name} (${plan.plugin}): `], headline(plan, first)],
-    [["dim", "  state         "], quorumLine(stateOf(plan.seen.state, plan.refusals), plan.seen.quorum)],
+    [["dim", "  state   "], quorumLine(stateOf(plan.seen.state, plan.refusals), plan.seen.quorum)],
+    ...(plan.paused ? [[["dim", "  paused  "], ["yellow", PAUSED]] as const] : []),
     ...(first.length === 0 ? [] : [blank, ...refusalBlock(first)]),
-    ...plan.changes.flatMap((change, i) => [blank, ...changeText(change, i + 1)]),
+    ...plan.changes.flatMap((change, i) => [blank, ...changeText(change, plan.impacts?.[i], verbose)]),
     ...(rest.length === 0 ? [] : [blank, ...refusalBlock(rest)]),
     ...warningText(plan),
+  ];
+}
+
+/** Whether a plan shows anything that changes alone do not resolve. */
+export function hasProblems(plan: ServicePlan): boolean {
+  const { first, rest } = firstOf(plan.seen, plan.refusals);
+  return first.length + rest.length > 0;
+}
+
+/** The last line of all plans: "Plan: 1 to add, 0 to change, 1 to remove." */
+export function planSummary(plans: readonly ServicePlan[], verbose: boolean): Line {
+  const tallies = plans.flatMap(({ changes }) => changes.map(({ change }) => tallyOf(change)));
+  const sum = (at: 0 | 1 | 2): number => tallies.reduce((total, one) => total + one[at], 0);
+  const troubled = plans.filter(hasProblems).length;
+  return [
+    ["bold", "Plan: "],
+    tallies.length === 0 ? "no changes." : `${sum(0)} to add, ${sum(1)} to change, ${sum(2)} to remove.`,
+    [
+      "yellow",
+      troubled === 0 ? "" : ` ${count(troubled, "service")} need${troubled === 1 ? "s" : ""} attention.`,
+    ],
+    ["dim", tallies.length === 0 || verbose || troubled > 0 ? "" : " Add -v to see every step."],
   ];
 }
 
@@ -38,47 +62,15 @@ function headline(plan: ServicePlan, first: readonly Refusal[]): Span {
   switch (plan.case) {
     case "steady":
       return first.length === 0
-        ? ["green", "steady, nothing to do"]
-        : ["yellow", "nothing to change, but a person is needed"];
+        ? ["green", "in sync, nothing to do"]
+        : ["yellow", `nothing to change, but ${problemText(first)}`];
     case "refused":
-      return ["yellow", gistOf(plan.refusals)];
+      return ["yellow", problemText(plan.refusals)];
     case "quorumLost":
       return ["red", "the quorum is lost"];
     case "waiting":
-      return ["yellow", "nothing can be said yet"];
+      return ["yellow", headlineOf(plan.refusals) ?? "the state is not clear yet"];
     default:
       return ["cyan", `${count(plan.changes.length, "change")} pending`];
   }
 }
-
-/** One change; `n` is its place in a plan. */
-export const changeText = (
-  { change, exact, steps, quorumAfter }: PlannedChange,
-  n?: number,
-): readonly Line[] => [
-  [
-    ["bold", `  ${n === undefined ? "" : `${n}. `}${change.case} ${subjectOf(change)}`],
-    ["dim", n === undefined ? "" : exact ? "  exact commands" : "  expected after that"],
-  ],
-  ...steps.flatMap((step, i) => stepText(step, `     ${`${i + 1}.`.padEnd(3)} `)),
-  [["dim", "     quorum after  "], quorumText(quorumAfter)],
-];
-
-function stepText(step: PlannedStep, first: string): readonly Line[] {
-  const indent = " ".repeat(first.length);
-  // The effect is for the rules, and in the JSON: the title says the same in words.
-  const guard = step.guard === undefined ? "" : `  ${step.guard}`;
-  const lines: readonly Line[] = [
-    [first, ["bold", step.id], ` on ${step.on}`, ["dim", guard]],
-    [indent, step.title],
-    ...(step.stops === undefined
-      ? []
-      : [[indent, ["yellow", `also stops ${step.stops.join(", ")}`]] as const]),
-    ...(step.command === undefined ? [] : hang(`${indent}$ `, step.command, "cyan")),
-  ];
-  if (!step.skip) return lines;
-  const [head, ...rest] = lines.map((line): Line => [["dim", line.map(bare).join("")]]);
-  return head === undefined ? [] : [[...head, ["dim", "  done already: skipped"]], ...rest];
-}
-
-const bare = (span: Span): string => typeof span === "string" ? span : span[1];

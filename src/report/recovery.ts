@@ -40,6 +40,14 @@ export function statement(begins: Begins, snapshot?: SnapshotSight): readonly Li
   ];
 }
 
+/** The possible loss in a few words, for the prompt. */
+export function lossInShort(begins: Begins, snapshot?: SnapshotSight): string {
+  if (begins.kind === "decided") return "the writes that the interrupted recovery listed as lost";
+  if (begins.kind === "snapshot") return `every write since ${revisionText(snapshot) ?? "the snapshot"}`;
+  const unreceived = `acknowledged writes that ${begins.node.name} never received`;
+  return begins.later === undefined ? unreceived : `ALL WRITES since an earlier recovery, and ${unreceived}`;
+}
+
 function beginning(begins: Begins, snapshot: SnapshotSight | undefined): string {
   const { node } = begins;
   if (begins.kind === "decided") {

@@ -7,13 +7,12 @@ import { ENVIRONMENT } from "../model/environment.ts";
 import { subjectOf } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { PlannedStep, ServicePlan } from "../model/plan.ts";
-import { quorumText } from "../model/quorum.ts";
-import { quorumLine, stateOf } from "./format.ts";
+import { quorumLine, stateOf, votersText } from "./format.ts";
 
 /** Each step belongs on a host of its own, so the file ends at once when it is run as a whole. */
 const HEAD = `#!/bin/sh
 # A runbook: what \`quorate apply\` would do, one section a step. Run the sections in their order, each as root in a
-# POSIX shell on the host that it names. Look at the answer before the next one. No lock is held meanwhile, so stop the
+# POSIX shell on the host that it names. Check the output before the next one. No lock is held meanwhile, so stop the
 # timer that runs \`quorate apply\`. Begin each shell with this line, as Quorate does:
 #   ${ENVIRONMENT}
 echo 'This is a runbook: run its sections one by one, each on the host that it names.' >&2
@@ -33,8 +32,43 @@ export function runbook(
       ? on
       : `${on} (${host})`;
   };
-  return HEAD + plans.map((plan) => serviceText(plan, placeOf(plan))).join("");
+  const shared = sharedFunctions(plans);
+  const functions = shared.size === 0
+    ? ""
+    : `${FUNCTIONS}${[...shared].join("")}# --- end of the functions\n`;
+  const sections = plans.map((plan) => serviceText(withoutFunctions(plan, shared), placeOf(plan)));
+  return HEAD + functions + sections.join("");
 }
+
+const FUNCTIONS = `
+# --- functions: the steps call these. Paste them once into the shell on each host, before its first step.
+`;
+
+/** The functions that stand before the command of a step. Comments and the variable that the functions read may come first. */
+const PREAMBLE = /^((?:#.*\n|quorate_log_dir=.*\n)*)((?:[a-z_]\w*\(\) [{(]\n(?:.*\n)*?[)}]\n)*)\n?/;
+const DEFINITION = /^[a-z_]\w*\(\) [{(]\n(?:.*\n)*?[)}]\n/gm;
+
+const definitionsIn = (text: string): readonly string[] => PREAMBLE.exec(text)?.[2]?.match(DEFINITION) ?? [];
+
+/** The definitions that all steps agree on. A function that differs between hosts or services stays with its steps. */
+function sharedFunctions(plans: readonly ServicePlan[]): ReadonlySet<string> {
+  const steps = plans.flatMap(({ changes }) => changes.flatMap((change) => change.steps));
+  const all = new Set(steps.flatMap((step) => definitionsIn(step.runbook ?? "")));
+  const byName = Map.groupBy(all, (text) => text.slice(0, text.indexOf("(")));
+  return new Set([...byName.values()].filter((texts) => texts.length === 1).flat());
+}
+
+const withoutFunctions = (plan: ServicePlan, shared: ReadonlySet<string>): ServicePlan => ({
+  ...plan,
+  changes: plan.changes.map((change) => ({
+    ...change,
+    steps: change.steps.map(({ runbook, ...step }) => {
+      if (runbook === undefined) return step;
+      const own = definitionsIn(runbook).filter((text) => !shared.has(text)).join("");
+      return { ...step, runbook: runbook.replace(PREAMBLE, (_, before: string) => before + own) };
+    }),
+  })),
+});
 
 function serviceText(plan: ServicePlan, place: (on: string) => string): string {
   const rule = "=".repeat(100);
@@ -57,7 +91,7 @@ function serviceText(plan: ServicePlan, place: (on: string) => string): string {
     ),
     ...steps.map((step, j) => stepText(step, `${j + 1}/${steps.length}`, place(step.runbookOn ?? step.on))),
     "",
-    `# quorum after this change: ${quorumText(quorumAfter)}`,
+    `# quorum after this change: ${votersText(quorumAfter)}`,
   ]);
   return [...head, ...changes, ""].join("\n");
 }
@@ -69,7 +103,7 @@ function stepText(step: PlannedStep, number: string, place: string): string {
     `#   effect: ${step.effect}${step.guard === undefined ? "" : `; ${step.guard}`}`,
   ];
   const body = step.runbook ?? step.command;
-  if (body === undefined) return [...head, "#   nothing to run: look for yourself"].map(comment).join("\n");
+  if (body === undefined) return [...head, "#   nothing to run: check this yourself"].map(comment).join("\n");
   if (!step.skip) return [...head.map(comment), body.trimEnd()].join("\n");
   return [
     ...head,

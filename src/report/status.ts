@@ -3,11 +3,14 @@
  *
  * @module
  */
+import type { Unsent } from "../alerts/sent_record.ts";
 import type { Verdict } from "../model/change.ts";
+import { exitCodeOf } from "../model/event.ts";
 import type { BlockedPath } from "../model/network.ts";
 import type { NodeFacts } from "../model/node.ts";
-import { memberOn, type Memory, type Observation, type Target } from "../model/observation.ts";
+import { type Member, memberOn, type Memory, type Observation, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { alarms } from "../rules/alarms.ts";
 import { stateOf } from "./format.ts";
 
 /** One service as it was just seen. */
@@ -18,6 +21,9 @@ export interface Looked {
   readonly verdict: Verdict;
   /** What this manager remembers of it. */
   readonly memory?: Memory;
+  /** For how many seconds the service's process has run, by node. */
+  readonly uptimes?: Readonly<Record<string, number>>;
+  readonly unsent?: readonly Unsent[];
 }
 
 export interface StatusDocument {
@@ -37,6 +43,10 @@ export interface StatusDocument {
     }[];
     /** Ports of voters that other voters cannot reach. Left out: none. */
     readonly blocked?: readonly Pick<BlockedPath, "from" | "to" | "port">[];
+    /** `policy.paused` is set. */
+    readonly paused?: true;
+    /** Left out: every alert has arrived. */
+    readonly unsentAlerts?: readonly Unsent[];
   }[];
 }
 
@@ -54,17 +64,24 @@ export interface MemberStatus {
   readonly recorded: boolean;
   /** Its data differs from that of the majority. */
   readonly diverged?: true;
+  /** This and the following are left out where they are not known. */
+  readonly address?: string;
+  readonly databaseBytes?: number;
+  readonly quotaBytes?: number;
+  /** Log entries that it is behind the leader. The two are read a moment apart, so a busy cluster shows some lag. */
+  readonly lag?: number;
+  readonly uptimeSeconds?: number;
 }
 
 /** Several services as one document. */
 export const statusDocument = (services: readonly Looked[]): StatusDocument => ({
   schemaVersion: 1,
-  services: services.map(({ plugin, target, seen, verdict }) => ({
+  services: services.map(({ plugin, target, seen, verdict, uptimes, unsent = [] }) => ({
     name: seen.service,
     plugin,
     quorum: stateOf(seen.state, refusalsOf(verdict)),
     case: caseOf(verdict),
-    members: membersOf(target, seen),
+    members: membersOf(target, seen, uptimes),
     nodes: target.nodes.map(({ name }) => {
       const facts = seen.nodes[name];
       return {
@@ -77,6 +94,8 @@ export const statusDocument = (services: readonly Looked[]): StatusDocument => (
     ...(seen.blocked === undefined
       ? {}
       : { blocked: seen.blocked.map(({ from, to, port }) => ({ from, to, port })) }),
+    ...(target.policy.paused ? { paused: true } : {}),
+    ...(unsent.length === 0 ? {} : { unsentAlerts: unsent }),
   })),
 });
 
@@ -89,11 +108,15 @@ export const refusalsOf = (verdict: Looked["verdict"]): readonly Refusal[] =>
     : [];
 
 /** The case in one word, as `plan` has it. */
-export const caseOf = (verdict: Verdict): string =>
+const caseOf = (verdict: Verdict): string =>
   verdict.kind === "change" ? verdict.change.case : verdict.kind === "wait" ? "waiting" : verdict.kind;
 
 /** The recorded members, and after them the desired ones that are not recorded. */
-export const membersOf = (target: Target, seen: Observation): readonly MemberStatus[] => [
+export const membersOf = (
+  target: Target,
+  seen: Observation,
+  uptimes: Looked["uptimes"] = {},
+): readonly MemberStatus[] => [
   ...seen.members.map((m) => ({
     ...(m.node === undefined ? {} : { node: m.node }),
     name: m.name,
@@ -105,6 +128,7 @@ export const membersOf = (target: Target, seen: Observation): readonly MemberSta
     desired: target.desired.some((n) => n.name === m.node),
     recorded: true,
     ...(m.diverged ? { diverged: true as const } : {}),
+    ...measuresOf(m, target, seen, uptimes),
   })),
   ...target.desired.filter((n) => memberOn(seen, n.name) === undefined).map((n) => ({
     node: n.name,
@@ -116,8 +140,44 @@ export const membersOf = (target: Target, seen: Observation): readonly MemberSta
     version: null,
     desired: true,
     recorded: false,
+    address: n.address,
   })),
 ];
+
+function measuresOf(
+  { node = "" }: Member,
+  target: Target,
+  seen: Observation,
+  uptimes: NonNullable<Looked["uptimes"]>,
+): Pick<MemberStatus, "address" | "databaseBytes" | "quotaBytes" | "lag" | "uptimeSeconds"> {
+  const address = target.nodes.find((n) => n.name === node)?.address;
+  const own = seen.nodes[node]?.view;
+  const leader = seen.nodes[seen.members.find((m) => m.leader)?.node ?? ""]?.view;
+  const { bytes, quotaBytes } = own?.database ?? {};
+  // An index may contain the term, so it says nothing across terms.
+  const lag = own?.index === undefined || leader?.index === undefined || own.term !== leader.term
+    ? undefined
+    : Math.max(0, Number(leader.index - own.index));
+  const uptimeSeconds = Object.hasOwn(uptimes, node) ? uptimes[node] : undefined;
+  return {
+    ...(address === undefined ? {} : { address }),
+    ...(bytes === undefined ? {} : { databaseBytes: bytes }),
+    ...(quotaBytes === undefined ? {} : { quotaBytes }),
+    ...(lag === undefined ? {} : { lag }),
+    ...(uptimeSeconds === undefined ? {} : { uptimeSeconds }),
+  };
+}
+
+/** The exit code of `status --check`: that of an `apply` that ends in this state. Routine work that is due is no problem. */
+export function checkCode({ seen, verdict }: Looked): number {
+  if (verdict.kind === "quorumLost") return exitCodeOf.quorumLost;
+  if (verdict.kind === "refused" || verdict.kind === "wait" || alarms(seen).length > 0) {
+    return exitCodeOf.refused;
+  }
+  const isRoutine = verdict.kind === "steady" || verdict.change.case === "task" ||
+    verdict.change.case === "prune";
+  return isRoutine ? exitCodeOf.steady : exitCodeOf.unfinished;
+}
 
 /** The state of the unit on a node; a mask says more than what the unit is doing. */
 export const unitText = (facts: NodeFacts | undefined): string =>

@@ -1,43 +1,68 @@
 /**
- * `status` for a person: the members, the nodes, and what to look after.
+ * `status` as text: the problems of a service, its members, its nodes, and warnings. The status page shows the same rows.
  *
  * @module
  */
-import { quorumText } from "../model/quorum.ts";
+import { changeTitle } from "../alerts/situation.ts";
+import { subjectOf } from "../model/change.ts";
+import type { Refusal } from "../model/refusal.ts";
 import { noticeBlock, refusalBlock } from "./blocks.ts";
-import { firstOf, isSaid } from "./top_problems.ts";
+import { bytes, stateOf, stateText, votersText } from "./format.ts";
 import { blank, columns, type Line, type Span, type Style } from "./lines.ts";
-import { noticesOf } from "./notices.ts";
-import { caseOf, type Looked, membersOf, type MemberStatus, refusalsOf, unitText } from "./status.ts";
-import { bytes, stateOf, stateText } from "./format.ts";
+import { type NodeNotice, noticesOf, PAUSED } from "./notices.ts";
+import { type Looked, membersOf, type MemberStatus, refusalsOf, unitText } from "./status.ts";
+import { firstOf, isSaid, problemText } from "./top_problems.ts";
 
-/** One service, what is wrong with it first; `verbose` shows minor notices, too. */
-export function statusText({ plugin, target, seen, verdict }: Looked, verbose = false): readonly Line[] {
+/** The first row is the heading. */
+export type Table = readonly (readonly Span[])[];
+
+/** The parts of one service's status. */
+interface StatusParts {
+  readonly quorum: Line;
+  readonly refusals: readonly Refusal[];
+  /** Labels and values. */
+  readonly facts: readonly (readonly [string, Span])[];
+  readonly members: Table;
+  readonly nodes: Table;
+  readonly notices: readonly NodeNotice[];
+  /** What keeps Quorate from acting or from alerting. */
+  readonly operation: readonly (readonly [string, Span])[];
+}
+
+/** `verbose` adds member ids and minor notices. */
+export function statusParts(looked: Looked, verbose: boolean): StatusParts {
+  const { target, seen, verdict, uptimes, unsent = [] } = looked;
   const { first, rest } = firstOf(seen, refusalsOf(verdict));
   const refusals = [...first, ...rest];
-  const notices = noticesOf(seen, target.policy, verbose).filter((n) => !isSaid(n, refusals));
   const state = stateOf(seen.state, refusals);
   const known = seen.members.length > 0 || seen.state === "never-formed";
-  return [
-    [
-      ["bold", `${seen.service} (${plugin}): `],
+  const members = membersOf(target, seen, uptimes).toSorted((a, b) => inOrder(nameOf(a), nameOf(b)));
+  return {
+    quorum: [
       [quorumStyle[state], stateText(state)],
-      seen.quorum.voters === 0 ? "" : `, ${quorumText(seen.quorum)}`,
+      seen.quorum.voters === 0 ? "" : `, ${votersText(seen.quorum)}`,
     ],
-    ...(refusals.length === 0 ? [] : [blank, ...refusalBlock(refusals), blank]),
-    [
-      ["dim", "  case     "],
-      verdict.kind === "steady" && first.length > 0 ? "nothing to change" : caseOf(verdict),
-      ...whatFor(verdict),
+    refusals,
+    facts: [
+      ["state", verdictText(verdict, first)],
+      ...(seen.clusterId === undefined ? [] : [["cluster", seen.clusterId] as const]),
     ],
-    ...(seen.clusterId === undefined ? [] : [[["dim", "  cluster  "], seen.clusterId] as const]),
-    blank,
-    ...columns([
-      head("MEMBER", "NODE", "ID", "ROLE", "HEALTH", "VERSION", ""),
-      ...membersOf(target, seen).map((m) => memberRow(m, known)),
-    ], "  "),
-    blank,
-    ...columns([
+    members: [
+      head(
+        "MEMBER",
+        ...(verbose ? ["ID"] : []),
+        "ADDRESS",
+        "ROLE",
+        "HEALTH",
+        "VERSION",
+        "DB/QUOTA",
+        "LAG",
+        "UP",
+        "",
+      ),
+      ...members.map((m) => memberRow(m, known, verbose)),
+    ],
+    nodes: [
       head("NODE", "SSH", "UNIT", "DATA", "DISK FREE"),
       ...target.nodes.map(({ name }): readonly Span[] => {
         const facts = seen.nodes[name];
@@ -49,8 +74,33 @@ export function statusText({ plugin, target, seen, verdict }: Looked, verbose = 
           facts?.disk === undefined ? dash : bytes(facts.disk.freeBytes),
         ];
       }),
-    ], "  "),
-    ...(notices.length === 0 ? [] : [blank, ...noticeBlock(notices)]),
+    ],
+    notices: noticesOf(seen, target.policy, verbose).filter((n) => !isSaid(n, refusals)),
+    operation: [
+      ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
+      ...unsent.map(({ since, why }) => ["alerts", ["red", `not sent since ${since}: ${why}`]] as const),
+    ],
+  };
+}
+
+/** "  label    value". */
+export const labelled = (
+  [label, value]: readonly [string, Span],
+): Line => [["dim", `  ${label.padEnd(9)}`], value];
+
+/** One service, its problems first. */
+export function statusText(looked: Looked, verbose = false): readonly Line[] {
+  const { quorum, refusals, facts, members, nodes, notices, operation } = statusParts(looked, verbose);
+  const last = [...noticeBlock(notices), ...operation.map(labelled)];
+  return [
+    [["bold", `${looked.seen.service} (${looked.plugin}): `], ...quorum],
+    ...facts.map(labelled),
+    ...(refusals.length === 0 ? [] : [blank, ...refusalBlock(refusals)]),
+    blank,
+    ...columns(members, "  "),
+    blank,
+    ...columns(nodes, "  "),
+    ...(last.length === 0 ? [] : [blank, ...last]),
   ];
 }
 
@@ -63,24 +113,68 @@ const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
   unknown: "yellow",
 };
 
-const whatFor = (verdict: Looked["verdict"]): readonly Span[] =>
-  verdict.kind === "wait" ? [`: ${verdict.why}`] : [];
+function verdictText(verdict: Looked["verdict"], standing: readonly Refusal[]): Span {
+  switch (verdict.kind) {
+    case "steady":
+      return standing.length === 0
+        ? "in sync"
+        : ["yellow", `nothing to change, but ${problemText(standing)}`];
+    case "change":
+      return [
+        "cyan",
+        `pending: ${changeTitle({ case: verdict.change.case, subject: subjectOf(verdict.change) })}`,
+      ];
+    case "wait":
+      return ["yellow", `waiting: ${verdict.why}`];
+    case "refused":
+      return ["yellow", problemText(verdict.refusals)];
+    case "quorumLost":
+      return ["red", "the quorum is lost"];
+  }
+}
+
+const nameOf = ({ node, name, id }: MemberStatus): string => node ?? (name || (id ?? ""));
+
+/** n2 comes before n10. */
+function inOrder(a: string, b: string): number {
+  const [x = "", y = ""] = [a, b].map((name) =>
+    name.replaceAll(/\d+/g, (digits) => digits.padStart(20, "0"))
+  );
+  return x < y ? -1 : x > y ? 1 : 0;
+}
+
+/** "1.2Gi", as Kubernetes writes it. */
+const shortBytes = (n: number): string => bytes(n).replace(" ", "").replace("iB", "i");
+
+/** "45s", "17m", "5h", "120d". */
+function shortAge(seconds: number): string {
+  const units = [["d", 86_400], ["h", 3600], ["m", 60]] as const;
+  const [unit, size] = units.find(([, one]) => seconds >= 2 * one) ?? ["s", 1];
+  return `${Math.floor(seconds / size)}${unit}`;
+}
 
 /** `known`: the member list was read, or there is no cluster yet. */
-function memberRow(m: MemberStatus, known: boolean): readonly Span[] {
+function memberRow(m: MemberStatus, known: boolean, verbose: boolean): readonly Span[] {
   const remarks = [
     ...(m.recorded && m.name === "" ? ["never started"] : []),
     ...(m.recorded ? [] : [known ? "not a member yet" : "unknown: no member list"]),
+    ...(m.node === undefined ? ["not in the config"] : []),
     ...(m.diverged ? ["data has diverged"] : []),
     ...(m.desired || m.role === "observer" ? [] : ["to be removed"]),
   ];
+  const sizes = [m.databaseBytes, m.quotaBytes].filter((n) => n !== undefined).map(shortBytes);
   return [
-    m.name === "" ? dash : m.name,
-    m.node ?? dash,
-    m.id ?? dash,
-    m.role === null ? dash : m.leader ? `${m.role}, leader` : m.role,
+    nameOf(m),
+    ...(verbose
+      ? [m.id === null ? dash : [m.id, m.name === "" || m.name === nameOf(m) ? "" : ` (${m.name})`].join("")]
+      : []),
+    m.address ?? dash,
+    m.leader ? ["bold", "leader"] : m.role ?? dash,
     m.recorded ? [healthStyle[m.health], m.health] : dash,
     m.version ?? dash,
+    sizes.length === 0 ? dash : sizes.join("/"),
+    m.lag === undefined ? dash : String(m.lag),
+    m.uptimeSeconds === undefined ? dash : shortAge(m.uptimeSeconds),
     ["yellow", remarks.join(", ")],
   ];
 }

@@ -19,6 +19,8 @@ interface Drawing {
   onEvent(event: Event): void;
   /** Lines that have nothing to do with an event, put above the list. */
   say(lines: readonly Line[]): void;
+  /** Erases the list until the next frame, so that a prompt does not stand below it. */
+  hide(): void;
   /** Takes the list away and the timer with it. */
   close(): void;
 }
@@ -48,6 +50,7 @@ export function draw(live: Live, screen: Screen): Drawing {
   return {
     onEvent: (event) => paint(live.onEvent(event, screen.now())),
     say: (lines) => paint(lines),
+    hide: () => paint([], true),
     close() {
       clearInterval(timer);
       paint([], true);

@@ -4,7 +4,8 @@
  * @module
  */
 import type { Observation } from "../model/observation.ts";
-import { keyOf, type Refusal } from "../model/refusal.ts";
+import { headlineOf } from "../alerts/situation.ts";
+import { keyOf, type Refusal, RULED_OUT } from "../model/refusal.ts";
 import { standing } from "../rules/alarms.ts";
 import type { NodeNotice } from "./notices.ts";
 
@@ -17,6 +18,9 @@ export function firstOf(
   const said = new Set(first.map(keyOf));
   return { first, rest: refusals.filter((r) => !said.has(keyOf(r))) };
 }
+
+/** What these refusals come to, such as "n3 is down". */
+export const problemText = (refusals: readonly Refusal[]): string => headlineOf(refusals) ?? RULED_OUT;
 
 /** A notice that says no more than these refusals do. */
 export const isSaid = (notice: NodeNotice, refusals: readonly Refusal[]): boolean =>

@@ -115,7 +115,10 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
     await copy(lab, "/etc/quorate/quorate.yaml", text(stringify(config)), "644");
     await copy(lab, "/etc/quorate/playbook.ts", text(PLAYBOOK), "644");
     const said = await type("The config", 1);
-    assert.match(said, /is valid: 3 nodes, 1 service\n[\s\S]* 1 change pending\n[\s\S]*n3 +[0-9a-f]+ +voter/);
+    assert.match(
+      said,
+      /is valid: 3 nodes, 1 service\n[\s\S]* 1 change pending\n[\s\S]*n3 +\S+ +(?:voter|leader) +healthy/,
+    );
     assert.equal(await lab.must(MGMT, "cat /root/told"), MGMT);
     const members = await lab.must("n1", "ETCDCTL_API=3 etcdctl member list");
     assert.deepEqual(
@@ -181,7 +184,7 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
   });
 
   await t.step("it is upgraded, and removed without a trace", async () => {
-    assert.match(await type("Upgrade"), /^quorate [\s\S]* steady, nothing to do/);
+    assert.match(await type("Upgrade"), /^quorate [\s\S]* in sync, nothing to do/);
     const seen = await counted();
     assert.deepEqual([seen["others"], seen["local"]], [0, 0], "connections to others than sshd of the nodes");
     // Four looks and two applies that change something, at the least.

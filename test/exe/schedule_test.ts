@@ -67,7 +67,7 @@ Deno.test("a timer repairs what is killed, tells people once, and is taken away 
       /^systemd, every 2 s\n {2}config {2}\/etc\/quorate 100%\/it's \$HOME\.yaml\n {2}next {4}/,
     );
     assert.equal(shown.match(/: as `install` writes it$/gm)?.length, 3, shown);
-    assert.match(shown, /metadata {2}converged {2}.*repairCrashed n2/);
+    assert.match(shown, /metadata {2}converged {2}.*restart stopped member n2/);
   });
 
   await t.step("an incident is told once, and once its end, however many runs meet it", async () => {

@@ -13,8 +13,9 @@ import type { Member, Memory, Observation, Policy, Target } from "../../src/mode
 import { voters } from "../../src/model/observation.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { sampleCluster, sampleNever, samplePolicy } from "../../src/plan/sample.ts";
-import { planText } from "../../src/report/plan_text.ts";
-import { ink } from "../../src/report/lines.ts";
+import { type ShownPlan, withImpacts } from "../../src/report/impact.ts";
+import { planSummary, planText } from "../../src/report/plan_text.ts";
+import { blank, ink } from "../../src/report/lines.ts";
 import { recount } from "../../src/rules/project.ts";
 
 interface Input {
@@ -38,7 +39,13 @@ for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.n
   Deno.test(`plan: ${name}`, () => {
     const input = read(Deno.readTextFileSync(new URL(`${name}/input.yaml`, folder)));
     const golden = new URL(`${name}/plan.txt`, folder);
-    const said = planned(input);
+    const plan = planned(input);
+    const said = ink(planText(plan, true), false);
+    if (name.includes("replace")) {
+      const rows = ink([...planText(plan), blank, planSummary([plan], false)], false).trimEnd().split("\n")
+        .reduce((sum, line) => sum + Math.max(1, Math.ceil(line.length / 80)), 0);
+      if (plan.changes.length === 1) assert.ok(rows <= 15, `the default plan fills ${rows} rows`);
+    }
     if (Deno.env.get("UPDATE_GOLDEN") === "1") Deno.writeTextFileSync(golden, said);
     assert.equal(said, Deno.readTextFileSync(golden));
   });
@@ -47,7 +54,7 @@ for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.n
 /** The file is ours: its shape is the interface above. */
 const read = (text: string): Input => parse(text, { merge: true });
 
-function planned(input: Input): string {
+function planned(input: Input): ShownPlan {
   const names = input.hosts ?? [...new Set([...input.desired, ...input.recorded ?? []])].sort();
   const nodes = names.map((name, i): HostNode => ({
     name,
@@ -99,7 +106,7 @@ function planned(input: Input): string {
     patient: false,
   });
   const looked = { seen, verdict, memory, wallMs: 1_000_000 };
-  return ink(planText(planService(service, target, looked)), false);
+  return withImpacts(planService(service, target, looked), service, target);
 }
 
 /** `node: "-"` is a member on no node of the config. */

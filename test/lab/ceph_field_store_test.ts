@@ -41,7 +41,7 @@ for (const release of ["16.2", "20.2"] as const) {
       await site.editStore("n2", "compact");
       await lab.must("n2", `chown root: ${tables} && chmod 600 ${tables}`);
       await site.unit("start", "n2");
-      await site.says(0, /repairCrashed n2/, "plan");
+      await site.says(0, /repairCrashed n2/, "plan", "-v");
       await lab.must("n2", `chown ceph: ${tables}`);
       await site.heals(...THREE);
       assert.equal(await aside("n2"), before);

@@ -138,7 +138,9 @@ export abstract class Managed implements AsyncDisposable {
   }
 
   #line(command: string, config: string, args: readonly string[]): string[] {
-    return [command, "-c", config, "--state", this.state, ...args];
+    // Tests read the cases and steps of a plan, which only -v prints.
+    const verbose = command === "plan" && args.length === 0 ? ["-v"] : [];
+    return [command, "-c", config, "--state", this.state, ...args, ...verbose];
   }
 
   #tool: Tool | undefined;

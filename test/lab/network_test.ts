@@ -38,7 +38,7 @@ Deno.test("blocked ports and dependent units", async (t) => {
     const { out } = await site.quorate(config, "status");
     assert.match(
       out,
-      /3 of 3 voters healthy, 2 needed, margin 0[^]*n2 cannot reach n3 at .*, peer port 2380/,
+      /3 of 3 voters healthy, tolerates no failure[^]*n2 cannot reach n3 at .*, peer port 2380/,
     );
     assert.match((await site.quorate(config, "hosts")).out, /open TCP port 2380 of n3 for n2/);
     await firewall("n3", "-F INPUT");

@@ -41,7 +41,7 @@ Deno.test("frozen hosts, full and read-only disks, and alarms (etcd 3.5)", async
     const { err } = await site.apply(three, 3);
     assert.match(err, new RegExp(`S4 +${leader} cannot be reached`));
     await statusSays(new RegExp(`${leader} +unreachable`));
-    await statusSays(new RegExp(`${leader} +${leader} .* unhealthy`));
+    await statusSays(new RegExp(`${leader} +\\S+ +\\w+ +unhealthy`));
     assert.deepEqual((await site.members(others[0] ?? "")).map((m) => m.id), ids, "the same members");
     assert.deepEqual(await runs(others), before, "nothing was restarted");
     await lab.thaw(leader);

@@ -14,11 +14,13 @@ interface Section {
 
 /** A runbook as a person reads it: what stands below a step's comment is typed on the host that the comment names. */
 function sectionsOf(runbook: string): readonly Section[] {
+  const [functions = ""] = /^# --- functions[^]*?^# --- end of the functions$/m.exec(runbook) ?? [];
   return runbook.split(/^(?=# step )/m).slice(1).map((part) => {
     const [, title = "", host = ""] = /^# (step \S+ \S+), on (n\d+|the management node)\b/.exec(part) ?? [];
     assert.notEqual(host, "", `a section without a host: ${part}`);
     const lines = part.split("\n").filter((line) => !line.startsWith("#"));
-    return { title, host, text: lines.join("\n").trim() };
+    const text = lines.join("\n").trim();
+    return { title, host, text: text === "" ? "" : `${functions}\n${text}` };
   });
 }
 

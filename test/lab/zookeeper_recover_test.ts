@@ -43,9 +43,9 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
     assert.match(await site.shell([leader], "create /missed x"), /Created \/missed/);
     await Promise.all(gone.map((host) => lab.kill(host)));
     await lab.boot(left);
-    const args = ["--yes-lose-writes", ...gone.flatMap((host) => ["--gone", host])];
+    const args = ["-v", "--yes-lose-writes", ...gone.flatMap((host) => ["--gone", host])];
     await using running = site.start(config, "recover", "coordination", ...args);
-    await running.says(new RegExp(`succeed:${left} on ${left} … done`), 60_000);
+    await running.says(new RegExp(`succeed:${left} … done`), 60_000);
     running.kill("SIGKILL");
     await running.exited;
     const said = running.stderr();

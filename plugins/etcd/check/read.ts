@@ -3,35 +3,15 @@
  *
  * @module
  */
-import {
-  type Asked,
-  type Asks,
-  type HostNode,
-  type Identity,
-  type NodeReading,
-  type Notice,
-  outputOf,
-  type RecordedMember,
-  type ServiceView,
-  type Tri,
-} from "quorate";
+import { type Asked, type Asks, type HostNode, type Identity, type NodeReading, type Notice, outputOf, type RecordedMember, type ServiceView, type Tri } from "quorate";
 import { lastingAddress, readStale } from "../settings/address_change.ts";
 import { alarmNotices, alarmsOf } from "./alarms.ts";
 import { certificateNotices, invalidCertificates } from "./certificate_expiry.ts";
 import { etcdFatalLine } from "./damage.ts";
 import { revisionAtIndex } from "./comparison.ts";
+import { databaseOf, quotaNotices } from "./database_size.ts";
 import { gatewayNotices, withGateway } from "./gateway.ts";
-import {
-  idOf,
-  isObject,
-  type JsonObject,
-  listOf,
-  objectOf,
-  parseJson,
-  textOf,
-  textsOf,
-  wholeOf,
-} from "./json.ts";
+import { idOf, isObject, type JsonObject, listOf, objectOf, parseJson, textOf, textsOf, wholeOf } from "./json.ts";
 import { etcdNotices } from "./warnings.ts";
 import { type EtcdOptions, peerUrl, scheme } from "../options.ts";
 import { identityOf, membersIn, storedMembers } from "./member_list.ts";
@@ -76,7 +56,7 @@ export function readEtcd(
     notices: [
       ...etcdNotices(view, installed, settings, options, details?.former),
       ...alarmNotices(status, node, options, service),
-      ...quotaNotices(status, settings),
+      ...quotaNotices(view ?? {}),
       ...certificateNotices(asks, options),
       ...(configFileOf(settings ?? {}) === undefined ? unitNotices(asks, options) : []),
       ...roleNotices(asks),
@@ -124,6 +104,7 @@ function viewOf(
     index: wholeOf(status?.raftAppliedIndex),
     fingerprints: revisionAtIndex(status, asks.get),
     version: textOf(status?.version),
+    ...databaseOf(status, settings),
     alarms: alarmsOf(status),
     pristine: pristineOf(members, revision, linearizable, peerUrl(node, options)),
     trouble: textsOf(status?.errors).find((e) => !e.includes("alarm:")) ??
@@ -238,23 +219,6 @@ function readDisk(asked: Asked | undefined): Identity | "none" | "unknown" {
 }
 
 // ---- notices -----------------------------------------------------------------------------------------------------
-
-/** 3.6 tells its quota; before, it is the setting's, or 2 GiB where that is none or 0. A negative one is no quota. */
-function quotaNotices(
-  status: JsonObject | undefined,
-  settings: NodeReading["settings"],
-): readonly Notice[] {
-  const size = wholeOf(status?.dbSize);
-  const set = inEffect(settings ?? {}, "ETCD_QUOTA_BACKEND_BYTES")?.value;
-  const quota = status?.dbSizeQuota !== undefined
-    ? wholeOf(status.dbSizeQuota) ?? 0n
-    : BigInt(/^-?\d+$/.exec(set ?? "")?.[0] ?? 0) || 2n * 1024n ** 3n;
-  if (size === undefined || quota <= 0n || size * 10n < quota * 8n) return [];
-  return [{
-    code: "disk",
-    text: `the database of etcd has reached ${(size * 100n) / quota} % of its quota`,
-  }];
-}
 
 /** A user with the role root may read every key. */
 const roleNotices = ({ get }: Asks): readonly Notice[] =>

@@ -3,13 +3,15 @@
  *
  * @module
  */
-import { deliver, placeOf } from "../../alerts/delivery.ts";
+import { resolve } from "node:path";
+import { deliver, type Launch, placeOf } from "../../alerts/delivery.ts";
 import { CHANNELS } from "../../alerts/incident.ts";
 import { testMessage } from "../../alerts/message.ts";
 import type { Line } from "../../report/lines.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir } from "../cli.ts";
 import { readConfigs, withBroken } from "../config.ts";
 import { globalAliases, globalFlags, toggle } from "../flags.ts";
+import { timerOf, underLimits } from "../timer.ts";
 import { command } from "../command.ts";
 
 type AlertFlags = GlobalFlags & { readonly test: boolean };
@@ -33,15 +35,25 @@ export async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
   // Configs of a folder often name the same one.
   const ways = Map.groupBy(named, ({ alerts, channel }) => JSON.stringify([channel, alerts[channel]]));
   if (ways.size === 0) {
-    say(cli, flags, [[["yellow", `quorate: ${read.path} has no alerts: nobody is told of anything`]]]);
+    say(cli, flags, [[[
+      "yellow",
+      `quorate: ${read.path} has no alerts: add a webhook or a command under alerts`,
+    ]]]);
     return EXIT.config;
   }
   await Deno.mkdir(dir, { recursive: true, mode: 0o700 }).catch(() => {});
+  const commands = named.filter(({ channel }) => channel === "command").map(({ alerts }) => alerts.timeoutMs);
+  const launch = commands.length === 0
+    ? undefined
+    : await launcher(cli, flags, read.path, Math.max(...commands));
   const sent = await Promise.all([...ways.values()].flatMap((same) => {
     const names = same.flatMap(({ services }) => services.map((one) => one.name));
     return same.slice(0, 1).map(async ({ alerts, channel }) => {
       const message = testMessage(names, Deno.hostname(), new Date().toISOString());
-      return { place: placeOf(channel, alerts), trouble: await deliver(channel, alerts, message, dir) };
+      return {
+        place: placeOf(channel, alerts),
+        trouble: await deliver(channel, alerts, message, dir, launch),
+      };
     });
   }));
   print(
@@ -52,4 +64,21 @@ export async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
     ),
   );
   return withBroken(read, sent.some((one) => one.trouble !== undefined) ? EXIT.failed : EXIT.ok);
+}
+
+/** A command that works in a shell can fail under the timer, which may write to few folders. */
+async function launcher(
+  cli: Cli,
+  flags: AlertFlags,
+  config: string,
+  timeoutMs: number,
+): Promise<Launch | undefined> {
+  if (timerOf(resolve(cli.cwd, config))?.kind !== "systemd") return undefined;
+  const launch = Deno.uid() === 0 ? await underLimits(timeoutMs) : "only root can apply them";
+  if (typeof launch !== "string") return launch;
+  say(cli, flags, [[
+    ["yellow", "quorate: "],
+    `the command is tested without the restrictions of the timer: ${launch}`,
+  ]]);
+  return undefined;
 }

@@ -13,6 +13,11 @@ import { type Cli, coloured, EXIT, type GlobalFlags, misused, say } from "../cli
 import { noSuch, ownFiles, rehearsed } from "../config.ts";
 import { type Draft, DraftError, draftOf } from "../config_draft.ts";
 import { editorOf, openIn } from "../editor.ts";
+import { withoutSecrets } from "../../config/secrets.ts";
+import { diffLines } from "../../report/diff.ts";
+import { blank } from "../../report/lines.ts";
+import { changesTimer, timerOf } from "../timer.ts";
+import { installing } from "./schedule.ts";
 import { showPlans } from "./plan.ts";
 import { plugins } from "../../run/registry.ts";
 import { globalAliases, globalFlags, oneArgument } from "../flags.ts";
@@ -34,6 +39,8 @@ interface Edited {
   readonly path: string;
   readonly others: readonly Loaded[];
   readonly services: readonly string[];
+  /** Undefined while the file has errors. */
+  readonly config: Config | undefined;
 }
 
 export async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number> {
@@ -55,7 +62,7 @@ export async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise
     return failed(cli, flags, error);
   }
   const kept = (why: string, code: number): number => {
-    say(cli, flags, [[`${why}; ${edited.path} is as it was, and your text is kept in ${draft.copy}`]]);
+    say(cli, flags, [[`${why}; ${edited.path} is unchanged, and your text is kept in ${draft.copy}`]]);
     return code;
   };
   // Ctrl-C is the editor's while it runs.
@@ -73,7 +80,7 @@ export async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise
         await draft.remove();
         say(cli, flags, [[
           code === 0
-            ? `${edited.path} is as it was: nothing was edited`
+            ? `${edited.path} is unchanged: nothing was edited`
             : `${
               editorOf(cli)
             } ended with ${code}, and nothing was edited; $VISUAL or $EDITOR names another editor`,
@@ -84,32 +91,45 @@ export async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise
       const config = await check(cli, flags, edited, draft.copy);
       if (config === undefined) {
         if (
-          choice(ask, "Edit it again, or give up? [E/g]", { e: "again", "": "again", g: "leave" }) === "again"
+          choice(ask, "Edit again, or quit? [E/q]", { e: "again", "": "again", q: "leave", g: "leave" }) ===
+            "again"
         ) {
           continue;
         }
-        return kept("given up", EXIT.config);
+        return kept("not saved", EXIT.config);
       }
       const left = new Set(config.services.map((s) => s.name));
       const gone = edited.services.filter((name) => !left.has(name));
       if (gone.length > 0) {
         say(cli, flags, [[
           ["yellow", `no longer in the config: ${gone.join(", ")}`],
-          "; the members run on",
+          "; the members keep running",
         ]]);
       }
       const services = config.services.map((service) => ({ config, service }));
-      await showPlans(cli, { ...flags, output: "text", detailedExitcode: false }, services);
-      const answer = choice(ask, "Put it in place, edit it again, or give up? [p/e/g]", {
+      const diff = diffLines(edited.path, withoutSecrets(draft.before), withoutSecrets(text));
+      const planFlags = { ...flags, output: "text", detailedExitcode: false } as const;
+      await showPlans(cli, planFlags, services, {}, [...diff, blank]);
+      // `p` and `g` are the letters of earlier releases.
+      const answer = choice(ask, "Save, edit again, or quit? [s/e/q]", {
+        s: "place",
         p: "place",
         e: "again",
+        q: "leave",
         g: "leave",
       });
       if (answer === "again") continue;
-      if (answer === "leave") return kept("given up", EXIT.failed);
+      if (answer === "leave") return kept("not saved", EXIT.failed);
       await draft.place(text);
       await draft.remove();
-      say(cli, flags, [[["green", `${edited.path} is in place`], ": the next `quorate apply` goes by it"]]);
+      say(cli, flags, [[["green", `${edited.path} is saved`], ": the next `quorate apply` uses it"]]);
+      const timer = timerOf(absolute(cli, edited.path));
+      if (timer !== undefined && changesTimer(edited.config, config)) {
+        say(cli, flags, [
+          [["yellow", "Reinstall the timer"], ", because its folders or its time limit depend on this edit:"],
+          [`  ${installing(timer.asked, timer.kind)}`],
+        ]);
+      }
       return EXIT.ok;
     }
   } catch (error) {
@@ -180,7 +200,7 @@ async function find(cli: Cli, flags: GlobalFlags, name: string | undefined): Pro
     return EXIT.config;
   }
   const services = (one.config ?? one.claims)?.services.map((s) => s.name) ?? [];
-  return { path: one.path, others: files.filter((file) => file !== one), services };
+  return { path: one.path, others: files.filter((file) => file !== one), services, config: one.config };
 }
 
 const isFile = (path: string): Promise<boolean> =>

@@ -1,19 +1,19 @@
 /**
- * `quorate explain` explains a rule, a config key or a case.
+ * `quorate explain` explains a rule, a config key, a case or a term.
  *
  * @module
  */
-import { isCase } from "../../model/change.ts";
+import { isCase, subjectOf } from "../../model/change.ts";
 import { explainCase } from "../../plan/explain.ts";
 import { blank } from "../../report/lines.ts";
 import { refusalBlock } from "../../report/blocks.ts";
-import { changeText } from "../../report/plan_text.ts";
+import { stepsText } from "../../report/change_text.ts";
 import { cases } from "../cases.ts";
 import { type Cli, EXIT, misused, print } from "../cli.ts";
 import { noSuch, selectServices } from "../config.ts";
 import { type PrintedPlan, printPlans } from "../plan_output.ts";
 import { bind } from "../../run/registry.ts";
-import { keyText, noTopic, ruleText } from "../explain_topics.ts";
+import { keyText, noTopic, ruleText, termText } from "../explain_topics.ts";
 import { globalFlags, oneNode, oneService, output, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 
@@ -32,7 +32,7 @@ export default command<ExplainFlags, [string, string | undefined]>("explain", ex
       {
         parse: String,
         placeholder: "TOPIC",
-        brief: "A rule that a refusal names, a key of the config, or a case of `quorate plan`",
+        brief: "A safety rule, a key of the config, a kind of change, a term, or `glossary`",
         proposeCompletions: async () => (await import("../explain_topics.ts")).topics(),
       },
       { ...oneService, brief: "A service of the config [default: the first]" },
@@ -47,7 +47,7 @@ export async function explain(
   name?: string,
 ): Promise<number> {
   if (!isCase(kind)) {
-    const said = ruleText(kind) ?? keyText(kind);
+    const said = ruleText(kind) ?? keyText(kind) ?? termText(kind);
     if (said === undefined) return misused(cli, flags, noTopic(kind));
     print(cli, flags, said);
     return EXIT.ok;
@@ -77,9 +77,10 @@ export async function explain(
     ...plan.changes.flatMap((planned) => [
       blank,
       // Its only step is to refuse.
-      ...(planned.change.case === "quorumLost"
-        ? refusalBlock([planned.change.refusal])
-        : changeText(planned)),
+      ...(planned.change.case === "quorumLost" ? refusalBlock([planned.change.refusal]) : [
+        [["bold", `  ${planned.change.case} ${subjectOf(planned.change)}`]] as const,
+        ...stepsText(planned.steps),
+      ]),
     ]),
     ...refusalBlock(plan.refusals),
   ]);

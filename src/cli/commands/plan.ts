@@ -9,6 +9,8 @@ import { StateError } from "../../state/store.ts";
 import { worstExit } from "../../model/event.ts";
 import type { ServicePlan } from "../../model/plan.ts";
 import { planService } from "../../plan/plan.ts";
+import { withImpacts } from "../../report/impact.ts";
+import type { Line } from "../../report/lines.ts";
 import { badArchives } from "../archive_check.ts";
 import { type Cli, EXIT, say, stateDir, viaSsh } from "../cli.ts";
 import { compose } from "../../run/compose.ts";
@@ -42,6 +44,7 @@ export async function showPlans(
   flags: PlanFlags,
   services: readonly Chosen[],
   request: Request = {},
+  beforeSummary: readonly Line[] = [],
 ): Promise<number> {
   await using composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const found = await Promise.all(
@@ -49,7 +52,7 @@ export async function showPlans(
   );
   const plans = found.filter((one): one is ServicePlan => "changes" in one);
   const failed = found.flatMap((one) => "failed" in one ? [one] : []);
-  await printPlans(cli, flags, plans, services);
+  await printPlans(cli, flags, plans, services, beforeSummary);
   say(cli, flags, failed.map((one) => [["red", "quorate: "], `${one.service}: ${one.failed}`]));
   const bad = await badArchives(services, plans);
   say(cli, flags, bad.filter(({ needed }) => needed || !flags.quiet).map(({ line }) => line));
@@ -63,11 +66,9 @@ async function planOf(
   run: ServiceRun,
 ): Promise<ServicePlan | { readonly service: string; readonly failed: string }> {
   try {
-    return planService(
-      run.rebuild !== undefined || run.failback ? { ...run.service, tasks: [] } : run.service,
-      run.target,
-      await lookAt(run),
-    );
+    const service = run.rebuild !== undefined || run.failback ? { ...run.service, tasks: [] } : run.service;
+    const looked = await lookAt(run);
+    return withImpacts(planService(service, run.target, looked), service, looked.target ?? run.target);
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };

@@ -3,43 +3,65 @@
  *
  * @module
  */
-import { lookAt } from "../../engine/examine.ts";
-import type { ServiceRun } from "../../engine/outside.ts";
-import { StateError } from "../../state/store.ts";
-import { fleetText, type Glance } from "../../report/fleet.ts";
-import { type Looked, statusDocument } from "../../report/status.ts";
-import { type Cli, EXIT, isVerbose, printDocument, say, stateDir, viaSsh } from "../cli.ts";
+import { resolve } from "node:path";
+import { worstExit } from "../../model/event.ts";
+import { fleetText } from "../../report/fleet.ts";
+import { blank, type Span } from "../../report/lines.ts";
+import { checkCode, type Looked, statusDocument } from "../../report/status.ts";
+import { labelled } from "../../report/status_text.ts";
 import { compose } from "../../run/compose.ts";
-import { selectServices, withBroken } from "../config.ts";
-import { type DocumentFlags, documentFlags, services, withOutput } from "../flags.ts";
+import {
+  type Cli,
+  EXIT,
+  type GlobalFlags,
+  isVerbose,
+  print,
+  printDocument,
+  say,
+  stateDir,
+  viaSsh,
+} from "../cli.ts";
 import { command } from "../command.ts";
+import { selectServices, withBroken } from "../config.ts";
+import { globalFlags, output, services, toggle, withOutput } from "../flags.ts";
+import { glanceAt, renderStatusPage } from "../status_facts.ts";
+import { timerState } from "../timer.ts";
 
-export default command<DocumentFlags, string[]>("status", status, {
-  flags: documentFlags,
+type StatusFlags = GlobalFlags & {
+  readonly output: "text" | "json" | "yaml" | "html";
+  readonly check: boolean;
+};
+
+export default command<StatusFlags, string[]>("status", status, {
+  flags: {
+    output: output(["text", "json", "yaml", "html"]),
+    check: toggle("Exit with 3 if an operator is needed, 4 if the quorum is lost, 5 if changes are pending"),
+    ...globalFlags,
+  },
   aliases: withOutput,
   positional: services,
 });
 
-export async function status(cli: Cli, flags: DocumentFlags, ...names: string[]): Promise<number> {
+export async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise<number> {
   const read = await selectServices(cli, flags, names, false);
   if (typeof read === "number") return read;
-  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  const glances = await Promise.all(composed.runs().map(glanceAt));
+  const dir = stateDir(cli, flags);
+  await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
+  const glances = await Promise.all(composed.runs().map((run) => glanceAt(run, dir)));
   const looked = glances.filter((one): one is Looked => "verdict" in one);
   const failed = glances.flatMap((one) => "failed" in one ? [one] : []);
-  await printDocument(cli, flags, statusDocument(looked), () => fleetText(glances, isVerbose(flags)));
-  if (flags.output !== "text") {
+  const timer = async (): Promise<readonly [string, Span]> => {
+    const { text, stopped } = await timerState(resolve(cli.cwd, read.path));
+    return ["timer", stopped ? ["red", text] : text];
+  };
+  if (flags.output === "text") {
+    print(cli, flags, [...fleetText(glances, isVerbose(flags)), blank, labelled(await timer())]);
+  } else if (flags.output === "html") {
+    cli.out.write(await renderStatusPage(glances, dir, { facts: [await timer()] }));
+  } else {
+    await printDocument(cli, flags, statusDocument(looked), () => []);
     say(cli, flags, failed.map((one) => [["red", "quorate: "], `${one.service}: ${one.failed}`]));
   }
-  return withBroken(read, failed.length > 0 ? EXIT.failed : EXIT.ok);
-}
-
-/** A memory that cannot be read is told for its service, and hides no other. */
-async function glanceAt(run: ServiceRun): Promise<Glance> {
-  try {
-    return { plugin: run.service.plugin, target: run.target, ...await lookAt(run) };
-  } catch (error) {
-    if (!(error instanceof StateError)) throw error;
-    return { service: run.service.name, failed: error.message };
-  }
+  const codes = [...failed.map(() => EXIT.failed), ...(flags.check ? looked.map(checkCode) : [])];
+  return withBroken(read, worstExit(codes));
 }

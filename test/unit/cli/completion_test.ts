@@ -77,7 +77,7 @@ Deno.test("in bash the script completes what __complete proposes", () =>
       assert.equal(new TextDecoder().decode(stderr), "");
       return new TextDecoder().decode(stdout).split("\n").filter(Boolean);
     };
-    assert.deepEqual(await words("explain", "quor"), ["quorumLost"]);
+    assert.deepEqual(await words("explain", "quor"), ["quorumLost", "quorum"]);
     assert.deepEqual(await words("plan", ""), ["locks", "metadata"]);
     assert.deepEqual(await words("plan", "nothing"), []);
   }));

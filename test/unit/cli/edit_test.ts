@@ -55,7 +55,12 @@ Deno.test("an edit is put in place whole after its plan was shown; links and mod
     const { code, out, err, asked } = await edit(folder, [append("# more")], ["p"]);
     assert.deepEqual([code, asked.length], [0, 1], err);
     assert.match(out, /^metadata \(etcd\): no host can be reached/);
-    assert.match(err, /quorate\.yaml is in place/);
+    assert.match(
+      out,
+      /\n\+# more\n\nPlan: no changes\. 1 service needs attention\.\n$/,
+      "right above the prompt",
+    );
+    assert.match(err, /quorate\.yaml is saved/);
     assert.equal(await Deno.readLink(`${dir}/quorate.yaml`), "real/kept.yaml");
     assert.equal(await Deno.readTextFile(`${dir}/real/kept.yaml`), `${config}# more\n`);
     assert.equal(((await Deno.stat(`${dir}/real/kept.yaml`)).mode ?? 0) & 0o777, 0o640);

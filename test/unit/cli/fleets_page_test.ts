@@ -25,7 +25,7 @@ Deno.test("the page about fleets: its files are valid without a warning, and its
         assert.equal(program, "quorate");
         const { code, out, err } = await run(...args);
         codes.push(code);
-        if (args[0] === "status") assert.match(out, /^2 services: 2 refused\n/);
+        if (args[0] === "status") assert.match(out, /^2 services: 2 blocked\n/);
         if (args[0] === "validate") assert.equal(err, "");
       }
     }

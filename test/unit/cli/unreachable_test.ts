@@ -43,7 +43,7 @@ Deno.test("apply refuses, says so on stderr, and leaves one run in the journal",
     const { code, out, err } = await run("apply");
     assert.deepEqual([code, out], [3, ""]);
     assert.match(err, /^metadata: no host can be reached\n/);
-    assert.match(err, /\n {2}now {4}/);
+    assert.match(err, /\n {2}fix {4}/);
     const listed = /^\S+ \S+Z {2}([0-9a-f]{8}) {2}metadata {2}refused {2}\d+\.\d s {2}reach: .*\n$/.exec(
       (await run("journal")).out,
     );
@@ -51,7 +51,7 @@ Deno.test("apply refuses, says so on stderr, and leaves one run in the journal",
     const shown = (await run("journal", listed[1])).out;
     assert.match(
       shown,
-      /run [0-9a-f-]{36}\nmetadata: looking, .*\nmetadata: observed [\s\S]*\nmetadata: no host can be reached\n/,
+      /run [0-9a-f-]{36}\nmetadata: checking .*\nmetadata: observed [\s\S]*\nmetadata: no host can be reached\n/,
     );
     assert.equal((await run("journal", listed[1].slice(0, 3))).out, shown, "the start of an id is enough");
     const other = await run("journal", "other");

@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { jsonText, ndjson, yamlText } from "../../../src/report/json.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { planDocument } from "../../../src/report/plan_json.ts";
-import { planText } from "../../../src/report/plan_text.ts";
+import { planSummary, planText } from "../../../src/report/plan_text.ts";
 import { runbook } from "../../../src/report/runbook.ts";
 import { type Looked, statusDocument } from "../../../src/report/status.ts";
 import { statusText } from "../../../src/report/status_text.ts";
@@ -59,7 +59,15 @@ const looked: readonly Looked[] = [
 Deno.test("the JSON of a plan is as it was: it is a contract", () =>
   golden("plan/plan.json", jsonText(planDocument(plans))));
 Deno.test("the text of a plan is as it was", () =>
-  golden("plan/plan.txt", ink(plans.flatMap(planText), false)));
+  golden(
+    "plan/plan.txt",
+    ink(
+      [false, true].flatMap((
+        verbose,
+      ) => [...plans.flatMap((one) => planText(one, verbose)), planSummary(plans, verbose)]),
+      false,
+    ),
+  ));
 Deno.test("the runbook of a plan is as it was", () =>
   golden("plan/plan.sh", runbook(plans, () => target.nodes)));
 Deno.test("the JSON of a status is as it was: it is a contract", () =>

@@ -40,9 +40,9 @@ Deno.test("one line is about all, and who is well has one line, unless more is a
   const lines = text(glances);
   assert.equal(
     lines[0],
-    "7 services: 1 quorum lost, 2 failed, 1 refused, 1 with changes pending, 2 steady",
+    "7 services: 1 quorum lost, 2 failed, 1 blocked, 1 with changes pending, 2 in sync",
   );
-  assert.match(lines.at(-1) ?? "", /^fine \(etcd\): steady, /);
+  assert.match(lines.at(-1) ?? "", /^fine \(etcd\): in sync, /);
   assert.equal(lines.filter((l) => l.startsWith("well (etcd)")).length, 1);
   assert.ok(text(glances, true).length > lines.length + 10, "in full");
 });
@@ -58,7 +58,7 @@ Deno.test("a notice about a version is counted in the line of a steady service, 
   const seen = observation({ nodes: { n1: facts("n1", { notices: [notice] }) } });
   const steady: Verdict = { kind: "steady" };
   const lines = text([one("well", steady), { plugin: "etcd", target, seen, verdict: steady }]);
-  assert.match(lines.at(-1) ?? "", /: steady, .*, 1 notice about its version$/);
+  assert.match(lines.at(-1) ?? "", /: in sync, .*, 1 notice about its version$/);
   const plan = { name: "metadata", plugin: "etcd", case: "steady", seen, changes: [], refusals: [] };
   assert.equal(planText(plan).map(plainText).at(-1), "  ! n1: etcd 3.5.2 may lose writes");
 });

@@ -27,7 +27,7 @@ for (const [name, run] of Object.entries(runs)) {
 Deno.test("a running step shows how long it takes and why it waits", () => {
   const live = liveList(quietly);
   feed(live, events("metadata", runs.converged.slice(0, 8)));
-  assert.match(draw(live, 8_250), /start:n4 on n4 {2}2\.\d s — n4 is not healthy yet/);
+  assert.match(draw(live, 8_250), /start:n4 {2}2\.\d s — n4 is not healthy yet/);
 });
 
 Deno.test("time alone moves the spinner", () => {
@@ -41,7 +41,7 @@ Deno.test("services that do not fit with their steps take a line each", () => {
   for (const name of ["a", "b", "c"]) feed(live, events(name, runs.converged.slice(0, 5)));
   const lines = draw(live, 5_000, { columns: 80, rows: 6 }).trimEnd().split("\n");
   assert.equal(lines.length, 3);
-  assert.match(lines[1] ?? "", /b: add n4 2\/4 register-learner on n1/);
+  assert.match(lines[1] ?? "", /b: add n4 2\/4 register-learner/);
 });
 
 Deno.test("services that do not fit at all are counted", () => {
@@ -66,6 +66,6 @@ Deno.test("without unicode the signs are ASCII", () => {
 
 Deno.test("a failed step is shown with the block that says what to do", () => {
   const shown = film(runs.failed);
-  assert.match(shown, /✗ register-learner on n1 {2}1 min 1 s/);
-  assert.match(shown, /now {4}see the service's log on n1/);
+  assert.match(shown, /✗ register-learner {2}1 min 1 s/);
+  assert.match(shown, /fix {4}see the service's log on n1/);
 });

@@ -1,0 +1,76 @@
+/**
+ * Gathers what `status` and the status page show beyond the node check.
+ *
+ * @module
+ */
+import { recordAt, recordPath } from "../alerts/sent_record.ts";
+import { lookAt } from "../engine/examine.ts";
+import type { ServiceRun } from "../engine/outside.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Glance } from "../report/fleet.ts";
+import { gistOfRun } from "../report/journal_text.ts";
+import { type StatusPage, statusPage } from "../report/status_page.ts";
+import { readJournal } from "../state/journal_reader.ts";
+import { StateError } from "../state/state_error.ts";
+
+/** Checks one service without locks. `dir` is the state directory; if it cannot be read, only this service has failed. */
+export async function glanceAt(run: ServiceRun, dir: string): Promise<Glance> {
+  try {
+    const looked = await lookAt(run);
+    const [uptimes, { told: { unsent = [] } }] = await Promise.all([
+      uptimesOf(run, looked.seen),
+      recordAt(recordPath(dir, run.service.name)),
+    ]);
+    return { plugin: run.service.plugin, target: run.target, ...looked, uptimes, unsent };
+  } catch (error) {
+    if (!(error instanceof StateError)) throw error;
+    return { service: run.service.name, failed: error.message };
+  }
+}
+
+const UPTIME_MS = 3_000;
+/** USER_HZ, the unit of times in /proc. */
+const TICKS_PER_SECOND = 100;
+
+/** The age of each main process in seconds. Only `status` needs it, so it is no part of the node check. */
+async function uptimesOf(
+  { outside }: ServiceRun,
+  seen: Observation,
+): Promise<Readonly<Record<string, number>>> {
+  const found = await Promise.all(
+    Object.values(seen.nodes).map(async ({ node, reached, unit: { mainPid } }) => {
+      if (!reached || mainPid === undefined) return [];
+      const reply = await outside.fleet.run(node, `cat /proc/uptime /proc/${mainPid}/stat`, {
+        timeoutMs: UPTIME_MS,
+      });
+      if (reply.kind !== "exited" || reply.code !== 0) return [];
+      const text = new TextDecoder().decode(reply.stdout);
+      // proc_pid_stat(5): field 22 is the start time. The name before the fields may contain blanks.
+      const started = Number(text.slice(text.lastIndexOf(")") + 2).split(" ")[19]) / TICKS_PER_SECOND;
+      const seconds = Math.floor(Number.parseFloat(text) - started);
+      return seconds >= 0 ? [[node, seconds] as const] : [];
+    }),
+  );
+  return Object.fromEntries(found.flat());
+}
+
+const TIMELINE_RUNS = 50;
+
+/** The status page for these services, with the newest runs from the journal in the state directory `dir`. */
+export async function renderStatusPage(
+  services: readonly Glance[],
+  dir: string,
+  { facts = [], ...more }: Partial<Pick<StatusPage, "facts" | "refreshSeconds" | "time">> = {},
+): Promise<string> {
+  const page = { services, host: Deno.hostname(), time: new Date().toISOString(), ...more };
+  const names = services.map((one) => "failed" in one ? one.service : one.seen.service);
+  const [only] = names.length === 1 ? names : [];
+  try {
+    const filter = { runs: TIMELINE_RUNS, gist: gistOfRun, ...(only === undefined ? {} : { service: only }) };
+    const { runs } = await readJournal(dir, filter);
+    return statusPage({ ...page, facts, runs: runs.filter((run) => names.includes(run.service)) });
+  } catch (error) {
+    if (!(error instanceof StateError)) throw error;
+    return statusPage({ ...page, facts: [...facts, ["journal", ["red", error.message]]], runs: [] });
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * What each change of a plan means for the quorum and for clients, projected from the declared effects of its steps.
+ *
+ * @module
+ */
+import { memberById, memberOn, type Target } from "../model/observation.ts";
+import type { ServicePlan } from "../model/plan.ts";
+import type { Quorum } from "../model/quorum.ts";
+import { outcome, runsAgain } from "../plan/outcome.ts";
+import { interrupts } from "../playbook/effect_traits.ts";
+import type { Service } from "../playbook/plugin.ts";
+
+export interface Impact {
+  readonly before: Quorum;
+  /** The lowest number of tolerated failures at any step; negative while the cluster does not serve. */
+  readonly during: number;
+  /** Nodes whose healthy member stops serving, for a while or for good. */
+  readonly interrupted: readonly string[];
+  readonly leaderChanges: boolean;
+}
+
+/** A plan with what its text shows beyond the steps. */
+export interface ShownPlan extends ServicePlan {
+  /** One for each change. */
+  readonly impacts?: readonly Impact[];
+  /** `policy.paused` is set. */
+  readonly paused?: boolean;
+}
+
+/** Adds the impact of each change to a plan of this service. */
+export function withImpacts(plan: ServicePlan, service: Service, { desired, policy }: Target): ShownPlan {
+  let seen = plan.seen;
+  const impacts = plan.changes.map(({ change, steps: planned }): Impact => {
+    const before = seen.quorum;
+    const context = { seen, desired, backup: policy.backup !== false, joinTimeoutMs: policy.joinTimeoutMs };
+    const skipped = new Set(planned.filter((step) => step.skip).map((step) => step.id));
+    const interrupted = new Set<string>();
+    let during = before.margin;
+    let leaderChanges = false;
+    for (const step of service.steps(change, context).filter(({ id }) => !skipped.has(id))) {
+      const { effect } = step;
+      const stopped = effect.does === "removes"
+        ? memberById(seen, effect.member)
+        : interrupts(effect) || effect.does === "fences"
+        ? memberOn(seen, effect.node)
+        : undefined;
+      if (stopped?.health === "healthy") {
+        interrupted.add(stopped.node ?? stopped.name);
+        // The member is healthy again when the step ends, so the projection does not show this moment.
+        if (interrupts(effect) && stopped.role === "voter") during = Math.min(during, seen.quorum.margin - 1);
+      }
+      leaderChanges ||= effect.does === "movesLeaderFrom" || stopped?.leader === true;
+      seen = outcome(step, seen, service, desired);
+      during = Math.min(during, seen.quorum.margin);
+    }
+    if (change.case === "restart") seen = runsAgain(seen) ?? seen;
+    return { before, during, interrupted: [...interrupted], leaderChanges };
+  });
+  return { ...plan, impacts, paused: policy.paused };
+}

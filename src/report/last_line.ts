@@ -1,0 +1,82 @@
+/**
+ * The last line of a run: the situation, the margin, what helps, and the rule.
+ *
+ * @module
+ */
+import { headlineOf, isPause, marginOf, remedyOf, rulesOf } from "../alerts/situation.ts";
+import type { Event } from "../model/event.ts";
+import type { Quorum } from "../model/quorum.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { count, duration } from "./format.ts";
+import type { Line } from "./lines.ts";
+
+type End = Extract<Event, { readonly event: "runEnded" }>;
+
+/** What the run has reported before its end. */
+export interface Course {
+  readonly seen?: { readonly state: string; readonly quorum: Quorum };
+  readonly refusals: readonly Refusal[];
+  /** `recover` or `restore` has started a new cluster. */
+  readonly recovered: boolean;
+}
+
+/** Whether the operator got what was asked for, a run stopped harmlessly, or something is wrong. */
+export function resultOf({ outcome }: End, { recovered, refusals }: Course): "done" | "skipped" | "failed" {
+  if (outcome === "steady" || outcome === "converged" || (recovered && outcome === "unfinished")) {
+    return "done";
+  }
+  return outcome === "yielded" || (refusals.length > 0 && refusals.every(isPause)) ? "skipped" : "failed";
+}
+
+const sentences = (...all: readonly (string | undefined)[]): string =>
+  all.flatMap((one) => one === undefined ? [] : ` ${one}`).join("");
+
+/** `explained`: earlier lines have said why the run ends. */
+export function lastLine(e: End, { seen, refusals, recovered }: Course, explained: boolean): Line {
+  const { service, outcome, changed, ms } = e;
+  const why = e.why === undefined || explained ? "" : `: ${e.why}`;
+  const after = `${changed === 0 ? "" : `after ${count(changed, "change")} `}in ${duration(ms)}`;
+  const problem = headlineOf(refusals);
+  const remedy = refusals.map(remedyOf).find((one) => one !== undefined);
+  const rules = refusals.length === 0 ? undefined : `(${rulesOf(refusals)})`;
+  if (recovered && outcome !== "quorumLost") {
+    const next = outcome === "converged"
+      ? undefined
+      : outcome === "failed"
+      ? `A later change failed${why}; \`quorate apply\` tries again.`
+      : refusals.length === 0
+      ? `Run \`quorate apply\` to add the other members.`
+      : `Next: ${problem ?? "see the fix above"}.`;
+    return [
+      ["green", `${service}: the cluster serves again.`],
+      sentences(marginOf(seen), next, remedy, rules),
+    ];
+  }
+  switch (outcome) {
+    case "steady":
+      return [["green", `${service}: in sync, nothing to do`], ` (${after})${why}`];
+    case "converged":
+      return [["green", `${service}: converged ${after}`], why];
+    case "yielded":
+      return [`${service}: skipped, another run has the lock${why}`];
+    case "failed":
+      return [["red", `${service}: failed ${after}`], why];
+    case "refused":
+      return [
+        ["yellow", `${service}: ${problem ?? "the change is blocked"}${why}.`],
+        sentences(marginOf(seen), remedy, "Nothing was changed.", rules),
+      ];
+    case "quorumLost":
+      return [
+        ["red", `${service}: the quorum is lost${why}.`],
+        sentences(rules && `See the fix above. ${rules}`),
+      ];
+    case "unfinished":
+      return problem === undefined
+        ? [["yellow", `${service}: not finished ${after}`], `${why}; the next run continues`]
+        : [
+          ["yellow", `${service}: ${problem}.`],
+          sentences(marginOf(seen), remedy, `Stopped ${after}.`, rules),
+        ];
+  }
+}

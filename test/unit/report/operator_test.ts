@@ -1,0 +1,107 @@
+/** What an operator reads first: the size of `status`, the last line of a run, the runbook, and the status page. */
+import assert from "node:assert/strict";
+import type { Happening } from "../../../src/model/event.ts";
+import { any, leader, member, not, probeText, recorded, voter } from "../../../src/playbook/probe.ts";
+import { ink, plainText } from "../../../src/report/lines.ts";
+import { liveList } from "../../../src/report/live.ts";
+import { checkCode } from "../../../src/report/status.ts";
+import { statusPage } from "../../../src/report/status_page.ts";
+import { statusText } from "../../../src/report/status_text.ts";
+import { hostDown, recovered } from "../alerts/receiver.ts";
+import { inFolder, unreachable } from "../cli/run.ts";
+import { fiveMembers, HOSTILE, hostilePage } from "./fleet_samples.ts";
+import { events, host, refusal } from "./samples.ts";
+
+function lastLine(run: readonly Happening[]): string {
+  const list = liveList({ verbose: false, unicode: true });
+  return events("metadata", run).flatMap((e) => list.onEvent(e, 0)).map(plainText).at(-1) ?? "";
+}
+
+Deno.test("the last line gives the situation, the margin, the command and the rule", () => {
+  assert.equal(
+    lastLine(hostDown),
+    "✗ metadata: n3 is down. The cluster has 2 of 3 voters and cannot lose another. " +
+      "Bring n3 back, or replace it under `members:` with `quorate edit`. Nothing was changed. (S4)",
+  );
+});
+
+Deno.test("a recovery that has worked ends as a success, even if a dead host remains in the config", () => {
+  assert.match(lastLine(recovered), /^✓ metadata: the cluster serves again\. .* Next: n3 is down\. /);
+});
+
+Deno.test("a pause that the config asks for is neither a refusal nor a failure", () => {
+  const pause = { rule: "S23", evidence: "", unblock: "", reason: { kind: "paused" } } as const;
+  const line = lastLine([
+    { event: "refused", refusals: [pause] },
+    { event: "runEnded", outcome: "refused", changed: 0, ms: 1 },
+  ]);
+  assert.equal(line, "– metadata: changes are paused. Nothing was changed. (S23)");
+});
+
+Deno.test("a negated guard reads as a sentence, and names the node", () => {
+  assert.equal(probeText(not(leader(member("df"))), [{ id: "df", node: "n4" }]), "n4 is not the leader");
+  assert.equal(
+    probeText(not(any(recorded(host("n4")), not(voter(host("n4")))))),
+    "n4 is not in the member list and n4 is a voter",
+  );
+});
+
+Deno.test("the status of five members fits a terminal of 80 by 24, in the order of their names", () => {
+  const lines = ink(statusText(fiveMembers), false).trimEnd().split("\n");
+  // The command adds a blank line and the timer's.
+  assert.ok(lines.length + 2 <= 24, lines.join("\n"));
+  assert.deepEqual(lines.filter((line) => line.length > 80), []);
+  const rows = lines.filter((line) => line.includes("healthy  "));
+  assert.deepEqual(rows.map((row) => row.trim().split(" ")[0]), ["n1", "n2", "n3", "n4", "n10"]);
+  assert.match(rows[0] ?? "", /192\.168\.100\.101 +voter +healthy +3\.5\.30 +1\.2Gi\/2\.0Gi +4 +120d$/);
+  assert.match(lines.slice(-2).join("\n"), /paused .*\n {2}alerts +not sent since /);
+});
+
+Deno.test("status --check exits as apply would, and routine work is no problem", () => {
+  const node = host("n1");
+  const codes = ([
+    { kind: "steady" },
+    { kind: "change", change: { case: "prune", node, paths: [] } },
+    { kind: "change", change: { case: "add", node } },
+    { kind: "refused", refusals: [refusal] },
+    { kind: "quorumLost", lost: [], refusal },
+  ] as const).map((verdict) => checkCode({ ...fiveMembers, verdict }));
+  assert.deepEqual(codes, [0, 0, 5, 3, 4]);
+});
+
+Deno.test("the status page escapes all text from configs, nodes and the journal", () => {
+  const html = statusPage({
+    ...hostilePage,
+    services: [...hostilePage.services, { service: HOSTILE, failed: HOSTILE }],
+  });
+  assert.doesNotMatch(html, /<script|<img/);
+  assert.ok((html.match(/&#60;script&#62;/g)?.length ?? 0) >= 7);
+});
+
+Deno.test("status prints a page, exits with 0 unless it checks, and a quiet plan prints problems", () =>
+  inFolder(async ({ run, write }) => {
+    await write("quorate.yaml", unreachable);
+    await run("apply");
+    const page = await run("status", "-o", "html");
+    assert.deepEqual([page.code, (await run("status", "--check")).code], [0, 3]);
+    assert.match(page.out, /^<!doctype html>[^]*no host can be reached[^]*Timeline[^]*refused/);
+    assert.match((await run("plan", "-q")).out, /no host can be reached[^]*\nPlan: no changes/);
+  }));
+
+Deno.test("a runbook defines each shell function once", () =>
+  inFolder(async ({ run, write }) => {
+    await write("quorate.yaml", unreachable);
+    const { out } = await run("explain", "replace", "-o", "sh");
+    const names = out.match(/^\w+(?=\(\) [{(]$)/gm) ?? [];
+    assert.ok(names.length > 10);
+    assert.deepEqual(names, [...new Set(names)]);
+  }));
+
+Deno.test("explain defines Quorate's own terms", () =>
+  inFolder(async ({ run }) => {
+    for (const term of ["latch", "fence", "intent", "set-aside", "margin"]) {
+      const { code, out } = await run("explain", term);
+      assert.deepEqual([code, out.split("\n")[0]], [0, term.replace("-", " ")]);
+    }
+    assert.match((await run("explain", "glossary")).out, /^case\n[^]*\nvoter\n/);
+  }));

@@ -12,6 +12,7 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
+import { quorumOver } from "../model/network.ts";
 import { memberText, type Observation, voters } from "../model/observation.ts";
 import { quorumText } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -46,14 +47,19 @@ export function neverSpendSafety(
   const hurt = voters(before).filter((m) => m.health !== "healthy" && !touched.includes(m.id));
   // Of whom nobody can tell may be well, and its vote is then spent as a healthy one's is.
   const spared = voters(before).filter((m) => m.health === "unknown" && touched.includes(m.id)).length;
-  const margin = before.quorum.margin + spared;
-  if (hurt.length > 0 && after.quorum.margin < margin) {
+  // A voter behind a blocked path may still vote over the connections that it opens, so the margin also counts without those paths.
+  const counts = [
+    [before.quorum, after.quorum],
+    ...(before.blocked === undefined
+      ? []
+      : [[quorumOver(before.members), quorumOver(after.members)] as const]),
+  ] as const;
+  const [had, has] = counts.find(([a, b]) => b.margin < a.margin + spared) ?? [];
+  if (hurt.length > 0 && had !== undefined && has !== undefined) {
+    const verb = spared > 0 || had !== before.quorum ? "could" : "would";
     return {
       rule: "S7",
-      evidence:
-        `${what} ${
-          spared > 0 ? "could" : "would"
-        } lower the margin from ${margin} to ${after.quorum.margin} while ` +
+      evidence: `${what} ${verb} lower the margin from ${had.margin + spared} to ${has.margin} while ` +
         `${hurt.map(memberText).join(", ")} ${hurt.length === 1 ? "is" : "are"} unhealthy`,
       unblock: `first repair ${hurt.map(memberText).join(", ")}, or remove it from \`members:\``,
       reason: { kind: "marginAtRisk", ...about, members: hurt.map((m) => m.id) },

@@ -187,8 +187,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "safety is spent while another member is out of order",
     changing,
     rules("s06_quorum_margin")(
-      "if (hurt.length > 0 && after",
-      "if (hurt.length > 99 && after",
+      "if (hurt.length > 0 && had",
+      "if (hurt.length > 99 && had",
     ),
   ),
   beyond(

@@ -72,3 +72,12 @@ Deno.test("the members share a subnet only if it contains all their addresses", 
   assert.equal(sharedSubnet(shown, ["172.29.7.11", "172.29.8.12"]), undefined);
   assert.equal(sharedSubnet(shown, ["172.29.7.11", ""]), undefined);
 });
+
+Deno.test("a voter behind a firewall may still vote, so it is not removed while another one is down", () => {
+  const removal = (over?: Parameters<typeof seen>[2]) => {
+    const now = seen("n1 n2 n3 n4 n5", blocked("n1>n4 n2>n4 n3>n4"), over);
+    return forbidsEffect(now, { does: "removes", member: idOf(now, "n4") })?.rule;
+  };
+  assert.equal(removal(), undefined);
+  assert.equal(removal(crashed("n5")), "S7");
+});

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import type { NodeFacts } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -33,10 +34,17 @@ export function enoughLeft(
   { from, gone, known }: { readonly from?: string; readonly gone: readonly string[]; readonly known?: Known },
   isStored: boolean,
 ): Refusal | undefined {
+  const widest = votersOf(seen);
+  const restarted = Object.keys(known?.attempts ?? {}).flatMap((key) =>
+    /^restart:(.*)/.exec(key)?.[1]?.split(",") ?? []
+  );
+  // Only a latch still names this member, and it has exited again after a start: an operator has removed it.
+  const isRemoved = (f: NodeFacts): boolean =>
+    !widest.includes(f.node) && f.process === "no" && restarted.includes(f.node);
   // Data that counts as blank is not started as it is, and a member at a lost address has been seen not to come back.
   const usable = survivors.flatMap((s) => seen.nodes[s.node.name] ?? [])
-    .filter((f) => f.data.state === "present" && !(hasMoved(f) && (f.process !== "no" || hasFailed(f))));
-  const widest = votersOf(seen);
+    .filter((f) => f.data.state === "present" && !(hasMoved(f) && (f.process !== "no" || hasFailed(f))))
+    .filter((f) => !isRemoved(f));
   const among = (voters: readonly string[]) => usable.filter((f) => voters.includes(f.node));
   // A shorter list may date from before the cluster grew. It counts until all its members run and find no leader.
   const voters = [widest, ...(isStored ? [] : voterLists(seen))].find((list) =>
@@ -50,9 +58,10 @@ export function enoughLeft(
   const able = holders.filter((f) => cannotRun(seen, { name: f.node }) === undefined);
   const sound = able.filter((f) => !hasFailed(f));
   const canStart = (all: typeof able): boolean => all.length >= needed && all.some((f) => f.process === "no");
-  if (from !== undefined && !canStart(sound)) return undefined;
-  const wasTried = Object.keys(known?.attempts ?? {}).some((key) => key.startsWith("restart:"));
-  const startsThem = canStart(sound) || (canStart(able) && !wasTried);
+  // `apply` starts the disabled units of an unfinished bootstrap. With `--from`, the operator may have stopped them on purpose (S27).
+  const enabled = sound.filter((f) => f.unit.enabled !== "disabled" || f.fenced === "yes");
+  if (from !== undefined && !canStart(enabled)) return undefined;
+  const startsThem = canStart(sound) || (canStart(able) && restarted.length === 0);
   const names = holders.map((f) => f.node);
   const obstacles = holders.flatMap((f) =>
     cannotRun(seen, { name: f.node }) ??

@@ -153,6 +153,25 @@ Deno.test("while anybody serves, and while enough have their data, nothing has t
   assert.equal(text({ nodes: runs }), "disk n1 fences ");
 });
 
+Deno.test("--from overrules an unfinished bootstrap whose units are stopped and disabled", () => {
+  const begun = (node: string, enabled: string): Partial<NodeFacts> => ({
+    ...stopped(node),
+    latch: "none",
+    intent: { token: "t", members: ["n1", "n2", "n3"] },
+    started: place,
+    unit: { load: "loaded", active: "inactive", enabled },
+  });
+  const listed: Surveyed = { ...at(2n, 9n), members: cluster(t, "n1 n2 n3").members };
+  const all = (enabled: string): Case => ({
+    nodes: { n1: begun("n1", enabled), n2: begun("n2", enabled), n3: begun("n3", enabled) },
+    logs: { n1: listed, n2: listed, n3: listed },
+    gone: "",
+  });
+  assert.equal(text(all("disabled")), "S19");
+  assert.equal(text({ ...all("enabled"), from: "n1" }), "S19");
+  assert.equal(text({ ...all("disabled"), from: "n1" }), "disk n1 fences n2,n3");
+});
+
 Deno.test("the most advanced log is taken: a later term before a higher index; a person may choose otherwise", () => {
   const on = target("n1 n2 n3 n4 n5");
   const nodes = {

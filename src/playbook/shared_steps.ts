@@ -115,14 +115,15 @@ export const setRestAside = (n: HostNode, m: Member, k: ServiceLayout) =>
 
 /**
  * The steps of the case `rebuild`: stop the member, and set its data aside while the others hold the quorum without it (S15).
- * The latch stays, or is written first, so that the next change finds a wiped member.
+ * The latch stays, or is written first, so that the next change finds a wiped member. It names the members, and their list
+ * may be unreadable for a while after the stop.
  */
 export const discardData = (n: HostNode, m: Member, seen: Observation, k: ServiceLayout) => [
-  fence(n, k),
   ...given(
     seen.nodes[n.name]?.latch === "none" && n,
     (at) => [latch(at, k, [...formerClusters(seen.nodes)])],
   ),
+  fence(n, k),
   step(
     `set-aside:${n.name}`,
     run(

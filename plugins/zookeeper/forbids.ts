@@ -88,6 +88,8 @@ export function zookeeperForbids(
   // Each change of a static ensemble writes the list beside the ids: a bootstrap that was broken off may have left none.
   if (isStatic(o) && seen.state === "held" && !idsAreWritten(seen)) return noId(o, seen);
   if (isStatic(o)) return staticForbids(o, nodes, change, seen);
+  const waits = change.case === "replace" ? behindAnotherJoin(change.node, seen) : undefined;
+  if (waits !== undefined) return waits;
   const fixed = seen.members.find((m) => {
     const there = m.node === undefined ? undefined : seen.nodes[m.node]?.settings;
     // A server that a plan only expects has no id yet, and no zoo.cfg.
@@ -107,6 +109,18 @@ export function zookeeperForbids(
     }`,
     remedies: [{ do: "set", key: "options.membership", value: "static" }],
     reason: { kind: "unsupported", what: "reconfigDisabled", node: fixed.node },
+  };
+}
+
+/** S8: a replacement registers the new server first, even for a dead one, so it cannot begin while another server joins. */
+function behindAnotherJoin({ name }: HostNode, seen: Observation): Refusal | undefined {
+  const other = seen.members.find((m) => m.role === "learner" && m.node !== name);
+  return other && {
+    rule: "S8",
+    evidence: `${name} has to wait: ${other.node ?? `server ${other.id}`} has joined and is not a voter yet`,
+    unblock: "nothing to do: a later run promotes it or removes it",
+    reason: { kind: "joinUnderWay", member: other.id, node: name },
+    actionable: false,
   };
 }
 

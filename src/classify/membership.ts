@@ -64,6 +64,13 @@ export function findMembership(i: Input): readonly Finding[] {
   const well = leaderToTheEnd(leaving.filter((m) => !dead(m)).map((member) => ({ member }))).map((x) =>
     x.member
   );
+  // A node that the plugin would refuse must not hold up a replacement by another one.
+  const [next] = [...gone, ...well];
+  const isRefused = (n: HostNode): number => {
+    const f = next && replacement(i, next, n);
+    return Number(f?.kind === "change" && i.judge.forbids(f.change, i.seen) !== undefined);
+  };
+  fit.sort((a, b) => isRefused(a) - isRefused(b));
   const found = [...gone, ...well].map((m, at): Finding => {
     const n = fit[at];
     return n === undefined ? removal(i, m) : replacement(i, m, n);

@@ -134,6 +134,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
         "latch",
         new Map([...place(h), ...own, ...pairs(former === "" ? [] : [`former=${former}`])]),
       );
+      for (const mark of ["started", "intent"]) h.marks.delete(mark);
       await w.time.sleep(w.random.int(5, 50));
       const disk = h.volume.disk;
       if (disk !== undefined && disk.memberId !== whose) {

@@ -15,7 +15,7 @@ import { changesMembership, irreversible } from "../playbook/effect_traits.ts";
 import { judgeProgress, judgeRebuild, type Outset, outsetOf } from "./hazards.ts";
 import type { Host } from "./host.ts";
 import { differs } from "./inspections.ts";
-import { emptyLog, isVoter, majority, newer, type Peer, votersOf } from "./peer.ts";
+import { type Disk, emptyLog, isVoter, majority, newer, type Peer, votersOf } from "./peer.ts";
 import type { World } from "./world.ts";
 import { NOTICE_MS } from "./time.ts";
 
@@ -30,6 +30,8 @@ export class Deeds {
   /** The node that is to get a vote by it, and the true state at its beginning. */
   joiner: string | undefined;
   outset: Outset | undefined;
+  /** The data that it is to retire. */
+  retires: Disk | undefined;
   /** In this change: a snapshot was fetched, somebody was promoted. */
   snapshot = false;
   promoted = false;
@@ -81,6 +83,7 @@ export function begins(w: World, by: Deeds, kind: Case, subject: string): void {
   by.successor = kind === "replace" || kind === "repairWiped" ? subject.split("→").at(-1) : undefined;
   by.joiner = kind === "add" ? subject : by.successor;
   by.outset = outsetOf(w, by);
+  by.retires = kind === "retire" ? w.host(subject).volume.disk : undefined;
   by.snapshot = by.promoted = false;
   by.voters = Math.max(by.voters, votersOf(w.record() ?? []).length);
 }
@@ -89,6 +92,10 @@ export function begins(w: World, by: Deeds, kind: Case, subject: string): void {
 export function completes(w: World, by: Deeds): void {
   if (by.case !== undefined && disturbing.includes(by.case)) by.disturbed = w.time.now;
   judgeProgress(w, by, `the change ${by.case}`);
+  const left = by.retires && [...w.hosts.values()].find((h) => h.volume.disk === by.retires);
+  if (left !== undefined && known(w)) {
+    w.violate("who was removed does not come back", `${left.name} is retired, and still holds its data`);
+  }
   by.case = by.outset = undefined;
 }
 
@@ -136,7 +143,10 @@ export function changesMembers(
     w.violate("no action of ours costs the quorum", `${what} leaves ${has.healthy} of ${has.voters} voters`);
   }
   const hurt = votersOf(before).find((m) => m.id !== gone?.id && !serves(w, leader, m));
-  if (hurt !== undefined && has.margin < had.margin && known(w)) {
+  // The vote of a member that lacks acknowledged writes is no safety, and S27 allows no other removal first.
+  const isDiverged = gone !== undefined && serves(w, leader, gone) &&
+    [...w.cluster.peers].some((p) => p.id === gone.id && p.disk.gaps?.length && differs(w, p));
+  if (hurt !== undefined && has.margin < had.margin && !isDiverged && known(w)) {
     w.violate(
       "no safety is spent while a voter is out of order",
       `${what} while ${hurt.name || hurt.id} is down: margin ${had.margin} to ${has.margin}`,

@@ -199,7 +199,11 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       const h = at(reason.node);
       const says = [h?.peer?.id, h?.volume.disk?.memberId, mark(h, "latch", "memberId")];
       const [one, other] = reason.members;
-      return one !== other && says.includes(one) && says.includes(other);
+      // A Ceph monitor has the same name in every cluster.
+      const clusters = [h?.volume.disk?.clusterId, mark(h, "latch", "clusterId")];
+      const isApart = new Set(reason.clusters).size > 1 &&
+        reason.clusters.every((id) => clusters.includes(id));
+      return (one !== other || isApart) && says.includes(one) && says.includes(other);
     }
     case "foreignData":
       return reason.cluster !== reason.own &&

@@ -262,6 +262,8 @@ class Played {
       if (h.event === "quorumLost") refusals = [h.refusal];
       if (h.event === "changeStarted") {
         change = h.case === "replace" ? `add:${h.subject.split("→")[1]}` : `${h.case}:${h.subject}`;
+        // A run may go on after a failed change, and fail at the next one too.
+        failed = false;
       }
       // Its start is ended first, and that alone takes nothing back.
       undone ||= h.event === "undone" && (!h.ok || !h.step.startsWith("start-"));

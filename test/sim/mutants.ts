@@ -244,7 +244,7 @@ export interface SeededMutant extends Mutant {
 export const cephMutants: readonly SeededMutant[] = [
   {
     name: "Ceph: a monitor that leaves is stopped before it is out of the list",
-    seed: 2,
+    seed: 12,
     edits: [cephPlaybook(
       `      removeMember(f.member),
       ...given(f.node, (n) => putAway(n, f.member, f.seen, kept(n, s))),
@@ -272,7 +272,7 @@ export const cephMutants: readonly SeededMutant[] = [
   },
   {
     name: "Ceph: what a removed monitor has left is not put away",
-    seed: 46,
+    seed: 2,
     edits: [
       cephPlaybook(
         '      setAside(f.node, f.staleId ?? "none", k),\n',
@@ -287,7 +287,7 @@ export const cephMutants: readonly SeededMutant[] = [
   },
   {
     name: "Ceph: a wiped monitor is made anew with the map of another one, where no quorum is held",
-    seed: 5,
+    seed: 106,
     edits: [
       edit(
         "src/classify/no_quorum.ts",
@@ -316,7 +316,7 @@ export const cephMutants: readonly SeededMutant[] = [
   },
   {
     name: "Ceph: a survivor begins again without the write that it has only accepted",
-    seed: 13,
+    seed: 2,
     way: "recover",
     edits: [cephPlaybook(
       "steps: [makeReady(f.node, ready(f.node, s), about)],",

@@ -1,0 +1,24 @@
+/** Seeds beyond the range of every run that once violated an invariant. */
+import assert from "node:assert/strict";
+import { playSchedule } from "../../src/sim/scenario.ts";
+import { subjects } from "./subject.ts";
+
+const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
+  ["zookeeper", 2496, "a recovery follows an unfinished bootstrap"],
+  ["zookeeper", 5445, "a dead server is replaced while an observer cannot be promoted"],
+  ["zookeeper", 5519, "the leader of a cluster without latches is rebuilt"],
+  ["zookeeper", 7644, "a diverged server is removed while another one is down"],
+  ["zookeeper", 8500, "a server behind a firewall is to leave while another one is down"],
+  ["zookeeper", 9903, "the data diverges without a majority during an unfinished bootstrap"],
+  ["ceph-mon", 6641, "a monitor was removed by hand while it was off, and the quorum is then lost"],
+  ["ceph-mon", 6783, "one run fails at two changes"],
+  ["ceph-mon", 6500, "a monitor without a latch is rebuilt"],
+  ["ceph-mon", 8023, "the first of two new nodes is too old to replace a dead monitor"],
+];
+
+for (const [service, seed, situation] of pinned) {
+  Deno.test(`${service}, seed ${seed}: ${situation}`, async () => {
+    const { violation, trace } = await playSchedule(subjects[service](), seed);
+    assert.equal(violation, undefined, trace.slice(-40).join("\n"));
+  });
+}

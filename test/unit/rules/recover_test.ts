@@ -159,7 +159,7 @@ Deno.test("--from overrules an unfinished bootstrap whose units are stopped and 
     latch: "none",
     intent: { token: "t", members: ["n1", "n2", "n3"] },
     started: place,
-    unit: { load: "loaded", active: "inactive", enabled },
+    unit: { load: "loaded", active: "inactive", enabled, restarts: 0, result: "success", mainPid: 0 },
   });
   const listed: Surveyed = { ...at(2n, 9n), members: cluster(t, "n1 n2 n3").members };
   const all = (enabled: string): Case => ({

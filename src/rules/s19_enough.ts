@@ -61,7 +61,8 @@ export function enoughLeft(
   // `apply` starts the disabled units of an unfinished bootstrap. With `--from`, the operator may have stopped them on purpose (S27).
   const enabled = sound.filter((f) => f.unit.enabled !== "disabled" || f.fenced === "yes");
   if (from !== undefined && !canStart(enabled)) return undefined;
-  const startsThem = canStart(sound) || (canStart(able) && restarted.length === 0);
+  const wasTried = restarted.length > 0;
+  const startsThem = canStart(sound) || (canStart(able) && !wasTried);
   const names = holders.map((f) => f.node);
   const obstacles = holders.flatMap((f) =>
     cannotRun(seen, { name: f.node }) ??

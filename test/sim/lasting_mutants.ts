@@ -35,7 +35,7 @@ const etcdOnly: readonly Mutant[] = [
   {
     name: "a wiped member is repaired without a comparison of the others' data",
     invariant: "no acknowledged write leaves the majority",
-    edits: [edit("src/rules/s27_diverged.ts", COMPARED, COMPARED.replace(', "repairWiped"', ""))],
+    edits: [edit("src/rules/s27_diverged.ts", COMPARED, `change.case !== "repairWiped" && ${COMPARED}`)],
   },
   {
     name: "the snapshot before its removal is taken on the diverged member",

@@ -6,10 +6,13 @@ import { cephMutants, playbookMutants, staticMutants, zookeeperMutants } from ".
 import { edited } from "../sim/plant.ts";
 import { ruleMutants } from "../sim/rule_mutants.ts";
 
-for (
-  const mutant of [...ruleMutants, ...playbookMutants, ...zookeeperMutants, ...staticMutants, ...cephMutants]
-) {
-  Deno.test(`can still be planted: ${mutant.name}`, () => assert.ok(edited(mutant).size > 0));
+const bugs = [...ruleMutants, ...playbookMutants, ...zookeeperMutants, ...staticMutants, ...lastingMutants];
+
+for (const mutant of [...bugs, ...cephMutants]) {
+  Deno.test(`can still be planted: ${mutant.name}`, () => {
+    assert.ok(edited(mutant).size > 0);
+    assert.deepEqual(mutant.edits.filter(({ find, plant }) => find === plant), []);
+  });
 }
 
 Deno.test("a text that is not there, or there twice, is refused", () => {
@@ -24,6 +27,5 @@ Deno.test("every rule that is code has a planted bug", () => {
 });
 
 Deno.test("detections.json records what caught each planted bug: else run `deno task mutants`", () => {
-  const bugs = [...ruleMutants, ...playbookMutants, ...zookeeperMutants, ...staticMutants, ...lastingMutants];
   assert.deepEqual(Object.keys(readDetections()).toSorted(), bugs.map((m) => m.name).toSorted());
 });

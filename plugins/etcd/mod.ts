@@ -24,9 +24,13 @@ import { leftover } from "./upgrade/leftovers.ts";
 import { upgradesOf } from "./upgrade/path.ts";
 import { cannotRestore } from "./versions/rules.ts";
 import { detailsOf } from "./details.ts";
+import defragShell from "./tasks/defrag.sh" with { type: "text" };
+import { defragTasks } from "./tasks/defrag.ts";
 
 export { etcdPlaybook } from "./playbook.ts";
 export type { EtcdOptions, EtcdTls } from "./options.ts";
+
+const shell = [etcdShell, defragShell].join("\n");
 
 /** A learner this many entries behind catches up within the round trip that promotes it. */
 const IN_SYNC_ENTRIES = 1000n;
@@ -50,6 +54,7 @@ export const etcd = definePlugin({
   playbook: etcdPlaybook,
   adopt: adoptEtcd,
   readSnapshot,
+  defrag: defragTasks,
   describe: ({ name, options, nodes, version }) => ({
     facts: { etcd: options, nodes, version },
     unit: options.unit,
@@ -57,7 +62,7 @@ export const etcd = definePlugin({
     process: "etcd",
     programs: ["etcdctl", options.binary],
     ...(broughtVersions(options).length === 0 ? {} : { brings: ["etcdctl", options.binary] }),
-    shell: etcdShell,
+    shell,
     check: (node) => etcdCheck(options, node, version),
     read: (asks, node) => readEtcd(asks, node, options, name),
     claims: (member, node) => member.peerUrls.includes(peerUrl(node, options)),

@@ -105,7 +105,7 @@ function judged(i: Input): Verdict {
       const isSettled = found.length === 0;
       return pick(i, [
         ...(isSettled ? findSurplus(i) : found),
-        ...findTasks(i, isSettled && alarms(i.seen).length === 0),
+        ...findTasks(i, isSettled),
       ]);
     }
   }

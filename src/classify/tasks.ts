@@ -6,11 +6,12 @@
  */
 import { type Change, type Changes, tryKey } from "../model/change.ts";
 import type { Memory } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
 import { quiet } from "../playbook/effect_traits.ts";
+import { alarms } from "../rules/alarms.ts";
 import { unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { change, type Finding, hostNode, type Input, refusal } from "./input.ts";
-import type { Refusal } from "../model/refusal.ts";
 
 /** A task that has used its tries up is tried once more after this time. */
 const RETRY_MS = 86_400_000;
@@ -25,35 +26,59 @@ const checkFailed = (task: string, node: string, error: string): Refusal => ({
 /** `isSettled`: nothing else differs from the config. The leader comes last (S11). */
 export function findTasks(i: Input, isSettled: boolean): readonly Finding[] {
   const { seen, memory, wallMs, target: { policy, desired } } = i;
-  if (policy.paused) return [];
+  const raised = i.tasks?.length ? alarms(seen).map(({ reason }) => reason) : [];
   const healthy = seen.members.filter((m) => m.health === "healthy");
   const members = healthy.toSorted((a, b) => Number(a.leader) - Number(b.leader));
-  return (i.tasks ?? []).flatMap((task) =>
-    members.flatMap((member): readonly Finding[] => {
+  const completedMs = (task: string): number =>
+    Math.max(...Object.entries(memory.done ?? {}).flatMap(([key, ms]) => isOf(task, key) ? ms : []));
+  const times = { nowMs: wallMs, completedMs, isPlanned: (task: string) => completedMs(task) === wallMs };
+  return (i.tasks ?? []).flatMap((task) => {
+    const { name, cures, requestedMs } = task;
+    const isRequested = requestedMs !== undefined;
+    const isOnlyAlarm = raised.length === 1 && raised[0]?.kind === "refusesWrites" &&
+      raised[0].alarm === cures;
+    if ((policy.paused && !isRequested) || (cures !== undefined && !isOnlyAlarm)) return [];
+    const isUrgent = isOnlyAlarm || (isRequested && raised.every((one) => one?.kind === "refusesWrites"));
+    const mayDisturb = healthy.length === seen.members.length &&
+      (isUrgent || (isSettled && raised.length === 0));
+    return members.flatMap((member): readonly Finding[] => {
       const node = hostNode(i, member.node), host = seen.nodes[member.node ?? ""];
-      if (node === undefined || host === undefined || unfit(node, host) !== undefined) return [];
-      const unsure = { case: "task", task: task.name, member, node, why: "", disturbs: false } as const;
+      if (node === undefined || host === undefined) return [];
+      const not = unfit(node, host);
+      if (not !== undefined) return isRequested ? [refusal(not)] : [];
+      const unsure = { case: "task", task: name, member, node, why: "", disturbs: false } as const;
+      const lastMs = task.once ? completedMs(name) : memory.done?.[tryKey(unsure)] ?? -Infinity;
       // A clock that was set back must not suspend the task for longer than its interval.
-      if (Math.abs(wallMs - (memory.done?.[tryKey(unsure)] ?? -Infinity)) < task.everyMs) return [];
-      const error = host.taskErrors?.[task.name];
-      if (error !== undefined) return [refusal(checkFailed(task.name, node.name, error))];
-      const why = task.due({ seen, member, node, host, output: host.tasks?.[task.name], nowMs: wallMs });
+      const isDone = isRequested
+        ? requestedMs <= lastMs && lastMs <= wallMs
+        : Math.abs(wallMs - lastMs) < task.everyMs;
+      if (isDone) return [];
+      const error = host.taskErrors?.[name];
+      if (error !== undefined) return [refusal(checkFailed(name, node.name, error))];
+      const why = task.due({ seen, member, node, host, output: host.tasks?.[name], ...times });
       if (typeof why !== "string") return why ? [refusal(why)] : [];
       const steps = task.steps({ member, node, why }, { seen, desired, backup: false, joinTimeoutMs: 0 });
       const disturbs = steps.some(({ effect }) => !quiet(effect));
-      if (disturbs && !(isSettled && healthy.length === seen.members.length)) return [];
+      if (disturbs && !mayDisturb) return isRequested ? [refusal(notNow(name, seen.service))] : [];
       // A failure on one member stops the task for those after it, and is not repeated without end.
       const isRecent = Math.abs(wallMs - (memory.attempts[tryKey(unsure)]?.lastMs ?? 0)) < RETRY_MS;
-      const tried = triedEnough(
-        memory,
-        tryKey(unsure),
-        disturbs && isRecent ? policy.repairTries : Infinity,
-        wallMs,
-      );
-      return [tried === undefined ? change({ ...unsure, why, disturbs }) : refusal(tried)];
-    }).slice(0, 1)
-  );
+      const limit = disturbs && isRecent ? policy.repairTries : Infinity;
+      const tried = isRequested ? undefined : triedEnough(memory, tryKey(unsure), limit, wallMs);
+      return [
+        tried === undefined ? change({ ...unsure, why, disturbs, ...cures && { cures } }) : refusal(tried),
+      ];
+    }).slice(0, 1);
+  });
 }
+
+const isOf = (task: string, key: string): boolean => key.startsWith(`task:${task} on `);
+
+const notNow = (task: string, service: string): Refusal => ({
+  rule: "S7",
+  evidence: `the task ${task} interrupts each member in turn, and not all members are healthy`,
+  unblock: `first repair the members that \`quorate status ${service}\` names`,
+  reason: { kind: "stepForbids", step: task },
+});
 
 /** Plugins have rules for restarts, and need none for tasks: a task that disturbs a member is judged as a restart. */
 export const asRestart = ({ member, node, disturbs }: Changes["task"]): Change | undefined =>

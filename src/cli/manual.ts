@@ -70,6 +70,14 @@ export const manual = {
       ["snapshots metadata -o json", "one service, for a program"],
     ],
   },
+  defrag: {
+    usage: "SERVICE [--dry-run] [-o text|json]",
+    brief: "Defragment all members now, one at a time",
+    examples: [
+      ["defrag metadata --dry-run", "shows the steps"],
+      ["defrag metadata", "only while all members are healthy; the leader comes last"],
+    ],
+  },
   rebuild: {
     usage: "SERVICE NODE [--dry-run] [-o text|json]",
     brief: "Replace one member's data with a copy from the others",

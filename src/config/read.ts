@@ -5,6 +5,7 @@
  */
 import { dirname, isAbsolute, join } from "node:path";
 import * as v from "valibot";
+import { defragOf, maintenanceProblems } from "./maintenance.ts";
 import type { Policy } from "../model/observation.ts";
 import type { Plugin } from "../playbook/options.ts";
 import type { SshSettings } from "../ssh/settings.ts";
@@ -199,6 +200,7 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
       one.version === undefined ? [] : upgradeProblem(one, [...place, "version"]),
       optionProblems(plugin.options, one.options, [...place, "options"]),
       versionsTwice(service.options, [...place, "options"]),
+      maintenanceProblems(one, [...place, "policy"]),
       warnings(name, service.members.length, one.policy, place),
     );
     return [one];
@@ -303,6 +305,7 @@ const policyOf = (written: WrittenPolicy): Policy => ({
   deadlineMs: written.deadline,
   joinTimeoutMs: written.joinTimeout,
   backup: written.backup,
+  ...defragOf(written.defrag),
   paused: written.paused,
   removalWindowMs: written.removalWindow,
   replaceAfterMs: written.replaceAfter,

@@ -20,6 +20,7 @@ import {
   versionText,
   WORD,
 } from "./fields.ts";
+import { defragSchema } from "./maintenance.ts";
 import { optionsSchema } from "./options.ts";
 
 const VERSION = 1;
@@ -125,6 +126,7 @@ const policySchema = v.strictObject(
       ], "false, or a map of dir and keep"),
       {},
     ),
+    defrag: optional(defragSchema),
     paused: optional(v.pipe(flag, about("Look, but change nothing.")), false),
     removalWindow: optional(
       duration("Less than half of the voters are removed within this time, however often Quorate runs."),
@@ -192,7 +194,7 @@ const policySchema = v.strictObject(
       about("How Quorate applies the `version:` of the service."),
     )),
   },
-  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, paused, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
+  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, defrag, paused, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
 );
 export type WrittenPolicy = v.InferOutput<typeof policySchema>;
 

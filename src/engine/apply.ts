@@ -313,7 +313,14 @@ class Loop {
     const subject = subjectOf(change);
     const began = outside.clock.now();
     const names = steps.map((s) => ({ id: s.id, title: titleOf(s) }));
-    this.emit({ event: "changeStarted", case: change.case, subject, steps: names });
+    const cures = change.case === "task" && change.cures;
+    this.emit({
+      event: "changeStarted",
+      case: change.case,
+      subject,
+      steps: names,
+      ...cures && { cures },
+    });
     this.#view.concern(steps.flatMap(({ effect }) => "node" in effect ? [effect.node] : []));
     const end = await runSteps({
       run: this.service,
@@ -358,6 +365,8 @@ class Loop {
     }
     this.changed++;
     await this.#remember(afterTask(this.#memory, change, outside.clock.wall()));
+    // A task may change what the next task measures, whatever its effects are.
+    if (change.case === "task") this.#view.invalidate();
     if (steps.some(({ effect }) => effect.does === "reboots")) {
       // The reboot has ended the lock on that node. The next change takes all locks again, like a new run.
       const { reboot: _, ...memory } = this.#memory;

@@ -57,6 +57,8 @@ export interface Changes {
     readonly task: string;
     /** Its steps affect a running member. */
     readonly disturbs: boolean;
+    /** The alarm that it ends. */
+    readonly cures?: string;
   };
   /**
    * A person gives up a cluster whose quorum is lost, and begins again from what one node's disk holds (S19). `others`

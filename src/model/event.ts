@@ -39,6 +39,8 @@ export type Happening =
     readonly case: string;
     readonly subject: string;
     readonly steps: readonly { readonly id: string; readonly title: string }[];
+    /** The alarm that this task ends. */
+    readonly cures?: string;
   }
   | { readonly event: "stepStarted"; readonly step: StepName; readonly on: string; readonly command?: string }
   | { readonly event: "stepSkipped"; readonly step: StepName; readonly why: string }

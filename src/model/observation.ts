@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { DefragPolicy } from "./maintenance.ts";
 import type { BlockedPath } from "./network.ts";
 import type { HostNode, Latch, NodeFacts, Notice } from "./node.ts";
 import type { Quorum } from "./quorum.ts";
@@ -81,6 +82,8 @@ export interface Policy {
   readonly deadlineMs: number;
   readonly joinTimeoutMs: number;
   readonly backup: { readonly dir?: string; readonly keep: number } | false;
+  /** Left out: no defragmentation. */
+  readonly defrag?: DefragPolicy;
   readonly paused: boolean;
   /** S9: the limit on removals holds for this long, over all runs. Left out: for one run. */
   readonly removalWindowMs?: number;

@@ -21,7 +21,8 @@ import { lateValue } from "./late_values.ts";
 import type { Adopt } from "./adopt.ts";
 import { type Cases, stepsOf } from "./playbook.ts";
 import type { SnapshotBytes, SnapshotSight } from "./snapshot.ts";
-import { bindTask } from "./task.ts";
+import type { DefragPolicy } from "../model/maintenance.ts";
+import { bindTask, type Task } from "./task.ts";
 
 interface About {
   /** One sentence for editors and error messages. */
@@ -101,6 +102,8 @@ export interface Binding<O = Options> {
   readonly nodes: readonly HostNode[];
   /** `version:` of the service. */
   readonly version?: string | undefined;
+  /** `policy.defrag` of the service. */
+  readonly defrag?: DefragPolicy | undefined;
 }
 
 /** A plugin as the config and the engine see it. */
@@ -114,6 +117,8 @@ export interface Plugin {
   bind(to: Binding, playbook?: Cases<unknown>): Service;
   /** Its playbook upgrades members, so a service can have `version:`. */
   readonly upgrades?: true;
+  /** It has tasks for `policy.defrag`. */
+  readonly defragments?: true;
   /** How it takes over what others built (`quorate init --from`); left out: it does not. */
   readonly adopt?: Adopt;
   /** What a snapshot file that its playbook fetched holds; left out: nobody can tell. */
@@ -193,13 +198,16 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
   describe(to: Binding<OptionsOf<S>>): Described<B>;
   readonly adopt?: Adopt;
   readSnapshot?(file: SnapshotBytes): Promise<SnapshotSight>;
+  /** The tasks that `policy.defrag` turns on. They run with any playbook. */
+  defrag?(policy: DefragPolicy): readonly Task<B>[];
 }): Plugin => ({
   name: plugin.name,
   options: plugin.options,
   ...(plugin.playbook.upgrade === undefined ? {} : { upgrades: true }),
   ...(plugin.adopt === undefined ? {} : { adopt: plugin.adopt }),
   ...(plugin.readSnapshot === undefined ? {} : { readSnapshot: plugin.readSnapshot }),
-  bind({ name, options, nodes, version }, playbook) {
+  ...(plugin.defrag === undefined ? {} : { defragments: true }),
+  bind({ name, options, nodes, version, defrag }, playbook) {
     if (!areOptionsOf(plugin.options, options)) {
       throw new TypeError(`Cannot bind ${plugin.name} to ${name}: its options were not read by its own spec`);
     }
@@ -218,7 +226,9 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
     const lacking = needed.texts.find((name) => typeof given[name] !== "string") ??
       needed.functions.find((name) => typeof given[name] !== "function");
     if (lacking !== undefined) throw new TypeError(`what describe() returns has no ${lacking}`);
-    const cases: Cases<B> = playbook ?? plugin.playbook;
+    const chosen: Cases<B> = playbook ?? plugin.playbook;
+    const byPolicy = defrag && plugin.defrag?.(defrag);
+    const cases = byPolicy ? { ...chosen, tasks: [...byPolicy, ...chosen.tasks ?? []] } : chosen;
     const derived: Service["derived"] = (key, seen, desired) =>
       own.derived?.(key, seen, desired) ?? clusterValue(key, seen);
     return {

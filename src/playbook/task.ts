@@ -29,9 +29,23 @@ export interface TaskFacts<O> {
   readonly output: string | undefined;
   /** The wall clock, in milliseconds since 1970. */
   readonly nowMs: number;
+  /** When a task of this service was last completed on any member; -Infinity if never. */
+  completedMs(task: string): number;
+  /** `plan` has listed this task already, so the facts do not show its result yet. */
+  isPlanned(task: string): boolean;
 }
 
-export interface Task<O> {
+/** When a task may run, and how it is reported. */
+interface TaskTraits {
+  /** It runs on one member for the whole service, and on a follower if there is one. */
+  readonly once?: true;
+  /** It runs only while this is the service's only alarm, such as `NOSPACE`. No other task disturbs a member then. */
+  readonly cures?: string;
+  /** An operator asked for it at this time: it runs on each member that has not completed it since, whatever `every` is. */
+  readonly requestedMs?: number | undefined;
+}
+
+export interface Task<O> extends TaskTraits {
   /** Lower-case letters, digits and hyphens. */
   readonly name: string;
   /** It runs at most once in this time on each member, such as `7d`. The manager's state directory has the times. */
@@ -44,7 +58,7 @@ export interface Task<O> {
 }
 
 /** A task of one service, as the engine sees it. */
-export interface ServiceTask {
+export interface ServiceTask extends TaskTraits {
   readonly name: string;
   readonly everyMs: number;
   readonly check?: ((node: HostNode) => string | undefined) | undefined;
@@ -59,6 +73,9 @@ const FIELDS: Readonly<Record<keyof Task<never>, true>> = {
   check: true,
   due: true,
   steps: true,
+  once: true,
+  cures: true,
+  requestedMs: true,
 };
 
 /** A playbook with more tasks. Throws TypeError for a task whose name or interval is wrong. */
@@ -90,7 +107,7 @@ export const bindTask = <O>(
   task: Task<O>,
   bound: { readonly service: string; readonly options: O },
 ): ServiceTask => ({
-  name: task.name,
+  ...task,
   everyMs: millis(task.every) ?? NaN,
   check: task.check && ((node) => {
     const command = task.check?.({ ...bound, node });

@@ -11,6 +11,7 @@ import { fileJournal, recorder } from "../state/journal.ts";
 import { StateError } from "../state/state_error.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";
+import { withAlarmAlert } from "./alarm_alert.ts";
 
 interface ManagerSettings {
   /** The state directory. */
@@ -58,6 +59,7 @@ export class Manager {
 
     const runOne = async (run: Composition): Promise<number> => {
       const record = recorder(journal);
+      const alerts = notifier && withAlarmAlert(notifier);
       const report = (happening: Happening): Event => {
         const event: Event = {
           time: new Date().toISOString(),
@@ -66,7 +68,7 @@ export class Manager {
           ...happening,
         };
         onEvent(event);
-        notifier?.onEvent(event);
+        alerts?.onEvent(event);
         return event;
       };
       const emit = (happening: Happening): void => {
@@ -100,7 +102,7 @@ export class Manager {
         if (!(error instanceof StateError)) throw error;
         return exitCodeOf.failed;
       } finally {
-        await notifier?.ended(run.service.name);
+        await alerts?.ended(run.service.name);
         onEnded?.(run.service.name);
       }
     };

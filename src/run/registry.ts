@@ -43,6 +43,6 @@ export function bind(config: Config, one: ServiceConfig, targetOf = targetIn(con
 /** A service of a config by this playbook, or by its plugin's. */
 export const serviceOf = (
   { nodes }: Config,
-  { name, plugin, options, version }: ServiceConfig,
+  { name, plugin, options, version, policy }: ServiceConfig,
   playbook?: Cases<unknown>,
-): Service => plugin.bind({ name, options, nodes, version }, playbook);
+): Service => plugin.bind({ name, options, nodes, version, defrag: policy.defrag }, playbook);

@@ -3,7 +3,18 @@
  *
  * @module
  */
-import { type Asked, type Asks, type HostNode, type Identity, type NodeReading, type Notice, outputOf, type RecordedMember, type ServiceView, type Tri } from "quorate";
+import {
+  type Asked,
+  type Asks,
+  type HostNode,
+  type Identity,
+  type NodeReading,
+  type Notice,
+  outputOf,
+  type RecordedMember,
+  type ServiceView,
+  type Tri,
+} from "quorate";
 import { lastingAddress, readStale } from "../settings/address_change.ts";
 import { alarmNotices, alarmsOf } from "./alarms.ts";
 import { certificateNotices, invalidCertificates } from "./certificate_expiry.ts";
@@ -11,13 +22,24 @@ import { etcdFatalLine } from "./damage.ts";
 import { revisionAtIndex } from "./comparison.ts";
 import { databaseOf, quotaNotices } from "./database_size.ts";
 import { gatewayNotices, withGateway } from "./gateway.ts";
-import { idOf, isObject, type JsonObject, listOf, objectOf, parseJson, textOf, textsOf, wholeOf } from "./json.ts";
+import {
+  idOf,
+  isObject,
+  type JsonObject,
+  listOf,
+  objectOf,
+  parseJson,
+  textOf,
+  textsOf,
+  wholeOf,
+} from "./json.ts";
 import { etcdNotices } from "./warnings.ts";
 import { type EtcdOptions, peerUrl, scheme } from "../options.ts";
 import { identityOf, membersIn, storedMembers } from "./member_list.ts";
 import { inEffect } from "../settings/effective.ts";
 import { configFileOf, STALE } from "../settings/sources.ts";
 import { hasKnownFormat } from "../recovery/verified_releases.ts";
+import { readSpace } from "../tasks/space.ts";
 import { versionSaid } from "../versions/version.ts";
 import { isUnread, readDetails, readTold } from "./read_settings.ts";
 
@@ -36,7 +58,8 @@ export function readEtcd(
   const stale = readStale(asks, told ?? {}, node, own);
   const revision = wholeOf(objectOf(status?.header).revision);
   const settings = told && { ...told, ...(stale.all.length === 0 ? {} : { [STALE]: stale.all.join(",") }) };
-  const details = told && { ...readDetails(asks, options), revision };
+  const space = readSpace(status, settings);
+  const details = told && { ...readDetails(asks, options), revision, space };
   const view = viewOf(asks, status, node, options, settings);
   const installed = versionSaid(outputOf(asks.version)) ?? textOf(status?.version);
   return {

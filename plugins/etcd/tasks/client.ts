@@ -1,0 +1,13 @@
+/**
+ * etcdctl as one word, for the shell functions of tasks.
+ *
+ * @module
+ */
+import { renderCommand } from "quorate";
+import { etcdctl } from "../etcdctl.ts";
+import type { EtcdOptions } from "../options.ts";
+
+/** These functions set the timeout and the output format by flags, and etcdctl refuses a flag beside its variable. */
+export const clientText = (o: EtcdOptions, url: string): string =>
+  renderCommand(etcdctl(o, [url]), () => "")
+    .replace(/ etcdctl$/, " env -u ETCDCTL_COMMAND_TIMEOUT -u ETCDCTL_WRITE_OUT etcdctl");

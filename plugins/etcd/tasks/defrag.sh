@@ -1,0 +1,29 @@
+# Compacts and defragments etcd's database, and clears the alarm NOSPACE. CLIENT is the etcdctl command for one member (client.ts).
+
+# CLIENT ARGUMENT…
+etcd_client() (
+	client=$1
+	shift
+	sh -c "$client \"\$@\"" sh "$@"
+)
+
+# CLIENT REVISION: returns when this member has removed the history before REVISION. Each repetition commits the database, also
+# if it is rejected, and etcd counts pages as unused only two commits after it has freed them (3.5 to 3.7).
+etcd_compact() {
+	for _ in 1 2 3; do
+		etcd_said=$(etcd_client "$1" compact --physical --command-timeout=600s "$2" 2>&1) ||
+			case $etcd_said in *'has been compacted'*) ;; *) quorate_fail "$etcd_said" || return ;; esac
+	done
+}
+
+# CLIENT
+etcd_defrag() {
+	etcd_client "$1" defrag --command-timeout=600s
+}
+
+# CLIENT: etcdctl clears all alarms at once, so no other one may be raised.
+etcd_disarm() {
+	etcd_said=$(etcd_client "$1" alarm list) || return
+	case $etcd_said in *CORRUPT*) quorate_fail "the alarm CORRUPT is raised too: $etcd_said" || return ;; esac
+	etcd_client "$1" alarm disarm
+}

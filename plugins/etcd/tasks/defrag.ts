@@ -1,0 +1,213 @@
+/**
+ * The tasks of `policy.defrag`: routine defragmentation, and the way out of the alarm NOSPACE.
+ *
+ * The default thresholds are those of OpenShift's etcd operator. History is compacted only during NOSPACE: Kubernetes compacts
+ * every 5 minutes, but has to write a key first, which the alarm prevents.
+ *
+ * @module
+ */
+import {
+  below,
+  type Command,
+  type DefragPolicy,
+  type HostNode,
+  type Member,
+  node,
+  nothing,
+  parseVersion,
+  pauses,
+  type Refusal,
+  run,
+  sh,
+  type Step,
+  step,
+  type Task,
+  type TaskFacts,
+  type Version,
+  voters,
+} from "quorate";
+import { detailsOf } from "../details.ts";
+import { ownEndpoint } from "../etcdctl.ts";
+import { clientUrl } from "../options.ts";
+import type { Bound } from "../playbook.ts";
+import { clientText } from "./client.ts";
+import { MIB, mib, type Space, spaceDetails } from "./space.ts";
+
+type Facts = TaskFacts<Bound>;
+
+/** Longer than the timeout of etcdctl in defrag.sh. */
+const TIMEOUT_MS = 660_000;
+/** The alarm stays while a member is above this share of its quota: it would be raised again at once. */
+const FULL = 0.9;
+/** Earlier releases may corrupt a member that receives a snapshot during a defragmentation (versions/advisories.ts). */
+const FIXED: readonly Version[] = [[3, 4, 38], [3, 5, 23], [3, 6, 5]];
+
+export const defragTasks = (policy: DefragPolicy): readonly Task<Bound>[] => [
+  ...(policy.compact ? [compact, defragFull, disarm] : []),
+  {
+    name: "defrag",
+    every: "1h",
+    requestedMs: policy.requestedMs,
+    due(facts) {
+      const { space } = spaceDetails(facts.host);
+      if (policy.requestedMs !== undefined) return obstacle(facts, space) ?? "an operator asked for it";
+      // With fewer than 3 voters the service would stop, so only an operator decides when.
+      const isDue = space !== undefined && voters(facts.seen).length >= 3 &&
+        inWindow(policy.window, facts.nowMs) &&
+        space.size >= policy.minSizeMiB * MIB && unused(space) * 100 >= space.size * policy.unusedPercent;
+      return isDue ? obstacle(facts, space) ?? unusedText(space) : undefined;
+    },
+    steps: defragSteps,
+  },
+];
+
+const unused = ({ size, inUse }: Space): number => size - inUse;
+const unusedText = (space: Space): string => `${mib(unused(space))} of ${mib(space.size)} are unused`;
+const isReclaimable = (space: Space): boolean => unused(space) >= Math.min(space.quota, space.size) / 50;
+const isFull = ({ size, quota }: Space): boolean => size >= quota * FULL;
+
+/** A window may span midnight. */
+function inWindow(window: string | undefined, nowMs: number): boolean {
+  if (window === undefined) return true;
+  const [from = "", to = ""] = window.split("-");
+  const now = new Date(nowMs).toISOString().slice(11, 16);
+  return from < to ? from <= now && now < to : from <= now || now < to;
+}
+
+/** Why this member must not be defragmented. */
+function obstacle(
+  { member, node: { name }, host: { disk } }: Facts,
+  space: Space | undefined,
+): Refusal | undefined {
+  const version = parseVersion(member.version);
+  if (version === undefined || space === undefined || disk === undefined) {
+    return {
+      rule: "S24",
+      evidence:
+        `${name} is not defragmented, because its version, its size or its free disk space is unknown`,
+      unblock: "see `quorate status`",
+      reason: { kind: "stepUnknown", step: "defrag" },
+    };
+  }
+  const fixed = FIXED.find((one) => one[0] === version[0] && one[1] === version[1] && below(version, one));
+  if (fixed !== undefined) {
+    return {
+      rule: "S22",
+      evidence: `${name} runs etcd ${member.version}, whose defragmentation can corrupt data`,
+      unblock: `upgrade to ${fixed.join(".")} or later, or remove policy.defrag`,
+      reason: { kind: "unsupported", what: "defrag", version: member.version },
+    };
+  }
+  // etcd writes a second file beside the first, and its log needs room for another segment meanwhile.
+  const needed = space.inUse * 1.1 + 64 * MIB;
+  return disk.freeBytes >= needed ? undefined : {
+    rule: "node",
+    evidence: `defragmenting ${name} needs ${mib(needed)} on its data disk, and ${
+      mib(disk.freeBytes)
+    } are free`,
+    unblock: `free disk space on ${name}`,
+    reason: { kind: "diskFull", node: name },
+  };
+}
+
+const clientOf = ({ etcd }: Bound, member: Member, host: HostNode): string =>
+  clientText(etcd, ownEndpoint(member, host, etcd) ?? clientUrl(host, etcd));
+
+/** A step that takes no vote away. */
+const onNode = (id: string, title: string, host: HostNode, command: Command): Step =>
+  step(id, run(command), { title, on: node(host), effect: nothing, idempotent: true, timeoutMs: TIMEOUT_MS });
+
+function defragSteps(f: Pick<Facts, "options" | "member" | "node">): readonly Step[] {
+  return [
+    step(`defrag:${f.node.name}`, run(sh`etcd_defrag ${clientOf(f.options, f.member, f.node)}`), {
+      title: `defragment ${f.node.name}, which does not serve meanwhile`,
+      on: node(f.node),
+      effect: pauses(f.node),
+      idempotent: true,
+      timeoutMs: TIMEOUT_MS,
+    }),
+  ];
+}
+
+/** The sizes of all members; undefined unless all are healthy and known. */
+function spaces({ seen }: Facts): readonly (Space & { readonly node: string })[] | undefined {
+  const known = seen.members.flatMap(({ node = "", health }) => {
+    const { space } = spaceDetails(seen.nodes[node]);
+    return health === "healthy" && space !== undefined ? [{ ...space, node }] : [];
+  });
+  return known.length === seen.members.length ? known : undefined;
+}
+
+/** The facts alone decide whether these are due, so that they resume after a crash. */
+const duringAlarm = { cures: "NOSPACE", every: "1ms" } as const;
+
+const compact: Task<Bound> = {
+  ...duringAlarm,
+  name: "compact",
+  once: true,
+  due(facts) {
+    const all = spaces(facts);
+    if (all === undefined) return undefined;
+    const lastMs = facts.completedMs("compact"), ageMs = Math.abs(facts.nowMs - lastMs);
+    const isNewAlarm = lastMs <= facts.completedMs("disarm") || ageMs > 1_800_000;
+    // An operator may have deleted keys since the last compaction.
+    const isStuck = ageMs > 30_000 && all.some(isFull) && !all.some(isReclaimable);
+    return (isNewAlarm && !facts.isPlanned("compact")) || isStuck ? "the alarm NOSPACE is raised" : undefined;
+  },
+  steps(f) {
+    const revision = `${detailsOf(f.seen.nodes[f.node.name]).revision ?? 1}`;
+    return voters(f.seen).flatMap((member) =>
+      f.options.nodes.filter(({ name }) => name === member.node).map((host) =>
+        onNode(
+          `compact:${host.name}`,
+          `discard the history before revision ${revision}, and wait until ${host.name} has done so`,
+          host,
+          sh`etcd_compact ${clientOf(f.options, member, host)} ${revision}`,
+        )
+      )
+    );
+  },
+};
+
+const defragFull: Task<Bound> = {
+  ...duringAlarm,
+  name: "defrag-full",
+  due(facts) {
+    const { space } = spaceDetails(facts.host);
+    if (facts.isPlanned("compact")) return obstacle(facts, space) ?? "the compaction frees space";
+    return space !== undefined && isReclaimable(space)
+      ? obstacle(facts, space) ?? unusedText(space)
+      : undefined;
+  },
+  steps: defragSteps,
+};
+
+const disarm: Task<Bound> = {
+  ...duringAlarm,
+  name: "disarm",
+  once: true,
+  due(facts) {
+    const all = spaces(facts);
+    if (all === undefined) return undefined;
+    const full = all.filter(isFull);
+    if (full.length === 0 || facts.isPlanned("defrag-full")) return "all members are below their quota";
+    const stuck = full.find((one) => !isReclaimable(one));
+    return stuck === undefined || facts.isPlanned("compact") ? undefined : {
+      rule: "alarm",
+      evidence: `live data fills the quota: after compaction, ${stuck.node} uses ${mib(stuck.inUse)} of ${
+        mib(stuck.quota)
+      }`,
+      unblock:
+        "delete keys, or raise ETCD_QUOTA_BACKEND_BYTES under options.env; `quorate apply` then clears the alarm",
+      reason: { kind: "unsupported", what: "liveData" },
+    };
+  },
+  steps: (f) => [
+    onNode(
+      "disarm",
+      "clear the alarm NOSPACE",
+      f.node,
+      sh`etcd_disarm ${clientOf(f.options, f.member, f.node)}`,
+    ),
+  ],
+};

@@ -65,7 +65,13 @@ export * from "./src/playbook/step.ts";
 export type * from "./src/playbook/supervisor.ts";
 export * from "./src/playbook/survey.ts";
 export type { DefragPolicy } from "./src/model/maintenance.ts";
-export { type Task, type TaskFacts, withTasks } from "./src/playbook/task.ts";
+export {
+  type BackupCommands,
+  type BackupFacts,
+  type Task,
+  type TaskFacts,
+  withTasks,
+} from "./src/playbook/task.ts";
 export { type TarBytes, tarEntries, type TarEntry } from "./src/playbook/tar.ts";
 export * from "./src/playbook/unit_text.ts";
 export * from "./src/playbook/upgrades.ts";

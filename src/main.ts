@@ -12,6 +12,7 @@ import { versionText } from "./cli/version.ts";
 const WRITING = [
   "alert",
   "apply",
+  "backup",
   "defrag",
   "edit",
   "failback",
@@ -23,6 +24,7 @@ const WRITING = [
   "recover",
   "restore",
   "schedule",
+  "snapshots",
   "status",
   "types",
   "watch",

@@ -14,6 +14,8 @@ import { outsideNetwork } from "./settings/public_network.ts";
 import { hostOf, monitorOn, placeOf, portsOf } from "./options.ts";
 import { cephMonPlaybook } from "./playbook.ts";
 import { electionOf, readMonitor, readPeers } from "./check/read.ts";
+import backupShell from "./tasks/backup.sh" with { type: "text" };
+import { monitorBackup } from "./tasks/backup.ts";
 import { cephMonShell } from "./shell.ts";
 import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
 import { monitorSurvey } from "./recovery/survey.ts";
@@ -23,6 +25,8 @@ import { upgradeForbids, upgradesOf } from "./upgrade/path.ts";
 export { cephMonPlaybook } from "./playbook.ts";
 export type { CephMonOptions } from "./options.ts";
 
+const shell = `${cephMonShell}\n${backupShell}`;
+
 /** Keeps the monitors of a Ceph cluster that packages installed, 16 and later; those of cephadm and Rook keep themselves. */
 export const cephMon = definePlugin({
   name: "ceph-mon",
@@ -30,6 +34,7 @@ export const cephMon = definePlugin({
   playbook: cephMonPlaybook,
   adopt: adoptMonitors,
   readSnapshot,
+  backup: monitorBackup,
   describe: ({ name, options, nodes }) => ({
     facts: { ceph: options, nodes },
     ...placeOf("ID"),
@@ -39,7 +44,7 @@ export const cephMon = definePlugin({
       ...["perl", "ceph", "ceph-mon", "ceph-kvstore-tool", "monmaptool", "tar", "gzip"],
       ...(options.createCluster ? ["ceph-authtool"] : []),
     ],
-    shell: cephMonShell,
+    shell,
     check: (node, reads) => monitorCheck(options, node, reads),
     read: (asks, node) => readMonitor(asks, monitorOn(node, options)),
     claims: (member, node) => member.peerUrls.some((url) => hostOf(url) === node.address),

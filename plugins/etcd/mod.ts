@@ -24,13 +24,15 @@ import { leftover } from "./upgrade/leftovers.ts";
 import { upgradesOf } from "./upgrade/path.ts";
 import { cannotRestore } from "./versions/rules.ts";
 import { detailsOf } from "./details.ts";
+import backupShell from "./tasks/backup.sh" with { type: "text" };
+import { etcdBackup } from "./tasks/backup.ts";
 import defragShell from "./tasks/defrag.sh" with { type: "text" };
 import { defragTasks } from "./tasks/defrag.ts";
 
 export { etcdPlaybook } from "./playbook.ts";
 export type { EtcdOptions, EtcdTls } from "./options.ts";
 
-const shell = [etcdShell, defragShell].join("\n");
+const shell = [etcdShell, defragShell, backupShell].join("\n");
 
 /** A learner this many entries behind catches up within the round trip that promotes it. */
 const IN_SYNC_ENTRIES = 1000n;
@@ -54,6 +56,7 @@ export const etcd = definePlugin({
   playbook: etcdPlaybook,
   adopt: adoptEtcd,
   readSnapshot,
+  backup: etcdBackup,
   defrag: defragTasks,
   describe: ({ name, options, nodes, version }) => ({
     facts: { etcd: options, nodes, version },

@@ -16,6 +16,8 @@ import { zookeeperPlaybook } from "./playbook.ts";
 import { readPeers, readZooKeeper } from "./check/read.ts";
 import { growsAgain, listText, listToJoin } from "./static/server_list.ts";
 import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
+import backupShell from "./tasks/backup.sh" with { type: "text" };
+import { withPurgeNotice, zookeeperBackup } from "./tasks/backup.ts";
 import { shellOf } from "./shell.ts";
 import { zookeeperOptions } from "./options_spec.ts";
 import { zookeeperSurvey } from "./recovery/survey.ts";
@@ -54,6 +56,7 @@ export const zookeeper = definePlugin({
   playbook: zookeeperPlaybook,
   adopt: adoptZooKeeper,
   readSnapshot,
+  backup: zookeeperBackup,
   describe: ({ name, options, nodes }) => ({
     facts: { zookeeper: options, nodes },
     unit: options.unit,
@@ -70,9 +73,9 @@ export const zookeeper = definePlugin({
       ...(options.clientTls ? ["openssl"] : []),
       ...(options.clientSasl === undefined ? [] : ["awk", "dd", "md5sum", "mkfifo"]),
     ],
-    shell: shellOf(options),
+    shell: `${shellOf(options)}\n${backupShell}`,
     check: (node) => zookeeperCheck(options, node),
-    read: (asks, node) => readZooKeeper(asks, options, nodes, node),
+    read: (asks, node) => withPurgeNotice(readZooKeeper(asks, options, nodes, node)),
     claims: (member, node) => member.peerUrls.includes(peerAddress(node, options)),
     forbids: (change, seen) =>
       unverifiedForbids(change, seen) ?? unprovenForbids(change, seen) ??

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Outcome } from "../model/event.ts";
+import type { BackupStatus } from "../model/maintenance.ts";
 import type { Account } from "./run_summary.ts";
 import { isWell } from "./message.ts";
 
@@ -24,6 +25,16 @@ const families = {
   quorate_writes_refused: ["gauge", "1 while the service itself refuses every write."],
   quorate_node_manageable: ["gauge", "Whether a change could be made on a node when it was last looked at."],
   quorate_refused: ["gauge", "1 for each safety rule that refused a change in the newest run."],
+  quorate_backup_timestamp_seconds: ["gauge", "When the newest backup was taken; 0 if there is none."],
+  quorate_backup_verified_timestamp_seconds: [
+    "gauge",
+    "When the newest verified backup was taken; 0 if there is none.",
+  ],
+  quorate_backup_copy_timestamp_seconds: [
+    "gauge",
+    "When the newest backup at a target was taken; 0 if there is none.",
+  ],
+  quorate_backup_problems: ["gauge", "Backups and copies that have failed or are overdue."],
 } as const;
 type Family = keyof typeof families;
 
@@ -66,6 +77,30 @@ export function updated(
     keysOf.get(service)?.push(key);
   }
   for (const account of accounts) addRun(now, keysOf.get(account.service) ?? [], account);
+  return now;
+}
+
+/** The samples with the current state of these services' backups. */
+export function withBackups(
+  before: Samples,
+  services: ReadonlyMap<string, BackupStatus | undefined>,
+): Samples {
+  const now = new Map(
+    [...before].filter(([key]) =>
+      !services.has(/^quorate_backup_\w+\{service="([^"]*)"/.exec(key)?.[1] ?? "")
+    ),
+  );
+  for (const [service, status] of services) {
+    if (status === undefined) continue;
+    const set = (family: Family, ms = 0, more: Labels = {}) =>
+      now.set(keyOf(family, { service, ...more }), ms / 1000);
+    set("quorate_backup_timestamp_seconds", status.newestMs);
+    set("quorate_backup_verified_timestamp_seconds", status.verifiedMs);
+    for (const { url, takenMs } of status.copies) {
+      set("quorate_backup_copy_timestamp_seconds", takenMs, { target: url });
+    }
+    now.set(keyOf("quorate_backup_problems", { service }), status.problems.length);
+  }
   return now;
 }
 

@@ -28,6 +28,7 @@ const commands: Readonly<Record<Name, () => Promise<{ readonly default: Command<
   status: () => import("./commands/status.ts"),
   hosts: () => import("./commands/hosts.ts"),
   snapshots: () => import("./commands/snapshots.ts"),
+  backup: () => import("./commands/backup.ts"),
   defrag: () => import("./commands/defrag.ts"),
   rebuild: () => import("./commands/rebuild.ts"),
   recover: () => import("./commands/recover.ts"),

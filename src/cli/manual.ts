@@ -64,10 +64,18 @@ export const manual = {
   },
   snapshots: {
     usage: "[-o text|json|yaml] [SERVICE...]",
-    brief: "List the snapshots on this machine",
+    brief: "List the snapshots on this machine, and their copies",
     examples: [
       ["snapshots", "age, size, revision and checksum; names damaged files"],
       ["snapshots metadata -o json", "one service, for a program"],
+    ],
+  },
+  backup: {
+    usage: "SERVICE [-o text|json]",
+    brief: "Take a backup now, verify it, and copy it",
+    examples: [
+      ["backup metadata", "it is never deleted automatically"],
+      ["backup metadata -v", "with each command"],
     ],
   },
   defrag: {
@@ -95,11 +103,13 @@ export const manual = {
     ],
   },
   restore: {
-    usage: "SERVICE [--snapshot FILE] [--gone NODE...] [--from NODE] [--foreign] [--dry-run] " +
+    usage:
+      "SERVICE [--snapshot FILE] [--identity FILE] [--gone NODE...] [--from NODE] [--foreign] [--dry-run] " +
       "[--yes-lose-writes] [-o text|json|sh]",
     brief: "Start again from a snapshot",
     examples: [
       ["restore metadata --dry-run", "the newest snapshot: shows the steps, and what is lost"],
+      ["restore metadata --identity key.txt", "the newest one, also if it is an encrypted copy"],
       ["restore metadata --snapshot /root/snapshot.db", "another one: shows the same, asks, and does it"],
     ],
   },

@@ -4,13 +4,118 @@
  * @module
  */
 import * as v from "valibot";
-import { DEFRAG_DEFAULTS, type DefragPolicy } from "../model/maintenance.ts";
+import {
+  type BackupPolicy,
+  type CopyTarget,
+  DEFRAG_DEFAULTS,
+  type DefragPolicy,
+  RETENTION_DEFAULTS,
+} from "../model/maintenance.ts";
 import type { ServiceConfig } from "./config.ts";
-import { flag, integer, text } from "./fields.ts";
+import { file, flag, integer, interval, path, text } from "./fields.ts";
+import { isMap, keyProblems } from "./keys.ts";
 import type { Finding, Place } from "./source.ts";
 
 const about = v.description;
 const optional = v.exactOptional;
+
+const HOST = String.raw`(?:[A-Za-z0-9_][A-Za-z0-9_.-]*|\[[0-9A-Fa-f:.]+\])(?::[0-9]{1,5})?`;
+const PATH = String.raw`(?:/(?!\.\.?(?:/|$))[A-Za-z0-9_.=+@-]+)`;
+const S3 = `s3://[a-z0-9][a-z0-9._-]+${PATH}*/?`;
+const TARGET = "an absolute path, ssh://USER@HOST/PATH, s3://BUCKET/PREFIX, or a map with url";
+
+const bucketSchema = v.strictObject({
+  url: text("s3://BUCKET or s3://BUCKET/PREFIX", new RegExp(`^${S3}$`)),
+  endpoint: optional(text("a URL such as https://s3.example.org:9000", new RegExp(`^https?://${HOST}/?$`))),
+  region: optional(text("a region such as eu-central-1", /^[A-Za-z0-9_-]+$/)),
+  pathStyle: optional(flag),
+  ca: optional(file),
+  credentialsFile: optional(file),
+}, "a map of url, endpoint, region, pathStyle, ca and credentialsFile");
+
+const count = (doc: string, min: number, fallback: number) =>
+  optional(v.pipe(integer(min, 10_000), about(doc)), fallback);
+const BACKUP = "false, or a map of dir, keep, every, verify, retain, copyTo and encryptTo";
+
+export const backupSchema = v.union([
+  v.pipe(v.literal(false), about("No snapshot before a change.")),
+  v.pipe(
+    v.strictObject({
+      dir: optional(v.pipe(path, about("A folder on the management node."))),
+      keep: optional(
+        v.pipe(
+          integer(1, 1_000_000),
+          about("How many snapshots before changes are kept, and how many sets of old data on each node."),
+        ),
+        10,
+      ),
+      every: optional(
+        interval("Take a backup this often, such as `6h`. Default: no scheduled backups.", 1_000),
+      ),
+      verify: optional(v.pipe(flag, about("Restore each backup on a follower as a test. Default: true."))),
+      retain: optional(v.pipe(
+        v.strictObject({
+          last: count("Keep this many of the newest.", 1, RETENTION_DEFAULTS.last),
+          daily: count("Also keep the newest of this many days.", 0, RETENTION_DEFAULTS.daily),
+          weekly: count("Also keep the newest of this many weeks.", 0, RETENTION_DEFAULTS.weekly),
+        }, "a map of last, daily and weekly"),
+        about("How many scheduled backups are kept, here and at each copy."),
+      )),
+      copyTo: optional(v.pipe(
+        v.array(
+          v.union([
+            text(
+              TARGET,
+              new RegExp(`^(?:${PATH}+/?|ssh://(?:[A-Za-z0-9_][A-Za-z0-9_.-]*@)?${HOST}${PATH}+/?|${S3})$`),
+            ),
+            bucketSchema,
+          ], TARGET),
+          "a list of directories, ssh:// and s3:// URLs",
+        ),
+        about(
+          "Where each backup is copied to: directories, `ssh://` and `s3://` URLs. A bucket may be a map of url, endpoint, region, pathStyle, ca and credentialsFile.",
+        ),
+      )),
+      encryptTo: optional(v.pipe(
+        v.array(
+          text("a public key of age, which starts with age1", /^age1[a-z0-9]{58,}$/),
+          "a list of public keys of age",
+        ),
+        v.minLength(1, "a list of public keys of age, one at least"),
+        about("Encrypt the copies for these age recipients."),
+      )),
+    }, BACKUP),
+    about("A snapshot before each change of members, and scheduled backups."),
+  ),
+], BACKUP);
+
+/** `placed` resolves a path against the folder of the config. */
+export function backupOf(
+  written: v.InferOutput<typeof backupSchema>,
+  placed: (path: string) => string,
+): BackupPolicy | false {
+  if (written === false) return false;
+  const { every, copyTo, ...same } = written;
+  const targets = copyTo?.map((one) => {
+    const target: CopyTarget = typeof one === "string" ? { url: one } : one;
+    const { url, ca, credentialsFile } = target;
+    return {
+      ...target,
+      url: url.replace(/\/$/, ""),
+      ...ca && { ca: placed(ca) },
+      ...credentialsFile && { credentialsFile: placed(credentialsFile) },
+    };
+  });
+  return { ...same, ...every && { everyMs: every }, ...targets && { copyTo: targets } };
+}
+
+/** Unknown and missing keys of buckets; `keys.ts` does not check the items of lists. */
+export function* bucketProblems(policy: unknown, place: Place): Generator<Finding> {
+  const targets = isMap(policy) && isMap(policy["backup"]) ? policy["backup"]["copyTo"] : undefined;
+  for (const [at, one] of Array.isArray(targets) ? targets.entries() : []) {
+    if (isMap(one)) yield* keyProblems(bucketSchema, one, [...place, "backup", "copyTo", at]);
+  }
+}
 
 const WINDOW = /^((?:[01][0-9]|2[0-3]):[0-5][0-9])-(?!\1)(?:[01][0-9]|2[0-3]):[0-5][0-9]$/;
 const DEFRAG = "true, false, or a map of unusedPercent, minSizeMiB, window and compact";
@@ -54,6 +159,21 @@ export const defragOf = (
 
 /** Maintenance that the service's plugin does not offer. `place` is that of the policy. */
 export function* maintenanceProblems({ plugin, policy }: ServiceConfig, place: Place): Generator<Finding> {
+  const { everyMs, copyTo = [], encryptTo } = policy.backup || {};
+  const ofBackup = (key: string, message: string, hint: string): Finding => ({
+    place: [...place, "backup", key],
+    on: "key",
+    said: { message, hint },
+  });
+  if (everyMs !== undefined && plugin.backup === undefined) {
+    yield ofBackup("every", `the plugin ${plugin.name} has no backups`, "remove every");
+  }
+  if (encryptTo !== undefined && copyTo.length === 0) {
+    yield ofBackup("encryptTo", "only copies are encrypted, and there are none", "add copyTo");
+  }
+  if (new Set(copyTo.map(({ url }) => url)).size < copyTo.length) {
+    yield ofBackup("copyTo", "copyTo has the same URL twice", "give each target its own path or prefix");
+  }
   if (policy.defrag !== undefined && plugin.defragments !== true) {
     yield {
       place: [...place, "defrag"],

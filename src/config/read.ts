@@ -5,7 +5,7 @@
  */
 import { dirname, isAbsolute, join } from "node:path";
 import * as v from "valibot";
-import { defragOf, maintenanceProblems } from "./maintenance.ts";
+import { backupOf, bucketProblems, defragOf, maintenanceProblems } from "./maintenance.ts";
 import type { Policy } from "../model/observation.ts";
 import type { Plugin } from "../playbook/options.ts";
 import type { SshSettings } from "../ssh/settings.ts";
@@ -167,6 +167,7 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
     schemas.set(raw.plugin, schema);
     const service = read(schema, value, place);
     note(
+      bucketProblems(raw.policy, [...place, "policy"]),
       pluginProblem(raw.plugin, plugins, [...place, "plugin"]),
       nodeNames.size === 0 ? [] : memberProblems(raw.members, nodeNames, unknownNode, [...place, "members"]),
       nodeNames.size === 0
@@ -194,7 +195,7 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
         : {}),
       ...(service.version === undefined ? {} : { version: withoutV(service.version) }),
       options: withSources(service.options, isAbsolute(folder) ? folder : join(cwd, folder)),
-      policy: policyOf(service.policy),
+      policy: policyOf(service.policy, folder),
     };
     note(
       one.version === undefined ? [] : upgradeProblem(one, [...place, "version"]),
@@ -237,6 +238,8 @@ const entries = (value: unknown): readonly (readonly [string, unknown])[] =>
 /** What valibot says of values; what it says of keys is said better by `keys.ts`. */
 function valueFindings(issue: v.BaseIssue<unknown>, source: Source, above: Place): readonly Finding[] {
   if (issue.path?.at(-1)?.origin === "key") return [];
+  // In a list that stands for a map, valibot takes the method `every` for a key.
+  if (issue.path?.some(({ type, input }) => type === "object" && Array.isArray(input))) return [];
   const place = [
     ...above,
     ...(issue.path ?? []).map((item): string | number =>
@@ -299,12 +302,12 @@ function sshSettings({ become, connectTimeout, ...same }: WrittenSsh): SshSettin
 
 const alertsOf = ({ timeout, ...same }: WrittenAlerts): Alerts => ({ ...same, timeoutMs: timeout });
 
-const policyOf = (written: WrittenPolicy): Policy => ({
+const policyOf = (written: WrittenPolicy, folder: string): Policy => ({
   stabilizeMs: written.stabilize,
   deadAfterMs: written.deadAfter,
   deadlineMs: written.deadline,
   joinTimeoutMs: written.joinTimeout,
-  backup: written.backup,
+  backup: backupOf(written.backup, placedIn(folder)),
   ...defragOf(written.defrag),
   paused: written.paused,
   removalWindowMs: written.removalWindow,

@@ -38,16 +38,16 @@ services:
     # The desired members. Edit this list, and \`quorate apply\` does the rest.
     members: [n1, n2, n3]
 ${optionLines(plugin.options)}
-    # policy:
-    #   stabilize: 5s            # how long members must be healthy before the next change
-    #   deadline: 10m            # how long one run may take; the next run continues
-    #   joinTimeout: 30m         # how long a new member may take to catch up
-    #   backup: { keep: 10 }     # snapshots before changes; false for none
-    #   paused: false            # true: look, but change nothing
-    #   moveAll: false           # true: allow a change that keeps none of the present members
-    #   removeUnfenced: false    # true: allow the removal of a member whose node is in no config
-    #   repairTries: 5           # how often one repair is tried before it is only reported
-    #   alertAfter: 5m           # how long a host must be unreachable before an alert is sent
+    policy:
+${maintenanceLines(plugin)}
+      # stabilize: 5s            # how long members must be healthy before the next change
+      # deadline: 10m            # how long one run may take; the next run continues
+      # joinTimeout: 30m         # how long a new member may take to catch up
+      # paused: false            # true: look, but change nothing
+      # moveAll: false           # true: allow a change that keeps none of the present members
+      # removeUnfenced: false    # true: allow the removal of a member whose node is in no config
+      # repairTries: 5           # how often one repair is tried before it is only reported
+      # alertAfter: 5m           # how long a host must be unreachable before an alert is sent
 
 # An alert is sent when a problem begins, and one when it ends. \`quorate explain alerts\` shows every key.
 # metrics: { textfile: /var/lib/prometheus/node-exporter/quorate.prom }
@@ -57,6 +57,19 @@ ${optionLines(plugin.options)}
 #   on: [change, refusal, failure, quorumLost, recovery]
 `;
 }
+
+const maintenanceLines = ({ backup, defragments }: Plugin): string =>
+  [
+    "backup:",
+    "  keep: 10                 # snapshots before changes",
+    ...(backup === undefined ? [] : [
+      "  every: 6h                # each backup is restored on a follower as a test",
+      "  # copyTo: [/mnt/backups, ssh://backup.example.org/srv/quorate, s3://bucket/prefix]",
+    ]),
+    ...(defragments
+      ? ["defrag: { compact: true }  # compact: discard old revisions when the database is full"]
+      : []),
+  ].map((line) => `      ${line}`).join("\n");
 
 /** Required options stand as they must be written; the others, with their defaults, are commented out. */
 function optionLines(spec: OptionsSpec): string {

@@ -13,14 +13,13 @@ import {
   host,
   integer,
   name,
-  path,
   port,
   promFile,
   text,
   versionText,
   WORD,
 } from "./fields.ts";
-import { defragSchema } from "./maintenance.ts";
+import { backupSchema, defragSchema } from "./maintenance.ts";
 import { optionsSchema } from "./options.ts";
 
 const VERSION = 1;
@@ -105,27 +104,7 @@ const policySchema = v.strictObject(
       duration("How long a member may take to start and to copy the data, over several runs.", 1),
       "30m",
     ),
-    backup: optional(
-      v.union([
-        v.pipe(v.literal(false), about("No snapshot before a change.")),
-        v.pipe(
-          v.strictObject({
-            dir: optional(v.pipe(path, about("A folder on the management node."))),
-            keep: optional(
-              v.pipe(
-                integer(1, 1_000_000),
-                about(
-                  "How many snapshots are kept, and how many sets of old data on each node.",
-                ),
-              ),
-              10,
-            ),
-          }, "false, or a map of dir and keep"),
-          about("A snapshot before each change of members."),
-        ),
-      ], "false, or a map of dir and keep"),
-      {},
-    ),
+    backup: optional(backupSchema, {}),
     defrag: optional(defragSchema),
     paused: optional(v.pipe(flag, about("Look, but change nothing.")), false),
     removalWindow: optional(

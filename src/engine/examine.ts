@@ -40,6 +40,18 @@ export const inputOf = (
 
 /** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
 export async function lookAt(run: ServiceRun): Promise<Looked> {
+  const looked = await checkService(run), backups = run.backupStatus?.();
+  if (backups === undefined) return looked;
+  const problems = backups.problems.map((
+    r,
+  ) => ({ code: "backup", text: `${r.evidence}. ${r.unblock}` } as const));
+  return {
+    ...looked,
+    seen: { ...looked.seen, backups, notices: [...looked.seen.notices ?? [], ...problems] },
+  };
+}
+
+async function checkService(run: ServiceRun): Promise<Looked> {
   const view = viewOf(run, answerOn(run));
   const [checked, memory] = await Promise.all([view.observe(), run.outside.store.readMemory()]);
   const wallMs = run.outside.clock.wall();

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Fleet, Reply } from "../model/fleet.ts";
+import type { BackupStatus } from "../model/maintenance.ts";
 import type { Memory, Target } from "../model/observation.ts";
 import type { Service } from "../playbook/plugin.ts";
 import type { SnapshotBytes } from "../playbook/snapshot.ts";
@@ -88,6 +89,8 @@ export interface ServiceRun extends Request {
 export interface Request {
   /** The node whose member an operator wants rebuilt before anything else. */
   readonly rebuild?: string;
+  /** With scheduled backups: reads their current state. */
+  backupStatus?(): BackupStatus;
   /** An operator wants the configured members in place of the spares. */
   readonly failback?: true;
 }

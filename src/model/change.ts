@@ -115,6 +115,8 @@ export interface KeptSnapshot {
   readonly path: string;
   /** Lower-case hex SHA-256 of the whole file. */
   readonly sha256: string;
+  /** How long ago it was taken, in milliseconds. */
+  readonly ageMs?: number;
 }
 
 export type Case = keyof Changes;

@@ -173,7 +173,8 @@ export interface Notice {
     | "unit"
     | "tool"
     | "spare"
-    | "aside";
+    | "aside"
+    | "backup";
   readonly text: string;
   /** Nothing is wrong: only `--verbose` shows it. */
   readonly minor?: true;

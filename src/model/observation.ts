@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { DefragPolicy } from "./maintenance.ts";
+import type { BackupPolicy, BackupStatus, DefragPolicy } from "./maintenance.ts";
 import type { BlockedPath } from "./network.ts";
 import type { HostNode, Latch, NodeFacts, Notice } from "./node.ts";
 import type { Quorum } from "./quorum.ts";
@@ -49,6 +49,8 @@ export interface Observation {
   readonly blocked?: readonly BlockedPath[];
   /** Warnings about the service as a whole. */
   readonly notices?: readonly Notice[];
+  /** Only for `status` and `plan`, and only with scheduled backups. */
+  readonly backups?: BackupStatus;
 }
 
 /** Members whose data differs at the same point of the history. */
@@ -81,7 +83,7 @@ export interface Policy {
   readonly deadAfterMs: number;
   readonly deadlineMs: number;
   readonly joinTimeoutMs: number;
-  readonly backup: { readonly dir?: string; readonly keep: number } | false;
+  readonly backup: BackupPolicy | false;
   /** Left out: no defragmentation. */
   readonly defrag?: DefragPolicy;
   readonly paused: boolean;

@@ -183,6 +183,8 @@ export interface Reasons {
   readonly paused: Readonly<Record<never, never>>;
   /** The node has the last member with the former version, and `policy.upgrade` asks for a person. */
   readonly upgradePaused: { readonly node: string; readonly version: string };
+  /** A backup, or its copy to `target`, has failed or is overdue. */
+  readonly backupMissing: { readonly target?: string | undefined };
   readonly notWritable: Readonly<Record<never, never>>;
   /** A step stands where it must not, or has the id of another one. */
   readonly wrongStep: { readonly step: string };

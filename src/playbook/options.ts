@@ -22,7 +22,7 @@ import type { Adopt } from "./adopt.ts";
 import { type Cases, stepsOf } from "./playbook.ts";
 import type { SnapshotBytes, SnapshotSight } from "./snapshot.ts";
 import type { DefragPolicy } from "../model/maintenance.ts";
-import { bindTask, type Task } from "./task.ts";
+import { type BackupCommands, bindTask, type Task } from "./task.ts";
 
 interface About {
   /** One sentence for editors and error messages. */
@@ -119,6 +119,8 @@ export interface Plugin {
   readonly upgrades?: true;
   /** It has tasks for `policy.defrag`. */
   readonly defragments?: true;
+  /** The commands of `policy.backup.every` and `quorate backup` for a service. Left out: it has no backups. */
+  backup?(to: Binding): BackupCommands<undefined>;
   /** How it takes over what others built (`quorate init --from`); left out: it does not. */
   readonly adopt?: Adopt;
   /** What a snapshot file that its playbook fetched holds; left out: nobody can tell. */
@@ -200,6 +202,8 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
   readSnapshot?(file: SnapshotBytes): Promise<SnapshotSight>;
   /** The tasks that `policy.defrag` turns on. They run with any playbook. */
   defrag?(policy: DefragPolicy): readonly Task<B>[];
+  /** Needs `readSnapshot`. */
+  readonly backup?: BackupCommands<B>;
 }): Plugin => ({
   name: plugin.name,
   options: plugin.options,
@@ -207,6 +211,20 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
   ...(plugin.adopt === undefined ? {} : { adopt: plugin.adopt }),
   ...(plugin.readSnapshot === undefined ? {} : { readSnapshot: plugin.readSnapshot }),
   ...(plugin.defrag === undefined ? {} : { defragments: true }),
+  ...(plugin.backup && plugin.readSnapshot && {
+    backup(to: Binding): BackupCommands<undefined> {
+      const { options } = to, { backup } = plugin;
+      if (backup === undefined || !areOptionsOf(plugin.options, options)) {
+        throw new TypeError(`Cannot back up ${to.name}: its options were not read by its own spec`);
+      }
+      const { facts } = plugin.describe({ ...to, options });
+      return {
+        data: (f) => backup.data({ ...f, options: facts }),
+        take: (f) => backup.take({ ...f, options: facts }),
+        verify: (f) => backup.verify({ ...f, options: facts }),
+      };
+    },
+  }),
   bind({ name, options, nodes, version, defrag }, playbook) {
     if (!areOptionsOf(plugin.options, options)) {
       throw new TypeError(`Cannot bind ${plugin.name} to ${name}: its options were not read by its own spec`);

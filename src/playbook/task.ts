@@ -57,12 +57,17 @@ export interface Task<O> extends TaskTraits {
   steps(facts: Facts<"task", O>): readonly Step[];
 }
 
+type History = Pick<TaskFacts<never>, "completedMs" | "isPlanned">;
+const NO_HISTORY: History = { completedMs: () => -Infinity, isPlanned: () => false };
+
 /** A task of one service, as the engine sees it. */
 export interface ServiceTask extends TaskTraits {
   readonly name: string;
   readonly everyMs: number;
   readonly check?: ((node: HostNode) => string | undefined) | undefined;
-  due(facts: Omit<TaskFacts<never>, "service" | "options">): string | Refusal | undefined;
+  due(
+    facts: Omit<TaskFacts<never>, "service" | "options" | keyof History> & Partial<History>,
+  ): string | Refusal | undefined;
   /** The task's own steps. */
   steps(due: Due, context: StepContext): readonly Step[];
 }
@@ -77,6 +82,24 @@ const FIELDS: Readonly<Record<keyof Task<never>, true>> = {
   cures: true,
   requestedMs: true,
 };
+
+/** What the commands of a backup know. They run on `node`, and may use the empty directory `dir`. */
+export interface BackupFacts<O>
+  extends Pick<TaskFacts<O>, "service" | "options" | "seen" | "member" | "node"> {
+  readonly dir: string;
+  /** The snapshot, in `dir`. */
+  readonly file: string;
+}
+
+/** How a plugin takes a backup, and proves that it can be restored. Neither command may affect the running member. */
+export interface BackupCommands<O> {
+  /** The file or directory on the node whose size a snapshot has at most. */
+  data(facts: BackupFacts<O>): string;
+  /** Writes `file` after a linearizable read, and notes in `dir` what `verify` has to find. */
+  take(facts: BackupFacts<O>): Command;
+  /** Starts the service on a copy of `file` with `quorate_scratch_start`, and fails if the data differs. */
+  verify(facts: BackupFacts<O>): Command;
+}
 
 /** A playbook with more tasks. Throws TypeError for a task whose name or interval is wrong. */
 export function withTasks<const C extends Cases<never>>(
@@ -93,6 +116,8 @@ export function withTasks<const C extends Cases<never>>(
       ? "its name must consist of lower-case letters, digits and hyphens"
       : tasks.findIndex((one) => one.name === name) !== at
       ? "another task has the same name"
+      : ["backup", "compact", "defrag", "defrag-full", "disarm"].includes(name)
+      ? "a built-in task has that name"
       : !millis(every)
       ? 'it needs `every`, a duration such as "6h" or "7d"'
       : typeof steps !== "function"
@@ -117,7 +142,9 @@ export const bindTask = <O>(
     return renderCommand(command, () => "''");
   }),
   due(facts) {
-    const why = task.due === undefined ? `it runs every ${task.every}` : task.due({ ...facts, ...bound });
+    const why = task.due === undefined
+      ? `it runs every ${task.every}`
+      : task.due({ ...NO_HISTORY, ...facts, ...bound });
     if (!why || typeof why === "string" || (typeof why === "object" && "evidence" in why)) {
       return why || undefined;
     }

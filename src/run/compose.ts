@@ -11,6 +11,10 @@ import type { Told } from "../ssh/pool.ts";
 import { sharedFleets } from "../ssh/shared.ts";
 import type { Chosen } from "../config/config.ts";
 import type { Surroundings } from "../ssh/endpoint.ts";
+import type { Backups } from "../tasks/backup/records.ts";
+import { scheduleOf } from "../tasks/backup/schedule.ts";
+import { backupsOf } from "../tasks/backup/setup.ts";
+import { withBackupTask } from "../tasks/backup/task.ts";
 import { here } from "./local_exec.ts";
 import { leasesOf } from "./leases.ts";
 import { bind } from "./registry.ts";
@@ -22,6 +26,8 @@ export interface Composed extends AsyncDisposable {
 /** A service with the real world around it, and the config file that it is in. */
 export interface Composition extends ServiceRun {
   readonly configPath: string;
+  /** Undefined if the plugin has no backups. */
+  readonly backups?: Backups | undefined;
 }
 
 /**
@@ -61,7 +67,15 @@ export function compose(
         const store = fileStore(stateDir, service.name, backup === false ? undefined : backup.dir);
         const leases = around.leases?.of(one);
         const outside = { fleet, checks, here, clock, token, holder, store, ...(leases && { leases }) };
-        return [{ service, target, outside, configPath: config.path }];
+        const backups = backupsOf({ config, service: one }, stateDir, ssh);
+        const run = { service, target, outside, configPath: config.path, backups };
+        if (backups?.policy.everyMs === undefined) return [run];
+        const backupStatus = () => scheduleOf(backups, clock.wall());
+        return [{
+          ...run,
+          backupStatus,
+          ...backupStatus().isDue && { service: withBackupTask(run, backups) },
+        }];
       });
     },
     async [Symbol.asyncDispose]() {

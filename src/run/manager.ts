@@ -9,6 +9,8 @@ import { whyStopped } from "../engine/steps/step_context.ts";
 import { type Event, exitCodeOf, type Happening, worstExit } from "../model/event.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
 import { StateError } from "../state/state_error.ts";
+import { withoutBackupTask } from "../tasks/backup/task.ts";
+import { dueBackups, withBackupProblems, writeBackupMetrics } from "./backups.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";
 import { withAlarmAlert } from "./alarm_alert.ts";
@@ -39,12 +41,47 @@ interface Pass {
 }
 
 export class Manager {
-  constructor(readonly composed: Composed, readonly settings: ManagerSettings) {}
+  readonly #stamp: string;
 
-  /** Does the work for each service, side by side, and returns the worst exit code. */
-  async pass(work: Work, { stop, parallel, only, onEnded }: Pass): Promise<number> {
-    const { dir, version, configs, torn, onEvent, warn } = this.settings;
-    const runs = this.composed.runs().filter(({ service }) => only?.has(service.name) ?? true);
+  constructor(readonly composed: Composed, readonly settings: ManagerSettings) {
+    this.#stamp = stampOf(settings.configs);
+  }
+
+  /** Does the work for each service, side by side, then the backups that are due. Returns the worst exit code. */
+  async pass(work: Work, pass: Pass): Promise<number> {
+    const { configs } = this.settings, { stop, parallel, only } = pass;
+    const bound = () => this.composed.runs().filter(({ service }) => only?.has(service.name) ?? true);
+    const runs = bound(), serving = new Set<string>();
+    const code = await this.#round(
+      runs,
+      (run, emit) =>
+        work(run, (h) => {
+          if (h.event === "observed") serving[h.state === "held" ? "add" : "delete"](run.service.name);
+          emit(h);
+        }),
+      pass,
+      configs,
+    );
+    // A pass without configs is an operator's command.
+    if (configs.length === 0) return code;
+    const backups = await dueBackups(runs.filter(({ service }) => serving.has(service.name)), {
+      stop,
+      isOutdated: () => stampOf(configs) !== this.#stamp,
+      quietly: (run, work) => this.#round([run], work, { stop }, []),
+      again: (work) => this.#round(bound(), work, { stop, parallel }, configs),
+    });
+    await writeBackupMetrics(runs, this.settings);
+    return worstExit([code, backups]);
+  }
+
+  /** `configs`: those whose alerts and metrics are wanted. */
+  async #round(
+    runs: readonly Composition[],
+    work: Work,
+    { stop, parallel, onEnded }: Pass,
+    configs: readonly Config[],
+  ): Promise<number> {
+    const { dir, version, torn, onEvent, warn } = this.settings;
     const id = crypto.randomUUID();
     const journal = fileJournal(dir);
     const notifier = configs.every((one) => one.alerts === undefined && one.metrics === undefined)
@@ -72,7 +109,7 @@ export class Manager {
         return event;
       };
       const emit = (happening: Happening): void => {
-        const event = report(happening);
+        const event = report(withBackupProblems(run, happening));
         try {
           record(event);
         } catch (error) {
@@ -95,7 +132,7 @@ export class Manager {
         return exitCodeOf.unfinished;
       }
       try {
-        return await work(run, emit);
+        return await work({ ...run, service: withoutBackupTask(run.service) }, emit);
       } catch (error) {
         const why = error instanceof StateError ? error.message : `a defect: ${messageOf(error)}`;
         emit({ event: "runEnded", outcome: "failed", changed: 0, ms: 0, why });
@@ -119,3 +156,21 @@ export class Manager {
 }
 
 const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error);
+
+/** Changes when a config with scheduled backups, or a file of its services, is written. */
+function stampOf(configs: readonly Config[]): string {
+  if (
+    !configs.some(({ services }) => services.some(({ policy }) => policy.backup && policy.backup.everyMs))
+  ) return "";
+  const paths = configs.flatMap((
+    { path, services },
+  ) => [path, ...services.flatMap((s) => [s.own?.path ?? [], s.playbook?.path ?? []].flat())]);
+  return paths.map((path) => {
+    try {
+      const { isFile, ino, size, mtime } = Deno.statSync(path);
+      return isFile ? `${ino} ${size} ${mtime?.getTime()}` : "";
+    } catch {
+      return "";
+    }
+  }).join();
+}

@@ -8,6 +8,7 @@ import { addressesOf, type CephMonOptions, hostOf, monitorOn } from "../options.
 
 /** `reads`: also where another monitor leads. */
 export const monitorCheck = (o: CephMonOptions, n: HostNode, reads = false): string =>
+  '[ -z "$pid" ] || ask size 0 du -sk --apparent-size -- "$dir/store.db/"\n' +
   `ceph_look ${quote(monitorOn(n, o))} ${quote(eachOf(addressesOf(n, o)))} ${
     reads ? "'leader|peon'" : "leader"
   }\n` +

@@ -20,6 +20,7 @@ import { damageIn } from "./damage.ts";
 import { staleAddressOf } from "../settings/public_network.ts";
 import { settingsIn } from "../settings/effective.ts";
 import { membersIn, type MonitorStatus, parseJson, readMap, readStatus, versionIn } from "./mon_status.ts";
+import { storeNotices } from "../tasks/backup.ts";
 import { exchanged } from "../upgrade/marks.ts";
 import type { MonitorDetails } from "../details.ts";
 
@@ -57,6 +58,7 @@ export function readMonitor(asks: Asks, id: string): NodeReading {
     } satisfies MonitorDetails,
     installed,
     notices: [
+      ...storeNotices(asks),
       ...exchanged(version, installed, upgrade.former),
       ...(isLoginRefused(asks.record) ? [keyNotice(id)] : []),
     ],

@@ -172,8 +172,9 @@ etcd_whole() {
 	done
 }
 
-# UNIT DIR FILE NODE URL TOKEN: the same from a snapshot.
+# UNIT DIR FILE NODE URL TOKEN [BUMP]: the same from a snapshot.
 etcd_ready_snapshot() (
+	etcd_bump=${7-}
 	quorate_data_dir "$1" "$2" && dir=$(readlink -m -- "$2") && quorate_next "$dir" && etcd_restorer && etcd_next_empty || exit
 	etcd_ready "$dir" "$3" "$4" "$5" "$6" && rm -f -- "$3"
 )
@@ -211,7 +212,7 @@ etcd_ready() (
 	dir=$1 db=$2 node=$3 url=$4 token=$5
 	shift 5
 	case $("$etcd_tool" snapshot restore --help 2>&1) in
-	*--mark-compacted*) set -- "$@" --bump-revision 1000000000 --mark-compacted ;;
+	*--mark-compacted*) set -- "$@" --bump-revision "${etcd_bump:-1000000000}" --mark-compacted ;;
 	esac
 	said=$("$etcd_tool" snapshot status "$db" 2>&1 | tail -n 1)
 	why=$("$etcd_tool" snapshot restore "$db" --data-dir "$quorate_next/restored" --name "$node" \

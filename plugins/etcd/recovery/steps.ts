@@ -96,6 +96,12 @@ function atNewAddress(n: HostNode, { seen, options: o }: Scene) {
   ];
 }
 
+/** The default bump of 10^9 revisions covers a week at 1500 writes a second (Kubernetes' recovery guide). */
+function bump({ ageMs = 0 }: KeptSnapshot) {
+  const weeks = Math.ceil(ageMs / (7 * 86_400_000));
+  return weeks > 1 ? sh` ${weeks * 1_000_000_000}` : sh``;
+}
+
 function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s: Scene) {
   const o = s.options;
   const file = `/var/lib/quorate/${s.service}/restore.db`;
@@ -123,7 +129,7 @@ function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s
     putSnapshot(n, snapshot, file),
     makeReady(
       n,
-      sh`etcd_ready_snapshot ${o.unit} ${o.dataDir} ${file} ${n.name} ${url} ${token}`,
+      sh`etcd_ready_snapshot ${o.unit} ${o.dataDir} ${file} ${n.name} ${url} ${token}${bump(snapshot)}`,
       `prepare a new cluster with the snapshot, beside the data directory of ${n.name}`,
     ),
   ];

@@ -6,18 +6,24 @@
 import { basename, resolve } from "node:path";
 import { type RecoveryMethod, restoreBy } from "../../engine/recovery.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
-import { listSnapshots } from "../../state/snapshots.ts";
+import { isFuture } from "../../tasks/backup/retention.ts";
+import { backupsOf } from "../../tasks/backup/setup.ts";
+import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { fitsHere, judgeRestore } from "../../rules/s19_recover.ts";
 import { again, type Prepared, type RecoveryFlags, recoveryFlags, type Unready } from "../recovery.ts";
-import { type Cli, EXIT, stateDir } from "../cli.ts";
+import { type Cli, EXIT, say, stateDir } from "../cli.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { SnapshotSight } from "../../playbook/snapshot.ts";
 import { anyText, globalFlags, oneNode, theService, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
 
-type RestoreFlags = RecoveryFlags & { readonly snapshot?: string; readonly foreign: boolean };
+type RestoreFlags = RecoveryFlags & {
+  readonly snapshot?: string;
+  readonly identity?: string;
+  readonly foreign: boolean;
+};
 
 export default command<RestoreFlags, [string]>("restore", restore, {
   flags: {
@@ -28,6 +34,7 @@ export default command<RestoreFlags, [string]>("restore", restore, {
       placeholder: "FILE",
       brief: "A file, or a name from `quorate snapshots` [default: the newest]",
     },
+    identity: { ...anyText, placeholder: "FILE", brief: "The private age key for an encrypted copy" },
     foreign: toggle("Accept a snapshot that was taken on other hosts"),
     ...globalFlags,
   },
@@ -49,12 +56,34 @@ interface Read {
 const failed = (why: string): Unready => ({ why, code: EXIT.failed });
 const refused = (why: string): Unready => ({ why, code: EXIT.refused });
 
+/** Downloads the copy that the flags name, or one that is newer than every snapshot on this machine. */
+async function fromCopy(cli: Cli, flags: RestoreFlags, chosen: Chosen, localMs: number | undefined) {
+  const backups = backupsOf(chosen, stateDir(cli, flags), cli.ssh), { snapshot, identity } = flags;
+  if (backups?.policy.copyTo === undefined) return undefined;
+  // A file of the operator's own must not wait for targets that may be unreachable.
+  const isOwn = snapshot !== undefined && !/\.zst(\.age)?$/.test(snapshot) &&
+    await Deno.stat(resolve(cli.cwd, snapshot)).then(() => true, () => false);
+  if (isOwn) return undefined;
+  let identities: string | undefined;
+  try {
+    identities = identity === undefined ? undefined : await Deno.readTextFile(resolve(cli.cwd, identity));
+  } catch (error) {
+    return {
+      why: `the file of --identity cannot be read: ${error instanceof Error ? error.name : "unknown error"}`,
+    };
+  }
+  const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
+  const { retrieve } = await import("../../tasks/backup/retrieval.ts");
+  return await retrieve(backups, { snapshot, localMs, identities, warn }, Date.now());
+}
+
 async function prepare(
   cli: Cli,
   flags: RestoreFlags,
   { service, target }: ServiceRun,
-  { service: { plugin, policy } }: Chosen,
+  chosen: Chosen,
 ): Promise<Prepared | Unready> {
+  const { plugin, policy } = chosen.service;
   const { cannotRestore } = service;
   const { readSnapshot } = plugin;
   if (readSnapshot === undefined || cannotRestore === undefined) {
@@ -66,11 +95,18 @@ async function prepare(
     service.name,
     backup === false ? undefined : backup.dir,
   );
-  const whole = kept.filter((one) => !one.unfinished).map((one) => one.path);
+  const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, Date.now()));
+  const whole = kept.filter((one) => !one.unfinished).toSorted((a, b) => isMisdated(a) - isMisdated(b));
   const { snapshot, foreign } = flags;
-  const paths = snapshot === undefined
-    ? whole
-    : [whole.find((one) => basename(one) === snapshot) ?? snapshot];
+  const local = snapshot === undefined ? whole : whole.filter((one) => basename(one.path) === snapshot);
+  const copy = snapshot !== undefined && local.length > 0
+    ? undefined
+    : await fromCopy(cli, flags, chosen, local[0]?.takenMs);
+  if (copy !== undefined && "why" in copy) return refused(copy.why);
+  const candidates = copy === undefined ? local : [copy, ...local];
+  const paths = candidates.length === 0 && snapshot !== undefined
+    ? [snapshot]
+    : candidates.map((one) => one.path);
   const [newest] = paths;
   if (newest === undefined) {
     return failed(`no snapshot of ${service.name} is kept: name a file with --snapshot`);
@@ -102,6 +138,8 @@ async function prepare(
     }
     return refused(`${path} is refused: ${stranger}; --foreign takes it all the same${other}`);
   }
+  const takenMs = candidates[0]?.takenMs ?? (await Deno.stat(resolve(cli.cwd, path))).mtime?.getTime();
+  const ageMs = Date.now() - (takenMs ?? Date.now());
   const wishes = { gone: flags.gone ?? [], ...(flags.from === undefined ? {} : { from: flags.from }) };
   const how: Pick<RecoveryMethod, "judge" | "change"> = {
     judge: (seen, surveyed) => {
@@ -113,7 +151,7 @@ async function prepare(
     },
     change: (begins, token) => {
       if (begins.kind !== "snapshot") throw new TypeError("Cannot restore without a snapshot");
-      return restoreBy(begins, token, { path: resolve(cli.cwd, path), sha256 });
+      return restoreBy(begins, token, { path: resolve(cli.cwd, path), sha256, ageMs });
     },
   };
   return { how, snapshot: sight };

@@ -1,5 +1,5 @@
 /**
- * `quorate snapshots` lists the snapshots on the management node.
+ * `quorate snapshots` lists the snapshots on the management node, and the copies of backups.
  *
  * @module
  */
@@ -12,7 +12,11 @@ import {
   snapshotsDocument,
   snapshotsText,
 } from "../../report/snapshots.ts";
-import { type Cli, EXIT, printDocument, stateDir } from "../cli.ts";
+import type { Copy } from "../../tasks/backup/copies.ts";
+import { takenMs } from "../../tasks/backup/manifest.ts";
+import { localBackups, snapshotPath } from "../../tasks/backup/records.ts";
+import { backupsOf } from "../../tasks/backup/setup.ts";
+import { type Cli, EXIT, printDocument, say, stateDir } from "../cli.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { type DocumentFlags, documentFlags, services, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
@@ -28,17 +32,40 @@ export async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string
   if (typeof read === "number") return read;
   const dir = stateDir(cli, flags);
   const listed: ServiceSnapshots[] = [];
-  for (const { service } of read.services) {
+  const errors: string[] = [];
+  for (const chosen of read.services) {
+    const { service } = chosen, backups = backupsOf(chosen, dir, cli.ssh);
+    const verified = new Map(
+      backups && localBackups(backups).map((one) => [snapshotPath(backups, one.name), one.verified]),
+    );
+    const found = backups?.policy.copyTo &&
+      await (await import("../../tasks/backup/copies.ts")).listCopies(backups);
+    errors.push(...found?.errors.map((text) => `${service.name}: ${text}`) ?? []);
+    const copies = found?.copies.map(listedCopy).toSorted((a, b) => b.takenMs - a.takenMs);
     const { backup } = service.policy;
     const kept = await listSnapshots(dir, service.name, backup === false ? undefined : backup.dir);
     const all: ListedSnapshot[] = [];
     // One after the other: each is read to its end.
-    for (const one of kept) all.push(await sightOf(service, one));
-    listed.push({ name: service.name, plugin: service.plugin.name, snapshots: all });
+    for (const one of kept) all.push({ ...await sightOf(service, one), verified: verified.get(one.path) });
+    listed.push({ name: service.name, plugin: service.plugin.name, snapshots: all, copies });
   }
   await printDocument(cli, flags, snapshotsDocument(listed), () => snapshotsText(listed, Date.now()));
-  return withBroken(read, EXIT.ok);
+  say(cli, flags, errors.map((text) => [["red", "quorate: "], text]));
+  return withBroken(read, errors.length > 0 ? EXIT.failed : EXIT.ok);
 }
+
+/** A copy is not downloaded, so this is what its manifest says. */
+const listedCopy = (
+  { url, damage, manifest: { name, bytes, revision, sha256, verified, copy } }: Copy,
+): ListedSnapshot => ({
+  path: url,
+  takenMs: takenMs(name),
+  size: copy?.bytes ?? bytes,
+  revision: /^\d+$/.test(revision ?? "") ? BigInt(revision ?? 0) : undefined,
+  hash: sha256,
+  damage,
+  verified,
+});
 
 async function sightOf(
   { plugin }: ServiceConfig,

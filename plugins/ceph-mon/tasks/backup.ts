@@ -1,0 +1,30 @@
+/**
+ * The commands of a backup of Ceph's monitors, and the warning about a store that has grown too large.
+ *
+ * @module
+ */
+import { type Asks, type BackupCommands, type Notice, outputOf, sh } from "quorate";
+import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
+
+export const monitorBackup: BackupCommands<{ readonly ceph: CephMonOptions }> = {
+  data: ({ options, node }) => placeOf(monitorOn(node, options.ceph)).dataDir,
+  take: ({ options, node, file }) => sh`ceph_backup ${monitorOn(node, options.ceph)} ${file}`,
+  verify: ({ options, node, dir, file }) => sh`ceph_verify ${monitorOn(node, options.ceph)} ${dir} ${file}`,
+};
+
+/** The default of Ceph's `mon_data_size_warn`. */
+const LIMIT_GIB = 15;
+
+export function storeNotices({ size }: Asks): readonly Notice[] {
+  const gib = Number.parseInt(outputOf(size) ?? "0", 10) / 1024 ** 2;
+  return gib >= LIMIT_GIB
+    ? [{
+      code: "disk",
+      text:
+        `the monitor's store has ${
+          gib.toFixed(1)
+        } GiB, and Ceph warns at ${LIMIT_GIB} GiB. It grows while placement ` +
+        "groups are not clean, so check `ceph status` first; then run `ceph tell mon.ID compact`",
+    }]
+    : [];
+}

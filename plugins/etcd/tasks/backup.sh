@@ -1,0 +1,36 @@
+# Takes a backup of etcd, and verifies it by restoring it; see src/tasks/backup.
+
+# NAME JSON: prints the first number of that name, or 0, which etcd leaves out.
+etcd_number() {
+	{ printf '%s\n' "$2" | grep -o "\"$1\":[0-9]*" || echo :0; } | sed -n '1s/.*://p'
+}
+
+# CLIENT DIR FILE: notes the revision and the number of keys first. The snapshot contains that revision.
+etcd_backup() (
+	said=$(etcd_client "$1" get '' --from-key --limit=1 --keys-only --command-timeout=60s -w json) || exit
+	echo "$(etcd_number revision "$said") $(etcd_number count "$said")" >"$2/expected" &&
+		etcd_client "$1" snapshot save "$3" >/dev/null
+)
+
+# CLIENT DIR FILE BINARY URL [FLAG…]: CLIENT connects to URL. The keys are counted at the noted revision, so that later writes
+# and expired leases do not matter.
+etcd_verify() (
+	client=$1 dir=$2 file=$3 binary=$4 url=$5
+	shift 5
+	read -r revision keys <"$dir/expected" && etcd_restorer && quorate_scratch_reset "$dir" || exit
+	why=$("$etcd_tool" snapshot restore "$file" --data-dir "$dir/restored/data" 2>&1) ||
+		{ quorate_fail "$etcd_tool cannot restore the backup: $(echo "$why" | tail -n 1)"; exit; }
+	quorate_scratch_start "$dir" --setenv=ETCD_UNSUPPORTED_ARCH=arm64 "$binary" --data-dir="$dir/restored/data" \
+		--quota-backend-bytes=-1 --listen-client-urls="$url" --advertise-client-urls="$url" --listen-peer-urls=http://127.0.0.1:2380 \
+		--heartbeat-interval=20 --election-timeout=100 "$@" || exit
+	# The member's certificate does not name this address.
+	export ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true
+	quorate_scratch_ask sh -c "$client get quorate --keys-only --command-timeout=1s -w json" || exit
+	found=$(etcd_number revision "$quorate_answer")
+	[ "$found" -ge "$revision" ] || { quorate_fail "the restored backup has revision $found, and the member had $revision"; exit; }
+	said=$(nsenter -n -t "$quorate_scratch_pid" sh -c "$client get '' --from-key --limit=1 --keys-only --rev=$revision --command-timeout=60s -w json") || exit
+	found=$(etcd_number count "$said")
+	[ "$found" = "$keys" ] ||
+		{ quorate_fail "the restored backup has $found keys at revision $revision, and the member had $keys"; exit; }
+	echo "verified: $keys keys at revision $revision"
+)

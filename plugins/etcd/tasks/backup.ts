@@ -1,0 +1,23 @@
+/**
+ * The commands of a backup of etcd.
+ *
+ * @module
+ */
+import { type BackupCommands, sh } from "quorate";
+import { ownEndpoint } from "../etcdctl.ts";
+import { clientUrl, scheme } from "../options.ts";
+import type { Bound } from "../playbook.ts";
+import { clientText } from "./client.ts";
+
+export const etcdBackup: BackupCommands<Bound> = {
+  data: ({ options }) => `${options.etcd.dataDir}/member/snap/db`,
+  take: ({ options: { etcd: o }, member, node, dir, file }) =>
+    sh`etcd_backup ${clientText(o, ownEndpoint(member, node, o) ?? clientUrl(node, o))} ${dir} ${file}`,
+  verify({ options: { etcd: o }, dir, file }) {
+    const url = `${scheme(o)}://127.0.0.1:2379`;
+    // The snapshot has the cluster's users, and a client may be known only by its certificate.
+    const tls = o.tls === undefined ? [] : [`--cert-file=${o.tls.cert}`, `--key-file=${o.tls.key}`];
+    if (o.tls?.clientCertAuth) tls.push(`--trusted-ca-file=${o.tls.ca}`, "--client-cert-auth");
+    return sh`etcd_verify ${clientText(o, url)} ${dir} ${file} ${[o.binary, url, ...tls]}`;
+  },
+};

@@ -1,0 +1,34 @@
+# Takes a backup of ZooKeeper, and verifies it by restoring it; see src/tasks/backup.
+
+# Reads the answer to `srvr`, and prints the zxid and the number of znodes.
+zk_totals() {
+	sed -n 's/^Zxid: //p;s/^Node count: //p' | tr '\n' ' ' | grep -E '^0x[0-9a-f]+ [0-9]+ $'
+}
+
+# DATA DIR FILE: notes the totals of this server before and after the snapshot.
+zk_noted_backup() {
+	zk_word "$zk_host" "$zk_port" srvr | zk_totals >"$2/before" && zk_backup "$1" "$3" &&
+		zk_word "$zk_host" "$zk_port" srvr | zk_totals >"$2/after"
+}
+
+# DIR FILE JAVA CLASSPATH JVM: ZooKeeper cannot count the znodes at an earlier zxid. So the count may differ from the noted one by
+# as much as there were transactions in between. The long tick keeps the restored sessions from expiring.
+zk_verify() (
+	dir=$1
+	read -r first count <"$dir/before" && read -r last later <"$dir/after" && quorate_scratch_reset "$dir" || exit
+	why=$(tar -xzf "$2" -C "$dir/restored" 2>&1) || { quorate_fail "cannot unpack the backup: ${why##*: }"; exit; }
+	printf '%s\n' tickTime=600000 "dataDir=$dir/restored" clientPort=2181 admin.enableServer=false extendedTypesEnabled=true \
+		>"$dir/restored/zoo.cfg" || exit
+	# shellcheck disable=SC2086
+	quorate_scratch_start "$dir" "$3" $5 -cp "$4" org.apache.zookeeper.server.ZooKeeperServerMain "$dir/restored/zoo.cfg" &&
+		quorate_scratch_ask timeout 5 bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181 && printf srvr >&3 && grep -E "^(Zxid|Node count): " <&3' || exit
+	# shellcheck disable=SC2046
+	set -- $(printf '%s\n' "$quorate_answer" | zk_totals)
+	[ $# = 2 ] && [ $(($1)) -ge $((first)) ] ||
+		{ quorate_fail "the restored backup has zxid ${1-unknown}, and the server had $first"; exit; }
+	# One transaction may create or delete many znodes, which the count after the snapshot shows.
+	low=$((count < later ? count : later)) high=$((count > later ? count : later)) slack=$(((last > $1 ? last : $1) - first))
+	[ "$2" -ge $((low - slack)) ] && [ "$2" -le $((high + slack)) ] ||
+		{ quorate_fail "the restored backup has $2 znodes at zxid $1, and the server had $count at $first"; exit; }
+	echo "verified: $2 znodes at zxid $1"
+)

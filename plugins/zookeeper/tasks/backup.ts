@@ -1,0 +1,30 @@
+/**
+ * The commands of a backup of ZooKeeper, and the warning about logs that are never purged.
+ *
+ * @module
+ */
+import { type BackupCommands, type NodeReading, sh } from "quorate";
+import type { ZooKeeperOptions } from "../options.ts";
+
+export const zookeeperBackup: BackupCommands<{ readonly zookeeper: ZooKeeperOptions }> = {
+  data: ({ options }) => `${options.zookeeper.dataDir}/version-2`,
+  take: ({ service, options: { zookeeper: o }, dir, file }) =>
+    sh`zk_near ${[
+      service,
+      o.clientPort,
+      o.java,
+      o.classPath,
+    ]} && zk_noted_backup ${o.dataDir} ${dir} ${file}`,
+  verify: ({ options: { zookeeper: o }, dir, file }) =>
+    sh`zk_verify ${dir} ${file} ${o.java} ${o.classPath} ${o.jvm}`,
+};
+
+/** By default ZooKeeper deletes no snapshot and no transaction log. */
+export function withPurgeNotice(reading: NodeReading): NodeReading {
+  const { view, settings = {}, notices } = reading;
+  const isKnown = view?.local === "yes" && settings.dataDir !== undefined;
+  if (!isKnown || Number(settings["autopurge.purgeInterval"] ?? 0) > 0) return reading;
+  const text =
+    'ZooKeeper never purges its logs, so they will fill the disk: set autopurge.purgeInterval: "1" under options.settings';
+  return { ...reading, notices: [...notices, { code: "disk", text }] };
+}

@@ -1,0 +1,52 @@
+/**
+ * The manifest of a backup: a JSON file beside the snapshot and beside each copy. It is written last, so a backup without one
+ * is incomplete.
+ *
+ * @module
+ */
+import * as v from "valibot";
+
+/** `backup-` is scheduled, `manual-` was taken by hand. The time is in UTC. */
+const NAME = /^(?:backup|manual)-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)(\d{3})Z/;
+const digest = { bytes: v.number(), sha256: v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/)) };
+
+const schema = v.object({
+  format: v.literal(1),
+  name: v.pipe(v.string(), v.regex(new RegExp(`${NAME.source}$`))),
+  service: v.string(),
+  plugin: v.string(),
+  clusterId: v.string(),
+  node: v.string(),
+  version: v.optional(v.string()),
+  revision: v.optional(v.string()),
+  verified: v.boolean(),
+  /** Of the snapshot itself. */
+  ...digest,
+  /** Of the stored file, whose name is `name` and `suffix`. Only beside a copy. */
+  copy: v.optional(v.object({ suffix: v.pipe(v.string(), v.regex(/^\.snapshot\.zst(\.age)?$/)), ...digest })),
+});
+export type Manifest = Readonly<v.InferOutput<typeof schema>>;
+
+export const manifestText = (manifest: Manifest): string => `${JSON.stringify(manifest, null, 2)}\n`;
+
+/** Undefined unless the text is a manifest, and that of this file name. */
+export function parseManifest(text: string, file: string): Manifest | undefined {
+  try {
+    const manifest = v.parse(schema, JSON.parse(text));
+    return `${manifest.name}.json` === file && !Number.isNaN(takenMs(file)) ? manifest : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export const backupName = (isManual: boolean, ms: number): string =>
+  `${isManual ? "manual" : "backup"}-${new Date(ms).toISOString().replaceAll(/[-:.]/g, "")}`;
+
+/** The name of the backup that a file belongs to; undefined for any other file. */
+export const nameIn = (file: string): string | undefined => NAME.exec(file)?.[0];
+export const isManifest = (file: string): boolean => file === `${nameIn(file)}.json`;
+export const isManual = (name: string): boolean => name.startsWith("manual-");
+
+/** When the backup with this name was taken, in milliseconds since 1970. */
+export const takenMs = (name: string): number =>
+  Date.parse((nameIn(name) ?? "").replace(NAME, "$1-$2-$3T$4:$5:$6.$7Z"));

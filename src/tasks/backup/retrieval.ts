@@ -1,0 +1,58 @@
+/**
+ * Chooses the copy that `restore` uses, and downloads it.
+ *
+ * @module
+ */
+import { basename, join } from "node:path";
+import { reasonOf } from "../../state/state_error.ts";
+import { downloadCopy, listCopies } from "./copies.ts";
+import { takenMs } from "./manifest.ts";
+import type { Backups } from "./records.ts";
+import { isFuture } from "./retention.ts";
+
+interface Wish {
+  /** A URL or a file name of `quorate snapshots`. Undefined: the newest copy, if it is newer than `localMs`. */
+  readonly snapshot: string | undefined;
+  readonly localMs: number | undefined;
+  /** The text of the file with the private keys. */
+  readonly identities: string | undefined;
+  warn(text: string): void;
+}
+
+type Retrieved = { readonly path: string; readonly takenMs: number } | { readonly why: string };
+
+/** Undefined if no copy is wanted. If a copy is unusable, the same backup is tried at the other targets, but never an older one. */
+export async function retrieve(backups: Backups, wish: Wish, nowMs: number): Promise<Retrieved | undefined> {
+  const { copies, errors } = await listCopies(backups), { snapshot, localMs = -Infinity } = wish;
+  errors.forEach(wish.warn);
+  const timed = copies.map((copy) => ({ ...copy, ms: takenMs(copy.manifest.name) })).toSorted((a, b) =>
+    Number(isFuture(a.ms, nowMs)) - Number(isFuture(b.ms, nowMs)) || b.ms - a.ms
+  );
+  const [newest] = timed;
+  const isNewer = newest !== undefined && newest.ms > localMs &&
+    (localMs === -Infinity || !isFuture(newest.ms, nowMs));
+  const wanted = timed.filter(({ url, manifest: { name }, ms }) =>
+    snapshot === undefined
+      ? isNewer && ms === newest.ms
+      : [url, basename(url), name, `${name}.snapshot`].includes(snapshot)
+  );
+  // Each download replaces the last one, and `quorate snapshots` does not list it.
+  const path = join(backups.folder, "downloaded"), failures: string[] = [];
+  for (const copy of wanted) {
+    try {
+      await Deno.mkdir(backups.folder, { recursive: true, mode: 0o700 });
+      const own = `${path}-${copy.manifest.name}`;
+      for await (const { name } of Deno.readDir(backups.folder)) {
+        if (name.startsWith("downloaded-")) await Deno.remove(join(backups.folder, name));
+      }
+      await downloadCopy(backups, copy, wish.identities, own);
+      [...failures, `using the copy ${copy.url}`].forEach(wish.warn);
+      return { path: own, takenMs: copy.ms };
+    } catch (error) {
+      failures.push(`${copy.url} cannot be used: ${reasonOf(error)}`);
+    }
+  }
+  return wanted.length === 0
+    ? undefined
+    : { why: `${failures.join("; ")}. \`quorate snapshots\` lists the others` };
+}

@@ -1,0 +1,80 @@
+# The scratch directory of a backup on a node, and the temporary instance of the service that verifies it. DIR is
+# /var/lib/quorate/SERVICE/backup.
+
+# DIR: sets quorate_scratch, the name of the units of this backup.
+quorate_scratch_name() {
+	quorate_scratch=${1%/*} quorate_scratch=quorate-backup-${quorate_scratch##*/}
+}
+
+# DIR: removes all that a backup has on this node.
+quorate_scratch_remove() {
+	quorate_scratch_name "$1"
+	timeout 60 systemctl stop -- "$quorate_scratch.service" "$quorate_scratch-expiry.timer" 2>/dev/null
+	rm -rf --one-file-system -- "$1"
+}
+
+# DIR SECONDS DATA COPIES: creates DIR if there is room for so many copies of DATA. A timer removes it after SECONDS, in case the
+# manager is killed.
+quorate_scratch_create() (
+	quorate_scratch_remove "$1" && mkdir -p -- "${1%/*}" || exit
+	used=$(du -skD -- "$3" 2>/dev/null | cut -f 1) && free=$(stat -f -c '%a * %S / 1024' -- "${1%/*}") || exit
+	# The member may be on the same disk, and must not run out of space.
+	# shellcheck disable=SC2004
+	needed=$((${used:-0} * $4 + 262144)) free=$(($free))
+	[ "$free" -ge "$needed" ] ||
+		{ quorate_fail "a backup needs $((needed / 1024)) MiB in ${1%/*}, and $((free / 1024)) MiB are free"; exit; }
+	timeout 30 systemd-run -q --collect --unit="$quorate_scratch-expiry" --on-active="$2" --timer-property=RemainAfterElapse=no \
+		/bin/rm -rf --one-file-system -- "$1" && mkdir -m 700 -- "$1"
+)
+
+# DIR: creates an empty DIR/restored, also after an earlier try.
+quorate_scratch_reset() {
+	quorate_scratch_name "$1"
+	timeout 60 systemctl stop -- "$quorate_scratch.service" 2>/dev/null
+	rm -rf --one-file-system -- "$1/restored" && mkdir -- "$1/restored"
+}
+
+# Sets quorate_network, the unit's setting for a private network. In a container without CAP_NET_ADMIN, systemd cannot bring its
+# loopback up. There the network belongs to a user namespace, and a process holds it until the unit has started.
+quorate_scratch_network() {
+	quorate_network=PrivateNetwork=yes quorate_holder=''
+	[ $((0x$(sed -n 's/^CapEff:[[:blank:]]*//p' /proc/1/status) >> 12 & 1)) = 0 ] || return 0
+	# shellcheck disable=SC2016
+	quorate_holder=$(unshare -Urn sh -c 'ip link set lo up || exit; sleep 60 </dev/null >/dev/null 2>&1 & echo $!') ||
+		{ quorate_fail "this container cannot create a private network; set policy.backup.verify to false"; return; }
+	quorate_network=NetworkNamespacePath=/proc/$quorate_holder/ns/net
+}
+
+# DIR COMMAND…: starts COMMAND in a private network, with write access to DIR/restored only. It is stopped when this shell exits,
+# and the kernel kills it before the member if memory is short.
+quorate_scratch_start() {
+	quorate_scratch_name "$1"
+	quorate_restored=$1/restored
+	shift
+	trap 'timeout 60 systemctl stop -- "$quorate_scratch.service" 2>/dev/null' EXIT
+	trap 'exit 1' HUP INT PIPE TERM
+	quorate_scratch_log=${quorate_restored%/*}/log
+	: >"$quorate_scratch_log" && quorate_scratch_network || return
+	timeout 60 systemd-run -q --collect --unit="$quorate_scratch" --service-type=exec -p "$quorate_network" -p ProtectSystem=strict \
+		-p PrivateTmp=yes -p ReadWritePaths="$quorate_restored" -p WorkingDirectory="$quorate_restored" -p RuntimeMaxSec=3600 \
+		-p Nice=10 -p OOMScoreAdjust=1000 -p KillSignal=SIGKILL -p SuccessExitStatus=SIGKILL -p LimitNOFILE=65536 \
+		-p StandardOutput="append:$quorate_scratch_log" -p StandardError=inherit "$@" || return
+	[ -z "$quorate_holder" ] || kill "$quorate_holder"
+	quorate_scratch_pid=$(sv_value "$quorate_scratch.service" MainPID)
+	# Without the privilege, systemd starts the unit in the host's network.
+	[ ! "/proc/$quorate_scratch_pid/ns/net" -ef /proc/self/ns/net ] ||
+		quorate_fail "systemd cannot give a unit a private network here; set policy.backup.verify to false"
+}
+
+# COMMAND…: repeats COMMAND in that network until it succeeds, and sets quorate_answer to its output.
+quorate_scratch_ask() {
+	quorate_until=$(($(date +%s) + 300))
+	until quorate_answer=$(nsenter -n -t "$quorate_scratch_pid" -- "$@" 2>&1); do
+		[ -e "/proc/$quorate_scratch_pid" ] && [ "$(date +%s)" -lt "$quorate_until" ] || {
+			quorate_fail "the restored backup does not serve: $(printf '%s\n' "$quorate_answer" | tail -n 1);" \
+				"its log ends with: $(grep -v '^[[:space:]]' "$quorate_scratch_log" | tail -n 2 | cut -c 1-400)"
+			return
+		}
+		sleep 0.3
+	done
+}

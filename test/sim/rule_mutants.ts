@@ -225,12 +225,15 @@ export const ruleMutants: readonly RuleMutant[] = [
       "step(`start-existing:${n.name}`, run(sh`systemctl start --no-block ${k.unit}`), {",
     ),
   ),
-  mutant(
-    "S8",
-    "a member joins as a voter",
-    ["test/golden/plan_test.ts"],
-    pieces("member add ${n.name} --learner --peer-urls", "member add ${n.name} --peer-urls"),
-  ),
+  {
+    ...mutant(
+      "S8",
+      "a member joins as a voter",
+      ["test/golden/plan_test.ts"],
+      pieces("member add ${n.name} --learner --peer-urls", "member add ${n.name} --peer-urls"),
+    ),
+    invariant: "no voter that never started",
+  },
   mutant(
     "S9",
     "one run removes as many as it likes",

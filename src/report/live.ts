@@ -110,8 +110,9 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
         panels.set(e.service, next);
         return next;
       };
-      const mark = (index: number, change: Partial<Row>): Panel =>
-        put({ rows: panel.rows.map((row, i) => i === index - 1 ? { ...row, ...change } : row) });
+      // By id: a recovery runs its steps in two parts, and numbers each part from 1.
+      const mark = (id: string, change: Partial<Row>): Panel =>
+        put({ rows: panel.rows.map((row) => row.id === id ? { ...row, ...change } : row) });
       switch (e.event) {
         case "runStarted":
           put({ title: "checking", sinceMs: now, rows: [] });
@@ -135,19 +136,19 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
           });
           return [];
         case "stepStarted":
-          mark(e.step.index, { mark: "active", on: e.on, sinceMs: now });
+          mark(e.step.id, { mark: "active", on: e.on, sinceMs: now });
           return aloud;
         case "stepWaiting":
-          mark(e.step.index, { why: e.why });
+          mark(e.step.id, { why: e.why });
           return [];
         case "stepSkipped":
-          mark(e.step.index, { mark: "skipped", why: options.verbose ? e.why : "not needed" });
+          mark(e.step.id, { mark: "skipped", why: options.verbose ? e.why : "not needed" });
           return [];
         case "stepDone":
-          mark(e.step.index, { mark: "done", ms: e.ms, why: "" });
+          mark(e.step.id, { mark: "done", ms: e.ms, why: "" });
           return aloud;
         case "stepFailed": {
-          const { rows } = mark(e.step.index, { mark: "failed", ms: e.ms, why: "" });
+          const { rows } = mark(e.step.id, { mark: "failed", ms: e.ms, why: "" });
           put({ title: "stopping", rows: [] });
           return [...rows.map((row) => rowLine(row, now)), ...said];
         }

@@ -60,10 +60,10 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         ids ? `step ${index}/${total} ${id}${placeText(now.on.get(id), id)}` : title
       }`;
     /** The end of the line of a finished step. */
-    const progress = ({ id, total }: StepName): string => {
+    const progress = ({ id }: StepName): string => {
       if (now.finished.has(id)) return " (again)";
       now.finished.add(id);
-      return ids ? "" : ` (${now.finished.size}/${total})`;
+      return ids ? "" : ` (${now.finished.size}/${now.titles.size})`;
     };
 
     switch (e.event) {
@@ -84,6 +84,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         now.course = { refusals: [], recovered: now.course.recovered };
         now.on.clear();
         now.finished.clear();
+        now.titles.clear();
         e.steps.forEach(({ id, title }) => now.titles.set(id, title));
         return normal([`${e.service}: ${now.change} — ${count(e.steps.length, "step")}`]);
       case "stepStarted":

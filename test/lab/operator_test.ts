@@ -1,0 +1,85 @@
+/** What an operator reads during a bad night, on real hosts: status, a dead host, its replacement, and a recovery. */
+import assert from "node:assert/strict";
+import { underLimits } from "../../src/cli/timer.ts";
+import { quote } from "../../src/playbook/render.ts";
+import { units } from "../../src/schedule/systemd.ts";
+import { Site } from "./kit.ts";
+import { furtherTest } from "./scope.ts";
+
+furtherTest("the output of a night with a dead host and a lost quorum", async (t) => {
+  await using site = await Site.up("operator", { hosts: 4 });
+  const { lab } = site;
+  const alerts = `${lab.dir}/alerts`;
+  const configOf = async (...members: readonly string[]): Promise<string> => {
+    const path = await site.config(members, { policy: { deadAfter: "1s", alertAfter: "0s" } });
+    await Deno.writeTextFile(path, `alerts: { command: [/usr/bin/tee, -a, ${alerts}] }\n`, { append: true });
+    return path;
+  };
+  const printed = async (
+    code: number,
+    config: string,
+    command: string,
+    ...args: string[]
+  ): Promise<string> => {
+    const ran = await site.quorate(config, command, ...args);
+    console.log(`$ quorate ${[command, ...args].join(" ")}\n${ran.out}${ran.err}`);
+    assert.equal(ran.code, code);
+    return ran.out + ran.err;
+  };
+  const lastAlert = async (): Promise<string> =>
+    JSON.parse((await Deno.readTextFile(alerts)).trim().split("\n").at(-1) ?? "").text;
+  const [three, other] = [await configOf("n1", "n2", "n3"), await configOf("n1", "n2", "n4")];
+
+  await t.step("status has the size, the lag and the uptime of each member", async () => {
+    await site.apply(three);
+    const rows = /^ {2}n\d +[\d.]+ +(leader|voter) +healthy +3\S+ +\d+Ki\/2\.0Gi +\d+ +\d+[sm]$/gm;
+    assert.equal((await printed(0, three, "status", "--check")).match(rows)?.length, 3);
+  });
+
+  await t.step("a command that works in a shell fails under the restrictions of the timer", async () => {
+    const schedule = { program: ["/bin/true"], config: "/etc/q.yaml", state: "/var/lib/q", everyMs: 60_000 };
+    for (
+      const { path, text } of units({ ...schedule, limitMs: 60_000, unpacks: false, writes: ["/srv/a b"] })
+    ) {
+      await lab.must("n4", `mkdir -p '/srv/a b'; cat >${path}; systemctl daemon-reload`, { stdin: text });
+    }
+    const launch = await underLimits(10_000, { root: "", sh: (line) => lab.must("n4", line) });
+    assert.ok(typeof launch !== "string", String(launch));
+    const write = (file: string) =>
+      lab.on(
+        "n4",
+        `echo sent | ${launch(["/bin/sh", "-c", 'cat >"${1}"', "sh", file]).map(quote).join(" ")}`,
+      );
+    assert.match((await write("/var/log/notify")).stderr, /Read-only file system/);
+    assert.equal((await write("/srv/a b/notify")).code, 0);
+    assert.equal(await lab.must("n4", "cat '/srv/a b/notify'"), "sent");
+  });
+
+  await t.step("a dead host is named with the margin, and its replacement has a short plan", async () => {
+    await lab.kill("n3");
+    await site.serving("n1");
+    const down =
+      /metadata: n3 is down\. The cluster has 2 of 3 voters and cannot lose another\. .*quorate edit/;
+    assert.match(await printed(3, three, "apply"), down);
+    assert.match(await lastAlert(), down);
+    const plan = await printed(0, other, "plan", "-o", "text");
+    assert.match(plan, /-\/\+ replace n3→n4\n[^]*\nPlan: 1 to add, 0 to change, 1 to remove\./);
+    assert.doesNotMatch(await printed(0, other, "apply"), /register-learner|not: /);
+  });
+
+  await t.step("a recovery ends with success, on the screen and as an alert", async () => {
+    await Promise.all(["n2", "n4"].map((host) => lab.kill(host)));
+    const gone = ["n2", "n3", "n4"].flatMap((host) => ["--gone", host]);
+    const { code, err } = await (async () => {
+      // The last member reports its quorum for a moment longer.
+      for (let tries = 0;; tries++) {
+        const ran = await site.quorate(other, "recover", "metadata", "--yes-lose-writes", ...gone);
+        if (ran.code !== 3 || tries === 5) return ran;
+      }
+    })();
+    console.log(err);
+    assert.equal(code, 5);
+    assert.match(err, /\nmetadata: the cluster serves again\..*\n$/);
+    assert.match(await lastAlert(), /^metadata: the cluster serves again after recover n1/);
+  });
+});

@@ -18,7 +18,12 @@ const madeAt = new WeakMap<object, Error>();
 const extensions: Extension[] = [];
 
 /** Where a step was made: an error with the stack of that moment. */
-export const placeOfStep = (step: object): Error | undefined => madeAt.get(step);
+export const placeOfStep = (step: object): Error | undefined =>
+  madeAt.get(step) ?? madeAt.get(actionOf(step));
+
+/** A copy of a step, such as one that a hook has renamed, still has its action. */
+const actionOf = (step: object): object =>
+  "action" in step && typeof step.action === "object" && step.action !== null ? step.action : step;
 /** Every call of `extend` so far in an author's file. */
 export const extended = (): readonly Extension[] => extensions;
 
@@ -36,7 +41,9 @@ export function located(module: object): object {
     ...exported,
     step: (...args: readonly unknown[]) => {
       const made = step(...args);
-      if (typeof made === "object" && made !== null) madeAt.set(made, new Error("made here"));
+      if (typeof made !== "object" || made === null) return made;
+      const here = new Error("made here");
+      madeAt.set(made, here).set(actionOf(made), here);
       return made;
     },
     extend: (...args: readonly unknown[]) => {

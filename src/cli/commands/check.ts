@@ -10,7 +10,7 @@ import { parseConfig } from "../../config/read.ts";
 import { renderProblem } from "../../config/render.ts";
 import { targetsOf } from "../../config/targets.ts";
 import { placeOfStep } from "../../load/call_sites.ts";
-import { caseNames, subjectOf } from "../../model/change.ts";
+import { type Case, caseNames, subjectOf } from "../../model/change.ts";
 import { sampleCase, samplesOf } from "../../plan/sample.ts";
 import { planChange } from "../../plan/steps.ts";
 import type { Line } from "../../report/lines.ts";
@@ -113,17 +113,24 @@ function onSamples(
   return { problems: known === undefined ? wrong.map((p) => ({ ...p, hint })) : wrong };
 }
 
+/** The cases in which a node joins a running cluster. */
+const JOINS: readonly Case[] = ["add", "replace", "repairWiped"];
+
 /** The steps of each case; those of the author's own file are marked. Returns how many variants of cases there are. */
 function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }: Checked): number {
   const bound = serviceOf(config, service, service.playbook?.cases);
   const target = targetsOf(config).find((t) => t.service === service.name);
   if (target === undefined) return 0;
   const spare = target.nodes.find((n) => !target.desired.includes(n))?.name;
+  const extended = new Set<Case>();
   const lines = caseNames.flatMap((kind): readonly Line[] => {
     const { seen, change } = sampleCase(target, kind, kind === "add" ? spare : undefined);
     const { desired, policy } = target;
     const backup = policy.backup !== false;
     const steps = bound.steps(change, { seen, desired, backup, joinTimeoutMs: policy.joinTimeoutMs });
+    if (service.own === undefined && steps.some((step) => placeOfStep(step) !== undefined)) {
+      extended.add(kind);
+    }
     const { planned } = planChange(bound, target, seen, change, false);
     return [
       [["bold", `${kind} ${subjectOf(change)}`]],
@@ -142,5 +149,14 @@ function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }:
   });
   const what = service.playbook === undefined ? `${file}: the plugin` : `${file}: a playbook of the plugin`;
   print(cli, flags, [[`${what} ${service.plugin.name}, with sample data; no host was contacted`], ...lines]);
+  const [has, lacks] = [true, false].map((is) =>
+    JOINS.filter((kind) => extended.has(kind) === is).join(", ")
+  );
+  if (has !== "" && lacks !== "") {
+    say(cli, flags, [[
+      ["yellow", `${file}: warning: `],
+      `your steps run in ${has}, but nodes also join in ${lacks}. To run a step at every join, use withHooks`,
+    ]]);
+  }
   return caseNames.flatMap((kind) => samplesOf(target, kind)).length;
 }

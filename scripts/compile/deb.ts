@@ -1,5 +1,5 @@
 /**
- * The Debian package: the executable, its man page and its completions.
+ * The Debian package: the executable, its man page, its completions and the docs.
  *
  * @module
  */
@@ -10,6 +10,7 @@ import type { Machine } from "./runtime.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const MAN = "usr/share/man/man1/quorate.1";
+const DOCS = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "docs", "examples"];
 const REMOVE = `#!/bin/sh
 set -e
 if [ "$1" = remove ]; then
@@ -43,6 +44,9 @@ export async function debianPackage(
     await put("usr/share/zsh/vendor-completions/_quorate", await said("completion", "zsh"));
     await put("usr/share/fish/vendor_completions.d/quorate.fish", await said("completion", "fish"));
     await put("usr/share/doc/quorate/copyright", await Deno.readTextFile(`${root}LICENSE`));
+    // In the layout of the repository, so that the links between the pages work.
+    await must(["cp", "-R", ...DOCS.map((name) => `${root}${name}`), `${tree}/usr/share/doc/quorate`]);
+    await must(["chmod", "-R", "u=rwX,go=rX", `${tree}/usr/share/doc/quorate`]);
     await put("DEBIAN/prerm", REMOVE, 0o755);
     await put("DEBIAN/control", control(version, architecture));
     await Deno.mkdir(`${tree}/usr/bin`);
@@ -70,7 +74,7 @@ Section: admin
 Priority: optional
 Depends: libc6, coreutils, findutils, gzip, tar
 Recommends: openssh-client
-Description: keeps the members of etcd clusters and ZooKeeper ensembles
+Description: keeps the members of etcd, ZooKeeper and Ceph monitor clusters
  Quorate compares your list of members with what the cluster reports, and makes
  one safe change at a time over SSH.
 `;

@@ -59,5 +59,5 @@ export const advisoriesPage = (): string =>
     "was exchanged and it was not restarted yet, `status` reports it. A restart that would break these rules is refused. " +
     "`version:` in the config [upgrades all members](upgrades.md) by these rules.",
     ...partOf(zookeeperFaults),
-    "A distribution may have mended a fault in its package without changing the version.",
+    "A distribution may have fixed a fault in its package without changing the version.",
   ].join("\n\n");

@@ -36,7 +36,7 @@ export async function casesPage(): Promise<string> {
     "the run looks again.",
     "The steps below are those of `examples/quorate.yaml` with sample members, and for `upgrade` and `downgrade` those of " +
     "`examples/upgrade.yaml`. `quorate explain CASE` prints them for your " +
-    "config, with each command, and `quorate plan` prints what would run now. Before each step the " +
+    "config, with each command, and `quorate plan -v` prints what would run now. Before each step the " +
     "[safety rules](refusals.md) may refuse it.",
     ...Object.entries(cases).flatMap(([name, { when, does }]) => [
       `## ${name}`,

@@ -21,20 +21,20 @@ export const cases: Readonly<Record<Case, CaseWords>> = {
     does: "starts them with their own data",
   },
   add: {
-    when: "a node is under `members:` and is no member yet, or was added and has never started",
+    when: "a node is under `members:` and is not a member yet, or was added and has never started",
     does:
       "prepares the node, adds it as a learner, starts it, waits until it is in sync, and makes it a voter",
   },
   remove: {
     when: "a member is no longer under `members:`",
-    does: "moves the leadership away, removes the member, stops its service for good, and renames its data",
+    does: "transfers leadership, removes the member, stops its service for good, and renames its data",
   },
   replace: {
     when: "one member is to be removed and one node to be added",
     does: "removes a dead member before the new one joins, and a healthy one after that",
   },
   retire: {
-    when: "a node has data or an enabled unit of this cluster, and is no member any more",
+    when: "a node has data or an enabled unit of this cluster, and is no longer a member",
     does: "stops the service there for good, and renames its data",
   },
   repairCrashed: {
@@ -57,14 +57,14 @@ export const cases: Readonly<Record<Case, CaseWords>> = {
   upgrade: {
     when: "the config names a `version:` that a member does not run yet, and nothing else is to be changed",
     does:
-      "puts the new program on its node and restarts it, one member at a time, the leader last; if it does not start, the " +
-      "former program takes its place again",
+      "installs the new binary on its node and restarts it, one member at a time, the leader last; if it does not start, the " +
+      "previous binary is restored",
   },
   downgrade: {
     when:
       "the config names an earlier `version:` than a member runs, and `policy.upgrade.downgrade` allows it",
     does:
-      "lets the service convert its data to the format of that version, then installs the program on each node and restarts " +
+      "lets the service convert its data to the format of that version, then installs the binary on each node and restarts " +
       "the member, one at a time, the leader last",
   },
   prune: {

@@ -98,7 +98,7 @@ async function pages(): Promise<readonly Section[]> {
     { heading: "EXIT STATUS", rows: exits },
     { heading: "ENVIRONMENT", rows: variables },
     { heading: "FILES", rows: files },
-    { heading: "SEE ALSO", text: "ssh_config(5), systemd.timer(5)" },
+    { heading: "SEE ALSO", text: "ssh_config(5), systemd.timer(5), /usr/share/doc/quorate/README.md" },
   ];
 }
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { underLimits } from "../../src/cli/timer.ts";
 import { quote } from "../../src/playbook/render.ts";
 import { units } from "../../src/schedule/systemd.ts";
+import { inFolder } from "../unit/cli/run.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
@@ -83,3 +84,23 @@ furtherTest("the output of a night with a dead host and a lost quorum", async (t
     assert.match(await lastAlert(), /^metadata: the cluster serves again after recover n1/);
   });
 });
+
+// `check` runs the compiler, which is too slow for the unit tests.
+furtherTest(
+  "check warns if only some of the joining cases are extended",
+  () =>
+    inFolder(async ({ run, dir }) => {
+      await Deno.writeTextFile(
+        `${dir}/playbook.ts`,
+        `import { extend, management, nothing, run, sh, step } from "quorate";
+import { etcdPlaybook } from "quorate/plugins/etcd";
+const open = () => [step("open", run(sh\`true\`), { on: management, effect: nothing, idempotent: true })];
+export default extend(etcdPlaybook, { add: { before: { promote: open } } });
+`,
+        { mode: 0o644 },
+      );
+      const { code, err } = await run("check", "playbook.ts");
+      assert.equal(code, 0, err);
+      assert.match(err, /warning: your steps run in add, but nodes also join in replace, repairWiped\./);
+    }),
+);

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { management, nothing, run, sh, step, withHooks } from "quorate";
 import { etcd, etcdPlaybook } from "../../../plugins/etcd/mod.ts";
 import { planCase } from "../../../src/testing/mod.ts";
-import { inFolder } from "../cli/run.ts";
 
 const note =
   (id: string) => () => [step(id, run(sh`true`), { on: management, effect: nothing, idempotent: true })];
@@ -33,19 +32,3 @@ Deno.test("a misspelt hook is an error, not a step that is left out", () => {
   const misspelt = { ...hooks, onJoin: note("x") };
   assert.throws(() => withHooks(etcdPlaybook, misspelt), /there is no hook onJoin/);
 });
-
-Deno.test("check warns if only some of the joining cases are extended", () =>
-  inFolder(async ({ run, dir }) => {
-    await Deno.writeTextFile(
-      `${dir}/playbook.ts`,
-      `import { extend, management, nothing, run, sh, step } from "quorate";
-import { etcdPlaybook } from "quorate/plugins/etcd";
-const open = () => [step("open", run(sh\`true\`), { on: management, effect: nothing, idempotent: true })];
-export default extend(etcdPlaybook, { add: { before: { promote: open } } });
-`,
-      { mode: 0o644 },
-    );
-    const { code, err } = await run("check", "playbook.ts");
-    assert.equal(code, 0, err);
-    assert.match(err, /warning: your steps run in add, but nodes also join in replace, repairWiped\./);
-  }));

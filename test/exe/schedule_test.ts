@@ -94,7 +94,7 @@ Deno.test("a timer repairs what is killed, tells people once, and is taken away 
       MGMT,
       "journalctl -u quorate.service -o cat; cat /var/lib/quorate/journal.jsonl",
     );
-    assert.ok(log.includes("refused by a safety rule") && !log.includes(SECRET));
+    assert.ok(log.includes("the unit on n3 is masked") && !log.includes(SECRET));
   });
 
   await t.step("the metrics are as Prometheus wants them", async () => {

@@ -63,6 +63,8 @@ export function situationOf(refusal: Refusal): string | undefined {
       return `the data on ${reason.node} is missing`;
     case "pathBlocked":
       return `${reason.from} cannot reach port ${reason.port} of ${reason.to}`;
+    case "backupMissing":
+      return "a backup has failed or is overdue";
     case "triedInVain":
       return "a change keeps failing";
     case "quorumUnknown":

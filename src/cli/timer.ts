@@ -68,10 +68,20 @@ export async function timerState(
 export function changesTimer(before: Config | undefined, after: Config): boolean {
   const needs = ({ services, metrics }: Config): string =>
     JSON.stringify([
-      [...new Set(services.flatMap(({ policy: { backup } }) => backup === false ? [] : backup.dir ?? []))]
+      [
+        ...new Set(services.flatMap(({ policy: { backup } }) =>
+          backup === false
+            ? []
+            : [backup.dir ?? "", ...(backup.copyTo ?? []).map(({ url }) => url)].filter((one) =>
+              one.startsWith("/")
+            )
+        )),
+      ]
         .sort(),
       metrics && dirname(metrics.textfile),
-      Math.max(...services.map(({ policy }) => policy.deadlineMs)),
+      Math.max(...services.map(({ policy }) =>
+        policy.deadlineMs
+      )),
     ]);
   return before === undefined || needs(before) !== needs(after);
 }

@@ -21,6 +21,8 @@ export interface Looked {
   readonly verdict: Verdict;
   /** What this manager remembers of it. */
   readonly memory?: Memory;
+  /** When it was seen, in milliseconds since 1970. Left out: now. */
+  readonly wallMs?: number;
   /** For how many seconds the service's process has run, by node. */
   readonly uptimes?: Readonly<Record<string, number>>;
   readonly unsent?: readonly Unsent[];
@@ -43,6 +45,12 @@ export interface StatusDocument {
     }[];
     /** Ports of voters that other voters cannot reach. Left out: none. */
     readonly blocked?: readonly Pick<BlockedPath, "from" | "to" | "port">[];
+    /** Left out: no backups are scheduled. Times are ISO 8601 in UTC, and null where there is no such backup yet. */
+    readonly backups?: {
+      readonly newest: string | null;
+      readonly verified: string | null;
+      readonly copies: readonly { readonly url: string; readonly taken: string | null }[];
+    };
     /** `policy.paused` is set. */
     readonly paused?: true;
     /** Left out: every alert has arrived. */
@@ -94,10 +102,20 @@ export const statusDocument = (services: readonly Looked[]): StatusDocument => (
     ...(seen.blocked === undefined
       ? {}
       : { blocked: seen.blocked.map(({ from, to, port }) => ({ from, to, port })) }),
+    ...(seen.backups === undefined ? {} : {
+      backups: {
+        newest: timeOf(seen.backups.newestMs),
+        verified: timeOf(seen.backups.verifiedMs),
+        copies: seen.backups.copies.map(({ url, takenMs }) => ({ url, taken: timeOf(takenMs) })),
+      },
+    }),
     ...(target.policy.paused ? { paused: true } : {}),
     ...(unsent.length === 0 ? {} : { unsentAlerts: unsent }),
   })),
 });
+
+const timeOf = (ms: number | undefined): string | null =>
+  ms === undefined ? null : new Date(ms).toISOString();
 
 /** Why nothing is changed, or not yet. */
 export const refusalsOf = (verdict: Looked["verdict"]): readonly Refusal[] =>

@@ -5,6 +5,7 @@
  */
 import { changeTitle } from "../alerts/situation.ts";
 import { subjectOf } from "../model/change.ts";
+import type { BackupStatus } from "../model/maintenance.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { noticeBlock, refusalBlock } from "./blocks.ts";
 import { bytes, stateOf, stateText, votersText } from "./format.ts";
@@ -46,6 +47,7 @@ export function statusParts(looked: Looked, verbose: boolean): StatusParts {
     facts: [
       ["state", verdictText(verdict, first)],
       ...(seen.clusterId === undefined ? [] : [["cluster", seen.clusterId] as const]),
+      ...backupFacts(seen.backups, looked.wallMs ?? Date.now()),
     ],
     members: [
       head(
@@ -131,6 +133,22 @@ function verdictText(verdict: Looked["verdict"], standing: readonly Refusal[]): 
     case "quorumLost":
       return ["red", "the quorum is lost"];
   }
+}
+
+function backupFacts(backups: BackupStatus | undefined, nowMs: number): StatusParts["facts"] {
+  if (backups === undefined) return [];
+  const age = (ms: number | undefined): string =>
+    ms === undefined ? "none yet" : `${shortAge(Math.max(0, nowMs - ms) / 1000)} old`;
+  const { newestMs, verifiedMs, copies } = backups;
+  const verified = verifiedMs === undefined
+    ? "not verified"
+    : verifiedMs === newestMs
+    ? "verified"
+    : `the newest verified one is ${age(verifiedMs)}`;
+  return [
+    ["backup", newestMs === undefined ? age(newestMs) : `${age(newestMs)}, ${verified}`],
+    ...copies.map(({ url, takenMs }) => ["copy", `${age(takenMs)}, ${url}`] as const),
+  ];
 }
 
 const nameOf = ({ node, name, id }: MemberStatus): string => node ?? (name || (id ?? ""));

@@ -4,9 +4,12 @@ import type { Happening } from "../../../src/model/event.ts";
 import { any, leader, member, not, probeText, recorded, voter } from "../../../src/playbook/probe.ts";
 import { ink, plainText } from "../../../src/report/lines.ts";
 import { liveList } from "../../../src/report/live.ts";
-import { checkCode } from "../../../src/report/status.ts";
+import { checkCode, statusDocument } from "../../../src/report/status.ts";
 import { statusPage } from "../../../src/report/status_page.ts";
 import { statusText } from "../../../src/report/status_text.ts";
+import { changesTimer } from "../../../src/cli/timer.ts";
+import { parseConfig } from "../../../src/config/read.ts";
+import { plugins } from "../../../src/run/registry.ts";
 import { hostDown, recovered } from "../alerts/receiver.ts";
 import { inFolder, unreachable } from "../cli/run.ts";
 import { fiveMembers, HOSTILE, hostilePage } from "./fleet_samples.ts";
@@ -105,3 +108,25 @@ Deno.test("explain defines Quorate's own terms", () =>
     }
     assert.match((await run("explain", "glossary")).out, /^case\n[^]*\nvoter\n/);
   }));
+
+Deno.test("status gives the age of the backups and of their copies", () => {
+  const hour = 3_600_000;
+  const copies = [{ url: "s3://b/p", takenMs: undefined }];
+  const backups = { newestMs: 7 * hour, verifiedMs: 5 * hour, copies, problems: [] };
+  const looked = { ...fiveMembers, wallMs: 10 * hour, seen: { ...fiveMembers.seen, backups } };
+  assert.match(
+    ink(statusText(looked), false),
+    /backup +3h old, the newest verified one is 5h old\n {2}copy +none yet, s3:\/\/b\/p\n/,
+  );
+  assert.equal(statusDocument([looked]).services[0]?.backups?.newest, "1970-01-01T07:00:00.000Z");
+});
+
+Deno.test("an edit needs a new timer if it adds a folder to write to, and not for other members", () => {
+  const needsTimer = (edited: string): boolean => {
+    const [before, after] = [unreachable, edited].map((text) => parseConfig(text, "q.yaml", plugins).config);
+    assert.ok(after);
+    return changesTimer(before, after);
+  };
+  assert.ok(needsTimer(`${unreachable}metrics: { textfile: /var/lib/q/q.prom }\n`));
+  assert.ok(!needsTimer(unreachable.replace("n2, n3]", "n2, n4]")));
+});

@@ -67,7 +67,7 @@ export abstract class Theirs implements AsyncDisposable {
   async apply(): Promise<Ran> {
     const once = () => this.quorate("apply", "-v", "-c", this.config);
     const goesOn = ({ code, err }: Ran) =>
-      code === 5 || (code === 3 && /^ {2}now +the next run continues/m.test(err));
+      code === 5 || (code === 3 && /^ {2}fix +the next run continues/m.test(err));
     let ran = await once();
     for (let more = 0; goesOn(ran) && more < 5; more++) ran = await once();
     assert.equal(ran.code, 0, `apply ended with ${ran.code}:\n${ran.err}\n${ran.out}`);

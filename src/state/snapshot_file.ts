@@ -12,9 +12,10 @@ const PIECE = 1024 * 1024;
 export async function openSnapshot(path: string): Promise<SnapshotBytes & Disposable> {
   const file = await Deno.open(path);
   const { size } = await file.stat();
-  const read = async (at: number, length: number): Promise<Uint8Array> => {
+  const read = async (at: number, length: number, into?: Uint8Array): Promise<Uint8Array> => {
     await file.seek(at, Deno.SeekMode.Start);
-    const bytes = new Uint8Array(Math.max(0, Math.min(length, size - at)));
+    const wanted = Math.max(0, Math.min(length, size - at));
+    const bytes = into?.subarray(0, wanted) ?? new Uint8Array(wanted);
     for (let have = 0; have < bytes.length;) {
       const n = await file.read(bytes.subarray(have));
       if (n === null) return bytes.subarray(0, have);
@@ -26,8 +27,10 @@ export async function openSnapshot(path: string): Promise<SnapshotBytes & Dispos
     size,
     read,
     async sha256(length) {
-      const hash = createHash("sha256");
-      for (let at = 0; at < length; at += PIECE) hash.update(await read(at, Math.min(PIECE, length - at)));
+      const hash = createHash("sha256"), buffer = new Uint8Array(PIECE);
+      for (let at = 0; at < length; at += PIECE) {
+        hash.update(await read(at, Math.min(PIECE, length - at), buffer));
+      }
       return hash.digest("hex");
     },
     [Symbol.dispose]: () => file.close(),

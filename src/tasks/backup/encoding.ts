@@ -6,6 +6,7 @@
 import { createHash } from "node:crypto";
 import { pipeline, Readable, type Transform } from "node:stream";
 import { createZstdCompress, createZstdDecompress } from "node:zlib";
+import { countGarbage } from "./garbage.ts";
 
 // The runtime has these; the version of Node's types that ssh2 needs is older.
 declare module "node:zlib" {
@@ -23,6 +24,7 @@ export async function* fileChunks(path: string): Bytes {
   for (;;) {
     const chunk = new Uint8Array(CHUNK), length = await file.read(chunk);
     if (length === null) return;
+    countGarbage(length);
     yield chunk.subarray(0, length);
   }
 }

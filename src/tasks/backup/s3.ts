@@ -9,8 +9,8 @@ import type { CopyTarget } from "../../model/maintenance.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { blocks, type Destination } from "./destination.ts";
 
-/** S3 takes 10,000 parts, so a copy may have 78 GiB. */
-const PART = 8 * 1024 ** 2;
+/** S3 takes 10,000 parts, so a copy may have 48 GiB. */
+const PART = 5 * 1024 ** 2;
 const TRIES = 3;
 /** A request fails if a part, or the next chunk of a download, takes longer. */
 const STALL_MS = 120_000;

@@ -25,6 +25,7 @@ import { givenUp } from "../../rules/s19_replaced_cluster.ts";
 import { diverged } from "../../rules/s27_diverged.ts";
 import { writeAll, writeAside } from "../../state/atomic_write.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
+import { countGarbage } from "./garbage.ts";
 import { backupName, type Manifest, manifestText } from "./manifest.ts";
 import { type Backups, manifestPath, snapshotPath } from "./records.ts";
 import { BACKUP, backupSteps, sourceOf, verifies, withScratchShell } from "./task.ts";
@@ -157,17 +158,30 @@ async function partFile(
 ): Promise<SnapshotFile> {
   const file = await Deno.open(path, { write: true, create: true, truncate: true, mode: 0o600 });
   const hash = createHash("sha256");
-  let bytes = 0;
+  // SSH delivers 32 KiB at a time, and each write costs a switch to another thread.
+  const buffer = new Uint8Array(1024 ** 2);
+  let bytes = 0, filled = 0;
+  const flush = async (): Promise<void> => {
+    await writeAll(file, buffer.subarray(0, filled));
+    filled = 0;
+  };
   const sha256 = (): string => hash.copy().digest("hex");
   return {
     path: path.replace(/\.part$/, ""),
     sha256,
     async write(piece) {
-      await writeAll(file, piece);
+      if (filled + piece.length > buffer.length) await flush();
+      if (piece.length > buffer.length) await writeAll(file, piece);
+      else {
+        buffer.set(piece, filled);
+        filled += piece.length;
+      }
       hash.update(piece);
+      countGarbage(piece.length);
       bytes += piece.length;
     },
     async keep() {
+      await flush();
       await file.sync();
       file.close();
       complete({ bytes, sha256: sha256() });

@@ -13,6 +13,8 @@ const WRITING = [
   "alert",
   "apply",
   "backup",
+  "ca",
+  "certs",
   "defrag",
   "edit",
   "failback",

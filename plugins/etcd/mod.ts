@@ -6,6 +6,7 @@
 import { broughtVersions, definePlugin, type ServiceView, type Tri } from "quorate";
 import { adoptEtcd } from "./adopt/adopt.ts";
 import { etcdAskPeers, etcdCheck } from "./check/check.ts";
+import { etcdCertificates } from "./certs/files.ts";
 import { leaderUrl } from "./etcdctl.ts";
 import { derive, lateShell, probeShell } from "./late_values.ts";
 import { etcdDrift } from "./settings/drift.ts";
@@ -72,6 +73,7 @@ export const etcd = definePlugin({
     forbids: forbidsOf({ etcd: options, nodes, version }),
     derived: (key, seen, desired) =>
       key === "leaderUrl" ? leaderUrl(seen, nodes, options) : derive(key, seen, desired),
+    certificates: etcdCertificates(options),
     membership: {
       askPeers: (members, from) => etcdAskPeers(options, members, from),
       readPeers,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode, ProgramSources } from "quorate";
+import type { HostNode, Issue, ProgramSources } from "quorate";
 
 export interface EtcdTls {
   readonly ca: string;
@@ -18,6 +18,7 @@ export interface EtcdTls {
   readonly clientCertAuth: boolean;
   /** As `clientCertAuth` unless told. */
   readonly peerClientCertAuth?: boolean;
+  readonly issue?: Issue;
 }
 
 export interface EtcdOptions extends ProgramSources {

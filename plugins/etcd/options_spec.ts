@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { OptionsSpec } from "quorate";
+import { issueOption, type OptionsSpec } from "quorate";
 
 /**
  * ETCD_* variables that follow from the other options or from the state of the cluster. A write-ahead log elsewhere
@@ -104,6 +104,7 @@ export const etcdOptions = {
         doc:
           "The value of ETCD_PEER_CLIENT_CERT_AUTH. Peers must show a certificate signed by peerCa in any case.",
       },
+      issue: issueOption,
     },
   },
   archives: {

@@ -5,6 +5,7 @@
  */
 import { definePlugin, type ServiceView, type Tri } from "quorate";
 import { adoptZooKeeper } from "./adopt/adopt.ts";
+import { zookeeperCertificates } from "./certs/files.ts";
 import { zookeeperAskPeers, zookeeperCheck } from "./check/check.ts";
 import { zookeeperComparison } from "./check/comparison.ts";
 import { fatalLine } from "./check/damage.ts";
@@ -81,6 +82,7 @@ export const zookeeper = definePlugin({
       unverifiedForbids(change, seen) ?? unprovenForbids(change, seen) ??
         zookeeperForbids(options, nodes, change, seen),
     derived: (key, seen) => derive(key, seen, options, nodes),
+    certificates: zookeeperCertificates(name, options),
     membership: { askPeers: (members) => zookeeperAskPeers(members), readPeers, caughtUp },
     configuration: {
       sampleSettings: () => firstSettings(options),

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { OptionsSpec } from "quorate";
+import { issueOption, type OptionsSpec } from "quorate";
 import { upgradeOptions } from "./upgrade/options.ts";
 
 /**
@@ -78,6 +78,11 @@ export const zookeeperOptions = {
     doc:
       "true: clients need TLS. Then clientPort is what zoo.cfg calls secureClientPort, and Quorate connects with the key and the " +
       "CA of the server itself, which must be PEM files. Default: false.",
+  },
+  tls: {
+    kind: "group",
+    doc: "Certificates for the PEM key stores and trust stores that settings names.",
+    options: { issue: issueOption },
   },
   clientSasl: {
     kind: "path",

@@ -86,6 +86,22 @@ export const manual = {
       ["defrag metadata", "only while all members are healthy; the leader comes last"],
     ],
   },
+  certs: {
+    usage:
+      "[renew|rotate|client] [SERVICE...] [PHASE|NAME] [--dry-run] [--clients-ready] [--out DIR] [-o text|json]",
+    brief: "List, renew and issue certificates, or rotate the CA",
+    examples: [
+      ["certs", "all certificates on the nodes, with their expiry"],
+      ["certs renew metadata", "renew now, also if all have expired"],
+      ["certs rotate metadata trust", "the first of three phases: trust, reissue, drop"],
+      ["certs client metadata app", "write a key and a certificate to ./app"],
+    ],
+  },
+  ca: {
+    usage: "init DIR [--name NAME] [--lifetime DURATION]",
+    brief: "Create a certificate authority on this machine",
+    examples: [["ca init pki", "then set options.tls.issue to { ca: pki }"]],
+  },
   rebuild: {
     usage: "SERVICE NODE [--dry-run] [-o text|json]",
     brief: "Replace one member's data with a copy from the others",

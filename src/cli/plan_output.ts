@@ -4,7 +4,6 @@
  * @module
  */
 import { worstExit } from "../model/event.ts";
-import type { ServicePlan } from "../model/plan.ts";
 import { jsonText, yamlText } from "../report/json.ts";
 import type { ShownPlan } from "../report/impact.ts";
 import { blank, type Line } from "../report/lines.ts";
@@ -48,11 +47,13 @@ export async function printPlans(
 }
 
 /** 4 and 3 say that the plan is a lost quorum or a refusal; pending changes are 2 only for who asked for it. */
-export function exitCode(plans: readonly ServicePlan[], detailed: boolean): number {
+export function exitCode(plans: readonly ShownPlan[], detailed: boolean): number {
   const worst = worstExit(
     plans.map((p) =>
       p.case === "quorumLost" ? 4 : p.changes.length === 0 && p.refusals.length > 0 ? EXIT.refused : EXIT.ok
     ),
   );
-  return worst === 0 && detailed && plans.some((p) => p.changes.length > 0) ? PENDING : worst;
+  return worst === 0 && detailed && plans.some((p) => p.changes.length > 0 || p.certificates)
+    ? PENDING
+    : worst;
 }

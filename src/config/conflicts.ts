@@ -4,7 +4,7 @@
  * @module
  */
 import { posix } from "node:path";
-import type { Options, OptionsSpec } from "../playbook/options.ts";
+import { isOptions, type Options, type OptionsSpec } from "../playbook/options.ts";
 import type { ServiceConfig } from "./config.ts";
 import type { Finding, Place } from "./source.ts";
 import type { HostNode } from "../model/node.ts";
@@ -21,7 +21,11 @@ export function* optionProblems(spec: OptionsSpec, options: Options, place: Plac
         said: { message: `${name} needs ${option.needs} as well`, expected: "both or none" },
       };
     }
-    if (option.kind === "group" && typeof value === "object") {
+    if (option.kind === "group" && isOptions(value)) {
+      if (option.oneOf !== undefined && option.oneOf.filter((key) => key in value).length !== 1) {
+        const message = `${name} needs exactly one of ${option.oneOf.join(" and ")}`;
+        yield { place: [...place, name], on: "key", said: { message, expected: option.oneOf.join(" or ") } };
+      }
       yield* optionProblems(option.options, value, [...place, name]);
     }
   }
@@ -81,7 +85,7 @@ export function pairsOnNodes(services: readonly ServiceConfig[]): readonly Pair[
 function* claimsOf(spec: OptionsSpec, options: Options, service: string, above: Place): Generator<Claim> {
   for (const [name, one] of Object.entries(spec)) {
     const value = options[name];
-    if (typeof value === "object" && one.kind === "group") {
+    if (isOptions(value) && one.kind === "group") {
       yield* claimsOf(one.options, value, service, [...above, name]);
     } else if (one.exclusive !== undefined && value !== undefined && typeof value !== "object") {
       const [use, text] = [one.exclusive, String(value)];

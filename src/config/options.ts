@@ -48,6 +48,11 @@ function valueSchema(option: OptionSpec): OptionSchema {
       return flag;
     case "duration":
       return interval(option.doc);
+    case "list":
+      return v.pipe(
+        v.array(text("text, in quotes where it could be read as a number"), "a list of texts"),
+        v.minLength(1, "a list of at least one text"),
+      );
     case "map": {
       const keys = option.keys === undefined
         ? text("a name")

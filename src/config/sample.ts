@@ -86,7 +86,10 @@ function optionLines(spec: OptionsSpec): string {
 function linesOf(name: string, option: OptionSpec, indent: string): readonly string[] {
   const line = `${indent}${name}:${option.kind === "group" ? "" : ` ${JSON.stringify(exampleOf(option))}`}`;
   const below = option.kind === "group"
-    ? Object.entries(option.options).flatMap(([inner, one]) => linesOf(inner, one, `${indent}  `))
+    ? Object.entries(option.options).flatMap(([inner, one]) =>
+      // Of alternatives only the first is shown, so that the sample is valid with every line.
+      option.oneOf?.includes(one.needs ?? inner, 1) ? [] : linesOf(inner, one, `${indent}  `)
+    )
     : [];
   return [`${line.replace(PLAIN, "$1").padEnd(38)} # ${option.doc}`, ...below];
 }
@@ -107,6 +110,8 @@ function exampleOf(option: Exclude<OptionSpec, { readonly kind: "group" }>): unk
       return true;
     case "duration":
       return "5s";
+    case "list":
+      return ["text"];
     case "map":
       return {};
   }

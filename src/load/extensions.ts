@@ -99,6 +99,7 @@ const kinds: readonly OptionSpec["kind"][] = [
   "integer",
   "boolean",
   "duration",
+  "list",
   "map",
   "group",
 ];

@@ -6,6 +6,7 @@
  */
 import type { HostNode } from "../model/node.ts";
 import type {
+  CertificatesCapability,
   ConfigurationCapability,
   InspectionCapability,
   MembershipCapability,
@@ -16,6 +17,7 @@ import type {
   UpgradeCapability,
 } from "./plugin.ts";
 import type { Observation } from "../model/observation.ts";
+import { certificateShell, certificateTask } from "./certificates.ts";
 import type { Late } from "./command.ts";
 import { lateValue } from "./late_values.ts";
 import type { Adopt } from "./adopt.ts";
@@ -61,10 +63,14 @@ export type OptionSpec =
       readonly valueExample?: string;
     }
       & Presence<Readonly<Record<string, string>>>
+    /** A list of at least one text. */
+    | { readonly kind: "list" } & Presence<readonly string[]>
     /** Options that are there, or absent as a whole. */
     | {
       readonly kind: "group";
       readonly options: OptionsSpec;
+      /** Exactly one of these options must be given. */
+      readonly oneOf?: readonly string[];
       readonly default?: never;
       readonly required?: never;
     }
@@ -78,6 +84,7 @@ interface Kinds {
   readonly integer: number;
   readonly boolean: boolean;
   readonly duration: number;
+  readonly list: readonly string[];
   readonly map: Readonly<Record<string, string>>;
 }
 type ValueOf<O extends OptionSpec> = O extends { readonly kind: keyof Kinds } ? Kinds[O["kind"]]
@@ -92,7 +99,10 @@ export type OptionsOf<S extends OptionsSpec> =
 
 /** Options that were read by some spec. */
 export type Options = { readonly [name: string]: OptionValue | undefined };
-export type OptionValue = string | number | boolean | Options;
+export type OptionValue = string | number | boolean | readonly string[] | Options;
+
+export const isOptions = (value: OptionValue | undefined): value is Options =>
+  typeof value === "object" && !Array.isArray(value);
 
 /** What a plugin is bound to: one service of a config. */
 export interface Binding<O = Options> {
@@ -152,6 +162,7 @@ export type Described<B> =
   & Omit<ServiceCore, "plugin" | "name" | "steps" | Defaulted>
   & Partial<Pick<ServiceCore, Defaulted>>
   & Capabilities
+  & CertificatesCapability
   & Groups["membership"]
   & Groups["configuration"]
   & Groups["inspection"]
@@ -245,8 +256,12 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
       needed.functions.find((name) => typeof given[name] !== "function");
     if (lacking !== undefined) throw new TypeError(`what describe() returns has no ${lacking}`);
     const chosen: Cases<B> = playbook ?? plugin.playbook;
-    const byPolicy = defrag && plugin.defrag?.(defrag);
-    const cases = byPolicy ? { ...chosen, tasks: [...byPolicy, ...chosen.tasks ?? []] } : chosen;
+    const managed = own.certificates?.issue && own.certificates;
+    const builtIn: readonly Task<B>[] = [
+      ...managed ? [certificateTask(managed, name, own.unit)] : [],
+      ...(defrag && plugin.defrag?.(defrag)) ?? [],
+    ];
+    const cases = builtIn.length > 0 ? { ...chosen, tasks: [...builtIn, ...chosen.tasks ?? []] } : chosen;
     const derived: Service["derived"] = (key, seen, desired) =>
       own.derived?.(key, seen, desired) ?? clusterValue(key, seen);
     return {
@@ -264,6 +279,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
       survey: undefined,
       cannotRestore: undefined,
       ...own,
+      ...(managed && { shell: `${own.shell ?? ""}\n${certificateShell}` }),
       plugin: plugin.name,
       name,
       hosts: namesOf(nodes),
@@ -313,6 +329,8 @@ export function areOptionsOf<S extends OptionsSpec>(spec: S, value: unknown): va
         return typeof one === "number";
       case "boolean":
         return typeof one === "boolean";
+      case "list":
+        return Array.isArray(one) && one.every((text) => typeof text === "string");
       case "map":
         return typeof one === "object" && one !== null &&
           Object.values(one).every((text) => typeof text === "string");

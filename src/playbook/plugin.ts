@@ -10,6 +10,7 @@ import type { HostNode, Identity, Notice, RecordedMember, ServiceView } from "..
 import type { Observation } from "../model/observation.ts";
 import type { Objection } from "../model/refusal.ts";
 import type { Step } from "./step.ts";
+import type { CertificatesCapability } from "./capabilities/certificates.ts";
 import type { ConfigurationCapability } from "./capabilities/configuration.ts";
 import type { InspectionCapability } from "./capabilities/inspection.ts";
 import type { MembershipCapability } from "./capabilities/membership.ts";
@@ -17,6 +18,7 @@ import type { RecoveryCapability } from "./capabilities/recovery.ts";
 import type { RunbookCapability } from "./capabilities/runbook.ts";
 import type { UpgradeCapability } from "./capabilities/upgrade.ts";
 
+export type * from "./capabilities/certificates.ts";
 export type * from "./capabilities/configuration.ts";
 export type * from "./capabilities/inspection.ts";
 export type * from "./capabilities/membership.ts";
@@ -80,6 +82,7 @@ export type Placement = Pick<Service, "unit" | "dataDir" | "logDir">;
 export interface Service
   extends
     ServiceCore,
+    CertificatesCapability,
     MembershipCapability,
     ConfigurationCapability,
     InspectionCapability,

@@ -25,6 +25,8 @@ export interface ShownPlan extends ServicePlan {
   readonly impacts?: readonly Impact[];
   /** `policy.paused` is set. */
   readonly paused?: boolean;
+  /** The certificate files that `apply` writes before the changes, one line each. */
+  readonly certificates?: readonly string[];
 }
 
 /** Adds the impact of each change to a plan of this service. */

@@ -5,7 +5,8 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
-import type { PlannedChange, PlannedStep, ServicePlan } from "../model/plan.ts";
+import type { PlannedChange, PlannedStep } from "../model/plan.ts";
+import type { ShownPlan } from "./impact.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 
@@ -37,16 +38,19 @@ export interface PlanDocument {
       readonly quorumAfter: Quorum;
     }[];
     readonly refusals: readonly Refusal[];
+    /** The certificate files that are written before the changes, if any. */
+    readonly certificates?: readonly string[];
   }[];
 }
 
 /** Several services' plans as one document. */
-export const planDocument = (plans: readonly ServicePlan[]): PlanDocument => ({
+export const planDocument = (plans: readonly ShownPlan[]): PlanDocument => ({
   schemaVersion: 1,
   services: plans.map((p) => ({
     name: p.name,
     case: p.case,
     quorum: quorum(p.seen.quorum),
+    ...(p.certificates && { certificates: p.certificates }),
     changes: p.changes.map((c) => ({
       case: c.change.case,
       ...about(c.change),

@@ -22,6 +22,9 @@ export function planText(plan: ShownPlan, verbose = false): readonly Line[] {
     [["dim", "  state   "], quorumLine(stateOf(plan.seen.state, plan.refusals), plan.seen.quorum)],
     ...(plan.paused ? [[["dim", "  paused  "], ["yellow", PAUSED]] as const] : []),
     ...(first.length === 0 ? [] : [blank, ...refusalBlock(first)]),
+    ...(plan.certificates
+      ? [blank, ...plan.certificates.map((text): Line => [["green", "  + "], text])]
+      : []),
     ...plan.changes.flatMap((change, i) => [blank, ...changeText(change, plan.impacts?.[i], verbose)]),
     ...(rest.length === 0 ? [] : [blank, ...refusalBlock(rest)]),
     ...warningText(plan),
@@ -35,13 +38,18 @@ export function hasProblems(plan: ServicePlan): boolean {
 }
 
 /** The last line of all plans: "Plan: 1 to add, 0 to change, 1 to remove." */
-export function planSummary(plans: readonly ServicePlan[], verbose: boolean): Line {
+export function planSummary(plans: readonly ShownPlan[], verbose: boolean): Line {
   const tallies = plans.flatMap(({ changes }) => changes.map(({ change }) => tallyOf(change)));
   const sum = (at: 0 | 1 | 2): number => tallies.reduce((total, one) => total + one[at], 0);
+  const files = plans.flatMap(({ certificates = [] }) => certificates).length;
   const troubled = plans.filter(hasProblems).length;
   return [
     ["bold", "Plan: "],
-    tallies.length === 0 ? "no changes." : `${sum(0)} to add, ${sum(1)} to change, ${sum(2)} to remove.`,
+    tallies.length + files === 0
+      ? "no changes."
+      : `${sum(0)} to add, ${sum(1)} to change, ${sum(2)} to remove${
+        files === 0 ? "" : `, ${count(files, "TLS file")} to write`
+      }.`,
     [
       "yellow",
       troubled === 0 ? "" : ` ${count(troubled, "service")} need${troubled === 1 ? "s" : ""} attention.`,
@@ -58,7 +66,8 @@ function warningText({ seen }: ServicePlan): readonly Line[] {
   return all.length === 0 ? [] : [blank, ...noticeBlock(all)];
 }
 
-function headline(plan: ServicePlan, first: readonly Refusal[]): Span {
+function headline(plan: ShownPlan, first: readonly Refusal[]): Span {
+  if (plan.case === "steady" && plan.certificates) return ["cyan", "certificates are due"];
   switch (plan.case) {
     case "steady":
       return first.length === 0

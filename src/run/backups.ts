@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { applyService } from "../engine/apply.ts";
+import { keepService } from "../certs/entry.ts";
 import type { Config } from "../config/config.ts";
 import { exitCodeOf, type Happening, worstExit } from "../model/event.ts";
 import { reasonOf } from "../state/state_error.ts";
@@ -58,7 +58,7 @@ export async function dueBackups(runs: readonly Composition[], rounds: Rounds): 
   const repair = async (): Promise<void> => {
     // The next run applies the new config, and takes the backup.
     if (rounds.isOutdated()) return outdated.abort("the config has changed");
-    await rounds.again(async (run, emit) => exitCodeOf[(await applyService(run, emit, rounds.stop)).outcome]);
+    await rounds.again(async (run, emit) => exitCodeOf[(await keepService(run, emit, rounds.stop)).outcome]);
   };
   const backUp = async (): Promise<number> => {
     const codes: number[] = [];

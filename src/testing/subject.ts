@@ -6,7 +6,13 @@
 import { millis } from "../model/duration.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Target } from "../model/observation.ts";
-import type { Options, OptionsSpec, OptionValue, Plugin } from "../playbook/options.ts";
+import {
+  isOptions,
+  type Options,
+  type OptionsSpec,
+  type OptionValue,
+  type Plugin,
+} from "../playbook/options.ts";
 import { type Cases, isCases } from "../playbook/playbook.ts";
 import type { Service } from "../playbook/plugin.ts";
 
@@ -64,7 +70,7 @@ function withDefaults(spec: OptionsSpec, given: Options): Options {
     ([name, option]): readonly (readonly [string, OptionValue])[] => {
       const value = given[name];
       if (option.kind === "group") {
-        return typeof value === "object" ? [[name, withDefaults(option.options, value)]] : [];
+        return isOptions(value) ? [[name, withDefaults(option.options, value)]] : [];
       }
       if (value !== undefined) return [[name, value]];
       if (option.default === undefined) return [];

@@ -13,7 +13,7 @@ export type Scheme = "http" | "https";
 
 export interface Tls {
   /** Undefined without TLS, or where it cannot be said. */
-  readonly options: EtcdTls | undefined;
+  readonly options: Omit<EtcdTls, "issue"> | undefined;
   /** Where clients need a certificate because a CA is set, and not because of a switch: what says the same of nodes that join. */
   readonly env: Readonly<Record<string, string>>;
   /** `tls` and `ctlEnv` of the options; which credentials etcdctl may show can only be tried. */
@@ -94,7 +94,7 @@ export function tlsOf(running: readonly Running[], scheme: Scheme): Tls {
   const peerCert = path("peerCert"), peerKey = path("peerKey"), peerCa = path("peerCa");
   const clientAuth = settings.some((s) => isOn(s.ETCD_CLIENT_CERT_AUTH));
   const peerAuth = settings.some((s) => isOn(s.ETCD_PEER_CLIENT_CERT_AUTH));
-  const options: EtcdTls = {
+  const options: Omit<EtcdTls, "issue"> = {
     ca,
     cert,
     key,

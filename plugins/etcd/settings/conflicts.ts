@@ -32,7 +32,9 @@ export function untold(options: EtcdOptions, change: Change, seen: Observation):
   for (const node of configured(change, seen)) {
     const told = seen.nodes[node.name]?.settings;
     if (told === undefined) continue;
-    const why = withoutCertificate(node, seen) ??
+    // With a signer, `apply` issues the certificates first.
+    const isIssued = options.tls?.issue !== undefined && change.case !== "restore";
+    const why = (isIssued ? undefined : withoutCertificate(node, seen)) ??
       (change.case === "bootstrap" ? notNew(node, options, told) : undefined);
     if (why !== undefined) {
       const { what, ...text } = why;

@@ -4,7 +4,8 @@
  * @module
  */
 import { resolve } from "node:path";
-import { applyService } from "../../engine/apply.ts";
+import { keepService } from "../../certs/entry.ts";
+import type { CertificateRequest } from "../../certs/situation.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
 import { exitCodeOf, type Happening } from "../../model/event.ts";
 import { duration } from "../../report/format.ts";
@@ -57,7 +58,7 @@ export async function applyTo(
   cli: Cli,
   flags: ApplyFlags,
   names: readonly string[],
-  request: Request = {},
+  request: Request & CertificateRequest = {},
 ): Promise<number> {
   const report = reporter(cli, flags);
   const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
@@ -119,7 +120,7 @@ export async function applyTo(
  * `yielded` whatever its exit code is, so it starts and ends no incident, and leaves nothing in the journal.
  */
 async function applyInTurn(
-  run: Composition,
+  run: Composition & CertificateRequest,
   wait: ApplyWait,
   report: Reporter,
   emit: (h: Happening) => void,
@@ -147,9 +148,9 @@ async function applyInTurn(
     patience,
     emit,
     wait.stop,
-    (emit) => applyService(run, emit, wait.stop),
+    (emit) => keepService(run, emit, wait.stop),
   );
-  if ((run.rebuild ?? run.failback) && outcome === "yielded" && !busy) {
+  if ((run.rebuild ?? run.failback ?? run.certificates) && outcome === "yielded" && !busy) {
     // A timer may leave the work to another manager. That one does not know of this request.
     report.busy(name, "another manager is changing it; run the same command again when that has ended");
     return exitCodeOf.unfinished;

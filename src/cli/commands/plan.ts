@@ -3,8 +3,9 @@
  *
  * @module
  */
+import { withCertificates } from "../../certs/entry.ts";
 import { lookAt } from "../../engine/examine.ts";
-import type { Request, ServiceRun } from "../../engine/outside.ts";
+import type { Request } from "../../engine/outside.ts";
 import { StateError } from "../../state/store.ts";
 import { worstExit } from "../../model/event.ts";
 import type { ServicePlan } from "../../model/plan.ts";
@@ -13,7 +14,7 @@ import { withImpacts } from "../../report/impact.ts";
 import type { Line } from "../../report/lines.ts";
 import { badArchives } from "../archive_check.ts";
 import { type Cli, EXIT, say, stateDir, viaSsh } from "../cli.ts";
-import { compose } from "../../run/compose.ts";
+import { compose, type Composition } from "../../run/compose.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { exitCode, type PrintedPlan, printPlans } from "../plan_output.ts";
 import { globalFlags, output, services, toggle, withOutput } from "../flags.ts";
@@ -63,12 +64,13 @@ export async function showPlans(
 
 /** A memory that cannot be read is told for its service, and hides no other's plan. */
 async function planOf(
-  run: ServiceRun,
+  run: Composition,
 ): Promise<ServicePlan | { readonly service: string; readonly failed: string }> {
   try {
     const service = run.rebuild !== undefined || run.failback ? { ...run.service, tasks: [] } : run.service;
     const looked = await lookAt(run);
-    return withImpacts(planService(service, run.target, looked), service, looked.target ?? run.target);
+    const plan = withImpacts(planService(service, run.target, looked), service, looked.target ?? run.target);
+    return await withCertificates(run, plan);
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };

@@ -5,7 +5,7 @@
  */
 import { join, resolve } from "node:path";
 import type { Config } from "../../config/config.ts";
-import { applyService } from "../../engine/apply.ts";
+import { keepService } from "../../certs/entry.ts";
 import { inTurn } from "../../engine/lock_wait.ts";
 import { exitCodeOf } from "../../model/event.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -103,7 +103,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
 /** A pass never waits for another run: it comes again soon. */
 const apply = (stop: AbortSignal): Work => async (run, emit) => {
   const impatient = { waits: () => false, why: () => undefined };
-  const { outcome } = await inTurn(run, impatient, emit, stop, (emit) => applyService(run, emit, stop));
+  const { outcome } = await inTurn(run, impatient, emit, stop, (emit) => keepService(run, emit, stop));
   return exitCodeOf[outcome === "yielded" ? "unfinished" : outcome];
 };
 

@@ -1,0 +1,85 @@
+/**
+ * Reads certificates and follows their chains. It uses only the runtime, so a run with nothing to sign loads no library.
+ *
+ * @module
+ */
+import { X509Certificate } from "node:crypto";
+
+export interface Certificate {
+  readonly pem: string;
+  /** The SHA-256 fingerprint, in lower-case hex. */
+  readonly id: string;
+  readonly subject: string;
+  /** `DNS:n1`, `IP:10.0.0.1`, `URI:…` or `email:…`. */
+  readonly names: readonly string[];
+  /** In milliseconds since 1970. */
+  readonly from: number;
+  readonly until: number;
+  readonly x509: X509Certificate;
+}
+
+/** The certificates in a text, in order, without those that cannot be parsed. */
+export const certificatesIn = (text: string): readonly Certificate[] =>
+  (text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? []).flatMap((pem) => {
+    try {
+      const x509 = new X509Certificate(pem);
+      return {
+        pem,
+        id: x509.fingerprint256.replaceAll(":", "").toLowerCase(),
+        subject: (x509.subject ?? "").replaceAll("\n", ", "),
+        names: (x509.subjectAltName?.split(", ") ?? []).flatMap((name) => {
+          const [, type, value = ""] = /^(DNS|IP Address|URI|email):(.*)$/.exec(name) ?? [];
+          return type === undefined ? [] : type === "IP Address" ? nameFor(value) : `${type}:${value}`;
+        }),
+        from: Date.parse(x509.validFrom),
+        until: Date.parse(x509.validTo),
+        x509,
+      };
+    } catch {
+      return [];
+    }
+  });
+
+/** The alternative name for a host name or an address. */
+export const nameFor = (host: string): string =>
+  host.includes(":")
+    ? `IP:${URL.parse(`http://[${host.replace(/%.*/, "")}]`)?.hostname.slice(1, -1) ?? host}`
+    : `${/^[\d.]+$/.test(host) ? "IP" : "DNS"}:${host}`;
+
+/** Whether these names include this one, also by a wildcard. */
+export const covers = (names: readonly string[], name: string): boolean =>
+  names.some((one) =>
+    [name, name.replace(/^DNS:[^.]+\./, "DNS:*.")].some((it) => it.toLowerCase() === one.toLowerCase())
+  );
+
+export function isIssuedBy({ x509 }: Certificate, ca: Certificate): boolean {
+  try {
+    return ca.x509.ca && x509.checkIssued(ca.x509) && x509.verify(ca.x509.publicKey);
+  } catch {
+    return false;
+  }
+}
+
+/** The first certificate, and those of the others that lead from it towards a root. */
+export function pathOf([first, ...rest]: readonly Certificate[]): readonly Certificate[] {
+  if (first === undefined) return [];
+  const next = rest.find((ca) => ca.id !== first.id && isIssuedBy(first, ca));
+  return next === undefined ? [first] : [first, ...pathOf([next, ...rest.filter((ca) => ca !== next)])];
+}
+
+/** The CAs of a bundle that are, or have signed, one of these certificates. Dates are not checked. */
+export const rootsOf = (
+  path: readonly Certificate[],
+  bundle: readonly Certificate[],
+): readonly Certificate[] =>
+  bundle.filter((ca) => path.some((one) => one.id === ca.id || isIssuedBy(one, ca)));
+
+export const has = (all: readonly Certificate[], { id }: Certificate): boolean =>
+  all.some((one) => one.id === id);
+
+export const endOf = (path: readonly Certificate[]): number => Math.min(...path.map(({ until }) => until));
+
+export const pemOf = (all: readonly Certificate[]): string => all.map(({ pem }) => pem).join("\n");
+
+/** `2027-01-25T01:47:47Z` */
+export const timeText = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");

@@ -1,0 +1,38 @@
+/**
+ * What `apply`, `watch` and `plan` call. For a service without a signer, nothing else of this folder is loaded.
+ *
+ * @module
+ */
+import { applyService } from "../engine/apply.ts";
+import type { Applied } from "../engine/run_lock.ts";
+import type { Happening } from "../model/event.ts";
+import type { ShownPlan } from "../report/impact.ts";
+import type { CertificateRun } from "./situation.ts";
+
+/** Like `applyService`, and it first installs the certificates that are due. */
+export async function keepService(
+  run: CertificateRun,
+  emit: (h: Happening) => void,
+  stop: AbortSignal,
+): Promise<Applied> {
+  const { certificates } = run.service;
+  if (certificates?.issue === undefined) return await applyService(run, emit, stop);
+  const { applyWithCertificates } = await import("./upkeep.ts");
+  return await applyWithCertificates(run, { ...certificates, issue: certificates.issue }, emit, stop);
+}
+
+/** Adds the refusals about certificates to a plan, and lists the files that `apply` would write before its changes. */
+export async function withCertificates(
+  run: CertificateRun,
+  plan: ShownPlan,
+): Promise<ShownPlan> {
+  if (run.service.certificates?.issue === undefined) return plan;
+  const { due, refusals } = (await import("./listing.ts")).listingOf(run, plan.seen);
+  const isRefused = plan.case === "steady" && refusals.length > 0;
+  return {
+    ...plan,
+    ...isRefused && { case: "refused" },
+    refusals: [...refusals, ...plan.refusals],
+    ...due.length > 0 && { certificates: due },
+  };
+}

@@ -1,0 +1,125 @@
+/**
+ * Brings new files to one node: requests, signatures, checks, and then one command that replaces the files and proves them.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../model/node.ts";
+import { endpointOf, inTurn, proofOf } from "../playbook/certificates.ts";
+import { type Command, sh } from "../playbook/command.ts";
+import { type Certificate, endOf, isIssuedBy, pathOf, pemOf, rootsOf, timeText } from "./certificate.ts";
+import { CertificateError } from "./error.ts";
+import { identityOf } from "./identity.ts";
+import { type Inventory, rotationLine } from "./inventory.ts";
+import { issue, subjectArgument } from "./issuance.ts";
+import type { Signer } from "./signer.ts";
+import { type NodeWork, type Renewal, renewalTime, rotationOf, type Situation } from "./work.ts";
+
+/** The offset of a node's clock is measured over the network. */
+const CLOCK_TOLERANCE_MS = 1_500;
+
+export interface Issued extends Renewal {
+  readonly chain: readonly Certificate[];
+}
+
+/** `run` runs a command on the node, and returns its output. Throws CertificateError. */
+export async function issueFor(
+  s: Situation & { readonly signer: Signer },
+  { on, bundles }: NodeWork,
+  renewal: Renewal,
+  seen: { readonly nodes: Readonly<Record<string, Pick<NodeFacts, "clockOffsetMs">>> },
+  run: (command: Command) => Promise<string>,
+): Promise<Issued> {
+  const { leaf } = renewal, { signer } = s;
+  const identity = identityOf(s, on, leaf);
+  const request = await run(
+    sh`certs_request ${leaf.key} ${identity.keyType} ${subjectArgument(identity)} ${identity.names.join()}`,
+  );
+  const chain = await issue(signer, request, { identity, lifetimeMs: s.issue.lifetime, nowMs: Date.now() });
+  const nowMs = Date.now();
+  const own = bundles.find(({ path }) => path === leaf.ca)?.cas ?? on.files.get(leaf.ca) ?? [];
+  const isValid = ({ until }: Certificate) => until > nowMs;
+  const others = s.inventories.filter((one) => one !== on && one.running);
+  for (const { node, files } of [on, ...others]) {
+    const cas = (node === on.node ? own : files.get(leaf.ca) ?? []).filter(isValid);
+    if (cas.length > 0 && rootsOf(chain, cas).length === 0) {
+      throw new CertificateError(
+        `${leaf.ca} on ${node.name} does not trust the certificate from ${signer.name}`,
+        "have the signer print its intermediate CAs too, or use the cluster's CA",
+      );
+    }
+    const clockMs = nowMs + (seen.nodes[node.name]?.clockOffsetMs ?? 0);
+    const from = Math.max(...chain.map((one) => one.from));
+    if (clockMs + CLOCK_TOLERANCE_MS < from || clockMs > endOf(chain)) {
+      throw new CertificateError(
+        `the clock of ${node.name} says ${timeText(clockMs)}, and the new certificate is valid from ${
+          timeText(from)
+        } to ${timeText(endOf(chain))}`,
+        `correct the clock of ${node.name}, or of the signer`,
+      );
+    }
+  }
+  const [cert] = chain;
+  if (cert !== undefined && renewalTime(cert, s.issue) <= nowMs && cert.until !== endOf(signer.cas)) {
+    throw new CertificateError(
+      `the new certificate expires on ${timeText(cert.until)}, so it would be due for renewal at once`,
+      "shorten options.tls.issue.renewBefore, or let the signer grant a longer lifetime",
+    );
+  }
+  return { ...renewal, chain };
+}
+
+/** The command that replaces the files. It must follow `withFiles`. */
+export function installCommand(s: Situation, work: NodeWork, issued: readonly Issued[]): Command {
+  const { certificates: c, service } = s, { on, bundles } = work;
+  const staged = [
+    ...bundles.map(({ path, cas }) =>
+      sh`certs_stage ${path} 644 ${pemOf(cas.length > 0 ? cas : caOf(issued))}`
+    ),
+    ...issued.flatMap(({ leaf: { cert, key }, chain }) => [
+      sh`certs_stage ${cert} ${cert === key ? 600 : 644} ${
+        pemOf(chain.filter((one, at) => at === 0 || !isIssuedBy(one, one)))
+      }`,
+      ...cert === key || on.keys.has(key) ? [] : [sh`certs_stage ${key} 600`],
+    ]),
+  ];
+  const rotation = rotationOf(s);
+  const begin = inTurn([
+    sh`certs_begin ${c.user}`,
+    ...rotation ? [sh`quorate_mark ${service} certificates-rotation ${rotationLine(rotation)}`] : [],
+    ...staged,
+  ]);
+  // A stopped member may have been started since the check.
+  if (!on.running) {
+    return sh`${begin} && certs_commit ${on.files.size === 0 ? [] : loadedUntil(s, on)} && certs_tidy`;
+  }
+  if (!c.reloads || bundles.length > 0) return sh`${begin} && certs_commit ${loadedUntil(s, on)}`;
+  const noted = inTurn(c.ports.map(({ port }) => sh`certs_note_port ${endpointOf(on.node, port)}`));
+  return sh`${begin} && ${noted} && if certs_commit && ${
+    proofOf(c, on.node)
+  }; then certs_tidy; else certs_undo && quorate_fail ${"the previous files were put back"}; fi`;
+}
+
+/** When the files expire that the process keeps until its restart. */
+function loadedUntil(
+  { certificates: { leaves, reloads } }: Situation,
+  { files, restart }: Inventory,
+): number {
+  const ends = leaves.flatMap(({ cert, ca }) => {
+    const path = pathOf(files.get(cert) ?? []), roots = rootsOf(path, files.get(ca) ?? []);
+    return [
+      ...reloads ? [] : [endOf(path)],
+      ...roots.length === 0 ? [] : [Math.max(...roots.map(({ until }) => until))],
+    ];
+  });
+  return Math.min(restart ?? Number.MAX_SAFE_INTEGER, ...ends);
+}
+
+/** The last CA of a chain that a command has printed. */
+function caOf(issued: readonly Issued[]): readonly Certificate[] {
+  const cas = issued[0]?.chain.slice(1).slice(-1) ?? [];
+  if (cas.length > 0) return cas;
+  throw new CertificateError(
+    "no node has a valid CA file, and the signer has printed no CA certificate",
+    "name the signer's CA in options.tls.issue.caFile",
+  );
+}

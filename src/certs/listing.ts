@@ -1,0 +1,120 @@
+/**
+ * The certificates of a service, as a document and as text.
+ *
+ * @module
+ */
+import type { Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
+import { columns, type Line, type Span } from "../report/lines.ts";
+import { type Certificate, timeText } from "./certificate.ts";
+import { CertificateError } from "./error.ts";
+import { inventoriesIn } from "./inventory.ts";
+import { type Progress, progressOf } from "./rotation.ts";
+import { type CertificateRun, managedOf, situationOf } from "./situation.ts";
+import { renewalTime, warningsOf, workOf, workText } from "./work.ts";
+
+const DAY_MS = 86_400_000;
+
+interface Listed {
+  readonly node: string;
+  readonly path: string;
+  readonly use: "ca" | "server" | "peer" | "client";
+  readonly state: "valid" | "expired" | "missing";
+  readonly subject?: string;
+  readonly names?: readonly string[];
+  readonly sha256?: string;
+  readonly notBefore?: string;
+  readonly notAfter?: string;
+  /** Only with a signer. */
+  readonly renewAt?: string;
+}
+
+export interface Listing {
+  readonly name: string;
+  /** It has a signer. */
+  readonly managed: boolean;
+  readonly certificates: readonly Listed[];
+  /** Members and spares whose files could not be read. */
+  readonly unread: readonly string[];
+  /** The files that the next run writes. */
+  readonly due: readonly string[];
+  readonly refusals: readonly Refusal[];
+  readonly warnings: readonly Refusal[];
+  readonly rotation?: Progress | undefined;
+}
+
+export function listingOf(run: CertificateRun, seen: Observation): Listing {
+  const { service: { name, certificates: c }, target } = run;
+  const inventories = inventoriesIn(target, seen), nowMs = run.outside.clock.wall();
+  const managed = managedOf(run);
+  const about = (one: Certificate | undefined, isLeaf: boolean) =>
+    one === undefined ? { state: "missing" as const } : {
+      state: one.until > nowMs ? "valid" as const : "expired" as const,
+      subject: one.subject,
+      names: one.names,
+      sha256: one.id,
+      notBefore: timeText(one.from),
+      notAfter: timeText(one.until),
+      ...managed && isLeaf && { renewAt: timeText(renewalTime(one, managed.issue)) },
+    };
+  const listing: Listing = {
+    name,
+    managed: managed !== undefined,
+    certificates: c === undefined ? [] : inventories.flatMap(({ node: { name: node }, files }) => [
+      ...bundlesOf(c).flatMap((path) =>
+        (files.get(path) ?? [undefined]).map((ca): Listed => ({ node, path, use: "ca", ...about(ca, false) }))
+      ),
+      ...leavesOf(c).map(({ cert, use }) => ({
+        node,
+        path: cert,
+        use,
+        ...about(files.get(cert)?.[0], true),
+      })),
+    ]),
+    unread: [...target.desired, ...target.spares ?? []].map((n) => n.name).filter((one) =>
+      !inventories.some(({ node }) => node.name === one)
+    ),
+    due: [],
+    refusals: [],
+    warnings: [],
+  };
+  if (managed === undefined) return listing;
+  try {
+    const s = situationOf(run, managed, inventories), work = workOf(s);
+    const { refusals } = work;
+    return { ...listing, due: workText(work), refusals, warnings: warningsOf(s), rotation: progressOf(s) };
+  } catch (error) {
+    if (!(error instanceof CertificateError)) throw error;
+    return { ...listing, refusals: [error.refusal] };
+  }
+}
+
+export function listingText(listing: Listing, nowMs: number): readonly Line[] {
+  const { name, managed, certificates, unread, rotation } = listing;
+  const left = ({ state, notAfter = "" }: Listed): Span => {
+    const days = Math.floor((Date.parse(notAfter) - nowMs) / DAY_MS);
+    return state !== "valid" ? ["red", state] : days < 30 ? ["yellow", `${days}d`] : `${days}d`;
+  };
+  const rows = certificates.map((
+    one,
+  ) => [one.node, one.use, one.notAfter ?? "", left(one), one.path, one.subject ?? ""]);
+  return [
+    [["bold", name], managed ? "" : ": not renewed by Quorate (no options.tls.issue)"],
+    ...columns([["NODE", "USE", "EXPIRES", "LEFT", "FILE", "SUBJECT"], ...rows], "  "),
+    ...unread.map((
+      node,
+    ): Line => [["yellow", "  ! "], `the files of ${node} could not be read: see \`quorate hosts\``]),
+    ...pendingText(listing),
+    ...rotation === undefined ? [] : [[`  ${rotation.text}`]],
+  ];
+}
+
+/** What the next run writes, and what is in its way. */
+export const pendingText = ({ due, refusals, warnings }: Listing): readonly Line[] => [
+  ...due.map((text): Line => [["green", "  + "], text]),
+  ...[...refusals, ...warnings].flatMap(({ evidence, unblock }): readonly Line[] => [
+    [["yellow", "  ! "], evidence],
+    [`    ${unblock}`],
+  ]),
+];

@@ -1,0 +1,239 @@
+/**
+ * Decides which files each node needs. Pure: everything follows from the inventories, so any manager can resume the work.
+ *
+ * @module
+ */
+import type { HostNode } from "../model/node.ts";
+import type { Refusal } from "../model/refusal.ts";
+import type { Certificates, Issue, Leaf } from "../playbook/capabilities/certificates.ts";
+import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
+import { type Certificate, covers, endOf, has, nameFor, pathOf, rootsOf, timeText } from "./certificate.ts";
+import { type Inventory, PHASES, type Rotation } from "./inventory.ts";
+import type { Signer } from "./signer.ts";
+
+/** New files that were taken back are not tried again for this long, unless the old ones have expired. */
+const HOLD_MS = 3_600_000;
+const CA_WARNING_MS = 30 * 86_400_000;
+
+export interface Situation {
+  readonly service: string;
+  readonly certificates: Certificates;
+  readonly issue: Issue;
+  readonly signer: Pick<Signer, "name" | "cas" | "anchors">;
+  readonly inventories: readonly Inventory[];
+  readonly nowMs: number;
+  /** An operator has asked for this run; `renew`: for new certificates on all nodes. */
+  readonly request?: "renew" | "rotate" | undefined;
+}
+
+interface Bundle {
+  readonly path: string;
+  /** Empty: only the chain that a command prints can supply the CA. */
+  readonly cas: readonly Certificate[];
+  readonly why: string;
+}
+
+export interface Renewal {
+  readonly leaf: Leaf;
+  readonly why: string;
+  /** The node cannot work with the current file. */
+  readonly urgent: boolean;
+}
+
+export interface NodeWork {
+  readonly on: Inventory;
+  readonly bundles: readonly Bundle[];
+  readonly renewals: readonly Renewal[];
+}
+
+interface Work {
+  readonly nodes: readonly NodeWork[];
+  readonly refusals: readonly Refusal[];
+}
+
+export const isUrgent = ({ renewals }: NodeWork): boolean => renewals.some(({ urgent }) => urgent);
+
+/** The latest phase that any node has recorded for this signer. */
+export const rotationOf = ({ inventories, signer }: Situation): Rotation | undefined =>
+  inventories.flatMap(({ rotation }) => rotation && rotation.to === signer.anchors[0]?.id ? rotation : [])
+    .toSorted((a, b) => PHASES.indexOf(b.phase) - PHASES.indexOf(a.phase))[0];
+
+export const renewalTime = ({ from, until }: Certificate, { renewBefore }: Issue): number =>
+  until - (renewBefore ?? (until - from) / 3);
+
+/** The CAs that most nodes have at this path. One node alone cannot add to them. */
+export function agreedCas(inventories: readonly Inventory[], path: string): readonly Certificate[] {
+  const all = inventories.flatMap(({ files }) => files.get(path)?.length ? [files.get(path) ?? []] : []);
+  const distinct = [...new Map(all.flat().map((ca) => [ca.id, ca])).values()];
+  return distinct.filter((ca) => 2 * all.filter((bundle) => has(bundle, ca)).length > all.length);
+}
+
+/** The names that a server certificate must have. */
+export const requiredNames = ({ use }: Leaf, node: HostNode, { names = [] }: Issue): readonly string[] =>
+  use === "server" ? [node.address, ...names].map(nameFor) : [];
+
+export function workOf(s: Situation): Work {
+  const wrong = wrongConfig(s);
+  if (wrong !== undefined) return { nodes: [], refusals: [wrong] };
+  const found = s.inventories.map((on) => ({ on, result: workOn(s, on) }));
+  const refused = found.flatMap(({ on, result }) => "rule" in result ? [{ on, ...result }] : []);
+  return {
+    nodes: found.flatMap(({ result }) =>
+      "rule" in result || result.bundles.length + result.renewals.length === 0 ? [] : [result]
+    ),
+    refusals: [...Map.groupBy(refused, ({ evidence }) => evidence).values()].flatMap((same) =>
+      same.slice(0, 1).map(({ rule, evidence, unblock }) => ({
+        rule,
+        evidence: `no certificate can be issued for ${
+          same.map(({ on }) => on.node.name).join(", ")
+        }: ${evidence}`,
+        unblock,
+      }))
+    ),
+  };
+}
+
+const no = (evidence: string, unblock: string): Refusal => ({ rule: "config", evidence, unblock });
+const NEW_CA = "create a new CA with `quorate ca init DIR`, and name it in options.tls.issue";
+const rotate = (service: string): string => `\`quorate certs rotate ${service} trust\``;
+
+function wrongConfig({ certificates: c, issue, signer, nowMs }: Situation): Refusal | undefined {
+  const shared = c.leaves.find(({ cert, key }) => bundlesOf(c).some((path) => path === cert || path === key));
+  if (c.leaves.length === 0) {
+    return no(
+      "options.tls.issue is set, but the options name no certificate files",
+      "add the absolute paths of the key and of the CA to the options; see docs/certificates.md",
+    );
+  }
+  if (shared !== undefined) {
+    return no(
+      `${shared.cert} holds both a certificate and the trusted CAs`,
+      "give the CAs a file of their own",
+    );
+  }
+  if ((issue.renewBefore ?? 0) >= issue.lifetime) {
+    return no("options.tls.issue.renewBefore is not shorter than lifetime", "shorten renewBefore");
+  }
+  return endOf(signer.cas) > nowMs
+    ? undefined
+    : no(`${signer.name} expired on ${timeText(endOf(signer.cas))}`, NEW_CA);
+}
+
+function workOn(s: Situation, on: Inventory): NodeWork | Refusal {
+  const { service, certificates, signer, nowMs } = s;
+  const rotation = rotationOf(s);
+  const bundles = bundlesOf(certificates).flatMap((path) => bundleOn(s, on, path, rotation) ?? []);
+  const next = (path: string) => bundles.find((one) => one.path === path)?.cas ?? on.files.get(path) ?? [];
+  const signerRoots = (path: string) => rootsOf(signer.cas, next(path)).filter(({ until }) => until > nowMs);
+  const isKnown = signer.cas.length > 0;
+  const untrusting = bundlesOf(certificates).find((path) => isKnown && signerRoots(path).length === 0);
+  if (untrusting !== undefined) {
+    return no(
+      `${untrusting} does not trust ${signer.name}`,
+      `name the cluster's CA in options.tls.issue, or begin to replace it: ${rotate(service)}`,
+    );
+  }
+  const renewals = leavesOf(certificates).flatMap((leaf) => renewalOf(s, on, leaf, next(leaf.ca)) ?? []);
+  const work = { on, bundles, renewals };
+  if (isUrgent(work)) {
+    const isEarly = rotation?.phase === "trust" && !on.running &&
+      s.inventories.some((one) =>
+        one.running &&
+        (one.restart ?? bundleOn(s, one, certificates.leaves[0]?.ca ?? "", rotation)) !== undefined
+      );
+    return isEarly
+      ? no(
+        "not all members have loaded the new CA",
+        "run `quorate apply` again once they have restarted; if a member is down, name the old CA in options.tls.issue until it is replaced",
+      )
+      : work;
+  }
+  const failed = s.inventories.find(({ failedMs = -Infinity }) => Math.abs(nowMs - failedMs) < HOLD_MS);
+  if (failed !== undefined && s.request === undefined && bundles.length + renewals.length > 0) {
+    return no(
+      `new files failed their test on ${failed.node.name}, and the old ones were put back`,
+      `see \`quorate journal\` for the cause; \`quorate certs renew ${service}\` tries again, and so does \`apply\` after an hour`,
+    );
+  }
+  for (const { leaf } of isKnown ? renewals : []) {
+    const path = pathOf(on.files.get(leaf.cert) ?? []);
+    if ((rotation?.phase ?? "trust") === "trust" && rootsOf(path, signerRoots(leaf.ca)).length === 0) {
+      // Trust is extended first, also where a certificate is due.
+      if (bundles.length > 0) return { ...work, renewals: [] };
+      return no(
+        `${leaf.cert} was not signed by ${signer.name}, and clients may not trust that one yet`,
+        rotation === undefined
+          ? `begin to replace the CA: ${rotate(service)}`
+          : `once they do: \`quorate certs rotate ${service} reissue --clients-ready\``,
+      );
+    }
+    const isOwn = rootsOf(path, signer.anchors).length > 0;
+    if (isOwn && s.request === undefined && endOf(path) === endOf(signer.cas)) {
+      return no(
+        `${signer.name} expires on ${timeText(endOf(signer.cas))}, so ${leaf.cert} cannot be extended`,
+        `${NEW_CA}; then run ${rotate(service)}`,
+      );
+    }
+  }
+  return work;
+}
+
+function bundleOn(s: Situation, on: Inventory, path: string, rotation?: Rotation): Bundle | undefined {
+  const own = on.files.get(path) ?? [];
+  const isValid = ({ until }: Certificate) => until > s.nowMs;
+  const usable = own.some(isValid) ? own : agreedCas(s.inventories, path).filter(isValid);
+  const added = rotation !== undefined || usable.length === 0
+    ? s.signer.anchors.filter((ca) => !has(usable, ca))
+    : [];
+  const cas = [
+    ...usable.filter(({ id }) => rotation?.phase !== "drop" || !rotation.from.includes(id)),
+    ...added,
+  ];
+  if (usable !== own) return { path, cas, why: own.length === 0 ? "it is missing" : "its CA has expired" };
+  if (added.length > 0) return { path, cas, why: "it lacks the new CA" };
+  return cas.length < own.length ? { path, cas, why: "it has the old CA" } : undefined;
+}
+
+function renewalOf(
+  s: Situation,
+  on: Inventory,
+  leaf: Leaf,
+  next: readonly Certificate[],
+): Renewal | undefined {
+  const path = pathOf(on.files.get(leaf.cert) ?? []), [own] = path;
+  const due = (why: string, urgent = false): Renewal => ({ leaf, why, urgent });
+  if (own === undefined) return due("it is missing", true);
+  if (!on.keys.has(leaf.key)) return due("its key is missing", true);
+  if (endOf(path) <= s.nowMs) return due(`it expired on ${timeText(endOf(path))}`, true);
+  if (!rootsOf(path, next).some(({ until }) => until > s.nowMs)) {
+    // A running member may get along with a certificate that this file does not verify.
+    const wasTrusted = rootsOf(path, on.files.get(leaf.ca) ?? []).length > 0;
+    if (wasTrusted || !on.running) return due(`no valid CA in ${leaf.ca} has signed it`, true);
+  }
+  if ((rotationOf(s)?.phase ?? "trust") !== "trust" && rootsOf(path, s.signer.anchors).length === 0) {
+    return due("the old CA has signed it");
+  }
+  const lacking = requiredNames(leaf, on.node, s.issue).find((name) => !covers(own.names, name));
+  if (lacking !== undefined) return due(`it lacks the name ${lacking}`);
+  return s.request === "renew" || renewalTime(own, s.issue) <= s.nowMs
+    ? due(`it expires on ${timeText(own.until)}`)
+    : undefined;
+}
+
+/** Worth an alert, although nothing is due. */
+export const warningsOf = ({ signer, nowMs, service }: Situation): readonly Refusal[] =>
+  endOf(signer.cas) > nowMs && endOf(signer.cas) - nowMs < CA_WARNING_MS
+    ? [
+      no(
+        `${signer.name} expires on ${timeText(endOf(signer.cas))}`,
+        `${NEW_CA}; then run ${rotate(service)}`,
+      ),
+    ]
+    : [];
+
+/** One line for each file that would be written. */
+export const workText = ({ nodes }: Work): readonly string[] =>
+  nodes.flatMap(({ on: { node }, bundles, renewals }) => [
+    ...bundles.map(({ path, why }) => `write ${path} on ${node.name}: ${why}`),
+    ...renewals.map(({ leaf, why }) => `issue ${leaf.cert} on ${node.name}: ${why}`),
+  ]);

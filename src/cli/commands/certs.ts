@@ -1,0 +1,173 @@
+/**
+ * `quorate certs` lists certificates, renews them, rotates the CA, and issues certificates for clients.
+ *
+ * @module
+ */
+import { resolve } from "node:path";
+import { pemOf, rootsOf } from "../../certs/certificate.ts";
+import { CertificateError } from "../../certs/error.ts";
+import { inventoriesIn, PHASES } from "../../certs/inventory.ts";
+import { listingOf, listingText, pendingText } from "../../certs/listing.ts";
+import { mustBeNew, writeNew } from "../../certs/new_files.ts";
+import { CLIENTS_NEED } from "../../certs/rotation.ts";
+import { type CertificateRun, type Managed, managedOf, observe, situationOf } from "../../certs/situation.ts";
+import { agreedCas } from "../../certs/work.ts";
+import { compose } from "../../run/compose.ts";
+import { type Cli, EXIT, type GlobalFlags, misused, printDocument, say, stateDir, viaSsh } from "../cli.ts";
+import { command } from "../command.ts";
+import { selectServices, withBroken } from "../config.ts";
+import { anyText, globalFlags, output, toggle, withOutput } from "../flags.ts";
+import { applyTo } from "./apply.ts";
+
+type CertsFlags = GlobalFlags & {
+  readonly output: "text" | "json";
+  readonly dryRun: boolean;
+  readonly clientsReady: boolean;
+  readonly out?: string;
+};
+
+const FORMS = {
+  renew: "renew SERVICE [--dry-run]",
+  rotate: "rotate SERVICE trust|reissue|drop [--clients-ready]",
+  client: "client SERVICE NAME [--out DIR]",
+} as const;
+const isAction = (word: string): word is keyof typeof FORMS => Object.hasOwn(FORMS, word);
+
+export default command<CertsFlags, string[]>("certs", certs, {
+  flags: {
+    output: output(["text", "json"]),
+    dryRun: toggle("renew: only show the files"),
+    clientsReady: toggle("rotate: confirm that all clients are ready for this phase"),
+    out: { ...anyText, placeholder: "DIR", brief: "client: the folder for the files [default: ./NAME]" },
+    ...globalFlags,
+  },
+  aliases: withOutput,
+  positional: {
+    kind: "array",
+    parameter: {
+      parse: String,
+      placeholder: "ARGUMENT",
+      brief: `Services to list [default: all]; or ${Object.values(FORMS).join("; or ")}`,
+      async proposeCompletions(this: Cli, partial: string) {
+        return partial.startsWith("-") ? [] : [...Object.keys(FORMS), ...(await this.names()).services];
+      },
+    },
+  },
+});
+
+async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<number> {
+  const [action = "", service = "", word = ""] = args;
+  const misplaced = flags.dryRun && action !== "renew"
+    ? "renew"
+    : flags.clientsReady && action !== "rotate"
+    ? "rotate"
+    : flags.out !== undefined && action !== "client"
+    ? "client"
+    : undefined;
+  if (misplaced !== undefined) {
+    return misused(cli, flags, `this flag belongs to \`quorate certs ${FORMS[misplaced]}\``);
+  }
+  if (!isAction(action)) return await list(cli, flags, args);
+  const phase = PHASES.find((one) => one === word);
+  if (args.length !== (action === "renew" ? 2 : 3) || (action === "rotate" && phase === undefined)) {
+    return misused(cli, flags, `the command is \`quorate certs ${FORMS[action]}\``);
+  }
+  if (action === "rotate" && phase !== undefined && phase !== "trust" && !flags.clientsReady) {
+    return misused(
+      cli,
+      flags,
+      `before this phase, ${CLIENTS_NEED[phase]}. Confirm that with --clients-ready`,
+    );
+  }
+  const read = await selectServices(cli, flags, [service], false);
+  if (typeof read === "number") return read;
+  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const [run] = composed.runs(), managed = run && managedOf(run);
+  if (run === undefined || managed === undefined) {
+    say(cli, flags, [[
+      ["red", "quorate: "],
+      `${service} has no signer: set options.tls.issue in ${read.path}`,
+    ]]);
+    return EXIT.config;
+  }
+  if (action === "client") return await client(cli, flags, run, managed, word);
+  if (flags.dryRun) {
+    const listing = listingOf({ ...run, certificates: "renew" }, await observe(run, managed));
+    await printDocument(cli, flags, { services: [listing] }, () => pendingText(listing));
+    return listing.refusals.length > 0 ? EXIT.refused : EXIT.ok;
+  }
+  const code = await applyTo(cli, { ...flags, wait: true }, [service], { certificates: phase ?? "renew" });
+  if (phase !== undefined && code === EXIT.ok && !flags.quiet) {
+    const { rotation } = listingOf(run, await observe(run, managed));
+    if (rotation !== undefined) say(cli, flags, [[`${service}: ${rotation.text}`]]);
+  }
+  return code;
+}
+
+async function list(cli: Cli, flags: CertsFlags, names: readonly string[]): Promise<number> {
+  const read = await selectServices(cli, flags, names, false);
+  if (typeof read === "number") return read;
+  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const services = await Promise.all(
+    composed.runs().flatMap((run) => {
+      const { certificates } = run.service;
+      return certificates === undefined
+        ? []
+        : [observe(run, certificates).then((seen) => listingOf(run, seen))];
+    }),
+  );
+  await printDocument(
+    cli,
+    flags,
+    { services },
+    () =>
+      services.length === 0
+        ? [["The options name no certificates."]]
+        : services.flatMap((one, at) => [...at === 0 ? [] : [[]], ...listingText(one, Date.now())]),
+  );
+  return withBroken(read, EXIT.ok);
+}
+
+async function client(
+  cli: Cli,
+  flags: CertsFlags,
+  run: CertificateRun,
+  managed: Managed,
+  name: string,
+): Promise<number> {
+  if (!/^\w[\w.:@-]{0,63}$/.test(name)) {
+    return misused(
+      cli,
+      flags,
+      "NAME must have 1 to 64 letters, digits or `_.:@-`, and begin with a letter or digit",
+    );
+  }
+  const dir = resolve(cli.cwd, flags.out ?? name);
+  try {
+    mustBeNew(dir, ["client.key", "client.crt", "ca.crt"]);
+    const { signer, inventories, nowMs } = situationOf(
+      run,
+      managed,
+      inventoriesIn(run.target, await observe(run, managed)),
+    );
+    const { key, chain } = await (await import("../../certs/issuance.ts")).issueWithKey(signer, {
+      identity: { subject: name, names: [], serves: false, keyType: "ec" },
+      lifetimeMs: managed.issue.lifetime,
+      nowMs,
+    });
+    // During a rotation, the members' file has both CAs.
+    const trusted = agreedCas(inventories, managed.leaves[0]?.ca ?? "");
+    const cas = [trusted, signer.anchors, chain.slice(1)].find(({ length }) => length > 0) ?? [];
+    if (rootsOf(chain, cas).length === 0) {
+      throw new CertificateError(`the members do not trust ${signer.name}`, "see `quorate certs`");
+    }
+    writeNew(dir, { "client.key": key, "client.crt": pemOf(chain), "ca.crt": pemOf(cas) });
+  } catch (error) {
+    if (!(error instanceof CertificateError)) throw error;
+    say(cli, flags, [[["red", "quorate: "], `${error.message}; ${error.unblock}`]]);
+    return EXIT.failed;
+  }
+  const files = { cert: `${dir}/client.crt`, key: `${dir}/client.key`, ca: `${dir}/ca.crt` };
+  await printDocument(cli, flags, files, () => Object.values(files).map((path) => [path]));
+  return EXIT.ok;
+}

@@ -1,0 +1,141 @@
+# Creates keys and requests, replaces PEM files, and proves the result. Links are followed. Beside a file PATH there may be
+# PATH.quorate-key, a key that has no certificate yet; PATH.quorate-next, its next content; and PATH.quorate-previous, its content
+# until the new one is proven (empty if there was none).
+
+# SERVICE UNIT FILE…: names all PEM files of the service for the other functions. Keys come last: see certs_commit.
+certs_with() {
+	certs_service=$1 certs_unit=$2 certs_mark=/var/lib/quorate/$1/certificates-restart
+	shift 2
+	certs_files=$(printf '%s\n' "$@")
+}
+
+# FUNCTION: calls it for each file, until it fails.
+certs_each() {
+	printf '%s\n' "$certs_files" | while IFS= read -r certs_path; do "$1" "$(readlink -m -- "$certs_path")" || exit; done
+}
+
+# FILE: it may be replaced, and its folder exists. A Java key store or a DER file must not be overwritten.
+certs_writable() {
+	[ ! -s "$1" ] || grep -q -e '-----BEGIN ' -- "$1" || { quorate_fail "$1 is not a PEM file"; return; }
+	(umask 022 && mkdir -p -- "${1%/*}")
+}
+
+# KEY ec|rsa SUBJECT NAMES: prints a request. An existing key is kept, so that a renewal replaces only one file.
+certs_request() (
+	umask 077
+	command -v openssl >/dev/null || { quorate_fail "openssl is not installed"; exit; }
+	key=$(readlink -m -- "$1")
+	certs_writable "$key" || exit
+	if ! grep -qs -e 'PRIVATE KEY-----' -- "$key"; then
+		key=$key.quorate-key
+		case $2 in rsa) option=rsa_keygen_bits:2048 ;; *) option=ec_paramgen_curve:P-256 ;; esac
+		openssl pkey -noout -in "$key" 2>/dev/null || {
+			text=$(openssl genpkey -algorithm "$2" -pkeyopt "$option" 2>/dev/null) && quorate_replace "$key" 600 "$text"
+		} || exit
+	fi
+	openssl req -new -utf8 -passin pass: -key "$key" -subj "$3" ${4:+-addext "subjectAltName=$4"}
+)
+
+# USER: sets certs_owner for new files, and removes what an interrupted run has left. USER counts if there is no unit yet.
+certs_begin() {
+	certs_owner=$1
+	[ "$(sv_value "$certs_unit" LoadState)" = not-found ] || certs_owner=$(sv_value "$certs_unit" User)
+	id -u "${certs_owner:=root}" >/dev/null 2>&1 ||
+		useradd --system --user-group --home-dir "/var/lib/$1" --no-create-home --shell /usr/sbin/nologin "$certs_owner" || return
+	certs_each certs_unstage && certs_tidy
+}
+
+# FILE MODE [CERTIFICATES]: writes the next content of FILE: its key if it has one, and these certificates. An existing file keeps
+# its owner and mode. A full disk fails here, before any file is replaced.
+certs_stage() (
+	umask 077
+	path=$(readlink -m -- "$1")
+	next=$path.quorate-next
+	certs_writable "$path" || exit
+	why=$({
+		if [ -e "$path" ]; then
+			cp -p -- "$path" "$next" && sed -n '/^-----BEGIN .*PRIVATE KEY-----/,/^-----END .*PRIVATE KEY-----/p' -- "$path" >"$next"
+		else
+			: >"$next" && chown -- "$certs_owner:" "$next" && chmod -- "$2" "$next"
+		fi &&
+			{ [ -s "$next" ] || [ ! -e "$path.quorate-key" ] || { chmod o= -- "$next" && cat -- "$path.quorate-key" >"$next"; }; } &&
+			{ [ -z "${3-}" ] || printf '%s\n' "$3" >>"$next"; } && quorate_sync "$next"
+	} 2>&1) && exit 0
+	certs_each certs_unstage
+	quorate_fail "cannot write $path: ${why##*: }"
+)
+
+certs_unstage() {
+	rm -f -- "$1.quorate-next"
+}
+
+# [TIME]: puts the staged files in place. With TIME, a running process needs a restart; the files that it has loaded expire then.
+# A new key comes after its certificate: after a crash in between, the key is still missing, and the next run issues the certificate again.
+certs_commit() {
+	certs_each certs_keep && { [ $# -eq 0 ] || quorate_mark "$certs_service" certificates-restart "restart=$1"; } &&
+		certs_each certs_swap && quorate_unmark "$certs_service" certificates-failed || return
+	[ "$(sv_value "$certs_unit" MainPID)" != 0 ] || quorate_unmark "$certs_service" certificates-restart
+}
+
+certs_keep() {
+	[ -e "$1.quorate-next" ] && [ ! -e "$1.quorate-previous" ] || return 0
+	if [ -e "$1" ]; then ln -- "$1" "$1.quorate-previous"; else : >"$1.quorate-previous"; fi
+}
+
+certs_swap() {
+	[ ! -e "$1.quorate-next" ] || { mv -f -- "$1.quorate-next" "$1" && quorate_sync "${1%/*}/" && rm -f -- "$1.quorate-key"; }
+}
+
+# Deletes the previous files, unless a restart has yet to prove the new ones.
+certs_tidy() {
+	[ -e "$certs_mark" ] || certs_each certs_forget
+}
+
+certs_forget() {
+	rm -f -- "$1.quorate-previous"
+}
+
+# The process runs with the current files.
+certs_loaded() {
+	quorate_unmark "$certs_service" certificates-restart && certs_tidy
+}
+
+# Puts the previous files back, and records the time, so that a timer does not repeat the attempt every minute.
+certs_undo() {
+	certs_each certs_restore && quorate_mark "$certs_service" certificates-failed "failed=$(date +%s)"
+}
+
+certs_restore() {
+	[ -e "$1.quorate-previous" ] || return 0
+	if [ ! -s "$1.quorate-previous" ]; then
+		rm -f -- "$1"
+	elif [ "$(stat -c %i -- "$1")" != "$(stat -c %i -- "$1.quorate-previous")" ]; then
+		mv -f -- "$1.quorate-previous" "$1"
+	fi && certs_forget "$1" && quorate_sync "${1%/*}/"
+}
+
+# HOST:PORT: notes a port that does not answer with TLS before the change, as without a quorum. certs_prove skips it.
+certs_note_port() {
+	timeout 3 openssl s_client -connect "$1" </dev/null 2>/dev/null | grep -q 'BEGIN CERTIFICATE' || certs_closed="${certs_closed-} $1 "
+}
+
+# HOST:PORT PRESENTED CA CERT KEY [http]: a new connection gets the certificate PRESENTED, CA verifies it, and the port accepts CERT.
+certs_prove() {
+	case ${certs_closed-} in *" $1 "*) echo "$1 did not answer with TLS before, and was not tested" && return ;; esac
+	certs_connect "$@" 2>/dev/null || { sleep 2 && certs_connect "$@"; }
+}
+
+# With TLS 1.3 a client learns only after the handshake that its certificate was refused, so this waits for an answer.
+certs_connect() (
+	chain=''
+	[ "$(grep -c 'BEGIN CERTIFICATE' -- "$4")" -lt 2 ] || chain=$4
+	said=$(if [ -n "${6-}" ]; then printf 'GET /version HTTP/1.0\r\n\r\n'; else sleep 0.5; fi |
+		timeout 5 openssl s_client -connect "$1" ${6:+-ign_eof} -partial_chain -CAfile "$3" -cert "$4" -key "$5" \
+			${chain:+-cert_chain "$chain"} 2>&1 | tr -d '\000\r')
+	served=$(printf '%s\n' "$said" | openssl x509 -noout -fingerprint 2>/dev/null) ||
+		{ quorate_fail "$1 presents no certificate"; exit; }
+	[ "$served" = "$(openssl x509 -noout -fingerprint -in "$2")" ] ||
+		{ quorate_fail "$1 does not present $2: the service may be configured with another file"; exit; }
+	why=$(printf '%s\n' "$said" | sed -nE 's/^verify error:num=[0-9]+://p;s/.* alert ([^:]*):.*/the service answers: \1/p' | head -n 1)
+	[ -z "$why" ] || quorate_fail "a new connection to $1 with $4 fails: $why"
+)

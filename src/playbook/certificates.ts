@@ -1,0 +1,125 @@
+/**
+ * The parts of certificate management that belong to a playbook: the option, the commands on a node, and the task that restarts a
+ * member after its files have changed. `src/certs` signs and installs the certificates.
+ *
+ * @module
+ */
+import type { HostNode } from "../model/node.ts";
+import type { Certificates, Leaf } from "./capabilities/certificates.ts";
+import shell from "./certificates.sh" with { type: "text" };
+import { type Command, sh } from "./command.ts";
+import { configures, restarts } from "./effect.ts";
+import { answers } from "./probe.ts";
+import { waitSettled } from "./shared_steps.ts";
+import { run, step } from "./step.ts";
+import type { Task } from "./task.ts";
+import { node } from "./where.ts";
+
+export const certificateShell: string = shell;
+
+/** The name of the task, and of the change that installs certificates. */
+export const CERTIFICATES = "certificates";
+
+/** The spec of `options.tls.issue`. */
+export const issueOption = {
+  kind: "group",
+  doc: "The signer. With it, Quorate issues and renews the certificates on the nodes.",
+  oneOf: ["ca", "command"],
+  options: {
+    ca: {
+      kind: "string",
+      doc: "A folder on the management node with ca.crt and ca.key, relative to the config.",
+      example: "pki",
+    },
+    command: {
+      kind: "list",
+      doc: "A command on the management node that reads a request and prints a PEM chain.",
+    },
+    caFile: {
+      kind: "string",
+      doc: "The CA of that command, as a PEM file on the management node. A CA rotation needs it.",
+      example: "root.crt",
+      needs: "command",
+    },
+    lifetime: { kind: "duration", doc: "How long a new certificate is valid.", default: "365d" },
+    renewBefore: {
+      kind: "duration",
+      doc: "Renew when this much time is left. Default: a third of the certificate's lifetime.",
+    },
+    names: { kind: "list", doc: "More DNS names and addresses for server certificates." },
+  },
+} as const;
+
+/** Each certificate file once. */
+export const leavesOf = ({ leaves }: Certificates): readonly Leaf[] =>
+  leaves.filter((leaf, at) => leaves.findIndex(({ cert }) => cert === leaf.cert) === at);
+
+export const bundlesOf = ({ leaves }: Certificates): readonly string[] => [
+  ...new Set(leaves.map(({ ca }) => ca)),
+];
+
+/** All files, the keys last. */
+export const filesOf = (c: Certificates): readonly string[] => [
+  ...new Set([...bundlesOf(c), ...c.leaves.map(({ cert }) => cert), ...c.leaves.map(({ key }) => key)]),
+];
+
+/** Must precede the other functions of certificates.sh. */
+export const withFiles = (c: Certificates, service: string, unit: string): Command =>
+  sh`certs_with ${service} ${unit} ${filesOf(c)}`;
+
+export const inTurn = (commands: readonly Command[]): Command =>
+  commands.length === 0 ? sh`:` : commands.reduce((all, one) => sh`${all} && ${one}`);
+
+export const endpointOf = ({ address }: HostNode, port: number): string =>
+  `${address.includes(":") ? `[${address}]` : address}:${port}`;
+
+/** Connects to each TLS port of a node. */
+export const proofOf = ({ ports }: Certificates, n: HostNode): Command =>
+  inTurn(
+    ports.map(({ port, presents: { cert, ca }, accepts, http }) =>
+      sh`certs_prove ${[endpointOf(n, port), cert, ca, accepts.cert, accepts.key, ...http ? ["http"] : []]}`
+    ),
+  );
+
+/** Of a key it prints only that it exists. `src/certs/inventory.ts` reads the output. */
+const INVENTORY = [
+  "1F",
+  "/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p",
+  "s/^-----BEGIN .*PRIVATE KEY-----.*/key/p",
+].join(";");
+
+/** Its check lists the files of each node. It is due where a process runs with files that have been replaced. */
+export function certificateTask(c: Certificates, service: string, unit: string): Task<unknown> {
+  const folder = `/var/lib/quorate/${service}`;
+  const files = withFiles(c, service, unit);
+  return {
+    name: CERTIFICATES,
+    every: "1ms",
+    check: () =>
+      sh`echo "pid=$pid"; sed -n -s -e ${INVENTORY} -e ${`/^\\(restart\\|failed\\|rotation\\)=/p`} -- ${folder}/certificates-* ${
+        filesOf(c)
+      } 2>/dev/null; :`,
+    due: ({ output = "" }) => /^restart=/m.test(output) ? "it has not loaded its new TLS files" : undefined,
+    steps: ({ node: n, seen }) => [
+      step(`restart:${n.name}`, run(c.restart(n)), {
+        title: `restart the service on ${n.name}`,
+        on: node(n),
+        effect: restarts(n),
+        timeoutMs: 90_000,
+        idempotent: true,
+        undo: {
+          command: sh`${files} && certs_undo && ${c.restart(n)} && certs_loaded`,
+          if: answers(sh`test -e ${`${folder}/certificates-restart`}`, node(n)),
+          effect: restarts(n, { elects: true }),
+        },
+      }),
+      waitSettled(`wait-rejoined:${n.name}`, [n], seen),
+      step(`prove:${n.name}`, run(sh`${files} && ${proofOf(c, n)} && certs_loaded`), {
+        title: `test a new TLS connection to each port of ${n.name}`,
+        on: node(n),
+        effect: configures(n, "unchanged"),
+        idempotent: true,
+      }),
+    ],
+  };
+}

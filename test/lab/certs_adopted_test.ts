@@ -1,0 +1,47 @@
+/** The certificates of a cluster that others built are renewed with its own CA: from a folder, and by cfssl. */
+import assert from "node:assert/strict";
+import { parse } from "yaml";
+import { type EtcdFleet, setUpEtcd } from "../fleets/etcd.ts";
+import { filled, folder } from "../fleets/files.ts";
+import { setIssue, THREE } from "./certs_kit.ts";
+import { furtherTest } from "./scope.ts";
+
+const hasCfssl = (): boolean =>
+  new Deno.Command("sh", { args: ["-c", "command -v cfssl"] }).outputSync().success;
+
+furtherTest("Kubespray's certificates are renewed, and its clients keep working", async (t) => {
+  const fleet: EtcdFleet = parse(Deno.readTextFileSync(new URL("kubespray/fleet.yaml", folder)));
+  const setUp = await setUpEtcd("kubespray", fleet);
+  await using site = setUp.site;
+  const { lab } = site;
+  await setUp.begin();
+  await site.adopted(setUp.adoption);
+  for (const host of THREE) await lab.must(host, filled(fleet.noted ?? "", host, lab));
+  const onAll = (line: string) =>
+    Promise.all(THREE.map((host) => lab.must(host, `cd /etc/ssl/etcd/ssl && ${filled(line, host, lab)}`)));
+  const kept = () =>
+    onAll(
+      "stat -c '%N %U %G %a' * && sha256sum *-key.pem && openssl x509 -noout -subject -in member-@NAME@.pem && " +
+        "openssl x509 -noout -ext subjectAltName -in member-@NAME@.pem | tr -d ' ' | tr , '\\n' | sort && systemctl show -p InvocationID etcd",
+    );
+  const renews = async (issue: object) => {
+    const serials = () => onAll("openssl x509 -noout -serial -in member-@NAME@.pem");
+    const [before, old] = [await kept(), await serials()];
+    setIssue(site.config, issue);
+    const { code, err } = await site.quorate("certs", "renew", "etcd");
+    assert.equal(code, 0, err);
+    assert.deepEqual(await kept(), before);
+    assert.ok(new Set(old).isDisjointFrom(new Set(await serials())));
+    await site.mustBe(...THREE);
+  };
+
+  await t.step("with the CA's folder", () => renews({ ca: "tls" }));
+  await t.step({
+    name: "with cfssl (Debian's golang-cfssl)",
+    ignore: !hasCfssl(),
+    fn: () => {
+      const sign = "cfssl sign -ca tls/ca.crt -ca-key tls/ca.key - | cfssljson -bare -stdout";
+      return renews({ command: ["sh", "-c", sign] });
+    },
+  });
+});

@@ -1,0 +1,197 @@
+/** Certificates for etcd on real hosts. Without `--long`: bootstrap and renewal of one member. */
+import assert from "node:assert/strict";
+import { type EtcdVersion, until, Writes } from "../../lab/mod.ts";
+import { exits, expire, leafIds, listed, newClient, setIssue, THREE } from "./certs_kit.ts";
+import { Site } from "./kit.ts";
+import { furtherTest, scope } from "./scope.ts";
+
+const DIR = "/etc/etcd/pki";
+const tls = {
+  ca: `${DIR}/ca.crt`,
+  cert: `${DIR}/server.crt`,
+  key: `${DIR}/server.key`,
+  peerCert: `${DIR}/peer.crt`,
+  peerKey: `${DIR}/peer.key`,
+};
+
+async function cluster(etcd: EtcdVersion, hosts: number) {
+  const site = await Site.up("certs", { hosts, etcd });
+  const { lab } = site;
+  const config = await site.config(THREE.slice(0, hosts), {
+    options: { tls },
+    policy: { replaceAfter: "2s" },
+  });
+  const url = (host: string) => site.url(host).replace("http:", "https:");
+  return {
+    site,
+    config,
+    run: (line: string, code = 0) => exits(site, config, code, line),
+    urls: lab.hosts.map(({ name }) => url(name)),
+    ctl: (host: string, line: string) =>
+      lab.must(
+        host,
+        `etcdctl --endpoints=${url(host)} --cacert=${tls.ca} --cert=${tls.cert} --key=${tls.key} ${line}`,
+      ),
+    starts: () => Promise.all(THREE.map((host) => lab.must(host, "systemctl show -p InvocationID etcd"))),
+    [Symbol.asyncDispose]: () => lab.down(),
+  };
+}
+
+/** A config that names another peer certificate than the members use. */
+async function withCopy(site: Site, ca: string): Promise<string> {
+  const copy = { peerCert: `${DIR}/copy.crt`, peerKey: tls.key };
+  for (const host of THREE) await site.lab.must(host, `cp -p ${tls.cert} ${copy.peerCert}`);
+  return await site.config(THREE, {
+    options: { configureMembers: false, tls: { ...tls, ...copy, issue: { ca } } },
+  });
+}
+
+Deno.test("a member gets a certificate, and then presents a renewed one", async () => {
+  await using c = await cluster("3.5", 1);
+  const { site: { lab }, config, run } = c;
+  const served = () =>
+    lab.must(
+      "n1",
+      "openssl s_client -connect 127.0.0.1:2379 </dev/null 2>/dev/null | openssl x509 -noout -serial",
+    );
+  await run(`ca init ${lab.dir}/pki`);
+  setIssue(config, { ca: "pki" });
+  await run("apply");
+  const first = await served();
+  await run("certs renew metadata");
+  assert.notEqual(await served(), first);
+});
+
+for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {
+  Deno.test(`etcd ${version} gets its certificates from a CA on the management node`, async (t) => {
+    await using c = await cluster(version, 4);
+    const { site, config, run, ctl, starts } = c, { lab } = site;
+    /** `change` runs under a writer that verifies certificates. */
+    const writing = async (change: () => Promise<unknown>) => {
+      await ctl("n1", "del --prefix writer/");
+      await using writer = new Writes(lab, c.urls, 100);
+      await writer.goesOn("before");
+      await change();
+      await writer.goesOn("afterwards");
+      await writer[Symbol.asyncDispose]();
+      const judged = writer.judge(await ctl("n1", "get --prefix writer/"));
+      assert.deepEqual(judged.lost, []);
+      console.log(JSON.stringify(judged));
+      return judged;
+    };
+
+    await t.step("hosts without any file are bootstrapped", async () => {
+      await run(`ca init ${lab.dir}/old`);
+      setIssue(config, { ca: "old" }, { spares: ["n4"] });
+      assert.match((await run("plan")).out, /issue \/etc\/etcd\/pki\/peer.crt on n3: it is missing/);
+      await run("apply");
+      assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
+      assert.equal(await lab.must("n2", `stat -c '%U %a' ${tls.key}`), "etcd 600");
+      await newClient(site, config, "metadata");
+    });
+
+    await t.step("a renewal restarts nothing, and fails no write", async () => {
+      const [before, started] = [await leafIds(site, config), await starts()];
+      assert.equal((await writing(() => run("certs renew metadata"))).failed, 0);
+      assert.ok(before.isDisjointFrom(await leafIds(site, config)));
+      assert.deepEqual(await starts(), started);
+      assert.equal(
+        await lab.must("n1", `ls ${DIR} | xargs`),
+        "ca.crt peer.crt peer.key server.crt server.key",
+      );
+    });
+
+    await t.step("files that the service does not present are taken back", async () => {
+      const other = await withCopy(site, "old");
+      const before = await leafIds(site, other);
+      const { err } = await exits(site, other, 1, "certs renew metadata");
+      assert.match(err, /does not present \S+copy.crt[^]*put back/);
+      assert.deepEqual(await leafIds(site, other), before);
+      await run("certs renew metadata");
+    });
+
+    await t.step("the CA is rotated, although the manager is killed in each phase", async () => {
+      await run(`ca init ${lab.dir}/new`);
+      setIssue(config, { ca: "new" });
+      assert.match((await run("apply", 3)).err, /does not trust the CA in[^]*certs rotate metadata trust/);
+      await run("certs rotate metadata drop --clients-ready", 3);
+      for (const phase of ["trust", "reissue", "drop"]) {
+        await writing(async () => {
+          const flags = phase === "trust" ? [] : ["--clients-ready"];
+          const first = site.start(config, "certs", "rotate", "metadata", phase, ...flags, "-o", "json");
+          await first.says(/"stepStarted","step":\{"id":"install:n2/, 60_000);
+          first.kill("SIGKILL");
+          await first.exited;
+          site.forget();
+          await run("apply --wait");
+        });
+        const { rotation } = await listed(site, config);
+        assert.deepEqual([rotation?.phase, rotation?.behind], [phase, []]);
+        if (phase === "trust") await newClient(site, config, "metadata");
+      }
+      assert.equal(
+        await lab.must("n3", `cat ${tls.ca}`),
+        Deno.readTextFileSync(`${lab.dir}/new/ca.crt`).trim(),
+      );
+      assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
+    });
+
+    await t.step("a spare without files replaces a dead host", async () => {
+      await lab.must("n4", `rm -r ${DIR}`);
+      await writing(async () => {
+        await lab.kill("n3");
+        await until("n4 is a member", async () => (await site.quorate(config, "apply")).code === 0, 120_000);
+      });
+      assert.match(await ctl("n4", "member list"), /started, n4, .*false/);
+    });
+  });
+}
+
+furtherTest("etcd serves again after one apply when everything has expired", async (t) => {
+  await using c = await cluster("3.5", 3);
+  const { site, config, run, ctl, starts } = c, { lab } = site;
+  /** Open connections survive an expiry, so the members are restarted. */
+  const outage = (...paths: readonly string[]) =>
+    Promise.all(THREE.map(async (host) => {
+      for (const path of paths) await expire(site, host, path, "first");
+      await lab.must(host, "systemctl stop etcd; systemctl start --no-block etcd");
+    }));
+  await run(`ca init ${lab.dir}/first`);
+  setIssue(config, { ca: "first" });
+  await run("apply");
+  await ctl("n1", "put kept yes");
+
+  await t.step("the certificates: no restart is needed", async () => {
+    await outage(tls.cert, tls.peerCert);
+    const started = await starts();
+    assert.match((await run("apply -v")).err, /it expired on/);
+    assert.match(await ctl("n2", "get kept"), /yes/);
+    assert.deepEqual(await starts(), started);
+  });
+
+  await t.step("the CA too", async () => {
+    await outage(tls.cert, tls.peerCert, tls.ca);
+    await run(`ca init ${lab.dir}/long`);
+    setIssue(config, { ca: "long" });
+    assert.match((await run("apply -v")).err, /runs with expired certificates/);
+    assert.match(await ctl("n2", "get kept"), /yes/);
+  });
+
+  await t.step("apply renews a certificate within renewBefore", async () => {
+    const before = await leafIds(site, config);
+    setIssue(config, { ca: "long", lifetime: "800d", renewBefore: "400d" });
+    await run("apply");
+    assert.ok(before.isDisjointFrom(await leafIds(site, config)));
+    assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
+  });
+
+  await t.step("a member that fails its test after a restart gets its old files back", async () => {
+    await run(`ca init ${lab.dir}/next`);
+    const other = await withCopy(site, "next");
+    const { err } = await exits(site, other, 1, "certs rotate metadata trust");
+    assert.match(err, /does not present \S+copy.crt/);
+    const counts = await Promise.all(THREE.map((host) => lab.must(host, `grep -c BEGIN ${tls.ca}`)));
+    assert.deepEqual(counts.toSorted(), ["1", "2", "2"]);
+    await until("all serve", () => ctl("n1", "endpoint health --cluster").then(() => true, () => false));
+  });
+});

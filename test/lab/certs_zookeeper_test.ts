@@ -1,0 +1,86 @@
+/** Certificates for ZooKeeper on real hosts, with TLS for peers and for clients. */
+import assert from "node:assert/strict";
+import { byTls, SMALL_JVM, TLS_CLASSES, until, zkShellWith } from "../../lab/mod.ts";
+import { exits, expire, leafIds, listed, newClient, setIssue, THREE } from "./certs_kit.ts";
+import { furtherTest } from "./scope.ts";
+import { Ensemble } from "./zookeeper_kit.ts";
+
+const DIR = "/etc/zookeeper/pki";
+
+furtherTest("ZooKeeper gets its certificates from a CA on the management node", async (t) => {
+  await using site = await Ensemble.up("certszk", 4);
+  const { lab } = site;
+  const config = site.config(THREE, {
+    policy: { replaceAfter: "2s", deadline: "6m" },
+    options: {
+      clientTls: true,
+      clientPort: 2281,
+      classPath: TLS_CLASSES,
+      jvm: `-Xmx128m ${SMALL_JVM}`,
+      settings: {
+        sslQuorum: "true",
+        "ssl.keyStore.location": `${DIR}/own.pem`,
+        "ssl.trustStore.location": `${DIR}/ca.pem`,
+        "ssl.quorum.keyStore.location": `${DIR}/own.pem`,
+        "ssl.quorum.trustStore.location": `${DIR}/ca.pem`,
+      },
+    },
+  });
+  const run = (line: string, code = 0) => exits(site, config, code, line);
+  /** ZooKeeper's own shell, with a new client certificate. */
+  const shell = async (host: string, ...lines: readonly string[]) => {
+    const dir = await newClient(site, config, "coordination");
+    const parts = ["client.key", "client.crt", "ca.crt"].map((name) =>
+      Deno.readTextFileSync(`${dir}/${name}`)
+    );
+    Deno.writeTextFileSync(`${dir}/all.pem`, parts.join(""));
+    return await zkShellWith(byTls(`${dir}/all.pem`), lab, [`${site.address(host)}:2281`], ...lines);
+  };
+  const serves = async (host: string) => {
+    assert.match(await shell(host, "sync /", "get /kept"), /^from the start$/m);
+    assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
+  };
+
+  await t.step("hosts without any file are bootstrapped", async () => {
+    await run(`ca init ${lab.dir}/old`);
+    setIssue(config, { ca: "old" });
+    await run("apply");
+    assert.match(await shell("n1", 'create /kept "from the start"'), /Created/);
+    assert.equal(await lab.must("n2", `stat -c '%U %a' ${DIR}/own.pem`), "zookeeper 600");
+  });
+
+  await t.step("a renewal restarts one server at a time", async () => {
+    const before = await leafIds(site, config);
+    const { err } = await run("certs renew coordination -v");
+    for (const host of THREE) assert.match(err, new RegExp(`TLS connection to each port of ${host}`));
+    assert.ok(before.isDisjointFrom(await leafIds(site, config)));
+    await serves("n2");
+  });
+
+  await t.step("one apply ends the outage after all certificates have expired", async () => {
+    await Promise.all(THREE.map(async (host) => {
+      await expire(site, host, `${DIR}/own.pem`, "old");
+      await lab.must(host, "systemctl restart zookeeper");
+    }));
+    assert.match((await run("apply -v")).err, /runs with expired certificates/);
+    await serves("n3");
+  });
+
+  await t.step("the CA is rotated", async () => {
+    await run(`ca init ${lab.dir}/new`);
+    setIssue(config, { ca: "new" });
+    for (const phase of ["trust", "reissue --clients-ready", "drop --clients-ready"]) {
+      await run(`certs rotate coordination ${phase}`);
+    }
+    const cas = (await listed(site, config)).certificates.filter(({ use }) => use === "ca");
+    assert.equal(cas.length, 3);
+    await serves("n1");
+  });
+
+  await t.step("a spare without files replaces a dead host", async () => {
+    setIssue(config, { ca: "new" }, { spares: ["n4"] });
+    await lab.kill("n3");
+    await until("n4 is a member", async () => (await site.quorate(config, "apply")).code === 0, 200_000);
+    assert.match(await shell("n4", "sync /", "get /kept"), /^from the start$/m);
+  });
+});

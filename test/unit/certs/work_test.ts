@@ -1,0 +1,102 @@
+import assert from "node:assert/strict";
+import { type Certificate, pemOf } from "../../../src/certs/certificate.ts";
+import { identityOf } from "../../../src/certs/identity.ts";
+import { issueFor } from "../../../src/certs/installation.ts";
+import { readInventory } from "../../../src/certs/inventory.ts";
+import { progressOf } from "../../../src/certs/rotation.ts";
+import type { Signer } from "../../../src/certs/signer.ts";
+import { type Situation, workOf, workText } from "../../../src/certs/work.ts";
+import type { Leaf } from "../../../src/playbook/capabilities/certificates.ts";
+import { sh } from "../../../src/playbook/command.ts";
+import { DAY, NOW, testCa } from "./signers.ts";
+
+const leaf: Leaf = { use: "server", cert: "/own.crt", key: "/own.key", ca: "/ca.crt" };
+const issue = { lifetime: 90 * DAY };
+
+const holding = (cas: string, chain: readonly Certificate[], marks = ""): string =>
+  `pid=7\n${marks}\n/ca.crt\n${cas}\n/own.crt\n${pemOf(chain)}\n/own.key\nkey\n`;
+
+const situation = (signer: Signer, ...outputs: readonly string[]): Situation & { signer: Signer } => ({
+  service: "kv",
+  certificates: { issue, leaves: [leaf], ports: [], reloads: true, user: "kv", restart: () => sh`:` },
+  issue,
+  signer,
+  inventories: outputs.map((text, at) =>
+    readInventory({ name: `n${at + 1}`, host: "h", address: `10.0.0.${at + 1}`, labels: {} }, text)
+  ),
+  nowMs: NOW,
+});
+const outcome = (s: Situation): string => {
+  const work = workOf(s);
+  return [...workText(work), ...work.refusals.map((r) => `${r.evidence}; ${r.unblock}`)].join("\n");
+};
+
+Deno.test("a certificate is due when a third of its lifetime is left, or when it lacks the address", async () => {
+  using ca = await testCa("ca");
+  const aged = async (days: number, marks = "") =>
+    outcome(situation(ca.signer, holding(ca.pem, await ca.leaf({}, days), marks)));
+  assert.equal(await aged(59), "");
+  assert.match(await aged(61), /^issue \/own.crt on n1: it expires on/);
+  assert.match(
+    outcome(situation(ca.signer, holding(ca.pem, await ca.leaf({ names: [] })))),
+    /lacks the name IP:10.0.0.1/,
+  );
+  const failed = `failed=${Math.floor(NOW / 1000) - 60}`;
+  assert.match(await aged(61, failed), /^no certificate .* the old ones were put back/);
+  assert.match(await aged(91, failed), /^issue \/own.crt on n1: it expired on/);
+});
+
+Deno.test("a certificate that ends with its CA is not issued again and again", async () => {
+  using ca = await testCa("ca", 5);
+  assert.match(outcome(situation(ca.signer, holding(ca.pem, await ca.leaf({}, 60)))), /cannot be extended/);
+});
+
+Deno.test("a new CA is used only as far as an operator has allowed, and other CAs stay", async () => {
+  using old = await testCa("old");
+  using next = await testCa("new");
+  using clients = await testCa("clients");
+  const mark = (phase: string) => `rotation=${phase} ${next.signer.cas[0]?.id} ${old.signer.cas[0]?.id}`;
+  const [due, fresh] = [await old.leaf({}, 70), await next.leaf()];
+  const both = `${clients.pem}\n${old.pem}\n${next.pem}`;
+  const at = (...args: Parameters<typeof holding>) => situation(next.signer, holding(...args));
+  assert.match(outcome(at(old.pem, due)), /^no certificate .* does not trust .*rotate kv trust`$/);
+  assert.equal(outcome(at(old.pem, due, mark("trust"))), "write /ca.crt on n1: it lacks the new CA");
+  assert.match(
+    outcome(at(both, due, mark("trust"))),
+    /^no certificate .*rotate kv reissue --clients-ready`$/,
+  );
+  assert.deepEqual(progressOf(at(both, due, `${mark("trust")}\nrestart=${NOW + DAY}`))?.behind, ["n1"]);
+  assert.equal(outcome(at(both, due, mark("reissue"))), "issue /own.crt on n1: the old CA has signed it");
+  assert.equal(outcome(at(both, fresh, mark("reissue"))), "");
+  const [dropped] = workOf(at(both, fresh, mark("drop"))).nodes;
+  assert.deepEqual(dropped?.bundles[0]?.cas.map((ca) => ca.subject), ["CN=clients", "CN=new"]);
+});
+
+Deno.test("a node cannot choose its identity, and a new one gets what all others share", async () => {
+  using ca = await testCa("ca");
+  using own = await testCa("its own");
+  const member = async (at: number) =>
+    holding(ca.pem, await ca.leaf({ subject: "peer", names: [`IP:10.0.0.${at}`, "DNS:kv.example"] }));
+  const forged = holding(`${ca.pem}\n${own.pem}`, await own.leaf({ subject: "root", names: ["DNS:bank"] }));
+  const s = situation(ca.signer, await member(1), await member(2), forged);
+  const { subject, names } = identityOf(s, s.inventories[2]!, leaf);
+  assert.equal(typeof subject === "object" && subject.subject, "CN=peer");
+  assert.deepEqual(names, ["DNS:n3", "IP:10.0.0.3", "DNS:localhost", "IP:127.0.0.1", "DNS:kv.example"]);
+});
+
+Deno.test("a node whose clock is behind gets no certificate that it would reject", async () => {
+  using ca = await testCa("ca");
+  const s = situation(ca.signer, holding(ca.pem, await ca.leaf({}, 70)));
+  const work = workOf(s).nodes[0]!;
+  const args =
+    `req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout ${ca.dir}/k -subj /CN=n1 -addext subjectAltName=DNS:n1,IP:10.0.0.1`;
+  const request = new TextDecoder().decode(
+    new Deno.Command("openssl", { args: args.split(" ") }).outputSync().stdout,
+  );
+  const behind = (minutes: number) => {
+    const seen = { nodes: { n1: { clockOffsetMs: -minutes * 60_000 } } };
+    return issueFor(s, work, work.renewals[0]!, seen, () => Promise.resolve(request));
+  };
+  await behind(30);
+  await assert.rejects(behind(90), /the clock of n1 says/);
+});

@@ -195,3 +195,17 @@ furtherTest("etcd serves again after one apply when everything has expired", asy
     await until("all serve", () => ctl("n1", "endpoint health --cluster").then(() => true, () => false));
   });
 });
+
+furtherTest("a disk that is full between key and certificate leaves no partial files", async () => {
+  await using c = await cluster("3.5", 1);
+  const { site: { lab }, config, run } = c;
+  await run(`ca init ${lab.dir}/pki`);
+  setIssue(config, { ca: "pki" });
+  // Four pages: both keys fit, and two more files.
+  await lab.must("n1", `mkdir -p ${DIR} && mount -t tmpfs -o size=16k,mode=755 none ${DIR}`);
+  assert.match((await run("apply", 1)).err, /cannot write \/etc\/etcd\/pki\/\S+: No space left/);
+  assert.equal(await lab.must("n1", `ls ${DIR} | xargs`), "peer.key.quorate-key server.key.quorate-key");
+  await lab.must("n1", `mount -o remount,size=1m ${DIR}`);
+  await run("apply");
+  assert.match(await c.ctl("n1", "put a b"), /OK/);
+});

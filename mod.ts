@@ -78,3 +78,5 @@ export * from "./src/playbook/unit_text.ts";
 export * from "./src/playbook/upgrades.ts";
 export * from "./src/playbook/version.ts";
 export * from "./src/playbook/where.ts";
+export { inTimeWindow } from "./src/model/time_window.ts";
+export type { Diagnostics } from "./src/playbook/plugin.ts";

@@ -99,7 +99,10 @@ function snapshot(f: Look, leaving?: Member) {
         ),
         { title: "copy the data after a read through a majority", ...options },
       ),
-      step("fetch-snapshot", fetch(file, "snapshot"), { title: "fetch it and verify its hash", ...options }),
+      step("fetch-snapshot", fetch(file, "snapshot"), {
+        title: "download the snapshot and verify its hash",
+        ...options,
+      }),
     ];
   });
 }
@@ -162,7 +165,7 @@ function seenPristine(n: HostNode, f: Look): string | undefined {
 const leave = (m: Member, n: HostNode | undefined, f: Look) => [
   ...given(f.seen.quorum.healthy > 1 && m, () => [
     step(`hand-over:${m.node ?? m.id}`, run(sh`${ctl(f)} lead ${derived("heir")}`), {
-      title: `hand leadership over from ${m.node ?? m.id}`,
+      title: `transfer leadership from ${m.node ?? m.id}`,
       on: anyVoter({ not: m.id }),
       effect: movesLeaderFrom(m),
       onlyIf: leader(member(m.id)),

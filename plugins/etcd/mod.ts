@@ -29,6 +29,7 @@ import backupShell from "./tasks/backup.sh" with { type: "text" };
 import { etcdBackup } from "./tasks/backup.ts";
 import defragShell from "./tasks/defrag.sh" with { type: "text" };
 import { defragTasks } from "./tasks/defrag.ts";
+import { diskLatency } from "./check/disk_latency.ts";
 
 export { etcdPlaybook } from "./playbook.ts";
 export type { EtcdOptions, EtcdTls } from "./options.ts";
@@ -92,6 +93,7 @@ export const etcd = definePlugin({
     inspection: {
       ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
       comparison: etcdComparison(options),
+      diagnostics: diskLatency(options),
       fatalLine: etcdFatalLine,
     },
     upgrade: {

@@ -187,7 +187,7 @@ export const catchUp = (n: HostNode, s: Scene) => [
   }),
   ...startsItself(n, s.seen.nodes[n.name], s.options, s.joinTimeoutMs),
   step(`seal:${n.name}`, run(seal(n, s)), {
-    title: `keep etcd on ${n.name} from ever starting on an empty disk`,
+    title: `set initial-cluster-state=existing on ${n.name}`,
     on: node(n),
     effect: configures(n, "unchanged"),
     idempotent: true,
@@ -209,7 +209,7 @@ export const promote = (n: HostNode, s: Scene) => [
 export const handOver = (m: Member, s: Scene) =>
   given(s.seen.quorum.healthy > 1 && m, () => [
     step(`hand-over:${m.node ?? m.id}`, run(sh`${withLeader(s, m)} move-leader ${derived("heir")}`), {
-      title: `hand leadership over from ${m.node ?? m.id}`,
+      title: `transfer leadership from ${m.node ?? m.id}`,
       // The other members may not be able to connect to the leader, and that may be why it has to go.
       on: m.node !== undefined && s.seen.nodes[m.node]?.reached === true
         ? { on: "node", node: m.node }

@@ -9,6 +9,7 @@ import type { Account } from "./run_summary.ts";
 import { type Late, withMissed } from "./undelivered.ts";
 import { isWell, type Kind, type Message, messageOf, servesAgain } from "./message.ts";
 import { hashOf, type Trouble, troublesOf } from "./problems.ts";
+import { EXPIRY_TASK } from "../model/operation.ts";
 
 export const CHANNELS = ["webhook", "command"] as const;
 export type Channel = typeof CHANNELS[number];
@@ -166,7 +167,8 @@ function changed(
 ): readonly Owed[] {
   const missed = late?.[channel];
   const whole = withMissed(account, missed);
-  const isNews = (change: Account["changes"][number]): boolean => tasks === true || change.case !== "task";
+  const isNews = (change: Account["changes"][number]): boolean =>
+    tasks === true || change.case !== "task" || change.subject.startsWith(`${EXPIRY_TASK} `);
   const changes = (account.end?.outcome === "unfinished" && !inTrouble ? whole.changes : whole.done).filter(
     isNews,
   );

@@ -25,17 +25,28 @@ import { findRetirees, findRisen } from "./retire.ts";
 import { findBegunUpgrade, findUpgrades } from "./upgrades.ts";
 import { bootstrapOr, restartOrLost, servedUnread } from "./no_quorum.ts";
 import { asRestart, findTasks } from "./tasks.ts";
+import {
+  besideMaintenance,
+  findExpired,
+  findOperation,
+  findUnmark,
+  isBystander,
+  withoutQuorum,
+} from "./operations.ts";
+import type { Operation } from "../model/operation.ts";
 
 /**
  * Names the difference. A service that refuses writes is repaired like any other, and is not steady when nothing differs:
  * that it refuses them is said first.
  */
 export function classify(i: Input): Verdict {
-  const verdict = allowed(i);
+  if (i.operation !== undefined) return besideMaintenance(i, requested(i, i.operation));
+  const verdict = besideMaintenance(i, allowed(i));
   const raised = alarms(i.seen);
   if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
   if (verdict.kind === "steady") return { kind: "refused", refusals: raised };
   const others = verdict.refusals.filter((r) => raised.every((one) => keyOf(one) !== keyOf(r)));
+  if (isBarred(i)) return { ...verdict, refusals: [...others, ...raised.map(({ remedies: _, ...r }) => r)] };
   // Until an operator has chosen the right data, S27 refuses whatever the other remedies ask for.
   const isSplit = i.seen.divergence?.minority.length === 0;
   return {
@@ -43,6 +54,22 @@ export function classify(i: Input): Verdict {
     refusals: [...raised, ...(isSplit ? others.map(({ remedies: _, ...r }) => r) : others)],
   };
 }
+
+/** An operator's request is also carried out while the service is paused or has an alarm. */
+function requested(i: Input, operation: Operation): Verdict {
+  if ("node" in operation && isBystander(i, operation.node)) return { kind: "steady" };
+  const unmark = operation.do === "resume" ? findUnmark(i, operation) : [];
+  if (unmark.length > 0) return pick(i, unmark);
+  const verdict = allowed({ ...i, target: { ...i.target, policy: { ...i.target.policy, paused: false } } });
+  if (verdict.kind !== "change" || i.seen.state === "held") return verdict;
+  const mayStart = operation.do === "resume" && verdict.change.case === "restart";
+  return mayStart ? verdict : { kind: "refused", refusals: [withoutQuorum(i)] };
+}
+
+/** It is not clear which cluster is this service. Every command is refused then, also one that an alarm recommends. */
+const isBarred = ({ target, seen, memory }: Input): boolean =>
+  seen.conflicts.length > 0 || givenUp(seen, memory) !== undefined ||
+  serviceOfAnother(target, seen).length > 0 || namesake(target, seen).length > 0;
 
 function allowed(i: Input): Verdict {
   const verdict = judged(i);
@@ -83,13 +110,14 @@ function judged(i: Input): Verdict {
     case "lost":
       return restartOrLost(i);
     case "held": {
-      const requested = requestedRebuild(i);
-      if (requested !== undefined) return pick(i, [...findRisen(i), ...findFirstLatches(i), requested]);
+      const rebuild = requestedRebuild(i);
+      if (rebuild !== undefined) return pick(i, [...findRisen(i), ...findFirstLatches(i), rebuild]);
       const [drift, begun] = [findDrift(i, staysOrIsWell), findBegunUpgrade(i)];
       const found = [
         ...findRisen(i),
         ...findUnfinishedBootstrap(i),
         ...findFirstLatches(i),
+        ...findExpired(i),
         ...findRepairs(i),
         ...findUnfinishedJoins(i),
         ...findRetirees(i),
@@ -102,6 +130,7 @@ function judged(i: Input): Verdict {
         ...findDrift(i, (m) => !staysOrIsWell(m)),
         ...findUpgrades(i),
       ];
+      if (i.operation !== undefined) return pick(i, findOperation(i, i.operation, found));
       const isSettled = found.length === 0;
       return pick(i, [
         ...(isSettled ? findSurplus(i) : found),

@@ -9,6 +9,7 @@ import type { Member, Memory, Observation, Removals, Target } from "../model/obs
 import type { Objection, Refusal } from "../model/refusal.ts";
 import type { Drift, Upgrade } from "../playbook/plugin.ts";
 import type { ServiceTask } from "../playbook/task.ts";
+import type { Operation } from "../model/operation.ts";
 
 /** What of a plugin's service classifying needs. */
 export interface Judge {
@@ -37,6 +38,8 @@ export interface Input {
   readonly patient: boolean;
   /** An operator has asked to rebuild the member on this node, and its data has not been set aside yet. */
   readonly rebuild?: string | undefined;
+  /** Planned work that an operator has requested. */
+  readonly operation?: Operation | undefined;
   /** Nodes on which this run has started the service, and the quorum did not come back in time. */
   readonly startedInVain?: readonly string[] | undefined;
 }

@@ -105,7 +105,9 @@ const never: Member = {
 function mayRecover(i: Input, m: Member): readonly Finding[] {
   const node = hostNode(i, m.node);
   const f = node === undefined ? undefined : i.seen.nodes[node.name];
-  return node !== undefined && f?.process === "yes" && !m.diverged ? [notYetHealthy(node, f)] : [];
+  return node !== undefined && f?.process === "yes" && !m.diverged && !m.maintenance
+    ? [notYetHealthy(node, f)]
+    : [];
 }
 
 function removal(i: Input, member: Member): Finding {

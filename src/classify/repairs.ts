@@ -18,6 +18,7 @@ export function findRepairs(i: Input): readonly Finding[] {
   const found = i.seen.members
     // A learner is no voter yet: its join starts it again, or gives it up.
     .filter((m) => isDesired(i, m.node) && !neverStarted(m) && m.role !== "learner" && m.health !== "healthy")
+    .filter((m) => !m.maintenance)
     // A diverged member that runs is reported as such (S27), and no restart helps it.
     .filter((m) => !m.diverged || i.seen.nodes[m.node ?? ""]?.process !== "yes")
     .flatMap((m) => [...correctedFirst(i, m), outOfOrder(i, m)]);
@@ -191,7 +192,7 @@ function unproven(i: Input, m: Member, n: HostNode, f: NodeFacts): Refusal {
  */
 export function findDrift(i: Input, of: (m: Member) => boolean): readonly Finding[] {
   return i.seen.members
-    .filter((m) => m.role === "voter" && !m.diverged && of(m))
+    .filter((m) => m.role === "voter" && !m.diverged && !m.maintenance && of(m))
     .filter((m) => m.health === "healthy" || (m.health === "unhealthy" && !i.patient))
     .flatMap((m) => drifted(i, m))
     .filter((d) => d.member.health === "healthy" || (!d.latchOnly && d.facts.process === "yes"))

@@ -31,6 +31,8 @@ export interface Stream {
 
 export interface Cli extends CommandContext, Around {
   readonly process: StricliProcess;
+  /** The number of arguments after `--`. */
+  readonly escaped?: number;
   /** Names of the config, for completion: empty where there is none that can be read. */
   readonly names: () => Promise<{ readonly services: readonly string[]; readonly nodes: readonly string[] }>;
 }

@@ -24,6 +24,7 @@ export async function runLine(args: readonly string[], around: Around): Promise<
   const cli: Cli = {
     ...around,
     process: { stdout: out, stderr: err },
+    escaped: args.includes("--") ? args.length - args.indexOf("--") - 1 : 0,
     names: async () => (await import("./completion_names.ts")).namesIn(args, env, cwd),
   };
   try {

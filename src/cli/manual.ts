@@ -16,9 +16,10 @@ export interface Described {
 export const manual = {
   plan: {
     usage: "[-o text|json|yaml|sh] [--detailed-exitcode] [SERVICE...]",
-    brief: "Show what apply would change, with each command",
+    brief: "Show what apply would change",
     examples: [
       ["plan", "all services"],
+      ["plan -v", "with every step and its command"],
       ["plan metadata -o sh > runbook.sh", "the commands of one service, to run by hand"],
       ["plan -q --detailed-exitcode", "for scripts: 0 nothing to do, 2 changes, 3 refused, 4 quorum lost"],
     ],
@@ -38,7 +39,7 @@ export const manual = {
     brief: "Keep running, and apply when a member exits or the config changes",
     examples: [
       ["watch", "all services, until SIGTERM"],
-      ["watch --listen 9463", "also serve /metrics and /healthz on loopback"],
+      ["watch --listen 9463", "also serve the status page, /metrics and /healthz on loopback"],
     ],
   },
   failback: {
@@ -46,11 +47,53 @@ export const manual = {
     brief: "Replace spares by the members that they stand in for",
     examples: [["failback metadata", "after the dead host has come back"]],
   },
+  maintain: {
+    usage: "NODE [--for DURATION] [--reason TEXT] [--extend] [--done] [-o text|json] [-- COMMAND...]",
+    brief: "Take a node out of service safely, or bring it back",
+    examples: [
+      ["maintain n2 --for 4h --reason firmware", "stops its members, if each quorum can spare them"],
+      ["maintain n2 --done", "starts them, and waits until they are healthy"],
+      ["maintain n2 -- apt-get -y upgrade", "does both around a command on the node"],
+    ],
+  },
+  reboot: {
+    usage: "[--if-needed] [--dry-run] [-o text|json] [NODE...]",
+    brief: "Reboot hosts in turn, leaders last",
+    examples: [
+      ["reboot", "all members and spares; continues an interrupted reboot"],
+      ["reboot --if-needed", "only hosts on which an update asks for it"],
+    ],
+  },
+  restart: {
+    usage: "SERVICE [-o text|json]",
+    brief: "Restart the members in turn, the leader last",
+    examples: [["restart metadata", "only while all members are healthy"]],
+  },
+  "move-leader": {
+    usage: "SERVICE [NODE] [-o text|json]",
+    brief: "Transfer leadership to another member",
+    examples: [["move-leader metadata n3", "makes n3 the leader"]],
+  },
+  wait: {
+    usage: "[--timeout DURATION] [SERVICE...]",
+    brief: "Wait until services match the config and are healthy",
+    examples: [["wait metadata --timeout 5m", "for scripts: exits with 0, or with 5 after the timeout"]],
+  },
+  endpoints: {
+    usage: "SERVICE [-o FORMAT]",
+    brief: "Print the client addresses of a service",
+    examples: [
+      ["endpoints metadata", "one address a line"],
+      ["endpoints metadata -o etcdctl", "the value of --endpoints"],
+    ],
+  },
   status: {
-    usage: "[-o text|json|yaml] [SERVICE...]",
+    usage: "[-o text|json|yaml|html] [--check] [SERVICE...]",
     brief: "Show members, nodes and problems",
     examples: [
       ["status", "all services"],
+      ["status --check", "for monitoring: 3 needs an operator, 4 quorum lost, 5 changes pending"],
+      ["status -o html > status.html", "a self-contained status page"],
       ["status metadata -o json", "one service, for a program"],
     ],
   },
@@ -82,7 +125,7 @@ export const manual = {
     usage: "SERVICE [--dry-run] [-o text|json]",
     brief: "Defragment all members now, one at a time",
     examples: [
-      ["defrag metadata --dry-run", "shows the steps"],
+      ["defrag metadata --dry-run", "shows the plan"],
       ["defrag metadata", "only while all members are healthy; the leader comes last"],
     ],
   },
@@ -106,15 +149,15 @@ export const manual = {
     usage: "SERVICE NODE [--dry-run] [-o text|json]",
     brief: "Replace one member's data with a copy from the others",
     examples: [
-      ["rebuild metadata n3 --dry-run", "shows the steps"],
+      ["rebuild metadata n3 --dry-run", "shows the plan"],
       ["rebuild metadata n3", "renames the data on n3, if the others hold the quorum; n3 joins again"],
     ],
   },
   recover: {
     usage: "SERVICE [--gone NODE...] [--from NODE] [--dry-run] [--yes-lose-writes] [-o text|json|sh]",
-    brief: "Start again from a disk that is left, when the quorum is lost for good",
+    brief: "Start a new cluster from a surviving disk, after the quorum is lost",
     examples: [
-      ["recover metadata --dry-run", "shows the steps, and which writes may be lost"],
+      ["recover metadata --dry-run", "shows the plan, and which writes may be lost"],
       ["recover metadata --gone n2 --gone n3", "shows the same, asks, and does it"],
     ],
   },
@@ -122,9 +165,9 @@ export const manual = {
     usage:
       "SERVICE [--snapshot FILE] [--identity FILE] [--gone NODE...] [--from NODE] [--foreign] [--dry-run] " +
       "[--yes-lose-writes] [-o text|json|sh]",
-    brief: "Start again from a snapshot",
+    brief: "Start a new cluster from a snapshot",
     examples: [
-      ["restore metadata --dry-run", "the newest snapshot: shows the steps, and what is lost"],
+      ["restore metadata --dry-run", "the newest snapshot: shows the plan, and what is lost"],
       ["restore metadata --identity key.txt", "the newest one, also if it is an encrypted copy"],
       ["restore metadata --snapshot /root/snapshot.db", "another one: shows the same, asks, and does it"],
     ],
@@ -153,12 +196,13 @@ export const manual = {
     ],
   },
   explain: {
-    usage: "RULE|KEY|CASE [--node NODE] [-o text|json|yaml|sh] [SERVICE]",
-    brief: "Explain a safety rule, a key of the config or a case",
+    usage: "RULE|KEY|CASE|TERM [--node NODE] [-o text|json|yaml|sh] [SERVICE]",
+    brief: "Explain a safety rule, a config key, a case or a term",
     examples: [
       ["explain S19", "the rule that a refusal names, and what to do"],
       ["explain policy.joinTimeout", "a key of the config, with its default"],
       ["explain add --node n4", "the steps that would add n4"],
+      ["explain latch", "a term; `explain glossary` prints all"],
     ],
   },
   simulate: {

@@ -12,16 +12,18 @@ import { gistOfRun } from "../report/journal_text.ts";
 import { type StatusPage, statusPage } from "../report/status_page.ts";
 import { readJournal } from "../state/journal_reader.ts";
 import { StateError } from "../state/state_error.ts";
+import { withDiagnostics } from "../engine/facts/diagnostics.ts";
 
 /** Checks one service without locks. `dir` is the state directory; if it cannot be read, only this service has failed. */
 export async function glanceAt(run: ServiceRun, dir: string): Promise<Glance> {
   try {
     const looked = await lookAt(run);
-    const [uptimes, { told: { unsent = [] } }] = await Promise.all([
+    const [seen, uptimes, { told: { unsent = [] } }] = await Promise.all([
+      withDiagnostics(run, looked.seen),
       uptimesOf(run, looked.seen),
       recordAt(recordPath(dir, run.service.name)),
     ]);
-    return { plugin: run.service.plugin, target: run.target, ...looked, uptimes, unsent };
+    return { plugin: run.service.plugin, target: run.target, ...looked, seen, uptimes, unsent };
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };

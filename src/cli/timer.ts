@@ -11,7 +11,8 @@ import { here } from "../run/local_exec.ts";
 import { find, kindOf, type Machine } from "../schedule/machine.ts";
 import { runsOf } from "../schedule/runs.ts";
 import { type Asked, askedIn, type Kind } from "../schedule/schedule.ts";
-import { SERVICE } from "../schedule/systemd.ts";
+import { SERVICE, WATCH } from "../schedule/systemd.ts";
+import { metricsFolders, ownFolders } from "../schedule/writable_folders.ts";
 
 const SH_MS = 10_000;
 
@@ -66,29 +67,17 @@ export async function timerState(
 
 /** Whether the timer's unit depends on something that differs between these configs: its writable folders, or its time limit. */
 export function changesTimer(before: Config | undefined, after: Config): boolean {
-  const needs = ({ services, metrics }: Config): string =>
+  const needs = (config: Config): string =>
     JSON.stringify([
-      [
-        ...new Set(services.flatMap(({ policy: { backup } }) =>
-          backup === false
-            ? []
-            : [backup.dir ?? "", ...(backup.copyTo ?? []).map(({ url }) => url)].filter((one) =>
-              one.startsWith("/")
-            )
-        )),
-      ]
-        .sort(),
-      metrics && dirname(metrics.textfile),
-      Math.max(...services.map(({ policy }) =>
-        policy.deadlineMs
-      )),
+      [...ownFolders([config]), ...metricsFolders([config])].sort(),
+      Math.max(...config.services.map(({ policy }) => policy.deadlineMs)),
     ]);
   return before === undefined || needs(before) !== needs(after);
 }
 
 /** Settings of the unit that say how its own command runs, and restrict nothing. */
 const NO_LIMIT =
-  /^(?:Exec\w+|Type|SuccessExitStatus|Timeout\w+|KillMode|Syslog\w+|Standard\w+|Restart\w*|Environment\w*)=/;
+  /^(?:Exec\w+|Type|SuccessExitStatus|Timeout\w+|KillMode|Syslog\w+|Standard\w+|Restart\w*|Watchdog\w*|NotifyAccess|Environment\w*)=/;
 
 /**
  * Starts a command in a transient unit with the restrictions of the timer's service, drop-ins included. Returns the reason
@@ -96,7 +85,10 @@ const NO_LIMIT =
  */
 export async function underLimits(timeoutMs: number, on: Machine = thisMachine): Promise<Launch | string> {
   try {
-    const unit = (await on.sh(`systemctl cat ${SERVICE}`)).replaceAll("\\\n", " ");
+    const unit = (await on.sh(`systemctl cat ${SERVICE} 2>/dev/null || systemctl cat ${WATCH}`)).replaceAll(
+      "\\\n",
+      " ",
+    );
     const limits = unit.split(/^(?=\[)/m).filter((section) => section.startsWith("[Service]"))
       .flatMap((section) => section.split("\n").filter((line) => /^\w+=/.test(line) && !NO_LIMIT.test(line)));
     const launch: Launch = (words) => [

@@ -25,7 +25,7 @@ const commandsElsewhere: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     ["add", "join", "remove", "rm", "delete", "replace", "scale"].map((c) => [c, MEMBERS]),
   ),
-  ...Object.fromEntries(["start", "restart", "repair", "fix"].map((c) => [c, SERVES])),
+  ...Object.fromEntries(["start", "repair", "fix"].map((c) => [c, SERVES])),
   upgrade: "set `version:` in the config, and `quorate apply` does it",
   members: "`quorate status` lists the members",
   backup: "`quorate snapshots` lists the snapshots that apply takes",

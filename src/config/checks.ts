@@ -12,6 +12,7 @@ import { isMap } from "./keys.ts";
 import { nearest } from "./nearest.ts";
 import type { WrittenLock } from "./schema.ts";
 import type { Finding, Place, Said } from "./source.ts";
+import type { WrittenAlerts } from "./alerts.ts";
 
 /** A plugin that is not there. */
 export function* pluginProblem(
@@ -264,7 +265,9 @@ export function* warnings(
 
 /** Nobody who is to be told, and a program that would be looked for in a PATH that cron's is not. */
 export function* alertProblems(
-  alerts: { readonly webhook?: string; readonly command?: readonly string[] } | undefined,
+  alerts:
+    | Pick<WrittenAlerts, "webhook" | "command" | "routingKeyFile"> & { readonly format?: string }
+    | undefined,
 ): Generator<Finding> {
   if (alerts === undefined) return;
   const { webhook, command } = alerts;
@@ -272,7 +275,23 @@ export function* alertProblems(
     yield {
       place: ["alerts"],
       on: "key",
-      said: { message: "alerts tells nobody", expected: "webhook, command, or both" },
+      said: { message: "alerts has no receiver", expected: "webhook, command, or both" },
+    };
+  }
+  if (alerts.format !== undefined && webhook === undefined) {
+    yield {
+      place: ["alerts", "format"],
+      on: "key",
+      said: { message: "format applies only to a webhook", expected: "webhook" },
+    };
+  }
+  if (alerts.format === "pagerduty" && alerts.routingKeyFile === undefined) {
+    yield {
+      place: ["alerts", "format"],
+      said: {
+        message: "pagerduty needs routingKeyFile",
+        expected: "the path of a file with the integration key",
+      },
     };
   }
   if (command?.[0] !== undefined && !command[0].startsWith("/")) {

@@ -9,6 +9,7 @@ import type { Options, Plugin } from "../playbook/options.ts";
 import type { Cases } from "../playbook/playbook.ts";
 import type { Service } from "../playbook/plugin.ts";
 import type { SshSettings } from "../ssh/settings.ts";
+import type { Publication } from "../model/endpoints.ts";
 
 export interface Config {
   /** The file, as it was found. */
@@ -63,6 +64,8 @@ export interface ServiceConfig {
   readonly members: readonly HostNode[];
   /** Left out: none. */
   readonly spares?: readonly HostNode[];
+  /** Where the client addresses go. Left out: nowhere. */
+  readonly publish?: readonly Publication[];
   /** That all members should run. */
   readonly version?: string;
   /** Read by the plugin's own spec, so its `bind` takes them. */

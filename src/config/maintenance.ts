@@ -15,6 +15,7 @@ import type { ServiceConfig } from "./config.ts";
 import { file, flag, integer, interval, path, text } from "./fields.ts";
 import { isMap, keyProblems } from "./keys.ts";
 import type { Finding, Place } from "./source.ts";
+import { WINDOW } from "../model/time_window.ts";
 
 const about = v.description;
 const optional = v.exactOptional;
@@ -117,7 +118,6 @@ export function* bucketProblems(policy: unknown, place: Place): Generator<Findin
   }
 }
 
-const WINDOW = /^((?:[01][0-9]|2[0-3]):[0-5][0-9])-(?!\1)(?:[01][0-9]|2[0-3]):[0-5][0-9]$/;
 const DEFRAG = "true, false, or a map of unusedPercent, minSizeMiB, window and compact";
 
 export const defragSchema = v.pipe(
@@ -182,3 +182,13 @@ export function* maintenanceProblems({ plugin, policy }: ServiceConfig, place: P
     };
   }
 }
+
+export const rebootSchema = v.pipe(
+  v.strictObject({
+    window: v.pipe(
+      text("two different times of day in UTC, such as 02:00-05:00", WINDOW),
+      about("Begin a reboot only between these times, in UTC, such as `02:00-05:00`."),
+    ),
+  }, "a map with window"),
+  about("Reboot hosts on which an update asks for it, one at a time. Every service on a host must allow it."),
+);

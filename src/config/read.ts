@@ -44,6 +44,7 @@ import {
 } from "./schema.ts";
 import { type Finding, limited, type Place, readSource, type Said, type Source } from "./source.ts";
 import { versionsTwice, withoutV, withSources } from "./versions.ts";
+import { publishProblems } from "./publish.ts";
 
 export interface Reading {
   /** Only where no problem is an error. */
@@ -193,6 +194,7 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
       ...(service.spares?.length
         ? { spares: [...new Set(service.spares)].flatMap((n) => byName.get(n) ?? []) }
         : {}),
+      ...(service.publish?.length ? { publish: service.publish } : {}),
       ...(service.version === undefined ? {} : { version: withoutV(service.version) }),
       options: withSources(service.options, isAbsolute(folder) ? folder : join(cwd, folder)),
       policy: policyOf(service.policy, folder),
@@ -200,6 +202,7 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
     note(
       one.version === undefined ? [] : upgradeProblem(one, [...place, "version"]),
       optionProblems(plugin.options, one.options, [...place, "options"]),
+      publishProblems(service.publish ?? [], [...place, "publish"]),
       versionsTwice(service.options, [...place, "options"]),
       maintenanceProblems(one, [...place, "policy"]),
       warnings(name, service.members.length, one.policy, place),
@@ -309,6 +312,7 @@ const policyOf = (written: WrittenPolicy, folder: string): Policy => ({
   joinTimeoutMs: written.joinTimeout,
   backup: backupOf(written.backup, placedIn(folder)),
   ...defragOf(written.defrag),
+  ...(written.reboot && { reboot: written.reboot }),
   paused: written.paused,
   removalWindowMs: written.removalWindow,
   replaceAfterMs: written.replaceAfter,

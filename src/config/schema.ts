@@ -19,8 +19,9 @@ import {
   versionText,
   WORD,
 } from "./fields.ts";
-import { backupSchema, defragSchema } from "./maintenance.ts";
+import { backupSchema, defragSchema, rebootSchema } from "./maintenance.ts";
 import { optionsSchema } from "./options.ts";
+import { publishSchema } from "./publish.ts";
 
 const VERSION = 1;
 
@@ -106,6 +107,7 @@ const policySchema = v.strictObject(
     ),
     backup: optional(backupSchema, {}),
     defrag: optional(defragSchema),
+    reboot: optional(rebootSchema),
     paused: optional(v.pipe(flag, about("Look, but change nothing.")), false),
     removalWindow: optional(
       duration("Less than half of the voters are removed within this time, however often Quorate runs."),
@@ -173,7 +175,7 @@ const policySchema = v.strictObject(
       about("How Quorate applies the `version:` of the service."),
     )),
   },
-  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, defrag, paused, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
+  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, defrag, reboot, paused, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
 );
 export type WrittenPolicy = v.InferOutput<typeof policySchema>;
 
@@ -225,6 +227,7 @@ export const serviceSchema = (plugin: Plugin | undefined, written = plugin?.name
       {},
     ),
     policy: optional(v.pipe(policySchema, about("How careful Quorate is, and how long it waits.")), {}),
+    publish: optional(publishSchema),
     playbook: optional(
       v.pipe(
         text("a file such as ./playbook.ts", /^[^\s-].*\.ts$/),

@@ -50,6 +50,8 @@ import { type View, viewOf } from "./facts/view.ts";
 import { afterTask } from "../classify/tasks.ts";
 import { inWindow } from "../rules/s09_removal_limit.ts";
 import { afterReplacement, type WithSpares, withSpares } from "../spares/desired.ts";
+import { stepsFor } from "../plan/chores.ts";
+import { publish, publishingFirst } from "./publish.ts";
 
 /** What is worth a second look gets at least this long before it is a refusal. */
 const PATIENCE_MS = 15_000;
@@ -143,15 +145,18 @@ class Loop {
       const seen = await this.#observe();
       const verdict = this.#classify(seen);
       switch (verdict.kind) {
-        case "steady":
+        case "steady": {
           await this.#remember(atRest(this.#memory));
+          const unpublished = await this.#publish(seen);
+          if (unpublished.length > 0) return await this.#refused(unpublished);
           return {
             outcome: this.#acted || this.changed > 0 ? "converged" : "steady",
             ...(this.#unwritten === undefined ? {} : { why: this.#unwritten }),
           };
+        }
         case "refused":
           if (await this.#pause(verdict.refusals) || await this.#awaitWindow(verdict.refusals)) continue;
-          return await this.#refused(verdict.refusals);
+          return await this.#refused([...verdict.refusals, ...await this.#publish(seen)]);
         case "quorumLost":
           return await this.#quorumLost(verdict.refusal);
         case "wait":
@@ -167,6 +172,12 @@ class Loop {
         }
       }
     }
+  }
+
+  /** An operator's request does not fail for this; the next ordinary run reports it. */
+  async #publish(seen: Observation): Promise<readonly Refusal[]> {
+    if (this.service.outside.publish === undefined || this.service.operation !== undefined) return [];
+    return [await publish(this.service, seen)].filter((refusal) => refusal !== undefined);
   }
 
   async #observe(): Promise<Observation> {
@@ -299,7 +310,7 @@ class Loop {
       ? joinTimeLeft(this.#memory, seen, change.node.name, target.policy.joinTimeoutMs, outside.clock.wall())
       : target.policy.joinTimeoutMs;
     const backup = target.policy.backup !== false;
-    const steps = service.steps(change, { seen, desired: target.desired, backup, joinTimeoutMs: grace });
+    const steps = stepsFor(service, change, { seen, desired: target.desired, backup, joinTimeoutMs: grace });
     const bad = badOrder(steps, backup && seen.state === "held") ??
       joinsTooEarly(seen, steps.map((s) => s.effect));
     if (bad !== undefined) return this.#refused([bad]);
@@ -339,6 +350,7 @@ class Loop {
             reboot: { change: tryKey(change), boot, atMs: outside.clock.wall() },
           }),
       },
+      beforeStep: publishingFirst(this.service, this.#view, change),
       lateNetworkCheck: isLate
         ? () => late ??= checkNetwork(this.service, seen, joiners, true).then(({ refusal }) => refusal)
         : undefined,

@@ -16,10 +16,13 @@ import type { ServiceRun } from "./outside.ts";
 import { Unable } from "./steps/node_refusal.ts";
 import { viewOf } from "./facts/view.ts";
 import { withSpares } from "../spares/desired.ts";
+import { stepsFor } from "../plan/chores.ts";
+import { zoneNotices } from "../rules/zones.ts";
+import { holdText } from "../model/operation.ts";
 
 /** What classify is asked. */
 export const inputOf = (
-  { service, target, outside, rebuild, failback }: ServiceRun,
+  { service, target, outside, rebuild, failback, operation }: ServiceRun,
   seen: Observation,
   memory: Memory,
   patient: boolean,
@@ -36,6 +39,7 @@ export const inputOf = (
   removals,
   patient,
   rebuild,
+  operation,
 });
 
 /** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
@@ -68,7 +72,7 @@ async function checkService(run: ServiceRun): Promise<Looked> {
   ]);
   const context = { seen: checked, desired: spared.input.target.desired, backup: false, joinTimeoutMs: 0 };
   const isEarly = change !== undefined && network?.refusal !== undefined &&
-    mayOpenPorts(run.service.steps(change, context));
+    mayOpenPorts(stepsFor(run.service, change, context));
   const refusal = isEarly ? undefined : network?.refusal;
   const warning =
     `${network?.refusal?.evidence}. \`apply\` checks this again after the steps of your playbook`;
@@ -82,10 +86,17 @@ async function checkService(run: ServiceRun): Promise<Looked> {
     unable.refuse(change, joiners.map((n) => n.name).join(), refusal);
   }
   const input = inputOf(run, seen, memory, false);
-  const { input: final, notices, explained } = withSpares(
+  const { input: final, notices: ofSpares, explained } = withSpares(
     { ...input, judge: unable.judge(input.judge) },
     run.failback,
   );
+  const notices = [
+    ...Object.values(seen.nodes).flatMap(({ node, hold }) =>
+      hold === undefined ? [] : [{ code: "maintenance", text: holdText(node, hold) } as const]
+    ),
+    ...ofSpares,
+    ...zoneNotices(final.target, seen),
+  ];
   return {
     seen: notices.length === 0 ? seen : { ...seen, notices: [...notices, ...seen.notices ?? []] },
     memory,

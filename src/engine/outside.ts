@@ -6,7 +6,8 @@
  */
 import type { Fleet, Reply } from "../model/fleet.ts";
 import type { BackupStatus } from "../model/maintenance.ts";
-import type { Memory, Target } from "../model/observation.ts";
+import type { Operation } from "../model/operation.ts";
+import type { Member, Memory, Target } from "../model/observation.ts";
 import type { Service } from "../playbook/plugin.ts";
 import type { SnapshotBytes } from "../playbook/snapshot.ts";
 import type { Leases } from "./lease.ts";
@@ -72,6 +73,8 @@ export interface Outside {
   readonly store: Store;
   /** The lease of this service, where several managers share it; left out: this is the only manager. */
   readonly leases?: Leases;
+  /** Gives clients the addresses of these members, and returns why that failed. Left out: the config has no `publish:`. */
+  publish?(members: readonly Member[]): Promise<string | undefined>;
   /** A fresh one-time token: 128 random bits in hex. */
   token(): string;
   /** "host:pid", written into locks. */
@@ -93,4 +96,6 @@ export interface Request {
   backupStatus?(): BackupStatus;
   /** An operator wants the configured members in place of the spares. */
   readonly failback?: true;
+  /** Planned work. The run does nothing else. */
+  readonly operation?: Operation;
 }

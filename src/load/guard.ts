@@ -126,7 +126,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     });
     return { ...hooks, ...Object.fromEntries(guarded) };
   };
-  const { comparison, supervisor, survey, unit, dataDir } = service;
+  const { comparison, diagnostics, supervisor, survey, unit, dataDir } = service;
   const safe = guard<Omit<Service, "steps">>(service, {
     placeOn: () => ({ unit, dataDir }),
     check: () => "ask broken 0 false",
@@ -154,6 +154,8 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     ...safe,
     tasks: guardTasks(service, modules, path),
     ...(comparison && { comparison: guard(comparison, { ask: () => "", read: () => [] }, "comparison.") }),
+    ...(diagnostics &&
+      { diagnostics: guard(diagnostics, { ask: () => "", read: () => [] }, "diagnostics.") }),
     ...(supervisor && { supervisor: guard(supervisor, { read: () => systemd.read({}) }, "supervisor.") }),
     survey: survey && guard(survey, {
       ask: () => "",

@@ -6,6 +6,7 @@
 import type { HostNode } from "./node.ts";
 import type { Member } from "./observation.ts";
 import type { Refusal } from "./refusal.ts";
+import type { Chore } from "./operation.ts";
 
 /** What each case is about. */
 export interface Changes {
@@ -55,6 +56,8 @@ export interface Changes {
   /** Recurring work that is not a difference in membership; see `src/playbook/task.ts`. */
   readonly task: Due & {
     readonly task: string;
+    /** Set for an operator's request, whose steps are not in the playbook. */
+    readonly chore?: Chore;
     /** Its steps affect a running member. */
     readonly disturbs: boolean;
     /** The alarm that it ends. */

@@ -6,6 +6,7 @@
  */
 import type { Trouble } from "./fleet.ts";
 import type { Tri } from "./tri.ts";
+import type { Hold, MaintenanceEntry } from "./operation.ts";
 
 /** A host of the config. */
 export interface HostNode {
@@ -173,6 +174,9 @@ export interface Notice {
     | "unit"
     | "tool"
     | "spare"
+    | "maintenance"
+    | "zone"
+    | "zonesSurvived"
     | "aside"
     | "backup";
   readonly text: string;
@@ -237,6 +241,10 @@ export interface NodeFacts {
   readonly installed: string | undefined;
   /** Changes with every boot of the host. Only read for a service that has tasks. */
   readonly boot?: string;
+  /** This node's copy of the mark `maintenance`, by the node that each entry is about. */
+  readonly maintenanceMark?: Readonly<Record<string, MaintenanceEntry>>;
+  /** This node is in maintenance, by the copies of all members. */
+  readonly hold?: Hold;
   /** A manager has sent a reboot, and the host is still up. */
   readonly rebootPending?: true;
   /** Why the check of a task has failed, by the name of the task. */

@@ -9,6 +9,7 @@ import type { HostNode, Latch, NodeFacts, Notice } from "./node.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Tri } from "./tri.ts";
+import type { Maintenance } from "./operation.ts";
 
 /** A member of the record, joined with what is known of it. */
 export interface Member {
@@ -28,6 +29,8 @@ export interface Member {
   readonly version: string | undefined;
   /** S27: its data differs from that of a majority. It counts as unhealthy, although it runs and votes, and may lead. */
   readonly diverged?: true;
+  /** Its node is in maintenance. It counts as unhealthy, although it may run and vote. */
+  readonly maintenance?: true;
 }
 
 export interface Observation {
@@ -47,6 +50,8 @@ export interface Observation {
   readonly divergence?: Divergence;
   /** S28. Left out: no blocked path was found, or the network was not checked. */
   readonly blocked?: readonly BlockedPath[];
+  /** Left out: no node was ever in maintenance. */
+  readonly maintenance?: Maintenance;
   /** Warnings about the service as a whole. */
   readonly notices?: readonly Notice[];
   /** Only for `status` and `plan`, and only with scheduled backups. */
@@ -86,6 +91,8 @@ export interface Policy {
   readonly backup: BackupPolicy | false;
   /** Left out: no defragmentation. */
   readonly defrag?: DefragPolicy;
+  /** Left out: no unattended reboots. */
+  readonly reboot?: { readonly window: string };
   readonly paused: boolean;
   /** S9: the limit on removals holds for this long, over all runs. Left out: for one run. */
   readonly removalWindowMs?: number;

@@ -30,6 +30,9 @@ export interface Reasons {
   readonly diskFull: { readonly node: string };
   /** A person masked the unit, or stopped and disabled it. */
   readonly heldByPerson: { readonly node: string; readonly unit: "masked" | "disabled" };
+  readonly inMaintenance: { readonly node: string };
+  /** The client addresses could not be published. */
+  readonly notPublished: Readonly<Record<never, never>>;
   /** A port of one node cannot be reached from another. */
   readonly pathBlocked: { readonly from: string; readonly to: string; readonly port: number };
   /** A removal would stop these units for good. */

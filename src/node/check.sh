@@ -42,6 +42,7 @@ look() {
 	fi
 	sv_check "$unit"
 	[ ! -e "/var/lib/quorate/$service/dependents" ] || tell stopped-dependents yes
+	[ ! -e "/var/lib/quorate/$service/maintenance" ] || ask maintenance 0 look_mark "/var/lib/quorate/$service/maintenance"
 	pid='' name=''
 	[ -z "$main" ] || read -r name <"/proc/$main/comm"
 	if [ "$name" = "$process" ]; then

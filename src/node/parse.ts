@@ -18,6 +18,7 @@ import { type Document, readDocument } from "./document.ts";
 import { fatalLineOf, shortened } from "./last_error.ts";
 import { type Fence, readFence, readIntent, readLatch, readStarted } from "./marks.ts";
 import { readTaskChecks } from "./task_checks.ts";
+import { readMaintenance } from "./maintenance_mark.ts";
 
 /** Facts from a check that ran to its end. Never throws: output that is not a whole document is as good as none. */
 export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock: Sent): NodeFacts {
@@ -72,6 +73,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...(sight.details && { details: sight.details }),
     installed: sight.installed,
     ...readTaskChecks(asks),
+    ...(asks.maintenance && { maintenanceMark: readMaintenance(asks.maintenance, document.timeMs) }),
     ...(asks.rebooting && { rebootPending: true }),
     missing: missingOf(document, service, data),
     clockOffsetMs,

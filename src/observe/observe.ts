@@ -14,6 +14,7 @@ import { foreignData, selfContradiction, twoClusters } from "../rules/s03_identi
 import { healthOf } from "../rules/s05_health.ts";
 import { amongMembers, divergenceOf, type Fingerprints } from "../model/divergence.ts";
 import { matchMembers } from "./match.ts";
+import { withMaintenance } from "./maintenance.ts";
 
 /** What of a plugin's service observing needs. */
 export interface Reader {
@@ -98,7 +99,7 @@ export function observe(reader: Reader, nodes: readonly HostNode[], seen: Seen):
       ...(divergence?.minority.includes(m.id) ? { health: "unhealthy", caughtUp: "no", diverged: true } : {}),
     };
   });
-  return {
+  return withMaintenance({
     service: reader.name,
     at: seen.at,
     members,
@@ -118,7 +119,7 @@ export function observe(reader: Reader, nodes: readonly HostNode[], seen: Seen):
     ...(divergence === undefined ? {} : { divergence }),
     ...(blocked === undefined ? {} : { blocked }),
     ...(notices === undefined ? {} : { notices }),
-  };
+  });
 }
 
 /** The fingerprints that the members of one cluster reported in their checks. */

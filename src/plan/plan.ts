@@ -17,6 +17,7 @@ import { runsAgain } from "./outcome.ts";
 import { Settled } from "./settled.ts";
 import { planChange } from "./steps.ts";
 import { afterTask } from "../classify/tasks.ts";
+import { stepsFor } from "./chores.ts";
 
 /** A plan goes no further than this: what comes so late will be planned anew many times. */
 const MOST_CHANGES = 32;
@@ -33,7 +34,7 @@ export function planService(service: Service, configured: Target, looked: Looked
   while (verdict.kind === "change" && changes.length < MOST_CHANGES) {
     const { change } = verdict;
     const { planned, after } = planChange(service, target, seen, change, changes.length === 0);
-    const steps = service.steps(change, {
+    const steps = stepsFor(service, change, {
       seen,
       desired: target.desired,
       backup: hasBackup(target),

@@ -21,6 +21,7 @@ import { whereText } from "../playbook/where.ts";
 import { isFuture } from "../rules/project.ts";
 import { stoppedBy } from "../rules/s29_dependents.ts";
 import { outcome } from "./outcome.ts";
+import { stepsFor } from "./chores.ts";
 
 /** A change with its steps, and the observation that is expected after it. */
 export function planChange(
@@ -30,7 +31,7 @@ export function planChange(
   change: Change,
   exact: boolean,
 ): { readonly planned: PlannedChange; readonly after: Observation } {
-  const steps = service.steps(change, {
+  const steps = stepsFor(service, change, {
     seen,
     desired: target.desired,
     backup: target.policy.backup !== false,

@@ -204,7 +204,7 @@ export const stageNode = (
   command: Command = sh`quorate_stage ${k.service} ${k.unit} ${k.dataDir}`,
 ) =>
   step(`stage:${n.name}`, run(command), {
-    title: `make ${n.name} ready: program, unit and an empty data directory are there`,
+    title: `prepare ${n.name}: binary, unit and empty data directory`,
     on: node(n),
     effect: effect("unfences", n),
     unless: running(n),
@@ -320,7 +320,7 @@ export const latch = (n: HostNode, k: ServiceLayout, former: readonly string[] =
       }`,
     ),
     {
-      title: `record on ${n.name} which member it is (latch)`,
+      title: `record the member id on ${n.name} (latch)`,
       on: node(n),
       effect: effect("latches", n),
       idempotent: true,

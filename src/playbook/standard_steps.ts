@@ -45,7 +45,10 @@ export function snapshotSteps(
     const options = { on: node(host), effect: nothing, idempotent: true, timeoutMs: 600_000 } as const;
     return [
       step("snapshot", run(command), { title, ...options }),
-      step("fetch-snapshot", fetch(file, "snapshot"), { title: "fetch it and verify its hash", ...options }),
+      step("fetch-snapshot", fetch(file, "snapshot"), {
+        title: "download the snapshot and verify its hash",
+        ...options,
+      }),
     ];
   });
 }

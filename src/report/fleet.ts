@@ -57,7 +57,7 @@ export function fleetText(services: readonly Glance[], verbose: boolean): readon
   const brief = (one: Glance): boolean =>
     !verbose && services.length > 1 && "verdict" in one && urgencyOf(one) === "in sync" &&
     !one.target.policy.paused && !one.unsent?.length &&
-    noticesOf(one.seen, one.target.policy).every((n) => n.code === "version");
+    noticesOf(one.seen, one.target.policy).every((n) => n.code === "version" || n.code === "zonesSurvived");
   const blocks = sorted.filter((one) => !brief(one)).flatMap((one): readonly Line[] => [
     ...("failed" in one ? failedText(one) : statusText(one, verbose)),
     [],

@@ -22,6 +22,8 @@ interface Glimpse {
 export interface HostLook {
   readonly node: HostNode;
   readonly glimpses: readonly Glimpse[];
+  /** Jobs on the host that may stop several members at once. */
+  readonly automatic?: readonly HostProblem[];
 }
 
 export interface HostsDocument {
@@ -53,7 +55,7 @@ export const hostsDocument = (looks: readonly HostLook[]): HostsDocument => ({
   hosts: looks.map(statusOf),
 });
 
-function statusOf({ node, glimpses }: HostLook): HostStatus {
+function statusOf({ node, glimpses, automatic = [] }: HostLook): HostStatus {
   const desired = glimpses.filter((one) => one.desired);
   const judged = (desired.length > 0 ? desired : glimpses).map(({ facts, blocked = [] }) => {
     const troubles = obstacles(node, facts).map((refusal) => problemOf(refusal, facts));
@@ -64,7 +66,7 @@ function statusOf({ node, glimpses }: HostLook): HostStatus {
     ? judged
     : judged.toSorted((a, b) => a.troubles.length - b.troubles.length).slice(0, 1);
   const troubles = distinct(counted.flatMap((one) => one.troubles));
-  const notices = distinct(counted.flatMap((one) => one.notices));
+  const notices = distinct([...counted.flatMap((one) => one.notices), ...automatic]);
   return { name: node.name, host: node.host, manageable: troubles.length === 0, troubles, notices };
 }
 

@@ -67,6 +67,8 @@ export interface MemberStatus {
   readonly role: "voter" | "learner" | "observer" | null;
   readonly leader: boolean;
   readonly health: "healthy" | "unhealthy" | "unknown";
+  /** Its node is in maintenance, so it counts as unhealthy. */
+  readonly maintenance?: true;
   readonly version: string | null;
   readonly desired: boolean;
   readonly recorded: boolean;
@@ -142,6 +144,7 @@ export const membersOf = (
     role: m.role,
     leader: m.leader,
     health: m.health,
+    ...(m.maintenance && { maintenance: m.maintenance }),
     version: m.version ?? null,
     desired: target.desired.some((n) => n.name === m.node),
     recorded: true,

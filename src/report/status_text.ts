@@ -188,7 +188,7 @@ function memberRow(m: MemberStatus, known: boolean, verbose: boolean): readonly 
       : []),
     m.address ?? dash,
     m.leader ? ["bold", "leader"] : m.role ?? dash,
-    m.recorded ? [healthStyle[m.health], m.health] : dash,
+    m.maintenance ? ["yellow", "maintenance"] : m.recorded ? [healthStyle[m.health], m.health] : dash,
     m.version ?? dash,
     sizes.length === 0 ? dash : sizes.join("/"),
     m.lag === undefined ? dash : String(m.lag),

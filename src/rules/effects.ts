@@ -65,7 +65,8 @@ export function forbidsEffect(seen: Observation, effect: Effect): Refusal | unde
     case "fences": {
       // Fencing a node whose member still counts is stopping a voter.
       const member = memberOn(seen, effect.node);
-      const votes = member?.role === "voter" && (member.health === "healthy" || member.diverged === true);
+      const votes = member?.role === "voter" &&
+        (member.health === "healthy" || member.diverged || member.maintenance);
       return votes ? quorum(seen, effect, `stopping ${effect.node}`, member) : undefined;
     }
     case "setsAside":

@@ -5,6 +5,7 @@
  */
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { holdText } from "../model/operation.ts";
 
 /** Why nothing can be done on this node, or undefined. */
 export function unfit(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refusal | undefined {
@@ -72,6 +73,15 @@ export function heldByPerson(
   f: NodeFacts,
   what: "masked" | "stopped",
 ): Refusal | undefined {
+  if (f.hold !== undefined) {
+    return {
+      rule: "masked",
+      evidence: holdText(n.name, f.hold),
+      unblock: `wait until that has ended, or end it with \`quorate maintain ${n.name} --done\``,
+      reason: { kind: "inMaintenance", node: n.name },
+      actionable: false,
+    };
+  }
   const masked = f.unit.load === "masked" || f.unit.enabled.startsWith("masked");
   if (masked) {
     return {

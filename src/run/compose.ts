@@ -18,6 +18,7 @@ import { withBackupTask } from "../tasks/backup/task.ts";
 import { here } from "./local_exec.ts";
 import { leasesOf } from "./leases.ts";
 import { bind } from "./registry.ts";
+import { publisher } from "./publisher.ts";
 
 export interface Composed extends AsyncDisposable {
   /** The services, bound afresh. Of earlier calls only the connections and the leases' client are reused. */
@@ -67,8 +68,15 @@ export function compose(
         const store = fileStore(stateDir, service.name, backup === false ? undefined : backup.dir);
         const leases = around.leases?.of(one);
         const outside = { fleet, checks, here, clock, token, holder, store, ...(leases && { leases }) };
+        const publish = one.publish && { publish: publisher(one.publish, target, stateDir) };
         const backups = backupsOf({ config, service: one }, stateDir, ssh);
-        const run = { service, target, outside, configPath: config.path, backups };
+        const run = {
+          service,
+          target,
+          outside: { ...outside, ...publish },
+          configPath: config.path,
+          backups,
+        };
         if (backups?.policy.everyMs === undefined) return [run];
         const backupStatus = () => scheduleOf(backups, clock.wall());
         return [{

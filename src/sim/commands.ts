@@ -159,6 +159,8 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
   return async (words, env) => {
     // Only the effect says what such a command does to the member.
     if (effect?.does === "reboots" && ["mkdir", ":"].includes(words[0] ?? "")) return ok;
+    if (words[0] === "quorate_note_dependents") return ok;
+    if (words[0] === "sv_stop") return await systemctl(w, h, ["stop"]);
     if (effect?.does === "pauses" || effect?.does === "reboots") return await declared(w, h, by, effect);
     const [name = ""] = words;
     const mine = Object.hasOwn(special, name) ? special[name] : undefined;

@@ -19,6 +19,7 @@ import type { Surveyed } from "../playbook/plugin.ts";
 import { whyNotGone } from "../node/mount_proof.ts";
 import { type Host, type Mark, placeOf } from "./host.ts";
 import { DAMAGE_ERROR, type World } from "./world.ts";
+import { readMaintenance } from "../node/maintenance_mark.ts";
 
 /** Looks at a host from itself. */
 export function factsOf(w: World, h: Host): NodeFacts {
@@ -64,10 +65,19 @@ export function factsOf(w: World, h: Host): NodeFacts {
     installed: w.cluster.installed(h),
     missing: [],
     boot: String(h.boots),
+    ...maintenanceOn(w, h),
     clockOffsetMs: h.clockMs,
     disk: { freeBytes: h.full ? 0 : 1e11, totalBytes: 2e11, readOnly: false },
     notices: [],
   };
+}
+
+function maintenanceOn(w: World, h: Host): Pick<NodeFacts, "maintenanceMark"> {
+  const mark = h.marks.get("maintenance");
+  if (mark === undefined) return {};
+  const out = [...mark].map(([key, value]) => `${key}=${value}\n`).join("");
+  const nowMs = 1_700_000_000_000 + w.time.now + h.clockMs;
+  return { maintenanceMark: readMaintenance({ code: 0, out, err: "" }, nowMs) };
 }
 
 /** The journal is only read while the unit has failed. */

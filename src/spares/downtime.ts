@@ -21,6 +21,7 @@ const RESOLUTION_MS = 1_000;
 export function isDown(i: Input, node: HostNode): boolean {
   const member = memberOn(i.seen, node.name), facts = i.seen.nodes[node.name];
   if (i.seen.state !== "held" || i.seen.conflicts.length > 0 || facts === undefined) return false;
+  if (facts.hold !== undefined) return false;
   if (facts.reached && heldByPerson(node, facts, member === undefined ? "masked" : "stopped")) return false;
   if (member === undefined) return cannotJoin(i, node) !== undefined;
   const isLoading = isStarting(facts) && !startsInVain(facts);

@@ -8,6 +8,7 @@ import { clock } from "../run/compose.ts";
 import type { Manager, Work } from "../run/manager.ts";
 import { ExitTrigger } from "./exit_trigger.ts";
 import { Pace } from "./pace.ts";
+import { StateError } from "../state/state_error.ts";
 
 const TICK_MS = 1_000;
 
@@ -16,13 +17,15 @@ interface Watched {
   readonly stop: AbortSignal;
   /** Called about once a second, also while passes run. False ends the passes after their current step. */
   goesOn(): boolean;
+  /** Work on all services, which runs once in each interval beside the passes. */
+  readonly regularly?: ((manager: Manager, stop: AbortSignal) => Promise<unknown>) | undefined;
 }
 
 /** Returns when `stop` aborts or `goesOn` is false, and all passes have ended. Throws the first defect of a pass. */
 export async function runPasses(
   manager: Manager,
   work: (stop: AbortSignal) => Work,
-  { intervalMs, stop: asked, goesOn }: Watched,
+  { intervalMs, stop: asked, goesOn, regularly }: Watched,
 ): Promise<void> {
   const end = new AbortController();
   const stop = AbortSignal.any([asked, end.signal]);
@@ -44,6 +47,19 @@ export async function runPasses(
       if (!stop.aborted) trigger.arm(runs);
     }
   };
+  const failed = (error: unknown): void => {
+    defects.push(error);
+    end.abort("another service has met a defect");
+  };
+  const regular = (async () => {
+    while (regularly !== undefined && !stop.aborted) {
+      await clock.sleep(intervalMs, stop);
+      await regularly(manager, stop).catch((error) => {
+        if (!(error instanceof StateError)) throw error;
+        manager.settings.warn(error.message);
+      });
+    }
+  })().catch(failed);
   while (!stop.aborted) {
     if (!goesOn()) end.abort("the config has changed");
     const due = new Set(
@@ -55,14 +71,13 @@ export async function runPasses(
         paces.get(name)?.began();
       }
       const onEnded = (name: string): void => void busy.delete(name);
-      const pass = manager.pass(timed, { stop, only: due, onEnded }).then(() => {}, (error) => {
-        defects.push(error);
-        end.abort("another service has met a defect");
-      }).finally(() => passes.delete(pass));
+      const pass = manager.pass(timed, { stop, only: due, onEnded }).then(() => {}, failed).finally(() =>
+        passes.delete(pass)
+      );
       passes.add(pass);
     }
     await clock.sleep(TICK_MS, (nap = new AbortController()).signal);
   }
-  await Promise.all(passes);
+  await Promise.all([...passes, regular]);
   if (defects.length > 0) throw defects[0];
 }

@@ -5,6 +5,7 @@ import { subjects } from "./subject.ts";
 
 const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["zookeeper", 2496, "a recovery follows an unfinished bootstrap"],
+  ["zookeeper", 2837, "the data diverges while another service answers"],
   ["zookeeper", 5445, "a dead server is replaced while an observer cannot be promoted"],
   ["zookeeper", 5519, "the leader of a cluster without latches is rebuilt"],
   ["zookeeper", 7644, "a diverged server is removed while another one is down"],

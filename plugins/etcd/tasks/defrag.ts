@@ -11,6 +11,7 @@ import {
   type Command,
   type DefragPolicy,
   type HostNode,
+  inTimeWindow,
   type Member,
   node,
   nothing,
@@ -53,7 +54,7 @@ export const defragTasks = (policy: DefragPolicy): readonly Task<Bound>[] => [
       if (policy.requestedMs !== undefined) return obstacle(facts, space) ?? "an operator asked for it";
       // With fewer than 3 voters the service would stop, so only an operator decides when.
       const isDue = space !== undefined && voters(facts.seen).length >= 3 &&
-        inWindow(policy.window, facts.nowMs) &&
+        inTimeWindow(policy.window, facts.nowMs) &&
         space.size >= policy.minSizeMiB * MIB && unused(space) * 100 >= space.size * policy.unusedPercent;
       return isDue ? obstacle(facts, space) ?? unusedText(space) : undefined;
     },
@@ -65,14 +66,6 @@ const unused = ({ size, inUse }: Space): number => size - inUse;
 const unusedText = (space: Space): string => `${mib(unused(space))} of ${mib(space.size)} are unused`;
 const isReclaimable = (space: Space): boolean => unused(space) >= Math.min(space.quota, space.size) / 50;
 const isFull = ({ size, quota }: Space): boolean => size >= quota * FULL;
-
-/** A window may span midnight. */
-function inWindow(window: string | undefined, nowMs: number): boolean {
-  if (window === undefined) return true;
-  const [from = "", to = ""] = window.split("-");
-  const now = new Date(nowMs).toISOString().slice(11, 16);
-  return from < to ? from <= now && now < to : from <= now || now < to;
-}
 
 /** Why this member must not be defragmented. */
 function obstacle(

@@ -72,8 +72,7 @@ function recorded(s: Scene) {
   );
   return given(first, (one) => [
     step("record-voters", run(others.reduce((all, next) => sh`${all} && ${next}`, one)), {
-      title:
-        "write all voters anew, with the URLs that they have, so that etcd 3.6 takes none of them for a learner",
+      title: "rewrite all voters with their current URLs, so that etcd 3.6 takes none of them for a learner",
       on: anyVoter(),
       effect: nothing,
       idempotent: true,

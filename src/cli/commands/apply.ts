@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import { keepService } from "../../certs/entry.ts";
 import type { CertificateRequest } from "../../certs/situation.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
-import { exitCodeOf, type Happening } from "../../model/event.ts";
+import { exitCodeOf, type Happening, worstExit } from "../../model/event.ts";
 import { duration } from "../../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, stateDir, viaSshLine } from "../cli.ts";
 import { clock, compose, type Composition } from "../../run/compose.ts";
@@ -20,6 +20,7 @@ import { atLeastOne, globalFlags, output, services, time, toggle, withOutput } f
 import { command } from "../command.ts";
 import { Manager, type Work } from "../../run/manager.ts";
 import type { Request } from "../../engine/outside.ts";
+import { rebootsOf } from "../reboot_policy.ts";
 
 export type ApplyFlags = GlobalFlags & {
   readonly output: "text" | "json";
@@ -107,7 +108,9 @@ export async function applyTo(
     );
   try {
     const manager = new Manager(composed, settings);
-    return withBroken(read, await manager.pass(work, { stop: stop.signal, parallel: flags.parallel }));
+    const code = await manager.pass(work, { stop: stop.signal, parallel: flags.parallel });
+    const rebooted = Object.keys(request).length === 0 && await rebootsOf(read)?.(manager, stop.signal);
+    return withBroken(read, worstExit([code, rebooted || 0]));
   } finally {
     report.close();
     stop.close();

@@ -12,6 +12,8 @@ import { compose, type Composition } from "../../run/compose.ts";
 import { type Configs, selectServices, withBroken } from "../config.ts";
 import { type DocumentFlags, documentFlags, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
+import { automaticStops } from "../../operations/automatic_stops.ts";
+import { placedOn } from "../../playbook/placement.ts";
 
 export default command<DocumentFlags, []>("hosts", hosts, {
   flags: documentFlags,
@@ -31,8 +33,8 @@ export async function hosts(cli: Cli, flags: DocumentFlags): Promise<number> {
 async function look({ configs }: Configs, runs: readonly Composition[]): Promise<readonly HostLook[]> {
   const { names } = sharing(configs.map((config) => config.nodes));
   const services = await Promise.all(runs.map(async (run) => ({ ...run, ...await lookAtHosts(run) })));
-  const looks = configs.flatMap((config, i) =>
-    config.nodes.map((node) => {
+  const looks = await Promise.all(configs.flatMap((config, i) =>
+    config.nodes.map(async (node) => {
       const here = services.filter(({ configPath, target }) =>
         configPath === config.path && target.nodes.some((one) => one.name === node.name)
       );
@@ -43,12 +45,17 @@ async function look({ configs }: Configs, runs: readonly Composition[]): Promise
           ? []
           : [{ facts, desired, blocked: blocked.filter((p) => p.to === node.name) }];
       });
-      return { key: names[i]?.get(node.name), node, glimpses };
+      const fleet = here.find(({ seen }) => seen.nodes[node.name]?.reached)?.outside.fleet;
+      const units = here.map(({ service }) => placedOn(service, node).unit);
+      const automatic = fleet === undefined ? [] : await automaticStops(fleet, node.name, units);
+      return { key: names[i]?.get(node.name), node, glimpses, automatic };
     })
-  );
+  ));
   return [...Map.groupBy(looks, ({ key }) => key).values()].flatMap(([first, ...others]) =>
-    first === undefined
-      ? []
-      : [{ node: first.node, glimpses: [first, ...others].flatMap(({ glimpses }) => glimpses) }]
+    first === undefined ? [] : [{
+      node: first.node,
+      automatic: [first, ...others].flatMap(({ automatic }) => automatic),
+      glimpses: [first, ...others].flatMap(({ glimpses }) => glimpses),
+    }]
   );
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { dirname, isAbsolute, join } from "node:path";
+import { isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Config } from "../../config/config.ts";
 import { quote } from "../../playbook/render.ts";
@@ -41,6 +41,7 @@ import { KIND } from "../version.ts";
 import { buildChoiceParser } from "@stricli/core";
 import { anyText, globalAliases, globalFlags, oneArgument, toggle } from "../flags.ts";
 import { command } from "../command.ts";
+import { metricsFolders, ownFolders } from "../../schedule/writable_folders.ts";
 
 const scheduleActions = ["install", "show", "remove"] as const;
 type ScheduleAction = typeof scheduleActions[number];
@@ -273,35 +274,27 @@ const scheduleOf = (asked: Asked, configs: readonly Config[]): Schedule => {
     limitMs,
     unpacks: KIND === "self-extracting",
     writes: [
-      ...backupsOf(configs),
-      ...metricsOf(configs),
+      ...ownFolders(configs),
+      ...metricsFolders(configs),
     ],
   };
 };
 
 const servicesOf = (configs: readonly Config[]) => configs.flatMap((one) => one.services);
-const backupsOf = (configs: readonly Config[]): readonly string[] => [
-  ...new Set(
-    servicesOf(configs).flatMap(({ policy: { backup } }) => backup === false ? [] : backup.dir ?? []),
-  ),
-];
-const metricsOf = (configs: readonly Config[]): readonly string[] => [
-  ...new Set(configs.flatMap(({ metrics }) => metrics === undefined ? [] : [dirname(metrics.textfile)])),
-];
 
 /** Folders for metrics that do not exist. node_exporter makes its own: one that we make might not be the one it reads. */
 export const withoutFolder = (
   { root }: Pick<Machine, "root">,
   configs: readonly Config[],
 ): readonly string[] =>
-  metricsOf(configs).filter((folder) => !isFolder(`${root}${folder}`))
+  metricsFolders(configs).filter((folder) => !isFolder(`${root}${folder}`))
     .map((folder) => `no metrics are written: there is no folder ${folder}`);
 
 /** Those that the hardened service cannot make by itself. */
 const foldersOf = (
   configs: readonly Config[],
   state: string,
-): readonly string[] => [state, ...backupsOf(configs)];
+): readonly string[] => [state, ...ownFolders(configs)];
 
 /** What started this process, to be started again. */
 function program(): readonly string[] {

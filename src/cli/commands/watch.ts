@@ -23,6 +23,9 @@ import { reporter } from "../reporter.ts";
 import { stopSignals } from "../signals.ts";
 import { VERSION } from "../version.ts";
 import { metricsText, samplesIn } from "../../alerts/metrics.ts";
+import { rebootsOf } from "../reboot_policy.ts";
+import { glanceAt, renderStatusPage } from "../status_facts.ts";
+import type { Composed } from "../../run/compose.ts";
 
 type WatchFlags = GlobalFlags & {
   readonly output: "text" | "json";
@@ -39,7 +42,7 @@ export default command<WatchFlags, string[]>("watch", watch, {
       parse: addressOf,
       optional: true,
       placeholder: "ADDRESS",
-      brief: "Serve /metrics and /healthz; a bare port means loopback",
+      brief: "Serve the status page, /metrics and /healthz; a bare port means loopback",
     },
     ...globalFlags,
   },
@@ -54,7 +57,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
   const report = reporter(cli, flags);
   const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
   using _watchdog = watchdog();
-  const state = { isValid: true, configs: read.configs };
+  const state: Served = { isValid: true, configs: read.configs, dir };
   try {
     await using _server = flags.listen && listen(flags.listen, state);
     for (;;) {
@@ -65,6 +68,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
       const files = await filesOf(cli, path, configs), stamp = stampOf(files);
       const work = state.isValid ? apply : refuse(path);
       await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
+      state.composed = composed;
       const { onEvent, warn } = report;
       const manager = new Manager(composed, {
         dir,
@@ -78,6 +82,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
         intervalMs: flags.every ?? 60_000,
         stop: stop.signal,
         goesOn: () => stampOf(files) === stamp,
+        regularly: state.isValid ? rebootsOf(read) : undefined,
       });
       if (stop.signal.aborted) return EXIT.ok;
       // An editor may still be writing.
@@ -146,12 +151,30 @@ const withMetrics = (config: Config, dir: string): Config => ({
   ...config,
 });
 
-function listen(
-  address: Address,
-  state: { readonly isValid: boolean; readonly configs: readonly Config[] },
-): AsyncDisposable {
+interface Served {
+  isValid: boolean;
+  configs: readonly Config[];
+  composed?: Composed;
+  readonly dir: string;
+}
+
+/** However many people load the status page, the hosts are checked for it at most once in this time. */
+const PAGE_SECONDS = 10;
+
+function listen(address: Address, state: Served): AsyncDisposable {
+  let page: { readonly at: number; readonly text: Promise<string> } | undefined;
+  const render = async (): Promise<string> => {
+    const glances = await Promise.all((state.composed?.runs() ?? []).map((run) => glanceAt(run, state.dir)));
+    return await renderStatusPage(glances, state.dir, { refreshSeconds: PAGE_SECONDS });
+  };
   const plain = (text: string, status = 200): Page => ({ type: "text/plain", text, status });
   return serve(address, {
+    "/": async () => {
+      if (page === undefined || clock.now() - page.at > 1000 * PAGE_SECONDS) {
+        page = { at: clock.now(), text: render() };
+      }
+      return { type: "text/html", text: await page.text };
+    },
     "/healthz": () => Promise.resolve(state.isValid ? plain("ok\n") : plain("the config has errors\n", 503)),
     "/metrics": async () => {
       const files = [...new Set(state.configs.flatMap(({ metrics }) => metrics?.textfile ?? []))];

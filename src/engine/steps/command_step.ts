@@ -12,7 +12,7 @@ import { shortened } from "../../node/last_error.ts";
 import type { Effect } from "../../playbook/effect.ts";
 import { changesMembership, interrupts, irreversible } from "../../playbook/effect_traits.ts";
 import { placedAt } from "../../playbook/placement.ts";
-import { type Probe, probeText } from "../../playbook/probe.ts";
+import { not, type Probe, probeText } from "../../playbook/probe.ts";
 import { type Acting, type Step, transferText } from "../../playbook/step.ts";
 import { forbidsEffect, forbidsUnseen } from "../../rules/effects.ts";
 import { maySpare } from "../../rules/s15_set_aside.ts";
@@ -228,7 +228,9 @@ async function guarded(scene: Scene, step: Step): Promise<Guarded> {
   const said = await scene.view.ask(probe);
   if (said === "unknown") return { kind: "refused", refusal: notKnown(step.id, probe) };
   const go = step.unless === undefined ? said === "yes" : said === "no";
-  return go ? { kind: "go" } : { kind: "already", why: `${step.unless ? "" : "not: "}${probeText(probe)}` };
+  return go
+    ? { kind: "go" }
+    : { kind: "already", why: probeText(step.unless ? probe : not(probe), scene.view.newest.members) };
 }
 
 export const notKnown = (id: string, probe: Probe): Refusal => ({

@@ -92,7 +92,8 @@ async function runStep(
   const began = clock.now();
   const { action } = step;
   const blocked = needsNetwork(step.effect) ? await scene.lateNetworkCheck?.() : undefined;
-  if (blocked !== undefined) return { kind: "refused", refusal: blocked };
+  const refusal = blocked ?? (scene.beforeStep && await scene.beforeStep(step.effect));
+  if (refusal !== undefined) return { kind: "refused", refusal };
   const end = isActing(action)
     ? await act(scene, step, action, name, trials.renewal(step.effect))
     : await ask(scene, step, action, name, next);

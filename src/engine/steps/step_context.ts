@@ -17,6 +17,7 @@ import type { Locks } from "../node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
 import { lateValue } from "../../playbook/late_values.ts";
 import type { View } from "../facts/view.ts";
+import type { Effect } from "../../playbook/effect.ts";
 
 export interface Scene {
   readonly run: ServiceRun;
@@ -31,6 +32,8 @@ export interface Scene {
   readonly dead?: string | undefined;
   /** `before`: the boot id at which an earlier run sent the reboot of this change. `note` stores it for the next run. */
   readonly reboot?: { readonly before: string | undefined; note(boot: string): Promise<void> };
+  /** Asked before each step, which does not run after a refusal. */
+  readonly beforeStep?: ((effect: Effect) => Promise<Refusal | undefined>) | undefined;
   /** Checks the network of the joining nodes, if that was left until the operator's own steps have run (S28). */
   readonly lateNetworkCheck?: (() => Promise<Refusal | undefined>) | undefined;
 }

@@ -1,4 +1,4 @@
-import type { Fingerprint, HostNode } from "../../model/node.ts";
+import type { Fingerprint, HostNode, Notice } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Asks } from "../plugin.ts";
 
@@ -8,6 +8,7 @@ export interface InspectionCapability {
   ports?(node: HostNode): readonly ServicePort[];
   /** Left out: only the fingerprints of a check are compared. */
   readonly comparison?: Comparison;
+  readonly diagnostics?: Diagnostics;
   /** Finds the fatal line in the end of the journal of a failed start. Left out: the last line is quoted, and proves nothing. */
   fatalLine?(log: string): FatalLine | undefined;
 }
@@ -35,4 +36,11 @@ export interface Comparison {
   ask(node: HostNode, seen: Observation): string;
   /** No fingerprints: the member gave no usable answer. */
   read(asks: Asks, node: HostNode): readonly Fingerprint[];
+}
+
+/** Warnings that only `status` asks a running member for, because they are too expensive for every run. */
+export interface Diagnostics {
+  /** Lines of `ask NAME SECONDS COMMAND…`. */
+  ask(node: HostNode): string;
+  read(asks: Asks): readonly Notice[];
 }

@@ -71,7 +71,7 @@ export function backupSteps(
         one("verify", run(commands.verify(facts)), "restore it in a private network, and compare its data"),
       ]
       : []),
-    one("fetch-snapshot", fetch(file, BACKUP), "fetch it and verify its hash"),
+    one("fetch-snapshot", fetch(file, BACKUP), "download the snapshot and verify its hash"),
     one("clean-up", run(sh`quorate_scratch_remove ${dir}`), `remove the temporary files on ${node.name}`),
   ];
 }

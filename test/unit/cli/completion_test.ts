@@ -21,7 +21,7 @@ Deno.test("commands are completed, hidden ones are not", () =>
     assert.deepEqual(await proposed(folder, "pl"), ["plan"]);
     const all = await proposed(folder, "");
     assert.ok(all.includes("apply") && all.includes("completion"));
-    assert.ok(all.every((name) => /^[a-z]+$/.test(name)));
+    assert.ok(all.every((name) => /^[a-z][a-z-]+$/.test(name)));
   }));
 
 Deno.test("flags and their values are completed", () =>

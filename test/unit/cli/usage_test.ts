@@ -33,7 +33,7 @@ for (
     ["paln", /there is no command paln, did you mean `plan`\?/],
     ["frobnicate", /there is no command frobnicate; see --help/],
     ["remove n3", /there is no command remove: change `members:` in the config/],
-    ["restart", /there is no command restart: `quorate apply` starts and repairs members/],
+    ["repair", /there is no command repair: `quorate apply` starts and repairs members/],
     ["-c quorate.yaml", /there is no command behind -c; see --help/],
     ["plan --ouput json", /--ouput.*did you mean --output/],
     ["plan -o xml", /text\|json\|yaml\|sh/],

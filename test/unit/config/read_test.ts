@@ -257,7 +257,7 @@ Deno.test("parseConfig() reads who is told of what", () => {
   assert.deepEqual(all?.on, ["change", "refusal", "failure", "quorumLost", "recovery"]);
   assert.equal(read("").config?.alerts, undefined);
   const said = (more: string) => read(more).problems.map((p) => p.message);
-  assert.deepEqual(said("alerts: {}\n"), ["alerts tells nobody"]);
+  assert.deepEqual(said("alerts: {}\n"), ["alerts has no receiver"]);
   assert.deepEqual(said("alerts: { command: [notify] }\n"), ['command[0] cannot be "notify"']);
   assert.deepEqual(said("alerts: { webhook: ftp://h/x }\n"), ["webhook cannot be that"]);
   assert.deepEqual(said("alerts: { webhook: http://h, on: [changes] }\n"), ["on[0] cannot be changes"]);

@@ -1,0 +1,41 @@
+/**
+ * `quorate endpoints` prints the client addresses of a service.
+ *
+ * @module
+ */
+import { answerOn } from "../../engine/facts/command_probe.ts";
+import { viewOf } from "../../engine/facts/view.ts";
+import { type EndpointFormat, endpointFormats, endpointsText } from "../../model/endpoints.ts";
+import { exitCodeOf } from "../../model/event.ts";
+import { compose } from "../../run/compose.ts";
+import { type Cli, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
+import { command } from "../command.ts";
+import { selectServices } from "../config.ts";
+import { globalFlags, output, theService, withOutput } from "../flags.ts";
+
+type EndpointsFlags = GlobalFlags & { readonly output: EndpointFormat };
+
+export default command<EndpointsFlags, [string]>("endpoints", endpoints, {
+  flags: { output: output(endpointFormats), ...globalFlags },
+  aliases: withOutput,
+  positional: theService,
+});
+
+async function endpoints(cli: Cli, flags: EndpointsFlags, name: string): Promise<number> {
+  const read = await selectServices(cli, flags, [name], false);
+  if (typeof read === "number") return read;
+  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const [run] = composed.runs();
+  if (run === undefined) throw new TypeError(`${name} was not bound`);
+  const seen = await viewOf(run, answerOn(run)).observe();
+  const addressOf = (node: string) => run.target.nodes.find((n) => n.name === node)?.address;
+  const isTrusted = seen.state === "held" && seen.conflicts.length === 0;
+  const text = isTrusted ? endpointsText(name, seen.members, flags.output, addressOf) : undefined;
+  if (text !== undefined) {
+    cli.out.write(text);
+    return EXIT.ok;
+  }
+  const why = isTrusted ? "a voter has no client address" : "no quorum confirms its member list";
+  say(cli, flags, [[["red", "quorate: "], `${name}: ${why}; see \`quorate status ${name}\``]]);
+  return seen.state === "lost" ? exitCodeOf.quorumLost : EXIT.refused;
+}

@@ -1,0 +1,124 @@
+/**
+ * `quorate maintain` takes a node out of service without risking a quorum, and brings it back.
+ *
+ * @module
+ */
+import { Host, whyNot } from "../../operations/host.ts";
+import { quote } from "../../playbook/render.ts";
+import { duration } from "../../report/format.ts";
+import { type Cli, EXIT, misused } from "../cli.ts";
+import { command } from "../command.ts";
+import {
+  allServices,
+  atDesk,
+  type DeskFlags,
+  deskFlags,
+  hostNamed,
+  newToken,
+  nodeArgument,
+  operatorOf,
+} from "../desk.ts";
+import { anyText, time, toggle, withOutput } from "../flags.ts";
+
+type MaintainFlags = DeskFlags & {
+  readonly done: boolean;
+  readonly extend: boolean;
+  readonly for?: number;
+  readonly reason?: string;
+};
+
+const DEFAULT_MS = 7_200_000;
+const LONGEST_REASON = 200;
+
+export default command<MaintainFlags, string[]>("maintain", maintain, {
+  flags: {
+    done: toggle("End the maintenance: start the members, and wait until they are healthy"),
+    for: { ...time, brief: "After this time the maintenance ends by itself, with an alert [default: 2h]" },
+    reason: { ...anyText, placeholder: "TEXT", brief: "Why; status and refusals show it" },
+    extend: toggle("Set a new time for a node that is in maintenance already"),
+    ...deskFlags,
+  },
+  aliases: withOutput,
+  positional: { kind: "array", minimum: 1, parameter: nodeArgument },
+});
+
+async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: string[]): Promise<number> {
+  const wrong = mistakeIn(flags, words, cli.escaped ?? 0);
+  if (wrong !== undefined) return misused(cli, flags, wrong);
+  const read = await allServices(cli, flags);
+  if (typeof read === "number") return read;
+  const node = hostNamed(cli, flags, read, name);
+  if (typeof node === "number") return node;
+  return await atDesk(cli, flags, read.services, async (desk) => {
+    const host = new Host(desk, node);
+    if (flags.done) return await end(host);
+    const { for: forMs = DEFAULT_MS, reason: why = "", extend } = flags;
+    const boot = words.length === 0 ? undefined : await host.boot();
+    if (typeof boot === "string") {
+      desk.warn(`nothing was done, because ${name} cannot be reached: ${boot}`);
+      return EXIT.refused;
+    }
+    const code = await host.maintain({ token: newToken(), by: operatorOf(cli), why, forMs, extend });
+    if (code !== 0) return code;
+    if (boot !== undefined) return await around(cli, flags, host, words, boot.id, forMs);
+    desk.note(`${name} is in maintenance for ${duration(forMs)}. To end it: quorate maintain ${name} --done`);
+    return EXIT.ok;
+  });
+}
+
+/** `escaped`: the number of arguments after `--`. */
+function mistakeIn(flags: MaintainFlags, words: readonly string[], escaped: number): string | undefined {
+  if (words.length > escaped) {
+    return "maintain takes one node; put -- before a command that it should run there";
+  }
+  if ((flags.reason?.length ?? 0) > LONGEST_REASON) {
+    return `--reason takes at most ${LONGEST_REASON} characters`;
+  }
+  const begins = words.length > 0 || flags.extend || (flags.for ?? flags.reason) !== undefined;
+  if (flags.done && begins) return "--done cannot be combined with --for, --reason, --extend or a command";
+  return flags.extend && words.length > 0 ? "--extend cannot be combined with a command" : undefined;
+}
+
+async function end(host: Host): Promise<number> {
+  const code = await host.resume();
+  if (code === 0) host.desk.note(`${host.node.name} is in service, and its members are healthy`);
+  return code;
+}
+
+/** Runs the command, and ends the maintenance once the host is up. One word is a line for the shell. */
+async function around(
+  cli: Cli,
+  flags: MaintainFlags,
+  host: Host,
+  words: readonly string[],
+  boot: string,
+  forMs: number,
+): Promise<number> {
+  const { desk, node: { name } } = host;
+  const leave = (why: string): number => {
+    desk.warn(`${why}. ${name} stays in maintenance; to end it: quorate maintain ${name} --done`);
+    return EXIT.failed;
+  };
+  if (desk.stop.aborted) return leave("the command was not run");
+  const line = words.length === 1 ? words.join("") : words.map(quote).join(" ");
+  desk.note(`${name}: running ${line}`);
+  const reply = await host.run(`exec sh -c ${quote(line)} </dev/null\n`, forMs);
+  if ("stdout" in reply) {
+    // Standard output has the events with `-o json`.
+    (flags.output === "json" ? cli.err : cli.out).write(new TextDecoder().decode(reply.stdout));
+    cli.err.write(new TextDecoder().decode(reply.stderr));
+  }
+  const now = await host.untilBack();
+  if (now === undefined) return leave(`${name} has not come back`);
+  const wasCutOff = reply.kind === "lost" || (reply.kind === "exited" && reply.code > 128);
+  if (reply.kind === "lost" && now === boot) {
+    return leave(`the connection was lost, and the command may still run`);
+  }
+  const succeeded = (reply.kind === "exited" && reply.code === 0) || (wasCutOff && now !== boot);
+  if (!succeeded) {
+    desk.warn(
+      `the command failed on ${name}: ${reply.kind === "exited" ? `exit code ${reply.code}` : whyNot(reply)}`,
+    );
+  }
+  return await end(host) || (succeeded ? EXIT.ok : EXIT.failed);
+}

@@ -1,0 +1,43 @@
+/**
+ * `quorate move-leader` transfers the leadership of a service to another member.
+ *
+ * @module
+ */
+import { lookAt } from "../../engine/examine.ts";
+import { type Cli, EXIT } from "../cli.ts";
+import { command } from "../command.ts";
+import { isNodeOf, selectServices } from "../config.ts";
+import { atDesk, type DeskFlags, deskFlags, nodeArgument } from "../desk.ts";
+import { theService, withOutput } from "../flags.ts";
+
+export default command<DeskFlags, [string, string | undefined]>("move-leader", moveLeader, {
+  flags: deskFlags,
+  aliases: withOutput,
+  positional: {
+    kind: "tuple",
+    parameters: [theService.parameters[0], {
+      ...nodeArgument,
+      optional: true,
+      brief: "The next leader [default: any healthy voter]",
+    }],
+  },
+});
+
+async function moveLeader(
+  cli: Cli,
+  flags: DeskFlags,
+  service: string,
+  to: string | undefined,
+): Promise<number> {
+  const read = await selectServices(cli, flags, [service], false);
+  if (typeof read === "number") return read;
+  if (to !== undefined && !isNodeOf(cli, flags, read.services, to)) return EXIT.usage;
+  return await atDesk(cli, flags, read.services, async (desk) => {
+    const code = await desk.perform(service, { do: "moveLeader", sinceMs: Date.now(), to });
+    for (const run of code === 0 ? desk.runs() : []) {
+      const leader = (await lookAt(run)).seen.members.find((m) => m.leader);
+      if (leader !== undefined) desk.note(`${service}: ${leader.node ?? leader.id} is the leader`);
+    }
+    return code;
+  });
+}

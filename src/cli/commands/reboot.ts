@@ -1,0 +1,64 @@
+/**
+ * `quorate reboot` reboots hosts in turn without risking a quorum.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import { hostsOf } from "../../operations/host.ts";
+import { rebootHosts } from "../../operations/reboot.ts";
+import { progressFile } from "../../operations/reboot_progress.ts";
+import { type Cli, stateDir } from "../cli.ts";
+import { command } from "../command.ts";
+import {
+  allServices,
+  atDesk,
+  type DeskFlags,
+  deskFlags,
+  hostNamed,
+  newToken,
+  nodeArgument,
+  operatorOf,
+} from "../desk.ts";
+import { toggle, withOutput } from "../flags.ts";
+
+type RebootFlags = DeskFlags & { readonly ifNeeded: boolean; readonly dryRun: boolean };
+
+export default command<RebootFlags, string[]>("reboot", reboot, {
+  flags: {
+    ifNeeded: toggle("Only hosts on which an update asks for a reboot"),
+    dryRun: toggle("Only show the order"),
+    ...deskFlags,
+  },
+  aliases: withOutput,
+  positional: {
+    kind: "array",
+    parameter: { ...nodeArgument, brief: "A node of the config [default: all members and spares]" },
+  },
+});
+
+async function reboot(cli: Cli, flags: RebootFlags, ...names: string[]): Promise<number> {
+  const read = await allServices(cli, flags);
+  if (typeof read === "number") return read;
+  const listed = read.services.flatMap(({ service }) => [...service.members, ...service.spares ?? []]);
+  const nodes: HostNode[] = [];
+  for (const name of new Set(names.length > 0 ? names : listed.map((n) => n.name))) {
+    const node = hostNamed(cli, flags, read, name);
+    if (typeof node === "number") return node;
+    nodes.push(node);
+  }
+  const { ifNeeded, dryRun } = flags;
+  return await atDesk(
+    cli,
+    flags,
+    read.services,
+    (desk) =>
+      rebootHosts(desk, progressFile(stateDir(cli, flags)), {
+        hosts: hostsOf(desk, nodes),
+        ifNeeded,
+        dryRun,
+        by: operatorOf(cli),
+        token: newToken(),
+        nowMs: Date.now(),
+      }),
+  );
+}

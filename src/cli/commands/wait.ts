@@ -1,0 +1,66 @@
+/**
+ * `quorate wait` blocks until services match their config and are healthy. It changes nothing.
+ *
+ * @module
+ */
+import { lookAt } from "../../engine/examine.ts";
+import type { ServiceRun } from "../../engine/outside.ts";
+import { subjectOf } from "../../model/change.ts";
+import { exitCodeOf } from "../../model/event.ts";
+import { memberText } from "../../model/observation.ts";
+import { duration } from "../../report/format.ts";
+import { clock, compose } from "../../run/compose.ts";
+import { type Cli, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
+import { command } from "../command.ts";
+import { selectServices, withBroken } from "../config.ts";
+import { globalAliases, globalFlags, services, time } from "../flags.ts";
+
+type WaitFlags = GlobalFlags & { readonly timeout?: number };
+
+const POLL_MS = 1_000;
+const DEFAULT_MS = 600_000;
+
+export default command<WaitFlags, string[]>("wait", wait, {
+  flags: { timeout: { ...time, brief: "Exit with 5 after this time [default: 10m]" }, ...globalFlags },
+  aliases: globalAliases,
+  positional: services,
+});
+
+async function wait(cli: Cli, flags: WaitFlags, ...names: string[]): Promise<number> {
+  const read = await selectServices(cli, flags, names, false);
+  if (typeof read === "number") return read;
+  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const { timeout = DEFAULT_MS } = flags;
+  const printed = new Set<string>();
+  for (const until = clock.now() + timeout;; await clock.sleep(POLL_MS)) {
+    const reasons = (await Promise.all(composed.runs().map(whyNotReady))).flat();
+    if (reasons.length === 0) return withBroken(read, EXIT.ok);
+    if (clock.now() + POLL_MS > until) {
+      say(
+        cli,
+        flags,
+        reasons.map((why) => [["red", "quorate: "], `not ready after ${duration(timeout)}: ${why}`]),
+      );
+      return exitCodeOf.unfinished;
+    }
+    for (const why of flags.quiet ? [] : reasons.filter((one) => !printed.has(one))) {
+      printed.add(why);
+      say(cli, flags, [[`waiting: ${why}`]]);
+    }
+  }
+}
+
+/** A task that is due is no difference from the config. */
+async function whyNotReady(run: ServiceRun): Promise<readonly string[]> {
+  const { verdict, seen } = await lookAt({ ...run, service: { ...run.service, tasks: [] } });
+  const reasons = verdict.kind === "change"
+    ? [`apply has not done this yet: ${verdict.change.case} ${subjectOf(verdict.change)}`]
+    : verdict.kind === "quorumLost"
+    ? [verdict.refusal.evidence]
+    : verdict.kind === "steady"
+    ? seen.members.filter((m) => m.health !== "healthy" && m.role !== "observer").map((m) =>
+      `${memberText(m)} is ${m.maintenance ? "in maintenance" : "not healthy"}`
+    )
+    : [verdict.refusals[0]?.evidence ?? "it is not steady"];
+  return reasons.map((why) => `${run.service.name}: ${why}`);
+}

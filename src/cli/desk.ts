@@ -1,0 +1,80 @@
+/**
+ * The common part of the commands for planned work: connections, output and signals for any number of operations.
+ *
+ * @module
+ */
+import type { Chosen } from "../config/config.ts";
+import type { HostNode } from "../model/node.ts";
+import type { Desk } from "../operations/host.ts";
+import { compose } from "../run/compose.ts";
+import { deskOf } from "../run/desk.ts";
+import { Manager } from "../run/manager.ts";
+import { type Cli, EXIT, type GlobalFlags, misused, stateDir, viaSsh } from "./cli.ts";
+import { type Configs, noSuch, selectServices } from "./config.ts";
+import { globalFlags, output } from "./flags.ts";
+import { reporter } from "./reporter.ts";
+import { stopSignals } from "./signals.ts";
+import { VERSION } from "./version.ts";
+
+export type DeskFlags = GlobalFlags & { readonly output: "text" | "json" };
+export const deskFlags = { output: output(["text", "json"]), ...globalFlags } as const;
+
+/** Returns the exit code of `work`. The operator sees the result, so no alert is sent. */
+export async function atDesk(
+  cli: Cli,
+  flags: DeskFlags,
+  services: readonly Chosen[],
+  work: (desk: Desk) => Promise<number>,
+): Promise<number> {
+  const dir = stateDir(cli, flags);
+  await using composed = compose(services, dir, cli, viaSsh(cli, flags));
+  const report = reporter(cli, flags);
+  const say = (text: string): void => report.say([[["yellow", `quorate: ${text}`]]]);
+  const stop = stopSignals(cli.signals, say);
+  const { onEvent, warn } = report;
+  const manager = new Manager(composed, { dir, version: VERSION, configs: [], torn: false, onEvent, warn });
+  try {
+    return await work(deskOf(manager, stop.signal, (text) => flags.quiet || report.say([[text]]), say));
+  } finally {
+    report.close();
+    stop.close();
+  }
+}
+
+/** All services, or the exit code. A config file with errors may have a service on the same host, so it stops the command. */
+export async function allServices(
+  cli: Cli,
+  flags: GlobalFlags,
+): Promise<Configs & { readonly services: readonly Chosen[] } | number> {
+  const read = await selectServices(cli, flags, [], false);
+  return typeof read !== "number" && read.broken > 0 ? EXIT.config : read;
+}
+
+/** The host of this name, or the exit code. */
+export function hostNamed(cli: Cli, flags: GlobalFlags, read: Configs, name: string): HostNode | number {
+  const nodes = read.configs.flatMap((config) => config.nodes);
+  const [first, ...others] = nodes.filter((n) => n.name === name);
+  if (first === undefined) return misused(cli, flags, noSuch("node", name, nodes.map((n) => n.name), read));
+  const other = others.find(({ host }) => host !== first.host);
+  return other === undefined ? first : misused(
+    cli,
+    flags,
+    `${name} is ${first.host} in one config and ${other.host} in another; choose one with --config`,
+  );
+}
+
+/** "ops@mgmt" */
+export const operatorOf = ({ env }: Cli): string =>
+  `${env["SUDO_USER"] || env["USER"] || env["LOGNAME"] || `uid${Deno.uid()}`}@${Deno.hostname()}`;
+
+export const newToken = (): string => crypto.getRandomValues(new Uint8Array(8)).toHex();
+
+/** A positional argument that is a node. */
+export const nodeArgument = {
+  parse: String,
+  placeholder: "NODE",
+  brief: "A node of the config",
+  async proposeCompletions(this: Cli, partial: string): Promise<readonly string[]> {
+    return partial.startsWith("-") ? [] : (await this.names()).nodes;
+  },
+} as const;

@@ -1,0 +1,45 @@
+/**
+ * When the client addresses are published: at the end of a run, and before a healthy member leaves.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import type { Effect } from "../playbook/effect.ts";
+import type { View } from "./facts/view.ts";
+import type { ServiceRun } from "./outside.ts";
+
+/** Publishes the members, except one that is about to leave. Only a list that a quorum confirms is published. */
+export async function publish(
+  { outside, target }: ServiceRun,
+  seen: Observation,
+  leaving?: string,
+): Promise<Refusal | undefined> {
+  if (target.policy.paused || seen.state !== "held" || seen.conflicts.length > 0) return undefined;
+  const error = await outside.publish?.(seen.members.filter((m) => m.id !== leaving));
+  return error === undefined ? undefined : {
+    rule: "config",
+    evidence: `the client addresses could not be published: ${error}`,
+    unblock: "correct the file or command under `publish:`; each run tries again. Repairs continue, " +
+      "and healthy members are not removed",
+    reason: { kind: "notPublished" },
+  };
+}
+
+/** Returns what is asked before each step of a change: clients get the new list before a healthy member stops. */
+export function publishingFirst(
+  run: ServiceRun,
+  view: View,
+  change: Change,
+): ((effect: Effect) => Promise<Refusal | undefined>) | undefined {
+  if (run.outside.publish === undefined || (change.case !== "remove" && change.case !== "replace")) {
+    return undefined;
+  }
+  const { id, node, health, role } = change.member;
+  if (health !== "healthy" || role !== "voter") return undefined;
+  return async (effect) =>
+    (effect.does === "removes" && effect.member === id) || (effect.does === "fences" && effect.node === node)
+      ? await publish(run, await view.see("all"), id)
+      : undefined;
+}

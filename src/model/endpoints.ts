@@ -1,0 +1,81 @@
+/**
+ * The client addresses of a service, in the formats that clients read.
+ *
+ * @module
+ */
+import type { Member } from "./observation.ts";
+
+interface Listing {
+  readonly service: string;
+  /** In a stable order. */
+  readonly members: readonly { readonly name: string; readonly urls: readonly string[] }[];
+}
+
+const firsts = ({ members }: Listing): readonly string[] => members.flatMap(({ urls }) => urls[0] ?? []);
+/** Without the scheme of etcd, and without the protocol of Ceph. */
+const bare = (url: string): string => url.replace(/^(?:[a-z]+:\/\/|v\d:)/, "").replace(/\/\d*$/, "");
+const json = (value: unknown): string => JSON.stringify(value, undefined, 2);
+
+const FORMATS = {
+  text: (l: Listing) => firsts(l).join("\n"),
+  json: (l: Listing) => json({ service: l.service, endpoints: firsts(l), members: l.members }),
+  etcdctl: (l: Listing) => firsts(l).join(","),
+  "kube-apiserver": (l: Listing) => `--etcd-servers=${firsts(l).join(",")}`,
+  patroni: (l: Listing) => {
+    const [section, protocol] = /^https?:/.exec(firsts(l)[0] ?? "") === null
+      ? ["zookeeper", ""]
+      : ["etcd3", `  protocol: ${firsts(l)[0]?.split(":")[0]}\n`];
+    return `${section}:\n${protocol}  hosts:\n${firsts(l).map((url) => `    - "${bare(url)}"`).join("\n")}`;
+  },
+  zookeeper: (l: Listing) => firsts(l).map(bare).join(","),
+  mon_host: ({ members }: Listing) =>
+    `mon_host = ${members.map(({ urls }) => `[${urls.join(",")}]`).join(" ")}`,
+  file_sd: ({ service, members }: Listing) =>
+    json(
+      members.map(({ name, urls }) => ({
+        targets: urls.slice(0, 1).map(bare),
+        labels: { service, node: name },
+      })),
+    ),
+} as const;
+
+export type EndpointFormat = keyof typeof FORMATS;
+export const endpointFormats: readonly EndpointFormat[] = Object.keys(FORMATS).filter(
+  (name): name is EndpointFormat => Object.hasOwn(FORMATS, name),
+);
+
+const LOCAL = /^(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\])(?::\d+)?$/;
+
+/**
+ * The voters' addresses, whatever their health is: clients fail over by themselves, and a list that followed health would
+ * reload them at every reboot. Undefined if a voter has no address that a client can use, since the list would be incomplete.
+ * `addressOf` gives a node's address, for members that only advertise a local one.
+ */
+export function endpointsText(
+  service: string,
+  members: readonly Member[],
+  format: EndpointFormat,
+  addressOf: (node: string) => string | undefined,
+): string | undefined {
+  const listed = members.filter((m) => m.role === "voter" && m.name !== "").map((m) => {
+    const remote = m.clientUrls.filter((url) => !LOCAL.test(bare(url)));
+    const address = addressOf(m.node ?? "");
+    const urls = remote.length > 0 || address === undefined
+      ? remote
+      : m.clientUrls.slice(0, 1).map((url) =>
+        url.replace(bare(url).replace(/:\d+$/, ""), address.includes(":") ? `[${address}]` : address)
+      );
+    return { name: m.node ?? m.name, urls };
+  }).sort((a, b) => a.name < b.name ? -1 : 1);
+  const isComplete = listed.length > 0 && listed.every(({ urls }) => urls.length > 0);
+  return isComplete ? `${FORMATS[format]({ service, members: listed })}\n` : undefined;
+}
+
+/** One entry of `publish:`. */
+export interface Publication {
+  readonly format: EndpointFormat;
+  /** An absolute path on the management node. */
+  readonly file?: string;
+  /** Gets the list on its standard input, after the file is written. */
+  readonly command?: readonly string[];
+}

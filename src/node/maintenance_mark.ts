@@ -1,0 +1,44 @@
+/**
+ * The format of the mark `maintenance`. It has one line for each node that ever was in maintenance: `node.NAME=SEQ` after it has
+ * ended, else `node.NAME=SEQ UNTIL TOKEN BY WHY`, with the last two percent-encoded.
+ *
+ * @module
+ */
+import type { MaintenanceEntry } from "../model/operation.ts";
+import type { Asked } from "../playbook/plugin.ts";
+
+type Entries = Readonly<Record<string, MaintenanceEntry>>;
+
+const LINE = /^node\.([^=\n]+)=(\d{1,15})(?: (\d{1,15}) (\S+) (\S+) (\S*))?$/gm;
+
+export const maintenanceLines = (entries: Entries): readonly string[] =>
+  Object.entries(entries).map(([node, { seq, hold }]) =>
+    `node.${node}=${seq}${
+      hold === undefined ? "" : ` ${hold.untilMs} ${hold.token} ${encoded(hold.by)} ${encoded(hold.why)}`
+    }`
+  );
+
+/** `nowMs`: the node's clock. A copy that cannot be read counts as missing; a majority of the members has one. */
+export function readMaintenance(asked: Asked, nowMs: number | undefined): Entries {
+  const whole = asked.code === 0 ? asked.out.slice(0, asked.out.lastIndexOf("\n") + 1) : "";
+  return Object.fromEntries(
+    [...whole.matchAll(LINE)].map(([, node, seq, until, token, by = "", why = ""]) => {
+      const untilMs = Number(until);
+      return [node, {
+        seq: Number(seq),
+        ...(token === undefined ? {} : { hold: { untilMs, token, by: decoded(by), why: decoded(why) } }),
+        ...(nowMs !== undefined && untilMs <= nowMs ? { expired: true } : {}),
+      }];
+    }),
+  );
+}
+
+const encoded = (text: string): string => encodeURIComponent(text.toWellFormed());
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text).replaceAll(/\p{Cc}/gu, " ");
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * Combines the nodes' copies of the mark `maintenance`. A mark is written to a majority of the voters while their locks are held
+ * (S20). Every manager that changes something has checked a majority under the same locks, so it sees the mark.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Maintenance, MaintenanceEntry } from "../model/operation.ts";
+import { quorumOver } from "../model/network.ts";
+
+/** A member in maintenance counts as unhealthy even while it runs: the operator may stop it at any moment. */
+export function withMaintenance(seen: Observation): Observation {
+  const maintenance = merged(holdersIn(seen));
+  if (Object.keys(maintenance).length === 0) return seen;
+  const holdOf = (node = "") => maintenance[node]?.expired ? undefined : maintenance[node]?.hold;
+  const members = seen.members.map((m) =>
+    holdOf(m.node) === undefined
+      ? m
+      : { ...m, health: "unhealthy", caughtUp: "no", maintenance: true } as const
+  );
+  const nodes = Object.fromEntries(
+    Object.entries(seen.nodes).map(([name, facts]) => {
+      const hold = holdOf(name);
+      return [name, hold === undefined ? facts : { ...facts, hold }];
+    }),
+  );
+  const quorum = seen.state === "held" ? quorumOver(members, seen.blocked) : seen.quorum;
+  return { ...seen, members, nodes, quorum, maintenance };
+}
+
+/** The nodes whose copies count. A former member may have an outdated one. */
+export const holdersIn = ({ state, members, nodes }: Observation): readonly NodeFacts[] =>
+  state === "held"
+    ? members.flatMap((m) => m.role === "voter" ? nodes[m.node ?? ""] ?? [] : [])
+    : Object.values(nodes);
+
+function merged(holders: readonly NodeFacts[]): Maintenance {
+  const all = holders.flatMap((f) => Object.entries(f.maintenanceMark ?? {}));
+  return Object.fromEntries([...Map.groupBy(all, ([node]) => node)].map(([node, found]) => {
+    const entries = found.map(([, entry]) => entry);
+    const newest = entries.reduce((a, b) => compare(a, b) >= 0 ? a : b);
+    const copies = entries.filter((one) => compare(one, newest) === 0);
+    // One wrong clock neither ends nor prolongs it.
+    const isExpired = 2 * copies.filter((one) => one.expired).length > copies.length;
+    const { expired: _, ...entry } = newest;
+    return [node, { ...entry, copies: copies.length, ...(isExpired ? { expired: true } : {}) }];
+  }));
+}
+
+/** Two interrupted writes may have the same number. Then a hold wins. */
+function compare(a: MaintenanceEntry, b: MaintenanceEntry): number {
+  const [x, y] = [a.hold?.token ?? "", b.hold?.token ?? ""];
+  return a.seq - b.seq || Number(x > y) - Number(x < y);
+}

@@ -1,0 +1,54 @@
+# Asks a host about its boots, and reboots it.
+
+# Prints an id that changes with every boot. Containers share the kernel's id, so the start time of process 1 is a part of it.
+host_boot_id() (
+	set -f
+	read -r boot </proc/sys/kernel/random/boot_id && read -r line </proc/1/stat || exit
+	# shellcheck disable=SC2086
+	set -- ${line##*) }
+	echo "$boot/${20}"
+)
+
+# Succeeds if a shutdown is scheduled, waits for an inhibitor, or has begun.
+host_is_stopping() {
+	[ -e /run/systemd/shutdown/scheduled ] && return
+	[ "$(timeout 5 systemctl is-system-running 2>/dev/null)" = stopping ] && return
+	timeout 5 busctl --auto-start=no get-property org.freedesktop.login1 /org/freedesktop/login1 \
+		org.freedesktop.login1.Manager PreparingForShutdown 2>/dev/null | grep -q true
+}
+
+# Succeeds if an update asks for a reboot: Debian's file, or RHEL's needs-restarting, which also exits with 1 on errors.
+host_needs_reboot() {
+	[ -e /run/reboot-required ] && return
+	{ LC_ALL=C timeout 60 needs-restarting -r || LC_ALL=C timeout 60 dnf -C needs-restarting -r; } 2>/dev/null |
+		grep -qi '^Reboot is required'
+}
+
+# BOOT: reboots the host, unless it has another boot id by now. So any number of calls reboot it once.
+host_reboot() {
+	[ "$(host_boot_id)" != "$1" ] || systemctl reboot
+}
+
+# UNIT…: prints one line for each automatic job that may stop these units on several hosts at the same time.
+host_automatic_stops() (
+	eval "$(apt-config shell reboots Unattended-Upgrade::Automatic-Reboot/b runs APT::Periodic::Unattended-Upgrade 2>/dev/null)"
+	if [ "${reboots-}" = true ] && [ "${runs:-0}" != 0 ] && command -v unattended-upgrade >/dev/null; then
+		echo unattended-upgrades
+	fi
+	if grep -Eqs '^[[:space:]]*reboot[[:space:]]*=[[:space:]]*when-' /etc/dnf/automatic.conf; then
+		for timer in dnf-automatic dnf-automatic-install dnf5-automatic; do
+			! systemctl -q is-enabled "$timer.timer" 2>/dev/null || { echo dnf-automatic && break; }
+		done
+	fi
+	[ -e /etc/needrestart/needrestart.conf ] || exit 0
+	settings=$(cat /etc/needrestart/needrestart.conf /etc/needrestart/conf.d/*.conf 2>/dev/null | sed 's/#.*//')
+	mode=$(printf '%s\n' "$settings" | sed -n 's/.*nrconf{restart}[^a-z]*\([ail]\).*/\1/p' | tail -n 1)
+	# Ubuntu's apt hook restarts services unless a mode is set.
+	[ -n "$mode" ] || ! grep -qs -- '-m u' /etc/apt/apt.conf.d/99needrestart || mode=a
+	[ "$mode" = a ] || exit 0
+	for unit; do
+		unit=${unit%.service}
+		[ -x "/etc/needrestart/restart.d/$unit.service" ] ||
+			printf '%s\n' "$settings" | grep -F -- "${unit%%@*}" | grep -Eq '=>? *0' || echo "needrestart $unit"
+	done
+)

@@ -1,0 +1,167 @@
+/**
+ * One host and the services on it: takes it out of service, brings it back, and waits for its reboot.
+ *
+ * @module
+ */
+import { lookAt } from "../engine/examine.ts";
+import type { ServiceRun } from "../engine/outside.ts";
+import { lastLines } from "../engine/steps/step_context.ts";
+import { exitCodeOf, worstExit } from "../model/event.ts";
+import type { Reply } from "../model/fleet.ts";
+import type { HostNode } from "../model/node.ts";
+import { memberOn } from "../model/observation.ts";
+import type { Operation } from "../model/operation.ts";
+import shell from "./host.sh" with { type: "text" };
+
+/** What planned work needs of the process that does it. */
+export interface Desk {
+  /** All services, with no facts from earlier checks. */
+  runs(): readonly ServiceRun[];
+  /** Carries an operation out on one service, reports it, and returns the exit code. */
+  perform(service: string, operation: Operation): Promise<number>;
+  note(text: string): void;
+  warn(text: string): void;
+  readonly stop: AbortSignal;
+}
+
+type Request = Omit<Operation & { readonly do: "maintain" }, "do" | "node">;
+
+const POLL_MS = 1_000;
+const ASK_MS = 150_000;
+
+/** Configs in a folder may have different names for one host. */
+export const nameIn = (
+  { target: { nodes } }: ServiceRun,
+  { name, host, address }: HostNode,
+): string | undefined =>
+  (nodes.find((n) => n.name === name && n.host === host) ??
+    nodes.find((n) => n.host === host && n.address === address))?.name;
+
+/** Each host once, also if configs call it differently. */
+export const hostsOf = (desk: Desk, nodes: readonly HostNode[]): readonly Host[] =>
+  nodes.filter((node, at) =>
+    desk.runs().every((run) => {
+      const name = nameIn(run, node);
+      return name === undefined || nodes.slice(0, at).every((earlier) => nameIn(run, earlier) !== name);
+    })
+  ).map((node) => new Host(desk, node));
+
+export class Host {
+  constructor(readonly desk: Desk, readonly node: HostNode) {}
+
+  /** The services that may have a member here. Every manager takes them in the same order, so that one of two requests wins. */
+  services(): readonly { readonly run: ServiceRun; readonly node: string }[] {
+    return this.desk.runs().flatMap((run) => {
+      const node = nameIn(run, this.node);
+      return node === undefined ? [] : [{ run, node }];
+    }).sort((a, b) => a.run.service.name < b.run.service.name ? -1 : 1);
+  }
+
+  /** For how long a start may take here. */
+  get patienceMs(): number {
+    return Math.max(...this.services().map(({ run }) => run.target.policy.joinTimeoutMs));
+  }
+
+  /** Stops and marks the members of all services, or of none. Returns the exit code. */
+  async maintain(request: Request): Promise<number> {
+    const all = this.services().map(({ run, node }) => ({
+      run: { ...run, operation: { do: "maintain", node, ...request } } as const,
+      node,
+    }));
+    const judged = await Promise.all(all.map(async (one) => {
+      const { verdict, seen } = await lookAt(one.run);
+      const isFine = verdict.kind === "change" || verdict.kind === "steady";
+      return { ...one, isFine, wasMarked: seen.nodes[one.node]?.hold !== undefined };
+    }));
+    const stopped: typeof judged = [];
+    // A service that will refuse comes first, so that no member is stopped in vain.
+    for (const one of judged.toSorted((a, b) => Number(a.isFine) - Number(b.isFine))) {
+      const code = await this.desk.perform(one.run.service.name, one.run.operation);
+      if (code === 0) {
+        if (!one.wasMarked) stopped.push(one);
+        continue;
+      }
+      for (const { run, node } of this.desk.stop.aborted ? [] : stopped) {
+        this.desk.warn(
+          `${one.run.service.name} cannot spare ${node}, so ${run.service.name} is started again`,
+        );
+        await this.desk.perform(run.service.name, { do: "resume", node, token: request.token });
+      }
+      return code;
+    }
+    return 0;
+  }
+
+  /**
+   * Ends the maintenance, and waits until the members are healthy. A failure of one service does not stop the others. With
+   * `token`, it refuses to end the maintenance of another request.
+   */
+  async resume(token?: string): Promise<number> {
+    const codes: number[] = [];
+    for (const { run, node } of this.services()) {
+      codes.push(await this.desk.perform(run.service.name, { do: "resume", node, token }));
+    }
+    if (worstExit(codes) !== 0) return worstExit(codes);
+    for (const { run, node } of this.services()) {
+      const member = memberOn((await lookAt(run)).seen, node);
+      if (member === undefined || member.health === "healthy") continue;
+      this.desk.warn(
+        `${run.service.name} is not healthy on ${node}; see \`quorate status ${run.service.name}\``,
+      );
+      return exitCodeOf.unfinished;
+    }
+    return 0;
+  }
+
+  /** Runs a script as root. */
+  run(script: string, timeoutMs: number): Promise<Reply> {
+    const [first] = this.services();
+    if (first === undefined) throw new TypeError(`Cannot reach ${this.node.name}: no config has it`);
+    return first.run.outside.fleet.run(first.node, script, { timeoutMs });
+  }
+
+  /** Runs a script that may call the functions of host.sh. */
+  ask(script: string): Promise<Reply> {
+    return this.run(`${shell}\n${script}\n`, ASK_MS);
+  }
+
+  /** The boot id, or why the host does not give it. */
+  async boot(): Promise<{ readonly id: string; readonly isStopping: boolean } | string> {
+    const reply = await this.ask("host_boot_id || exit; ! host_is_stopping || echo stopping");
+    if (reply.kind !== "exited" || reply.code !== 0) return whyNot(reply);
+    const [id = "", stopping] = new TextDecoder().decode(reply.stdout).trim().split("\n");
+    return { id, isStopping: stopping !== undefined };
+  }
+
+  /**
+   * Waits until the host answers and is not about to shut down; with `before`, until it also has another boot id. Returns that
+   * id, or undefined after `waitMs` or a signal.
+   */
+  async untilBack(before?: string, waitMs = this.patienceMs): Promise<string | undefined> {
+    const clock = this.services()[0]?.run.outside.clock;
+    if (clock === undefined) return undefined;
+    const until = clock.now() + waitMs;
+    for (let isFirst = true; !this.desk.stop.aborted; isFirst = false) {
+      const boot = await this.boot();
+      if (typeof boot !== "string" && !boot.isStopping && boot.id !== before) return boot.id;
+      if (clock.now() >= until) break;
+      if (isFirst) this.desk.note(`${this.node.name}: waiting until the host is back`);
+      await clock.sleep(POLL_MS, this.desk.stop);
+    }
+    return undefined;
+  }
+}
+
+/** Why a script did not succeed. */
+export function whyNot(reply: Reply): string {
+  switch (reply.kind) {
+    case "exited":
+      return lastLines(reply.stderr) || `exit code ${reply.code}`;
+    case "timedOut":
+      return "it did not answer in time";
+    case "lost":
+      return reply.detail;
+    case "unreachable":
+      return reply.trouble.detail;
+  }
+}

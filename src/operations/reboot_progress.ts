@@ -1,0 +1,53 @@
+/**
+ * The file `reboot.json` in the state directory, by which a rolling reboot continues after an interruption.
+ *
+ * @module
+ */
+import { join } from "node:path";
+import * as v from "valibot";
+import { writeAside } from "../state/atomic_write.ts";
+import { StateError } from "../state/state_error.ts";
+
+const schema = v.object({
+  /** Of the maintenance marks that this reboot sets. */
+  token: v.pipe(v.string(), v.regex(/^[0-9a-f]+$/)),
+  /** What was asked for. Another request starts from the beginning. */
+  request: v.string(),
+  startedMs: v.number(),
+  /** The hosts that are not finished, with their boot ids at the start. */
+  pending: v.record(v.string(), v.string()),
+  /** The host that may be in maintenance now. */
+  current: v.optional(v.string()),
+});
+export type Progress = v.InferOutput<typeof schema>;
+
+export interface ProgressFile {
+  read(): Promise<Progress | undefined>;
+  /** Undefined deletes it. */
+  write(progress: Progress | undefined): Promise<void>;
+}
+
+export function progressFile(dir: string, name = "reboot.json"): ProgressFile {
+  const path = join(dir, name);
+  return {
+    async read() {
+      try {
+        return v.parse(schema, JSON.parse(await Deno.readTextFile(path)));
+      } catch (error) {
+        if (error instanceof Deno.errors.NotFound) return undefined;
+        throw new StateError(
+          `${path} cannot be read, so it is unknown which hosts were rebooted; delete it to start over`,
+        );
+      }
+    },
+    async write(progress) {
+      try {
+        await Deno.mkdir(dir, { recursive: true, mode: 0o700 });
+        await (progress === undefined ? Deno.remove(path) : writeAside(path, JSON.stringify(progress)));
+      } catch (error) {
+        if (progress === undefined && error instanceof Deno.errors.NotFound) return;
+        throw new StateError(`${path} cannot be written: ${error instanceof Error ? error.message : error}`);
+      }
+    },
+  };
+}

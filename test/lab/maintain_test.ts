@@ -1,0 +1,260 @@
+/** Planned work on real hosts: maintenance, reboots, restarts, leadership, and the addresses for clients. */
+import assert from "node:assert/strict";
+import { parse, stringify } from "yaml";
+import { until, Writes } from "../../lab/mod.ts";
+import { Site } from "./kit.ts";
+import { type Managed, policy } from "./managed.ts";
+import { furtherStep, furtherTest } from "./scope.ts";
+import { Ensemble } from "./zookeeper_kit.ts";
+
+const THREE = ["n1", "n2", "n3"];
+const BOOT = "cut -d ' ' -f 22 /proc/1/stat";
+
+const commandsOf = (site: Managed, config: string) => async (code: number, ...line: string[]) => {
+  const ran = await site.quorate(config, line[0], ...line.slice(1));
+  assert.equal(ran.code, code, `${line.join(" ")}:\n${ran.err}\n${ran.out}`);
+  return ran.out + ran.err;
+};
+
+/** Counts the boots of each host from now on. */
+async function bootCounter(site: Managed, hosts: readonly string[]) {
+  const unit =
+    '[Service]\\nType=oneshot\\nExecStart=/bin/sh -c "echo >>/root/boots"\\n[Install]\\nWantedBy=multi-user.target';
+  const onAll = (command: string) => Promise.all(hosts.map((host) => site.lab.must(host, command)));
+  await onAll(
+    `printf '${unit}\\n' >/etc/systemd/system/boots.service && systemctl -q enable boots && : >/root/boots`,
+  );
+  return async () => (await onAll("wc -l </root/boots")).map(Number);
+}
+
+Deno.test("planned work on three etcd members", async (t) => {
+  await using site = await Site.up("maintain", { hosts: 3 });
+  const config = await site.config(THREE);
+  await site.apply(config);
+  const must = commandsOf(site, config);
+  const running = async () => (await site.running()).map(({ name }) => name);
+
+  await t.step("a node in maintenance stays down, for every manager, and no second one follows", async () => {
+    await site.lead("n2", THREE);
+    await must(0, "maintain", "n2", "--reason", "new disk, 100%");
+    site.forget();
+    assert.deepEqual(await site.quorate(config, "apply"), { code: 0, out: "", err: "" });
+    assert.match(await must(0, "status"), /n2 is in maintenance until .*new disk, 100%/);
+    await site.lab.must("n2", "systemctl start etcd");
+    assert.match(await must(3, "maintain", "n1"), /n2 is in maintenance/);
+    assert.match(await must(3, "maintain", "n2"), /--extend/);
+    await must(3, "restart", "metadata");
+    await site.lab.must("n2", "systemctl stop etcd");
+    await must(5, "wait", "--timeout", "1s");
+    assert.deepEqual(await running(), ["n1", "n3"]);
+    await must(0, "maintain", "n2", "--done");
+    await must(0, "wait");
+    await site.mustBe(...THREE);
+  });
+
+  await furtherStep(t, "leadership moves to the named node, and a reboot takes the leader last", async () => {
+    await must(0, "move-leader", "metadata", "n3");
+    await must(0, "move-leader", "metadata", "n1");
+    assert.equal(await site.leader(THREE), "n1");
+    assert.match(await must(0, "reboot", "--dry-run"), /n2, n3, n1/);
+    const boots = await bootCounter(site, THREE);
+    await site.lab.must("n1", "touch /run/reboot-required");
+    await must(0, "reboot", "--if-needed");
+    assert.deepEqual(await boots(), [1, 0, 0]);
+    await site.mustBe(...THREE);
+  });
+
+  await furtherStep(t, "a mark expires, and the member is started", async () => {
+    await must(0, "maintain", "n3", "--for", "2s");
+    await until("the mark expires", async () => /maintenance-expired on n3/.test(await must(0, "plan")));
+    await site.apply(config);
+    await site.mustBe(...THREE);
+  });
+
+  await furtherStep(t, "a rolling restart restarts each member once", async () => {
+    const starts = () =>
+      Promise.all(THREE.map((h) => site.lab.must(h, "systemctl show -p InvocationID etcd")));
+    const before = await starts();
+    const printed = await must(0, "restart", "metadata", "-o", "json");
+    assert.equal(printed.match(/"changeDone"/g)?.length, 3);
+    assert.ok((await starts()).every((id, at) => id !== before[at]));
+  });
+
+  await furtherStep(t, "a command runs in between, and may reboot the host or fail", async () => {
+    assert.match(await must(0, "maintain", "n1", "--", "systemctl is-active etcd || :"), /^inactive$/m);
+    const before = await site.lab.must("n1", BOOT);
+    await must(0, "maintain", "n1", "--", "systemctl", "reboot");
+    assert.notEqual(await site.lab.must("n1", BOOT), before);
+    assert.match(await must(1, "maintain", "n1", "--", "sh", "-c", "exit 7"), /exit code 7/);
+    await must(64, "maintain", "n1", "n2");
+    await site.mustBe(...THREE);
+  });
+
+  await furtherStep(t, "of five requests at once, from five managers, exactly one succeeds", async () => {
+    const nodes = ["n1", "n2", "n3", "n1", "n2"];
+    const ends = await Promise.all(
+      nodes.map((node) => (site.forget(), site.start(config, "maintain", node).exited)),
+    );
+    assert.deepEqual(ends.map(({ code }) => code).sort(), [0, 3, 3, 3, 3]);
+    assert.equal((await running()).length, 2);
+    await must(0, "maintain", nodes[ends.findIndex(({ code }) => code === 0)], "--done");
+  });
+
+  await furtherStep(t, "if another member dies meanwhile, --done brings the quorum back", async () => {
+    await must(0, "maintain", "n1");
+    await site.lab.must("n2", "systemctl disable -q --now etcd");
+    assert.match(await must(4, "apply"), /quorate maintain n1 --done/);
+    await must(0, "maintain", "n1", "--done");
+    await site.lab.must("n2", "systemctl enable -q etcd");
+    await site.apply(config);
+  });
+
+  await furtherStep(
+    t,
+    "policy.reboot takes the hosts that ask for it, within its window and once",
+    async () => {
+      const boots = await bootCounter(site, THREE);
+      const window = (hours: number) =>
+        [hours - 1, hours + 1].map((h) => new Date(Date.now() + h * 3_600_000).toISOString().slice(11, 16))
+          .join("-");
+      const [later, now] = [
+        await site.config(THREE, { policy: { reboot: { window: window(6) } } }),
+        await site.config(THREE, { policy: { reboot: { window: window(0) } } }),
+      ];
+      for (const host of ["n1", "n3"]) await site.lab.must(host, "touch /run/reboot-required");
+      await site.mustBeSteady(later);
+      await until("both are rebooted", async () => {
+        await site.apply(now);
+        return (await Deno.readTextFile(`${site.state}/reboot-by-policy.json`)).includes('"pending":{}');
+      }, 120_000);
+      await must(0, "wait");
+      await site.lab.must("n1", "touch /run/reboot-required");
+      await site.mustBeSteady(now);
+      assert.deepEqual(await boots(), [1, 0, 1]);
+    },
+  );
+
+  await furtherStep(
+    t,
+    "hosts warns about automatic restarts, and status reads the disk's latency",
+    async () => {
+      await site.lab.must(
+        "n1",
+        `mkdir -p /etc/needrestart/conf.d && echo "\\$nrconf{restart} = 'a';" >/etc/needrestart/needrestart.conf`,
+      );
+      await site.lab.must(
+        "n2",
+        `ln -s true /usr/bin/unattended-upgrade && echo 'Unattended-Upgrade::Automatic-Reboot "true"; APT::Periodic::Unattended-Upgrade "1";' >/etc/apt/apt.conf.d/50test`,
+      );
+      const codes = async () =>
+        JSON.parse(await must(0, "hosts", "-o", "json")).hosts.map(({ notices }) =>
+          notices.filter(({ code }) => code.startsWith("automatic"))
+        );
+      const found = await codes();
+      assert.deepEqual(found.map((all) => all.map(({ code }) => code)), [["automaticRestart"], [
+        "automaticReboot",
+      ], []]);
+      await site.lab.must(
+        "n1",
+        `echo '${/`(\$nr.*?)`/.exec(found[0][0].unblock)?.[1]}' >/etc/needrestart/conf.d/quorate.conf`,
+      );
+      assert.deepEqual((await codes())[0], []);
+      assert.doesNotMatch(await must(0, "status", "-v"), /latency is not checked/);
+    },
+  );
+
+  await furtherStep(t, "a reboot that is killed at each step reboots no host twice", async () => {
+    const boots = await bootCounter(site, THREE);
+    const STEP = /"event":"(?:stepStarted|stepDone|changeDone|runEnded)"/g;
+    // Each run gets one event further than the one before it, until a host is finished.
+    let kills = 0;
+    for (let events = 1, finished = 0;; events++) {
+      const run = site.start(config, "reboot", "-o", "json");
+      const reached = run.says(new RegExp(`(?:${STEP.source}[^]*?){${events}}`), 120_000).then(
+        () => true,
+        () => false,
+      );
+      if (!await Promise.race([reached, run.exited.then(() => false)])) {
+        assert.equal((await run.exited).code, 0);
+        break;
+      }
+      run.kill("SIGKILL");
+      await run.exited;
+      kills++;
+      const progress = await Deno.readTextFile(`${site.state}/reboot.json`).catch(() => undefined);
+      if (progress === undefined) break;
+      const now = 3 - Object.keys(JSON.parse(progress).pending).length;
+      if (now > finished) [finished, events] = [now, 0];
+    }
+    console.log(`${kills} runs were killed`);
+    assert.deepEqual(await boots(), [1, 1, 1]);
+    await must(0, "wait");
+  });
+});
+
+furtherTest("five hosts that share etcd and ZooKeeper are rebooted under writers", async () => {
+  await using site = await Ensemble.up("reboots", 5);
+  const five = site.lab.hosts.map(({ name }) => name);
+  const config = site.config(five, { others: { metadata: { plugin: "etcd", members: five, policy } } });
+  await site.apply(config);
+  const must = commandsOf(site, config);
+  assert.match(await must(3, "move-leader", "coordination"), /no command that transfers leadership/);
+  assert.equal(
+    await must(0, "endpoints", "coordination", "-o", "zookeeper"),
+    `${five.map((h) => site.server(h))}\n`,
+  );
+  const boots = await bootCounter(site, five);
+  const etcd = new Writes(site.lab, five.map((h) => `http://${site.address(h)}:2379`), 100);
+  const zookeeper = new Writes(site.lab, five.map((h) => site.server(h)), 100, "zookeeper");
+  const events = (await must(0, "reboot", "-o", "json")).split("\n").filter((l) => l.startsWith("{")).map((
+    l,
+  ) => JSON.parse(l));
+  await Promise.all([etcd[Symbol.asyncDispose](), zookeeper[Symbol.asyncDispose]()]);
+  assert.deepEqual(await boots(), [1, 1, 1, 1, 1]);
+  const held = events.filter(({ event, state }) => event === "observed" && state === "held");
+  assert.ok(held.length > 20 && held.every(({ quorum }) => quorum.margin >= 0));
+  const ofEtcd = etcd.judge(await site.lab.must("n1", "etcdctl get --prefix writer/"));
+  const listed = await site.shell(["n1"], "sync /", "ls /writer");
+  const kept = new Set(/^\[(.*)\]$/m.exec(listed)?.[1]?.split(", "));
+  const ofZooKeeper = zookeeper.judge([...kept].map((name) => `writer/${name}\n${name}`).join("\n"));
+  console.log({ ofEtcd, ofZooKeeper });
+  for (const { acknowledged, lost } of [ofEtcd, ofZooKeeper]) {
+    assert.ok(acknowledged > 50 && lost.length === 0);
+  }
+  await site.mustBe(...five);
+});
+
+furtherTest("clients get the new addresses before a healthy member stops", async () => {
+  await using site = await Site.up("publish", { hosts: 4 });
+  const [file, log, broken] = ["endpoints", "log", "broken"].map((name) => `${site.lab.dir}/${name}`);
+  const script = `[ ! -e ${broken} ] && { tr -d '\\n'; curl -s -m 2 ${
+    site.url("n1")
+  }/health; echo; } >>${log}`;
+  const configOf = async (members: string[]) => {
+    const path = await site.config(members), settings = parse(await Deno.readTextFile(path));
+    settings.services.metadata.publish = [{ format: "etcdctl", file, command: ["/bin/sh", "-c", script] }];
+    await Deno.writeTextFile(path, stringify(settings));
+    return path;
+  };
+  const [before, after] = [await configOf(THREE), await configOf(["n2", "n3", "n4"])];
+  await site.apply(before);
+  await site.mustBeSteady(before);
+  assert.equal(
+    await Deno.readTextFile(file),
+    await commandsOf(site, before)(0, "endpoints", "metadata", "-o", "etcdctl"),
+  );
+
+  await Deno.writeTextFile(broken, "");
+  assert.match((await site.apply(after, 5)).err, /could not be published/);
+  await site.mustBe("n1", "n2", "n3", "n4");
+  await site.lab.must("n2", "systemctl kill -s KILL etcd; systemctl stop etcd");
+  await site.apply(after, 5);
+  await site.mustBe("n1", "n2", "n3", "n4");
+
+  await Deno.remove(broken);
+  await site.apply(after);
+  await site.mustBe("n2", "n3", "n4");
+  const lines = (await Deno.readTextFile(log)).trim().split("\n");
+  assert.equal(lines.length, 2);
+  assert.ok(lines[1].startsWith(`${["n2", "n3", "n4"].map((h) => site.url(h))}{"health":"true"`), lines[1]);
+});

@@ -1,0 +1,136 @@
+/**
+ * One seed of planned maintenance on a cluster with spares. Two operators send requests through two managers, which are killed
+ * at random, and reboot the hosts that they were granted. Other members crash meanwhile.
+ * `deno run -A test/sim/maintenance_schedule.ts SERVICE FIRST LAST` plays a range.
+ */
+import { applyService } from "../../src/engine/apply.ts";
+import type { Happening } from "../../src/model/event.ts";
+import type { Operation } from "../../src/model/operation.ts";
+import { powerOff } from "../../src/sim/faults.ts";
+import { Manager, Run } from "../../src/sim/manager.ts";
+import { Random } from "../../src/sim/random.ts";
+import type { Subject } from "../../src/sim/scenario.ts";
+import { World } from "../../src/sim/world.ts";
+import { isSubject, subjects } from "./subject.ts";
+
+export async function playMaintenance(subject: Subject, seed: number) {
+  const random = new Random(seed);
+  const { nodes, desired } = subject.target;
+  const policy = { ...subject.target.policy, replaceAfterMs: 120_000 };
+  const target = { ...subject.target, spares: nodes.slice(desired.length), policy };
+  const version = random.pick(subject.model.versions) ?? "";
+  const world = new World(random.fork(), nodes, subject.model, version, subject.service.dataDir);
+  const managers = [new Manager("manager"), new Manager("another")];
+  /** The nodes whose operators were told that they may go ahead. */
+  const granted = new Set<string>();
+  let runs = 0, grants = 0;
+
+  world.begins = (host, effect) => {
+    const isMark = effect.does === "configures" || effect.does === "nothing";
+    if (granted.has(host.name) && !isMark) {
+      world.violate("a node in maintenance is left alone", `${effect.does} on ${host.name}`);
+    }
+  };
+  const runOnce = async (manager: Manager, mayDie: boolean, operation?: Operation) => {
+    const run = new Run(
+      world,
+      manager,
+      random.fork(),
+      `${++runs}`,
+      { ...target, desired: nodes },
+      () => true,
+    );
+    if (mayDie && random.percent(30)) run.diesAt = random.int(1, 80);
+    const emit = (h: Happening) => {
+      run.follow(h);
+      if (h.event === "changeStarted" && h.case === "replace" && granted.has(h.subject.split("→")[0])) {
+        world.violate("no spare replaces a node in maintenance", h.subject);
+      }
+    };
+    const service = {
+      service: subject.service,
+      target,
+      outside: run.outside(),
+      ...(operation && { operation }),
+    };
+    const end = await Promise.race([applyService(service, emit, new AbortController().signal), run.death]);
+    const succeeded = end?.outcome === "converged" || end?.outcome === "steady";
+    if (succeeded && operation?.do === "maintain") {
+      granted.add(operation.node);
+      grants++;
+      if (granted.size > 1) world.violate("one of three is in maintenance", [...granted].join());
+    }
+    return end?.outcome;
+  };
+  const together = async <T>(...work: Promise<T>[]) => {
+    let isOver = false;
+    const all = Promise.all(work).finally(() => isOver = true);
+    await world.pass(3_600_000, () => isOver);
+    world.write();
+    if (!isOver) world.violate("every run ends", "not within an hour");
+    return world.violation ? [] : await all;
+  };
+  const members = () => (world.record() ?? []).flatMap((m) => world.nodeOf(m)?.name ?? []);
+
+  world.cluster.form(desired);
+  await world.settle(3_000);
+  await together(runOnce(managers[0], false));
+  for (let round = 0; round < 2 && !world.violation; round++) {
+    const before = members(), asked = managers.map(() => random.pick(before) ?? "n1");
+    const crash = () => {
+      const host = world.host(random.pick(before.filter((name) => !granted.has(name))) ?? "n1");
+      world.fault(host.name, "crashes", "a member crashes");
+      world.end(host, "signal");
+    };
+    if (random.percent(25)) world.time.after(random.int(0, 1_500), crash);
+    await together(...managers.map((manager, at) => {
+      const request = { token: random.hex(8), by: manager.name, why: "", forMs: 7_200_000 };
+      return runOnce(manager, true, { do: "maintain", node: asked[at], ...request });
+    }));
+    await world.settle(2_000);
+    for (const name of granted) {
+      const downMs = random.int(5_000, 200_000);
+      world.fault(name, "is rebooted by its operator", "a planned reboot");
+      powerOff(world, world.host(name), downMs, downMs);
+    }
+    for (let ticks = 0; ticks < 4 && !world.violation; ticks++) {
+      if (random.percent(10)) crash();
+      const restart = random.percent(20)
+        ? { do: "restart", sinceMs: managers[1].clockMs + world.time.now } as const
+        : undefined;
+      await together(runOnce(managers[0], true), ...restart ? [runOnce(managers[1], true, restart)] : []);
+      await world.settle(55_000);
+    }
+    granted.clear();
+    for (const node of new Set(asked)) {
+      await together(runOnce(random.pick(managers)!, false, { do: "resume", node }));
+    }
+    let outcome: string | undefined;
+    for (let left = 10; left > 0 && outcome !== "steady" && !world.violation; left--) {
+      [outcome] = await together(runOnce(managers[0], false));
+      await world.settle(30_000);
+    }
+    const serving = members().filter((name) => world.host(name).process);
+    if (outcome !== "steady" || serving.length !== 3) {
+      world.violate("all members serve after the maintenance", `${outcome}, with ${serving}`);
+    }
+  }
+  return { violation: world.violation, trace: world.trace, grants };
+}
+
+if (import.meta.main) {
+  const [name = "", first = "1", last = first] = Deno.args;
+  if (!isSubject(name)) throw new RangeError(`Name one of ${Object.keys(subjects).join(", ")}`);
+  const subject = subjects[name]();
+  let grants = 0, violations = 0;
+  for (let seed = Number(first); seed <= Number(last); seed++) {
+    const played = await playMaintenance(subject, seed);
+    grants += played.grants;
+    if (first === last) console.log(played.trace.join("\n"));
+    if (played.violation === undefined) continue;
+    console.log(`seed ${seed}: ${played.violation.invariant}: ${played.violation.story}`);
+    violations++;
+  }
+  console.log(`${name}: ${grants} requests were granted, ${violations} violations`);
+  Deno.exit(violations === 0 ? 0 : 1);
+}

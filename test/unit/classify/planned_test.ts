@@ -1,0 +1,88 @@
+/** The pure parts of planned work: marks, client addresses, zones and disk latency. */
+import assert from "node:assert/strict";
+import { diskLatency } from "../../../plugins/etcd/check/disk_latency.ts";
+import { endpointsText } from "../../../src/model/endpoints.ts";
+import { maintenanceLines, readMaintenance } from "../../../src/node/maintenance_mark.ts";
+import { withMaintenance } from "../../../src/observe/maintenance.ts";
+import { zoneNotices } from "../../../src/rules/zones.ts";
+
+const member = (node, clientUrls = [], role = "voter") => ({
+  id: node,
+  name: node,
+  node,
+  role,
+  clientUrls,
+  health: "healthy",
+});
+const answer = (out) => ({ code: 0, out, err: "" });
+const hold = { token: "ab", by: "ops@mgmt", why: "a disk,\u00a0100% = 'new'", untilMs: 5_000 };
+
+Deno.test("a mark keeps any reason, expires by the node's clock, and a torn line is not read", () => {
+  const text = `quorate=1\n${maintenanceLines({ n1: { seq: 2 }, n2: { seq: 3, hold } }).join("\n")}\n`;
+  assert.deepEqual(readMaintenance(answer(text), 4_999), { n1: { seq: 2 }, n2: { seq: 3, hold } });
+  assert.equal(readMaintenance(answer(text), 5_000).n2.expired, true);
+  assert.deepEqual(readMaintenance(answer("quorate=1\nnode.n2=3"), 0), {});
+});
+
+Deno.test("the newest copy of a mark counts, a hold wins a tie, and one wrong clock does not end it", () => {
+  const marginWith = (...copies) =>
+    withMaintenance({
+      state: "held",
+      members: ["n1", "n2", "n3"].map((n) => member(n)),
+      nodes: Object.fromEntries(copies.map((n2, at) => [`n${at + 1}`, { maintenanceMark: { n2 } }])),
+    }).quorum.margin;
+  const held = { seq: 1, hold }, expired = { ...held, expired: true };
+  assert.equal(marginWith(held, held, { seq: 2 }), 1);
+  assert.equal(marginWith({ seq: 1 }, held), 0);
+  assert.equal(marginWith(held, held, expired), 0);
+  assert.equal(marginWith(held, expired, expired), 1);
+  assert.equal(marginWith({ seq: 0 }, { seq: 0 }, { seq: 0 }, held), 1, "a former member's copy");
+});
+
+Deno.test("client addresses in each format", () => {
+  const of = (format, ...members) => endpointsText("db", members, format, () => "fd00::1")?.trimEnd();
+  const etcd = [
+    member("b", ["https://b:2379"]),
+    member("a", ["https://127.0.0.1:2379"]),
+    member("c", [], "learner"),
+  ];
+  assert.equal(of("kube-apiserver", ...etcd), "--etcd-servers=https://[fd00::1]:2379,https://b:2379");
+  assert.equal(
+    of("patroni", ...etcd),
+    'etcd3:\n  protocol: https\n  hosts:\n    - "[fd00::1]:2379"\n    - "b:2379"',
+  );
+  assert.deepEqual(JSON.parse(of("file_sd", ...etcd))[1], {
+    targets: ["b:2379"],
+    labels: { service: "db", node: "b" },
+  });
+  assert.equal(of("zookeeper", member("a", ["a:2181"]), member("b", ["b:2181"])), "a:2181,b:2181");
+  assert.equal(of("mon_host", member("a", ["v2:a:3300", "v1:a:6789"])), "mon_host = [v2:a:3300,v1:a:6789]");
+  assert.equal(of("text", member("a", ["a:2181"]), member("b")), undefined);
+});
+
+Deno.test("zones whose loss ends the quorum are named, now and after the change", () => {
+  const nodes = ["a", "b", "c", "a"].map((zone, at) => ({ name: `n${at + 1}`, labels: { zone } }));
+  const texts = (recorded, desired) =>
+    zoneNotices({ nodes, desired: desired.map((at) => nodes[at]) }, {
+      members: recorded.map((at) => member(nodes[at].name)),
+    }).map(({ text }) => text).join("\n");
+  assert.match(
+    texts([0, 1, 2], [0, 1, 3]),
+    /survives the loss of any one zone\n.*no longer survives the loss of zone a$/,
+  );
+  assert.equal(texts([0, 1, 3], [0, 1, 2]), "the quorum does not survive the loss of zone a");
+});
+
+Deno.test("a slow disk is reported from 1,000 writes on", () => {
+  const texts = (...counts) =>
+    diskLatency({}).read({
+      latency: answer(
+        ["0.008", "0.016", "+Inf"].map((le, at) =>
+          `etcd_disk_wal_fsync_duration_seconds_bucket{le="${le}"} ${counts[at]}`
+        )
+          .join("\n"),
+      ),
+    }).map(({ text }) => text);
+  assert.match(texts(980, 1000, 1000)[0], /log writes is 12 ms/);
+  assert.deepEqual([...texts(995, 1000, 1000), ...texts(1, 10, 10)], []);
+});

@@ -15,7 +15,9 @@ groups:
         annotations:
           summary: "{{ $labels.service }} refuses writes. `quorate status` prints the commands that help."
       - alert: QuorateMemberDown
-        expr: quorate_voters - quorate_voters_healthy > 0 and quorate_quorum_held == 1
+        expr: >-
+          quorate_voters - quorate_voters_healthy - (quorate_voters_in_maintenance or 0 * quorate_voters) > 0
+          and quorate_quorum_held == 1
         for: 5m
         labels: { severity: warning }
         annotations:

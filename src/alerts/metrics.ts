@@ -21,6 +21,10 @@ const families = {
   quorate_quorum_held: ["gauge", "Whether the members were seen to hold a quorum."],
   quorate_voters: ["gauge", "Voters in the member record."],
   quorate_voters_healthy: ["gauge", "Voters that were seen healthy."],
+  quorate_voters_in_maintenance: [
+    "gauge",
+    "Voters in maintenance, which count as unhealthy; absent if there are none.",
+  ],
   quorate_voters_needed: ["gauge", "Voters that make a quorum."],
   quorate_writes_refused: ["gauge", "1 while the service itself refuses every write."],
   quorate_node_manageable: ["gauge", "Whether a change could be made on a node when it was last looked at."],
@@ -112,7 +116,7 @@ function addRun(now: Map<string, number>, own: readonly string[], account: Accou
   const replaced = [
     // A run that yields before its check knows nothing of a refusal that stands.
     ...(end.outcome === "yielded" && seen === undefined ? [] : ["quorate_refused"]),
-    ...(seen === undefined ? [] : ["quorate_node_manageable"]),
+    ...(seen === undefined ? [] : ["quorate_node_manageable", "quorate_voters_in_maintenance"]),
   ];
   for (const key of own) if (replaced.some((family) => key.startsWith(`${family}{`))) now.delete(key);
   const set = (family: Family, value: number, more: Labels = {}): void => {
@@ -134,6 +138,7 @@ function addRun(now: Map<string, number>, own: readonly string[], account: Accou
     const held = quorumHeld(seen, refusals);
     if (held !== undefined) set("quorate_quorum_held", held ? 1 : 0);
     set("quorate_voters_healthy", seen.quorum.healthy);
+    if (seen.maintenance) set("quorate_voters_in_maintenance", seen.maintenance);
     // A run that no host answers does not know these: what was seen last stands.
     if (seen.state !== "unknown" || seen.quorum.voters > 0) {
       set("quorate_voters", seen.quorum.voters);

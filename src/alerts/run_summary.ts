@@ -29,6 +29,7 @@ export interface Account {
   readonly seen?: {
     readonly state: string;
     readonly quorum: Quorum;
+    readonly maintenance?: number;
     readonly manageable: Readonly<Record<string, boolean>>;
     /** What needs a person although nothing has to be changed. */
     readonly troubles: readonly Refusal[];
@@ -48,8 +49,8 @@ export function add(before: Account | undefined, event: Event): Account {
   const now: Account = { changes: [], done: [], refusals: [], ...before, service, run, time };
   switch (event.event) {
     case "observed": {
-      const { state, quorum, manageable = {}, troubles = [] } = event;
-      return { ...now, seen: { state, quorum, manageable, troubles } };
+      const { state, quorum, manageable = {}, troubles = [], maintenance } = event;
+      return { ...now, seen: { state, quorum, manageable, troubles, ...(maintenance && { maintenance }) } };
     }
     case "changeStarted":
       return { ...now, changes: [...now.changes, { case: event.case, subject: event.subject }] };

@@ -272,7 +272,7 @@ function startable(
   const f = i.seen.nodes[n.name];
   const why = cannotRun(i.seen, n);
   if (why !== undefined || f === undefined) return { is: "out", why: why ?? `${n.name} was not checked` };
-  if (f.data.state === "unknown") return { is: "up" };
+  if (f.data.state === "unknown" || f.hold !== undefined) return { is: "up" };
   if (i.startedInVain?.includes(n.name)) {
     const error = f.lastError === undefined ? "" : `: ${f.lastError}`;
     return f.process === "no" || startsInVain(f)

@@ -52,9 +52,15 @@ function findMaintain(i: Input, request: Operation & { readonly do: "maintain" }
   // A member that has started again keeps running if only the time is extended.
   const stops = member !== undefined && !isDown && !(earlier !== undefined && request.extend);
   if (earlier?.token === token && isStored(i, node.name) && !stops) return [];
-  const not = stops ? unfit(node, facts) : undefined;
+  const not = stops ? unfit(node, facts) ?? shutdownBeside(i, node.name) : undefined;
   if (not !== undefined) return [refusal(not)];
-  const hold = { token, by, why, untilMs: Math.round(nodesTime(i) + request.forMs) };
+  const hold = {
+    token,
+    by,
+    why,
+    cluster: seen.clusterId ?? "",
+    untilMs: Math.round(nodesTime(i) + request.forMs),
+  };
   return [marking(i, node, "maintain", why || `requested by ${by}`, stops ? "stop" : "mark", hold)];
 }
 
@@ -126,7 +132,8 @@ function findRestart(i: Input, sinceMs: number): readonly Finding[] {
   const unhealthy = members.filter((m) => m.health !== "healthy");
   const not = unhealthy.length > 0 ? notAllHealthy(i, unhealthy) : next.map(({ node }) => {
     const facts = i.seen.nodes[node.name];
-    return unfit(node, facts) ?? (facts && heldByPerson(node, facts, "masked"));
+    return unfit(node, facts) ?? shutdownBeside(i, node.name) ??
+      (facts && heldByPerson(node, facts, "masked"));
   }).find((one) => one !== undefined);
   return [not === undefined ? change(next[0]) : refusal(not)];
 }
@@ -227,6 +234,17 @@ const noMember = ({ name }: HostNode): Member => ({
   caughtUp: "no",
   version: undefined,
 });
+
+/** Another voter may go down at any moment. Repairs do not wait for that, and planned work does. */
+function shutdownBeside({ seen }: Input, name: string): Refusal | undefined {
+  const node = voters(seen).find((m) => m.node !== name && seen.nodes[m.node ?? ""]?.shutdownScheduled)?.node;
+  return node === undefined ? undefined : {
+    rule: "S6",
+    evidence: `${name} has to keep running, because a shutdown of ${node} is scheduled`,
+    unblock: `wait until ${node} is back, or cancel that with \`shutdown -c\` there`,
+    reason: { kind: "notServing", node },
+  };
+}
 
 const alreadyMarked = (node: string, hold: Hold): Refusal => ({
   rule: "masked",

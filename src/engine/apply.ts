@@ -198,7 +198,7 @@ class Loop {
       await this.#remember(this.#withSpares(seen).input.memory);
     }
     if (seen.state === "held" && !this.#hasRemoved) this.#openWindow(seen);
-    const ms = outside.clock.now() - began;
+    const ms = outside.clock.now() - began, maintenance = voters(seen).filter((m) => m.maintenance).length;
     this.emit({
       event: "observed",
       case: this.#classify(seen).kind,
@@ -207,6 +207,7 @@ class Loop {
       ms,
       manageable: manageable(seen),
       troubles: standing(seen),
+      ...(maintenance > 0 && { maintenance }),
     });
     return seen;
   }

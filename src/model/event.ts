@@ -31,6 +31,8 @@ export type Happening =
     readonly ms: number;
     /** By the name of each node: whether a change could be made there. Left out by versions that did not tell it. */
     readonly manageable?: Readonly<Record<string, boolean>>;
+    /** The number of voters that count as unhealthy because they are in maintenance. Left out: none. */
+    readonly maintenance?: number;
     /** What needs a person although nothing has to be changed. */
     readonly troubles?: readonly Refusal[];
   }

@@ -245,6 +245,8 @@ export interface NodeFacts {
   readonly maintenanceMark?: Readonly<Record<string, MaintenanceEntry>>;
   /** This node is in maintenance, by the copies of all members. */
   readonly hold?: Hold;
+  /** A shutdown of the host is scheduled, as by `shutdown -r +60`. */
+  readonly shutdownScheduled?: true;
   /** A manager has sent a reboot, and the host is still up. */
   readonly rebootPending?: true;
   /** Why the check of a task has failed, by the name of the task. */

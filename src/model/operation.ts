@@ -10,6 +10,8 @@ export interface Hold {
   readonly token: string;
   readonly by: string;
   readonly why: string;
+  /** The cluster whose quorum it protects. It ends when `recover` or `restore` replaces that cluster. */
+  readonly cluster: string;
   /** By the nodes' clocks, in milliseconds since 1970. */
   readonly untilMs: number;
 }
@@ -32,7 +34,7 @@ export type Operation =
     readonly forMs: number;
     /** Take over the mark of an earlier request. */
     readonly extend?: boolean;
-  } & Omit<Hold, "untilMs">
+  } & Omit<Hold, "untilMs" | "cluster">
   /** `token`: end only the maintenance of this request. */
   | { readonly do: "resume"; readonly node: string; readonly token?: string | undefined }
   /** `sinceMs`: the wall clock of the request. What was completed since then is not repeated. */

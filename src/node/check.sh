@@ -29,6 +29,7 @@ look() {
 	# Process 1 is root's. Who is not root sees most of a host all the same, and takes every disk for a read-only one.
 	[ -O /proc/1 ] || tell rights none
 	[ ! -e /run/quorate/rebooting ] || tell rebooting yes
+	[ ! -e /run/systemd/shutdown/scheduled ] || tell shutdown yes
 	if quorate_near "$dir"; then
 		tell path "$quorate_path"
 		looked_at=$quorate_near

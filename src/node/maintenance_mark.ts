@@ -1,6 +1,6 @@
 /**
  * The format of the mark `maintenance`. It has one line for each node that ever was in maintenance: `node.NAME=SEQ` after it has
- * ended, else `node.NAME=SEQ UNTIL TOKEN BY WHY`, with the last two percent-encoded.
+ * ended, else `node.NAME=SEQ UNTIL TOKEN CLUSTER BY WHY`, with the last three percent-encoded.
  *
  * @module
  */
@@ -9,12 +9,14 @@ import type { Asked } from "../playbook/plugin.ts";
 
 type Entries = Readonly<Record<string, MaintenanceEntry>>;
 
-const LINE = /^node\.([^=\n]+)=(\d{1,15})(?: (\d{1,15}) (\S+) (\S+) (\S*))?$/gm;
+const LINE = /^node\.([^=\n]+)=(\d{1,15})(?: (\d{1,15}) (\S+) (\S*) (\S+) (\S*))?$/gm;
 
 export const maintenanceLines = (entries: Entries): readonly string[] =>
   Object.entries(entries).map(([node, { seq, hold }]) =>
     `node.${node}=${seq}${
-      hold === undefined ? "" : ` ${hold.untilMs} ${hold.token} ${encoded(hold.by)} ${encoded(hold.why)}`
+      hold === undefined
+        ? ""
+        : ` ${hold.untilMs} ${hold.token} ${[hold.cluster, hold.by, hold.why].map(encoded).join(" ")}`
     }`
   );
 
@@ -22,11 +24,13 @@ export const maintenanceLines = (entries: Entries): readonly string[] =>
 export function readMaintenance(asked: Asked, nowMs: number | undefined): Entries {
   const whole = asked.code === 0 ? asked.out.slice(0, asked.out.lastIndexOf("\n") + 1) : "";
   return Object.fromEntries(
-    [...whole.matchAll(LINE)].map(([, node, seq, until, token, by = "", why = ""]) => {
+    [...whole.matchAll(LINE)].map(([, node, seq, until, token, cluster = "", by = "", why = ""]) => {
       const untilMs = Number(until);
       return [node, {
         seq: Number(seq),
-        ...(token === undefined ? {} : { hold: { untilMs, token, by: decoded(by), why: decoded(why) } }),
+        ...(token === undefined
+          ? {}
+          : { hold: { untilMs, token, cluster: decoded(cluster), by: decoded(by), why: decoded(why) } }),
         ...(nowMs !== undefined && untilMs <= nowMs ? { expired: true } : {}),
       }];
     }),

@@ -74,6 +74,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     installed: sight.installed,
     ...readTaskChecks(asks),
     ...(asks.maintenance && { maintenanceMark: readMaintenance(asks.maintenance, document.timeMs) }),
+    ...(asks.shutdown && { shutdownScheduled: true }),
     ...(asks.rebooting && { rebootPending: true }),
     missing: missingOf(document, service, data),
     clockOffsetMs,

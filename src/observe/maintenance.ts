@@ -5,14 +5,14 @@
  * @module
  */
 import type { NodeFacts } from "../model/node.ts";
-import type { Observation } from "../model/observation.ts";
+import { formerClusters, type Observation } from "../model/observation.ts";
 import type { Maintenance, MaintenanceEntry } from "../model/operation.ts";
 import { quorumOver } from "../model/network.ts";
 
 /** A member in maintenance counts as unhealthy even while it runs: the operator may stop it at any moment. */
 export function withMaintenance(seen: Observation): Observation {
-  const maintenance = merged(holdersIn(seen));
-  if (Object.keys(maintenance).length === 0) return seen;
+  if (Object.values(seen.nodes).every((f) => f.maintenanceMark === undefined)) return seen;
+  const maintenance = merged(holdersIn(seen), formerClusters(seen.nodes));
   const holdOf = (node = "") => maintenance[node]?.expired ? undefined : maintenance[node]?.hold;
   const members = seen.members.map((m) =>
     holdOf(m.node) === undefined
@@ -35,10 +35,12 @@ export const holdersIn = ({ state, members, nodes }: Observation): readonly Node
     ? members.flatMap((m) => m.role === "voter" ? nodes[m.node ?? ""] ?? [] : [])
     : Object.values(nodes);
 
-function merged(holders: readonly NodeFacts[]): Maintenance {
+function merged(holders: readonly NodeFacts[], former: ReadonlySet<string>): Maintenance {
   const all = holders.flatMap((f) => Object.entries(f.maintenanceMark ?? {}));
   return Object.fromEntries([...Map.groupBy(all, ([node]) => node)].map(([node, found]) => {
-    const entries = found.map(([, entry]) => entry);
+    const entries = found.map(([, entry]): MaintenanceEntry =>
+      entry.hold && former.has(entry.hold.cluster) ? { seq: entry.seq } : entry
+    );
     const newest = entries.reduce((a, b) => compare(a, b) >= 0 ? a : b);
     const copies = entries.filter((one) => compare(one, newest) === 0);
     // One wrong clock neither ends nor prolongs it.

@@ -52,3 +52,9 @@ host_automatic_stops() (
 			printf '%s\n' "$settings" | grep -F -- "${unit%%@*}" | grep -Eq '=>? *0' || echo "needrestart $unit"
 	done
 )
+
+# Succeeds if the host has Ceph OSDs, from packages or from cephadm.
+host_has_osds() {
+	for path in /var/lib/ceph/osd/*/fsid /var/lib/ceph/*/osd.*; do [ ! -e "$path" ] || return 0; done
+	return 1
+}

@@ -38,7 +38,19 @@ export async function rebootHosts(desk: Desk, file: ProgressFile, request: Reboo
   const { unattended } = request, earlier = await file.read();
   const allowed = (hosts: readonly Host[]) => hosts.filter((host) => unattended?.isAllowed(host) ?? true);
   if (earlier?.current === undefined && allowed(request.hosts).length === 0) return 0;
-  const begun = await begin(desk, earlier, request);
+  const continued = continuation(desk, earlier, request);
+  if (continued === undefined && await unattended?.isCalm() === false) return 0;
+  const begun = continued ?? await begin(desk, earlier?.token ?? request.token, request);
+  if (typeof begun === "number" && unattended && continued === undefined) {
+    // It is reported once a day.
+    await file.write({
+      token: request.token,
+      request: keyOf(request),
+      startedMs: request.nowMs,
+      pending: {},
+    });
+    return exitCodeOf.failed;
+  }
   if (typeof begun === "number") return begun;
   if (unattended && begun !== earlier) await file.write(begun);
   for (let progress: Progress = begun;;) {
@@ -59,8 +71,8 @@ export async function rebootHosts(desk: Desk, file: ProgressFile, request: Reboo
     if (name !== current && await unattended?.isCalm() === false) return 0;
     await file.write({ ...progress, current: name });
     const code = await rebootOne(desk, host, before, progress.token, request);
-    // A refused host waits for its window again. One that has failed is not tried again that day.
-    if (unattended && code === exitCodeOf.refused) await file.write({ ...progress, current: undefined });
+    // A refused host is not in maintenance. Without an operator, a failure ends the reboots of that day.
+    if (code === exitCodeOf.refused) await file.write({ ...progress, current: undefined });
     if (unattended && code === exitCodeOf.failed) {
       await file.write({ ...progress, pending: {}, current: undefined });
     }
@@ -76,41 +88,62 @@ export async function rebootHosts(desk: Desk, file: ProgressFile, request: Reboo
   return 0;
 }
 
-async function begin(
+const keyOf = ({ hosts, ifNeeded }: RebootRequest): string =>
+  JSON.stringify([hosts.map(({ node }) => `${node.name}=${node.host}`).sort(), ifNeeded]);
+
+/** The progress of the same request, or the exit code while another one is in the middle of a host. */
+function continuation(
   desk: Desk,
   earlier: Progress | undefined,
   request: RebootRequest,
-): Promise<Progress | number> {
-  const { hosts, ifNeeded, nowMs } = request;
-  const key = JSON.stringify([hosts.map(({ node }) => `${node.name}=${node.host}`).sort(), ifNeeded]);
+): Progress | number | undefined {
   const limitMs = request.unattended && earlier?.current === undefined ? UNATTENDED_MS : CONTINUE_MS;
-  if (earlier?.request === key && Math.abs(nowMs - earlier.startedMs) < limitMs) {
-    const since = new Date(earlier.startedMs).toISOString();
-    desk.note(
-      `continuing the reboot of ${since}; left: ${Object.keys(earlier.pending).join(", ") || "none"}`,
-    );
+  if (earlier === undefined || Math.abs(request.nowMs - earlier.startedMs) >= limitMs) return undefined;
+  const since = new Date(earlier.startedMs).toISOString(), left = Object.keys(earlier.pending).join(", ");
+  if (earlier.request === keyOf(request)) {
+    desk.note(`continuing the reboot of ${since}; left: ${left || "none"}`);
     return earlier;
   }
-  const pending: Record<string, string> = {};
-  const replies = await Promise.all(hosts.map(async (host) => ({
-    name: host.node.name,
-    reply: await host.ask(`${ifNeeded ? "host_needs_reboot || exit 0; " : ""}host_boot_id`),
-  })));
-  for (const { name, reply } of replies) {
+  if (earlier.current === undefined) return undefined;
+  desk.warn(
+    `the reboot of ${since} stopped at ${earlier.current}; not finished: ${left}. Run that command again to finish it, ` +
+      "or delete reboot.json in the state directory to give it up",
+  );
+  return exitCodeOf.refused;
+}
+
+/** `token` is that of earlier requests, so that a host which one of them has left in maintenance can be finished. */
+async function begin(desk: Desk, token: string, request: RebootRequest): Promise<Progress | number> {
+  const { hosts, ifNeeded, unattended, nowMs } = request;
+  const script = `${
+    ifNeeded ? "host_needs_reboot || exit 0; " : ""
+  }host_boot_id || exit; ! host_has_osds || echo osds`;
+  const replies = await Promise.all(
+    hosts.map(async (host) => [host.node.name, await host.ask(script)] as const),
+  );
+  const pending: Record<string, string> = {}, withOsds: string[] = [];
+  for (const [name, reply] of replies) {
     if (reply.kind !== "exited" || reply.code !== 0) {
-      desk.warn(
-        `nothing was rebooted, because ${name} cannot be asked: ${
-          whyNot(reply)
-        }. Name the other hosts to leave it out`,
-      );
+      const advice = unattended ? "" : ". Name the other hosts to leave it out";
+      desk.warn(`nothing was rebooted, because ${name} cannot be asked: ${whyNot(reply)}${advice}`);
       return exitCodeOf.refused;
     }
-    const id = new TextDecoder().decode(reply.stdout).trim();
-    if (id !== "") pending[name] = id;
+    const [id, osds] = new TextDecoder().decode(reply.stdout).trim().split("\n");
+    if (id) pending[name] = id;
+    if (osds) withOsds.push(name);
   }
-  if (Object.keys(pending).length === 0) desk.note("no host needs a reboot");
-  // The token stays, so that a host which an earlier request has left in maintenance can be finished.
-  return { token: earlier?.token ?? request.token, request: key, startedMs: nowMs, pending };
+  const { length } = Object.keys(pending);
+  if (withOsds.length > 0 && (length > 1 || unattended)) {
+    desk.warn(
+      `nothing was rebooted: there are Ceph OSDs on ${
+        withOsds.join(", ")
+      }, and Quorate only protects the monitors. ` +
+        "Reboot one such host at a time by its name, after `ceph osd ok-to-stop`",
+    );
+    return exitCodeOf.refused;
+  }
+  if (length === 0) desk.note("no host needs a reboot");
+  return { token, request: keyOf(request), startedMs: nowMs, pending };
 }
 
 /** The host that was begun comes first, and hosts that lead more services come later. */
@@ -147,6 +180,7 @@ async function rebootOne(
   const now = await host.untilBack(undefined, waitMs);
   if (now === undefined) return notBack();
   if (now === before) {
+    if (unattended?.isAllowed(host) === false) return await host.resume(token) || exitCodeOf.refused;
     const code = await host.maintain({ token, by, why: "reboot", forMs: host.patienceMs + MARK_MARGIN_MS });
     if (code !== 0) return code;
     if (desk.stop.aborted) return exitCodeOf.unfinished;

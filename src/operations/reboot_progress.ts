@@ -7,6 +7,7 @@ import { join } from "node:path";
 import * as v from "valibot";
 import { writeAside } from "../state/atomic_write.ts";
 import { StateError } from "../state/state_error.ts";
+import { fileStore } from "../state/store.ts";
 
 const schema = v.object({
   /** Of the maintenance marks that this reboot sets. */
@@ -51,3 +52,7 @@ export function progressFile(dir: string, name = "reboot.json"): ProgressFile {
     },
   };
 }
+
+/** One process at a time works on the lists; undefined while another does. No service has this name. */
+export const progressLock = (dir: string): Promise<AsyncDisposable | undefined> =>
+  fileStore(dir, "_reboot").lock();

@@ -57,7 +57,12 @@ export function forbidsEffect(seen: Observation, effect: Effect): Refusal | unde
     case "pauses":
     case "reboots": {
       const member = memberOn(seen, effect.node);
-      return quorum(seen, effect, `${effect.does.replace(/e?s$/, "ing")} ${effect.node}`, member) ??
+      return quorum(
+        seen,
+        effect,
+        `${effect.does === "pauses" ? "interrupting" : effect.does.replace(/s$/, "ing")} ${effect.node}`,
+        member,
+      ) ??
         (member === undefined || effect.elects ? undefined : leaderLast(seen, member));
     }
     case "updatesPeerUrl":

@@ -319,8 +319,11 @@ export function judgeRestore(
 
 /** What keeps a node from being the first of a new cluster; what is known of it is known to be set aside. */
 function cannotBegin(n: HostNode, f: NodeFacts | undefined): Refusal | undefined {
-  const not = unfit(n, f) ?? (f === undefined ? undefined : heldByPerson(n, f, "masked") ?? full(n, f));
-  if (not !== undefined || f === undefined) return not;
+  if (f === undefined) return unfit(n, f);
+  // A maintenance ends with its cluster. Without a majority of the hosts, nothing else can end it.
+  const { hold: _, ...facts } = f;
+  const not = unfit(n, f) ?? heldByPerson(n, facts, "masked") ?? full(n, f);
+  if (not !== undefined) return not;
   return f.data.state !== "unknown" && (f.data.state !== "present" || typeof f.data.identity !== "string")
     ? undefined
     : s19(

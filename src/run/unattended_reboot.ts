@@ -11,17 +11,15 @@ import type { HostNode } from "../model/node.ts";
 import { inTimeWindow } from "../model/time_window.ts";
 import { type Host, hostsOf } from "../operations/host.ts";
 import { rebootHosts } from "../operations/reboot.ts";
-import { progressFile } from "../operations/reboot_progress.ts";
+import { progressFile, progressLock } from "../operations/reboot_progress.ts";
 import { clock } from "./compose.ts";
 import { deskOf } from "./desk.ts";
 import { Manager } from "./manager.ts";
-import { fileStore } from "../state/store.ts";
 
 /** The manager has all services of the config. Returns the exit code. */
 export async function rebootByPolicy(manager: Manager, stop: AbortSignal): Promise<number> {
   const { composed, settings } = manager;
-  // Two overlapping runs of a timer must not both work on the list. No service has this name.
-  await using local = await fileStore(settings.dir, "_reboot", undefined).lock();
+  await using local = await progressLock(settings.dir);
   if (local === undefined || stop.aborted) return 0;
   const problems: string[] = [];
   const desk = deskOf(

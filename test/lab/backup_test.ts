@@ -64,7 +64,7 @@ Deno.test(
     await t.step(
       "a scheduled backup is planned, verified on a follower and copied, without an alert",
       async () => {
-        assert.match(ok(await site.quorate(config, "plan")), /backup on n\d[^]*etcd_verify/);
+        assert.match(ok(await site.quorate(config, "plan", "-v")), /backup on n\d[^]*etcd_verify/);
         const leader = await site.leader(members), { err } = await site.apply(config);
         assert.match(err, /verified: 11 keys at revision \d+/);
         assert.doesNotMatch(err, new RegExp(`backup on ${leader}`));

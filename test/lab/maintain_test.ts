@@ -64,6 +64,16 @@ Deno.test("planned work on three etcd members", async (t) => {
     await site.mustBe(...THREE);
   });
 
+  await furtherStep(t, "a scheduled shutdown elsewhere, and Ceph OSDs, stop planned work", async () => {
+    await site.lab.must(
+      "n2",
+      "mkdir -p /run/systemd/shutdown /var/lib/ceph/x/osd.1 && touch /run/systemd/shutdown/scheduled",
+    );
+    assert.match(await must(3, "maintain", "n1"), /a shutdown of n2 is scheduled/);
+    assert.match(await must(3, "reboot"), /Ceph OSDs on n2/);
+    await site.lab.must("n2", "rm -r /run/systemd/shutdown/scheduled /var/lib/ceph");
+  });
+
   await furtherStep(t, "a mark expires, and the member is started", async () => {
     await must(0, "maintain", "n3", "--for", "2s");
     await until("the mark expires", async () => /maintenance-expired on n3/.test(await must(0, "plan")));
@@ -189,6 +199,23 @@ Deno.test("planned work on three etcd members", async (t) => {
     console.log(`${kills} runs were killed`);
     assert.deepEqual(await boots(), [1, 1, 1]);
     await must(0, "wait");
+  });
+
+  await furtherStep(t, "recover ends the maintenance of the only host that is left", async () => {
+    await must(0, "maintain", "n2");
+    for (const host of ["n1", "n3"]) await site.lab.kill(host);
+    const alone = await site.config(["n2"], { policy: { deadAfter: "1s" } });
+    await commandsOf(site, alone)(
+      0,
+      "recover",
+      "metadata",
+      "--gone",
+      "n1",
+      "--gone",
+      "n3",
+      "--yes-lose-writes",
+    );
+    await site.mustBe("n2");
   });
 });
 

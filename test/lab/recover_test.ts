@@ -134,7 +134,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     await lab.kill("n3");
     acknowledged = writer.count;
     await lab.boot("n1");
-    const shown = await site.quorate(config, "recover", ...SHOWN);
+    const shown = await site.quorate(config, "recover", ...SHOWN, "-v");
     assert.equal(shown.code, 0, shown.err);
     assert.match(
       shown.err,

@@ -253,8 +253,9 @@ function listUnread(o: ZooKeeperOptions, change: Membership, seen: Observation):
 /** It would not get the new list, and a server that joins has to see a majority of that list follow the leader. */
 function isDown(change: Membership, seen: Observation): Refusal | undefined {
   const leaves = leaver(change);
-  const m = voters(seen).find(({ id, node, health }) =>
-    id !== leaves?.id && health !== "healthy" && node !== undefined && seen.nodes[node]?.process === "no"
+  const m = voters(seen).find(({ id, node, health, maintenance }) =>
+    id !== leaves?.id && health !== "healthy" && node !== undefined &&
+    (maintenance || seen.nodes[node]?.process === "no")
   );
   // Who has lost its data is not repaired beside one that has begun to join (S8).
   const waits = change.case === "add" && memberOn(seen, change.node.name) !== undefined &&

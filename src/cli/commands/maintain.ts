@@ -58,9 +58,10 @@ async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: str
       desk.warn(`nothing was done, because ${name} cannot be reached: ${boot}`);
       return EXIT.refused;
     }
-    const code = await host.maintain({ token: newToken(), by: operatorOf(cli), why, forMs, extend });
+    const token = newToken();
+    const code = await host.maintain({ token, by: operatorOf(cli), why, forMs, extend });
     if (code !== 0) return code;
-    if (boot !== undefined) return await around(cli, flags, host, words, boot.id, forMs);
+    if (boot !== undefined) return await around(cli, flags, host, words, { boot: boot.id, forMs, token });
     desk.note(`${name} is in maintenance for ${duration(forMs)}. To end it: quorate maintain ${name} --done`);
     return EXIT.ok;
   });
@@ -79,8 +80,8 @@ function mistakeIn(flags: MaintainFlags, words: readonly string[], escaped: numb
   return flags.extend && words.length > 0 ? "--extend cannot be combined with a command" : undefined;
 }
 
-async function end(host: Host): Promise<number> {
-  const code = await host.resume();
+async function end(host: Host, token?: string): Promise<number> {
+  const code = await host.resume(token);
   if (code === 0) host.desk.note(`${host.node.name} is in service, and its members are healthy`);
   return code;
 }
@@ -91,8 +92,7 @@ async function around(
   flags: MaintainFlags,
   host: Host,
   words: readonly string[],
-  boot: string,
-  forMs: number,
+  { boot, forMs, token }: { readonly boot: string; readonly forMs: number; readonly token: string },
 ): Promise<number> {
   const { desk, node: { name } } = host;
   const leave = (why: string): number => {
@@ -108,6 +108,14 @@ async function around(
     (flags.output === "json" ? cli.err : cli.out).write(new TextDecoder().decode(reply.stdout));
     cli.err.write(new TextDecoder().decode(reply.stderr));
   }
+  if (reply.kind === "timedOut") {
+    desk.warn(
+      `the command was killed after ${
+        duration(forMs)
+      } (--for). The maintenance has expired, and the next run starts the members`,
+    );
+    return EXIT.failed;
+  }
   const now = await host.untilBack();
   if (now === undefined) return leave(`${name} has not come back`);
   const wasCutOff = reply.kind === "lost" || (reply.kind === "exited" && reply.code > 128);
@@ -120,5 +128,5 @@ async function around(
       `the command failed on ${name}: ${reply.kind === "exited" ? `exit code ${reply.code}` : whyNot(reply)}`,
     );
   }
-  return await end(host) || (succeeded ? EXIT.ok : EXIT.failed);
+  return await end(host, token) || (succeeded ? EXIT.ok : EXIT.failed);
 }

@@ -6,8 +6,8 @@
 import type { HostNode } from "../../model/node.ts";
 import { hostsOf } from "../../operations/host.ts";
 import { rebootHosts } from "../../operations/reboot.ts";
-import { progressFile } from "../../operations/reboot_progress.ts";
-import { type Cli, stateDir } from "../cli.ts";
+import { progressFile, progressLock } from "../../operations/reboot_progress.ts";
+import { type Cli, say, stateDir } from "../cli.ts";
 import { command } from "../command.ts";
 import {
   allServices,
@@ -20,6 +20,7 @@ import {
   operatorOf,
 } from "../desk.ts";
 import { toggle, withOutput } from "../flags.ts";
+import { exitCodeOf } from "../../model/event.ts";
 
 type RebootFlags = DeskFlags & { readonly ifNeeded: boolean; readonly dryRun: boolean };
 
@@ -46,13 +47,18 @@ async function reboot(cli: Cli, flags: RebootFlags, ...names: string[]): Promise
     if (typeof node === "number") return node;
     nodes.push(node);
   }
-  const { ifNeeded, dryRun } = flags;
+  const { ifNeeded, dryRun } = flags, dir = stateDir(cli, flags);
+  await using lock = await progressLock(dir);
+  if (lock === undefined) {
+    say(cli, flags, [[["red", "quorate: "], "another run is rebooting hosts; try again when it has ended"]]);
+    return exitCodeOf.unfinished;
+  }
   return await atDesk(
     cli,
     flags,
     read.services,
     (desk) =>
-      rebootHosts(desk, progressFile(stateDir(cli, flags)), {
+      rebootHosts(desk, progressFile(dir), {
         hosts: hostsOf(desk, nodes),
         ifNeeded,
         dryRun,

@@ -15,7 +15,7 @@ const member = (node, clientUrls = [], role = "voter") => ({
   health: "healthy",
 });
 const answer = (out) => ({ code: 0, out, err: "" });
-const hold = { token: "ab", by: "ops@mgmt", why: "a disk,\u00a0100% = 'new'", untilMs: 5_000 };
+const hold = { token: "ab", cluster: "c1", by: "ops@mgmt", why: "a disk,\u00a0100% = 'new'", untilMs: 5_000 };
 
 Deno.test("a mark keeps any reason, expires by the node's clock, and a torn line is not read", () => {
   const text = `quorate=1\n${maintenanceLines({ n1: { seq: 2 }, n2: { seq: 3, hold } }).join("\n")}\n`;
@@ -25,11 +25,14 @@ Deno.test("a mark keeps any reason, expires by the node's clock, and a torn line
 });
 
 Deno.test("the newest copy of a mark counts, a hold wins a tie, and one wrong clock does not end it", () => {
+  const former = [];
   const marginWith = (...copies) =>
     withMaintenance({
       state: "held",
       members: ["n1", "n2", "n3"].map((n) => member(n)),
-      nodes: Object.fromEntries(copies.map((n2, at) => [`n${at + 1}`, { maintenanceMark: { n2 } }])),
+      nodes: Object.fromEntries(
+        copies.map((n2, at) => [`n${at + 1}`, { latch: { former }, maintenanceMark: { n2 } }]),
+      ),
     }).quorum.margin;
   const held = { seq: 1, hold }, expired = { ...held, expired: true };
   assert.equal(marginWith(held, held, { seq: 2 }), 1);
@@ -37,6 +40,8 @@ Deno.test("the newest copy of a mark counts, a hold wins a tie, and one wrong cl
   assert.equal(marginWith(held, held, expired), 0);
   assert.equal(marginWith(held, expired, expired), 1);
   assert.equal(marginWith({ seq: 0 }, { seq: 0 }, { seq: 0 }, held), 1, "a former member's copy");
+  former.push("c1");
+  assert.equal(marginWith(held, held, held), 1, "the cluster was replaced");
 });
 
 Deno.test("client addresses in each format", () => {

@@ -40,6 +40,8 @@ type Facts = TaskFacts<Bound>;
 const TIMEOUT_MS = 660_000;
 /** The alarm stays while a member is above this share of its quota: it would be raised again at once. */
 const FULL = 0.9;
+/** Each commit leaves a few pages unused, also right after a defragmentation. */
+const SLACK = MIB / 4;
 /** Earlier releases may corrupt a member that receives a snapshot during a defragmentation (versions/advisories.ts). */
 const FIXED: readonly Version[] = [[3, 4, 38], [3, 5, 23], [3, 6, 5]];
 
@@ -64,7 +66,8 @@ export const defragTasks = (policy: DefragPolicy): readonly Task<Bound>[] => [
 
 const unused = ({ size, inUse }: Space): number => size - inUse;
 const unusedText = (space: Space): string => `${mib(unused(space))} of ${mib(space.size)} are unused`;
-const isReclaimable = (space: Space): boolean => unused(space) >= Math.min(space.quota, space.size) / 50;
+const isReclaimable = (space: Space): boolean =>
+  unused(space) >= Math.max(SLACK, Math.min(space.quota, space.size) / 50);
 const isFull = ({ size, quota }: Space): boolean => size >= quota * FULL;
 
 /** Why this member must not be defragmented. */

@@ -1,0 +1,77 @@
+/** When etcd's members are defragmented, and when that is refused. */
+import assert from "node:assert/strict";
+import { defragTasks } from "../../../plugins/etcd/tasks/defrag.ts";
+import { MIB } from "../../../plugins/etcd/tasks/space.ts";
+import { etcd } from "../../../plugins/etcd/mod.ts";
+import { DEFRAG_DEFAULTS, type DefragPolicy } from "../../../src/model/maintenance.ts";
+import { sampleCluster } from "../../../src/plan/sample.ts";
+import type { ServiceTask } from "../../../src/playbook/task.ts";
+import { bound } from "../../../src/testing/subject.ts";
+
+/** Sizes are in MiB, and the same on all members. */
+const USUAL = { size: 200, inUse: 100, free: 1000, version: "3.5.30", at: "12:00", members: "n1 n2 n3" };
+
+/** Why the task is due on n1, or the rule and evidence of its refusal. */
+function due(given: Partial<typeof USUAL>, policy: Partial<DefragPolicy> = {}, name = "defrag"): string {
+  const { size, inUse, free, version, at, members } = { ...USUAL, ...given };
+  const { target } = bound({ plugin: etcd, members: members.split(" ") });
+  const all = sampleCluster(target, target.desired);
+  const space = { size: size * MIB, inUse: inUse * MIB, quota: 256 * MIB };
+  const disk = { freeBytes: free * MIB, totalBytes: 2000 * MIB, readOnly: false };
+  const nodes = Object.fromEntries(
+    Object.entries(all.nodes).map(([node, f]) => [node, { ...f, disk, details: { space } }]),
+  );
+  const task = defragTasks({ ...DEFRAG_DEFAULTS, ...policy }).find((one) => one.name === name);
+  const why = (task as Pick<ServiceTask, "due">).due({
+    seen: { ...all, nodes },
+    member: { ...all.members[0]!, version },
+    node: target.desired[0]!,
+    host: nodes["n1"]!,
+    output: undefined,
+    nowMs: Date.parse(`2027-01-01T${at}Z`),
+    completedMs: () => -Infinity,
+    isPlanned: () => false,
+  });
+  return typeof why === "object" ? `${why.rule}: ${why.evidence}` : why ?? "";
+}
+
+const DUE = "100 MiB of 200 MiB are unused";
+
+Deno.test("a member of three is defragmented when its file is large and enough of it is unused", () => {
+  assert.equal(due({}), DUE);
+  assert.equal(due({ inUse: 111 }), "");
+  assert.equal(due({ size: 99, inUse: 1 }), "");
+  assert.equal(due({ members: "n1 n2" }), "");
+});
+
+Deno.test("a version whose defragmentation can corrupt data is refused, also on request and during NOSPACE", () => {
+  for (const version of ["3.4.38", "3.5.23", "3.6.5", "3.7.0"]) assert.equal(due({ version }), DUE);
+  for (const version of ["3.4.37", "3.5.22", "3.6.4"]) {
+    assert.match(due({ version }), /^S22: .* can corrupt data/);
+    assert.match(due({ version }, { requestedMs: 1 }), /^S22/);
+    assert.match(due({ version }, { compact: true }, "defrag-full"), /^S22/);
+  }
+  assert.match(due({ version: "" }), /^S24/);
+});
+
+Deno.test("a data disk without room for a second file is refused with the figures", () => {
+  assert.equal(due({ free: 175 }), DUE);
+  assert.match(due({ free: 173 }), /needs 174 MiB on its data disk, and 173 MiB are free/);
+  assert.match(due({ free: 173 }, { compact: true }, "defrag-full"), /needs 174 MiB/);
+});
+
+Deno.test("the window may span midnight, and limits neither a request nor the end of NOSPACE", () => {
+  const window = "23:00-02:00";
+  assert.deepEqual(
+    ["22:59", "23:00", "01:59", "02:00"].map((at) => due({ at }, { window })),
+    ["", DUE, DUE, ""],
+  );
+  assert.equal(due({}, { window, requestedMs: 1 }), "an operator asked for it");
+  assert.equal(due({}, { window, compact: true }, "defrag-full"), DUE);
+});
+
+Deno.test("the few unused pages of an almost empty database do not delay the end of NOSPACE", () => {
+  const tiny = { size: 28 / 1024, inUse: 16 / 1024 };
+  assert.equal(due(tiny, { compact: true }, "defrag-full"), "");
+  assert.equal(due(tiny, { compact: true }, "disarm"), "all members are below their quota");
+});

@@ -9,7 +9,7 @@ import type { End, Held } from "../engine/run_lock.ts";
 import { lastLines, script, whyStopped } from "../engine/steps/step_context.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
-import { memberOn, memberText, type Observation } from "../model/observation.ts";
+import { memberText, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { CERTIFICATES, withFiles } from "../playbook/certificates.ts";
 import { type Command, sh } from "../playbook/command.ts";
@@ -17,6 +17,7 @@ import { renderCommand } from "../playbook/render.ts";
 import { paused } from "../rules/s23_paused.ts";
 import { endOf, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
+import { expiredRestarts } from "./expired_restart.ts";
 import { installCommand, type Issued, issueFor } from "./installation.ts";
 import { inventoriesIn, type Phase, rotationLine, runsExpired } from "./inventory.ts";
 import { allow } from "./rotation.ts";
@@ -81,6 +82,7 @@ export async function certificatePass(
 class Pass {
   #changed = 0;
   #failure: string | undefined;
+  #notRestarted: readonly Refusal[] = [];
 
   constructor(
     readonly run: CertificateRun,
@@ -116,7 +118,11 @@ class Pass {
       inventories.some(({ restart }) => restart !== undefined)) && await this.#restartExpired();
     return {
       changed: this.#changed,
-      refusals: [...refusals, ...run.certificates === "renew" ? this.#missed(s, seen) : []],
+      refusals: [
+        ...refusals,
+        ...this.#notRestarted,
+        ...run.certificates === "renew" ? this.#missed(s, seen) : [],
+      ],
       failure: this.#failure,
       restartsDue,
     };
@@ -173,11 +179,7 @@ class Pass {
     ]);
   }
 
-  /**
-   * Restarts the members that run with expired files, where the rolling restart cannot: it needs all members healthy, and a
-   * restarted member cannot connect to peers that still present expired certificates. Healthy members are restarted only if they
-   * are needed for a majority with valid files. Returns whether restarts remain for the rolling restart.
-   */
+  /** Restarts members that run with expired files. Returns whether restarts remain for the rolling restart. */
   async #restartExpired(): Promise<boolean> {
     const { run, certificates } = this;
     const seen = await observe(run, certificates);
@@ -185,8 +187,8 @@ class Pass {
       this.locked.has(node.name) && running && restart !== undefined
     );
     const expired = stale.filter((one) => runsExpired(one, run.outside.clock.wall())).map(({ node }) => node);
-    const isOutage = seen.state !== "held" || 2 * expired.length >= seen.members.length;
-    const nodes = expired.filter(({ name }) => isOutage || memberOn(seen, name)?.health !== "healthy");
+    const { nodes, refusals } = expiredRestarts(expired, seen);
+    this.#notRestarted = refusals;
     if (nodes.length === 0 || this.stop.aborted) return stale.length > 0;
     const names = nodes.map(({ name }) => name).join(",");
     await this.#change(names, [{

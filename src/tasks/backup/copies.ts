@@ -42,7 +42,8 @@ export async function storeCopy(
 ): Promise<void> {
   await using destination = await openDestination(backups, target, stop);
   const files = await destination.list();
-  if (!files.includes(`${backup.name}.json`)) await upload(backups, destination, backup, stop);
+  const isStored = [".json", suffixOf(backups)].every((end) => files.includes(backup.name + end));
+  if (!isStored) await upload(backups, destination, backup, stop);
   try {
     const present = (await manifestsIn(destination, files.filter((file) => !isManual(file))))
       .filter(({ name, copy }) => name !== backup.name && files.includes(`${name}${copy?.suffix}`));
@@ -63,6 +64,9 @@ export async function storeCopy(
   }
 }
 
+const suffixOf = ({ policy }: Backups): string =>
+  `.snapshot.zst${policy.encryptTo === undefined ? "" : ".age"}`;
+
 async function upload(
   backups: Backups,
   destination: Destination,
@@ -70,7 +74,7 @@ async function upload(
   stop: AbortSignal,
 ): Promise<void> {
   const path = snapshotPath(backups, backup.name), { encryptTo } = backups.policy;
-  const suffix = `.snapshot.zst${encryptTo === undefined ? "" : ".age"}`;
+  const suffix = suffixOf(backups);
   async function* untilStopped(): AsyncIterable<Uint8Array> {
     for await (const chunk of fileChunks(path)) {
       if (stop.aborted) throw new Error("stopped");
@@ -99,11 +103,17 @@ async function manifestsIn(destination: Destination, files: readonly string[]): 
   return found;
 }
 
-/** The copies at all targets. `errors` names the targets and the manifests that cannot be read. */
-export async function listCopies(
-  backups: Backups,
-): Promise<{ readonly copies: readonly Copy[]; readonly errors: readonly string[] }> {
-  const errors: string[] = [];
+interface Listing {
+  readonly copies: readonly Copy[];
+  /** Names the targets and the manifests that cannot be read. */
+  readonly errors: readonly string[];
+  /** The file names of those manifests. */
+  readonly damaged: readonly string[];
+}
+
+/** The copies at all targets. */
+export async function listCopies(backups: Backups): Promise<Listing> {
+  const errors: string[] = [], damaged: string[] = [];
   const lists = await Promise.all(
     (backups.policy.copyTo ?? []).map(async (target): Promise<readonly Copy[]> => {
       const folder = `${target.url}/${backups.service}`;
@@ -113,6 +123,7 @@ export async function listCopies(
         const unread = files.filter((file) =>
           isManifest(file) && manifests.every(({ name }) => name !== nameIn(file))
         );
+        damaged.push(...unread);
         errors.push(...unread.map((file) => `the manifest ${folder}/${file} is damaged`));
         return manifests.map((manifest) => {
           const file = `${manifest.name}${manifest.copy?.suffix}`;
@@ -129,7 +140,7 @@ export async function listCopies(
       }
     }),
   );
-  return { copies: lists.flat(), errors };
+  return { copies: lists.flat(), errors, damaged };
 }
 
 /**

@@ -23,7 +23,7 @@ type Retrieved = { readonly path: string; readonly takenMs: number } | { readonl
 
 /** Undefined if no copy is wanted. If a copy is unusable, the same backup is tried at the other targets, but never an older one. */
 export async function retrieve(backups: Backups, wish: Wish, nowMs: number): Promise<Retrieved | undefined> {
-  const { copies, errors } = await listCopies(backups), { snapshot, localMs = -Infinity } = wish;
+  const { copies, errors, damaged } = await listCopies(backups), { snapshot, localMs = -Infinity } = wish;
   errors.forEach(wish.warn);
   const timed = copies.map((copy) => ({ ...copy, ms: takenMs(copy.manifest.name) })).toSorted((a, b) =>
     Number(isFuture(a.ms, nowMs)) - Number(isFuture(b.ms, nowMs)) || b.ms - a.ms
@@ -31,6 +31,14 @@ export async function retrieve(backups: Backups, wish: Wish, nowMs: number): Pro
   const [newest] = timed;
   const isNewer = newest !== undefined && newest.ms > localMs &&
     (localMs === -Infinity || !isFuture(newest.ms, nowMs));
+  const usedMs = isNewer ? newest.ms : localMs;
+  const lost = damaged.find((file) => takenMs(file) > usedMs && !isFuture(takenMs(file), nowMs));
+  if (snapshot === undefined && lost !== undefined) {
+    return {
+      why:
+        `the manifest ${lost} of a newer backup is damaged. To use an older one, name it with --snapshot; \`quorate snapshots\` lists them`,
+    };
+  }
   const wanted = timed.filter(({ url, manifest: { name }, ms }) =>
     snapshot === undefined
       ? isNewer && ms === newest.ms

@@ -137,3 +137,25 @@ Deno.test("a wrong key, and a truncated or altered copy, are each refused with t
   Deno.writeFileSync(path, bytes.with(-1, ~(bytes.at(-1) ?? 0)));
   assert.match(await m.restore(identity), /it is altered/);
 });
+
+Deno.test("a damaged manifest of the newest copy does not make a restore use an older one", async () => {
+  using m = manager();
+  const names = [];
+  for (let day = 0; day < 3; day++, m.world.nowMs += DAY) {
+    await m.run();
+    names.push(backupName(false, m.world.nowMs));
+  }
+  Deno.writeTextFileSync(`${m.share}/metadata/${names[0]}.json`, "{");
+  assert.equal(await m.restore(), names[2]);
+  Deno.writeTextFileSync(`${m.share}/metadata/${names[2]}.json`, "{");
+  assert.match(await m.restore(), /of a newer backup is damaged.*--snapshot/);
+});
+
+Deno.test("a manifest without its file does not count as a copy", async () => {
+  using m = manager();
+  await m.run();
+  Deno.removeSync((await listCopies(m.backups)).copies[0]?.url ?? "");
+  Deno.removeSync(m.backups.recordFile);
+  assert.equal(await m.run(), 0);
+  assert.equal(await m.restore(), m.schedule().newest?.name);
+});

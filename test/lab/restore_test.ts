@@ -72,7 +72,7 @@ Deno.test("a snapshot begins again over what is left, and on empty hosts", async
     const type = ([command = "", ...args]: readonly string[] = []) => site.quorate(three, command, ...args);
     const listed = await type(list);
     assert.ok(listed.out.includes(newest), listed.out);
-    const shown = await type(show);
+    const shown = await type([...show, "-v"]);
     assert.match(
       shown.out,
       /restore n1[\s\S]*put \S+\.snapshot as [\s\S]*etcd_ready_snapshot [\s\S]*quorate_succeed /,

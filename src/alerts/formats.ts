@@ -3,6 +3,7 @@
  *
  * Pagers keep two alerts for each service and management node: one for a lost quorum, and one for all other problems. So a lost
  * quorum pages even if someone has acknowledged a dead host. The end of an incident resolves both, whichever was sent.
+ * A quorum that returns during an incident resolves only its own alert.
  *
  * @module
  */
@@ -68,6 +69,14 @@ const nameOf = ({ kind }: Message): string =>
     ? "QuorateTest"
     : "QuorateProblem";
 
+/** The alerts that a message resolves. */
+const resolvedBy = ({ kind, remaining }: Message): readonly string[] =>
+  kind !== "recovery" ? [] : remaining === undefined ? ALERTS : ["QuorateQuorumLost"];
+
+/** The alerts that a message fires. A host that went down with the quorum has no alert of its own until the quorum returns. */
+const firedBy = (message: Message): readonly string[] =>
+  message.kind !== "recovery" || (message.remaining ?? []).length > 0 ? [nameOf(message)] : [];
+
 const severityOf = (name: string): string =>
   name === "QuorateQuorumLost" ? "critical" : name === "QuorateProblem" ? "warning" : "info";
 
@@ -81,7 +90,6 @@ function pagerDutyEvents(url: string, message: Message, routingKey: string): rea
     event_action: action,
     dedup_key: `${host}/${service}/${name}`,
   });
-  if (kind === "recovery") return ALERTS.map((name) => ({ url, body: event("resolve", name) }));
   const payload = {
     summary: text.length <= LONGEST_SUMMARY
       ? text
@@ -97,9 +105,14 @@ function pagerDutyEvents(url: string, message: Message, routingKey: string): rea
       body: { routing_key: routingKey, payload },
     }];
   }
-  const name = nameOf(message);
-  const more = { severity: severityOf(name), component: service, class: kind };
-  return [{ url, body: { ...event("trigger", name), client: "Quorate", payload: { ...payload, ...more } } }];
+  const triggers = firedBy(message).map((name) => {
+    const more = { severity: severityOf(name), component: service, class: kind };
+    return { ...event("trigger", name), client: "Quorate", payload: { ...payload, ...more } };
+  });
+  return [...resolvedBy(message).map((name) => event("resolve", name)), ...triggers].map((body) => ({
+    url,
+    body,
+  }));
 }
 
 /** Each run renews a firing alert. It outlasts the longest interval of the timer, so that it does not resolve between two runs. */
@@ -110,12 +123,13 @@ const NOTICE_MS = 5 * 60_000;
 function alertmanagerAlerts(message: Message): readonly unknown[] {
   const { kind, host, service, text, time, since, run } = message;
   const isNotice = kind === "change" || kind === "test";
-  const lastsMs = kind === "recovery" ? 0 : isNotice ? NOTICE_MS : FIRING_MS;
-  return (kind === "recovery" ? ALERTS : [nameOf(message)]).map((alertname) => ({
+  const resolved = resolvedBy(message);
+  const lastsMs = (name: string): number => resolved.includes(name) ? 0 : isNotice ? NOTICE_MS : FIRING_MS;
+  return [...resolved, ...firedBy(message)].map((alertname) => ({
     labels: { alertname, service, instance: host, severity: severityOf(alertname), ...(isNotice && { run }) },
     annotations: { summary: text },
     // It rejects an alert that ends before it starts, as after a clock was set back.
     startsAt: !isNotice && since !== undefined && since < time ? since : time,
-    endsAt: new Date(Date.parse(time) + lastsMs).toISOString(),
+    endsAt: new Date(Date.parse(time) + lastsMs(alertname)).toISOString(),
   }));
 }

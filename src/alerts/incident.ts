@@ -4,11 +4,12 @@
  *
  * @module
  */
-import type { Refusal } from "../model/refusal.ts";
 import type { Account } from "./run_summary.ts";
 import { type Late, withMissed } from "./undelivered.ts";
 import { isWell, type Kind, type Message, messageOf, servesAgain } from "./message.ts";
-import { hashOf, type Trouble, troublesOf } from "./problems.ts";
+import { hashOf, quorumFingerprint, standingOf, type Trouble, troublesOf } from "./problems.ts";
+import { withQuorumReturn } from "./quorum_return.ts";
+import { isRecovery, isUpgradePause } from "./situation.ts";
 import { EXPIRY_TASK } from "../model/operation.ts";
 
 export const CHANNELS = ["webhook", "command"] as const;
@@ -39,6 +40,14 @@ export interface Owed {
   readonly message: Message;
   /** Fingerprints of all troubles that it tells. */
   readonly tells: readonly string[];
+  /** The fingerprint of a problem that it resolves while the incident goes on. */
+  readonly resolves?: string;
+}
+
+/** The messages that are due, and the incident as it is before they are sent. */
+export interface Judged {
+  readonly owed: readonly Owed[];
+  readonly incident?: Incident;
 }
 
 export interface Asked {
@@ -69,13 +78,32 @@ const NEW_AGAIN_MS = 3_600_000;
  */
 const OUTDATED_MS = 48 * 3_600_000;
 
-/** What is to be told now, one message a channel at most, and the incident as it is before that is done. */
+/** The alerts of a run: one message a channel at most, and one more if a lost quorum has returned. */
 export function judge(
   recorded: Incident | undefined,
   account: Account,
   asked: Asked,
-): { readonly owed: readonly Owed[]; readonly incident?: Incident } {
+): Judged {
   if (servesAgain(account)) return recovered(recorded, account, asked);
+  const missed = asked.channels.filter((channel) =>
+    asked.on.includes("recovery") && account.end?.outcome !== "quorumLost" &&
+    asked.late?.[channel]?.changes.some(isRecovery)
+  );
+  // These receivers get the recovery first. An incident that has started since then stays open, and they get it next.
+  const ended = recorded?.ended === undefined ? undefined : recorded;
+  const retried = recovered(ended, account, { ...asked, channels: missed }).owed;
+  const channels = asked.channels.filter((channel) => !missed.includes(channel));
+  const now = judgeProblems(recorded, account, { ...asked, channels });
+  return { ...now, owed: [...retried, ...now.owed] };
+}
+
+/** Whether nothing is left to do, except to continue an upgrade that the config has paused. */
+const isSettled = (account: Account): boolean =>
+  isWell(account) ||
+  (account.end?.outcome !== "failed" && account.refusals.length > 0 &&
+    account.refusals.every(isUpgradePause));
+
+function judgeProblems(recorded: Incident | undefined, account: Account, asked: Asked): Judged {
   const troubles = troublesOf(account);
   const age = Date.parse(account.time) - Date.parse(recorded?.looked ?? account.time);
   const met = metBy(recorded, troubles, account);
@@ -86,14 +114,16 @@ export function judge(
     Date.parse(account.time) - Date.parse(met[fingerprint] ?? account.time) >= asked.alertAfterMs;
   const due = troubles.filter(isDue);
   const before = due.length > 0 && age > OUTDATED_MS ? undefined : recorded;
-  const { owed, incident } = due.length > 0
+  const isOver = due.length === 0 && isSettled(account);
+  const judged = due.length > 0
     ? inTrouble(before, account, { troubles, due, met }, asked)
-    : isWell(account)
+    : isOver
     ? ending(before, account, met, asked)
     // Neither well nor in trouble that is due: another manager is at work, a change goes on, or a blip.
     : { owed: [], ...left(before, met) };
+  const { owed, incident } = isOver ? judged : withQuorumReturn(judged, recorded, account, due, asked);
   const others = asked.channels.filter((c) => owed.every((one) => one.channel !== c));
-  const endsIncident = isWell(account) && due.length === 0 && newestOf(before) !== undefined;
+  const endsIncident = isOver && newestOf(before) !== undefined;
   const news = { ...asked, tasks: asked.tasks === true || endsIncident };
   return {
     owed: [...owed, ...others.flatMap((channel) => changed(channel, account, news, due.length > 0))],
@@ -109,12 +139,13 @@ function recovered(
   before: Incident | undefined,
   account: Account,
   asked: Asked,
-): { readonly owed: readonly Owed[]; readonly incident?: Incident } {
+): Judged {
   const { channels, on, host, late } = asked;
   if (!on.includes("recovery")) {
     return { owed: channels.flatMap((channel) => changed(channel, account, asked, true)) };
   }
-  const about = { host, fingerprint: newestOf(before) ?? "", ...(before && { since: before.since }) };
+  const fingerprint = newestOf(before) ?? quorumFingerprint(account.service);
+  const about = { host, fingerprint, ...(before && { since: before.since }) };
   return {
     owed: channels.map((channel) => ({
       channel,
@@ -141,12 +172,6 @@ export function reminder(
   return messageOf(worst.kind, account, about, standingOf(sent, account));
 }
 
-/** The refusals of these problems that did not decide how the run ended. */
-const standingOf = (troubles: readonly Trouble[], account: Account): readonly Refusal[] =>
-  troubles.flatMap(({ refusal }) =>
-    refusal === undefined || account.refusals.includes(refusal) ? [] : [refusal]
-  );
-
 /** Written once an hour, and not with each run. */
 const lookedAt = (
   before: Incident | undefined,
@@ -169,11 +194,13 @@ function changed(
   const whole = withMissed(account, missed);
   const isNews = (change: Account["changes"][number]): boolean =>
     tasks === true || change.case !== "task" || change.subject.startsWith(`${EXPIRY_TASK} `);
-  const changes = (account.end?.outcome === "unfinished" && !inTrouble ? whole.changes : whole.done).filter(
-    isNews,
+  const pause = account.refusals.find(isUpgradePause)?.reason;
+  const goesOn = account.end?.outcome === "unfinished" && !inTrouble && pause === undefined;
+  const changes = (goesOn ? whole.changes : whole.done).filter(isNews);
+  if ((changes.length === 0 && pause === undefined) || !on.includes("change")) return [];
+  const fingerprint = hashOf(
+    pause === undefined ? [account.service, account.end?.outcome, changes.at(-1)] : [account.service, pause],
   );
-  if (changes.length === 0 || !on.includes("change")) return [];
-  const fingerprint = hashOf([account.service, account.end?.outcome, changes.at(-1)]);
   if (fingerprint === begun?.[channel] && !whole.done.some(isNews)) return [];
   const about = { host, fingerprint, ...(missed === undefined ? {} : { since: missed.since }) };
   // The journal has no run that changed nothing.
@@ -187,7 +214,7 @@ function ending(
   account: Account,
   met: Met,
   { channels, on, host, late }: Asked,
-): { readonly owed: readonly Owed[]; readonly incident?: Incident } {
+): Judged {
   const knew = new Set(Object.values(before?.told ?? {}).flat());
   const untold = channels.filter((c) =>
     on.includes("recovery") && knew.has(c) && !before?.ended?.includes(c)
@@ -322,12 +349,20 @@ export function after(
   done: readonly Owed[],
 ): Incident | undefined {
   if (incident === undefined) return undefined;
-  const told = done.flatMap(({ channel, tells }) => tells.map((t) => [t, channel] as const)).reduce(
+  const unresolved = Object.entries(incident.told).map(([fingerprint, channels]) =>
+    [
+      fingerprint,
+      channels.filter((c) => !done.some((one) => one.channel === c && one.resolves === fingerprint)),
+    ] as const
+  );
+  const told = done.flatMap(({ channel, tells }) => tells.map((t) => [t, channel] as const)).reduce<
+    Incident["told"]
+  >(
     (sum, [fingerprint, channel]) => ({
       ...sum,
       [fingerprint]: [...new Set([...sum[fingerprint] ?? [], channel])],
     }),
-    incident.told,
+    Object.fromEntries(unresolved),
   );
   const newest = done.findLast((one) => one.tells.length > 0)?.message.fingerprint;
   if (incident.ended === undefined) {

@@ -10,6 +10,7 @@ import {
   changeTitle,
   headlineOf,
   isRecovery,
+  isUpgradePause,
   marginOf,
   remedyOf,
   rulesOf,
@@ -40,7 +41,11 @@ export interface Message {
   readonly changes: Account["changes"];
   readonly refusals: readonly Refusal[];
   readonly failure?: Failure;
+  /** Only in a `recovery` that reports a returned quorum while the incident goes on: the fingerprints of open problems. */
+  readonly remaining?: readonly string[];
 }
+
+type About = Pick<Message, "host" | "fingerprint" | "since" | "remaining">;
 
 /** Whether all is as desired. */
 export const isWell = ({ end }: Pick<Account, "end">): boolean =>
@@ -50,13 +55,13 @@ export const isWell = ({ end }: Pick<Account, "end">): boolean =>
 export function messageOf(
   kind: Kind,
   account: Account,
-  more: { readonly host: string; readonly fingerprint: string; readonly since?: string },
+  more: About,
   standing: readonly Refusal[] = [],
 ): Message {
   const { service, run, time, changes, failure, end } = account;
   const refusals = [...account.refusals, ...standing];
   const outcome = end?.outcome ?? "failed";
-  const sentences = sentencesOf(kind, account, refusals, more.since).filter((one) => one !== undefined);
+  const sentences = sentencesOf(kind, account, refusals, more).filter((one) => one !== undefined);
   const rules = refusals.length === 0 || kind === "change" ? "" : `, ${rulesOf(refusals)}`;
   return {
     schemaVersion: 1,
@@ -91,53 +96,65 @@ const inOneLine = (text: string): string => text.replaceAll(":\n", ": ").replace
 
 const titlesOf = (changes: Account["changes"]): string => changes.map(changeTitle).join(", ");
 
-const adviceOf = (r: Refusal): string => remedyOf(r) ?? `Fix: ${inOneLine(r.unblock)}.`;
-
 /** The situation, the margin, what helps, and then the evidence. */
 function sentencesOf(
   kind: Kind,
   account: Account,
   refusals: readonly Refusal[],
-  since: string | undefined,
+  { since, remaining }: About,
 ): readonly (string | undefined)[] {
   const { changes, done, failure, end, seen } = account;
   // The margin that was observed before a change does not hold if the change stopped halfway.
   const margin = changes.length > done.length && !isWell(account) ? undefined : marginOf(seen);
   const did = titlesOf(done);
+  const adviceOf = (r: Refusal): string =>
+    remedyOf(r, done.some(isRecovery)) ?? `Fix: ${inOneLine(r.unblock)}.`;
+  const last = changes.length > done.length || kind === "failure" ? changes.at(-1) : undefined;
+  const why = failure === undefined ? end?.why : `${failure.what} (step ${failure.step} on ${failure.on})`;
+  const failed = `${last === undefined ? "the run" : changeTitle(last)} failed${
+    why === undefined ? "" : `: ${why}`
+  }.`;
+  const fix = failure && `Fix: ${inOneLine(failure.next)}.`;
   const details = (causes: readonly Refusal[]): readonly string[] => [
     ...new Set(refusals.map(adviceOf)),
     ...causes.map((r) => `Cause: ${r.evidence}.`),
     ...(did === "" ? [] : [`Completed before: ${did}.`]),
   ];
   switch (kind) {
-    case "change":
+    case "change": {
+      const pause = refusals.find(isUpgradePause);
+      if (pause !== undefined) {
+        return [
+          `${situationOf(pause)}.`,
+          margin,
+          `Next: ${inOneLine(pause.unblock)}.`,
+          did === "" ? undefined : `Completed before: ${did}.`,
+        ];
+      }
       return [
         `${isWell(account) ? "completed" : "in progress"}${since === undefined ? "" : ` since ${since}`}: ${
           titlesOf(changes)
         }.`,
         margin,
       ];
+    }
     case "recovery":
       return [
-        `${servesAgain(account) ? "the cluster serves again" : "resolved"}${
+        `${servesAgain(account) || remaining !== undefined ? "the cluster serves again" : "resolved"}${
           did === "" ? "" : ` after ${did}`
         }.`,
         margin,
+        ...(end?.outcome === "failed" ? [`Then ${failed}`, fix] : []),
         ...refusals.map((r) => `Next: ${situationOf(r) ?? r.evidence}. ${adviceOf(r)}`),
       ];
-    case "failure": {
-      const last = changes.at(-1);
-      const why = failure === undefined
-        ? end?.why
-        : `${failure.what} (step ${failure.step} on ${failure.on})`;
+    case "failure":
       return [
-        `${last === undefined ? "the run" : changeTitle(last)} failed${why === undefined ? "" : `: ${why}`}.`,
+        failed,
         margin,
-        failure && `Fix: ${inOneLine(failure.next)}.`,
+        fix,
         ...refusals.map((r) => `Also: ${r.evidence}. ${adviceOf(r)}`),
         ...(did === "" ? [] : [`Completed before: ${did}.`]),
       ];
-    }
     case "quorumLost":
       return ["the quorum is lost.", ...details(refusals)];
     case "refusal": {

@@ -7,6 +7,7 @@
 import { createHash } from "node:crypto";
 import { needsPerson, type Refusal } from "../model/refusal.ts";
 import type { Account } from "./run_summary.ts";
+import { isUpgradePause } from "./situation.ts";
 
 /** Kinds of messages that say that something is wrong, the worst first. */
 const WRONG = ["quorumLost", "failure", "refusal"] as const;
@@ -24,6 +25,11 @@ export interface Trouble {
   readonly covers: readonly string[];
 }
 
+const QUORUM = "quorum";
+
+/** The fingerprint of a lost quorum of this service. */
+export const quorumFingerprint = (service: string): string => hashOf([service, QUORUM]);
+
 /** What needs a person, the worst first. */
 export function troublesOf(account: Account): readonly Trouble[] {
   const { service, end, refusals, seen } = account;
@@ -36,11 +42,13 @@ export function troublesOf(account: Account): readonly Trouble[] {
       ? refusal.reason.missing.map((node) => hashOf([service, ["host", node]]))
       : [],
   });
-  const asking = refusals.filter(needsPerson).map((r) => of("refusal", aboutOf(r), r, mayPass(r, account)));
+  const asking = refusals.filter((r) => needsPerson(r) && !isUpgradePause(r)).map((r) =>
+    of("refusal", aboutOf(r), r, mayPass(r, account))
+  );
   const found = end?.outcome === "failed"
     ? [of("failure", changeOf(account) ?? "run")]
     : end?.outcome === "quorumLost"
-    ? [of("quorumLost", "quorum", refusals[0])]
+    ? [of("quorumLost", QUORUM, refusals[0])]
     : end?.outcome === "refused" || end?.outcome === "unfinished"
     ? asking
     : [];
@@ -116,3 +124,9 @@ export const lasting = (text: string): string =>
     .replaceAll(/\btime\b/g, "times")
     .replaceAll(/(?<![\w.:-])\d+(?:\.\d+)?(?:\s?(?:ms|s|min|m|h))?(?![\w:-]|\.\d)/g, "#")
     .replaceAll(/#(?: #)+/g, "#");
+
+/** The refusals of these problems that did not decide how the run ended. */
+export const standingOf = (troubles: readonly Trouble[], account: Account): readonly Refusal[] =>
+  troubles.flatMap(({ refusal }) =>
+    refusal === undefined || account.refusals.includes(refusal) ? [] : [refusal]
+  );

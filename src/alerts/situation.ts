@@ -33,6 +33,9 @@ export function changeTitle({ case: kind, subject }: NamedChange): string {
 export const isRecovery = (change: NamedChange): boolean =>
   change.case === "recover" || change.case === "restore";
 
+/** Whether an upgrade has stopped where the config asks it to. That is a notice, not a problem. */
+export const isUpgradePause = ({ reason }: Refusal): boolean => reason?.kind === "upgradePaused";
+
 /** Whether the config itself asks to stop here. */
 export const isPause = ({ reason }: Refusal): boolean =>
   reason?.kind === "paused" || reason?.kind === "upgradePaused";
@@ -53,6 +56,8 @@ export function situationOf(refusal: Refusal): string | undefined {
       return `${reason.node} is running but does not serve`;
     case "heldByPerson":
       return `the unit on ${reason.node} is ${reason.unit}`;
+    case "inMaintenance":
+      return `${reason.node} is in maintenance`;
     case "diskFull":
       return `the disk of ${reason.node} is full`;
     case "diskReadOnly":
@@ -109,14 +114,21 @@ export function marginOf(
   return `The cluster has ${healthy} of ${voters} voter${voters === 1 ? "" : "s"} and ${left}.`;
 }
 
-/** The recommended remedy as a short sentence; undefined where only the refusal's own advice can say it. */
-export function remedyOf({ remedies }: Refusal): string | undefined {
+/**
+ * The recommended remedy as a short sentence; undefined where only the refusal's own advice can say it. `recovered`: a new
+ * cluster has just replaced a lost one, and hosts that come back with their disks could revive the old one.
+ */
+export function remedyOf({ remedies }: Refusal, recovered: boolean): string | undefined {
   const [first] = remedies ?? [];
-  return first?.do === "removeMember" && first.replace === true
-    ? `Bring ${first.node} back, or replace it under \`members:\` with \`quorate edit\`.`
-    : undefined;
+  if (first?.do !== "removeMember" || first.replace !== true) return undefined;
+  const host = recovered ? `Keep ${first.node} off, and` : `Bring ${first.node} back, or`;
+  return `${host} replace it under \`members:\` with \`quorate edit\`.`;
 }
+
+/** The rule as text names it. Maintenance shares the rule `masked` in JSON and metrics, but masks no unit. */
+export const labelOf = ({ rule, reason }: Refusal): string =>
+  reason?.kind === "inMaintenance" ? "maintenance" : rule;
 
 /** "S4, S9". */
 export const rulesOf = (refusals: readonly Refusal[]): string =>
-  [...new Set(refusals.map((r) => r.rule))].join(", ");
+  [...new Set(refusals.map(labelOf))].join(", ");

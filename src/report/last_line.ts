@@ -37,7 +37,7 @@ export function lastLine(e: End, { seen, refusals, recovered }: Course, explaine
   const why = e.why === undefined || explained ? "" : `: ${e.why}`;
   const after = `${changed === 0 ? "" : `after ${count(changed, "change")} `}in ${duration(ms)}`;
   const problem = headlineOf(refusals);
-  const remedy = refusals.map(remedyOf).find((one) => one !== undefined);
+  const remedy = refusals.map((r) => remedyOf(r, recovered)).find((one) => one !== undefined);
   const rules = refusals.length === 0 ? undefined : `(${rulesOf(refusals)})`;
   if (recovered && outcome !== "quorumLost") {
     const next = outcome === "converged"

@@ -55,7 +55,7 @@ Deno.test("a recovery ends the incident, and what is still wrong starts another"
   assert.deepEqual(got.map((one) => one.kind), ["quorumLost", "recovery", "refusal", "quorumLost"]);
   assert.match(
     got[1]?.text ?? "",
-    /^metadata: the cluster serves again after recover n1\. .* Next: n3 is down\. /,
+    /^metadata: the cluster serves again after recover n1\. .* Next: n3 is down\. Keep n3 off, and replace it /,
   );
 });
 
@@ -109,4 +109,56 @@ Deno.test("an alert that cannot be sent is recorded for status until it is sent"
   } finally {
     await Deno.remove(dir, { recursive: true });
   }
+});
+
+Deno.test("a quorum that returns while a host stays down resolves only its own alert, and pages again", async () => {
+  const got = await posted(
+    { format: "pagerduty" },
+    hostDown,
+    runs.quorumLost,
+    hostDown,
+    hostDown,
+    runs.quorumLost,
+  );
+  assert.deepEqual(got.slice(2).map((one) => `${one.event_action} ${one.dedup_key}`), [
+    "resolve mg/metadata/QuorateQuorumLost",
+    "trigger mg/metadata/QuorateProblem",
+    "trigger mg/metadata/QuorateQuorumLost",
+  ]);
+  assert.match(
+    got[3]?.payload?.summary ?? "",
+    /^metadata: the cluster serves again\. .* n3 is down\. Bring n3 back/,
+  );
+  const time = "2026-01-01T00:00:00.000Z";
+  const [request] = requestsOf("alertmanager", "", {
+    ...testMessage(["a"], "mg", time),
+    kind: "recovery",
+    remaining: ["f"],
+  });
+  assert.deepEqual(JSON.stringify(request?.body).match(/Quorate\w+|(?<="endsAt":")[\d-]+/g), [
+    "QuorateQuorumLost",
+    "2026-01-01",
+    "QuorateProblem",
+    "2026-01-03",
+  ]);
+});
+
+Deno.test("the alert of a recovery includes a change that failed after it", async () => {
+  const [only] = await posted({}, [...recovered.slice(0, 2), ...runs.failed]);
+  assert.match(
+    only?.text ?? "",
+    /serves again after recover n1\. Then add n4 failed: it ended with .* Fix: /,
+  );
+});
+
+Deno.test("a requested upgrade pause is one notice, and keeps no incident open", async () => {
+  const reason = { kind: "upgradePaused", node: "n3", version: "3.6.1" } as const;
+  const paused: readonly Happening[] = [
+    { event: "refused", refusals: [{ rule: "S23", evidence: "", unblock: "remove `pause:`", reason }] },
+    { event: "runEnded", outcome: "refused", changed: 0, ms: 1 },
+  ];
+  assert.deepEqual((await posted({}, paused, paused)).map((one) => [one.kind, one.text]), [
+    ["change", "metadata: the upgrade to 3.6.1 is paused before n3. Next: remove `pause:`. (quorate on mg)"],
+  ]);
+  assert.deepEqual((await posted({}, hostDown, paused)).map((one) => one.kind), ["refusal", "recovery"]);
 });

@@ -8,6 +8,7 @@ import { after, type Asked, type Incident, judge } from "../../../src/alerts/inc
 import { type Late, missedAfter } from "../../../src/alerts/undelivered.ts";
 import { lasting, troublesOf } from "../../../src/alerts/problems.ts";
 import { events, runs } from "../report/samples.ts";
+import { recovered } from "./receiver.ts";
 
 const accountOf = (happenings: readonly Happening[]): Account => {
   const account = events("metadata", happenings).reduce<Account | undefined>(
@@ -95,6 +96,7 @@ Deno.test("troubles that take turns are each told once, and the end once", () =>
     "0 command failure",
     "1 command refusal",
     "3 command quorumLost",
+    "4 command recovery",
     "5 command recovery",
   ]);
 });
@@ -353,7 +355,7 @@ const lost = accountOf([
   { event: "runEnded", outcome: "quorumLost", changed: 0, ms: 400 },
 ]);
 
-Deno.test("one host off is one incident, whether it refuses, times out, or takes the quorum with it for a while", () => {
+Deno.test("one host off is sent once however it fails, but each loss and return of the quorum is sent", () => {
   const runs = [
     at(0, lost),
     at(8, refusedBy(silent)),
@@ -361,7 +363,12 @@ Deno.test("one host off is one incident, whether it refuses, times out, or takes
     at(10, lost),
     at(11, of("steady")),
   ];
-  assert.deepEqual(told(runs, command).said, ["0 command quorumLost", "4 command recovery"]);
+  assert.deepEqual(told(runs, command).said, [
+    "0 command quorumLost",
+    "1 command recovery",
+    "3 command quorumLost",
+    "4 command recovery",
+  ]);
   const worse = [at(0, refusedBy(silent)), at(5, refusedBy(silent)), at(6, lost)];
   assert.deepEqual(told(worse, command).said, ["1 command refusal", "2 command quorumLost"]);
 });
@@ -438,7 +445,17 @@ Deno.test("a host that stays lost for weeks does not hide what breaks again mean
     ...[at(day + 4, lost), standing(day + 5), standing(2 * day), at(3 * day, lost), standing(3 * day + 1)],
   ];
   assert.deepEqual(told([...runs, at(4 * day, of("steady"))], command), {
-    said: ["1 command refusal", "2 command quorumLost", "8 command quorumLost", "10 command recovery"],
+    said: [
+      "1 refusal",
+      "2 quorumLost",
+      "4 recovery",
+      "5 quorumLost",
+      "6 recovery",
+      "8 quorumLost",
+      "9 recovery",
+      "10 recovery",
+    ]
+      .map((one) => one.replace(" ", " command ")),
     left: undefined,
   });
 });
@@ -450,6 +467,7 @@ Deno.test("a clock that was ahead for a while does not hide what breaks again la
   assert.deepEqual(told(runs, command).said, [
     "1 command refusal",
     "2 command quorumLost",
+    "3 command recovery",
     "6 command quorumLost",
   ]);
 });
@@ -492,4 +510,38 @@ Deno.test("a change that was refused halfway, or left to another manager, is not
   ]);
   const left = accountOf([started, { event: "runEnded", outcome: "yielded", changed: 0, ms: 400 }]);
   assert.deepEqual(told([at(0, halfway), at(1, halfway), at(2, left), at(3, left)], command).said, []);
+});
+
+Deno.test("the return of a quorum is retried for the receiver that missed it, even after hours", () => {
+  const runs = [at(0, lost), ...[1, 2, 70, 140, 141].map((m) => at(m, refusedBy(silent)))];
+  assert.deepEqual(told(runs, all, (channel, run) => channel === "command" || run === 0 || run > 3).said, [
+    "0 webhook quorumLost",
+    "0 command quorumLost",
+    "1 command recovery",
+    "4 webhook recovery",
+  ]);
+});
+
+Deno.test("a second loss of the quorum is sent even if recoveries are not", () => {
+  const runs = [at(0, lost), at(1, refusedBy(silent)), at(2, lost)];
+  assert.deepEqual(told(runs, { ...command, on: ["quorumLost"] }).said, [
+    "0 command quorumLost",
+    "2 command quorumLost",
+  ]);
+});
+
+Deno.test("an undelivered recovery is retried while a host stays down, and the new incident follows it", () => {
+  const runs = [
+    at(0, lost),
+    at(1, accountOf(recovered)),
+    ...[2, 8, 9, 10, 11].map((m) => at(m, refusedBy(silent))),
+  ];
+  assert.deepEqual(told(runs, all, (channel, run) => channel === "command" || run === 0 || run > 3).said, [
+    "0 webhook quorumLost",
+    "0 command quorumLost",
+    "1 command recovery",
+    "3 command refusal",
+    "4 webhook recovery",
+    "5 webhook refusal",
+  ]);
 });

@@ -3,10 +3,11 @@
  *
  * @module
  */
+import { labelOf } from "../alerts/situation.ts";
 import type { Failure } from "../model/event.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { hang, type Line } from "./lines.ts";
-import type { NodeNotice } from "./notices.ts";
+import { isWarning, type NodeNotice } from "./notices.ts";
 
 /** What was run where, what it said, what to do now. */
 export const failureBlock = (failure: Failure): readonly Line[] => [
@@ -20,10 +21,12 @@ export const failureBlock = (failure: Failure): readonly Line[] => [
 /** The rule, what was seen, what unblocks it. Several looks may come to the same refusal: it is said once. */
 export const refusalBlock = (refusals: readonly Refusal[]): readonly Line[] =>
   [...new Map(refusals.map((r) => [`${r.rule} ${r.evidence}`, r])).values()].flatMap((r) => [
-    ...hang(`  ${r.rule.padEnd(6)} `, r.evidence, "yellow"),
+    ...hang(`  ${labelOf(r).padEnd(6)} `, r.evidence, "yellow"),
     ...hang("  fix    ", r.unblock, "bold"),
   ]);
 
 /** What to look after, in a line each. */
 export const noticeBlock = (notices: readonly NodeNotice[]): readonly Line[] =>
-  notices.map((n) => [["yellow", "  ! "], n.node === undefined ? n.text : `${n.node}: ${n.text}`]);
+  notices.map((
+    n,
+  ) => [isWarning(n) ? ["yellow", "  ! "] : "  ", n.node === undefined ? n.text : `${n.node}: ${n.text}`]);

@@ -4,7 +4,7 @@
  * @module
  */
 import { hang, type Line, type Style } from "./lines.ts";
-import { noticesOf } from "./notices.ts";
+import { isWarning, noticesOf } from "./notices.ts";
 import type { Looked } from "./status.ts";
 import { statusText } from "./status_text.ts";
 import { count, votersText } from "./format.ts";
@@ -57,14 +57,14 @@ export function fleetText(services: readonly Glance[], verbose: boolean): readon
   const brief = (one: Glance): boolean =>
     !verbose && services.length > 1 && "verdict" in one && urgencyOf(one) === "in sync" &&
     !one.target.policy.paused && !one.unsent?.length &&
-    noticesOf(one.seen, one.target.policy).every((n) => n.code === "version" || n.code === "zonesSurvived");
+    noticesOf(one.seen, one.target.policy).filter(isWarning).every((n) => n.code === "version");
   const blocks = sorted.filter((one) => !brief(one)).flatMap((one): readonly Line[] => [
     ...("failed" in one ? failedText(one) : statusText(one, verbose)),
     [],
   ]);
   const lines = sorted.filter(brief).flatMap((one): readonly Line[] => {
     if ("failed" in one) return [];
-    const { length } = noticesOf(one.seen, one.target.policy);
+    const { length } = noticesOf(one.seen, one.target.policy).filter(isWarning);
     return [[
       ["bold", `${one.seen.service} (${one.plugin}): `],
       ["green", "in sync"],

@@ -6,7 +6,7 @@
 import type { JournalRun } from "../state/journal_reader.ts";
 import type { Event } from "../model/event.ts";
 import { lasting } from "../alerts/problems.ts";
-import { changeTitle } from "../alerts/situation.ts";
+import { changeTitle, labelOf } from "../alerts/situation.ts";
 import { blank, columns, cut, type Line, type Span } from "./lines.ts";
 import { plain } from "./plain.ts";
 import { duration } from "./format.ts";
@@ -78,7 +78,7 @@ function about(events: readonly Event[]): string {
   const end = events.at(-1);
   const why = end?.event === "runEnded" ? end.why : undefined;
   const rules = events.flatMap((e) =>
-    e.event === "refused" ? e.refusals.map((r) => r.rule) : e.event === "quorumLost" ? [e.refusal.rule] : []
+    e.event === "refused" ? e.refusals.map(labelOf) : e.event === "quorumLost" ? [e.refusal.rule] : []
   );
   return [changes.join(", "), [...new Set(rules)].join(", "), why ?? ""].filter((part) => part !== "").join(
     ": ",

@@ -13,6 +13,9 @@ export interface NodeNotice extends Notice {
   readonly node?: string;
 }
 
+/** False for good news. */
+export const isWarning = ({ code }: Notice): boolean => code !== "zonesSurvived";
+
 export const PAUSED = "policy.paused is true, so nothing is changed or repaired";
 
 /** With `policy.backup: false`, a node that keeps the data of more former members than this is reported. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { labelOf } from "../alerts/situation.ts";
 import { ENVIRONMENT } from "../model/environment.ts";
 import { subjectOf } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
@@ -73,7 +74,7 @@ const withoutFunctions = (plan: ServicePlan, shared: ReadonlySet<string>): Servi
 function serviceText(plan: ServicePlan, place: (on: string) => string): string {
   const rule = "=".repeat(100);
   const refusals = plan.refusals.flatMap((r) => [
-    `# refused by ${r.rule}: ${r.evidence}`,
+    `# refused by ${labelOf(r)}: ${r.evidence}`,
     `#   to go on: ${r.unblock}`,
   ]);
   const head = [

@@ -190,14 +190,29 @@ function measuresOf(
 }
 
 /** The exit code of `status --check`: that of an `apply` that ends in this state. Routine work that is due is no problem. */
-export function checkCode({ seen, verdict }: Looked): number {
-  if (verdict.kind === "quorumLost") return exitCodeOf.quorumLost;
-  if (verdict.kind === "refused" || verdict.kind === "wait" || alarms(seen).length > 0) {
-    return exitCodeOf.refused;
-  }
+export function checkCode(looked: Looked): number {
+  const { seen, verdict } = looked;
+  const awaitsQuorum = verdict.kind === "wait" &&
+    verdict.refusals.some((r) => r.reason?.kind === "quorumLost");
+  if (verdict.kind === "quorumLost" || awaitsQuorum) return exitCodeOf.quorumLost;
+  if (verdict.kind === "refused" || alarms(seen).length > 0) return exitCodeOf.refused;
+  if (verdict.kind === "wait") return isTransient(looked) ? exitCodeOf.unfinished : exitCodeOf.refused;
   const isRoutine = verdict.kind === "steady" || verdict.change.case === "task" ||
     verdict.change.case === "prune";
   return isRoutine ? exitCodeOf.steady : exitCodeOf.unfinished;
+}
+
+/** A member whose process is younger than this may still be starting. */
+const STARTING_SECONDS = 60;
+
+/**
+ * Whether a wait is likely to end without an operator. One check cannot see how long a member has been unhealthy, so only a
+ * member that has just started is given time: a member that hangs must not count as pending work forever.
+ */
+function isTransient({ seen, uptimes = {} }: Looked): boolean {
+  const isStarting = ({ node = "" }: Member): boolean => (uptimes[node] ?? Infinity) < STARTING_SECONDS;
+  return seen.state === "held" && seen.conflicts.length === 0 &&
+    seen.members.every((m) => m.health === "healthy" || m.maintenance === true || isStarting(m));
 }
 
 /** The state of the unit on a node; a mask says more than what the unit is doing. */

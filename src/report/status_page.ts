@@ -3,10 +3,12 @@
  *
  * @module
  */
+import { labelOf } from "../alerts/situation.ts";
 import type { JournalRun } from "../state/journal_reader.ts";
 import { byUrgency, type Glance, summary } from "./fleet.ts";
 import { journalRows } from "./journal_text.ts";
 import { type Line, plainText, type Span } from "./lines.ts";
+import { isWarning } from "./notices.ts";
 import { statusParts, type Table } from "./status_text.ts";
 
 /** What the page shows. */
@@ -61,8 +63,11 @@ function serviceHtml(glance: Glance): string {
     `<section><h2>${escaped(glance.seen.service)} ${spanHtml(["dim", glance.plugin])}</h2>\n`,
     `<p class="quorum">${lineHtml(quorum)}</p>\n`,
     factsHtml([...facts, ...operation]),
-    ...refusals.map((r) => problemHtml(r.evidence, r.unblock, r.rule)),
-    ...notices.map((n) => problemHtml(n.node === undefined ? n.text : `${n.node}: ${n.text}`)),
+    ...refusals.map((r) => problemHtml(r.evidence, r.unblock, labelOf(r))),
+    ...notices.filter(isWarning).map((n) =>
+      problemHtml(n.node === undefined ? n.text : `${n.node}: ${n.text}`)
+    ),
+    ...notices.filter((n) => !isWarning(n)).map((n) => `<p>${escaped(n.text)}</p>\n`),
     tableHtml(members),
     tableHtml(nodes),
     "</section>\n",

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import type { Happening } from "../../../src/model/event.ts";
 import { any, leader, member, not, probeText, recorded, voter } from "../../../src/playbook/probe.ts";
+import { refusalBlock } from "../../../src/report/blocks.ts";
+import { fleetText } from "../../../src/report/fleet.ts";
 import { ink, plainText } from "../../../src/report/lines.ts";
 import { liveList } from "../../../src/report/live.ts";
 import { checkCode, statusDocument } from "../../../src/report/status.ts";
@@ -29,7 +31,10 @@ Deno.test("the last line gives the situation, the margin, the command and the ru
 });
 
 Deno.test("a recovery that has worked ends as a success, even if a dead host remains in the config", () => {
-  assert.match(lastLine(recovered), /^✓ metadata: the cluster serves again\. .* Next: n3 is down\. /);
+  assert.match(
+    lastLine(recovered),
+    /^✓ metadata: the cluster serves again\. .* Next: n3 is down\. Keep n3 off, and replace it /,
+  );
 });
 
 Deno.test("a pause that the config asks for is neither a refusal nor a failure", () => {
@@ -129,4 +134,47 @@ Deno.test("an edit needs a new timer if it adds a folder to write to, and not fo
   };
   assert.ok(needsTimer(`${unreachable}metrics: { textfile: /var/lib/q/q.prom }\n`));
   assert.ok(!needsTimer(unreachable.replace("n2, n3]", "n2, n4]")));
+});
+
+Deno.test("status --check counts a wait as pending, unless a member stays unhealthy or the quorum is lost", () => {
+  const verdict = { kind: "wait", why: "", refusals: [refusal] } as const;
+  const members = fiveMembers.seen.members.map((m) =>
+    m.node === "n3" ? { ...m, health: "unhealthy" as const } : m
+  );
+  const unhealthy = { ...fiveMembers, verdict, seen: { ...fiveMembers.seen, members } };
+  const reason = { kind: "quorumLost", missing: [], needed: 3, voters: 5 } as const;
+  assert.deepEqual([
+    checkCode({ ...fiveMembers, verdict }),
+    checkCode({ ...unhealthy, uptimes: { n3: 2 } }),
+    checkCode(unhealthy),
+    checkCode({ ...unhealthy, uptimes: {} }),
+    checkCode({ ...unhealthy, verdict: { ...verdict, refusals: [{ ...refusal, reason }] } }),
+  ], [5, 5, 3, 3, 4]);
+});
+
+Deno.test("a node in maintenance is not called masked", () => {
+  const held = {
+    rule: "masked",
+    evidence: "e",
+    unblock: "u",
+    reason: { kind: "inMaintenance", node: "n2" },
+  } as const;
+  const line = lastLine([
+    { event: "refused", refusals: [held] },
+    { event: "runEnded", outcome: "refused", changed: 0, ms: 1 },
+  ]);
+  assert.match(line, /metadata: n2 is in maintenance\. Nothing was changed\. \(maintenance\)$/);
+  assert.equal(refusalBlock([held]).map(plainText)[0], "  maintenance e");
+});
+
+Deno.test("a quorum that survives the loss of any zone is no warning", () => {
+  const one = {
+    ...fiveMembers,
+    unsent: [],
+    target: { ...fiveMembers.target, policy: { ...fiveMembers.target.policy, paused: false } },
+    seen: { ...fiveMembers.seen, notices: [{ code: "zonesSurvived", text: "it survives" }] },
+  } as const;
+  assert.match(ink(statusText(one), false), /^ {2}it survives$/m);
+  assert.match(statusPage({ ...hostilePage, services: [one] }), /^<p>it survives<\/p>$/m);
+  assert.doesNotMatch(ink(fleetText([one, one], false), false), /notice|survives/);
 });

@@ -28,7 +28,7 @@ const commandsElsewhere: Readonly<Record<string, string>> = {
   ...Object.fromEntries(["start", "repair", "fix"].map((c) => [c, SERVES])),
   upgrade: "set `version:` in the config, and `quorate apply` does it",
   members: "`quorate status` lists the members",
-  backup: "`quorate snapshots` lists the snapshots that apply takes",
+  snapshot: "`quorate backup` takes a snapshot, and `quorate snapshots` lists them",
 };
 
 /** What is said of a command that does not exist; `near` has those that are written in a similar way. */

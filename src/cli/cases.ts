@@ -18,67 +18,71 @@ export const cases: Readonly<Record<Case, CaseWords>> = {
   },
   restart: {
     when: "the quorum is lost because the processes are down, and the members still have their data",
-    does: "starts them with their own data",
+    does: "starts the members with their existing data",
   },
   add: {
-    when: "a node is under `members:` and is not a member yet, or was added and has never started",
+    when: "a node is under `members:` and has not joined yet, or its member was added but has never started",
     does:
       "prepares the node, adds it as a learner, starts it, waits until it is in sync, and makes it a voter",
   },
   remove: {
     when: "a member is no longer under `members:`",
-    does: "transfers leadership, removes the member, stops its service for good, and renames its data",
+    does: "transfers leadership, removes the member, stops its service permanently, and renames its data",
   },
   replace: {
-    when: "one member is to be removed and one node to be added",
-    does: "removes a dead member before the new one joins, and a healthy one after that",
+    when: "one member must be removed and one node must be added",
+    does:
+      "replaces the old member. A dead member is removed before the new node joins. A healthy member is removed afterwards",
   },
   retire: {
-    when: "a node has data or an enabled unit of this cluster, and is no longer a member",
-    does: "stops the service there for good, and renames its data",
+    when: "a node is no longer a member, but still has this cluster's data or an enabled unit",
+    does: "stops the service on that node permanently, and renames the data directory",
   },
   repairCrashed: {
-    when: "the process of a member is down, or does not finish its start, and its data is there",
-    does: "starts it and waits until it is healthy; it tries at most policy.repairTries times",
+    when: "a member still has its data, but its process is down or does not finish starting",
+    does:
+      "starts the member and waits until the member is healthy. Quorate tries at most policy.repairTries times",
   },
   repairWiped: {
-    when: "a member has lost its data, and its disk is proven to be empty and not just unmounted",
+    when: "a member has lost its data, and its disk is verified as empty, not just unmounted",
     does:
-      "removes the member and adds the node again with a new id, or, where the service allows it, sends the data again",
+      "removes the member and adds the node again with a new id. If the service allows it, the member keeps its id and receives the data again instead",
   },
   rebuild: {
     when: "the service's own error proves that a member's data is damaged, or you run `quorate rebuild`",
-    does: "stops the member and renames its data while the others hold the quorum; `repairWiped` follows",
+    does:
+      "stops the member and renames its data while the other members hold the quorum. The case `repairWiped` follows",
   },
   repairConfig: {
     when: "a setting or the peer URL of a member differs from the config",
-    does: "changes it and restarts the members that need it, one at a time, the leader last",
+    does:
+      "corrects the setting or URL. Members that need a restart are restarted one at a time, the leader last",
   },
   upgrade: {
-    when: "the config names a `version:` that a member does not run yet, and nothing else is to be changed",
+    when: "a member does not yet run the `version:` in the config, and no other change is pending",
     does:
-      "installs the new binary on its node and restarts it, one member at a time, the leader last; if it does not start, the " +
+      "installs the new binary and restarts each member, one at a time, the leader last. If a member does not start, its " +
       "previous binary is restored",
   },
   downgrade: {
     when:
-      "the config names an earlier `version:` than a member runs, and `policy.upgrade.downgrade` allows it",
+      "a member runs a later version than `version:` names, and `policy.upgrade.downgrade` allows a downgrade",
     does:
-      "lets the service convert its data to the format of that version, then installs the binary on each node and restarts " +
-      "the member, one at a time, the leader last",
+      "lets the service convert its data to the format of the earlier version. Then Quorate installs that version and restarts " +
+      "each member, one at a time, the leader last",
   },
   prune: {
     when: "everything is healthy, and a node has more renamed data than policy.backup.keep allows",
-    does: "deletes the oldest of it, but never the newest of a cluster",
+    does: "deletes the oldest renamed data, but keeps each cluster's newest",
   },
   task: {
     when: "a task of the playbook is due on a member",
-    does: "runs its steps, one member at a time, the leader last",
+    does: "runs the task's steps on one member at a time, the leader last",
   },
   recover: {
     when: "you run `quorate recover`, because the quorum is lost for good",
     does:
-      "starts a new cluster from the disk with the newest data; the next changes add the other hosts with empty disks",
+      "starts a new cluster from the disk with the newest data. Later changes add the other hosts with empty disks",
   },
   restore: {
     when: "you run `quorate restore`, to start again from a snapshot",
@@ -86,6 +90,6 @@ export const cases: Readonly<Record<Case, CaseWords>> = {
   },
   quorumLost: {
     when: "too few members can start with their own data",
-    does: "changes nothing: it names the missing hosts, and what brings the cluster back",
+    does: "changes nothing. The message lists the missing hosts and explains how to bring the cluster back",
   },
 };

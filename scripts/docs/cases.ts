@@ -33,7 +33,7 @@ export async function casesPage(): Promise<string> {
     "<!-- Made by `deno task docs` of src/cli/cases.ts and the playbook of etcd. -->",
     "Each run compares the members in the config with those of the service, and finds the next change. A change belongs to " +
     "one of these cases. Repairs come first, then dead members are removed, then new ones are added. After each change " +
-    "the run looks again.",
+    "Quorate checks the nodes again.",
     "The steps below are those of `examples/quorate.yaml` with sample members, and for `upgrade` and `downgrade` those of " +
     "`examples/upgrade.yaml`. `quorate explain CASE` prints them for your " +
     "config, with each command, and `quorate plan -v` prints what would run now. Before each step the " +

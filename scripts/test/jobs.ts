@@ -41,6 +41,12 @@ const groups: Readonly<Record<string, Group>> = {
   lab: { args: test, each: filesIn("test/lab"), real: true },
 };
 
+/** These vary what other tests on real hosts show. A whole run has them only with `--long`, so that it stays under 20 minutes. */
+const VARIATIONS: ReadonlySet<string> = new Set(
+  "adopt_zookeeper begins_again bootstrap_killed comeback effects fleets forms matrix partition slow_start zookeeper_static"
+    .split(" ").map((name) => `test/lab/${name}_test.ts`),
+);
+
 /** The names that a command line may have. */
 export const groupNames: readonly string[] = Object.keys(groups);
 
@@ -51,7 +57,7 @@ export const groupNames: readonly string[] = Object.keys(groups);
 const times: Readonly<Record<string, number>> = written;
 
 /**
- * The jobs of these names, or of groups or folders of these names; all where nothing is named. The longest first. `long`: tests on
+ * The jobs of these names, or of groups or folders of these names; the default run where nothing is named. The longest first. `long`: tests on
  * hosts play all that they can.
  */
 export function jobsOf(names: readonly string[], long = false): readonly Job[] {
@@ -64,7 +70,7 @@ export function jobsOf(names: readonly string[], long = false): readonly Job[] {
     }))
   );
   const asked = names.length === 0
-    ? all
+    ? all.filter((job) => long || !VARIATIONS.has(job.name))
     : all.filter((job) => names.some((name) => job.group === name || job.name.startsWith(name)));
   return asked.toSorted((a, b) => (times[b.name] ?? 0) - (times[a.name] ?? 0));
 }

@@ -41,11 +41,15 @@ export async function runAll(
     }
   };
   const computes = jobs.filter((job) => !job.real), hosts = jobs.filter((job) => job.real);
+  const hasHosts = hosts.length > 0;
   const onHosts = (): Promise<void> => ready.then(() => lane(hosts));
   await Promise.all([
-    // Who has nothing left to compute helps the others.
+    // A lane whose queue is empty helps with the other one.
     ...Array.from({ length: computing }, () => lane(computes).then(onHosts)),
-    ...Array.from({ length: real }, onHosts),
+    ...Array.from(
+      { length: real },
+      (_, at) => onHosts().then(() => at === 0 && hasHosts ? lane(computes) : undefined),
+    ),
   ]);
   return ends;
 }

@@ -76,7 +76,8 @@ const isOf = (task: string, key: string): boolean => key.startsWith(`task:${task
 const notNow = (task: string, service: string): Refusal => ({
   rule: "S7",
   evidence: `the task ${task} interrupts each member in turn, and not all members are healthy`,
-  unblock: `repair the members that \`quorate status ${service}\` names, or wait until their maintenance has ended`,
+  unblock:
+    `repair the members that \`quorate status ${service}\` names, or wait until their maintenance has ended`,
   reason: { kind: "stepForbids", step: task },
 });
 

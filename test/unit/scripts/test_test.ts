@@ -11,7 +11,7 @@ Deno.test("every test file is in one job", () => {
     [...Deno.readDirSync(new URL(folder, root))].flatMap(({ name, isDirectory }) =>
       isDirectory ? files(`${folder}/${name}`) : name.endsWith("_test.ts") ? [`${folder}/${name}`] : []
     );
-  const jobs = jobsOf([]).map((job) => job.name);
+  const jobs = jobsOf([], true).map((job) => job.name);
   const wrong = files("test").filter((file) =>
     jobs.filter((job) => job === file || file.startsWith(`${job}/`)).length !== 1
   );
@@ -19,7 +19,7 @@ Deno.test("every test file is in one job", () => {
 });
 
 Deno.test("jobs are named by group, folder or file, and the longest begins", () => {
-  const all = jobsOf([]);
+  const all = jobsOf([], true);
   assert.deepEqual([...new Set(all.map((job) => job.group))].sort(), groupNames.toSorted());
   const known: Readonly<Record<string, number>> = times;
   const seconds = all.map((job) => known[job.name] ?? 0);

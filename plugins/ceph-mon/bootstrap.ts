@@ -54,8 +54,8 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
         rule: "S1",
         evidence: `${node} belongs to a storage cluster: there is ${trace}`,
         unblock:
-          "start the monitors of that cluster, and take them over: `quorate init --from HOST`. If there is none, because " +
-          `it was destroyed on purpose or is still to be made, move ${trace} on ${node} away`,
+          "start the monitors of that cluster, and take them over: `quorate init --from HOST`. If that " +
+          `cluster was destroyed on purpose or was never created, move ${trace} on ${node} away`,
         reason: { kind: "holdsData", node },
       };
   }

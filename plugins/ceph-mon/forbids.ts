@@ -23,7 +23,8 @@ export function nameTwice(o: CephMonOptions, nodes: readonly HostNode[]): Object
   return {
     rule: "S22",
     evidence: `${names.join(" and ")} have monitors of the same name`,
-    unblock: "correct `ids:` under `options:`: a node that is not there has a monitor of its own name",
+    unblock:
+      "correct `ids:` under `options:`: for a node that is not listed there, the monitor is named after the node",
     reason: { kind: "unsupported", what: "nameTwice", nodes: names },
   };
 }
@@ -105,7 +106,7 @@ function holdsStrangers(n: HostNode, seen: Observation, o: CephMonOptions): Obje
 const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection | undefined =>
   Object.values(seen.nodes).every((f) => detailsOf(f).stretched === undefined) ? undefined : {
     rule: "S22",
-    evidence: "the storage cluster is in stretch mode, where no monitor joins without a location",
+    evidence: "the storage cluster is in stretch mode, where a new monitor needs a location",
     unblock: `add the monitor on ${name} by hand, with its location; Quorate manages it from then on`,
     reason: { kind: "unsupported", what: "stretchMode", node: name },
   };
@@ -137,7 +138,7 @@ function noRoom({ name }: HostNode, seen: Observation): Objection | undefined {
   return {
     rule: "S22",
     evidence:
-      `less than 5 % of the disk with the data directory of ${name} is free, and no monitor starts there`,
+      `less than 5 % of the disk with the data directory of ${name} is free, so a monitor cannot start there`,
     unblock: `free some space on ${name}; the next run continues`,
     reason: { kind: "diskFull", node: name },
   };
@@ -149,7 +150,7 @@ const joinsNow = (f: NodeFacts | undefined): Objection | undefined =>
     ? {
       rule: "S8",
       evidence: `the monitor on ${f.node} is joining`,
-      unblock: "nothing to do: the next run looks again",
+      unblock: "nothing to do: the next run checks again",
       reason: { kind: "notServing", node: f.node },
       passes: true,
     }

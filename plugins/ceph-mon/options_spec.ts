@@ -12,7 +12,7 @@ export const MONITOR_NAME = "^[A-Za-z0-9][A-Za-z0-9._-]*$";
 export const cephMonOptions = {
   ids: {
     kind: "map",
-    doc: "The names of monitors by node, where a monitor is not called as its node is.",
+    doc: "Monitor names by node, for monitors that are not named after their node.",
     keys: MONITOR_NAME,
     example: "n1",
     values: MONITOR_NAME,
@@ -22,7 +22,7 @@ export const cephMonOptions = {
   createCluster: {
     kind: "boolean",
     doc:
-      "Creates a new storage cluster if no node has any trace of one. Without it only a cluster that exists is managed.",
+      "Creates a new storage cluster if no node has any trace of one. Without this option, Quorate manages only an existing cluster.",
     default: false,
   },
   port: {
@@ -35,7 +35,7 @@ export const cephMonOptions = {
   },
   legacyPort: {
     kind: "integer",
-    doc: "The port of the older protocol v1 on monitors that join. 0: they do not speak it.",
+    doc: "The port of the older protocol v1 on monitors that join. 0 disables v1.",
     default: 6789,
     min: 0,
     max: 65535,

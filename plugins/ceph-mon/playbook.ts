@@ -127,8 +127,8 @@ export const cephMonPlaybook = playbook<Bound>()({
         "must-be-no-member",
         must(
           isNoMember(f.node),
-          `${f.node.name} has just become a member, or the others hold no quorum without it`,
-          "nothing to do: the next run looks again",
+          `${f.node.name} has just become a member, or the other monitors have no quorum without it`,
+          "nothing to do: the next run checks again",
           { actionable: false },
         ),
       ),
@@ -191,7 +191,7 @@ export const cephMonPlaybook = playbook<Bound>()({
   recover: (f) => {
     const s = scene(f);
     const about =
-      `make a store of one monitor from a copy of that of ${f.node.name}, with all that it has accepted`;
+      `build a single-monitor store from a copy of the store of ${f.node.name}, including all accepted updates`;
     return again(f, f.seen, (n) => kept(n, s), {
       whose: f.memberId,
       unit: [],
@@ -210,7 +210,7 @@ export const cephMonPlaybook = playbook<Bound>()({
         makeReady(
           f.node,
           sh`${ready(f.node, s)} ${file} && rm -f -- ${file}`,
-          `make a store of one monitor of it, beside the data directory of ${f.node.name}`,
+          `build a single-monitor store from the snapshot, next to the data directory of ${f.node.name}`,
         ),
       ],
     });

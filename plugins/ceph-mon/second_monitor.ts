@@ -38,7 +38,7 @@ export const startSecond = (n: HostNode, o: CephMonOptions, first: string, k: Se
     ),
     {
       title:
-        `start the monitor on ${n.name} again: ${first} has taken it into its list, and serves nothing without it`,
+        `start the monitor on ${n.name} again: ${first} has added that monitor to its list, and has no quorum without it`,
       on: node(n),
       effect: starts(n, "itself"),
       onlyIf: not(isNoMember(n)),
@@ -77,7 +77,7 @@ export function mayNotStartSecond(
     evidence:
       `${
         first.node ?? first.id
-      } serves nothing without ${n.name}, which ended before it had joined. ${n.name} is not started ` +
+      } has no quorum without ${n.name}, which exited before it finished joining. ${n.name} is not started ` +
       `while an old monitor may be on ${on}`,
     unblock:
       `see that ${on} can be reached and has no data of a monitor, or delete what is gone for good under \`nodes:\`: ` +

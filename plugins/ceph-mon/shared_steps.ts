@@ -130,7 +130,8 @@ export const prepare = (n: HostNode, s: Scene) => [stageToJoin(n, s), make(n, s)
 /** Joins by itself: it copies the data first, and is in no list before it has it. */
 export const enter = (n: HostNode, s: Scene) => [
   step(`start:${n.name}`, run(sh`quorate_start ${kept(n, s).unit} later`), {
-    title: `start the monitor on ${n.name}: it copies the data and votes then; writes pause for up to 5 s`,
+    title:
+      `start the monitor on ${n.name}: it copies the data, then becomes a voter; writes pause for up to 5 s`,
     on: node(n),
     effect: starts(n, "existing", { votes: true }),
     unless: up(n),

@@ -60,7 +60,7 @@ function withoutProgram(bound: Bound, change: Change, seen: Observation): Refusa
   return bare && {
     rule: "node",
     evidence:
-      `${bare.name} has no etcd, and options.archives has no version that the other members could run with`,
+      `${bare.name} has no etcd, and options.archives has no version that is compatible with the other members`,
     unblock: `install the members' version of etcd on ${bare.name}, or add it to options.archives`,
     reason: { kind: "lacksPrograms", node: bare.name, programs: [bound.etcd.binary] },
   };

@@ -75,7 +75,7 @@ export const etcdOptions = {
     pattern: "^[a-z_][a-z0-9_-]{0,31}$",
     example: "etcd",
   },
-  binary: { kind: "path", doc: "The etcd program on the node.", default: "/usr/bin/etcd" },
+  binary: { kind: "path", doc: "The etcd binary on the node.", default: "/usr/bin/etcd" },
   tls: {
     kind: "group",
     doc: "Certificates on the node; with them, all URLs are https.",
@@ -111,7 +111,7 @@ export const etcdOptions = {
     kind: "map",
     doc:
       "For upgrades and new nodes: release archives, or .deb or .rpm packages, on the management node, by " +
-      "version. Each is the output of sha256sum.",
+      "version. Each value is the output of sha256sum.",
     keys: VERSION,
     example: "3.6.17",
     values: `^(?:${FILE}|${PACKAGE}(?:\n${PACKAGE})*)\n?$`,
@@ -119,7 +119,8 @@ export const etcdOptions = {
   },
   installCommands: {
     kind: "map",
-    doc: "The same by a command of your own, by version: it runs on the node and installs etcd at `binary`.",
+    doc:
+      "Your own install command for each version, as an alternative to archives. The command runs on the node and installs etcd at `binary`.",
     keys: VERSION,
     example: "3.6.17",
   },

@@ -140,7 +140,7 @@ function switchedAtOnce(
       evidence:
         `with these settings ${node.name} could not talk to ${stranger}: only one of them would use SASL`,
       unblock:
-        "turn SASL on by three applies, each with one more of these set to true: quorum.auth.enableSasl, " +
+        "turn SASL on in three applies. In each apply, set the next of these to true: quorum.auth.enableSasl, " +
         "quorum.auth.learnerRequireSasl, quorum.auth.serverRequireSasl. Turn it off in the opposite order",
       reason: { kind: "unsupported", what: "saslAtOnce", node: node.name },
     };
@@ -160,7 +160,7 @@ function switchedAtOnce(
     }
     return {
       rule: "S24",
-      evidence: `${who} cannot be asked whether it uses TLS, and the servers change over together`,
+      evidence: `${who} cannot be asked whether it uses TLS, and all servers must switch together`,
       unblock: `bring ${who} back, or put its host under nodes:`,
       reason: { kind: "memberSilent", member: silent.id, node: silent.node },
     };
@@ -169,7 +169,7 @@ function switchedAtOnce(
   return other === undefined ? undefined : {
     rule: "S22",
     evidence:
-      `with these settings ${node.name} could not talk to ${other}: one of them would use TLS, and the other none`,
+      `with these settings ${node.name} could not talk to ${other}: one of them would use TLS, and the other would not`,
     unblock:
       'set both under options.settings, sslQuorum: "true" and portUnification: "false" (or "false" and "false", ' +
       "without TLS): Quorate then switches all servers over in rounds",
@@ -223,7 +223,7 @@ function nobodyMay(o: ZooKeeperOptions, change: Change, seen: Observation): Refu
     rule: "S22",
     evidence: `Quorate has no super user to change the members with on ${through.join(", ")}: ${
       o.auth === undefined
-        ? "options.auth is left out, and these servers have no super user that Quorate made"
+        ? "options.auth is not set, and Quorate has not created a super user on these servers"
         : `the file ${o.auth} (options.auth) does not exist or cannot be read`
     }`,
     unblock:
@@ -247,10 +247,10 @@ function beforeItsName(change: Change, seen: Observation): Refusal | undefined {
   if (latches && away.length === 0) return undefined;
   return {
     rule: "S22",
-    evidence: "the ensemble has no name yet, and gets one only while all its voters serve" +
+    evidence: "the ensemble has no name yet, and Quorate can name it only while all its voters serve" +
       (away.length === 0 ? "" : `; not seen to serve: ${away.map((m) => m.node ?? m.name).join(", ")}`),
     unblock: away.length === 0
-      ? "set members: to the servers that it has now, and apply; then change the list"
+      ? "set members: to the ensemble's current servers, and apply; then change the list"
       : "start ZooKeeper there, or remove that server from the ensemble by hand; then apply",
     reason: { kind: "unsupported", what: "unnamed", nodes: away.map((m) => m.node ?? m.name) },
     ...(away.length === 0
@@ -279,7 +279,7 @@ function noId(o: ZooKeeperOptions, seen: Observation): Refusal {
     rule: "S22",
     evidence: written
       ? "all 255 server ids have been used, and a new server needs an unused one"
-      : "/quorate does not say which server ids have been used, and Quorate needs that to change members",
+      : "/quorate does not say which server ids have been used, and Quorate needs that list to change members",
     unblock: written
       ? `make sure that no disk of a former server can come back; then, ${set("set")} the highest id in use`
       : `${set("create", ", where HIGHEST is")} the highest id that a server of this ensemble ever had`,

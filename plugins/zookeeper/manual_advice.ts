@@ -25,5 +25,5 @@ export const inShell = (command: string): string =>
 export const giveRights = (voters: Voters): string =>
   `${
     withRestarts("set superUser to the name of that user in zoo.cfg", voters)
-  }. Or put \`digest super:PASSWORD\`, of a ` +
-  "super user (superDigest), into a file on each host, and name it: options.auth";
+  }. Or put \`digest super:PASSWORD\`, for a ` +
+  "super user (superDigest), into a file on each host, and set options.auth to that file";

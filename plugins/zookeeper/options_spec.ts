@@ -45,7 +45,7 @@ export const zookeeperOptions = {
   dataLogDir: {
     kind: "path",
     doc:
-      "The directory of the transaction logs, if they have one of their own, as on a disk of their own. Default: the data " +
+      "The directory of the transaction logs, if they are stored separately, such as on a dedicated disk. Default: the data " +
       "directory.",
     exclusive: "path",
   },
@@ -81,13 +81,13 @@ export const zookeeperOptions = {
   },
   tls: {
     kind: "group",
-    doc: "Certificates for the PEM key stores and trust stores that settings names.",
+    doc: "Certificates for the PEM key stores and trust stores that are configured under `settings`.",
     options: { issue: issueOption },
   },
   clientSasl: {
     kind: "path",
     doc:
-      "A JAAS file on the node, if clients must log in with SASL. Quorate logs in as the user of its section Client " +
+      "A JAAS file on the node, if clients must log in with SASL. Quorate logs in as the user in the file's Client section " +
       "(DigestLoginModule). Default: no login.",
   },
   quorumPort: {
@@ -110,12 +110,12 @@ export const zookeeperOptions = {
     kind: "path",
     doc:
       "A file on the node with the credentials of a user who may reconfigure, such as `digest super:PASSWORD`. Default: " +
-      "Quorate makes a super user on each node; only units that Quorate wrote accept it.",
+      "Quorate makes a super user on each node; that user works only with units that Quorate wrote.",
   },
   ensemble: {
     kind: "string",
     doc:
-      "NAME HIGHEST, for an ensemble that others built: a name for it, and the highest server id that it ever used. The " +
+      "NAME HIGHEST, for an adopted ensemble: a name for the ensemble, and the highest server id that it has ever used. The " +
       "first apply stores both in the znode /quorate. After that, this option has no effect.",
     pattern: "^[0-9A-Za-z]{1,64} [0-9]{1,3}$",
     example: "5f3c09a1 3",
@@ -127,7 +127,7 @@ export const zookeeperOptions = {
     pattern: "^[a-z_][a-z0-9_-]{0,31}$",
     example: "zookeeper",
   },
-  java: { kind: "path", doc: "The Java program on the node, 9 or later.", default: "/usr/bin/java" },
+  java: { kind: "path", doc: "The Java binary on the node, version 9 or later.", default: "/usr/bin/java" },
   classPath: {
     kind: "string",
     doc: "The class path for ZooKeeper's shell, and for units that Quorate writes.",

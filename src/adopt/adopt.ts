@@ -96,7 +96,7 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
       ...last.remarks,
       ...unseen.map(({ name, trouble }): Remark => ({
         kind: "note",
-        what: `${name} was not looked at, so its entry is a guess from the record: ${trouble.detail}`,
+        what: `${name} was not checked, so its entry is a guess from the member list: ${trouble.detail}`,
         now: `${NAME_IT}. Otherwise ${trouble.unblock}; then see \`quorate plan\``,
       })),
       ...advice(best.plan),
@@ -107,7 +107,7 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
 
 /** The members' addresses may be on a network of the service's own, which SSH does not use. */
 const NAME_IT =
-  "if SSH reaches that host at another address, run init again and name it with a further --from HOST";
+  "if SSH reaches that host at another address, run init again with that address as an additional --from HOST";
 
 /** The member list, and the checked hosts that run members. */
 interface FoundRecord {
@@ -158,7 +158,7 @@ async function findRecord(
 const outNote = (seen: Observation): Remark => ({
   kind: "note",
   what: `the other members hold the quorum, so the member list was read from them: ${whyUnread(seen)}`,
-  now: "see the service's log there, and restart no other member until that one serves again",
+  now: "see the service's log there, and restart no other member until this member serves again",
 });
 
 /** What the first look at the members has to say of their versions. */
@@ -166,7 +166,7 @@ const advice = ({ seen }: ServicePlan): readonly Remark[] =>
   Object.values(seen.nodes).flatMap((n) => n.notices).filter((n) => n.code === "version").map(({ text }) => ({
     kind: "note",
     what: text,
-    now: "nothing for this config; `quorate status` reports it until it is done",
+    now: "nothing for this config; `quorate status` reports the problem until it is fixed",
   }));
 
 /** A repair is refused on a node that lacks a program. That should not show only at the first failure. */
@@ -207,19 +207,21 @@ function whichRuns(plugins: readonly Adopter[], hosts: readonly Probed[]): Adopt
     return {
       kind: "stop",
       what: `${where}: no ${names(plugins, "and no")} runs there`,
-      now: "start it, or name a host where it runs: Quorate reads the cluster from a running member",
+      now: "start the service, or name a host where it runs: Quorate reads the cluster from a running member",
     };
   }
   return others.length === 0 ? one : {
     kind: "stop",
     what: `${where}: ${names(found, "and")} run there`,
-    now: `say which: --service ${names(found, "or --service")}; each can have a config of its own`,
+    now: `choose one with --service ${names(found, "or --service")}; each service can have its own config`,
   };
 }
 
 const noMember = ({ name }: Host, members: readonly Member[]): Remark => ({
   kind: "stop",
-  what: `${name} runs no member of the first host's cluster, which has ${members.map(memberText).join(", ")}`,
+  what: `${name} does not run a member of the first host's cluster, which has ${
+    members.map(memberText).join(", ")
+  }`,
   now: "take over one cluster at a time; a config can have a service for each",
 });
 

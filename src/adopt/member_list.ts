@@ -49,7 +49,7 @@ const lastingDifference = (lists: string): Refused =>
   stop(
     `the members have different member lists, and these did not change between checks: ${lists}`,
     "give all members the same list, with the same spelling of each address. Make sure that all members serve. Then restart " +
-      "those whose list you changed one at a time, and wait each time until the member serves again",
+      "the changed members one at a time. After each restart, wait until the member serves again",
   );
 
 /** The members, as those say who hold the quorum; or why they cannot be read. */
@@ -72,8 +72,8 @@ export async function readRecord(
   const untouched = nodes.find((n) => n.view?.pristine === "yes");
   if (untouched !== undefined) {
     return stop(
-      `${untouched.node} runs only the default of its package: one member on localhost, to which nothing was ever ` +
-        "written",
+      `${untouched.node} runs only the package's default setup: one member on localhost that has never been ` +
+        "written to",
       "there is nothing to take over: `quorate init` writes a config for a new cluster",
     );
   }

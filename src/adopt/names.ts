@@ -47,5 +47,5 @@ export const namesakes = (
     what: `this machine has managed another cluster, ${known}, under the name ${name}`,
     now:
       `unless that cluster is gone, give this service another name in the config before the first apply: ` +
-      "snapshots are kept by that name",
+      "snapshots are stored under the service name",
   }];

@@ -80,14 +80,14 @@ export function withoutQuorum(seen: Observation, { listed, stopped, unreached }:
   const unknown = unreached.length + checked.filter((f) => !isOut(f)).length;
   if (listed && unknown < quorumOf(checked.length + stopped.length + unreached.length, 0).needed) {
     return stop(
-      `the cluster serves no reads, so its members are not certain: ${evidence}`,
+      `the cluster serves no reads, so its member list cannot be confirmed: ${evidence}`,
       "bring members back until it serves writes, then try again",
       "quorumLost",
     );
   }
   return stop(
     `no member that was checked serves reads, and it is unknown whether the others hold the quorum: ${evidence}`,
-    "name the hosts of the other members as SSH reaches them, each with a further --from HOST. If no member " +
+    "name the hosts of the other members as SSH reaches them, each with an additional --from HOST. If no member " +
       "serves, the quorum is lost: bring members back first. Do not restart a member that serves",
     "unreached",
   );

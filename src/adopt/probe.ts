@@ -88,8 +88,8 @@ function troubleOf(reply: Reply): Trouble {
   const how = reply.kind === "timedOut" ? "too late" : "incomplete";
   return {
     code: "unreachable",
-    detail: `the look at it came back ${how}`,
-    unblock: "see what its shell prints, and how busy it is",
+    detail: `the check of the host came back ${how}`,
+    unblock: "check what the login shell prints, and the load on the host",
   };
 }
 

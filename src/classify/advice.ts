@@ -56,7 +56,7 @@ export function rejoining(
   }
   const remedies = removalOf(i, member);
   const text = remedies.length > 0 && !isRemovable(i, member)
-    ? `put another node in the place of ${node.name} under \`members:\``
+    ? `replace ${node.name} with another node under \`members:\``
     : `remove ${node.name} from \`members:\`, apply, and add it again`;
   return { text, remedies };
 }
@@ -70,7 +70,7 @@ export function orRebuild(i: Input, node: HostNode, r: Refusal): Refusal {
     ...r,
     unblock:
       `${r.unblock}; if the data is unusable, run \`quorate rebuild ${service} ${node.name}\`, which ` +
-      "renames it and copies the data of the other members",
+      "renames the data directory and copies the data from the other members",
     remedies: [...r.remedies ?? [], quorate("rebuild", service, node.name)],
   };
 }

@@ -153,7 +153,7 @@ export function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
   if (f.data.state === "unknown") {
     return {
       rule: "S3",
-      evidence: `the data directory of ${n.name} cannot be judged: ${f.data.why ?? "it could not be read"}`,
+      evidence: `the data directory of ${n.name} cannot be checked: ${f.data.why ?? "it could not be read"}`,
       unblock: f.data.identity === "none" && typeof f.latch !== "string"
         ? `mount its disk, or correct the options; if its data is gone for good, move its latch in ` +
           `/var/lib/quorate/${i.target.service} away on ${n.name}`
@@ -169,7 +169,7 @@ export function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
     return {
       rule: "S15",
       evidence: `${n.name} holds data that is not from a former member of this cluster`,
-      unblock: `look at that data; if nobody needs it, move it out of the data directory`,
+      unblock: `inspect that data; if nobody needs it, move it out of the data directory`,
       reason: { kind: "holdsData", node: n.name, member, cluster },
     };
   }
@@ -178,7 +178,7 @@ export function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
       rule: "S3",
       evidence: f.process === "no"
         ? `${n.name} is in use: ${f.view?.trouble}`
-        : `the service runs on ${n.name}, which is no member`,
+        : `the service runs on ${n.name}, which is not a member`,
       unblock: `${
         f.lock === "held" ? "wait: another run may be adding it; if it stays so, " : ""
       }find out what it is, and stop it on ${n.name}`,

@@ -39,7 +39,7 @@ function outOfOrder(i: Input, m: Member): Finding {
     const r: Refusal = {
       rule: bad ? "S4" : "S24",
       evidence: `${memberText(m)} cannot be reached over SSH (${f?.trouble?.detail ?? "unknown"}), and ` +
-        (bad ? "the other members say that it does not answer" : "no other member knows how it is"),
+        (bad ? "the other members say that it does not answer" : "no other member reports its state"),
       unblock: `bring ${memberText(m)} back, or put another node in its place under \`members:\``,
       reason: { kind: "memberSilent", member: m.id, node: m.node },
       ...(bad && m.node !== undefined
@@ -89,13 +89,13 @@ function correctedFirst(i: Input, m: Member): readonly Finding[] {
 /** Its process runs: it may be well again in a moment, or once it has loaded its data. */
 export function notYetHealthy(n: HostNode, f: NodeFacts): Finding {
   const starts = f.unit.active === "activating";
-  const look = `look at the log of the service on ${n.name}, at its network and at its disk`;
+  const look = `check the service's log, the network and the disk on ${n.name}`;
   return wait(`${n.name} runs and is not healthy yet`, {
     rule: "S5",
     evidence: `${n.name} ${starts ? "is still starting:" : "runs and is unhealthy:"} ${
       f.view?.trouble ?? "it serves no reads"
     }`,
-    unblock: starts ? `nothing to do while it loads its data; if it does not end, ${look}` : look,
+    unblock: starts ? `nothing to do while it loads its data; if loading does not finish, ${look}` : look,
     reason: { kind: "notServing", node: n.name },
   });
 }
@@ -166,7 +166,7 @@ function unproven(i: Input, m: Member, n: HostNode, f: NodeFacts): Refusal {
           : `that of member ${f.data.identity.memberId}`
       }`
       : f.data.state === "blank"
-      ? `the data of member ${m.id} on ${n.name} holds no vote: it was restored by hand, or first started on an empty disk`
+      ? `the data of member ${m.id} on ${n.name} has no record of a vote: the data was restored by hand, or the member was started on an empty disk`
       : `the data of member ${m.id} is not found on ${n.name}: ${
         f.data.why ?? "it may be wiped, or its disk may not be mounted"
       }`,
@@ -174,7 +174,7 @@ function unproven(i: Input, m: Member, n: HostNode, f: NodeFacts): Refusal {
       ? text
       : isElsewhere(f)
       ? `correct the data directory of ${n.name} under \`options:\``
-      : `mount the right disk on ${n.name}, or correct the path of its data; if that is gone for good, ${text}`,
+      : `mount the right disk on ${n.name}, or correct the path of its data; if the data is gone for good, ${text}`,
     reason: f.data.state !== "present" ? { kind: "dataMissing", node: n.name, member: m.id } : {
       kind: "wrongData",
       node: n.name,

@@ -35,7 +35,7 @@ export const alertsSchema = v.strictObject({
   command: optional(
     v.pipe(
       v.array(text("text, in quotes where it could be read as a number"), "a list of words"),
-      v.minLength(1, "a list of words, the first an absolute path"),
+      v.minLength(1, "a list of words that starts with an absolute path"),
       about(
         "A program, by its absolute path, and its arguments. It gets each alert as JSON on its standard input.",
       ),

@@ -175,7 +175,7 @@ export function* sameHosts(nodes: readonly NodeConfig[]): Generator<Finding> {
         place: ["nodes", name, "host"],
         said: {
           message: `${sameHost} and ${name} are the same host: ${login}`,
-          expected: "a host, or at least an ssh port, of its own",
+          expected: "a different host, or at least a different ssh port",
         },
       };
     } else if (sameAddress !== undefined) {
@@ -250,7 +250,7 @@ export function* warnings(
   if (policy.stabilizeMs >= policy.deadlineMs) {
     yield warn(
       ["policy", "stabilize"],
-      "no run lasts long enough to see that a change has held",
+      "no run lasts long enough to confirm that a change is stable",
       "stabilize has to be shorter than deadline",
     );
   }
@@ -258,7 +258,7 @@ export function* warnings(
     yield warn(
       ["policy", "backup"],
       `no snapshot is taken before changes of ${name}`,
-      "leave backup out to have one",
+      "remove the backup setting to get snapshots",
     );
   }
 }

@@ -21,7 +21,7 @@ const HOST =
 export const text = (expected: string, pattern = TEXT) =>
   v.pipe(v.string(expected), v.regex(pattern, expected));
 export const name = text(
-  "a name of letters, digits, '.', '_' and '-', 63 at most, the first a letter or digit",
+  "a name of letters, digits, '.', '_' and '-' that starts with a letter or digit and has at most 63 characters",
   NAME,
 );
 export const host = text("a host name or an address, without user and port", HOST);

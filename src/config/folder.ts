@@ -88,7 +88,7 @@ export function together(files: readonly Loaded[]): readonly Loaded[] {
       const others = twice.slice(0, 4).filter((other) => other !== file).slice(0, 3).map(({ path }) => path);
       add(file, name, {
         message: `${name} is a service of ${others.join(", ")}${twice.length > 4 ? ", …" : ""} as well`,
-        expected: "a name of its own: memory, journal and locks are kept by it",
+        expected: "a unique name: state, journal and locks are stored under the service name",
       });
     }
   }

@@ -46,7 +46,9 @@ export const backupSchema = v.union([
       keep: optional(
         v.pipe(
           integer(1, 1_000_000),
-          about("How many snapshots before changes are kept, and how many sets of old data on each node."),
+          about(
+            "How many pre-change snapshots to keep, and how many old data directories to keep on each node.",
+          ),
         ),
         10,
       ),
@@ -56,11 +58,19 @@ export const backupSchema = v.union([
       verify: optional(v.pipe(flag, about("Restore each backup on a follower as a test. Default: true."))),
       retain: optional(v.pipe(
         v.strictObject({
-          last: count("Keep this many of the newest.", 1, RETENTION_DEFAULTS.last),
-          daily: count("Also keep the newest of this many days.", 0, RETENTION_DEFAULTS.daily),
-          weekly: count("Also keep the newest of this many weeks.", 0, RETENTION_DEFAULTS.weekly),
+          last: count("Keep this many of the newest backups.", 1, RETENTION_DEFAULTS.last),
+          daily: count(
+            "Also keep the newest backup of each day, for this many days.",
+            0,
+            RETENTION_DEFAULTS.daily,
+          ),
+          weekly: count(
+            "Also keep the newest backup of each week, for this many weeks.",
+            0,
+            RETENTION_DEFAULTS.weekly,
+          ),
         }, "a map of last, daily and weekly"),
-        about("How many scheduled backups are kept, here and at each copy."),
+        about("How many scheduled backups are kept, locally and at each copy destination."),
       )),
       copyTo: optional(v.pipe(
         v.array(
@@ -79,10 +89,10 @@ export const backupSchema = v.union([
       )),
       encryptTo: optional(v.pipe(
         v.array(
-          text("a public key of age, which starts with age1", /^age1[a-z0-9]{58,}$/),
+          text("an age public key, which starts with age1", /^age1[a-z0-9]{58,}$/),
           "a list of public keys of age",
         ),
-        v.minLength(1, "a list of public keys of age, one at least"),
+        v.minLength(1, "a list of at least one age public key"),
         about("Encrypt the copies for these age recipients."),
       )),
     }, BACKUP),
@@ -169,7 +179,7 @@ export function* maintenanceProblems({ plugin, policy }: ServiceConfig, place: P
     yield ofBackup("every", `the plugin ${plugin.name} has no backups`, "remove every");
   }
   if (encryptTo !== undefined && copyTo.length === 0) {
-    yield ofBackup("encryptTo", "only copies are encrypted, and there are none", "add copyTo");
+    yield ofBackup("encryptTo", "only copies are encrypted, and no copies are configured", "add copyTo");
   }
   if (new Set(copyTo.map(({ url }) => url)).size < copyTo.length) {
     yield ofBackup("copyTo", "copyTo has the same URL twice", "give each target its own path or prefix");
@@ -190,5 +200,7 @@ export const rebootSchema = v.pipe(
       about("Begin a reboot only between these times, in UTC, such as `02:00-05:00`."),
     ),
   }, "a map with window"),
-  about("Reboot hosts on which an update asks for it, one at a time. Every service on a host must allow it."),
+  about(
+    "Reboot hosts that need it after an update, one at a time. Every service on the host must allow reboots.",
+  ),
 );

@@ -22,7 +22,7 @@ export const publishSchema = v.pipe(
       ),
       command: v.exactOptional(v.pipe(
         v.array(text("text, in quotes where it could be read as a number"), "a list of words"),
-        v.minLength(1, "a list of words, the first an absolute path"),
+        v.minLength(1, "a list of words that starts with an absolute path"),
         about(
           "A program and its arguments. It runs after the file is written, with the list on its standard input.",
         ),
@@ -30,7 +30,7 @@ export const publishSchema = v.pipe(
     }, "a map with format, and file, command or both"),
     "a list of maps with format, and file, command or both",
   ),
-  about("Where the client addresses go whenever the members change. Default: nowhere."),
+  about("Where to publish the client addresses whenever the members change. Default: nowhere."),
 );
 
 export function* publishProblems(all: readonly Publication[], place: Finding["place"]): Generator<Finding> {

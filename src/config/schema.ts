@@ -53,7 +53,7 @@ const sshSchema = v.strictObject({
   jump: optional(
     v.pipe(
       text("[user@]host[:port], several joined by commas, or none", WORD),
-      about("The host to go through; none overrides ssh_config."),
+      about("The jump host. The value `none` turns off a jump host from ssh_config."),
     ),
   ),
   client: optional(
@@ -74,7 +74,7 @@ const sshSchema = v.strictObject({
 export type WrittenSsh = v.InferOutput<typeof sshSchema>;
 
 export const nodeSchema = v.strictObject({
-  host: v.pipe(host, about("Where SSH goes: a name, an address, or a Host of ssh_config.")),
+  host: v.pipe(host, about("The SSH destination: a name, an address, or a Host from ssh_config.")),
   address: optional(
     v.pipe(host, about("The address of the node in the network of the service. Default: host.")),
   ),
@@ -85,7 +85,10 @@ export const nodeSchema = v.strictObject({
     ),
     {},
   ),
-  ssh: optional(v.pipe(sshSchema, about("Settings that differ from ssh: at the top.")), {}),
+  ssh: optional(
+    v.pipe(sshSchema, about("SSH settings for this node. They override the top-level `ssh:`.")),
+    {},
+  ),
 }, "a map with host, such as { host: 10.0.0.11 }");
 
 const policySchema = v.strictObject(
@@ -129,7 +132,7 @@ const policySchema = v.strictObject(
           "true, or a list of units, such as [patroni.service]",
         ),
         about(
-          "Units that depend on the service's unit, and that the removal of a member may stop for good; true allows all.",
+          "Dependent systemd units that Quorate may stop permanently when it removes a member; true allows all.",
         ),
       ),
     ),
@@ -137,7 +140,7 @@ const policySchema = v.strictObject(
       v.pipe(
         flag,
         about(
-          "Allow the removal of a member whose host is in no config, although Quorate cannot stop it from coming back.",
+          "Allow the removal of a member whose host is not in the config. Quorate cannot stop such a member from coming back.",
         ),
       ),
       false,
@@ -145,13 +148,15 @@ const policySchema = v.strictObject(
     repairTries: optional(
       v.pipe(
         integer(1, 1_000_000),
-        about("How often one repair is tried, over several runs, before it is only reported."),
+        about(
+          "How many times Quorate tries a repair, across runs. After that, Quorate only reports the problem.",
+        ),
       ),
       5,
     ),
     alertAfter: optional(
       duration(
-        "How long hosts must have been out of reach before an alert is sent. A lost quorum does not wait.",
+        "How long hosts must have been out of reach before an alert is sent. A lost quorum is reported immediately.",
       ),
       "5m",
     ),
@@ -161,7 +166,7 @@ const policySchema = v.strictObject(
           v.pipe(
             v.literal("before-last", "before-last"),
             about(
-              "Stop an upgrade before its last member, because the former version cannot start after that. To go on, remove this.",
+              "Stop an upgrade before its last member, because the previous version cannot start after that. To continue, remove this setting.",
             ),
           ),
         ),
@@ -251,7 +256,10 @@ const lockSchema = v.strictObject({
     about("The etcd that has the leases: the name of an etcd service in this file, or URLs."),
   ),
   ttl: optional(
-    duration("After this time without a sign of life, a manager loses its services to the others.", 5_000),
+    duration(
+      "If a manager does not renew its lease for this long, the other managers take over its services.",
+      5_000,
+    ),
     "30s",
   ),
   ca: optional(v.pipe(file, about("The CA of an https etcd, in PEM. Default: the CAs of the system."))),
@@ -260,7 +268,9 @@ const lockSchema = v.strictObject({
   prefix: optional(
     v.pipe(
       text("a prefix such as /quorate/lock/"),
-      about("The prefix of the keys in etcd. Two fleets with the same service names need different ones."),
+      about(
+        "The prefix of the keys in etcd. Two fleets with the same service names need different prefixes.",
+      ),
     ),
     "/quorate/lock/",
   ),
@@ -292,7 +302,7 @@ export const fileSchema = <N extends v.GenericSchema, S extends v.GenericSchema>
     alerts: optional(
       v.pipe(
         alertsSchema,
-        about("Messages to people: about changes, and about the start and the end of an incident."),
+        about("Alerts about changes, and about the start and the end of an incident."),
       ),
     ),
   }, "a map of version, nodes, services, ssh, lock, metrics and alerts");

@@ -155,7 +155,7 @@ const spans = (node: Node | undefined, text: string): boolean =>
 
 const BAD_MERGE: Said = { message: "<< cannot merge this", expected: "an alias of a map, or a list of them" };
 const TOO_MANY: Said = {
-  message: "the aliases of this file contain themselves or multiply without end",
+  message: "the aliases of this file are circular or expand too far",
   expected: "fewer aliases of aliases",
 };
 const TOO_DEEP: Said = { message: "the file cannot be read: it is nested too deeply" };

@@ -87,7 +87,7 @@ function saidOf(error: YAMLError, marked: string, line: string): Said {
     case "MISSING_CHAR":
       if (/^(<{7}|={7}|>{7})/.test(line)) {
         return {
-          message: "this is left from a merge",
+          message: "this is a merge conflict marker",
           expected: "one of the two versions, without these lines",
         };
       }

@@ -153,12 +153,13 @@ const tooFew = (short: Electorate, held: ReadonlySet<string>): Refusal => ({
   rule: "S20",
   evidence: `the lock is held on ${short.nodes.filter((n) => held.has(n)).length} of the ${short.size} ` +
     `${short.name} nodes, and ${quorumOf(short.size, 0).needed} are needed`,
-  unblock: "look at the network between here and the nodes; the next run goes on",
+  unblock: "check the network between this machine and the nodes; the next run continues",
   reason: { kind: "notLocked" },
 });
 const cannotLock = (node: string, why: string): Refusal => ({
   rule: "S20",
   evidence: `the lock on ${node} could not be taken: ${why}`,
-  unblock: `make ${node} reachable and /run/quorate on it writable; a majority of the nodes has to be locked`,
+  unblock:
+    `check that ${node} is reachable and that its /run/quorate is writable. Quorate must lock a majority of the nodes`,
   reason: { kind: "notLocked", node },
 });

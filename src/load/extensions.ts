@@ -59,7 +59,7 @@ export class Own implements OwnFiles {
     }
     if (!PLUGIN_NAME.test(plugin.name) || this.#taken.includes(plugin.name)) {
       return wrong({
-        message: `a plugin of one's own cannot be called "${plugin.name}"`,
+        message: `a custom plugin cannot be called "${plugin.name}"`,
         expected: `a word, and none of ${this.#taken.join(", ")}`,
       });
     }
@@ -70,7 +70,7 @@ export class Own implements OwnFiles {
         message: `the options of the plugin cannot be read: ${
           error instanceof Error ? error.message : error
         }`,
-        expected: "for each option a kind, a doc, and what that kind takes",
+        expected: "a kind and a doc for each option, plus the fields that the kind requires",
       });
     }
     return { path, plugin, guard: (service) => guardPlugin(service, this.modules, path) };

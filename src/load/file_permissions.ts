@@ -42,7 +42,7 @@ export function distrust(
   if (owner === null || mode === null || uid === null) return undefined;
   if (owner !== 0 && owner !== uid) {
     return {
-      message: `${path} belongs to uid ${owner}, who could change what runs here`,
+      message: `${path} belongs to uid ${owner}, who could change the code that Quorate runs`,
       hint: uid === 0 ? `chown root ${path}` : `chown it to yourself (uid ${uid}) or to root`,
     };
   }

@@ -113,7 +113,9 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
       return [[name, (...args: readonly unknown[]): unknown => {
         try {
           const answer: unknown = hook.apply(hooks, args);
-          if (isLate(answer)) throw new TypeError("it is async, and its answer is needed at once");
+          if (isLate(answer)) {
+            throw new TypeError("the function is async, but must return its result synchronously");
+          }
           return answer;
         } catch (error) {
           const refusal = refusalOf("plugin", `${prefix}${name} threw`, modules.problemOf(error, path));

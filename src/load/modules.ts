@@ -28,7 +28,7 @@ const RUNNING = `${SCHEME}running/`;
 /** Where the modules that stand for the running ones find them: one process, one of each. */
 const KEY = Symbol.for("quorate.running");
 
-const WAITS = "it does not finish loading: it waits for an `await` that stands outside of all functions";
+const WAITS = "it does not finish loading: it is stuck on a top-level `await`";
 
 /** A problem that was found while the runtime asked for a module. */
 class Found extends Error {
@@ -166,12 +166,12 @@ export class Modules {
         const names = [from, ...circle].map((one) => relative(dirname(from), one) || basename(one));
         refuse({
           message: `the imports go in a circle: ${names.join(" → ")}`,
-          hint: "move what both need into a file of its own; types are imported with `import type`",
+          hint: "move the shared code into a separate file; types are imported with `import type`",
         });
       }
       this.#import(from, path);
       if (!exists(path)) {
-        refuse({ message: `there is no file ${path}`, expected: "a relative path with its ending, .ts" });
+        refuse({ message: `there is no file ${path}`, expected: "a relative path that ends with .ts" });
       }
       return this.#urlOf(path);
     }
@@ -227,7 +227,7 @@ export class Modules {
       fd = openSync(path, "r");
       const distrust = distrustOf(path, fstatSync(fd), Deno.uid());
       if (distrust === undefined) return readFileSync(fd);
-      const expected = "a file that only you or root can write, in folders of which that is true as well";
+      const expected = "a file that only you or root can write, in folders that only you or root can write";
       throw this.#stop(this.problem(path, undefined, { ...distrust, expected }));
     } catch (error) {
       if (error instanceof Found) throw error;

@@ -66,13 +66,13 @@ export function runningOn(
     return stop(
       `${called} runs in a container, which is not supported yet: the container runtime may restart it at any time, so ` +
         "Quorate cannot keep it stopped (S16, S17)",
-      `run ${called} from a systemd unit on the host itself, one member at a time, and adopt it then`,
+      `run ${called} from a systemd unit on the host itself. Convert one member at a time, then adopt the cluster`,
     );
   }
   if (own.length === 0 && processes.length > 0) {
     return stop(
       `${called} runs under a user's own systemd`,
-      "run it from a unit of the system, and adopt it then",
+      "run it from a system-wide unit, then adopt it",
     );
   }
   const named = wishes.unit === undefined ? own : own.filter((p) => p.unit === wishes.unit);
@@ -81,7 +81,7 @@ export function runningOn(
     return own.length === 0
       ? stop(
         `no ${called} runs there`,
-        "start it, or name a host where it runs: Quorate reads the cluster from a running member",
+        "start the service, or name a host where it runs: Quorate reads the cluster from a running member",
       )
       : stop(
         `${wishes.unit} runs no ${called}; ${own.map((p) => p.unit).join(", ")} does`,
@@ -91,17 +91,20 @@ export function runningOn(
   if (others.length > 0) {
     return stop(
       `more than one ${called} runs there: ${named.map((p) => p.unit).join(", ")}`,
-      "say which: --option unit=…; a config can have a service for each",
+      "choose one with --option unit=…; a config can have one service for each unit",
     );
   }
   if (one.unit === "-") {
     return stop(
       `${called} was started by hand, not by a systemd unit`,
-      "write a unit for it and start it from there, one member at a time, and adopt it then",
+      "write a systemd unit, and restart the members under that unit one at a time. Then adopt the cluster",
     );
   }
   if (!isUnit(one.unit)) {
-    return stop(`its unit is called ${one.unit}, which options.unit cannot name`, "give it another name");
+    return stop(
+      `its unit is called ${one.unit}, which is not a valid value for options.unit`,
+      "give it another name",
+    );
   }
   return one;
 }

@@ -30,7 +30,7 @@ export function isLate(given: unknown): boolean {
 /** Why this is no list of steps. */
 export const noList = (given: unknown): string =>
   isLate(given)
-    ? "the function is async, and its steps are needed at once: remove async and await"
+    ? "the function is async, but must return its steps synchronously: remove async and await"
     : "the function must return a list: [step(…)]";
 
 /** How many steps were made so far: a function that makes some and returns nothing lacks its `return`. */

@@ -335,7 +335,7 @@ export const latch = (n: HostNode, k: ServiceLayout, former: readonly string[] =
 export const leaveLatch = (n: HostNode, seen: Observation, k: ServiceLayout) =>
   given(typeof seen.nodes[n.name]?.latch === "object" && n, (at) => [
     step(`leave-latch:${at.name}`, run(sh`quorate_unmark ${k.service} latch`), {
-      title: `delete the record on ${at.name} of which member it was (latch)`,
+      title: `delete the recorded member id on ${at.name} (latch)`,
       on: node(at),
       effect: effect("unlatches", at),
       idempotent: true,

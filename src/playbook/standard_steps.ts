@@ -81,7 +81,7 @@ export const mustBeEmpty = (n: HostNode, isBlank: boolean) =>
     must(
       isBlank ? dataBlank(n) : dataEmpty(n),
       `${n.name} holds data again`,
-      "nothing to do: the next run looks again",
+      "nothing to do: the next run checks again",
       { actionable: false },
     ),
   );
@@ -92,7 +92,7 @@ export const mustBeServed = (n: HostNode) =>
     "must-be-served",
     must(
       quorumHeld,
-      `the others hold no quorum without ${n.name}`,
+      `the other members have no quorum without ${n.name}`,
       "bring the others back first; the next run continues",
     ),
   );

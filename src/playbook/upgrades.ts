@@ -83,7 +83,7 @@ export const upgradesBy = (
   const wanted = wantedOf(text, by.sources);
   if (wanted === undefined) {
     const example = by.paths.at(-1)?.[1] ?? "1.2";
-    const evidence = `the config asks for ${by.called} ${text}, which is no version`;
+    const evidence = `the config asks for ${by.called} ${text}, which is not a valid version`;
     return no("version", evidence, `set \`version:\` to a version such as "${example}"`, text);
   }
   // Observers are not managed, and lie on no node that could tell their version.
@@ -160,13 +160,15 @@ function upgradeOf(
     );
   }
   if (node === undefined) {
-    const evidence = `${memberText(member)} is on no node of the config, so it cannot be upgraded to ${text}`;
+    const evidence = `${
+      memberText(member)
+    } is not on any node in the config, so it cannot be upgraded to ${text}`;
     return refuse("memberElsewhere", evidence, "add its host under `nodes:`");
   }
   if (to === undefined) {
     return refuse(
       "noProgram",
-      `${node.name} needs ${called} ${text}, and the config does not say where it comes from`,
+      `${node.name} needs ${called} ${text}, and the config does not say how to install that version`,
       "name its packages in options.archives, or a command in options.installCommands",
     );
   }
@@ -174,7 +176,7 @@ function upgradeOf(
   if (sourceOf(sources, from) === undefined) {
     return refuse(
       "noFormer",
-      `${node.name} ${has}, and the config does not say how to install that again if ${next} does not start`,
+      `${node.name} ${has}, and the config does not say how to reinstall that version if ${next} does not start`,
       `add ${from} beside ${next} in options.archives or options.installCommands`,
       from,
     );
@@ -185,7 +187,7 @@ function upgradeOf(
   const step = { member, node, from, to: next, ...(noWayBack === true ? { noWayBack } : {}) };
   return tried === undefined ? down ? { ...step, down } : step : no(
     "failedBefore",
-    `${called} ${next} did not work on ${tried.node}, and the former version does`,
+    `${called} ${next} did not work on ${tried.node}, but the previous version works`,
     ifFailed(tried.node),
     next,
     tried.node,

@@ -9,7 +9,7 @@ import type { Acting, Asking, Safe } from "./step.ts";
 import type { Where } from "./where.ts";
 
 const NO_GUARD =
-  "it has no guard: a step that changes something says why it can run twice, with unless, onlyIf or idempotent: true";
+  "it has no guard: a step that changes something must be safe to run twice. Declare that with unless, onlyIf or idempotent: true";
 const WHERE = "node(n), anyVoter(), onLeader or management";
 const EFFECTS = "nothing, starts(n, …), restarts(n), configures(n, …), removes(m), …";
 
@@ -114,7 +114,7 @@ function wrongEffect(effect: unknown): string | undefined {
 
 function wrongGuard({ unless, onlyIf, idempotent, verify }: Fields): string | undefined {
   if (idempotent !== undefined && idempotent !== true) {
-    return `idempotent is ${written(idempotent)}: only true says something`;
+    return `idempotent is ${written(idempotent)}: the only valid value is true`;
   }
   return Object.entries({ unless, onlyIf, verify }).filter(([, probe]) => probe !== undefined)
     .map(([name, probe]) => wrongProbe(name, probe)).find((wrong) => wrong !== undefined);

@@ -86,7 +86,7 @@ export function heldByPerson(
   if (masked) {
     return {
       rule: "masked",
-      evidence: `the unit on ${n.name} is masked: a person did that`,
+      evidence: `the unit on ${n.name} is masked: an operator did that`,
       unblock: `if it may run again: \`systemctl unmask\` it on ${n.name}`,
       reason: { kind: "heldByPerson", node: n.name, unit: "masked" },
       remedies: [{ do: "unit", node: n.name, verb: "unmask" }],
@@ -100,7 +100,7 @@ export function heldByPerson(
   ) {
     return {
       rule: "masked",
-      evidence: `the unit on ${n.name} is stopped and disabled: a person did that${
+      evidence: `the unit on ${n.name} is stopped and disabled: an operator did that${
         f.latch === "none" ? ", or the host was installed anew" : ""
       }`,
       unblock: `if it may run again: \`systemctl enable\` it on ${n.name}, and Quorate starts it`,

@@ -43,7 +43,7 @@ export function absentMeansProvenAbsent(
   return [s1(
     { kind: "vanished", cluster: memory.clusterId },
     `${target.service} existed before (cluster ${memory.clusterId}), and now no host has any trace of it`,
-    "find out where the data went; if the cluster was destroyed on purpose, delete this service's memory from the " +
+    "find out where the data went; if the cluster was destroyed on purpose, delete this service's stored state from the " +
       "state directory",
   )];
 }
@@ -95,14 +95,14 @@ function trace(
           : `the service already answers on ${n.name}${
             f.view.trouble === undefined ? "" : `: ${f.view.trouble}`
           }`,
-        "find out what it is; if nobody needs it, stop it and move its data away",
+        "identify that service; if nobody needs it, stop it and move its data away",
       ),
     ];
   }
   if (f.data.state === "unknown") {
     return [s1(
       { kind: "unreadable", node: n.name, what: "data" },
-      `the data directory of ${n.name} cannot be judged: ${f.data.why ?? "it could not be read"}`,
+      `the data directory of ${n.name} cannot be checked: ${f.data.why ?? "it could not be read"}`,
       `make it readable, mount its disk, or correct the options`,
     )];
   }
@@ -211,7 +211,7 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
     { kind: "bootstrapLostData", nodes: wiped },
     `an unfinished bootstrap started ${
       wiped.join(", ")
-    }, and the data is gone since then: a new start could lose ` +
+    }, and the data has since been lost: a new start could lose ` +
       "acknowledged writes",
     `if nothing was written yet, stop the service, delete its data and /var/lib/quorate/${target.service} on all ` +
       "nodes, and run again",

@@ -37,7 +37,7 @@ export function forgetting(target: Target, seen: Observation, clusterId: string)
         refusal(
           "S1",
           { kind: "notInConfig", node: name, cluster: clusterId },
-          `${name} was a voter of cluster ${clusterId} and is not under \`nodes:\`, so nobody can look at it`,
+          `${name} was a voter of cluster ${clusterId} and is not under \`nodes:\`, so Quorate cannot check it`,
           `add ${name} under nodes: again, to prove that nothing of the cluster is left there`,
         )
       ),
@@ -52,7 +52,7 @@ const refusal = (
   rule: Refusal["rule"],
   reason: Reason,
   evidence: string,
-  unblock = "see what is there, and try again",
+  unblock = "inspect the host, and try again",
 ): Refusal => ({
   rule,
   evidence,
@@ -81,7 +81,7 @@ function against(f: NodeFacts, clusterId: string): readonly Refusal[] {
       "S1",
       { kind: "runs", node: f.node, cluster: running },
       `${
-        running === clusterId ? `cluster ${clusterId} runs` : "the service, or something like it, runs"
+        running === clusterId ? `cluster ${clusterId} runs` : "the service, or a similar process, is running"
       } on ${f.node}`,
       `if cluster ${clusterId} is no longer needed, stop it there first`,
     )];
@@ -91,7 +91,7 @@ function against(f: NodeFacts, clusterId: string): readonly Refusal[] {
     return [refusal(
       "S3",
       { kind: "unreadable", node: f.node, what: "data" },
-      `the data on ${f.node} cannot be judged: ${why ?? "it could not be read"}`,
+      `the data on ${f.node} cannot be checked: ${why ?? "it could not be read"}`,
       `mount the disk; if it is gone for good, delete /var/lib/quorate/…/latch on ${f.node} by hand`,
     )];
   }
@@ -103,7 +103,7 @@ function against(f: NodeFacts, clusterId: string): readonly Refusal[] {
       "S15",
       { kind: "holdsData", node: f.node, cluster: typeof identity === "string" ? undefined : clusterId },
       `${f.node} holds data of cluster ${typeof identity === "string" ? "that cannot be read" : clusterId}`,
-      "look at that data; if nobody needs it, move it out of the data directory",
+      "inspect that data; if nobody needs it, move it out of the data directory",
     )];
   }
   return [];

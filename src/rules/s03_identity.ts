@@ -29,8 +29,8 @@ export const twoNodesOneMember = (m: RecordedMember, nodes: readonly string[]): 
     nodes.join(", ")
   }`,
   unblock:
-    "if they are one machine under two names, remove one of them from `nodes:`; if not, find out which of them is a " +
-    "copy, stop it, and move its data and its latch in /var/lib/quorate away",
+    "if they are one machine under two names, remove one of them from `nodes:`. Otherwise, find out which one is a " +
+    "copy. Stop the copy, and move its data and its latch in /var/lib/quorate away",
   reason: { kind: "memberTwice", member: m.id, nodes },
 });
 
@@ -98,7 +98,7 @@ export function foreignData(
     evidence:
       `${other.node} holds data or a latch of cluster ${other.clusterId}, and this service is cluster ${own}`,
     unblock:
-      `if ${other.node} belongs to another service, remove it from this one; if that cluster is gone for ` +
+      `if ${other.node} belongs to another service, remove the node from this service. If that cluster is gone for ` +
       `good, stop the service on ${other.node}, and move its data and its latch in /var/lib/quorate away`,
     reason: { kind: "foreignData", node: other.node, cluster: other.clusterId, own },
   }];

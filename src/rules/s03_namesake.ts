@@ -29,7 +29,8 @@ export function namesake(target: Target, seen: Observation): readonly Refusal[] 
       found.map((f) => f.name).join(", ")
     }: its data is in ` +
       `${first.latch.dataPath}, and this one uses ${first.dataPath}`,
-    unblock: `if these are two services, rename this one under \`services:\`; if it is one, correct its ` +
+    unblock:
+      `if these are two services, rename this one under \`services:\`; if they are the same service, correct its ` +
       "dataDir under `options:`",
     reason: { kind: "foreignData", node: first.name, cluster: first.latch.clusterId },
   }];

@@ -107,7 +107,7 @@ export function nobodyToSpare(
       `${n === 1 ? "voter" : "voters"} does not serve during a restart (no data is at risk)`,
     unblock:
       `${by} when clients can wait (\`quorate explain ${change.case} --node ${node.name}\` shows the steps), ` +
-      "or add members: with three or more, apply does it",
+      "or add members: with three or more, apply does the restart",
     reason: { kind: "restartStopsAll", node: node.name, settings, peerUrl, voters: n },
   };
 }

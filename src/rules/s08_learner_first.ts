@@ -31,7 +31,7 @@ export function promoteInSync(member: Member | undefined, node: string): Refusal
     evidence: member === undefined
       ? `${node} is not a member yet, so it cannot be promoted`
       : `the learner on ${node} (${member.id}) is not in sync with the leader yet`,
-    unblock: `look at the log of ${node}: it may still be loading the leader's snapshot`,
+    unblock: `check the log of ${node}: it may still be loading the leader's snapshot`,
     reason: member === undefined
       ? { kind: "notRecorded", node }
       : { kind: "notInSync", node, member: member.id },

@@ -28,8 +28,8 @@ export function capped(
   return {
     rule: "S9",
     evidence:
-      `${who} has to wait: this run has removed ${removals.done} of ${removals.votersAtStart} voters, and one run removes ` +
-      `no more`,
+      `${who} has to wait: this run has removed ${removals.done} of ${removals.votersAtStart} voters, which is the limit for one ` +
+      `run`,
     unblock: "nothing to do: the next run continues",
     reason: {
       kind: "enoughRemoved",

@@ -33,7 +33,7 @@ export function onlyOlder(seen: Observation, node: string, paths: readonly strin
   const refuse = (evidence: string, path?: string): Refusal => ({
     rule: "S14",
     evidence,
-    unblock: `nothing to do: it stays; if nobody needs it, delete it on ${node} by hand`,
+    unblock: `nothing to do: the data is kept; if nobody needs it, delete it on ${node} by hand`,
     reason: { kind: "asideNeeded", node, path },
     actionable: false,
   });

@@ -49,7 +49,7 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
     return refuse(
       { kind: "unreadable", node, what: "owner" },
       `${node} holds ${data.state === "damaged" ? "damaged " : ""}data, and its member id cannot be read`,
-      `look at that data; if nobody needs it, move it out of the data directory`,
+      `inspect that data; if nobody needs it, move it out of the data directory`,
     );
   }
   const { clusterId, memberId } = data.identity;
@@ -75,7 +75,7 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
   if (seen.state !== "held") {
     return refuse(
       { kind: "lastCopy", node, member: memberId },
-      `the quorum is not held, so the data on ${node} (member ${memberId}) may be the last copy`,
+      `there is no quorum, so the data on ${node} (member ${memberId}) may be the last copy`,
       "first bring the quorum back",
     );
   }

@@ -15,8 +15,8 @@ export function cannotFence(member: Member, removeUnfenced: boolean): Refusal | 
     evidence:
       `member ${member.id} (${member.name || "never started"}, ${
         member.peerUrls.join(", ")
-      }) is on no node ` +
-      "of the config, so nobody can stop it from coming back",
+      }) is not on any node ` +
+      "in the config, so Quorate cannot stop it from coming back",
     unblock: "add its host under `nodes:` (not to `members:`), or set policy.removeUnfenced: true",
     reason: { kind: "cannotFence", member: member.id },
     remedies: [{ do: "set", key: "policy.removeUnfenced", value: true }],

@@ -37,11 +37,11 @@ function withoutData({ node, data, joining }: NodeFacts): string {
     case "blank":
       return joining === true
         ? `${node} ended before it had joined`
-        : `the data on ${node} holds no vote: its disk was wiped, or somebody restored it and has not started it yet`;
+        : `the data on ${node} has no record of a vote: the disk was wiped, or the data was restored and the member has not started since`;
     case "empty":
       return `${node} has lost its data`;
     default:
-      return `the data on ${node} cannot be judged: ${data.why ?? "it could not be read"}`;
+      return `the data on ${node} cannot be checked: ${data.why ?? "it could not be read"}`;
   }
 }
 
@@ -54,7 +54,7 @@ function mayBeGivenUp(seen: Observation, { node, fenced, decider }: NodeFacts): 
   const other = seen.nodes[decider];
   return other?.reached === true && other.latch !== "unknown"
     ? undefined
-    : `${node} was fenced so that ${decider} could start a new cluster, and ${decider} cannot be asked whether it did`;
+    : `${node} was fenced so that ${decider} could start a new cluster, and ${decider} cannot be asked whether that cluster started`;
 }
 
 /** The unit has failed, or systemd starts it again and again. */

@@ -42,7 +42,7 @@ export function nobodyElse(seen: Observation, node: string): Refusal | undefined
   return free === undefined ? undefined : s19(
     { kind: "notFenced", node: free.node },
     `${free.node} is not fenced, and could serve beside ${node}`,
-    "run the command again: it looks again first",
+    "run the command again: it checks the hosts again first",
   );
 }
 
@@ -60,8 +60,8 @@ export function servesNow(seen: Observation, replaced: readonly string[] = []): 
     `the quorum is held: cluster ${id} serves${on === "" ? "" : ` on ${on}`}`,
     given
       ? "a recovery was about to replace this cluster, and the new cluster has not served yet. To finish the recovery, " +
-        `stop the old cluster on ${on} and run this again: what was written to it since is lost. To keep the old ` +
-        "cluster, delete the latch of the new one, and apply brings all back"
+        `stop the old cluster on ${on} and run this again; writes to the old cluster since the recovery began are lost. To keep the old ` +
+        "cluster, delete the latch of the new cluster, then apply to bring all members back"
       : id !== undefined && replaced.includes(id)
       ? "this cluster was replaced in an earlier recovery. Bring the hosts of its successor back; or, if they are gone for " +
         `good, stop the service on ${on}, and run this again`
@@ -86,7 +86,7 @@ export function unaccounted(
   const wrong = gone.filter((name) => !known.has(name) && !voters.includes(name)).map((name) =>
     s19(
       { kind: "noSuchHost", node: name },
-      `${name} is not under \`nodes:\`, and was no voter of the lost cluster`,
+      `${name} is not under \`nodes:\`, and was not a voter of the lost cluster`,
       "check the name: --gone takes names under nodes: and voters of the lost cluster",
     )
   );
@@ -95,7 +95,7 @@ export function unaccounted(
       name,
       s19(
         { kind: "notInConfig", node: name },
-        `${name} was a voter and is not under \`nodes:\`, so nobody can fence it`,
+        `${name} was a voter and is not under \`nodes:\`, so Quorate cannot fence it`,
         `add ${name} under nodes: again; or, if it is gone for good with its disk, add --gone ${name}`,
       ),
     )

@@ -29,7 +29,7 @@ export function pausedBefore(
     rule: "S23",
     evidence: `${node.name} is the last member that runs ${from}. ` +
       (noWayBack
-        ? `After its upgrade to ${to} nobody can join with ${from} (policy.upgrade.pause)`
+        ? `After its upgrade to ${to} no member can join with ${from} (policy.upgrade.pause)`
         : `Its upgrade to ${to} is the point of no return: after that Quorate cannot just put ${from} back ` +
           "(policy.upgrade.pause)"),
     unblock:

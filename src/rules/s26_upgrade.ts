@@ -39,7 +39,9 @@ export function othersWell(
   if (joins !== undefined) {
     return {
       rule: "S26",
-      evidence: `${memberText(joins)} is still joining, and ${node.name} waits with its upgrade to ${to}`,
+      evidence: `${
+        memberText(joins)
+      } is still joining, so ${node.name} must wait before its upgrade to ${to}`,
       unblock: "nothing to do: the upgrade begins when all members are voters",
       reason: { kind: "joinUnderWay", member: joins.id, node: node.name },
       actionable: false,

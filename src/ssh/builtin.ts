@@ -296,18 +296,18 @@ function words(thrown: unknown, phase: Phase): readonly [said: string, unblock: 
   const message = messageOf(thrown);
   switch (codeOf(thrown)) {
     case "ECONNREFUSED":
-      return ["connection refused", "see that sshd runs there, and that ssh.port is its port"];
+      return ["connection refused", "check that sshd runs on the host, and listens on ssh.port"];
     case "ENOTFOUND":
     case "EAI_AGAIN":
       return ["the name is not known", "correct the host in the config, or name its address"];
     case "EHOSTUNREACH":
     case "ENETUNREACH":
-      return ["no route to the host", "see that the host is up and the network reaches it"];
+      return ["no route to the host", "check that the host is up and reachable over the network"];
   }
   if (/no matching/i.test(message)) {
     return [
       message,
-      "let sshd there offer what OpenSSH does by default (ecdh-sha2-nistp521 is not supported on Deno)",
+      "configure sshd on the host to offer OpenSSH's default algorithms (ecdh-sha2-nistp521 is not supported on Deno)",
     ];
   }
   if (phase === "connecting" || /^no answer within/.test(message)) return [message, SLOW];

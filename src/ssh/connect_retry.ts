@@ -11,8 +11,8 @@ import type { Trouble } from "../model/fleet.ts";
 
 /** What helps if a server goes on turning connections away. A trouble with this advice is worth another try. */
 export const TURNED_AWAY =
-  "run the command again; if that does not help, see what sshd logs there (journalctl -u ssh): raise its MaxStartups, " +
-  "or, if PerSourcePenalties blocks this address after failed logins, wait up to 10 minutes or add the address to " +
+  "run the command again; if that does not help, read sshd's log (journalctl -u ssh). If sshd drops connections, raise its MaxStartups. " +
+  "If PerSourcePenalties blocks this address after failed logins, wait up to 10 minutes or add the address to " +
   "PerSourcePenaltyExemptList";
 
 /** Average pauses before the next tries. */

@@ -41,7 +41,7 @@ export async function fetchFile(
   }, timeoutMs + GRACE_MS).catch((thrown) => notStarted(connection, thrown));
   if (!("ended" in channel)) return channel;
   const timer = setTimeout(
-    () => channel.abandon("the file did not come in time"),
+    () => channel.abandon("the download timed out"),
     timeoutMs + GRACE_MS,
   );
   const begun = performance.now();

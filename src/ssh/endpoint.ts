@@ -139,9 +139,7 @@ async function findJump(
     if (named === undefined || depth > 8) {
       return {
         code: "unreachable",
-        detail: depth > 8
-          ? `the hops to go through lead in a circle at ${text}`
-          : `cannot read "${text}" as a hop`,
+        detail: depth > 8 ? `the jump hosts form a loop at ${text}` : `cannot read "${text}" as a hop`,
         unblock: "write jump (or ProxyJump) as [user@]host[:port], several joined by commas",
       };
     }

@@ -109,7 +109,7 @@ export function withoutAnswer(
 ): Reply | Trouble {
   if (ending.kind === "lost") return ending;
   // Our program ends only after it has said how the script ended, unless it was killed: the script may still run then.
-  if (heard.begun) return lost("the end of its answer did not come");
+  if (heard.begun) return lost("its output was cut off");
   const said = new TextDecoder().decode(heard.stderr).trim();
   if (manner.become && /\bsudo\b/.test(said)) {
     return {
@@ -129,8 +129,8 @@ export function withoutAnswer(
     detail: "the login works, but it runs no command. " +
       (words === "" ? `It ends with exit code ${ending.code}` : `It says: ${words}`),
     unblock:
-      "name a user who may run commands in `ssh.user`, and set `ssh.become: sudo` if that is not root. If this " +
-      "user may, the start files of its shell must neither exit nor read standard input",
+      "name a user who may run commands in `ssh.user`, and set `ssh.become: sudo` if that is not root. If the " +
+      "user is already allowed, check that its shell startup files do not exit or read standard input",
   };
 }
 
@@ -143,7 +143,7 @@ export function notStarted(connection: Connection, thrown: unknown): Trouble {
   const said = connection.gone ?? messageOf(thrown);
   return {
     code: "unreachable",
-    detail: `the connection to ${connection.name} is there, but it takes no command: ${said}`,
+    detail: `the connection to ${connection.name} is open, but accepts no command: ${said}`,
     unblock: "see what sshd logs there (journalctl -u ssh), and MaxSessions in its sshd_config",
   };
 }

@@ -144,7 +144,7 @@ function trouble(
   return {
     code: "hostKeyChanged",
     detail: `${shown}, but ${file}:${number} has ${fingerprint(Buffer.from(stored, "base64"))}: ` +
-      "the host was set up anew, or somebody stands in between",
+      "the host was reinstalled, or the connection is being intercepted",
     unblock: `${compare}; if they are equal: ssh-keygen -R ${shellWord(name)} -f ${
       shellWord(file)
     } && ${add}`,

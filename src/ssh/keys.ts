@@ -70,14 +70,14 @@ function readKey(path: string, passphrase: Endpoint["passphrase"]): KeyFile {
       why: encrypted ? `the passphrase does not open it (${key.message})` : key.message,
       unblock: encrypted
         ? "correct QUORATE_SSH_PASSPHRASE"
-        : `use an ed25519, ECDSA or RSA key; ssh-keygen -lf ${path} tells what it is`,
+        : `use an ed25519, ECDSA or RSA key; ssh-keygen -lf ${path} shows the key type`,
     };
   }
   if (!key.isPrivateKey()) {
     return {
       kind: "unusable",
-      why: "it holds only the public half",
-      unblock: "name the private key, or have an agent hold it",
+      why: "it holds only the public key",
+      unblock: "name the private key file, or add the key to an SSH agent",
     };
   }
   const ours = signing(key);

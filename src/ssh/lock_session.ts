@@ -150,10 +150,10 @@ class AgentSession implements Session {
 }
 
 const inWords = (ending: Ending): string =>
-  ending.kind === "lost" ? ending.detail : `the agent ended with exit code ${ending.code}`;
+  ending.kind === "lost" ? ending.detail : `the agent exited with exit code ${ending.code}`;
 
 const gone = (node: string, why: string): Trouble => ({
   code: "unreachable",
   detail: `the session that held the lock on ${node} is over: ${why}`,
-  unblock: "look again; the next run takes the lock anew",
+  unblock: "check the status again; the next run takes a new lock",
 });

@@ -106,8 +106,8 @@ export function login(endpoint: Endpoint, files: KeyFiles): Login {
       if (partial) {
         return {
           code: "authRefused",
-          detail: `${who} takes the key of ${endpoint.user} but also asks for ${left.join(" or ")}`,
-          unblock: "let a key alone be enough for this user (AuthenticationMethods in sshd_config)",
+          detail: `${who} accepts the key of ${endpoint.user} but also asks for ${left.join(" or ")}`,
+          unblock: "allow this user to log in with only a key (AuthenticationMethods in sshd_config)",
         };
       }
       const named = unusable.find(({ identity }) => identity.from === "settings") ??

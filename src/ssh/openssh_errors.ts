@@ -31,7 +31,7 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
   const who = host === name ? `${host}:${port}` : `${name} (${host}:${port})`;
   const lines = stderrLines(said);
   const words = wordsOf(said);
-  const byHand = `see that \`ssh ${shellWord(name)}\` works here without a question`;
+  const byHand = `check that \`ssh ${shellWord(name)}\` works here without a prompt`;
   const has = (pattern: RegExp) => lines.some((line) => pattern.test(line));
 
   if (has(/is not installed|^ssh: not found|exec: ssh: not found/)) {
@@ -45,7 +45,7 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
     return {
       code: "hostKeyRevoked",
       detail: `${who}: ${words}`,
-      unblock: "give the host a new host key, and have it accepted here",
+      unblock: "give the host a new host key, and accept that key on this machine",
     };
   }
   if (has(/HOST IDENTIFICATION HAS CHANGED/)) {
@@ -127,7 +127,7 @@ function accept({ name, knownHosts }: Endpoint): string {
   if (knownHosts[0] !== "/dev/null") {
     return `connect once by hand: \`ssh ${shellWord(name)}\``;
   }
-  return "name a file other than /dev/null in `ssh.knownHosts`, where ssh_config forgets each host key, and connect once " +
+  return "ssh_config discards host keys. Name a file other than /dev/null in `ssh.knownHosts`, and connect once " +
     `by hand: \`ssh -o StrictHostKeyChecking=ask -o UserKnownHostsFile=~/.ssh/known_hosts ${
       shellWord(name)
     }\``;

@@ -32,7 +32,7 @@ export function proxyCommand(options: SshOptions, tokens: ProxyTokens): string |
   if (written === "-" || isYes(options.proxyusefdpass)) {
     return cannot(
       `and ${written === "-" ? '"-" as the command' : "ProxyUseFdpass"}, which Quorate does not support`,
-      "let the command copy the data itself and set ProxyUseFdpass no; or set ssh.jump in the config",
+      "use a ProxyCommand that relays the data itself, and set ProxyUseFdpass no; or set ssh.jump in the config",
     );
   }
   const used = new Map<string, string>();
@@ -53,7 +53,7 @@ export function proxyCommand(options: SshOptions, tokens: ProxyTokens): string |
   const unsafe = [...used].find(([token, value]) => !(token === "r" ? safeUser(value) : safeHost(value)));
   if (unsafe !== undefined) {
     return cannot(
-      `and its %${unsafe[0]} would be ${JSON.stringify(unsafe[1])}, which a shell does not take as one word`,
+      `and its %${unsafe[0]} would be ${JSON.stringify(unsafe[1])}, which a shell would not read as one word`,
       unsafe[0] === "r" ? "correct the login name" : "correct the name of the host",
     );
   }

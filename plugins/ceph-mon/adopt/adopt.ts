@@ -29,7 +29,7 @@ export const adoptMonitors: Adopt = {
   probe: `${check}\n${settings}\n${text}`,
   runs: (asks) => (asks.processes?.out ?? "") !== "",
   unread:
-    "see that message: Quorate asks through the `ceph` program, with the key in the monitor's data directory",
+    "fix the reported error. Quorate queries the cluster with the `ceph` command, using the key in the monitor's data directory",
   read,
 };
 
@@ -77,7 +77,7 @@ function strangersOn({ name, asks }: FoundHost): readonly Remark[] {
   return files.length === 0 ? [] : [{
     kind: "note",
     what: `${name}: the monitor's data directory holds files that are not Ceph's: ${files.join(", ")}`,
-    now: "move them away: if the store is ever deleted, no new one is created beside them",
+    now: "move those files elsewhere: Quorate cannot create a new store in a directory that contains them",
   }];
 }
 
@@ -100,7 +100,7 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
   }
   if (asks.cephadm?.code === 0 && !processes.some((p) => UNIT.test(p.unit))) {
     return stop(
-      "cephadm runs this monitor, and deploys it anew when it is missing",
+      "cephadm runs this monitor, and redeploys it when it is missing",
       "change its monitors by `ceph orch apply mon`",
     );
   }
@@ -110,7 +110,7 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
   if (asks.ceph?.code !== 0) {
     return stop(
       "there is no `ceph` program",
-      "install ceph-common there: Quorate asks the cluster through it",
+      "install ceph-common there: Quorate needs that package to query the cluster",
     );
   }
   const { dataDir } = placeOf(UNIT.exec(one.unit)?.[1] ?? "");
@@ -125,13 +125,13 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
   const lacks = linesOf(asks.lacks?.out);
   if (lacks.length > 0) {
     return stop(
-      `a repair needs ${lacks.join(", ")}, which it does not have`,
+      `a repair needs ${lacks.join(", ")}, which the host does not have`,
       "install ceph-base, ceph-common, tar and gzip there",
     );
   }
   if (isLoginRefused(asks.login)) {
     return stop(
-      `the key in ${dataDir}/keyring is missing or not valid, and a repair takes the key from there`,
+      `the key in ${dataDir}/keyring is missing or not valid, and a repair needs that key`,
       `write the current key into that file; the monitor needs no restart: ${keyCommand(dataDir)}`,
     );
   }
@@ -141,6 +141,6 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
       `its admin socket gives no whole answer: ${
         asks.status?.err.trim().split("\n").at(-1) ?? "it was not asked"
       }`,
-      "see that /run/ceph is there and perl is installed",
+      "check that /run/ceph exists and that perl is installed",
     );
 }

@@ -24,7 +24,7 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     }
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    return { ...none, damage: `it was cut off, is damaged, or is no snapshot of Ceph monitors: ${why}` };
+    return { ...none, damage: `it was cut off, is damaged, or is not a snapshot of Ceph monitors: ${why}` };
   }
   const lacks = NEEDED.find((name) => !found.has(name));
   if (lacks !== undefined) return { ...none, damage: `it holds no ${lacks}` };

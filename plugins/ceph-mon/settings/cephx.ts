@@ -34,7 +34,7 @@ export function onlyKeyRejected({ nodes }: Observation): Objection | undefined {
   return found === undefined || id === undefined ? undefined : {
     rule: "S24",
     evidence:
-      `the monitor on ${found.node} reports a quorum, and rejects the key with which Quorate would check that`,
+      `the monitor on ${found.node} reports a quorum, but rejects the key that Quorate needs to verify the quorum`,
     unblock: `on ${found.node}, ${keyNotice(id).text}`,
     reason: { kind: "quorumUnknown", nodes: [found.node] },
   };
@@ -58,7 +58,7 @@ export function otherAuth({ name }: HostNode, seen: Observation): Objection | un
         }, and the one on ${other.node} ` +
         `runs with ${other.settings?.[setting]}`,
       unblock:
-        `give /etc/ceph/ceph.conf on ${name} the auth_ settings of ${other.node}; the next run continues`,
+        `in /etc/ceph/ceph.conf on ${name}, use the same auth_ settings as on ${other.node}; the next run continues`,
       reason: { kind: "unsupported", what: "otherAuth", node: name, setting },
     };
   }

@@ -22,9 +22,11 @@ export function exchanged(
   }
   const release = (version: string): number => Number(version.split(".")[0]);
   const what = release(installed) > release(runs)
-    ? "the next start is an upgrade, which cannot be taken back"
+    ? "the next start is an upgrade, which cannot be undone"
     : release(installed) < release(runs)
-    ? `that cannot read the monitor's store, so install Ceph ${release(runs)} again before its next start`
+    ? `the installed version cannot read the monitor's store, so install Ceph ${
+      release(runs)
+    } again before its next start`
     : "the next start runs it";
   return [{ code: "version", text: `Ceph ${runs} runs, and ${installed} is installed: ${what}` }];
 }

@@ -13,7 +13,7 @@ export const upgradeOptions = {
   archives: {
     kind: "map",
     doc:
-      "For upgrades: .deb or .rpm packages on the management node, by version. Each is the output of sha256sum. " +
+      "For upgrades: .deb or .rpm packages on the management node, by version. Each value is the output of sha256sum. " +
       "Name all packages of Ceph that the nodes have.",
     keys: VERSION,
     example: "18.2.7",
@@ -22,7 +22,8 @@ export const upgradeOptions = {
   },
   installCommands: {
     kind: "map",
-    doc: "The same by a command of your own, by version: it runs on the node and installs Ceph.",
+    doc:
+      "Your own install command for each version, as an alternative to archives. The command runs on the node and installs Ceph.",
     keys: VERSION,
     example: "18.2.7",
   },

@@ -33,7 +33,7 @@ export const upgradesOf = (
     ifSilent: "run `ceph daemon mon.NAME version` on its host. If only a restart helps, first check that " +
       "`ceph mon ok-to-stop NAME` agrees, and restart one monitor at a time",
     ifFailed: (node) =>
-      "see `quorate journal`, then name another version or package. To try the same one again, " +
+      "see `quorate journal`, then choose another version or package. To retry the same version, " +
       `run \`rm /var/lib/quorate/${service}/failed\` on ${node}`,
   }, nodes);
 
@@ -47,9 +47,9 @@ export function upgradeForbids(
   const old = Object.values(nodes).find((f) => detailsOf(f).leveldb !== undefined);
   return old === undefined ? undefined : {
     rule: "S22",
-    evidence: `the store of the monitor on ${old.node} is of LevelDB, which Ceph ${change.to} cannot open`,
+    evidence: `the store of the monitor on ${old.node} uses LevelDB, which Ceph ${change.to} cannot open`,
     unblock:
-      `run \`quorate rebuild ${service} ${old.node}\`, for one monitor at a time: its new store is of RocksDB`,
+      `run \`quorate rebuild ${service} ${old.node}\`, for one monitor at a time: the new store uses RocksDB`,
     remedies: [{ do: "quorate", args: ["rebuild", service, old.node] }],
     reason: { kind: "unsupported", what: "leveldb", node: old.node, version: change.to },
   };

@@ -53,7 +53,7 @@ export function upgradeSteps(f: Facts<"upgrade", unknown>, s: Scene) {
       ),
       {
         title:
-          `install Ceph ${to} on ${n.name} without a restart, also for OSDs there, and try it on a copy of the store`,
+          `install Ceph ${to} on ${n.name} (also for its OSDs) without a restart, and test the new version on a copy of the store`,
         on: node(n),
         effect: installs(n, to),
         idempotent: true,

@@ -30,7 +30,7 @@ export const adoptEtcd: Adopt = {
   probe: `${foreign}\n${text}`,
   runs: (asks) => asks.manifest?.code === 0 || (asks.processes?.out ?? "") !== "",
   unread:
-    "where it wants other credentials, put ETCDCTL_… variables into a file on each host, and name that file: " +
+    "if etcd needs other credentials, put ETCDCTL_… variables into a file on each host, and pass that file with " +
     "--option ctlEnv=/PATH",
   read,
 };
@@ -169,13 +169,13 @@ function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
     }
     if (h.peer === undefined) {
       stop(
-        `${h.name}: no peer URL of it could be read`,
+        `${h.name}: its peer URL could not be read`,
         "see `etcdctl member list`; an http or https URL with a port is needed",
       );
     } else if (isNowhere(h.peer.host) && h.member !== undefined) {
       stop(
         `${h.name}: its peer URL names ${h.peer.host}, so no other host could ever join`,
-        `let it listen for peers on an address of its own and restart it, then run \`etcdctl member update ${h.member.id} ` +
+        `configure the member to listen for peers on its host's own address, and restart it. Then run \`etcdctl member update ${h.member.id} ` +
           "--peer-urls=…`. A cluster of one does not serve during the restart; in a larger one, do this " +
           ONE_AT_A_TIME_BY_HAND,
       );
@@ -183,7 +183,7 @@ function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
     const wal = h.etcd?.settings.ETCD_WAL_DIR;
     if (wal !== undefined && wal !== "" && wal !== `${h.etcd?.dataDir}/member/wal`) {
       stop(
-        `${h.name}: its log is in ${wal}, not in the data directory: it would stay behind when Quorate renames that directory`,
+        `${h.name}: its log is in ${wal}, not in the data directory. The log would stay behind when Quorate renames the data directory`,
         `stop this member, move ${wal} to ${h.etcd?.dataDir}/member/wal, remove the setting, and start it. Do this on each member with that setting, ${ONE_AT_A_TIME_BY_HAND}`,
       );
     }
@@ -201,7 +201,7 @@ function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
     } a link to its data directory, then add --option dataDir=${first.dataDir ?? "/PATH"}`,
   );
   const ports =
-    "give all members the same one: check that the port is free and open, run `etcdctl member update` for a peer URL, " +
+    "use the same port on all members: check that the port is free and open, run `etcdctl member update` for a peer URL, " +
     `change the URLs and restart, ${ONE_AT_A_TIME_BY_HAND}`;
   const finish = `finish the change to TLS first, ${ONE_AT_A_TIME_BY_HAND}`;
   const peerPort = one((h) => h.peer?.port, "the ports of peer URLs differ", ports);
@@ -218,7 +218,7 @@ function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
   );
   if (peers !== undefined && clients !== undefined && peers !== clients) {
     stop(
-      `peers speak ${peers}, clients ${clients}: options.tls makes both https, and without it both are http`,
+      `peers speak ${peers}, clients ${clients}: Quorate supports either https for both (with options.tls) or http for both`,
       `use TLS for both. Restart ${ONE_AT_A_TIME_BY_HAND}` +
         (peers === "https"
           ? ""
@@ -268,14 +268,14 @@ function notesOf(hosts: readonly Running[]): readonly Remark[] {
     notes.push({
       kind: "note",
       what:
-        `if a disk is lost on ${names}, etcd would start there on an empty one, and vote without knowing its earlier votes`,
+        `if a disk is lost on ${names}, etcd would start there on an empty one, and could vote twice in one election`,
       now,
     });
   };
   note(
     sealed,
-    "nothing: the first apply prevents that, without a restart. It sets ETCD_INITIAL_CLUSTER_STATE=existing there, and, " +
-      "if that file has ETCD_INITIAL_CLUSTER, reduces it to the member alone. With configureMembers: false, do that yourself",
+    "nothing: the first apply prevents that, without a restart. It sets ETCD_INITIAL_CLUSTER_STATE=existing in the " +
+      "environment file. It also removes the other members from ETCD_INITIAL_CLUSTER, if that is set. With configureMembers: false, make both changes yourself",
   );
   note(
     open.filter((h) => !sealed.includes(h)),
@@ -287,7 +287,7 @@ function notesOf(hosts: readonly Running[]): readonly Remark[] {
     notes.push({
       kind: "note",
       what: `the environment files have different names: ${[...files].join(", ")}`,
-      now: "nothing; a node that joins again needs the one that this config names",
+      now: "nothing; a node that rejoins needs the environment file that this config names",
     });
   }
   return notes;
@@ -298,7 +298,7 @@ function namesNote(hosts: readonly Placed[]): readonly Remark[] {
   const theirs = hosts.flatMap((h) => h.member?.name || []);
   return hosts.every((h) => !h.member?.name || h.member.name === h.name) ? [] : [{
     kind: "note",
-    what: "the members have other names than their nodes, and keep them",
+    what: "the member names differ from the node names, and will not be changed",
     now: `nothing; but do not give a new node the name of a member: ${theirs.join(", ")}`,
   }];
 }
@@ -339,7 +339,7 @@ function driftOf(hosts: readonly Placed[], options: EtcdOptions): readonly Remar
   return [{
     kind: "note",
     what:
-      "some settings of the members differ from this config, so it leaves them as they are (configureMembers: " +
+      "some settings of the members differ from this config, so Quorate leaves those settings unchanged (configureMembers: " +
       `false): ${by.join("; ")}`,
     now:
       "nothing. If Quorate should change them, set configureMembers: true, and look at `quorate plan` first",

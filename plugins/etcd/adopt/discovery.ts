@@ -66,8 +66,8 @@ export function findEtcd(
   if (asks.manifest?.code === 0 && !processes.some((p) => p.where === "host")) {
     return stop(
       "etcd runs as a static pod (/etc/kubernetes/manifests/etcd.yaml), which is not supported yet: the kubelet " +
-        "starts it whenever its manifest is there, so no systemd unit can be fenced (S16, S17), and its settings " +
-        "and etcdctl are in a container",
+        "restarts the pod, so Quorate cannot keep etcd stopped (S16, S17). Also, etcd's settings " +
+        "and etcdctl are inside a container",
       "keep it with kubeadm; or move etcd to a systemd unit on hosts of its own (external etcd), and adopt that",
     );
   }

@@ -42,7 +42,7 @@ function obstaclesOf(etcd: Found, withCredentials: boolean): readonly Pick<Remar
       now: `move them out of ${etcd.dataDir ?? "the data directory"}`,
     },
     cannotAmend !== undefined && (envFile === undefined || needsMore(told)) && {
-      what: `${noRepair}, because ${unit} has to get other settings for one start, and ${cannotAmend}`,
+      what: `${noRepair}, because ${unit} must be started once with different settings, and ${cannotAmend}`,
       now: `install that, or let ${unit} read all settings from an environment file`,
     },
     !hasGateway && withCredentials && !isOn(settings.ETCD_CLIENT_CERT_AUTH) && {

@@ -50,9 +50,9 @@ export function tlsOf(running: readonly Running[], scheme: Scheme): Tls {
         auto.map((h) => h.name).join(", ")
       } (auto-tls), and nobody can verify them`,
       auto.some(({ etcd }) => isOn(etcd.settings.ETCD_PEER_AUTO_TLS))
-        ? "give the members certificates of a CA. Plan a short outage, and restart all members together: a member with a " +
+        ? "give the members CA-signed certificates. Plan a short outage, and restart all members together: a member with a " +
           "peer CA rejects the members that still use auto-tls"
-        : `give the members certificates of a CA, and restart them ${ONE_AT_A_TIME_BY_HAND}`,
+        : `give the members CA-signed certificates, and restart them ${ONE_AT_A_TIME_BY_HAND}`,
     );
   }
   const settings = running.map((h) => h.etcd.settings);
@@ -87,7 +87,7 @@ export function tlsOf(running: readonly Running[], scheme: Scheme): Tls {
       `it is unknown which certificates etcd uses: ${
         Object.values(FILES).slice(0, 3).filter((k) => settings.some((s) => !s[k])).join(", ")
       } is not set on every host`,
-      "set them on all members, with the CA that signed the certificates. With a CA, etcd requires a certificate of every " +
+      "set the certificate paths on all members, including the CA that signed the certificates. With a CA, etcd requires a certificate of every " +
         `client and peer, so check that all have one. Then restart ${ONE_AT_A_TIME_BY_HAND}`,
     );
   }

@@ -62,8 +62,8 @@ function cureOf(name: string, node: HostNode, options: EtcdOptions, service: str
   switch (name) {
     case "NOSPACE":
       return [
-        `compact, defragment and disarm, as root on ${node.name} (the history of all keys goes, their values stay). ` +
-        "A member does not serve while it is defragmented, so the loop takes one at a time; start it only while all members run:",
+        `compact, defragment and disarm, as root on ${node.name} (this discards the history of all keys, and keeps their current values). ` +
+        "A member does not serve while it is defragmented, so the loop handles one member at a time. Start the loop only while all members run:",
         ctl,
         `ctl compact "$(ctl endpoint status -w json | grep -o '"revision":[0-9]*' | cut -d : -f 2)"`,
         atEach("ctl defrag --command-timeout=5m || break"),
@@ -79,6 +79,6 @@ function cureOf(name: string, node: HostNode, options: EtcdOptions, service: str
         "ctl alarm disarm",
       ].join("\n");
     default:
-      return `see what it means in etcd's log; when that is done, on ${node.name}:\n${ctl}\nctl alarm disarm`;
+      return `find the cause in etcd's log and fix it. Then, on ${node.name}:\n${ctl}\nctl alarm disarm`;
   }
 }

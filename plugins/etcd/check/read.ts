@@ -196,7 +196,7 @@ function otherScheme(settings: NodeReading["settings"], options: EtcdOptions): s
 /** What was said instead of the first answer that is missing, in one line. */
 function troubleOf(asks: Asks, { ctlEnv, clientPort, peerPort, tls }: EtcdOptions): string | undefined {
   if (asks.port === undefined) {
-    return `a process that is not this service's listens on port ${clientPort} or ${peerPort}`;
+    return `a process outside this service listens on port ${clientPort} or ${peerPort}`;
   }
   if (asks.port.code === 1) return "etcd does not listen yet";
   const failed = [asks.status, asks.get, asks.members].find((a) => a !== undefined && a.code !== 0);
@@ -209,7 +209,7 @@ function troubleOf(asks: Asks, { ctlEnv, clientPort, peerPort, tls }: EtcdOption
   const last = said.findLast((line) => !line.startsWith("{")) ?? said.at(-1) ?? "etcdctl failed";
   const why = last.replace(/^Error: /, "").slice(0, 300);
   if (failed === asks.status && failed.err.includes("etcdserver: permission denied")) {
-    return `${why}: before 3.5.32 and 3.6.12 etcd tells its status only to a user with the role root`;
+    return `${why}: before 3.5.32 and 3.6.12 etcd reports its status only to a user with the role root`;
   }
   if (ctlEnv !== undefined && failed.err.includes("invalid user ID or password")) {
     return `etcd does not accept the user and the password in ${ctlEnv}`;
@@ -224,7 +224,7 @@ function troubleOf(asks: Asks, { ctlEnv, clientPort, peerPort, tls }: EtcdOption
 /** Why no TLS connection comes about: etcdctl says it in its log only, and ends with a time-out. */
 function tlsTrouble(err: string, clientCert: string): string | undefined {
   if (/remote error: tls|client preface|server preface/.test(err)) {
-    return `etcd ends the TLS connection: it may not trust ${clientCert}. It reads a new CA only when it starts`;
+    return `etcd closes the TLS connection: it may not trust ${clientCert}. It reads a new CA only when it starts`;
   }
   const why = /authentication handshake failed: ([^\n]*?)\\*"/.exec(err)?.[1];
   return why === undefined ? undefined : `no TLS connection to etcd: ${why.slice(0, 300)}`;
@@ -248,7 +248,8 @@ const roleNotices = ({ get }: Asks): readonly Notice[] =>
   get?.err.includes("etcdserver: permission denied") === true
     ? [{
       code: "tool",
-      text: "the etcd user of Quorate lacks the role root, which snapshots and changes of members need: " +
+      text:
+        "the etcd user of Quorate lacks the role root, which is needed for snapshots and membership changes: " +
         "run `etcdctl user grant-role USER root`",
     }]
     : [];

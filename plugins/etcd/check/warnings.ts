@@ -111,8 +111,8 @@ function otherwise(told: Told, { configureMembers, env, tls, unit }: EtcdOptions
   return asks
     ? [
       ...flags,
-      "clients need a certificate although the config says clientCertAuth: false, because ETCD_TRUSTED_CA_FILE is set; " +
-      "ETCD_TRUSTED_CA_FILE: none under options.env lets them in; `quorate apply` then restarts the members one at a time",
+      "clients need a certificate although the config says clientCertAuth: false, because ETCD_TRUSTED_CA_FILE is set. To accept clients without a certificate, set " +
+      "ETCD_TRUSTED_CA_FILE: none under options.env. `quorate apply` then restarts the members one at a time",
     ]
     : flags;
 }

@@ -23,7 +23,10 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
   const length = file.size - SUM;
   const [told, hash] = [(await file.read(length, SUM)).toHex(), await file.sha256(length)];
   if (told !== hash) {
-    return damaged(told, `it is damaged: its data has the SHA-256 ${hash}, not the one at its end`);
+    return damaged(
+      told,
+      `it is damaged: its data has the SHA-256 ${hash}, which differs from the checksum at the end of the file`,
+    );
   }
   const tree = await treeOf(file, length);
   const revision = tree === undefined ? undefined : await revisionOf(tree);

@@ -57,7 +57,7 @@ export function beginFromDisk(f: Beginning & { readonly memberId: string }, s: S
         makeReady(
           n,
           sh`etcd_ready_disk ${words}`,
-          `prepare a new cluster with the data of ${n.name}, beside it`,
+          `prepare a new cluster from the data of ${n.name}, in a separate directory`,
         ),
       ],
     }),
@@ -85,7 +85,7 @@ function atNewAddress(n: HostNode, { seen, options: o }: Scene) {
         `certified:${n.name}`,
         run(sh`etcd_all_certified ${n.name} ${peerUrl(n, o)} ${cert} ${peerCert}`),
         {
-          title: `check that the certificates of ${n.name} name ${n.address}`,
+          title: `check that the certificates of ${n.name} are valid for ${n.address}`,
           on: node(n),
           effect: nothing,
           idempotent: true,

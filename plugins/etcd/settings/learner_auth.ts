@@ -38,8 +38,8 @@ export function unreadableLearner(
       ? [
         seen.quorum.margin > 0
           ? `remove enable-grpc-gateway on one other voter and restart it, ${ONE_AT_A_TIME}`
-          : "remove enable-grpc-gateway on one other voter and restart it. The cluster cannot lose a voter now, so it does not " +
-            "serve during that restart",
+          : "remove enable-grpc-gateway on one other voter and restart it. The cluster cannot lose a voter now, so the cluster is " +
+            "unavailable during that restart",
       ]
       : []),
   ];

@@ -28,7 +28,7 @@ export function flawOf(told: Told, { dataDir }: EtcdOptions): Flaw | undefined {
     return {
       what: `another etcd runs there with its data in ${inner}, inside this data directory`,
       now:
-        `stop that other etcd, move ${inner} out of there, and start it with the new path; do this only while its own cluster can lose a member`,
+        `stop that other etcd, move ${inner} out of the data directory, and start that etcd with the new path. Do this only while its own cluster can lose a member`,
       kind: "nestedData",
     };
   }

@@ -10,7 +10,7 @@ export const unshadow = (n: HostNode, told: Told | undefined, o: EtcdOptions) =>
     step(`unshadow:${n.name}`, run(sh`etcd_set_keys ${o.unit} ${o.envFile} ${words}`), {
       title: `remove ${
         keys.join(", ")
-      } from ${o.envFile} on ${n.name}: etcd does not start with a variable and its flag`,
+      } from ${o.envFile} on ${n.name}: etcd does not start if a setting is both a variable and a flag`,
       on: node(at),
       effect: configures(n, "unchanged"),
       idempotent: true,
@@ -25,7 +25,7 @@ export const tellAgain = (n: HostNode, lost: Readonly<Record<string, string>>, o
       `configure:${n.name}`,
       run(sh`etcd_set_keys ${o.unit} ${o.envFile} ${Object.entries(lost).map(([k, v]) => text`${k}=${v}`)}`),
       {
-        title: `write the settings of ${n.name} again, which its host has lost`,
+        title: `restore the lost settings of ${n.name}`,
         on: node(at),
         effect: configures(n, "formed"),
         idempotent: true,

@@ -51,7 +51,7 @@ const checks = ({ seen, nodes, options }: Scene) => {
   const ids = seen.members.map((m) => m.id);
   return nodes.filter((n) => seen.members.some((m) => m.node === n.name && m.health === "healthy")).map((n) =>
     step(`check-data:${n.name}`, run(sh`etcd_check_data ${n.name} ${options.dataDir} ${ids}`), {
-      title: `check that etcd 3.6 can go on with the data of ${n.name}`,
+      title: `check that etcd 3.6 can start with the data of ${n.name}`,
       on: node(n),
       effect: tries(n),
       idempotent: true,
@@ -72,7 +72,8 @@ function recorded(s: Scene) {
   );
   return given(first, (one) => [
     step("record-voters", run(others.reduce((all, next) => sh`${all} && ${next}`, one)), {
-      title: "rewrite all voters with their current URLs, so that etcd 3.6 takes none of them for a learner",
+      title:
+        "rewrite all voters with their current URLs, so that etcd 3.6 does not treat any of them as a learner",
       on: anyVoter(),
       effect: nothing,
       idempotent: true,
@@ -93,7 +94,7 @@ export const written = ({ node: n, from, to }: Facts<"upgrade", unknown>, s: Sce
     const ctl = etcdctl(s.options, endpoints(s));
     return [
       step(`write:${at.name}`, run(sh`${ctl} put quorate/upgrade ${to} && ${ctl} del quorate/upgrade`), {
-        title: "write a key and delete it, so that 3.5 does not repeat former changes of members",
+        title: "write a key and delete it, so that 3.5 does not replay earlier membership changes",
         on: node(at),
         effect: nothing,
         idempotent: true,

@@ -161,7 +161,7 @@ const notTold = (member: Member): Refusal => ({
 
 const notInConfig = (member: Member, { text }: Wanted): Refusal => ({
   rule: "S22",
-  evidence: `${memberText(member)} is on no node of the config, so it cannot be upgraded to ${text}`,
+  evidence: `${memberText(member)} is not on any node in the config, so it cannot be upgraded to ${text}`,
   unblock: "add its host under `nodes:`",
   reason: { kind: "unsupported", what: "memberElsewhere", member: member.id },
 });
@@ -180,9 +180,9 @@ const noProgram = ({ name }: HostNode, stage: Stage, installed: string | undefin
 const triedBefore = (node: string, version: string, { binary, unit }: EtcdOptions): Refusal => ({
   rule: "S22",
   evidence:
-    `etcd ${version} did not work on ${node}: the member was only healthy again with its former program`,
+    `etcd ${version} did not work on ${node}: the member became healthy only after a rollback to the previous binary`,
   unblock:
-    `see \`journalctl -u ${unit}\` on ${node}, then name another version or archive. To try the same one again, ` +
+    `see \`journalctl -u ${unit}\` on ${node}, then choose another version or archive. To retry the same version, ` +
     `run \`rm ${binary}.quorate-failed\` on ${node}`,
   reason: { kind: "unsupported", what: "failedBefore", node, version },
   remedies: [{ do: "run", node, command: `rm ${quote(`${binary}.quorate-failed`)}` }],
@@ -191,7 +191,7 @@ const triedBefore = (node: string, version: string, { binary, unit }: EtcdOption
 const noFormer = ({ name }: HostNode, from: string, to: string): Refusal => ({
   rule: "S22",
   evidence:
-    `${name} runs etcd ${from}, and the config does not say how to install that again if ${to} does not start`,
+    `${name} runs etcd ${from}, and the config does not say how to reinstall that version if ${to} does not start`,
   unblock: `add ${from} beside ${to} in options.archives or options.installCommands`,
   reason: { kind: "unsupported", what: "noFormer", node: name, version: from },
 });

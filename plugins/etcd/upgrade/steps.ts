@@ -129,7 +129,7 @@ export const works = (n: HostNode, version: string, { options }: Scene) =>
 
 export const clean = (n: HostNode, { service, options }: Scene) =>
   step(`clean:${n.name}`, run(sh`etcd_clean ${service} ${options.binary}`), {
-    title: `delete the former program of etcd on ${n.name}`,
+    title: `delete the previous etcd binary on ${n.name}`,
     on: node(n),
     effect: configures(n, "unchanged"),
     idempotent: true,

@@ -20,14 +20,14 @@ export const etcdFaults = new KnownFaults("etcd", [
   {
     code: "noLearners",
     affected: [["3.0.0", "3.4.0"]],
-    what: "gives a member that joins its vote before it holds any data",
+    what: "lets a new member vote before it holds any data",
     source: "https://etcd.io/docs/v3.4/learning/design-learner/",
     how: "refused",
   },
   {
     code: "removedLearnerPanic",
     affected: [["3.6.0", "3.6.4"]],
-    what: "does not start again after a member that had joined as a learner was removed",
+    what: "fails to restart after the removal of a member that joined as a learner",
     source: issue(20340),
     how: "refused",
   },
@@ -48,14 +48,14 @@ export const etcdFaults = new KnownFaults("etcd", [
   {
     code: "loneVoterLosesWrite",
     affected: [["3.4.0", "3.4.21"], ["3.5.0", "3.5.5"]],
-    what: "may lose an acknowledged write where one voter is alone",
+    what: "may lose an acknowledged write in a cluster with a single voter",
     source: changelog("3.5"),
     how: "reported",
   },
   {
     code: "differentUsers",
     affected: [["3.4.0", "3.4.22"], ["3.5.0", "3.5.6"]],
-    what: "may let members differ after a snapshot, with authentication on",
+    what: "may leave members with different data after a snapshot, if authentication is on",
     source: changelog("3.5"),
     how: "reported",
   },
@@ -92,7 +92,7 @@ export const etcdFaults = new KnownFaults("etcd", [
   {
     code: "oldEntries",
     affected: [["3.7.0", "3.7.4"]],
-    what: "may not start in a cluster that came from 3.5 within its last 10,000 writes",
+    what: "may fail to start if the cluster was upgraded from 3.5 within its last 10,000 writes",
     source: changelog("3.7"),
     how: "reported",
   },
@@ -100,14 +100,14 @@ export const etcdFaults = new KnownFaults("etcd", [
     code: "foreignMessages",
     affected: [["3.4.0", "3.4.32"], ["3.5.0", "3.5.14"]],
     what:
-      "may end with «tocommit is out of range» when a wiped member comes back at its address; a second try helps",
+      "may exit with «tocommit is out of range» when a wiped member comes back at its address; a second try helps",
     source: issue(17081),
     how: "listed",
   },
   {
     code: "promotesUnstarted",
     affected: [["3.4.0", "3.4.24"], ["3.5.0", "3.5.7"]],
-    what: "may promote a learner that never started; Quorate looks at it first",
+    what: "may promote a learner that never started; Quorate checks the learner first",
     source: changelog("3.5"),
     how: "listed",
   },
@@ -122,7 +122,7 @@ export const etcdFaults = new KnownFaults("etcd", [
     code: "updateMakesVoter",
     affected: [["3.4.0", "3.5.0"], ["3.5.0", "3.5.31"], ["3.6.0", "3.6.12"]],
     what:
-      "forgets that a member is a learner when its peer URLs are updated; Quorate waits until there is none",
+      "forgets that a member is a learner when its peer URLs are updated; Quorate waits until there is no learner",
     source: issue(21694),
     how: "listed",
   },
@@ -136,7 +136,8 @@ export const etcdFaults = new KnownFaults("etcd", [
   {
     code: "watchShowsMore",
     affected: [["3.5.0", "3.5.33"], ["3.6.0", "3.6.14"], ["3.7.0", "3.7.1"]],
-    what: "shows later keys in a watch to a user who may read one key; unfinished TLS handshakes exhaust it",
+    what:
+      "lets a user who may read one key watch the keys after it; unfinished TLS handshakes can exhaust its resources",
     source: changelog("3.5"),
     how: "listed",
   },

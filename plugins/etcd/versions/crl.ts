@@ -34,7 +34,8 @@ function flawIn(told: Told | undefined): Flaw | undefined {
     return {
       file,
       is: "is of version 1",
-      advice: "have the CA issue it again as version 2 (for `openssl ca`, set crlnumber), in DER format",
+      advice:
+        "have the CA reissue the revocation list as version 2 (for `openssl ca`, set crlnumber), in DER format",
     };
   }
   // Replaces the file in one step, with its owner and mode. All versions read DER.

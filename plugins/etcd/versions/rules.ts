@@ -91,7 +91,7 @@ export const versionRules: readonly VersionRule[] = [
     when: ({ next, running, passwords }) =>
       passwords && minorOf(next) === 305 && running.some((v) => minorOf(v) === 304),
     rule: "no etcd 3.5 beside 3.4 with authentication on",
-    why: "they write changes of users in different ways, so members would differ",
+    why: "these versions store changes to users differently, so the members' data would diverge",
     unblock:
       "install etcd 3.4 on NODE; for an upgrade, stop all members, or turn authentication off until it is done",
     source: "https://etcd.io/docs/v3.7/upgrades/upgrade_3_5/",
@@ -112,16 +112,16 @@ export const versionRules: readonly VersionRule[] = [
         upgradesTo(start, Number(minor)) && start.running.some((v) => below(v, patch))
       ),
     rule: "etcd 3.5.32 before 3.6, and 3.6.11 before 3.7",
-    why: "older versions do not leave the data as the next one needs it",
+    why: "older patch releases do not prepare the data for the next minor version",
     unblock:
-      "upgrade the members to the newest patch of their version first, one at a time, or install that on NODE",
+      "upgrade the members to the newest patch of their version first, one at a time, or install that patch on NODE",
     source: "https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/",
   },
   {
     code: "removedLearnerPanic",
     when: ({ how, next }) => how === "restart" && minorOf(next) === 306 && below(next, [3, 6, 4]),
     rule: "no restart on etcd 3.6.0 to 3.6.3",
-    why: "they do not start again after a member that had joined as a learner was removed",
+    why: "these versions fail to restart after the removal of a member that joined as a learner",
     unblock: "install etcd 3.6.4 or later on NODE",
     source: "https://github.com/etcd-io/etcd/issues/20340",
   },
@@ -131,7 +131,7 @@ export const versionRules: readonly VersionRule[] = [
       how !== "start" && minorOf(next) === 307 && below(next, [3, 7, 4]) &&
       running.some((v) => minorOf(v) < 307),
     rule: "no upgrade to etcd 3.7.0 to 3.7.3",
-    why: "they may not start where the log still holds entries of 3.5",
+    why: "these versions may fail to start if the log still holds entries from 3.5",
     unblock: "install etcd 3.7.4 or later on NODE",
     source: "https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.7.md",
   },
@@ -227,7 +227,7 @@ function apart(change: Change, seen: Observation): Refusal | undefined {
   );
   if (broken === undefined) return undefined;
   const versions = [...new Set(seen.members.flatMap((m) => m.version ?? []))].sort().join(", ");
-  const what = how === "join" ? "the node that joins" : `the program that starts on ${node.name}`;
+  const what = how === "join" ? "the node that joins" : `the binary that starts on ${node.name}`;
   return {
     rule: "S22",
     evidence: `${broken.rule}, and the members run ${versions || "an unknown version"}, ` +

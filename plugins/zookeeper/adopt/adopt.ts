@@ -41,7 +41,7 @@ export const adoptZooKeeper: Adopt = {
   probe: `${checkShell}\n${loginShell}\n${text}`,
   runs: (asks) => (asks.processes?.out ?? "") !== "",
   unread:
-    "see that message: Quorate needs the four-letter word `srvr`, and sessions in which it may read /zookeeper/config",
+    "fix the reported error. Quorate needs the four-letter word `srvr`, and permission to read /zookeeper/config",
   read,
 };
 
@@ -191,11 +191,11 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
     if (h.peer === undefined) {
       stop(
         `${h.name}: its address for the other servers cannot be read`,
-        "see the line server.N of its own id in zoo.cfg: it needs HOST:QUORUMPORT:ELECTIONPORT",
+        "in zoo.cfg, check the server.N line for this server's id. The format is HOST:QUORUMPORT:ELECTIONPORT",
       );
     } else if (isNowhere(h.peer.host) && !isWildcard(h.peer.host)) {
       stop(
-        `${h.name}: its own list of servers gives it the address ${h.peer.host}, where no other host can reach it`,
+        `${h.name}: its own server.N line has the address ${h.peer.host}, which no other host can reach`,
         withRestarts("write the IP address of the host in that line", voters, [h.name]),
       );
     }

@@ -130,7 +130,7 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
   if (!isPath(config) || !written) {
     return stop(
       `zoo.cfg, ${config ?? "which its command line should name"}, cannot be read`,
-      "start it with the path of a file as QuorumPeerMain's argument, and try again",
+      "start ZooKeeper with the path of its config file as QuorumPeerMain's argument, and try again",
     );
   }
   const said = linesOf(started);

@@ -29,8 +29,8 @@ export function notesOf(
   const those = (is: (zk: Found) => boolean) => running.filter((h) => is(h.zk)).map((h) => h.name).join(", ");
   if (name !== undefined) {
     note(
-      "a ZooKeeper ensemble has no id of its own, so `ensemble` gives it a name. The number behind the name is the " +
-        `highest server id that is known to have been used, ${
+      "a ZooKeeper ensemble has no id of its own, so `ensemble` gives it a name. The number after the name is the " +
+        `highest server id known to have been used, ${
           name.split(" ")[1]
         }. The first apply stores both in the znode /quorate, and ids up to that number are never used again`,
       "if the ensemble ever had a server with a higher id, write that id there before the first apply",
@@ -52,7 +52,7 @@ export function notesOf(
     const silent = those((zk) => !/(^|,)\s*(\*|conf)\s*(,|$)/.test(zk.words ?? ""));
     if (silent !== "") {
       note(
-        `${silent} cannot be asked which list of servers is in use, and Quorate needs that to change members`,
+        `${silent} cannot be asked which list of servers is in use, and Quorate needs that list to change members`,
         `allow the four-letter word conf: settings: { ${WORDS}: "${
           withConf(running.map((h) => h.zk.words))
         }" } here, and an apply sets it on one server after the other`,
@@ -61,15 +61,15 @@ export function notesOf(
     if (wishes.auth === undefined && name !== undefined && !running.some((h) => needsLogin(h.zk))) {
       note(
         "without auth, the first apply creates the znode /quorate so that every client may write it (world:anyone:rw). Later " +
-          "it holds the list of servers that goes into every zoo.cfg",
+          "this znode holds the list of servers that goes into every zoo.cfg",
         "before the first apply, choose a name and a password, and put `digest NAME:PASSWORD` into a file that only root may " +
-          "read, on each host and on those that join. Name it: --option auth=/PATH. The servers need no change",
+          "read, on every current and future member. Pass the file with --option auth=/PATH. The servers need no change",
       );
     }
   }
   if (static_ === "" && wildcards !== "") {
     note(
-      `the own line of ${wildcards} has a wildcard address. A dynamic ensemble has one list for all servers, so Quorate ` +
+      `the server.N line of ${wildcards} has a wildcard address. A dynamic ensemble has one list for all servers, so Quorate ` +
         "replaces each wildcard by the node's address before it changes the members",
       "if that address is a name that resolves to 127.0.1.1 on its own host, set the host's IP address as `address` of the node",
     );
@@ -95,7 +95,7 @@ export function notesOf(
   const mayLogin = running.every((h) => h.zk.session?.mayReconfigure === "yes");
   if (wishes.auth === undefined && static_ === "" && !mayLogin && running.some((h) => needsLogin(h.zk))) {
     note(
-      "the user that Quorate logs in as may not add or remove members. The first apply works without that",
+      "the user that Quorate logs in as may not add or remove members. The first apply does not need this permission",
       giveRights(voters),
     );
   } else if (wishes.auth === undefined && static_ === "" && !mayLogin) {
@@ -104,24 +104,24 @@ export function notesOf(
     const how = anybody
       ? "everybody may (skipACL)"
       : superUser
-      ? "a super user may, but Quorate cannot read its password"
-      : "nobody may, because no server has a super user (superDigest)";
+      ? "a super user may change the members, but Quorate cannot read its password"
+      : "no user may change the members, because no server has a super user (superDigest)";
     const first = !anybody && !superUser
       ? `${withRestarts("give each server one in its unit", voters)}. Then `
       : "";
     note(
-      `Quorate cannot add or remove members before it has the credentials for that: ${how}`,
+      `Quorate cannot add or remove members until it has the necessary credentials: ${how}`,
       first +
-        "put `digest super:PASSWORD` into a file that only root may read, on each host and on those that join. Name it: " +
+        "put `digest super:PASSWORD` into a file that only root may read, on every current and future member. Pass the file with " +
         "--option auth=/PATH. The first apply works without it",
     );
   }
   const voting = those((zk) => zk.property("db.autocreate")?.toLowerCase() !== "false");
   if (voting !== "") {
     note(
-      `db.autocreate=false is not set on ${voting}. If such a server loses its disk, and anybody but Quorate starts it, it ` +
+      `db.autocreate=false is not set on ${voting}. If such a server loses its disk and is then started outside Quorate, it ` +
         "could vote before it has the data",
-      "nothing; to prevent that, too, set it in zoo.cfg before the next restart",
+      "nothing is required. To close this gap, set db.autocreate=false in zoo.cfg before the next restart",
     );
   }
   const weighed = those((zk) => zk.list.some((line) => /^(group|weight)\./.test(line)));
@@ -129,7 +129,7 @@ export function notesOf(
     note(
       `${weighed} counts votes by groups and weights. Quorate starts and repairs the servers of such an ensemble, and does not ` +
         "change its members",
-      "nothing; change the members by hand, and then `members` here",
+      "nothing; to change the members, do so by hand, then update `members` in this config",
     );
   }
   const secret = those((zk) =>
@@ -148,9 +148,9 @@ export function notesOf(
   );
   if (makes !== "") {
     note(
-      `datadir.autocreate=false is not set on ${makes}. If the disk of the logs is lost or not mounted there, and anybody but ` +
-        "Quorate starts ZooKeeper, the server votes without the writes that only its log had",
-      "nothing; to prevent that, too, set it in zoo.cfg before the next restart",
+      `datadir.autocreate=false is not set on ${makes}. If ZooKeeper is started outside Quorate while the log disk is lost or ` +
+        "unmounted, the server votes without the writes in that log",
+      "nothing is required. To close this gap, set db.autocreate=false in zoo.cfg before the next restart",
     );
   }
   const whole = those((zk) => keepsItsList(zk) && !isTrue(zk.property("forceSnapshotSync")));
@@ -187,5 +187,5 @@ export function notesOf(
 }
 
 const CARRY_LIST =
-  "after each change of the members, write the new list of servers into their zoo.cfg, and restart them: by an old list they " +
+  "after each change of the members, write the new list of servers into their zoo.cfg, and restart them: with an outdated list they " +
   "may not find the leader. Do";

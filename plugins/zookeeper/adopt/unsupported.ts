@@ -68,11 +68,11 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
   } else if (logOpen !== undefined && logOpen !== logs && logOpen !== zk.logSaid) {
     found.push(stop(
       `its transaction logs are in ${logOpen}, and zoo.cfg says ${logs}: they would stay behind when Quorate renames that directory`,
-      `set dataLogDir=${logOpen} in zoo.cfg, and put a folder version-2 in the place of a link in ${logs}`,
+      `set dataLogDir=${logOpen} in zoo.cfg, and replace any version-2 link with a real directory in ${logs}`,
     ));
   } else if (isInside(logs, dataDir) || isInside(dataDir, logs)) {
     found.push(stop(
-      `its data directory ${dataDir} and its log directory ${logs} are inside one another, and Quorate renames each by itself`,
+      `its data directory ${dataDir} and its log directory ${logs} are nested, but Quorate must rename them separately`,
       "stop the server, move the inner directory to a place beside the other, and correct dataDir and dataLogDir in zoo.cfg",
     ));
   }
@@ -103,7 +103,7 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
   } else if (listens !== undefined && !/^(0\.0\.0\.0|\*|\[?[0:]*\]?)$/.test(listens)) {
     found.push(stop(
       `it serves clients only at ${listens}, and Quorate also connects to localhost`,
-      "let it listen at all addresses: remove clientPortAddress, or write ;0.0.0.0:PORT in the list of servers",
+      "make the server listen on all addresses: remove clientPortAddress, or write ;0.0.0.0:PORT in the list of servers",
     ));
   }
   const foreign = onlyByTls(zk) ? ["keyStore", "trustStore"].find((store) => !isPem(zk, store)) : undefined;
@@ -112,15 +112,15 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
       `clients need TLS, and ssl.${foreign}.location in zoo.cfg names no file that openssl can read without a password: ${
         s[`ssl.${foreign}.location`] ?? "it is not set there"
       }`,
-      "write key and certificates into PEM files and name these in zoo.cfg; or set a clientPort as well, " +
-        "which a firewall can keep others away from",
+      "write key and certificates into PEM files and name these in zoo.cfg; or also set a clientPort, and restrict access to that port " +
+        "with a firewall",
     ));
   }
   const locked = lockedOut(zk, wishes);
   if (locked !== undefined) found.push(locked);
   if (zk.foreign.length > 0) {
     found.push(noRestart(
-      `the directories of its data hold files that are not ZooKeeper's, and a repair renames these directories: ${
+      `its data directories hold files that are not ZooKeeper's, and a repair renames these directories: ${
         zk.foreign.join(", ").slice(0, 300)
       }`,
       `move these files out of ${[...new Set([trimmed(dataDir), logs])].join(" and ")}`,
@@ -154,8 +154,8 @@ function lockedOut(zk: Found, { clientSasl }: Wishes): Limit | undefined {
         ? "java.security.auth.login.config names no file"
         : `${zk.jaas.path} has no section Client`
     } with a user for Quorate`,
-    "write a file with a user of the section Server on each host, `Client { org.apache.zookeeper.server.auth.DigestLoginModule " +
-      'required username="NAME" password="PASSWORD"; };`, and name it: --option clientSasl=/PATH. No server has to be restarted',
+    "on each host, create a JAAS file with the credentials of a user from the Server section: `Client { org.apache.zookeeper.server.auth.DigestLoginModule " +
+      'required username="NAME" password="PASSWORD"; };`. Pass the file with --option clientSasl=/PATH. No server has to be restarted',
   );
 }
 

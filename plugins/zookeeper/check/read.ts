@@ -216,7 +216,7 @@ function viewOf(
     alarms: [],
     pristine: "no",
     trouble: lacks
-      ? "it serves without /quorate. Run `get /quorate` on the other servers. If they have it, this one did not " +
+      ? "it serves without /quorate. Run `get /quorate` on the other servers. If they have the znode, this server did not " +
         "get all data from the leader: run `quorate rebuild SERVICE NODE` for it. If none has it, it " +
         'was deleted: move no data, but create it again as "NAME HIGHEST-ID", with the NAME from the file ' +
         "quorate-ensemble beside the data"
@@ -228,7 +228,8 @@ function viewOf(
 
 /** Sessions that only the server knows that they were opened at: a majority has no part in them. */
 export const LOCAL = {
-  evidence: "a server then opens sessions alone, so a session does not prove that a majority is there",
+  evidence:
+    "a server then opens sessions without the leader, so a session does not prove that there is a quorum",
   change: "remove that key from zoo.cfg",
 } as const;
 export const sessionsAreLocal = (settings: Readonly<Record<string, string>> | undefined): boolean =>
@@ -267,7 +268,7 @@ function troubleOf(
   { clientPort, quorumPort, electionPort }: ZooKeeperOptions,
 ): string | undefined {
   if (asks.port === undefined) {
-    return `a process that is not this service's listens on port ${clientPort}, ${quorumPort} or ${electionPort}`;
+    return `a process outside this service listens on port ${clientPort}, ${quorumPort} or ${electionPort}`;
   }
   if (asks.port.code === 1) return "ZooKeeper does not listen yet";
   if (silent(asks.srvr)) return "ZooKeeper finds no majority";
@@ -328,7 +329,7 @@ function exchanged(asks: Asks, options: ZooKeeperOptions): readonly Notice[] {
   const [runs, next] = [versionOf(asks.srvr), onDisk(asks, options)];
   return runs === undefined || next === undefined || runs === next ? [] : [{
     code: "version",
-    text: `ZooKeeper ${runs} runs, and ${next} is installed: the next start runs that`,
+    text: `ZooKeeper ${runs} runs, and ${next} is installed: the next start uses the installed version`,
   }];
 }
 

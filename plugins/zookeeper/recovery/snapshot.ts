@@ -27,7 +27,7 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     for await (const entry of tarEntries(file)) await see(entry, found);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    return { ...none, damage: `it was cut off, is damaged, or is no snapshot of ZooKeeper: ${why}` };
+    return { ...none, damage: `it was cut off, is damaged, or is not a snapshot of ZooKeeper: ${why}` };
   }
   if (found.damage !== undefined) return { ...none, damage: found.damage };
   if (found.trees === 0) return { ...none, damage: "it holds no snapshot.* of ZooKeeper" };
@@ -60,7 +60,7 @@ async function see({ name, size, content }: TarEntry, found: Found): Promise<voi
     const magic = text(await content.take(4));
     await content.skip(size - 4 - SEAL.length / 2);
     if (magic !== "ZKSN" || (await content.take(SEAL.length / 2)).toHex() !== SEAL) {
-      found.damage ??= `${name} in it is not whole`;
+      found.damage ??= `${name} in the archive is incomplete`;
     }
     found.trees++;
     found.last = later(found.last, BigInt(`0x${digits}`));

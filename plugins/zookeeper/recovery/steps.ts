@@ -48,7 +48,7 @@ export const readyFromDisk = (n: HostNode, token: string, s: Scene) =>
   makeReady(
     n,
     sh`${superUser(s)} && zk_ready_disk ${readyWords(n, token, s, settingsOn(n, s))}`,
-    `replay a copy of the data of ${n.name}, and make a new ensemble of it, beside it`,
+    `replay a copy of the data of ${n.name}, and build a new ensemble from the copy, in a separate directory`,
   );
 
 export function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s: Scene) {
@@ -65,7 +65,7 @@ export function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnap
     makeReady(
       n,
       sh`${superUser(s)} && zk_ready_snapshot ${file} ${words}`,
-      `make a new ensemble of it, beside the data directory of ${n.name}`,
+      `build a new ensemble from the snapshot, next to the data directory of ${n.name}`,
     ),
   ];
 }

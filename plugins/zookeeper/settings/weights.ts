@@ -112,12 +112,12 @@ function countsApart(change: Change, seen: Observation): Refusal | undefined {
   const node = starts.find((name) => (detailsOf(seen.nodes[name]).nextCounts ?? votes) !== votes);
   return node === undefined ? undefined : {
     rule: "S22",
-    evidence: `zoo.cfg on ${node} has other groups or weights of votes than the servers that run: ` +
-      "started with them, it could lead beside their leader",
+    evidence: `zoo.cfg on ${node} has different vote groups or weights than the running servers. ` +
+      "With those settings, this server could become a second leader",
     unblock: `${
       running.length === 0
         ? `delete the lines group.N and weight.N in zoo.cfg on ${node}`
-        : `in zoo.cfg on ${node}, let the lines group.N and weight.N be ${running.join(", ")}`
+        : `in zoo.cfg on ${node}, set the lines group.N and weight.N to ${running.join(", ")}`
     }. To change how votes count, stop all servers, and start them with the same lines`,
     reason: { kind: "unsupported", what: "weights", node },
   };
@@ -134,9 +134,9 @@ function nextApart(change: Change, seen: Observation): Refusal | undefined {
   const other = next.find(({ votes }) => votes !== first?.votes);
   return first === undefined || other === undefined ? undefined : {
     rule: "S22",
-    evidence: `zoo.cfg on ${other.node} has other groups or weights of votes than on ${first.node}: ` +
-      "started with them, two servers could lead",
-    unblock: "let the lines group.N and weight.N in zoo.cfg be the same on all servers",
+    evidence: `zoo.cfg on ${other.node} has different vote groups or weights than on ${first.node}. ` +
+      "With those settings, there could be two leaders",
+    unblock: "make the lines group.N and weight.N in zoo.cfg the same on all servers",
     reason: { kind: "unsupported", what: "weights", node: other.node },
   };
 }
@@ -150,7 +150,7 @@ function groupsLeft(names: readonly string[], { nodes }: Observation, before = "
   const on = left.join(", ");
   return left[0] === undefined ? undefined : {
     rule: "S22",
-    evidence: `zoo.cfg on ${on} has groups or weights of votes, which do not name the new server`,
+    evidence: `zoo.cfg on ${on} has vote groups or weights that do not include the new server`,
     unblock: `${before}delete the lines group.N and weight.N in zoo.cfg on ${on}, and run the command again`,
     reason: { kind: "unsupported", what: "weights", node: left[0] },
   };

@@ -130,8 +130,8 @@ const nobodySpared = (list: Ids, serve: Ids, free: readonly string[]): Refusal =
       : former.length > 0
       ? `server ${
         told(former)
-      } is no longer a member, but its vote is still counted. Add another node, which can take over the id; or, when ` +
-        "clients can wait, write the recorded list into zoo.cfg of the servers that count it, and restart them"
+      } is no longer a member, but its vote is still counted. Add another node, which can take over the id. Or, when ` +
+        "clients can wait, write the recorded list into zoo.cfg on the servers that still count the vote, and restart them"
       : "first repair other servers; `quorate status` names the unhealthy ones",
     reason: { kind: "serverNeeded", members: [...list].sort(), needed, healthy },
   };
@@ -146,7 +146,7 @@ function leadsUnseen(seen: Observation): Refusal | undefined {
   return {
     rule: "S24",
     evidence:
-      "it is unknown which server leads. If a former member does, a server with the new list could not follow it",
+      "it is unknown which server leads. If the leader is a former member, a server with the new list could not follow it",
     unblock: "make the hosts of former members reachable, or stop ZooKeeper there; the next run continues",
     reason: { kind: "leaderNotSeen" },
   };
@@ -189,8 +189,8 @@ function byHand(seen: Observation, stray: string, counted: Ids, up: Ids): string
   const former = seen.members.every((m) => m.id !== stray);
   if (!former || !isMajority(counted, new Set([...up, ...others.map((m) => m.id)]))) return undefined;
   const names = others.map((m) => m.node).join(", ");
-  return `check in the log of ${names} that it only lacks a leader from the recorded list. Then stop ZooKeeper on ` +
+  return `check in the log of ${names} that its only problem is the lack of a leader from the recorded list. Then stop ZooKeeper on ` +
     `${
       strayLeader(seen)
-    }, whose server ${stray} is no longer a member, until another server leads. If none does, start it again`;
+    }, whose server ${stray} is no longer a member, until another server leads. If no other server becomes leader, start the stopped server again`;
 }

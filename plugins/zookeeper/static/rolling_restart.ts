@@ -132,7 +132,7 @@ export const reload = <const Id extends string>(id: Id, n: HostNode, s: Scene) =
     id,
     reloadWith(n, s, listFor(n)),
     {
-      title: `restart ZooKeeper on ${n.name}, once the others can spare it`,
+      title: `restart ZooKeeper on ${n.name}, once the others have a quorum without it`,
       on: node(n),
       effect: restarts(n, { elects: true }),
       retry: notSpared,

@@ -13,7 +13,7 @@ export const upgradeOptions = {
   archives: {
     kind: "map",
     doc:
-      "For upgrades: .deb or .rpm packages on the management node, by version. Each is the output of sha256sum.",
+      "For upgrades: .deb or .rpm packages on the management node, by version. Each value is the output of sha256sum.",
     keys: VERSION,
     example: "3.9.6",
     values: `^${FILE}(?:\\n${FILE})*\\n?$`,
@@ -22,7 +22,7 @@ export const upgradeOptions = {
   installCommands: {
     kind: "map",
     doc:
-      "The same by a command of your own, by version: it runs on the node and installs ZooKeeper's jars in `classPath`. " +
+      "Your own install command for each version, as an alternative to archives. The command runs on the node and installs ZooKeeper's jars in `classPath`. " +
       "It has to replace the files (`install`, `mv`), not write into them (`cp`): the running server still reads them.",
     keys: VERSION,
     example: "3.9.6",

@@ -86,7 +86,7 @@ export function upgradeSteps(f: Facts<"upgrade" | "downgrade", unknown>, s: Scen
 /** From now on, an unhealthy server is no reason to put its former version back. */
 const over = (n: HostNode, version: string, s: Scene) =>
   step(`works:${n.name}`, settling(n, version, s), {
-    title: `record that ZooKeeper ${version} works on ${n.name}, and delete the former packages`,
+    title: `record that ZooKeeper ${version} works on ${n.name}, and delete the previous packages`,
     on: node(n),
     effect: nothing,
     idempotent: true,

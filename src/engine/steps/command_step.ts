@@ -299,8 +299,8 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
     // An election, or a list that was just changed: worth a few looks.
     if (clock.now() - since > VERIFY_MS) {
       const what = on === undefined
-        ? "no healthy voter can be reached to run it on"
-        : "a value that it needs does not exist";
+        ? "no healthy voter can be reached to run the step"
+        : "a value that the step needs does not exist";
       return {
         kind: "refused",
         refusal: unclear ??
@@ -362,7 +362,7 @@ async function verified(scene: Scene, step: Step, on: string, text: string): Pro
       on,
       command: text,
       what: `the command succeeded, but afterwards this is not true: ${probeText(step.verify)}`,
-      next: "see `quorate status`; the next run goes on from what it finds",
+      next: "see `quorate status`; the next run continues from the current state",
       cause: "notVerified",
     },
   };
@@ -387,7 +387,7 @@ const failure = (step: Source, reply: Reply, output: string, { on, text } = repl
     ...(output === "" || here !== undefined ? {} : { output }),
     next: reply.kind === "unreachable" ? reply.trouble.unblock : here ??
       (on === "management"
-        ? "this command ran on this machine: correct what it complains about; the next run tries again"
-        : `see the service's log on ${on}; the next run goes on from what it finds`),
+        ? "this command ran on this machine: fix the error that it reports; the next run tries again"
+        : `see the service's log on ${on}; the next run continues from the current state`),
   };
 };

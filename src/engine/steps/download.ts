@@ -56,5 +56,5 @@ export const said = (code: number, out: string, err: string): Extract<Reply, { k
 /** The management node's own disk: full, read-only, not ours to read or write. */
 export const failedHere = (path: string, error: unknown): Reply => ({
   ...said(1, "", `${path}: ${reasonOf(error)}`),
-  here: `check ${path} on this machine, not on the node; the next run goes on from what it finds`,
+  here: `check ${path} on this machine, not on the node; the next run continues from the current state`,
 });

@@ -60,7 +60,7 @@ export async function untilStarted(
         command: text,
         cause: "timedOut",
         what: `${unit} did not start within policy.joinTimeout (${joinTimeoutMs / 1000} s)`,
-        next: `see the service's log on ${on}; the next run goes on from what it finds`,
+        next: `see the service's log on ${on}; the next run continues from the current state`,
       };
       return { reply, end: { kind: "failed", failure } };
     }

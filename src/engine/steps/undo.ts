@@ -71,6 +71,6 @@ async function judge(
   const on = resolveWhere(step.on, seen);
   const text = filledIn(how.command, seen, scene.run);
   return stop !== undefined || on === undefined || text === undefined
-    ? { ok: false, detail: stop?.evidence ?? "there is no node to run it on" }
+    ? { ok: false, detail: stop?.evidence ?? "there is no node to run the step on" }
     : { on, text };
 }

@@ -39,7 +39,7 @@ export async function putFile(
     const there = new TextDecoder().decode(summed.stdout).slice(0, 64);
     if (there !== sha256) {
       return {
-        ...said(1, "", `${from} should have the SHA-256 ${sha256}, and what arrived has ${there}`),
+        ...said(1, "", `${from} should have the SHA-256 ${sha256}, but the uploaded file has ${there}`),
         here: `compare both with \`sha256sum ${from}\` on this machine; the next run sends it again`,
       };
     }

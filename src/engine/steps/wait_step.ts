@@ -91,7 +91,7 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
         ...(lastError === undefined ? {} : { output: lastError }),
         next: `see its log on ${ended} (journalctl -u ${
           placedAt(scene.run.service, scene.run.target.nodes, ended).unit
-        }); the next run goes on from what it finds`,
+        }); the next run continues from the current state`,
       },
     };
   }
@@ -108,7 +108,7 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
       what: `this did not become true in ${Math.round(limitMs / 1000)} s: ${probeText(until)}`,
       ...(troubles.length === 0 ? {} : { output: troubles.join("\n") }),
       next:
-        "see `quorate status` and the service's log on the nodes; the next run goes on from what it finds",
+        "see `quorate status` and the service's log on the nodes; the next run continues from the current state",
     },
   };
 }

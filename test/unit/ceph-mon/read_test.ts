@@ -98,7 +98,7 @@ Deno.test("a monitor that calls itself the leader and cannot read is not believe
   const readAs = (record: Asked) => seenOf({ status: status("n1", "leader"), record });
   const late = readAs(asked("", 124));
   assert.deepEqual([late?.linearizable, late?.local, late?.inQuorum], ["unknown", "yes", undefined]);
-  assert.equal(late?.trouble, "the cluster has not answered through it in time");
+  assert.equal(late?.trouble, "a query to the cluster through this monitor timed out");
   const refused = readAs(asked("", 1, "noise\n[errno 13] access denied"));
   assert.deepEqual([refused?.linearizable, refused?.trouble], ["unknown", "[errno 13] access denied"]);
 });

@@ -14,7 +14,7 @@ Deno.test("a file without end of brackets is an error, not a crash", () => {
 
 Deno.test("an alias inside its own anchor is an error, not a crash", () => {
   assert.ok(seen("a: &a [*a]\nversion: 1\n").includes('1:1 unknown key "a"'));
-  const message = "the aliases of this file contain themselves or multiply without end";
+  const message = "the aliases of this file are circular or expand too far";
   assert.deepEqual(seen("nodes: &n { n1: &m { <<: *m } }\n"), [`1:26 ${message}`]);
   assert.deepEqual(seen("version: 1\nnodes: &n { <<: *n }\n"), [`2:17 ${message}`]);
 });
@@ -23,7 +23,7 @@ Deno.test("aliases that multiply are stopped before they fill the memory", () =>
   const bomb = ["a0: &a0 [x, x, x, x, x, x, x, x, x, x]"];
   for (let i = 1; i < 12; i++) bomb.push(`a${i}: &a${i} [${Array(10).fill(`*a${i - 1}`).join(", ")}]`);
   assert.deepEqual(seen(bomb.join("\n")), [
-    "2:10 the aliases of this file contain themselves or multiply without end",
+    "2:10 the aliases of this file are circular or expand too far",
   ]);
 });
 

@@ -172,7 +172,7 @@ Deno.test("an async function of a plugin is no answer", async () => {
   assert.equal(disk, "unknown");
   assert.match(
     notices[0]?.text ?? "",
-    /read threw: TypeError: it is async, and its answer is needed at once/,
+    /read threw: TypeError: the function is async, but must return its result synchronously/,
   );
 });
 

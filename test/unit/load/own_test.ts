@@ -149,7 +149,7 @@ export default extend(etcdPlaybook, {
 `,
     },
     says:
-      `playbook.ts:5:5: error: Cannot make step tell: it has no guard: a step that changes something says why it can run twice, with unless, onlyIf or idempotent: true
+      `playbook.ts:5:5: error: Cannot make step tell: it has no guard: a step that changes something must be safe to run twice. Declare that with unless, onlyIf or idempotent: true
   4 |   add: { after: { promote: (f) => [
   5 |     step("tell", run(sh\`logger \${f.node.name}\`), { on: management, effect: nothing }),
     |     ^
@@ -165,7 +165,7 @@ export default extend(etcdPlaybook, {
 `,
     },
     says:
-      `playbook.ts:4:21: error: step promote:n3: it has no guard: a step that changes something says why it can run twice, with unless, onlyIf or idempotent: true
+      `playbook.ts:4:21: error: step promote:n3: it has no guard: a step that changes something must be safe to run twice. Declare that with unless, onlyIf or idempotent: true
   3 | export default extend(etcdPlaybook, {
   4 |   add: { replace: { promote: ({ unless: _gone, ...own }) => [own] } },
     |                     ^^^^^^^
@@ -224,7 +224,7 @@ export default extend(etcdPlaybook, {
   1 | /* import from "./playbook.ts" */
   2 | import { a } from "./playbook.ts";
     |                   ^^^^^^^^^^^^^^^
-  hint: move what both need into a file of its own; types are imported with \`import type\`
+  hint: move the shared code into a separate file; types are imported with \`import type\`
 `,
   },
   {
@@ -263,7 +263,7 @@ export default extend(etcdPlaybook, {
     says: `playbook.ts:1:19: error: there is no file x.ts
   1 | import { x } from "./x.ts";
     |                   ^^^^^^^^
-  expected: a relative path with its ending, .ts
+  expected: a relative path that ends with .ts
 `,
   },
   {

@@ -6,15 +6,15 @@ import { Author, configOf } from "./author.ts";
 const good = `export { etcdPlaybook as default } from "quorate/plugins/etcd";\n`;
 const NOBODY = 65_534;
 const expected =
-  "  expected: a file that only you or root can write, in folders of which that is true as well\n";
+  "  expected: a file that only you or root can write, in folders that only you or root can write\n";
 
 Deno.test("a file is trusted that root or its own user alone can write", () => {
   const of = (uid: number, mode: number, me: number, folder = false) =>
     distrust("/f", { uid, mode }, me, folder)?.message;
   assert.equal(of(0, 0o644, 1000), undefined);
   assert.equal(of(1000, 0o600, 1000), undefined);
-  assert.equal(of(1001, 0o600, 1000), "/f belongs to uid 1001, who could change what runs here");
-  assert.equal(of(1000, 0o600, 0), "/f belongs to uid 1000, who could change what runs here");
+  assert.equal(of(1001, 0o600, 1000), "/f belongs to uid 1001, who could change the code that Quorate runs");
+  assert.equal(of(1000, 0o600, 0), "/f belongs to uid 1000, who could change the code that Quorate runs");
   assert.equal(of(1000, 0o664, 1000), "/f can be written by its group");
   assert.equal(of(0, 0o646, 1000), "/f can be written by everybody");
   assert.equal(of(0, 0o1777, 1000, true), undefined, "/tmp: nobody renames what is another's");
@@ -39,7 +39,8 @@ const cases: readonly Case[] = [
   {
     what: "a playbook of another user",
     spoil: ({ dir }) => Deno.chownSync(`${dir}/playbook.ts`, NOBODY, NOBODY),
-    says: `playbook.ts: error: playbook.ts belongs to uid ${NOBODY}, who could change what runs here\n` +
+    says:
+      `playbook.ts: error: playbook.ts belongs to uid ${NOBODY}, who could change the code that Quorate runs\n` +
       `${expected}  hint: chown root playbook.ts\n`,
     root: true,
   },

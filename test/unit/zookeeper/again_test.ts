@@ -265,7 +265,7 @@ Deno.test("what is cut off, damaged or no snapshot is told", async () => {
       new Uint8Array(99),
     ]
   ) {
-    assert.match(await damage(content), /^it was cut off, is damaged, or is no snapshot of ZooKeeper: /);
+    assert.match(await damage(content), /^it was cut off, is damaged, or is not a snapshot of ZooKeeper: /);
   }
   assert.equal(await damage(bytes), "none");
   await using other = new Host();

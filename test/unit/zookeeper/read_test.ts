@@ -109,7 +109,10 @@ Deno.test("what is not answered is unknown, and what would help is said", () => 
 Deno.test("where sessions are local, a session proves no majority", () => {
   const { view } = sight("follower", { config: said("localSessionsEnabled=True\n") });
   assert.deepEqual([view?.linearizable, view?.local], ["unknown", "yes"]);
-  assert.match(view?.trouble ?? "", /localSessionsEnabled is set: a server then opens sessions alone/);
+  assert.match(
+    view?.trouble ?? "",
+    /localSessionsEnabled is set: a server then opens sessions without the leader/,
+  );
 });
 
 /** The session of a follower, /quorate not being there: error -101 and no data. */

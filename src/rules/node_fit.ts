@@ -101,7 +101,7 @@ export function heldByPerson(
     return {
       rule: "masked",
       evidence: `the unit on ${n.name} is stopped and disabled: an operator did that${
-        f.latch === "none" ? ", or the host was installed anew" : ""
+        f.latch === "none" ? ", or the host was reinstalled" : ""
       }`,
       unblock: `if it may run again: \`systemctl enable\` it on ${n.name}, and Quorate starts it`,
       reason: { kind: "heldByPerson", node: n.name, unit: "disabled" },

@@ -158,8 +158,8 @@ Deno.test("a member's host that is down gets its entry, with a comment and a not
   if (end.kind !== "config") return;
   assert.deepEqual(end.unseen, ["n3"]);
   assert.match(end.text, /n3: \{ host: 10\.0\.0\.13 \} # member n3, a3; NOT LOOKED AT/);
-  assert.match(end.remarks.at(-1)?.what ?? "", /^n3 was not looked at/);
-  assert.match(end.remarks.at(-1)?.now ?? "", /a further --from HOST/);
+  assert.match(end.remarks.at(-1)?.what ?? "", /^n3 was not checked/);
+  assert.match(end.remarks.at(-1)?.now ?? "", /an additional --from HOST/);
 });
 
 Deno.test("where the login is not root's all is asked again by sudo, and the config says so", async () => {
@@ -194,7 +194,7 @@ Deno.test("where no config's plan only latches, the likeliest is given with its 
 Deno.test("a host that was named and is no member of the first one's cluster ends it", async () => {
   const { end } = await adopting({ hosts: { ...three, n9: running(9) } }, "n1", "n9");
   assert.equal(end.kind, "unkeepable");
-  assert.match(end.remarks[0]?.what ?? "", /^n9 runs no member/);
+  assert.match(end.remarks[0]?.what ?? "", /^n9 does not run a member/);
 });
 
 const nodeSays = (more: Partial<ServiceView>): Partial<Observation> => ({
@@ -212,7 +212,7 @@ Deno.test("with authentication, or with nothing ever written, it says so and sto
   ]);
   assert.match(auth.remarks[0]?.now ?? "", /--option ctlEnv/);
   const untouched = await end({ ...nodeSays({ pristine: "yes" }), state: "never-formed" });
-  assert.match(untouched.remarks[0]?.what ?? "", /only the default of its package/);
+  assert.match(untouched.remarks[0]?.what ?? "", /only the package's default setup/);
 });
 
 /** The plan of a config in which only these nodes serve; the others report their own member lists. */
@@ -295,7 +295,7 @@ Deno.test("which service it is, the hosts tell; where both run or none does, it 
   assert.deepEqual([end.kind, texts], ["unkeepable", []]);
   assert.deepEqual(end.remarks.map((r) => [r.what, r.now]), [[
     "n1: etcd and zookeeper run there",
-    "say which: --service etcd or --service zookeeper; each can have a config of its own",
+    "choose one with --service etcd or --service zookeeper; each service can have its own config",
   ]]);
   const told = await adopting({ hosts: { ...three, n1: both }, service: "etcd" }, "n1");
   assert.equal(told.end.kind, "config");

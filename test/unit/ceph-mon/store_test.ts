@@ -101,7 +101,7 @@ Deno.test("half a snapshot is none", async () => {
   );
   const path = host.write("cut.tgz", Deno.readFileSync(host.path("kept.tgz")).subarray(0, 90));
   using file = await openSnapshot(path);
-  assert.match((await readSnapshot(file)).damage ?? "", /^it was cut off, is damaged, or is no snapshot/);
+  assert.match((await readSnapshot(file)).damage ?? "", /^it was cut off, is damaged, or is not a snapshot/);
 });
 
 Deno.test("a store has its monitor's name from its directory, also where it is made ready on a disk of its own", async () => {

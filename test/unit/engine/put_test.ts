@@ -49,6 +49,9 @@ Deno.test("another file does not, and the operator is sent to this machine, not 
   const { reply, named } = await putting("1".repeat(64));
   assert.deepEqual([reply.code, named], [1, false]);
   const said = new TextDecoder().decode(reply.stderr);
-  assert.equal(said, `/srv/a.tar.gz should have the SHA-256 ${"1".repeat(64)}, and what arrived has ${hash}`);
+  assert.equal(
+    said,
+    `/srv/a.tar.gz should have the SHA-256 ${"1".repeat(64)}, but the uploaded file has ${hash}`,
+  );
   assert.match(reply.here ?? "", /sha256sum \/srv\/a\.tar\.gz` on this machine/);
 });

@@ -42,7 +42,7 @@ Deno.test("a stranger that listens where no process of the service lives is seen
     undefined,
     "unknown",
   ]);
-  assert.match(view?.trouble ?? "", new RegExp(`not this service's listens on port ${host.port} or 2380`));
+  assert.match(view?.trouble ?? "", new RegExp(`outside this service listens on port ${host.port} or 2380`));
 });
 
 Deno.test("where the process does not listen yet etcdctl is not called", async () => {

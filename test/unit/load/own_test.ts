@@ -295,7 +295,7 @@ for (const { what, files, says } of wrong) {
 Deno.test("a file whose top level waits for ever is given up", async () => {
   using author = new Author({ "playbook.ts": "await new Promise(() => {});\nexport default 1;\n" });
   const said = await own.modules.load(`${author.dir}/playbook.ts`, 10);
-  assert.match(String(said.message), /^it does not finish loading: it waits for an `await`/);
+  assert.match(String(said.message), /^it does not finish loading: it is stuck on a top-level `await`/);
 });
 
 Deno.test("what a playbook prints does not get into standard output", () =>

@@ -107,7 +107,7 @@ Deno.test("the first hop's own ProxyJump counts, and a circle is told", async ()
   assert.equal((await found("db", {}, chain)).jump?.jump?.host, "b");
   const circle = await findEndpoint("db", {}, around({ db: { proxyjump: ["a"] }, a: { proxyjump: ["a"] } }));
   assert.ok(isTrouble(circle));
-  assert.match(circle.detail, /circle at a/);
+  assert.match(circle.detail, /loop at a/);
 });
 
 Deno.test("a ProxyCommand gets OpenSSH's tokens", async () => {

@@ -103,7 +103,7 @@ Deno.test("what is not answered is unknown, and what would help is said", () => 
     assert.equal(view?.linearizable, "unknown");
     assert.match(view?.trouble ?? "", why);
   }
-  assert.equal(sight("bare", { taken: said("", 0) }).view?.trouble?.includes("not this service's"), true);
+  assert.equal(sight("bare", { taken: said("", 0) }).view?.trouble?.includes("outside this service"), true);
 });
 
 Deno.test("where sessions are local, a session proves no majority", () => {

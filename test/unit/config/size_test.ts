@@ -62,5 +62,5 @@ Deno.test("a large map that many services merge is refused before it is copied f
     "q.yaml",
     plugins,
   );
-  assert.match(problems.map((p) => p.message).join(), /^the aliases of this file .* multiply/);
+  assert.match(problems.map((p) => p.message).join(), /^the aliases of this file .* expand too far/);
 });

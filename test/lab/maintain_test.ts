@@ -6,15 +6,17 @@ import { Site } from "./kit.ts";
 import { type Managed, policy } from "./managed.ts";
 import { furtherStep, furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
+import type { HostProblem, HostStatus } from "../../src/report/hosts.ts";
 
 const THREE = ["n1", "n2", "n3"];
 const BOOT = "cut -d ' ' -f 22 /proc/1/stat";
 
-const commandsOf = (site: Managed, config: string) => async (code: number, ...line: string[]) => {
-  const ran = await site.quorate(config, line[0], ...line.slice(1));
-  assert.equal(ran.code, code, `${line.join(" ")}:\n${ran.err}\n${ran.out}`);
-  return ran.out + ran.err;
-};
+const commandsOf =
+  (site: Managed, config: string) => async (code: number, ...line: [string, ...string[]]) => {
+    const ran = await site.quorate(config, line[0], ...line.slice(1));
+    assert.equal(ran.code, code, `${line.join(" ")}:\n${ran.err}\n${ran.out}`);
+    return ran.out + ran.err;
+  };
 
 /** Counts the boots of each host from now on. */
 async function bootCounter(site: Managed, hosts: readonly string[]) {
@@ -107,7 +109,7 @@ Deno.test("planned work on three etcd members", async (t) => {
     );
     assert.deepEqual(ends.map(({ code }) => code).sort(), [0, 3, 3, 3, 3]);
     assert.equal((await running()).length, 2);
-    await must(0, "maintain", nodes[ends.findIndex(({ code }) => code === 0)], "--done");
+    await must(0, "maintain", nodes[ends.findIndex(({ code }) => code === 0)]!, "--done");
   });
 
   await furtherStep(t, "if another member dies meanwhile, --done brings the quorum back", async () => {
@@ -156,8 +158,8 @@ Deno.test("planned work on three etcd members", async (t) => {
         "n2",
         `ln -s true /usr/bin/unattended-upgrade && echo 'Unattended-Upgrade::Automatic-Reboot "true"; APT::Periodic::Unattended-Upgrade "1";' >/etc/apt/apt.conf.d/50test`,
       );
-      const codes = async () =>
-        JSON.parse(await must(0, "hosts", "-o", "json")).hosts.map(({ notices }) =>
+      const codes = async (): Promise<HostProblem[][]> =>
+        JSON.parse(await must(0, "hosts", "-o", "json")).hosts.map(({ notices }: HostStatus) =>
           notices.filter(({ code }) => code.startsWith("automatic"))
         );
       const found = await codes();
@@ -166,7 +168,7 @@ Deno.test("planned work on three etcd members", async (t) => {
       ], []]);
       await site.lab.must(
         "n1",
-        `echo '${/`(\$nr.*?)`/.exec(found[0][0].unblock)?.[1]}' >/etc/needrestart/conf.d/quorate.conf`,
+        `echo '${/`(\$nr.*?)`/.exec(found[0]![0]!.unblock)?.[1]}' >/etc/needrestart/conf.d/quorate.conf`,
       );
       assert.deepEqual((await codes())[0], []);
       assert.doesNotMatch(await must(0, "status", "-v"), /latency is not checked/);
@@ -253,7 +255,9 @@ furtherTest("five hosts that share etcd and ZooKeeper are rebooted under writers
 
 furtherTest("clients get the new addresses before a healthy member stops", async () => {
   await using site = await Site.up("publish", { hosts: 4 });
-  const [file, log, broken] = ["endpoints", "log", "broken"].map((name) => `${site.lab.dir}/${name}`);
+  const [file = "", log = "", broken = ""] = ["endpoints", "log", "broken"].map((name) =>
+    `${site.lab.dir}/${name}`
+  );
   const script = `[ ! -e ${broken} ] && { tr -d '\\n'; curl -s -m 2 ${
     site.url("n1")
   }/health; echo; } >>${log}`;
@@ -283,5 +287,5 @@ furtherTest("clients get the new addresses before a healthy member stops", async
   await site.mustBe("n2", "n3", "n4");
   const lines = (await Deno.readTextFile(log)).trim().split("\n");
   assert.equal(lines.length, 2);
-  assert.ok(lines[1].startsWith(`${["n2", "n3", "n4"].map((h) => site.url(h))}{"health":"true"`), lines[1]);
+  assert.ok(lines[1]?.startsWith(`${["n2", "n3", "n4"].map((h) => site.url(h))}{"health":"true"`), lines[1]);
 });

@@ -68,7 +68,7 @@ Deno.test("a snapshot begins again over what is left, and on empty hosts", async
     await lab.wipe("n1", DATA);
     await lab.wipe("n2", DATA);
     await lab.must("n3", "systemctl start --no-block etcd");
-    const [list, show, typed] = PAGE.map((line) => line.replace(/^quorate /, "").split(" "));
+    const [list, show = [], typed] = PAGE.map((line) => line.replace(/^quorate /, "").split(" "));
     const type = ([command = "", ...args]: readonly string[] = []) => site.quorate(three, command, ...args);
     const listed = await type(list);
     assert.ok(listed.out.includes(newest), listed.out);

@@ -20,7 +20,7 @@ export async function playMaintenance(subject: Subject, seed: number) {
   const target = { ...subject.target, spares: nodes.slice(desired.length), policy };
   const version = random.pick(subject.model.versions) ?? "";
   const world = new World(random.fork(), nodes, subject.model, version, subject.service.dataDir);
-  const managers = [new Manager("manager"), new Manager("another")];
+  const managers = [new Manager("manager"), new Manager("another")] as const;
   /** The nodes whose operators were told that they may go ahead. */
   const granted = new Set<string>();
   let runs = 0, grants = 0;
@@ -43,7 +43,7 @@ export async function playMaintenance(subject: Subject, seed: number) {
     if (mayDie && random.percent(30)) run.diesAt = random.int(1, 80);
     const emit = (h: Happening) => {
       run.follow(h);
-      if (h.event === "changeStarted" && h.case === "replace" && granted.has(h.subject.split("→")[0])) {
+      if (h.event === "changeStarted" && h.case === "replace" && granted.has(h.subject.split("→")[0]!)) {
         world.violate("no spare replaces a node in maintenance", h.subject);
       }
     };
@@ -85,7 +85,7 @@ export async function playMaintenance(subject: Subject, seed: number) {
     if (random.percent(25)) world.time.after(random.int(0, 1_500), crash);
     await together(...managers.map((manager, at) => {
       const request = { token: random.hex(8), by: manager.name, why: "", forMs: 7_200_000 };
-      return runOnce(manager, true, { do: "maintain", node: asked[at], ...request });
+      return runOnce(manager, true, { do: "maintain", node: asked[at]!, ...request });
     }));
     await world.settle(2_000);
     for (const name of granted) {

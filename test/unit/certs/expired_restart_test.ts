@@ -15,7 +15,7 @@ function restarts(
   { members = "n1 n2 n3", state = "held" }: { members?: string; state?: Observation["state"] } = {},
 ): string {
   const t = target(members, members), all = sampleCluster(t, t.desired);
-  const hold = { token: "t", by: "operator", why: "", untilMs: 0 };
+  const hold = { token: "t", cluster: "c", by: "operator", why: "", untilMs: 0 };
   const seen = recount({
     ...all,
     members: all.members.map((m) => ({ ...m, ...differing[m.node ?? ""] })),

@@ -1,12 +1,12 @@
 /** The pure parts of planned work: marks, client addresses, zones and disk latency. */
 import assert from "node:assert/strict";
 import { diskLatency } from "../../../plugins/etcd/check/disk_latency.ts";
-import { endpointsText } from "../../../src/model/endpoints.ts";
+import { type EndpointFormat, endpointsText } from "../../../src/model/endpoints.ts";
 import { maintenanceLines, readMaintenance } from "../../../src/node/maintenance_mark.ts";
 import { withMaintenance } from "../../../src/observe/maintenance.ts";
 import { zoneNotices } from "../../../src/rules/zones.ts";
 
-const member = (node, clientUrls = [], role = "voter") => ({
+const member = (node: string, clientUrls: string[] = [], role = "voter") => ({
   id: node,
   name: node,
   node,
@@ -14,26 +14,26 @@ const member = (node, clientUrls = [], role = "voter") => ({
   clientUrls,
   health: "healthy",
 });
-const answer = (out) => ({ code: 0, out, err: "" });
+const answer = (out: string) => ({ code: 0, out, err: "" });
 const hold = { token: "ab", cluster: "c1", by: "ops@mgmt", why: "a disk,\u00a0100% = 'new'", untilMs: 5_000 };
 
 Deno.test("a mark keeps any reason, expires by the node's clock, and a torn line is not read", () => {
   const text = `quorate=1\n${maintenanceLines({ n1: { seq: 2 }, n2: { seq: 3, hold } }).join("\n")}\n`;
   assert.deepEqual(readMaintenance(answer(text), 4_999), { n1: { seq: 2 }, n2: { seq: 3, hold } });
-  assert.equal(readMaintenance(answer(text), 5_000).n2.expired, true);
+  assert.equal(readMaintenance(answer(text), 5_000).n2?.expired, true);
   assert.deepEqual(readMaintenance(answer("quorate=1\nnode.n2=3"), 0), {});
 });
 
 Deno.test("the newest copy of a mark counts, a hold wins a tie, and one wrong clock does not end it", () => {
-  const former = [];
-  const marginWith = (...copies) =>
+  const former: string[] = [];
+  const marginWith = (...copies: object[]) =>
     withMaintenance({
       state: "held",
       members: ["n1", "n2", "n3"].map((n) => member(n)),
       nodes: Object.fromEntries(
         copies.map((n2, at) => [`n${at + 1}`, { latch: { former }, maintenanceMark: { n2 } }]),
       ),
-    }).quorum.margin;
+    } as never).quorum.margin;
   const held = { seq: 1, hold }, expired = { ...held, expired: true };
   assert.equal(marginWith(held, held, { seq: 2 }), 1);
   assert.equal(marginWith({ seq: 1 }, held), 0);
@@ -45,7 +45,8 @@ Deno.test("the newest copy of a mark counts, a hold wins a tie, and one wrong cl
 });
 
 Deno.test("client addresses in each format", () => {
-  const of = (format, ...members) => endpointsText("db", members, format, () => "fd00::1")?.trimEnd();
+  const of = (format: EndpointFormat, ...members: object[]) =>
+    endpointsText("db", members as never, format, () => "fd00::1")?.trimEnd();
   const etcd = [
     member("b", ["https://b:2379"]),
     member("a", ["https://127.0.0.1:2379"]),
@@ -56,7 +57,7 @@ Deno.test("client addresses in each format", () => {
     of("patroni", ...etcd),
     'etcd3:\n  protocol: https\n  hosts:\n    - "[fd00::1]:2379"\n    - "b:2379"',
   );
-  assert.deepEqual(JSON.parse(of("file_sd", ...etcd))[1], {
+  assert.deepEqual(JSON.parse(of("file_sd", ...etcd)!)[1], {
     targets: ["b:2379"],
     labels: { service: "db", node: "b" },
   });
@@ -67,10 +68,10 @@ Deno.test("client addresses in each format", () => {
 
 Deno.test("zones whose loss ends the quorum are named, now and after the change", () => {
   const nodes = ["a", "b", "c", "a"].map((zone, at) => ({ name: `n${at + 1}`, labels: { zone } }));
-  const texts = (recorded, desired) =>
-    zoneNotices({ nodes, desired: desired.map((at) => nodes[at]) }, {
-      members: recorded.map((at) => member(nodes[at].name)),
-    }).map(({ text }) => text).join("\n");
+  const texts = (recorded: number[], desired: number[]) =>
+    zoneNotices({ nodes, desired: desired.map((at) => nodes[at]) } as never, {
+      members: recorded.map((at) => member(nodes[at]!.name)),
+    } as never).map(({ text }) => text).join("\n");
   assert.match(
     texts([0, 1, 2], [0, 1, 3]),
     /survives the loss of any one zone\n.*no longer survives the loss of zone a$/,
@@ -79,8 +80,8 @@ Deno.test("zones whose loss ends the quorum are named, now and after the change"
 });
 
 Deno.test("a slow disk is reported from 1,000 writes on", () => {
-  const texts = (...counts) =>
-    diskLatency({}).read({
+  const texts = (...counts: number[]) =>
+    diskLatency({} as never).read({
       latency: answer(
         ["0.008", "0.016", "+Inf"].map((le, at) =>
           `etcd_disk_wal_fsync_duration_seconds_bucket{le="${le}"} ${counts[at]}`
@@ -88,6 +89,6 @@ Deno.test("a slow disk is reported from 1,000 writes on", () => {
           .join("\n"),
       ),
     }).map(({ text }) => text);
-  assert.match(texts(980, 1000, 1000)[0], /log writes is 12 ms/);
+  assert.match(texts(980, 1000, 1000).join(), /log writes is 12 ms/);
   assert.deepEqual([...texts(995, 1000, 1000), ...texts(1, 10, 10)], []);
 });

@@ -17,7 +17,7 @@ import { cannotFence } from "../rules/s17_unfenced.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { notYetHealthy } from "./repairs.ts";
-import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
+import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
 
 /** Members that have joined and are not voters yet, or never started (S8, S25): finish them, or evict them by id. */
 export function findUnfinishedJoins(i: Input): readonly Finding[] {
@@ -56,7 +56,9 @@ export function findMembership(i: Input): readonly Finding[] {
   for (const n of coming) {
     const not = cannotJoin(i, n);
     if (not === undefined) fit.push(n);
-    else refused.push(refusal(not));
+    else {refused.push(
+        mayBeJoining(i, n, not) ? wait(`another run may be adding ${n.name}`, not) : refusal(not),
+      );}
     if (i.judge.unable?.(n) !== undefined) seats++;
   }
   // Dead ones pair first; then config order, the leader last.
@@ -100,6 +102,11 @@ const never: Member = {
   caughtUp: "no",
   version: undefined,
 };
+
+/** The nodes are not checked at the same instant, so a join by the lock's holder may show here before it shows in the member list. */
+const mayBeJoining = (i: Input, { name }: HostNode, { reason }: Refusal): boolean =>
+  i.seen.nodes[name]?.lock === "held" &&
+  (reason?.kind === "answers" || reason?.kind === "runs" || reason?.kind === "holdsData");
 
 /** One that runs may be well again in a moment, and then stays in its place until another has come. */
 function mayRecover(i: Input, m: Member): readonly Finding[] {

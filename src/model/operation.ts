@@ -4,7 +4,7 @@
  * @module
  */
 
-/** Who has taken a node out of service, why, and until when. */
+/** The operator, the reason and the end of a maintenance. */
 export interface Hold {
   /** Identifies the request, so that it can continue after a crash and no other request takes the mark for its own. */
   readonly token: string;

@@ -74,7 +74,7 @@ export class Host {
       return { ...one, isFine, wasMarked: seen.nodes[one.node]?.hold !== undefined };
     }));
     const stopped: typeof judged = [];
-    // A service that will refuse comes first, so that no member is stopped in vain.
+    // A service that will refuse comes first, so that no member is stopped needlessly.
     for (const one of judged.toSorted((a, b) => Number(a.isFine) - Number(b.isFine))) {
       const code = await this.desk.perform(one.run.service.name, one.run.operation);
       if (code === 0) {

@@ -44,7 +44,7 @@ export async function rebootByPolicy(manager: Manager, stop: AbortSignal): Promi
       isCalm: async () => (await Promise.all(desk.runs().map(isSteady))).every(Boolean),
     },
   });
-  // Anything else either ends by itself, or is found and reported by the next pass.
+  // Anything else is either temporary, or found and reported by the next pass.
   if (code !== exitCodeOf.failed) return 0;
   const why = `policy.reboot: ${problems[0] ?? "a step has failed; see `quorate journal`"}`;
   return await manager.pass((_, emit) => {

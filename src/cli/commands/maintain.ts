@@ -33,7 +33,10 @@ const LONGEST_REASON = 200;
 export default command<MaintainFlags, string[]>("maintain", maintain, {
   flags: {
     done: toggle("End the maintenance: start the members, and wait until they are healthy"),
-    for: { ...time, brief: "After this time the maintenance ends by itself, with an alert [default: 2h]" },
+    for: {
+      ...time,
+      brief: "After this time the maintenance ends automatically, with an alert [default: 2h]",
+    },
     reason: { ...anyText, placeholder: "TEXT", brief: "Why; status and refusals show it" },
     extend: toggle("Set a new time for a node that is in maintenance already"),
     ...deskFlags,

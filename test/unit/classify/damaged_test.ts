@@ -123,3 +123,10 @@ Deno.test("a member that runs is stopped for a rebuild only while the others are
   assert.equal(maySpare(cluster(t, three, crashed("n2")), "n3")?.rule, "S15");
   assert.equal(maySpare(cluster(t, three, crashed("n2", "n3")), "n3"), undefined);
 });
+
+Deno.test("a new node that runs while another manager holds its lock is checked again", () => {
+  const running = (lock: "held" | "unknown") => ({ nodes: { n4: { process: "yes", lock } } } as const);
+  assert.match(judge("n1 n2 n3 n4", three, running("held"), { patient: true }), /^wait/);
+  assert.equal(judge("n1 n2 n3 n4", three, running("held"), { patient: false }), "refused S3");
+  assert.equal(judge("n1 n2 n3 n4", three, running("unknown"), { patient: true }), "refused S3");
+});

@@ -32,7 +32,8 @@ export function expiredRestarts(expired: readonly HostNode[], seen: Observation)
     refusals: [{
       rule: "S6",
       evidence: `restarting ${names} to replace expired certificates would leave ${quorumText(seen.quorum)}`,
-      unblock: `first bring the other members back, or restart the service on ${names} when clients can wait`,
+      unblock:
+        `restore the other members first, or restart the service on ${names} when downtime is acceptable`,
     }],
   };
 }

@@ -193,7 +193,7 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
     return refuse(s1(
       { kind: "twoBootstraps", tokens },
       `two unfinished bootstraps were found (tokens ${tokens.join(", ")})`,
-      "two managers started this service: keep one, and delete /var/lib/quorate of this service on the nodes of the other",
+      "two managers started this service: choose one. On the nodes that only the other one uses, delete /var/lib/quorate/SERVICE",
     ));
   }
   // What those who started were told is what they run as; an earlier attempt that came to nothing may have lent its token.

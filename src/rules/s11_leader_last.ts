@@ -15,7 +15,9 @@ export function leaderLast(seen: Observation, member: Member): Refusal | undefin
   return {
     rule: "S11",
     evidence: `${memberText(member)} is still the leader`,
-    unblock: `nothing to do: the next run moves the leadership first; by hand: let ${memberText(heir)} lead`,
+    unblock: `nothing to do: the next run transfers leadership first. To do it yourself, make ${
+      memberText(heir)
+    } the leader`,
     reason: { kind: "leaderStays", member: member.id },
   };
 }

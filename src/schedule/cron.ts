@@ -19,7 +19,7 @@ export const lastRun = (state: string): string => `${state}/locks/.schedule`;
 export function cronFile(schedule: Schedule): Wanted | string {
   const times = timesOf(schedule.everyMs);
   if (times === undefined) {
-    return "cron counts in whole minutes or hours from the full one: --every 1m, 2m, 3m, 4m, 5m, 6m, 10m, 12m, 15m, " +
+    return "cron needs an interval that divides an hour or a day evenly: --every 1m, 2m, 3m, 4m, 5m, 6m, 10m, 12m, 15m, " +
       "20m, 30m, 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h";
   }
   const line = command(schedule).replaceAll("%", "\\%");

@@ -126,7 +126,7 @@ const nobodySpared = (list: Ids, serve: Ids, free: readonly string[]): Refusal =
     }, ${healthy} serve and ${needed} are needed. The service would stop during each restart (no data is at risk)`,
     unblock: list.size < 3
       ? 'change the list by hand when clients can wait: docs/zookeeper.md has the steps under "Static ensembles". Or let ' +
-        "the ensemble keep its list itself (membership: dynamic)"
+        "ZooKeeper manage the member list (membership: dynamic)"
       : former.length > 0
       ? `server ${
         told(former)

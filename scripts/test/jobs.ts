@@ -41,7 +41,7 @@ const groups: Readonly<Record<string, Group>> = {
   lab: { args: test, each: filesIn("test/lab"), real: true },
 };
 
-/** These vary what other tests on real hosts show. A whole run has them only with `--long`, so that it stays under 20 minutes. */
+/** These vary what other tests on real hosts show. A whole run has them only with `--long`, to save time. */
 const VARIATIONS: ReadonlySet<string> = new Set(
   "adopt_zookeeper begins_again bootstrap_killed comeback effects fleets forms matrix partition slow_start zookeeper_static"
     .split(" ").map((name) => `test/lab/${name}_test.ts`),

@@ -58,8 +58,9 @@ Deno.test("the same seed gives the same trace, byte for byte, whatever was playe
 });
 
 Deno.test("one cluster is left after a majority was lost, and all that the survivor or the snapshot had is in it", async () => {
-  const played = await allHold(playLoss, upTo(FIXED));
+  // About half of the seeds end in a recovery; 15 are too few to show that.
+  const played = await allHold(playLoss, upTo(Math.max(FIXED, 45)));
   const begun = played.filter((one) => one.begun).length;
-  assert.ok(begun > FIXED / 3, `${begun} began again`);
+  assert.ok(begun > played.length / 3, `${begun} began again`);
   await allHold((of, seed) => playLoss(of, seed, "restore"), upTo(Math.ceil(FIXED / 2)));
 });

@@ -91,7 +91,9 @@ Deno.test("cron counts in what divides an hour or a day, and says so of anything
   assert.equal(times(300_000), "*/5 * * * *");
   assert.equal(times(3_600_000), "0 * * * *");
   assert.equal(times(6 * 3_600_000), "0 */6 * * *");
-  for (const ms of [1000, 90_000, 7 * 60_000, 5 * 3_600_000]) assert.match(times(ms), /divides an hour or a day/);
+  for (const ms of [1000, 90_000, 7 * 60_000, 5 * 3_600_000]) {
+    assert.match(times(ms), /divides an hour or a day/);
+  }
 });
 
 Deno.test("a percent sign of a path is not cron's, and a line that cron would cut off is refused", () => {

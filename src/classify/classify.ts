@@ -166,9 +166,8 @@ function unlessForbidden(i: Input, c: Change): Finding {
     forbidsChange(i.seen, c, i.judge.joinsAs);
   if (stop === undefined) return change(c);
   const unhealthy = stop.rule === "S7" && stop.reason?.kind === "marginAtRisk" ? stop.reason.members : [];
-  const remedies = i.seen.members.filter((m) => unhealthy.includes(m.id) && dead(m)).flatMap((m) =>
-    removalOf(i, m)
-  );
+  const remedies = i.seen.members.filter((m) => unhealthy.includes(m.id) && dead(m) && !m.maintenance)
+    .flatMap((m) => removalOf(i, m));
   const advised = remedies.length === 0 ? plain(stop) : { remedies, ...plain(stop) };
   return stop.passes ? wait(stop.evidence, advised) : refusal(advised);
 }

@@ -7,7 +7,7 @@
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, neverStarted } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
+import { full, heldByPerson, inMaintenance, unfit } from "../rules/node_fit.ts";
 import { dead } from "../rules/s05_health.ts";
 import { capped } from "../rules/s09_removal_limit.ts";
 import { graceIsOver } from "../rules/s08_learner_first.ts";
@@ -117,9 +117,13 @@ function mayRecover(i: Input, m: Member): readonly Finding[] {
     : [];
 }
 
+/** A learner may go: it has no vote and no data that counts, and it would hold up every other join (S8). */
+const staysForMaintenance = ({ seen }: Input, { node = "", role }: Member): Refusal | undefined =>
+  role === "voter" ? inMaintenance(node, seen.nodes[node]) : undefined;
+
 function removal(i: Input, member: Member): Finding {
   const node = hostNode(i, member.node);
-  const not = cannotFence(member, i.target.policy.removeUnfenced) ??
+  const not = staysForMaintenance(i, member) ?? cannotFence(member, i.target.policy.removeUnfenced) ??
     stopsForGood(i.target, i.seen, member.node) ??
     // To remove a learner, or a member that never started, takes no vote away.
     (member.role === "voter" && !neverStarted(member)
@@ -131,7 +135,7 @@ function removal(i: Input, member: Member): Finding {
 
 function replacement(i: Input, member: Member, node: HostNode): Finding {
   const oldNode = hostNode(i, member.node);
-  const not = cannotFence(member, i.target.policy.removeUnfenced) ??
+  const not = staysForMaintenance(i, member) ?? cannotFence(member, i.target.policy.removeUnfenced) ??
     stopsForGood(i.target, i.seen, member.node) ??
     capped(i.removals, member.node ?? member.id);
   if (not !== undefined) return refusal(not);

@@ -6,7 +6,7 @@
  */
 import type { Identity, NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn } from "../model/observation.ts";
-import { unfit } from "../rules/node_fit.ts";
+import { inMaintenance, unfit } from "../rules/node_fit.ts";
 import { notACurrentMember } from "../rules/s15_set_aside.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
@@ -28,7 +28,8 @@ export function findRetirees(i: Input): readonly Finding[] {
     if (staleId === undefined || identities(f).some(own)) return [];
     // What is left of a replaced cluster could serve beside this one, so it is fenced in any case.
     const isReplaced = identities(f).some((id) => former.has(id.clusterId));
-    const not = unfit(node, f) ?? (isReplaced ? undefined : stopsForGood(i.target, i.seen, node.name)) ??
+    const not = unfit(node, f) ??
+      (isReplaced ? undefined : inMaintenance(node.name, f) ?? stopsForGood(i.target, i.seen, node.name)) ??
       // What is fenced does no harm, and what of it cannot be put away now must not hold back what else there is to do.
       (f.fenced === "yes" ? notACurrentMember(i.seen, node.name) : undefined) ??
       // One that cannot be put away must not hold back for ever what else there is to do.

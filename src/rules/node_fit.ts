@@ -73,15 +73,7 @@ export function heldByPerson(
   f: NodeFacts,
   what: "masked" | "stopped",
 ): Refusal | undefined {
-  if (f.hold !== undefined) {
-    return {
-      rule: "masked",
-      evidence: holdText(n.name, f.hold),
-      unblock: `wait until that has ended, or end it with \`quorate maintain ${n.name} --done\``,
-      reason: { kind: "inMaintenance", node: n.name },
-      actionable: false,
-    };
-  }
+  if (f.hold !== undefined) return inMaintenance(n.name, f);
   const masked = f.unit.load === "masked" || f.unit.enabled.startsWith("masked");
   if (masked) {
     return {
@@ -119,3 +111,13 @@ export const isStarting = (f: NodeFacts): boolean => f.process === "yes" && f.un
  * as `policy.joinTimeout` says, and counts its restarts from 0: so this is true once for each start that fails.
  */
 export const startsInVain = (f: NodeFacts): boolean => isStarting(f) && (f.unit.restarts ?? 0) > 0;
+
+/** The operator works on this node. Its member counts as down, which is no proof that it is dead, or that its data may go. */
+export const inMaintenance = (node: string, f: NodeFacts | undefined): Refusal | undefined =>
+  f?.hold && {
+    rule: "masked",
+    evidence: holdText(node, f.hold),
+    unblock: `wait until that has ended, or end it with \`quorate maintain ${node} --done\``,
+    reason: { kind: "inMaintenance", node },
+    actionable: false,
+  };

@@ -130,3 +130,14 @@ Deno.test("a new node that runs while another manager holds its lock is checked 
   assert.equal(judge("n1 n2 n3 n4", three, running("held"), { patient: false }), "refused S3");
   assert.equal(judge("n1 n2 n3 n4", three, running("unknown"), { patient: true }), "refused S3");
 });
+
+Deno.test("a member in maintenance is not taken for dead when it leaves the config", () => {
+  const hold = { token: "ab", by: "ops", why: "", cluster: clusterId, untilMs: 0 };
+  const marked = {
+    members: { n3: { health: "unhealthy", maintenance: true } },
+    nodes: { n3: { hold } },
+  } as const;
+  assert.equal(judge("n1 n2 n4", three, marked), "refused masked");
+  assert.equal(judge("n1 n2", three, marked), "refused masked");
+  assert.equal(judge("n1 n2 n4", three, crashed("n3")), "replace n3→n4 dead");
+});

@@ -24,6 +24,7 @@ import { allow } from "./rotation.ts";
 import type { Signer } from "./signer.ts";
 import { type CertificateRun, type Managed, observe, situationOf } from "./situation.ts";
 import { isUrgent, type NodeWork, type Situation, workOf } from "./work.ts";
+import { unclearCluster } from "../rules/unclear_cluster.ts";
 
 const STEP_MS = 120_000;
 
@@ -97,6 +98,8 @@ class Pass {
   async all(): Promise<PassEnd> {
     const { run, certificates } = this;
     const seen = await observe(run, certificates);
+    const unclear = unclearCluster(run.target, seen, await run.outside.store.readMemory());
+    if (unclear.length > 0) return { changed: 0, refusals: unclear };
     const inventories = inventoriesIn(run.target, seen).filter(({ node }) => this.locked.has(node.name));
     const found = situationOf(run, certificates, inventories);
     const s = run.certificates === undefined || run.certificates === "renew"

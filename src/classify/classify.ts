@@ -8,10 +8,8 @@ import type { Change, Verdict } from "../model/change.ts";
 import type { Member } from "../model/observation.ts";
 import { keyOf, type Objection, plain, type Refusal } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
-import { serviceOfAnother, unlikeIntent } from "../rules/s01_bootstrap.ts";
-import { namesake } from "../rules/s03_namesake.ts";
+import { unlikeIntent } from "../rules/s01_bootstrap.ts";
 import { dead } from "../rules/s05_health.ts";
-import { givenUp } from "../rules/s19_replaced_cluster.ts";
 import { isAnyBeyondStart, wayOut } from "../rules/s19_lost_quorum_advice.ts";
 import { paused } from "../rules/s23_paused.ts";
 import { alarms, reachesNobody } from "../rules/alarms.ts";
@@ -34,6 +32,7 @@ import {
   withoutQuorum,
 } from "./operations.ts";
 import type { Operation } from "../model/operation.ts";
+import { unclearCluster } from "../rules/unclear_cluster.ts";
 
 /**
  * Names the difference. A service that refuses writes is repaired like any other, and is not steady when nothing differs:
@@ -46,7 +45,13 @@ export function classify(i: Input): Verdict {
   if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
   if (verdict.kind === "steady") return { kind: "refused", refusals: raised };
   const others = verdict.refusals.filter((r) => raised.every((one) => keyOf(one) !== keyOf(r)));
-  if (isBarred(i)) return { ...verdict, refusals: [...others, ...raised.map(({ remedies: _, ...r }) => r)] };
+  // Every command is refused then, also one that an alarm recommends.
+  if (unclearCluster(i.target, i.seen, i.memory).length > 0) {
+    return {
+      ...verdict,
+      refusals: [...others, ...raised.map(({ remedies: _, ...r }) => r)],
+    };
+  }
   // Until an operator has chosen the right data, S27 refuses whatever the other remedies ask for.
   const isSplit = i.seen.divergence?.minority.length === 0;
   return {
@@ -66,11 +71,6 @@ function requested(i: Input, operation: Operation): Verdict {
   return mayStart ? verdict : { kind: "refused", refusals: [withoutQuorum(i)] };
 }
 
-/** It is not clear which cluster is this service. Every command is refused then, also one that an alarm recommends. */
-const isBarred = ({ target, seen, memory }: Input): boolean =>
-  seen.conflicts.length > 0 || givenUp(seen, memory) !== undefined ||
-  serviceOfAnother(target, seen).length > 0 || namesake(target, seen).length > 0;
-
 function allowed(i: Input): Verdict {
   const verdict = judged(i);
   if (verdict.kind === "quorumLost") {
@@ -85,19 +85,13 @@ function allowed(i: Input): Verdict {
 }
 
 function judged(i: Input): Verdict {
-  const conflicts = i.seen.conflicts;
-  if (conflicts.length > 0) {
-    // Lists that differ are a change in flight by another hand: worth a second look. Anything else is not (S3).
-    return i.patient && conflicts.every((c) => c.rule === "S2")
-      ? { kind: "wait", why: "the member lists differ", refusals: conflicts }
-      : { kind: "refused", refusals: conflicts };
+  const refusals = unclearCluster(i.target, i.seen, i.memory);
+  if (refusals.length > 0) {
+    // Lists that differ may be another manager's change in progress, so they are checked again.
+    return i.patient && refusals.every((r) => r.rule === "S2")
+      ? { kind: "wait", why: "the member lists differ", refusals }
+      : { kind: "refused", refusals };
   }
-  const risen = givenUp(i.seen, i.memory);
-  if (risen !== undefined) return { kind: "refused", refusals: [risen] };
-  const foreign = serviceOfAnother(i.target, i.seen);
-  if (foreign.length > 0) return { kind: "refused", refusals: foreign };
-  const other = namesake(i.target, i.seen);
-  if (other.length > 0) return { kind: "refused", refusals: other };
   const staysOrIsWell = (m: Member) => isDesired(i, m.node) || m.health === "healthy";
   switch (i.seen.state) {
     case "never-formed":

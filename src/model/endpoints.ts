@@ -44,6 +44,17 @@ export const endpointFormats: readonly EndpointFormat[] = Object.keys(FORMATS).f
   (name): name is EndpointFormat => Object.hasOwn(FORMATS, name),
 );
 
+/** The formats that only suit one kind of address. */
+const SCHEMES: Partial<Record<EndpointFormat, RegExp>> = {
+  etcdctl: /^https?:/,
+  "kube-apiserver": /^https?:/,
+  mon_host: /^v\d:/,
+};
+
+/** Why `endpointsText` gives no list, and what to do. */
+export const noEndpoints = (format: EndpointFormat): string =>
+  `a voter has no client address that suits the format ${format}; check the format, and see \`quorate status\``;
+
 const LOCAL = /^(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\])(?::\d+)?$/;
 
 /**
@@ -67,7 +78,8 @@ export function endpointsText(
       );
     return { name: m.node ?? m.name, urls };
   }).sort((a, b) => a.name < b.name ? -1 : 1);
-  const isComplete = listed.length > 0 && listed.every(({ urls }) => urls.length > 0);
+  const isComplete = listed.length > 0 &&
+    listed.every(({ urls: [url] }) => url !== undefined && (SCHEMES[format]?.test(url) ?? true));
   return isComplete ? `${FORMATS[format]({ service, members: listed })}\n` : undefined;
 }
 

@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import { dirname, join } from "node:path";
 import type { Outside } from "../engine/outside.ts";
-import { endpointsText, type Publication } from "../model/endpoints.ts";
+import { endpointsText, noEndpoints, type Publication } from "../model/endpoints.ts";
 import type { Target } from "../model/observation.ts";
 import { whyNot } from "../operations/host.ts";
 import { quote } from "../playbook/render.ts";
@@ -28,7 +28,7 @@ export function publisher(
       const text = endpointsText(service, members, one.format, addressOf);
       const id = createHash("sha256").update(JSON.stringify(one)).digest("hex").slice(0, 16);
       try {
-        if (text === undefined) throw new Error("a voter has no client address");
+        if (text === undefined) throw new Error(noEndpoints(one.format));
         await publish(one, text, join(stateDir, "published", `${service}-${id}`));
       } catch (error) {
         errors.push(`${one.file ?? one.command?.[0]}: ${error instanceof Error ? error.message : error}`);

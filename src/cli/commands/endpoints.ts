@@ -5,7 +5,7 @@
  */
 import { answerOn } from "../../engine/facts/command_probe.ts";
 import { viewOf } from "../../engine/facts/view.ts";
-import { type EndpointFormat, endpointFormats, endpointsText } from "../../model/endpoints.ts";
+import { type EndpointFormat, endpointFormats, endpointsText, noEndpoints } from "../../model/endpoints.ts";
 import { exitCodeOf } from "../../model/event.ts";
 import { compose } from "../../run/compose.ts";
 import { type Cli, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
@@ -35,7 +35,9 @@ async function endpoints(cli: Cli, flags: EndpointsFlags, name: string): Promise
     cli.out.write(text);
     return EXIT.ok;
   }
-  const why = isTrusted ? "a voter has no client address" : "no quorum confirms its member list";
-  say(cli, flags, [[["red", "quorate: "], `${name}: ${why}; see \`quorate status ${name}\``]]);
+  const why = isTrusted
+    ? noEndpoints(flags.output)
+    : `no quorum confirms its member list; see \`quorate status ${name}\``;
+  say(cli, flags, [[["red", "quorate: "], `${name}: ${why}`]]);
   return seen.state === "lost" ? exitCodeOf.quorumLost : EXIT.refused;
 }

@@ -63,6 +63,7 @@ Deno.test("client addresses in each format", () => {
   });
   assert.equal(of("zookeeper", member("a", ["a:2181"]), member("b", ["b:2181"])), "a:2181,b:2181");
   assert.equal(of("mon_host", member("a", ["v2:a:3300", "v1:a:6789"])), "mon_host = [v2:a:3300,v1:a:6789]");
+  assert.equal(of("mon_host", ...etcd), undefined);
   assert.equal(of("text", member("a", ["a:2181"]), member("b")), undefined);
 });
 

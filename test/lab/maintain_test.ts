@@ -240,8 +240,12 @@ furtherTest("five hosts that share etcd and ZooKeeper are rebooted under writers
   ) => JSON.parse(l));
   await Promise.all([etcd[Symbol.asyncDispose](), zookeeper[Symbol.asyncDispose]()]);
   assert.deepEqual(await boots(), [1, 1, 1, 1, 1]);
-  const held = events.filter(({ event, state }) => event === "observed" && state === "held");
-  assert.ok(held.length > 20 && held.every(({ quorum }) => quorum.margin >= 0));
+  const healthyAtStop = events.flatMap(({ event, service, subject }, at) =>
+    event === "changeStarted" && subject.startsWith("maintain on")
+      ? events.slice(0, at).findLast((e) => e.event === "observed" && e.service === service).quorum.healthy
+      : []
+  );
+  assert.deepEqual(healthyAtStop, Array(10).fill(5), "each member is stopped while all five serve");
   const ofEtcd = etcd.judge(await site.lab.must("n1", "etcdctl get --prefix writer/"));
   const listed = await site.shell(["n1"], "sync /", "ls /writer");
   const kept = new Set(/^\[(.*)\]$/m.exec(listed)?.[1]?.split(", "));

@@ -20,11 +20,11 @@ export type DeskFlags = GlobalFlags & { readonly output: "text" | "json" };
 export const deskFlags = { output: output(["text", "json"]), ...globalFlags } as const;
 
 /** Returns the exit code of `work`. The operator sees the result, so no alert is sent. */
-export async function atDesk(
+export async function withManager(
   cli: Cli,
   flags: DeskFlags,
   services: readonly Chosen[],
-  work: (desk: Desk) => Promise<number>,
+  work: (manager: Manager, stop: AbortSignal, output: Pick<Desk, "note" | "warn">) => Promise<number>,
 ): Promise<number> {
   const dir = stateDir(cli, flags);
   await using composed = compose(services, dir, cli, viaSsh(cli, flags));
@@ -34,12 +34,29 @@ export async function atDesk(
   const { onEvent, warn } = report;
   const manager = new Manager(composed, { dir, version: VERSION, configs: [], torn: false, onEvent, warn });
   try {
-    return await work(deskOf(manager, stop.signal, (text) => flags.quiet || report.say([[text]]), say));
+    return await work(manager, stop.signal, {
+      note: (text) => flags.quiet || report.say([[text]]),
+      warn: say,
+    });
   } finally {
     report.close();
     stop.close();
   }
 }
+
+/** The same for operations. */
+export const atDesk = (
+  cli: Cli,
+  flags: DeskFlags,
+  services: readonly Chosen[],
+  work: (desk: Desk) => Promise<number>,
+): Promise<number> =>
+  withManager(
+    cli,
+    flags,
+    services,
+    (manager, stop, { note, warn }) => work(deskOf(manager, stop, note, warn)),
+  );
 
 /** All services, or the exit code. A config file with errors may have a service on the same host, so it stops the command. */
 export async function allServices(

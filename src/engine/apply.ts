@@ -8,14 +8,7 @@ import { classify } from "../classify/classify.ts";
 import { caseTraits, type Change, disturbs, subjectOf, tryKey, type Verdict } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
-import {
-  memberById,
-  type Memory,
-  type Observation,
-  type Removals,
-  type Target,
-  voters,
-} from "../model/observation.ts";
+import { type Memory, type Observation, type Target, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Inspection } from "../observe/observe.ts";
 import { badOrder } from "../rules/order.ts";
@@ -25,7 +18,7 @@ import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
 import { manageable, standing } from "../rules/alarms.ts";
 import { titleOf } from "../playbook/step.ts";
 import { answerOn } from "./facts/command_probe.ts";
-import { type ChangeEnd, failureText, runSteps } from "./steps/runner.ts";
+import { failureText, runSteps } from "./steps/runner.ts";
 import { type Applied, begin, type End, type Held } from "./run_lock.ts";
 import { inputOf } from "./examine.ts";
 import { checkNetwork, compareData, coverageOf, isInDoubt, together } from "./facts/inspection.ts";
@@ -48,10 +41,10 @@ import { StateError } from "../state/state_error.ts";
 import { stabilize } from "./stabilize.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { afterTask } from "../classify/tasks.ts";
-import { inWindow } from "../rules/s09_removal_limit.ts";
 import { afterReplacement, type WithSpares, withSpares } from "../spares/desired.ts";
 import { stepsFor } from "../plan/chores.ts";
 import { publish, publishingFirst } from "./publish.ts";
+import { RemovalWindow } from "./removal_window.ts";
 
 /** What is worth a second look gets at least this long before it is a refusal. */
 const PATIENCE_MS = 15_000;
@@ -100,11 +93,7 @@ class Loop {
   #acted = false;
   #locked = false;
   #memory: Memory = { attempts: {} };
-  #removals: Removals | undefined;
-  /** The wall clock at which the window of `#removals` began. */
-  #windowSince: number;
-  /** This run has removed a voter, so it is limited as a whole, however long it takes. */
-  #hasRemoved = false;
+  readonly #window: RemovalWindow;
   #awaitsWindow = false;
   #waitingSince: number | undefined;
   /** Nodes whose start brought no quorum back. */
@@ -135,7 +124,7 @@ class Loop {
     const service = this.service = configured;
     this.#unwritten = trouble;
     this.#rebuild = service.rebuild;
-    this.#windowSince = service.outside.clock.wall();
+    this.#window = new RemovalWindow(service.target.policy, service.outside.clock.wall());
     this.#view = viewOf(service, answerOn(service));
   }
 
@@ -197,7 +186,7 @@ class Loop {
     if (this.configured.target.spares !== undefined) {
       await this.#remember(this.#withSpares(seen).input.memory);
     }
-    if (seen.state === "held" && !this.#hasRemoved) this.#openWindow(seen);
+    this.#window.open(seen, this.#memory, outside.clock.wall());
     const ms = outside.clock.now() - began, maintenance = voters(seen).filter((m) => m.maintenance).length;
     this.emit({
       event: "observed",
@@ -280,7 +269,7 @@ class Loop {
     // Waiting ends early enough to act on its result in the same run.
     const patience = Math.min(Math.max(2 * stabilizeMs, PATIENCE_MS), deadlineMs / 2);
     const patient = this.#waitingSince === undefined || clock.now() - this.#waitingSince < patience;
-    const input = inputOf(this.configured, seen, this.#memory, patient, this.#removals);
+    const input = inputOf(this.configured, seen, this.#memory, patient, this.#window.removals);
     return withSpares({
       ...input,
       judge: this.#unable.judge(input.judge),
@@ -357,7 +346,7 @@ class Loop {
         : undefined,
     }, steps);
     this.#acted ||= end.acted;
-    await this.#count(change, seen, end);
+    await this.#remember(this.#window.count(change, seen, end, this.#memory));
     if (
       change.case === "replace" && end.removed.length > 0 && this.#memory.down?.[change.member.node ?? ""]
     ) {
@@ -432,20 +421,9 @@ class Loop {
     return next.some((n) => !tried.includes(n.name)) ? undefined : failed;
   }
 
-  /** S9: continues the count of an earlier run while its window lasts. */
-  #openWindow(seen: Observation): void {
-    const wallMs = this.service.outside.clock.wall();
-    const earlier = inWindow(this.#memory, this.service.target.policy, wallMs);
-    if (earlier !== undefined) [this.#removals, this.#windowSince] = [earlier, earlier.sinceMs];
-    else if (this.#removals?.done !== 0) {
-      if (this.#removals !== undefined) this.#windowSince = wallMs;
-      this.#removals = { done: 0, votersAtStart: voters(seen).length };
-    }
-  }
-
   /** S9: waits a moment if only the window of an earlier run is in the way. Repairs go on meanwhile. */
   async #awaitWindow(refusals: readonly Refusal[]): Promise<boolean> {
-    if (this.#hasRemoved || this.#over() || refusals.every((r) => r.rule !== "S9")) return false;
+    if (this.#window.hasRemoved || this.#over() || refusals.every((r) => r.rule !== "S9")) return false;
     if (!this.#awaitsWindow) {
       this.emit({ event: "warned", text: "the next removal waits for the end of policy.removalWindow (S9)" });
     }
@@ -453,16 +431,6 @@ class Loop {
     await this.service.outside.clock.sleep(WINDOW_POLL_MS, this.stop);
     this.#view.invalidate();
     return true;
-  }
-
-  /** S9: counts removals that no replacement has made up for; a learner's eviction takes no vote away. */
-  async #count(change: Change, before: Observation, end: ChangeEnd): Promise<void> {
-    if (this.#removals === undefined || (end.kind === "done" && change.case !== "remove")) return;
-    const votes = end.removed.filter((id) => memberById(before, id)?.role === "voter").length;
-    if (votes === 0) return;
-    this.#hasRemoved = true;
-    this.#removals = { ...this.#removals, done: this.#removals.done + votes };
-    await this.#remember({ ...this.#memory, removals: { ...this.#removals, sinceMs: this.#windowSince } });
   }
 
   /** Waits for the next try of a change where that is due within seconds: the next run would come later. */

@@ -1,0 +1,46 @@
+/**
+ * Counts the voters that were removed within `policy.removalWindow`, over all runs (S9).
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import {
+  memberById,
+  type Memory,
+  type Observation,
+  type Policy,
+  type Removals,
+  voters,
+} from "../model/observation.ts";
+import { inWindow } from "../rules/s09_removal_limit.ts";
+import type { ChangeEnd } from "./steps/runner.ts";
+
+export class RemovalWindow {
+  removals: Removals | undefined;
+  /** This run has removed a voter, so it is limited as a whole, however long it takes. */
+  hasRemoved = false;
+
+  /** `sinceMs`: the wall clock at which the window began. */
+  constructor(readonly policy: Policy, private sinceMs: number) {}
+
+  /** Continues the count of an earlier run while its window lasts. */
+  open(seen: Observation, memory: Memory, wallMs: number): void {
+    if (seen.state !== "held" || this.hasRemoved) return;
+    const earlier = inWindow(memory, this.policy, wallMs);
+    if (earlier !== undefined) [this.removals, this.sinceMs] = [earlier, earlier.sinceMs];
+    else if (this.removals?.done !== 0) {
+      if (this.removals !== undefined) this.sinceMs = wallMs;
+      this.removals = { done: 0, votersAtStart: voters(seen).length };
+    }
+  }
+
+  /** Counts removals that no replacement has made up for, and returns the new memory. A learner's eviction takes no vote away. */
+  count(change: Change, before: Observation, end: ChangeEnd, memory: Memory): Memory {
+    if (this.removals === undefined || (end.kind === "done" && change.case !== "remove")) return memory;
+    const votes = end.removed.filter((id) => memberById(before, id)?.role === "voter").length;
+    if (votes === 0) return memory;
+    this.hasRemoved = true;
+    this.removals = { ...this.removals, done: this.removals.done + votes };
+    return { ...memory, removals: { ...this.removals, sinceMs: this.sinceMs } };
+  }
+}

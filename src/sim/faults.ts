@@ -16,11 +16,11 @@ type Fault = (w: World, h: Host, other: Host) => boolean;
 /** Takes a fault back after a while, and at the end of all faults. */
 export const later = (w: World, lowMs: number, highMs: number, mend: () => void): void => {
   const take = (): void => {
-    if (!w.mends.delete(take)) return;
+    if (!w.reversals.delete(take)) return;
     w.lastMend = w.time.now;
     mend();
   };
-  w.mends.add(take);
+  w.reversals.add(take);
   w.time.after(w.random.int(lowMs, highMs), take);
 };
 

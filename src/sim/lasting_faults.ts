@@ -104,7 +104,7 @@ export function planLastingFaults(w: World, random: Random, config: Edited, forM
     if (random.percent(60)) w.time.after(random.int(at, forMs), () => config.edit());
   }
   // Two such hosts cannot talk to each other, so only one keeps its firewall when the faults end.
-  w.mends.add(() => {
+  w.reversals.add(() => {
     const kept = random.pick(hosts.filter((h) => h.closedSince !== undefined));
     for (const h of hosts) if (h !== kept) setFirewall(w, h, false);
   });

@@ -129,7 +129,7 @@ class Played {
     world.tell("-", "the faults end");
     world.begins = undefined;
     this.#config.paused = false;
-    for (const mend of [...world.mends]) mend();
+    for (const reverse of [...world.reversals]) reverse();
     await this.#finish();
   }
 

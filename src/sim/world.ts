@@ -36,7 +36,7 @@ export class World {
   /** Members by id that managers registered. */
   readonly registered = new Set<string>();
   /** Faults that last, each to be taken back. */
-  readonly mends = new Set<() => void>();
+  readonly reversals = new Set<() => void>();
   /** When chance last took away something that votes, gave something back, or touched a manager's way to the hosts. */
   lastFault = -Infinity;
   lastMend = -Infinity;
@@ -225,7 +225,7 @@ export class World {
     });
   }
 
-  /** A member has learned of its removal, and its process ends by itself. */
+  /** A member has learned of its removal, and its process exits. */
   expel(peer: Peer, called: string): void {
     const host = this.host(peer.host);
     this.tell(peer.host, `${called} was removed, its process ends`);

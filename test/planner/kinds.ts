@@ -12,7 +12,7 @@ type Part = readonly [name: string, over: (id: string) => Partial<Spot>];
 
 const own = (id: string): Partial<Spot> => ({ data: id, latch: id });
 const states: readonly Part[] = [
-  ["is well", (id) => ({ ...own(id), process: true })],
+  ["is healthy", (id) => ({ ...own(id), process: true })],
   ["has crashed", own],
   ["runs and hears nobody", (id) => ({ ...own(id), process: true, serves: false })],
   ["serves no reads and takes somebody for the leader", (id) => ({
@@ -72,13 +72,17 @@ const combined = (all: readonly Part[], member: Partial<Recorded>, role: string)
 };
 
 const pick = (names: readonly string[]): readonly Part[] => states.filter(([name]) => names.includes(name));
-const learning = ["is well", "has crashed", "was wiped", "has damaged data"];
+const learnerStates = ["is healthy", "has crashed", "was wiped", "has damaged data"];
 
 /** Of a member of the record; the first one is in order. */
 export const memberKinds: readonly Kind[] = [
   ...combined(states, { voter: true, named: true, inSync: true }, ""),
-  ...combined(pick(learning), { voter: false, named: true, inSync: true }, "is a learner in sync that "),
-  ...combined(pick(["is well"]), { voter: false, named: true, inSync: false }, "is a learner behind that "),
+  ...combined(pick(learnerStates), { voter: false, named: true, inSync: true }, "is a learner in sync that "),
+  ...combined(
+    pick(["is healthy"]),
+    { voter: false, named: true, inSync: false },
+    "is a learner behind that ",
+  ),
   ...combined(
     [["is empty", () => ({})]],
     { voter: false, named: false, inSync: false },

@@ -184,7 +184,7 @@ ceph_names() {
 	sed -nE 's/^[0-9]+: [^ ]+ mon\.([^; ]+).*/\1/p'
 }
 
-# The cluster of the map on standard input, as monitors or monmaptool print it: that goes by the local time. See `clusterOf` in mon_status.ts.
+# The cluster of the map on standard input, as monitors or monmaptool print it; they use the local time. See `clusterOf` in mon_status.ts.
 ceph_cluster() {
 	sed -nE 's/^ *"?(fsid|created)"?:? "?([0-9a-fTZ: .+-]*).*/\1 \2/p' | while read -r key value; do
 		case $key in

@@ -55,7 +55,11 @@ export function identityOf(
  * 3.8.0 at least, a leader that has been an observer takes its window of changes to begin at 0, where an empty server is
  * (`Observer` makes requests that have no zxid). Whoever promoted such a server, or let it lead, would lose the rest.
  */
-export const hollow = (asks: Asks, session: Session | undefined, written: NodeReading["disk"]): boolean =>
+export const lacksHistory = (
+  asks: Asks,
+  session: Session | undefined,
+  written: NodeReading["disk"],
+): boolean =>
   session?.own === "none" && (typeof written === "object" || asks.latch?.code === 0) &&
   asks.intent?.code !== 0;
 

@@ -23,7 +23,7 @@ import { failureOf } from "./damage.ts";
 import { staleAddress } from "../settings/address_change.ts";
 import { addressing, hostOf, listedIn, ownId, ownLineDetails } from "../settings/wildcard_address.ts";
 import { zookeeperFaults } from "../versions/advisories.ts";
-import { hollow, identityOf, type Named, nameOf, readDisk, writtenDisk } from "./identity.ts";
+import { identityOf, lacksHistory, type Named, nameOf, readDisk, writtenDisk } from "./identity.ts";
 import { NO_LOGIN } from "./sasl_login.ts";
 import { isStatic, peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { type Ensemble, isTrue, readEnsemble, readName, readProperties, readServers } from "./member_list.ts";
@@ -179,7 +179,7 @@ function viewOf(
   const mode = modeOf(asks.srvr);
   const identity = session === undefined ? undefined : identityOf(session, written, name);
   const zxid = session === undefined ? zxidOf(asks.srvr) : BigInt(`0x${session.zxid}`);
-  const lacks = hollow(asks, session, written);
+  const lacks = lacksHistory(asks, session, written);
   // A local session gets no zxid.
   const fingerprints = session === undefined || sessionsAreLocal(settings)
     ? []
@@ -362,6 +362,6 @@ function peerOf(asked: Asked | undefined, m: RecordedMember): Tri {
   // The server closes a session at once while it finds no majority.
   if (asked.out === "") return "no";
   const session = readSession(asked.out);
-  // Whether one without /quorate serves all that the ensemble holds is for its own node to say (`hollow`).
+  // Whether one without /quorate serves all that the ensemble holds is for its own node to say (`lacksHistory`).
   return session?.server === m.id && session.own !== "none" ? "yes" : "unknown";
 }

@@ -34,7 +34,7 @@ export const defaultWords = (o: ZooKeeperOptions) => settingWords(defaultSetting
 
 /**
  * Leaders send whole snapshots: what they take for the latest changes may lack the rest where they once were observers
- * (`hollow` in check/read.ts), and whoever joins begins as one.
+ * (`lacksHistory` in check/identity.ts), and every new server begins as one.
  */
 export const FORCE_SNAPSHOTS = "-Dzookeeper.forceSnapshotSync=true";
 /**

@@ -76,6 +76,8 @@ export function situationOf(refusal: Refusal): string | undefined {
       return "the state of the quorum is unknown";
     case "paused":
       return "changes are paused";
+    case "readOnly":
+      return "a change is due, and must be made by hand";
     case "upgradePaused":
       return `the upgrade to ${reason.version} is paused before ${reason.node}`;
     case "refusesWrites":

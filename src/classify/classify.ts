@@ -11,7 +11,7 @@ import { forbidsChange } from "../rules/changes.ts";
 import { unlikeIntent } from "../rules/s01_bootstrap.ts";
 import { dead } from "../rules/s05_health.ts";
 import { isAnyBeyondStart, wayOut } from "../rules/s19_lost_quorum_advice.ts";
-import { paused } from "../rules/s23_paused.ts";
+import { paused, readOnly } from "../rules/s23_paused.ts";
 import { alarms, reachesNobody } from "../rules/alarms.ts";
 import { removalOf } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
@@ -39,6 +39,10 @@ import { unclearCluster } from "../rules/unclear_cluster.ts";
  * that it refuses them is said first.
  */
 export function classify(i: Input): Verdict {
+  const isRequested = i.operation !== undefined || i.rebuild !== undefined ||
+    i.tasks?.some((task) => task.requestedMs !== undefined);
+  const never = isRequested ? readOnly(i.target) : undefined;
+  if (never !== undefined) return { kind: "refused", refusals: [never] };
   if (i.operation !== undefined) return besideMaintenance(i, requested(i, i.operation));
   const verdict = besideMaintenance(i, allowed(i));
   const raised = alarms(i.seen);
@@ -104,6 +108,7 @@ function judged(i: Input): Verdict {
     case "lost":
       return restartOrLost(i);
     case "held": {
+      if (i.target.policy.readOnly !== undefined) return pick(i, findWhileReadOnly(i));
       const rebuild = requestedRebuild(i);
       if (rebuild !== undefined) return pick(i, [...findRisen(i), ...findFirstLatches(i), rebuild]);
       const [drift, begun] = [findDrift(i, staysOrIsWell), findBegunUpgrade(i)];
@@ -134,6 +139,14 @@ function judged(i: Input): Verdict {
   }
 }
 
+/** A read-only service has no latches and keeps its settings, so only its members count. */
+const findWhileReadOnly = (i: Input): readonly Finding[] => [
+  ...findRepairs(i),
+  ...findUnfinishedJoins(i),
+  ...findMembership(i),
+  ...findUpgrades(i),
+];
+
 const nodeOf = (f: Finding): string | undefined =>
   f.kind === "change" && "node" in f.change ? f.change.node?.name : undefined;
 
@@ -156,7 +169,7 @@ function pick(i: Input, findings: readonly Finding[]): Verdict {
 
 function unlessForbidden(i: Input, c: Change): Finding {
   const asked = c.case === "task" ? asRestart(c) : c;
-  const stop: Objection | undefined = (asked && i.judge.forbids(asked, i.seen)) ??
+  const stop: Objection | undefined = readOnly(i.target) ?? (asked && i.judge.forbids(asked, i.seen)) ??
     forbidsChange(i.seen, c, i.judge.joinsAs);
   if (stop === undefined) return change(c);
   const unhealthy = stop.rule === "S7" && stop.reason?.kind === "marginAtRisk" ? stop.reason.members : [];

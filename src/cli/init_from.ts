@@ -27,6 +27,8 @@ import { exitCode } from "./plan_output.ts";
 import { plugins } from "../run/registry.ts";
 
 const QUORUM_LOST = 4;
+const READ_ONLY =
+  "the service is read-only: status, metrics, alerts and backups work, and changes are refused";
 
 export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string): Promise<number> {
   const from = (flags.from ?? []).map(readFrom);
@@ -135,12 +137,16 @@ function told(
   return [
     [`${written} keeps ${count(plan.seen.members.length, "member")} of cluster ${plan.seen.clusterId ?? ""}`],
     ...[...remarks, ...namesakes(plan, known), ...disabled(plan)].flatMap(remarkLines),
-    ...(onlyLatches(plan) ? [[["green", firstApplyText(plan)] as const]] : [
-      [["yellow", "the first `quorate apply` would do more than latch:"] as const],
-      ...more.slice(0, 1).flatMap((change) => changeText(change, undefined, true)),
-      ...(more.length < 2 ? [] : [[`  and ${count(more.length - 1, "change")} more`]]),
-      ...refusalBlock(plan.refusals),
-    ]),
+    ...(remarks.some((r) => r.kind === "readOnly")
+      ? [[["yellow", READ_ONLY] as const]]
+      : onlyLatches(plan)
+      ? [[["green", firstApplyText(plan)] as const]]
+      : [
+        [["yellow", "the first `quorate apply` would do more than latch:"] as const],
+        ...more.slice(0, 1).flatMap((change) => changeText(change, undefined, true)),
+        ...(more.length < 2 ? [] : [[`  and ${count(more.length - 1, "change")} more`]]),
+        ...refusalBlock(plan.refusals),
+      ]),
     [`read it, then run \`quorate plan${configFlag(cli, file)}\`${
       unseen.length === 0 ? "" : ` once ${unseen.join(", ")} can be reached`
     }`],
@@ -156,8 +162,10 @@ const disabled = ({ seen }: ServicePlan): readonly Remark[] => {
   }];
 };
 
+const LABELS = { stop: "  error   ", readOnly: "  limit   ", note: "  note    " } as const;
+
 const remarkLines = (remark: Remark): readonly Line[] => [
-  ...hang(remark.kind === "stop" ? "  error   " : "  note    ", remark.what, "yellow"),
+  ...hang(LABELS[remark.kind], remark.what, "yellow"),
   ...hang("  fix     ", remark.now, "bold"),
 ];
 

@@ -28,6 +28,7 @@ import { VERSION } from "./version.ts";
 import { oneNode, output, toggle } from "./flags.ts";
 import type { Chosen, Config } from "../config/config.ts";
 import { Manager, type Work } from "../run/manager.ts";
+import { readOnly } from "../rules/s23_paused.ts";
 
 export type RecoveryFlags = GlobalFlags & {
   readonly output: "text" | "json" | "sh";
@@ -80,6 +81,11 @@ export async function again(
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const [run] = composed.runs(), [one] = read.services;
   if (run === undefined || one === undefined) throw new TypeError(`${name} was not bound`);
+  const never = readOnly(run.target);
+  if (never !== undefined) {
+    say(cli, flags, refusalBlock([never]));
+    return EXIT.refused;
+  }
   const prepared = await prepare(run, one);
   if ("why" in prepared) {
     say(cli, flags, [[["red", "quorate: "], prepared.why]]);

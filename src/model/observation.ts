@@ -94,6 +94,8 @@ export interface Policy {
   /** Left out: no unattended reboots. */
   readonly reboot?: { readonly window: string };
   readonly paused: boolean;
+  /** Why Quorate may only observe this service, and take backups (S23). Left out: it may change it. */
+  readonly readOnly?: string;
   /** S9: the limit on removals holds for this long, over all runs. Left out: for one run. */
   readonly removalWindowMs?: number;
   /** How long a member must be down before a spare replaces it, and how many are replaced in 24 hours. */

@@ -184,6 +184,8 @@ export interface Reasons {
   readonly notLocked: { readonly node?: string | undefined };
   readonly leaseUnknown: Readonly<Record<never, never>>;
   readonly paused: Readonly<Record<never, never>>;
+  /** A change is due, and `policy.readOnly` is set. */
+  readonly readOnly: Readonly<Record<never, never>>;
   /** The node has the last member with the former version, and `policy.upgrade` asks for a person. */
   readonly upgradePaused: { readonly node: string; readonly version: string };
   /** A backup, or its copy to `target`, has failed or is overdue. */

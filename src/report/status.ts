@@ -53,6 +53,8 @@ export interface StatusDocument {
     };
     /** `policy.paused` is set. */
     readonly paused?: true;
+    /** `policy.readOnly`. */
+    readonly readOnly?: string;
     /** Left out: every alert has arrived. */
     readonly unsentAlerts?: readonly Unsent[];
   }[];
@@ -112,6 +114,7 @@ export const statusDocument = (services: readonly Looked[]): StatusDocument => (
       },
     }),
     ...(target.policy.paused ? { paused: true } : {}),
+    ...(target.policy.readOnly === undefined ? {} : { readOnly: target.policy.readOnly }),
     ...(unsent.length === 0 ? {} : { unsentAlerts: unsent }),
   })),
 });

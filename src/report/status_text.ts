@@ -80,6 +80,9 @@ export function statusParts(looked: Looked, verbose: boolean): StatusParts {
     notices: noticesOf(seen, target.policy, verbose).filter((n) => !isSaid(n, refusals)),
     operation: [
       ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
+      ...(target.policy.readOnly === undefined
+        ? []
+        : [["read-only", ["yellow", target.policy.readOnly]] as const]),
       ...unsent.map(({ since, why }) => ["alerts", ["red", `not sent since ${since}: ${why}`]] as const),
     ],
   };

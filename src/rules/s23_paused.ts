@@ -1,6 +1,7 @@
 /**
- * S23 `paused: true` on a service stops all changes and still observes. `upgrade: { pause: before-last }` stops an upgrade before
- * its last member. Until then the upgrade can be given up by putting the former programs back.
+ * S23 `paused: true` on a service stops all changes and still observes. `readOnly:` does the same for a set-up that Quorate cannot
+ * change safely. `upgrade: { pause: before-last }` stops an upgrade before its last member. Until then the upgrade can be given up
+ * by putting the former programs back.
  *
  * @module
  */
@@ -9,15 +10,25 @@ import type { Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 export const paused = (target: Target): Refusal | undefined =>
-  target.policy.paused
-    ? {
-      rule: "S23",
-      evidence: `${target.service} differs from the config, and is paused (policy.paused: true)`,
-      unblock: "to allow changes again, set paused: false",
-      reason: { kind: "paused" },
-      remedies: [{ do: "set", key: "policy.paused", value: false }],
-    }
-    : undefined;
+  readOnly(target) ??
+    (target.policy.paused
+      ? {
+        rule: "S23",
+        evidence: `${target.service} differs from the config, and is paused (policy.paused: true)`,
+        unblock: "to allow changes again, set paused: false",
+        reason: { kind: "paused" },
+        remedies: [{ do: "set", key: "policy.paused", value: false }],
+      }
+      : undefined);
+
+/** Unlike a pause, it also refuses an operator's requests and a recovery. */
+export const readOnly = ({ service, policy }: Target): Refusal | undefined =>
+  policy.readOnly === undefined ? undefined : {
+    rule: "S23",
+    evidence: `Quorate does not change ${service}, because it is read-only: ${policy.readOnly}`,
+    unblock: "make the change by hand, or remove that cause and then policy.readOnly",
+    reason: { kind: "readOnly" },
+  };
 
 /** Why the last member is not upgraded yet, or undefined. */
 export function pausedBefore(

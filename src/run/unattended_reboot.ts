@@ -40,7 +40,9 @@ export async function rebootByPolicy(manager: Manager, stop: AbortSignal): Promi
     nowMs: clock.wall(),
     unattended: {
       isAllowed: (host) =>
-        policiesOn(host).every((p) => !p.paused && inTimeWindow(p.reboot?.window, clock.wall())),
+        policiesOn(host).every((p) =>
+          !p.paused && !p.readOnly && inTimeWindow(p.reboot?.window, clock.wall())
+        ),
       isCalm: async () => (await Promise.all(desk.runs().map(isSteady))).every(Boolean),
     },
   });

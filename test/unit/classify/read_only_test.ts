@@ -1,0 +1,25 @@
+/** A read-only service is observed, and never changed. */
+import assert from "node:assert/strict";
+import type { Input } from "../../../src/classify/input.ts";
+import { target } from "../core_samples.ts";
+import { crashed, hosts, judge, three } from "./judge.ts";
+
+const readOnly = { target: target(three, hosts, { readOnly: "it was started by hand" }) };
+const unlatched = { nodes: { n1: { latch: "none" }, n2: { latch: "none" }, n3: { latch: "none" } } } as const;
+
+Deno.test("a healthy read-only service is steady without latches, and with other settings", () => {
+  assert.equal(judge(three, three, unlatched), "repairConfig n2 latch");
+  assert.equal(judge(three, three, unlatched, readOnly), "steady");
+  const drifting = { drift: () => ({ settings: { A: "b" } }), forbids: () => undefined };
+  assert.equal(judge(three, three, {}, { ...readOnly, judge: drifting }), "steady");
+});
+
+Deno.test("each change and each request is refused for a read-only service", () => {
+  assert.equal(judge("n1 n2 n3 n4", three, {}, readOnly), "refused S23");
+  assert.equal(judge(three, three, crashed("n2"), readOnly), "refused S23");
+  const task = { name: "defrag", everyMs: 1, requestedMs: 0, due: () => "due", steps: () => [] };
+  const requests: Partial<Input>[] = [{ rebuild: "n2" }, { tasks: [task] }];
+  for (const request of requests) {
+    assert.equal(judge(three, three, {}, { ...readOnly, ...request }), "refused S23");
+  }
+});

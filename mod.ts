@@ -36,6 +36,7 @@ export type * from "./src/playbook/adopt.ts";
 export * from "./src/playbook/answers.ts";
 export { issueOption } from "./src/playbook/certificates.ts";
 export * from "./src/playbook/details.ts";
+export { commonOptions, type FoundOptions } from "./src/playbook/node_options.ts";
 export * from "./src/playbook/discovery.ts";
 export * from "./src/playbook/recovery.ts";
 export * from "./src/playbook/command.ts";

@@ -44,7 +44,7 @@ export function waysOf(
     addresses[i],
   ]));
   // From here on they are called as the config calls them.
-  const { options, remarks } = readAs(names);
+  const { options, nodeOptions, remarks } = readAs(names);
   const nodes = hosts.map((h, i): AdoptedNode => ({
     name: names[i] ?? h.name,
     host: h.place.host,
@@ -62,7 +62,13 @@ export function waysOf(
     remarks,
   };
   return {
-    texts: options.map((way) => adoptedText({ ...config, options: wished(way, wishes) })),
+    texts: options.map((way, i) =>
+      adoptedText({
+        ...config,
+        options: wished(way, wishes),
+        nodeOptions: unwished(nodeOptions?.[i] ?? {}, wishes),
+      })
+    ),
     names,
     remarks,
   };
@@ -79,6 +85,21 @@ function commentOf({ member, trouble }: Host): string {
 /** What a person named lies over what was read. */
 const wished = (options: WrittenOptions, wishes: Wishes): WrittenOptions =>
   Object.entries(wishes).reduce((all, [name, value]) => put(all, name.split("."), value), options);
+
+/** An option that a person named holds on all nodes. Undefined if no exception is left. `path`: the node, then the groups. */
+function unwished(
+  found: WrittenOptions,
+  wishes: Wishes,
+  path: readonly string[] = [],
+): WrittenOptions | undefined {
+  const left = Object.entries(found).flatMap(([name, value]) => {
+    const kept = typeof value === "object" ? unwished(value, wishes, [...path, name]) : value;
+    return kept === undefined || Object.hasOwn(wishes, [...path, name].slice(1).join("."))
+      ? []
+      : [[name, kept]];
+  });
+  return left.length === 0 ? undefined : Object.fromEntries(left);
+}
 
 function put(
   options: WrittenOptions,

@@ -27,14 +27,16 @@ interface AdoptedConfig {
   readonly service: string;
   readonly plugin: string;
   readonly options: WrittenOptions;
+  readonly nodeOptions?: WrittenOptions | undefined;
   readonly remarks: readonly Remark[];
 }
 
 /** The whole file. */
 export function adoptedText(
-  { from, login, nodes, service, plugin, options, remarks }: AdoptedConfig,
+  { from, login, nodes, service, plugin, options, nodeOptions, remarks }: AdoptedConfig,
 ): string {
   const ssh = { user: login.user, become: login.become };
+  const readOnly = clean(remarks.flatMap((r) => r.kind === "readOnly" ? r.what : []).join("; "));
   const hasSsh = ssh.user !== undefined || ssh.become !== undefined;
   return `# Quorate keeps the members of quorum services in line with this file.
 ${
@@ -64,7 +66,7 @@ ${
       `${l}\n`
     ).join("")
   }\
-${block({ options }, "    ")}`;
+${block({ policy: readOnly === "" ? undefined : { readOnly }, options, nodeOptions }, "    ")}`;
 }
 
 const nodeLine = ({ name, host, address, port, comment: text }: AdoptedNode): string =>

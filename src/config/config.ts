@@ -70,6 +70,8 @@ export interface ServiceConfig {
   readonly version?: string;
   /** Read by the plugin's own spec, so its `bind` takes them. */
   readonly options: Options;
+  /** The options that differ on single nodes, by node. Left out: none. */
+  readonly nodeOptions?: Readonly<Record<string, Options>>;
   readonly policy: Policy;
   /** The operator's own playbook instead of the plugin's. */
   readonly playbook?: OwnPlaybook;

@@ -8,6 +8,7 @@ import { isOptions, type Options, type OptionsSpec } from "../playbook/options.t
 import type { ServiceConfig } from "./config.ts";
 import type { Finding, Place } from "./source.ts";
 import type { HostNode } from "../model/node.ts";
+import { differsByNode, optionsOn } from "../playbook/node_options.ts";
 
 /** Options that are given without the one that they need. */
 export function* optionProblems(spec: OptionsSpec, options: Options, place: Place): Generator<Finding> {
@@ -61,9 +62,13 @@ export function pairsOnNodes(services: readonly ServiceConfig[]): readonly Pair[
   const held = new Map<string, Map<string, Claim>>();
   const pairs = new Map<string, { readonly nodes: Set<string>; readonly clashes: Map<string, Clash> }>();
   for (const service of services) {
-    const claims = [...claimsOf(service.plugin.options, service.options, service.name, [])]
-      .map((mine) => ({ mine, holds: heldKeys(mine), clashing: clashingKeys(mine) }));
+    const spec = service.plugin.options;
+    const keyed = (options: Options) =>
+      [...claimsOf(spec, options, service.name, [])]
+        .map((mine) => ({ mine, holds: heldKeys(mine), clashing: clashingKeys(mine) }));
+    const common = differsByNode(spec, service) ? undefined : keyed(service.options);
     for (const { name: node } of hostsOf(service)) {
+      const claims = common ?? keyed(optionsOn(spec, service, node));
       const on = held.get(node) ?? new Map<string, Claim>();
       held.set(node, on);
       for (const { mine, holds, clashing } of claims) {

@@ -23,12 +23,34 @@ export function optionsSchema(spec: OptionsSpec): v.GenericSchema<unknown, Optio
   return v.strictObject(Object.fromEntries(entries), `a map of options: ${Object.keys(spec).join(", ")}`);
 }
 
+/** The options of one node: only those that may differ between nodes, and none of them has a default. */
+export function nodeOptionsSchema(spec: OptionsSpec): v.GenericSchema<unknown, Options> {
+  const entries = Object.entries(spec).filter(([, option]) => mayDiffer(option)).map(([name, option]) =>
+    [
+      name,
+      v.exactOptional(option.kind === "group" ? nodeOptionsSchema(option.options) : valueSchema(option)),
+    ] as const
+  );
+  const names = entries.map(([name]) => name).join(", ") || "none";
+  return v.strictObject(
+    Object.fromEntries(entries),
+    `a map of the options that may differ between nodes: ${names}`,
+  );
+}
+
+const mayDiffer = (option: OptionSpec): boolean =>
+  option.kind === "group" ? Object.values(option.options).some(mayDiffer) : option.perNode === true;
+
 function valueSchema(option: OptionSpec): OptionSchema {
   switch (option.kind) {
-    case "string":
-      return option.pattern === undefined
-        ? text("text")
-        : text(`text such as ${option.example ?? option.pattern}`, new RegExp(option.pattern));
+    case "string": {
+      if (option.pattern === undefined) return text("text");
+      // The name of a node consists of characters that the patterns of names allow.
+      const pattern = option.perNode
+        ? `${option.pattern}|^[\\w.:@-]*(?:\\{node\\}[\\w.:@-]*)+$`
+        : option.pattern;
+      return text(`text such as ${option.example ?? option.pattern}`, new RegExp(pattern));
+    }
     case "path":
       // One spelling for one place: paths are compared, and a data directory is renamed beside itself.
       return v.pipe(

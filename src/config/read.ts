@@ -45,6 +45,7 @@ import {
 import { type Finding, limited, type Place, readSource, type Said, type Source } from "./source.ts";
 import { versionsTwice, withoutV, withSources } from "./versions.ts";
 import { publishProblems } from "./publish.ts";
+import { nodeOptionProblems } from "./node_options.ts";
 
 export interface Reading {
   /** Only where no problem is an error. */
@@ -197,11 +198,13 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
       ...(service.publish?.length ? { publish: service.publish } : {}),
       ...(service.version === undefined ? {} : { version: withoutV(service.version) }),
       options: withSources(service.options, isAbsolute(folder) ? folder : join(cwd, folder)),
+      ...(service.nodeOptions === undefined ? {} : { nodeOptions: service.nodeOptions }),
       policy: policyOf(service.policy, folder),
     };
     note(
       one.version === undefined ? [] : upgradeProblem(one, [...place, "version"]),
       optionProblems(plugin.options, one.options, [...place, "options"]),
+      nodeOptionProblems(one, nodeNames, place),
       publishProblems(service.publish ?? [], [...place, "publish"]),
       versionsTwice(service.options, [...place, "options"]),
       maintenanceProblems(one, [...place, "policy"]),
@@ -314,6 +317,7 @@ const policyOf = (written: WrittenPolicy, folder: string): Policy => ({
   ...defragOf(written.defrag),
   ...(written.reboot && { reboot: written.reboot }),
   paused: written.paused,
+  ...(written.readOnly === undefined ? {} : { readOnly: written.readOnly }),
   removalWindowMs: written.removalWindow,
   replaceAfterMs: written.replaceAfter,
   replaceLimit: written.replaceLimit,

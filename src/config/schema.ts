@@ -20,7 +20,7 @@ import {
   WORD,
 } from "./fields.ts";
 import { backupSchema, defragSchema, rebootSchema } from "./maintenance.ts";
-import { optionsSchema } from "./options.ts";
+import { nodeOptionsSchema, optionsSchema } from "./options.ts";
 import { publishSchema } from "./publish.ts";
 
 const VERSION = 1;
@@ -112,6 +112,10 @@ const policySchema = v.strictObject(
     defrag: optional(defragSchema),
     reboot: optional(rebootSchema),
     paused: optional(v.pipe(flag, about("Look, but change nothing.")), false),
+    readOnly: optional(v.pipe(
+      text("the reason, as text"),
+      about("Only observe and take backups. The value is the reason, which each refused change quotes."),
+    )),
     removalWindow: optional(
       duration("Less than half of the voters are removed within this time, however often Quorate runs."),
       "1m",
@@ -180,7 +184,7 @@ const policySchema = v.strictObject(
       about("How Quorate applies the `version:` of the service."),
     )),
   },
-  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, defrag, reboot, paused, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
+  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, defrag, reboot, paused, readOnly, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
 );
 export type WrittenPolicy = v.InferOutput<typeof policySchema>;
 
@@ -231,6 +235,16 @@ export const serviceSchema = (plugin: Plugin | undefined, written = plugin?.name
       ),
       {},
     ),
+    nodeOptions: optional(v.pipe(
+      v.record(
+        name,
+        plugin === undefined ? UNREAD : nodeOptionsSchema(plugin.options),
+        "a map of options by node",
+      ),
+      about(
+        "Options that differ on single nodes, by node. In a path or a name, `{node}` stands for the node's name.",
+      ),
+    )),
     policy: optional(v.pipe(policySchema, about("How careful Quorate is, and how long it waits.")), {}),
     publish: optional(publishSchema),
     playbook: optional(

@@ -27,8 +27,11 @@ export interface FoundHost {
 
 /** Something that a person should know, and what they can do about it. */
 export interface Remark {
-  /** `stop`: no config can keep it as it is. `note`: a config can, and this is its limit. */
-  readonly kind: "stop" | "note";
+  /**
+   * `stop`: no config can describe the cluster. `readOnly`: Quorate can observe it, but cannot change it safely, so the config gets
+   * `policy.readOnly`. `note`: a limit of the config.
+   */
+  readonly kind: "stop" | "readOnly" | "note";
   readonly what: string;
   readonly now: string;
 }
@@ -39,6 +42,8 @@ export interface Adopted {
   readonly addresses: readonly (string | undefined)[];
   /** Ways to say it, the likeliest first: which credentials serve can only be tried. */
   readonly options: readonly WrittenOptions[];
+  /** For each of `options`: the exceptions, by host. `commonOptions` makes both. */
+  readonly nodeOptions?: readonly Readonly<Record<string, WrittenOptions>>[];
   readonly remarks: readonly Remark[];
   /**
    * The addresses of all voters, as the files of these hosts list them. Quorate checks those hosts before it reports a lost

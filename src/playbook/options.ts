@@ -33,6 +33,8 @@ interface About {
   readonly needs?: string;
   /** What two services on one node, or two options of one service, must not share: they would break each other. */
   readonly exclusive?: "unit" | "path" | "port";
+  /** It may differ between nodes: under `nodeOptions:`, or with `{node}` in a text. See `per_node.ts`. */
+  readonly perNode?: true;
 }
 
 /** An option with a default is always there, a required one must be written, any other may be absent. */
@@ -114,6 +116,8 @@ export interface Binding<O = Options> {
   readonly version?: string | undefined;
   /** `policy.defrag` of the service. */
   readonly defrag?: DefragPolicy | undefined;
+  /** If options differ between nodes, `options` are those of one node, and this gives those of any other, such as its ports. */
+  readonly optionsOn?: ((node: string) => O) | undefined;
 }
 
 /** A plugin as the config and the engine see it. */
@@ -228,7 +232,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
       if (backup === undefined || !areOptionsOf(plugin.options, options)) {
         throw new TypeError(`Cannot back up ${to.name}: its options were not read by its own spec`);
       }
-      const { facts } = plugin.describe({ ...to, options });
+      const { facts } = plugin.describe({ ...to, options, optionsOn: typed(plugin.options, to.optionsOn) });
       return {
         data: (f) => backup.data({ ...f, options: facts }),
         take: (f) => backup.take({ ...f, options: facts }),
@@ -236,12 +240,12 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
       };
     },
   }),
-  bind({ name, options, nodes, version, defrag }, playbook) {
+  bind({ name, options, nodes, version, defrag, optionsOn }, playbook) {
     if (!areOptionsOf(plugin.options, options)) {
       throw new TypeError(`Cannot bind ${plugin.name} to ${name}: its options were not read by its own spec`);
     }
     const { facts, membership, configuration, inspection, upgrade, recovery, runbook, ...flat } = plugin
-      .describe({ name, options, nodes, version });
+      .describe({ name, options, nodes, version, optionsOn: typed(plugin.options, optionsOn) });
     const own = {
       ...flat,
       ...membership,
@@ -292,6 +296,16 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
     };
   },
 });
+
+const typed = <S extends OptionsSpec>(
+  spec: S,
+  optionsOn: Binding["optionsOn"],
+): Binding<OptionsOf<S>>["optionsOn"] =>
+  optionsOn && ((node) => {
+    const options = optionsOn(node);
+    if (areOptionsOf(spec, options)) return options;
+    throw new TypeError(`The options of ${node} were not read by the plugin's own spec`);
+  });
 
 const names = new WeakMap<readonly HostNode[], ReadonlySet<string>>();
 

@@ -76,7 +76,9 @@ export interface NodeReading {
 export type Sight = NodeReading;
 
 /** What a service is called and where it lies on one node. */
-export type Placement = Pick<Service, "unit" | "dataDir" | "logDir">;
+export type Placement =
+  & Pick<Service, "unit" | "dataDir" | "logDir" | "brings" | "certificates">
+  & Partial<Pick<Service, "programs">>;
 
 /** A plugin bound to one service of a config: the core, and the members of all capabilities side by side. Everything is pure. */
 export interface Service

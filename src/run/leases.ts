@@ -11,6 +11,8 @@ import type { EtcdAccess } from "../lease/etcd.ts";
 import { EtcdLeases } from "../lease/leases.ts";
 import type { Options } from "../playbook/options.ts";
 import { clientUrl, type EtcdOptions } from "../../plugins/etcd/options.ts";
+import type { HostNode } from "../model/node.ts";
+import { optionsOn } from "../playbook/node_options.ts";
 
 interface ConfigLeases {
   of(service: ServiceConfig): Leases;
@@ -42,19 +44,20 @@ export function endpointsOf(config: Config, { etcd }: LockSettings): readonly st
 }
 
 /** Where the members of an etcd service serve clients. */
-const urlsOf = ({ plugin, members, options }: ServiceConfig): readonly string[] =>
-  // Read by etcd's own spec.
-  plugin.name === "etcd" ? members.map((n) => normal(clientUrl(n, options as Options & EtcdOptions))) : [];
+const urlsOf = (service: ServiceConfig): readonly string[] =>
+  service.plugin.name === "etcd" ? service.members.map((n) => urlOf(service, n)) : [];
+
+// Read by etcd's own spec.
+const urlOf = (service: ServiceConfig, n: HostNode): string =>
+  normal(clientUrl(n, optionsOn(service.plugin.options, service, n.name) as Options & EtcdOptions));
 
 /** Whether one of these is a member of the service, by whatever of its names and with TLS or without. */
-function isOwn({ plugin, members, options }: ServiceConfig, endpoints: readonly string[]): boolean {
+function isOwn(service: ServiceConfig, endpoints: readonly string[]): boolean {
   const place = (url: string): string => url.replace(/^\w+:/, "");
   const asked = new Set(endpoints.map(place));
-  return plugin.name === "etcd" &&
-    members.some((n) =>
-      [n, { ...n, address: n.host }].some((one) =>
-        asked.has(place(normal(clientUrl(one, options as Options & EtcdOptions))))
-      )
+  return service.plugin.name === "etcd" &&
+    service.members.some((n) =>
+      [n, { ...n, address: n.host }].some((one) => asked.has(place(urlOf(service, one))))
     );
 }
 

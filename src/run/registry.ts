@@ -12,6 +12,7 @@ import type { Target } from "../model/observation.ts";
 import type { Plugin } from "../playbook/options.ts";
 import type { Cases } from "../playbook/playbook.ts";
 import type { Service } from "../playbook/plugin.ts";
+import { bindPerNode } from "../playbook/per_node.ts";
 
 /**
  * The first plugin is the default of `quorate init`. Authors import `module` as `quorate/plugins/NAME`. `simulation` is loaded
@@ -43,6 +44,7 @@ export function bind(config: Config, one: ServiceConfig, targetOf = targetIn(con
 /** A service of a config by this playbook, or by its plugin's. */
 export const serviceOf = (
   { nodes }: Config,
-  { name, plugin, options, version, policy }: ServiceConfig,
+  { name, plugin, options, nodeOptions, version, policy }: ServiceConfig,
   playbook?: Cases<unknown>,
-): Service => plugin.bind({ name, options, nodes, version, defrag: policy.defrag }, playbook);
+): Service =>
+  bindPerNode(plugin, { name, options, nodeOptions, nodes, version, defrag: policy.defrag }, playbook);

@@ -8,6 +8,7 @@ import type { Chosen } from "../../config/config.ts";
 import type { Surroundings } from "../../ssh/endpoint.ts";
 import { fileNameOf, snapshotsDir } from "../../state/store.ts";
 import type { Backups } from "./records.ts";
+import { backupPerNode } from "../../playbook/per_node.ts";
 
 /** Undefined if its plugin has no backups. */
 export function backupsOf(
@@ -15,7 +16,7 @@ export function backupsOf(
   stateDir: string,
   surroundings?: Surroundings,
 ): Backups | undefined {
-  const { name, options, version, plugin: { backup, readSnapshot } } = service;
+  const { name, options, nodeOptions, version, plugin } = service, { backup, readSnapshot } = plugin;
   if (backup === undefined || readSnapshot === undefined) return undefined;
   const policy = service.policy.backup || { keep: 0 };
   return {
@@ -26,7 +27,7 @@ export function backupsOf(
     lockFile: join(stateDir, "locks", `.backup-${fileNameOf(name)}`),
     ssh: config.ssh,
     surroundings,
-    commands: () => backup({ name, options, nodes: config.nodes, version }),
+    commands: () => backupPerNode(plugin, { name, options, nodeOptions, nodes: config.nodes, version }),
     readSnapshot,
   };
 }

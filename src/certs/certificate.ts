@@ -18,27 +18,38 @@ export interface Certificate {
   readonly x509: X509Certificate;
 }
 
+/** Every check reads the same certificates again, and `watch` runs for months. */
+const MOST_PARSED = 2_000;
+const parsed = new Map<string, Certificate | undefined>();
+const verified = new WeakMap<Certificate, Map<string, boolean>>();
+
 /** The certificates in a text, in order, without those that cannot be parsed. */
 export const certificatesIn = (text: string): readonly Certificate[] =>
   (text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? []).flatMap((pem) => {
-    try {
-      const x509 = new X509Certificate(pem);
-      return {
-        pem,
-        id: x509.fingerprint256.replaceAll(":", "").toLowerCase(),
-        subject: (x509.subject ?? "").replaceAll("\n", ", "),
-        names: (x509.subjectAltName?.split(", ") ?? []).flatMap((name) => {
-          const [, type, value = ""] = /^(DNS|IP Address|URI|email):(.*)$/.exec(name) ?? [];
-          return type === undefined ? [] : type === "IP Address" ? nameFor(value) : `${type}:${value}`;
-        }),
-        from: Date.parse(x509.validFrom),
-        until: Date.parse(x509.validTo),
-        x509,
-      };
-    } catch {
-      return [];
-    }
+    if (parsed.size > MOST_PARSED) parsed.clear();
+    if (!parsed.has(pem)) parsed.set(pem, parse(pem));
+    return parsed.get(pem) ?? [];
   });
+
+function parse(pem: string): Certificate | undefined {
+  try {
+    const x509 = new X509Certificate(pem);
+    return {
+      pem,
+      id: x509.fingerprint256.replaceAll(":", "").toLowerCase(),
+      subject: (x509.subject ?? "").replaceAll("\n", ", "),
+      names: (x509.subjectAltName?.split(", ") ?? []).flatMap((name) => {
+        const [, type, value = ""] = /^(DNS|IP Address|URI|email):(.*)$/.exec(name) ?? [];
+        return type === undefined ? [] : type === "IP Address" ? nameFor(value) : `${type}:${value}`;
+      }),
+      from: Date.parse(x509.validFrom),
+      until: Date.parse(x509.validTo),
+      x509,
+    };
+  } catch {
+    return undefined;
+  }
+}
 
 /** The alternative name for a host name or an address. */
 export const nameFor = (host: string): string =>
@@ -52,7 +63,14 @@ export const covers = (names: readonly string[], name: string): boolean =>
     [name, name.replace(/^DNS:[^.]+\./, "DNS:*.")].some((it) => it.toLowerCase() === one.toLowerCase())
   );
 
-export function isIssuedBy({ x509 }: Certificate, ca: Certificate): boolean {
+export function isIssuedBy(one: Certificate, ca: Certificate): boolean {
+  const known = verified.get(one) ?? new Map<string, boolean>();
+  const result = known.get(ca.id) ?? verifies(ca, one);
+  verified.set(one, known.set(ca.id, result));
+  return result;
+}
+
+function verifies(ca: Certificate, { x509 }: Certificate): boolean {
   try {
     return ca.x509.ca && x509.checkIssued(ca.x509) && x509.verify(ca.x509.publicKey);
   } catch {
@@ -76,6 +94,10 @@ export const rootsOf = (
 
 export const has = (all: readonly Certificate[], { id }: Certificate): boolean =>
   all.some((one) => one.id === id);
+
+export const distinct = (all: readonly Certificate[]): readonly Certificate[] => [
+  ...new Map(all.map((one) => [one.id, one])).values(),
+];
 
 export const endOf = (path: readonly Certificate[]): number => Math.min(...path.map(({ until }) => until));
 

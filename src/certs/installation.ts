@@ -6,13 +6,11 @@
 import type { NodeFacts } from "../model/node.ts";
 import { endpointOf, inTurn, proofOf } from "../playbook/certificates.ts";
 import { type Command, sh } from "../playbook/command.ts";
-import { type Certificate, endOf, isIssuedBy, pathOf, pemOf, rootsOf, timeText } from "./certificate.ts";
+import { type Certificate, endOf, isIssuedBy, pemOf, rootsOf, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
 import { identityOf } from "./identity.ts";
-import { type Inventory, rotationLine } from "./inventory.ts";
-import { issue, subjectArgument } from "./issuance.ts";
-import type { Signer } from "./signer.ts";
-import { type NodeWork, type Renewal, renewalTime, rotationOf, type Situation } from "./work.ts";
+import { loadedUntil, rotationLine } from "./inventory.ts";
+import { hasLoaded, type NodeWork, type Renewal, renewalTime, rotationOf, type Situation } from "./work.ts";
 
 /** The offset of a node's clock is measured over the network. */
 const CLOCK_TOLERANCE_MS = 1_500;
@@ -23,32 +21,35 @@ export interface Issued extends Renewal {
 
 /** `run` runs a command on the node, and returns its output. Throws CertificateError. */
 export async function issueFor(
-  s: Situation & { readonly signer: Signer },
+  s: Situation,
   { on, bundles }: NodeWork,
   renewal: Renewal,
   seen: { readonly nodes: Readonly<Record<string, Pick<NodeFacts, "clockOffsetMs">>> },
   run: (command: Command) => Promise<string>,
+  wall: () => number,
 ): Promise<Issued> {
   const { leaf } = renewal, { signer } = s;
   const identity = identityOf(s, on, leaf);
-  const request = await run(
-    sh`certs_request ${leaf.key} ${identity.keyType} ${subjectArgument(identity)} ${identity.names.join()}`,
+  const chain = await signer.certify(
+    { identity, lifetimeMs: s.issue.lifetime, nowMs: wall() },
+    (subject) => run(sh`certs_request ${leaf.key} ${identity.keyType} ${subject} ${identity.names.join()}`),
   );
-  const chain = await issue(signer, request, { identity, lifetimeMs: s.issue.lifetime, nowMs: Date.now() });
-  const nowMs = Date.now();
+  const nowMs = wall();
   const own = bundles.find(({ path }) => path === leaf.ca)?.cas ?? on.files.get(leaf.ca) ?? [];
   const isValid = ({ until }: Certificate) => until > nowMs;
   const others = s.inventories.filter((one) => one !== on && one.running);
-  for (const { node, files } of [on, ...others]) {
-    const cas = (node === on.node ? own : files.get(leaf.ca) ?? []).filter(isValid);
-    if (cas.length > 0 && rootsOf(chain, cas).length === 0) {
+  for (const one of [on, ...others]) {
+    const { node, files } = one, cas = (one === on ? own : files.get(leaf.ca) ?? []).filter(isValid);
+    // A member with expired files gets its own CA file in this pass, and is restarted.
+    const counts = one === on || loadedUntil(s.certificates, one) > nowMs;
+    if (counts && cas.length > 0 && rootsOf(chain, cas).length === 0) {
       throw new CertificateError(
         `${leaf.ca} on ${node.name} does not trust the certificate from ${signer.name}`,
         "have the signer print its intermediate CAs too, or use the cluster's CA",
       );
     }
     const clockMs = nowMs + (seen.nodes[node.name]?.clockOffsetMs ?? 0);
-    const from = Math.max(...chain.map((one) => one.from));
+    const from = Math.max(...chain.map((cert) => cert.from));
     if (clockMs + CLOCK_TOLERANCE_MS < from || clockMs > endOf(chain)) {
       throw new CertificateError(
         `the clock of ${node.name} says ${timeText(clockMs)}, and the new certificate is valid from ${
@@ -88,30 +89,15 @@ export function installCommand(s: Situation, work: NodeWork, issued: readonly Is
     ...rotation ? [sh`quorate_mark ${service} certificates-rotation ${rotationLine(rotation)}`] : [],
     ...staged,
   ]);
+  const loaded = s.signer.anchors.filter((ca) => hasLoaded(c, on, ca)).map(({ id }) => id).join(" ");
+  const pending = [String(loadedUntil(c, on)), loaded];
   // A stopped member may have been started since the check.
-  if (!on.running) {
-    return sh`${begin} && certs_commit ${on.files.size === 0 ? [] : loadedUntil(s, on)} && certs_tidy`;
-  }
-  if (!c.reloads || bundles.length > 0) return sh`${begin} && certs_commit ${loadedUntil(s, on)}`;
+  if (!on.running) return sh`${begin} && certs_commit ${on.files.size === 0 ? [] : pending} && certs_tidy`;
+  if (!c.reloads || bundles.length > 0) return sh`${begin} && certs_commit ${pending}`;
   const noted = inTurn(c.ports.map(({ port }) => sh`certs_note_port ${endpointOf(on.node, port)}`));
-  return sh`${begin} && ${noted} && if certs_commit && ${
+  return sh`${begin} && ${noted} && { certs_commit && ${
     proofOf(c, on.node)
-  }; then certs_tidy; else certs_undo && quorate_fail ${"the previous files were put back"}; fi`;
-}
-
-/** When the files expire that the process keeps until its restart. */
-function loadedUntil(
-  { certificates: { leaves, reloads } }: Situation,
-  { files, restart }: Inventory,
-): number {
-  const ends = leaves.flatMap(({ cert, ca }) => {
-    const path = pathOf(files.get(cert) ?? []), roots = rootsOf(path, files.get(ca) ?? []);
-    return [
-      ...reloads ? [] : [endOf(path)],
-      ...roots.length === 0 ? [] : [Math.max(...roots.map(({ until }) => until))],
-    ];
-  });
-  return Math.min(restart ?? Number.MAX_SAFE_INTEGER, ...ends);
+  } || certs_take_back; } && certs_tidy`;
 }
 
 /** The last CA of a chain that a command has printed. */

@@ -3,10 +3,11 @@
  *
  * @module
  */
-import type { HostNode } from "../model/node.ts";
-import type { Observation, Target } from "../model/observation.ts";
-import { CERTIFICATES } from "../playbook/certificates.ts";
-import { type Certificate, certificatesIn } from "./certificate.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import type { Target } from "../model/observation.ts";
+import type { Certificates, Leaf } from "../playbook/capabilities/certificates.ts";
+import { CERTIFICATES, filesOf } from "../playbook/certificates.ts";
+import { type Certificate, certificatesIn, endOf, pathOf, rootsOf } from "./certificate.ts";
 
 export const PHASES = ["trust", "reissue", "drop"] as const;
 export type Phase = typeof PHASES[number];
@@ -29,6 +30,8 @@ export interface Inventory {
   readonly keys: ReadonlySet<string>;
   /** The process has loaded files that were replaced since. They expire at this time, in milliseconds since 1970. */
   readonly restart: number | undefined;
+  /** With `restart`: the fingerprints of the signer's CAs that the process is known to trust already. */
+  readonly loaded: readonly string[];
   /** When new files were last taken back. */
   readonly failedMs: number | undefined;
   readonly rotation: Rotation | undefined;
@@ -53,7 +56,8 @@ export function readInventory(node: HostNode, output: string): Inventory {
     running: value("pid") !== undefined,
     files,
     keys,
-    restart: restart === undefined ? undefined : Number(restart),
+    restart: restart === undefined || value("restarted") !== undefined ? undefined : Number(restart),
+    loaded: value("loaded")?.split(" ") ?? [],
     failedMs: failed === undefined ? undefined : Number(failed) * 1000,
     rotation: phase && { phase, to, from },
   };
@@ -62,29 +66,46 @@ export function readInventory(node: HostNode, output: string): Inventory {
 export const runsExpired = ({ running, restart = Infinity }: Inventory, nowMs: number): boolean =>
   running && restart <= nowMs;
 
+/** The CAs in a node's bundle that have signed its certificate. */
+export const issuersOf = ({ files }: Inventory, { cert, ca }: Leaf): readonly Certificate[] =>
+  rootsOf(pathOf(files.get(cert) ?? []), files.get(ca) ?? []);
+
+/** When a certificate of the node expires, or the last CA that has signed it. `ofLeaves`: false counts only the CAs. */
+export const filesEnd = (c: Certificates, on: Inventory, ofLeaves = true): number =>
+  Math.min(...c.leaves.flatMap((leaf) => {
+    const ends = issuersOf(on, leaf).map(({ until }) => until);
+    return [
+      ofLeaves ? endOf(pathOf(on.files.get(leaf.cert) ?? [])) : Infinity,
+      ends.length === 0 ? Infinity : Math.max(...ends),
+    ];
+  }));
+
+/** When the files expire that the process keeps until its restart. */
+export const loadedUntil = (c: Certificates, on: Inventory): number =>
+  Math.min(on.restart ?? Number.MAX_SAFE_INTEGER, filesEnd(c, on, !c.reloads));
+
+/** Why the service would not work if it started with these files, such as "has no /etc/ca.crt"; undefined if it would. */
+export function flawOf(c: Certificates, on: Inventory, nowMs: number): string | undefined {
+  const missing = filesOf(c).find((path) => !on.files.has(path) && !on.keys.has(path));
+  if (missing !== undefined) return `has no ${missing}`;
+  return filesEnd(c, on) <= nowMs ? "has an expired certificate" : undefined;
+}
+
 export const rotationLine = ({ phase, to, from }: Rotation): string =>
   `rotation=${[phase, to, ...from].join(" ")}`;
 
 /** The inventories of the nodes that run the service or may have to, those that run it first. */
-export function inventoriesOf(
+export function inventoriesIn(
   { nodes, desired, spares = [] }: Target,
-  outputOn: (node: string) => string | undefined,
-  isPristine: (node: string) => boolean = () => false,
+  seen: { readonly nodes: Readonly<Record<string, NodeFacts>> },
 ): readonly Inventory[] {
   const wanted = new Set([...desired, ...spares].map(({ name }) => name));
   return nodes.flatMap((node) => {
-    const output = outputOn(node.name);
-    if (output === undefined) return [];
-    const one = { ...readInventory(node, output), ...isPristine(node.name) && { running: false } };
+    const facts = seen.nodes[node.name], output = facts?.tasks?.[CERTIFICATES];
+    // Without root rights, a key would seem to be missing.
+    if (output === undefined || facts?.notRoot) return [];
+    const one = { ...readInventory(node, output), ...facts?.data.state === "pristine" && { running: false } };
     // A node that is to be removed may still be needed for the quorum.
     return (wanted.has(node.name) || (one.running && one.keys.size > 0)) ? [one] : [];
   }).toSorted((a, b) => Number(b.running) - Number(a.running));
 }
-
-/** Without root rights, a key would seem to be missing. */
-export const inventoriesIn = (target: Target, { nodes }: Observation): readonly Inventory[] =>
-  inventoriesOf(
-    target,
-    (name) => nodes[name]?.notRoot ? undefined : nodes[name]?.tasks?.[CERTIFICATES],
-    (name) => nodes[name]?.data.state === "pristine",
-  );

@@ -9,7 +9,7 @@ import { CertificateError } from "./error.ts";
 import type { Identity } from "./identity.ts";
 import { attributesOf, namesIn, newKey, subjectOf, usagesOf, x509 } from "./library.ts";
 import { signLocally } from "./local_ca.ts";
-import type { Signer, SigningCommand } from "./signer.ts";
+import type { Authority, Signer, SigningCommand } from "./signer.ts";
 
 const COMMAND_MS = 30_000;
 /** Attributes that OpenSSL names differently. */
@@ -22,7 +22,7 @@ export const subjectArgument = (identity: Identity): string =>
     `${OPENSSL[type] ?? type}=${value.replace(/[\\/+]/g, "\\$&")}`
   ).join("/");
 
-interface Order {
+export interface Order {
   readonly identity: Identity;
   readonly lifetimeMs: number;
   readonly nowMs: number;
@@ -52,7 +52,7 @@ export async function issue(
 
 /** Creates a key on this machine, and its certificate. */
 export async function issueWithKey(
-  signer: Signer,
+  signer: Authority,
   order: Order,
 ): Promise<{ readonly key: string; readonly chain: readonly Certificate[] }> {
   const { keys, pem } = await newKey();
@@ -61,7 +61,7 @@ export async function issueWithKey(
     keys,
     signingAlgorithm: { name: "ECDSA", hash: "SHA-256" },
   });
-  return { key: pem, chain: await issue(signer, request.toString("pem"), order) };
+  return { key: pem, chain: await signer.certify(order, () => Promise.resolve(request.toString("pem"))) };
 }
 
 const listed = (all: readonly string[]): string => all.toSorted().join(", ") || "none";

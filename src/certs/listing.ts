@@ -9,7 +9,7 @@ import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
 import { columns, type Line, type Span } from "../report/lines.ts";
 import { type Certificate, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
-import { inventoriesIn } from "./inventory.ts";
+import { inventoriesIn, loadedUntil } from "./inventory.ts";
 import { type Progress, progressOf } from "./rotation.ts";
 import { type CertificateRun, managedOf, situationOf } from "./situation.ts";
 import { renewalTime, warningsOf, workOf, workText } from "./work.ts";
@@ -37,7 +37,7 @@ export interface Listing {
   readonly certificates: readonly Listed[];
   /** Members and spares whose files could not be read. */
   readonly unread: readonly string[];
-  /** The files that the next run writes. */
+  /** The files that the next run writes, and its restarts of members with expired files. */
   readonly due: readonly string[];
   readonly refusals: readonly Refusal[];
   readonly warnings: readonly Refusal[];
@@ -81,9 +81,20 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
   };
   if (managed === undefined) return listing;
   try {
-    const s = situationOf(run, managed, inventories), work = workOf(s);
+    const s = situationOf(run, managed, inventories, seen), work = workOf(s);
     const { refusals } = work;
-    return { ...listing, due: workText(work), refusals, warnings: warningsOf(s), rotation: progressOf(s) };
+    const restarts = inventories.filter((one) =>
+      one.running && loadedUntil(managed, one) <= nowMs &&
+      (one.restart !== undefined ||
+        work.nodes.some(({ on, bundles }) => on === one && (bundles.length > 0 || !managed.reloads)))
+    ).map(({ node }) => `restart the service on ${node.name}: it runs with expired certificates`);
+    return {
+      ...listing,
+      due: [...workText(work), ...restarts],
+      refusals,
+      warnings: warningsOf(s),
+      rotation: progressOf(s),
+    };
   } catch (error) {
     if (!(error instanceof CertificateError)) throw error;
     return { ...listing, refusals: [error.refusal] };

@@ -6,27 +6,33 @@
  */
 import { type Locks, nodeLocks } from "../engine/node_locks.ts";
 import type { End, Held } from "../engine/run_lock.ts";
+import { stabilize } from "../engine/stabilize.ts";
+import { NOT_AFTER_MS } from "../engine/steps/command_step.ts";
 import { lastLines, script, whyStopped } from "../engine/steps/step_context.ts";
 import type { Happening } from "../model/event.ts";
+import type { About } from "../model/fleet.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberText, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { CERTIFICATES, withFiles } from "../playbook/certificates.ts";
 import { type Command, sh } from "../playbook/command.ts";
+import { configures, restarts } from "../playbook/effect.ts";
+import { settled } from "../playbook/probe.ts";
 import { renderCommand } from "../playbook/render.ts";
 import { paused } from "../rules/s23_paused.ts";
+import { unclearCluster } from "../rules/unclear_cluster.ts";
 import { endOf, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
 import { expiredRestarts } from "./expired_restart.ts";
 import { installCommand, type Issued, issueFor } from "./installation.ts";
-import { inventoriesIn, type Phase, rotationLine, runsExpired } from "./inventory.ts";
+import { inventoriesIn, type Inventory, type Phase, rotationLine, runsExpired } from "./inventory.ts";
 import { allow } from "./rotation.ts";
-import type { Signer } from "./signer.ts";
-import { type CertificateRun, type Managed, observe, situationOf } from "./situation.ts";
+import { type CertificateRun, type Managed, observe, situationOf, viewWithFiles } from "./situation.ts";
 import { isUrgent, type NodeWork, type Situation, workOf } from "./work.ts";
-import { unclearCluster } from "../rules/unclear_cluster.ts";
 
 const STEP_MS = 120_000;
+/** How long a restarted member is waited for, before the next one is judged. */
+const REJOIN_MS = 60_000;
 
 export interface PassEnd {
   readonly changed: number;
@@ -84,6 +90,7 @@ class Pass {
   #changed = 0;
   #failure: string | undefined;
   #notRestarted: readonly Refusal[] = [];
+  readonly #deadlineAt: number;
 
   constructor(
     readonly run: CertificateRun,
@@ -93,27 +100,24 @@ class Pass {
     readonly held: Held,
     readonly emit: (h: Happening) => void,
     readonly stop: AbortSignal,
-  ) {}
+  ) {
+    this.#deadlineAt = run.outside.clock.now() + run.target.policy.deadlineMs;
+  }
 
   async all(): Promise<PassEnd> {
     const { run, certificates } = this;
     const seen = await observe(run, certificates);
-    const unclear = unclearCluster(run.target, seen, await run.outside.store.readMemory());
+    const unclear = await this.#unclear(seen);
     if (unclear.length > 0) return { changed: 0, refusals: unclear };
-    const inventories = inventoriesIn(run.target, seen).filter(({ node }) => this.locked.has(node.name));
-    const found = situationOf(run, certificates, inventories);
+    const inventories = this.#inventories(seen);
+    const found = situationOf(run, certificates, inventories, seen);
     const s = run.certificates === undefined || run.certificates === "renew"
       ? found
       : await this.#allow(found, run.certificates, seen);
     const { nodes, refusals } = workOf(s);
     for (const work of nodes) {
-      if (this.stop.aborted) {
-        return {
-          changed: this.#changed,
-          refusals,
-          end: { outcome: "unfinished", why: whyStopped(this.stop) },
-        };
-      }
+      const why = this.#interruption;
+      if (why !== undefined) return { changed: this.#changed, refusals, end: { outcome: "unfinished", why } };
       // After a failure, members whose files still work keep them.
       if (this.#failure === undefined || isUrgent(work)) await this.#install(s, work, seen);
     }
@@ -131,6 +135,19 @@ class Pass {
     };
   }
 
+  get #interruption(): string | undefined {
+    if (this.stop.aborted) return whyStopped(this.stop);
+    return this.run.outside.clock.now() > this.#deadlineAt ? "policy.deadline has passed" : undefined;
+  }
+
+  async #unclear(seen: Observation): Promise<readonly Refusal[]> {
+    return unclearCluster(this.run.target, seen, await this.run.outside.store.readMemory());
+  }
+
+  #inventories(seen: Observation): readonly Inventory[] {
+    return inventoriesIn(this.run.target, seen).filter(({ node }) => this.locked.has(node.name));
+  }
+
   #missed({ inventories }: Situation, seen: Observation): readonly Refusal[] {
     const members = seen.state === "held"
       ? seen.members.map(memberText)
@@ -144,7 +161,7 @@ class Pass {
   }
 
   /** Records the phase on every node before any file changes. One such mark is enough to resume. */
-  async #allow<S extends Situation>(s: S, phase: Phase, seen: Observation): Promise<S> {
+  async #allow(s: Situation, phase: Phase, seen: Observation): Promise<Situation> {
     const rotation = allow(s, phase, seen);
     for (const { node } of s.inventories) {
       await this.#on(node, sh`quorate_mark ${s.service} certificates-rotation ${rotationLine(rotation)}`);
@@ -153,7 +170,7 @@ class Pass {
   }
 
   async #install(
-    s: Situation & { readonly signer: Signer },
+    s: Situation,
     work: NodeWork,
     seen: Observation,
   ): Promise<void> {
@@ -165,7 +182,14 @@ class Pass {
         title: `issue ${renewal.leaf.cert}: ${renewal.why}`,
         on: node.name,
         run: async () => {
-          const one = await issueFor(s, work, renewal, seen, (command) => this.#on(node, command));
+          const one = await issueFor(
+            s,
+            work,
+            renewal,
+            seen,
+            (command) => this.#on(node, command),
+            () => this.run.outside.clock.wall(),
+          );
           issued.push(one);
           const caEnd = endOf([...s.signer.cas, ...one.chain.slice(1)]);
           return endOf(one.chain) < caEnd
@@ -177,48 +201,84 @@ class Pass {
         id: `install:${node.name}`,
         title: `install ${files.join(", ")} on ${node.name}`,
         on: node.name,
-        run: () => this.#on(node, sh`${this.#files} && ${installCommand(s, work, issued)}`),
+        run: () =>
+          this.#on(node, sh`${this.#files} && ${installCommand(s, work, issued)}`, {
+            step: "install",
+            effect: configures(node, "unchanged"),
+          }),
       },
     ]);
   }
 
   /** Restarts members that run with expired files. Returns whether restarts remain for the rolling restart. */
   async #restartExpired(): Promise<boolean> {
-    const { run, certificates } = this;
-    const seen = await observe(run, certificates);
-    const stale = inventoriesIn(run.target, seen).filter(({ node, running, restart }) =>
-      this.locked.has(node.name) && running && restart !== undefined
-    );
-    const expired = stale.filter((one) => runsExpired(one, run.outside.clock.wall())).map(({ node }) => node);
-    const { nodes, refusals } = expiredRestarts(expired, seen);
-    this.#notRestarted = refusals;
-    if (nodes.length === 0 || this.stop.aborted) return stale.length > 0;
+    const { run, certificates, emit, stop } = this, { clock } = run.outside;
+    const view = viewWithFiles(run, certificates), restarted = new Set<string>();
+    for (;;) {
+      view.forget();
+      const alive = await this.locks.alive(), seen = await view.observe();
+      const inventories = this.#inventories(seen).filter(({ node }) => alive.has(node.name));
+      const isDue = restarted.size > 0 ||
+        inventories.some(({ running, restart }) => running && restart !== undefined);
+      const unclear = await this.#unclear(seen);
+      const { nodes, together, refusals } = expiredRestarts({
+        ...run,
+        certificates,
+        seen,
+        inventories,
+        nowMs: clock.wall(),
+      });
+      this.#notRestarted = unclear.length > 0 ? unclear : refusals;
+      if (
+        nodes.length === 0 || unclear.length > 0 || this.#interruption !== undefined ||
+        nodes.some(({ name }) => restarted.has(name))
+      ) return isDue;
+      // Members are restarted together only if a majority has valid files, and those nodes are locked.
+      const lost = together ? undefined : this.locks.lost(run.target, seen, alive);
+      if (lost !== undefined) {
+        this.#notRestarted = [lost];
+        return isDue;
+      }
+      if (!await this.#restart(nodes) || together) return true;
+      nodes.forEach(({ name }) => restarted.add(name));
+      if (!inventories.some((one) => runsExpired(one, clock.wall()) && !restarted.has(one.node.name))) {
+        return true;
+      }
+      view.forget();
+      const until = clock.now() + REJOIN_MS;
+      await view.until(settled(nodes), () => clock.now() > until || stop.aborted);
+      await stabilize(run, view, emit, stop, this.#deadlineAt);
+    }
+  }
+
+  #restart(nodes: readonly HostNode[]): Promise<boolean> {
     const names = nodes.map(({ name }) => name).join(",");
-    await this.#change(names, [{
+    return this.#change(names, [{
       id: "restart",
       title: `restart the service on ${names}: it runs with expired certificates`,
       on: names,
       run: async () => {
         const ends = await Promise.allSettled(nodes.map((node) =>
-          // Exit code 75: it has started, and waits for its peers.
           this.#on(
             node,
-            sh`${this.#files} && { (${certificates.restart(node)}) || [ $? = 75 ]; } && certs_loaded`,
+            sh`${this.#files} && { ( ${
+              this.certificates.restart(node)
+            } ) || certs_still_starting; } && certs_loaded`,
+            { step: "restart", effect: restarts(node, { elects: true }) },
           )
         ));
         for (const end of ends) if (end.status === "rejected") throw end.reason;
         return undefined;
       },
     }]);
-    return true;
   }
 
   get #files(): Command {
     return withFiles(this.certificates, this.run.service.name, this.run.service.unit);
   }
 
-  /** Runs steps with the same events as the engine's, so that terminal, journal and alerts show them. */
-  async #change(subject: string, steps: readonly Step[]): Promise<void> {
+  /** Runs steps with the same events as the engine's, so that terminal, journal and alerts show them. Returns whether all have succeeded. */
+  async #change(subject: string, steps: readonly Step[]): Promise<boolean> {
     const { clock } = this.run.outside, { emit } = this;
     const began = clock.now();
     const names = steps.map(({ id, title }) => ({ id, title }));
@@ -233,22 +293,28 @@ class Pass {
         if (!(error instanceof CertificateError)) throw error;
         const failure = { on, what: error.message, next: error.unblock };
         this.#failure ??= `${error.message} (on ${on})`;
-        return emit({ event: "stepFailed", step, ms: clock.now() - since, failure });
+        emit({ event: "stepFailed", step, ms: clock.now() - since, failure });
+        return false;
       }
     }
     this.#changed++;
     emit({ event: "changeDone", case: CERTIFICATES, subject, ms: clock.now() - began });
+    return true;
   }
 
   /** Runs a command in the session that holds the node's lock, and returns its output. */
-  async #on({ name }: HostNode, command: Command): Promise<string> {
+  async #on({ name }: HostNode, command: Command, about?: About): Promise<string> {
     const again = "the next run continues";
     const [lock, lease] = [await this.locks.on(name), await this.held.lease.holds()];
     if (lock.kind !== "held" || lease.kind !== "held" || !(await this.locks.alive()).has(name)) {
       throw new CertificateError(`this run has lost its lease, or its lock on ${name}`, again);
     }
     const text = script(renderCommand(command, () => "''"), this.run, name);
-    const reply = await lock.session.run(text, { timeoutMs: STEP_MS });
+    const reply = await lock.session.run(text, {
+      timeoutMs: STEP_MS,
+      notAfterMs: NOT_AFTER_MS,
+      ...about && { about },
+    });
     if (reply.kind !== "exited") {
       const what = reply.kind === "timedOut" ? "did not finish in time" : "lost its connection";
       throw new CertificateError(`the command on ${name} ${what}`, again);

@@ -9,7 +9,7 @@ import { memberText } from "../model/observation.ts";
 import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
 import { has, pathOf, rootsOf } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
-import { type Inventory, type Phase, PHASES, type Rotation } from "./inventory.ts";
+import { type Inventory, issuersOf, type Phase, PHASES, type Rotation } from "./inventory.ts";
 import { rotationOf, type Situation } from "./work.ts";
 
 /** The nodes that have not completed the allowed phase. */
@@ -56,9 +56,9 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
   }
   if (current !== undefined) return { ...current, phase };
   // Other CAs in the same files, such as one for clients, stay.
-  const issuers = c.leaves.map(({ cert, ca }) => [
+  const issuers = c.leaves.map((leaf) => [
     ...new Set(
-      s.inventories.flatMap(({ files }) => rootsOf(pathOf(files.get(cert) ?? []), files.get(ca) ?? []))
+      s.inventories.flatMap((one) => issuersOf(one, leaf))
         .filter((one) => !has(signer.cas, one)).map(({ id }) => id),
     ),
   ]);
@@ -75,7 +75,16 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
       "remove options.tls.issue, and renew these certificates with another tool",
     );
   }
-  return { phase, to: anchor.id, from };
+  // The CAs of a rotation that was abandoned for this one would otherwise stay trusted for ever.
+  const abandoned = s.inventories.flatMap(({ rotation }) =>
+    rotation === undefined ? [] : [rotation.to, ...rotation.from]
+  ).filter((id) =>
+    !signer.cas.some((ca) => ca.id === id) &&
+    s.inventories.some(({ files }) =>
+      bundlesOf(c).some((path) => files.get(path)?.some((ca) => ca.id === id))
+    )
+  );
+  return { phase, to: anchor.id, from: [...new Set([...from, ...abandoned])] };
 }
 
 const commandOf = (service: string, phase: Phase | undefined): string =>

@@ -9,6 +9,7 @@ import type { Outside } from "../engine/outside.ts";
 import type { Issue } from "../playbook/capabilities/certificates.ts";
 import { type Certificate, certificatesIn, isIssuedBy, pathOf } from "./certificate.ts";
 import { CertificateError, messageOf } from "./error.ts";
+import type { Order } from "./issuance.ts";
 
 export interface SigningCommand {
   readonly command: readonly string[];
@@ -16,15 +17,29 @@ export interface SigningCommand {
   readonly here: Outside["here"];
 }
 
-export interface Signer {
-  readonly by: { readonly keyFile: string } | SigningCommand;
+/** A CA, or what stands for one. */
+export interface Authority {
   /** For messages. */
   readonly name: string;
   /** Its CAs; with `keyFile`, the one that signs is the first. Empty for a command without `caFile`. */
   readonly cas: readonly Certificate[];
   /** Those of them that nodes have to trust. */
   readonly anchors: readonly Certificate[];
+  /** Returns a checked chain. `request` creates the request, with this argument of `openssl req -subj`. Throws CertificateError. */
+  certify(order: Order, request: (subject: string) => Promise<string>): Promise<readonly Certificate[]>;
 }
+
+export interface Signer extends Omit<Authority, "certify"> {
+  readonly by: { readonly keyFile: string } | SigningCommand;
+}
+
+export const authorityOf = (signer: Signer): Authority => ({
+  ...signer,
+  async certify(order, request) {
+    const { issue, subjectArgument } = await import("./issuance.ts");
+    return await issue(signer, await request(subjectArgument(order.identity)), order);
+  },
+});
 
 /** Throws CertificateError. Relative paths start at the config's folder. */
 export function signerOf({ ca, command, caFile }: Issue, configPath: string, here: Outside["here"]): Signer {

@@ -4,14 +4,14 @@
  * @module
  */
 import { answerOn } from "../engine/facts/command_probe.ts";
-import { viewOf } from "../engine/facts/view.ts";
+import { type View, viewOf } from "../engine/facts/view.ts";
 import type { ServiceRun } from "../engine/outside.ts";
-import type { Observation } from "../model/observation.ts";
+import { memberText, type Observation } from "../model/observation.ts";
 import type { Certificates, Issue } from "../playbook/capabilities/certificates.ts";
 import { certificateTask } from "../playbook/certificates.ts";
 import { bindTask } from "../playbook/task.ts";
 import type { Inventory, Phase } from "./inventory.ts";
-import { type Signer, signerOf } from "./signer.ts";
+import { type Authority, authorityOf, signerOf } from "./signer.ts";
 import type { Situation } from "./work.ts";
 
 /** What an operator asks of one run. */
@@ -21,6 +21,8 @@ export interface CertificateRequest {
 
 export interface CertificateRun extends ServiceRun, CertificateRequest {
   readonly configPath: string;
+  /** The simulator's CA. Left out: the signer that the config names. */
+  readonly authority?: Authority;
 }
 
 /** The certificates of a service that has a signer. */
@@ -30,24 +32,36 @@ export function managedOf({ service: { certificates } }: ServiceRun): Managed | 
   return certificates?.issue && { ...certificates, issue: certificates.issue };
 }
 
-/** Throws CertificateError if the signer's certificates cannot be read. */
+/** Throws CertificateError if the signer's certificates cannot be read. Without `seen`, no member counts as unread. */
 export const situationOf = (
   run: CertificateRun,
   certificates: Managed,
   inventories: readonly Inventory[],
-): Situation & { readonly signer: Signer } => ({
-  service: run.service.name,
-  certificates,
-  issue: certificates.issue,
-  signer: signerOf(certificates.issue, run.configPath, run.outside.here),
-  inventories,
-  nowMs: run.outside.clock.wall(),
-  request: run.certificates && (run.certificates === "renew" ? "renew" : "rotate"),
-});
+  seen?: Observation,
+): Situation => {
+  const isUnread = (name: string): boolean => !inventories.some(({ node }) => node.name === name);
+  const serving = seen?.state === "held"
+    ? seen.members.filter((m) => m.health !== "unhealthy" || m.maintenance)
+    : [];
+  return {
+    service: run.service.name,
+    certificates,
+    issue: certificates.issue,
+    signer: run.authority ?? authorityOf(signerOf(certificates.issue, run.configPath, run.outside.here)),
+    inventories,
+    unreadMembers: serving.map(memberText).filter(isUnread),
+    unreadNodes: run.target.desired.map(({ name }) => name).filter(isUnread),
+    nowMs: run.outside.clock.wall(),
+    request: run.certificates && (run.certificates === "renew" ? "renew" : "rotate"),
+  };
+};
 
-/** Checks all nodes, with their PEM files. It works without a signer, too. */
-export function observe(run: ServiceRun, certificates: Certificates): Promise<Observation> {
+/** A view of all nodes, with their PEM files. It works without a signer, too. */
+export function viewWithFiles(run: ServiceRun, certificates: Certificates): View {
   const { name, unit } = run.service;
   const tasks = [bindTask(certificateTask(certificates, name, unit), { service: name, options: undefined })];
-  return viewOf({ ...run, service: { ...run.service, tasks } }, answerOn(run)).observe();
+  return viewOf({ ...run, service: { ...run.service, tasks } }, answerOn(run));
 }
+
+export const observe = (run: ServiceRun, certificates: Certificates): Promise<Observation> =>
+  viewWithFiles(run, certificates).observe();

@@ -6,17 +6,18 @@
  * @module
  */
 import { cannotRecord, loopOver } from "../engine/apply.ts";
+import type { Outside } from "../engine/outside.ts";
 import { type Applied, begin, type End, type Held } from "../engine/run_lock.ts";
-import type { Change } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
+import type { NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { CERTIFICATES, filesOf } from "../playbook/certificates.ts";
 import type { Service } from "../playbook/plugin.ts";
+import { forbidsWithFiles } from "./change_guard.ts";
 import { CertificateError } from "./error.ts";
-import { inventoriesIn, inventoriesOf, readInventory, runsExpired } from "./inventory.ts";
-import type { PassEnd } from "./pass.ts";
+import { inventoriesIn, runsExpired } from "./inventory.ts";
+import { certificatePass, type PassEnd } from "./pass.ts";
 import { type CertificateRun, type Managed, observe, situationOf } from "./situation.ts";
-import { warningsOf, workOf } from "./work.ts";
+import { workOf } from "./work.ts";
 
 type Emit = (h: Happening) => void;
 
@@ -28,10 +29,9 @@ export const applyWithCertificates = (
 ): Promise<Applied> => begin(run, emit, (held) => new Upkeep(run, certificates, held, emit, stop).all());
 
 class Upkeep {
-  /** The newest list of files, by node. */
-  readonly #outputs = new Map<string, string>();
+  /** The newest facts, by node. */
+  readonly #nodes: Record<string, NodeFacts> = {};
   #refusals: readonly Refusal[] = [];
-  #warnings: readonly Refusal[] = [];
 
   constructor(
     readonly run: CertificateRun,
@@ -52,7 +52,7 @@ class Upkeep {
     const trouble = held.unwritten ?? await run.outside.store.trouble();
     const reached = inventories.map(({ node }) => node.name);
     const pass: PassEnd = trouble === undefined
-      ? await (await import("./pass.ts")).certificatePass(run, certificates, reached, held, emit, stop)
+      ? await certificatePass(run, certificates, reached, held, emit, stop)
       : { changed: 0, refusals: [cannotRecord(trouble)] };
     if (pass.end !== undefined) return { ...pass.end, changed: pass.changed };
     this.#refusals = pass.refusals;
@@ -78,28 +78,22 @@ class Upkeep {
       if (h.event === "changeStarted") mayGiveWay = false;
       if (h.event === "observed" && mayGiveWay && this.#isDue()) due.abort();
       if (due.signal.aborted) return;
-      this.emit(
-        h.event === "refused"
-          ? { ...h, refusals: [...this.#refusals, ...h.refusals] }
-          : h.event === "observed"
-          ? { ...h, troubles: [...h.troubles ?? [], ...this.#warnings] }
-          : h,
-      );
+      this.emit(h.event === "refused" ? { ...h, refusals: [...this.#refusals, ...h.refusals] } : h);
     };
-    const run = { ...this.run, service: this.#watched() };
+    const run = { ...this.run, service: this.#guarded(), outside: this.#watched() };
     const end = await loopOver(run, this.held, emit, AbortSignal.any([this.stop, due.signal]));
     return due.signal.aborted ? undefined : end;
   }
 
   #inventories() {
-    return inventoriesOf(this.run.target, (node) => this.#outputs.get(node));
+    return inventoriesIn(this.run.target, { nodes: this.#nodes });
   }
 
   #isDue(): boolean {
     try {
       const s = situationOf(this.run, this.certificates, this.#inventories());
       const { nodes, refusals } = workOf(s);
-      [this.#refusals, this.#warnings] = [refusals, warningsOf(s)];
+      this.#refusals = refusals;
       return nodes.length > 0 ||
         s.inventories.some((one) => runsExpired(one, s.nowMs));
     } catch (error) {
@@ -109,35 +103,20 @@ class Upkeep {
     }
   }
 
-  /** The service, which notes the files of each node that is checked, and lets no node join without them. */
-  #watched(): Service {
-    const { service } = this.run;
-    return {
-      ...service,
-      read: (asks, node) => {
-        const asked = asks[`task.${CERTIFICATES}`];
-        if (asked?.code === 0 && asks.rights === undefined) this.#outputs.set(node.name, asked.out);
-        return service.read(asks, node);
-      },
-      forbids: (change, seen) => this.#withoutFiles(change) ?? service.forbids(change, seen),
-    };
+  /** Notes the facts of each node that the loop checks. */
+  #watched(): Outside {
+    const { outside } = this.run;
+    const check: Outside["checks"]["check"] = async (service, node, ...rest) =>
+      this.#nodes[node.name] = await outside.checks.check(service, node, ...rest);
+    return { ...outside, checks: { ...outside.checks, check } };
   }
 
-  #withoutFiles(change: Change): Refusal | undefined {
-    const joining = change.case === "bootstrap"
-      ? change.nodes
-      : change.case === "add" || change.case === "replace" || change.case === "repairWiped"
-      ? [change.node]
-      : [];
-    return joining.flatMap((node): readonly Refusal[] => {
-      const { files, keys } = readInventory(node, this.#outputs.get(node.name) ?? "");
-      const missing = filesOf(this.certificates).find((path) => !files.has(path) && !keys.has(path));
-      return missing === undefined ? [] : [{
-        rule: "node",
-        evidence: `${node.name} has no ${missing}`,
-        unblock: "correct what keeps Quorate from issuing certificates; the next run tries again",
-        reason: { kind: "unsupported", what: "certificate", node: node.name },
-      }];
-    })[0];
+  #guarded(): Service {
+    const { run, certificates } = this, { service } = run;
+    return {
+      ...service,
+      forbids: (change, seen) =>
+        forbidsWithFiles(run, certificates, change, seen) ?? service.forbids(change, seen),
+    };
   }
 }

@@ -3,24 +3,36 @@
  *
  * @module
  */
-import type { HostNode } from "../model/node.ts";
+import { EXPIRY_WARNING_MS, type HostNode } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Certificates, Issue, Leaf } from "../playbook/capabilities/certificates.ts";
 import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
-import { type Certificate, covers, endOf, has, nameFor, pathOf, rootsOf, timeText } from "./certificate.ts";
-import { type Inventory, PHASES, type Rotation } from "./inventory.ts";
-import type { Signer } from "./signer.ts";
+import {
+  type Certificate,
+  covers,
+  distinct,
+  endOf,
+  has,
+  nameFor,
+  pathOf,
+  rootsOf,
+  timeText,
+} from "./certificate.ts";
+import { type Inventory, issuersOf, loadedUntil, PHASES, type Rotation } from "./inventory.ts";
+import type { Authority } from "./signer.ts";
 
 /** New files that were taken back are not tried again for this long, unless the old ones have expired. */
 const HOLD_MS = 3_600_000;
-const CA_WARNING_MS = 30 * 86_400_000;
 
 export interface Situation {
   readonly service: string;
   readonly certificates: Certificates;
   readonly issue: Issue;
-  readonly signer: Pick<Signer, "name" | "cas" | "anchors">;
+  readonly signer: Authority;
   readonly inventories: readonly Inventory[];
+  /** Members that may serve, and desired nodes, whose files could not be read. */
+  readonly unreadMembers: readonly string[];
+  readonly unreadNodes: readonly string[];
   readonly nowMs: number;
   /** An operator has asked for this run; `renew`: for new certificates on all nodes. */
   readonly request?: "renew" | "rotate" | undefined;
@@ -44,6 +56,8 @@ export interface NodeWork {
   readonly on: Inventory;
   readonly bundles: readonly Bundle[];
   readonly renewals: readonly Renewal[];
+  /** Why more is not written. */
+  readonly refusal?: Refusal;
 }
 
 interface Work {
@@ -61,12 +75,18 @@ export const rotationOf = ({ inventories, signer }: Situation): Rotation | undef
 export const renewalTime = ({ from, until }: Certificate, { renewBefore }: Issue): number =>
   until - (renewBefore ?? (until - from) / 3);
 
-/** The CAs that most nodes have at this path. One node alone cannot add to them. */
+/** The CAs that most members have at this path. One node alone cannot add to them. Spares count only if no member runs. */
 export function agreedCas(inventories: readonly Inventory[], path: string): readonly Certificate[] {
-  const all = inventories.flatMap(({ files }) => files.get(path)?.length ? [files.get(path) ?? []] : []);
-  const distinct = [...new Map(all.flat().map((ca) => [ca.id, ca])).values()];
-  return distinct.filter((ca) => 2 * all.filter((bundle) => has(bundle, ca)).length > all.length);
+  const holders = inventories.filter(({ files }) => files.get(path)?.length);
+  const running = holders.filter((one) => one.running);
+  const all = (running.length > 0 ? running : holders).map(({ files }) => files.get(path) ?? []);
+  return distinct(all.flat()).filter((ca) => 2 * all.filter((bundle) => has(bundle, ca)).length > all.length);
 }
+
+/** Whether the process on a node trusts this CA: its files have it, and had it when the process started. */
+export const hasLoaded = (c: Certificates, on: Inventory, ca: Certificate): boolean =>
+  bundlesOf(c).every((path) => has(on.files.get(path) ?? [], ca)) &&
+  (on.restart === undefined || on.loaded.includes(ca.id));
 
 /** The names that a server certificate must have. */
 export const requiredNames = ({ use }: Leaf, node: HostNode, { names = [] }: Issue): readonly string[] =>
@@ -75,19 +95,16 @@ export const requiredNames = ({ use }: Leaf, node: HostNode, { names = [] }: Iss
 export function workOf(s: Situation): Work {
   const wrong = wrongConfig(s);
   if (wrong !== undefined) return { nodes: [], refusals: [wrong] };
-  const found = s.inventories.map((on) => ({ on, result: workOn(s, on) }));
-  const refused = found.flatMap(({ on, result }) => "rule" in result ? [{ on, ...result }] : []);
+  const found = s.inventories.map((on) => workOn(s, on));
+  const refused = found.flatMap(({ on, refusal }) => refusal === undefined ? [] : [{ on, ...refusal }]);
   return {
-    nodes: found.flatMap(({ result }) =>
-      "rule" in result || result.bundles.length + result.renewals.length === 0 ? [] : [result]
-    ),
+    nodes: found.filter(({ bundles, renewals }) => bundles.length + renewals.length > 0),
     refusals: [...Map.groupBy(refused, ({ evidence }) => evidence).values()].flatMap((same) =>
-      same.slice(0, 1).map(({ rule, evidence, unblock }) => ({
-        rule,
+      same.slice(0, 1).map(({ on: _, evidence, ...refusal }) => ({
+        ...refusal,
         evidence: `no certificate can be issued for ${
           same.map(({ on }) => on.node.name).join(", ")
         }: ${evidence}`,
-        unblock,
       }))
     ),
   };
@@ -119,8 +136,28 @@ function wrongConfig({ certificates: c, issue, signer, nowMs }: Situation): Refu
     : no(`${signer.name} expired on ${timeText(endOf(signer.cas))}`, NEW_CA);
 }
 
-function workOn(s: Situation, on: Inventory): NodeWork | Refusal {
+/** The members that would reject a certificate from the new CA. One that runs with expired files is restarted anyway. */
+function lagging(s: Situation, rotation: Rotation): readonly string[] {
+  const { certificates: c, signer, inventories, nowMs } = s;
+  const late = inventories.filter((one) =>
+    one.running && loadedUntil(c, one) > nowMs && !signer.anchors.every((ca) => hasLoaded(c, one, ca))
+  );
+  // A later phase is allowed only after all members have completed this one.
+  return [...late.map(({ node }) => node.name), ...rotation.phase === "trust" ? s.unreadMembers : []];
+}
+
+function workOn(s: Situation, on: Inventory): NodeWork {
   const { service, certificates, signer, nowMs } = s;
+  const refused = (evidence: string, unblock: string): NodeWork => (
+    { on, bundles: [], renewals: [], refusal: no(evidence, unblock) }
+  );
+  const unknown = bundlesOf(certificates).find((path) => !s.inventories.some(({ files }) => files.has(path)));
+  if (unknown !== undefined && s.unreadNodes.length > 0) {
+    return refused(
+      `it is unknown which CAs the cluster trusts: ${unknown} cannot be read on ${s.unreadNodes.join(", ")}`,
+      "see `quorate hosts`; the next run continues",
+    );
+  }
   const rotation = rotationOf(s);
   const bundles = bundlesOf(certificates).flatMap((path) => bundleOn(s, on, path, rotation) ?? []);
   const next = (path: string) => bundles.find((one) => one.path === path)?.cas ?? on.files.get(path) ?? [];
@@ -128,29 +165,28 @@ function workOn(s: Situation, on: Inventory): NodeWork | Refusal {
   const isKnown = signer.cas.length > 0;
   const untrusting = bundlesOf(certificates).find((path) => isKnown && signerRoots(path).length === 0);
   if (untrusting !== undefined) {
-    return no(
+    return refused(
       `${untrusting} does not trust ${signer.name}`,
       `name the cluster's CA in options.tls.issue, or begin to replace it: ${rotate(service)}`,
     );
   }
   const renewals = leavesOf(certificates).flatMap((leaf) => renewalOf(s, on, leaf, next(leaf.ca)) ?? []);
   const work = { on, bundles, renewals };
-  if (isUrgent(work)) {
-    const isEarly = rotation?.phase === "trust" && !on.running &&
-      s.inventories.some((one) =>
-        one.running &&
-        (one.restart ?? bundleOn(s, one, certificates.leaves[0]?.ca ?? "", rotation)) !== undefined
-      );
-    return isEarly
-      ? no(
-        "not all members have loaded the new CA",
-        "run `quorate apply` again once they have restarted; if a member is down, name the old CA in options.tls.issue until it is replaced",
-      )
-      : work;
+  const late =
+    rotation !== undefined && (isUrgent(work) || (renewals.length > 0 && rotation.phase !== "trust"))
+      ? lagging(s, rotation)
+      : [];
+  if (late.length > 0) {
+    const refusal = no(
+      `${late.join(", ")} may not have loaded the new CA yet`,
+      "run `quorate apply` again after the restarts. They need all members healthy: until then, name the old CA in options.tls.issue",
+    );
+    return { ...work, renewals: [], refusal: { ...refusal, reason: { kind: "newCaNotLoaded" } } };
   }
+  if (isUrgent(work)) return work;
   const failed = s.inventories.find(({ failedMs = -Infinity }) => Math.abs(nowMs - failedMs) < HOLD_MS);
   if (failed !== undefined && s.request === undefined && bundles.length + renewals.length > 0) {
-    return no(
+    return refused(
       `new files failed their test on ${failed.node.name}, and the old ones were put back`,
       `see \`quorate journal\` for the cause; \`quorate certs renew ${service}\` tries again, and so does \`apply\` after an hour`,
     );
@@ -160,7 +196,7 @@ function workOn(s: Situation, on: Inventory): NodeWork | Refusal {
     if ((rotation?.phase ?? "trust") === "trust" && rootsOf(path, signerRoots(leaf.ca)).length === 0) {
       // Trust is extended first, also where a certificate is due.
       if (bundles.length > 0) return { ...work, renewals: [] };
-      return no(
+      return refused(
         `${leaf.cert} was not signed by ${signer.name}, and clients may not trust that one yet`,
         rotation === undefined
           ? `begin to replace the CA: ${rotate(service)}`
@@ -169,7 +205,7 @@ function workOn(s: Situation, on: Inventory): NodeWork | Refusal {
     }
     const isOwn = rootsOf(path, signer.anchors).length > 0;
     if (isOwn && s.request === undefined && endOf(path) === endOf(signer.cas)) {
-      return no(
+      return refused(
         `${signer.name} expires on ${timeText(endOf(signer.cas))}, so ${leaf.cert} cannot be extended`,
         `${NEW_CA}; then run ${rotate(service)}`,
       );
@@ -181,8 +217,16 @@ function workOn(s: Situation, on: Inventory): NodeWork | Refusal {
 function bundleOn(s: Situation, on: Inventory, path: string, rotation?: Rotation): Bundle | undefined {
   const own = on.files.get(path) ?? [];
   const isValid = ({ until }: Certificate) => until > s.nowMs;
-  const usable = own.some(isValid) ? own : agreedCas(s.inventories, path).filter(isValid);
-  const added = rotation !== undefined || usable.length === 0
+  const leaves = s.certificates.leaves.filter(({ ca }) => ca === path);
+  const valid = own.filter(isValid), issuers = leaves.flatMap((leaf) => issuersOf(on, leaf));
+  // The file may have other CAs that are still valid, such as one for clients.
+  const hasLapsed = issuers.length > 0 && !issuers.some(isValid) && rootsOf(s.signer.cas, valid).length === 0;
+  const usable = valid.length > 0 && !hasLapsed
+    ? own
+    : distinct([...valid, ...agreedCas(s.inventories, path).filter(isValid)]);
+  const isInUse = (ca: Certificate): boolean =>
+    s.inventories.some((one) => leaves.some((leaf) => has(issuersOf(one, leaf), ca)));
+  const added = rotation !== undefined || usable.length === 0 || (hasLapsed && !usable.some(isInUse))
     ? s.signer.anchors.filter((ca) => !has(usable, ca))
     : [];
   const cas = [
@@ -206,9 +250,13 @@ function renewalOf(
   if (!on.keys.has(leaf.key)) return due("its key is missing", true);
   if (endOf(path) <= s.nowMs) return due(`it expired on ${timeText(endOf(path))}`, true);
   if (!rootsOf(path, next).some(({ until }) => until > s.nowMs)) {
-    // A running member may get along with a certificate that this file does not verify.
-    const wasTrusted = rootsOf(path, on.files.get(leaf.ca) ?? []).length > 0;
-    if (wasTrusted || !on.running) return due(`no valid CA in ${leaf.ca} has signed it`, true);
+    // Another CA than that of the clients may have signed a server certificate. The members that run show whether that is usual.
+    const isUsual = s.inventories.some((one) =>
+      one.running && one.files.has(leaf.cert) && issuersOf(one, leaf).length === 0
+    );
+    if (issuersOf(on, leaf).length > 0 || !isUsual) {
+      return due(`no valid CA in ${leaf.ca} has signed it`, true);
+    }
   }
   if ((rotationOf(s)?.phase ?? "trust") !== "trust" && rootsOf(path, s.signer.anchors).length === 0) {
     return due("the old CA has signed it");
@@ -220,9 +268,9 @@ function renewalOf(
     : undefined;
 }
 
-/** Worth an alert, although nothing is due. */
+/** Worth a warning, although nothing is due. */
 export const warningsOf = ({ signer, nowMs, service }: Situation): readonly Refusal[] =>
-  endOf(signer.cas) > nowMs && endOf(signer.cas) - nowMs < CA_WARNING_MS
+  endOf(signer.cas) > nowMs && endOf(signer.cas) - nowMs < EXPIRY_WARNING_MS
     ? [
       no(
         `${signer.name} expires on ${timeText(endOf(signer.cas))}`,

@@ -184,6 +184,22 @@ export interface Notice {
   readonly minor?: true;
   /** The whole service refuses writes until a person has acted. */
   readonly alarm?: Alarm;
+  /** The certificate that the notice is about. */
+  readonly expiry?: Expiry;
+}
+
+/** An expiry is reported this long before. */
+export const EXPIRY_WARNING_MS = 30 * 86_400_000;
+
+export interface Expiry {
+  readonly path: string;
+  readonly use: "ca" | "server" | "peer" | "client";
+  /** In milliseconds since 1970. */
+  readonly untilMs: number;
+  /** By the node's clock. `expiring`: an operator has to act within 30 days. */
+  readonly state: "valid" | "expiring" | "expired";
+  /** The service has a signer. */
+  readonly managed: boolean;
 }
 
 interface Alarm {

@@ -190,6 +190,12 @@ export interface Reasons {
   readonly upgradePaused: { readonly node: string; readonly version: string };
   /** A backup, or its copy to `target`, has failed or is overdue. */
   readonly backupMissing: { readonly target?: string | undefined };
+  /** Certificates of members, or their CAs, expire within 30 days or have expired. */
+  readonly certificateExpires: { readonly of: "ca" | "member"; readonly expired: boolean };
+  /** These members run with expired certificates, and a rule forbids their restart. */
+  readonly runsExpired: { readonly nodes: readonly string[] };
+  /** Some members would reject a certificate from the CA that replaces the old one. */
+  readonly newCaNotLoaded: Readonly<Record<never, never>>;
   readonly notWritable: Readonly<Record<never, never>>;
   /** A step stands where it must not, or has the id of another one. */
   readonly wrongStep: { readonly step: string };

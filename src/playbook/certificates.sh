@@ -42,6 +42,8 @@ certs_begin() {
 	[ "$(sv_value "$certs_unit" LoadState)" = not-found ] || certs_owner=$(sv_value "$certs_unit" User)
 	id -u "${certs_owner:=root}" >/dev/null 2>&1 ||
 		useradd --system --user-group --home-dir "/var/lib/$1" --no-create-home --shell /usr/sbin/nologin "$certs_owner" || return
+	# An undo must not go back to older files than those that the process runs with.
+	! certs_restarted || certs_loaded || return
 	certs_each certs_unstage && certs_tidy
 }
 
@@ -69,12 +71,38 @@ certs_unstage() {
 	rm -f -- "$1.quorate-next"
 }
 
-# [TIME]: puts the staged files in place. With TIME, a running process needs a restart; the files that it has loaded expire then.
-# A new key comes after its certificate: after a crash in between, the key is still missing, and the next run issues the certificate again.
+# [TIME CAS]: puts the staged files in place. With TIME, a running process needs a restart; the files that it has loaded expire then,
+# and it trusts these CAs of the signer. A new key comes after its certificate: after a crash in between, the key is still missing,
+# and the next run issues the certificate again.
 certs_commit() {
-	certs_each certs_keep && { [ $# -eq 0 ] || quorate_mark "$certs_service" certificates-restart "restart=$1"; } &&
-		certs_each certs_swap && quorate_unmark "$certs_service" certificates-failed || return
-	[ "$(sv_value "$certs_unit" MainPID)" != 0 ] || quorate_unmark "$certs_service" certificates-restart
+	certs_each certs_keep || return
+	[ $# -eq 0 ] || { certs_stamp never && quorate_mark "$certs_service" certificates-restart "restart=$1" "loaded=$2"; } || return
+	certs_each certs_swap && quorate_unmark "$certs_service" certificates-failed || return
+	if [ "$(sv_value "$certs_unit" MainPID)" = 0 ]; then
+		quorate_unmark "$certs_service" certificates-restart certificates-replaced
+	else
+		[ $# -eq 0 ] || certs_stamp
+	fi
+}
+
+# [never]: records that a process which starts from now on loads the current files; with `never`, only one after the next boot.
+# The time is in clock ticks since the boot, so setting the clock does not affect it.
+certs_stamp() {
+	read -r certs_boot </proc/sys/kernel/random/boot_id &&
+		quorate_mark "$certs_service" certificates-replaced "since=$certs_boot ${1:-$(cut -d ' ' -f 22 /proc/self/stat)}"
+}
+
+# The process has started since the files were replaced, for example by an operator or a reboot.
+certs_restarted() (
+	since=$(sed -n 's/^since=//p' -- "${certs_mark%-*}-replaced" 2>/dev/null) && read -r boot </proc/sys/kernel/random/boot_id || exit
+	[ "$boot" = "${since% *}" ] || exit 0
+	line=$(cat -- "/proc/$(sv_value "$certs_unit" MainPID)/stat" 2>/dev/null) || exit
+	[ "$(printf '%s\n' "${line##*) }" | cut -d ' ' -f 20)" -gt "${since#* }" ] 2>/dev/null
+)
+
+# Follows a restart that has failed: with exit code 75 the process runs, and waits for its peers.
+certs_still_starting() {
+	[ $? = 75 ]
 }
 
 certs_keep() {
@@ -97,12 +125,17 @@ certs_forget() {
 
 # The process runs with the current files.
 certs_loaded() {
-	quorate_unmark "$certs_service" certificates-restart && certs_tidy
+	quorate_unmark "$certs_service" certificates-restart certificates-replaced && certs_tidy
 }
 
 # Puts the previous files back, and records the time, so that a timer does not repeat the attempt every minute.
 certs_undo() {
-	certs_each certs_restore && quorate_mark "$certs_service" certificates-failed "failed=$(date +%s)"
+	certs_each certs_restore && { [ ! -e "$certs_mark" ] || certs_stamp; } &&
+		quorate_mark "$certs_service" certificates-failed "failed=$(date +%s)"
+}
+
+certs_take_back() {
+	certs_undo && quorate_fail "the previous files were put back"
 }
 
 certs_restore() {

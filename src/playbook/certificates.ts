@@ -11,7 +11,7 @@ import { type Command, sh } from "./command.ts";
 import { configures, restarts } from "./effect.ts";
 import { answers } from "./probe.ts";
 import { waitSettled } from "./shared_steps.ts";
-import { run, step } from "./step.ts";
+import { run, type Step, step } from "./step.ts";
 import type { Task } from "./task.ts";
 import { node } from "./where.ts";
 
@@ -88,38 +88,47 @@ const INVENTORY = [
   "s/^-----BEGIN .*PRIVATE KEY-----.*/key/p",
 ].join(";");
 
-/** Its check lists the files of each node. It is due where a process runs with files that have been replaced. */
+/** Its check lists the files of each node. It is due where files were replaced under a running process. */
 export function certificateTask(c: Certificates, service: string, unit: string): Task<unknown> {
   const folder = `/var/lib/quorate/${service}`;
   const files = withFiles(c, service, unit);
+  const isRestarted = (output = ""): boolean => /^restarted=/m.test(output);
+  const prove = (n: HostNode): Step =>
+    step(`prove:${n.name}`, run(sh`${files} && ${proofOf(c, n)} && certs_loaded`), {
+      title: `test a new TLS connection to each port of ${n.name}`,
+      on: node(n),
+      effect: configures(n, "unchanged"),
+      idempotent: true,
+    });
   return {
     name: CERTIFICATES,
     every: "1ms",
     check: () =>
-      sh`echo "pid=$pid"; sed -n -s -e ${INVENTORY} -e ${`/^\\(restart\\|failed\\|rotation\\)=/p`} -- ${folder}/certificates-* ${
+      sh`echo "pid=$pid"; sed -n -s -e ${INVENTORY} -e ${`/^\\(restart\\|loaded\\|failed\\|rotation\\)=/p`} -- ${folder}/certificates-* ${
         filesOf(c)
-      } 2>/dev/null; :`,
-    due: ({ output = "" }) => /^restart=/m.test(output) ? "it has not loaded its new TLS files" : undefined,
-    steps: ({ node: n, seen }) => [
-      step(`restart:${n.name}`, run(c.restart(n)), {
-        title: `restart the service on ${n.name}`,
-        on: node(n),
-        effect: restarts(n),
-        timeoutMs: 90_000,
-        idempotent: true,
-        undo: {
-          command: sh`${files} && certs_undo && ${c.restart(n)} && certs_loaded`,
-          if: answers(sh`test -e ${`${folder}/certificates-restart`}`, node(n)),
-          effect: restarts(n, { elects: true }),
-        },
-      }),
-      waitSettled(`wait-rejoined:${n.name}`, [n], seen),
-      step(`prove:${n.name}`, run(sh`${files} && ${proofOf(c, n)} && certs_loaded`), {
-        title: `test a new TLS connection to each port of ${n.name}`,
-        on: node(n),
-        effect: configures(n, "unchanged"),
-        idempotent: true,
-      }),
-    ],
+      } 2>/dev/null; [ ! -e ${`${folder}/certificates-restart`} ] || { ${files} && certs_restarted && echo restarted=yes; } 2>/dev/null; :`,
+    due: ({ output = "" }) =>
+      !/^restart=/m.test(output)
+        ? undefined
+        : isRestarted(output)
+        ? "its new TLS files have not been tested"
+        : "it has not loaded its new TLS files",
+    steps: ({ node: n, seen }) =>
+      isRestarted(seen.nodes[n.name]?.tasks?.[CERTIFICATES]) ? [prove(n)] : [
+        step(`restart:${n.name}`, run(c.restart(n)), {
+          title: `restart the service on ${n.name}`,
+          on: node(n),
+          effect: restarts(n),
+          timeoutMs: 90_000,
+          idempotent: true,
+          undo: {
+            command: sh`${files} && certs_undo && ${c.restart(n)} && certs_loaded`,
+            if: answers(sh`test -e ${`${folder}/certificates-restart`}`, node(n)),
+            effect: restarts(n, { elects: true }),
+          },
+        }),
+        waitSettled(`wait-rejoined:${n.name}`, [n], seen),
+        prove(n),
+      ],
   };
 }

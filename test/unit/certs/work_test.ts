@@ -4,7 +4,7 @@ import { identityOf } from "../../../src/certs/identity.ts";
 import { issueFor } from "../../../src/certs/installation.ts";
 import { readInventory } from "../../../src/certs/inventory.ts";
 import { progressOf } from "../../../src/certs/rotation.ts";
-import type { Signer } from "../../../src/certs/signer.ts";
+import { authorityOf, type Signer } from "../../../src/certs/signer.ts";
 import { type Situation, workOf, workText } from "../../../src/certs/work.ts";
 import type { Leaf } from "../../../src/playbook/capabilities/certificates.ts";
 import { sh } from "../../../src/playbook/command.ts";
@@ -16,11 +16,13 @@ const issue = { lifetime: 90 * DAY };
 const holding = (cas: string, chain: readonly Certificate[], marks = ""): string =>
   `pid=7\n${marks}\n/ca.crt\n${cas}\n/own.crt\n${pemOf(chain)}\n/own.key\nkey\n`;
 
-const situation = (signer: Signer, ...outputs: readonly string[]): Situation & { signer: Signer } => ({
+const situation = (signer: Signer, ...outputs: readonly string[]): Situation => ({
   service: "kv",
   certificates: { issue, leaves: [leaf], ports: [], reloads: true, user: "kv", restart: () => sh`:` },
   issue,
-  signer,
+  signer: authorityOf(signer),
+  unreadMembers: [],
+  unreadNodes: [],
   inventories: outputs.map((text, at) =>
     readInventory({ name: `n${at + 1}`, host: "h", address: `10.0.0.${at + 1}`, labels: {} }, text)
   ),
@@ -72,6 +74,53 @@ Deno.test("a new CA is used only as far as an operator has allowed, and other CA
   assert.deepEqual(dropped?.bundles[0]?.cas.map((ca) => ca.subject), ["CN=clients", "CN=new"]);
 });
 
+Deno.test("no certificate comes from the new CA while a member may not have loaded it", async () => {
+  using old = await testCa("old");
+  using next = await testCa("new");
+  const id = next.signer.cas[0]?.id, both = `${old.pem}\n${next.pem}`;
+  const mark = (phase: string) => `rotation=${phase} ${id} ${old.signer.cas[0]?.id}`;
+  const pending = `${mark("reissue")}\nrestart=${NOW + DAY}`, own = await old.leaf();
+  const beside = (marks: string) => outcome(situation(next.signer, holding(both, own, marks)));
+  assert.match(beside(pending), /^no certificate .* n1 may not have loaded the new CA/);
+  assert.match(beside(`${pending}\nloaded=${id}`), /^issue/);
+  assert.match(beside(`${pending}\nrestarted=yes`), /^issue/);
+  const joining = situation(next.signer, holding(both, own, mark("trust")), "");
+  assert.match(outcome(joining), /issue \/own.crt on n2/);
+  assert.match(
+    outcome({ ...joining, unreadMembers: ["n3"] }),
+    /^write .*\nno certificate .* n3 may not have loaded/,
+  );
+});
+
+Deno.test("an expired CA is replaced, although its file has another CA that is valid", async () => {
+  using old = await testCa("old", 5);
+  using next = await testCa("new");
+  using clients = await testCa("clients");
+  const s = situation(next.signer, holding(`${clients.pem}\n${old.pem}`, await old.leaf()));
+  const [work] = workOf({ ...s, nowMs: NOW + 6 * DAY }).nodes;
+  assert.deepEqual(work?.bundles[0]?.cas.map((ca) => ca.subject), ["CN=clients", "CN=new"]);
+  assert.equal(work?.renewals.length, 1);
+});
+
+Deno.test("a spare gets no CA file while no member's file can be read", async () => {
+  using ca = await testCa("ca");
+  assert.match(
+    outcome({ ...situation(ca.signer, ""), unreadNodes: ["n2"] }),
+    /^no certificate .* unknown which CAs/,
+  );
+});
+
+Deno.test("a stopped member keeps a certificate from another CA if the running members have such ones", async () => {
+  using ca = await testCa("ca");
+  using other = await testCa("public");
+  const stopped = holding(ca.pem, await other.leaf({ names: ["IP:10.0.0.2"] })).replace("pid=7", "");
+  assert.equal(outcome(situation(ca.signer, holding(ca.pem, await other.leaf()), stopped)), "");
+  assert.match(
+    outcome(situation(ca.signer, holding(ca.pem, await ca.leaf()), stopped)),
+    /^issue .* n2: no valid CA/,
+  );
+});
+
 Deno.test("a node cannot choose its identity, and a new one gets what all others share", async () => {
   using ca = await testCa("ca");
   using own = await testCa("its own");
@@ -95,7 +144,7 @@ Deno.test("a node whose clock is behind gets no certificate that it would reject
   );
   const behind = (minutes: number) => {
     const seen = { nodes: { n1: { clockOffsetMs: -minutes * 60_000 } } };
-    return issueFor(s, work, work.renewals[0]!, seen, () => Promise.resolve(request));
+    return issueFor(s, work, work.renewals[0]!, seen, () => Promise.resolve(request), Date.now);
   };
   await behind(30);
   await assert.rejects(behind(90), /the clock of n1 says/);

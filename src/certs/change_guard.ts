@@ -1,0 +1,94 @@
+/**
+ * Forbids the changes of the ordinary loop that would start a member which the others reject.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { HostNode } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { CertificateError } from "./error.ts";
+import { filesEnd, flawOf, inventoriesIn, type Inventory, loadedUntil, readInventory } from "./inventory.ts";
+import { type CertificateRun, type Managed, situationOf } from "./situation.ts";
+import { isUrgent, workOf } from "./work.ts";
+
+const AGAIN =
+  "correct what keeps Quorate from issuing certificates (`quorate certs`); the next run tries again";
+
+export function forbidsWithFiles(
+  run: CertificateRun,
+  c: Managed,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
+  switch (change.case) {
+    case "bootstrap":
+      return forbidsJoin(run, c, change.nodes, seen);
+    case "add":
+    case "replace":
+    case "repairWiped":
+      return forbidsJoin(run, c, [change.node], seen);
+    case "repairConfig":
+      return change.latchOnly || change.member.health !== "healthy"
+        ? undefined
+        : forbidsRestart(run, c, change.node, seen);
+    case "upgrade":
+    case "downgrade":
+      return forbidsRestart(run, c, change.node, seen);
+    default:
+      return undefined;
+  }
+}
+
+function forbidsJoin(
+  run: CertificateRun,
+  c: Managed,
+  nodes: readonly HostNode[],
+  seen: Observation,
+): Refusal | undefined {
+  const inventories = inventoriesIn(run.target, seen), outdated = outdatedIn(run, c, inventories);
+  return nodes.flatMap((node): readonly Refusal[] => {
+    const on = inventories.find((one) => one.node.name === node.name) ?? readInventory(node, "");
+    const flaw = flawOf(c, on, run.outside.clock.wall()) ??
+      (!on.running && outdated.includes(node.name)
+        ? "has TLS files that do not match those of the members"
+        : undefined);
+    return flaw === undefined ? [] : [{
+      rule: "node",
+      evidence: `${node.name} ${flaw}`,
+      unblock: AGAIN,
+      reason: { kind: "unsupported", what: "certificate", node: node.name },
+    }];
+  })[0];
+}
+
+/** The nodes that have missed a phase of a rotation. A signer that cannot be read holds up no repair. */
+function outdatedIn(run: CertificateRun, c: Managed, inventories: readonly Inventory[]): readonly string[] {
+  try {
+    // As for an operator's request, an earlier failure does not hide what is due.
+    return workOf({ ...situationOf(run, c, inventories), request: "rotate" }).nodes
+      .filter((work) => isUrgent(work) || work.bundles.length > 0).map(({ on }) => on.node.name);
+  } catch (error) {
+    if (error instanceof CertificateError) return [];
+    throw error;
+  }
+}
+
+/** Open connections outlast an expiry. A restart ends them, and an expired certificate at either end prevents new ones. */
+function forbidsRestart(
+  run: CertificateRun,
+  c: Managed,
+  node: HostNode,
+  seen: Observation,
+): Refusal | undefined {
+  const expired = inventoriesIn(run.target, seen).find((one) =>
+    one.running && Math.min(filesEnd(c, one), loadedUntil(c, one)) <= run.outside.clock.wall()
+  )?.node.name;
+  return expired === undefined ? undefined : {
+    rule: "S7",
+    evidence:
+      `${node.name} might not rejoin after a restart, because ${expired} runs with an expired certificate`,
+    unblock: AGAIN,
+    reason: { kind: "unsupported", what: "certificate", node: expired },
+  };
+}

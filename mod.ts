@@ -34,6 +34,7 @@ export type { Remedy } from "./src/model/remedy.ts";
 export { allTri, anyTri, known, notTri, type Tri } from "./src/model/tri.ts";
 export type * from "./src/playbook/adopt.ts";
 export * from "./src/playbook/answers.ts";
+export { type Validity, validityOf } from "./src/playbook/certificate_fields.ts";
 export { issueOption } from "./src/playbook/certificates.ts";
 export * from "./src/playbook/details.ts";
 export { commonOptions, type FoundOptions } from "./src/playbook/node_options.ts";

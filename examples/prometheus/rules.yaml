@@ -41,6 +41,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A change of {{ $labels.service }} is blocked. Run `quorate plan`. ({{ $labels.rule }})"
+      - alert: QuorateCertificateExpiring
+        # With `options.tls.issue`, choose a time below `renewBefore`.
+        expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The {{ $labels.use }} certificate on {{ $labels.node }} expires within 14 days. Run `quorate certs`."
       - alert: QuorateNotRunning
         # Longer than `policy.deadline`: the file is written when a run ends.
         expr: time() - quorate_run_timestamp_seconds > 15 * 60

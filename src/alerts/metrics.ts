@@ -29,6 +29,10 @@ const families = {
   quorate_writes_refused: ["gauge", "1 while the service itself refuses every write."],
   quorate_node_manageable: ["gauge", "Whether a change could be made on a node when it was last looked at."],
   quorate_refused: ["gauge", "1 for each safety rule that refused a change in the newest run."],
+  quorate_certificate_expiry_timestamp_seconds: [
+    "gauge",
+    "When a member's certificate, or its CA, expires; absent while its node cannot be read.",
+  ],
   quorate_backup_timestamp_seconds: ["gauge", "When the newest backup was taken; 0 if there is none."],
   quorate_backup_verified_timestamp_seconds: [
     "gauge",
@@ -116,7 +120,11 @@ function addRun(now: Map<string, number>, own: readonly string[], account: Accou
   const replaced = [
     // A run that yields before its check knows nothing of a refusal that stands.
     ...(end.outcome === "yielded" && seen === undefined ? [] : ["quorate_refused"]),
-    ...(seen === undefined ? [] : ["quorate_node_manageable", "quorate_voters_in_maintenance"]),
+    ...(seen === undefined ? [] : [
+      "quorate_node_manageable",
+      "quorate_voters_in_maintenance",
+      "quorate_certificate_expiry_timestamp_seconds",
+    ]),
   ];
   for (const key of own) if (replaced.some((family) => key.startsWith(`${family}{`))) now.delete(key);
   const set = (family: Family, value: number, more: Labels = {}): void => {
@@ -147,6 +155,11 @@ function addRun(now: Map<string, number>, own: readonly string[], account: Accou
     if (seen.state !== "unknown" || refusesWrites) set("quorate_writes_refused", refusesWrites ? 1 : 0);
     for (const [node, can] of Object.entries(seen.manageable)) {
       set("quorate_node_manageable", can ? 1 : 0, { node });
+    }
+    for (const [node, uses] of Object.entries(seen.expiries ?? {})) {
+      for (const [use, ms] of Object.entries(uses)) {
+        set("quorate_certificate_expiry_timestamp_seconds", ms / 1000, { node, use });
+      }
     }
   }
   // The pause before the next try of a change is no rule that says no.

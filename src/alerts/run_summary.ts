@@ -30,6 +30,7 @@ export interface Account {
     readonly state: string;
     readonly quorum: Quorum;
     readonly maintenance?: number;
+    readonly expiries?: Readonly<Record<string, Readonly<Record<string, number>>>>;
     readonly manageable: Readonly<Record<string, boolean>>;
     /** What needs a person although nothing has to be changed. */
     readonly troubles: readonly Refusal[];
@@ -49,8 +50,18 @@ export function add(before: Account | undefined, event: Event): Account {
   const now: Account = { changes: [], done: [], refusals: [], ...before, service, run, time };
   switch (event.event) {
     case "observed": {
-      const { state, quorum, manageable = {}, troubles = [], maintenance } = event;
-      return { ...now, seen: { state, quorum, manageable, troubles, ...(maintenance && { maintenance }) } };
+      const { state, quorum, manageable = {}, troubles = [], maintenance, expiries } = event;
+      return {
+        ...now,
+        seen: {
+          state,
+          quorum,
+          manageable,
+          troubles,
+          ...(maintenance && { maintenance }),
+          ...(expiries && { expiries }),
+        },
+      };
     }
     case "changeStarted":
       return { ...now, changes: [...now.changes, { case: event.case, subject: event.subject }] };

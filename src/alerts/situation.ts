@@ -70,6 +70,12 @@ export function situationOf(refusal: Refusal): string | undefined {
       return `${reason.from} cannot reach port ${reason.port} of ${reason.to}`;
     case "backupMissing":
       return "a backup has failed or is overdue";
+    case "certificateExpires":
+      return `${reason.of === "ca" ? "a CA" : "a certificate"} ${
+        reason.expired ? "has expired" : "expires within 30 days"
+      }`;
+    case "runsExpired":
+      return "members run with expired certificates";
     case "triedInVain":
       return "a change keeps failing";
     case "quorumUnknown":

@@ -33,6 +33,8 @@ export type Happening =
     readonly manageable?: Readonly<Record<string, boolean>>;
     /** The number of voters that count as unhealthy because they are in maintenance. Left out: none. */
     readonly maintenance?: number;
+    /** By node and use: when the first certificate expires, in milliseconds since 1970. Left out: none was read. */
+    readonly expiries?: Readonly<Record<string, Readonly<Record<string, number>>>>;
     /** What needs a person although nothing has to be changed. */
     readonly troubles?: readonly Refusal[];
   }

@@ -17,6 +17,7 @@ import type {
   UpgradeCapability,
 } from "./plugin.ts";
 import type { Observation } from "../model/observation.ts";
+import { withExpiry } from "./certificate_expiry.ts";
 import { certificateShell, certificateTask } from "./certificates.ts";
 import type { Late } from "./command.ts";
 import { lateValue } from "./late_values.ts";
@@ -284,6 +285,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
       cannotRestore: undefined,
       ...own,
       ...(managed && { shell: `${own.shell ?? ""}\n${certificateShell}` }),
+      ...(own.certificates && withExpiry(own, own.certificates)),
       plugin: plugin.name,
       name,
       hosts: namesOf(nodes),

@@ -6,6 +6,7 @@
  */
 import { memberOn, type Observation, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { expiring } from "./certificate_expiry.ts";
 import { unfit } from "./node_fit.ts";
 import { diverged } from "./s27_diverged.ts";
 
@@ -13,6 +14,7 @@ import { diverged } from "./s27_diverged.ts";
 export const standing = (seen: Observation): readonly Refusal[] => [
   ...alarms(seen),
   ...unmanageable(seen),
+  ...expiring(seen),
 ];
 
 /** Problems of the data that last until an operator acts. */

@@ -119,6 +119,8 @@ furtherTest("each Prometheus rule fires for its problem and for no other", async
     ]],
     [[{ ...seen, troubles: [alarm] }, end], ["QuorateWritesRefused"]],
     [[{ ...seen, manageable: { n1: false } }, end], ["QuorateHostUnmanageable"]],
+    [[{ ...seen, expiries: { n1: { ca: 86_400_000 } } }, end], ["QuorateCertificateExpiring"]],
+    [[{ ...seen, expiries: { n1: { ca: 4e12 } } }, end], []],
     [[seen, { event: "refused", refusals: [{ rule: "S23", evidence: "", unblock: "" }] }, end], []],
   ];
   const tests = cases.map(([run, firing, stalled = false]) => ({

@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
-import {
-  certificateNotices,
-  invalidCertificates,
-  validityOf,
-} from "../../../plugins/etcd/check/certificate_expiry.ts";
+import { validityOf } from "../../../mod.ts";
+import { certificateNotices, invalidCertificates } from "../../../plugins/etcd/check/certificate_expiry.ts";
 import { readEtcd } from "../../../plugins/etcd/check/read.ts";
 import { answered, n1 } from "../node/host.ts";
 import { EtcdHost, recorded } from "./host.ts";
@@ -49,7 +46,7 @@ Deno.test("a certificate that is damaged anywhere has an end or none, and breaks
   assert.equal(validityOf(""), undefined);
 });
 
-Deno.test("certificates that end soon or cannot be read are told, and a key in the same file stays on the node", async () => {
+Deno.test("a certificate that cannot be read is reported, and a key in the same file stays on the node", async () => {
   await using host = new EtcdHost(await recorded("3.5.30-healthy"));
   const key = "-----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----\n";
   const options = {
@@ -63,16 +60,8 @@ Deno.test("certificates that end soon or cannot be read are told, and a key in t
   };
   const asks = await host.answers(options);
   assert.doesNotMatch(JSON.stringify(asks), /PRIVATE|c2VjcmV0/);
-  const told = (daysBefore: number) =>
-    certificateNotices({ ...asks, time: answered(`${end - daysBefore * 24 * 3_600_000}`) }, options);
-  const gone = { code: "certificate", text: `${host.path("pki")}/gone.pem cannot be read` };
-  assert.deepEqual(told(31), [gone]);
-  assert.deepEqual(told(29), [
-    {
-      code: "certificate",
-      text: `${host.path("pki")}/soon.pem is valid until Wed, 27 Jan 2027 02:58:01 GMT`,
-    },
-    gone,
+  assert.deepEqual(certificateNotices({ ...asks, time: answered(`${end - 1000}`) }, options), [
+    { code: "certificate", text: `${host.path("pki")}/gone.pem cannot be read` },
   ]);
 });
 
@@ -93,7 +82,7 @@ Deno.test("a certificate that the node's clock is past, or has not come to, is w
     return [view?.trouble, notices.find((n) => n.code === "certificate")?.text];
   };
   const expired = "/soon.pem expired on Wed, 27 Jan 2027 02:58:01 GMT";
-  assert.deepEqual(at(end + 1000), [expired, expired]);
+  assert.deepEqual(at(end + 1000), [expired, undefined]);
   const said = at(begin - 1000)[0] ?? "";
   assert.match(
     said,

@@ -1,0 +1,106 @@
+/**
+ * Reads the dates and the issuer of PEM certificates, without the runtime's help. The manager does this itself: openssl on the
+ * node would cost the host more than the rest of a check.
+ *
+ * @module
+ */
+
+/** In milliseconds since 1970. */
+export interface Validity {
+  readonly from: number;
+  readonly until: number;
+}
+
+/** Names and key identifiers are in hex, and only serve for comparisons. */
+export interface Fields extends Validity {
+  readonly subject: string;
+  readonly issuer: string;
+  readonly keyId: string | undefined;
+  readonly issuerKeyId: string | undefined;
+}
+
+/** Of the first certificate in a PEM text; undefined if it cannot be read. */
+export function validityOf(pem: string): Validity | undefined {
+  const first = fieldsOf(blocksIn(pem)[0] ?? "");
+  return first && { from: first.from, until: first.until };
+}
+
+/** Of each certificate in a PEM text that can be read. */
+export const fieldsIn = (pem: string): readonly Fields[] =>
+  blocksIn(pem).flatMap((one) => fieldsOf(one) ?? []);
+
+/** Whether a certificate names this CA as its issuer. The signature is not checked. */
+export const namesIssuer = ({ issuer, issuerKeyId }: Fields, { subject, keyId }: Fields): boolean =>
+  issuer === subject && (issuerKeyId === undefined || keyId === undefined || issuerKeyId === keyId);
+
+const blocksIn = (pem: string): readonly string[] =>
+  [...pem.matchAll(/-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----/g)].map(([, text = ""]) =>
+    text
+  );
+
+function fieldsOf(base64: string): Fields | undefined {
+  // Certificate, tbsCertificate: version [0], serial number, signature, issuer, validity, subject, key, extensions [3] (RFC 5280, 4.1).
+  const [, , issuer, validity, subject, ...rest] = partsOf(partsOf(fromBase64(base64))[0])
+    .filter((part) => part[0] !== 0xa0);
+  const [from, until] = partsOf(validity).map((time) => timeOf(new TextDecoder().decode(contentOf(time))));
+  if (from === undefined || until === undefined || issuer === undefined || subject === undefined) {
+    return undefined;
+  }
+  const extensions = partsOf(partsOf(rest.find((part) => part[0] === 0xa3))[0]).map(partsOf);
+  const valueOf = (oid: string) => partsOf(extensions.find(([id]) => id?.toHex() === oid)?.at(-1))[0];
+  const hexOf = (element: Uint8Array | undefined) => element && contentOf(element).toHex();
+  return {
+    from,
+    until,
+    subject: subject.toHex(),
+    issuer: issuer.toHex(),
+    // 2.5.29.14 and 2.5.29.35
+    keyId: hexOf(valueOf("0603551d0e")),
+    issuerKeyId: hexOf(partsOf(valueOf("0603551d23")).find((part) => part[0] === 0x80)),
+  };
+}
+
+/** `YYMMDDhhmmssZ` until 2049, `YYYYMMDDhhmmssZ` from then on. */
+function timeOf(text: string): number | undefined {
+  const digits = /^\d{12}Z$/.test(text) ? `${text < "5" ? "20" : "19"}${text}` : text;
+  const [, year, month, day, hour, minute, second] =
+    /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/.exec(digits) ?? [];
+  const time = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`);
+  return Number.isNaN(time) ? undefined : time;
+}
+
+/** The parts of an element, each with its tag and its length. */
+const partsOf = (element: Uint8Array | undefined): readonly Uint8Array[] =>
+  element === undefined ? [] : elements(contentOf(element));
+
+/** DER: a tag, a length, and so many bytes; a length of 128 or more has its own length before it. */
+function lengths(bytes: Uint8Array): readonly [head: number, content: number] {
+  const first = bytes[1] ?? 0;
+  if (first < 0x80) return [2, first];
+  const more = first & 0x7f;
+  return [2 + more, bytes.subarray(2, 2 + more).reduce((sum, byte) => sum * 256 + byte, 0)];
+}
+
+function contentOf(element: Uint8Array): Uint8Array {
+  const [head, content] = lengths(element);
+  return element.subarray(head, head + content);
+}
+
+function elements(bytes: Uint8Array): readonly Uint8Array[] {
+  const found: Uint8Array[] = [];
+  for (let rest = bytes; rest.length >= 2;) {
+    const [head, content] = lengths(rest);
+    if (head + content > rest.length) return [];
+    found.push(rest.subarray(0, head + content));
+    rest = rest.subarray(head + content);
+  }
+  return found;
+}
+
+function fromBase64(text: string): Uint8Array | undefined {
+  try {
+    return Uint8Array.fromBase64(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -49,6 +49,15 @@ export type Happening =
   | { readonly event: "stepStarted"; readonly step: StepName; readonly on: string; readonly command?: string }
   | { readonly event: "stepSkipped"; readonly step: StepName; readonly why: string }
   | { readonly event: "stepWaiting"; readonly step: StepName; readonly why: string }
+  /** A step copies data. It is reported at most once a second, and is not written to the journal. */
+  | {
+    readonly event: "stepProgress";
+    readonly step: StepName;
+    readonly bytes: number;
+    /** Left out: unknown. */
+    readonly totalBytes?: number;
+    readonly bytesPerSecond: number;
+  }
   | { readonly event: "stepDone"; readonly step: StepName; readonly ms: number; readonly output?: string }
   | { readonly event: "stepFailed"; readonly step: StepName; readonly ms: number; readonly failure: Failure }
   | { readonly event: "undone"; readonly step: string; readonly ok: boolean; readonly detail: string }

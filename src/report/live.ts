@@ -7,6 +7,7 @@
 import type { Event } from "../model/event.ts";
 import { changeTitle, isRecovery } from "../alerts/situation.ts";
 import { type Course, resultOf } from "./last_line.ts";
+import { progressText } from "./progress.ts";
 import { plain } from "./plain.ts";
 import type { Line, Span } from "./lines.ts";
 import { count, duration, placeText } from "./format.ts";
@@ -140,6 +141,9 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
           return aloud;
         case "stepWaiting":
           mark(e.step.id, { why: e.why });
+          return [];
+        case "stepProgress":
+          mark(e.step.id, { why: progressText(e) });
           return [];
         case "stepSkipped":
           mark(e.step.id, { mark: "skipped", why: options.verbose ? e.why : "not needed" });

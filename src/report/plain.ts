@@ -96,6 +96,8 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         );
       case "stepSkipped":
         return normal([`${step(e.step)} … ${ids ? `skipped: ${e.why}` : "not needed"}${progress(e.step)}`]);
+      case "stepProgress":
+        return [];
       case "stepWaiting":
         if (now.waiting === e.why) return [];
         now.waiting = e.why;

@@ -79,6 +79,7 @@ export function recorder(journal: Journal): (event: Event) => void {
   let held: Event[] | undefined = [];
   let seen = "";
   return (event) => {
+    if (event.event === "stepProgress") return;
     if (event.event === "observed") {
       const news = JSON.stringify([event.case, event.state, event.quorum]);
       if (news === seen) return;

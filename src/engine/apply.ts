@@ -11,6 +11,7 @@ import type { HostNode } from "../model/node.ts";
 import { type Memory, type Observation, type Target, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Inspection } from "../observe/observe.ts";
+import { expiryTimes } from "../rules/certificate_expiry.ts";
 import { badOrder } from "../rules/order.ts";
 import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
 import { joinsTooEarly, needsComparison } from "../rules/s27_diverged.ts";
@@ -188,6 +189,7 @@ class Loop {
     }
     this.#window.open(seen, this.#memory, outside.clock.wall());
     const ms = outside.clock.now() - began, maintenance = voters(seen).filter((m) => m.maintenance).length;
+    const expiries = expiryTimes(seen);
     this.emit({
       event: "observed",
       case: this.#classify(seen).kind,
@@ -196,6 +198,7 @@ class Loop {
       ms,
       manageable: manageable(seen),
       troubles: standing(seen),
+      ...(expiries && { expiries }),
       ...(maintenance > 0 && { maintenance }),
     });
     return seen;

@@ -11,6 +11,7 @@ import type { NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, type Memory, type Observation, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { alarms } from "../rules/alarms.ts";
+import { expiriesIn } from "../rules/certificate_expiry.ts";
 import { stateOf } from "./format.ts";
 
 /** One service as it was just seen. */
@@ -51,6 +52,13 @@ export interface StatusDocument {
       readonly verified: string | null;
       readonly copies: readonly { readonly url: string; readonly taken: string | null }[];
     };
+    /** Of the members, the first to expire first; `notAfter` is ISO 8601 in UTC. Left out: none was read. */
+    readonly certificates?: readonly {
+      readonly node: string;
+      readonly path: string;
+      readonly use: "ca" | "server" | "peer" | "client";
+      readonly notAfter: string;
+    }[];
     /** `policy.paused` is set. */
     readonly paused?: true;
     /** `policy.readOnly`. */
@@ -113,11 +121,22 @@ export const statusDocument = (services: readonly Looked[]): StatusDocument => (
         copies: seen.backups.copies.map(({ url, takenMs }) => ({ url, taken: timeOf(takenMs) })),
       },
     }),
+    ...certificatesOf(seen),
     ...(target.policy.paused ? { paused: true } : {}),
     ...(target.policy.readOnly === undefined ? {} : { readOnly: target.policy.readOnly }),
     ...(unsent.length === 0 ? {} : { unsentAlerts: unsent }),
   })),
 });
+
+function certificatesOf(seen: Observation): Pick<StatusDocument["services"][number], "certificates"> {
+  const certificates = expiriesIn(seen).map(({ node, path, use, untilMs }) => ({
+    node,
+    path,
+    use,
+    notAfter: new Date(untilMs).toISOString(),
+  }));
+  return certificates.length === 0 ? {} : { certificates };
+}
 
 const timeOf = (ms: number | undefined): string | null =>
   ms === undefined ? null : new Date(ms).toISOString();

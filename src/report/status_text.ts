@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { expiriesIn } from "../rules/certificate_expiry.ts";
 import { changeTitle } from "../alerts/situation.ts";
 import { subjectOf } from "../model/change.ts";
 import type { BackupStatus } from "../model/maintenance.ts";
@@ -48,6 +49,7 @@ export function statusParts(looked: Looked, verbose: boolean): StatusParts {
       ["state", verdictText(verdict, first)],
       ...(seen.clusterId === undefined ? [] : [["cluster", seen.clusterId] as const]),
       ...backupFacts(seen.backups, looked.wallMs ?? Date.now()),
+      ...certificateFacts(seen, looked.wallMs ?? Date.now()),
     ],
     members: [
       head(
@@ -152,6 +154,16 @@ function backupFacts(backups: BackupStatus | undefined, nowMs: number): StatusPa
     ["backup", newestMs === undefined ? age(newestMs) : `${age(newestMs)}, ${verified}`],
     ...copies.map(({ url, takenMs }) => ["copy", `${age(takenMs)}, ${url}`] as const),
   ];
+}
+
+function certificateFacts(seen: Looked["seen"], nowMs: number): StatusParts["facts"] {
+  const [first] = expiriesIn(seen);
+  if (first === undefined) return [];
+  const { node, path, untilMs, state } = first, age = shortAge(Math.abs(untilMs - nowMs) / 1000);
+  const text = `${
+    untilMs < nowMs ? `expired ${age} ago` : `the first expires in ${age}`
+  }: ${path} on ${node}`;
+  return [["certs", state === "valid" ? text : [state === "expired" ? "red" : "yellow", text]]];
 }
 
 const nameOf = ({ node, name, id }: MemberStatus): string => node ?? (name || (id ?? ""));

@@ -8,7 +8,7 @@ import { memberOn, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 /** The certificates on the nodes that have a member, the first to expire first. Files on other hosts may be leftovers. */
-const expiriesIn = (seen: Observation): readonly (Expiry & { readonly node: string })[] =>
+export const expiriesIn = (seen: Observation): readonly (Expiry & { readonly node: string })[] =>
   Object.values(seen.nodes)
     .filter(({ node, data }) =>
       memberOn(seen, node) !== undefined || (seen.state !== "held" && data.state === "present")

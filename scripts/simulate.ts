@@ -7,7 +7,7 @@
  * @module
  */
 import { playSchedule, type Schedule } from "../src/sim/scenario.ts";
-import { playLoss } from "../src/sim/loss.ts";
+import { playLoss } from "../test/sim/loss_schedule.ts";
 import { noTally, rowsOf, type Tally, tallyOf, together } from "../src/sim/tally.ts";
 import { isSubject, leastAsDesired, subjects } from "../test/sim/subject.ts";
 

@@ -3,34 +3,20 @@
  *
  * @module
  */
-import {
-  type Change,
-  type HostNode,
-  type Observation,
-  parseVersion,
-  type Refusal,
-  type Service,
-  type Version,
-  versionText,
-} from "quorate";
+import type { Change, HostNode, Observation, Refusal, Service } from "quorate";
 import { staleSettings } from "./settings/address_change.ts";
-import { ownSettings } from "./settings/drift.ts";
-import type { EtcdOptions } from "./options.ts";
 import { wouldLeave } from "./settings/force_new_cluster.ts";
-import { placeOf } from "./settings/effective.ts";
 import { unreadableLearner } from "./settings/learner_auth.ts";
 import { wouldMove } from "./settings/data_dir_moved.ts";
-import type { Told } from "./settings/sources.ts";
 import { untold } from "./settings/conflicts.ts";
 import { notWhole } from "./settings/nested_data.ts";
 import type { Bound } from "./playbook.ts";
 import { broughtBy, forFirst, forJoining, hasNone } from "./upgrade/version_to_install.ts";
 import { cancelForbids } from "./upgrade/cancel.ts";
-import { renamed, renames } from "./upgrade/renamed_variables.ts";
 import { etcdForbids, startOf } from "./versions/rules.ts";
 import { unreadableCrl } from "./versions/crl.ts";
 import { unverifiedRecovery } from "./recovery/verified_releases.ts";
-import { endsWith, ignoredBy, named } from "./versions/settings.ts";
+import { wouldEnd } from "./versions/rejected_settings.ts";
 
 /** What a service with these options asks before each change. */
 export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, seen: Observation) => {
@@ -73,49 +59,3 @@ const withProgram = (seen: Observation, node: HostNode | undefined, installed: s
     ? seen
     : { ...seen, nodes: { ...seen.nodes, [facts.node]: { ...facts, installed } } };
 };
-
-/** A setting with which the program on that node ends: named before a member is touched. */
-function wouldEnd(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
-  const start = startOf(change);
-  const facts = start === undefined ? undefined : seen.nodes[start.node.name];
-  const version = parseVersion(facts?.installed);
-  if (start === undefined || facts?.settings === undefined || version === undefined) return undefined;
-  const { node, how } = start;
-  const upgrades = change.case === "upgrade" || change.case === "downgrade";
-  const there = upgrades
-    ? renamed(facts.settings, renames(options, facts.settings, version))
-    : facts.settings;
-  const written = how === "start" || !options.configureMembers && how === "restart"
-    ? {}
-    : ownSettings({ ...options, env: named(options.env, version, there) }, node);
-  const told = { ...there, ...written };
-  const [first] = endsWith(version, told);
-  if (first === undefined) {
-    return upgrades ? wouldIgnore(options, node, version, told) : undefined;
-  }
-  return {
-    rule: "S22",
-    evidence: `etcd would not start on ${node.name} with ${first.what}: ${first.why}`,
-    unblock: `${first.now} on ${node.name}, in ${placeOf(first, told, options)}, and under options.env`,
-    reason: { kind: "unsupported", what: "setting", node: node.name },
-  };
-}
-
-/** Refuses settings that the new version silently ignores. One may turn on a check of the data, which would then be off. */
-function wouldIgnore(
-  options: EtcdOptions,
-  { name }: HostNode,
-  version: Version,
-  told: Told,
-): Refusal | undefined {
-  const ignored = ignoredBy(version, told);
-  const places = new Set(ignored.map((one) => placeOf(one, told, options)));
-  return ignored.length === 0 ? undefined : {
-    rule: "S22",
-    evidence: `etcd ${versionText(version)} would ignore settings of ${name}: ${
-      ignored.map((one) => one.what).join(", ")
-    }`,
-    unblock: `remove or rename them in ${[...places].join(" and ")} on ${name}, and under options.env`,
-    reason: { kind: "unsupported", what: "setting", node: name },
-  };
-}

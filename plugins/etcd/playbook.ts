@@ -56,7 +56,8 @@ import {
 } from "./shared_steps.ts";
 import { initialSettings } from "./settings/first_start.ts";
 import { stayTogether } from "./settings/force_new_cluster.ts";
-import { tellAgain, unshadow } from "./settings/unshadow.ts";
+import { unshadow } from "./settings/flag_beside_variable.ts";
+import { tellAgain } from "./settings/lost_settings.ts";
 import { downgradeSteps } from "./upgrade/downgrade.ts";
 import { forFirst } from "./upgrade/version_to_install.ts";
 import { cancelled } from "./upgrade/cancel.ts";

@@ -60,7 +60,7 @@ import {
   through,
   unit,
 } from "./shared_steps.ts";
-import { configureAgain, setKeys, tellAgain } from "./settings/reconfigure.ts";
+import { configureAgain, setKeys, tellAgain } from "./settings/lost_settings.ts";
 import { finish, followLeader, relist, reload, roll, startAgain } from "./static/rolling_restart.ts";
 import { listText, SERVERS } from "./static/server_list.ts";
 import { keysOf } from "./settings/first_start.ts";

@@ -46,7 +46,7 @@ import {
   waitSettled,
 } from "quorate";
 import { unwrittenId } from "./late_values.ts";
-import { isUnnamed } from "./forbids.ts";
+import { isUnnamed } from "./adopt/ensemble_name.ts";
 import { isStatic, serverSpec, type ZooKeeperOptions } from "./options.ts";
 import { wildcardIn } from "./settings/wildcard_address.ts";
 import { toJoin, usesTls } from "./settings/quorum_tls.ts";

@@ -7,7 +7,7 @@ import type { WrittenOptions } from "./adopt.ts";
 import { isOptions, type Options, type OptionsSpec, type OptionValue } from "./options.ts";
 
 /** Stands for the name of a node. */
-export const NODE = "{node}";
+const NODE = "{node}";
 
 /** The options of a service, and the exceptions by node. */
 export interface AllOptions {

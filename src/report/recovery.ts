@@ -4,7 +4,7 @@
  * @module
  */
 import type { Begins } from "../engine/recovery.ts";
-import type { FromDisk } from "../rules/s19_recover.ts";
+import type { FromDisk } from "../rules/s19_recover_newest_disk.ts";
 import type { Survivor } from "../rules/s19_survivors.ts";
 import type { SnapshotSight } from "../playbook/snapshot.ts";
 import { hang, type Line } from "./lines.ts";

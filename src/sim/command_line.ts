@@ -8,7 +8,7 @@ import { applyService } from "../engine/apply.ts";
 import type { Applied } from "../engine/run_lock.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Happening } from "../model/event.ts";
-import { judgeRecovery } from "../rules/s19_recover.ts";
+import { judgeRecovery } from "../rules/s19_recover_newest_disk.ts";
 
 /** `restore` and `forget` are for a service that has lost all of its data, which chance never causes here. */
 export const simulatedCommands: readonly string[] = ["apply", "rebuild", "recover"];

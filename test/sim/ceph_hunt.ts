@@ -2,7 +2,7 @@
  * Plays seeds of Ceph's monitors until an invariant is violated, and prints what was found as one line of JSON: for copies of the
  * source in which a bug was planted. `deno run -A ceph_hunt.ts FIRST COUNT [recover]`.
  */
-import { playLoss } from "../../src/sim/loss.ts";
+import { playLoss } from "./loss_schedule.ts";
 import { playSchedule } from "../../src/sim/scenario.ts";
 import type { Hunted } from "./hunt.ts";
 import { monitorsOnFive } from "./subject.ts";

@@ -3,7 +3,7 @@
  * majority by `deno task sim`.
  */
 import assert from "node:assert/strict";
-import { type Loss, playLoss } from "../../src/sim/loss.ts";
+import { type Loss, playLoss } from "./loss_schedule.ts";
 import { playSchedule, type Schedule } from "../../src/sim/scenario.ts";
 import { noTally, tallyOf, together } from "../../src/sim/tally.ts";
 import { long } from "../lab/scope.ts";

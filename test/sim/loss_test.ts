@@ -3,7 +3,7 @@
  * `deno task sim 1 10000 --lost recover` plays as many as are wanted.
  */
 import assert from "node:assert/strict";
-import { type Loss, playLoss, type Way } from "../../src/sim/loss.ts";
+import { type Loss, playLoss, type Way } from "./loss_schedule.ts";
 import { subjects } from "./subject.ts";
 
 const FIXED = 50;

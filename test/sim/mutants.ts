@@ -195,11 +195,11 @@ const staticBugs: readonly Mutant[] = [
     name: "static ZooKeeper: the next change begins although some have not got the list of the one before",
     edits: [
       zk("static/server_list")("const list = hasTheList(seen, m);", 'const list = "yes" as string;'),
-      zk("static/forbids")(
+      zk("static/change_refusals")(
         "return fixed(seen) ?? unread(change, seen) ?? unfinished(o, nodes, change, seen) ??",
         "return fixed(seen) ?? unread(change, seen) ??",
       ),
-      zk("static/forbids")("isDown(change, seen) ?? rolls(", "rolls("),
+      zk("static/change_refusals")("isDown(change, seen) ?? rolls(", "rolls("),
       zk("static/quorum_cost")(
         "if (!shareQuorum(list, next, gone)) return",
         "if (list.size < 0 && gone) return",

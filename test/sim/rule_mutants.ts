@@ -442,7 +442,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S23",
     "a paused service is changed",
     [...changing, "test/golden/plan_test.ts"],
-    rules("s23_paused")("  target.policy.paused\n", '  target.policy.paused && target.service === ""\n'),
+    rules("s23_paused")("(target.policy.paused\n", '(target.policy.paused && target.service === ""\n'),
   ),
   beyond(
     "S24",

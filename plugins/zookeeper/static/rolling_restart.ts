@@ -31,7 +31,7 @@ import {
 } from "quorate";
 import { isStatic } from "../options.ts";
 import { kept, listFor, type Scene, startCommand, through } from "../shared_steps.ts";
-import { setKeys } from "../settings/reconfigure.ts";
+import { setKeys } from "../settings/lost_settings.ts";
 import { keysOf } from "../settings/first_start.ts";
 import { formerLeader, growsAgain, isLate, strayLeader, vacated } from "./server_list.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { recoverBy, type RecoveryMethod } from "../../engine/recovery.ts";
-import { judgeRecovery } from "../../rules/s19_recover.ts";
+import { judgeRecovery } from "../../rules/s19_recover_newest_disk.ts";
 import { again, type RecoveryFlags, recoveryFlags } from "../recovery.ts";
 import { type Cli, EXIT } from "../cli.ts";
 import { globalFlags, oneNode, theService, withOutput } from "../flags.ts";

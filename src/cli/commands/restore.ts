@@ -10,7 +10,7 @@ import { isFuture } from "../../tasks/backup/retention.ts";
 import { backupsOf } from "../../tasks/backup/setup.ts";
 import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
 import { reasonOf } from "../../state/state_error.ts";
-import { fitsHere, judgeRestore } from "../../rules/s19_recover.ts";
+import { fitsHere, judgeRestore } from "../../rules/s19_restore.ts";
 import { again, type Prepared, type RecoveryFlags, recoveryFlags, type Unready } from "../recovery.ts";
 import { type Cli, EXIT, say, stateDir } from "../cli.ts";
 import type { ServiceRun } from "../../engine/outside.ts";

@@ -1,6 +1,7 @@
 /** Monitors that could not start, or never join, are not started. */
 import assert from "node:assert/strict";
-import { monitorForbids, nameTwice } from "../../../plugins/ceph-mon/forbids.ts";
+import { monitorForbids } from "../../../plugins/ceph-mon/forbids.ts";
+import { nameTwice } from "../../../plugins/ceph-mon/settings/monitor_names.ts";
 import { AUTH, settingsIn } from "../../../plugins/ceph-mon/settings/effective.ts";
 import type { Change, NodeFacts } from "../../../mod.ts";
 import { cluster, holds, host, target } from "../core_samples.ts";

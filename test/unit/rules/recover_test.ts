@@ -6,7 +6,9 @@ import type { LogEnd, Surveyed } from "../../../src/playbook/plugin.ts";
 import { statement } from "../../../src/report/recovery.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { fitsHere, judgeRecovery, judgeRestore, type Wishes } from "../../../src/rules/s19_recover.ts";
+import { judgeRecovery } from "../../../src/rules/s19_recover_newest_disk.ts";
+import { fitsHere, judgeRestore } from "../../../src/rules/s19_restore.ts";
+import { type Wishes } from "../../../src/rules/s19_new_cluster.ts";
 import {
   cluster,
   clusterId,

@@ -1,3 +1,8 @@
+/**
+ * Disables a variable if a flag has the same setting, because etcd does not start with both.
+ *
+ * @module
+ */
 import { configures, given, type HostNode, node, run, sh, step, text } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { flagged, shadowed, type Told } from "./sources.ts";
@@ -17,18 +22,3 @@ export const unshadow = (n: HostNode, told: Told | undefined, o: EtcdOptions) =>
     }),
   ]);
 };
-
-/** Writes the settings again that a member's host has lost. No steps if it has lost none. */
-export const tellAgain = (n: HostNode, lost: Readonly<Record<string, string>>, o: EtcdOptions) =>
-  given(Object.keys(lost).length > 0 && n, (at) => [
-    step(
-      `configure:${n.name}`,
-      run(sh`etcd_set_keys ${o.unit} ${o.envFile} ${Object.entries(lost).map(([k, v]) => text`${k}=${v}`)}`),
-      {
-        title: `restore the lost settings of ${n.name}`,
-        on: node(at),
-        effect: configures(n, "formed"),
-        idempotent: true,
-      },
-    ),
-  ]);

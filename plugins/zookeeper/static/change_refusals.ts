@@ -20,23 +20,12 @@ import { derive } from "../late_values.ts";
 import { wordsByFlag } from "../settings/drift.ts";
 import { votersIn, withRestarts } from "../restart_advice.ts";
 import { apartOnceTaken, costs, type Ids, missed, plus, voterIds, without } from "./quorum_cost.ts";
-import { peerAddress, type ZooKeeperOptions } from "../options.ts";
+import type { ZooKeeperOptions } from "../options.ts";
 import { isTrue } from "../check/member_list.ts";
-import {
-  addressIn,
-  canVacate,
-  hasTheList,
-  isCounted,
-  isLate,
-  listText,
-  runningLists,
-  SERVERS,
-  serving,
-  unseen,
-  vacated,
-} from "./server_list.ts";
+import { canVacate, hasTheList, isLate, listText, SERVERS, serving, unseen, vacated } from "./server_list.ts";
 import { FORMER } from "../upgrade/marks.ts";
 import { detailsOf } from "../details.ts";
+import { atLarge, stillCounted } from "./reused_ids.ts";
 
 /** Why this change must not be made, or undefined. Asked of changes that concern members. */
 export function staticForbids(
@@ -326,49 +315,5 @@ function unfinished(
       `all servers need the same list: restore the list in zoo.cfg on ${edited.node}, which needs no restart. To change ` +
       `the list by hand, ${withRestarts("write the same list into every zoo.cfg", votersIn(seen))}`,
     reason: { kind: "listEdited", member: edited.id, node: edited.node },
-  };
-}
-
-/**
- * It has taken over an id that servers count. The record has to name it until it is seen to be fenced: another server
- * would be given the id once that is free (`vacated`), and both would vote.
- */
-function atLarge(m: Member, seen: Observation): Refusal | undefined {
-  const reached = m.node !== undefined && seen.nodes[m.node]?.reached === true;
-  const who = m.node ?? `the host of server ${m.id}`;
-  return reached || !isCounted(seen, m.id) ? undefined : {
-    rule: "S24",
-    evidence:
-      `${who} cannot be reached, so it may still run as server ${m.id}, and other servers count that vote`,
-    unblock:
-      `bring ${who} back, so that Quorate can fence it; or put it under members: again, and it joins once it is back`,
-    reason: { kind: "memberSilent", member: m.id, node: m.node },
-  };
-}
-
-/** A former server that others count, or may: its vote is worth having until nobody does. */
-function stillCounted(o: ZooKeeperOptions, node: HostNode, seen: Observation): Refusal | undefined {
-  const { view } = seen.nodes[node.name] ?? {};
-  const id = view?.linearizable === "yes" ? view.identity?.memberId : undefined;
-  if (id === undefined) return undefined;
-  const counts = runningLists(seen).find((list) =>
-    addressIn(list, id)?.split("|").includes(peerAddress(node, o))
-  );
-  // Of whom the others say nothing bad it may be the vote that holds the quorum.
-  const silent = voters(seen).find((m) => m.health !== "unhealthy" && hasTheList(seen, m) === "unknown");
-  if (counts === undefined && silent !== undefined) {
-    const who = silent.node ?? `server ${silent.id}`;
-    return {
-      rule: "S7",
-      evidence: `${node.name} is no longer a member, but ${who} may still count its vote`,
-      unblock: `make ${who} reachable; the next run continues`,
-      reason: { kind: "listNotSeen", member: silent.id },
-    };
-  }
-  return counts === undefined ? undefined : {
-    rule: "S7",
-    evidence: `${node.name} is no longer a member, but some servers still count its vote (${counts})`,
-    unblock: "nothing to do: the next run gives these servers the new list first",
-    reason: { kind: "stillCounted", node: node.name },
   };
 }

@@ -3,27 +3,28 @@
  * `restore` if none is, and the command is killed at any moment. The lost hosts come back with their disks at any time,
  * but never a majority of them before it can be fenced: that is what the person vouches for. In the end all hosts are
  * back, and the members are as in the config, in one cluster.
- * In some nights the disk of the new cluster is lost before others have joined it (lost_again.ts).
+ * In some nights the disk of the new cluster is lost before others have joined it (second_loss.ts).
  *
  * @module
  */
-import { applyService } from "../engine/apply.ts";
-import { recoverBy, type RecoveryMethod, restoreBy, runRecovery } from "../engine/recovery.ts";
-import type { Applied } from "../engine/run_lock.ts";
-import type { ServiceRun } from "../engine/outside.ts";
-import type { Happening } from "../model/event.ts";
-import type { HostNode } from "../model/node.ts";
-import type { Target } from "../model/observation.ts";
-import { quorumOf } from "../model/quorum.ts";
-import { judgeRecovery, judgeRestore } from "../rules/s19_recover.ts";
-import { erase, type Host } from "./host.ts";
-import { losesItsOnlyDisk, withOlderData } from "./lost_again.ts";
-import { Manager, Run } from "./manager.ts";
-import { holds } from "./peer.ts";
-import { Random } from "./random.ts";
-import type { Subject } from "./scenario.ts";
-import { World } from "./world.ts";
-import { isolate, switchOff } from "./faults.ts";
+import { applyService } from "../../src/engine/apply.ts";
+import { recoverBy, type RecoveryMethod, restoreBy, runRecovery } from "../../src/engine/recovery.ts";
+import type { Applied } from "../../src/engine/run_lock.ts";
+import type { ServiceRun } from "../../src/engine/outside.ts";
+import type { Happening } from "../../src/model/event.ts";
+import type { HostNode } from "../../src/model/node.ts";
+import type { Target } from "../../src/model/observation.ts";
+import { quorumOf } from "../../src/model/quorum.ts";
+import { judgeRecovery } from "../../src/rules/s19_recover_newest_disk.ts";
+import { judgeRestore } from "../../src/rules/s19_restore.ts";
+import { erase, type Host } from "../../src/sim/host.ts";
+import { losesItsOnlyDisk, withOlderData } from "./second_loss.ts";
+import { Manager, Run } from "../../src/sim/manager.ts";
+import { holds } from "../../src/sim/peer.ts";
+import { Random } from "../../src/sim/random.ts";
+import type { Subject } from "../../src/sim/scenario.ts";
+import { World } from "../../src/sim/world.ts";
+import { isolate, switchOff } from "../../src/sim/faults.ts";
 
 export interface Loss {
   readonly seed: number;

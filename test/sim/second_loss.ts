@@ -4,13 +4,14 @@
  *
  * @module
  */
-import type { Observation, Target } from "../model/observation.ts";
-import type { Refusal } from "../model/refusal.ts";
-import type { Surveyed } from "../playbook/plugin.ts";
-import { judgeRecovery, type Recovery, type Wishes } from "../rules/s19_recover.ts";
-import { survivorsOf } from "../rules/s19_survivors.ts";
-import { erase, type Host } from "./host.ts";
-import type { World } from "./world.ts";
+import type { Observation, Target } from "../../src/model/observation.ts";
+import type { Refusal } from "../../src/model/refusal.ts";
+import type { Surveyed } from "../../src/playbook/plugin.ts";
+import { judgeRecovery, type Recovery } from "../../src/rules/s19_recover_newest_disk.ts";
+import { type Wishes } from "../../src/rules/s19_new_cluster.ts";
+import { survivorsOf } from "../../src/rules/s19_survivors.ts";
+import { erase, type Host } from "../../src/sim/host.ts";
+import type { World } from "../../src/sim/world.ts";
 
 /** Takes the disk of the one host that has data of the new cluster, if there is one and others have older data. */
 export function losesItsOnlyDisk(world: World): boolean {

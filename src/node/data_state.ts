@@ -1,9 +1,9 @@
 /**
- * What a node's answers say of its data: whose it is, and where it lies.
+ * Decides whether the data of a node is present, wiped, damaged, unmounted or a package's default.
  *
  * @module
  */
-import type { Aside, DataFacts, DataPlace, Latch } from "../model/node.ts";
+import type { DataFacts, DataPlace, Latch } from "../model/node.ts";
 import type { Tri } from "../model/tri.ts";
 import type { Asked, Asks, Service, Sight } from "../playbook/plugin.ts";
 import type { Fence } from "./marks.ts";
@@ -104,17 +104,6 @@ function usesAnother(
 
 const whyLogNotGone = ({ log }: DataPlace, now: FoundPlace): string | undefined =>
   log === undefined ? `the log was not in ${now.dataPath} when it held data` : whyNotGone(log, now);
-
-/** The names that `quorate_set_aside` gives; a name of another form is somebody else's, and is left alone. */
-export function readAsides(asked: Asked | undefined, { namesMembers }: Service): readonly Aside[] {
-  return (asked?.code === 0 ? asked.out.split("\n") : []).flatMap((path): readonly Aside[] => {
-    const found = /\.quorate-(\d{8}T\d{6}Z)-([0-9A-Za-z]+)-([0-9A-Za-z]+)$/.exec(path);
-    const [, at, clusterId, memberId] = found ?? [];
-    return at === undefined || clusterId === undefined || memberId === undefined
-      ? []
-      : [{ path, at, clusterId, memberId, ...(namesMembers ? { named: true as const } : {}) }];
-  }).sort((a, b) => a.at < b.at ? -1 : 1);
-}
 
 export function placeOf(asks: Asks, prefix: "" | "log-" = ""): DataPlace | undefined {
   const [path, free] = [asks[`${prefix}path`], asks[`${prefix}disk-free`]];

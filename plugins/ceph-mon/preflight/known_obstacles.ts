@@ -1,0 +1,54 @@
+/**
+ * Known reasons why a monitor cannot start on a node: a full disk, its config file, foreign files, and stretch mode.
+ *
+ * @module
+ */
+import type { HostNode, Objection, Observation } from "quorate";
+import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
+import { detailsOf } from "../details.ts";
+
+/** `mon_data_avail_crit`: a monitor that runs goes on below this, and one that is started refuses (exit code 28). */
+const LEAST_FREE = 0.05;
+
+/** No monitor starts with such a file. */
+export function hasBadConfig({ name }: HostNode, seen: Observation): Objection | undefined {
+  const error = detailsOf(seen.nodes[name]).badConfig;
+  return error === undefined ? undefined : {
+    rule: "S22",
+    evidence: `Ceph cannot read its config file on ${name}: ${error}`,
+    unblock: `correct ceph.conf on ${name}; its last line needs a line break, too`,
+    reason: { kind: "unsupported", what: "badConfig", node: name },
+  };
+}
+
+/** Nobody knows what these files are, so no store is created beside them. */
+export function holdsStrangers(n: HostNode, seen: Observation, o: CephMonOptions): Objection | undefined {
+  const files = detailsOf(seen.nodes[n.name]).strangers;
+  return files === undefined ? undefined : {
+    rule: "S22",
+    evidence: `${placeOf(monitorOn(n, o)).dataDir} on ${n.name} holds files that are not Ceph's: ${files}`,
+    unblock: "move them out of that directory; the next run continues",
+    reason: { kind: "unsupported", what: "strangeFiles", node: n.name },
+  };
+}
+
+/** Who is in the list keeps its location there, also if it is made anew. */
+export const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection | undefined =>
+  Object.values(seen.nodes).every((f) => detailsOf(f).stretched === undefined) ? undefined : {
+    rule: "S22",
+    evidence: "the storage cluster is in stretch mode, where a new monitor needs a location",
+    unblock: `add the monitor on ${name} by hand, with its location; Quorate manages it from then on`,
+    reason: { kind: "unsupported", what: "stretchMode", node: name },
+  };
+
+export function noRoom({ name }: HostNode, seen: Observation): Objection | undefined {
+  const disk = seen.nodes[name]?.disk;
+  if (disk === undefined || disk.freeBytes >= LEAST_FREE * disk.totalBytes) return undefined;
+  return {
+    rule: "S22",
+    evidence:
+      `less than 5 % of the disk with the data directory of ${name} is free, so a monitor cannot start there`,
+    unblock: `free some space on ${name}; the next run continues`,
+    reason: { kind: "diskFull", node: name },
+  };
+}

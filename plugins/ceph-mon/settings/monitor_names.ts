@@ -1,0 +1,33 @@
+/**
+ * Refuses `options.ids` if it gives two monitors one name, or names an unknown node.
+ *
+ * @module
+ */
+import type { HostNode, Objection } from "quorate";
+import { type CephMonOptions, monitorOn } from "../options.ts";
+
+/** `options.ids` gives two nodes one name: each would take the other's monitor for its own. */
+export function nameTwice(o: CephMonOptions, nodes: readonly HostNode[]): Objection | undefined {
+  const same = nodes.map((n) => nodes.filter((other) => monitorOn(other, o) === monitorOn(n, o)))
+    .find((found) => found.length > 1);
+  if (same === undefined) return undefined;
+  const names = same.map((n) => n.name);
+  return {
+    rule: "S22",
+    evidence: `${names.join(" and ")} have monitors of the same name`,
+    unblock:
+      "correct `ids:` under `options:`: for a node that is not listed there, the monitor is named after the node",
+    reason: { kind: "unsupported", what: "nameTwice", nodes: names },
+  };
+}
+
+/** `options.ids` names a node that is not there, which is then looked at as if its monitor had another name. */
+export function noSuchNode(o: CephMonOptions, nodes: readonly HostNode[]): Objection | undefined {
+  const name = Object.keys(o.ids).find((id) => nodes.every((n) => n.name !== id));
+  return name === undefined ? undefined : {
+    rule: "S22",
+    evidence: `\`ids:\` names ${name}, and there is no such node`,
+    unblock: `correct ${name} in \`ids:\` under \`options:\`, or delete it there`,
+    reason: { kind: "unsupported", what: "noSuchNode", node: name },
+  };
+}

@@ -1,0 +1,67 @@
+/**
+ * Refuses a start or an upgrade if that version of etcd would reject or ignore a setting of the node (S22).
+ *
+ * @module
+ */
+import {
+  type Change,
+  type HostNode,
+  type Observation,
+  parseVersion,
+  type Refusal,
+  type Version,
+  versionText,
+} from "quorate";
+import { ownSettings } from "../settings/drift.ts";
+import type { EtcdOptions } from "../options.ts";
+import { placeOf } from "../settings/effective.ts";
+import type { Told } from "../settings/sources.ts";
+import { renamed, renames } from "../upgrade/renamed_variables.ts";
+import { startOf } from "./rules.ts";
+import { endsWith, ignoredBy, named } from "./settings.ts";
+
+/** A setting with which the program on that node ends: named before a member is touched. */
+export function wouldEnd(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
+  const start = startOf(change);
+  const facts = start === undefined ? undefined : seen.nodes[start.node.name];
+  const version = parseVersion(facts?.installed);
+  if (start === undefined || facts?.settings === undefined || version === undefined) return undefined;
+  const { node, how } = start;
+  const upgrades = change.case === "upgrade" || change.case === "downgrade";
+  const there = upgrades
+    ? renamed(facts.settings, renames(options, facts.settings, version))
+    : facts.settings;
+  const written = how === "start" || !options.configureMembers && how === "restart"
+    ? {}
+    : ownSettings({ ...options, env: named(options.env, version, there) }, node);
+  const told = { ...there, ...written };
+  const [first] = endsWith(version, told);
+  if (first === undefined) {
+    return upgrades ? wouldIgnore(options, node, version, told) : undefined;
+  }
+  return {
+    rule: "S22",
+    evidence: `etcd would not start on ${node.name} with ${first.what}: ${first.why}`,
+    unblock: `${first.now} on ${node.name}, in ${placeOf(first, told, options)}, and under options.env`,
+    reason: { kind: "unsupported", what: "setting", node: node.name },
+  };
+}
+
+/** Refuses settings that the new version silently ignores. One may turn on a check of the data, which would then be off. */
+function wouldIgnore(
+  options: EtcdOptions,
+  { name }: HostNode,
+  version: Version,
+  told: Told,
+): Refusal | undefined {
+  const ignored = ignoredBy(version, told);
+  const places = new Set(ignored.map((one) => placeOf(one, told, options)));
+  return ignored.length === 0 ? undefined : {
+    rule: "S22",
+    evidence: `etcd ${versionText(version)} would ignore settings of ${name}: ${
+      ignored.map((one) => one.what).join(", ")
+    }`,
+    unblock: `remove or rename them in ${[...places].join(" and ")} on ${name}, and under options.env`,
+    reason: { kind: "unsupported", what: "setting", node: name },
+  };
+}

@@ -1,0 +1,64 @@
+/**
+ * Refuses to turn TLS or SASL between the servers on or off in one step, which would cut them off from each other (S22).
+ *
+ * @module
+ */
+import type { Change, Observation, Refusal } from "quorate";
+import { bySasl, cutOff, unseenVoter } from "./quorum_tls.ts";
+import { detailsOf } from "../details.ts";
+
+/** One server after the other would lose the others, until none of them finds a majority. */
+export function switchedAtOnce(
+  { node, settings }: Extract<Change, { readonly case: "repairConfig" }>,
+  seen: Observation,
+): Refusal | undefined {
+  const there = seen.nodes[node.name]?.settings;
+  if (there === undefined) return undefined;
+  const stranger = Object.keys(settings).some((key) => key.startsWith("quorum.auth."))
+    ? cutOff(node.name, { ...there, ...settings }, seen, bySasl)
+    : undefined;
+  if (stranger !== undefined) {
+    return {
+      rule: "S22",
+      evidence:
+        `with these settings ${node.name} could not talk to ${stranger}: only one of them would use SASL`,
+      unblock:
+        "turn SASL on in three applies. In each apply, set the next of these to true: quorum.auth.enableSasl, " +
+        "quorum.auth.learnerRequireSasl, quorum.auth.serverRequireSasl. Turn it off in the opposite order",
+      reason: { kind: "unsupported", what: "saslAtOnce", node: node.name },
+    };
+  }
+  if ((settings.sslQuorum ?? settings.portUnification) === undefined) return undefined;
+  const silent = unseenVoter(node.name, seen);
+  if (silent !== undefined) {
+    const who = silent.node ?? `server ${silent.id}`;
+    if (detailsOf(seen.nodes[who]).noConfig !== undefined) {
+      return {
+        rule: "S22",
+        evidence: `zoo.cfg on ${who} is missing or has no dataDir, so it is unknown whether ${who} uses TLS`,
+        unblock:
+          `write zoo.cfg on ${who} by hand, with the settings that its server runs with, and apply again`,
+        reason: { kind: "unsupported", what: "configLost", node: who },
+      };
+    }
+    return {
+      rule: "S24",
+      evidence: `${who} cannot be asked whether it uses TLS, and all servers must switch together`,
+      unblock: `bring ${who} back, or put its host under nodes:`,
+      reason: { kind: "memberSilent", member: silent.id, node: silent.node },
+    };
+  }
+  const other = cutOff(node.name, { ...there, ...settings }, seen);
+  return other === undefined ? undefined : {
+    rule: "S22",
+    evidence:
+      `with these settings ${node.name} could not talk to ${other}: one of them would use TLS, and the other would not`,
+    unblock:
+      'set both under options.settings, sslQuorum: "true" and portUnification: "false" (or "false" and "false", ' +
+      "without TLS): Quorate then switches all servers over in rounds",
+    reason: { kind: "unsupported", what: "tlsAtOnce", node: node.name },
+    ...(settings.sslQuorum !== undefined && settings.portUnification === undefined
+      ? { remedies: [{ do: "set", key: "options.settings.portUnification", value: "false" }] }
+      : {}),
+  };
+}

@@ -1,0 +1,52 @@
+/**
+ * Refuses changes after which two servers of a static ensemble could vote with one id.
+ *
+ * @module
+ */
+import { type HostNode, type Member, type Observation, type Refusal, voters } from "quorate";
+import { peerAddress, type ZooKeeperOptions } from "../options.ts";
+import { addressIn, hasTheList, isCounted, runningLists } from "./server_list.ts";
+
+/**
+ * It has taken over an id that servers count. The record has to name it until it is seen to be fenced: another server
+ * would be given the id once that is free (`vacated`), and both would vote.
+ */
+export function atLarge(m: Member, seen: Observation): Refusal | undefined {
+  const reached = m.node !== undefined && seen.nodes[m.node]?.reached === true;
+  const who = m.node ?? `the host of server ${m.id}`;
+  return reached || !isCounted(seen, m.id) ? undefined : {
+    rule: "S24",
+    evidence:
+      `${who} cannot be reached, so it may still run as server ${m.id}, and other servers count that vote`,
+    unblock:
+      `bring ${who} back, so that Quorate can fence it; or put it under members: again, and it joins once it is back`,
+    reason: { kind: "memberSilent", member: m.id, node: m.node },
+  };
+}
+
+/** A former server that others count, or may: its vote is worth having until nobody does. */
+export function stillCounted(o: ZooKeeperOptions, node: HostNode, seen: Observation): Refusal | undefined {
+  const { view } = seen.nodes[node.name] ?? {};
+  const id = view?.linearizable === "yes" ? view.identity?.memberId : undefined;
+  if (id === undefined) return undefined;
+  const counts = runningLists(seen).find((list) =>
+    addressIn(list, id)?.split("|").includes(peerAddress(node, o))
+  );
+  // Of whom the others say nothing bad it may be the vote that holds the quorum.
+  const silent = voters(seen).find((m) => m.health !== "unhealthy" && hasTheList(seen, m) === "unknown");
+  if (counts === undefined && silent !== undefined) {
+    const who = silent.node ?? `server ${silent.id}`;
+    return {
+      rule: "S7",
+      evidence: `${node.name} is no longer a member, but ${who} may still count its vote`,
+      unblock: `make ${who} reachable; the next run continues`,
+      reason: { kind: "listNotSeen", member: silent.id },
+    };
+  }
+  return counts === undefined ? undefined : {
+    rule: "S7",
+    evidence: `${node.name} is no longer a member, but some servers still count its vote (${counts})`,
+    unblock: "nothing to do: the next run gives these servers the new list first",
+    reason: { kind: "stillCounted", node: node.name },
+  };
+}

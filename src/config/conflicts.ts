@@ -73,7 +73,10 @@ export function pairsOnNodes(services: readonly ServiceConfig[]): readonly Pair[
       held.set(node, on);
       for (const { mine, holds, clashing } of claims) {
         const theirs = on.get(clashing.find((key) => on.has(key)) ?? "");
-        if (theirs !== undefined) {
+        // Nothing renames the directories of a read-only service, so its own may be nested.
+        const isHarmless = theirs?.service === service.name && mine.use === "path" &&
+          theirs.value !== mine.value && service.policy.readOnly !== undefined;
+        if (theirs !== undefined && !isHarmless) {
           const key = JSON.stringify([theirs.service, mine.service]);
           const pair = pairs.get(key) ?? { nodes: new Set(), clashes: new Map() };
           pairs.set(key, pair);

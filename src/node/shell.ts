@@ -10,6 +10,7 @@
 import type { Service } from "../playbook/plugin.ts";
 import { quote } from "../playbook/render.ts";
 import type { Supervisor } from "../playbook/supervisor.ts";
+import { withOverrides } from "../supervisors/overrides.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import base from "./shell/base.sh" with { type: "text" };
 import data from "./shell/data.sh" with { type: "text" };
@@ -36,9 +37,11 @@ export const logDirFor = ({ logDir }: Pick<Service, "logDir">): string =>
 /** The text to put before a command of a service: the functions that it calls, and the variables that these read. */
 export function preambleFor(
   commandText: string,
-  service: Pick<Service, "shell" | "logDir" | "supervisor">,
+  service: Pick<Service, "shell" | "logDir" | "supervisor" | "prelude">,
 ): string {
-  const functions = shellFor(commandText, service.shell, service.supervisor);
+  const prelude = service.prelude?.(commandText) ?? "";
+  const named = prelude === "" ? commandText : `${commandText}\n${prelude}`;
+  const functions = shellFor(named, service.shell, service.supervisor) + prelude;
   return functions.includes("quorate_log_dir") ? `${logDirFor(service)}${functions}` : functions;
 }
 
@@ -72,7 +75,7 @@ function functionsOf(pluginShell: string, supervisor: Supervisor): Functions {
   const before = byPlugin.get(pluginShell);
   if (before !== undefined) return before;
   const shared = supervisor === systemd ? nodeShell : `${core}\n${onlySystemd()}${supervisor.shell}`;
-  const texts = new Map(definedIn(`${shared}\n${pluginShell}`));
+  const texts = new Map(definedIn(`${withOverrides(shared, supervisor.overrides ?? "")}\n${pluginShell}`));
   const functions: Functions = { texts, names: new Map(), own: new Map(), sent: new Map() };
   known.set(supervisor, byPlugin.set(pluginShell, functions));
   return functions;

@@ -77,7 +77,7 @@ export type Sight = NodeReading;
 
 /** What a service is called and where it lies on one node. */
 export type Placement =
-  & Pick<Service, "unit" | "dataDir" | "logDir" | "brings" | "certificates">
+  & Pick<Service, "unit" | "dataDir" | "logDir" | "brings" | "certificates" | "prelude">
   & Partial<Pick<Service, "programs">>;
 
 /** A plugin bound to one service of a config: the core, and the members of all capabilities side by side. Everything is pure. */
@@ -120,6 +120,8 @@ export interface ServiceCore {
   readonly shell: string;
   /** What runs the process. Left out: systemd. */
   readonly supervisor?: Supervisor;
+  /** Lines of shell text that run before this command of a step or a task, such as those that put its tools on the PATH. */
+  prelude?(command: string): string;
 
   /**
    * Shell text that asks the service on this node: lines of `ask NAME SECONDS COMMAND…`. `reads`: a member that leaves the

@@ -20,6 +20,8 @@ export interface UnitReading {
 export interface Supervisor {
   /** POSIX sh that defines the `sv_*` functions; `src/supervisors/systemd/primitives.sh` specifies them. */
   readonly shell: string;
+  /** Functions that replace those of `shell` or of `src/node/shell`. Each can call the one that it replaces as `plain_NAME`. */
+  readonly overrides?: string;
   /** The programs that a node needs for them. */
   readonly programs: readonly string[];
   /** A missing answer is unknown. */

@@ -10,11 +10,12 @@ import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Memory, type Observation, type Target, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Inspection } from "../observe/observe.ts";
 import { expiryTimes } from "../rules/certificate_expiry.ts";
+import type { Input } from "../classify/input.ts";
 import { badOrder } from "../rules/order.ts";
 import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
-import { joinsTooEarly, needsComparison } from "../rules/s27_diverged.ts";
+import { inRunOrder, snapshotStepsIn } from "../rules/s18_snapshot.ts";
+import { joinsTooEarly } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
 import { manageable, standing } from "../rules/alarms.ts";
 import { titleOf } from "../playbook/step.ts";
@@ -22,7 +23,8 @@ import { answerOn } from "./facts/command_probe.ts";
 import { failureText, runSteps } from "./steps/runner.ts";
 import { type Applied, begin, type End, type Held } from "./run_lock.ts";
 import { inputOf } from "./examine.ts";
-import { checkNetwork, compareData, coverageOf, isInDoubt, together } from "./facts/inspection.ts";
+import { Findings } from "./facts/findings.ts";
+import { checkNetwork, isInDoubt } from "./facts/inspection.ts";
 import type { Lease } from "./lease.ts";
 import { type Locks, nodeLocks } from "./node_locks.ts";
 import { Unable } from "./steps/node_refusal.ts";
@@ -37,12 +39,13 @@ import {
 } from "./memory.ts";
 import { unfound } from "./facts/dns_check.ts";
 import type { ServiceRun } from "./outside.ts";
-import { whyStopped } from "./steps/step_context.ts";
+import { reusedSnapshot, takeSnapshotEarly } from "./snapshot_reuse.ts";
+import { type Scene, whyStopped } from "./steps/step_context.ts";
 import { StateError } from "../state/state_error.ts";
 import { stabilize } from "./stabilize.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { afterTask } from "../classify/tasks.ts";
-import { afterReplacement, type WithSpares, withSpares } from "../spares/desired.ts";
+import { afterReplacement, upcomingReplacement, type WithSpares, withSpares } from "../spares/desired.ts";
 import { stepsFor } from "../plan/chores.ts";
 import { publish, publishingFirst } from "./publish.ts";
 import { RemovalWindow } from "./removal_window.ts";
@@ -106,10 +109,8 @@ class Loop {
   readonly #view: View;
   readonly #completed = new Map<string, number>();
   readonly #unable = new Unable();
-  /** What was inspected since the last change, and what was found. */
-  #inspected: { readonly data?: string; readonly network?: string; readonly found: Inspection } = {
-    found: {},
-  };
+  readonly #findings: Findings;
+  #hasSnapshotEarly = false;
   /** The node whose member an operator wants rebuilt, until its data is set aside. */
   #rebuild: string | undefined;
 
@@ -127,6 +128,8 @@ class Loop {
     this.#rebuild = service.rebuild;
     this.#window = new RemovalWindow(service.target.policy, service.outside.clock.wall());
     this.#view = viewOf(service, answerOn(service));
+    const onCompared = (isDiverged: boolean) => this.#remember(afterComparison(this.#memory, isDiverged));
+    this.#findings = new Findings(this.#view, this.#unable, emit, onCompared);
   }
 
   async run(): Promise<Ending> {
@@ -144,9 +147,13 @@ class Loop {
             ...(this.#unwritten === undefined ? {} : { why: this.#unwritten }),
           };
         }
-        case "refused":
+        case "refused": {
+          const early = await this.#snapshotEarly(seen);
+          if (early === true) continue;
+          if (early !== false) return early;
           if (await this.#pause(verdict.refusals) || await this.#awaitWindow(verdict.refusals)) continue;
           return await this.#refused([...verdict.refusals, ...await this.#publish(seen)]);
+        }
         case "quorumLost":
           return await this.#quorumLost(verdict.refusal);
         case "wait":
@@ -179,7 +186,9 @@ class Loop {
     const { kind } = this.#classify(hasty);
     const isEnough = kind === "change" || (kind === "steady" && standing(hasty).length === 0);
     const checked = isEnough ? hasty : await this.#view.awaited(kind !== "wait") ?? hasty;
-    const seen = isInDoubt(checked, this.#memory) ? await this.#compare(checked) : checked;
+    const seen = isInDoubt(checked, this.#memory)
+      ? await this.#findings.compare(this.service, checked)
+      : checked;
     // What may not be this service at all must not be remembered as its cluster.
     const own = seen.conflicts.length === 0 && serviceOfAnother(this.service.target, seen).length === 0;
     const memory = own ? remember(this.#memory, seen, outside.clock.wall()) : this.#memory;
@@ -202,45 +211,6 @@ class Loop {
       ...(maintenance > 0 && { maintenance }),
     });
     return seen;
-  }
-
-  /** Compares the members' data thoroughly, once between two changes, and again if other voters serve by then (S27). */
-  async #compare(seen: Observation): Promise<Observation> {
-    const voting = coverageOf(this.service, seen);
-    if (this.#inspected.data === voting) return seen;
-    const found = await compareData(this.service, this.#view, seen);
-    const { divergence: _outdated, ...rest } = this.#inspected.found;
-    this.#inspected = { ...this.#inspected, data: voting, found: rest };
-    // The member that differed may just be down.
-    if (found.divergence !== undefined || found.complete) {
-      await this.#remember(afterComparison(this.#memory, found.divergence !== undefined));
-    }
-    return this.#include(found);
-  }
-
-  #include(found: Inspection): Observation {
-    for (const { text } of found.notices ?? []) this.emit({ event: "warned", text });
-    this.#inspected = { ...this.#inspected, found: together(this.#inspected.found, found) };
-    return this.#view.include(this.#inspected.found);
-  }
-
-  /** Inspects what a change depends on. Returns whether that has found something by which the change must be judged again. */
-  async #inspect(change: Change, seen: Observation, joiners: readonly HostNode[]): Promise<boolean> {
-    const [joining, voting] = [joiners.map((n) => n.name).join(), coverageOf(this.service, seen)];
-    const key = `${joining} ${voting}`;
-    const comparing = needsComparison(change, seen) && this.#inspected.data !== voting;
-    const checking = this.#inspected.network !== key && disturbs(change) && change.case !== "restart" &&
-      change.case !== "repairCrashed";
-    const [compared, network] = await Promise.all([
-      comparing ? this.#compare(seen) : undefined,
-      checking ? checkNetwork(this.service, seen, joiners, true) : undefined,
-    ]);
-    if (network !== undefined) {
-      this.#inspected = { ...this.#inspected, network: key };
-      this.#include(network);
-      if (network.refusal !== undefined) this.#unable.refuse(change, joining, network.refusal);
-    }
-    return (compared?.divergence ?? network?.blocked ?? network?.refusal) !== undefined;
   }
 
   async #remember(memory: Memory): Promise<void> {
@@ -267,22 +237,26 @@ class Loop {
   }
 
   #withSpares(seen: Observation): WithSpares {
+    return withSpares(this.#input(seen), this.configured.failback);
+  }
+
+  #input(seen: Observation): Input {
     const { clock } = this.service.outside;
     const { stabilizeMs, deadlineMs } = this.service.target.policy;
     // Waiting ends early enough to act on its result in the same run.
     const patience = Math.min(Math.max(2 * stabilizeMs, PATIENCE_MS), deadlineMs / 2);
     const patient = this.#waitingSince === undefined || clock.now() - this.#waitingSince < patience;
     const input = inputOf(this.configured, seen, this.#memory, patient, this.#window.removals);
-    return withSpares({
+    return {
       ...input,
       judge: this.#unable.judge(input.judge),
       startedInVain: this.#startedInVain,
       rebuild: this.#rebuild,
-    }, this.configured.failback);
+    };
   }
 
-  /** One change, or the reason why the run ends here. */
-  async #change(change: Change, seen: Observation): Promise<Ending | undefined> {
+  /** "locked" if a change may begin; else the end of the run, or undefined if the nodes must be checked again. */
+  async #lock(seen: Observation): Promise<Ending | "locked" | undefined> {
     const unwritten = this.#unwritten ?? await this.service.outside.store.trouble();
     if (unwritten !== undefined) return this.#refused([cannotRecord(unwritten)]);
     if (!this.#locked) {
@@ -298,20 +272,60 @@ class Loop {
         return undefined;
       }
     }
+    return "locked";
+  }
+
+  #scene(): Scene {
+    const { service: run, locks, lease, emit, stop, deadlineAt } = this;
+    return { run, view: this.#view, locks, lease, emit, stop, deadlineAt };
+  }
+
+  /** S18: takes the snapshot for a replacement that will soon be due. Returns whether to check again, or the end of the run. */
+  async #snapshotEarly(seen: Observation): Promise<Ending | boolean> {
+    const { service, target, failback } = this.service;
+    if (this.#hasSnapshotEarly || failback || this.#over()) return false;
+    const change = upcomingReplacement(this.#input(seen));
+    if (change === undefined) return false;
+    const desired = target.desired.map((n) => n.name === change.member.node ? change.node : n);
+    const steps = stepsFor(service, change, {
+      seen,
+      desired,
+      backup: target.policy.backup !== false,
+      joinTimeoutMs: 0,
+    });
+    const snapshot = snapshotStepsIn(steps);
+    if (snapshot.length === 0 || await reusedSnapshot(this.service, change, steps, this.#memory)) {
+      return false;
+    }
+    const locked = await this.#lock(seen);
+    if (locked !== "locked") return locked ?? true;
+    this.#hasSnapshotEarly = true;
+    if ((await this.#findings.compare(this.service, seen)).divergence !== undefined) return true;
+    const end = await takeSnapshotEarly(this.#scene(), snapshot, change.member.node ?? change.member.id);
+    this.#view.invalidate();
+    // After any other end, the replacement takes its own snapshot.
+    return end.kind === "failed" ? { outcome: "failed", why: failureText(end.failure) } : true;
+  }
+
+  /** One change, or the reason why the run ends here. */
+  async #change(change: Change, seen: Observation): Promise<Ending | undefined> {
+    const locked = await this.#lock(seen);
+    if (locked !== "locked") return locked;
     const { service, target, outside } = this.service;
     const grace = "node" in change && change.node !== undefined
       ? joinTimeLeft(this.#memory, seen, change.node.name, target.policy.joinTimeoutMs, outside.clock.wall())
       : target.policy.joinTimeoutMs;
     const backup = target.policy.backup !== false;
-    const steps = stepsFor(service, change, { seen, desired: target.desired, backup, joinTimeoutMs: grace });
-    const bad = badOrder(steps, backup && seen.state === "held") ??
+    const listed = stepsFor(service, change, { seen, desired: target.desired, backup, joinTimeoutMs: grace });
+    const steps = inRunOrder(listed, change, seen);
+    const bad = badOrder(listed, backup && seen.state === "held") ??
       joinsTooEarly(seen, steps.map((s) => s.effect));
     if (bad !== undefined) return this.#refused([bad]);
     const lost = await unfound(this.service, change, seen);
     if (lost !== undefined) return this.#unable.note(change, lost) ? undefined : this.#refused([lost]);
     const joiners = joinersOf(change);
     const isLate = joiners.length > 0 && mayOpenPorts(steps);
-    if (await this.#inspect(change, seen, isLate ? [] : joiners)) return undefined;
+    if (await this.#findings.inspect(this.service, change, seen, isLate ? [] : joiners)) return undefined;
     let late: Promise<Refusal | undefined> | undefined;
 
     const subject = subjectOf(change);
@@ -327,13 +341,8 @@ class Loop {
     });
     this.#view.concern(steps.flatMap(({ effect }) => "node" in effect ? [effect.node] : []));
     const end = await runSteps({
-      run: this.service,
-      view: this.#view,
-      locks: this.locks,
-      lease: this.lease,
-      emit: this.emit,
-      stop: this.stop,
-      deadlineAt: this.deadlineAt,
+      ...this.#scene(),
+      skipped: await reusedSnapshot(this.service, change, steps, this.#memory),
       dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
       reboot: {
         before: bootBefore(this.#memory, change, outside.clock.wall()),
@@ -384,8 +393,7 @@ class Loop {
     if (caseTraits(change.case).renewsData && "node" in change && change.node?.name === this.#rebuild) {
       this.#rebuild = undefined;
     }
-    this.#inspected = { found: {} };
-    this.#view.include({});
+    this.#findings.clear();
     this.emit({ event: "changeDone", case: change.case, subject, ms: outside.clock.now() - began });
     const key = completedKey(change);
     const times = (this.#completed.get(key) ?? 0) + 1;
@@ -397,7 +405,7 @@ class Loop {
         why: `${change.case} of ${subject} was completed ${times} times and is due again`,
       };
     }
-    // What was waited for in vain is not waited for again only because the locks have been taken.
+    // Only a completed change restarts a wait that has timed out; taking the locks does not.
     this.#waitingSince = undefined;
     if (disturbs(change)) await stabilize(this.service, this.#view, this.emit, this.stop, this.deadlineAt);
     return undefined;
@@ -457,7 +465,7 @@ class Loop {
       why: this.stop.aborted ? whyStopped(this.stop) : "policy.deadline has passed",
     };
   }
-  /** Who froze for so long that the lease is another's saw nothing that is worth a person's night: that one tells. */
+  /** Another manager took the lease while this one was frozen. That manager sends the alert. */
   async #takenOver(): Promise<Ending | undefined> {
     const hold = await this.lease.holds();
     return hold.kind === "lost" ? this.#yielded(hold.holder) : undefined;

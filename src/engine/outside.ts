@@ -43,6 +43,8 @@ export interface Store {
    * prunes older ones beyond `keep`; `drop` takes it away.
    */
   snapshot(kind: string): Promise<SnapshotFile>;
+  /** The wall clock of the newest verified snapshot of this kind. Undefined if there is none, or it cannot be read. */
+  newestSnapshot?(kind: string): Promise<number | undefined>;
   /** Opens a file of the management node to be read; throws where that cannot be. */
   open(path: string): Promise<SnapshotBytes & Disposable>;
 }

@@ -133,8 +133,10 @@ export interface Memory {
   readonly reboot?: { readonly change: string; readonly boot: string; readonly atMs: number };
   /** The removals of the last run that made any, and the wall clock at its start (S9). */
   readonly removals?: Removals & { readonly sinceMs: number };
-  /** By node: for how long its member has been seen down, and the wall clock of the last such check. */
-  readonly down?: Readonly<Record<string, { readonly forMs: number; readonly seenMs: number }>>;
+  /** By node: for how long its member has been seen down, and the wall clock of the first and of the last such check. */
+  readonly down?: Readonly<
+    Record<string, { readonly forMs: number; readonly sinceMs?: number; readonly seenMs: number }>
+  >;
   /** The wall clock of each recent replacement by a spare. */
   readonly replaced?: readonly number[];
   /** Tries by change, e.g. "repairCrashed:n2", with the wall clock of the last. */

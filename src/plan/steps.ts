@@ -19,6 +19,7 @@ import { quote, renderCommand } from "../playbook/render.ts";
 import type { Step } from "../playbook/step.ts";
 import { whereText } from "../playbook/where.ts";
 import { isFuture } from "../rules/project.ts";
+import { inRunOrder } from "../rules/s18_snapshot.ts";
 import { stoppedBy } from "../rules/s29_dependents.ts";
 import { outcome } from "./outcome.ts";
 import { stepsFor } from "./chores.ts";
@@ -38,7 +39,7 @@ export function planChange(
     joinTimeoutMs: target.policy.joinTimeoutMs,
   });
   let now = seen;
-  const planned = steps.map((step): PlannedStep => {
+  const planned = inRunOrder(steps, change, seen).map((step): PlannedStep => {
     const skip = isDone(step, now);
     const text = planStep(step, now, service, target);
     const stops = skip ? [] : stoppedBy(step.effect, now);

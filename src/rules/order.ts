@@ -6,7 +6,7 @@
  *   ready first; and the initial-cluster list is written after the registration, from the live list. A node that tries whether
  *   it can start does so before any member gives its seat up for it.
  * - S16 fence before the irreversible: data is set aside only after its process is stopped and cannot come back.
- * - S18 one snapshot for a membership change, fetched before it.
+ * - S18 one snapshot for a membership change, fetched before it. `s18_snapshot.ts` may then postpone or reuse it.
  *
  * @module
  */

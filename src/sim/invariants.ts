@@ -35,6 +35,10 @@ export class Deeds {
   /** In this change: a snapshot was fetched, somebody was promoted. */
   snapshot = false;
   promoted = false;
+  /** In this change the members were changed without a snapshot, so one has to follow. */
+  owesSnapshot = false;
+  /** When its manager last stored a snapshot, in this run or an earlier one. */
+  storedAt = -Infinity;
   removed = 0;
   voters = 0;
   /** When it last looked at a host. */
@@ -84,7 +88,7 @@ export function begins(w: World, by: Deeds, kind: Case, subject: string): void {
   by.joiner = kind === "add" ? subject : by.successor;
   by.outset = outsetOf(w, by);
   by.retires = kind === "retire" ? w.host(subject).volume.disk : undefined;
-  by.snapshot = by.promoted = false;
+  by.snapshot = by.promoted = by.owesSnapshot = false;
   by.voters = Math.max(by.voters, votersOf(w.record() ?? []).length);
 }
 
@@ -92,6 +96,9 @@ export function begins(w: World, by: Deeds, kind: Case, subject: string): void {
 export function completes(w: World, by: Deeds): void {
   if (by.case !== undefined && disturbing.includes(by.case)) by.disturbed = w.time.now;
   judgeProgress(w, by, `the change ${by.case}`);
+  if (by.owesSnapshot && !by.snapshot) {
+    w.violate("a postponed snapshot is taken", `${by.case} ends without one`);
+  }
   const left = by.retires && [...w.hosts.values()].find((h) => h.volume.disk === by.retires);
   if (left !== undefined && known(w)) {
     w.violate("who was removed does not come back", `${left.name} is retired, and still holds its data`);
@@ -160,9 +167,7 @@ export function changesMembers(
   if (unstarted !== undefined && !before.some((m) => m.id === unstarted.id && m.role === "voter")) {
     w.violate("no voter that never started", `${what} makes ${unstarted.id} a voter before it runs`);
   }
-  if (by.target.policy.backup !== false && !by.snapshot) {
-    w.violate("the members change only after a snapshot", what);
-  }
+  if (by.target.policy.backup !== false && !by.snapshot) judgeWithoutSnapshot(w, by, what, gone);
   if (gone?.id === leader.id && mustHandOver(w, had)) {
     w.violate("the leader hands over first", what);
   }
@@ -174,6 +179,15 @@ export function changesMembers(
     by.promoted = true;
     by.removed = Math.max(0, by.removed - 1);
   }
+}
+
+/** S18: only a repair may come before its snapshot, and the replacement of a dead member may use a recent one. */
+function judgeWithoutSnapshot(w: World, by: Deeds, what: string, gone: RecordedMember | undefined): void {
+  const isRecent = w.time.now - by.storedAt <= 3_600_000 + by.target.policy.deadlineMs;
+  if (by.case === "replace" && by.target.spares !== undefined && isRecent) return;
+  // `judgeGoing` checks that a member which is repaired as wiped has no data.
+  if (by.case === "repairWiped" || (by.case === "add" && gone === undefined)) by.owesSnapshot = true;
+  else w.violate("the members change only after a snapshot", what);
 }
 
 const serves = (w: World, leader: Peer, m: RecordedMember): boolean =>

@@ -37,6 +37,8 @@ export class Manager {
   memory: Memory = { attempts: {} };
   clockMs = 1_700_000_000_000;
   busy = false;
+  /** Its newest verified snapshot, by the true time and by its own clock. */
+  stored: { readonly at: number; readonly wallMs: number } | undefined;
   /** How many of its runs failed at each change since all was last well. */
   readonly failed = new Map<string, number>();
   constructor(readonly name: string) {}
@@ -63,6 +65,7 @@ export class Run {
     readonly mayTouch: (host: Host) => boolean,
   ) {
     this.deeds = new Deeds(`${manager.name}:${id}`, target);
+    this.deeds.storedAt = manager.stored?.at ?? -Infinity;
   }
 
   readonly #died = Promise.withResolvers<undefined>();
@@ -139,9 +142,16 @@ export class Run {
           path: kind,
           write: () => Promise.resolve(),
           sha256: () => "0".repeat(64),
-          keep: () => Promise.resolve(),
+          keep: () => {
+            manager.stored = {
+              at: this.deeds.storedAt = world.time.now,
+              wallMs: manager.clockMs + world.time.now,
+            };
+            return Promise.resolve();
+          },
           drop: () => Promise.resolve(),
         }),
+      newestSnapshot: () => Promise.resolve(manager.stored?.wallMs),
     };
     const fleet: Fleet = {
       run: (node) => this.move(Promise.resolve(unreachable(node, "nothing but checks is simulated"))),

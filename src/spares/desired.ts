@@ -10,13 +10,14 @@
  */
 import type { Input } from "../classify/input.ts";
 import { cannotJoin } from "../classify/membership.ts";
-import type { Verdict } from "../model/change.ts";
+import { classify } from "../classify/classify.ts";
+import type { Change, Verdict } from "../model/change.ts";
 import type { HostNode, Notice } from "../model/node.ts";
 import { memberOn, type Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
-import { isDown, withDowntime } from "./downtime.ts";
+import { isDown, snapshotLeadMs, withDowntime } from "./downtime.ts";
 import { recordedNodes, substituted, substitutionsIn } from "./substitution.ts";
 
 const DAY_MS = 86_400_000;
@@ -69,6 +70,21 @@ export function withSpares(i: Input, failback = false): WithSpares {
         ? { ...verdict, refusals: verdict.refusals.map((r) => explained(r, outlooks)) }
         : verdict,
   };
+}
+
+/** The replacement that will be due soon if nothing changes, so that its snapshot can be taken now (S18). Pure. */
+export function upcomingReplacement(
+  i: Input,
+): Extract<Change, { case: "replace" }> | undefined {
+  if (Object.keys(i.memory.down ?? {}).length === 0) return undefined;
+  const { policy } = i.target;
+  const replaceAfterMs = (policy.replaceAfterMs ?? 0) - snapshotLeadMs(policy);
+  const verdict = classify(
+    withSpares({ ...i, target: { ...i.target, policy: { ...policy, replaceAfterMs } } }).input,
+  );
+  return verdict.kind === "change" && verdict.change.case === "replace" && verdict.change.dead
+    ? verdict.change
+    : undefined;
 }
 
 function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook {

@@ -7,9 +7,11 @@
 import type { Input } from "../classify/input.ts";
 import { cannotJoin } from "../classify/membership.ts";
 import type { HostNode } from "../model/node.ts";
-import { memberOn, type Memory, neverStarted } from "../model/observation.ts";
+import { memberOn, type Memory, neverStarted, type Target } from "../model/observation.ts";
 import { heldByPerson, isStarting, startsInVain } from "../rules/node_fit.ts";
 import { dead } from "../rules/s05_health.ts";
+
+type Policy = Target["policy"];
 
 /** Checks that follow each other faster are not written down. */
 const RESOLUTION_MS = 1_000;
@@ -49,9 +51,25 @@ export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
     const isOpen = seen.state === "held" && memberOn(seen, node.name)?.health === "unknown";
     if (!counted && !(isOpen && known !== undefined)) return [];
     const more = counted ? Math.min(Math.max(gap, 0), Math.ceil(replaceAfterMs / 2)) : 0;
-    return [[node.name, { forMs: (known?.forMs ?? 0) + more, seenMs: wallMs }] as const];
+    const sinceMs = known?.sinceMs ?? wallMs;
+    return [[node.name, { forMs: (known?.forMs ?? 0) + more, sinceMs, seenMs: wallMs }] as const];
   });
   const isSame = entries.length === Object.keys(before).length &&
     entries.every(([n, one]) => before[n] === one);
   return isSame ? memory : { ...memory, down: Object.fromEntries(entries) };
+}
+
+/** The snapshot for a replacement is taken this long before the replacement is due (S18). */
+export const snapshotLeadMs = ({ replaceAfterMs = 0 }: Policy): number =>
+  Math.min(replaceAfterMs / 2, 900_000);
+
+/** The wall clock at which the next replacement, or its snapshot, is due. Infinity if none is ahead. */
+export function nextDue({ down = {} }: Memory, policy: Policy): number {
+  const { replaceAfterMs = 0 } = policy;
+  return Math.min(
+    ...Object.values(down).flatMap(({ forMs, seenMs }) =>
+      [replaceAfterMs - snapshotLeadMs(policy), replaceAfterMs].filter((at) => at > forMs)
+        .map((at) => seenMs + Math.max(at - forMs, RESOLUTION_MS))
+    ),
+  );
 }

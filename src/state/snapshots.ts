@@ -4,8 +4,8 @@
  * @module
  */
 import { join } from "node:path";
-import { reasonOf } from "./state_error.ts";
-import { snapshotsDir, StateError } from "./store.ts";
+import { snapshotsDir } from "./paths.ts";
+import { reasonOf, StateError } from "./state_error.ts";
 
 export interface SnapshotKept {
   readonly path: string;

@@ -4,7 +4,7 @@
  * @module
  */
 import { createHash } from "node:crypto";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { Memory } from "../model/observation.ts";
 import { syncDir, writeAll, writeAside } from "./atomic_write.ts";
 import { openSnapshot } from "./snapshot_file.ts";
@@ -12,8 +12,10 @@ import { fileIn } from "./journal.ts";
 import { lockFile } from "./lock_file.ts";
 import type { SnapshotFile, Store } from "../engine/outside.ts";
 import { reasonOf, StateError } from "./state_error.ts";
+import { fileNameOf, snapshotsDir } from "./paths.ts";
+import { listSnapshots } from "./snapshots.ts";
 
-export { StateError };
+export { fileNameOf, snapshotsDir, StateError };
 
 /**
  * The files of one service under a state directory. Nothing is made before it is needed, so that `plan` and `status`
@@ -43,13 +45,18 @@ export function fileStore(dir: string, service: string, backupDir?: string): Sto
     open: openSnapshot,
     async snapshot(kind) {
       await makeDir(snapshots);
-      return await snapshotFile(snapshots, kind.replaceAll(/[^A-Za-z0-9_.-]/g, "_"));
+      return await snapshotFile(snapshots, safeKind(kind));
+    },
+    async newestSnapshot(kind) {
+      const all = await listSnapshots(dir, service, backupDir).catch(() => []);
+      return all.find(({ path, unfinished }) =>
+        !unfinished && basename(path).startsWith(`${safeKind(kind)}-`)
+      )?.takenMs;
     },
   };
 }
 
-/** A name for a service's own file: none begins with a dot. */
-export const fileNameOf = (service: string): string => encodeURIComponent(service).replace(/^\./, "%2E");
+const safeKind = (kind: string): string => kind.replaceAll(/[^A-Za-z0-9_.-]/g, "_");
 
 /** What the file system refuses to write is trouble with the state directory. */
 async function written<T>(path: string, work: () => Promise<T>): Promise<T> {
@@ -84,12 +91,6 @@ async function troubleIn(dir: string, name: string): Promise<string | undefined>
     await Deno.remove(probe).catch(() => {});
   }
 }
-
-/** Where the snapshots of a service are. */
-export const snapshotsDir = (dir: string, service: string, backupDir?: string): string =>
-  backupDir === undefined
-    ? join(dir, "snapshots", fileNameOf(service))
-    : join(backupDir, fileNameOf(service));
 
 const makeDir = (path: string): Promise<void> => Deno.mkdir(path, { recursive: true, mode: 0o700 });
 

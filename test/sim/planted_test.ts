@@ -47,6 +47,8 @@ const quick: Readonly<Record<string, RegExp>> = {
   [SELDOM]: /nothing runs on data/,
   "who was removed is not put away": /come back/,
   "the members are changed without a snapshot": /snapshot/,
+  "the snapshot is postponed although a member with data is removed": /only after a snapshot/,
+  "a postponed snapshot is never taken": /postponed snapshot/,
   "no lock is needed on a majority of the nodes": /one manager/,
   "a paused service is changed": /paused/,
 };

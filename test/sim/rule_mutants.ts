@@ -379,6 +379,18 @@ export const ruleMutants: readonly RuleMutant[] = [
   ),
   beyond(
     "S18",
+    "the snapshot is postponed although a member with data is removed",
+    ["test/unit/rules/snapshot_test.ts"],
+    rules("s18_snapshot")("if (!restores || removesData || separatesLanes", "if (separatesLanes"),
+  ),
+  beyond(
+    "S18",
+    "a postponed snapshot is never taken",
+    ["test/unit/rules/snapshot_test.ts"],
+    rules("s18_snapshot")("...snapshot.map(", "...snapshot.slice(2).map("),
+  ),
+  beyond(
+    "S18",
     "a snapshot counts whatever its hash",
     ["test/unit/engine/fetch_test.ts"],
     edit("src/engine/steps/download.ts", "if (ours !== theirs)", 'if (ours === "" && ours !== theirs)'),

@@ -28,7 +28,7 @@ export async function playSpares(subject: Subject, seed: number) {
     nodes.filter((n) => world.record()?.some((m) => m.peerUrls.includes(world.model.peerUrl(n))));
   /** When each host died for long. */
   const died = new Map<string, number>();
-  let runs = 0, replaced = 0, outcome = "";
+  let runs = 0, replaced = 0, reused = 0, outcome = "";
 
   const pass = async (ms: number, isOver = () => false) => {
     const until = world.time.now + ms;
@@ -56,6 +56,12 @@ export async function playSpares(subject: Subject, seed: number) {
       if (h.event === "changeStarted") {
         begins(world, run.deeds, h.case as Case, h.subject);
         judge(h.case, h.subject);
+      }
+      if (h.event === "stepSkipped" && h.step.id === "snapshot") {
+        reused++;
+        if (run.deeds.storedAt < Math.max(...died.values())) {
+          world.violate("a reused snapshot is newer than the death of the member", h.why);
+        }
       }
       if (h.event === "changeDone") completes(world, run.deeds);
       const line = told(h);
@@ -105,23 +111,26 @@ export async function playSpares(subject: Subject, seed: number) {
     }
     died.clear();
   }
-  return { violation: world.violation, trace: world.trace, replaced };
+  return { violation: world.violation, trace: world.trace, replaced, reused };
 }
 
 if (import.meta.main) {
   const [name = "", first = "1", last = first] = Deno.args;
   if (!isSubject(name)) throw new RangeError(`Name one of ${Object.keys(subjects).join(", ")}`);
   const subject = subjects[name]();
-  let replaced = 0, violations = 0;
+  let replaced = 0, reused = 0, violations = 0;
   for (let seed = Number(first); seed <= Number(last); seed++) {
     const played = await playSpares(subject, seed);
     replaced += played.replaced;
+    reused += played.reused;
     if (first === last) console.log(played.trace.join("\n"));
     if (played.violation) {
       console.log(`seed ${seed}: ${played.violation.invariant}: ${played.violation.story}`);
     }
     if (played.violation) violations++;
   }
-  console.log(`${name}: ${replaced} replacements were begun, ${violations} violations`);
+  console.log(
+    `${name}: ${replaced} replacements were begun, ${reused} with an earlier snapshot, ${violations} violations`,
+  );
   Deno.exit(violations === 0 ? 0 : 1);
 }

@@ -91,6 +91,10 @@ async function runStep(
   const { clock } = scene.run.outside;
   const began = clock.now();
   const { action } = step;
+  if (scene.skipped?.steps.includes(step)) {
+    scene.emit({ event: "stepSkipped", step: name, why: scene.skipped.why });
+    return { kind: "skipped" };
+  }
   const blocked = needsNetwork(step.effect) ? await scene.lateNetworkCheck?.() : undefined;
   const refusal = blocked ?? (scene.beforeStep && await scene.beforeStep(step.effect));
   if (refusal !== undefined) return { kind: "refused", refusal };

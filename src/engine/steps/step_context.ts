@@ -18,6 +18,7 @@ import type { ServiceRun } from "../outside.ts";
 import { lateValue } from "../../playbook/late_values.ts";
 import type { View } from "../facts/view.ts";
 import type { Effect } from "../../playbook/effect.ts";
+import type { Step } from "../../playbook/step.ts";
 
 export interface Scene {
   readonly run: ServiceRun;
@@ -32,6 +33,8 @@ export interface Scene {
   readonly dead?: string | undefined;
   /** `before`: the boot id at which an earlier run sent the reboot of this change. `note` stores it for the next run. */
   readonly reboot?: { readonly before: string | undefined; note(boot: string): Promise<void> };
+  /** Steps whose result exists already. */
+  readonly skipped?: { readonly steps: readonly Step[]; readonly why: string } | undefined;
   /** Asked before each step, which does not run after a refusal. */
   readonly beforeStep?: ((effect: Effect) => Promise<Refusal | undefined>) | undefined;
   /** Checks the network of the joining nodes, if that was left until the operator's own steps have run (S28). */

@@ -1,0 +1,81 @@
+/**
+ * What the inspections of one run have found since its last change. Each inspection is made once between two changes, and again
+ * if other voters serve by then (S27, S28).
+ *
+ * @module
+ */
+import { type Change, disturbs } from "../../model/change.ts";
+import type { Happening } from "../../model/event.ts";
+import type { HostNode } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Inspection } from "../../observe/observe.ts";
+import { needsComparison } from "../../rules/s27_diverged.ts";
+import type { ServiceRun } from "../outside.ts";
+import type { Unable } from "../steps/node_refusal.ts";
+import { checkNetwork, compareData, coverageOf, together } from "./inspection.ts";
+import type { View } from "./view.ts";
+
+export class Findings {
+  /** Which voters the last comparison covered, and which nodes the last network check. */
+  #data: string | undefined;
+  #network: string | undefined;
+  #found: Inspection = {};
+
+  /** `onCompared` gets the result of each comparison that proves something. */
+  constructor(
+    readonly view: View,
+    readonly unable: Unable,
+    readonly emit: (h: Happening) => void,
+    readonly onCompared: (isDiverged: boolean) => Promise<void>,
+  ) {}
+
+  /** Compares the members' data thoroughly, and returns the observation with the result. */
+  async compare(run: ServiceRun, seen: Observation): Promise<Observation> {
+    const voting = coverageOf(run, seen);
+    if (this.#data === voting) return seen;
+    const found = await compareData(run, this.view, seen);
+    const { divergence: _outdated, ...rest } = this.#found;
+    this.#data = voting;
+    this.#found = rest;
+    // The member that differed may just be down.
+    if (found.divergence !== undefined || found.complete) {
+      await this.onCompared(found.divergence !== undefined);
+    }
+    return this.#include(found);
+  }
+
+  /** Inspects what a change depends on. Returns whether that has found something by which the change must be judged again. */
+  async inspect(
+    run: ServiceRun,
+    change: Change,
+    seen: Observation,
+    joiners: readonly HostNode[],
+  ): Promise<boolean> {
+    const [joining, voting] = [joiners.map((n) => n.name).join(), coverageOf(run, seen)];
+    const key = `${joining} ${voting}`;
+    const comparing = needsComparison(change, seen) && this.#data !== voting;
+    const checking = this.#network !== key && disturbs(change) && change.case !== "restart" &&
+      change.case !== "repairCrashed";
+    const [compared, network] = await Promise.all([
+      comparing ? this.compare(run, seen) : undefined,
+      checking ? checkNetwork(run, seen, joiners, true) : undefined,
+    ]);
+    if (network !== undefined) {
+      this.#network = key;
+      this.#include(network);
+      if (network.refusal !== undefined) this.unable.refuse(change, joining, network.refusal);
+    }
+    return (compared?.divergence ?? network?.blocked ?? network?.refusal) !== undefined;
+  }
+
+  /** A change has made all findings obsolete. */
+  clear(): void {
+    this.#data = this.#network = undefined;
+    this.view.include(this.#found = {});
+  }
+
+  #include(found: Inspection): Observation {
+    for (const { text } of found.notices ?? []) this.emit({ event: "warned", text });
+    return this.view.include(this.#found = together(this.#found, found));
+  }
+}

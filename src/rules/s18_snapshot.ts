@@ -1,0 +1,51 @@
+/**
+ * S18: a member that has data is removed only after a verified snapshot exists. A snapshot must not delay a repair, because its
+ * duration grows with the database, and the cluster may tolerate no further failure meanwhile.
+ *
+ * - A change that removes no data, and restores redundancy, takes its snapshot last. It only adds a copy of the data. A snapshot
+ *   in parallel would load the disk of a voter that every write has to wait for.
+ * - The removal of a dead member can use a snapshot that was taken while that member was down. The snapshot follows a
+ *   linearizable read, so it holds every committed write that the member has.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { Memory, Observation } from "../model/observation.ts";
+import type { Step } from "../playbook/step.ts";
+
+/** An older snapshot is not reused. */
+const RECENT_MS = 3_600_000;
+
+/** The two steps that take and download the snapshot; none if the playbook does that in another way. */
+export function snapshotStepsIn(steps: readonly Step[]): readonly Step[] {
+  const at = steps.findIndex(({ id }) => id === "snapshot");
+  const pair = at < 0 ? [] : steps.slice(at, at + 2);
+  const isStandard = pair[1]?.id === "fetch-snapshot" && pair[1].action.do === "fetch" &&
+    pair.every(({ effect }) => effect.does === "nothing");
+  // An operator's steps may rely on the snapshot, for example to copy it to another site before a member is removed.
+  return isStandard && !steps.slice(Math.max(0, at - 1)).some(({ custom }) => custom) ? pair : [];
+}
+
+/** The steps in the order in which they run. Pure. */
+export function inRunOrder(steps: readonly Step[], change: Change, seen: Observation): readonly Step[] {
+  const snapshot = snapshotStepsIn(steps);
+  const wiped = change.case === "repairWiped" ? change.member.id : undefined;
+  const restores = wiped !== undefined ||
+    (change.case === "add" && seen.quorum.margin === 0 && seen.quorum.voters > 1);
+  const removesData = steps.some(({ effect }) => effect.does === "removes" && effect.member !== wiped);
+  if (!restores || removesData || separatesLanes(steps, snapshot)) return steps;
+  return [...steps.filter((s) => !snapshot.includes(s)), ...snapshot.map(({ lane: _, ...step }) => step)];
+}
+
+/** Without these steps, the lanes before and after them would run in parallel. */
+function separatesLanes(steps: readonly Step[], snapshot: readonly Step[]): boolean {
+  const at = steps.findIndex((s) => snapshot.includes(s));
+  return snapshot.some((s) => s.lane === undefined) && steps[at - 1]?.lane !== undefined &&
+    steps[at + 2]?.lane !== undefined;
+}
+
+/** Whether a snapshot of `takenMs` can serve as the snapshot of this change. Times are of the wall clock. */
+export function isReusable(takenMs: number, change: Change, memory: Memory, wallMs: number): boolean {
+  const down = change.case === "replace" && change.dead ? memory.down?.[change.member.node ?? ""] : undefined;
+  return takenMs >= (down?.sinceMs ?? Infinity) && takenMs <= wallMs && wallMs - takenMs <= RECENT_MS;
+}

@@ -32,8 +32,10 @@ function scriptFor(runs: readonly ServiceRun[], node: HostNode): string {
 export class ExitTrigger {
   /** The config and the node of each command that waits. */
   readonly #waiting = new Set<string>();
+  /** The same keys, where the last command ended because a member had exited. */
+  readonly #exited = new Set<string>();
 
-  constructor(readonly wake: (service: string) => void, readonly stop: AbortSignal) {}
+  constructor(readonly wake: (service: string, node: string) => void, readonly stop: AbortSignal) {}
 
   /** Waits on each node of these services that has no waiting command. */
   arm(runs: readonly (ServiceRun & { readonly configPath: string })[]): void {
@@ -44,11 +46,11 @@ export class ExitTrigger {
       const node = here[0]?.node;
       if (node === undefined || this.#waiting.has(key)) continue;
       this.#waiting.add(key);
-      this.#await(here.map(({ run }) => run), node).finally(() => this.#waiting.delete(key));
+      void this.#await(key, here.map(({ run }) => run), node).finally(() => this.#waiting.delete(key));
     }
   }
 
-  async #await(runs: readonly ServiceRun[], node: HostNode): Promise<void> {
+  async #await(key: string, runs: readonly ServiceRun[], node: HostNode): Promise<void> {
     if (runs[0] === undefined) return;
     const { fleet, clock } = runs[0].outside;
     while (!this.stop.aborted) {
@@ -61,7 +63,12 @@ export class ExitTrigger {
       if (said === "" && clock.now() - began > 1_000 * (PARTLY_S - 1)) continue;
       // A connection that is lost may be a host that has died. Where nothing runs, the next pass arms this again.
       const happened = reply.kind === "lost" || said === "exited";
-      if (happened && !this.stop.aborted) runs.forEach(({ service }) => this.wake(service.name));
+      // A member that was repaired may have exited again before this command began.
+      const isStillDown = this.#exited.delete(key) && said === "none";
+      if (said === "exited") this.#exited.add(key);
+      if ((happened || isStillDown) && !this.stop.aborted) {
+        runs.forEach(({ service }) => this.wake(service.name, node.name));
+      }
       return;
     }
   }

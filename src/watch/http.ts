@@ -24,12 +24,12 @@ export interface Page {
   readonly status?: number;
 }
 
-/** Serves these pages by their path. Throws if the address cannot be used. */
+/** Serves these pages by their path. Returns the error if the address cannot be used. */
 export function serve(
   address: Address,
   pages: Readonly<Record<string, () => Promise<Page>>>,
-): AsyncDisposable {
-  return Deno.serve({ ...address, onListen: () => {} }, async ({ method, url }) => {
+): AsyncDisposable | Error {
+  const answer = async ({ method, url }: Request): Promise<Response> => {
     const { pathname } = new URL(url);
     const page = Object.hasOwn(pages, pathname) ? pages[pathname] : undefined;
     if (page === undefined) return new Response(`try ${Object.keys(pages).join(", ")}\n`, { status: 404 });
@@ -41,5 +41,10 @@ export function serve(
       status,
       headers: { "content-type": `${type}; charset=utf-8`, "cache-control": "no-store" },
     });
-  });
+  };
+  try {
+    return Deno.serve({ ...address, onListen: () => {} }, answer);
+  } catch (error) {
+    return error instanceof Error ? error : new Error(String(error));
+  }
 }

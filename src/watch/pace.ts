@@ -6,36 +6,44 @@
 
 /** After a pass that did not end well, the first retry comes this soon. The pause then doubles up to the interval. */
 const RETRY_MS = 2_000;
-/** Triggers within this time count as flapping. */
+/** Exits of one member within this time count as flapping. */
 const FLAP_MS = 600_000;
 /** So many of them are answered at once. */
 const FREE_TRIGGERS = 3;
 
 export class Pace {
   #dueAt = -Infinity;
+  #isRunning = false;
   #failures = 0;
-  #triggers: readonly number[] = [];
+  /** By node: when its member has exited. */
+  readonly #exits = new Map<string, readonly number[]>();
 
   constructor(readonly intervalMs: number) {}
 
-  isDue(now: number): boolean {
-    return now >= this.#dueAt;
+  /** Milliseconds until the next pass; zero or less if it is due. */
+  dueIn(now: number): number {
+    return this.#dueAt - now;
   }
   began(): void {
     this.#dueAt = Infinity;
+    this.#isRunning = true;
   }
-  /** `isWell`: the service matches its config. */
-  ended(now: number, isWell: boolean): void {
-    this.#failures = isWell ? 0 : this.#failures + 1;
-    const pause = isWell ? this.intervalMs : RETRY_MS * 2 ** (this.#failures - 1);
-    this.#dueAt = Math.min(this.#dueAt, now + Math.min(pause, this.intervalMs));
+  /** `isHealthy`: the service matches its config. `latestMs`: the time until something is known to be due. */
+  ended(now: number, isHealthy: boolean, latestMs = Infinity): void {
+    this.#isRunning = false;
+    this.#failures = isHealthy ? 0 : this.#failures + 1;
+    const pause = isHealthy ? this.intervalMs : RETRY_MS * 2 ** (this.#failures - 1);
+    this.#dueAt = Math.min(this.#dueAt, now + Math.min(pause, this.intervalMs, latestMs));
   }
-  /** Something has happened. A member that flaps is answered later each time, at the latest after the interval. */
-  triggered(now: number): void {
+  /** The member on this node has exited. One that flaps is answered later each time, at the latest after the interval. */
+  triggered(now: number, node: string): void {
+    const recent = (this.#exits.get(node) ?? []).filter((at) => now - at < FLAP_MS);
     // A pass stops members itself. The check after it is cheap, and is no sign of flapping.
-    const isOwn = this.#dueAt === Infinity;
-    if (!isOwn) this.#triggers = [...this.#triggers.filter((at) => now - at < FLAP_MS), now];
-    const excess = this.#triggers.length - FREE_TRIGGERS;
+    const exits = this.#isRunning ? recent : [...recent, now];
+    this.#exits.set(node, exits);
+    const excess = exits.length - FREE_TRIGGERS;
+    // A refusal that has stood for long must not slow down the retries for a new fault.
+    if (excess <= 0 && !this.#isRunning) this.#failures = 0;
     this.#dueAt = Math.min(
       this.#dueAt,
       now + (excess <= 0 ? 0 : Math.min(1_000 * 2 ** excess, this.intervalMs)),

@@ -8,6 +8,8 @@ import { clock } from "../run/compose.ts";
 import type { Manager, Work } from "../run/manager.ts";
 import { ExitTrigger } from "./exit_trigger.ts";
 import { Pace } from "./pace.ts";
+import type { ServiceRun } from "../engine/outside.ts";
+import { nextDue } from "../spares/downtime.ts";
 import { StateError } from "../state/state_error.ts";
 
 const TICK_MS = 1_000;
@@ -33,17 +35,19 @@ export async function runPasses(
   const paces = new Map(runs.map(({ service }) => [service.name, new Pace(intervalMs)]));
   const busy = new Set<string>(), passes = new Set<Promise<void>>(), defects: unknown[] = [];
   let nap = new AbortController();
-  const trigger = new ExitTrigger((name) => {
-    paces.get(name)?.triggered(clock.now());
+  const trigger = new ExitTrigger((name, node) => {
+    paces.get(name)?.triggered(clock.now(), node);
     nap.abort();
   }, stop);
   const timed: Work = async (run, emit) => {
     const { name } = run.service;
+    const beganMs = clock.wall();
     let code = 1;
     try {
       return code = await work(stop)(run, emit);
     } finally {
-      paces.get(name)?.ended(clock.now(), code === 0);
+      const latestMs = code === 0 ? Infinity : await untilReplacement(run, beganMs);
+      paces.get(name)?.ended(clock.now(), code === 0, latestMs);
       if (!stop.aborted) trigger.arm(runs);
     }
   };
@@ -54,6 +58,7 @@ export async function runPasses(
   const regular = (async () => {
     while (regularly !== undefined && !stop.aborted) {
       await clock.sleep(intervalMs, stop);
+      if (stop.aborted) return;
       await regularly(manager, stop).catch((error) => {
         if (!(error instanceof StateError)) throw error;
         manager.settings.warn(error.message);
@@ -63,21 +68,36 @@ export async function runPasses(
   while (!stop.aborted) {
     if (!goesOn()) end.abort("the config has changed");
     const due = new Set(
-      [...paces].filter(([name, pace]) => !busy.has(name) && pace.isDue(clock.now())).map(([name]) => name),
+      [...paces].filter(([name, pace]) => !busy.has(name) && pace.dueIn(clock.now()) <= 0).map(([name]) =>
+        name
+      ),
     );
     if (due.size > 0 && !stop.aborted) {
       for (const name of due) {
         busy.add(name);
         paces.get(name)?.began();
       }
-      const onEnded = (name: string): void => void busy.delete(name);
+      const onEnded = (name: string): void => {
+        busy.delete(name);
+        nap.abort();
+      };
       const pass = manager.pass(timed, { stop, only: due, onEnded }).then(() => {}, failed).finally(() =>
         passes.delete(pass)
       );
       passes.add(pass);
     }
-    await clock.sleep(TICK_MS, (nap = new AbortController()).signal);
+    const pauses = [...paces].flatMap(([name, pace]) => busy.has(name) ? [] : pace.dueIn(clock.now()));
+    await clock.sleep(Math.min(TICK_MS, ...pauses), (nap = new AbortController()).signal);
   }
   await Promise.all([...passes, regular]);
   if (defects.length > 0) throw defects[0];
+}
+
+/** The time until a spare is due. What was due before the pass began is left to the ordinary retries. */
+async function untilReplacement({ target, outside }: ServiceRun, beganMs: number): Promise<number> {
+  if (target.spares === undefined) return Infinity;
+  // The pass itself reports a memory that cannot be read.
+  const memory = await outside.store.readMemory().catch(() => undefined);
+  const dueMs = memory === undefined ? Infinity : nextDue(memory, target.policy);
+  return dueMs > beganMs ? dueMs - clock.wall() : Infinity;
 }

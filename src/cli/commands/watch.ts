@@ -54,18 +54,27 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
   let read = await selectServices(cli, flags, names);
   if (typeof read === "number") return read;
   const dir = stateDir(cli, flags);
+  const state: Served = { isValid: true, configs: read.configs, dir };
+  const server = flags.listen && listen(flags.listen, state);
+  if (server instanceof Error) {
+    say(cli, flags, [[["red", "quorate: "], `cannot listen there: ${server.message}; name another address`]]);
+    return EXIT.failed;
+  }
+  await using _server = server;
   const report = reporter(cli, flags);
   const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
   using _watchdog = watchdog();
-  const state: Served = { isValid: true, configs: read.configs, dir };
+  const intervalMs = flags.every ?? 60_000;
+  let hasChangedSinceRead = false;
   try {
-    await using _server = flags.listen && listen(flags.listen, state);
     for (;;) {
       const { path, broken } = read;
       const configs = state.configs = flags.listen
         ? read.configs.map((one) => withMetrics(one, dir))
         : read.configs;
       const files = await filesOf(cli, path, configs), stamp = stampOf(files);
+      // The error may be in a file that only the new config names, so its correction changes none of `files`.
+      const rereadAt = state.isValid ? Infinity : clock.now() + intervalMs;
       const work = state.isValid ? apply : refuse(path);
       await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
       state.composed = composed;
@@ -79,26 +88,22 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
         warn,
       });
       await runPasses(manager, work, {
-        intervalMs: flags.every ?? 60_000,
+        intervalMs,
         stop: stop.signal,
-        goesOn: () => stampOf(files) === stamp,
+        goesOn: () => !hasChangedSinceRead && stampOf(files) === stamp && clock.now() < rereadAt,
         regularly: state.isValid ? rebootsOf(read) : undefined,
       });
       if (stop.signal.aborted) return EXIT.ok;
       // An editor may still be writing.
       await clock.sleep(200);
       (await import("../../run/extensions.ts")).own.modules.reload();
+      const before = stampOf(files);
       const next = await selectServices(cli, flags, names);
+      hasChangedSinceRead = stampOf(files) !== before;
       state.isValid = typeof next !== "number" && next.broken <= broken;
       if (typeof next !== "number" && state.isValid) read = next;
       if (!flags.quiet && state.isValid) report.say([[`quorate: read ${path} again`]]);
     }
-  } catch (error) {
-    if (!(error instanceof Deno.errors.AddrInUse || error instanceof Deno.errors.AddrNotAvailable)) {
-      throw error;
-    }
-    say(cli, flags, [[["red", "quorate: "], `cannot listen there: ${error.message}; name another address`]]);
-    return EXIT.failed;
   } finally {
     report.close();
     stop.close();
@@ -161,7 +166,7 @@ interface Served {
 /** However many people load the status page, the hosts are checked for it at most once in this time. */
 const PAGE_SECONDS = 10;
 
-function listen(address: Address, state: Served): AsyncDisposable {
+function listen(address: Address, state: Served): AsyncDisposable | Error {
   let page: { readonly at: number; readonly text: Promise<string> } | undefined;
   const render = async (): Promise<string> => {
     const glances = await Promise.all((state.composed?.runs() ?? []).map((run) => glanceAt(run, state.dir)));

@@ -3,8 +3,7 @@ import { addressOf } from "../../../src/watch/http.ts";
 import { Pace } from "../../../src/watch/pace.ts";
 
 /** How many seconds after `now` the next pass is due. */
-const dueIn = (pace: Pace, now: number) =>
-  Array.from({ length: 99 }).findIndex((_, s) => pace.isDue(now + s * 1000));
+const dueIn = (pace: Pace, now: number) => pace.dueIn(now) / 1000;
 const pass = (pace: Pace, now: number, isWell: boolean) => {
   pace.began();
   pace.ended(now, isWell);
@@ -23,7 +22,7 @@ Deno.test("a member that flaps is answered later each time, and at once again af
   const pace = new Pace(60_000);
   const delays = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 700].map((second) => {
     pass(pace, second * 1000, true);
-    pace.triggered(second * 1000);
+    pace.triggered(second * 1000, "n1");
     return dueIn(pace, second * 1000);
   });
   assert.deepEqual(delays, [0, 0, 0, 2, 4, 8, 16, 32, 60, 60, 0]);
@@ -32,9 +31,28 @@ Deno.test("a member that flaps is answered later each time, and at once again af
 Deno.test("a trigger during a pass is not lost", () => {
   const pace = new Pace(60_000);
   pace.began();
-  pace.triggered(0);
+  for (let exits = 0; exits < 9; exits++) pace.triggered(0, "n1");
   pace.ended(5, true);
-  assert.ok(pace.isDue(5));
+  assert.ok(pace.dueIn(5) <= 0);
+});
+
+Deno.test("a member that flaps does not delay the repair of another", () => {
+  const pace = new Pace(60_000);
+  pass(pace, 0, true);
+  for (let exits = 0; exits < 9; exits++) pace.triggered(0, "n1");
+  pass(pace, 0, true);
+  pace.triggered(0, "n2");
+  assert.equal(dueIn(pace, 0), 0);
+});
+
+Deno.test("after a long refusal, a new fault is retried soon, and a spare that is due is not late", () => {
+  const pace = new Pace(60_000);
+  for (let passes = 0; passes < 9; passes++) pass(pace, 0, false);
+  pace.began();
+  pace.ended(0, false, 7_000);
+  assert.equal(dueIn(pace, 0), 7);
+  pace.triggered(0, "n1");
+  assert.equal(pass(pace, 0, false), 2);
 });
 
 Deno.test("--listen with a bare port means loopback", () => {

@@ -1,25 +1,20 @@
 /** Spares and `quorate watch` on real hosts. With `--long`: all three services, under a timer and under `watch`. */
 import assert from "node:assert/strict";
-import { parse, stringify } from "yaml";
+import { parse } from "yaml";
 import { until } from "../../lab/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Site } from "./kit.ts";
 import type { Managed } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
+import { editService } from "./spares_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const THREE = ["n1", "n2", "n3"];
 const LIMIT_MS = 150_000;
 
-function edit(config: string, change: (service: Record<string, unknown>) => void) {
-  const all = parse(Deno.readTextFileSync(config));
-  change(Object.values<Record<string, unknown>>(all.services)[0]!);
-  Deno.writeTextFileSync(config, stringify(all));
-}
-
 async function withSpare(site: Managed) {
   const config = await site.config(THREE, { policy: { replaceAfter: "4s" } });
-  edit(config, (service) => service.spares = ["n4"]);
+  editService(config, (service) => service.spares = ["n4"]);
   await site.apply(config);
   return config;
 }
@@ -83,7 +78,7 @@ async function underWatch(site: Managed) {
   await site.mustBe("n1", "n2", "n4");
 
   await site.lab.boot("n3");
-  edit(config, (service) => service.spares = ["n4"]);
+  editService(config, (service) => service.spares = ["n4"]);
   await ends("converged", '"changeDone","case":"retire"');
   await site.mustBe("n1", "n2", "n4");
   watch.kill("SIGTERM");

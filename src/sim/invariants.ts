@@ -185,8 +185,8 @@ export function changesMembers(
 function judgeWithoutSnapshot(w: World, by: Deeds, what: string, gone: RecordedMember | undefined): void {
   const isRecent = w.time.now - by.storedAt <= 3_600_000 + by.target.policy.deadlineMs;
   if (by.case === "replace" && by.target.spares !== undefined && isRecent) return;
-  // `judgeGoing` checks that a member which is repaired as wiped has no data.
-  if (by.case === "repairWiped" || (by.case === "add" && gone === undefined)) by.owesSnapshot = true;
+  // `judgeGoing` checks that a member which is repaired as wiped has no data. A join that fails removes its learner.
+  if (by.case === "repairWiped" || (by.case === "add" && gone?.role !== "voter")) by.owesSnapshot = true;
   else w.violate("the members change only after a snapshot", what);
 }
 

@@ -24,7 +24,10 @@ export function isDown(i: Input, node: HostNode): boolean {
   const member = memberOn(i.seen, node.name), facts = i.seen.nodes[node.name];
   if (i.seen.state !== "held" || i.seen.conflicts.length > 0 || facts === undefined) return false;
   if (facts.hold !== undefined) return false;
-  if (facts.reached && heldByPerson(node, facts, member === undefined ? "masked" : "stopped")) return false;
+  // On a reinstalled host the unit is disabled although no operator has stopped the member.
+  const isReinstalled = facts.latch === "none" && facts.data.state !== "present";
+  const hold = member === undefined || isReinstalled ? "masked" : "stopped";
+  if (facts.reached && heldByPerson(node, facts, hold)) return false;
   if (member === undefined) return cannotJoin(i, node) !== undefined;
   const isLoading = isStarting(facts) && !startsInVain(facts);
   return dead(member) && member.role === "voter" && !neverStarted(member) && !member.diverged && !isLoading;

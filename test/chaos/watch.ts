@@ -59,7 +59,7 @@ async function healed(what: string): Promise<readonly string[]> {
     if (members !== undefined) return members;
   }
   throw new Error(
-    `The cluster did not heal after: ${what}\n${watch.stdout().slice(-8_000)}${watch.stderr()}`,
+    `The cluster did not heal after: ${what}\n${watch.stdout().slice(-3_000)}${watch.stderr()}`,
   );
 }
 

@@ -40,9 +40,9 @@ export interface Store {
   trouble(): Promise<string | undefined>;
   /**
    * Opens a place for a snapshot: pieces are written aside; `keep` gives it its name once its hash is verified and
-   * prunes older ones beyond `keep`; `drop` takes it away.
+   * prunes older ones beyond `keep`; `drop` takes it away. With `isHashed` false, its `sha256` is not used.
    */
-  snapshot(kind: string): Promise<SnapshotFile>;
+  snapshot(kind: string, isHashed?: boolean): Promise<SnapshotFile>;
   /** The wall clock of the newest verified snapshot of this kind. Undefined if there is none, or it cannot be read. */
   newestSnapshot?(kind: string): Promise<number | undefined>;
   /** Opens a file of the management node to be read; throws where that cannot be. */
@@ -77,6 +77,8 @@ export interface Outside {
   readonly leases?: Leases;
   /** Gives clients the addresses of these members, and returns why that failed. Left out: the config has no `publish:`. */
   publish?(members: readonly Member[]): Promise<string | undefined>;
+  /** The size of the service's data on a node, for reports of progress. Undefined if it cannot be measured. */
+  readonly dataBytes?: (node: string) => Promise<number | undefined>;
   /** A fresh one-time token: 128 random bits in hex. */
   token(): string;
   /** "host:pid", written into locks. */

@@ -88,12 +88,27 @@ export interface Fleet {
   run(node: string, script: string, options: { readonly timeoutMs: number }): Promise<Reply>;
   /** Opens a shell on a node that holds `flock` on `lockPath` (made if missing) without waiting for it. */
   lock(node: string, lockPath: string): Promise<SessionReply>;
-  /** Reads a file on a node as root and hands it on in pieces; resolves when every piece has been taken. */
+  /**
+   * Reads a file on a node as root and hands it on in pieces; resolves when every piece has been taken. A piece is valid only
+   * until the sink is done with it. `isLarge`: the file is worth a connection of its own.
+   */
   fetch(
     node: string,
     path: string,
     sink: (piece: Uint8Array) => void | Promise<void>,
-    options: { readonly timeoutMs: number },
+    options: { readonly timeoutMs: number; readonly isLarge?: boolean },
   ): Promise<Reply>;
+  /** The size of a file on a node in bytes; undefined if it cannot be read. */
+  sizeOf?(node: string, path: string): Promise<number | undefined>;
+  /** Streams a large file to a node as root. Undefined if that is not possible; then nothing was sent. */
+  upload?(
+    node: string,
+    path: string,
+    pieces: AsyncIterable<Uint8Array>,
+    options: { readonly timeoutMs: number },
+  ): Promise<Reply | undefined>;
   close(): Promise<void>;
 }
+
+/** From this size on, a transfer saves more time than a further login costs. */
+export const LARGE_FILE = 32 * 1024 ** 2;

@@ -15,6 +15,8 @@ import type { Backups } from "../tasks/backup/records.ts";
 import { scheduleOf } from "../tasks/backup/schedule.ts";
 import { backupsOf } from "../tasks/backup/setup.ts";
 import { withBackupTask } from "../tasks/backup/task.ts";
+import { placedAt } from "../playbook/placement.ts";
+import { dataSize } from "./data_size.ts";
 import { here } from "./local_exec.ts";
 import { leasesOf } from "./leases.ts";
 import { bind } from "./registry.ts";
@@ -67,7 +69,19 @@ export function compose(
         const { backup } = target.policy;
         const store = fileStore(stateDir, service.name, backup === false ? undefined : backup.dir);
         const leases = around.leases?.of(one);
-        const outside = { fleet, checks, here, clock, token, holder, store, ...(leases && { leases }) };
+        const dataBytes = (node: string) =>
+          dataSize(fleet, node, placedAt(service, target.nodes, node).dataDir);
+        const outside = {
+          fleet,
+          dataBytes,
+          checks,
+          here,
+          clock,
+          token,
+          holder,
+          store,
+          ...(leases && { leases }),
+        };
         const publish = one.publish && { publish: publisher(one.publish, target, stateDir) };
         const backups = backupsOf({ config, service: one }, stateDir, ssh);
         const run = {

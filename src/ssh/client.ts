@@ -27,7 +27,15 @@ export interface Connection {
    * the node got no byte of its standard input.
    */
   exec(command: string, taker: Taker, timeoutMs: number): Promise<Channel>;
+  /** Starts a command as a process of `ssh`, whose pipes carry its data. Only the system's `ssh` has this. */
+  spawn?(command: string): Promise<Spawned>;
   close(): Promise<void>;
+}
+
+/** A command in a process of `ssh`. The exit code 255 means that the connection has failed. */
+export interface Spawned {
+  readonly process: Deno.ChildProcess;
+  kill(): void;
 }
 
 /** Where the output goes. While a returned promise is pending, no more stdout is read. */

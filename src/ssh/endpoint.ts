@@ -53,6 +53,8 @@ export interface Endpoint {
   readonly given: SshSettings;
   /** The login name where neither the config nor ssh_config has one, if it is not the local user's. */
   readonly userElse: string | undefined;
+  /** The connection only carries one large file. */
+  readonly isForTransfer?: true;
   /** What ssh_config says. */
   readonly options: SshOptions;
 }

@@ -5,12 +5,13 @@
  */
 import { hostname } from "node:os";
 import { type Endpoint, findEndpoint, readSurroundings, type Surroundings } from "./endpoint.ts";
+import { overPipes, type Spawn, uploadFile } from "./bulk.ts";
 import { fetchFile } from "./download.ts";
 import { type Limit, limit } from "./limit.ts";
 import { type Line, Lines, type Told } from "./pool.ts";
 import { takeLock } from "./lock_session.ts";
 import { type Manner, runScript } from "./exec.ts";
-import { isTrouble, unreachable } from "./trouble.ts";
+import { isTrouble, shellWord, unreachable } from "./trouble.ts";
 import type { Connection } from "./client.ts";
 import type { Fleet, Reply, SessionReply, Trouble } from "../model/fleet.ts";
 import type { SshTarget } from "./settings.ts";
@@ -101,13 +102,54 @@ class SshFleet implements Fleet {
     name: string,
     path: string,
     sink: (piece: Uint8Array) => void | Promise<void>,
-    { timeoutMs }: { readonly timeoutMs: number },
+    { timeoutMs, isLarge = false }: { readonly timeoutMs: number; readonly isLarge?: boolean },
   ): Promise<Reply> {
     const node = this.#node(name);
     const ms = Math.max(1, timeoutMs);
-    return replied(
-      await node.runs(() => this.#use(node, (connection, how) => fetchFile(connection, path, sink, ms, how))),
+    const over = (connection: Connection, how: Manner) => fetchFile(connection, path, sink, ms, how);
+    const piped = isLarge
+      ? await this.#transfer(node, (spawn, how, connection) => over(overPipes(connection, spawn), how))
+      : undefined;
+    return piped ?? replied(await node.runs(() => this.#use(node, over)));
+  }
+
+  async sizeOf(name: string, path: string): Promise<number | undefined> {
+    const reply = await this.run(name, `wc -c <${shellWord(path)}`, { timeoutMs: SEARCH_MS });
+    const bytes = reply.kind === "exited" ? parseInt(new TextDecoder().decode(reply.stdout)) : NaN;
+    return Number.isNaN(bytes) ? undefined : bytes;
+  }
+
+  async upload(
+    name: string,
+    path: string,
+    pieces: AsyncIterable<Uint8Array>,
+    { timeoutMs }: { readonly timeoutMs: number },
+  ): Promise<Reply | undefined> {
+    if (path.includes("\n")) return undefined;
+    return await this.#transfer(
+      this.#node(name),
+      (spawn, { become }) => uploadFile(spawn, path, pieces, timeoutMs, become),
     );
+  }
+
+  /** Does work with processes of the system's `ssh`. Undefined if that is not possible; then nothing was transferred. */
+  async #transfer(
+    node: Node,
+    work: (spawn: Spawn, manner: Manner, connection: Connection) => Promise<Reply | Trouble>,
+  ): Promise<Reply | undefined> {
+    const done = await node.runs(() =>
+      this.#use(node, async (kept, manner, endpoint) => {
+        // A further login might need another touch of a security key.
+        const connection = kept.spawn === undefined ? await this.#lines.forTransfer(endpoint) : kept;
+        try {
+          const spawn = connection?.spawn?.bind(connection);
+          return { reply: connection && spawn && await work(spawn, manner, connection) };
+        } finally {
+          if (connection !== kept) await connection?.close();
+        }
+      })
+    );
+    return isTrouble(done) || done.reply === undefined || isTrouble(done.reply) ? undefined : done.reply;
   }
 
   renew(): void {
@@ -136,7 +178,7 @@ class SshFleet implements Fleet {
   /** Does work that sends something to a node; a trouble that it gives says that nothing was sent. */
   async #use<T extends object>(
     node: Node,
-    work: (connection: Connection, manner: Manner) => Promise<T | Trouble>,
+    work: (connection: Connection, manner: Manner, endpoint: Endpoint) => Promise<T | Trouble>,
   ): Promise<T | Trouble> {
     const { name, host, ssh } = node.target;
     node.endpoint ??= findEndpoint(host, ssh, this.#surroundings());
@@ -150,7 +192,7 @@ class SshFleet implements Fleet {
       const kept = line.current !== undefined;
       const connection = await line.connection();
       if (isTrouble(connection)) return connection;
-      const done = await work(connection, manner);
+      const done = await work(connection, manner, endpoint);
       if (!isTrouble(done) || done.code !== "unreachable") return done;
       // Others got the sessions of a full connection, so fewer compete for those of the next one.
       const again = connection.gone === undefined

@@ -7,11 +7,11 @@
 import { Buffer } from "node:buffer";
 import { agentKeys } from "./agent.ts";
 import { readCertificate, readCertificateFile } from "./certificate.ts";
-import type { Channel, Connection, Taker } from "./client.ts";
+import type { Channel, Connection, Spawned, Taker } from "./client.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { Masters } from "./masters.ts";
 import { Mux } from "./mux.ts";
-import { masterArgs, masterConfig, type Place } from "./openssh_args.ts";
+import { commandArgs, masterArgs, masterConfig, type Place } from "./openssh_args.ts";
 import { type Clues, OWN_FOLDER, troubleOf } from "./openssh_errors.ts";
 import { messageOf } from "./trouble.ts";
 import { Seats } from "./session_slots.ts";
@@ -181,6 +181,11 @@ export class OpenSsh implements Connection {
     const channel = this.#mux.exec(command, taker);
     channel.released.then((how) => how === "refused" ? this.#seats.refused() : this.#seats.free());
     return await channel.begun(timeoutMs);
+  }
+
+  async spawn(command: string): Promise<Spawned> {
+    const process = await this.#warden.start(commandArgs(this.place, command), ENGLISH);
+    return { process, kill: () => this.#warden.end(process) };
   }
 
   async close(): Promise<void> {

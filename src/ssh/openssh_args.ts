@@ -60,6 +60,8 @@ export function masterConfig(
     `Include ${quoted(`${home}/.ssh/config`)}`,
     "Include /etc/ssh/ssh_config",
     "Host *",
+    // With AES instructions this takes a third of the CPU time of the default, ChaCha20. `^` needs OpenSSH 8.2.
+    ...(endpoint.isForTransfer ? ["Ciphers ^aes128-gcm@openssh.com"] : []),
     ...(endpoint.userElse === undefined ? [] : [`User ${quoted(endpoint.userElse)}`]),
     ...defaults.map((path) => `IdentityFile ${quoted(path)}`),
     `UserKnownHostsFile ${quoted(`${home}/.ssh/known_hosts`)} ${quoted(`${home}/.ssh/known_hosts2`)}`,
@@ -97,14 +99,24 @@ export function masterArgs(endpoint: Endpoint, place: Place, via: Place | undefi
 }
 
 /**
- * Arguments for a TCP connection from the server to another host. `ProxyCommand=false` is there for the case that the
- * master's connection is gone: without it, this `ssh` would open a connection of its own, which the warden does not know.
+ * Arguments for an `ssh` that uses the master's connection. `ProxyCommand=false` is there for the case that this
+ * connection is gone: without it, this `ssh` would open a connection of its own, which the warden does not know.
  */
-const throughArgs = ({ socket }: Place): readonly string[] => [
+const sharingArgs = ({ socket }: Place): readonly string[] => [
   ...["ssh", "-F", "none", "-S", socket, "-T"],
   ...["-o", "BatchMode=yes", "-o", "LogLevel=ERROR", "-o", "ProxyCommand=false"],
-  ...["-W", "[%h]:%p", "--", "hop"],
 ];
+
+/** Arguments for a TCP connection from the server to another host. */
+const throughArgs = (
+  place: Place,
+): readonly string[] => [...sharingArgs(place), "-W", "[%h]:%p", "--", "hop"];
+
+/** Arguments for a command on the server. */
+export const commandArgs = (
+  place: Place,
+  command: string,
+): readonly string[] => [...sharingArgs(place), "--", "node", command];
 
 /** As ssh_config takes a path: tokens are expanded, and quotes keep blanks. */
 const quoted = (path: string): string => `"${path.replaceAll("%", "%%").replace(/["\\]/g, "\\$&")}"`;

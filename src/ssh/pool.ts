@@ -99,6 +99,8 @@ export class Lines {
   readonly #hosts = new HostKeys();
   readonly #chooser = new Chooser(this.#hosts);
   readonly #choices = new Map<string, Promise<Choice>>();
+  /** The endpoints at which the system's `ssh` has failed to connect for a transfer. */
+  readonly #withoutTransfers = new Set<string>();
   readonly #told: Told;
   readonly #builtIn: Network<BuiltIn>;
   readonly #openSsh: Network<OpenSsh>;
@@ -129,6 +131,17 @@ export class Lines {
   /** A new line to a node. */
   to(endpoint: Endpoint): Line {
     return new Line(() => this.#open(endpoint));
+  }
+
+  /** A connection of the system's `ssh` for one large file, which the caller closes. Undefined if `ssh` cannot connect. */
+  async forTransfer(endpoint: Endpoint): Promise<Connection | undefined> {
+    const id = JSON.stringify(endpoint);
+    if (endpoint.given.client === "built-in" || this.#withoutTransfers.has(id)) return undefined;
+    const opened = await this.#openSsh.open({ ...endpoint, isForTransfer: true });
+    if (!isTrouble(opened)) return opened;
+    // A server that counts refused logins should see only one.
+    if (opened.code !== "unreachable") this.#withoutTransfers.add(id);
+    return undefined;
   }
 
   async close(): Promise<void> {

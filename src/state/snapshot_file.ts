@@ -3,13 +3,19 @@
  *
  * @module
  */
-import { createHash } from "node:crypto";
+import { createHash, type Hash } from "node:crypto";
 import type { SnapshotBytes } from "../playbook/snapshot.ts";
 
 const PIECE = 1024 * 1024;
 
-/** Opens a file to be read from wherever it is asked for. */
-export async function openSnapshot(path: string): Promise<SnapshotBytes & Disposable> {
+/** The SHA-256 of the first bytes of a file, which can be continued. */
+export interface HashedPrefix {
+  readonly bytes: number;
+  readonly hash: Hash;
+}
+
+/** Opens a file to be read from wherever it is asked for. `prefix` saves hashing those bytes again. */
+export async function openSnapshot(path: string, prefix?: HashedPrefix): Promise<SnapshotBytes & Disposable> {
   const file = await Deno.open(path);
   const { size } = await file.stat();
   const read = async (at: number, length: number, into?: Uint8Array): Promise<Uint8Array> => {
@@ -27,8 +33,9 @@ export async function openSnapshot(path: string): Promise<SnapshotBytes & Dispos
     size,
     read,
     async sha256(length) {
-      const hash = createHash("sha256"), buffer = new Uint8Array(PIECE);
-      for (let at = 0; at < length; at += PIECE) {
+      const known = prefix !== undefined && prefix.bytes <= length ? prefix : undefined;
+      const hash = known?.hash.copy() ?? createHash("sha256"), buffer = new Uint8Array(PIECE);
+      for (let at = known?.bytes ?? 0; at < length; at += PIECE) {
         hash.update(await read(at, Math.min(PIECE, length - at), buffer));
       }
       return hash.digest("hex");

@@ -22,6 +22,7 @@ import type { ServiceRun } from "../outside.ts";
 import { putFile } from "./upload.ts";
 import { resolveWhere } from "../../playbook/late_values.ts";
 import { type AppliedEffect, learns } from "../facts/fact_cache.ts";
+import { type Progress, progressOf } from "./progress.ts";
 import { saysNo } from "./node_refusal.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 import { followers, whomItConcerns } from "../facts/refresh_scope.ts";
@@ -106,7 +107,7 @@ export async function act(
     // They are counted for its promotion, and looked at while it starts.
     if (learns(step.effect, view.newest)) void view.see(followers(view.newest), JUST_NOW_MS);
     const marked = rebooted === on ? withRebootMark(text) : text;
-    const first = await send(scene, step, action, session, marked, source);
+    const first = await send(scene, step, action, session, marked, source, progressOf(scene, name));
     if (rebooted !== undefined && maybeRebooting(first)) {
       return await untilRebooted(scene, rebooted, boot) ?? done(scene, step, name, began, undefined);
     }
@@ -330,10 +331,11 @@ async function send(
   session: Session | undefined,
   text: string,
   source: Source | "none",
+  progress: Progress,
 ): Promise<Reply> {
   if (session === undefined) return await scene.run.outside.here(text, { timeoutMs: step.timeoutMs });
-  if (action.do === "fetch") return await fetchFile(scene.run, session, action, step.timeoutMs);
-  if (action.do === "put") return await putFile(scene.run, session, action, step.timeoutMs);
+  if (action.do === "fetch") return await fetchFile(scene.run, session, action, step.timeoutMs, progress);
+  if (action.do === "put") return await putFile(scene.run, session, action, step.timeoutMs, progress);
   const { clock } = scene.run.outside;
   const latest = clock.now() + NOT_AFTER_MS;
   const own = script(text, scene.run, session.node);

@@ -1,13 +1,14 @@
 /**
- * Downloads a snapshot to the management node (S18), and verifies it against the hash that the node computed.
+ * Downloads a snapshot to the management node (S18), and verifies it against the checksum that the node computed.
  *
  * @module
  */
-import type { Reply, Session } from "../../model/fleet.ts";
+import { LARGE_FILE, type Reply, type Session } from "../../model/fleet.ts";
 import { quote } from "../../playbook/render.ts";
 import type { Acting } from "../../playbook/step.ts";
 import type { ServiceRun, SnapshotFile } from "../outside.ts";
 import { reasonOf } from "../../state/state_error.ts";
+import type { Progress } from "./progress.ts";
 
 /** Fetches, verifies, keeps; and takes the file on the node away. */
 export async function fetchFile(
@@ -15,27 +16,38 @@ export async function fetchFile(
   session: Session,
   action: Extract<Acting, { do: "fetch" }>,
   timeoutMs: number,
+  progress?: Progress,
 ): Promise<Reply> {
+  const size = await outside.fleet.sizeOf?.(session.node, action.from);
+  const isLarge = size !== undefined && size >= LARGE_FILE;
+  const cksum = isLarge ? new (await import("./cksum.ts")).Cksum() : undefined;
+  const [program, called] = isLarge ? ["cksum", "cksum"] : ["sha256sum", "SHA-256"];
   let file: SnapshotFile | undefined;
-  let kept = false;
+  let kept = false, bytes = 0;
   // The node computes while the file is on its way.
-  const summing = session.run(`sha256sum < ${quote(action.from)}`, { timeoutMs });
+  const summing = session.run(`${program} < ${quote(action.from)}`, { timeoutMs });
   try {
-    file = await outside.store.snapshot(action.kind);
-    const into = file;
+    const into = file = await outside.store.snapshot(action.kind, !isLarge);
+    const take = (piece: Uint8Array): Promise<void> => {
+      cksum?.update(piece);
+      progress?.(bytes += piece.length, size);
+      return into.write(piece);
+    };
     const [summed, reply] = await Promise.all([
       summing,
-      outside.fleet.fetch(session.node, action.from, (p) => into.write(p), { timeoutMs }),
+      outside.fleet.fetch(session.node, action.from, take, { timeoutMs, isLarge }),
     ]);
     if (summed.kind !== "exited" || summed.code !== 0) return summed;
     if (reply.kind !== "exited" || reply.code !== 0) return reply;
-    const theirs = new TextDecoder().decode(summed.stdout).slice(0, 64);
-    const ours = file.sha256();
-    if (ours !== theirs) return said(1, "", `${file.path}: SHA-256 is ${ours}, on the node it was ${theirs}`);
+    const theirs = new TextDecoder().decode(summed.stdout).slice(0, 64).trim();
+    const ours = cksum?.text() ?? file.sha256();
+    if (ours !== theirs) {
+      return said(1, "", `${file.path}: ${called} is ${ours}, on the node it was ${theirs}`);
+    }
     await file.keep(target.policy.backup === false ? 1 : target.policy.backup.keep);
     kept = true;
     await session.run(`rm -f -- ${quote(action.from)}`, { timeoutMs });
-    return said(0, `${file.path} (SHA-256 ${ours})`, "");
+    return said(0, `${file.path} (${called} ${ours})`, "");
   } catch (error) {
     return failedHere(file?.path ?? "the snapshot", error);
   } finally {

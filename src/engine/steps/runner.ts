@@ -11,6 +11,7 @@ import { ask } from "./wait_step.ts";
 import { lanesOf, type Named, stretchesOf } from "./lanes.ts";
 import { brokenOff, type Scene, type StepEnd } from "./step_context.ts";
 import { Trials } from "./preflight_renewal.ts";
+import { followCatchUp } from "./progress.ts";
 import { undo } from "./undo.ts";
 
 export type ChangeEnd =
@@ -29,6 +30,7 @@ export async function runSteps(scene: Scene, steps: readonly Step[]): Promise<Ch
   const removed: string[] = [];
   let acted = false;
   let fetchingMs = 0;
+  let joiner: string | undefined;
   for (const stretch of stretchesOf(steps)) {
     const lanes = lanesOf(stretch, scene.view.newest);
     let broken: Broken | undefined;
@@ -48,10 +50,15 @@ export async function runSteps(scene: Scene, steps: readonly Step[]): Promise<Ch
         own.push(one.step);
         begun.push(one.step);
         const began = scene.run.outside.clock.now();
+        const { effect, action } = one.step;
+        const joins = effect.does === "starts" && effect.as === "existing";
+        if (joins) joiner = effect.node;
+        using _progress = joiner !== undefined && (joins || action.do === "wait")
+          ? followCatchUp(scene, one.name, joiner)
+          : undefined;
         const end = await runStep(scene, one, steps[one.name.index], trials);
-        if (one.step.action.do === "fetch") fetchingMs += scene.run.outside.clock.now() - began;
+        if (action.do === "fetch") fetchingMs += scene.run.outside.clock.now() - began;
         if (end.kind === "skipped") continue;
-        const { effect } = one.step;
         if (end.kind === "done" || end.kind === "failed") acted ||= effect.does !== "nothing";
         if (end.kind === "done") {
           trials.done(one);

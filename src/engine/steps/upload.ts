@@ -4,12 +4,13 @@
  * @module
  */
 import { dirname } from "node:path";
-import type { Reply, Session } from "../../model/fleet.ts";
+import { LARGE_FILE, type Reply, type Session } from "../../model/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/render.ts";
 import type { Acting } from "../../playbook/step.ts";
 import { failedHere, said } from "./download.ts";
 import type { ServiceRun } from "../outside.ts";
+import type { Progress } from "./progress.ts";
 
 const PIECE = 1024 * 1024;
 
@@ -19,6 +20,7 @@ export async function putFile(
   session: Session,
   { from, to, sha256 }: Extract<Acting, { do: "put" }>,
   timeoutMs: number,
+  progress?: Progress,
 ): Promise<Reply> {
   const part = `${to}.part`;
   const functions = shellFor("quorate_part quorate_sync", "");
@@ -29,8 +31,19 @@ export async function putFile(
     using file = await outside.store.open(from);
     const begun = await run(`umask 077; mkdir -p -- ${quote(dirname(to))} && : >${quote(part)}`);
     if (begun.kind !== "exited" || begun.code !== 0) return begun;
-    for (let at = 0; at < file.size; at += PIECE) {
-      const piece = (await file.read(at, Math.min(PIECE, file.size - at))).toBase64();
+    const pieceAt = (at: number): Promise<Uint8Array> => {
+      progress?.(at, file.size);
+      return file.read(at, Math.min(PIECE, file.size - at));
+    };
+    const pieces = async function* (): AsyncIterable<Uint8Array> {
+      for (let at = 0; at < file.size; at += PIECE) yield await pieceAt(at);
+    };
+    const streamed = file.size < LARGE_FILE
+      ? undefined
+      : await outside.fleet.upload?.(session.node, part, pieces(), { timeoutMs });
+    if (streamed !== undefined && (streamed.kind !== "exited" || streamed.code !== 0)) return streamed;
+    for (let at = 0; streamed === undefined && at < file.size; at += PIECE) {
+      const piece = (await pieceAt(at)).toBase64();
       const reply = await run(`${functions}\nquorate_part ${quote(part)} ${at} <<'END'\n${piece}\nEND\n`);
       if (reply.kind !== "exited" || reply.code !== 0) return reply;
     }

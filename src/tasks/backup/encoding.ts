@@ -5,14 +5,9 @@
  */
 import { createHash } from "node:crypto";
 import { pipeline, Readable, type Transform } from "node:stream";
-import { createZstdCompress, createZstdDecompress } from "node:zlib";
+import { createZstdCompress, createZstdDecompress } from "../../state/zlib.ts";
 import { countGarbage } from "./garbage.ts";
 
-// The runtime has these; the version of Node's types that ssh2 needs is older.
-declare module "node:zlib" {
-  function createZstdCompress(options: { chunkSize: number; params: Record<number, number> }): Transform;
-  function createZstdDecompress(options: { chunkSize: number }): Transform;
-}
 /** The parameter `ZSTD_c_compressionLevel`. */
 const ZSTD_LEVEL = 100;
 

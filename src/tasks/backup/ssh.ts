@@ -8,6 +8,7 @@ import type { Reply } from "../../model/fleet.ts";
 import { quote } from "../../playbook/render.ts";
 import { sshFleet } from "../../ssh/mod.ts";
 import { blocks, type Destination } from "./destination.ts";
+import { isManifest } from "./manifest.ts";
 import type { Backups } from "./records.ts";
 
 const BLOCK = 3 * 1024 ** 2;
@@ -42,7 +43,12 @@ export function sshDirectory(
       }
     },
     read: async (file, sink) =>
-      void outputOf(await fleet.fetch(host, `${dir}/${file}`, sink, { timeoutMs: 86_400_000 })),
+      void outputOf(
+        await fleet.fetch(host, `${dir}/${file}`, sink, {
+          timeoutMs: 86_400_000,
+          isLarge: !isManifest(file),
+        }),
+      ),
     remove: async (file) => void await run(`rm -f -- ${path(file)}`),
     [Symbol.asyncDispose]: () => fleet.close(),
   };

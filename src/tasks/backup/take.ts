@@ -24,7 +24,7 @@ import { namesake } from "../../rules/s03_namesake.ts";
 import { givenUp } from "../../rules/s19_replaced_cluster.ts";
 import { diverged } from "../../rules/s27_diverged.ts";
 import { writeAll, writeAside } from "../../state/atomic_write.ts";
-import { openSnapshot } from "../../state/snapshot_file.ts";
+import { type HashedPrefix, openSnapshot } from "../../state/snapshot_file.ts";
 import { countGarbage } from "./garbage.ts";
 import { backupName, type Manifest, manifestText } from "./manifest.ts";
 import { type Backups, manifestPath, snapshotPath } from "./records.ts";
@@ -50,9 +50,10 @@ export async function takeBackup(
     return { outcome: "refused", why: refusal.evidence };
   };
   const service = withScratchShell(given.service);
-  const snapshot = () => partFile(`${snapshotPath(backups, name)}.part`, (found) => digest = found);
+  const snapshot = () =>
+    partFile(`${snapshotPath(backups, name)}.part`, (...found) => [digest, prefix] = found);
   const run = { ...given, service, outside: { ...given.outside, store: { ...store, snapshot } } };
-  let digest = { bytes: 0, sha256: "" };
+  let digest = { bytes: 0, sha256: "" }, prefix: HashedPrefix | undefined;
 
   const view = viewOf(run, answerOn(run));
   const [first, memory] = await Promise.all([view.observe(true), store.readMemory()]);
@@ -112,7 +113,7 @@ export async function takeBackup(
   }
 
   const path = snapshotPath(backups, name);
-  using file = await openSnapshot(`${path}.part`);
+  using file = await openSnapshot(`${path}.part`, prefix);
   const { damage, revision, version } = await backups.readSnapshot(file);
   if (damage !== undefined) throw new Error(`the snapshot of ${source.node.name} is unusable: ${damage}`);
   const manifest: Manifest = {
@@ -154,13 +155,15 @@ const noSource = (why: string): Refusal => ({
 /** A download that stays under its temporary name until it has been read. */
 async function partFile(
   path: string,
-  complete: (digest: Pick<Manifest, "bytes" | "sha256">) => void,
+  complete: (digest: Pick<Manifest, "bytes" | "sha256">, prefix: HashedPrefix | undefined) => void,
 ): Promise<SnapshotFile> {
   const file = await Deno.open(path, { write: true, create: true, truncate: true, mode: 0o600 });
   const hash = createHash("sha256");
   // SSH delivers 32 KiB at a time, and each write costs a switch to another thread.
   const buffer = new Uint8Array(1024 ** 2);
   let bytes = 0, filled = 0;
+  // A snapshot may end with the checksum of all that precedes it. So the state of the hash is kept from shortly before the end.
+  let older: HashedPrefix | undefined, newer: HashedPrefix | undefined;
   const flush = async (): Promise<void> => {
     await writeAll(file, buffer.subarray(0, filled));
     filled = 0;
@@ -171,20 +174,24 @@ async function partFile(
     sha256,
     async write(piece) {
       if (filled + piece.length > buffer.length) await flush();
-      if (piece.length > buffer.length) await writeAll(file, piece);
+      // Only the built-in client delivers small pieces, and allocates a buffer for each.
+      if (filled === 0 && piece.length >= buffer.length / 2) await writeAll(file, piece);
       else {
         buffer.set(piece, filled);
         filled += piece.length;
+        countGarbage(piece.length);
+      }
+      if (bytes - (newer?.bytes ?? 0) >= buffer.length) {
+        [older, newer] = [newer, { bytes, hash: hash.copy() }];
       }
       hash.update(piece);
-      countGarbage(piece.length);
       bytes += piece.length;
     },
     async keep() {
       await flush();
       await file.sync();
       file.close();
-      complete({ bytes, sha256: sha256() });
+      complete({ bytes, sha256: sha256() }, older);
     },
     async drop() {
       file[Symbol.dispose]();

@@ -11,7 +11,15 @@ import { ends, exited, World } from "./world.ts";
 
 const sha256 = (text: string) => createHash("sha256").update(text).digest("hex");
 
-async function fetching(sent: string, arrives: string | Reply, write = (_: Uint8Array) => Promise.resolve()) {
+/** What `cksum` prints for "the data". */
+const CKSUM = "78790446 8";
+
+async function fetching(
+  sent: string,
+  arrives: string | Reply,
+  write = (_: Uint8Array) => Promise.resolve(),
+  size?: number,
+) {
   const did: string[] = [];
   const ran: string[] = [];
   const session: Session = {
@@ -21,6 +29,7 @@ async function fetching(sent: string, arrives: string | Reply, write = (_: Uint8
     held: true,
     run: (script) => {
       ran.push(script);
+      if (script.startsWith("cksum")) return Promise.resolve(exited(0, `${CKSUM}\n`));
       return Promise.resolve(exited(0, script.startsWith("sha256sum") ? `${sha256(sent)}  -\n` : ""));
     },
     close: () => Promise.resolve(),
@@ -33,6 +42,7 @@ async function fetching(sent: string, arrives: string | Reply, write = (_: Uint8
       ...run.outside,
       fleet: {
         ...run.outside.fleet,
+        sizeOf: () => Promise.resolve(size),
         fetch: async (_node, _path, sink) => {
           if (typeof arrives !== "string") return arrives;
           for (const piece of arrives.match(/..?/g) ?? []) await sink(new TextEncoder().encode(piece));
@@ -71,6 +81,11 @@ Deno.test("a file that arrives with another hash is deleted here, stays on the n
   assert.deepEqual([code(reply), did, removed], [1, ["drop"], false]);
   const said = reply.kind === "exited" ? new TextDecoder().decode(reply.stderr) : "";
   assert.ok(said.includes(sha256("the data")) && said.includes(sha256("the dat")));
+});
+
+Deno.test("a large file is verified with cksum", async () => {
+  assert.deepEqual((await fetching("", "the data", undefined, 2 ** 30)).did, ["keep 7"]);
+  assert.deepEqual((await fetching("", "the date", undefined, 2 ** 30)).did, ["drop"]);
 });
 
 Deno.test("a connection that goes away, or a disk that is full here, leaves nothing behind", async () => {

@@ -1,0 +1,15 @@
+/**
+ * Functions of `node:zlib` that the runtime has, and that the version of Node's types which ssh2 needs does not declare.
+ *
+ * @module
+ */
+import type { Transform } from "node:stream";
+import { crc32, createZstdCompress, createZstdDecompress } from "node:zlib";
+
+declare module "node:zlib" {
+  function crc32(data: Uint8Array, value?: number): number;
+  function createZstdCompress(options: { chunkSize: number; params: Record<number, number> }): Transform;
+  function createZstdDecompress(options: { chunkSize: number }): Transform;
+}
+
+export { crc32, createZstdCompress, createZstdDecompress };

@@ -47,6 +47,17 @@ async function underTimer(site: Managed) {
   await site.mustBe(...THREE);
 }
 
+/** A playbook with a task of this name, which is due once. */
+const playbookWith = (task: string) =>
+  `import { node, nothing, run, sh, step, withTasks } from "quorate";
+import { etcdPlaybook } from "quorate/plugins/etcd";
+export default withTasks(etcdPlaybook, {
+  name: "${task}",
+  every: "1d",
+  due: (f) => f.node.name === "n1" ? "asked for" : undefined,
+  steps: (f) => [step("note", run(sh\`true\`), { on: node(f.node), effect: nothing, idempotent: true })],
+});`;
+
 async function underWatch(site: Managed) {
   const config = await withSpare(site);
   // Only a trigger can start a pass within the time that this test waits.
@@ -67,6 +78,15 @@ async function underWatch(site: Managed) {
   await site.lab.must("n2", `systemctl stop ${site.unitOn("n2")}`);
   await ends("converged", '"changeDone","case":"repairCrashed"');
   assert.match(await get("/metrics"), /^quorate_build_info/m);
+  assert.match(await get("/"), /^<!doctype html>[^]*n1[^]*n2[^]*n3/i);
+  if (site instanceof Site) {
+    const playbook = `${config}.ts`;
+    Deno.writeTextFileSync(playbook, playbookWith("first"));
+    editService(config, (service) => service.playbook = playbook);
+    await ends("converged", '"changeDone","case":"task","subject":"first');
+    Deno.writeTextFileSync(playbook, playbookWith("second"));
+    await ends("converged", '"changeDone","case":"task","subject":"second');
+  }
 
   const valid = Deno.readTextFileSync(config);
   Deno.writeTextFileSync(config, `${valid}\nsparse: true\n`);
@@ -76,6 +96,7 @@ async function underWatch(site: Managed) {
   Deno.writeTextFileSync(config, valid);
   await ends("converged", '"changeDone","case":"replace"');
   await site.mustBe("n1", "n2", "n4");
+  assert.match(watch.stdout(), /"stepSkipped"[^\n]*a snapshot was verified/);
 
   await site.lab.boot("n3");
   editService(config, (service) => service.spares = ["n4"]);

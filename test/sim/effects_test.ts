@@ -75,6 +75,8 @@ class Scene {
       wanted,
       () => true,
     );
+    // These two may postpone their snapshot (S18).
+    if (kind === "repairWiped" || kind === "add") run.deeds.case = kind;
     const one: ServiceRun = { service, target: wanted, outside: run.outside() };
     const changed = await this.#while(watchChange(one));
     assert.equal(changed.case, kind, changed.why);

@@ -8,6 +8,7 @@
 
 /** Variables that are read. An `${NAME}` in ssh_config stays as it is for others. */
 const ENVIRONMENT = [
+  "AWS_*",
   "EDITOR",
   "HOME",
   "KRB5CCNAME",
@@ -20,6 +21,7 @@ const ENVIRONMENT = [
   "TERM",
   "USER",
   "VISUAL",
+  "WATCHDOG_USEC",
   "XDG_*",
   // Asked for by the libraries: yaml, ssh2's semver, stricli, and etcd3's gRPC (which is told to use no proxy).
   "GRPC_*",

@@ -8,8 +8,9 @@
 export function watchdog(): Disposable {
   const everyMs = Number(Deno.env.get("WATCHDOG_USEC")) / 4_000;
   // Deno has no stable API for the datagram socket. If this fails, systemd restarts the service and logs why.
-  const notify = () =>
-    Promise.try(() => new Deno.Command("systemd-notify", { args: ["WATCHDOG=1"] }).output()).catch(() => {});
+  // The executable may start other programs only through `timeout`.
+  const args = ["10", "systemd-notify", "WATCHDOG=1"];
+  const notify = () => Promise.try(() => new Deno.Command("timeout", { args }).output()).catch(() => {});
   const timer = everyMs > 0 ? setInterval(notify, everyMs) : undefined;
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }

@@ -27,14 +27,15 @@ export function forbidsWithFiles(
     case "add":
     case "replace":
     case "repairWiped":
-      return forbidsJoin(run, c, [change.node], seen);
+      return forbidsJoin(run, c, [change.node], seen) ??
+        besideExpired(run, c, seen, `${change.node.name} could not join`, leaderOf(seen));
     case "repairConfig":
       return change.latchOnly || change.member.health !== "healthy"
         ? undefined
-        : forbidsRestart(run, c, change.node, seen);
+        : besideExpired(run, c, seen, `${change.node.name} might not rejoin after a restart`);
     case "upgrade":
     case "downgrade":
-      return forbidsRestart(run, c, change.node, seen);
+      return besideExpired(run, c, seen, `${change.node.name} might not rejoin after a restart`);
     default:
       return undefined;
   }
@@ -74,20 +75,23 @@ function outdatedIn(run: CertificateRun, c: Managed, inventories: readonly Inven
   }
 }
 
-/** Open connections outlast an expiry. A restart ends them, and an expired certificate at either end prevents new ones. */
-function forbidsRestart(
+const leaderOf = ({ members }: Observation): string => members.find((m) => m.leader)?.node ?? "";
+
+/** Open connections outlast an expiry, but an expired certificate at either end prevents new ones. `only`: the node that counts. */
+function besideExpired(
   run: CertificateRun,
   c: Managed,
-  node: HostNode,
   seen: Observation,
+  consequence: string,
+  only?: string,
 ): Refusal | undefined {
   const expired = inventoriesIn(run.target, seen).find((one) =>
-    one.running && Math.min(filesEnd(c, one), loadedUntil(c, one)) <= run.outside.clock.wall()
+    one.running && (only ?? one.node.name) === one.node.name &&
+    Math.min(filesEnd(c, one), loadedUntil(c, one)) <= run.outside.clock.wall()
   )?.node.name;
   return expired === undefined ? undefined : {
     rule: "S7",
-    evidence:
-      `${node.name} might not rejoin after a restart, because ${expired} runs with an expired certificate`,
+    evidence: `${consequence}, because ${expired} runs with an expired certificate`,
     unblock: AGAIN,
     reason: { kind: "unsupported", what: "certificate", node: expired },
   };

@@ -94,6 +94,9 @@ export function flawOf(c: Certificates, on: Inventory, nowMs: number): string | 
 export const rotationLine = ({ phase, to, from }: Rotation): string =>
   `rotation=${[phase, to, ...from].join(" ")}`;
 
+/** The rules ask several times for each check. */
+const read = new WeakMap<NodeFacts, Inventory>();
+
 /** The inventories of the nodes that run the service or may have to, those that run it first. */
 export function inventoriesIn(
   { nodes, desired, spares = [] }: Target,
@@ -103,8 +106,10 @@ export function inventoriesIn(
   return nodes.flatMap((node) => {
     const facts = seen.nodes[node.name], output = facts?.tasks?.[CERTIFICATES];
     // Without root rights, a key would seem to be missing.
-    if (output === undefined || facts?.notRoot) return [];
-    const one = { ...readInventory(node, output), ...facts?.data.state === "pristine" && { running: false } };
+    if (facts === undefined || output === undefined || facts.notRoot) return [];
+    const one = read.get(facts) ??
+      { ...readInventory(node, output), ...facts.data.state === "pristine" && { running: false } };
+    read.set(facts, one);
     // A node that is to be removed may still be needed for the quorum.
     return (wanted.has(node.name) || (one.running && one.keys.size > 0)) ? [one] : [];
   }).toSorted((a, b) => Number(b.running) - Number(a.running));

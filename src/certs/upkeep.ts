@@ -63,9 +63,28 @@ class Upkeep {
       : { ...end, outcome: "failed", why: pass.failure };
   }
 
-  #ended(end: End): End {
-    if (end.outcome !== "steady" && end.outcome !== "converged") return end;
+  /** What keeps certificates from being issued may be the cause of a refusal or of a lost quorum. */
+  #explained(h: Happening): Happening {
     const [first] = this.#refusals;
+    if (h.event === "refused") return { ...h, refusals: [...this.#refusals, ...h.refusals] };
+    if (h.event !== "quorumLost" || first === undefined) return h;
+    const { evidence, unblock } = h.refusal;
+    return {
+      ...h,
+      refusal: {
+        ...h.refusal,
+        evidence: `${evidence}; ${first.evidence}`,
+        unblock: `${first.unblock}. Otherwise: ${unblock}`,
+      },
+    };
+  }
+
+  #ended(end: End): End {
+    const [first] = this.#refusals;
+    if (end.outcome === "failed" && first !== undefined) {
+      this.emit({ event: "refused", refusals: this.#refusals });
+    }
+    if (end.outcome !== "steady" && end.outcome !== "converged") return end;
     if (first === undefined) return end.changed > 0 ? { ...end, outcome: "converged" } : end;
     this.emit({ event: "refused", refusals: this.#refusals });
     return { ...end, outcome: end.changed > 0 ? "unfinished" : "refused", why: first.evidence };
@@ -78,7 +97,7 @@ class Upkeep {
       if (h.event === "changeStarted") mayGiveWay = false;
       if (h.event === "observed" && mayGiveWay && this.#isDue()) due.abort();
       if (due.signal.aborted) return;
-      this.emit(h.event === "refused" ? { ...h, refusals: [...this.#refusals, ...h.refusals] } : h);
+      this.emit(this.#explained(h));
     };
     const run = { ...this.run, service: this.#guarded(), outside: this.#watched() };
     const end = await loopOver(run, this.held, emit, AbortSignal.any([this.stop, due.signal]));

@@ -195,7 +195,7 @@ function workOn(s: Situation, on: Inventory): NodeWork {
     const path = pathOf(on.files.get(leaf.cert) ?? []);
     if ((rotation?.phase ?? "trust") === "trust" && rootsOf(path, signerRoots(leaf.ca)).length === 0) {
       // Trust is extended first, also where a certificate is due.
-      if (bundles.length > 0) return { ...work, renewals: [] };
+      if (bundles.length > 0 || s.request === "rotate") return { ...work, renewals: [] };
       return refused(
         `${leaf.cert} was not signed by ${signer.name}, and clients may not trust that one yet`,
         rotation === undefined

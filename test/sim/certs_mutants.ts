@@ -1,0 +1,58 @@
+/** Bugs planted in `src/certs`. `deno run -A test/sim/certs_mutants.ts [SEEDS]` fails unless the simulator catches each. */
+import type { Mutant } from "./mutants.ts";
+import { Copy } from "./plant.ts";
+
+const bug = (name: string, invariant: string, file: string, find: string, plant: string): Mutant => (
+  { name, invariant, edits: [{ file: `src/certs/${file}`, find, plant }] }
+);
+
+export const certificateMutants: readonly Mutant[] = [
+  bug(
+    "the old CA is dropped while members still present its certificates",
+    "members keep trusting each other",
+    "work.ts",
+    'rotation?.phase !== "drop" || !rotation.from',
+    '(rotation?.phase ?? "trust") === "trust" || !rotation.from',
+  ),
+  bug(
+    "certificates are reissued before the operator has allowed it",
+    "no client is locked out",
+    "work.ts",
+    'if ((rotation?.phase ?? "trust") === "trust" && rootsOf(path',
+    "if (rotation === undefined && rootsOf(path",
+  ),
+  bug(
+    "the clocks of the members are not checked",
+    "members keep trusting each other",
+    "installation.ts",
+    "clockMs + CLOCK_TOLERANCE_MS < from || ",
+    "",
+  ),
+  bug(
+    "members with expired files are restarted only one at a time",
+    "one apply ends an expiry",
+    "expired_restart.ts",
+    "if (isNeeded && stop === undefined)",
+    "if (false)",
+  ),
+];
+
+if (import.meta.main) {
+  using copy = new Copy();
+  for (const mutant of certificateMutants) {
+    const { name, invariant = "" } = mutant;
+    const args = [
+      "run",
+      "-A",
+      "--no-check",
+      "test/sim/certs_schedule.ts",
+      "1",
+      Deno.args[0] ?? "1000",
+      invariant,
+    ];
+    const { out, err } = await copy.with(mutant, () => copy.deno(...args));
+    const caught = out.split("\n").find((line) => line.startsWith("seed ") && line.includes(invariant));
+    console.log(`${name}: ${caught ?? `NOT CAUGHT ${err}`}`);
+    if (caught === undefined) Deno.exitCode = 1;
+  }
+}

@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import { certificateMutants } from "./certs_mutants.ts";
+import { playCertificates } from "./certs_schedule.ts";
+import { edited } from "./plant.ts";
+
+Deno.test("members keep trusting each other through renewals, rotations and joins, and converge", async () => {
+  const seen = new Set<string>();
+  for (let seed = 1; seed <= 40; seed++) {
+    const { violation, trace, faults } = await playCertificates(seed);
+    assert.equal(violation, undefined, `seed ${seed}\n${trace.slice(-25).join("\n")}`);
+    for (const kind of faults.keys()) seen.add(kind);
+  }
+  const wanted = ["renewal", "expiry", "expired CA", "rotation", "join", "a manager is killed"];
+  assert.deepEqual(wanted.filter((kind) => !seen.has(kind)), []);
+});
+
+Deno.test("the bugs for the certificate simulator can still be planted", () => {
+  for (const mutant of certificateMutants) assert.equal(edited(mutant).size, 1);
+});

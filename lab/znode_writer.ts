@@ -2,7 +2,7 @@
  * A client of ZooKeeper that writes again and again: `deno run -A znode_writer.ts PAUSE ADDRESS:PORT…`, so many milliseconds
  * between two writes. It creates `/writer/N`, `/writer/N+1`, …, each until some server acknowledges it, and then prints
  * `writer/N MILLISECONDS`, the time of day; `- MILLISECONDS` for each try that failed. N is the time at the start, so that no two
- * runs create the same nodes. It knows nothing of Quorate.
+ * runs create the same nodes. For TLS, `WRITER_TLS` names a folder as in writer.ts. It knows nothing of Quorate.
  *
  * ZooKeeper's own client rests for up to a second before it tries another server, so how long it stalls is mostly chance. This one
  * tries the next server at once: what it measures is the ensemble.
@@ -15,6 +15,10 @@ const ANSWER_MS = 1_000;
 const SESSION_MS = 10_000;
 const CREATE = 1;
 const NODE_EXISTS = -110;
+
+const tls = Deno.env.get("WRITER_TLS");
+const read = (name: string): string => Deno.readTextFileSync(`${tls}/${name}`);
+const files = tls && { caCerts: [read("ca.crt")], cert: read("client.crt"), key: read("client.key") };
 
 const int = (n: number): Uint8Array => {
   const bytes = new Uint8Array(4);
@@ -40,14 +44,12 @@ function packet(...parts: readonly Uint8Array[]): Uint8Array {
 /** One session at one server. */
 class Session implements Disposable {
   #asked = 0;
-  private constructor(readonly connection: Deno.TcpConn) {}
+  private constructor(readonly connection: Deno.Conn) {}
 
   static async open(server: string): Promise<Session> {
     const colon = server.lastIndexOf(":");
-    const connection = await Deno.connect({
-      hostname: server.slice(0, colon),
-      port: Number(server.slice(colon + 1)),
-    });
+    const to = { hostname: server.slice(0, colon), port: Number(server.slice(colon + 1)) };
+    const connection = files ? await Deno.connectTls({ ...to, ...files }) : await Deno.connect(to);
     const session = new Session(connection);
     try {
       // Protocol 0, nothing seen yet, no session so far, and its empty password.

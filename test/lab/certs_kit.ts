@@ -4,7 +4,9 @@
  * @module
  */
 import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
 import { parse, stringify } from "yaml";
+import { until } from "../../lab/mod.ts";
 import { certificatesIn } from "../../src/certs/certificate.ts";
 import { x509 } from "../../src/certs/library.ts";
 import { signLocally } from "../../src/certs/local_ca.ts";
@@ -67,4 +69,64 @@ export async function expire({ lab }: Managed, host: string, path: string, ca: s
       Date.now() - 120_000,
     );
   await lab.must(host, `sed -i '/BEGIN CERT/,/END CERT/d' ${path} && cat >>${path}`, { stdin });
+}
+
+/** The command line of a program beside this file. */
+export const programOf = (path: string): readonly string[] => [
+  Deno.execPath(),
+  ..."run -A --no-check".split(" "),
+  fileURLToPath(new URL(path, import.meta.url)),
+];
+
+/** Runs `change` under a client that opens new connections. No attempt may need more than one retry. Returns the retries. */
+export async function probing(
+  { lab }: Managed,
+  service: "etcd" | "zookeeper",
+  servers: readonly string[],
+  change: () => Promise<unknown>,
+): Promise<readonly string[]> {
+  await using prober = lab.spawn([...programOf("certs_prober.ts"), `${lab.dir}/tls/n1`, service, ...servers]);
+  const lines = (start: string) => prober.stdout().split("\n").filter((line) => line.startsWith(start));
+  const connects = (count: number) =>
+    until("the client connects", () => lines("ok").length >= count + 3, 60_000);
+  await connects(0);
+  await change();
+  await connects(lines("ok").length);
+  console.log(
+    `${lines("ok").length} new connections succeeded at once, ${lines("retried").length} after one retry`,
+  );
+  assert.deepEqual(lines("failed"), []);
+  return lines("retried");
+}
+
+/**
+ * Runs a command, and kills it when a step begins for which `isTarget` is true. Another manager continues with `apply`, and is killed
+ * at the next such step, until one ends. Returns the ids of these steps.
+ */
+export async function killedAt(
+  site: Managed,
+  config: string,
+  line: string,
+  isTarget: (id: string) => boolean,
+): Promise<readonly string[]> {
+  const killed: string[] = [];
+  for (let [command = "", ...args] = line.split(" ");; [command, args] = ["apply", ["--wait"]]) {
+    await using manager = site.start(config, command, ...args, "-o", "json");
+    let code: number | undefined;
+    const exited = manager.exited.then((end) => code = end.code);
+    const next = () =>
+      [...manager.stdout().matchAll(/"stepStarted","step":\{"id":"([^"]+)"/g)].map(([, id = ""]) => id)
+        .find((id) => !killed.includes(id) && isTarget(id));
+    await until("a step begins, or the run ends", () => code !== undefined || next() !== undefined, 400_000);
+    const id = next();
+    if (code !== undefined || id === undefined) {
+      assert.equal(code, 0, manager.stdout());
+      console.log(`killed at ${killed.join(" ")}`);
+      return killed;
+    }
+    manager.kill("SIGKILL");
+    await exited;
+    killed.push(id);
+    site.forget();
+  }
 }

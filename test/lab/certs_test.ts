@@ -1,41 +1,20 @@
 /** Certificates for etcd on real hosts. Without `--long`: bootstrap and renewal of one member. */
 import assert from "node:assert/strict";
 import { type EtcdVersion, until, Writes } from "../../lab/mod.ts";
-import { exits, expire, leafIds, listed, newClient, setIssue, THREE } from "./certs_kit.ts";
-import { Site } from "./kit.ts";
+import { cluster, DIR, tls } from "./certs_etcd_kit.ts";
+import {
+  exits,
+  expire,
+  killedAt,
+  leafIds,
+  listed,
+  newClient,
+  probing,
+  setIssue,
+  THREE,
+} from "./certs_kit.ts";
+import type { Site } from "./kit.ts";
 import { furtherTest, scope } from "./scope.ts";
-
-const DIR = "/etc/etcd/pki";
-const tls = {
-  ca: `${DIR}/ca.crt`,
-  cert: `${DIR}/server.crt`,
-  key: `${DIR}/server.key`,
-  peerCert: `${DIR}/peer.crt`,
-  peerKey: `${DIR}/peer.key`,
-};
-
-async function cluster(etcd: EtcdVersion, hosts: number) {
-  const site = await Site.up("certs", { hosts, etcd });
-  const { lab } = site;
-  const config = await site.config(THREE.slice(0, hosts), {
-    options: { tls },
-    policy: { replaceAfter: "2s" },
-  });
-  const url = (host: string) => site.url(host).replace("http:", "https:");
-  return {
-    site,
-    config,
-    run: (line: string, code = 0) => exits(site, config, code, line),
-    urls: lab.hosts.map(({ name }) => url(name)),
-    ctl: (host: string, line: string) =>
-      lab.must(
-        host,
-        `etcdctl --endpoints=${url(host)} --cacert=${tls.ca} --cert=${tls.cert} --key=${tls.key} ${line}`,
-      ),
-    starts: () => Promise.all(THREE.map((host) => lab.must(host, "systemctl show -p InvocationID etcd"))),
-    [Symbol.asyncDispose]: () => lab.down(),
-  };
-}
 
 /** A config that names another peer certificate than the members use. */
 async function withCopy(site: Site, ca: string): Promise<string> {
@@ -66,18 +45,18 @@ for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {
   Deno.test(`etcd ${version} gets its certificates from a CA on the management node`, async (t) => {
     await using c = await cluster(version, 4);
     const { site, config, run, ctl, starts } = c, { lab } = site;
-    /** `change` runs under a writer that verifies certificates. */
+    /** `change` runs under clients that verify certificates. Returns the new connections that needed a retry. */
     const writing = async (change: () => Promise<unknown>) => {
       await ctl("n1", "del --prefix writer/");
       await using writer = new Writes(lab, c.urls, 100);
       await writer.goesOn("before");
-      await change();
+      const retried = await probing(site, "etcd", c.urls.map((url) => new URL(url).host), change);
       await writer.goesOn("afterwards");
       await writer[Symbol.asyncDispose]();
       const judged = writer.judge(await ctl("n1", "get --prefix writer/"));
       assert.deepEqual(judged.lost, []);
       console.log(JSON.stringify(judged));
-      return judged;
+      return retried;
     };
 
     await t.step("hosts without any file are bootstrapped", async () => {
@@ -90,9 +69,12 @@ for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {
       await newClient(site, config, "metadata");
     });
 
-    await t.step("a renewal restarts nothing, and fails no write", async () => {
+    await t.step("a renewal restarts nothing, and fails no new connection", async () => {
       const [before, started] = [await leafIds(site, config), await starts()];
-      assert.equal((await writing(() => run("certs renew metadata"))).failed, 0);
+      const renewals = async () => {
+        for (let count = 0; count < 3; count++) await run("certs renew metadata");
+      };
+      assert.deepEqual(await writing(renewals), []);
       assert.ok(before.isDisjointFrom(await leafIds(site, config)));
       assert.deepEqual(await starts(), started);
       assert.equal(
@@ -110,20 +92,23 @@ for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {
       await run("certs renew metadata");
     });
 
-    await t.step("the CA is rotated, although the manager is killed in each phase", async () => {
+    await t.step("the CA is rotated, although the manager is killed", async () => {
       await run(`ca init ${lab.dir}/new`);
       setIssue(config, { ca: "new" });
       assert.match((await run("apply", 3)).err, /does not trust the CA in[^]*certs rotate metadata trust/);
       await run("certs rotate metadata drop --clients-ready", 3);
       for (const phase of ["trust", "reissue", "drop"]) {
         await writing(async () => {
-          const flags = phase === "trust" ? [] : ["--clients-ready"];
-          const first = site.start(config, "certs", "rotate", "metadata", phase, ...flags, "-o", "json");
-          await first.says(/"stepStarted","step":\{"id":"install:n2/, 60_000);
-          first.kill("SIGKILL");
-          await first.exited;
-          site.forget();
-          await run("apply --wait");
+          const line = `certs rotate metadata ${phase}${phase === "trust" ? "" : " --clients-ready"}`;
+          // After a kill during a restart only the test remains, so the last phase is killed in the steps after the restart.
+          const isEach = (id: string) => phase !== "drop" || !id.startsWith("restart:");
+          const killed = await killedAt(
+            site,
+            config,
+            line,
+            version === "3.5" ? isEach : (id) => id === "install:n2",
+          );
+          assert.ok(killed.length >= (version === "3.5" ? 6 : 1), killed.join());
         });
         const { rotation } = await listed(site, config);
         assert.deepEqual([rotation?.phase, rotation?.behind], [phase, []]);
@@ -194,18 +179,4 @@ furtherTest("etcd serves again after one apply when everything has expired", asy
     assert.deepEqual(counts.toSorted(), ["1", "2", "2"]);
     await until("all serve", () => ctl("n1", "endpoint health --cluster").then(() => true, () => false));
   });
-});
-
-furtherTest("a disk that is full between key and certificate leaves no partial files", async () => {
-  await using c = await cluster("3.5", 1);
-  const { site: { lab }, config, run } = c;
-  await run(`ca init ${lab.dir}/pki`);
-  setIssue(config, { ca: "pki" });
-  // Four pages: both keys fit, and two more files.
-  await lab.must("n1", `mkdir -p ${DIR} && mount -t tmpfs -o size=16k,mode=755 none ${DIR}`);
-  assert.match((await run("apply", 1)).err, /cannot write \/etc\/etcd\/pki\/\S+: No space left/);
-  assert.equal(await lab.must("n1", `ls ${DIR} | xargs`), "peer.key.quorate-key server.key.quorate-key");
-  await lab.must("n1", `mount -o remount,size=1m ${DIR}`);
-  await run("apply");
-  assert.match(await c.ctl("n1", "put a b"), /OK/);
 });

@@ -1,11 +1,37 @@
 /** Certificates for ZooKeeper on real hosts, with TLS for peers and for clients. */
 import assert from "node:assert/strict";
-import { byTls, SMALL_JVM, TLS_CLASSES, until, zkShellWith } from "../../lab/mod.ts";
-import { exits, expire, leafIds, listed, newClient, setIssue, THREE } from "./certs_kit.ts";
+import { parse, stringify } from "yaml";
+import { byTls, type Lab, SMALL_JVM, TLS_CLASSES, until, zkShellWith } from "../../lab/mod.ts";
+import { type Judged, WritingClient } from "../../lab/writes.ts";
+import {
+  exits,
+  expire,
+  killedAt,
+  leafIds,
+  listed,
+  newClient,
+  probing,
+  programOf,
+  setIssue,
+  THREE,
+} from "./certs_kit.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const DIR = "/etc/zookeeper/pki";
+
+class Writer extends WritingClient {
+  constructor(lab: Lab, servers: readonly string[]) {
+    const program = programOf("../../lab/znode_writer.ts");
+    super(lab.spawn(["env", `WRITER_TLS=${lab.dir}/tls/n1`, ...program, "200", ...servers]), 90_000);
+  }
+
+  /** `listed`: the output of `ls /writer`. */
+  judge(listed: string): Judged {
+    const kept = new Set(listed.match(/\d{13}/g));
+    return this.judgedBy((key) => kept.has(key.slice("writer/".length)));
+  }
+}
 
 furtherTest("ZooKeeper gets its certificates from a CA on the management node", async (t) => {
   await using site = await Ensemble.up("certszk", 4);
@@ -27,9 +53,9 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     },
   });
   const run = (line: string, code = 0) => exits(site, config, code, line);
-  /** ZooKeeper's own shell, with a new client certificate. */
+  /** ZooKeeper's own shell, with the newest client certificate. */
   const shell = async (host: string, ...lines: readonly string[]) => {
-    const dir = await newClient(site, config, "coordination");
+    const dir = `${lab.dir}/tls/n1`;
     const parts = ["client.key", "client.crt", "ca.crt"].map((name) =>
       Deno.readTextFileSync(`${dir}/${name}`)
     );
@@ -41,20 +67,46 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
   };
 
+  /** `change` runs under clients that verify certificates. */
+  const writing = async (change: () => Promise<unknown>) => {
+    const servers = THREE.map((host) => `${site.address(host)}:2281`);
+    await using writer = new Writer(lab, servers);
+    await writer.goesOn("before");
+    await probing(site, "zookeeper", servers, change);
+    await writer.goesOn("afterwards");
+    await writer[Symbol.asyncDispose]();
+    const judged = writer.judge(await shell("n1", "sync /writer", "ls /writer"));
+    console.log(JSON.stringify(judged));
+    assert.deepEqual(judged.lost, []);
+  };
+
   await t.step("hosts without any file are bootstrapped", async () => {
     await run(`ca init ${lab.dir}/old`);
     setIssue(config, { ca: "old" });
     await run("apply");
+    await newClient(site, config, "coordination");
     assert.match(await shell("n1", 'create /kept "from the start"'), /Created/);
     assert.equal(await lab.must("n2", `stat -c '%U %a' ${DIR}/own.pem`), "zookeeper 600");
   });
 
   await t.step("a renewal restarts one server at a time", async () => {
     const before = await leafIds(site, config);
-    const { err } = await run("certs renew coordination -v");
-    for (const host of THREE) assert.match(err, new RegExp(`TLS connection to each port of ${host}`));
+    await writing(async () => {
+      const { err } = await run("certs renew coordination -v");
+      for (const host of THREE) assert.match(err, new RegExp(`TLS connection to each port of ${host}`));
+    });
     assert.ok(before.isDisjointFrom(await leafIds(site, config)));
-    await serves("n2");
+    assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
+  });
+
+  await t.step("without a signer, status has the expiry", async () => {
+    const text = Deno.readTextFileSync(config), unsigned = `${config}.unsigned.yaml`, all = parse(text);
+    delete all.services.coordination.options.tls;
+    Deno.writeTextFileSync(unsigned, stringify(all));
+    assert.match(
+      (await exits(site, unsigned, 0, "status")).out,
+      /certs +the first expires in 364d: \S+own.pem/,
+    );
   });
 
   await t.step("one apply ends the outage after all certificates have expired", async () => {
@@ -66,21 +118,30 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     await serves("n3");
   });
 
-  await t.step("the CA is rotated", async () => {
+  await t.step("the CA is rotated, although the manager is killed", async () => {
     await run(`ca init ${lab.dir}/new`);
     setIssue(config, { ca: "new" });
     for (const phase of ["trust", "reissue --clients-ready", "drop --clients-ready"]) {
-      await run(`certs rotate coordination ${phase}`);
+      const isTarget = (id: string) => id === (phase === "trust" ? "restart:n2" : "install:n2");
+      await writing(async () => {
+        assert.equal(
+          (await killedAt(site, config, `certs rotate coordination ${phase}`, isTarget)).length,
+          1,
+        );
+      });
+      if (phase === "trust") await newClient(site, config, "coordination");
     }
     const cas = (await listed(site, config)).certificates.filter(({ use }) => use === "ca");
     assert.equal(cas.length, 3);
-    await serves("n1");
+    assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
   });
 
   await t.step("a spare without files replaces a dead host", async () => {
     setIssue(config, { ca: "new" }, { spares: ["n4"] });
-    await lab.kill("n3");
-    await until("n4 is a member", async () => (await site.quorate(config, "apply")).code === 0, 200_000);
+    await writing(async () => {
+      await lab.kill("n3");
+      await until("n4 is a member", async () => (await site.quorate(config, "apply")).code === 0, 300_000);
+    });
     assert.match(await shell("n4", "sync /", "get /kept"), /^from the start$/m);
   });
 });

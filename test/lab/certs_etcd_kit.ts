@@ -1,0 +1,40 @@
+/**
+ * An etcd cluster with TLS on real hosts.
+ *
+ * @module
+ */
+import type { EtcdVersion } from "../../lab/mod.ts";
+import { exits, THREE } from "./certs_kit.ts";
+import { Site } from "./kit.ts";
+
+export const DIR = "/etc/etcd/pki";
+export const tls = {
+  ca: `${DIR}/ca.crt`,
+  cert: `${DIR}/server.crt`,
+  key: `${DIR}/server.key`,
+  peerCert: `${DIR}/peer.crt`,
+  peerKey: `${DIR}/peer.key`,
+};
+
+export async function cluster(etcd: EtcdVersion, hosts: number) {
+  const site = await Site.up("certs", { hosts, etcd });
+  const { lab } = site;
+  const config = await site.config(THREE.slice(0, hosts), {
+    options: { tls },
+    policy: { replaceAfter: "2s" },
+  });
+  const url = (host: string) => site.url(host).replace("http:", "https:");
+  return {
+    site,
+    config,
+    run: (line: string, code = 0) => exits(site, config, code, line),
+    urls: THREE.map(url),
+    ctl: (host: string, line: string) =>
+      lab.must(
+        host,
+        `etcdctl --endpoints=${url(host)} --cacert=${tls.ca} --cert=${tls.cert} --key=${tls.key} ${line}`,
+      ),
+    starts: () => Promise.all(THREE.map((host) => lab.must(host, "systemctl show -p InvocationID etcd"))),
+    [Symbol.asyncDispose]: () => lab.down(),
+  };
+}

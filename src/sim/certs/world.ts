@@ -13,7 +13,7 @@ import type { Random } from "../random.ts";
 import { World } from "../world.ts";
 import { type Issued, START_MS } from "./authorities.ts";
 
-export interface PemFile {
+interface PemFile {
   readonly certificates: readonly Issued[];
   /** The number of the key that it holds, and of the key that its certificate is for. */
   readonly key?: number | undefined;

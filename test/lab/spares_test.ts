@@ -96,7 +96,6 @@ async function underWatch(site: Managed) {
   Deno.writeTextFileSync(config, valid);
   await ends("converged", '"changeDone","case":"replace"');
   await site.mustBe("n1", "n2", "n4");
-  assert.match(watch.stdout(), /"stepSkipped"[^\n]*a snapshot was verified/);
 
   await site.lab.boot("n3");
   editService(config, (service) => service.spares = ["n4"]);

@@ -13,6 +13,7 @@
 #   replace NEW OLD MEMBER…            the new one first: the old one is healthy
 #   replace-dead NEW OLD MEMBER…       the old one first
 #   repair WIPED MEMBER…
+#   start STOPPED MEMBER…
 #
 # MEMBER… are those that stay. ALL, in the environment, names the hosts of the inventory.
 set -euo pipefail
@@ -144,6 +145,7 @@ case $operation in add | repair | remove*) members=("${@:2}") ;; replace*) membe
 token=$(od -An -tx8 -N8 /dev/urandom | tr -d ' ')
 case $mode/$operation in
 careful/*) login $ALL ;;
+bare/start) login "$1" ;;
 bare/replace-dead) login "$1" "${members[@]}"; [ "${DEAD:-process}" = host ] || login "$2" ;;
 *) login "$@" ;;
 esac
@@ -195,6 +197,9 @@ replace-dead)
 	join "$1"
 	healthy "$1" "${members[@]}"
 	verify "$1" "${members[@]}"
+	;;
+start)
+	on "$1" "systemctl start etcd"
 	;;
 repair)
 	look active

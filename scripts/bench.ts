@@ -27,6 +27,10 @@ const benches: Readonly<Record<string, Bench>> = {
   "memory-200": async ({ rounds }) => await (await import("../bench/memory.ts")).memory(rounds),
   "plan-1000": async ({ rounds }) => await (await import("../bench/plan.ts")).plan(rounds),
   "operations": async (options) => await (await import("../bench/operations.ts")).operations(options),
+  "repair": async () => await (await import("../bench/repair.ts")).repair(),
+  "download": async ({ rounds }) => await (await import("../bench/download.ts")).download(rounds),
+  "backup": async ({ rounds }) => await (await import("../bench/backup.ts")).backup(rounds),
+  "idle": async ({ rounds }) => await (await import("../bench/idle.ts")).idle(rounds),
   "timeline": async ({ against }) => await (await import("../bench/timeline.ts")).timelines(against),
 };
 

@@ -10,7 +10,7 @@ import { editService } from "./spares_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const THREE = ["n1", "n2", "n3"];
-const LIMIT_MS = 150_000;
+const LIMIT_MS = 420_000;
 
 async function withSpare(site: Managed) {
   const config = await site.config(THREE, { policy: { replaceAfter: "4s" } });

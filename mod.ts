@@ -67,6 +67,9 @@ export * from "./src/playbook/standard_steps.ts";
 export * from "./src/playbook/step.ts";
 export type * from "./src/playbook/supervisor.ts";
 export * from "./src/playbook/survey.ts";
+export { alsoInContainers, type ContainerDiscovery } from "./src/supervisors/container/adoption.ts";
+export { type Contained, containerOption, inContainer, inImage } from "./src/supervisors/container/mod.ts";
+export { initScriptSupervisor } from "./src/supervisors/init_script/mod.ts";
 export type { DefragPolicy } from "./src/model/maintenance.ts";
 export {
   type BackupCommands,

@@ -64,9 +64,9 @@ export function runningOn(
   const own = processes.filter((p) => p.where === "host");
   if (own.length === 0 && processes.some((p) => p.where === "container")) {
     return stop(
-      `${called} runs in a container, which is not supported yet: the container runtime may restart it at any time, so ` +
+      `${called} runs in a container that no systemd unit creates. Its runtime may start it at any time, so ` +
         "Quorate cannot keep it stopped (S16, S17)",
-      `run ${called} from a systemd unit on the host itself. Convert one member at a time, then adopt the cluster`,
+      `run ${called} from a unit, as docs/containers.md says. Convert one member at a time, then adopt the cluster`,
     );
   }
   if (own.length === 0 && processes.length > 0) {

@@ -58,9 +58,9 @@ Deno.test("a plugin imports mod.ts and its own folder, nothing else", () => {
   assert.deepEqual(told(plugins.filter((i) => i.to !== "mod.ts" && folderOf(i.to) !== folderOf(i.from))), []);
 });
 
-Deno.test("mod.ts re-exports of the model and the playbook only, and never with a body of its own", () => {
+Deno.test("mod.ts re-exports of the model, the playbook and the supervisors only, and never with a body of its own", () => {
   const from = new Set(imports.filter((i) => i.from === "mod.ts").map((i) => folderOf(i.to)));
-  assert.deepEqual([...from].sort(), ["src/model", "src/playbook"]);
+  assert.deepEqual([...from].sort(), ["src/model", "src/playbook", "src/supervisors"]);
   assert.doesNotMatch(codeOf("mod.ts"), /^\s*(export )?(const|let|function|class)\b/m);
 });
 

@@ -1,0 +1,133 @@
+/**
+ * Lets `quorate init --from` find a plugin's service in containers.
+ *
+ * @module
+ */
+import type { Adopt, FoundHost, Remark, WrittenOptions } from "../../playbook/adopt.ts";
+import { linesOf, processesOf } from "../../playbook/discovery.ts";
+import type { Asks } from "../../playbook/plugin.ts";
+import { unitCommand } from "../../playbook/unit_text.ts";
+import command from "./command.sh" with { type: "text" };
+import discovery from "./discovery.sh" with { type: "text" };
+import runtime from "./runtime.sh" with { type: "text" };
+
+/** What a plugin has to say about the discovery of its containers. */
+export interface ContainerDiscovery {
+  /** The name of the service in messages. */
+  readonly called: string;
+  /**
+   * Shell text that defines `container_probe PID UNIT`. That function gives the answers that the plugin's own probe gives for a
+   * process of the host, with paths of the host, and the answer `obstacle.PID` in the form of `container_obstacle`.
+   */
+  readonly probe: string;
+  /** Corrects the options that the plugin has derived from the answers of a host. */
+  options?(found: WrittenOptions, asks: Asks, pid: string): WrittenOptions;
+}
+
+/** The same adoption, which also finds the service in a container. */
+export const alsoInContainers = (plain: Adopt, own: ContainerDiscovery): Adopt => ({
+  ...plain,
+  probe: [plain.probe, command, runtime, discovery, own.probe, PROBE].join("\n"),
+  read(found, wishes, yaml) {
+    const adopted = plain.read(found, wishes, yaml);
+    const asked = found.flatMap(({ name, asks }) =>
+      asks === undefined || processesOf(asks).length === 0
+        ? []
+        : [{ name, asks, pid: containerOn(asks, wishes.unit) }]
+    );
+    const contained = asked.flatMap(({ pid, ...host }) => pid === undefined ? [] : [{ ...host, pid }]);
+    const stops = found.flatMap((host) => withoutUnit(host, own.called));
+    if (stops.length === 0 && contained.length > 0 && contained.length < asked.length) {
+      stops.push({
+        kind: "stop",
+        what: `${own.called} runs in a container on ${
+          contained.map((h) => h.name).join(", ")
+        }, but not on the other hosts`,
+        now: "run all members in the same way. Convert one member at a time",
+      });
+    }
+    if (stops.length > 0) return { ...adopted, options: [], remarks: stops };
+    const [first] = contained;
+    if (first === undefined) return adopted;
+    const obstacles = contained.flatMap(({ name, asks, pid }) => {
+      const [what, now] = linesOf(asks[`obstacle.${pid}`]?.out);
+      return what === undefined || now === undefined ? [] : [{ name, what, now }];
+    });
+    return {
+      ...adopted,
+      options: adopted.options.map((way) => ({
+        ...own.options?.(way, first.asks, first.pid) ?? way,
+        container: true,
+      })),
+      remarks: [
+        ...adopted.remarks,
+        ...[...Map.groupBy(obstacles, ({ what }) => what)].map(([what, same]): Remark => ({
+          kind: "readOnly",
+          what: `${same.map(({ name }) => name).join(", ")}: ${what}`,
+          now: `${same[0]?.now}, one member at a time`,
+        })),
+      ],
+    };
+  },
+});
+
+const PROBE = `container_discover
+[ ! -e containers.out ] || for id in $(cat containers.out); do
+	read -r unit <"container-unit.$id.out" && container_read "$unit" && container_probe "$id" "$unit"
+done`;
+
+/** The process of the service, if a unit runs it in a container. */
+const containerOn = (asks: Asks, unit: string | undefined): string | undefined =>
+  processesOf(asks).find((p) => (unit ?? p.unit) === p.unit && linesOf(asks.containers?.out).includes(p.pid))
+    ?.pid;
+
+/** Refuses a container that only its runtime starts, and gives a unit for it. */
+function withoutUnit({ name: host, asks = {} }: FoundHost, called: string): readonly Remark[] {
+  const processes = processesOf(asks);
+  if (processes.some((p) => p.where === "host")) return [];
+  return processes.flatMap(({ pid }): readonly Remark[] => {
+    const lines = linesOf(asks[`wanted-unit.${pid}`]?.out);
+    const all = (kind: string) =>
+      lines.flatMap((line) => line.startsWith(`${kind} `) ? line.slice(kind.length + 1) || [] : []);
+    const [[cli], [image], name] = [all("runtime"), all("image"), all("name")[0]?.replace(/^\//, "")];
+    if (cli === undefined || image === undefined || name === undefined || !/^\w[\w.-]*$/.test(name)) {
+      return [];
+    }
+    const flags = ["network", "user", "volume", "entrypoint"].flatMap((kind) =>
+      all(kind).map((one) => `--${kind}=${one}`)
+    );
+    const run = [
+      cli,
+      "run",
+      "--rm",
+      `--name=${name}`,
+      `--env-file=/etc/${name}.env`,
+      ...flags,
+      image,
+      ...all("argument"),
+    ];
+    const needs = cli.endsWith("docker") ? "docker.service" : "network-online.target";
+    return [{
+      kind: "stop",
+      what:
+        `${host}: no unit creates the container ${name} of ${called}. Its runtime may start it at any time, so Quorate cannot ` +
+        "keep it stopped (S16, S17)",
+      now: [
+        `save this as /etc/systemd/system/${name}.service, and add any ports, limits and capabilities of the container:`,
+        "[Unit]",
+        `Wants=${needs}`,
+        `After=${needs}`,
+        "[Service]",
+        `ExecStartPre=-${unitCommand([cli, "rm", "--force", name])}`,
+        `ExecStart=${unitCommand(run)}`,
+        `ExecStop=-${unitCommand([cli, "stop", name])}`,
+        "Restart=on-failure",
+        "[Install]",
+        "WantedBy=multi-user.target",
+        "Check that all data is on one of these volumes. Then run this on one member at a time, while the others serve:",
+        `(umask 077; ${cli} inspect --format '{{range .Config.Env}}{{println .}}{{end}}' ${name} >/etc/${name}.env)`,
+        `${cli} stop ${name} && systemctl enable --now ${name}.service`,
+      ].join("\n"),
+    }];
+  });
+}

@@ -1,0 +1,130 @@
+/**
+ * systemd as the supervisor of a service that runs in a container: the unit's command is `podman run`, `docker run` or `ctr run`.
+ * The options of such a service name paths of the host, except for binaries, which are paths in the image.
+ *
+ * @module
+ */
+import type { Change } from "../../model/change.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { Described, OptionSpec } from "../../playbook/options.ts";
+import { quote } from "../../playbook/render.ts";
+import type { Supervisor } from "../../playbook/supervisor.ts";
+import { withOverrides } from "../overrides.ts";
+import { systemd } from "../systemd/mod.ts";
+import command from "./command.sh" with { type: "text" };
+import overrides from "./overrides.sh" with { type: "text" };
+import runtime from "./runtime.sh" with { type: "text" };
+
+/** The option `container` of a plugin. */
+export const containerOption = {
+  kind: "boolean",
+  doc:
+    "true: the unit runs the service in a container, with podman, Docker or ctr. Binaries are then paths in the image. Default: false.",
+} as const satisfies OptionSpec;
+
+const IMAGES = "/var/cache/quorate/images/";
+
+/** Where a path in the image of a unit is on the host, in the copy that `container_tools` makes. */
+export const inImage = (unit: string, path: string): string => `${IMAGES}${unit}/root${path}`;
+
+const byTools = new Map<string, Supervisor>();
+
+/** `tools` are paths in the image. */
+function containerSupervisor(tools: readonly string[]): Supervisor {
+  const paths = tools.map(quote).join(" ");
+  const supervisor = byTools.get(paths) ?? {
+    ...systemd,
+    programs: [...systemd.programs, "awk", "find", "tar"],
+    shell: `${systemd.shell}\n${command}\n${runtime}\ncontainer_tool_paths() {\n\techo ${paths}\n}\n`,
+    overrides,
+  };
+  byTools.set(paths, supervisor);
+  return supervisor;
+}
+
+/** What a plugin has to say about its containers. */
+export interface Contained {
+  /** The paths in the image of the tools that commands call by name. */
+  readonly tools: readonly string[];
+  /** Functions that replace the plugin's own; see {@linkcode withOverrides}. */
+  readonly overrides: string;
+  /** Shell text that runs after the plugin's check. It may write further obstacles to `container.out`. */
+  readonly afterCheck: string;
+  /** The programs of the plugin that the image has, so the host does not need them. */
+  readonly provided: readonly string[];
+  /** Options that are set, and that Quorate does not support for containers. */
+  readonly unsupported: readonly string[];
+}
+
+/** The same service in a container. */
+export function inContainer<B>(plain: Described<B>, contained: Contained): Described<B> {
+  const { brings: _brings, certificates: _certificates, ...rest } = plain;
+  const names = [IMAGES, ...contained.tools.map((path) => path.slice(path.lastIndexOf("/") + 1))];
+  const prelude = (text: string): string =>
+    `container_unit=${quote(plain.unit)}\n${
+      names.some((name) => text.includes(name)) ? 'container_tools "$container_unit" || exit\n' : ""
+    }`;
+  return {
+    ...rest,
+    prelude,
+    // The unit may differ between nodes, and so does the prelude then.
+    placeOn: () => ({ unit: plain.unit, dataDir: plain.dataDir, logDir: plain.logDir, prelude }),
+    supervisor: containerSupervisor(contained.tools),
+    programs: (plain.programs ?? []).filter((one) => !contained.provided.includes(one)),
+    shell: withOverrides(plain.shell ?? "", contained.overrides),
+    check: (node, reads) => `${plain.check(node, reads)}\n${contained.afterCheck}\n`,
+    read(asks, node) {
+      const reading = plain.read(asks, node);
+      const [what, now] = asks.container?.out.split("\n") ?? [];
+      return what && now
+        ? { ...reading, details: { ...reading.details, container: `${what}\n${now}` } }
+        : reading;
+    },
+    forbids: (change, seen) =>
+      unsupported(change, contained.unsupported) ?? obstacle(change, seen) ?? plain.forbids?.(change, seen),
+  };
+}
+
+function unsupported(change: Change, [option]: readonly string[]): Refusal | undefined {
+  const refusal = (evidence: string, unblock: string): Refusal => ({
+    rule: "S22",
+    evidence,
+    unblock,
+    reason: { kind: "unsupported", what: "container" },
+  });
+  if (option !== undefined) {
+    return refusal(
+      `options.${option} is not supported for a service in containers`,
+      `remove options.${option}`,
+    );
+  }
+  if (change.case === "bootstrap") {
+    return refusal(
+      "Quorate does not form a cluster in containers",
+      "start the containers from their units, then run `quorate init --from HOST`",
+    );
+  }
+  return change.case === "upgrade" || change.case === "downgrade"
+    ? refusal(
+      "Quorate does not change the image of a container",
+      "remove version: from the config. Change the image in each unit, and run `quorate restart`",
+    )
+    : undefined;
+}
+
+/** A node that the change starts or configures has a unit that Quorate cannot work with. */
+function obstacle(change: Change, { nodes }: Observation): Refusal | undefined {
+  if (change.case === "remove" || change.case === "retire") return undefined;
+  const touched = "node" in change ? [change.node] : "nodes" in change ? change.nodes : [];
+  return touched.flatMap((node): readonly Refusal[] => {
+    const details = nodes[node?.name ?? ""]?.details ?? {};
+    const [what, now] = "container" in details ? String(details.container).split("\n") : [];
+    return node === undefined || what === undefined || now === undefined ? [] : [{
+      rule: "node",
+      evidence: `${node.name}: ${what}`,
+      unblock: now,
+      reason: { kind: "unsupported", what: "container", node: node.name },
+    }];
+  })[0];
+}

@@ -1,0 +1,108 @@
+# What differs from systemd if the unit runs a container. The container's process is no child of the unit: it survives a killed
+# client, so stops, fences and the search for processes also ask the runtime.
+
+# UNIT: it is the service's own unit and runs a container, which container_read has now read.
+container_is() {
+	[ "$1" = "${container_unit:-$unit}" ] && container_read "$1"
+}
+
+sv_check() {
+	plain_sv_check "$1"
+	ask container 0 container_obstacle "$1" "$dir" ${quorate_log_dir:+"$quorate_log_dir"}
+	container_is "$1" || return 0
+	container_as_service <unit.out >.unit && mv -- .unit unit.out
+	# The main process is the runtime's client, whose flags are not the service's.
+	main=''
+}
+
+sv_show() (
+	shown=$(plain_sv_show "$@") || exit
+	case " $* " in *" ExecStart "*) ! container_is "$2" || shown=$(printf '%s\n' "$shown" | container_as_service) ;; esac
+	printf '%s\n' "$shown"
+)
+
+quorate_unit_show() {
+	plain_quorate_unit_show || return
+	! container_is "$unit" || trial_shown=$(printf '%s\n' "$trial_shown" | container_as_service)
+}
+
+quorate_pids() (
+	pids=$(plain_quorate_pids "$@") code=$?
+	if [ -z "$pids" ] && quorate_processes "$1" | grep -q ' container '; then
+		pids=$(container_mounting "$1" "$(readlink -m -- "$3")")
+		# The container may hold a directory that was deleted since.
+		[ -n "$pids" ] || ! container_is "$2" || container_daemon_stopped || pids=$(container_pid 2>/dev/null) || code=3
+	fi
+	[ -z "$pids" ] || printf '%s\n' "$pids"
+	exit "$code"
+)
+
+sv_stop() {
+	plain_sv_stop "$@" || return
+	! container_is "$1" || container_remove 20
+}
+
+sv_kill() {
+	plain_sv_kill "$1"
+	! container_is "$1" || container_remove 0
+}
+
+# A container that has outlived its unit would keep the new one from starting.
+sv_restart() {
+	[ "${quorate_waited:-0}" -gt 0 ] || [ "$(sv_state "$1")" = active ] || sv_stop "$1" 60 || return
+	plain_sv_restart "$1"
+}
+
+# Every start begins with this. A container that has exited still holds the name.
+sv_reset() {
+	case $(sv_state "$1") in
+	inactive | failed) ! container_is "$1" || container_daemon_stopped || [ -n "$(container_pid 2>/dev/null || echo unknown)" ] || container_remove ;;
+	esac
+	plain_sv_reset "$1"
+}
+
+sv_fence() {
+	! container_is "$1" || [ -z "$container_restart" ] || { ! container_daemon_stopped && container_pid >/dev/null; } ||
+		{ quorate_fail "$container_runtime does not answer, and would restart the container later (--restart=$container_restart): start it"; return; }
+	plain_sv_fence "$1"
+}
+
+sv_exec() {
+	container_tools "${container_unit:-$unit}" 2 && plain_sv_exec "$@"
+}
+
+# A copy of the unit would start a container outside the private network, with the member's name and data. See container_try.
+quorate_can_try() {
+	trial_why="it runs in a container"
+	return 1
+}
+
+quorate_data_dir() {
+	plain_quorate_data_dir "$@" || return
+	[ -O "$2" ] && quorate_is_bare "$2" && container_is "$1" || return 0
+	container_uid=$(container_owner) || return
+	[ -z "$container_uid" ] || chown -- "$container_uid" "$2"
+}
+
+# Settings name paths as the container sees them.
+quorate_set_keys() (
+	container_read "${container_unit:-$unit}" || { quorate_fail "$(container_obstacle "${container_unit:-$unit}" | head -n 1)"; exit; }
+	file=$1
+	shift
+	for pair; do
+		shift
+		case $pair in
+		*_FILE=/* | *_DIR=/* | *Dir=/* | *.location=/*)
+			[ ! -e "${pair#*=}" ] || container_sees "${pair#*=}" || { quorate_fail "$container_of does not mount ${pair#*=} into its container"; exit; }
+			;;
+		esac
+		case $pair in *=/*) pair=$(printf '%s\n' "$pair" | container_paths inside) ;; esac
+		set -- "$@" "$pair"
+	done
+	plain_quorate_set_keys "$file" "$@"
+)
+
+# The runtimes read an environment file literally, so quotes would be part of the value.
+quorate_value() {
+	plain_quorate_value "$1" && quorate_written=$1
+}

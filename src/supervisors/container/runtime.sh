@@ -1,0 +1,204 @@
+# Queries and removes the container that container_read has found, and unpacks its image.
+
+# SECONDS ARGUMENT…: runs the runtime's command line, with the global flags of the unit.
+container_cli() {
+	container_seconds=$1
+	shift
+	# shellcheck disable=SC2086
+	timeout -k 1 "$container_seconds" "$container_runtime" $container_global "$@"
+}
+
+# The runtime has a daemon, and that is stopped. A question to Docker's socket would start it.
+container_daemon_stopped() {
+	case $container_runtime in *docker) set -- docker.service ;; *ctr) set -- containerd.service ;; *) return 1 ;; esac
+	case $(timeout 5 systemctl show -p LoadState -p ActiveState -- "$1" | tr '\n' ' ') in *=not-found*) return 1 ;; *=inactive* | *=failed*) ;; *) return 1 ;; esac
+}
+
+# Prints the first process of the container, if it runs. Fails if the runtime does not answer.
+container_pid() (
+	case $container_runtime in
+	*ctr) said=$(container_cli 4 task list) && said=$(printf '%s\n' "$said" | awk -v name="$container_name" '$1 == name { print $2 }') ;;
+	*) said=$(container_cli 4 inspect --type container --format '{{.State.Pid}}' "$container_name" 2>&1) ;;
+	esac || case $said in *[Nn]'o such container'*) exit 0 ;; *) exit 1 ;; esac
+	said=$(printf '%s\n' "$said" | tail -n 1)
+	! grep -qs '^State:.[^ZX]' "/proc/${said:-0}/status" || echo "$said"
+)
+
+# SECONDS: removes the container, which its unit creates again at each start. One that runs has SECONDS to exit.
+container_remove() (
+	exec >/dev/null 2>&1
+	! container_daemon_stopped || exit 0
+	pid=$(container_pid) tries=$((5 * $1))
+	[ -z "$pid" ] || [ "$tries" = 0 ] || case $container_runtime in
+	*ctr)
+		container_cli 10 task kill "$container_name"
+		while [ "$tries" -gt 0 ] && grep -qs '^State:.[^ZX]' "/proc/$pid/status"; do tries=$((tries - 1)) && sleep 0.2; done
+		;;
+	*) container_cli $(($1 + 10)) stop -t "$1" "$container_name" ;;
+	esac
+	case $container_runtime in
+	*ctr)
+		container_cli 20 task delete --force "$container_name"
+		container_cli 20 container delete "$container_name"
+		;;
+	*) container_cli 30 rm --force "$container_name" ;;
+	esac
+	exit 0
+)
+
+# PROCESS DIR: prints the processes of this name that have DIR mounted, or a directory above it.
+container_mounting() (
+	for process in /proc/[0-9]*; do
+		read -r name <"$process/comm" && [ "$name" = "$1" ] && [ -e "$process/root/." ] && [ ! "$process/root" -ef / ] || continue
+		while read -r _ _ _ _ point _; do
+			above=$2
+			while [ -n "$above" ] && [ ! "$process/root$point" -ef "$above" ]; do above=${above%/*}; done
+			[ -z "$above" ] || { echo "${process#/proc/}" && break; }
+		done <"$process/mountinfo"
+	done 2>/dev/null
+	exit 0
+)
+
+# Prints the id of the image. 1: the host does not have it.
+container_image_id() {
+	case $container_runtime in
+	*ctr) container_cli 4 images list | awk -v name="$container_image" '$1 == name { print $3 }' ;;
+	*) container_cli 4 image inspect --format '{{.Id}}' "$container_image" 2>/dev/null ;;
+	esac | grep .
+}
+
+# UNIT [SECONDS]: puts the service's tools on the PATH. They come from a copy of the unit's image, so they also run while the member
+# is down, and nothing that a running container has written is executed on the host. SECONDS is for a check: it waits no longer for the
+# copy, and does not ask the runtime whether the image's tag has moved.
+container_tools() {
+	container_cache=/var/cache/quorate/images/$1
+	case :$PATH: in *":$container_cache/bin:"*) return 0 ;; esac
+	container_read "$1" || { quorate_fail "$(container_obstacle "$1" | head -n 1)"; return; }
+	if container_daemon_stopped; then
+		[ -e "$container_cache/id" ] || { quorate_fail "the daemon of $container_runtime is stopped: start it"; return; }
+	elif [ $# = 1 ] || ! grep -qsxF -- "$container_image" "$container_cache/id"; then
+		container_id=$(container_image_id) || { quorate_fail "$container_runtime does not report the image $container_image: pull it"; return; }
+		container_tries=0
+		# The copy is finished in the background, also if this command gives up.
+		grep -qsxF -- "$container_id" "$container_cache/id" || { container_unpack </dev/null >/dev/null 2>&1 & }
+		until grep -qsxF -- "$container_id" "$container_cache/id"; do
+			container_tries=$((container_tries + 1))
+			[ "$container_tries" -le $((5 * ${2:-600})) ] || { quorate_fail "the image $container_image is still being unpacked"; return; }
+			grep -qs '^State:.[^ZX]' "/proc/$!/status" || grep -qsxF -- "$container_id" "$container_cache/id" ||
+				{ quorate_fail "cannot unpack $container_image: $(tail -n 1 -- "$container_cache/log")"; return; }
+			sleep 0.2
+		done
+	fi
+	export PATH="$container_cache/bin:$PATH"
+}
+
+# Copies the files of the image to container_cache/root, and links the tools into container_cache/bin. The file `id` comes last.
+container_unpack() (
+	trap '' HUP
+	exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&-
+	# shellcheck disable=SC3045
+	ulimit -S -f unlimited
+	umask 077
+	mkdir -p -- "$container_cache" && cd -- "$container_cache" && exec 9>lock && flock -w 600 9 && exec 2>log || exit
+	! grep -qsxF -- "$container_id" id || exit 0
+	rm -rf --one-file-system id root bin && mkdir root bin || exit
+	{ container_export 9>&- || : >bin/failed; } | tar -x --no-same-owner --no-same-permissions --exclude='dev/*' -C root && [ ! -e bin/failed ] || exit
+	find "$PWD/root" -type l -lname '/*' -exec sh -c 'for link; do ln -sfn -- "$0$(readlink -- "$link")" "$link"; done' "$PWD/root" {} +
+	for tool in $(container_tool_paths); do [ ! -e "root$tool" ] || ln -s -- "../root$tool" bin/ || exit; done
+	sync -f . && printf '%s\n' "$container_id" "$container_image" >id
+)
+
+# Prints the files of the image as a tar archive. No container is started.
+container_export() (
+	case $container_runtime in
+	*ctr)
+		point=$PWD/mounted
+		container_cli 60 images unmount --rm "$point" >/dev/null 2>&1
+		mkdir -p -- "$point" && container_cli 600 images mount "$container_image" "$point" >/dev/null || exit
+		tar -c -C "$point" .
+		set -- $?
+		container_cli 60 images unmount --rm "$point" >/dev/null
+		;;
+	*)
+		copy=quorate-image-$container_name
+		container_cli 60 rm --volumes "$copy" >/dev/null 2>&1
+		container_cli 600 create --name "$copy" --network none "$container_id" none >/dev/null || exit
+		container_cli 600 export "$copy"
+		set -- $?
+		container_cli 60 rm --volumes "$copy" >/dev/null
+		;;
+	esac
+	exit "$1"
+)
+
+# Prints UID:GID of the container's process, or nothing for root.
+container_owner() (
+	user=$container_user
+	case ${user:-$container_runtime} in
+	"$user" | *ctr) ;;
+	*) user=$(container_cli 10 image inspect --format '{{.Config.User}}' "$container_image" 2>/dev/null) ;;
+	esac
+	case $user in
+	'' | root | 0) ;;
+	*[!0-9:]*) container_tools "$container_of" && awk -F : -v name="${user%%:*}" '$1 == name { print $3 ":" $4 }' "$container_cache/root/etc/passwd" ;;
+	*) echo "$user" ;;
+	esac
+)
+
+# TOOL ARGUMENT: the preflight (S12); the caller sets `node`, `unit` and `dir`. Runs this tool of the image in a temporary container
+# with the unit's options, and then on the host. That proves the runtime, the image and the mounts, but not the service's settings.
+container_try() (
+	tool=$1 argument=$2 obstacle=$(container_obstacle "$unit" "$dir" ${quorate_log_dir:+"$quorate_log_dir"})
+	[ -z "$obstacle" ] || { quorate_refuse "$node: $(echo "$obstacle" | head -n 1)" "$(echo "$obstacle" | tail -n 1)"; exit; }
+	container_read "$unit" || exit
+	! container_daemon_stopped || { quorate_refuse "the daemon of $container_runtime is stopped on $node" "start it"; exit; }
+	container_image_id >/dev/null || case $container_runtime in
+	*ctr) container_cli 90 images pull "$container_image" ;;
+	*) container_cli 90 pull "$container_image" ;;
+	esac >/dev/null 2>&1 || { quorate_refuse "$node does not have the image $container_image, and cannot pull it" "pull or load the image on $node"; exit; }
+	for one in "$dir" ${quorate_log_dir:+"$quorate_log_dir"}; do quorate_data_dir "$unit" "$one" || exit; done
+	set -f
+	container_name=quorate-trial-$container_name
+	container_remove 0
+	# shellcheck disable=SC2046
+	set -- $(container_all option | grep -vE '^(-[dit]+|--(rm|detach|interactive|tty|replace|null-io|name|cidfile|(conmon-)?pid-?file|sdnotify|restart|entrypoint|env-file)(=.*)?)$')
+	case $container_runtime in
+	*ctr) set -- "$@" "$container_image" "$container_name" "$tool" ;;
+	*) set -- "$@" --name "$container_name" --entrypoint "$tool" "$container_image" ;;
+	esac
+	said=$(container_cli 60 run --rm "$@" "$argument" 2>&1 </dev/null) || {
+		container_remove 0
+		quorate_refuse "the container of $unit does not start on $node: $(printf '%s\n' "$said" | tail -n 1 | cut -c 1-400)" \
+			"correct that on $node; no member was touched, and the next run tries again"
+		exit
+	}
+	set +f
+	container_tools "$unit" || exit
+	said=$(timeout 30 "$container_cache/root$tool" "$argument" 2>&1) ||
+		quorate_refuse "$tool of $container_image does not run outside its container on $node: $(printf '%s\n' "$said" | tail -n 1 | cut -c 1-400)" \
+			"use an image whose binaries are static, or fit the C library of the host"
+)
+
+# UNIT DROP-IN WORD…: the next start of UNIT, and only that, gets these words. KEY=VALUE is a variable; all others are arguments.
+container_amend() (
+	unit=$1 drop=$2
+	shift 2
+	container_read "$unit" || exit
+	command=$({
+		command -v "$container_runtime"
+		container_all global && echo run
+		container_all option | tr ' ' '\n'
+		for word; do case $word in -*) ;; *) echo "--env=$word" ;; esac; done
+		echo "$container_image"
+		case $container_runtime in *ctr) echo "$container_name" ;; esac
+		container_all argument
+		for word; do case $word in -*) printf '%s\n' "$word" ;; esac; done
+	} | sed 's/[\\"]/\\&/g;s/[%$]/&&/g;s/.*/"&"/' | tr '\n' ' ')
+	mkdir -p -- "${drop%/*}" && quorate_replace "$drop" 600 "# Quorate amends the command for one start. This file is deleted when that start ends.
+[Service]
+Restart=no
+ExecStart=
+ExecStart=$command
+ExecStopPost=-/bin/rm -f $(quorate_unit_word "$drop")
+ExecStopPost=-$(command -v systemctl) daemon-reload" && systemd_reload
+)

@@ -1,0 +1,21 @@
+/**
+ * systemd as the supervisor of a service that an init script starts. Nodes that have a real unit are treated as usual.
+ *
+ * @module
+ */
+import { quote } from "../../playbook/render.ts";
+import type { Supervisor } from "../../playbook/supervisor.ts";
+import { systemd } from "../systemd/mod.ts";
+import overrides from "./overrides.sh" with { type: "text" };
+
+const byUser = new Map<string, Supervisor>();
+
+/** `user` is the one to whom the script switches; the generated unit does not name it. */
+export function initScriptSupervisor(user: string): Supervisor {
+  const supervisor = byUser.get(user) ?? {
+    ...systemd,
+    overrides: `${overrides}\ninit_script_user() {\n\techo ${quote(user)}\n}\n`,
+  };
+  byUser.set(user, supervisor);
+  return supervisor;
+}

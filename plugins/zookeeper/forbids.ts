@@ -17,7 +17,7 @@ import { staticForbids } from "./static/change_refusals.ts";
 import { isStatic, type ZooKeeperOptions } from "./options.ts";
 import { ownAddressForbids, wildcardIn } from "./settings/wildcard_address.ts";
 import { isTrue } from "./check/member_list.ts";
-import { LOCAL, sessionsAreLocal } from "./check/read.ts";
+import { LOCAL, provesNoQuorum } from "./check/read.ts";
 import { votersIn, withRestarts } from "./restart_advice.ts";
 import { weighedForbids } from "./settings/weights.ts";
 import { switchedAtOnce } from "./settings/tls_sasl_switch.ts";
@@ -28,6 +28,22 @@ import { idsAreWritten, noId } from "./server_ids.ts";
 /** What zoo.cfg takes as it is. */
 export const PLAIN = /^[A-Za-z0-9_./:=,@%+*-]*$/;
 
+/** Ports that differ between servers, and what helps. */
+export const PORTS = {
+  evidence: "the ports differ between the servers, and Quorate writes one set of ports into their lists",
+  change: "give all servers the same ports, in every list of servers",
+} as const;
+
+/** Refuses every change if the ports differ between nodes. */
+export function portsForbid(all: readonly ZooKeeperOptions[]): Refusal | undefined {
+  return new Set(all.map((o) => `${o.clientPort} ${o.quorumPort} ${o.electionPort}`)).size < 2 ? undefined : {
+    rule: "S22",
+    evidence: PORTS.evidence,
+    unblock: `${PORTS.change}; or set policy.readOnly`,
+    reason: { kind: "unsupported", what: "portsDiffer" },
+  };
+}
+
 /** Why this change must not be made with the settings that are there, or undefined. */
 export function zookeeperForbids(
   o: ZooKeeperOptions,
@@ -35,6 +51,16 @@ export function zookeeperForbids(
   change: Change,
   seen: Observation,
 ): Objection | undefined {
+  if (o.initScript && ["bootstrap", "upgrade", "downgrade"].includes(change.case)) {
+    return {
+      rule: "S22",
+      evidence: `Quorate does not ${
+        change.case === "bootstrap" ? "form an ensemble" : "change the version of a server"
+      } that an init script starts`,
+      unblock: "replace the script by a unit, as docs/zookeeper.md says, and remove options.initScript",
+      reason: { kind: "unsupported", what: "initScript" },
+    };
+  }
   const odd = Object.entries(o.settings).find(([, value]) => !PLAIN.test(value));
   if (odd !== undefined && (change.case === "bootstrap" || change.case === "repairConfig" || joins(change))) {
     return {
@@ -45,12 +71,12 @@ export function zookeeperForbids(
       reason: { kind: "unsupported", what: "settingNotPlain", setting: odd[0] },
     };
   }
-  const local = Object.values(seen.nodes).find((f) => sessionsAreLocal(f.settings));
+  const local = Object.values(seen.nodes).find((f) => provesNoQuorum(f.settings, o));
   if (local !== undefined && change.case !== "restart" && change.case !== "repairCrashed") {
     return {
       rule: "S22",
       evidence: `${local.node} has localSessionsEnabled: ${LOCAL.evidence}`,
-      unblock: withRestarts(LOCAL.change, votersIn(seen)),
+      unblock: LOCAL.change,
       reason: { kind: "unsupported", what: "localSessions", node: local.node },
     };
   }

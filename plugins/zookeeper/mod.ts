@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { definePlugin, type ServiceView, type Tri } from "quorate";
+import { definePlugin, initScriptSupervisor, type ServiceView, type Tri } from "quorate";
 import { adoptZooKeeper } from "./adopt/adopt.ts";
 import { zookeeperCertificates } from "./certs/files.ts";
 import { zookeeperAskPeers, zookeeperCheck } from "./check/check.ts";
@@ -11,7 +11,8 @@ import { zookeeperComparison } from "./check/comparison.ts";
 import { fatalLine } from "./check/damage.ts";
 import { derive, lateShell } from "./late_values.ts";
 import { firstSettings, isElsewhere, zookeeperDrift } from "./settings/drift.ts";
-import { zookeeperForbids } from "./forbids.ts";
+import { portsForbid, zookeeperForbids } from "./forbids.ts";
+import { adoptContainers, orInContainer } from "./container/mod.ts";
 import { isStatic, peerAddress } from "./options.ts";
 import { zookeeperPlaybook } from "./playbook.ts";
 import { readPeers, readZooKeeper } from "./check/read.ts";
@@ -55,15 +56,16 @@ export const zookeeper = definePlugin({
   name: "zookeeper",
   options: zookeeperOptions,
   playbook: zookeeperPlaybook,
-  adopt: adoptZooKeeper,
+  adopt: adoptContainers(adoptZooKeeper),
   readSnapshot,
   backup: zookeeperBackup,
-  describe: ({ name, options, nodes }) => ({
+  describe: orInContainer(({ name, options, nodes, optionsOn }) => ({
     facts: { zookeeper: options, nodes },
     unit: options.unit,
     dataDir: options.dataDir,
     logDir: options.dataLogDir,
     process: "java",
+    ...(options.initScript ? { supervisor: initScriptSupervisor(options.user) } : {}),
     programs: [
       "bash",
       "gzip",
@@ -79,7 +81,8 @@ export const zookeeper = definePlugin({
     read: (asks, node) => withPurgeNotice(readZooKeeper(asks, options, nodes, node)),
     claims: (member, node) => member.peerUrls.includes(peerAddress(node, options)),
     forbids: (change, seen) =>
-      unverifiedForbids(change, seen) ?? unprovenForbids(change, seen) ??
+      (optionsOn && portsForbid(nodes.map((n) => optionsOn(n.name)))) ??
+        unverifiedForbids(change, seen) ?? unprovenForbids(change, seen) ??
         zookeeperForbids(options, nodes, change, seen),
     derived: (key, seen) => derive(key, seen, options, nodes),
     certificates: zookeeperCertificates(name, options),
@@ -122,5 +125,5 @@ export const zookeeper = definePlugin({
     },
     recovery: { survey: zookeeperSurvey(options, nodes), cannotRestore },
     runbook: { lateShell: (late, seen) => lateShell(late, seen, nodes, options) },
-  }),
+  })),
 });

@@ -4,7 +4,7 @@
  * @module
  */
 import type { HostNode, Member, OptionsOf } from "quorate";
-import { bracketed, plainHost } from "./address.ts";
+import { bracketed, hostIn, plainHost } from "./address.ts";
 import type { zookeeperOptions } from "./options_spec.ts";
 
 export type ZooKeeperOptions = OptionsOf<typeof zookeeperOptions>;
@@ -20,16 +20,22 @@ export const peerAddress = (n: HostNode, o: ZooKeeperOptions): string =>
 export const clientAddress = (n: HostNode, o: ZooKeeperOptions): string =>
   `${bracketed(plainHost(n.address))}:${o.clientPort}`;
 
-/** Where a list says that a server serves clients: at all addresses. It has no place for a port that takes only TLS. */
-const servesAt = ({ clientTls, clientPort }: ZooKeeperOptions, port: string | number = clientPort): string =>
-  clientTls ? "" : `;0.0.0.0:${port}`;
+/** The key of zoo.cfg that binds the client port to the address of the node, if the options ask for that. */
+export const boundSettings = (n: HostNode, o: ZooKeeperOptions): Readonly<Record<string, string>> =>
+  o.clientPortBound
+    ? { [o.clientTls ? "secureClientPortAddress" : "clientPortAddress"]: plainHost(n.address) }
+    : {};
+
+/** Where a list says that a server serves clients. It has no place for a port that takes only TLS. */
+const servesAt = (o: ZooKeeperOptions, host: string, port: string | number = o.clientPort): string =>
+  o.clientTls ? "" : `;${o.clientPortBound ? bracketed(plainHost(host)) : "0.0.0.0"}:${port}`;
 
 /** A server as a reconfiguration and a server list name it, all but its id. */
 export const serverSpec = (
   n: HostNode,
   role: "participant" | "observer",
   o: ZooKeeperOptions,
-): string => `${peerAddress(n, o)}:${role}${servesAt(o)}`;
+): string => `${peerAddress(n, o)}:${role}${servesAt(o, n.address)}`;
 
 /** A line of a server list for a member of the record. */
 export const serverLine = (
@@ -38,7 +44,9 @@ export const serverLine = (
 ): string => {
   const port = /:(\d+)$/.exec(m.clientUrls[0] ?? "")?.[1];
   const role = m.role === "voter" ? "participant" : "observer";
-  return `server.${m.id}=${m.peerUrls.join("|")}:${role}${servesAt(o, port)}`;
+  return `server.${m.id}=${m.peerUrls.join("|")}:${role}${
+    servesAt(o, hostIn(m.clientUrls[0] ?? m.peerUrls[0] ?? ""), port)
+  }`;
 };
 
 /** Host and port of a client address, e.g. `10.0.0.1:2181` or `[fd00::1]:2181`. */

@@ -3,13 +3,10 @@
  *
  * @module
  */
-import { issueOption, type OptionsSpec } from "quorate";
+import { containerOption, issueOption, type OptionsSpec } from "quorate";
 import { upgradeOptions } from "./upgrade/options.ts";
 
-/**
- * Keys of zoo.cfg that follow from the other options or from the state of the ensemble. Sessions that only one server knows
- * of prove nothing about the others; compressed snapshots cannot be read (`zk_needed`).
- */
+/** Keys of zoo.cfg that follow from the other options or from the state of the ensemble. */
 const OWN = [
   "dataDir",
   "dataLogDir",
@@ -17,14 +14,12 @@ const OWN = [
   "reconfigEnabled",
   "standaloneEnabled",
   "db\\.autocreate",
-  "snapshot\\.compression\\.method",
   "clientPort",
   "clientPortAddress",
   "server\\..*",
   "group\\..*",
   "weight\\..*",
   "peerType",
-  "localSessionsEnabled",
 ];
 
 export const zookeeperOptions = {
@@ -35,12 +30,19 @@ export const zookeeperOptions = {
     pattern: "^[A-Za-z0-9:_.@\\\\-]+\\.service$",
     example: "zookeeper.service",
     exclusive: "unit",
+    perNode: true,
   },
+  initScript: {
+    kind: "boolean",
+    doc: "true: systemd generates the unit from an init script, as for Debian's zookeeperd. Default: false.",
+  },
+  container: containerOption,
   dataDir: {
     kind: "path",
     doc: "The data directory, with myid. Old data is renamed, not deleted.",
     default: "/var/lib/zookeeper/data",
     exclusive: "path",
+    perNode: true,
   },
   dataLogDir: {
     kind: "path",
@@ -48,6 +50,7 @@ export const zookeeperOptions = {
       "The directory of the transaction logs, if they are stored separately, such as on a dedicated disk. Default: the data " +
       "directory.",
     exclusive: "path",
+    perNode: true,
   },
   config: {
     kind: "path",
@@ -55,6 +58,7 @@ export const zookeeperOptions = {
       "The path of zoo.cfg. ZooKeeper must be able to write to its folder: the dynamic configuration is kept there.",
     default: "/etc/zookeeper/quorate/zoo.cfg",
     exclusive: "path",
+    perNode: true,
   },
   membership: {
     kind: "string",
@@ -72,6 +76,12 @@ export const zookeeperOptions = {
     min: 1,
     max: 65535,
     exclusive: "port",
+    perNode: true,
+  },
+  clientPortBound: {
+    kind: "boolean",
+    doc:
+      "true: each server takes clients only at one address. New servers use the address of their node. Default: false, all addresses.",
   },
   clientTls: {
     kind: "boolean",
@@ -97,6 +107,7 @@ export const zookeeperOptions = {
     min: 1,
     max: 65535,
     exclusive: "port",
+    perNode: true,
   },
   electionPort: {
     kind: "integer",
@@ -105,12 +116,14 @@ export const zookeeperOptions = {
     min: 1,
     max: 65535,
     exclusive: "port",
+    perNode: true,
   },
   auth: {
     kind: "path",
     doc:
       "A file on the node with the credentials of a user who may reconfigure, such as `digest super:PASSWORD`. Default: " +
       "Quorate makes a super user on each node; that user works only with units that Quorate wrote.",
+    perNode: true,
   },
   ensemble: {
     kind: "string",
@@ -122,18 +135,25 @@ export const zookeeperOptions = {
   },
   user: {
     kind: "string",
-    doc: "The user that runs ZooKeeper, if the node has no unit and Quorate writes one.",
+    doc: "The user that runs ZooKeeper, if an init script starts it or Quorate writes the unit.",
     default: "zookeeper",
     pattern: "^[a-z_][a-z0-9_-]{0,31}$",
     example: "zookeeper",
+    perNode: true,
   },
-  java: { kind: "path", doc: "The Java binary on the node, version 9 or later.", default: "/usr/bin/java" },
+  java: {
+    kind: "path",
+    doc: "The Java binary on the node, version 9 or later.",
+    default: "/usr/bin/java",
+    perNode: true,
+  },
   classPath: {
     kind: "string",
     doc: "The class path for ZooKeeper's shell, and for units that Quorate writes.",
     default: "/etc/zookeeper/conf:/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar",
     pattern: "^[A-Za-z0-9_./:*+@-]+$",
     example: "/opt/zookeeper/conf:/opt/zookeeper/lib/*",
+    perNode: true,
   },
   jvm: {
     kind: "string",

@@ -73,9 +73,9 @@ zk_usual_stop() {
 # UNIT: another server leads after this; the one here is to go, and nobody with a list without it would follow it. It has
 # to be away for as long as the others need, or they might elect it again; and they have to hold a majority without it.
 zk_yield() (
-	zk_has_mode localhost "$zk_port" leader || exit 0
-	others=$(zk_running localhost "$zk_port")
-	own=$(zk_serving localhost "$zk_port") || { quorate_fail "the server here opens no session: not yet spared"; exit; }
+	zk_has_mode "${zk_here:-localhost}" "$zk_port" leader || exit 0
+	others=$(zk_running "${zk_here:-localhost}" "$zk_port")
+	own=$(zk_serving "${zk_here:-localhost}" "$zk_port") || { quorate_fail "the server here opens no session: not yet spared"; exit; }
 	zk_spared "$own" $others && zk_keeps_log || exit
 	zk_depose "$1" 50 $others
 	led=$?

@@ -47,11 +47,18 @@ import {
 } from "quorate";
 import { unwrittenId } from "./late_values.ts";
 import { isUnnamed } from "./adopt/ensemble_name.ts";
-import { isStatic, serverSpec, type ZooKeeperOptions } from "./options.ts";
+import { boundSettings, isStatic, serverSpec, type ZooKeeperOptions } from "./options.ts";
 import { wildcardIn } from "./settings/wildcard_address.ts";
 import { toJoin, usesTls } from "./settings/quorum_tls.ts";
 import { takesOver } from "./static/server_list.ts";
-import { defaultWords, digestOf, keepingExpiring, ownWords, unitFile } from "./settings/first_start.ts";
+import {
+  defaultWords,
+  digestOf,
+  keepingExpiring,
+  ownWords,
+  settingWords,
+  unitFile,
+} from "./settings/first_start.ts";
 import { weighedAs } from "./settings/weights.ts";
 import { detailsOf } from "./details.ts";
 
@@ -185,7 +192,10 @@ export const configuring = (n: HostNode, s: Scene, id: Arg, ensemble: Arg, serve
   const o = keepingExpiring(toJoin(s.options, n.name, s.seen), s.seen);
   return sh`${wildcardWords(n, s)}zk_defaults ${o.config} ${defaultWords(o)} && ${
     isStatic(o) ? sh`zk_configure_static` : sh`zk_configure`
-  } ${s.service} ${o.unit} ${o.dataDir} ${o.config} ${id} ${ensemble} ${servers} ${ownWords(o)}`;
+  } ${s.service} ${o.unit} ${o.dataDir} ${o.config} ${id} ${ensemble} ${servers} ${[
+    ...ownWords(o),
+    ...settingWords(boundSettings(n, o)),
+  ]}`;
 };
 
 /** The same from the live record, for a server that it names already. */

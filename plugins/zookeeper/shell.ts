@@ -7,6 +7,7 @@ import { quote } from "quorate";
 import { checkShell } from "./check/check.ts";
 import type { ZooKeeperOptions } from "./options.ts";
 import { loginShell } from "./check/sasl_login.ts";
+import { sessionsAreLocal } from "./check/read.ts";
 import again from "./recovery/recovery.sh" with { type: "text" };
 import comparison from "./check/comparison.sh" with { type: "text" };
 import failure from "./check/damage.sh" with { type: "text" };
@@ -34,10 +35,15 @@ export const zookeeperShell: string = [
 
 /** The functions for a service with these options; a replay has a port of its own, without TLS and logins. */
 export const shellOf = (
-  { clientTls, clientSasl, config }: Pick<ZooKeeperOptions, "clientTls" | "clientSasl" | "config">,
+  { clientTls, clientSasl, config, clientPortBound, initScript, settings }:
+    & Pick<ZooKeeperOptions, "clientTls" | "clientSasl" | "config">
+    & Partial<ZooKeeperOptions>,
 ): string =>
   [
     zookeeperShell,
+    ...(clientPortBound ? [always("zk_is_bound")] : []),
+    ...(sessionsAreLocal(settings) ? [always("zk_by_write")] : []),
+    ...(initScript ? [always("zk_native")] : []),
     ...(clientTls ? [unlessReplaying("zk_by_tls", `zk_tls=${quote(config)}`)] : []),
     ...(clientSasl === undefined
       ? []
@@ -45,3 +51,4 @@ export const shellOf = (
   ].join("\n");
 const unlessReplaying = (name: string, sets: string): string =>
   `${name}() {\n\t${sets}\n\t[ -z "\${zk_replaying-}" ]\n}\n`;
+const always = (name: string): string => `${name}() {\n\t:\n}\n`;

@@ -28,7 +28,7 @@ zk_stage() {
 zk_native() {
 	zk_script=$(sv_value "$1" SourcePath) || { quorate_fail "systemd does not say where $1 comes from"; return; }
 	case $zk_script in
-	*/init.d/*) quorate_fail "systemd generated $1 from the init script $zk_script, and such a unit does not show whether ZooKeeper runs: stop and disable it (systemctl disable --now $1), and set options.unit to another name, for which Quorate writes a unit; or write a unit of this name in /etc/systemd/system that starts Java itself" ;;
+	*/init.d/*) quorate_fail "systemd generated $1 from the init script $zk_script, and such a unit does not show whether ZooKeeper runs: set options.initScript to true; or stop and disable it (systemctl disable --now $1), and set options.unit to another name, for which Quorate writes a unit; or write a unit of this name in /etc/systemd/system that starts Java itself" ;;
 	esac
 }
 
@@ -254,7 +254,9 @@ zk_log_named() {
 # SERVICE PORT JAVA CLASSPATH [AUTH]: what the functions below go by. Where nothing is reconfigured, who may write
 # /quorate may be anybody.
 zk_near() {
-	zk_service=$1 zk_host=localhost zk_port=$2 zk_java=$3 zk_classes=$4 zk_auth=${5:-/var/lib/quorate/$1/super}
+	zk_here=localhost
+	! zk_is_bound || zk_here=$(zk_listener "$2")
+	zk_service=$1 zk_host=$zk_here zk_port=$2 zk_java=$3 zk_classes=$4 zk_auth=${5:-/var/lib/quorate/$1/super}
 }
 
 # The same, for who has to be the super user. Who logs in may be that one.
@@ -266,11 +268,12 @@ zk_with() {
 # ZooKeeper's shell takes commands, and the credentials, on its standard input; its exit code says nothing.
 zk_cli() {
 	set --
+	case $zk_host in *:*) zk_address=[$zk_host] ;; *) zk_address=$zk_host ;; esac
 	# From 3.9.4 on Java logs in with a password only outside of FIPS mode (ZOOKEEPER-4889).
 	! zk_by_login || set -- "-Djava.security.auth.login.config=$zk_jaas" -Dzookeeper.fips-mode=false
 	{ [ ! -r "$zk_auth" ] || printf 'addauth %s\n' "$(zk_credentials)"; cat; printf 'quit\n'; } | timeout -k 1 40 "$zk_java" -Xmx64m \
 		-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dorg.slf4j.simpleLogger.defaultLogLevel=off $(zk_tls_flags) "$@" -cp "$zk_classes" \
-		org.apache.zookeeper.ZooKeeperMain -timeout 10000 -server "$zk_host:$zk_port" 2>&1
+		org.apache.zookeeper.ZooKeeperMain -timeout 10000 -server "$zk_address:$zk_port" 2>&1
 }
 
 # Java's flags for a client that needs TLS. The server is this node's own, by whatever name its certificate has.
@@ -423,7 +426,6 @@ zk_remove() {
 # goes what the ensemble is now, for whoever looks at the file.
 zk_backup() (
 	zk_record || { quorate_fail "the server here serves no read"; exit; }
-	zk_plain_snapshots "$1" || exit
 	umask 077
 	mkdir -p -- "${2%/*}" && cd -- "$1" || exit
 	{
@@ -439,8 +441,9 @@ zk_backup() (
 	[ "$packed" -le 1 ] || quorate_fail "cannot write $2"
 )
 
-# FILE: the number behind the last dot, which is hexadecimal.
+# FILE: the hexadecimal number in the name of a log or a snapshot.
 zk_zxid() {
+	case $1 in *.gz | *.snappy) set -- "${1%.*}" ;; esac
 	case ${1##*.} in *[!0-9a-f]* | '') return 1 ;; esac
 	printf '%d\n' "0x${1##*.}"
 }

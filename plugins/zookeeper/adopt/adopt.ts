@@ -6,6 +6,7 @@
 import {
   type Adopt,
   type Adopted,
+  commonOptions,
   type FoundHost,
   isNowhere,
   type RecordedMember,
@@ -22,6 +23,7 @@ import { isWildcard } from "../address.ts";
 import { type Voters, withRestarts } from "../restart_advice.ts";
 import {
   addressesIn,
+  boundTo,
   findZooKeeper,
   type Found,
   hasOwnWildcard,
@@ -31,7 +33,8 @@ import {
   ownLine,
   ownLogDir,
 } from "./discovery.ts";
-import { PLAIN } from "../forbids.ts";
+import { PLAIN, PORTS } from "../forbids.ts";
+import { sessionsAreLocal } from "../check/read.ts";
 import { loginShell } from "../check/sasl_login.ts";
 import { OWN_FLAGS } from "../settings/first_start.ts";
 import { zookeeperOptions } from "../options_spec.ts";
@@ -71,38 +74,49 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
   const addresses = hosts.map((h) => isWildcard(h.peer?.host) ? undefined : h.peer?.host);
   const peers = [...new Set(lists.flatMap((list) => [...list.values()].flatMap((host) => host ?? [])))];
   const voters = votersOf(hosts, lists);
+  const limits = limitsOn(hosts, voters, wishes);
   const stops = [
     ...read.flatMap((zk) => zk !== undefined && "kind" in zk ? [zk] : []),
-    ...stopsOf(hosts, voters, wishes),
+    ...limits.filter(({ kind }) => kind === "stop"),
   ];
   const [first] = hosts.flatMap((h) => h.zk ?? []);
   if (first === undefined || stops.length > 0) return { addresses, peers, options: [], remarks: stops };
 
   const same = sameOf(hosts, first, voters, wishes);
+  const own = commonOptions(hosts.map((h) => ({ name: h.name, options: ownOptions(h) })));
   const extra = extraOf(hosts);
   const name = nameFor(hosts, found);
   const jvm = sharedFlags(hosts);
   const told: WrittenOptions = {
-    unit: first.unit,
-    dataDir: same.dataDir,
-    ...(same.dataLogDir === undefined ? {} : { dataLogDir: same.dataLogDir }),
-    config: first.config,
+    ...ifSet(own.options, "unit", "dataDir", "dataLogDir", "config"),
+    ...(hosts.some((h) => h.zk?.script !== undefined) ? { initScript: true } : {}),
     ...(keepsItsList(first) ? {} : { membership: "static" }),
-    ...unlessDefault("clientPort", same.clientPort),
+    ...unlessDefault(own.options, "clientPort"),
+    ...(hosts.some((h) => h.zk && boundTo(h.zk) !== undefined) ? { clientPortBound: true } : {}),
     ...(onlyByTls(first) ? { clientTls: true } : {}),
     ...(same.clientSasl === undefined ? {} : { clientSasl: same.clientSasl }),
-    ...unlessDefault("quorumPort", same.quorumPort),
-    ...unlessDefault("electionPort", same.electionPort),
-    ...unlessDefault("user", first.user),
-    ...unlessDefault("java", first.java),
-    ...unlessDefault("classPath", first.classPath),
+    ...unlessDefault(own.options, "quorumPort", "electionPort", "user", "java", "classPath"),
     ...(jvm === "" ? {} : { jvm }),
     ...(name === undefined ? {} : { ensemble: name }),
     ...(Object.keys(extra.settings).length === 0 ? {} : { settings: extra.settings }),
   };
-  const remarks = [...same.remarks, ...extra.remarks, ...notesOf(hosts, name, voters, wishes)];
-  return { addresses, peers, options: [told], remarks };
+  const remarks = [...limits, ...same.remarks, ...extra.remarks, ...notesOf(hosts, name, voters, wishes)];
+  return { addresses, peers, options: [told], nodeOptions: [own.nodeOptions], remarks };
 }
+
+/** The options that may differ between hosts. */
+const ownOptions = ({ zk, peer, clientPort }: Placed): WrittenOptions => ({
+  unit: zk?.unit,
+  dataDir: zk?.settings.dataDir,
+  dataLogDir: zk && ownLogDir(zk),
+  config: zk?.config,
+  clientPort,
+  quorumPort: peer?.quorumPort,
+  electionPort: peer?.electionPort,
+  user: zk?.user,
+  java: zk && (zk.java ?? zookeeperOptions.java.default),
+  classPath: zk?.classPath,
+});
 
 /** Where the files of one server say that the voters are: `addressesIn`. */
 type List = ReadonlyMap<string, string | undefined>;
@@ -122,12 +136,12 @@ const listedAt = (id: string, lists: readonly List[]): string | undefined =>
   lists.flatMap((list) => list.get(id) ?? [])[0];
 
 /** The limits of all servers; one remark for those that have the same. */
-function stopsOf(hosts: readonly Placed[], voters: Voters, wishes: Wishes): readonly Remark[] {
+function limitsOn(hosts: readonly Placed[], voters: Voters, wishes: Wishes): readonly Remark[] {
   const limits = hosts.flatMap(({ name, zk }) =>
     zk === undefined ? [] : limitsOf(zk, wishes).map((limit) => ({ ...limit, name }))
   );
   return limits.filter((one, i) => limits.findIndex(({ what }) => what === one.what) === i).map((one) => ({
-    kind: "stop",
+    kind: one.readOnly ? "readOnly" : "stop",
     what: `${limits.filter(({ what }) => what === one.what).map((l) => l.name).join(", ")}: ${one.what}`,
     now: one.restarts
       ? withRestarts(one.now, voters, limits.filter(({ now }) => now === one.now).map((l) => l.name))
@@ -135,10 +149,14 @@ function stopsOf(hosts: readonly Placed[], voters: Voters, wishes: Wishes): read
   }));
 }
 
+const ifSet = (options: WrittenOptions, ...names: readonly string[]): WrittenOptions =>
+  Object.fromEntries(names.flatMap((name) => options[name] === undefined ? [] : [[name, options[name]]]));
+
 const unlessDefault = (
-  name: "clientPort" | "quorumPort" | "electionPort" | "user" | "java" | "classPath",
-  value: string | number | undefined,
-) => value === undefined || value === zookeeperOptions[name].default ? {} : { [name]: value };
+  options: WrittenOptions,
+  ...names: readonly ("clientPort" | "quorumPort" | "electionPort" | "user" | "java" | "classPath")[]
+): WrittenOptions =>
+  ifSet(options, ...names.filter((name) => options[name] !== zookeeperOptions[name].default));
 
 // ---- where members are -------------------------------------------------------------------------------------------
 
@@ -210,22 +228,36 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
     `options.${option} must fit all servers: on each other host, make ${
       path ?? "/PATH"
     } a link to its own path, then add --option ${option}=${path ?? "/PATH"}`;
-  const ports = withRestarts("give all servers the same port, in every list of servers", voters);
-  one(
-    (h) => h.zk?.unit,
-    "the units have different names",
-    withRestarts("give the units the same name, because options.unit must fit all servers", voters),
+  const readOnlyUnless = (of: (h: Placed) => string | number | undefined, what: string, change: string) =>
+    sameOn(
+      hosts,
+      of,
+      (told) =>
+        remarks.push({ kind: "readOnly", what: `${what}: ${told}`, now: withRestarts(change, voters) }),
+    );
+  readOnlyUnless(
+    ({ clientPort, peer }) => peer && clientPort && `${clientPort}/${peer.quorumPort}/${peer.electionPort}`,
+    PORTS.evidence,
+    PORTS.change,
   );
-  one((h) => wishes.config ?? h.zk?.config, "the paths of zoo.cfg differ", link("config", first.config));
+  readOnlyUnless(
+    ({ zk }) => zk && (boundTo(zk) === undefined ? "all addresses" : "one address"),
+    "only some servers have a bound client port, and a repair would bind it on the others, too",
+    "bind it on all servers or on none",
+  );
+  // Checks read the keys of a TLS client from one path of zoo.cfg.
+  if (onlyByTls(first)) {
+    one((h) => wishes.config ?? h.zk?.config, "the paths of zoo.cfg differ", link("config", first.config));
+  }
   one(
-    (h) => wishes.java ?? (h.zk && (h.zk.java ?? zookeeperOptions.java.default)),
-    "the paths of Java differ",
-    link("java", first.java),
+    ({ zk }) => zk && (ownLogDir(zk) === undefined ? "no" : "yes"),
+    "only some servers have a dataLogDir",
+    withRestarts("move the logs of the others into a dataLogDir, too, as docs/zookeeper.md says", voters),
   );
   one(
-    (h) => wishes.classPath ?? h.zk?.classPath,
-    "the class paths differ",
-    link("classPath", first.classPath),
+    ({ zk }) => zk && String(sessionsAreLocal(zk.settings)),
+    "localSessionsEnabled differs",
+    withRestarts("set it on all of them or on none", voters),
   );
   one(
     (h) => h.zk && String(onlyByTls(h.zk)),
@@ -239,24 +271,11 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
   );
   return {
     remarks,
-    dataDir: one(
-      (h) => wishes.dataDir ?? h.zk?.settings.dataDir,
-      "the data directories differ",
-      link("dataDir", first.settings.dataDir),
-    ),
-    dataLogDir: one(
-      (h) => wishes.dataLogDir ?? (h.zk && (ownLogDir(h.zk) ?? "")),
-      "the directories of the logs differ",
-      link("dataLogDir", ownLogDir(first)),
-    ) || undefined,
     clientSasl: one(
       (h) => wishes.clientSasl ?? (h.zk && (needsLogin(h.zk) ? h.zk.jaas?.path : "")),
       "the files with which clients log in differ",
       link("clientSasl", first.jaas?.path),
     ) || undefined,
-    clientPort: one((h) => h.clientPort, "the ports of clients differ", ports),
-    quorumPort: one((h) => h.peer?.quorumPort, "the ports of followers differ", ports),
-    electionPort: one((h) => h.peer?.electionPort, "the ports of elections differ", ports),
   };
 }
 

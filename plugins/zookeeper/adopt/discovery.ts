@@ -15,7 +15,7 @@ import {
   stopOn,
   type Wishes,
 } from "quorate";
-import { hostIn, isWildcard } from "../address.ts";
+import { hostIn, isWildcard, plainHost } from "../address.ts";
 import { WORDS } from "../manual_advice.ts";
 import { flagValue } from "../settings/java_flags.ts";
 import { hasWildcard, hostOf } from "../settings/wildcard_address.ts";
@@ -55,9 +55,8 @@ export interface Found {
   readonly foreign: readonly string[];
   /** Its user cannot write to the folder of zoo.cfg. */
   readonly readOnlyFolder: boolean;
-  /** `4lw.commands.whitelist` and `snapshot.compression.method`, of zoo.cfg or of Java's flags. */
+  /** `4lw.commands.whitelist`, of zoo.cfg or of Java's flags. */
   readonly words: string | undefined;
-  readonly compression: string | undefined;
   readonly session: Session | undefined;
   /** Ways to authenticate of which clients must have one: `sasl`, `digest`, `x509` …; none where they need not. */
   readonly logins: readonly string[];
@@ -78,6 +77,16 @@ export const onlyByTls = ({ settings: s, list, myid }: Found): boolean =>
 /** `10.0.0.11:2888:3888:participant;2181`, of the server itself. */
 export const ownLine = ({ list, myid }: Pick<Found, "list" | "myid">): string | undefined =>
   list.find((line) => line.startsWith(`server.${Number(myid)}=`))?.replace(/^[^=]*=/, "");
+
+/** The one address at which it takes clients; undefined if it takes them at all addresses. */
+export function boundTo(zk: Found): string | undefined {
+  const { settings: s } = zk;
+  const host = /;(.*):\d+$/.exec(ownLine(zk) ?? "")?.[1] ??
+    (onlyByTls(zk) ? s.secureClientPortAddress : s.clientPortAddress);
+  return host === undefined || /^(0\.0\.0\.0|\*|\[?[0:]*\]?)$/.test(host)
+    ? undefined
+    : plainHost(host.replace(/^\[|\]$/g, ""));
+}
 
 /** Its own line has `0.0.0.0` or `[::]` instead of its address. */
 export const hasOwnWildcard = (zk: Found): boolean => isWildcard(hostIn(ownLine(zk) ?? ""));
@@ -127,6 +136,12 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
   }
   const [config] = linesOf(of("file"));
   const written = of("config");
+  if (of("unmounted") !== undefined) {
+    return stop(
+      `zoo.cfg, ${config}, exists only inside its container, so a change of the servers would not last`,
+      "copy that folder to the host, and mount it with --volume in the unit, one server at a time",
+    );
+  }
   if (!isPath(config) || !written) {
     return stop(
       `zoo.cfg, ${config ?? "which its command line should name"}, cannot be read`,
@@ -152,14 +167,15 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
     .map((entry) => entry.startsWith("/") ? entry : `${cwd}/${entry}`).join(":");
   const binary = linesOf(of("binary"))[0]?.replace(/ \(deleted\)$/, "");
   const property = (name: string) => variable(name, linesOf(of("unit")));
-  const user = property("User") || "root";
+  const script = /^\/[\w./-]*\binit\.d\/[\w.-]+$/.exec(property("SourcePath") ?? "")?.[0];
+  const user = (script === undefined ? property("User") : linesOf(of("owner"))[0]) || "root";
   const [list = "", former = ""] = (of("lists") ?? "").split(/^--$/m);
   const settings = readProperties(linesOf(written).join("\n"));
   const told = (key: string) => settings[key] ?? flagValue(flags, key);
   return {
     unit,
     user: isUser.test(user) ? user : undefined,
-    script: /^\/[\w./-]*\binit\.d\/[\w.-]+$/.exec(property("SourcePath") ?? "")?.[0],
+    script,
     java: isPath(binary) && binary !== outputOf(asks.java)?.trim() ? binary : undefined,
     classPath: classPath !== undefined && isClassPath.test(classPath) ? classPath : undefined,
     flags: flags.filter((f) => isFlag.test(f) && !isClassPathFlag(f)),
@@ -180,7 +196,6 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
     foreign: [of("foreign"), of("foreign-logs")].flatMap((names) => linesOf(names).slice(0, 1)),
     readOnlyFolder: asks[`folder.${pid}`]?.code === 1,
     words: told(WORDS),
-    compression: told("snapshot.compression.method"),
     session: readSession(of("session") ?? ""),
     logins: loginsOf(told),
     jaas: jaasOf(linesOf(of("jaas"))),

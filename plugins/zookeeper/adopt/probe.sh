@@ -59,7 +59,9 @@ zk_session_of() {
 	zk_jaas=''
 	! grep -qiE "(sessionRequireClientSASLAuth|enforce\.auth\.enabled)[[:space:]]*[=:][[:space:]]*true" "started.$1.out" "config.$1.out" ||
 		read -r zk_jaas <"jaas.$1.out"
-	zk_read localhost "$port"
+	zk_local=''
+	! grep -qiE '^[[:space:]]*localSessionsEnabled[[:space:]=:]+true' "config.$1.out" || zk_local=yes
+	zk_read "$(zk_listener "$port")" "$port"
 }
 # In place of the functions of the check: what a server's own files say decides here.
 zk_by_tls() {
@@ -67,6 +69,9 @@ zk_by_tls() {
 }
 zk_by_login() {
 	[ -n "$zk_jaas" ]
+}
+zk_by_write() {
+	[ -n "$zk_local" ]
 }
 
 # PID: the JAAS file that the server was started with; how its clients log in there, and how somebody could with the same file.
@@ -78,6 +83,34 @@ zk_logins() {
 	done
 }
 
+# PID UNIT TRANSLATE: asks one server. TRANSLATE is a function that gives an answer the paths of the host.
+zk_probe_one() {
+	id=$1 unit=$2
+	ask "started.$id" 0 zk_started_with "$id"
+	ask "binary.$id" 0 readlink -- "/proc/$id/exe"
+	ask "cwd.$id" 0 readlink -- "/proc/$id/cwd"
+	ask "unit.$id" 0 sv_show 3 "$unit" LoadState User SourcePath
+	ask "used.$id" 0 zk_used "$id"
+	ask "file.$id" 0 zk_config_path "$id"
+	"$3" "used.$id.out" && "$3" "file.$id.out"
+	read -r file <"file.$id.out" || return 0
+	ask "config.$id" 0 eval 'zk_masked <"$file"'
+	"$3" "config.$id.out"
+	ask "jaas.$id" 0 zk_logins "$id"
+	ask "myid.$id" 0 cat -- "$(zk_key dataDir "config.$id.out")/myid"
+	logs=$(zk_key dataLogDir "config.$id.out")
+	ask "logs.$id" 0 readlink -m -- "${logs:-$(zk_key dataDir "config.$id.out")}"
+	ask "foreign.$id" 0 zk_foreign_in "$(zk_key dataDir "config.$id.out")"
+	[ -z "$logs" ] || ask "foreign-logs.$id" 0 zk_foreign_in "$logs"
+	ask "owner.$id" 0 stat -c %U -- "/proc/$id"
+	user=$(sed -n 's/^User=//p' "unit.$id.out")
+	[ -n "$user" ] || read -r user <"owner.$id.out"
+	ask "folder.$id" 0 zk_may_write "${user:-root}" "${file%/*}"
+	ask "lists.$id" 0 zk_lists "$id"
+	read -r myid <"myid.$id.out" || return 0
+	ask "session.$id" 0 zk_session_of "$id" "$myid"
+}
+
 zk_probe() {
 	# A name that an ensemble without one could get.
 	ask token 0 od -An -N 16 -tx1 /dev/urandom
@@ -85,25 +118,7 @@ zk_probe() {
 	ask processes 0 zk_processes
 	while read -r id where unit; do
 		[ "$where" = host ] || continue
-		ask "started.$id" 0 zk_started_with "$id"
-		ask "binary.$id" 0 readlink -- "/proc/$id/exe"
-		ask "cwd.$id" 0 readlink -- "/proc/$id/cwd"
-		ask "unit.$id" 0 sv_show 3 "$unit" LoadState User SourcePath
-		ask "used.$id" 0 zk_used "$id"
-		ask "file.$id" 0 zk_config_path "$id"
-		read -r file <"file.$id.out" || continue
-		ask "config.$id" 0 eval 'zk_masked <"$file"'
-		ask "jaas.$id" 0 zk_logins "$id"
-		ask "myid.$id" 0 cat -- "$(zk_key dataDir "config.$id.out")/myid"
-		logs=$(zk_key dataLogDir "config.$id.out")
-		ask "logs.$id" 0 readlink -m -- "${logs:-$(zk_key dataDir "config.$id.out")}"
-		ask "foreign.$id" 0 zk_foreign_in "$(zk_key dataDir "config.$id.out")"
-		[ -z "$logs" ] || ask "foreign-logs.$id" 0 zk_foreign_in "$logs"
-		user=$(sed -n 's/^User=//p' "unit.$id.out")
-		ask "folder.$id" 0 zk_may_write "${user:-root}" "${file%/*}"
-		ask "lists.$id" 0 zk_lists "$id"
-		read -r myid <"myid.$id.out" || continue
-		ask "session.$id" 0 zk_session_of "$id" "$myid"
+		zk_probe_one "$id" "$unit" :
 	done <processes.out
 }
 zk_probe

@@ -5,6 +5,7 @@
  */
 import { isPath, type Wishes } from "quorate";
 import {
+  boundTo,
   type Found,
   hasOwnWildcard,
   needsLogin,
@@ -14,7 +15,7 @@ import {
   trimmed,
 } from "./discovery.ts";
 import { isTrue } from "../check/member_list.ts";
-import { LOCAL, sessionsAreLocal } from "../check/read.ts";
+import { hostIn, plainHost } from "../address.ts";
 
 /** Why a server cannot be taken over as it is, and the change that helps. */
 interface Limit {
@@ -22,9 +23,12 @@ interface Limit {
   readonly now: string;
   /** The change takes effect with a restart of the server. */
   readonly restarts: boolean;
+  /** Quorate can observe the server, and only changes are unsafe. */
+  readonly readOnly?: true;
 }
 
 const stop = (what: string, now: string): Limit => ({ what, now, restarts: true });
+const readOnly = (what: string, now: string): Limit => ({ what, now, restarts: true, readOnly: true });
 const noRestart = (what: string, now: string): Limit => ({ what, now, restarts: false });
 
 /** The limits of one server. */
@@ -33,26 +37,11 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
   const own = ownLine(zk);
   const client = own?.split(";")[1];
   const port = /(?:^|:)(\d+)$/.exec(client ?? s.clientPort ?? s.secureClientPort ?? "")?.[1];
-  const listens = client === undefined
-    ? onlyByTls(zk) ? s.secureClientPortAddress : s.clientPortAddress
-    : /^(.*):\d+$/.exec(client)?.[1];
+  const listens = boundTo(zk);
   const dataDir = s.dataDir ?? "";
   const logs = ownLogDir(zk) ?? trimmed(dataDir);
+  const isNested = isInside(logs, dataDir) || isInside(dataDir, logs);
   const found: Limit[] = [];
-  if (zk.script !== undefined) {
-    found.push(stop(
-      `systemd generated its unit ${zk.unit} from the init script ${zk.script}, and such a unit does not show whether ZooKeeper runs`,
-      `write a unit of that name in /etc/systemd/system that starts Java itself, as the script's user; then run systemctl stop ` +
-        `${zk.unit}, systemctl daemon-reload, systemctl enable ${zk.unit}`,
-    ));
-  }
-  if (/^(gz|snappy)$/i.test(zk.compression ?? "")) {
-    found.push(stop(
-      `its snapshots are compressed (snapshot.compression.method=${zk.compression}), and Quorate cannot read or restore these yet`,
-      "remove that setting. Quorate can take a snapshot once the server has written one without compression",
-    ));
-  }
-  if (sessionsAreLocal(s)) found.push(stop(`localSessionsEnabled is set: ${LOCAL.evidence}`, LOCAL.change));
   if (!isPath(dataDir)) {
     found.push(
       noRestart(
@@ -70,8 +59,8 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
       `its transaction logs are in ${logOpen}, and zoo.cfg says ${logs}: they would stay behind when Quorate renames that directory`,
       `set dataLogDir=${logOpen} in zoo.cfg, and replace any version-2 link with a real directory in ${logs}`,
     ));
-  } else if (isInside(logs, dataDir) || isInside(dataDir, logs)) {
-    found.push(stop(
+  } else if (isNested) {
+    found.push(readOnly(
       `its data directory ${dataDir} and its log directory ${logs} are nested, but Quorate must rename them separately`,
       "stop the server, move the inner directory to a place beside the other, and correct dataDir and dataLogDir in zoo.cfg",
     ));
@@ -100,10 +89,15 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
       "it has no port for clients",
       "set clientPort or secureClientPort in its zoo.cfg",
     ));
-  } else if (listens !== undefined && !/^(0\.0\.0\.0|\*|\[?[0:]*\]?)$/.test(listens)) {
-    found.push(stop(
-      `it serves clients only at ${listens}, and Quorate also connects to localhost`,
-      "make the server listen on all addresses: remove clientPortAddress, or write ;0.0.0.0:PORT in the list of servers",
+  } else if (listens !== undefined && own !== undefined && listens !== plainHost(hostIn(own))) {
+    found.push(readOnly(
+      `it serves clients only at ${listens}, which is not the address in its server.N line, so Quorate cannot ask it from the other servers`,
+      "make the server take clients at that address, or at all: change clientPortAddress, or the end of its server.N line",
+    ));
+  } else if (listens !== undefined && onlyByTls(zk)) {
+    found.push(readOnly(
+      `its TLS port is bound to ${listens}, and changes are not verified for that`,
+      "remove secureClientPortAddress",
     ));
   }
   const foreign = onlyByTls(zk) ? ["keyStore", "trustStore"].find((store) => !isPem(zk, store)) : undefined;
@@ -118,7 +112,7 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
   }
   const locked = lockedOut(zk, wishes);
   if (locked !== undefined) found.push(locked);
-  if (zk.foreign.length > 0) {
+  if (zk.foreign.length > 0 && !isNested) {
     found.push(noRestart(
       `its data directories hold files that are not ZooKeeper's, and a repair renames these directories: ${
         zk.foreign.join(", ").slice(0, 300)

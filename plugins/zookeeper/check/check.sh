@@ -21,6 +21,29 @@ zk_by_login() {
 	return 1
 }
 
+# The same for servers whose client port is bound to one address.
+zk_is_bound() {
+	return 1
+}
+
+# The same for servers with local sessions.
+zk_by_write() {
+	return 1
+}
+
+# PORT: prints the address to which this port is bound; localhost if that is every address, or if nothing listens.
+zk_listener() (
+	hex=$(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | sed -nE "s/^ *[0-9]+: ([0-9A-F]+):$(printf %04X "$1") [0-9A-F]+:0000 0A .*/\1/p" | sed -n 1p)
+	hex=${hex#0000000000000000FFFF0000}
+	# The kernel writes words of 32 bits, each with its lowest byte first.
+	# shellcheck disable=SC2046
+	case ${#hex}/$hex in
+	8/*[!0]*) printf '%d.%d.%d.%d\n' $(echo "$hex" | sed -E 's/(..)(..)(..)(..)/0x\4 0x\3 0x\2 0x\1/') ;;
+	32/*[!0]*) echo "$hex" | sed -E 's/(..)(..)(..)(..)/\4\3:\2\1:/g;s/:$//' ;;
+	*) echo localhost ;;
+	esac
+)
+
 # HOST PORT SECONDS: sets zk_seconds to what a server gets for its answer. The first handshake or login takes Java seconds.
 zk_patience() {
 	zk_seconds=$3
@@ -89,8 +112,24 @@ zk_word() {
 zk_session() {
 	zk_packets
 	if zk_by_login; then zk_by=zk_login; else zk_by=zk_talk; fi
-	"$zk_by" "$1" "$2" 3 "$zk_hello" '\0\0\0\025\0\0\0\001\0\0\0\004\0\0\0\010/quorate\0\0\0\0\036\0\0\0\002\0\0\0\004\0\0\0\021/zookeeper/config\0' "$zk_close"
+	if zk_by_write; then set -- zk_after_write "$zk_by" "$1" "$2"; else set -- "$zk_by" "$1" "$2"; fi
+	"$@" 3 "$zk_hello" '\0\0\0\025\0\0\0\001\0\0\0\004\0\0\0\010/quorate\0\0\0\0\036\0\0\0\002\0\0\0\004\0\0\0\021/zookeeper/config\0' "$zk_close"
 }
+
+# FUNCTION HOST PORT SECONDS HELLO QUESTIONS END: the same, with a write before the questions, because a server opens a local session
+# without the others. The write deletes a znode that does not exist: its error is answered only after a majority has logged it. Without
+# that answer nothing is printed, and the answer itself is left out.
+zk_after_write() (
+	hex=$({
+		"$1" "$2" "$3" "$4" "$5" '\0\0\0\035\0\0\0\010\0\0\0\002\0\0\0\015/quorate/none\177\377\377\377'"$6" "$7"
+		zk_bytes "$(printf %02x $?)"
+	} | od -An -v -tx1 | tr -d ' \n')
+	code=$((0x${hex#"${hex%??}"})) hex=${hex%??}
+	# 41 bytes open the session. Then come the length, the number of the request, a zxid, and "no node" or "no permission".
+	hex=$(printf '%s\n' "$hex" | sed -nE 's/^(00000025.{74})0000001000000008.{16}ffffff9[ab]/\1/p')
+	[ -z "$hex" ] || zk_bytes "$hex"
+	exit "$code"
+)
 
 # Sets zk_hello to the packet that opens a session of 4 s, and zk_close to the one that closes it.
 zk_packets() {
@@ -182,6 +221,8 @@ zk_scan() {
 	[ -d "$1" ] && ls -A -- "$1" >/dev/null || { echo "$1 is no directory that can be read" >&2; return 2; }
 	for entry in "$1"/* "$1"/.[!.]* "$1"/version-2/*; do
 		[ -e "$entry" ] || continue
+		# A read-only service may have one of its directories inside the other.
+		[ -z "${quorate_log_dir-}" ] || case :$quorate_log_dir/:${dir-}/ in *:"$entry"/*) continue ;; esac
 		case ${entry#"$1"/} in
 		version-2/acceptedEpoch* | version-2/currentEpoch*) ;;
 		version-2/log.*) zk_data=yes zk_log=yes ;;
@@ -303,6 +344,7 @@ zk_look() {
 	else
 		ask super 0 test -r "${8:-/var/lib/quorate/$service/super}"
 		ask used 0 zk_used "$pid"
+		! zk_is_bound || zk_reader=$(zk_listener "$2")
 		zk_check_server "$zk_reader" "$2" "$4" "$7" && return
 	fi
 	# The host may have lost the address in the server's own line.

@@ -58,7 +58,8 @@ export const zookeeperComparison = (o: ZooKeeperOptions): Comparison => ({
       .flatMap((m) => m.clientUrls.slice(0, 1).filter((url) => hostAndPort(url) !== undefined));
     const host = detailsOf(seen.nodes[node.name]).wildcard === undefined ? node.address : "localhost";
     const [since, writes] = [newestZxid(seen), DIGEST_INTERVAL - newestZxid(seen) % DIGEST_INTERVAL];
-    const words = [host, o.clientPort, writes, ...others].map((word) => quote(String(word)));
+    const own = o.clientPortBound ? `"$(zk_listener ${o.clientPort})"` : quote(host);
+    const words = [own, ...[o.clientPort, writes, ...others].map((word) => quote(String(word)))];
     return `ask since 0 echo ${since}\nzk_compare ${words.join(" ")}\n`;
   },
   read: (asks) => [...digestsIn(asks), ...countsIn(asks)],

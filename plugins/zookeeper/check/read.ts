@@ -190,7 +190,7 @@ function viewOf(
     identity,
     // The session was a write: a majority has taken part in it, and it was answered only then.
     linearizable: session !== undefined
-      ? gaveOver(asks) || sessionsAreLocal(settings) ? "unknown" : "yes"
+      ? gaveOver(asks) || provesNoQuorum(settings, options) ? "unknown" : "yes"
       : silent(asks.srvr)
       ? "no"
       : "unknown",
@@ -220,8 +220,8 @@ function viewOf(
         "get all data from the leader: run `quorate rebuild SERVICE NODE` for it. If none has it, it " +
         'was deleted: move no data, but create it again as "NAME HIGHEST-ID", with the NAME from the file ' +
         "quorate-ensemble beside the data"
-      : sessionsAreLocal(settings)
-      ? `localSessionsEnabled is set: ${LOCAL.evidence}: ${LOCAL.change} on every server, and restart them one at a time while all others serve`
+      : provesNoQuorum(settings, options)
+      ? `localSessionsEnabled is set: ${LOCAL.evidence}: ${LOCAL.change}`
       : troubleOf(asks, session, ensemble, identity, options),
   };
 }
@@ -230,10 +230,17 @@ function viewOf(
 export const LOCAL = {
   evidence:
     "a server then opens sessions without the leader, so a session does not prove that there is a quorum",
-  change: "remove that key from zoo.cfg",
+  change:
+    'add localSessionsEnabled: "true" to options.settings, so that Quorate proves the quorum by a write',
 } as const;
 export const sessionsAreLocal = (settings: Readonly<Record<string, string>> | undefined): boolean =>
   isTrue(settings?.localSessionsEnabled);
+
+/** The check sends a write only if the config has the setting, too (`zk_after_write`). */
+export const provesNoQuorum = (
+  settings: Readonly<Record<string, string>> | undefined,
+  options: ZooKeeperOptions,
+): boolean => sessionsAreLocal(settings) && !sessionsAreLocal(options.settings);
 
 const MODE = /^Mode: (leader|follower|observer)$/m;
 const modeOf = (asked: Asked | undefined): string | undefined => MODE.exec(outputOf(asked) ?? "")?.[1];

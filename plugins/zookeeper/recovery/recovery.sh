@@ -7,9 +7,10 @@ zk_newest() {
 	done | sort -rn | cut -d ' ' -f 2
 }
 
-# FILE: a snapshot is whole: the last thing in it is the text `/`, with its length before it.
+# FILE: a snapshot is whole: the last thing in it is the text `/`, with its length before it. Snappy stores the last bytes of a
+# block uncompressed. If a block ends within these five, the snapshot before this one is used, with more logs.
 zk_whole() {
-	[ "$(tail -c 5 -- "$1" | od -An -v -tx1 | tr -d ' \n')" = 000000012f ]
+	[ "$(case $1 in *.gz) gzip -dc -- "$1" 2>/dev/null | tail -c 5 ;; *) tail -c 5 -- "$1" ;; esac | od -An -v -tx1 | tr -d ' \n')" = 000000012f ]
 }
 
 # The newest whole snapshot in the working directory. 1: there is none.
@@ -42,18 +43,6 @@ zk_needed() (
 	for file in $(zk_newest log); do
 		printf 'version-2/%s\n' "$file"
 		[ "$(zk_zxid "$file")" -gt "$((newest + 1))" ] || break
-	done
-)
-
-# DIR: what `zk_needed` finds is all: of compressed snapshots (3.6 and later) none is newer. A log from before one may be
-# purged already.
-zk_plain_snapshots() (
-	cd -- "$1/version-2" 2>/dev/null || exit 0
-	file=$(zk_snapshot) && newest=$(zk_zxid "$file") || newest=-1
-	for file in snapshot.*.gz snapshot.*.snappy; do
-		zxid=$(zk_zxid "${file%.*}") && [ "$zxid" -gt "$newest" ] || continue
-		quorate_fail "$1/version-2/$file is compressed, and Quorate cannot read that yet: remove snapshot.compression.method, restart the server, and wait until it has written a newer snapshot"
-		exit
 	done
 )
 
@@ -107,7 +96,6 @@ zk_ready_disk() (
 	dir=$(readlink -m -- "$3") || exit
 	zk_replay_empty "$2" "$dir" || exit
 	zk_disk_id "$dir" >/dev/null || { quorate_fail "there is no data in $dir"; exit; }
-	zk_plain_snapshots "$dir" || exit
 	logs=$(zk_logs_of "$dir") || exit
 	for file in $(zk_needed "$dir") version-2/currentEpoch version-2/acceptedEpoch; do
 		case $file in version-2/log.*) file=$logs/$file ;; *) file=$dir/$file ;; esac

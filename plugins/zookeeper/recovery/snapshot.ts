@@ -53,13 +53,13 @@ interface Found {
 }
 
 async function see({ name, size, content }: TarEntry, found: Found): Promise<void> {
-  const [, kind, digits] = /^version-2\/(snapshot|log)\.([0-9a-f]{1,16})$/.exec(name) ?? [];
+  const [, kind, digits, method] =
+    /^version-2\/(snapshot|log)\.([0-9a-f]{1,16})(?:\.(gz|snappy))?$/.exec(name) ?? [];
   if (name === "quorate-snapshot") {
     found.about = new TextDecoder().decode(await content.take(Math.min(size, LARGEST_TEXT)));
   } else if (kind === "snapshot") {
-    const magic = text(await content.take(4));
-    await content.skip(size - 4 - SEAL.length / 2);
-    if (magic !== "ZKSN" || (await content.take(SEAL.length / 2)).toHex() !== SEAL) {
+    const { magic, seal } = method === "gz" ? await endsOfGzip(content) : await endsOf(content, size);
+    if (magic !== (method === "snappy" ? "\x82SNA" : "ZKSN") || seal !== SEAL) {
       found.damage ??= `${name} in the archive is incomplete`;
     }
     found.trees++;
@@ -68,6 +68,35 @@ async function see({ name, size, content }: TarEntry, found: Found): Promise<voi
     const last = await lastIn(content);
     if (last !== undefined) found.last = later(found.last, last);
   }
+}
+
+/** The first four bytes as text, and the last five as hexadecimal digits. */
+interface Ends {
+  readonly magic: string;
+  readonly seal: string;
+}
+
+/** Snappy stores the last bytes of a block uncompressed, so this also finds the seal of such a file. */
+async function endsOf(content: TarEntry["content"], size: number): Promise<Ends> {
+  const magic = text(await content.take(4));
+  await content.skip(size - 4 - SEAL.length / 2);
+  return { magic, seal: (await content.take(SEAL.length / 2)).toHex() };
+}
+
+async function endsOfGzip(content: TarEntry["content"]): Promise<Ends> {
+  const packed = new ReadableStream<BufferSource>({
+    async pull(controller) {
+      const bytes = await content.take(LARGEST_TEXT);
+      if (bytes.length === 0) controller.close();
+      else controller.enqueue(new Uint8Array(bytes));
+    },
+  });
+  let magic = "", seal = "";
+  for await (const bytes of packed.pipeThrough(new DecompressionStream("gzip"))) {
+    magic += text(bytes.subarray(0, 4 - magic.length));
+    seal = (seal + bytes.subarray(-SEAL.length / 2).toHex()).slice(-SEAL.length);
+  }
+  return { magic, seal };
 }
 
 /** The last zxid of a log, whose format txn_log.sh describes. */

@@ -9,7 +9,7 @@
 import { type Command, type HostNode, type KeptSnapshot, makeReady, putSnapshot, sh } from "quorate";
 import { withConf, WORDS } from "../manual_advice.ts";
 import { firstSettings, ownSettings, wordsByFlag } from "../settings/drift.ts";
-import { isStatic, serverSpec } from "../options.ts";
+import { boundSettings, isStatic, serverSpec } from "../options.ts";
 import { type Scene, superWord } from "../shared_steps.ts";
 import { idsIn } from "../static/server_list.ts";
 import { keepingExpiring, placeSettings, settingWords } from "../settings/first_start.ts";
@@ -25,7 +25,9 @@ const readyWords = (
   const o = s.options;
   return sh`${s.service} ${o.unit} ${o.dataDir} ${o.config} ${o.java} ${o.classPath} ${o.jvm} ${
     serverSpec(n, "participant", o)
-  } ${token} ${highestKnown(s)} ${settingWords({ ...placeSettings(o), ...settings })}`;
+  } ${token} ${highestKnown(s)} ${
+    settingWords({ ...placeSettings(o), ...boundSettings(n, o), ...settings })
+  }`;
 };
 
 /**

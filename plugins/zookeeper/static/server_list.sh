@@ -129,7 +129,7 @@ zk_writers() {
 # ENSEMBLE SERVICE UNIT [ACL]: gives the ensemble its name, once, and writes down the list with which it was formed.
 zk_name_static() {
 	zk_acl=${4:-$(zk_writers "$2" "$3")} && [ -n "$zk_acl" ] || return
-	zk_formed=$(zk_running localhost "$zk_port") zk_highest=0
+	zk_formed=$(zk_running "${zk_here:-localhost}" "$zk_port") zk_highest=0
 	[ -n "$zk_formed" ] || { quorate_fail "the server here does not report its list of servers"; return 1; }
 	for zk_line in $zk_formed; do
 		zk_id=${zk_line#server.}
@@ -171,7 +171,7 @@ zk_running() {
 zk_spared() (
 	own=$1
 	shift
-	old=$(zk_running localhost "$zk_port")
+	old=$(zk_running "${zk_here:-localhost}" "$zk_port")
 	[ -n "$old" ] || { quorate_fail "server $own does not report its list of servers: not yet spared"; exit; }
 	up=' ' others=''
 	for line in $old "$@"; do
@@ -228,7 +228,7 @@ zk_reload() {
 	# It was spared when its restart began, which goes on.
 	[ "${quorate_waited:-0}" -eq 0 ] || { zk_restart "$1" "$2"; return; }
 	zk_not_stopped "$2" || return
-	case $(zk_word localhost "$zk_port" srvr 2>&1) in
+	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>&1) in
 	*'not currently serving'*) ;;
 	*'Connection refused'*)
 		# Behind another address than localhost it may serve.
@@ -237,14 +237,14 @@ zk_reload() {
 	*'Mode: follower'* | *'Mode: observer'*) zk_spared "$3" $4 || return ;;
 	*) zk_spared "$3" $4 && zk_alike "$3" $4 || return ;;
 	esac
-	zk_restart "$1" "$2" "localhost:$zk_port"
+	zk_restart "$1" "$2" "${zk_here:-localhost}:$zk_port"
 }
 
 # SERVICE UNIT SERVERS: restarts the server with its zoo.cfg, unless it already uses these servers.
 zk_renew() {
 	if [ "${quorate_waited:-0}" -eq 0 ]; then
 		zk_not_stopped "$2" || return
-		[ "$(zk_ids $(zk_running localhost "$zk_port"))" != "$(zk_ids $3)" ] || { quorate_unmark "$1" restart; return; }
+		[ "$(zk_ids $(zk_running "${zk_here:-localhost}" "$zk_port"))" != "$(zk_ids $3)" ] || { quorate_unmark "$1" restart; return; }
 	fi
 	zk_restart "$1" "$2"
 }
@@ -252,7 +252,7 @@ zk_renew() {
 # SERVICE UNIT: the server starts anew, unless it serves by now.
 zk_anew() {
 	[ "${quorate_waited:-0}" -eq 0 ] || { zk_restart "$1" "$2"; return; }
-	case $(zk_word localhost "$zk_port" srvr 2>/dev/null) in *'Mode: '*) return ;; esac
+	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>/dev/null) in *'Mode: '*) return ;; esac
 	zk_restart "$1" "$2"
 }
 

@@ -54,14 +54,14 @@ Deno.test("a server with a wildcard in its own line is where the others list it"
 });
 
 Deno.test("advice that restarts servers names all of them, and first asks that the others serve", () => {
-  const config = "localSessionsEnabled=true";
+  const config = "dynamicConfigFile=/etc/zk/servers";
   assert.match(
     said(host(1, { config }), host(2), host(3, { config })),
-    /^stop: n1, n3: localSessionsEnabled.*\nremove that key from zoo\.cfg\. .* on n1, n3: one at a time, the leader last.*\n$/,
+    /^stop: n1, n3: its list of servers.*\nwrite the servers .* on n1, n3: one at a time, the leader last.*\n$/,
   );
   assert.match(
     said(host(1, { config }), host(2, { session: "" })),
-    /\nrestart no working server before all servers serve; .* for n2, 10\.0\.0\.3\. Then remove/,
+    /\nrestart no working server before all servers serve; .* for n2, 10\.0\.0\.3\. Then write/,
   );
   assert.match(
     withRestarts("edit", { all: ["n1", "n2"], unconfirmed: [] }),
@@ -70,12 +70,12 @@ Deno.test("advice that restarts servers names all of them, and first asks that t
 });
 
 Deno.test("a setting counts wherever it is given, and only the value that takes effect counts", () => {
-  const flag = (method: string): string => `-Dzookeeper.snapshot.compression.method=${method}`;
+  const flag = (value: string): string => `-Dzookeeper.sessionRequireClientSASLAuth=${value}`;
   const isStopped = (server: Server): boolean => said(host(1, server)).startsWith("stop:");
-  assert.ok(isStopped({ variables: `JAVA_TOOL_OPTIONS=${flag("gz")}` }));
-  assert.ok(isStopped({ variables: `_JAVA_OPTIONS=${flag("gz")}`, flags: flag("") }));
-  assert.ok(!isStopped({ flags: `${flag("gz")}\n${flag("")}` }));
-  assert.ok(!isStopped({ flags: flag("gz"), config: "snapshot.compression.method=" }));
+  assert.ok(isStopped({ variables: `JAVA_TOOL_OPTIONS=${flag("true")}` }));
+  assert.ok(isStopped({ variables: `_JAVA_OPTIONS=${flag("true")}`, flags: flag("false") }));
+  assert.ok(!isStopped({ flags: `${flag("true")}\n${flag("false")}` }));
+  assert.ok(!isStopped({ flags: flag("true"), config: "sessionRequireClientSASLAuth=false" }));
   assert.ok(!isStopped({ config: "peerType=observer" }), "the list makes it a voter");
   assert.match(said(host(1)), /db\.autocreate/);
   assert.doesNotMatch(said(host(1, { flags: "-Dzookeeper.db.autocreate=false" })), /db\.autocreate/);
@@ -92,4 +92,29 @@ Deno.test("what would block a later repair is reported at once", () => {
     /run `chown zk \/etc\/zk` on n1/,
   );
   assert.doesNotMatch(said(host(1, { folder: 1 })), /chown/, "a static ensemble writes nothing there");
+});
+
+Deno.test("a set-up that can be read but not changed safely gets a read-only config", () => {
+  const kinds = (...hosts: readonly FoundHost[]) => said(...hosts).match(/^(stop|readOnly): .*/gm) ?? [];
+  assert.match(
+    kinds(host(1, { config: "dataLogDir=/srv/zk/log", foreign: "log" })).join(),
+    /^readOnly: .* are nested[^,]*, but[^,]*$/,
+  );
+  assert.match(
+    kinds(host(1, { config: "clientPortAddress=127.0.0.1" })).join(),
+    /^readOnly: n1: it serves clients only at 127/,
+  );
+  assert.match(
+    kinds(host(1), host(2, { config: "clientPort=2182" })).join(),
+    /^readOnly: the ports differ.* n2 2182/,
+  );
+  assert.deepEqual(
+    kinds(host(1, { config: "snapshot.compression.method=gz\nlocalSessionsEnabled=true" })),
+    [],
+  );
+  const { options: [options], nodeOptions } = adoptZooKeeper.read([
+    host(1),
+    host(2, { config: "dataDir=/d" }),
+  ], {});
+  assert.deepEqual([options?.dataDir, nodeOptions], ["/srv/zk", [{ n2: { dataDir: "/d" } }]]);
 });

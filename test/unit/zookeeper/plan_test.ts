@@ -7,7 +7,6 @@ import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { RESTART } from "../../../plugins/zookeeper/static/server_list.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { zookeeperOptions } from "../../../plugins/zookeeper/options_spec.ts";
 import { caseNames, type Change } from "../../../src/model/change.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Observation, Target } from "../../../src/model/observation.ts";
@@ -252,13 +251,7 @@ Deno.test("a static ensemble is formed with a /quorate that whoever changes it l
   assert.match(named(options), /^zk_name \S+ 3$/);
 });
 
-Deno.test("settings cannot ask for snapshots that are compressed", () => {
-  const may = new RegExp(zookeeperOptions.settings.keys);
-  assert.ok(may.test("snapshot.trust.empty"));
-  assert.ok(!may.test("snapshot.compression.method"));
-});
-
-Deno.test("where sessions are local on some server, only what is down is started", () => {
+Deno.test("with local sessions that the config does not name, only what is down is started", () => {
   const [, , , n4] = nodes;
   const seen = seenWith({ ...named, localSessionsEnabled: "true" });
   const [member] = seen.members;
@@ -267,6 +260,8 @@ Deno.test("where sessions are local on some server, only what is down is started
   assert.deepEqual([stop?.rule, whatOf(stop)], ["S22", "localSessions"]);
   const start = { case: "repairCrashed", member, node: n4 } as const;
   assert.equal(zookeeperForbids(options, nodes, start, seen), undefined);
+  const proving = { ...options, settings: { localSessionsEnabled: "true" } };
+  assert.equal(zookeeperForbids(proving, nodes, { case: "add", node: n4 }, seen), undefined);
 });
 
 Deno.test("members are not changed where no server's node says who may change them", () => {

@@ -1,5 +1,7 @@
 /** Shell functions of the ZooKeeper playbook's own steps, on folders of this machine. */
 import assert from "node:assert/strict";
+import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
+import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { Host, type Ran } from "../node/host.ts";
@@ -368,43 +370,55 @@ Deno.test("a backup is the newest snapshot and the logs since, the one that it w
   );
 });
 
-Deno.test("no backup and no new beginning is made of data whose newest snapshot is compressed", async () => {
+Deno.test("a compressed snapshot counts if it is complete, and the backup made of it is readable", async () => {
   await using host = new Host();
-  const sealed = Uint8Array.of(1, 2, 0, 0, 0, 1, 47);
-  host.write("data/version-2/snapshot.200", sealed);
   host.write("data/version-2/log.1a0", "log");
   host.write("data/myid", "1\n");
-  host.write("data/quorate-ensemble", "abc\n");
   host.write("record", before);
-  host.unit({ LoadState: "loaded", ActiveState: "inactive" });
-  const backup = () =>
-    run(
+  const backup = async (files: string): Promise<string> => {
+    const { code, out, err } = await run(
       host,
-      `zk_session() { cat ${host.path("record")}; }\nzk_port=2181\nzk_backup ${host.path("data")} ${
+      `(cd ${host.path("data/version-2")} && ${files})
+      zk_session() { cat ${host.path("record")}; }\nzk_port=2181
+      zk_backup ${host.path("data")} ${host.path("out.tgz")} && tar -tzf ${
         host.path("out.tgz")
-      }`,
+      } | grep /snapshot`,
     );
-  host.write("data/version-2/snapshot.1f0.gz", "");
-  assert.equal((await backup()).code, 0, "an older one is not needed");
-  for (const suffix of ["gz", "snappy"]) {
-    const path = host.write(`data/version-2/snapshot.201.${suffix}`, "");
-    Deno.removeSync(host.path("out.tgz"));
-    const { code, err } = await backup();
-    assert.equal(code, 1);
-    assert.match(
-      err,
-      new RegExp(`snapshot\\.201\\.${suffix} is compressed.*snapshot\\.compression\\.method`),
-    );
-    assert.ok(!host.list(".").includes("out.tgz"));
-    const begun = await run(
+    assert.equal(code, 0, err);
+    using file = await openSnapshot(host.path("out.tgz"));
+    assert.equal((await readSnapshot(file)).damage, undefined);
+    return out;
+  };
+  const seal = String.raw`\0\0\0\1/`;
+  assert.equal(await backup(`printf 'ZKSN${seal}' | gzip >snapshot.200.gz`), "version-2/snapshot.200.gz\n");
+  const torn = String
+    .raw`head -c 14 snapshot.200.gz >snapshot.201.gz; printf '\202SNAPPY' >snapshot.202.snappy`;
+  assert.equal(await backup(torn), "version-2/snapshot.200.gz\n");
+  assert.equal(await backup(`printf '${seal}' >>snapshot.202.snappy`), "version-2/snapshot.202.snappy\n");
+});
+
+Deno.test("a local session counts only if the write before its questions was answered", async () => {
+  await using host = new Host();
+  const [hello, rest] = [`00000025${"01".repeat(37)}`, "00000001aa"];
+  const session = async (answer: string, code: number) => {
+    const { out } = await run(
       host,
-      `zk_replay_empty() { quorate_next=${host.path("next")}; }\nzk_ready() { echo ready; }\n` +
-        `zk_ready_disk kv zk.service ${host.path("data")} zoo.cfg java jar '' spec token 3`,
+      `zk_by_write() { :; }\nzk_talk() { zk_bytes ${answer}; return ${code}; }
+      zk_session h 1 >${host.path("bytes")}; echo $?; od -An -v -tx1 ${host.path("bytes")} | tr -d ' \\n'`,
     );
-    assert.deepEqual([begun.code, begun.out], [1, ""]);
-    assert.match(begun.err, /is compressed/);
-    Deno.removeSync(path);
-    host.write("out.tgz", "");
+    return out;
+  };
+  const written = (error: string) => `0000001000000008${"0".repeat(15)}7${error}`;
+  assert.equal(await session(hello + written("ffffff9b") + rest, 0), `0\n${hello}${rest}`);
+  assert.equal(await session(hello, 124), "124\n");
+  assert.equal(await session(hello + written("ffffff90") + rest, 0), "0\n", "the session has expired");
+});
+
+Deno.test("a bound port is found at its address, and any other at localhost", async () => {
+  await using host = new Host();
+  for (const [hostname, found] of [["127.0.0.9", "127.0.0.9"], ["0.0.0.0", "localhost"]] as const) {
+    using listener = Deno.listen({ hostname, port: 0 });
+    assert.equal((await run(host, `zk_listener ${listener.addr.port}`)).out, `${found}\n`);
   }
 });
 

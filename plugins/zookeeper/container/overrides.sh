@@ -1,0 +1,14 @@
+# What differs for a ZooKeeper in a container.
+
+zk_key() {
+	if container_read "${container_unit:-$unit}"; then plain_zk_key "$@" | container_paths outside; else plain_zk_key "$@"; fi
+}
+
+# The copy of the image may be missing or outdated. A running server reports its version itself.
+zk_installed() {
+	return 1
+}
+
+zk_untried() {
+	container_try "$(container_tool_paths)" -version
+}

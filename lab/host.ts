@@ -18,6 +18,8 @@ export interface HostOptions {
   readonly pristine?: "stopped" | "running";
   /** No unit and no environment file: only etcd's programs and its user. */
   readonly bareBinary?: boolean;
+  /** Root may change the host's own network (CAP_NET_ADMIN), as Docker does. @default false */
+  readonly netAdmin?: boolean;
   /** The disk's size in MiB; etcd preallocates 122 of them for each data directory. @default 2048 */
   readonly diskMiB?: number;
 }
@@ -52,7 +54,7 @@ const BOOT = `
     code=0
     ( echo $BASHPID >/sys/fs/cgroup$below/box/cgroup.procs
       SYSTEMD_SECCOMP=0 exec systemd-nspawn -q -D $disk/root -M $name --register=no --keep-unit --network-namespace-path=/run/netns/$netns \
-        --bind-ro=$hosts:/etc/hosts --resolv-conf=off --timezone=off --link-journal=no --console=pipe --boot ) || code=$?
+        --bind-ro=$hosts:/etc/hosts --resolv-conf=off --timezone=off --link-journal=no --console=pipe $8 --boot ) || code=$?
   done
   exit $code`;
 
@@ -142,7 +144,8 @@ export class Host {
     this.#ended = `${root}/${this.name}.${crypto.randomUUID()}`;
     const lower = layers(this.#place, laterOf(this.options), this.system);
     const args = [this.#cgroup, this.#disk, lower, this.name]
-      .concat(this.#place.netns(this.name), `${root}/hosts.txt`, cgroupMount(this.#place));
+      .concat(this.#place.netns(this.name), `${root}/hosts.txt`, cgroupMount(this.#place))
+      .concat(this.options.netAdmin ? "--capability=CAP_NET_ADMIN" : "");
     const around = ["bash", "-c", AROUND, "lab", log, this.#ended, BOOT, "boot", ...args];
     await sh(ENTER, [`${this.#place.cgroup}/_boots`, ...around]);
     try {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { installContainers } from "../../lab/containers.ts";
 import { type EtcdVersion, installTls } from "../../lab/mod.ts";
 import { begin, TheirEtcd } from "../lab/adopt_etcd.ts";
 import { THREE } from "../lab/adopt_kit.ts";
@@ -27,11 +28,18 @@ export async function setUpEtcd(name: string, fleet: EtcdFleet): Promise<SetUp> 
     (lab, host) =>
       filled(`--endpoints=${scheme}://${bracketed(filled(at, host, lab))}:2379 ${tls ?? ""}`, host, lab),
     (lab, host) => filled(at, host, lab),
+    { netAdmin: fleet.container === "docker" },
   );
   const { lab } = site;
   try {
     await connect(site, fleet);
     if (tls !== undefined) await installTls(lab);
+    if (fleet.container !== undefined) {
+      await installContainers(lab, fleet.container, "etcd");
+      const hide =
+        "mkdir /opt/witness && mv /usr/bin/etcdctl /opt/witness/ && rm /usr/bin/etcd /usr/bin/etcdutl /etc/init.d/etcd /lib/systemd/system/etcd.service";
+      await Promise.all(lab.hosts.map(({ name }) => lab.must(name, hide)));
+    }
     const peers = THREE.map((h) => `${filled(member, h, lab)}=${scheme}://${bracketed(site.address(h))}:2380`)
       .join(",");
     await write(lab, name, fleet, "etcd", (text) => text.replaceAll("@PEERS@", peers));

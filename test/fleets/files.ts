@@ -6,6 +6,7 @@
  *
  * @module
  */
+import type { Runtime } from "../../lab/containers.ts";
 import type { Lab } from "../../lab/mod.ts";
 import type { Adoption, Theirs } from "../lab/adopt_kit.ts";
 
@@ -24,6 +25,14 @@ export interface Fleet {
   readonly prepare?: string;
   /** The same on each host after `init`, which asked for it. */
   readonly noted?: string;
+  /** The service runs in a container of this runtime, and the hosts do not have its binaries (lab/containers.ts). */
+  readonly container?: Runtime;
+  /** Shell text that lets a member crash, and waits until it has. @default its unit is killed and stopped */
+  readonly crash?: string;
+  /** Quorate can only observe it, for a reason that matches this expression. */
+  readonly readOnly?: string;
+  /** Its life ends with a backup, a recovery and a restore. */
+  readonly disasters?: boolean;
 }
 
 /** A cluster that waits to be started on the first three of five hosts. */

@@ -4,8 +4,10 @@
  *
  * @module
  */
+import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { until } from "../../lab/mod.ts";
+import { exists } from "../../lab/place.ts";
 import { THREE } from "../lab/adopt_kit.ts";
 import { type CephFleet, setUpCeph } from "./ceph.ts";
 import { type EtcdFleet, setUpEtcd } from "./etcd.ts";
@@ -13,9 +15,9 @@ import { filled, folder } from "./files.ts";
 import { setUpZooKeeper, type ZooKeeperFleet } from "./zookeeper.ts";
 
 /** Set-ups by their folders' names. */
-export const fleets: readonly string[] = [...Deno.readDirSync(folder)].filter((e) => e.isDirectory).map((e) =>
-  e.name
-)
+export const fleets: readonly string[] = [...Deno.readDirSync(folder)].filter((e) =>
+  e.isDirectory && exists(new URL(`${e.name}/fleet.yaml`, folder).pathname)
+).map((e) => e.name)
   .sort();
 
 /** The whole life of one set-up, or up to the day on which its members change. */
@@ -40,6 +42,29 @@ export async function live(
   const serves = (hosts: readonly string[]) =>
     until("all serve", () => site.mustBe(...hosts).then(() => true, () => false), 120_000);
 
+  const must = async (...args: readonly string[]): Promise<string> => {
+    const { code, out, err } = await site.quorate(...args, "-v", "-c", site.config);
+    assert.equal(code, 0, `${args.join(" ")}: ${err}\n${out}`);
+    return err;
+  };
+
+  if (fleet.readOnly !== undefined) {
+    const reason = new RegExp(fleet.readOnly, "s");
+    await step("it is observed and backed up, and never changed", async () => {
+      await begin();
+      const before = await site.traces(THREE);
+      const made = await site.quorate("init", "--from", "n1");
+      assert.equal(made.code, 0, made.err);
+      assert.match(made.err, reason);
+      await must("status");
+      await site.edit("n1", "n2");
+      assert.equal((await site.quorate("apply", "-c", site.config)).code, 3);
+      await site.edit(...THREE);
+      assert.equal(await site.traces(THREE), before);
+      assert.match(await must("backup", site.plugin), /verified: /);
+    });
+    return;
+  }
   await step("it is taken over as it is", async () => {
     await begin();
     await site.adopted(adoption);
@@ -59,11 +84,24 @@ export async function live(
     const unit = unitOn("n2");
     await lab.must(
       "n2",
-      `systemctl kill -s KILL ${unit}; systemctl stop ${unit}; systemctl reset-failed ${unit}; true`,
+      fleet.crash ??
+        `systemctl kill -s KILL ${unit}; systemctl stop ${unit}; systemctl reset-failed ${unit}; true`,
     );
     await site.apply();
     await serves(THREE);
   });
+  if (fleet.container !== undefined && "etcd" in fleet) {
+    await step("a container that has outlived its unit is fenced", async () => {
+      const unit = unitOn("n1");
+      await lab.must("n1", `systemctl kill --kill-who=main -s KILL ${unit}; pgrep -x etcd`);
+      await site.edit("n2", "n3");
+      await site.apply();
+      assert.equal((await lab.on("n1", "pgrep -x etcd")).code, 1);
+      await site.edit(...THREE);
+      await site.apply();
+      await serves(THREE);
+    });
+  }
   await step("a member that was wiped comes back, and starts again by itself", async () => {
     const [unit, dataDir] = [unitOn("n3"), filled(fleet.dataDir, "n3", lab)];
     await lab.must("n3", `systemctl stop ${unit} && find ${dataDir}/ -mindepth 1 -delete`);
@@ -73,4 +111,27 @@ export async function live(
     await serves(THREE);
   });
   if (whole) await step("it grows, one host takes another's place, it shrinks", () => site.lives());
+  if (!whole) return;
+  const lose = (host: string) =>
+    lab.must(
+      host,
+      `systemctl stop ${unitOn(host)} && find ${filled(fleet.dataDir, host, lab)}/ -mindepth 1 -delete`,
+    );
+  if (fleet.disasters) {
+    await step("a backup is taken and verified", async () => {
+      assert.match(await must("backup", site.plugin), /verified: /);
+      if ("etcd" in fleet) await must("defrag", site.plugin);
+    });
+    await step("the last member recovers alone", async () => {
+      await Promise.all(["n3", "n4"].map(lose));
+      await site.edit("n5");
+      await must("recover", site.plugin, "--yes-lose-writes");
+      await serves(["n5"]);
+    });
+    await step("it is lost, too, and is restored", async () => {
+      await lose("n5");
+      await must("restore", site.plugin, "--yes-lose-writes");
+      await serves(["n5"]);
+    });
+  }
 }

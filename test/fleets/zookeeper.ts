@@ -4,7 +4,14 @@
  * @module
  */
 import { parseDocument } from "yaml";
-import { installTls, type ZooKeeperVersion } from "../../lab/mod.ts";
+import { installContainers } from "../../lab/containers.ts";
+import {
+  debianPackages,
+  installTls,
+  type Lab,
+  type OnOptions,
+  type ZooKeeperVersion,
+} from "../../lab/mod.ts";
 import { beginZooKeeper, FIRST, TheirZooKeeper } from "../lab/adopt_zookeeper.ts";
 import { connect, filled, type Fleet, type SetUp, write } from "./files.ts";
 
@@ -24,6 +31,16 @@ export interface ZooKeeperFleet extends Fleet {
   readonly clientJaas?: string;
   /** Certificates lie in `/etc/etcd/tls` of the hosts, and in `tls` of the person's folder (lab/tls.ts). */
   readonly tls?: boolean;
+  /** A further package of Debian, which is unpacked on the hosts. */
+  readonly package?: string;
+}
+
+const onAll = (lab: Lab, script: string, options: OnOptions = {}): Promise<unknown> =>
+  Promise.all(lab.hosts.map(({ name }) => lab.must(name, script, options)));
+
+async function unpackOnAll(lab: Lab, name: string): Promise<void> {
+  const [, file = ""] = (await debianPackages(`${lab.dir}/packages`, name)).trim().split(/ +/);
+  await onAll(lab, "cat >/tmp/more.deb && dpkg -x /tmp/more.deb /", { stdin: await Deno.readFile(file) });
 }
 
 export async function setUpZooKeeper(name: string, fleet: ZooKeeperFleet): Promise<SetUp> {
@@ -38,6 +55,11 @@ export async function setUpZooKeeper(name: string, fleet: ZooKeeperFleet): Promi
   try {
     if (fleet.tls) await installTls(site.lab);
     await connect(site, fleet);
+    if (fleet.container !== undefined) {
+      await installContainers(site.lab, fleet.container, "zookeeper");
+      await onAll(site.lab, "rm /usr/bin/java /usr/share/java/zookeeper*.jar");
+    }
+    if (fleet.package !== undefined) await unpackOnAll(site.lab, fleet.package);
     await write(site.lab, name, fleet, user);
   } catch (error) {
     await site.lab.down();

@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type EtcdVersion, type Lab, labUp, until } from "../../lab/mod.ts";
+import { type EtcdVersion, type HostOptions, type Lab, labUp, until } from "../../lab/mod.ts";
 import { Theirs, THREE } from "./adopt_kit.ts";
 
 /** An etcd cluster that was built by hand, and `etcdctl` as a witness. */
@@ -27,8 +27,9 @@ export class TheirEtcd extends Theirs {
     etcd: EtcdVersion,
     ctl: (lab: Lab, host: string) => string,
     at?: (lab: Lab, host: string) => string,
+    options: HostOptions = {},
   ): Promise<TheirEtcd> {
-    const lab = await labUp({ name, hosts: 5, etcd });
+    const lab = await labUp({ name, hosts: 5, etcd, ...options });
     const site = new TheirEtcd(lab, (host) => ctl(lab, host), at && ((host) => at(lab, host)));
     await site.home();
     return site;
@@ -41,7 +42,7 @@ export class TheirEtcd extends Theirs {
   async etcdctl(host: string, command: string): Promise<string> {
     const { code, stdout, stderr } = await this.lab.on(
       host,
-      `ETCDCTL_API=3 etcdctl ${this.ctl(host)} --command-timeout=5s ${command}`,
+      `PATH=$PATH:/opt/witness ETCDCTL_API=3 etcdctl ${this.ctl(host)} --command-timeout=5s ${command}`,
     );
     assert.equal(code, 0, `etcdctl ${command} on ${host}: ${stderr}`);
     return stdout;

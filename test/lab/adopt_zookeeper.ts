@@ -83,7 +83,7 @@ export class TheirZooKeeper extends Theirs {
   async #listed(host: string): Promise<readonly string[]> {
     const { clientPem: pem } = this.way;
     const ask = pem === undefined
-      ? `bash -c 'exec 3<>/dev/tcp/127.0.0.1/${this.#port}; printf conf >&3; cat <&3'`
+      ? `bash -c 'exec 3<>/dev/tcp/${this.address(host)}/${this.#port}; printf conf >&3; cat <&3'`
       : `printf conf | openssl s_client -quiet -connect 127.0.0.1:${this.#port} -cert ${pem} -key ${pem} -CAfile ${pem}`;
     const said = await this.lab.must(host, ask);
     const servers = [...said.matchAll(/^server\.\d+=(\[[^\]]+\]|[^:]+):\d+:\d+:(\w+)/gm)];
@@ -110,7 +110,11 @@ const plain = (host: string): string => new URL(`http://${host}`).hostname;
 
 /** Starts what was set up on the first three hosts, and writes the znode that must be there at the end. */
 export async function beginZooKeeper(site: TheirZooKeeper, unit: string): Promise<void> {
-  await Promise.all(THREE.map((host) => site.lab.must(host, `systemctl enable -q --now ${unit}`)));
+  await Promise.all(
+    THREE.map((host) =>
+      site.lab.must(host, `systemctl enable -q ${unit} && systemctl start ${unit}`.replaceAll("@NAME@", host))
+    ),
+  );
   await until(
     "the ensemble serves",
     async () =>

@@ -7,6 +7,7 @@ import { broughtVersions, definePlugin, type ServiceView, type Tri } from "quora
 import { adoptEtcd } from "./adopt/adopt.ts";
 import { etcdAskPeers, etcdCheck } from "./check/check.ts";
 import { etcdCertificates } from "./certs/files.ts";
+import { adoptContainers, orInContainer } from "./container/mod.ts";
 import { leaderUrl } from "./etcdctl.ts";
 import { derive, lateShell, probeShell } from "./late_values.ts";
 import { etcdDrift } from "./settings/drift.ts";
@@ -56,11 +57,11 @@ export const etcd = definePlugin({
   name: "etcd",
   options: etcdOptions,
   playbook: etcdPlaybook,
-  adopt: adoptEtcd,
+  adopt: adoptContainers(adoptEtcd),
   readSnapshot,
   backup: etcdBackup,
   defrag: defragTasks,
-  describe: ({ name, options, nodes, version }) => ({
+  describe: orInContainer(({ name, options, nodes, version }) => ({
     facts: { etcd: options, nodes, version },
     unit: options.unit,
     dataDir: options.dataDir,
@@ -105,5 +106,5 @@ export const etcd = definePlugin({
       lateShell: (late, seen, desired) => lateShell(late, seen, desired, nodes, options),
       probeShell: (probe, seen) => probeShell(probe, seen, nodes, options),
     },
-  }),
+  })),
 });

@@ -24,6 +24,8 @@ export interface EtcdTls {
 export interface EtcdOptions extends ProgramSources {
   readonly unit: string;
   readonly dataDir: string;
+  /** The unit runs etcd in a container (container/mod.ts). */
+  readonly container?: boolean;
   readonly envFile: string;
   readonly clientPort: number;
   readonly peerPort: number;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { issueOption, type OptionsSpec } from "quorate";
+import { containerOption, issueOption, type OptionsSpec } from "quorate";
 
 /**
  * ETCD_* variables that follow from the other options or from the state of the cluster. A write-ahead log elsewhere
@@ -42,6 +42,7 @@ export const etcdOptions = {
     default: "/var/lib/etcd/default",
     exclusive: "path",
   },
+  container: containerOption,
   envFile: {
     kind: "path",
     doc: "The unit's environment file. Quorate changes only its own lines.",

@@ -12,7 +12,7 @@ etcd_data_there() {
 	# Its process would be no child of the unit, so nothing here would hold it.
 	for etcd_word in $etcd_list; do
 		case ${etcd_word##*/} in docker | podman | nerdctl | ctr | systemd-run | machinectl)
-			quorate_refuse "$unit on $node starts etcd by $etcd_word, in a container or another unit" "let $unit run etcd itself: containers are not supported"
+			quorate_refuse "$unit on $node starts etcd by $etcd_word, in a container or another unit" "set options.container to true, or let $unit run etcd itself"
 			return
 			;;
 		esac

@@ -1,0 +1,39 @@
+/**
+ * etcd in a container that a systemd unit runs.
+ *
+ * @module
+ */
+import { type Adopt, alsoInContainers, type Binding, type Described, inContainer, inImage } from "quorate";
+import type { EtcdOptions } from "../options.ts";
+import obstacles from "./obstacles.sh" with { type: "text" };
+import overrides from "./overrides.sh" with { type: "text" };
+import probe from "./probe.sh" with { type: "text" };
+
+type Describe<B> = (to: Binding<EtcdOptions>) => Described<B>;
+
+/** Extends the plugin's description by the option `container`. */
+export const orInContainer = <B>(describe: Describe<B>): Describe<B> => (to) => {
+  const { container, unit, binary: own, archives, installCommands, tls } = to.options;
+  if (!container) return describe(to);
+  const binary = inImage(unit, own);
+  return inContainer(describe({ ...to, options: { ...to.options, binary } }), {
+    tools: ["etcdctl", "etcdutl"].map((name) => own.replace(/[^/]*$/, name)),
+    overrides: `${overrides}\n${obstacles}`,
+    afterCheck: "container_translate env.out\netcd_container_obstacle >>container.out",
+    provided: ["etcdctl", binary],
+    unsupported: Object.entries({ archives, installCommands, "tls.issue": tls?.issue })
+      .flatMap(([name, value]) => value === undefined ? [] : name),
+  });
+};
+
+/** Extends the plugin's adoption to containers. */
+export const adoptContainers = (plain: Adopt): Adopt =>
+  alsoInContainers(plain, {
+    called: "etcd",
+    probe: `${obstacles}\n${probe}`,
+    // Without --env-file, a file of the usual name may hold variables of the unit's command, which Quorate must not change.
+    options: ({ user: _root, ...found }, asks, pid) =>
+      asks[`names.${pid}`]?.out
+        ? found
+        : { ...found, envFile: String(found.envFile).replace(/[^/]*$/, "quorate-$&") },
+  });

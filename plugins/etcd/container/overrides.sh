@@ -1,0 +1,52 @@
+# What differs for an etcd in a container. All other functions see its settings with the paths of the host.
+
+etcd_told() (
+	told=$(plain_etcd_told "$@") || exit
+	if [ -z "${etcd_inside-}" ] && container_read "${container_unit:-$unit}"; then
+		printf '%s\n' "$told" | container_paths outside
+	else
+		printf '%s\n' "$told"
+	fi
+)
+
+# Its parts are translated together, so that none is translated twice.
+etcd_told_unit() (
+	container_read "$1" || { plain_etcd_told_unit "$1"; exit; }
+	etcd_inside=yes
+	told=$(plain_etcd_told_unit "$1") && printf '%s\n' "$told" | container_paths outside
+)
+
+etcd_config_told() (
+	told=$(plain_etcd_config_told "$1") && container_read "${container_unit:-$unit}" && printf '%s\n' "$told" | container_paths outside
+)
+
+# A member that answers reports its version itself.
+etcd_version() {
+	[ -z "${answered-}" ] && container_tools "${container_unit:-$unit}" 2 && plain_etcd_version "$@"
+}
+
+etcd_untried() {
+	container_try "$(container_tool_paths | sed 's|/[^/]* .*|/etcd|')" --version
+}
+
+# The command of an earlier try would hide what the unit itself says.
+etcd_join() {
+	etcd_once_over "$1" && container_of='' && plain_etcd_join "$@"
+}
+
+# etcd exits if a setting is both a flag and a variable, so each one comes in the form that the unit uses.
+etcd_once() {
+	etcd_unit=$1
+	shift
+	for etcd_pair; do
+		shift
+		etcd_key=${etcd_pair%%=*}
+		! etcd_pick "$etcd_flags" "$etcd_key" || etcd_pair=--$(printf '%s\n' "${etcd_key#ETCD_}" | tr A-Z_ a-z-)=${etcd_pair#*=}
+		set -- "$@" "$etcd_pair"
+	done
+	container_amend "$etcd_unit" "/run/systemd/system/$etcd_unit.d/zz-quorate-join.conf" "$@"
+}
+
+etcd_restorer() {
+	container_tools "$container_unit" && plain_etcd_restorer
+}

@@ -46,7 +46,7 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
     return trace === undefined
       ? {
         rule: "S1",
-        evidence: `whether ${node} belongs to a storage cluster could not be read`,
+        evidence: `whether ${node} belongs to a storage cluster is unknown`,
         unblock: `look at /etc/ceph and /var/lib/ceph on ${node}`,
         reason: { kind: "unreadable", node, what: "data" },
       }

@@ -38,7 +38,7 @@ export const startSecond = (n: HostNode, o: CephMonOptions, first: string, k: Se
     ),
     {
       title:
-        `start the monitor on ${n.name} again: ${first} has added that monitor to its list, and has no quorum without it`,
+        `start the monitor on ${n.name} again: ${first} already counts that monitor, and needs it for a quorum`,
       on: node(n),
       effect: starts(n, "itself"),
       onlyIf: not(isNoMember(n)),
@@ -80,7 +80,7 @@ export function mayNotStartSecond(
       } has no quorum without ${n.name}, which exited before it finished joining. ${n.name} is not started ` +
       `while an old monitor may be on ${on}`,
     unblock:
-      `see that ${on} can be reached and has no data of a monitor, or delete what is gone for good under \`nodes:\`: ` +
+      `check that ${on} is reachable and has no monitor data. If that host is gone for good, remove it from \`nodes:\`: ` +
       `the next run starts ${n.name}`,
     reason: { kind: "quorumLost", missing: [n.name], needed: 2, voters: 2 },
   };

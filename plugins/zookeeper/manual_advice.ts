@@ -18,8 +18,8 @@ export function withConf(found: readonly (string | undefined)[]): string {
 
 /** `set /quorate …` and the like: not everybody may write that znode. */
 export const inShell = (command: string): string =>
-  "on a member, open ZooKeeper's shell to that member, enter `addauth` with the content of the file in options.auth " +
-  `(without that option: /var/lib/quorate/SERVICE/super), then ${command}`;
+  "open ZooKeeper's shell on a member, and enter `addauth` with the credentials from " +
+  `options.auth or /var/lib/quorate/SERVICE/super. Then ${command}`;
 
 /** The user who logs in with SASL may not change the members. */
 export const giveRights = (voters: Voters): string =>

@@ -95,7 +95,7 @@ const notYet = { forMs: 30_000, everyMs: 500 };
 /** S18: the data as of now, after a read in a new session at the same server, fetched from there. */
 export const snapshot = (s: Scene, leaving?: Member) =>
   snapshotSteps(s, leaving, "snapshot.tgz", (file) => ({
-    title: "after a linearizable read, pack the newest snapshot and the logs since then",
+    title: "archive the newest snapshot and the later logs, after a linearizable read",
     command: through(s, sh`zk_backup ${s.options.dataDir} ${file}`),
   }));
 

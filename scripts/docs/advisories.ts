@@ -51,12 +51,12 @@ export const advisoriesPage = (): string =>
   [
     "# Known faults of versions",
     "<!-- Made by `deno task docs` of plugins/etcd/versions/advisories.ts and plugins/zookeeper/versions/advisories.ts. -->",
-    "`quorate status` reports the gravest fault of the version that runs, in one line. Where a change of members does harm, " +
-    "it is refused until the service is upgraded. No alert is sent for what is only reported.",
+    "`quorate status` reports the most serious known fault of the running version. If a fault makes membership changes unsafe, " +
+    "Quorate refuses them until the service is upgraded. The other faults appear only in `status`, and send no alert.",
     ...partOf(etcdFaults),
     "etcd is upgraded one minor version at a time, one member after the other: 3.5.32 or later before 3.6, 3.6.11 or later " +
-    "before 3.7, and 3.7.4 or later. etcd 3.4 with authentication cannot be upgraded while it runs. When the program of a member " +
-    "was exchanged and it was not restarted yet, `status` reports it. A restart that would break these rules is refused. " +
+    "before 3.7, and 3.7.4 or later. etcd 3.4 with authentication cannot be upgraded while it runs. `status` reports a member whose binary was " +
+    "replaced, but which has not been restarted yet. A restart that would break these rules is refused. " +
     "`version:` in the config [upgrades all members](upgrades.md) by these rules.",
     ...partOf(zookeeperFaults),
     "A distribution may have fixed a fault in its package without changing the version.",

@@ -34,9 +34,9 @@ export async function casesPage(): Promise<string> {
     "Each run compares the members in the config with those of the service, and finds the next change. A change belongs to " +
     "one of these cases. Repairs come first, then dead members are removed, then new ones are added. After each change " +
     "Quorate checks the nodes again.",
-    "The steps below are those of `examples/quorate.yaml` with sample members, and for `upgrade` and `downgrade` those of " +
-    "`examples/upgrade.yaml`. `quorate explain CASE` prints them for your " +
-    "config, with each command, and `quorate plan -v` prints what would run now. Before each step the " +
+    "The steps below use `examples/quorate.yaml` with " +
+    "sample members. `upgrade` and `downgrade` use `examples/upgrade.yaml`. `quorate explain CASE` prints the steps and commands for your " +
+    "own config. `quorate plan -v` prints what would run now. Before each step the " +
     "[safety rules](refusals.md) may refuse it.",
     ...Object.entries(cases).flatMap(([name, { when, does }]) => [
       `## ${name}`,

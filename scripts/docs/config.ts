@@ -20,21 +20,21 @@ export async function configPage(): Promise<string> {
     "# The config",
     "<!-- Made by `deno task docs` of the schema in src/config. -->",
     "The config is one YAML file, or a folder of them ([fleets](fleets.md)). `quorate init` writes one with comments. " +
-    "`quorate validate` checks it without connecting to a host. `quorate explain KEY` prints what this page says of a key, " +
-    "and `quorate schema` the JSON Schema for editors.",
+    "`quorate validate` checks it without connecting to a host. \`quorate explain KEY\` prints this page's entry for a " +
+    "key. \`quorate schema\` prints the JSON Schema for editors.",
     `Quorate takes the first of these: \`-c FILE\`, \`$QUORATE_CONFIG\`, ${places.join(", ")}.`,
     "A duration is a whole number with a unit: `500ms`, `5s`, `10m`, `1h`. A name consists of letters, digits, `.`, " +
-    "`_` and `-`, and starts with a letter or digit. Unknown keys are errors, except `x-…` at the top: keep YAML anchors there.",
+    "`_` and `-`, and starts with a letter or digit. Unknown keys are errors. Top-level keys that start with \`x-\` are allowed, so that you can keep YAML anchors there.",
     `A file may have up to ${MAX_MIB} MiB, which is room for about 20,000 services. A larger fleet goes into a folder. ` +
     `Quorate reports the first ${MAX_PROBLEMS} errors of a file, and as many warnings.`,
     "A version may start with `v`. Relative paths in `archives` start at the folder of the config. `quorate plan` checks that " +
-    "each archive exists and has its hash. If one does not, that is an error (exit code 78) if the plan needs the file, and " +
-    "otherwise a warning.",
+    "each archive exists and has its hash. A missing or damaged archive is an error (exit code " +
+    "78) if the plan needs it. Otherwise it is a warning.",
     `\`\`\`yaml\n${example.trimEnd()}\n\`\`\``,
     "## The file",
     file,
     "## ssh",
-    "At the top for all nodes, and under a node for that node. Defaults come from ssh_config.",
+    "Top-level \`ssh:\` settings apply to all nodes. A node's own \`ssh:\` overrides them. Defaults come from ssh_config.",
     ssh,
     "## lock",
     "For two or more management nodes: see [fleets](fleets.md).",

@@ -45,7 +45,6 @@ export const namesakes = (
   known === undefined || clusterId === undefined || known === clusterId ? [] : [{
     kind: "note",
     what: `this machine has managed another cluster, ${known}, under the name ${name}`,
-    now:
-      `unless that cluster is gone, give this service another name in the config before the first apply: ` +
-      "snapshots are stored under the service name",
+    now: `if that cluster still exists, rename this service ` +
+      "in the config before the first apply, because snapshots are stored under the service name",
   }];

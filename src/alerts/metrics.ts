@@ -13,7 +13,10 @@ import { isWell } from "./message.ts";
 const families = {
   quorate_build_info: ["gauge", "The version that wrote this file."],
   quorate_run_timestamp_seconds: ["gauge", "When the newest run of a service ended, in seconds since 1970."],
-  quorate_run_success_timestamp_seconds: ["gauge", "When a run last found or made everything as desired."],
+  quorate_run_success_timestamp_seconds: [
+    "gauge",
+    "When a run last ended with the service matching the config.",
+  ],
   quorate_run_duration_seconds: ["gauge", "How long the newest run took."],
   quorate_run_outcome: ["gauge", "How the newest run ended: 1 for that outcome, 0 for the others."],
   quorate_runs_total: ["counter", "Runs by how they ended."],
@@ -27,7 +30,7 @@ const families = {
   ],
   quorate_voters_needed: ["gauge", "Voters that make a quorum."],
   quorate_writes_refused: ["gauge", "1 while the service itself refuses every write."],
-  quorate_node_manageable: ["gauge", "Whether a change could be made on a node when it was last looked at."],
+  quorate_node_manageable: ["gauge", "Whether Quorate could manage the node at the last check."],
   quorate_refused: ["gauge", "1 for each safety rule that refused a change in the newest run."],
   quorate_certificate_expiry_timestamp_seconds: [
     "gauge",

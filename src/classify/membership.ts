@@ -166,7 +166,7 @@ export function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
       rule: "S3",
       evidence: `the data directory of ${n.name} cannot be checked: ${f.data.why ?? "it could not be read"}`,
       unblock: f.data.identity === "none" && typeof f.latch !== "string"
-        ? `mount its disk, or correct the options; if its data is gone for good, move its latch in ` +
+        ? `mount its disk, or correct the options. If its data is gone for good, move its latch in ` +
           `/var/lib/quorate/${i.target.service} away on ${n.name}`
         : f.data.unreadable
         ? `make the files readable; or, if nobody needs them, move them out of ${f.data.place?.dataPath} on ${n.name}`

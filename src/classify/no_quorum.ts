@@ -96,8 +96,8 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
         : [`the service was started on ${started.join(", ")} and does not serve`]),
     ].join("; "),
     unblock: i.startedInVain === undefined
-      ? "the members run and find no leader: if they are not loading their data, look at the network between them " +
-        "and at their logs"
+      ? "the members run but have no leader. They may still be " +
+        "loading data; otherwise check their logs and the network between them"
       : seeLogs(i.startedInVain, i.target.service),
     reason: { kind: "quorumLost", missing: lost, needed, voters: size },
     remedies: [quorate("recover", i.target.service, "--dry-run")],
@@ -120,11 +120,10 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
  * no latch names its members.
  */
 const seeLogs = (nodes: readonly string[], service: string): string =>
-  `wait if they are still loading their data; else read the service's log on ${
+  `if they are still loading data, wait. Otherwise read the service's log on ${
     nodes.join(", ")
-  }: it says why, ` +
-  "and which members it cannot reach. Once that is fixed, the next run does the rest. If that is impossible, " +
-  `see \`quorate recover ${service} --dry-run\``;
+  }, and fix the cause. The next run ` +
+  `then continues. If the cause cannot be fixed, see \`quorate recover ${service} --dry-run\``;
 
 /**
  * S24: a cluster that was formed serves linearizable reads, so it is not lost; but who its members are could not be read
@@ -141,7 +140,7 @@ export function servedUnread(i: Input): Verdict | undefined {
     rule: "S24",
     evidence: "the quorum is held, but the member list could not be read: " +
       on.map((n) => `${n.name} (${i.seen.nodes[n.name]?.view?.trouble ?? "it gave none"})`).join(", "),
-    unblock: "nothing is lost: the log of the service says why it gives no list",
+    unblock: "no data is lost; check the service's log for the cause",
     reason: { kind: "membersUnread", nodes: on.map((n) => n.name) },
   }];
   return i.patient
@@ -164,7 +163,7 @@ function unreadable(i: Input, up: readonly HostNode[]): Refusal | undefined {
   }
   return {
     rule: "S24",
-    evidence: "it is unknown whether the quorum is held: no member could be read: " +
+    evidence: "no member could be queried, so the state of the quorum is unknown: " +
       views.map(({ n, v }) => `${n.name} (${v?.trouble ?? "no answer"})`).join(", "),
     unblock:
       "read the service's log on these nodes, and check any credentials in the options. If the log shows that " +

@@ -32,7 +32,7 @@ export async function draftOf(path: string): Promise<Draft> {
   const { uid, gid, mode, nlink } = await Deno.stat(real);
   if ((nlink ?? 1) > 1) {
     throw new DraftError(
-      `${real} has ${nlink} hard links, and the others would keep the old text: make symbolic links of them`,
+      `${real} has ${nlink} hard links, and an edit would change only one of them: replace the others with symbolic links`,
     );
   }
   // A folder of configs takes no file whose name begins with a dot.

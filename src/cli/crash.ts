@@ -15,10 +15,8 @@ export function crash({ err }: Pick<Cli, "err">, loud: boolean, error: unknown):
   if (own !== undefined) {
     const place = `${own.path}:${own.spot.line}:${own.spot.column}`;
     err.write(
-      `quorate: ${place}: ${
-        textOfError(error)
-      }. Quorate had to end, because nothing waits for what is async there: ` +
-        "remove that, or catch its errors\n",
+      `quorate: ${place}: ${textOfError(error)}. An async call in that file failed, and nothing ` +
+        "awaited it. Remove the call, or catch its errors\n",
     );
     return EXIT.crash;
   }
@@ -27,7 +25,7 @@ export function crash({ err }: Pick<Cli, "err">, loud: boolean, error: unknown):
   err.write(
     loud && error instanceof Error
       ? `${error.stack}\n`
-      : "quorate: run it again with -v to see the stack; the next run starts from what it finds\n",
+      : "quorate: run it again with -v to see the stack; the next run continues from the current state\n",
   );
   return EXIT.crash;
 }

@@ -112,7 +112,7 @@ async function planOf(
       kind: "unkeepable",
       remarks: wrong.map((p) => ({
         kind: "stop",
-        what: `a config of it would not be valid: ${p.message}`,
+        what: `the generated config would not be valid: ${p.message}`,
         now: `it takes ${
           p.expected ?? p.hint ?? "something else"
         }: change it on the hosts, or name it by --option`,
@@ -121,7 +121,7 @@ async function planOf(
   }
   await using composed = compose(config.services.map((service) => ({ config, service })), state, cli);
   const [run] = composed.runs();
-  if (run === undefined) throw new Error("the config that was made has no service");
+  if (run === undefined) throw new Error("the generated config has no service");
   remembers((await run.outside.store.readMemory()).clusterId);
   return planService(run.service, run.target, await lookAt(run));
 }

@@ -44,7 +44,7 @@ export const manual = {
   },
   failback: {
     usage: "[-o text|json] [--dry-run] SERVICE",
-    brief: "Replace spares by the members that they stand in for",
+    brief: "Switch back from spares to the configured members",
     examples: [["failback metadata", "after the dead host has come back"]],
   },
   maintain: {
@@ -53,7 +53,7 @@ export const manual = {
     examples: [
       ["maintain n2 --for 4h --reason firmware", "stops its members, if each quorum can spare them"],
       ["maintain n2 --done", "starts them, and waits until they are healthy"],
-      ["maintain n2 -- apt-get -y upgrade", "does both around a command on the node"],
+      ["maintain n2 -- apt-get -y upgrade", "stops the members, runs a command on the node, and starts them"],
     ],
   },
   reboot: {
@@ -101,7 +101,7 @@ export const manual = {
     usage: "[-o text|json|yaml]",
     brief: "Check that every host can be managed",
     examples: [
-      ["hosts", "names what is missing on each, and what helps; exits with 3 if a host cannot be managed"],
+      ["hosts", "lists each problem with its fix; exits with 3 if a host cannot be managed"],
       ["hosts -o json", "for a program"],
     ],
   },
@@ -158,7 +158,7 @@ export const manual = {
     brief: "Start a new cluster from a surviving disk, after the quorum is lost",
     examples: [
       ["recover metadata --dry-run", "shows the plan, and which writes may be lost"],
-      ["recover metadata --gone n2 --gone n3", "shows the same, asks, and does it"],
+      ["recover metadata --gone n2 --gone n3", "shows the plan, asks for confirmation, and recovers"],
     ],
   },
   restore: {
@@ -168,8 +168,8 @@ export const manual = {
     brief: "Start a new cluster from a snapshot",
     examples: [
       ["restore metadata --dry-run", "the newest snapshot: shows the plan, and what is lost"],
-      ["restore metadata --identity key.txt", "the newest one, also if it is an encrypted copy"],
-      ["restore metadata --snapshot /root/snapshot.db", "another one: shows the same, asks, and does it"],
+      ["restore metadata --identity key.txt", "the newest snapshot, which may be an encrypted copy"],
+      ["restore metadata --snapshot /root/snapshot.db", "restores this file, after you confirm the plan"],
     ],
   },
   forget: {
@@ -244,7 +244,7 @@ export const manual = {
     brief: "Write a new config",
     examples: [
       ["init", "writes ./quorate.yaml"],
-      ["init /etc/quorate/quorate.yaml", "where every command of root finds it"],
+      ["init /etc/quorate/quorate.yaml", "writes the config to the default place for root"],
       ["init --service zookeeper", "for zookeeper instead of etcd"],
       ["init --from root@n1", "for the cluster that runs on n1; changes no host"],
     ],
@@ -266,7 +266,7 @@ export const manual = {
     usage: "",
     brief: "Print this manual",
     examples: [
-      ["man", "on a terminal; in a pipe or a file it is a man page"],
+      ["man", "shows the manual; in a pipe, prints it in roff format"],
       ["man > /usr/local/share/man/man1/quorate.1", "for `man quorate`"],
     ],
   },

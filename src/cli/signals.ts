@@ -26,7 +26,7 @@ export function stopSignals(signals: Signals, tell: (text: string) => void): Sto
       if (asked && name === "SIGINT") signals.leave(EXIT.interrupted);
       if (asked) return;
       asked = true;
-      tell("the running step is finished, then this stops; interrupt again to leave at once");
+      tell("stopping after the current step; interrupt again to exit immediately");
       stop.abort();
     })
   );

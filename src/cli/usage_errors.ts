@@ -33,7 +33,7 @@ const commandsElsewhere: Readonly<Record<string, string>> = {
 
 /** What is said of a command that does not exist; `near` has those that are written in a similar way. */
 export function noCommand(typed: string, near: readonly string[]): string {
-  if (typed.startsWith("-")) return `there is no command behind ${typed}; see --help`;
+  if (typed.startsWith("-")) return `there is no command after ${typed}; see --help`;
   const other = Object.hasOwn(commandsElsewhere, typed) ? commandsElsewhere[typed] : undefined;
   return `there is no command ${typed}` +
     (other !== undefined

@@ -85,7 +85,8 @@ export function* lockProblems(
         severity: "warning",
         place,
         said: {
-          message: `${etcd} never deletes old revisions, and each run of each service adds two`,
+          message:
+            `${etcd} never deletes old revisions, and the leases add two revisions per service in each run`,
           hint:
             'options: { env: { ETCD_AUTO_COMPACTION_RETENTION: "1" } } under it keeps only those of the last hour',
         },
@@ -212,7 +213,7 @@ export function* ownAddresses(
         place: ["nodes", name, address === host ? "host" : "address"],
         said: {
           message: `every other member would reach itself at ${address}, not ${name}`,
-          expected: `an address of ${name} on the service's network, by host or address`,
+          expected: `an address of ${name} on the service's network, set in host or address`,
         },
       };
     }
@@ -250,7 +251,7 @@ export function* warnings(
   if (policy.stabilizeMs >= policy.deadlineMs) {
     yield warn(
       ["policy", "stabilize"],
-      "no run lasts long enough to confirm that a change is stable",
+      "each run would end before it can confirm that a change is stable",
       "stabilize has to be shorter than deadline",
     );
   }

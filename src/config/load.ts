@@ -81,7 +81,7 @@ export async function loadFile(
       hint: error instanceof TooLarge
         ? "check that this is the right file; a larger fleet goes into a folder of configs"
         : named === "folder"
-        ? "every .yaml and .yml of a folder is a config: correct it, or move it away"
+        ? "Quorate reads every .yaml and .yml file in this folder: correct the file, or move it elsewhere"
         : named && `${named} names this file, so no other place was looked at`,
     });
   }

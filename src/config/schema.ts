@@ -103,9 +103,12 @@ const policySchema = v.strictObject(
       ),
       "60s",
     ),
-    deadline: optional(duration("How long one run may take; the next run continues.", 1), "10m"),
+    deadline: optional(
+      duration("The time limit of one run. The next run continues any unfinished work.", 1),
+      "10m",
+    ),
     joinTimeout: optional(
-      duration("How long a member may take to start and to copy the data, over several runs.", 1),
+      duration("How long a member may take to start and copy the data. The time may span several runs.", 1),
       "30m",
     ),
     backup: optional(backupSchema, {}),
@@ -117,7 +120,7 @@ const policySchema = v.strictObject(
       about("Only observe and take backups. The value is the reason, which each refused change quotes."),
     )),
     removalWindow: optional(
-      duration("Less than half of the voters are removed within this time, however often Quorate runs."),
+      duration("Within this time, all runs together remove fewer than half of the voters."),
       "1m",
     ),
     replaceAfter: optional(
@@ -245,7 +248,7 @@ export const serviceSchema = (plugin: Plugin | undefined, written = plugin?.name
         "Options that differ on single nodes, by node. In a path or a name, `{node}` stands for the node's name.",
       ),
     )),
-    policy: optional(v.pipe(policySchema, about("How careful Quorate is, and how long it waits.")), {}),
+    policy: optional(v.pipe(policySchema, about("Safety limits, timeouts and scheduled maintenance.")), {}),
     publish: optional(publishSchema),
     playbook: optional(
       v.pipe(
@@ -299,13 +302,13 @@ export const fileSchema = <N extends v.GenericSchema, S extends v.GenericSchema>
     lock: optional(
       v.pipe(
         lockSchema,
-        about("For several management nodes: leases in etcd, so that they share the work."),
+        about("Leases in etcd, with which several management nodes share the work."),
       ),
     ),
     nodes: v.pipe(
       v.record(name, node, "a map of nodes by name"),
       v.minEntries(1, "a map of nodes by name, one at least"),
-      about("Every host that may have a member, by name."),
+      about("All hosts that may run a member, by name."),
     ),
     services: v.pipe(
       v.record(name, service, "a map of services by name"),

@@ -81,7 +81,7 @@ export class EtcdLeases {
         const owner = await etcd.claim(key, this.options.holder, lease);
         if (owner === "ended") {
           // It ran out, as that of a process that was frozen does. A second time in a row is more than bad luck.
-          if (ended !== undefined) return { kind: "busy", holder: "nobody: the lease ran out at once" };
+          if (ended !== undefined) return { kind: "busy", holder: "nobody: the lease expired immediately" };
           ended = lease;
           continue;
         }

@@ -36,7 +36,7 @@ export function dataOf(
     return unknown(unplaced("log", asks["log-disk-free"], 2));
   }
   const elsewhere = usesAnother("the service uses", sight.dataPath, service.dataDir, place) ??
-    usesAnother("the service has its log in", sight.logPath, service.logDir, log);
+    usesAnother("the service keeps its log in", sight.logPath, service.logDir, log);
   if (elsewhere !== undefined) return unknown(elsewhere);
   const was = marks.latch === "none" ? marks.started : marks.latch;
   const isAsMarked = typeof was !== "string" && was.dataPath === place.dataPath && was.fsId === place.fsId;
@@ -70,13 +70,13 @@ export function dataOf(
     const common = sight.common === true ? { common: true as const } : {};
     return { state: untouched ? "pristine" : "present", identity: sight.disk, place, ...common };
   }
-  if (was === "unknown") return unknown("what Quorate left on the node cannot be read");
+  if (was === "unknown") return unknown("Quorate's files on the node cannot be read");
   const bare = sight.disk === "none" ? "empty" : "blank";
   const found = bare === "empty"
     ? `${place.dataPath} is empty`
     : log === undefined
     ? `the log in ${place.dataPath} holds nothing`
-    : `${place.dataPath} or ${log.dataPath} has lost its part of the data`;
+    : `${place.dataPath} or ${log.dataPath} is empty, so the data is incomplete`;
   const why = was === "none" ? undefined : whyNotGone(was, foundPlace(place, asks["disk-place"], booted)) ??
     (log && whyLogNotGone(was, foundPlace(log, asks["log-disk-place"], booted)));
   if (why !== undefined) return unknown(`${found}, and ${why}`);
@@ -86,7 +86,7 @@ export function dataOf(
 const unplaced = (what: string, free: Asked | undefined, seconds: number): string =>
   free?.code === "timedOut"
     ? `its file system did not answer within ${seconds} s: the disk hangs, or the host is overloaded`
-    : `where the ${what} directory lies could not be read`;
+    : `where the ${what} directory is stored could not be determined`;
 
 /** The process uses another path than the config says; `what` says how. */
 function usesAnother(

@@ -36,14 +36,16 @@ export interface FoundPlace extends DataPlace {
 /** Why the data that a mark places at `was` may still exist; undefined where it is proven gone. */
 export function whyNotGone(was: DataPlace, now: FoundPlace): string | undefined {
   if (was.dataPath !== now.dataPath) return `the data was in ${was.dataPath}`;
-  if (was.mount !== undefined && now.mount === undefined) return "it cannot be told what is mounted there";
+  if (was.mount !== undefined && now.mount === undefined) {
+    return "Quorate cannot determine which disk is mounted there";
+  }
   if (was.mount !== undefined && was.mount !== now.mount) {
-    return `what was mounted at ${pointOf(was.mount)} when it held data is not mounted there now`;
+    return `what was mounted at ${pointOf(was.mount)} earlier, with the data, is no longer mounted`;
   }
   if (isSame(was, now) || isSuccessor(was, now)) return undefined;
   return was.fsUuid !== undefined && was.fsUuid !== now.fsUuid && now.attached.includes(was.fsUuid)
-    ? `the disk that held the data is there, and not mounted: its UUID is ${was.fsUuid}`
-    : "it lies on another file system than its data did: is a disk not mounted?";
+    ? `the disk that held the data is attached, but not mounted: its UUID is ${was.fsUuid}`
+    : "it is now on a different file system, so a disk may not be mounted";
 }
 
 function isSame(was: DataPlace, now: FoundPlace): boolean {

@@ -138,7 +138,7 @@ async function begin(desk: Desk, token: string, request: RebootRequest): Promise
       `nothing was rebooted: there are Ceph OSDs on ${
         withOsds.join(", ")
       }, and Quorate only protects the monitors. ` +
-        "Reboot one such host at a time by its name, after `ceph osd ok-to-stop`",
+        "Reboot these hosts one at a time, by name, each after `ceph osd ok-to-stop`",
     );
     return exitCodeOf.refused;
   }

@@ -37,7 +37,8 @@ export const issueOption = {
     },
     caFile: {
       kind: "string",
-      doc: "The CA of that command, as a PEM file on the management node. A CA rotation needs it.",
+      doc:
+        "The certificate of the CA that the command uses, as a PEM file on the management node. It is required for a CA rotation.",
       example: "root.crt",
       needs: "command",
     },

@@ -153,7 +153,7 @@ export function waitServed(
   return seen.nodes[n.name]?.unit.active !== "active" || Number.isNaN(age)
     ? waitSettled("wait-all", [n], seen)
     : step("wait-all", wait(healthy(n)), {
-      title: `wait until ${n.name} serves with the binary that it was started with`,
+      title: `wait until ${n.name} serves with its current binary`,
       timeoutMs: Math.max(5_000, joinTimeoutMs - 1000 * age),
     });
 }

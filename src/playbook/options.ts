@@ -274,7 +274,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
       shell: "",
       caughtUp: () => {
         if (own.joinsAs === "voter") return "no";
-        throw new TypeError("what describe() returns has no caughtUp, and a member is a learner");
+        throw new TypeError("describe() must return caughtUp, because a member is a learner");
       },
       askPeers: () => "",
       readPeers: (_, members) => Object.fromEntries(members.map((m) => [m.id, "unknown"])),

@@ -106,7 +106,7 @@ export const setRestAside = (n: HostNode, m: Member, k: ServiceLayout) =>
     `set-aside:${n.name}`,
     run(sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}`),
     {
-      title: `set aside what is left of the data of member ${m.id} on ${n.name}`,
+      title: `set aside the remaining data of member ${m.id} on ${n.name}`,
       on: node(n),
       effect: setsAside(n, m.id),
       idempotent: true,

@@ -80,6 +80,6 @@ function nextLines(rest: readonly HostStatus[], isAll: boolean): readonly Line[]
   return [
     ...(isSilent ? [["No host answers: first check the network of this machine."]] : []),
     ["Go from top to bottom, then run `quorate hosts` again."],
-    ...(hides ? [["What a host lacks is seen once its login works."]] : []),
+    ...(hides ? [["Missing programs can only be reported once the login works."]] : []),
   ];
 }

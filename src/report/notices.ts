@@ -23,9 +23,8 @@ const ASIDE_MANY = 10;
 
 /** A member reads files that are deleted until it stops. */
 const DELETED =
-  "the data directory is empty, and the member still runs: its files were deleted, or options.dataDir " +
-  "names another directory. Deleted files are lost when the member stops. So stop it only while all others are " +
-  "healthy: the next run repairs it then";
+  "the member runs, but its data directory is empty. Either options.dataDir is wrong, or the files were deleted. " +
+  "In the second case, stop the member while all others are healthy, and the next run repairs it";
 
 /**
  * All notices of an observation, minor ones only if `verbose`; what a node's own check already told under the same code is

@@ -143,7 +143,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         return loud([`${e.service}: has its lease, token ${e.token}`]);
       case "leaseless":
         return loud([
-          `${e.service}: this service keeps the leases and does not answer, so the locks on the nodes decide: ${e.why}`,
+          `${e.service}: this service stores the leases and is down, so only the node locks are used: ${e.why}`,
         ]);
       case "yielded":
         now.told = true;

@@ -31,10 +31,8 @@ export function statement(begins: Begins, snapshot?: SnapshotSight): readonly Li
       : hang("  fenced       ", `${names(begins.others)}: they join the new cluster with empty disks`)),
     ...(begins.gone.length === 0 ? [] : hang(
       "  gone         ",
-      `${
-        begins.gone.join(", ")
-      }, as you say. Keep them off: if enough of them come back with their disks, they serve ` +
-        "the old cluster until the next run of apply fences them",
+      `${begins.gone.join(", ")}, as you specified. Keep these hosts off. If enough of them ` +
+        "return, they serve the old cluster until the next apply fences them",
       "yellow",
     )),
   ];

@@ -48,7 +48,10 @@ function unmanageable(seen: Observation): readonly Refusal[] {
     const not = unfit({ name: f.node }, f);
     if (not === undefined) return [];
     const why = f.reached ? not.evidence : f.trouble?.detail ?? "it was not looked at";
-    return [{ ...not, evidence: `the member on ${f.node} serves, and the host cannot be managed: ${why}` }];
+    return [{
+      ...not,
+      evidence: `the member on ${f.node} is serving, but Quorate cannot manage its host: ${why}`,
+    }];
   });
 }
 

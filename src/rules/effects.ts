@@ -114,7 +114,7 @@ export function forbidsUnseen(seen: Observation, effect: Effect): Refusal | unde
   if (seen.state === "held" || !counts) return undefined;
   return {
     rule: "S24",
-    evidence: "no member serves reads at the moment, so nobody knows what the next step would leave",
+    evidence: "no member serves reads at the moment, so the effect of the next step on the quorum is unknown",
     unblock: "nothing to do: the next run continues when the quorum is held",
     reason: { kind: "quorumUnknown", nodes: [] },
   };

@@ -143,9 +143,9 @@ export function serviceOfAnother(target: Target, seen: Observation): readonly Re
     `a service already answers on ${
       names || "a host"
     } (cluster ${seen.clusterId}). Quorate has never managed it as ` +
-      `${target.service}, and most of the members in the config are not in it`,
-    `if it is ${target.service}, list exactly its members under members: (${names}), apply, and then change them; if not, ` +
-      "stop it and move its data away",
+      `${target.service}, and most configured members do not belong to it`,
+    `if it is ${target.service}, list exactly its members under members: (${names}), and apply before you change them. ` +
+      "Otherwise stop it and move its data away",
     ...(nodes.length === 0 ? [] : [{ do: "set", key: "members", value: nodes } as const]),
   )];
 }
@@ -163,7 +163,7 @@ export function newBesideLatched(seen: Observation, node: string): Refusal | und
   return s1(
     { kind: "latched", node: other, member: latch.memberId, cluster: latch.clusterId },
     `${node} would start as new, although cluster ${latch.clusterId} exists (the latch on ${other} says so)`,
-    "let the playbook start it as `existing`: it joins the cluster, or starts on its own data",
+    "let the playbook start it as `existing`, so that it joins the cluster or uses its own data",
   );
 }
 
@@ -193,7 +193,7 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
     return refuse(s1(
       { kind: "twoBootstraps", tokens },
       `two unfinished bootstraps were found (tokens ${tokens.join(", ")})`,
-      "two managers started this service: choose one. On the nodes that only the other one uses, delete /var/lib/quorate/SERVICE",
+      "two managers each began a bootstrap. Choose one of them to continue. On the nodes that it does not use, delete /var/lib/quorate/SERVICE",
     ));
   }
   // What those who started were told is what they run as; an earlier attempt that came to nothing may have lent its token.

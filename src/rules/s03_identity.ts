@@ -29,7 +29,7 @@ export const twoNodesOneMember = (m: RecordedMember, nodes: readonly string[]): 
     nodes.join(", ")
   }`,
   unblock:
-    "if they are one machine under two names, remove one of them from `nodes:`. Otherwise, find out which one is a " +
+    "if both nodes are the same machine, remove one of them from `nodes:`. Otherwise, find out which one is a " +
     "copy. Stop the copy, and move its data and its latch in /var/lib/quorate away",
   reason: { kind: "memberTwice", member: m.id, nodes },
 });

@@ -37,7 +37,7 @@ function withoutData({ node, data, joining }: NodeFacts): string {
     case "blank":
       return joining === true
         ? `${node} ended before it had joined`
-        : `the data on ${node} has no record of a vote: the disk was wiped, or the data was restored and the member has not started since`;
+        : `the data on ${node} has no Raft history. Either the disk was wiped, or the data was restored and never started`;
     case "empty":
       return `${node} has lost its data`;
     default:
@@ -54,7 +54,7 @@ function mayBeGivenUp(seen: Observation, { node, fenced, decider }: NodeFacts): 
   const other = seen.nodes[decider];
   return other?.reached === true && other.latch !== "unknown"
     ? undefined
-    : `${node} was fenced so that ${decider} could start a new cluster, and ${decider} cannot be asked whether that cluster started`;
+    : `${node} was fenced so that ${decider} could start a new cluster, but ${decider} cannot be asked whether that cluster started`;
 }
 
 /** The unit has failed, or systemd starts it again and again. */

@@ -67,7 +67,7 @@ export function readyUnknown(
   return {
     ...s19(
       { kind: "unreadable", node: name, what: "data" },
-      `${name} was to start cluster ${latch.clusterId}, and does not say whether the data for it is ready`,
+      `${name} was chosen to start cluster ${latch.clusterId}, but it is unknown whether the data for that cluster is ready`,
       `run the command again; or, if that data is lost for good, add --gone ${name}`,
       "S24",
     ),

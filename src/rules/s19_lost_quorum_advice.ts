@@ -28,7 +28,8 @@ export function wayOut({ service }: Pick<Target, "service">, seen: Observation, 
   if (isAnyMoved(seen)) {
     return {
       ...refusal,
-      unblock: `give the hosts their former addresses back; or, to start again at the new ones, see ${again}`,
+      unblock:
+        `restore the former addresses of the hosts. To start a new cluster at the new addresses instead, see ${again}`,
     };
   }
   if (missing.length === 0) {

@@ -33,9 +33,8 @@ export function givenUp(seen: Observation, { clusterId, former = [] }: Memory): 
     evidence:
       `cluster ${first.id} is back${on === "" ? "" : ` on ${on}`}; cluster ${clusterId} has replaced it, ` +
       "and no host of the new one can be seen",
-    unblock:
-      `bring the hosts of cluster ${clusterId} back and stop the old cluster, which lacks all writes since it was ` +
-      `replaced. If those hosts are gone for good, stop the old cluster and see \`quorate recover ${seen.service} --dry-run\``,
+    unblock: `bring the hosts of cluster ${clusterId} back, and stop the old cluster. ` +
+      `It lacks all writes since the recovery. If those hosts are gone for good, stop the old cluster and see \`quorate recover ${seen.service} --dry-run\``,
     reason: { kind: "givenUpIsBack", cluster: first.id, own: clusterId, nodes },
     // `recover` refuses while the old cluster serves.
     ...(seen.state === "held" ? {} : { remedies: [quorate("recover", seen.service, "--dry-run")] }),

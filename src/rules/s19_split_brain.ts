@@ -59,13 +59,13 @@ export function servesNow(seen: Observation, replaced: readonly string[] = []): 
     { kind: "quorumHeld", cluster: id, nodes },
     `the quorum is held: cluster ${id} serves${on === "" ? "" : ` on ${on}`}`,
     given
-      ? "a recovery was about to replace this cluster, and the new cluster has not served yet. To finish the recovery, " +
-        `stop the old cluster on ${on} and run this again; writes to the old cluster since the recovery began are lost. To keep the old ` +
+      ? "a recovery was interrupted before its new cluster started. To finish the recovery, " +
+        `stop the old cluster on ${on} and run this command again. That loses all writes since the recovery began. To keep the old ` +
         "cluster, delete the latch of the new cluster, then apply to bring all members back"
       : id !== undefined && replaced.includes(id)
-      ? "this cluster was replaced in an earlier recovery. Bring the hosts of its successor back; or, if they are gone for " +
-        `good, stop the service on ${on}, and run this again`
-      : "nothing is lost, so there is nothing to recover; to go back to a snapshot anyway, first stop the service on " +
+      ? "this cluster was replaced in an earlier recovery. Bring the hosts of the new cluster " +
+        `back. If they are gone for good, stop the service on ${on}, and run this again`
+      : "the cluster works, so there is nothing to recover. To go back to a snapshot anyway, first stop the service on " +
         "all hosts",
   );
 }
@@ -87,7 +87,7 @@ export function unaccounted(
     s19(
       { kind: "noSuchHost", node: name },
       `${name} is not under \`nodes:\`, and was not a voter of the lost cluster`,
-      "check the name: --gone takes names under nodes: and voters of the lost cluster",
+      "check the name: --gone takes a node of the config, or a voter of the lost cluster",
     )
   );
   const strangers = voters.filter((name) => !known.has(name) && !gone.includes(name)).map((name) =>

@@ -26,7 +26,7 @@ export const readOnly = ({ service, policy }: Target): Refusal | undefined =>
   policy.readOnly === undefined ? undefined : {
     rule: "S23",
     evidence: `Quorate does not change ${service}, because it is read-only: ${policy.readOnly}`,
-    unblock: "make the change by hand, or remove that cause and then policy.readOnly",
+    unblock: "make the change by hand. To allow changes, fix that cause, and then remove policy.readOnly",
     reason: { kind: "readOnly" },
   };
 
@@ -41,7 +41,7 @@ export function pausedBefore(
     evidence: `${node.name} is the last member that runs ${from}. ` +
       (noWayBack
         ? `After its upgrade to ${to} no member can join with ${from} (policy.upgrade.pause)`
-        : `Its upgrade to ${to} is the point of no return: after that Quorate cannot just put ${from} back ` +
+        : `Its upgrade to ${to} is the point of no return: after it, Quorate cannot put ${from} back ` +
           "(policy.upgrade.pause)"),
     unblock:
       `if ${to} works well on the others, ${

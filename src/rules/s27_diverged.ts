@@ -36,9 +36,8 @@ export function diverged(seen: Observation): Refusal | undefined {
     return {
       rule: "S27",
       evidence: `the members hold different data, and no group is a majority (${facts})`,
-      unblock:
-        "if a member is down, bring it back, so that a majority can decide. Otherwise find out which member " +
-        "holds the right data, run `systemctl disable --now` for the service on all members, and run " +
+      unblock: "if a member is down, bring it back, so that there is " +
+        "a majority. Otherwise find out which member has the right data. Then run `systemctl disable --now` for the service on all members, and run " +
         `\`quorate recover ${service} --from NODE\``,
       reason,
     };

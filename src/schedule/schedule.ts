@@ -99,12 +99,12 @@ export function flawOf(schedule: Schedule, kind: Kind): string | undefined {
   if (kind !== "cron" && program[0]?.includes("'")) {
     return `systemd does not start ${
       program[0]
-    }, because its path has an apostrophe: move it, /usr/local/bin is usual`;
+    }, because its path has an apostrophe: move it, for example to /usr/local/bin`;
   }
   // A unit with PrivateTmp= has a /tmp of its own: what is written there goes with each run, and nobody else sees it.
   const hidden = named.find((one) => /^\/(?:var\/)?tmp(?:\/|$)/.test(one));
   return kind !== "cron" && hidden !== undefined
-    ? `${hidden} is in a temporary folder, which a timer must not depend on: move it, /etc/quorate and ` +
-      "/usr/local/bin are usual"
+    ? `${hidden} is in a temporary folder, which a timer must not depend on: move it, for ` +
+      "example to /etc/quorate or /usr/local/bin"
     : undefined;
 }

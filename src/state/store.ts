@@ -109,9 +109,9 @@ async function readMemory(path: string): Promise<Memory> {
   const memory = memoryOf(text);
   if (memory !== undefined) return memory;
   throw new StateError(
-    `The memory ${path} is damaged. It may forbid to form a cluster where one was seen before, so it is not ignored: ` +
-      "see with `quorate status --state DIR`, DIR an empty folder, that the members are as you know them, then delete " +
-      "the file",
+    `The memory ${path} is damaged. This file prevents a second bootstrap, so Quorate ` +
+      "does not ignore it. Check the members with `quorate status --state DIR`, where DIR is an empty folder. " +
+      "If they are correct, delete the file",
   );
 }
 

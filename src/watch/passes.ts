@@ -53,7 +53,7 @@ export async function runPasses(
   };
   const failed = (error: unknown): void => {
     defects.push(error);
-    end.abort("another service has met a defect");
+    end.abort("another service had an internal error");
   };
   const regular = (async () => {
     while (regularly !== undefined && !stop.aborted) {

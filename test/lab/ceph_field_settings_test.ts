@@ -65,7 +65,7 @@ furtherTest("Ceph 20.2: a rotated key of the monitors is reported, and is no los
   assert.equal(init.code, 78, init.err);
   assert.match(init.err, /ceph-n1\/keyring is missing or not valid/);
   const { err } = await site.says(3, /ceph auth rotate/, "apply");
-  assert.match(err, /S24 +it is unknown whether the quorum is held/);
+  assert.match(err, /S24 +no member could be queried/);
   await site.says(3, /reports a quorum/, "recover", "ceph-mon", "--from", "n1", "--dry-run");
 
   const advice = /key=\$\(ceph auth get mon\.\) && echo "\$key" >/.exec(init.err.replaceAll(/\s+/g, " "))

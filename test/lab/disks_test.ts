@@ -30,10 +30,13 @@ Deno.test("a disk that is not mounted is never taken for a wiped one, and a new 
   const replace = async (host: string, type: string, at: string) => {
     await on(host, `systemctl kill -s KILL etcd; systemctl stop etcd; umount ${at}`);
     await site.serving("n1");
-    assert.match(await plan(), new RegExp(`was mounted at ${at} when it held data is not mounted there now`));
+    assert.match(
+      await plan(),
+      new RegExp(`was mounted at ${at} earlier, with the data, is no longer mounted`),
+    );
     // Which is newer, the disk or the mark, is told by the second.
     await on(host, `sleep 1.1; mount $(disk /next ${type}) ${at}`);
-    assert.match(await plan(), /the disk that held the data is there, and not mounted/);
+    assert.match(await plan(), /the disk that held the data is attached, but not mounted/);
     await on(host, detach("/former"));
   };
   const disks = [{ host: "n2", type: "xfs", at: "/var/lib/etcd" }, {

@@ -63,7 +63,11 @@ furtherTest(
     for (const host of ["n2", "n3"]) {
       await site.lab.must(host, "sed -i /enable-grpc-gateway/d /etc/etcd/etcd.yaml");
     }
-    await site.refuses(config, "S22", /on one other voter and restart it. The cluster cannot lose a voter/);
+    await site.refuses(
+      config,
+      "S22",
+      /on one other voter and restart it. That restart causes a short outage/,
+    );
     await site.lab.must("n2", "systemctl restart etcd");
     await site.applied(config);
     await site.mustBe(...THREE);

@@ -141,7 +141,11 @@ Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert ea
     for (const command of ["plan", "status"]) {
       const { out } = await site.quorate(later, command);
       for (const host of ["n2", "n3"]) {
-        assert.match(out, new RegExp(`member on ${host} serves, and the host cannot be managed`), command);
+        assert.match(
+          out,
+          new RegExp(`member on ${host} is serving, but Quorate cannot manage its host`),
+          command,
+        );
       }
     }
     const [message, ...others] = await run(now);

@@ -22,7 +22,7 @@ Deno.test("while another host is silent, the run says what keeps it from that", 
   scene.losePower(n3);
   const [why = "", end] = await scene.apply("n1", "n2");
   assert.equal(end, "quorumLost");
-  assert.match(why, /see that n3 can be reached and has no data of a monitor/);
+  assert.match(why, /check that n3 is reachable and has no monitor data/);
   scene.boot(n3);
   assert.equal((await scene.apply("n1", "n2")).at(-1), "converged");
 });

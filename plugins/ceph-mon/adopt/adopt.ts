@@ -118,8 +118,8 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
   if (data !== undefined) {
     return stop(
       `its data is in ${data}, and Quorate expects it in ${dataDir}`,
-      `run \`ln -sT ${quote(data)} ${dataDir}\` there, after you have moved away anything of that name; ` +
-        "the monitor needs no restart",
+      `run \`ln -sT ${quote(data)} ${dataDir}\` on that host, after you have moved any existing ` +
+        "file out of the way. The monitor needs no restart",
     );
   }
   const lacks = linesOf(asks.lacks?.out);

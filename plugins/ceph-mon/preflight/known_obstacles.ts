@@ -16,7 +16,7 @@ export function hasBadConfig({ name }: HostNode, seen: Observation): Objection |
   return error === undefined ? undefined : {
     rule: "S22",
     evidence: `Ceph cannot read its config file on ${name}: ${error}`,
-    unblock: `correct ceph.conf on ${name}; its last line needs a line break, too`,
+    unblock: `correct ceph.conf on ${name}, and make sure that the file ends with a line break`,
     reason: { kind: "unsupported", what: "badConfig", node: name },
   };
 }

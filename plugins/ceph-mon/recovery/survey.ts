@@ -40,7 +40,7 @@ export const monitorSurvey = (o: CephMonOptions): Survey => {
 };
 
 const CORRUPT =
-  "a table has a corrupt block, so no recovery can begin with this store; choose another one with --from";
+  "this store has a corrupt table, and cannot be used for a recovery; choose another node with --from";
 
 /** An operator may have changed the map since the latches were written. */
 function listOf(asked: Asked | undefined): Pick<Surveyed, "members"> {

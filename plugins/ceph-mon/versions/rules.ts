@@ -50,7 +50,7 @@ export function tooOld({ name }: HostNode, seen: Observation): Objection | undef
   if (Number(installed?.split(".")[0]) < needed) {
     return {
       rule: "S22",
-      evidence: `${name} has Ceph ${installed}, and the monitors take none older than ${needed}`,
+      evidence: `${name} has Ceph ${installed}, but the monitors require at least ${needed}`,
       unblock: `install Ceph ${needed} or later on ${name}`,
       reason,
     };

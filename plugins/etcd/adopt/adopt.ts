@@ -280,7 +280,7 @@ function notesOf(hosts: readonly Running[]): readonly Remark[] {
   note(
     open.filter((h) => !sealed.includes(h)),
     "in the unit's flags or etcd's config file, set initial-cluster to the member alone and initial-cluster-state to " +
-      "`existing`. Change both in one edit: `existing` with a list of all members is worse than `new`. No restart is needed",
+      "`existing`. Change both in one edit: `existing` together with a list of all members is less safe than `new`. No restart is needed",
   );
   const files = new Set(hosts.flatMap((h) => h.etcd.envFile ?? []));
   if (files.size > 1) {

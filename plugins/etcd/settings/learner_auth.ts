@@ -38,16 +38,15 @@ export function unreadableLearner(
       ? [
         seen.quorum.margin > 0
           ? `remove enable-grpc-gateway on one other voter and restart it, ${ONE_AT_A_TIME}`
-          : "remove enable-grpc-gateway on one other voter and restart it. The cluster cannot lose a voter now, so the cluster is " +
-            "unavailable during that restart",
+          : "remove enable-grpc-gateway on one other voter and restart it. That restart causes a short " +
+            "outage, because no voter is spare",
       ]
       : []),
   ];
   return edits.length === 0 ? undefined : {
     rule: "S22",
-    evidence:
-      `${name} could not be promoted: with passwords, Quorate can check a learner of etcd 3.6 or later only over ` +
-      "etcd's HTTP gateway, and that is turned off",
+    evidence: `${name} could not be promoted, because etcd's HTTP gateway is off. With passwords ` +
+      "on etcd 3.6 or later, Quorate needs that gateway to check a learner",
     unblock: edits.join("; "),
     reason: { kind: "unsupported", what: "setting", node: name },
   };

@@ -40,7 +40,7 @@ export function takeBack(n: HostNode, s: Scene) {
       run(sh`etcd_give_up ${s.options.unit} ${s.options.binary} ${again(s, former)}`),
       {
         title:
-          `put etcd ${former} back on ${n.name}, which still runs that version: the next start must not use ${installed}`,
+          `put etcd ${former} back on ${n.name}, which still runs that version, so that its next start does not use ${installed}`,
         on: node(n),
         effect: installs(n, former),
         idempotent: true,

@@ -72,8 +72,7 @@ function recorded(s: Scene) {
   );
   return given(first, (one) => [
     step("record-voters", run(others.reduce((all, next) => sh`${all} && ${next}`, one)), {
-      title:
-        "rewrite all voters with their current URLs, so that etcd 3.6 does not treat any of them as a learner",
+      title: "rewrite the record of each voter, so that etcd 3.6 does not mistake it for a learner",
       on: anyVoter(),
       effect: nothing,
       idempotent: true,

@@ -100,7 +100,7 @@ export const etcdFaults = new KnownFaults("etcd", [
     code: "foreignMessages",
     affected: [["3.4.0", "3.4.32"], ["3.5.0", "3.5.14"]],
     what:
-      "may exit with «tocommit is out of range» when a wiped member comes back at its address; a second try helps",
+      "may exit with «tocommit is out of range» when a wiped member rejoins at its old address; starting it again helps",
     source: issue(17081),
     how: "listed",
   },
@@ -137,7 +137,7 @@ export const etcdFaults = new KnownFaults("etcd", [
     code: "watchShowsMore",
     affected: [["3.5.0", "3.5.33"], ["3.6.0", "3.6.14"], ["3.7.0", "3.7.1"]],
     what:
-      "lets a user who may read one key watch the keys after it; unfinished TLS handshakes can exhaust its resources",
+      "lets users watch keys that they may not read, and can run out of resources through unfinished TLS handshakes",
     source: changelog("3.5"),
     how: "listed",
   },

@@ -63,7 +63,7 @@ export const versionRules: readonly VersionRule[] = [
     code: "learners",
     when: ({ how, next, running }) => how === "join" && [...running, next].some((v) => below(v, [3, 4, 0])),
     rule: "learners need etcd 3.4 on every member",
-    why: "a member that joins as a voter counts against the quorum before it holds any data",
+    why: "without learners, a new member raises the quorum size before it has any data",
     unblock: "upgrade the members to 3.4 or later first, one at a time",
     source: "https://etcd.io/docs/v3.4/learning/design-learner/",
   },

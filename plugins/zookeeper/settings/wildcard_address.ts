@@ -139,7 +139,7 @@ export function ownAddressForbids(
   const named = (found: readonly HostNode[]): string =>
     found.map((n) => `${n.address} on ${n.name}`).join(", ");
   const why =
-    "a dynamic ensemble has one list for all servers, so each server must listen on its address there";
+    "all servers of a dynamic ensemble share one list, so each server must listen on its listed address";
   const unnamed = [
     ...those("loopback").filter((n) =>
       detailsOf(seen.nodes[n.name]).wildcard !== undefined || !listensOnAll(n.name)

@@ -134,8 +134,8 @@ function rolls(
         unblock:
           `make ${
             hosts.join(", ")
-          } reachable, with the data of server ${member.id}: once Quorate has moved that ` +
-          `data away, the new server can take over the id. Or keep the old one under members: until it is repaired; ${
+          } reachable, with the data of server ${member.id}. Quorate then moves that data away, and ` +
+          `gives the id to the new server. Alternatively, keep the old one under members: until it is repaired; ${
             withoutDisk(member)
           }`,
       };
@@ -145,7 +145,7 @@ function rolls(
 
 /** Its id and address stay, so nobody needs another list. */
 const withoutDisk = ({ id }: Member): string =>
-  `if only the disk of server ${id} is gone, start it again on an empty one, on a host with its address: ` +
+  `if only the disk of server ${id} is gone, start that server again on an empty disk, at the same address: ` +
   'docs/recovery.md has the steps under "A server without its disk"';
 
 /** A latch with these voters says that all of them have had the list (`hasTheList`). */

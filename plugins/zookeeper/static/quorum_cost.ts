@@ -121,7 +121,7 @@ const nobodySpared = (list: Ids, serve: Ids, free: readonly string[]): Refusal =
   const { needed, healthy } = quorumOf(list.size, inBoth(list, serve));
   return {
     rule: "S6",
-    evidence: `the change restarts servers, and none can be spared: of the servers ${
+    evidence: `the change restarts servers, but the quorum needs all that are up. Of the servers ${
       told(list)
     }, ${healthy} serve and ${needed} are needed. The service would stop during each restart (no data is at risk)`,
     unblock: list.size < 3
@@ -130,8 +130,8 @@ const nobodySpared = (list: Ids, serve: Ids, free: readonly string[]): Refusal =
       : former.length > 0
       ? `server ${
         told(former)
-      } is no longer a member, but its vote is still counted. Add another node, which can take over the id. Or, when ` +
-        "clients can wait, write the recorded list into zoo.cfg on the servers that still count the vote, and restart them"
+      } is no longer a member, but its vote is still counted. Add another node, which can take over the id. Alternatively, during a planned outage, remove that ` +
+        "server from each zoo.cfg, and restart the servers"
       : "first repair other servers; `quorate status` names the unhealthy ones",
     reason: { kind: "serverNeeded", members: [...list].sort(), needed, healthy },
   };
@@ -189,7 +189,7 @@ function byHand(seen: Observation, stray: string, counted: Ids, up: Ids): string
   const former = seen.members.every((m) => m.id !== stray);
   if (!former || !isMajority(counted, new Set([...up, ...others.map((m) => m.id)]))) return undefined;
   const names = others.map((m) => m.node).join(", ");
-  return `check in the log of ${names} that its only problem is the lack of a leader from the recorded list. Then stop ZooKeeper on ` +
+  return `check in the log of ${names} that it is only waiting for a leader that is a current member. Then stop ZooKeeper on ` +
     `${
       strayLeader(seen)
     }, whose server ${stray} is no longer a member, until another server leads. If no other server becomes leader, start the stopped server again`;

@@ -158,7 +158,7 @@ const renew = <const Id extends string>(id: Id, n: HostNode, s: Scene) =>
 export const yieldFirst = (n: HostNode | undefined, m: Member, s: Scene) =>
   given(n, (at) => [
     step(`yield:${at.name}`, run(through(s, sh`zk_yield ${s.options.unit}`)), {
-      title: `stop ZooKeeper on ${at.name}, the leader, which is to be removed: another server takes over`,
+      title: `stop ZooKeeper on ${at.name}, so that another server becomes the leader before the removal`,
       on: node(at),
       effect: restarts(at, { elects: true }),
       onlyIf: leader(member(m.id)),

@@ -43,7 +43,7 @@ export default command<ApplyFlags & { readonly wait: boolean }, string[]>("apply
       brief: "Run at most N services at a time [default: all]",
     },
     deadline: { ...time, brief: "Start no new step after this time; the next run continues" },
-    wait: toggle("If another run has the service, wait until it ends"),
+    wait: toggle("If another run is working on the service, wait for it"),
     ...globalFlags,
   },
   aliases: withOutput,

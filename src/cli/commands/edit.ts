@@ -49,7 +49,7 @@ export async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise
     return misused(
       cli,
       flags,
-      "edit asks a person at a terminal, and there is none; a program can write a copy, check it with " +
+      "edit needs a terminal. A script can write a copy of the config, check it with " +
         "`quorate validate -c COPY`, and rename it",
     );
   }
@@ -190,7 +190,7 @@ async function find(cli: Cli, flags: GlobalFlags, name: string | undefined): Pro
     return misused(
       cli,
       flags,
-      `${path} is one file, and not a folder that has ${name}: to edit another one, use -c`,
+      `${path} is a single file, not a folder containing ${name}: to edit another one, use -c`,
     );
   }
   if (one === undefined || !await isFile(absolute(cli, one.path))) {

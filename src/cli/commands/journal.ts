@@ -37,7 +37,7 @@ export default command<JournalFlags, [string | undefined]>("journal", journal, {
   positional: oneArgument({
     ...oneService,
     placeholder: "RUN|SERVICE",
-    brief: "The start of a run's id, to see its steps; or a service, to see its runs",
+    brief: "A run id or its first characters, or the name of a service",
   }),
 });
 

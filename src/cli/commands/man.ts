@@ -34,7 +34,7 @@ const exits: readonly Row[] = [
   ["2", "There are changes to make. Only plan --detailed-exitcode and init --from exit with 2."],
   [
     "3",
-    "A safety rule refused a change, or hosts names a host that cannot be managed. The output says why, and what to do.",
+    "A safety rule refused a change, or the hosts command found a host that cannot be managed. The output says why, and what to do.",
   ],
   ["4", "The quorum is lost. The output says which members are missing, and what to do."],
   ["5", "A change is not finished, or another run on this machine has the service. The next run continues."],
@@ -42,7 +42,7 @@ const exits: readonly Row[] = [
   ["70", "Quorate has a defect."],
   [
     "78",
-    "The config is wrong, or plan needs an archive that is missing or damaged. In a folder of configs: one of them is, and no service exits with 4, 3 or 1.",
+    "The config has an error, or the plan needs an archive that is missing or damaged. With a folder of configs, the codes 4, 3 and 1 take precedence.",
   ],
 ];
 
@@ -62,10 +62,10 @@ const variables: readonly Row[] = [
 
 const files: readonly Row[] = [
   ["/etc/quorate/quorate.yaml", "The config."],
-  ["/etc/quorate/conf.d", "A folder of configs, if there is no such file."],
+  ["/etc/quorate/conf.d", "A folder of configs, which is used if that file does not exist."],
   [
     "/var/lib/quorate",
-    "The state directory of root: journal, memory, locks and snapshots. On a node: the identity of its member.",
+    "Root's state directory, with the journal, locks and snapshots. On a node, this folder stores the identity of the member.",
   ],
   ["~/.local/state/quorate", "The state directory of other users."],
   ["/var/cache/quorate, ~/.cache/quorate", "The unpacked executable."],

@@ -136,7 +136,7 @@ async function prepare(
       other = `, and --snapshot ${basename(older)} an older one that has members of the config`;
       break;
     }
-    return refused(`${path} is refused: ${stranger}; --foreign takes it all the same${other}`);
+    return refused(`${path} is refused: ${stranger}; add --foreign to use it anyway${other}`);
   }
   const takenMs = candidates[0]?.takenMs ?? (await Deno.stat(resolve(cli.cwd, path))).mtime?.getTime();
   const ageMs = Date.now() - (takenMs ?? Date.now());

@@ -128,8 +128,8 @@ const actions = {
       return failed(
         cli,
         flags,
-        `${foreign.path} was not written by \`quorate schedule\` and is left alone: ` +
-          "move it away, or do without this command",
+        `${foreign.path} was not written by \`quorate schedule\` , so it was not changed: move it ` +
+          "away, or set up the timer by hand",
       );
     }
     if (kind === "cron" && !await runsCron(on)) {
@@ -149,11 +149,11 @@ const actions = {
         kind === "watch"
           ? "systemd runs `quorate watch` from now on"
           : `${kind} runs \`quorate apply\` every ${everyMs / 1000} s from now on`,
-        ...(before === path
-          ? []
-          : [`it applies ${path}, and no longer ${before}: for both, put them in a folder and name that`]),
+        ...(before === path ? [] : [
+          `it applies ${path}, and no longer ${before}. To apply both, put them in one folder and pass that folder with -c`,
+        ]),
         ...(isSilent
-          ? ["problems go to the log only: set alerts or metrics in the config to hear of them"]
+          ? ["problems are only logged: to be notified, set alerts or metrics in the config"]
           : []),
         ...withoutFolder(on, configs),
       ];

@@ -72,7 +72,7 @@ async function sightOf(
   { path, takenMs, size, unfinished }: SnapshotKept,
 ): Promise<ListedSnapshot> {
   const unknown = { path, takenMs, size, revision: undefined, hash: undefined };
-  if (unfinished) return { ...unknown, damage: "it was not fetched to its end" };
+  if (unfinished) return { ...unknown, damage: "its download is incomplete" };
   if (plugin.readSnapshot === undefined) return { ...unknown, damage: undefined };
   try {
     using file = await openSnapshot(path);

@@ -299,7 +299,7 @@ export const stillSilent = (node: HostNode): NodeFacts =>
     kind: "unreachable",
     trouble: {
       code: "unreachable",
-      detail: `${node.name} has not answered yet, and the other members get no answer from the member on it`,
-      unblock: "see that the host is up and its SSH port is not filtered",
+      detail: `${node.name} does not answer over SSH, and the other members cannot reach its member`,
+      unblock: "check that the host is up and its SSH port is not filtered",
     },
   });

@@ -363,7 +363,7 @@ async function verified(scene: Scene, step: Step, on: string, text: string): Pro
     failure: {
       on,
       command: text,
-      what: `the command succeeded, but afterwards this is not true: ${probeText(step.verify)}`,
+      what: `the command succeeded, but the expected result is missing: ${probeText(step.verify)}`,
       next: "see `quorate status`; the next run continues from the current state",
       cause: "notVerified",
     },

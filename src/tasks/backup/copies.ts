@@ -166,14 +166,16 @@ export async function downloadCopy(
       if (found.bytes !== bytes) {
         throw new Error(`it is truncated or altered: it has ${found.bytes} bytes, not ${bytes}`);
       }
-      if (found.sha256 !== sha256) throw new Error("it is altered: its SHA-256 is not that of its manifest");
+      if (found.sha256 !== sha256) {
+        throw new Error("it is altered: its SHA-256 differs from the one in the manifest");
+      }
     });
     for await (const _ of checked);
     const packed = suffix.endsWith(".age") ? decrypted(fileChunks(raw), identities ?? "") : fileChunks(raw);
     using file = await create(path);
     const plain = measured(decompressed(packed), (found) => {
       if (found.sha256 !== manifest.sha256) {
-        throw new Error("its content does not have the SHA-256 of its manifest");
+        throw new Error("the SHA-256 of its content differs from the one in the manifest");
       }
     });
     for await (const chunk of plain) await writeAll(file, chunk);

@@ -159,7 +159,7 @@ Deno.test("a member's host that is down gets its entry, with a comment and a not
   assert.deepEqual(end.unseen, ["n3"]);
   assert.match(end.text, /n3: \{ host: 10\.0\.0\.13 \} # member n3, a3; NOT LOOKED AT/);
   assert.match(end.remarks.at(-1)?.what ?? "", /^n3 was not checked/);
-  assert.match(end.remarks.at(-1)?.now ?? "", /an additional --from HOST/);
+  assert.match(end.remarks.at(-1)?.now ?? "", /--from HOST/);
 });
 
 Deno.test("where the login is not root's all is asked again by sudo, and the config says so", async () => {

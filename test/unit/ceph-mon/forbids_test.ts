@@ -173,7 +173,7 @@ Deno.test("the second monitor starts by itself only where no other host could ha
   assert.equal(on(none), undefined);
   assert.equal(on({ ...stopped, fenced: "yes" }), undefined, "it was removed");
   for (const other of [stopped, { ...none, reached: false }, { ...none, process: "yes" }] as const) {
-    assert.match(on(other)?.unblock ?? "", /^see that n3 can be reached .* the next run starts n2$/);
+    assert.match(on(other)?.unblock ?? "", /^check that n3 is reachable .* the next run starts n2$/);
   }
   assert.equal(
     on(stopped, { joining: undefined as never }),

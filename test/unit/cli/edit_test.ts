@@ -42,7 +42,7 @@ Deno.test("edit says so where no person is at a terminal, and changes nothing", 
     await write("quorate.yaml", config);
     const { code, err } = await run("edit");
     assert.deepEqual([code, copies(dir)], [64, []]);
-    assert.match(err, /edit asks a person at a terminal, and there is none/);
+    assert.match(err, /edit needs a terminal/);
   }));
 
 Deno.test("an edit is put in place whole after its plan was shown; links and mode stay", () =>

@@ -71,7 +71,7 @@ for (const etcd of ["locks", "['http://127.0.0.2:1']"]) {
       await write("quorate.yaml", config(`{ etcd: ${etcd} }`));
       const { code, err } = await run("apply", "-v");
       assert.equal(code, 3);
-      assert.match(err, /^locks: this service keeps the leases and does not answer/m);
+      assert.match(err, /^locks: this service stores the leases and is down/m);
       assert.match(err, /^locks: observed/m);
       assert.match(
         err,

@@ -32,7 +32,7 @@ Deno.test("snapshots lists what is kept, the newest first, and names what is dam
     const [part, torn, whole] = service.snapshots;
     assert.deepEqual([part.path, part.damage], [
       `${dir}/${name(3, ".part")}`,
-      "it was not fetched to its end",
+      "its download is incomplete",
     ]);
     assert.match(torn.damage, /cut off/);
     assert.deepEqual([whole.revision, whole.bytes, whole.taken, whole.damage], [

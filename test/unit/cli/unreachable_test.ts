@@ -169,7 +169,8 @@ Deno.test("a damaged memory keeps status from looking, and what is advised inste
     await Deno.writeTextFile(`${dir}/state/memory/metadata.json`, "{");
     const { code, out } = await run("status");
     assert.equal(code, 1);
-    const [, advised = ""] = /see with `quorate (status --state DIR)`, DIR an empty folder/.exec(out) ?? [];
+    const [, advised = ""] =
+      /members with `quorate (status --state DIR)`, where DIR is an empty folder/.exec(out) ?? [];
     const looked = await run(...advised.replace("DIR", `${dir}/none`).split(" "));
     assert.deepEqual([looked.code, looked.out.includes("metadata (etcd): quorum unknown")], [0, true]);
   }));

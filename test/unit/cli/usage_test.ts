@@ -35,7 +35,7 @@ for (
     ["remove n3", /there is no command remove: change `members:` in the config/],
     ["repair", /there is no command repair: `quorate apply` starts and repairs members/],
     ["snapshot", /there is no command snapshot: `quorate backup` takes .* `quorate snapshots` lists/],
-    ["-c quorate.yaml", /there is no command behind -c; see --help/],
+    ["-c quorate.yaml", /there is no command after -c; see --help/],
     ["plan --ouput json", /--ouput.*did you mean --output/],
     ["plan -o xml", /text\|json\|yaml\|sh/],
     ["apply -o yaml", /text\|json/],

@@ -53,7 +53,8 @@ Deno.test("a folder or a link to nothing that is called like a config is told as
     await Deno.mkdir(`${cwd}/conf.d/a.yaml`, { recursive: true });
     await Deno.symlink("nowhere", `${cwd}/conf.d/b.yaml`);
     const { files } = await loadConfigs({ path: "conf.d", env: {}, cwd }, plugins);
-    const hint = "every .yaml and .yml of a folder is a config: correct it, or move it away";
+    const hint =
+      "Quorate reads every .yaml and .yml file in this folder: correct the file, or move it elsewhere";
     assert.deepEqual(files.map(({ problems }) => problems.map((p) => [p.path, p.message, p.hint])), [
       [["conf.d/a.yaml", "cannot read the config: it is a directory", hint]],
       [["conf.d/b.yaml", "cannot read the config: there is no such file", hint]],

@@ -230,7 +230,7 @@ services:
     "8:36 warning: no snapshot is taken before changes of a",
   ]],
   ["a pause as long as a run", service("  policy: { stabilize: 5m, deadline: 5m }"), [
-    "8:24 warning: no run lasts long enough to confirm that a change is stable",
+    "8:24 warning: each run would end before it can confirm that a change is stable",
   ]],
   ["a number for a member", `${NODES}services:\n  a: { plugin: etcd, members: [n1, n2, 3] }\n`, [
     "7:40 error: members[2] cannot be 3",

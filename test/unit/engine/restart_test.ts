@@ -18,7 +18,7 @@ Deno.test("members that were started and find no leader are a lost quorum, and t
   assert.match(refusal?.evidence ?? "", /; the service was started on n1, n2, n3 and does not serve$/);
   assert.match(
     refusal?.unblock ?? "",
-    /^wait if they are still loading .* read the service's log on n1, n2, n3/,
+    /^if they are still loading .* read the service's log on n1, n2, n3/,
   );
 
   for (const name of ["n1", "n2", "n3"]) w.kill(name);

@@ -278,7 +278,7 @@ Deno.test("an empty directory is told from a disk that is not mounted, also afte
   assert.equal(data.state, "unknown");
   assert.match(
     data.why ?? "",
-    /is empty, and what was mounted at \S+ when it held data is not mounted there now$/,
+    /is empty, and what was mounted at \S+ earlier, with the data, is no longer mounted$/,
   );
 });
 
@@ -289,7 +289,7 @@ Deno.test("a disk that was formatted since takes the place of one that is gone, 
   await host.mount(host.root, host.path("by-uuid/u-2"));
   await Deno.utime(latch, 1_000, 1_000);
   const there = (await look(host)).facts.data;
-  assert.match(there.why ?? "", /the disk that held the data is there, and not mounted: its UUID is u-1$/);
+  assert.match(there.why ?? "", /the disk that held the data is attached, but not mounted: its UUID is u-1$/);
   Deno.removeSync(host.path("by-uuid/u-1"));
   assert.equal((await look(host)).facts.data.state, "empty");
   await Deno.utime(latch, 1e10, 1e10);

@@ -118,7 +118,7 @@ Deno.test("every other reply is a node that was not reached, and says why", () =
 Deno.test("an empty directory is proven empty only where its data was", () => {
   assert.equal(read({}).data.state, "empty");
   assert.equal(read({ latch: latch("/data", "f1") }).data.state, "empty");
-  assert.match(read({ latch: latch("/data", "f2") }).data.why ?? "", /another file system/);
+  assert.match(read({ latch: latch("/data", "f2") }).data.why ?? "", /a different file system/);
   assert.match(read({ latch: latch("/old", "f1") }).data.why ?? "", /the data was in \/old/);
   assert.equal(read({ latch: answered("") }).data.state, "unknown");
   const started = answered("quorate=1\ndataPath=/data\nfsId=f2\n");
@@ -131,13 +131,13 @@ Deno.test("a log that holds nothing is no data, where its data was; nobody is ju
   const of = (over: Parameters<typeof read>[0]) => read(over, blank).data;
   assert.deepEqual([of({}).state, of({}).identity], ["blank", identity]);
   assert.equal(of({ latch: latch("/data", "f1") }).state, "blank");
-  assert.match(of({ latch: latch("/data", "f2") }).why ?? "", /holds nothing, .*another file system/);
+  assert.match(of({ latch: latch("/data", "f2") }).why ?? "", /holds nothing, .*a different file system/);
   assert.match(of({ latch: latch("/old", "f1") }).why ?? "", /the data was in \/old/);
   assert.equal(of({ latch: answered("") }).state, "unknown");
   assert.equal(of({ pids: answered("77\n") }).state, "present");
 });
 
-Deno.test("data that says whose it is, is present, also on another file system than the latched", () => {
+Deno.test("data that says whose it is, is present, also on a different file system than the latched", () => {
   const { data } = read({ latch: latch("/data", "f2") }, { disk: identity });
   assert.deepEqual([data.state, data.identity], ["present", identity]);
 });

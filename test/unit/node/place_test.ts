@@ -45,7 +45,7 @@ for (const [kind, { own, other }] of Object.entries(kinds)) {
       for (const flags of [{}, { isNewer: true, sameBoot: true, holdsMark: true }]) {
         assert.match(
           whyNotGone(was, found(disk, { ...below, ...flags })) ?? "",
-          /at \/data .* not mounted there/,
+          /at \/data .* no longer mounted/,
         );
       }
     }
@@ -59,7 +59,7 @@ for (const [kind, { own, other }] of Object.entries(kinds)) {
 
   Deno.test(`${kind}: a new disk proves nothing while the former one is on the node`, () => {
     const why = whyNotGone(was, { ...successor, attached: ["u-0", "u-1", "u-2"] });
-    assert.match(why ?? "", /is there, and not mounted: its UUID is u-1/);
+    assert.match(why ?? "", /is attached, but not mounted: its UUID is u-1/);
   });
 
   Deno.test(`${kind}: another disk proves nothing if it is older than the mark, or if the list of disks is not whole`, () => {
@@ -106,6 +106,6 @@ Deno.test("another directory, or a mount that cannot be told, proves nothing", (
   const was = { ...at, fsId: "a54265dcdeff6c87" };
   assert.equal(whyNotGone({ ...was, dataPath: "/old" }, found(was)), "the data was in /old");
   const { mount: _, ...untold } = found(was);
-  assert.equal(whyNotGone(was, untold), "it cannot be told what is mounted there");
+  assert.equal(whyNotGone(was, untold), "Quorate cannot determine which disk is mounted there");
   assert.match(whyNotGone({ ...was, mount: "/ /my\\040disk" }, found(was)) ?? "", /at \/my disk /);
 });

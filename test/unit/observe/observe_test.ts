@@ -214,7 +214,7 @@ Deno.test("S3: one member on two nodes is a conflict that names both", () => {
   // Whoever moved data away first would take it from the only member there.
   assert.match(
     o.conflicts[0]?.unblock ?? "",
-    /^if they are one machine under two names, remove one of them from `nodes:`/,
+    /^if both nodes are the same machine, remove one of them from `nodes:`/,
   );
 });
 

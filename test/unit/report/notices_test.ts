@@ -22,7 +22,7 @@ Deno.test("a member that runs on deleted files is named: they are lost when it s
   const [text, ...more] = told({ view, data: { ...data, state: "empty" } });
   assert.match(
     text ?? "",
-    /^the data directory is empty, and the member still runs: .* lost when the member stops/,
+    /^the member runs, but its data directory is empty.* while all others are healthy/,
   );
   assert.deepEqual(more, []);
   assert.deepEqual(told({ data: { ...data, state: "empty" }, process: "no" }), [], "that one is repaired");

@@ -171,7 +171,7 @@ Deno.test("a latch names both places; a lost log is proven lost, and one that is
   const unmounted = await state((text) => text.replace(/^log\.mount=.*/m, "log.mount=/ /srv/log"));
   assert.match(
     unmounted.why ?? "",
-    /what was mounted at \/srv\/log when it held data is not mounted there now$/,
+    /what was mounted at \/srv\/log earlier, with the data, is no longer mounted$/,
   );
   const elsewhere = await state((text) => text.replace(/^log\..*\n/gm, ""));
   assert.match(elsewhere.why ?? "", /the log was not in \S+ when it held data$/);

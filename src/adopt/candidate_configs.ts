@@ -79,7 +79,7 @@ function commentOf({ member, trouble }: Host): string {
   const who = member.name === ""
     ? `member ${member.id}, never started`
     : `member ${member.name}, ${member.id}`;
-  return trouble === undefined ? who : `${who}; NOT LOOKED AT over SSH, so this is a guess from its peer URL`;
+  return trouble === undefined ? who : `${who}; NOT CHECKED over SSH, so this is a guess from its peer URL`;
 }
 
 /** What a person named lies over what was read. */

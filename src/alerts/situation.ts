@@ -126,10 +126,14 @@ export function marginOf(
  * The recommended remedy as a short sentence; undefined where only the refusal's own advice can say it. `recovered`: a new
  * cluster has just replaced a lost one, and hosts that come back with their disks could revive the old one.
  */
-export function remedyOf({ remedies }: Refusal, recovered: boolean): string | undefined {
+export function remedyOf({ remedies, reason }: Refusal, recovered: boolean): string | undefined {
   const [first] = remedies ?? [];
   if (first?.do !== "removeMember" || first.replace !== true) return undefined;
-  const host = recovered ? `Keep ${first.node} off, and` : `Bring ${first.node} back, or`;
+  // A node that is not a member may be one that an earlier recovery has given up, so it is not asked back.
+  const otherwise = reason?.kind === "unreachable"
+    ? `If ${first.node} is gone for good,`
+    : `Bring ${first.node} back, or`;
+  const host = recovered ? `Keep ${first.node} off, and` : otherwise;
   return `${host} replace it under \`members:\` with \`quorate edit\`.`;
 }
 

@@ -82,7 +82,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
 
 const headline = {
   unkeepable: "this cannot be taken over as it is; nothing was written",
-  unreached: "not every host can be looked at; nothing was written",
+  unreached: "not every host can be checked; nothing was written",
   quorumLost: "the quorum is lost; nothing was written",
 } as const;
 const codes = { unkeepable: EXIT.config, unreached: EXIT.failed, quorumLost: QUORUM_LOST } as const;

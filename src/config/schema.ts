@@ -114,7 +114,7 @@ const policySchema = v.strictObject(
     backup: optional(backupSchema, {}),
     defrag: optional(defragSchema),
     reboot: optional(rebootSchema),
-    paused: optional(v.pipe(flag, about("Look, but change nothing.")), false),
+    paused: optional(v.pipe(flag, about("Check the service, but change nothing.")), false),
     readOnly: optional(v.pipe(
       text("the reason, as text"),
       about("Only observe and take backups. The value is the reason, which each refused change quotes."),

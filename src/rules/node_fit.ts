@@ -12,7 +12,7 @@ export function unfit(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refu
   if (f === undefined || !f.reached) {
     return {
       rule: "S4",
-      evidence: `${n.name} cannot be reached: ${f?.trouble?.detail ?? "it was not looked at"}`,
+      evidence: `${n.name} cannot be reached: ${f?.trouble?.detail ?? "it was not checked"}`,
       unblock: f?.trouble?.unblock ?? `make ${n.name} reachable over SSH`,
       reason: { kind: "unreachable", node: n.name, trouble: f?.trouble?.code },
     };

@@ -21,7 +21,7 @@ interface Forgetting {
 export function forgetting(target: Target, seen: Observation, clusterId: string): Forgetting {
   const facts = target.nodes.flatMap((n) => seen.nodes[n.name] ?? []);
   const unseen = target.nodes.filter((n) => seen.nodes[n.name] === undefined).map((n) =>
-    refusal("S24", { kind: "unreachable", node: n.name }, `${n.name} was not looked at`)
+    refusal("S24", { kind: "unreachable", node: n.name }, `${n.name} was not checked`)
   );
   const latched = facts.filter((f) => isOf(f, clusterId));
   const known = new Set(target.nodes.map((n) => n.name));

@@ -104,7 +104,7 @@ systemctl daemon-reload`,
   const partly = await site.quorate("init", "--from", "n1", "-");
   await site.lab.must("n3", "systemctl start ssh");
   assert.equal(partly.code, 0, partly.err);
-  assert.match(partly.out, /^ {2}gamma: .*NOT LOOKED AT/m);
+  assert.match(partly.out, /^ {2}gamma: .*NOT CHECKED/m);
   assert.match(partly.err, /only latch n\d, n\d:/);
 
   const pod = "mkdir -p /etc/kubernetes/manifests && touch /etc/kubernetes/manifests/etcd.yaml && " +

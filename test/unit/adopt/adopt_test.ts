@@ -157,7 +157,7 @@ Deno.test("a member's host that is down gets its entry, with a comment and a not
   assert.equal(end.kind, "config");
   if (end.kind !== "config") return;
   assert.deepEqual(end.unseen, ["n3"]);
-  assert.match(end.text, /n3: \{ host: 10\.0\.0\.13 \} # member n3, a3; NOT LOOKED AT/);
+  assert.match(end.text, /n3: \{ host: 10\.0\.0\.13 \} # member n3, a3; NOT CHECKED/);
   assert.match(end.remarks.at(-1)?.what ?? "", /^n3 was not checked/);
   assert.match(end.remarks.at(-1)?.now ?? "", /--from HOST/);
 });

@@ -34,7 +34,7 @@ Deno.test("a host that does not answer ends it with the reason, and nothing is w
     assert.deepEqual([code, out], [1, ""]);
     assert.match(
       err,
-      /^quorate: not every host can be looked at; nothing was written\n {2}error .*127\.0\.0\.1/,
+      /^quorate: not every host can be checked; nothing was written\n {2}error .*127\.0\.0\.1/,
     );
     assert.match(err, /\n {2}fix /);
     assert.deepEqual([...Deno.readDirSync(dir)], []);

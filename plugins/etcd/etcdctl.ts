@@ -4,7 +4,7 @@
  * @module
  */
 import { type Command, type HostNode, type Late, type Member, type Observation, sh } from "quorate";
-import { clientUrl, type EtcdOptions } from "./options.ts";
+import { clientUrl, type EtcdOptions, isSelfSigned, tlsFor, withScheme } from "./options.ts";
 
 const loopback = /^https?:\/\/(localhost|127\.|\[::1\])/;
 
@@ -24,10 +24,14 @@ export const endpoints = (
   },
   not?: Member,
 ): readonly string[] =>
-  seen.members.flatMap((m) => {
+  withOneScheme(seen.members.flatMap((m) => {
     if (m.role !== "voter" || m.health !== "healthy" || m.id === not?.id) return [];
     return ownEndpoint(m, nodes.find((n) => n.name === m.node), options) ?? [];
-  });
+  }));
+
+/** etcdctl uses the scheme of its first endpoint for all. Members only differ in it while all of them serve https. */
+export const withOneScheme = (urls: readonly string[]): readonly string[] =>
+  urls.some((url) => url.startsWith("https:")) ? urls.map((url) => withScheme(url, "https")) : urls;
 
 /**
  * etcdctl with its endpoints and credentials. Those of `ctlEnv` are read on the node and never leave it; then all goes
@@ -36,8 +40,14 @@ export const endpoints = (
 export function etcdctl(o: EtcdOptions, to: readonly string[] | Late, prints?: "json"): Command {
   const urls = "late" in to ? to : to.join(",");
   // As a variable, because etcdctl refuses a flag beside one that the environment may have.
-  const api = prints === undefined ? sh`ETCDCTL_API=3` : sh`ETCDCTL_API=3 ETCDCTL_WRITE_OUT=${prints}`;
-  const ca = o.tls?.ca, cert = o.tls?.clientCert ?? o.tls?.cert, key = o.tls?.clientKey ?? o.tls?.key;
+  const format = prints === undefined ? sh`ETCDCTL_API=3` : sh`ETCDCTL_API=3 ETCDCTL_WRITE_OUT=${prints}`;
+  // Before TLS is on, a node may not have the files yet.
+  const isPlain = !("late" in to) && to.length > 0 && to.every((url) => url.startsWith("http:"));
+  const api = isSelfSigned(o, "clients") && !isPlain
+    ? sh`${format} ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true ETCDCTL_INSECURE_TRANSPORT=false`
+    : format;
+  const tls = isPlain ? undefined : tlsFor(o, "clients");
+  const ca = tls?.ca, cert = tls?.clientCert ?? tls?.cert, key = tls?.clientKey ?? tls?.key;
   const known = ca !== undefined && cert !== undefined && key !== undefined && { ca, cert, key };
   if (o.ctlEnv === undefined) {
     const flags = known ? sh` --cacert=${known.ca} --cert=${known.cert} --key=${known.key}` : sh``;

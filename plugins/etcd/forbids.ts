@@ -17,12 +17,14 @@ import { etcdForbids, startOf } from "./versions/rules.ts";
 import { unreadableCrl } from "./versions/crl.ts";
 import { unverifiedRecovery } from "./recovery/verified_releases.ts";
 import { wouldEnd } from "./versions/rejected_settings.ts";
+import { besideSelfSigned } from "./settings/tls_transition.ts";
 
 /** What a service with these options asks before each change. */
 export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, seen: Observation) => {
   const { etcd: options } = bound;
   const early = cancelForbids(bound, change, seen) ?? withoutProgram(bound, change, seen) ??
-    unverifiedRecovery(change, seen) ?? staleSettings(options, change, seen);
+    unverifiedRecovery(change, seen) ?? staleSettings(options, change, seen) ??
+    besideSelfSigned(options, change, seen);
   if (early !== undefined) return early;
   const version = broughtBy(options, change, seen);
   const then = version === undefined ? seen : withProgram(seen, startOf(change)?.node, version);

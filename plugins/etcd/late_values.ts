@@ -6,18 +6,23 @@
 import type { HostNode, Late, Member, Observation, Probe } from "quorate";
 import { memberById, renderCommand } from "quorate";
 import { endpoints, etcdctl } from "./etcdctl.ts";
-import { clientUrl, type EtcdOptions, peerUrl } from "./options.ts";
+import { clientUrl, type EtcdOptions, memberName, peerUrl } from "./options.ts";
 
 /** Before a member's id: its peer URLs. */
 export const URLS = "urls:";
 
 /** A derived value, or undefined while it does not exist; only the linearizable record counts (S2). */
-export function derive(key: string, seen: Observation, desired: readonly HostNode[]): string | undefined {
+export function derive(
+  key: string,
+  seen: Observation,
+  desired: readonly HostNode[],
+  o?: EtcdOptions,
+): string | undefined {
   if (seen.state !== "held") return undefined;
   if (key.startsWith(URLS)) return memberById(seen, key.slice(URLS.length))?.peerUrls.join(",");
   switch (key) {
     case "initialCluster":
-      return initialCluster(seen);
+      return initialCluster(seen, (node) => o === undefined ? node : memberName(node, o));
     case "heir":
       return heir(seen, desired)?.id;
     default:
@@ -29,9 +34,11 @@ export function derive(key: string, seen: Observation, desired: readonly HostNod
  * S12: the list of all recorded members. One that never started has no name yet and goes by its node's. etcd takes two of one
  * name for one with two addresses, and compares nothing but addresses: so one with another node's name goes by its id.
  */
-function initialCluster(seen: Observation): string | undefined {
+function initialCluster(seen: Observation, nameOn: (node: string) => string): string | undefined {
+  const isAnothers = (m: Member): boolean =>
+    Object.keys(seen.nodes).some((node) => node !== m.node && nameOn(node) === m.name);
   const named = seen.members.map((m) => ({
-    name: m.name === "" ? m.node : m.name !== m.node && m.name in seen.nodes ? m.id : m.name,
+    name: m.name === "" ? m.node && nameOn(m.node) : isAnothers(m) ? m.id : m.name,
     urls: m.peerUrls,
   }));
   if (named.some((m) => m.name === undefined)) return undefined;
@@ -66,7 +73,10 @@ export function lateShell(
   if (late.key.startsWith(URLS)) return `${list} '$1 == "${late.key.slice(URLS.length)}" { print $4 }'`;
   switch (late.key) {
     case "initialCluster": {
-      const names = nodes.map((n) => `n["${peerUrl(n, o)}"]="${n.name}"; u["${n.name}"]="${peerUrl(n, o)}";`);
+      const names = nodes.map((n) => {
+        const [called, url] = [memberName(n.name, o), peerUrl(n, o)];
+        return `n["${url}"]="${called}"; u["${called}"]="${url}";`;
+      });
       const name = '($3 == "" ? n[$4] : $3 in u && u[$3] != $4 ? $1 : $3)';
       return `${list} 'BEGIN { ${names.join(" ")} } { printf "%s%s=%s", s, ${name}, $4; s = "," }'`;
     }

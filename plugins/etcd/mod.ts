@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { broughtVersions, definePlugin, type ServiceView, type Tri } from "quorate";
+import { type Binding, broughtVersions, definePlugin, type ServiceView, type Tri } from "quorate";
 import { adoptEtcd } from "./adopt/adopt.ts";
 import { etcdAskPeers, etcdCheck } from "./check/check.ts";
 import { etcdCertificates } from "./certs/files.ts";
@@ -14,7 +14,7 @@ import { etcdDrift } from "./settings/drift.ts";
 import { etcdFatalLine } from "./check/damage.ts";
 import { etcdComparison } from "./check/comparison.ts";
 import { forbidsOf } from "./forbids.ts";
-import { peerUrl } from "./options.ts";
+import { type EtcdOptions, peerUrl, withScheme } from "./options.ts";
 import { etcdPlaybook } from "./playbook.ts";
 import { readEtcd, readPeers } from "./check/read.ts";
 import { membersIn, promotedIn } from "./check/member_list.ts";
@@ -31,6 +31,7 @@ import { etcdBackup } from "./tasks/backup.ts";
 import defragShell from "./tasks/defrag.sh" with { type: "text" };
 import { defragTasks } from "./tasks/defrag.ts";
 import { diskLatency } from "./check/disk_latency.ts";
+import { inTransition } from "./settings/tls_transition.ts";
 
 export { etcdPlaybook } from "./playbook.ts";
 export type { EtcdOptions, EtcdTls } from "./options.ts";
@@ -52,6 +53,10 @@ function caughtUp(learner: ServiceView, leader: ServiceView): Tri {
   return learner.local === "yes" && learner.term === leader.term && near ? "yes" : "no";
 }
 
+/** Makes the options of the other nodes part of a node's own, because URLs and names of members depend on them. */
+const knowingOthers = <T>(describe: (to: Binding<EtcdOptions>) => T) => (to: Binding<EtcdOptions>): T =>
+  describe(to.optionsOn === undefined ? to : { ...to, options: { ...to.options, on: to.optionsOn } });
+
 /** Keeps etcd clusters, 3.4 and later. */
 export const etcd = definePlugin({
   name: "etcd",
@@ -61,20 +66,22 @@ export const etcd = definePlugin({
   readSnapshot,
   backup: etcdBackup,
   defrag: defragTasks,
-  describe: orInContainer(({ name, options, nodes, version }) => ({
+  describe: knowingOthers(orInContainer(({ name, options, nodes, version }) => ({
     facts: { etcd: options, nodes, version },
     unit: options.unit,
     dataDir: options.dataDir,
+    logDir: options.walDir,
     process: "etcd",
     programs: ["etcdctl", options.binary],
     ...(broughtVersions(options).length === 0 ? {} : { brings: ["etcdctl", options.binary] }),
     shell,
     check: (node) => etcdCheck(options, node, version),
     read: (asks, node) => readEtcd(asks, node, options, name),
-    claims: (member, node) => member.peerUrls.includes(peerUrl(node, options)),
+    claims: (member, node) =>
+      member.peerUrls.some((url) => withScheme(url, "http") === withScheme(peerUrl(node, options), "http")),
     forbids: forbidsOf({ etcd: options, nodes, version }),
     derived: (key, seen, desired) =>
-      key === "leaderUrl" ? leaderUrl(seen, nodes, options) : derive(key, seen, desired),
+      key === "leaderUrl" ? leaderUrl(seen, nodes, options) : derive(key, seen, desired, options),
     certificates: etcdCertificates(options),
     membership: {
       askPeers: (members, from) => etcdAskPeers(options, members, from),
@@ -84,7 +91,7 @@ export const etcd = definePlugin({
     },
     configuration: {
       drift: (facts, node, member, seen) => {
-        const drift = etcdDrift(options, facts, node, member);
+        const drift = etcdDrift(inTransition(options, seen), facts, node, member);
         const left = leftover(facts, member, seen);
         return Object.keys(left).length === 0
           ? drift
@@ -103,8 +110,8 @@ export const etcd = definePlugin({
     },
     recovery: { survey: etcdSurvey(options), cannotRestore },
     runbook: {
-      lateShell: (late, seen, desired) => lateShell(late, seen, desired, nodes, options),
+      lateShell: (late, seen, desired) => lateShell(late, seen, desired, nodes, inTransition(options, seen)),
       probeShell: (probe, seen) => probeShell(probe, seen, nodes, options),
     },
-  })),
+  }))),
 });

@@ -19,6 +19,10 @@ export interface EtcdTls {
   /** As `clientCertAuth` unless told. */
   readonly peerClientCertAuth?: boolean;
   readonly issue?: Issue;
+  /** `peers` or `clients`: the other side has no certificates from a CA. */
+  readonly only?: string;
+  /** Whether the client port also serves http. Left out: as long as it does. */
+  readonly plainClients?: boolean;
 }
 
 export interface EtcdOptions extends ProgramSources {
@@ -26,7 +30,11 @@ export interface EtcdOptions extends ProgramSources {
   readonly dataDir: string;
   /** The unit runs etcd in a container (container/mod.ts). */
   readonly container?: boolean;
+  /** The write-ahead log, if it is outside the data directory. */
+  readonly walDir?: string;
   readonly envFile: string;
+  /** The name of a member that joins. Left out: the name of its node. */
+  readonly memberName?: string;
   readonly clientPort: number;
   readonly peerPort: number;
   /** A file on the node with `ETCDCTL_*` variables: credentials never leave the node. */
@@ -35,19 +43,43 @@ export interface EtcdOptions extends ProgramSources {
   readonly user: string;
   readonly binary: string;
   readonly tls?: EtcdTls;
+  /** `peers`, `clients` or `both`: etcd signs its own certificates for them. */
+  readonly autoTls?: string;
   /** False: members keep the settings that others gave them, and only nodes that join are configured. */
   readonly configureMembers: boolean;
   /** More `ETCD_*` variables that Quorate keeps in the environment file. */
   readonly env: Readonly<Record<string, string>>;
+  /** The options of another node, if they differ between nodes. Not in the config. */
+  readonly on?: ((node: string) => EtcdOptions) | undefined;
+  /** Set while TLS is being turned on (settings/tls_transition.ts). Not in the config. */
+  readonly transition?: {
+    hasPlainPeerUrl(node: string): boolean;
+    hasPlainClients(node: string): boolean;
+  };
 }
 
-export const scheme = (o: EtcdOptions): "http" | "https" => (o.tls ? "https" : "http");
+type Side = "peers" | "clients";
+
+/** The certificates from a CA for this side, if it has any. */
+export const tlsFor = ({ tls }: EtcdOptions, side: Side): EtcdTls | undefined =>
+  (tls?.only ?? side) === side ? tls : undefined;
+export const isSelfSigned = ({ autoTls }: EtcdOptions, side: Side): boolean =>
+  autoTls === side || autoTls === "both";
+
+export const scheme = (o: EtcdOptions, side: Side = "clients"): "http" | "https" =>
+  tlsFor(o, side) || isSelfSigned(o, side) ? "https" : "http";
+export const withScheme = (url: string, to: string): string => url.replace(/^https?:/, `${to}:`);
+
 const authority = (address: string, port: number): string =>
   address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+const optionsOn = (node: string, o: EtcdOptions): EtcdOptions => o.on?.(node) ?? o;
 export const clientUrl = (n: HostNode, o: EtcdOptions): string =>
-  `${scheme(o)}://${authority(n.address, o.clientPort)}`;
+  `${scheme(o)}://${authority(n.address, optionsOn(n.name, o).clientPort)}`;
 export const peerUrl = (n: HostNode, o: EtcdOptions): string =>
-  `${scheme(o)}://${authority(n.address, o.peerPort)}`;
+  `${o.transition?.hasPlainPeerUrl(n.name) ? "http" : scheme(o, "peers")}://${
+    authority(n.address, optionsOn(n.name, o).peerPort)
+  }`;
+export const memberName = (node: string, o: EtcdOptions): string => optionsOn(node, o).memberName ?? node;
 
 /** etcd binds to addresses only, not to host names. */
 export const isIp = (address: string): boolean => /^[\d.]+$/.test(address) || address.includes(":");

@@ -6,8 +6,7 @@
 import { containerOption, issueOption, type OptionsSpec } from "quorate";
 
 /**
- * ETCD_* variables that follow from the other options or from the state of the cluster. A write-ahead log elsewhere
- * would stay behind when the data directory is set aside.
+ * ETCD_* variables that follow from the other options or from the state of the cluster.
  */
 const OWN = [
   "NAME",
@@ -29,6 +28,7 @@ const PACKAGE = `${FILE}\\.(?:deb|rpm)`;
 
 export const etcdOptions = {
   unit: {
+    perNode: true,
     kind: "string",
     doc: "The systemd unit that runs etcd.",
     default: "etcd.service",
@@ -37,19 +37,36 @@ export const etcdOptions = {
     exclusive: "unit",
   },
   dataDir: {
+    perNode: true,
     kind: "path",
     doc: "The data directory. Old data is renamed, not deleted.",
     default: "/var/lib/etcd/default",
     exclusive: "path",
   },
   container: containerOption,
+  walDir: {
+    perNode: true,
+    kind: "path",
+    doc:
+      "The write-ahead log, if it is outside the data directory. etcd must be able to write to the folder above it.",
+    exclusive: "path",
+  },
+  memberName: {
+    perNode: true,
+    kind: "string",
+    doc: "The name of a member that joins, such as etcd-{node}. Default: the name of its node.",
+    pattern: "^[A-Za-z0-9_.:@-]+$",
+    example: "etcd-{node}",
+  },
   envFile: {
+    perNode: true,
     kind: "path",
     doc: "The unit's environment file. Quorate changes only its own lines.",
     default: "/etc/default/etcd",
     exclusive: "path",
   },
   clientPort: {
+    perNode: true,
     kind: "integer",
     doc: "The port of client URLs.",
     default: 2379,
@@ -58,6 +75,7 @@ export const etcdOptions = {
     exclusive: "port",
   },
   peerPort: {
+    perNode: true,
     kind: "integer",
     doc: "The port of peer URLs.",
     default: 2380,
@@ -66,33 +84,46 @@ export const etcdOptions = {
     exclusive: "port",
   },
   ctlEnv: {
+    perNode: true,
     kind: "path",
     doc: "A file of ETCDCTL_* variables on the node. The credentials in it stay there.",
   },
   user: {
+    perNode: true,
     kind: "string",
     doc: "The user that runs etcd, if the node has no unit and Quorate writes one.",
     default: "etcd",
     pattern: "^[a-z_][a-z0-9_-]{0,31}$",
     example: "etcd",
   },
-  binary: { kind: "path", doc: "The etcd binary on the node.", default: "/usr/bin/etcd" },
+  binary: { perNode: true, kind: "path", doc: "The etcd binary on the node.", default: "/usr/bin/etcd" },
   tls: {
     kind: "group",
-    doc: "Certificates on the node; with them, all URLs are https.",
+    doc: "Certificates on the node. Adding them to a running cluster turns TLS on.",
     options: {
-      ca: { kind: "path", doc: "The CA that signed the server and client certificates.", required: true },
-      cert: { kind: "path", doc: "The server certificate.", required: true },
-      key: { kind: "path", doc: "The key of the server certificate.", required: true },
+      ca: {
+        perNode: true,
+        kind: "path",
+        doc: "The CA that signed the server and client certificates.",
+        required: true,
+      },
+      cert: { perNode: true, kind: "path", doc: "The server certificate.", required: true },
+      key: { perNode: true, kind: "path", doc: "The key of the server certificate.", required: true },
       clientCert: {
+        perNode: true,
         kind: "path",
         doc: "The client certificate of etcdctl on the node. Default: cert.",
         needs: "clientKey",
       },
-      clientKey: { kind: "path", doc: "The key of clientCert.", needs: "clientCert" },
-      peerCa: { kind: "path", doc: "The CA that signed the peer certificates. Default: ca." },
-      peerCert: { kind: "path", doc: "The peer certificate. Default: cert.", needs: "peerKey" },
-      peerKey: { kind: "path", doc: "The key of peerCert.", needs: "peerCert" },
+      clientKey: { perNode: true, kind: "path", doc: "The key of clientCert.", needs: "clientCert" },
+      peerCa: { perNode: true, kind: "path", doc: "The CA that signed the peer certificates. Default: ca." },
+      peerCert: {
+        perNode: true,
+        kind: "path",
+        doc: "The peer certificate. Default: cert.",
+        needs: "peerKey",
+      },
+      peerKey: { perNode: true, kind: "path", doc: "The key of peerCert.", needs: "peerCert" },
       clientCertAuth: {
         kind: "boolean",
         doc:
@@ -105,8 +136,25 @@ export const etcdOptions = {
         doc:
           "The value of ETCD_PEER_CLIENT_CERT_AUTH. Peers must show a certificate signed by peerCa in any case.",
       },
+      only: {
+        kind: "string",
+        doc: "Use these certificates only for `peers`, or only for `clients`. Default: for both.",
+        pattern: "^(?:peers|clients)$",
+        example: "peers or clients",
+      },
+      plainClients: {
+        kind: "boolean",
+        doc:
+          "Whether the client port also serves http. Default: it stays as it is, and a new cluster serves only https.",
+      },
       issue: issueOption,
     },
+  },
+  autoTls: {
+    kind: "string",
+    doc: "etcd signs its own certificates for `peers`, `clients` or `both`. Nobody can verify them.",
+    pattern: "^(?:peers|clients|both)$",
+    example: "peers, clients or both",
   },
   archives: {
     kind: "map",

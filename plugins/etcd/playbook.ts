@@ -36,7 +36,7 @@ import {
 } from "quorate";
 import { readdressOwn } from "./settings/address_change.ts";
 import { lostSettings } from "./settings/drift.ts";
-import { type EtcdOptions, peerUrl } from "./options.ts";
+import { type EtcdOptions, memberName, peerUrl } from "./options.ts";
 import {
   catchUp,
   enter,
@@ -77,6 +77,7 @@ import { proven } from "./preflight/preflight.ts";
 import { beginFromDisk, beginFromSnapshot } from "./recovery/steps.ts";
 import { endpoints, etcdctl } from "./etcdctl.ts";
 import { detailsOf } from "./details.ts";
+import { inTransition, provenTls } from "./settings/tls_transition.ts";
 
 /** The options of one service, and the hosts that they are for. */
 export interface Bound {
@@ -86,7 +87,7 @@ export interface Bound {
   readonly version?: string | undefined;
 }
 
-const scene = (f: Surroundings<Bound>): Scene => sceneOf(f, f.options.etcd);
+const scene = (f: Surroundings<Bound>): Scene => sceneOf(f, inTransition(f.options.etcd, f.seen));
 
 export const etcdPlaybook = playbook<Bound>()({
   bootstrap: (f) => {
@@ -94,7 +95,7 @@ export const etcdPlaybook = playbook<Bound>()({
     const o = s.options;
     // The list that was written into the intent stays the same however often the bootstrap is resumed.
     const all = f.desired;
-    const cluster = all.map((n) => `${n.name}=${peerUrl(n, o)}`).join(",");
+    const cluster = all.map((n) => `${memberName(n.name, o)}=${peerUrl(n, o)}`).join(",");
     const fresh = f.nodes.filter((n) => f.seen.nodes[n.name]?.started === "none");
     return [
       ...eachInLane(fresh, (n) => [...fitting(n, s, forFirst(f.options, n, f.seen)), ...stage(n, s)]),
@@ -284,6 +285,7 @@ export const etcdPlaybook = playbook<Bound>()({
     }
     const ctl = etcdctl(o, endpoints(s));
     return [
+      ...provenTls(f, o, f.seen),
       ...readableAgain(f.node, f.member.version, s),
       ...given(f.peerUrl !== undefined && snapshot(s), (steps) => steps),
       ...handOver(f.member, s),

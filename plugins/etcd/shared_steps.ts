@@ -8,6 +8,7 @@ import {
   any,
   anyVoter,
   caughtUp,
+  type Command,
   configures,
   derived,
   eachInLane,
@@ -48,8 +49,8 @@ import {
   wait,
   waitSettled,
 } from "quorate";
-import { endpoints, etcdctl, ownEndpoint } from "./etcdctl.ts";
-import { clientUrl, type EtcdOptions, peerUrl } from "./options.ts";
+import { endpoints, etcdctl, ownEndpoint, withOneScheme } from "./etcdctl.ts";
+import { clientUrl, type EtcdOptions, memberName, peerUrl } from "./options.ts";
 import { sealed } from "./settings/drift.ts";
 import { initialSettings, unitFile } from "./settings/first_start.ts";
 import { needsMore, startsItself } from "./settings/join_wrapper.ts";
@@ -71,7 +72,10 @@ const toLeader = (s: Scene) =>
 /** etcdctl needs the leader among its endpoints to transfer leadership, and a diverged leader does not count as healthy. */
 const withLeader = (s: Scene, m: Member) => {
   const own = ownEndpoint(m, s.nodes.find((n) => n.name === m.node), s.options);
-  return etcdctl(s.options, [...endpoints(s), ...(m.diverged && own !== undefined ? [own] : [])]);
+  return etcdctl(
+    s.options,
+    withOneScheme([...endpoints(s), ...(m.diverged && own !== undefined ? [own] : [])]),
+  );
 };
 /**
  * Within about five seconds of a start etcd refuses changes with these words. They also mean a dead member; since 3.5.30,
@@ -128,7 +132,11 @@ export const unit = (n: HostNode, { seen, options: o }: Scene) =>
 
 /** Where there may be no quorum yet: a unit of `Type=notify` is not up before the others are. */
 export const startTogether = (n: HostNode, s: Scene) =>
-  startOwn(n, s.seen, kept(s), sh`quorate_start_together ${s.options.unit}`);
+  startOwn(n, s.seen, kept(s), afterLogMove(s.options, sh`quorate_start_together ${s.options.unit}`));
+
+/** A recovery may have left a separate log inside the data directory (settings/separate_log.sh). */
+export const afterLogMove = (o: EtcdOptions, start: Command): Command =>
+  o.walDir === undefined ? start : sh`etcd_move_log ${o.unit} ${o.dataDir} && ${start}`;
 
 /** Makes a node ready to join, while the cluster has not heard of it yet (S12). It has its unit since it has proven that it can. */
 export const ready = (n: HostNode, s: Scene) => [
@@ -142,7 +150,7 @@ export function enter(n: HostNode, s: Scene) {
   return [
     step(
       `register-learner:${n.name}`,
-      run(sh`${changing(s)} member add ${n.name} --learner --peer-urls=${peerUrl(n, o)}`),
+      run(sh`${changing(s)} member add ${memberName(n.name, o)} --learner --peer-urls=${peerUrl(n, o)}`),
       {
         title: `register ${n.name} as a learner`,
         on: anyVoter(),

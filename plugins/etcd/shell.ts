@@ -11,6 +11,7 @@ import trial from "./preflight/preflight.sh" with { type: "text" };
 import programs from "./upgrade/install.sh" with { type: "text" };
 import again from "./recovery/recovery.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
+import tls from "./settings/tls_transition.sh" with { type: "text" };
 
 export const etcdShell: string =
-  `${diskIdShell}\n${told}\n${once}\n${known}\n${trial}\n${steps}\n${again}\n${programs}`;
+  `${diskIdShell}\n${told}\n${once}\n${known}\n${trial}\n${steps}\n${again}\n${programs}\n${tls}`;

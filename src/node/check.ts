@@ -32,7 +32,10 @@ export const checkScript = (services: readonly Service[], node: HostNode): strin
       service: placedOn(s, node),
       text: `look\n${withTaskChecks(s, node, s.check(node))}\nlook_place`,
     })),
-    [...tools, ...services.flatMap((s) => [...(s.supervisor ?? systemd).programs, ...s.programs])],
+    [
+      ...tools,
+      ...services.flatMap((s) => [...(s.supervisor ?? systemd).programs, ...placedOn(s, node).programs]),
+    ],
   );
 
 /** A script of lines of `ask NAME SECONDS COMMAND…` alone, e.g. those of {@linkcode Service.askPeers}. */

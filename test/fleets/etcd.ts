@@ -4,7 +4,7 @@
  * @module
  */
 import { installContainers } from "../../lab/containers.ts";
-import { type EtcdVersion, installTls } from "../../lab/mod.ts";
+import { type EtcdVersion, installTls, type Lab } from "../../lab/mod.ts";
 import { begin, TheirEtcd } from "../lab/adopt_etcd.ts";
 import { THREE } from "../lab/adopt_kit.ts";
 import { bracketed, connect, filled, type Fleet, type SetUp, write } from "./files.ts";
@@ -17,30 +17,45 @@ export interface EtcdFleet extends Fleet {
   readonly member?: string;
   /** With TLS: what `etcdctl` needs to be let in. Certificates lie in `/etc/etcd/tls` (lab/tls.ts). */
   readonly tls?: string;
+  /** The scheme of peer URLs. @default that of the clients */
+  readonly peers?: string;
+  /** The client port and the peer port of the first three hosts. Others get those of the config. */
+  readonly ports?: readonly [string, string];
 }
 
 export async function setUpEtcd(name: string, fleet: EtcdFleet): Promise<SetUp> {
   const { at = "@ADDRESS@", member = "@NAME@", tls, first = ["latches"] } = fleet;
   const scheme = tls === undefined ? "http" : "https";
+  const { peers: peerScheme = scheme, ports: [clientPort, peerPort] = ["2379", "2380"] } = fleet;
+  const portOn = (port: string, host: string, lab: Lab) =>
+    filled(port, THREE.includes(host) ? host : "n1", lab);
   const site = await TheirEtcd.up(
     `f${name.replaceAll("-", "").slice(0, 7)}`,
     fleet.etcd,
     (lab, host) =>
-      filled(`--endpoints=${scheme}://${bracketed(filled(at, host, lab))}:2379 ${tls ?? ""}`, host, lab),
+      filled(
+        `--endpoints=${scheme}://${bracketed(filled(at, host, lab))}:${portOn(clientPort, host, lab)} ${
+          tls ?? ""
+        }`,
+        host,
+        lab,
+      ),
     (lab, host) => filled(at, host, lab),
     { netAdmin: fleet.container === "docker" },
   );
   const { lab } = site;
   try {
     await connect(site, fleet);
-    if (tls !== undefined) await installTls(lab);
+    if (tls !== undefined || peerScheme === "https") await installTls(lab);
     if (fleet.container !== undefined) {
       await installContainers(lab, fleet.container, "etcd");
       const hide =
         "mkdir /opt/witness && mv /usr/bin/etcdctl /opt/witness/ && rm /usr/bin/etcd /usr/bin/etcdutl /etc/init.d/etcd /lib/systemd/system/etcd.service";
       await Promise.all(lab.hosts.map(({ name }) => lab.must(name, hide)));
     }
-    const peers = THREE.map((h) => `${filled(member, h, lab)}=${scheme}://${bracketed(site.address(h))}:2380`)
+    const peers = THREE.map((h) =>
+      `${filled(member, h, lab)}=${peerScheme}://${bracketed(site.address(h))}:${portOn(peerPort, h, lab)}`
+    )
       .join(",");
     await write(lab, name, fleet, "etcd", (text) => text.replaceAll("@PEERS@", peers));
   } catch (error) {

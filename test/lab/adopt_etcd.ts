@@ -66,7 +66,9 @@ export class TheirEtcd extends Theirs {
 
 /** Starts what was set up on the first three hosts, and writes the key that must be there at the end. */
 export async function begin(site: TheirEtcd, unit: string): Promise<void> {
-  await Promise.all(THREE.map((host) => site.lab.must(host, `systemctl enable -q --now ${unit}`)));
+  await Promise.all(
+    THREE.map((host) => site.lab.must(host, `systemctl enable -q --now ${unit.replaceAll("@NAME@", host)}`)),
+  );
   await until(
     "the cluster serves",
     () => site.etcdctl("n1", "put witness kept").then(() => true, () => false),

@@ -25,6 +25,7 @@ import { type EtcdOptions, peerUrl } from "../options.ts";
 import { etcdOptions } from "../options_spec.ts";
 import { configFileOf, flagged } from "../settings/sources.ts";
 import { type Scheme, type Tls, tlsOf } from "./tls.ts";
+import { hostOptions, ownOptions, type Placed, unsupportedLog, type Url } from "./host_options.ts";
 
 export const adoptEtcd: Adopt = {
   probe: `${foreign}\n${text}`,
@@ -34,19 +35,6 @@ export const adoptEtcd: Adopt = {
     "--option ctlEnv=/PATH",
   read,
 };
-
-/** A host with what runs there, and where the record (or else what it was told) says that it is. */
-interface Placed extends Pick<FoundHost, "name" | "member"> {
-  readonly etcd: Found | undefined;
-  readonly peer: Url | undefined;
-  readonly client: Url | undefined;
-}
-
-interface Url {
-  readonly scheme: Scheme;
-  readonly host: string;
-  readonly port: number;
-}
 
 function read(
   found: readonly FoundHost[],
@@ -68,24 +56,15 @@ function read(
   const first = running[0]?.etcd;
   if (first === undefined || stops.length > 0) return { addresses, options: [], remarks: stops };
 
-  const same = sameOf(hosts, first, wishes);
-  const tls = tlsOf(running, same.scheme);
+  const same = sameOf(hosts, wishes);
+  const tls = tlsOf(running, same.schemes, wishes);
   const extra = extraOf(hosts);
   const env = { ...tls.env, ...extra.env };
-  const told: WrittenOptions = {
-    unit: first.unit,
-    dataDir: first.dataDir,
-    envFile: envFileOf(first),
-    ...unlessDefault("clientPort", same.clientPort),
-    ...unlessDefault("peerPort", same.peerPort),
-    ...unlessDefault("user", first.user),
-    ...unlessDefault("binary", first.binary),
-    ...(Object.keys(env).length === 0 ? {} : { env }),
-  };
-  const as = optionsOf(told, tls, env);
-  const differs = driftOf(hosts, as);
+  const { options: common, nodeOptions } = hostOptions(hosts);
+  const differs = driftOf(hosts, (h) => optionsOf(ownOptions(h), tls, env));
   const options = tls.ways.map((way): WrittenOptions => ({
-    ...told,
+    ...common,
+    ...(Object.keys(env).length === 0 ? {} : { env }),
     ...way,
     ...(differs.length === 0 ? {} : { configureMembers: false }),
   }));
@@ -96,15 +75,9 @@ function read(
     ...notesOf(running),
     ...repairNotes(running, wishes.ctlEnv !== undefined || first.ctlEnv !== undefined),
     ...differs,
-    ...namesNote(hosts),
   ];
-  return { addresses, options, remarks, ...peersOf(hosts) };
+  return { addresses, options, nodeOptions: options.map(() => nodeOptions), remarks, ...peersOf(hosts) };
 }
-
-const unlessDefault = (
-  name: "clientPort" | "peerPort" | "user" | "binary",
-  value: string | number | undefined,
-) => value === undefined || value === etcdOptions[name].default ? {} : { [name]: value };
 
 const noEtcdctl = (host: string): Remark => ({
   kind: "stop",
@@ -152,17 +125,10 @@ function best(urls: readonly string[]): Url | undefined {
 /** As a config takes them. */
 const isHost = /^[A-Za-z0-9_:]/;
 
-// ---- what one set of options has to say of all ---------------------------------------------------------------------
-
-/** What must be the same on all hosts, because the options say it once; and what of it is not. */
-function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
+/** The schemes of the members, and what keeps one config from describing them. */
+function sameOf(hosts: readonly Placed[], wishes: Wishes) {
   const remarks: Remark[] = [];
   const stop = (what: string, now: string) => remarks.push({ kind: "stop", what, now });
-  const one = <T extends string | number>(
-    of: (h: Placed) => T | undefined,
-    what: string,
-    now: string,
-  ): T | undefined => sameOn(hosts, of, (told) => stop(`${what}: ${told}`, now));
   for (const h of hosts) {
     if (h.etcd !== undefined && h.etcd.dataDir === undefined && wishes.dataDir === undefined) {
       stop(`${h.name}: its data directory is unknown`, "name it: --option dataDir=/PATH");
@@ -180,58 +146,20 @@ function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
           ONE_AT_A_TIME_BY_HAND,
       );
     }
-    const wal = h.etcd?.settings.ETCD_WAL_DIR;
-    if (wal !== undefined && wal !== "" && wal !== `${h.etcd?.dataDir}/member/wal`) {
-      stop(
-        `${h.name}: its log is in ${wal}, not in the data directory. The log would stay behind when Quorate renames the data directory`,
-        `stop this member, move ${wal} to ${h.etcd?.dataDir}/member/wal, remove the setting, and start it. Do this on each member with that setting, ${ONE_AT_A_TIME_BY_HAND}`,
-      );
-    }
+    remarks.push(...unsupportedLog(h));
   }
-  one(
-    (h) => h.etcd?.unit,
-    "the units have different names",
-    `options.unit must fit all members: give the units the same name, ${ONE_AT_A_TIME_BY_HAND}`,
-  );
-  one(
-    (h) => wishes.dataDir ?? h.etcd?.dataDir,
-    "the data directories differ",
-    `options.dataDir must fit all members: on each other host, make ${
-      first.dataDir ?? "/PATH"
-    } a link to its data directory, then add --option dataDir=${first.dataDir ?? "/PATH"}`,
-  );
-  const ports =
-    "use the same port on all members: check that the port is free and open, run `etcdctl member update` for a peer URL, " +
-    `change the URLs and restart, ${ONE_AT_A_TIME_BY_HAND}`;
-  const finish = `finish the change to TLS first, ${ONE_AT_A_TIME_BY_HAND}`;
-  const peerPort = one((h) => h.peer?.port, "the ports of peer URLs differ", ports);
-  const clientPort = one((h) => h.client?.port, "the ports of client URLs differ", ports);
-  const peers = one(
-    (h) => h.peer?.scheme,
-    "some peers speak https, others http",
-    finish,
-  );
-  const clients = one(
-    (h) => h.client?.scheme,
-    "some members serve clients by https, others by http",
-    finish,
-  );
-  if (peers !== undefined && clients !== undefined && peers !== clients) {
-    stop(
-      `peers speak ${peers}, clients ${clients}: Quorate supports either https for both (with options.tls) or http for both`,
-      `use TLS for both. Restart ${ONE_AT_A_TIME_BY_HAND}` +
-        (peers === "https"
-          ? ""
-          : ". Every member needs the peer certificate and the CA before the first peer URL changes"),
-    );
-  }
-  return { remarks, peerPort, clientPort, scheme: peers ?? clients ?? ("http" as const) };
+  const scheme = (of: (h: Placed) => Scheme | undefined, what: string): Scheme =>
+    sameOn(
+      hosts,
+      of,
+      (found) => stop(`${what}: ${found}`, `finish the change to TLS first, ${ONE_AT_A_TIME_BY_HAND}`),
+    ) ?? "http";
+  const schemes = {
+    peers: scheme((h) => h.peer?.scheme, "some peers speak https, others http"),
+    clients: scheme((h) => h.client?.scheme, "some members serve clients by https, others by http"),
+  };
+  return { remarks, schemes };
 }
-
-/** Where there is no environment file, one of the unit's own name, for nodes that join. */
-const envFileOf = (etcd: Found): string =>
-  etcd.envFile ??
-    `/etc/default/${etcd.unit.replace(/\.service$/, "").replace(/[^A-Za-z0-9_.-]/g, "-") || "etcd"}`;
 
 /** More settings that members share, so that nodes that join get them, too. */
 function extraOf(hosts: readonly Placed[]) {
@@ -282,25 +210,7 @@ function notesOf(hosts: readonly Running[]): readonly Remark[] {
     "in the unit's flags or etcd's config file, set initial-cluster to the member alone and initial-cluster-state to " +
       "`existing`. Change both in one edit: `existing` together with a list of all members is less safe than `new`. No restart is needed",
   );
-  const files = new Set(hosts.flatMap((h) => h.etcd.envFile ?? []));
-  if (files.size > 1) {
-    notes.push({
-      kind: "note",
-      what: `the environment files have different names: ${[...files].join(", ")}`,
-      now: "nothing; a node that rejoins needs the environment file that this config names",
-    });
-  }
   return notes;
-}
-
-/** A member's own name is never changed; only two of one name could not be told apart in an initial cluster. */
-function namesNote(hosts: readonly Placed[]): readonly Remark[] {
-  const theirs = hosts.flatMap((h) => h.member?.name || []);
-  return hosts.every((h) => !h.member?.name || h.member.name === h.name) ? [] : [{
-    kind: "note",
-    what: "the member names differ from the node names, and will not be changed",
-    now: `nothing; but do not give a new node the name of a member: ${theirs.join(", ")}`,
-  }];
 }
 
 /** The options as the plugin will read them. */
@@ -318,12 +228,14 @@ const optionsOf = (
   binary: "",
   configureMembers: true,
   env,
+  ...(tls.autoTls === undefined ? {} : { autoTls: tls.autoTls }),
   ...(tls.options === undefined ? {} : { tls: tls.options }),
 });
 
 /** What Quorate would change on members with these options: such members are left as they are. */
-function driftOf(hosts: readonly Placed[], options: EtcdOptions): readonly Remark[] {
-  const differing = hosts.flatMap(({ name, etcd, peer, member }) => {
+function driftOf(hosts: readonly Placed[], optionsOn: (host: Placed) => EtcdOptions): readonly Remark[] {
+  const differing = hosts.flatMap((host) => {
+    const { name, etcd, peer, member } = host, options = optionsOn(host);
     if (etcd === undefined || peer === undefined) return [];
     const node: HostNode = { name, host: peer.host, address: peer.host, labels: {} };
     const drift = etcdDrift(options, { settings: etcd.told }, node, {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isPath, type Remark, type WrittenOptions } from "quorate";
+import { isPath, type Remark, type Wishes, type WrittenOptions } from "quorate";
 import { ONE_AT_A_TIME_BY_HAND } from "../restart_advice.ts";
 import { isOn } from "../settings/sources.ts";
 import type { Running } from "./discovery.ts";
@@ -14,6 +14,7 @@ export type Scheme = "http" | "https";
 export interface Tls {
   /** Undefined without TLS, or where it cannot be said. */
   readonly options: Omit<EtcdTls, "issue"> | undefined;
+  readonly autoTls?: string | undefined;
   /** Where clients need a certificate because a CA is set, and not because of a switch: what says the same of nodes that join. */
   readonly env: Readonly<Record<string, string>>;
   /** `tls` and `ctlEnv` of the options; which credentials etcdctl may show can only be tried. */
@@ -31,29 +32,33 @@ const FILES = {
 } as const;
 
 /** What the options say of TLS on these hosts. */
-export function tlsOf(running: readonly Running[], scheme: Scheme): Tls {
+export function tlsOf(
+  running: readonly Running[],
+  schemes: Readonly<Record<"peers" | "clients", Scheme>>,
+  wishes: Wishes,
+): Tls {
   const ctlEnv = same(running.map((h) => h.etcd.ctlEnv));
   const withEnv = ctlEnv === undefined ? [] : [{ ctlEnv }];
-  if (scheme === "http") return { options: undefined, env: {}, ways: [{}, ...withEnv], remarks: [] };
-  const stop = (what: string, now: string): Tls => ({
-    options: undefined,
-    env: {},
-    ways: [{}],
-    remarks: [{ kind: "stop", what, now }],
-  });
-  const auto = running.filter(({ etcd: { settings } }) =>
-    isOn(settings.ETCD_AUTO_TLS) || isOn(settings.ETCD_PEER_AUTO_TLS)
-  );
-  if (auto.length > 0) {
-    return stop(
-      `etcd creates its own certificates on ${
-        auto.map((h) => h.name).join(", ")
-      } (auto-tls), and nobody can verify them`,
-      auto.some(({ etcd }) => isOn(etcd.settings.ETCD_PEER_AUTO_TLS))
-        ? "give the members CA-signed certificates. Plan a short outage, and restart all members together: a member with a " +
-          "peer CA rejects the members that still use auto-tls"
-        : `give the members CA-signed certificates, and restart them ${ONE_AT_A_TIME_BY_HAND}`,
+  // etcd ignores auto-tls where it has a certificate.
+  const signsItself = (prefix: string): boolean =>
+    running.some(({ etcd: { settings } }) =>
+      isOn(settings[`${prefix}AUTO_TLS`]) && !settings[`${prefix}CERT_FILE`]
     );
+  const kindOf = (scheme: Scheme, prefix: string) =>
+    scheme === "http" ? "plain" : signsItself(prefix) ? "auto" : "ca";
+  const [peers, clients] = [kindOf(schemes.peers, "ETCD_PEER_"), kindOf(schemes.clients, "ETCD_")];
+  const sides = (kind: string) =>
+    peers === kind ? (clients === kind ? "both" : "peers") : clients === kind ? "clients" : undefined;
+  const autoTls = sides("auto"), only = sides("ca");
+  const auto = autoTls === undefined ? {} : { autoTls };
+  if (only === undefined) {
+    return {
+      options: undefined,
+      autoTls,
+      env: {},
+      ways: [{}, ...withEnv].map((way) => ({ ...auto, ...way })),
+      remarks: [],
+    };
   }
   const settings = running.map((h) => h.etcd.settings);
   const of = (key: keyof typeof FILES) =>
@@ -81,19 +86,27 @@ export function tlsOf(running: readonly Running[], scheme: Scheme): Tls {
     }
     return one;
   };
-  const cert = path("cert"), key = path("key"), clientCa = path("ca"), ca = clientCa ?? path("peerCa");
+  const [cert, key] = only === "peers" ? [path("peerCert"), path("peerKey")] : [path("cert"), path("key")];
+  const clientCa = only === "peers" ? undefined : path("ca"),
+    peerCa = only === "clients" ? undefined : path("peerCa");
+  const ca = clientCa ?? peerCa ?? wishes["tls.ca"];
   if (cert === undefined || key === undefined || ca === undefined) {
-    return stop(
-      `it is unknown which certificates etcd uses: ${
-        Object.values(FILES).slice(0, 3).filter((k) => settings.some((s) => !s[k])).join(", ")
-      } is not set on every host`,
-      "set the certificate paths on all members, including the CA that signed the certificates. With a CA, etcd requires a certificate of every " +
-        `client and peer, so check that all have one. Then restart ${ONE_AT_A_TIME_BY_HAND}`,
-    );
+    const remark: Remark = cert === undefined || key === undefined
+      ? {
+        kind: "stop",
+        what: "the members use https, but not all of them name a certificate and a key by an absolute path",
+        now: `set these paths on all members, and restart them ${ONE_AT_A_TIME_BY_HAND}`,
+      }
+      : {
+        kind: "stop",
+        what: "the settings do not name the CA that signed the certificates",
+        now: "put the CA at one path on all hosts, and name it: --option tls.ca=/PATH",
+      };
+    return { options: undefined, env: {}, ways: [{}], remarks: [remark] };
   }
-  const peerCert = path("peerCert"), peerKey = path("peerKey"), peerCa = path("peerCa");
-  const clientAuth = settings.some((s) => isOn(s.ETCD_CLIENT_CERT_AUTH));
+  const [peerCert, peerKey] = only === "both" ? [path("peerCert"), path("peerKey")] : [];
   const peerAuth = settings.some((s) => isOn(s.ETCD_PEER_CLIENT_CERT_AUTH));
+  const clientAuth = only === "peers" ? peerAuth : settings.some((s) => isOn(s.ETCD_CLIENT_CERT_AUTH));
   const options: Omit<EtcdTls, "issue"> = {
     ca,
     cert,
@@ -101,13 +114,15 @@ export function tlsOf(running: readonly Running[], scheme: Scheme): Tls {
     ...(peerCa === undefined || peerCa === ca ? {} : { peerCa }),
     ...(peerCert === undefined || peerKey === undefined || peerCert === cert ? {} : { peerCert, peerKey }),
     clientCertAuth: clientAuth,
-    ...(peerAuth === clientAuth ? {} : { peerClientCertAuth: peerAuth }),
+    ...(peerAuth === clientAuth || only === "clients" ? {} : { peerClientCertAuth: peerAuth }),
+    ...(only === "both" ? {} : { only }),
   };
   const { clientCertAuth, ...rest } = options;
   const written = { ...rest, ...(clientCertAuth ? {} : { clientCertAuth }) };
   const { peerCert: asPeer, peerKey: asPeerKey } = options;
   return {
     options,
+    autoTls,
     env: clientAuth || clientCa === undefined ? {} : { ETCD_TRUSTED_CA_FILE: clientCa },
     ways: [
       // A server's certificate may not be for clients; a peer's is for both, as peers connect with it.
@@ -116,7 +131,7 @@ export function tlsOf(running: readonly Running[], scheme: Scheme): Tls {
         ? []
         : [{ tls: { ...written, clientCert: asPeer, clientKey: asPeerKey } }]),
       ...withEnv.map((one) => ({ ...one, tls: written })),
-    ],
+    ].map((way) => ({ ...auto, ...way })),
     remarks,
   };
 }

@@ -16,10 +16,18 @@ export function etcdCertificates(o: EtcdOptions): Certificates | undefined {
   const client: Leaf = { use: "client", cert: clientCert, key: clientKey, ca };
   return {
     issue,
-    leaves: [server, peer, client],
+    leaves: o.tls.only === "peers"
+      ? [peer]
+      : o.tls.only === "clients"
+      ? [server, client]
+      : [server, peer, client],
     ports: [
-      { port: o.clientPort, presents: server, accepts: client, http: true },
-      { port: o.peerPort, presents: peer, accepts: peer, http: true },
+      ...o.tls.only === "peers"
+        ? []
+        : [{ port: o.clientPort, presents: server, accepts: client, http: true } as const],
+      ...o.tls.only === "clients"
+        ? []
+        : [{ port: o.peerPort, presents: peer, accepts: peer, http: true } as const],
     ],
     reloads: true,
     user: o.user,

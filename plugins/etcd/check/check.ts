@@ -10,7 +10,7 @@
 import { type HostNode, quote, type RecordedMember, terse } from "quorate";
 import text from "./check.sh" with { type: "text" };
 import { gatewayShell } from "./gateway.ts";
-import { clientUrl, type EtcdOptions, peerUrl } from "../options.ts";
+import { clientUrl, type EtcdOptions, isSelfSigned, peerUrl, tlsFor } from "../options.ts";
 
 /** Shell text of etcd's part of the check on a node. `version` is that of the config. */
 export function etcdCheck(o: EtcdOptions, node: HostNode, version = ""): string {
@@ -26,8 +26,9 @@ export function etcdCheck(o: EtcdOptions, node: HostNode, version = ""): string 
   ];
   // A node that joins gets these files from the config.
   const crls = [o.env.ETCD_PEER_CRL_FILE ?? [], o.env.ETCD_CLIENT_CRL_FILE ?? []].flat();
+  const turnsOn = o.configureMembers && tlsFor(o, "clients") !== undefined;
   return `${askingShell(o)}
-etcd_look ${look.map((word) => quote(String(word))).join(" ")}
+${turnsOn ? "etcd_turns_on=yes " : ""}etcd_look ${look.map((word) => quote(String(word))).join(" ")}
 ${crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(o)}`;
 }
 
@@ -70,7 +71,8 @@ export const askingShell = (o: EtcdOptions): string =>
   `${credentials(o)}\n${peerCredentials(o)}\n${functions}`;
 
 /** The certificates that the peer port accepts. */
-function peerCredentials({ tls }: EtcdOptions): string {
+function peerCredentials(o: EtcdOptions): string {
+  const tls = tlsFor(o, "peers");
   const files = tls === undefined ? ":" : [
     `ETCDCTL_CACERT=${quote(tls.peerCa ?? tls.ca)}`,
     `ETCDCTL_CERT=${quote(tls.peerCert ?? tls.cert)}`,
@@ -80,8 +82,12 @@ function peerCredentials({ tls }: EtcdOptions): string {
 }
 
 /** Credentials: what the options name, then the node's own file, which never leaves it. */
-function credentials({ tls, ctlEnv }: EtcdOptions): string {
+function credentials(o: EtcdOptions): string {
+  const { ctlEnv } = o, tls = tlsFor(o, "clients");
   const lines = [
+    ...(isSelfSigned(o, "clients")
+      ? ["ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true ETCDCTL_INSECURE_TRANSPORT=false"]
+      : []),
     ...(tls === undefined ? [] : [
       `ETCDCTL_CACERT=${quote(tls.ca)}`,
       `ETCDCTL_CERT=${quote(tls.clientCert ?? tls.cert)} ETCDCTL_KEY=${quote(tls.clientKey ?? tls.key)}`,

@@ -5,6 +5,8 @@
 # 1: there is no data. 2: unknown. 3: the data is too damaged to name them.
 etcd_disk_id() {
 	data=$1
+	etcd_find_log "$1"
+	[ -z "${quorate_log_dir-}" ] || set -- "$1" "$etcd_wal"
 	for segment in "${2:-$1/member/wal}"/*.wal; do break; done
 	[ -e "$1" ] || [ -e "$segment" ] || return 1
 	if [ ! -e "$segment" ]; then
@@ -55,7 +57,9 @@ etcd_segment_id() {
 		*)
 			words=
 			# A running member's log is not judged by what it lacks, and each look would start a program for it.
-			[ -z "$pid" ] && [ "$segment" = "$data/member/wal/0000000000000000-0000000000000000.wal" ] && etcd_blank "$data" && words=' blank'
+			[ -z "$pid" ] && [ "$segment" = "$etcd_wal/0000000000000000-0000000000000000.wal" ] && etcd_blank "$data" && words=' blank'
+			# A separate log has outlived its database.
+			[ "$etcd_wal" = "$data/member/wal" ] || [ -e "$data/member/snap/db" ] || words=' blank'
 			echo "$etcd_number $member$words"
 			;;
 		esac
@@ -70,7 +74,8 @@ etcd_segment_id() {
 # It would then also apply the cluster's log a second time to the data of the snapshot, without any error (tried on 3.5.30). A
 # cluster of one is not judged: `restore` makes it, and it votes for itself.
 etcd_blank() {
-	set -- "$1" "$1"/member/wal/*.wal "$1"/member/snap/*.snap
+	etcd_find_log "$1"
+	set -- "$1" "$etcd_wal"/*.wal "$1"/member/snap/*.snap
 	[ $# -eq 3 ] || return 1
 	entries=0 restored=0
 	[ ! -e "$3" ] || case ${3##*/} in

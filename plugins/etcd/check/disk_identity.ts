@@ -10,5 +10,6 @@
 import database from "../recovery/database.sh" with { type: "text" };
 import text from "./disk_identity.sh" with { type: "text" };
 import foreign from "../preflight/foreign_files.sh" with { type: "text" };
+import log from "../settings/separate_log.sh" with { type: "text" };
 
-export const diskIdShell: string = `${text}\n${foreign}\n${database}`;
+export const diskIdShell: string = `${text}\n${foreign}\n${database}\n${log}`;

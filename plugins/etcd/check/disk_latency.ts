@@ -4,7 +4,7 @@
  * @module
  */
 import { type Diagnostics, type Notice, outputOf, quote } from "quorate";
-import { clientUrl, type EtcdOptions } from "../options.ts";
+import { clientUrl, type EtcdOptions, isSelfSigned, tlsFor } from "../options.ts";
 
 const LIMITS = [
   { metric: "wal_fsync", what: "log writes", limitMs: 10 },
@@ -15,7 +15,7 @@ const LEAST_SAMPLES = 1_000;
 
 export const diskLatency = (options: EtcdOptions): Diagnostics => ({
   ask(node) {
-    const { tls, ctlEnv } = options;
+    const { ctlEnv } = options, tls = tlsFor(options, "clients");
     const files = { CACERT: tls?.ca, CERT: tls?.clientCert ?? tls?.cert, KEY: tls?.clientKey ?? tls?.key };
     const known = Object.entries(files).map(([name, path]) => `ETCDCTL_${name}=${quote(path ?? "")}; `).join(
       "",
@@ -25,7 +25,9 @@ export const diskLatency = (options: EtcdOptions): Diagnostics => ({
     );
     const url = `${clientUrl(node, options)}/metrics`;
     const script = `${known}${ctlEnv === undefined ? "" : `. ${quote(ctlEnv)}; `}` +
-      `curl -fsSg --noproxy '*' ${flags.join(" ")} ${quote(url)} | grep '^etcd_disk_.*_bucket'`;
+      `curl -fsSg${isSelfSigned(options, "clients") ? "k" : ""} --noproxy '*' ${flags.join(" ")} ${
+        quote(url)
+      } | grep '^etcd_disk_.*_bucket'`;
     return `ask latency 3 sh -c ${quote(script)}`;
   },
   read({ latency }) {

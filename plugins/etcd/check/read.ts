@@ -37,11 +37,12 @@ import { etcdNotices } from "./warnings.ts";
 import { type EtcdOptions, peerUrl, scheme } from "../options.ts";
 import { identityOf, membersIn, storedMembers } from "./member_list.ts";
 import { inEffect } from "../settings/effective.ts";
-import { configFileOf, STALE } from "../settings/sources.ts";
+import { configFileOf, STALE, type Told } from "../settings/sources.ts";
 import { hasKnownFormat } from "../recovery/verified_releases.ts";
 import { readSpace } from "../tasks/space.ts";
 import { versionSaid } from "../versions/version.ts";
 import { isUnread, readDetails, readTold } from "./read_settings.ts";
+import { plainClientsNotice } from "../settings/tls_transition.ts";
 
 /** Reads a check's answers. */
 export function readEtcd(
@@ -73,6 +74,7 @@ export function readEtcd(
     lastError: etcdFatalLine(outputOf(asks.logged) ?? "")?.line,
     staleAddress: lastingAddress(stale, settings ?? {}, node, options),
     dataPath: asks.used?.code === 0 && asks.used.out.startsWith("/") ? asks.used.out : undefined,
+    ...(options.walDir === undefined ? {} : { logPath: logInUse(settings ?? {}, view, options) }),
     settings,
     details,
     installed,
@@ -82,11 +84,17 @@ export function readEtcd(
       ...quotaNotices(view ?? {}),
       ...certificateNotices(asks, options),
       ...(configFileOf(settings ?? {}) === undefined ? unitNotices(asks, options) : []),
+      ...plainClientsNotice(options, settings),
       ...roleNotices(asks),
       ...gatewayNotices(given, view),
     ],
   };
 }
+
+/** A node that has never run has no setting yet. */
+const logInUse = (told: Told, view: ServiceView | undefined, o: EtcdOptions): string | undefined =>
+  inEffect(told, "ETCD_WAL_DIR")?.value ??
+    (view?.identity !== undefined && view.pristine === "no" ? `${o.dataDir}/member/wal` : undefined);
 
 const isLocal = (url: string): boolean =>
   /^[a-z]+:\/\/(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:|\/|$)/.test(url);
@@ -189,7 +197,7 @@ function otherScheme(settings: NodeReading["settings"], options: EtcdOptions): s
     return undefined;
   }
   return wanted === "https"
-    ? "it serves clients over http, and the config has options.tls"
+    ? "it serves clients over http, and the config has options.tls; Quorate turns TLS on only if it keeps the URLs in envFile"
     : "it serves clients over https, and the config has no options.tls";
 }
 

@@ -96,7 +96,9 @@ export const readDetails = (asks: Asks, options: EtcdOptions): EtcdDetails => ({
 
 /** Settings that some rule judges, wherever they are set. */
 const isJudged = (key: string): boolean =>
-  isVersioned(key) || /^ETCD_(\w+_URLS|WAL_DIR|QUOTA_BACKEND_BYTES|ENABLE_GRPC_GATEWAY)$/.test(key);
+  isVersioned(key) ||
+  /^ETCD_(\w+_URLS|WAL_DIR|PEER_(?:AUTO_TLS|CERT_FILE|TRUSTED_CA_FILE)|QUOTA_BACKEND_BYTES|ENABLE_GRPC_GATEWAY)$/
+    .test(key);
 
 const assignmentsIn = (asked: Asks[string] | undefined): readonly (readonly [string, string])[] =>
   asked?.code === 0 ? asked.out.split("\n").flatMap(assignment) : [];

@@ -55,7 +55,8 @@ etcd_trial_files() {
 	etcd_hello='echo quorate-reached $$ >&2'
 	# A cluster of one, which elects itself within milliseconds.
 	etcd_stand_in "$trial_dir" etcd-trial "ETCD_NAME=$node" "ETCD_INITIAL_ADVERTISE_PEER_URLS=$peer" "ETCD_INITIAL_CLUSTER=$node=$peer" \
-		ETCD_INITIAL_CLUSTER_STATE=new ETCD_HEARTBEAT_INTERVAL=1 ETCD_ELECTION_TIMEOUT=10 ETCD_LOG_OUTPUTS=stderr || return
+		ETCD_INITIAL_CLUSTER_STATE=new ETCD_HEARTBEAT_INTERVAL=1 ETCD_ELECTION_TIMEOUT=10 ETCD_LOG_OUTPUTS=stderr \
+		${quorate_log_dir:+"ETCD_WAL_DIR=$dir/member/wal"} || return
 	[ -x "$trial_dir/etcd" ] || { quorate_cannot="no program may run in /var/lib/quorate"; return 1; }
 	quorate_endpoint "$client" && etcd_named=$quorate_host && quorate_endpoint "$peer" && quorate_trial_unit "Type=notify
 NotifyAccess=all

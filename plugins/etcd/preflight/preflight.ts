@@ -16,7 +16,7 @@
  */
 import { given, type HostNode, node, recorded, run, sh, step, tries } from "quorate";
 import { readdress } from "../settings/address_change.ts";
-import { peerUrl } from "../options.ts";
+import { memberName, peerUrl } from "../options.ts";
 import { type Scene, unit } from "../shared_steps.ts";
 import { initialSettings } from "../settings/first_start.ts";
 import { programOf } from "../upgrade/version_to_install.ts";
@@ -27,7 +27,7 @@ export function proven(n: HostNode, s: Scene, { again = false } = {}) {
   const peers = seen.members.flatMap((m) =>
     m.role === "voter" && m.health === "healthy" && m.node !== n.name ? m.peerUrls : []
   );
-  const settings = initialSettings(n, o, "new", `${n.name}=${peerUrl(n, o)}`, programOf(n, s));
+  const settings = initialSettings(n, o, "new", `${memberName(n.name, o)}=${peerUrl(n, o)}`, programOf(n, s));
   return [
     ...unit(n, s),
     ...readdress(n, seen, o),

@@ -10,7 +10,8 @@
 # an upgrade one log holds both.
 etcd_log_end() {
 	segment=''
-	for segment in "$1"/member/wal/*.wal; do :; done
+	etcd_find_log "$1"
+	for segment in "$etcd_wal"/*.wal; do :; done
 	[ -e "$segment" ] || return 1
 	first=${segment##*-}
 	first=$((0x${first%.wal}))
@@ -144,7 +145,7 @@ etcd_rehearse() (
 
 # DIR WORD…: what a cluster is made of: these words, and the data as it is on the disk now.
 etcd_made_of() {
-	(cd -- "$1" && shift && printf '%s\n' "$*" && stat -c '%n %s %.9Y %i' -- member/*/*) ||
+	(cd -- "$1" && shift && printf '%s\n' "$*" && stat -c '%n %s %.9Y %i' -- member/*/* ${quorate_log_dir:+"$quorate_log_dir"/*.wal}) ||
 		quorate_fail "cannot read the data in $1"
 }
 
@@ -154,13 +155,19 @@ etcd_make_ready() (
 	dir=$(readlink -m -- "$2") && quorate_next "$dir" || exit
 	etcd_disk_id "$dir" >/dev/null || { quorate_fail "there is no data in $dir"; exit; }
 	etcd_restorer && etcd_next_empty && mkdir -- "$quorate_next/replay" || exit
-	why=$(cp -a --reflink=auto -- "$dir/member" "$quorate_next/replay/" 2>&1) ||
+	why=$(etcd_copy_data "$dir" "$quorate_next/replay" 2>&1) ||
 		{ quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; exit; }
 	rm -f -- "$quorate_next"/replay/member/wal/*.broken
 	etcd_commit_all "$quorate_next/replay" && chown -R --reference="$dir" -- "$quorate_next" &&
 		etcd_replay "$1" "$quorate_next/replay" "$3" && etcd_whole "$quorate_next/replay" "$1" || exit
 	etcd_ready "$dir" "$quorate_next/replay/member/snap/db" "$4" "$5" "$6" --skip-hash-check
 )
+
+# DIR COPY: the copy has its log inside.
+etcd_copy_data() {
+	cp -a --reflink=auto -- "$1/member" "$2/" && etcd_find_log "$1" || return
+	[ "$etcd_wal" = "$1/member/wal" ] || { rm -rf -- "$2/member/wal" && cp -aT --reflink=auto -- "$etcd_wal/." "$2/member/wal"; }
+}
 
 # DIR UNIT: etcd took nothing off the log. A record that a power failure left torn, it takes off with all that follows: with
 # it would go what says that all is committed, and with that acknowledged writes.
@@ -219,6 +226,7 @@ etcd_ready() (
 		--initial-cluster "$node=$url" --initial-advertise-peer-urls "$url" --initial-cluster-token "$token" "$@" 2>&1) ||
 		{ quorate_fail "$etcd_tool cannot restore it: $(echo "$why" | tail -n 1)"; exit; }
 	rm -rf --one-file-system -- "$quorate_next/replay"
+	[ -z "${quorate_log_dir-}" ] || : >"$quorate_next/restored/member/wal/.quorate-move" || exit
 	chown -R --reference="$dir" -- "$quorate_next" && sync -f "$quorate_next" || exit
 	mv -- "$quorate_next/restored/member" "$quorate_next/member" && rmdir -- "$quorate_next/restored" &&
 		quorate_sync "$quorate_next" || exit

@@ -23,8 +23,8 @@ import {
   step,
 } from "quorate";
 import { readdress } from "../settings/address_change.ts";
-import { peerUrl } from "../options.ts";
-import { kept, type Scene, unit } from "../shared_steps.ts";
+import { memberName, peerUrl } from "../options.ts";
+import { afterLogMove, kept, type Scene, unit } from "../shared_steps.ts";
 import { initialSettings } from "../settings/first_start.ts";
 import { STALE } from "../settings/sources.ts";
 
@@ -53,6 +53,7 @@ export function beginFromDisk(f: Beginning & { readonly memberId: string }, s: S
     ...again(f, s.seen, kept(s), {
       whose: f.memberId,
       unit: unit(n, s),
+      ...startWithLog(s),
       steps: [
         makeReady(
           n,
@@ -73,9 +74,12 @@ export function beginFromSnapshot(
     ...unit(f.node, s),
     ...atNewAddress(f.node, s),
     ...readyFromSnapshot(f.node, f.token, f.snapshot, s),
-    ...again(f, s.seen, kept(s), { whose: f.memberId ?? "none", unit: [], steps: [] }),
+    ...again(f, s.seen, kept(s), { whose: f.memberId ?? "none", unit: [], steps: [], ...startWithLog(s) }),
   ];
 }
+
+const startWithLog = ({ options: o }: Scene) =>
+  o.walDir === undefined ? {} : { start: afterLogMove(o, sh`quorate_start_own ${o.unit}`) };
 
 /** If the host has a new address, its certificates and its settings have to name it before the old cluster is given up. */
 function atNewAddress(n: HostNode, { seen, options: o }: Scene) {
@@ -115,7 +119,7 @@ function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s
         `configure:${n.name}`,
         run(
           sh`quorate_disable ${o.unit} && etcd_set_keys ${o.unit} ${o.envFile} ${
-            initialSettings(n, o, "existing", `${n.name}=${url}`, facts?.installed)
+            initialSettings(n, o, "existing", `${memberName(n.name, o)}=${url}`, facts?.installed)
           }`,
         ),
         {

@@ -16,7 +16,7 @@ import {
   type Surveyed,
 } from "quorate";
 import { askingShell } from "../check/check.ts";
-import { clientUrl, type EtcdOptions } from "../options.ts";
+import { clientUrl, type EtcdOptions, withScheme } from "../options.ts";
 import { storedMembers } from "../check/member_list.ts";
 import { versionSaid } from "../versions/version.ts";
 
@@ -31,13 +31,20 @@ export const etcdSurvey = (o: EtcdOptions): Survey => ({
       ...silent.map((n) =>
         `ask ${quote(`host.${n.name}`)} 0 etcd_ctl ${quote(clientUrl(n, o))} 3 endpoint status -w json &`
       ),
+      // TLS may not be on yet, and a failed handshake looks like silence.
+      ...(o.tls === undefined ? [] : silent).map((n) =>
+        `ask ${quote(`plain.${n.name}`)} 0 etcd_ctl ${
+          quote(withScheme(clientUrl(n, o), "http"))
+        } 3 endpoint status -w json &`
+      ),
       "wait",
     ].join("\n"),
   read: (asks, silent) => ({
     ...logOf(asks.log),
     ...membersOf(asks),
     ready: readyIn(asks.ready),
-    answering: silent.filter((n) => answers(asks[`host.${n.name}`])).map((n) => n.name),
+    answering: silent.filter((n) => answers(asks[`host.${n.name}`]) || asks[`plain.${n.name}`]?.code === 0)
+      .map((n) => n.name),
   }),
 });
 

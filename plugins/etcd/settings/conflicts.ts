@@ -10,7 +10,7 @@
  */
 import type { Change, HostNode, Observation, Refusal } from "quorate";
 import { ownSettings } from "./drift.ts";
-import { type EtcdOptions, peerUrl } from "../options.ts";
+import { type EtcdOptions, memberName, peerUrl } from "../options.ts";
 import { configFileOf, flagged, flagOf, type Told } from "./sources.ts";
 import { detailsOf } from "../details.ts";
 import { startOf } from "../versions/rules.ts";
@@ -34,7 +34,7 @@ export function untold(options: EtcdOptions, change: Change, seen: Observation):
     if (told === undefined) continue;
     // With a signer, `apply` issues the certificates first.
     const isIssued = options.tls?.issue !== undefined && change.case !== "restore";
-    const why = (isIssued ? undefined : withoutCertificate(node, seen)) ??
+    const why = sharedName(node, options, seen) ?? (isIssued ? undefined : withoutCertificate(node, seen)) ??
       (change.case === "bootstrap" ? notNew(node, options, told) : undefined);
     if (why !== undefined) {
       const { what, ...text } = why;
@@ -46,7 +46,18 @@ export function untold(options: EtcdOptions, change: Change, seen: Observation):
 
 interface Untold extends Pick<Refusal, "evidence" | "unblock"> {
   /** What stands between the file and etcd. */
-  readonly what: "certificate" | "configFile" | "flag";
+  readonly what: "certificate" | "configFile" | "flag" | "setting";
+}
+
+/** etcd takes two members of one name for one member with two addresses. */
+function sharedName({ name }: HostNode, options: EtcdOptions, { nodes }: Observation): Untold | undefined {
+  const own = memberName(name, options);
+  const other = Object.keys(nodes).find((one) => one !== name && memberName(one, options) === own);
+  return other === undefined ? undefined : {
+    what: "setting",
+    evidence: `the members on ${name} and ${other} would both be called ${own}`,
+    unblock: "put {node} into options.memberName, or give each node its own name under nodeOptions",
+  };
 }
 
 function withoutCertificate({ name }: HostNode, { nodes }: Observation): Untold | undefined {
@@ -71,7 +82,7 @@ function notNew(node: HostNode, options: EtcdOptions, told: Told): Untold | unde
     };
   }
   const wanted: Readonly<Record<string, string | undefined>> = {
-    ETCD_NAME: node.name,
+    ETCD_NAME: memberName(node.name, options),
     ETCD_DATA_DIR: options.dataDir,
     ETCD_INITIAL_ADVERTISE_PEER_URLS: peerUrl(node, options),
     // A flag stays as it is, and these change in the middle.

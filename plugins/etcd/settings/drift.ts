@@ -4,7 +4,17 @@
  * @module
  */
 import { type Drift, type HostNode, type Member, type NodeFacts, parseVersion } from "quorate";
-import { clientUrl, type EtcdOptions, isIp, peerUrl, scheme } from "../options.ts";
+import {
+  clientUrl,
+  type EtcdOptions,
+  isIp,
+  isSelfSigned,
+  memberName,
+  peerUrl,
+  scheme,
+  tlsFor,
+  withScheme,
+} from "../options.ts";
 import { configFileOf, flagged, isOn, shadowed, type Told, UNHEARD } from "./sources.ts";
 import { isWritable, together } from "./force_new_cluster.ts";
 import { named, otherName } from "../versions/settings.ts";
@@ -19,25 +29,33 @@ const ADVERTISE_CLIENT = "ETCD_ADVERTISE_CLIENT_URLS";
 /** The keys that Quorate writes on every node, and keeps as they are. */
 export function ownSettings(options: EtcdOptions, node: HostNode): Readonly<Record<string, string>> {
   const anywhere = { ...node, address: isIp(node.address) ? node.address : "0.0.0.0" };
+  const [clients, peers] = [tlsFor(options, "clients"), tlsFor(options, "peers")];
   const local = `${scheme(options)}://127.0.0.1:${options.clientPort}`;
   const listen = clientUrl(anywhere, options);
-  const { tls } = options;
+  const listens = isAnyHost(listen) || listen === local ? [listen] : [listen, local];
+  // etcd serves both schemes on one port. Clients that read the member list keep http until it ends.
+  const isPlainToo = clients !== undefined &&
+    (clients.plainClients === true || options.transition?.hasPlainClients(node.name) === true);
   return {
     [LISTEN_PEER]: peerUrl(anywhere, options),
-    [LISTEN_CLIENT]: isAnyHost(listen) || listen === local ? listen : `${listen},${local}`,
-    [ADVERTISE_CLIENT]: clientUrl(node, options),
-    ...(tls === undefined ? {} : {
-      ETCD_CERT_FILE: tls.cert,
-      ETCD_KEY_FILE: tls.key,
+    [LISTEN_CLIENT]: listens.flatMap((url) => isPlainToo ? [url, withScheme(url, "http")] : url).join(","),
+    [ADVERTISE_CLIENT]: withScheme(clientUrl(node, options), isPlainToo ? "http" : scheme(options)),
+    ...(clients === undefined ? {} : {
+      ETCD_CERT_FILE: clients.cert,
+      ETCD_KEY_FILE: clients.key,
       // Where it is set etcd asks each client for a certificate, whatever ETCD_CLIENT_CERT_AUTH says (tried on 3.7.4;
       // client/pkg/transport/listener.go). Peers check each other with theirs, so that one has to be there.
-      ...(tls.clientCertAuth ? { [TRUSTED_CA]: tls.ca } : {}),
-      ETCD_CLIENT_CERT_AUTH: String(tls.clientCertAuth),
-      ETCD_PEER_CERT_FILE: tls.peerCert ?? tls.cert,
-      ETCD_PEER_KEY_FILE: tls.peerKey ?? tls.key,
-      ETCD_PEER_TRUSTED_CA_FILE: tls.peerCa ?? tls.ca,
-      ETCD_PEER_CLIENT_CERT_AUTH: String(tls.peerClientCertAuth ?? tls.clientCertAuth),
+      ...(clients.clientCertAuth ? { [TRUSTED_CA]: clients.ca } : {}),
+      ETCD_CLIENT_CERT_AUTH: String(clients.clientCertAuth),
     }),
+    ...(peers === undefined ? {} : {
+      ETCD_PEER_CERT_FILE: peers.peerCert ?? peers.cert,
+      ETCD_PEER_KEY_FILE: peers.peerKey ?? peers.key,
+      ETCD_PEER_TRUSTED_CA_FILE: peers.peerCa ?? peers.ca,
+      ETCD_PEER_CLIENT_CERT_AUTH: String(peers.peerClientCertAuth ?? peers.clientCertAuth),
+    }),
+    ...(clients === undefined && isSelfSigned(options, "clients") ? { ETCD_AUTO_TLS: "true" } : {}),
+    ...(peers === undefined && isSelfSigned(options, "peers") ? { ETCD_PEER_AUTO_TLS: "true" } : {}),
     ...options.env,
     // An empty variable is none to etcd, and a config takes no empty text.
     ...(options.env[TRUSTED_CA] === "none" ? { [TRUSTED_CA]: "" } : {}),
@@ -51,7 +69,7 @@ const isAnyHost = (url: string): boolean => /\/\/(0\.0\.0\.0|\[::\]):/.test(url)
  * that only it and one other had are lost then (seen on 3.4.23 and 3.5.30). With data etcd does not look at what they say.
  */
 export const sealed = (options: EtcdOptions, node: HostNode): Readonly<Record<string, string>> => ({
-  [INITIAL_CLUSTER]: `${node.name}=${peerUrl(node, options)}`,
+  [INITIAL_CLUSTER]: `${memberName(node.name, options)}=${peerUrl(node, options)}`,
   [INITIAL_STATE]: "existing",
 });
 
@@ -87,7 +105,7 @@ export function etcdDrift(
       if (flagged(there, key) !== undefined) return false;
       const value = there[key] ?? there[otherName(key) ?? ""];
       return value === undefined ? ours && !isDefault(wanted) : !sameSetting(key, value, wanted);
-    }),
+    }).map(([key, wanted]) => [key, keepingAddresses(key, there[key], wanted)]),
   );
   const listens = flagged(there, LISTEN_PEER);
   const heard = listens === undefined || sameSetting(LISTEN_PEER, listens, wantedPeer);
@@ -165,10 +183,26 @@ function sameSetting(key: string, value: string, wanted: string): boolean {
   if (sameSet(urls, wanted.split(","))) return true;
   if (key === ADVERTISE_CLIENT) return false;
   // Listening on every address serves the wanted ones; and a member is well without a local address, or with another one.
-  const [own = ""] = wanted.split(",");
-  const any = own.replace(/\/\/(\[.*\]|[^:]*):/, "//0.0.0.0:");
-  const [first, ...more] = urls.filter((u) => u === own || !isLocal(u));
-  return more.length === 0 && (first === own || first === any || first === any.replace("0.0.0.0", "[::]"));
+  const [own = "", second = ""] = wanted.split(",");
+  const needed = withScheme(own, "http") === second ? [own, second] : [own];
+  const found = urls.filter((u) => needed.includes(u) || !isLocal(u));
+  const spellings = (
+    url: string,
+  ): readonly string[] => [
+    url,
+    ...["0.0.0.0", "[::]"].map((any) => url.replace(/\/\/(\[.*\]|[^:]*):/, `//${any}:`)),
+  ];
+  return found.length === needed.length &&
+    needed.every((url) => spellings(url).some((u) => found.includes(u)));
+}
+
+/** If only the schemes of a listener change, it keeps its addresses: clients may use any of them. */
+function keepingAddresses(key: string, value: string | undefined, wanted: string): string {
+  if (value === undefined || (key !== LISTEN_CLIENT && key !== LISTEN_PEER)) return wanted;
+  const schemes = new Set(wanted.split(",").map((url) => url.slice(0, url.indexOf(":"))));
+  const urls = value.split(",").flatMap((url) => [...schemes].map((one) => withScheme(url.trim(), one)));
+  const kept = [...new Set(urls)].join(",");
+  return sameSetting(key, kept, wanted) ? kept : wanted;
 }
 const isLocal = (url: string): boolean => /\/\/(127\.|localhost:|\[::1\]:)/.test(url);
 const sameSet = (a: readonly string[], b: readonly string[]): boolean =>

@@ -5,7 +5,7 @@
  */
 import { type Arg, type HostNode, parseVersion, text, unitCommand, unitFilePath } from "quorate";
 import { ownSettings } from "./drift.ts";
-import { type EtcdOptions, peerUrl } from "../options.ts";
+import { type EtcdOptions, memberName, peerUrl } from "../options.ts";
 import { named } from "../versions/settings.ts";
 
 /**
@@ -19,8 +19,9 @@ export const initialSettings = (
   cluster: string | Extract<Arg, { readonly late: string }>,
   program: string | undefined,
 ): readonly Arg[] => [
-  text`ETCD_NAME=${n.name}`,
+  text`ETCD_NAME=${memberName(n.name, o)}`,
   text`ETCD_DATA_DIR=${o.dataDir}`,
+  ...(o.walDir === undefined ? [] : [text`ETCD_WAL_DIR=${o.walDir}`]),
   text`ETCD_INITIAL_ADVERTISE_PEER_URLS=${peerUrl(n, o)}`,
   text`ETCD_INITIAL_CLUSTER=${cluster}`,
   text`ETCD_INITIAL_CLUSTER_STATE=${state}`,

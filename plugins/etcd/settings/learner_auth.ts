@@ -7,7 +7,7 @@
  */
 import { type Change, minorOf, type Observation, parseVersion, type Refusal, voters } from "quorate";
 import { ONE_AT_A_TIME } from "../restart_advice.ts";
-import type { EtcdOptions } from "../options.ts";
+import { type EtcdOptions, tlsFor } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
 import { inEffect, placeOf } from "./effective.ts";
 import { isOn } from "./sources.ts";
@@ -20,7 +20,7 @@ export function unreadableLearner(
   seen: Observation,
 ): Refusal | undefined {
   const start = startOf(change);
-  if (start?.how !== "join" || options.tls?.clientCertAuth === true) return undefined;
+  if (start?.how !== "join" || tlsFor(options, "clients")?.clientCertAuth === true) return undefined;
   const { name } = start.node;
   const version = parseVersion(seen.nodes[name]?.installed);
   const hasPasswords = Object.values(seen.nodes).some((f) => detailsOf(f).passwords !== undefined);

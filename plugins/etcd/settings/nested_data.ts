@@ -3,7 +3,7 @@
  * must hold all data of that member, and no other data:
  *
  * - Another etcd may run with a directory inside. It would lose its data, so the fence counts its process as the member's.
- * - A log elsewhere (`ETCD_WAL_DIR`) would stay behind, where the next member on that node would find it.
+ * - A log (`ETCD_WAL_DIR`) that `options.walDir` does not name would stay behind, where the next member on that node would find it.
  *
  * Both are refused before a change begins, not half-way.
  *
@@ -22,7 +22,7 @@ interface Flaw {
 }
 
 /** What a person should correct before a member has to go; undefined if its data directory is whole and its own. */
-export function flawOf(told: Told, { dataDir }: EtcdOptions): Flaw | undefined {
+export function flawOf(told: Told, { dataDir, walDir }: EtcdOptions): Flaw | undefined {
   const inner = told[NESTED];
   if (inner !== undefined) {
     return {
@@ -32,13 +32,13 @@ export function flawOf(told: Told, { dataDir }: EtcdOptions): Flaw | undefined {
       kind: "nestedData",
     };
   }
-  const own = `${dataDir}/member/wal`;
+  const own = walDir ?? `${dataDir}/member/wal`;
   const setting = inEffect(told, "ETCD_WAL_DIR");
   const log = setting?.value.replace(/\/+$/, "") ?? own;
   return log === own ? undefined : {
     what: `${setting?.name} keeps the log in ${log}, which is not ${own}`,
     now:
-      `stop etcd, move ${log} to ${own} if it is in use, remove the setting, and start etcd if it ran; do this ${ONE_AT_A_TIME}`,
+      `set options.walDir: ${log} in the config; or stop etcd, move ${log} to ${own} if it is in use, remove the setting, and start etcd if it ran; do this ${ONE_AT_A_TIME}`,
     kind: "logElsewhere",
   };
 }

@@ -5,7 +5,7 @@
  */
 import { type BackupCommands, sh } from "quorate";
 import { ownEndpoint } from "../etcdctl.ts";
-import { clientUrl, scheme } from "../options.ts";
+import { clientUrl, tlsFor } from "../options.ts";
 import type { Bound } from "../playbook.ts";
 import { clientText } from "./client.ts";
 
@@ -14,10 +14,10 @@ export const etcdBackup: BackupCommands<Bound> = {
   take: ({ options: { etcd: o }, member, node, dir, file }) =>
     sh`etcd_backup ${clientText(o, ownEndpoint(member, node, o) ?? clientUrl(node, o))} ${dir} ${file}`,
   verify({ options: { etcd: o }, dir, file }) {
-    const url = `${scheme(o)}://127.0.0.1:2379`;
+    const own = tlsFor(o, "clients"), url = `${own === undefined ? "http" : "https"}://127.0.0.1:2379`;
     // The snapshot has the cluster's users, and a client may be known only by its certificate.
-    const tls = o.tls === undefined ? [] : [`--cert-file=${o.tls.cert}`, `--key-file=${o.tls.key}`];
-    if (o.tls?.clientCertAuth) tls.push(`--trusted-ca-file=${o.tls.ca}`, "--client-cert-auth");
+    const tls = own === undefined ? [] : [`--cert-file=${own.cert}`, `--key-file=${own.key}`];
+    if (own?.clientCertAuth) tls.push(`--trusted-ca-file=${own.ca}`, "--client-cert-auth");
     return sh`etcd_verify ${clientText(o, url)} ${dir} ${file} ${[o.binary, url, ...tls]}`;
   },
 };

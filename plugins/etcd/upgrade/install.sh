@@ -268,7 +268,8 @@ etcd_check_data() (
 	*) echo "whether $node has keys of the v2 API is not known: its etcdutl cannot tell"; exit 0 ;;
 	esac
 	rm -rf -- "$copy"
-	needs=$(du -cm -- "$dir"/member/wal/*.wal "$dir"/member/snap/*.snap 2>/dev/null | tail -n 1) && needs=${needs%%[!0-9]*}
+	etcd_find_log "$dir"
+	needs=$(du -cm -- "$etcd_wal"/*.wal "$dir"/member/snap/*.snap 2>/dev/null | tail -n 1) && needs=${needs%%[!0-9]*}
 	free=$(stat -f -c '%a %S' -- "${copy%/*}/") && free=$((${free% *} * ${free#* } / 1048576)) || exit
 	[ "$free" -ge $((needs + 200)) ] || {
 		quorate_refuse "$node has $free MB free in ${copy%/*}/, and a copy of etcd's log, on which etcd 3.6 is checked, takes $needs MB" \
@@ -276,7 +277,7 @@ etcd_check_data() (
 		exit
 	}
 	trap 'rm -rf -- "$copy"' EXIT
-	mkdir -m 700 -- "$copy" "$copy/member" "$copy/member/snap" && cp -- "$dir"/member/wal/*.wal "$copy/member/" || exit
+	mkdir -m 700 -- "$copy" "$copy/member" "$copy/member/snap" && cp -- "$etcd_wal"/*.wal "$copy/member/" || exit
 	mkdir -- "$copy/member/wal" && mv -- "$copy"/member/*.wal "$copy/member/wal/" || exit
 	for file in "$dir"/member/snap/*.snap; do [ ! -e "$file" ] || cp -- "$file" "$copy/member/snap/" || exit; done
 	said=$(timeout 300 "$tool" check v2store --data-dir "$copy" 2>&1) && exit 0

@@ -49,6 +49,24 @@ Deno.test("etcd_disk_id reads a log that lies elsewhere, also where the data dir
   assert.equal(await there(), ids);
 });
 
+Deno.test("with options.walDir, the log inside the data counts only while it is marked to be moved", async () => {
+  const [[old], [bytes, ids]] = [logs["3.4.23, a member that joined"], logs["3.5.30, a member that joined"]];
+  await using host = new Host();
+  const read = async () =>
+    (await host.sh(
+      `${diskIdShell}\nquorate_log_dir=${host.path("wal")}\netcd_disk_id ${host.path("data")}\n`,
+    )).out;
+  host.write("wal/0000000000000001-0000000000000009.wal", hex(bytes));
+  assert.equal(await read(), ids.replace("\n", " blank\n"), "the log has outlived its database");
+  host.write("data/member/snap/db", "members");
+  host.write(segment, hex(old));
+  assert.equal(await read(), ids);
+  Deno.removeSync(host.path("wal"), { recursive: true });
+  assert.equal(await read(), "");
+  host.write("data/member/wal/.quorate-move", "");
+  assert.equal(await read(), logs["3.4.23, a member that joined"][1]);
+});
+
 const varint = (n: bigint): number[] => n < 128n ? [Number(n)] : [Number(n & 127n) | 128, ...varint(n >> 7n)];
 function frame(record: readonly number[]): number[] {
   const padding = (8 - (record.length % 8)) % 8;

@@ -1,0 +1,101 @@
+/**
+ * The options that `init --from` finds on each host of an etcd cluster, and how a config writes those that differ.
+ *
+ * @module
+ */
+import { commonOptions, type FoundHost, isPath, type Remark, type WrittenOptions } from "quorate";
+import { etcdOptions } from "../options_spec.ts";
+import { ONE_AT_A_TIME_BY_HAND } from "../restart_advice.ts";
+import type { Found } from "./discovery.ts";
+import type { Scheme } from "./tls.ts";
+
+/** A host, what runs there, and its URLs: those of the member list, or else those of its settings. */
+export interface Placed extends Pick<FoundHost, "name" | "member"> {
+  readonly etcd: Found | undefined;
+  readonly peer: Url | undefined;
+  readonly client: Url | undefined;
+}
+
+export interface Url {
+  readonly scheme: Scheme;
+  readonly host: string;
+  readonly port: number;
+}
+
+/** The options that every host has. Of a host that is down, only the ports are known. */
+export const ownOptions = ({ etcd, client, peer }: Placed): WrittenOptions => ({
+  unit: etcd?.unit,
+  dataDir: etcd?.dataDir,
+  envFile: etcd && envFileOf(etcd),
+  clientPort: client?.port,
+  peerPort: peer?.port,
+  user: etcd?.user,
+  binary: etcd?.binary,
+});
+
+/** Where there is no environment file, one of the unit's own name, for nodes that join. */
+const envFileOf = (etcd: Found): string =>
+  etcd.envFile ??
+    `/etc/default/${etcd.unit.replace(/\.service$/, "").replace(/[^A-Za-z0-9_.-]/g, "-") || "etcd"}`;
+
+/** Undefined if the log is in its usual place. */
+function logOf({ etcd }: Placed): string | undefined {
+  const wal = etcd?.settings.ETCD_WAL_DIR?.replace(/\/+$/, "");
+  return !wal || wal === `${etcd?.dataDir}/member/wal` ? undefined : wal;
+}
+
+const isSeparate = (log: string, { etcd }: Placed): boolean =>
+  isPath(log) && !`${log}/`.startsWith(`${etcd?.dataDir}/`) && !`${etcd?.dataDir}/`.startsWith(`${log}/`);
+
+/** Quorate renames the data and the log one after the other, so neither may contain the other. */
+export function unsupportedLog(host: Placed): readonly Remark[] {
+  const log = logOf(host);
+  return log === undefined || isSeparate(log, host) ? [] : [{
+    kind: "readOnly",
+    what: `the log of ${host.name}, ${log}, is not an absolute path beside its data directory`,
+    now:
+      `to allow changes, stop etcd, move the log to ${host.etcd?.dataDir}/member/wal, remove the setting, and start etcd, ${ONE_AT_A_TIME_BY_HAND}`,
+  }];
+}
+
+const DEFAULTS: WrittenOptions = {
+  clientPort: etcdOptions.clientPort.default,
+  peerPort: etcdOptions.peerPort.default,
+  user: etcdOptions.user.default,
+  binary: etcdOptions.binary.default,
+  memberName: "{node}",
+};
+const isName = new RegExp(etcdOptions.memberName.pattern);
+
+/** The common options without defaults, and the exceptions by host. */
+export function hostOptions(hosts: readonly Placed[]): ReturnType<typeof commonOptions> {
+  const walDir = (h: Placed): string | undefined => [logOf(h)].find((log) => log && isSeparate(log, h));
+  const memberName = ({ member }: Placed): string | undefined =>
+    member !== undefined && isName.test(member.name) &&
+      hosts.filter((h) => h.member?.name === member.name).length === 1
+      ? member.name
+      : undefined;
+  const common = (of: (h: Placed) => WrittenOptions) =>
+    commonOptions(hosts.map((h) => ({ name: h.name, options: of(h) })));
+  // Other nodes get the common value. That is wrong for a log that only some hosts have, and for a name without a pattern.
+  const allHaveLog = hosts.every((h) => h.etcd === undefined || walDir(h) !== undefined);
+  const pattern = common((h) => ({ memberName: memberName(h) })).options.memberName;
+  const hasPattern = String(pattern).includes("{node}");
+  const { options, nodeOptions } = common((h) => ({
+    ...ownOptions(h),
+    walDir: allHaveLog ? walDir(h) : undefined,
+  }));
+  const exceptions = hosts.map((h) => {
+    const [log, name] = [walDir(h), memberName(h)];
+    return [h.name, {
+      ...nodeOptions[h.name],
+      ...(allHaveLog || log === undefined ? {} : { walDir: log }),
+      ...(hasPattern || name === undefined || name === h.name ? {} : { memberName: name }),
+    }] as const;
+  });
+  const all = Object.entries({ ...options, ...(hasPattern ? { memberName: pattern } : {}) });
+  return {
+    options: Object.fromEntries(all.filter(([key, value]) => value !== DEFAULTS[key])),
+    nodeOptions: Object.fromEntries(exceptions.filter(([, own]) => Object.keys(own).length > 0)),
+  };
+}

@@ -1,0 +1,130 @@
+/**
+ * Turns TLS on in a running cluster, one member at a time. Each phase is ordinary drift, and follows from what the members run
+ * now, so any manager can continue it:
+ *
+ * 1. Each member gets its certificates, and serves https beside http on its client port. It can call peers over https from then on.
+ * 2. Once all members can, each gets an https peer URL.
+ * 3. With `plainClients: false`, and once all members serve https, each stops serving http.
+ *
+ * Two members stay connected while one of them can call the other, so a member that nobody can call still looks healthy. That is why
+ * a member first proves that it can call each member that has switched before it.
+ *
+ * @module
+ */
+import {
+  type Change,
+  type Changes,
+  given,
+  type Member,
+  memberOn,
+  node,
+  nothing,
+  type Notice,
+  type Observation,
+  type Refusal,
+  run,
+  sh,
+  step,
+} from "quorate";
+import { type EtcdOptions, isSelfSigned, tlsFor } from "../options.ts";
+import { startOf } from "../versions/rules.ts";
+import { inEffect } from "./effective.ts";
+import { isOn, type Told } from "./sources.ts";
+
+const isPlain = (url: string): boolean => url.startsWith("http:");
+const allPlain = (urls: readonly string[]): boolean => urls.length > 0 && urls.every(isPlain);
+const valueOn = (m: Member, { nodes }: Observation, key: string): string | undefined =>
+  inEffect(nodes[m.node ?? ""]?.settings ?? {}, key)?.value;
+
+/** The options for the next change. They are those of the config unless members still use http. */
+export function inTransition(o: EtcdOptions, seen: Observation | undefined): EtcdOptions {
+  if (o.tls === undefined || !o.configureMembers || seen?.state !== "held") return o;
+  const { members } = seen;
+  const plainPeers = tlsFor(o, "peers") ? members.filter((m) => allPlain(m.peerUrls)) : [];
+  const plainClients = tlsFor(o, "clients") ? members.filter((m) => allPlain(m.clientUrls)) : [];
+  if (plainPeers.length + plainClients.length === 0) return o;
+  const allCallTls = members.every((m) =>
+    m.health === "healthy" && valueOn(m, seen, "ETCD_PEER_CERT_FILE") &&
+    valueOn(m, seen, "ETCD_PEER_TRUSTED_CA_FILE")
+  );
+  const mayDrop = o.tls.plainClients === false &&
+    members.every((m) => valueOn(m, seen, "ETCD_LISTEN_CLIENT_URLS")?.includes("https:"));
+  // A node that joins starts with http while any member has it, and switches like the others.
+  const keeps = (plain: readonly Member[], isOver: boolean) => (name: string): boolean => {
+    const own = memberOn(seen, name);
+    return own === undefined ? plain.length > 0 : plain.includes(own) && (!isOver || own.role === "learner");
+  };
+  const keepsClients = keeps(plainClients, mayDrop);
+  return {
+    ...o,
+    transition: {
+      hasPlainPeerUrl: keeps(plainPeers, allCallTls),
+      // A member that has never started has no client URL yet.
+      hasPlainClients: (name) =>
+        memberOn(seen, name)?.clientUrls.length === 0 ? plainClients.length > 0 : keepsClients(name),
+    },
+  };
+}
+
+/** Checks a member's files and connections before the restart that depends on them. No steps unless TLS is being turned on. */
+export function provenTls(
+  { node: n, settings, peerUrl }: Changes["repairConfig"],
+  o: EtcdOptions,
+  seen: Observation,
+) {
+  const [clients, peers] = [tlsFor(o, "clients"), tlsFor(o, "peers")];
+  const usable = (use: string, ca: string, cert: string, key: string) =>
+    sh`etcd_tls_usable ${[o.unit, n.address, use, ca, cert, key]}`;
+  const checks = [];
+  if (clients !== undefined && "ETCD_CERT_FILE" in settings) {
+    const { ca, cert, key, clientCert = cert, clientKey = key } = clients;
+    checks.push(usable("server", ca, cert, key));
+    if (clients.clientCertAuth) checks.push(usable("client", ca, clientCert, clientKey));
+  }
+  if (peers !== undefined && ("ETCD_PEER_CERT_FILE" in settings || peerUrl !== undefined)) {
+    const { peerCa = peers.ca, peerCert = peers.cert, peerKey = peers.key } = peers;
+    const switched = seen.members.flatMap((m) =>
+      m.node === n.name ? [] : m.peerUrls.filter((u) => !isPlain(u))
+    );
+    checks.push(usable("peer", peerCa, peerCert, peerKey));
+    if (switched.length > 0) checks.push(sh`etcd_tls_calls ${[peerCa, peerCert, peerKey, ...switched]}`);
+  }
+  return given(o.transition !== undefined && checks.length > 0 && checks, (all) => [
+    step(`check-tls:${n.name}`, run(all.reduce((before, one) => sh`${before} && ${one}`)), {
+      title: `check the certificates of ${n.name}, and its TLS connections to the other members`,
+      on: node(n),
+      effect: nothing,
+      idempotent: true,
+    }),
+  ]);
+}
+
+/** A member with a peer CA can neither call nor accept a peer that signs its own certificate, so they cannot switch one by one. */
+export function besideSelfSigned(o: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
+  const writes = startOf(change)?.how === "join" || (change.case === "repairConfig" && !change.latchOnly);
+  if (!writes || tlsFor(o, "peers") === undefined) return undefined;
+  const found = seen.members.find((m) =>
+    !allPlain(m.peerUrls) && isOn(valueOn(m, seen, "ETCD_PEER_AUTO_TLS")) &&
+    !valueOn(m, seen, "ETCD_PEER_CERT_FILE")
+  );
+  return found?.node === undefined ? undefined : {
+    rule: "node",
+    evidence: `${found.node} signs its own peer certificate, and a member with a peer CA would reject it`,
+    unblock: `first move the peers to http: set options.tls.only: clients, ${
+      isSelfSigned(o, "clients") ? "set options.autoTls: clients" : "remove options.autoTls"
+    }, and run \`quorate apply\`. Then remove options.tls.only`,
+    reason: { kind: "unsupported", what: "certificate", node: found.node },
+  };
+}
+
+/** Reminds of the last phase, unless the config has decided. */
+export function plainClientsNotice(o: EtcdOptions, told: Told | undefined): readonly Notice[] {
+  const tls = tlsFor(o, "clients");
+  const urls = inEffect(told ?? {}, "ETCD_LISTEN_CLIENT_URLS")?.value.split(",") ?? [];
+  const hasBoth = urls.some((url) => isPlain(url) && urls.includes(url.replace("http:", "https:")));
+  return tls === undefined || tls.plainClients !== undefined || !hasBoth ? [] : [{
+    code: "certificate",
+    text:
+      "etcd still serves clients without TLS; once all clients use https, set options.tls.plainClients: false",
+  }];
+}

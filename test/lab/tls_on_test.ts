@@ -1,0 +1,82 @@
+/** Turns TLS on in running etcd clusters, under a writer. */
+import assert from "node:assert/strict";
+import { parse, stringify } from "yaml";
+import type { EtcdVersion } from "../../lab/mod.ts";
+import { exits, THREE } from "./certs_kit.ts";
+import { Site } from "./kit.ts";
+import { scope } from "./scope.ts";
+import { Writer } from "./writer_kit.ts";
+
+const DIR = "/etc/etcd/pki";
+const files = { ca: `${DIR}/ca.crt`, cert: `${DIR}/server.crt`, key: `${DIR}/server.key` };
+const tls = { ...files, issue: { ca: "pki" } };
+
+async function cluster(etcd: EtcdVersion, first: object) {
+  const site = await Site.up("tlson", { hosts: 3, etcd });
+  const config = await site.config(THREE, { options: first });
+  const ctl = (host: string, scheme: string, line: string) =>
+    site.lab.on(
+      host,
+      `etcdctl --endpoints=${site.url(host).replace("http", scheme)} --command-timeout=3s --dial-timeout=3s ${
+        scheme === "https" ? `--cacert=${files.ca} --cert=${files.cert} --key=${files.key}` : ""
+      } ${line}`,
+    );
+  return {
+    site,
+    ctl,
+    apply(options: object, code = 0) {
+      const all = parse(Deno.readTextFileSync(config));
+      all.services.metadata.options = options;
+      Deno.writeTextFileSync(config, stringify(all));
+      return exits(site, config, code, "apply");
+    },
+    run: (line: string) => exits(site, config, 0, line),
+    /** Of each member: the schemes of its peer URL and of its client URL. */
+    schemes: async () =>
+      (await ctl("n1", "https", "member list")).stdout.trim().split("\n").map((l) =>
+        l.match(/https?/g)?.join(" ")
+      ),
+    [Symbol.asyncDispose]: () => site.lab.down(),
+  };
+}
+
+for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {
+  Deno.test(`a plaintext etcd ${version} moves to TLS under a writer`, async () => {
+    await using c = await cluster(version, {});
+    await c.run("apply");
+    await c.run(`ca init ${c.site.lab.dir}/pki`);
+    await using writer = new Writer(c.site);
+
+    // Without certificates nothing is restarted.
+    const started = () =>
+      Promise.all(THREE.map((h) => c.site.lab.must(h, "systemctl show -p InvocationID etcd")));
+    const before = await started();
+    assert.match((await c.apply({ tls: files }, 1)).err, /there is no \/etc\/etcd\/pki\/ca.crt/);
+    assert.deepEqual(await started(), before);
+
+    await c.apply({ tls });
+    assert.deepEqual(await c.schemes(), THREE.map(() => "https http"));
+    assert.match((await c.run("status")).out, /still serves clients without TLS/);
+    await writer.judged("n2");
+
+    await c.apply({ tls: { ...tls, plainClients: false } });
+    assert.deepEqual(await c.schemes(), THREE.map(() => "https https"));
+    for (const host of THREE) {
+      assert.notEqual((await c.ctl(host, "http", "get a")).code, 0, `${host} still serves http`);
+      assert.match((await c.ctl(host, "https", "get --prefix --limit 1 writer/")).stdout, /writer/);
+    }
+  });
+}
+
+for (const version of scope<EtcdVersion>([], ["3.5"])) {
+  Deno.test(`an etcd ${version} that signs its own certificates gets some from a CA`, async () => {
+    await using c = await cluster(version, { autoTls: "both" });
+    await c.run("apply");
+    await c.run(`ca init ${c.site.lab.dir}/pki`);
+    assert.match((await c.apply({ autoTls: "both", tls }, 3)).err, /first move the peers to http/);
+    await c.apply({ autoTls: "clients", tls: { ...tls, only: "clients" } });
+    assert.deepEqual(await c.schemes(), THREE.map(() => "http https"));
+    await c.apply({ tls });
+    assert.deepEqual(await c.schemes(), THREE.map(() => "https https"));
+  });
+}

@@ -47,7 +47,7 @@ function forbidsJoin(
   nodes: readonly HostNode[],
   seen: Observation,
 ): Refusal | undefined {
-  const inventories = inventoriesIn(run.target, seen), outdated = outdatedIn(run, c, inventories);
+  const inventories = inventoriesIn(run, seen), outdated = outdatedIn(run, c, inventories);
   return nodes.flatMap((node): readonly Refusal[] => {
     const on = inventories.find((one) => one.node.name === node.name) ?? readInventory(node, "");
     const flaw = flawOf(c, on, run.outside.clock.wall()) ??
@@ -85,7 +85,7 @@ function besideExpired(
   consequence: string,
   only?: string,
 ): Refusal | undefined {
-  const expired = inventoriesIn(run.target, seen).find((one) =>
+  const expired = inventoriesIn(run, seen).find((one) =>
     one.running && (only ?? one.node.name) === one.node.name &&
     Math.min(filesEnd(c, one), loadedUntil(c, one)) <= run.outside.clock.wall()
   )?.node.name;

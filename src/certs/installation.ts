@@ -9,7 +9,7 @@ import { type Command, sh } from "../playbook/command.ts";
 import { type Certificate, endOf, isIssuedBy, pemOf, rootsOf, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
 import { identityOf } from "./identity.ts";
-import { loadedUntil, rotationLine } from "./inventory.ts";
+import { loadedUntil, pathOn, rotationLine } from "./inventory.ts";
 import { hasLoaded, type NodeWork, type Renewal, renewalTime, rotationOf, type Situation } from "./work.ts";
 
 /** The offset of a node's clock is measured over the network. */
@@ -32,7 +32,8 @@ export async function issueFor(
   const identity = identityOf(s, on, leaf);
   const chain = await signer.certify(
     { identity, lifetimeMs: s.issue.lifetime, nowMs: wall() },
-    (subject) => run(sh`certs_request ${leaf.key} ${identity.keyType} ${subject} ${identity.names.join()}`),
+    (subject) =>
+      run(sh`certs_request ${pathOn(on, leaf.key)} ${identity.keyType} ${subject} ${identity.names.join()}`),
   );
   const nowMs = wall();
   const own = bundles.find(({ path }) => path === leaf.ca)?.cas ?? on.files.get(leaf.ca) ?? [];
@@ -72,20 +73,21 @@ export async function issueFor(
 /** The command that replaces the files. It must follow `withFiles`. */
 export function installCommand(s: Situation, work: NodeWork, issued: readonly Issued[]): Command {
   const { certificates: c, service } = s, { on, bundles } = work;
+  const own = on.own?.certificates ?? c;
   const staged = [
     ...bundles.map(({ path, cas }) =>
-      sh`certs_stage ${path} 644 ${pemOf(cas.length > 0 ? cas : caOf(issued))}`
+      sh`certs_stage ${pathOn(on, path)} 644 ${pemOf(cas.length > 0 ? cas : caOf(issued))}`
     ),
     ...issued.flatMap(({ leaf: { cert, key }, chain }) => [
-      sh`certs_stage ${cert} ${cert === key ? 600 : 644} ${
+      sh`certs_stage ${pathOn(on, cert)} ${cert === key ? 600 : 644} ${
         pemOf(chain.filter((one, at) => at === 0 || !isIssuedBy(one, one)))
       }`,
-      ...cert === key || on.keys.has(key) ? [] : [sh`certs_stage ${key} 600`],
+      ...cert === key || on.keys.has(key) ? [] : [sh`certs_stage ${pathOn(on, key)} 600`],
     ]),
   ];
   const rotation = rotationOf(s);
   const begin = inTurn([
-    sh`certs_begin ${c.user}`,
+    sh`certs_begin ${own.user}`,
     ...rotation ? [sh`quorate_mark ${service} certificates-rotation ${rotationLine(rotation)}`] : [],
     ...staged,
   ]);
@@ -94,9 +96,9 @@ export function installCommand(s: Situation, work: NodeWork, issued: readonly Is
   // A stopped member may have been started since the check.
   if (!on.running) return sh`${begin} && certs_commit ${on.files.size === 0 ? [] : pending} && certs_tidy`;
   if (!c.reloads || bundles.length > 0) return sh`${begin} && certs_commit ${pending}`;
-  const noted = inTurn(c.ports.map(({ port }) => sh`certs_note_port ${endpointOf(on.node, port)}`));
+  const noted = inTurn(own.ports.map(({ port }) => sh`certs_note_port ${endpointOf(on.node, port)}`));
   return sh`${begin} && ${noted} && { certs_commit && ${
-    proofOf(c, on.node)
+    proofOf(own, on.node)
   } || certs_take_back; } && certs_tidy`;
 }
 

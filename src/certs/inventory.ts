@@ -8,6 +8,8 @@ import type { Target } from "../model/observation.ts";
 import type { Certificates, Leaf } from "../playbook/capabilities/certificates.ts";
 import { CERTIFICATES, filesOf } from "../playbook/certificates.ts";
 import { type Certificate, certificatesIn, endOf, pathOf, rootsOf } from "./certificate.ts";
+import type { Service } from "../playbook/plugin.ts";
+import { type OwnFiles, ownFiles } from "./node_paths.ts";
 
 export const PHASES = ["trust", "reissue", "drop"] as const;
 export type Phase = typeof PHASES[number];
@@ -24,7 +26,7 @@ export interface Inventory {
   readonly node: HostNode;
   /** A process runs, and it is not a package's default that belongs to no cluster. */
   readonly running: boolean;
-  /** By path. */
+  /** By the path that the common options name; see `node_paths.ts`. */
   readonly files: ReadonlyMap<string, readonly Certificate[]>;
   /** The paths that hold a private key. */
   readonly keys: ReadonlySet<string>;
@@ -35,6 +37,8 @@ export interface Inventory {
   /** When new files were last taken back. */
   readonly failedMs: number | undefined;
   readonly rotation: Rotation | undefined;
+  /** Set if the options differ between nodes. */
+  readonly own?: OwnFiles;
 }
 
 export function readInventory(node: HostNode, output: string): Inventory {
@@ -94,12 +98,33 @@ export function flawOf(c: Certificates, on: Inventory, nowMs: number): string | 
 export const rotationLine = ({ phase, to, from }: Rotation): string =>
   `rotation=${[phase, to, ...from].join(" ")}`;
 
+function byCommonPaths(found: Inventory, own: OwnFiles | undefined): Inventory {
+  if (own === undefined) return found;
+  const paths = [...own.paths];
+  return {
+    ...found,
+    own,
+    files: new Map(
+      paths.flatMap(([common, real]) =>
+        [...found.files].filter(([path]) => path === real).map(([, file]) => [common, file] as const)
+      ),
+    ),
+    keys: new Set(paths.flatMap(([common, real]) => found.keys.has(real) ? common : [])),
+  };
+}
+
+/** The path of a file on this node. */
+export const pathOn = ({ own }: Inventory, path: string): string => own?.paths.get(path) ?? path;
+
 /** The rules ask several times for each check. */
 const read = new WeakMap<NodeFacts, Inventory>();
 
 /** The inventories of the nodes that run the service or may have to, those that run it first. */
 export function inventoriesIn(
-  { nodes, desired, spares = [] }: Target,
+  { service, target: { nodes, desired, spares = [] } }: {
+    readonly service: Service;
+    readonly target: Target;
+  },
   seen: { readonly nodes: Readonly<Record<string, NodeFacts>> },
 ): readonly Inventory[] {
   const wanted = new Set([...desired, ...spares].map(({ name }) => name));
@@ -108,7 +133,10 @@ export function inventoriesIn(
     // Without root rights, a key would seem to be missing.
     if (facts === undefined || output === undefined || facts.notRoot) return [];
     const one = read.get(facts) ??
-      { ...readInventory(node, output), ...facts.data.state === "pristine" && { running: false } };
+      {
+        ...byCommonPaths(readInventory(node, output), ownFiles(service, node)),
+        ...facts.data.state === "pristine" && { running: false },
+      };
     read.set(facts, one);
     // A node that is to be removed may still be needed for the quorum.
     return (wanted.has(node.name) || (one.running && one.keys.size > 0)) ? [one] : [];

@@ -9,7 +9,7 @@ import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
 import { columns, type Line, type Span } from "../report/lines.ts";
 import { type Certificate, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
-import { inventoriesIn, loadedUntil } from "./inventory.ts";
+import { inventoriesIn, loadedUntil, pathOn } from "./inventory.ts";
 import { type Progress, progressOf } from "./rotation.ts";
 import { type CertificateRun, managedOf, situationOf } from "./situation.ts";
 import { renewalTime, warningsOf, workOf, workText } from "./work.ts";
@@ -46,7 +46,7 @@ export interface Listing {
 
 export function listingOf(run: CertificateRun, seen: Observation): Listing {
   const { service: { name, certificates: c }, target } = run;
-  const inventories = inventoriesIn(target, seen), nowMs = run.outside.clock.wall();
+  const inventories = inventoriesIn(run, seen), nowMs = run.outside.clock.wall();
   const managed = managedOf(run);
   const about = (one: Certificate | undefined, isLeaf: boolean) =>
     one === undefined ? { state: "missing" as const } : {
@@ -61,17 +61,25 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
   const listing: Listing = {
     name,
     managed: managed !== undefined,
-    certificates: c === undefined ? [] : inventories.flatMap(({ node: { name: node }, files }) => [
-      ...bundlesOf(c).flatMap((path) =>
-        (files.get(path) ?? [undefined]).map((ca): Listed => ({ node, path, use: "ca", ...about(ca, false) }))
-      ),
-      ...leavesOf(c).map(({ cert, use }) => ({
-        node,
-        path: cert,
-        use,
-        ...about(files.get(cert)?.[0], true),
-      })),
-    ]),
+    certificates: c === undefined ? [] : inventories.flatMap((on) => {
+      const { node: { name: node }, files } = on;
+      return [
+        ...bundlesOf(c).flatMap((path) =>
+          (files.get(path) ?? [undefined]).map((ca): Listed => ({
+            node,
+            path,
+            use: "ca",
+            ...about(ca, false),
+          }))
+        ),
+        ...leavesOf(c).map(({ cert, use }) => ({
+          node,
+          path: cert,
+          use,
+          ...about(files.get(cert)?.[0], true),
+        })),
+      ].map((one) => ({ ...one, path: pathOn(on, one.path) }));
+    }),
     unread: [...target.desired, ...target.spares ?? []].map((n) => n.name).filter((one) =>
       !inventories.some(({ node }) => node.name === one)
     ),

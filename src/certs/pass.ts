@@ -29,6 +29,7 @@ import { inventoriesIn, type Inventory, type Phase, rotationLine, runsExpired } 
 import { allow } from "./rotation.ts";
 import { type CertificateRun, type Managed, observe, situationOf, viewWithFiles } from "./situation.ts";
 import { isUrgent, type NodeWork, type Situation, workOf } from "./work.ts";
+import { placedOn } from "../playbook/placement.ts";
 
 const STEP_MS = 120_000;
 /** How long a restarted member is waited for, before the next one is judged. */
@@ -145,7 +146,7 @@ class Pass {
   }
 
   #inventories(seen: Observation): readonly Inventory[] {
-    return inventoriesIn(this.run.target, seen).filter(({ node }) => this.locked.has(node.name));
+    return inventoriesIn(this.run, seen).filter(({ node }) => this.locked.has(node.name));
   }
 
   #missed({ inventories }: Situation, seen: Observation): readonly Refusal[] {
@@ -202,7 +203,7 @@ class Pass {
         title: `install ${files.join(", ")} on ${node.name}`,
         on: node.name,
         run: () =>
-          this.#on(node, sh`${this.#files} && ${installCommand(s, work, issued)}`, {
+          this.#on(node, sh`${this.#filesOn(node)} && ${installCommand(s, work, issued)}`, {
             step: "install",
             effect: configures(node, "unchanged"),
           }),
@@ -261,8 +262,8 @@ class Pass {
         const ends = await Promise.allSettled(nodes.map((node) =>
           this.#on(
             node,
-            sh`${this.#files} && { ( ${
-              this.certificates.restart(node)
+            sh`${this.#filesOn(node)} && { ( ${
+              (placedOn(this.run.service, node).certificates ?? this.certificates).restart(node)
             } ) || certs_still_starting; } && certs_loaded`,
             { step: "restart", effect: restarts(node, { elects: true }) },
           )
@@ -273,8 +274,9 @@ class Pass {
     }]);
   }
 
-  get #files(): Command {
-    return withFiles(this.certificates, this.run.service.name, this.run.service.unit);
+  #filesOn(node: HostNode): Command {
+    const { certificates = this.certificates, name, unit } = placedOn(this.run.service, node);
+    return withFiles(certificates, name, unit);
   }
 
   /** Runs steps with the same events as the engine's, so that terminal, journal and alerts show them. Returns whether all have succeeded. */

@@ -9,10 +9,12 @@ import type { ServiceRun } from "../engine/outside.ts";
 import { memberText, type Observation } from "../model/observation.ts";
 import type { Certificates, Issue } from "../playbook/capabilities/certificates.ts";
 import { certificateTask } from "../playbook/certificates.ts";
-import { bindTask } from "../playbook/task.ts";
+import { bindTask, type ServiceTask } from "../playbook/task.ts";
 import type { Inventory, Phase } from "./inventory.ts";
 import { type Authority, authorityOf, signerOf } from "./signer.ts";
 import type { Situation } from "./work.ts";
+import type { HostNode } from "../model/node.ts";
+import { placedOn } from "../playbook/placement.ts";
 
 /** What an operator asks of one run. */
 export interface CertificateRequest {
@@ -58,8 +60,11 @@ export const situationOf = (
 
 /** A view of all nodes, with their PEM files. It works without a signer, too. */
 export function viewWithFiles(run: ServiceRun, certificates: Certificates): View {
-  const { name, unit } = run.service;
-  const tasks = [bindTask(certificateTask(certificates, name, unit), { service: name, options: undefined })];
+  const taskOn = (node?: HostNode): ServiceTask => {
+    const { certificates: own = certificates, name, unit } = placedOn(run.service, node);
+    return bindTask(certificateTask(own, name, unit), { service: name, options: undefined });
+  };
+  const tasks = [{ ...taskOn(), check: (node: HostNode) => taskOn(node).check?.(node) }];
   return viewOf({ ...run, service: { ...run.service, tasks } }, answerOn(run));
 }
 

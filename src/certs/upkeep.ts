@@ -47,7 +47,7 @@ class Upkeep {
     const first = isRequested ? undefined : await this.#loop(true);
     if (first !== undefined) return this.#ended(first);
     const inventories = isRequested
-      ? inventoriesIn(run.target, await observe(run, certificates))
+      ? inventoriesIn(run, await observe(run, certificates))
       : this.#inventories();
     const trouble = held.unwritten ?? await run.outside.store.trouble();
     const reached = inventories.map(({ node }) => node.name);
@@ -105,7 +105,7 @@ class Upkeep {
   }
 
   #inventories() {
-    return inventoriesIn(this.run.target, { nodes: this.#nodes });
+    return inventoriesIn(this.run, { nodes: this.#nodes });
   }
 
   #isDue(): boolean {

@@ -18,7 +18,7 @@ import {
   rootsOf,
   timeText,
 } from "./certificate.ts";
-import { type Inventory, issuersOf, loadedUntil, PHASES, type Rotation } from "./inventory.ts";
+import { type Inventory, issuersOf, loadedUntil, pathOn, PHASES, type Rotation } from "./inventory.ts";
 import type { Authority } from "./signer.ts";
 
 /** New files that were taken back are not tried again for this long, unless the old ones have expired. */
@@ -281,7 +281,7 @@ export const warningsOf = ({ signer, nowMs, service }: Situation): readonly Refu
 
 /** One line for each file that would be written. */
 export const workText = ({ nodes }: Work): readonly string[] =>
-  nodes.flatMap(({ on: { node }, bundles, renewals }) => [
-    ...bundles.map(({ path, why }) => `write ${path} on ${node.name}: ${why}`),
-    ...renewals.map(({ leaf, why }) => `issue ${leaf.cert} on ${node.name}: ${why}`),
+  nodes.flatMap(({ on, bundles, renewals }) => [
+    ...bundles.map(({ path, why }) => `write ${pathOn(on, path)} on ${on.node.name}: ${why}`),
+    ...renewals.map(({ leaf, why }) => `issue ${pathOn(on, leaf.cert)} on ${on.node.name}: ${why}`),
   ]);

@@ -61,13 +61,16 @@ function read(
   const extra = extraOf(hosts);
   const env = { ...tls.env, ...extra.env };
   const { options: common, nodeOptions } = hostOptions(hosts);
-  const differs = driftOf(hosts, (h) => optionsOf(ownOptions(h), tls, env));
+  const differs = driftOf(hosts, (h) => optionsOf(ownOptions(h), tls.on(h.name), tls, env));
   const options = tls.ways.map((way): WrittenOptions => ({
     ...common,
     ...(Object.keys(env).length === 0 ? {} : { env }),
-    ...way,
+    ...way.options,
     ...(differs.length === 0 ? {} : { configureMembers: false }),
   }));
+  const exceptions = tls.ways.map((way) =>
+    Object.fromEntries(hosts.map(({ name }) => [name, { ...nodeOptions[name], ...way.nodeOptions[name] }]))
+  );
   const remarks = [
     ...same.remarks,
     ...tls.remarks,
@@ -76,7 +79,7 @@ function read(
     ...repairNotes(running, wishes.ctlEnv !== undefined || first.ctlEnv !== undefined),
     ...differs,
   ];
-  return { addresses, options, nodeOptions: options.map(() => nodeOptions), remarks, ...peersOf(hosts) };
+  return { addresses, options, nodeOptions: exceptions, remarks, ...peersOf(hosts) };
 }
 
 const noEtcdctl = (host: string): Remark => ({
@@ -216,7 +219,8 @@ function notesOf(hosts: readonly Running[]): readonly Remark[] {
 /** The options as the plugin will read them. */
 const optionsOf = (
   told: WrittenOptions,
-  tls: Tls,
+  tls: EtcdOptions["tls"],
+  { autoTls }: Tls,
   env: Readonly<Record<string, string>>,
 ): EtcdOptions => ({
   unit: String(told.unit),
@@ -228,8 +232,8 @@ const optionsOf = (
   binary: "",
   configureMembers: true,
   env,
-  ...(tls.autoTls === undefined ? {} : { autoTls: tls.autoTls }),
-  ...(tls.options === undefined ? {} : { tls: tls.options }),
+  ...(autoTls === undefined ? {} : { autoTls }),
+  ...(tls === undefined ? {} : { tls }),
 });
 
 /** What Quorate would change on members with these options: such members are left as they are. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isPath, type Remark, type Wishes, type WrittenOptions } from "quorate";
+import { commonOptions, isPath, type Remark, type Wishes, type WrittenOptions } from "quorate";
 import { ONE_AT_A_TIME_BY_HAND } from "../restart_advice.ts";
 import { isOn } from "../settings/sources.ts";
 import type { Running } from "./discovery.ts";
@@ -12,13 +12,13 @@ import type { EtcdTls } from "../options.ts";
 export type Scheme = "http" | "https";
 
 export interface Tls {
-  /** Undefined without TLS, or where it cannot be said. */
-  readonly options: Omit<EtcdTls, "issue"> | undefined;
+  /** `options.tls` of a host; undefined without TLS. */
+  on(host: string): Omit<EtcdTls, "issue"> | undefined;
   readonly autoTls?: string | undefined;
   /** Where clients need a certificate because a CA is set, and not because of a switch: what says the same of nodes that join. */
   readonly env: Readonly<Record<string, string>>;
   /** `tls` and `ctlEnv` of the options; which credentials etcdctl may show can only be tried. */
-  readonly ways: readonly WrittenOptions[];
+  readonly ways: readonly ReturnType<typeof commonOptions>[];
   readonly remarks: readonly Remark[];
 }
 
@@ -53,43 +53,24 @@ export function tlsOf(
   const auto = autoTls === undefined ? {} : { autoTls };
   if (only === undefined) {
     return {
-      options: undefined,
+      on: () => undefined,
       autoTls,
       env: {},
-      ways: [{}, ...withEnv].map((way) => ({ ...auto, ...way })),
+      ways: [{}, ...withEnv].map((way) => ({ options: { ...auto, ...way }, nodeOptions: {} })),
       remarks: [],
     };
   }
   const settings = running.map((h) => h.etcd.settings);
-  const of = (key: keyof typeof FILES) =>
-    settings.map((s) => isPath(s[FILES[key]]) ? s[FILES[key]] : undefined);
-  const remarks: Remark[] = [];
-  const linked = new Set<string>();
-  /** One path for all; where hosts have names of their own, one that a link on each of them can have. */
-  const path = (key: keyof typeof FILES, values = of(key)): string | undefined => {
-    const [first] = values;
-    if (first === undefined || values.includes(undefined)) return undefined;
-    if (same(values) !== undefined) return first;
-    const one = commonName(values.flatMap((v) => v ?? []), key);
-    if (!linked.has(one)) {
-      linked.add(one);
-      const links = running.map(({ name, etcd }) => `on ${name}: ln -s ${etcd.settings[FILES[key]]} ${one}`);
-      remarks.push({
-        kind: "note",
-        what: `the path in ${
-          FILES[key]
-        } differs between hosts, and options.tls needs one path for all: ${one}`,
-        now: `create a link with that path on each host (${
-          links.join("; ")
-        }); nodes that join need a file there`,
-      });
-    }
-    return one;
+  /** The path on each host, if all have one. */
+  const path = (key: keyof typeof FILES): readonly string[] | undefined => {
+    const paths = settings.map((s) => s[FILES[key]]);
+    return paths.every(isPath) ? paths : undefined;
   };
   const [cert, key] = only === "peers" ? [path("peerCert"), path("peerKey")] : [path("cert"), path("key")];
-  const clientCa = only === "peers" ? undefined : path("ca"),
-    peerCa = only === "clients" ? undefined : path("peerCa");
-  const ca = clientCa ?? peerCa ?? wishes["tls.ca"];
+  const clientCa = only === "peers" ? undefined : path("ca");
+  const peerCa = only === "clients" ? undefined : path("peerCa");
+  const named = wishes["tls.ca"],
+    ca = clientCa ?? peerCa ?? (named === undefined ? undefined : running.map(() => named));
   if (cert === undefined || key === undefined || ca === undefined) {
     const remark: Remark = cert === undefined || key === undefined
       ? {
@@ -102,56 +83,52 @@ export function tlsOf(
         what: "the settings do not name the CA that signed the certificates",
         now: "put the CA at one path on all hosts, and name it: --option tls.ca=/PATH",
       };
-    return { options: undefined, env: {}, ways: [{}], remarks: [remark] };
+    return { on: () => undefined, env: {}, ways: [], remarks: [remark] };
   }
   const [peerCert, peerKey] = only === "both" ? [path("peerCert"), path("peerKey")] : [];
   const peerAuth = settings.some((s) => isOn(s.ETCD_PEER_CLIENT_CERT_AUTH));
   const clientAuth = only === "peers" ? peerAuth : settings.some((s) => isOn(s.ETCD_CLIENT_CERT_AUTH));
-  const options: Omit<EtcdTls, "issue"> = {
-    ca,
-    cert,
-    key,
-    ...(peerCa === undefined || peerCa === ca ? {} : { peerCa }),
-    ...(peerCert === undefined || peerKey === undefined || peerCert === cert ? {} : { peerCert, peerKey }),
+  const differs = (a: readonly string[] | undefined, b: readonly string[]) =>
+    a?.some((one, at) => one !== b[at]);
+  const optionsAt = (at: number): Omit<EtcdTls, "issue"> => ({
+    ca: ca[at] ?? "",
+    cert: cert[at] ?? "",
+    key: key[at] ?? "",
+    ...(differs(peerCa, ca) ? { peerCa: peerCa?.[at] ?? "" } : {}),
+    ...(differs(peerCert, cert) && peerKey
+      ? { peerCert: peerCert?.[at] ?? "", peerKey: peerKey[at] ?? "" }
+      : {}),
     clientCertAuth: clientAuth,
     ...(peerAuth === clientAuth || only === "clients" ? {} : { peerClientCertAuth: peerAuth }),
     ...(only === "both" ? {} : { only }),
-  };
-  const { clientCertAuth, ...rest } = options;
-  const written = { ...rest, ...(clientCertAuth ? {} : { clientCertAuth }) };
-  const { peerCert: asPeer, peerKey: asPeerKey } = options;
+  });
+  const way = (more: WrittenOptions, asPeer = false) =>
+    commonOptions(running.map(({ name }, at) => {
+      const { clientCertAuth, ...tls } = optionsAt(at);
+      const client = asPeer ? { clientCert: tls.peerCert, clientKey: tls.peerKey } : {};
+      return {
+        name,
+        options: {
+          ...auto,
+          ...more,
+          tls: { ...tls, ...(clientCertAuth ? {} : { clientCertAuth }), ...client },
+        },
+      };
+    }));
+  const trusted = clientAuth ? undefined : same(clientCa ?? []);
   return {
-    options,
+    on: (host) => optionsAt(running.findIndex(({ name }) => name === host)),
     autoTls,
-    env: clientAuth || clientCa === undefined ? {} : { ETCD_TRUSTED_CA_FILE: clientCa },
+    env: trusted === undefined ? {} : { ETCD_TRUSTED_CA_FILE: trusted },
+    // A server's certificate may not be for clients; a peer's is for both, as peers connect with it.
     ways: [
-      // A server's certificate may not be for clients; a peer's is for both, as peers connect with it.
-      { tls: written },
-      ...(asPeer === undefined || asPeerKey === undefined
-        ? []
-        : [{ tls: { ...written, clientCert: asPeer, clientKey: asPeerKey } }]),
-      ...withEnv.map((one) => ({ ...one, tls: written })),
-    ].map((way) => ({ ...auto, ...way })),
-    remarks,
+      way({}),
+      ...(optionsAt(0).peerCert === undefined ? [] : [way({}, true)]),
+      ...withEnv.map((one) => way(one)),
+    ],
+    remarks: [],
   };
 }
 
 const same = (values: readonly (string | undefined)[]): string | undefined =>
   new Set(values).size === 1 ? values[0] : undefined;
-
-/** `/pki/member-n1.pem` and `/pki/member-n2.pem`: `/pki/member-n.pem`. */
-function commonName(paths: readonly string[], key: string): string {
-  const [first = "", ...others] = paths;
-  const shared = (length: number, of: (p: string, n: number) => string) => {
-    let n = 0;
-    while (n < length && others.every((o) => of(o, n + 1) === of(first, n + 1))) n++;
-    return n;
-  };
-  const begin = first.slice(0, shared(first.length, (p, n) => p.slice(0, n)));
-  const end = first.slice(first.length - shared(first.length - begin.length, (p, n) => p.slice(-n)));
-  const folder = begin.slice(0, begin.lastIndexOf("/") + 1);
-  const name = begin.slice(folder.length).replace(/[-_.]+$/, "");
-  const extension = /^[-_.][A-Za-z0-9._-]+$/.test(end) ? end : ".pem";
-  if (name !== "" && folder.startsWith("/")) return `${folder}${name}${extension}`;
-  return `${folder.startsWith("/") && folder !== "/" ? folder : "/etc/etcd/"}${key}${extension}`;
-}

@@ -148,7 +148,7 @@ async function client(
     const { signer, inventories, nowMs } = situationOf(
       run,
       managed,
-      inventoriesIn(run.target, await observe(run, managed)),
+      inventoriesIn(run, await observe(run, managed)),
     );
     const { key, chain } = await (await import("../../certs/issuance.ts")).issueWithKey(signer, {
       identity: { subject: name, names: [], serves: false, keyType: "ec" },

@@ -12,5 +12,4 @@ prepare: |
     cp "/etc/etcd/tls/${of%:*}.crt" "${of#*:}-@NAME@.pem" && cp "/etc/etcd/tls/${of%:*}.key" "${of#*:}-@NAME@-key.pem"
   done
   chown etcd:etcd * && chmod 700 *
-noted: |
-  cd /etc/ssl/etcd/ssl && ln -s member-@NAME@.pem member-n.pem && ln -s member-@NAME@-key.pem member-n-key.pem
+first: [configures, latches]

@@ -1,0 +1,29 @@
+/**
+ * Certificate files whose paths differ between nodes. All decisions compare the nodes' files by the paths of the common options.
+ * Only commands and listings use a node's own paths.
+ *
+ * @module
+ */
+import type { HostNode } from "../model/node.ts";
+import type { Certificates } from "../playbook/capabilities/certificates.ts";
+import { placedOn } from "../playbook/placement.ts";
+import type { Service } from "../playbook/plugin.ts";
+
+export interface OwnFiles {
+  readonly certificates: Certificates;
+  /** The node's own path for each common one. */
+  readonly paths: ReadonlyMap<string, string>;
+}
+
+/** Undefined if all nodes have the same options. */
+export function ownFiles(service: Service, node: HostNode): OwnFiles | undefined {
+  const { certificates } = placedOn(service, node);
+  if (certificates === undefined || certificates === service.certificates) return undefined;
+  const paths = (service.certificates?.leaves ?? []).flatMap((common, at) =>
+    (["cert", "key", "ca"] as const).map((use) =>
+      [common[use], (certificates.leaves[at] ?? common)[use]] as const
+    )
+  );
+  // If two entries name the same file, the first one counts.
+  return { certificates, paths: new Map(paths.toReversed()) };
+}

@@ -41,12 +41,12 @@ export function etcdctl(o: EtcdOptions, to: readonly string[] | Late, prints?: "
   const urls = "late" in to ? to : to.join(",");
   // As a variable, because etcdctl refuses a flag beside one that the environment may have.
   const format = prints === undefined ? sh`ETCDCTL_API=3` : sh`ETCDCTL_API=3 ETCDCTL_WRITE_OUT=${prints}`;
-  // Before TLS is on, a node may not have the files yet.
   const isPlain = !("late" in to) && to.length > 0 && to.every((url) => url.startsWith("http:"));
   const api = isSelfSigned(o, "clients") && !isPlain
     ? sh`${format} ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true ETCDCTL_INSECURE_TRANSPORT=false`
     : format;
-  const tls = isPlain ? undefined : tlsFor(o, "clients");
+  // Before TLS is on, a node may not have the files yet.
+  const tls = isPlain && o.transition ? undefined : tlsFor(o, "clients");
   const ca = tls?.ca, cert = tls?.clientCert ?? tls?.cert, key = tls?.clientKey ?? tls?.key;
   const known = ca !== undefined && cert !== undefined && key !== undefined && { ca, cert, key };
   if (o.ctlEnv === undefined) {

@@ -16,7 +16,6 @@ furtherTest("Kubespray's certificates are renewed, and its clients keep working"
   const { lab } = site;
   await setUp.begin();
   await site.adopted(setUp.adoption);
-  for (const host of THREE) await lab.must(host, filled(fleet.noted ?? "", host, lab));
   const onAll = (line: string) =>
     Promise.all(THREE.map((host) => lab.must(host, `cd /etc/ssl/etcd/ssl && ${filled(line, host, lab)}`)));
   const kept = () =>

@@ -42,7 +42,9 @@ export function inTransition(o: EtcdOptions, seen: Observation | undefined): Etc
   const { members } = seen;
   const plainPeers = tlsFor(o, "peers") ? members.filter((m) => allPlain(m.peerUrls)) : [];
   const plainClients = tlsFor(o, "clients") ? members.filter((m) => allPlain(m.clientUrls)) : [];
-  if (plainPeers.length + plainClients.length === 0) return o;
+  // Invented observations, as for `explain`, have http URLs and no settings.
+  const isObserved = members.some((m) => valueOn(m, seen, "ETCD_LISTEN_CLIENT_URLS") !== undefined);
+  if (plainPeers.length + plainClients.length === 0 || !isObserved) return o;
   const allCallTls = members.every((m) =>
     m.health === "healthy" && valueOn(m, seen, "ETCD_PEER_CERT_FILE") &&
     valueOn(m, seen, "ETCD_PEER_TRUSTED_CA_FILE")

@@ -8,13 +8,20 @@ import { ownEndpoint } from "../etcdctl.ts";
 import { clientUrl, tlsFor } from "../options.ts";
 import type { Bound } from "../playbook.ts";
 import { clientText } from "./client.ts";
+import { inTransition } from "../settings/tls_transition.ts";
 
 export const etcdBackup: BackupCommands<Bound> = {
   data: ({ options }) => `${options.etcd.dataDir}/member/snap/db`,
-  take: ({ options: { etcd: o }, member, node, dir, file }) =>
-    sh`etcd_backup ${clientText(o, ownEndpoint(member, node, o) ?? clientUrl(node, o))} ${dir} ${file}`,
-  verify({ options: { etcd: o }, dir, file }) {
-    const own = tlsFor(o, "clients"), url = `${own === undefined ? "http" : "https"}://127.0.0.1:2379`;
+  take({ options, seen, member, node, dir, file }) {
+    const o = inTransition(options.etcd, seen);
+    return sh`etcd_backup ${
+      clientText(o, ownEndpoint(member, node, o) ?? clientUrl(node, o))
+    } ${dir} ${file}`;
+  },
+  verify({ options, seen, node, dir, file }) {
+    const o = inTransition(options.etcd, seen);
+    const own = o.transition?.hasPlainClients(node.name) ? undefined : tlsFor(o, "clients"),
+      url = `${own === undefined ? "http" : "https"}://127.0.0.1:2379`;
     // The snapshot has the cluster's users, and a client may be known only by its certificate.
     const tls = own === undefined ? [] : [`--cert-file=${own.cert}`, `--key-file=${own.key}`];
     if (own?.clientCertAuth) tls.push(`--trusted-ca-file=${own.ca}`, "--client-cert-auth");

@@ -10,6 +10,7 @@ hosts:
         ETCD_ADVERTISE_CLIENT_URLS=https://10.0.0.11:2379
         ETCD_INITIAL_ADVERTISE_PEER_URLS=https://10.0.0.11:2380
         ETCD_INITIAL_CLUSTER_STATE=existing
+        ETCD_AUTO_TLS=true
         ETCD_PEER_AUTO_TLS=true
         --
         /usr/bin/etcd

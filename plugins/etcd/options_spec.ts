@@ -140,7 +140,7 @@ export const etcdOptions = {
         kind: "string",
         doc: "Use these certificates only for `peers`, or only for `clients`. Default: for both.",
         pattern: "^(?:peers|clients)$",
-        example: "peers or clients",
+        example: "peers",
       },
       plainClients: {
         kind: "boolean",
@@ -154,7 +154,7 @@ export const etcdOptions = {
     kind: "string",
     doc: "etcd signs its own certificates for `peers`, `clients` or `both`. Nobody can verify them.",
     pattern: "^(?:peers|clients|both)$",
-    example: "peers, clients or both",
+    example: "both",
   },
   archives: {
     kind: "map",

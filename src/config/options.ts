@@ -28,7 +28,12 @@ export function nodeOptionsSchema(spec: OptionsSpec): v.GenericSchema<unknown, O
   const entries = Object.entries(spec).filter(([, option]) => mayDiffer(option)).map(([name, option]) =>
     [
       name,
-      v.exactOptional(option.kind === "group" ? nodeOptionsSchema(option.options) : valueSchema(option)),
+      v.exactOptional(
+        v.pipe(
+          option.kind === "group" ? nodeOptionsSchema(option.options) : valueSchema(option),
+          v.description(option.doc),
+        ),
+      ),
     ] as const
   );
   const names = entries.map(([name]) => name).join(", ") || "none";

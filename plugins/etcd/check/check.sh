@@ -9,7 +9,7 @@ etcd_ctl() (
 	[ -z "$etcd_nobody" ] || unset ETCDCTL_USER ETCDCTL_PASSWORD
 	ETCDCTL_API=3 ETCDCTL_ENDPOINTS=$1
 	# Before TLS is on, the node may not have these files yet.
-	case $1 in http:*) unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY ETCDCTL_INSECURE_TRANSPORT ;; esac
+	[ -z "${etcd_is_plain-}" ] || unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
 	unset ETCDCTL_WRITE_OUT ETCDCTL_HEX ETCDCTL_DIAL_TIMEOUT ETCDCTL_COMMAND_TIMEOUT
 	seconds=$2
 	shift 2
@@ -41,7 +41,7 @@ etcd_listens() {
 	# Quorate has yet to turn TLS on (settings/tls_transition.ts), which it does through the environment file.
 	case ${etcd_turns_on-}:$etcd_config:$etcd_urls in
 	*https:*) ;;
-	yes::*) ! grep -q '^[[:space:]]*ETCD_LISTEN_CLIENT_URLS' env.out || etcd_endpoint=http:${3#https:} ;;
+	yes::*) ! grep -q '^[[:space:]]*ETCD_LISTEN_CLIENT_URLS' env.out || etcd_endpoint=http:${3#https:} etcd_is_plain=yes ;;
 	esac
 	case ,$etcd_urls in *"//$1:$2"* | *"//[$1]:$2"* | *"//0.0.0.0:$2"* | *"//[::]:$2"*) return ;; esac
 	# A config file may have been edited since the process was started.

@@ -24,7 +24,7 @@ Deno.test("a release that the others would not let in does not join", () => {
   const needs = (release: string) => ({ details: { minRelease: Number(release) } });
   assert.match(
     said(add, { installed: "16.2.15" }, needs("18"))?.evidence ?? "",
-    /Ceph 16\.2\.15.*older than 18/,
+    /Ceph 16\.2\.15.*at least 18/,
   );
   assert.equal(said(add, { installed: "18.2.7" }, needs("18")), undefined);
   assert.equal(said(add, { installed: undefined }, needs("18")), undefined, "it is tried");

@@ -37,7 +37,7 @@ Deno.test("a node that is to join, with the latch of data that is gone, tells th
   const verdict = classify(input(joins, cluster(joins, "n1 n2 n3", { nodes: { n4 } })));
   assert.match(
     (verdict.kind === "refused" && verdict.refusals[0]?.unblock) || verdict.kind,
-    /if its data is gone for good, move its latch in \/var\/lib\/quorate\/\w+ away on n4$/,
+    /If its data is gone for good, move its latch in \/var\/lib\/quorate\/\w+ away on n4$/,
   );
 });
 

@@ -16,6 +16,6 @@ Deno.test("what escapes from an author's file is told with its place, and is no 
   const error = new Error("inner");
   error.stack =
     "Error: inner\n    at promote (quorate:///etc/quorate/my%20playbook.ts:5:53)\n    at src/cli/commands/apply.ts:1:1";
-  assert.match(told(error), /^quorate: \/etc\/quorate\/my playbook\.ts:5:53: inner\. .*nothing waits/);
+  assert.match(told(error), /^quorate: \/etc\/quorate\/my playbook\.ts:5:53: inner\. .*nothing awaited/);
   assert.match(told(new Error("inner")), /^quorate: this should not have happened: Error: inner\n/);
 });

@@ -85,3 +85,11 @@ export * from "./src/playbook/version.ts";
 export * from "./src/playbook/where.ts";
 export { inTimeWindow } from "./src/model/time_window.ts";
 export type { Diagnostics } from "./src/playbook/plugin.ts";
+export {
+  parkedManifest,
+  podBinaries,
+  type PodFacts,
+  readPod,
+  type StaticPod,
+  staticPod,
+} from "./src/supervisors/static_pod/mod.ts";

@@ -256,9 +256,10 @@ class Loop {
   }
 
   /** "locked" if a change may begin; else the end of the run, or undefined if the nodes must be checked again. */
-  async #lock(seen: Observation): Promise<Ending | "locked" | undefined> {
+  async #lock(seen: Observation, only?: string): Promise<Ending | "locked" | undefined> {
     const unwritten = this.#unwritten ?? await this.service.outside.store.trouble();
     if (unwritten !== undefined) return this.#refused([cannotRecord(unwritten)]);
+    if (this.locks.narrowTo(only)) this.#locked = false;
     if (!this.#locked) {
       const busy = await this.locks.majority(this.service.target, seen);
       if (busy?.kind === "refused") return this.#refused([busy.refusal]);
@@ -309,7 +310,9 @@ class Loop {
 
   /** One change, or the reason why the run ends here. */
   async #change(change: Change, seen: Observation): Promise<Ending | undefined> {
-    const locked = await this.#lock(seen);
+    // An impostor has no vote, and must also be fenced while the majority is down.
+    const isAlone = change.case === "retire" && change.impostor && seen.state !== "held";
+    const locked = await this.#lock(seen, isAlone ? change.node.name : undefined);
     if (locked !== "locked") return locked;
     const { service, target, outside } = this.service;
     const grace = "node" in change && change.node !== undefined

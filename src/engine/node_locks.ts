@@ -25,6 +25,8 @@ type LockReply =
 export interface Locks {
   /** Takes what is missing of a majority; undefined when it is held. */
   majority(target: Target, seen: Observation): Promise<Exclude<LockReply, { kind: "held" }> | undefined>;
+  /** From now on the lock of this node is enough; without a node, a majority is needed again. Returns whether that is a change. */
+  narrowTo(node: string | undefined): boolean;
   /** The session on one node, opened if it is not there. */
   on(node: string): Promise<LockReply>;
   /** Nobody else has held the lock of any of these nodes since before this look began. */
@@ -50,8 +52,9 @@ export function nodeLocks(
   { service, outside, target: { nodes } }: ServiceRun,
   every?: readonly string[],
 ): Locks {
+  let only: readonly string[] | undefined;
   const votesOf = (target: Target, seen: Observation): readonly Electorate[] =>
-    every?.map((name) => ({ name, nodes: [name], size: 1 })) ?? electorates(target, seen);
+    (only ?? every)?.map((name) => ({ name, nodes: [name], size: 1 })) ?? electorates(target, seen);
   const sessions = new Map<string, Session>();
   /** Nodes whose lock was lost once: another manager may have held a majority since, so they count no more. */
   const broken = new Set<string>();
@@ -79,6 +82,11 @@ export function nodeLocks(
   };
   return {
     on,
+    narrowTo(node) {
+      const before = only?.[0];
+      only = node === undefined ? undefined : [node];
+      return before !== node;
+    },
     async majority(target, seen) {
       const votes = votesOf(target, seen);
       const nodes = [...new Set(votes.flatMap((v) => v.nodes))].sort();

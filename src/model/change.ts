@@ -23,8 +23,11 @@ export interface Changes {
     readonly node: HostNode;
     readonly dead: boolean;
   };
-  /** The node holds data or an enabled unit of this cluster, and its id (where known) is no current member. */
-  readonly retire: { readonly node: HostNode; readonly staleId?: string };
+  /**
+   * The node holds data or an enabled unit of this cluster, and its id (where known) is no current member. `impostor`: the node
+   * runs a cluster of its own in place of its member. It is only fenced; `repairWiped` follows.
+   */
+  readonly retire: { readonly node: HostNode; readonly staleId?: string; readonly impostor?: true };
   readonly repairCrashed: { readonly member: Member; readonly node: HostNode };
   readonly repairWiped: { readonly member: Member; readonly node: HostNode };
   /**

@@ -71,6 +71,8 @@ export interface UnitFacts {
   readonly mainPid: number | undefined;
   /** Active units that systemd stops together with this one, directly or through another unit. Left out: none. */
   readonly dependents?: readonly string[];
+  /** Under another supervisor than systemd: how it is disabled, and what enables it. */
+  readonly disabled?: { readonly what: string; readonly now: string };
 }
 
 export interface DataFacts {
@@ -149,6 +151,8 @@ export interface ServiceView {
   readonly alarms: readonly string[];
   /** One member, localhost URLs only, nothing ever written (S1). */
   readonly pristine: Tri;
+  /** Its data has never listed another member, not even a removed one. Left out: it has, or that is not known. */
+  readonly alwaysAlone?: true;
   /** What was said instead of an answer. */
   readonly trouble: string | undefined;
 }
@@ -235,6 +239,11 @@ export interface NodeFacts {
   readonly lastError?: string;
   /** An address that the member is configured or recorded with, and that its host no longer has. */
   readonly staleAddress?: string;
+  /**
+   * The latched member's data is gone, and the service has started a cluster of its own in its place. `empty`: that cluster began
+   * without data. `unproven`: an operator may have restored it.
+   */
+  readonly impostor?: "empty" | "unproven";
   /** What was seen to lie aside, the oldest first. */
   readonly aside: readonly Aside[];
   readonly latch: Latch | "none" | "unknown";

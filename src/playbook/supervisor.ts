@@ -24,6 +24,8 @@ export interface Supervisor {
   readonly overrides?: string;
   /** The programs that a node needs for them. */
   readonly programs: readonly string[];
+  /** Where an operator finds the log of the service. Left out: in the journal of its unit. */
+  readonly logs?: string;
   /** A missing answer is unknown. */
   read(asks: Asks): UnitReading;
 }

@@ -56,6 +56,7 @@ function whyOf(change: Change): string {
         ? `${memberText(change.member)} is down; ${change.node.name} takes its place`
         : `the config asks for ${change.node.name} instead of ${memberText(change.member)}`;
     case "retire":
+      if (change.impostor) return `${change.node.name} has lost its data, and started a cluster of its own`;
       return `${change.node.name} is not a member, but still has data or an enabled unit`;
     case "repairCrashed":
       return `the service on ${change.node.name} is not running; its data is present`;

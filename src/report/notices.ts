@@ -75,9 +75,11 @@ export const disabledNotices = ({ members, nodes }: Observation): readonly NodeN
       unit.active === "active" && unit.enabled === "disabled" && intent === "none" && joining !== true &&
       members.some((m) => m.node === node && m.role === "voter")
     )
-    .map(({ node }) => ({
+    .map(({ node, unit: { disabled } }) => ({
       code: "unit",
-      text: "the unit is disabled, so its member stays down after a reboot: `systemctl enable` it",
+      text: disabled === undefined
+        ? "the unit is disabled, so its member stays down after a reboot: `systemctl enable` it"
+        : `the member would not start again: ${disabled.what}; ${disabled.now}`,
       node,
     }));
 

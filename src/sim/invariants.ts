@@ -32,6 +32,8 @@ export class Deeds {
   outset: Outset | undefined;
   /** The data that it is to retire. */
   retires: Disk | undefined;
+  /** It only stops an empty cluster, which needs no majority of the locks. */
+  fencesImpostor = false;
   /** In this change: a snapshot was fetched, somebody was promoted. */
   snapshot = false;
   promoted = false;
@@ -87,7 +89,9 @@ export function begins(w: World, by: Deeds, kind: Case, subject: string): void {
   by.successor = kind === "replace" || kind === "repairWiped" ? subject.split("→").at(-1) : undefined;
   by.joiner = kind === "add" ? subject : by.successor;
   by.outset = outsetOf(w, by);
-  by.retires = kind === "retire" ? w.host(subject).volume.disk : undefined;
+  by.fencesImpostor = kind === "retire" && w.host(subject).volume.disk?.pristine === true &&
+    w.cluster.isImpostor !== undefined;
+  by.retires = kind === "retire" && !by.fencesImpostor ? w.host(subject).volume.disk : undefined;
   by.snapshot = by.promoted = by.owesSnapshot = false;
   by.voters = Math.max(by.voters, votersOf(w.record() ?? []).length);
 }
@@ -114,7 +118,7 @@ export function acts(w: World, by: Deeds, step: string, effect: Effect): void {
   const locked = nodes.filter((n) => w.host(n.name).lock?.by === by).length;
   if (
     (irreversible(effect) || changesMembership(effect)) && 2 * locked <= nodes.length && nodes.length > 0 &&
-    known(w)
+    known(w) && !by.fencesImpostor
   ) {
     w.violate(
       "one manager at a time",
@@ -246,7 +250,9 @@ function judgeGoing(
     w.violate("a config that keeps no member is not followed", what);
   }
   // One that boots on an empty disk writes its id there before it ends: that is nothing of what it had.
-  const holder = hosts.find(({ own: { disk } }) => disk?.memberId === gone.id && disk.log !== emptyLog);
+  const holder = hosts.find(({ own: { disk } }) =>
+    disk?.memberId === gone.id && disk.log !== emptyLog && !disk.pristine
+  );
   if (by.case === "repairWiped" && holder !== undefined && by.rebuilds !== holder.name) {
     w.violate("only what is gone for good is repaired as wiped", `${what}: ${holder.name} holds its data`);
   }

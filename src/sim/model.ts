@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { HostNode, Identity, RecordedMember, ServiceView } from "../model/node.ts";
+import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
 import type { Host } from "./host.ts";
 import type { Deeds } from "./invariants.ts";
 import type { Disk, Peer } from "./peer.ts";
@@ -47,6 +47,8 @@ export abstract class Cluster<P extends Peer = Peer> {
   abstract readonly returnsEmpty: boolean;
   /** Its log has its own disk, so that either disk can be lost alone. */
   readonly twoDisks?: boolean;
+  /** Quorate refuses to bootstrap it. */
+  readonly isFormedByOperator?: true;
   abstract readonly programs: Programs;
   protected abstract readonly consensus: Consensus<P>;
 
@@ -94,6 +96,8 @@ export abstract class Cluster<P extends Peer = Peer> {
   elected(peer: P): void {
     this.world.elected(peer);
   }
+  /** How long its supervisor waits before it restarts a process that has exited. Left out: a second. */
+  restartDelayMs?(h: Host): number;
   /** The data that a process finds or makes when it starts, which lies in the volume from then on; or why it exits. */
   abstract open(h: Host): Disk | string;
   /** A process on this data, from within `change`. */
@@ -131,6 +135,12 @@ export abstract class Cluster<P extends Peer = Peer> {
   identity(h: Host, _view?: ServiceView): Identity | undefined {
     return h.volume.disk;
   }
+  /** The data on a latched host is that of a cluster of its own. It counts as blank even while it runs. */
+  isImpostor?(h: Host): boolean;
+  /** Adds what only this service's check finds. */
+  amend?(h: Host, facts: NodeFacts): NodeFacts;
+  /** What the runs should have done by the end of a schedule, and have not. */
+  leftUndone?(isSteady: boolean): string | undefined;
   /** Its own programs and shell functions; `by`: the run that calls them. */
   abstract commands(h: Host, by: Deeds): Commands;
 

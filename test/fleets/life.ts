@@ -18,7 +18,8 @@ import { setUpZooKeeper, type ZooKeeperFleet } from "./zookeeper.ts";
 export const fleets: readonly string[] = [...Deno.readDirSync(folder)].filter((e) =>
   e.isDirectory && exists(new URL(`${e.name}/fleet.yaml`, folder).pathname)
 ).map((e) => e.name)
-  .sort();
+  // It has a task of its own, because it needs programs from conda-forge.
+  .filter((name) => name !== "kubeadm").sort();
 
 /** The whole life of one set-up, or up to the day on which its members change. */
 export async function live(

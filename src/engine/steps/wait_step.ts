@@ -89,8 +89,9 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
         cause: "serviceEnded",
         what: "the service has ended again",
         ...(lastError === undefined ? {} : { output: lastError }),
-        next: `see its log on ${ended} (journalctl -u ${
-          placedAt(scene.run.service, scene.run.target.nodes, ended).unit
+        next: `see its log on ${ended} (${
+          scene.run.service.supervisor?.logs ??
+            `journalctl -u ${placedAt(scene.run.service, scene.run.target.nodes, ended).unit}`
         }); the next run continues from the current state`,
       },
     };

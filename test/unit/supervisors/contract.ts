@@ -9,11 +9,16 @@ import { n1 } from "../node/host.ts";
 /** A node with a unit that is stopped and disabled. Once it is started, its process runs in the data directory. */
 export interface Supervised {
   readonly service: Service;
+  /** Whatever runs also starts at boot, as a static pod does. */
+  readonly startEnables?: true;
   /** Runs shell text on the node. */
   sh(text: string): Promise<{ readonly code: number; readonly out: string; readonly err: string }>;
 }
 
-export async function supervisorContract(t: Deno.TestContext, { service, sh }: Supervised): Promise<void> {
+export async function supervisorContract(
+  t: Deno.TestContext,
+  { service, sh, startEnables }: Supervised,
+): Promise<void> {
   const { unit, name, process, dataDir } = service;
   const run = (command: string) => sh(`${preambleFor(command, service)}\n${command}\n`);
   const must = async (command: string): Promise<string> => {
@@ -71,7 +76,11 @@ export async function supervisorContract(t: Deno.TestContext, { service, sh }: S
     await must(`quorate_unfence ${unit} ${name} && ! sv_fenced ${unit}`);
     assert.deepEqual(await state(), { runs: "no", boot: "disabled", fenced: "no" });
     await must(`sv_launch ${unit} 10`);
-    assert.deepEqual(await state(), { runs: "yes", boot: "disabled", fenced: "no" });
+    assert.deepEqual(await state(), {
+      runs: "yes",
+      boot: startEnables ? "enabled" : "disabled",
+      fenced: "no",
+    });
   });
 
   await t.step("a unit that an operator has stopped and disabled is not restarted", async () => {

@@ -1,0 +1,139 @@
+# Finds the process of a static pod, waits for the kubelet to start or stop it, and reads its log.
+# shellcheck shell=sh disable=SC2034,SC2154 # pod_settings (mod.ts) and the callers share variables with these functions.
+
+# Prints the live processes of the pod. Other pods may use the same path in their own containers. If the data directory was
+# deleted, the pod is recognised by its id, which has no dashes only for a static pod.
+pod_pids() (
+	pod_settings
+	for p in /proc/[0-9]*; do
+		read -r name <"$p/comm" && [ "$name" = "$pod_name" ] && read -r stat <"$p/stat" || continue
+		case ${stat##*) } in Z* | X*) continue ;; esac
+		grep -qzxF -e "$pod_argument" "$p/cmdline" || continue
+		# shellcheck disable=SC3013 # dash, bash and BusyBox have -ef and -nt.
+		[ "$p/root$pod_data" -ef "$pod_data" ] || grep -qE "/pods/[0-9a-f]{32}/containers/$pod_name/" "$p/mountinfo" || continue
+		printf '%s\n' "${p#/proc/}"
+	done 2>/dev/null
+)
+
+# Sets pod_pid (0 for none) and pod_state. `activating`: no process runs, and the kubelet may start one at any time.
+pod_read_state() {
+	pod_settings
+	pod_pid=$(pod_pids) pod_state=active
+	pod_pid=${pod_pid%%[!0-9]*}
+	[ -z "$pod_pid" ] || return 0
+	pod_pid=0 pod_state=activating
+	[ -e "$pod_live" ] || [ -n "$(pod_strays)" ] || pod_state=inactive
+}
+
+# NAME…: a process has one of these names.
+pod_has_process() {
+	for pod_proc in /proc/[0-9]*; do
+		read -r pod_comm <"$pod_proc/comm" || continue
+		case " $* " in *" $pod_comm "*) return 0 ;; esac
+	done 2>/dev/null
+	return 1
+}
+
+# A pod keeps running without these two, but nothing starts or stops it.
+pod_has_kubelet() {
+	pod_has_process kubelet && pod_has_process containerd crio dockerd
+}
+
+# Call it before a running pod is stopped for a restart.
+pod_can_start() {
+	pod_find_manifest && pod_has_no_strays || return
+	pod_has_kubelet || quorate_fail "the kubelet or its container runtime does not run: start them"
+}
+
+# SIGNAL
+pod_signal() {
+	for pod_one in $(pod_pids); do kill -s "$1" "$pod_one" 2>/dev/null; done
+	return 0
+}
+
+# The kubelet deletes the folder of a pod once it has stopped all its containers, and starts none of them after that.
+pod_is_known() {
+	for pod_folder in /var/lib/kubelet/pods/*/containers/"$pod_name"; do
+		case ${pod_folder#/var/lib/kubelet/pods/} in *-*/*/*) ;; *) [ ! -d "$pod_folder" ] || return 0 ;; esac
+	done
+	return 1
+}
+
+# PATH SECONDS: moves the manifest from the kubelet's folder to PATH, and waits until the pod is gone. The kubelet gets 5 s to stop
+# the process. It does nothing while it is down, or if it has not reached an API server since its own start.
+pod_stop() {
+	pod_settings
+	pod_has_no_strays || return
+	# A container may be about to start. Without the pod's folder, only time tells that it will not.
+	pod_quiet=0 pod_polls=0 pod_grace=0 pod_least=0
+	! pod_has_kubelet || pod_grace=20
+	if [ -e "$pod_live" ]; then
+		pod_is_known || pod_least=$((pod_grace / 2))
+		pod_move "$1" || return
+	fi
+	while :; do
+		if [ -n "$(pod_pids)" ]; then
+			[ "$pod_polls" -lt $(($2 * 4)) ] || { quorate_fail "the process of the pod does not exit"; return; }
+			[ "$pod_polls" -lt "$pod_grace" ] || pod_signal TERM
+			[ "$pod_polls" -lt $(($2 * 3)) ] || pod_signal KILL
+			pod_quiet=0
+		elif [ "$pod_quiet" -ge $((pod_grace * 2)) ] || { [ "$pod_quiet" -ge "$pod_least" ] && ! pod_is_known; }; then
+			return 0
+		fi
+		pod_polls=$((pod_polls + 1)) pod_quiet=$((pod_quiet + 1))
+		sleep 0.25
+	done
+}
+
+# Waits until one process has run for a second; returns as sv_start does. The playbook then waits until the member serves.
+pod_await_start() {
+	pod_polls=0 pod_first='' pod_lived=0 pod_most=$((${quorate_patience:-120} < 120 ? ${quorate_patience:-120} : 120))
+	while :; do
+		pod_logged=''
+		# shellcheck disable=SC3013
+		! pod_find_log || [ "$pod_live" -nt "$pod_log" ] || pod_logged=yes
+		pod_read_state
+		if [ "$pod_state" = active ] && [ "$pod_pid" = "${pod_first:=$pod_pid}" ]; then
+			[ $((pod_lived += 1)) -le 4 ] || return 0
+		elif [ -n "$pod_first$pod_logged" ] || [ "$pod_state" = inactive ]; then
+			sv_logs pod
+			quorate_fail "the container has exited"
+			return
+		elif [ $((${quorate_waited:-0} + pod_polls / 4)) -ge "$pod_most" ]; then
+			quorate_fail "the kubelet has not started the pod in $pod_most s: see \`journalctl -u kubelet\`, then \`systemctl restart kubelet\`"
+			return
+		elif [ -n "${quorate_waited-}" ] && [ "$pod_polls" -ge 40 ]; then
+			quorate_fail "the kubelet has not started the pod yet"
+			return 75
+		fi
+		pod_polls=$((pod_polls + 1))
+		sleep 0.25
+	done
+}
+
+# Sets pod_log to the newest log of the container. The service must log its arguments when it starts.
+pod_find_log() {
+	pod_settings
+	pod_log=''
+	for pod_one in /var/log/pods/*_"$pod_name"-*/"$pod_name"/*.log; do
+		# shellcheck disable=SC3013
+		[ -s "$pod_one" ] && { [ -z "$pod_log" ] || [ "$pod_one" -nt "$pod_log" ]; } || continue
+		! head -c 65536 -- "$pod_one" | grep -qF -e "\"$pod_argument\"" || pod_log=$pod_one
+	done
+	[ -n "$pod_log" ]
+}
+
+# Prints the end of that log, without the runtime's prefixes and without stack traces.
+pod_print_log() {
+	tail -n 500 -- "$pod_log" | sed -E -e 's/^[^ ]+ std(out|err) [FP] //' -e '/^goroutine [0-9].*\[/,$d' | tail -n 60 | cut -c 1-2000
+}
+
+# The same for the node check. A log from before the last change of the data says nothing about the data that is there now.
+pod_last_log() {
+	pod_find_log || return
+	pod_time=$(stat -c %Y -- "$pod_log") || return
+	for pod_changed in $(timeout 1 stat -c %Z -- "$pod_data" "$pod_data"/* "$pod_data"/*/* "$pod_data"/*/*/* 2>/dev/null); do
+		[ "$pod_changed" -le $((pod_time + 2)) ] || return
+	done
+	pod_print_log
+}

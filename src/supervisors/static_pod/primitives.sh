@@ -1,0 +1,123 @@
+# The functions that every supervisor defines, for a static pod; ../systemd/primitives.sh specifies them. Units named quorate-*
+# are the temporary instances of recoveries and backups, which systemd runs on these hosts too.
+# shellcheck shell=sh disable=SC2034,SC2154 # pod_settings (mod.ts) and the node check share variables with these functions.
+
+sv_check() {
+	ask unit 0 sv_show 0 "$1"
+	main=${pod_pid#0} cgroup=''
+	ask manifest 0 pod_manifest
+	ask strays 0 pod_strays
+	ask kubelet 0 pod_has_kubelet
+	ask kubeadm 0 pod_has_process kubeadm
+	[ "$pod_state" != activating ] || ask last-log 0 pod_last_log
+	ask fence 0 sv_fenced "$1"
+}
+
+# Prints all properties that it knows. A missing manifest counts as disabled: an operator has moved it away.
+sv_show() {
+	pod_read_state
+	pod_boot=disabled
+	[ ! -e "$pod_live" ] && [ ! -e "$pod_stopped" ] || pod_boot=enabled
+	printf '%s\n' "Id=$2" LoadState=loaded "ActiveState=$pod_state" "UnitFileState=$pod_boot" "MainPID=$pod_pid" User=root ControlGroup=
+}
+
+sv_value() {
+	case $1 in
+	quorate-*) timeout 10 systemctl show -p "$2" --value -- "$1" ;;
+	*) sv_show 0 "$1" | sed -n "s/^$2=//p" ;;
+	esac
+}
+
+sv_state() {
+	pod_read_state
+	echo "$pod_state"
+}
+
+sv_start() {
+	[ "${quorate_waited:-0}" -gt 0 ] || sv_launch "$1" || return
+	pod_await_start
+}
+
+sv_restart() {
+	[ "${quorate_waited:-0}" -gt 0 ] || { pod_can_start && sv_stop "$1" 30; } || return
+	sv_start "$1"
+}
+
+# Stopping a pod that has failed ends the kubelet's back-off.
+sv_launch() {
+	! sv_fenced "$1" || { quorate_fail "the pod is fenced"; return; }
+	pod_read_state
+	[ "$pod_state" = active ] && [ -e "$pod_live" ] || { pod_can_start && sv_stop "$1" 30 && pod_move "$pod_live"; } || return
+	[ $# -lt 2 ] || pod_await_start || :
+}
+
+# The probes in the manifest decide how long a start may take.
+sv_extend() {
+	:
+}
+
+sv_stop() {
+	case $1 in
+	quorate-*) timeout "$2" systemctl stop -- "$1" ;;
+	*) pod_settings && pod_stop "$pod_stopped" "$2" ;;
+	esac
+}
+
+sv_kill() {
+	pod_signal KILL
+}
+
+sv_reset() {
+	:
+}
+
+# A manifest in the kubelet's folder starts both now and at boot. So `enable` only allows Quorate to start a stopped pod, and
+# `disable` stops a running one.
+sv_boot() {
+	pod_settings
+	case $1 in
+	check) [ -e "$pod_live" ] || [ -e "$pod_stopped" ] ;;
+	enable) sv_boot check "$2" || pod_move "$pod_stopped" ;;
+	disable) pod_stop "$pod_disabled" 30 && { [ ! -e "$pod_stopped" ] || pod_move "$pod_disabled"; } ;;
+	esac
+}
+
+sv_fence() {
+	sv_boot disable "$1"
+}
+
+# The caller of sv_fence has written the mark. A manifest that kubeadm writes later ends the fence.
+sv_fenced() {
+	pod_settings
+	[ -e "$pod_marks/fenced" ] && ! sv_boot check "$1" && [ -z "$(pod_strays)" ]
+}
+
+# The caller deletes the mark, and the pod stays disabled.
+sv_unfence() {
+	:
+}
+
+sv_dependents() {
+	:
+}
+
+sv_logs() {
+	case $1 in
+	quorate-*) timeout 10 journalctl -q -n 8 --no-pager -o cat -u "$1" ;;
+	*) pod_find_log && pod_print_log | tail -n 8 ;;
+	esac
+}
+
+sv_exec() {
+	pod_container_tools
+	quorate_exec_timeout -k 1 "$@"
+}
+
+# UNIT ARGUMENT…: as in ../systemd/units.sh; the pod runs as root.
+systemd_replay() {
+	systemd_replay=quorate-replay-${1%.*}
+	shift
+	sv_stop "$systemd_replay" 120 2>/dev/null
+	timeout 10 systemctl reset-failed -- "$systemd_replay" 2>/dev/null
+	timeout 900 systemd-run -q --unit="$systemd_replay" -p LimitNOFILE=65536 "$@"
+}

@@ -1,0 +1,140 @@
+/** The static-pod supervisor against a stand-in for the kubelet. `deno task kubeadm` runs it against a real one. */
+import assert from "node:assert/strict";
+import { checkScript } from "../../../src/node/check.ts";
+import { readCheck } from "../../../src/node/parse.ts";
+import { preambleFor } from "../../../src/node/shell.ts";
+import type { Service } from "../../../src/playbook/plugin.ts";
+import { staticPod } from "../../../src/supervisors/static_pod/mod.ts";
+import { Host, n1, type Ran, service } from "../node/host.ts";
+import { supervisorContract } from "./contract.ts";
+
+/** Runs `sleep 600` while the manifest is in its folder, or exits at once if the manifest says `crash`. */
+class Node implements AsyncDisposable {
+  readonly host = new Host();
+  readonly service: Service;
+  #child: Deno.ChildProcess | undefined;
+  #isKnown = false;
+  #isOver = false;
+  readonly #kubelet: Promise<void>;
+
+  constructor() {
+    const { host } = this, name = host.process;
+    Deno.copyFileSync("/bin/sleep", host.path(name));
+    host.write("manifests/.pod.yaml.disabled", `metadata:\n  name: ${name}\n`);
+    host.write("kubelet", "");
+    const manifest = host.path("manifests/pod.yaml");
+    const pod = staticPod({
+      service: "metadata",
+      manifest,
+      name,
+      dataDir: host.path("data"),
+      argument: "600",
+      binaries: [],
+    });
+    const overrides = `pod_has_kubelet() {\n[ -e ${host.path("kubelet")} ]\n}\n`;
+    this.service = service(host, { unit: "pod.yaml", supervisor: { ...pod, overrides } });
+    this.#kubelet = this.#loop();
+  }
+
+  async #loop(): Promise<void> {
+    const { host } = this;
+    while (!this.#isOver) {
+      await new Promise((done) => setTimeout(done, 20));
+      const isWanted = host.list("manifests").includes("pod.yaml");
+      if (!host.list(".").includes("kubelet") || isWanted === this.#isKnown) continue;
+      this.#isKnown = isWanted;
+      if (!isWanted) {
+        await this.#kill();
+        await Deno.remove(host.path("lib/pods"), { recursive: true });
+        continue;
+      }
+      host.write(`lib/pods/0a/containers/${host.process}/id`, "");
+      const crashes = (await Deno.readTextFile(host.path("manifests/pod.yaml")).catch(() => "")).includes(
+        "crash",
+      );
+      if (crashes) {
+        host.write(
+          `log/ns_${host.process}-n1_0a/${host.process}/0.log`,
+          'T stderr F "600"\nT stderr F no such key\n',
+        );
+      } else {this.#child = new Deno.Command(host.path(host.process), {
+          args: ["600"],
+          cwd: host.path("data"),
+        }).spawn();}
+    }
+  }
+
+  async #kill(): Promise<void> {
+    const child = this.#child;
+    this.#child = undefined;
+    try {
+      child?.kill("SIGKILL");
+    } catch { /* The supervisor has ended it. */ }
+    await child?.status;
+  }
+
+  sh = (text: string): Promise<Ran> =>
+    this.host.sh(
+      text.replaceAll("/var/lib/kubelet", this.host.path("lib")).replaceAll(
+        "/var/log/pods",
+        this.host.path("log"),
+      )
+        .replaceAll("sleep 0.25", "sleep 0.03"),
+    );
+  run(command: string): Promise<Ran> {
+    return this.sh(`${preambleFor(command, this.service)}\n${command}\n`);
+  }
+  async check() {
+    return readCheck((await this.sh(checkScript([this.service], n1))).bytes, this.service, n1, {
+      sentMs: 0,
+      receivedMs: 0,
+    });
+  }
+  get fence(): string {
+    return `quorate_fence pod.yaml metadata ${this.host.process} ${this.host.path("data")}`;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#isOver = true;
+    await this.#kubelet;
+    await this.#kill();
+    await this.host[Symbol.asyncDispose]();
+  }
+}
+
+Deno.test("a static pod fulfils the contract", async (t) => {
+  await using node = new Node();
+  await supervisorContract(t, { service: node.service, sh: node.sh, startEnables: true });
+});
+
+Deno.test("a pod that could not start again is not stopped for a restart or an edit, and a fence needs no kubelet", async () => {
+  await using node = new Node();
+  const { host } = node;
+  assert.equal((await node.run("quorate_start pod.yaml")).code, 0);
+  const { mainPid } = (await node.check()).unit;
+  const stray = host.write("manifests/pod.yaml.bak", host.read("manifests/pod.yaml"));
+  for (const command of ["quorate_restart pod.yaml", "pod_edit sed 1d", node.fence]) {
+    assert.match((await node.run(command)).err, /also starts this pod from .*pod.yaml.bak/, command);
+  }
+  Deno.removeSync(stray);
+  Deno.removeSync(host.path("kubelet"));
+  for (const command of ["quorate_restart pod.yaml", "pod_edit sed 1d"]) {
+    assert.match((await node.run(command)).err, /the kubelet or its container runtime does not run/, command);
+  }
+  assert.equal((await node.check()).unit.mainPid, mainPid);
+
+  assert.equal((await node.run(node.fence)).code, 0);
+  assert.deepEqual([(await node.check()).fenced, host.list("manifests")], ["yes", [".pod.yaml.disabled"]]);
+  host.write("manifests/pod.yaml", "");
+  assert.equal((await node.check()).fenced, "no", "a new manifest ends the fence");
+});
+
+Deno.test("a start that fails prints the container's log, and the check reports it", async () => {
+  await using node = new Node();
+  const { code, out } = await node.run(
+    "quorate_enable pod.yaml && pod_edit sed 1icrash && quorate_start_own pod.yaml",
+  );
+  assert.deepEqual([code, out], [1, '"600"\nno such key\n']);
+  const { unit, lastError } = await node.check();
+  assert.deepEqual([unit.active, lastError], ["failed", "no such key"]);
+});

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Command, type HostNode, type Late, type Member, type Observation, sh } from "quorate";
-import { clientUrl, type EtcdOptions, isSelfSigned, tlsFor, withScheme } from "./options.ts";
+import { clientUrl, type EtcdOptions, isSelfSigned, tlsFor, TRANSITION, withScheme } from "./options.ts";
 
 const loopback = /^https?:\/\/(localhost|127\.|\[::1\])/;
 
@@ -46,7 +46,7 @@ export function etcdctl(o: EtcdOptions, to: readonly string[] | Late, prints?: "
     ? sh`${format} ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true ETCDCTL_INSECURE_TRANSPORT=false`
     : format;
   // Before TLS is on, a node may not have the files yet.
-  const tls = isPlain && o.transition ? undefined : tlsFor(o, "clients");
+  const tls = isPlain && o[TRANSITION] ? undefined : tlsFor(o, "clients");
   const ca = tls?.ca, cert = tls?.clientCert ?? tls?.cert, key = tls?.clientKey ?? tls?.key;
   const known = ca !== undefined && cert !== undefined && key !== undefined && { ca, cert, key };
   if (o.ctlEnv === undefined) {

@@ -14,7 +14,7 @@ import { etcdDrift } from "./settings/drift.ts";
 import { etcdFatalLine } from "./check/damage.ts";
 import { etcdComparison } from "./check/comparison.ts";
 import { forbidsOf } from "./forbids.ts";
-import { type EtcdOptions, peerUrl, withScheme } from "./options.ts";
+import { type EtcdOptions, ON_NODE, peerUrl, withScheme } from "./options.ts";
 import { etcdPlaybook } from "./playbook.ts";
 import { readEtcd, readPeers } from "./check/read.ts";
 import { membersIn, promotedIn } from "./check/member_list.ts";
@@ -55,7 +55,7 @@ function caughtUp(learner: ServiceView, leader: ServiceView): Tri {
 
 /** Makes the options of the other nodes part of a node's own, because URLs and names of members depend on them. */
 const knowingOthers = <T>(describe: (to: Binding<EtcdOptions>) => T) => (to: Binding<EtcdOptions>): T =>
-  describe(to.optionsOn === undefined ? to : { ...to, options: { ...to.options, on: to.optionsOn } });
+  describe(to.optionsOn === undefined ? to : { ...to, options: { ...to.options, [ON_NODE]: to.optionsOn } });
 
 /** Keeps etcd clusters, 3.4 and later. */
 export const etcd = definePlugin({

@@ -25,6 +25,9 @@ export interface EtcdTls {
   readonly plainClients?: boolean;
 }
 
+/** Keys of the two values that Quorate adds to the options of the config. */
+export const ON_NODE: unique symbol = Symbol("on node"), TRANSITION: unique symbol = Symbol("transition");
+
 export interface EtcdOptions extends ProgramSources {
   readonly unit: string;
   readonly dataDir: string;
@@ -49,10 +52,10 @@ export interface EtcdOptions extends ProgramSources {
   readonly configureMembers: boolean;
   /** More `ETCD_*` variables that Quorate keeps in the environment file. */
   readonly env: Readonly<Record<string, string>>;
-  /** The options of another node, if they differ between nodes. Not in the config. */
-  readonly on?: ((node: string) => EtcdOptions) | undefined;
-  /** Set while TLS is being turned on (settings/tls_transition.ts). Not in the config. */
-  readonly transition?: {
+  /** The options of another node, if they differ between nodes. */
+  readonly [ON_NODE]?: ((node: string) => EtcdOptions) | undefined;
+  /** Set while TLS is being turned on (settings/tls_transition.ts). */
+  readonly [TRANSITION]?: {
     hasPlainPeerUrl(node: string): boolean;
     hasPlainClients(node: string): boolean;
   };
@@ -72,11 +75,11 @@ export const withScheme = (url: string, to: string): string => url.replace(/^htt
 
 const authority = (address: string, port: number): string =>
   address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
-const optionsOn = (node: string, o: EtcdOptions): EtcdOptions => o.on?.(node) ?? o;
+const optionsOn = (node: string, o: EtcdOptions): EtcdOptions => o[ON_NODE]?.(node) ?? o;
 export const clientUrl = (n: HostNode, o: EtcdOptions): string =>
   `${scheme(o)}://${authority(n.address, optionsOn(n.name, o).clientPort)}`;
 export const peerUrl = (n: HostNode, o: EtcdOptions): string =>
-  `${o.transition?.hasPlainPeerUrl(n.name) ? "http" : scheme(o, "peers")}://${
+  `${o[TRANSITION]?.hasPlainPeerUrl(n.name) ? "http" : scheme(o, "peers")}://${
     authority(n.address, optionsOn(n.name, o).peerPort)
   }`;
 export const memberName = (node: string, o: EtcdOptions): string => optionsOn(node, o).memberName ?? node;

@@ -131,6 +131,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
   const { comparison, diagnostics, supervisor, survey, unit, dataDir } = service;
   const safe = guard<Omit<Service, "steps">>(service, {
     placeOn: () => ({ unit, dataDir }),
+    prelude: () => "",
     check: () => "ask broken 0 false",
     read: () => NOTHING_KNOWN,
     claims: () => false,

@@ -13,6 +13,7 @@ import {
   peerUrl,
   scheme,
   tlsFor,
+  TRANSITION,
   withScheme,
 } from "../options.ts";
 import { configFileOf, flagged, isOn, shadowed, type Told, UNHEARD } from "./sources.ts";
@@ -35,7 +36,7 @@ export function ownSettings(options: EtcdOptions, node: HostNode): Readonly<Reco
   const listens = isAnyHost(listen) || listen === local ? [listen] : [listen, local];
   // etcd serves both schemes on one port. Clients that read the member list keep http until it ends.
   const isPlainToo = clients !== undefined &&
-    (clients.plainClients === true || options.transition?.hasPlainClients(node.name) === true);
+    (clients.plainClients === true || options[TRANSITION]?.hasPlainClients(node.name) === true);
   return {
     [LISTEN_PEER]: peerUrl(anywhere, options),
     [LISTEN_CLIENT]: listens.flatMap((url) => isPlainToo ? [url, withScheme(url, "http")] : url).join(","),

@@ -26,7 +26,7 @@ import {
   sh,
   step,
 } from "quorate";
-import { type EtcdOptions, isSelfSigned, tlsFor } from "../options.ts";
+import { type EtcdOptions, isSelfSigned, tlsFor, TRANSITION } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
 import { inEffect } from "./effective.ts";
 import { isOn, type Told } from "./sources.ts";
@@ -59,7 +59,7 @@ export function inTransition(o: EtcdOptions, seen: Observation | undefined): Etc
   const keepsClients = keeps(plainClients, mayDrop);
   return {
     ...o,
-    transition: {
+    [TRANSITION]: {
       hasPlainPeerUrl: keeps(plainPeers, allCallTls),
       // A member that has never started has no client URL yet.
       hasPlainClients: (name) =>
@@ -91,7 +91,7 @@ export function provenTls(
     checks.push(usable("peer", peerCa, peerCert, peerKey));
     if (switched.length > 0) checks.push(sh`etcd_tls_calls ${[peerCa, peerCert, peerKey, ...switched]}`);
   }
-  return given(o.transition !== undefined && checks.length > 0 && checks, (all) => [
+  return given(o[TRANSITION] !== undefined && checks.length > 0 && checks, (all) => [
     step(`check-tls:${n.name}`, run(all.reduce((before, one) => sh`${before} && ${one}`)), {
       title: `check the certificates of ${n.name}, and its TLS connections to the other members`,
       on: node(n),

@@ -5,7 +5,7 @@
  */
 import { type BackupCommands, sh } from "quorate";
 import { ownEndpoint } from "../etcdctl.ts";
-import { clientUrl, tlsFor } from "../options.ts";
+import { clientUrl, tlsFor, TRANSITION } from "../options.ts";
 import type { Bound } from "../playbook.ts";
 import { clientText } from "./client.ts";
 import { inTransition } from "../settings/tls_transition.ts";
@@ -20,7 +20,7 @@ export const etcdBackup: BackupCommands<Bound> = {
   },
   verify({ options, seen, node, dir, file }) {
     const o = inTransition(options.etcd, seen);
-    const own = o.transition?.hasPlainClients(node.name) ? undefined : tlsFor(o, "clients"),
+    const own = o[TRANSITION]?.hasPlainClients(node.name) ? undefined : tlsFor(o, "clients"),
       url = `${own === undefined ? "http" : "https"}://127.0.0.1:2379`;
     // The snapshot has the cluster's users, and a client may be known only by its certificate.
     const tls = own === undefined ? [] : [`--cert-file=${own.cert}`, `--key-file=${own.key}`];

@@ -23,8 +23,8 @@ export const playbookMutants: readonly Mutant[] = [
   {
     name: "a member is added as a voter, not as a learner",
     edits: [pieces(
-      "member add ${n.name} --learner --peer-urls",
-      "member add ${n.name} --peer-urls",
+      "member add ${memberName(n.name, o)} --learner --peer-urls",
+      "member add ${memberName(n.name, o)} --peer-urls",
     )],
   },
   {

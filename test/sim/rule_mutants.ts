@@ -230,7 +230,10 @@ export const ruleMutants: readonly RuleMutant[] = [
       "S8",
       "a member joins as a voter",
       ["test/golden/plan_test.ts"],
-      pieces("member add ${n.name} --learner --peer-urls", "member add ${n.name} --peer-urls"),
+      pieces(
+        "member add ${memberName(n.name, o)} --learner --peer-urls",
+        "member add ${memberName(n.name, o)} --peer-urls",
+      ),
     ),
     invariant: "no voter that never started",
   },
@@ -276,7 +279,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     ["test/golden/plan_test.ts", "test/unit/plan"],
     edit(
       "plugins/etcd/late_values.ts",
-      "      return initialCluster(seen);",
+      "      return initialCluster(seen, (node) => o === undefined ? node : memberName(node, o));",
       '      return desired.map((n) => `${n.name}=http://${n.address}:2380`).join(",");',
     ),
   ),

@@ -16,7 +16,7 @@ furtherTest("bad signers and clocks get a clear error, and the member keeps its 
     Deno.writeTextFileSync(config, stringify(all));
   };
   edit((all) => {
-    all.alerts = { command: ["sh", "-c", `cat >>${alerts}`] };
+    all.alerts = { command: ["/bin/sh", "-c", `cat >>${alerts}`] };
     all.metrics = { textfile: metrics };
     all.services.metadata.policy.alertAfter = "0s";
   });

@@ -137,7 +137,12 @@ class Schedule {
     if (isCalm && (story === "expiry" || story === "expired CA")) {
       await this.#run();
       const wrong = this.#unconverged();
-      if (wrong !== undefined) world.violate("one apply ends an expiry", wrong);
+      // An expired leader is not restarted while a member that it rejects leaves no margin. The cluster still serves then.
+      const isForbidden = world.record() !== undefined &&
+        this.refusals.some(({ rule, reason }) =>
+          reason?.kind === "runsExpired" && (rule === "S6" || rule === "S7")
+        );
+      if (wrong !== undefined && !isForbidden) world.violate("one apply ends an expiry", wrong);
     }
     for (
       let left = isCalm ? 0 : story === "rotation" ? random.int(1, 3) : random.int(1, 2);

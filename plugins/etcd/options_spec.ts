@@ -134,7 +134,7 @@ export const etcdOptions = {
       peerClientCertAuth: {
         kind: "boolean",
         doc:
-          "The value of ETCD_PEER_CLIENT_CERT_AUTH. Peers must show a certificate signed by peerCa in any case.",
+          "The value of ETCD_PEER_CLIENT_CERT_AUTH. Even if it is false, etcd requires peer certificates that peerCa has signed.",
       },
       only: {
         kind: "string",
@@ -145,7 +145,7 @@ export const etcdOptions = {
       plainClients: {
         kind: "boolean",
         doc:
-          "Whether the client port also serves http. Default: it stays as it is, and a new cluster serves only https.",
+          "Whether the client port also serves http. By default, an existing cluster keeps serving http, and a new one serves only https.",
       },
       issue: issueOption,
     },
@@ -182,7 +182,7 @@ export const etcdOptions = {
     kind: "map",
     doc: "More ETCD_* variables to keep in envFile.",
     keys: `^ETCD_(?!(?:${OWN.join("|")})$)[A-Z0-9_]+$`,
-    example: "ETCD_QUOTA_BACKEND_BYTES, not one that the other options set",
+    example: "ETCD_QUOTA_BACKEND_BYTES; variables that other options set are not allowed",
     default: {},
   },
 } as const satisfies OptionsSpec;

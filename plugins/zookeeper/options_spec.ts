@@ -85,9 +85,8 @@ export const zookeeperOptions = {
   },
   clientTls: {
     kind: "boolean",
-    doc:
-      "true: clients need TLS. Then clientPort is what zoo.cfg calls secureClientPort, and Quorate connects with the key and the " +
-      "CA of the server itself, which must be PEM files. Default: false.",
+    doc: "Set to true if clients must use TLS. clientPort then means secureClientPort. Quorate " +
+      "connects with the server's own key and CA, which must be PEM files. Default: false.",
   },
   tls: {
     kind: "group",
@@ -121,14 +120,13 @@ export const zookeeperOptions = {
   auth: {
     kind: "path",
     doc:
-      "A file on the node with the credentials of a user who may reconfigure, such as `digest super:PASSWORD`. Default: " +
-      "Quorate makes a super user on each node; that user works only with units that Quorate wrote.",
+      "A file on the node with the credentials of a user who may reconfigure, such as `digest super:PASSWORD`. By default, Quorate creates a super user on each " +
+      "node. That works only if Quorate also wrote the unit.",
     perNode: true,
   },
   ensemble: {
     kind: "string",
-    doc:
-      "NAME HIGHEST, for an adopted ensemble: a name for the ensemble, and the highest server id that it has ever used. The " +
+    doc: "For an adopted ensemble: its name and the highest server id ever used, as NAME HIGHEST. The " +
       "first apply stores both in the znode /quorate. After that, this option has no effect.",
     pattern: "^[0-9A-Za-z]{1,64} [0-9]{1,3}$",
     example: "5f3c09a1 3",
@@ -171,7 +169,7 @@ export const zookeeperOptions = {
     kind: "map",
     doc: "More settings to keep in zoo.cfg. Their values must not have blanks or quotes.",
     keys: `^(?!(?:${OWN.join("|")})$)[A-Za-z0-9_.-]+$`,
-    example: "autopurge.purgeInterval, not one that the other options set",
+    example: "autopurge.purgeInterval; keys that other options set are not allowed",
     default: {},
   },
   ...upgradeOptions,

@@ -71,7 +71,7 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
   }
   if (bundlesOf(c).length > 1 && issuers.some((ids) => ids.length < from.length)) {
     throw refuse(
-      "peers and clients have different CAs; with one signer for both, each client could act as a peer",
+      "peers and clients have different CAs. If one CA signed both, any client could act as a peer",
       "remove options.tls.issue, and renew these certificates with another tool",
     );
   }

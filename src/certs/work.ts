@@ -179,7 +179,7 @@ function workOn(s: Situation, on: Inventory): NodeWork {
   if (late.length > 0) {
     const refusal = no(
       `${late.join(", ")} may not have loaded the new CA yet`,
-      "run `quorate apply` again after the restarts. They need all members healthy: until then, name the old CA in options.tls.issue",
+      "run `quorate apply` again after the restarts. The restarts need all members to be healthy. Until they are, set the old CA in options.tls.issue",
     );
     return { ...work, renewals: [], refusal: { ...refusal, reason: { kind: "newCaNotLoaded" } } };
   }

@@ -116,7 +116,7 @@ export function withoutAnswer(
       code: "becomeRefused",
       detail: said,
       unblock:
-        "let this user run sh as root without a password, or log in as root. The first takes one command " +
+        "let this user run sh as root without a password, or log in as root. This command allows sudo " +
         'of this user there: echo "$USER ALL=(ALL) NOPASSWD: ALL" | sudo tee /etc/sudoers.d/quorate',
     };
   }
@@ -129,7 +129,7 @@ export function withoutAnswer(
     detail: "the login works, but it runs no command. " +
       (words === "" ? `It ends with exit code ${ending.code}` : `It says: ${words}`),
     unblock:
-      "name a user who may run commands in `ssh.user`, and set `ssh.become: sudo` if that is not root. If the " +
+      "set a user with a login shell in `ssh.user`, and set `ssh.become: sudo` if that is not root. If the " +
       "user is already allowed, check that its shell startup files do not exit or read standard input",
   };
 }

@@ -216,6 +216,6 @@ const replied = (done: Reply | Trouble): Reply => isTrouble(done) ? unreachable(
 
 const closed = (name: string): Trouble => ({
   code: "unreachable",
-  detail: `${name} was not asked: the fleet is closed`,
+  detail: `${name} was not contacted, because the SSH connections are already closed`,
   unblock: "run the command again",
 });

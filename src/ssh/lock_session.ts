@@ -154,6 +154,6 @@ const inWords = (ending: Ending): string =>
 
 const gone = (node: string, why: string): Trouble => ({
   code: "unreachable",
-  detail: `the session that held the lock on ${node} is over: ${why}`,
+  detail: `the session that held the lock on ${node} has ended: ${why}`,
   unblock: "check the status again; the next run takes a new lock",
 });

@@ -23,7 +23,7 @@ export interface Clues {
 
 /** What helps if Quorate's own files cannot be written or started, as in a `/tmp` that is mounted with noexec. */
 export const OWN_FOLDER =
-  "let this user write files and start programs in /tmp here, or set XDG_RUNTIME_DIR to a folder where that works";
+  "make /tmp on this machine writable and executable for this user, or set XDG_RUNTIME_DIR to such a folder";
 
 /** Why `ssh` made no connection. `said`: all that it printed. */
 export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): Trouble {
@@ -56,7 +56,7 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
         stored === undefined ? "" : `. ${stored}`
       }`,
       unblock:
-        `compare the key with the host's own; if they are equal, remove the old one (ssh-keygen -R) and ${
+        `compare this fingerprint with the one on the host; if they are equal, remove the old key (ssh-keygen -R) and ${
           accept(endpoint)
         }`,
     };

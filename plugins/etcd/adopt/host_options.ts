@@ -52,7 +52,7 @@ export function unsupportedLog(host: Placed): readonly Remark[] {
   const log = logOf(host);
   return log === undefined || isSeparate(log, host) ? [] : [{
     kind: "readOnly",
-    what: `the log of ${host.name}, ${log}, is not an absolute path beside its data directory`,
+    what: `the log of ${host.name}, ${log}, is a relative path, or overlaps the data directory`,
     now:
       `to allow changes, stop etcd, move the log to ${host.etcd?.dataDir}/member/wal, remove the setting, and start etcd, ${ONE_AT_A_TIME_BY_HAND}`,
   }];

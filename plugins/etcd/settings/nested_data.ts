@@ -38,7 +38,7 @@ export function flawOf(told: Told, { dataDir, walDir }: EtcdOptions): Flaw | und
   return log === own ? undefined : {
     what: `${setting?.name} keeps the log in ${log}, which is not ${own}`,
     now:
-      `set options.walDir: ${log} in the config; or stop etcd, move ${log} to ${own} if it is in use, remove the setting, and start etcd if it ran; do this ${ONE_AT_A_TIME}`,
+      `set options.walDir: ${log} in the config. Alternatively, stop etcd, move ${log} to ${own} if it is in use, remove the setting, and start etcd if it ran; do this ${ONE_AT_A_TIME}`,
     kind: "logElsewhere",
   };
 }

@@ -44,8 +44,8 @@ export function notesOf(
       `the list of servers is in the config files of ${static_} (reconfigEnabled is not true). Quorate ` +
         "changes it there, and restarts one server after the other",
       wildcards === ""
-        ? "nothing. To change members without restarts, set reconfigEnabled=true on all servers, one at a time while all " +
-          "serve; then run this init again"
+        ? "nothing is required. To change members without restarts, set reconfigEnabled=true " +
+          "on one server at a time. Then run init again"
         : `nothing. Do not set reconfigEnabled=true while ${wildcards} have a wildcard address in their own lines: ` +
           "ZooKeeper would copy the leader's wildcard into every list",
     );
@@ -62,8 +62,8 @@ export function notesOf(
       note(
         "without auth, the first apply creates the znode /quorate so that every client may write it (world:anyone:rw). Later " +
           "this znode holds the list of servers that goes into every zoo.cfg",
-        "before the first apply, choose a name and a password, and put `digest NAME:PASSWORD` into a file that only root may " +
-          "read, on every current and future member. Pass the file with --option auth=/PATH. The servers need no change",
+        "choose a name and a password before the first apply. On every current and future member, put `digest NAME:PASSWORD` into a file that " +
+          "only root can read. Pass the file with --option auth=/PATH. The servers need no change",
       );
     }
   }
@@ -71,7 +71,7 @@ export function notesOf(
     note(
       `the server.N line of ${wildcards} has a wildcard address. A dynamic ensemble has one list for all servers, so Quorate ` +
         "replaces each wildcard by the node's address before it changes the members",
-      "if that address is a name that resolves to 127.0.1.1 on its own host, set the host's IP address as `address` of the node",
+      "if the node's name resolves to 127.0.1.1 on the node itself, set its IP address as `address` of the node",
     );
   }
   const readOnly = those((zk) => keepsItsList(zk) && zk.readOnlyFolder);
@@ -112,8 +112,8 @@ export function notesOf(
     note(
       `Quorate cannot add or remove members until it has the necessary credentials: ${how}`,
       first +
-        "put `digest super:PASSWORD` into a file that only root may read, on every current and future member. Pass the file with " +
-        "--option auth=/PATH. The first apply works without it",
+        "put `digest super:PASSWORD` into a file that only root can read, on every current and future " +
+        "member. Pass the file with --option auth=/PATH. The first apply works without it",
     );
   }
   const voting = those((zk) => zk.property("db.autocreate")?.toLowerCase() !== "false");
@@ -139,8 +139,8 @@ export function notesOf(
   if (secret !== "") {
     note(
       `${secret} uses TLS or SASL. Passwords and keys stay on the hosts: neither this config nor Quorate has them`,
-      "before a node joins, put the same files there: keys and certificates, the file of " +
-        "java.security.auth.login.config, and a zoo.cfg with the lines of ssl.quorum.*.password, if there are any",
+      "before a node joins, copy the keys, the certificates and the JAAS file " +
+        "to it. Also copy any ssl.quorum.*.password lines into its zoo.cfg",
     );
   }
   const makes = those((zk) =>
@@ -156,9 +156,8 @@ export function notesOf(
   const whole = those((zk) => keepsItsList(zk) && !isTrue(zk.property("forceSnapshotSync")));
   if (whole !== "") {
     note(
-      `Java runs without ${FORCE_SNAPSHOTS} on ${whole}. Without this flag, a leader that joined as an observer may send a ` +
-        "joining or wiped server only the latest changes, not the data before them (seen in 3.8.0). Quorate lets every server " +
-        "join as an observer",
+      `Java runs without ${FORCE_SNAPSHOTS} on ${whole}. Without this flag, a leader may send incomplete data to a new server. This bug ` +
+        "of 3.8.0 affects leaders that once joined as observers, as all servers do with Quorate",
       restarting(
         "before you change members, add that flag in the unit (JVMFLAGS of zkServer.sh, or JDK_JAVA_OPTIONS)",
         whole,

@@ -56,7 +56,7 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
     ));
   } else if (logOpen !== undefined && logOpen !== logs && logOpen !== zk.logSaid) {
     found.push(stop(
-      `its transaction logs are in ${logOpen}, and zoo.cfg says ${logs}: they would stay behind when Quorate renames that directory`,
+      `its transaction logs are in ${logOpen}, and zoo.cfg says ${logs}. Quorate would miss the logs when it renames the data`,
       `set dataLogDir=${logOpen} in zoo.cfg, and replace any version-2 link with a real directory in ${logs}`,
     ));
   } else if (isNested) {
@@ -67,7 +67,7 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
   }
   if (!isTrue(s.reconfigEnabled) && s.dynamicConfigFile !== undefined) {
     found.push(stop(
-      `its list of servers is in ${s.dynamicConfigFile}, and without reconfigEnabled=true nothing keeps that file up to date`,
+      `its list of servers is in ${s.dynamicConfigFile}, but ZooKeeper updates that file only with reconfigEnabled=true`,
       `write the servers and clientPort into zoo.cfg itself and remove dynamicConfigFile${
         hasOwnWildcard(zk) ? "" : ", or set reconfigEnabled=true"
       }`,
@@ -91,12 +91,12 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
     ));
   } else if (listens !== undefined && own !== undefined && listens !== plainHost(hostIn(own))) {
     found.push(readOnly(
-      `it serves clients only at ${listens}, which is not the address in its server.N line, so Quorate cannot ask it from the other servers`,
-      "make the server take clients at that address, or at all: change clientPortAddress, or the end of its server.N line",
+      `it serves clients only at ${listens}. That is not the address in its server.N line, so Quorate cannot reach it from the other servers`,
+      "make the server listen on the address of its server.N line, or on all addresses: change clientPortAddress, or the end of its server.N line",
     ));
   } else if (listens !== undefined && onlyByTls(zk)) {
     found.push(readOnly(
-      `its TLS port is bound to ${listens}, and changes are not verified for that`,
+      `its TLS port is bound to ${listens}, and Quorate has not been tested with such a port`,
       "remove secureClientPortAddress",
     ));
   }

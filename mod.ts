@@ -56,7 +56,7 @@ export {
   type OptionValue,
   type Plugin,
 } from "./src/playbook/options.ts";
-export * from "./src/playbook/shared_steps.ts";
+export * from "./src/playbook/fence_latch_steps.ts";
 export * from "./src/playbook/playbook.ts";
 export { type Fault, KnownFaults } from "./src/playbook/advisories.ts";
 export type * from "./src/playbook/plugin.ts";

@@ -5,7 +5,7 @@
  */
 import type { Lab } from "../lab/mod.ts";
 import { etcd } from "../plugins/etcd/mod.ts";
-import { loadConfig } from "../src/config/load.ts";
+import { loadConfig } from "../src/config/find_file.ts";
 import { targetsOf } from "../src/config/targets.ts";
 import { checkScript } from "../src/node/check.ts";
 

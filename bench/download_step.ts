@@ -4,7 +4,7 @@
  * @module
  */
 import { etcd } from "../plugins/etcd/mod.ts";
-import { loadConfig } from "../src/config/load.ts";
+import { loadConfig } from "../src/config/find_file.ts";
 import { fetchFile } from "../src/engine/steps/download.ts";
 import { compose } from "../src/run/compose.ts";
 

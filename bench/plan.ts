@@ -9,7 +9,7 @@ import * as v from "valibot";
 import { stringify } from "yaml";
 import { etcd } from "../plugins/etcd/mod.ts";
 import { classify } from "../src/classify/classify.ts";
-import { loadConfig } from "../src/config/load.ts";
+import { loadConfig } from "../src/config/find_file.ts";
 import { optionsSchema } from "../src/config/options.ts";
 import { targetsOf } from "../src/config/targets.ts";
 import type { HostNode } from "../src/model/node.ts";

@@ -8,7 +8,7 @@ import { staleSettings } from "./settings/address_change.ts";
 import { wouldLeave } from "./settings/force_new_cluster.ts";
 import { unreadableLearner } from "./settings/learner_auth.ts";
 import { wouldMove } from "./settings/data_dir_moved.ts";
-import { untold } from "./settings/conflicts.ts";
+import { untold } from "./settings/unwritable_settings.ts";
 import { notWhole } from "./settings/nested_data.ts";
 import type { Bound } from "./playbook.ts";
 import { broughtBy, forFirst, forJoining, hasNone } from "./upgrade/version_to_install.ts";

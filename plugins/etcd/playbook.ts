@@ -61,7 +61,7 @@ import { tellAgain } from "./settings/lost_settings.ts";
 import { downgradeSteps } from "./upgrade/downgrade.ts";
 import { forFirst } from "./upgrade/version_to_install.ts";
 import { cancelled } from "./upgrade/cancel.ts";
-import { readableAgain, readableTo } from "./upgrade/data.ts";
+import { readableAgain, readableTo } from "./upgrade/v2_store_and_learners.ts";
 import { FORMER, tidy } from "./upgrade/leftovers.ts";
 import {
   fitting,

@@ -51,7 +51,7 @@ import {
 } from "quorate";
 import { endpoints, etcdctl, ownEndpoint, withOneScheme } from "./etcdctl.ts";
 import { clientUrl, type EtcdOptions, memberName, peerUrl } from "./options.ts";
-import { sealed } from "./settings/drift.ts";
+import { sealed } from "./settings/desired_settings.ts";
 import { initialSettings, unitFile } from "./settings/first_start.ts";
 import { needsMore, startsItself } from "./settings/join_wrapper.ts";
 import { programOf } from "./upgrade/version_to_install.ts";

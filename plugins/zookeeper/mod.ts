@@ -24,7 +24,7 @@ import { shellOf } from "./shell.ts";
 import { zookeeperOptions } from "./options_spec.ts";
 import { zookeeperSurvey } from "./recovery/survey.ts";
 import { unverifiedForbids } from "./recovery/verified_releases.ts";
-import { unsettled } from "./upgrade/marks.ts";
+import { unsettled } from "./upgrade/interrupted.ts";
 import { unprovenForbids, upgradesOf } from "./upgrade/path.ts";
 import { detailsOf, type ZooKeeperDetails } from "./details.ts";
 

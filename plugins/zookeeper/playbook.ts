@@ -65,7 +65,7 @@ import { finish, followLeader, relist, reload, roll, startAgain } from "./static
 import { listText, SERVERS } from "./static/server_list.ts";
 import { keysOf } from "./settings/first_start.ts";
 import { removeStatic, replaceStatic } from "./static/cases.ts";
-import { FORMER } from "./upgrade/marks.ts";
+import { FORMER } from "./upgrade/interrupted.ts";
 import { settle, startFormer, upgradeSteps } from "./upgrade/steps.ts";
 
 /** The options of one service, and the hosts that they are for. */

@@ -4,9 +4,9 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { cases } from "../../src/cli/cases.ts";
+import { cases } from "../../src/cli/explain_cases.ts";
 import { bind, type Bound, plugins } from "../../src/run/registry.ts";
-import { loadConfig } from "../../src/config/load.ts";
+import { loadConfig } from "../../src/config/find_file.ts";
 import { type Case, isCase } from "../../src/model/change.ts";
 import type { PlannedStep } from "../../src/model/plan.ts";
 import { explainCase } from "../../src/plan/explain.ts";
@@ -30,7 +30,7 @@ export async function casesPage(): Promise<string> {
   };
   return [
     "# The cases",
-    "<!-- Made by `deno task docs` of src/cli/cases.ts and the playbook of etcd. -->",
+    "<!-- Made by `deno task docs` of src/cli/explain_cases.ts and the playbook of etcd. -->",
     "Each run compares the members in the config with those of the service, and finds the next change. A change belongs to " +
     "one of these cases. Repairs come first, then dead members are removed, then new ones are added. After each change " +
     "Quorate checks the nodes again.",

@@ -4,10 +4,10 @@
  * @module
  */
 import { plugins } from "../../src/run/registry.ts";
-import { MAX_MIB } from "../../src/config/file.ts";
-import { candidates } from "../../src/config/load.ts";
+import { MAX_MIB } from "../../src/config/size_limit.ts";
+import { candidates } from "../../src/config/find_file.ts";
 import { type Part, reference } from "../../src/config/reference.ts";
-import { MAX_PROBLEMS } from "../../src/config/source.ts";
+import { MAX_PROBLEMS } from "../../src/config/source_positions.ts";
 import { code, row } from "./markdown.ts";
 
 export async function configPage(): Promise<string> {

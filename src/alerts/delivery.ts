@@ -5,7 +5,7 @@
  */
 import type { Receivers } from "../config/alerts.ts";
 import { reasonOf } from "../state/state_error.ts";
-import { type Request, requestsOf } from "./formats.ts";
+import { type Request, requestsOf } from "./slack_pagerduty_alertmanager.ts";
 import type { Channel } from "./incident.ts";
 import type { Message } from "./message.ts";
 

@@ -15,7 +15,7 @@ import {
   remedyOf,
   rulesOf,
   situationOf,
-} from "./situation.ts";
+} from "./headline.ts";
 
 export type Kind = "change" | "refusal" | "failure" | "quorumLost" | "recovery";
 

@@ -13,7 +13,7 @@ import type { Event } from "../model/event.ts";
 import type { Policy } from "../model/observation.ts";
 import { type Account, add } from "./run_summary.ts";
 import { deliver } from "./delivery.ts";
-import { isPager } from "./formats.ts";
+import { isPager } from "./slack_pagerduty_alertmanager.ts";
 import { after, CHANNELS, judge, type Owed, reminder } from "./incident.ts";
 import { missedAfter } from "./undelivered.ts";
 import { isWell, joined } from "./message.ts";

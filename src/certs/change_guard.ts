@@ -10,7 +10,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { CertificateError } from "./error.ts";
 import { filesEnd, flawOf, inventoriesIn, type Inventory, loadedUntil, readInventory } from "./inventory.ts";
 import { type CertificateRun, type Managed, situationOf } from "./situation.ts";
-import { isUrgent, workOf } from "./work.ts";
+import { isUrgent, workOf } from "./due_files.ts";
 
 const AGAIN =
   "correct what keeps Quorate from issuing certificates (`quorate certs`); the next run tries again";

@@ -8,9 +8,16 @@ import { endpointOf, inTurn, proofOf } from "../playbook/certificates.ts";
 import { type Command, sh } from "../playbook/command.ts";
 import { type Certificate, endOf, isIssuedBy, pemOf, rootsOf, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
-import { identityOf } from "./identity.ts";
+import { identityOf } from "./subject_and_names.ts";
 import { loadedUntil, pathOn, rotationLine } from "./inventory.ts";
-import { hasLoaded, type NodeWork, type Renewal, renewalTime, rotationOf, type Situation } from "./work.ts";
+import {
+  hasLoaded,
+  type NodeWork,
+  type Renewal,
+  renewalTime,
+  rotationOf,
+  type Situation,
+} from "./due_files.ts";
 
 /** The offset of a node's clock is measured over the network. */
 const CLOCK_TOLERANCE_MS = 1_500;

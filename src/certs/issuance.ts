@@ -6,7 +6,7 @@
 import { quote } from "../playbook/render.ts";
 import { type Certificate, certificatesIn, pathOf, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
-import type { Identity } from "./identity.ts";
+import type { Identity } from "./subject_and_names.ts";
 import { attributesOf, namesIn, newKey, subjectOf, usagesOf, x509 } from "./library.ts";
 import { signLocally } from "./local_ca.ts";
 import type { Authority, Signer, SigningCommand } from "./signer.ts";

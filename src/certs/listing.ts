@@ -12,7 +12,7 @@ import { CertificateError } from "./error.ts";
 import { inventoriesIn, loadedUntil, pathOn } from "./inventory.ts";
 import { type Progress, progressOf } from "./rotation.ts";
 import { type CertificateRun, managedOf, situationOf } from "./situation.ts";
-import { renewalTime, warningsOf, workOf, workText } from "./work.ts";
+import { renewalTime, warningsOf, workOf, workText } from "./due_files.ts";
 
 const DAY_MS = 86_400_000;
 

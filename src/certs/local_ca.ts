@@ -6,7 +6,7 @@
 import { createPrivateKey, type KeyObject } from "node:crypto";
 import { type Certificate, endOf, isIssuedBy, pemOf } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
-import type { Identity } from "./identity.ts";
+import type { Identity } from "./subject_and_names.ts";
 import { namesExtension, newKey, subjectOf, usagesOf, x509 } from "./library.ts";
 import { readText } from "./signer.ts";
 

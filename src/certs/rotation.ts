@@ -10,7 +10,7 @@ import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
 import { has, pathOf, rootsOf } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
 import { type Inventory, issuersOf, type Phase, PHASES, type Rotation } from "./inventory.ts";
-import { rotationOf, type Situation } from "./work.ts";
+import { rotationOf, type Situation } from "./due_files.ts";
 
 /** The nodes that have not completed the allowed phase. */
 function behind(s: Situation, { phase, from }: Rotation): readonly string[] {

@@ -12,7 +12,7 @@ import { certificateTask } from "../playbook/certificates.ts";
 import { bindTask, type ServiceTask } from "../playbook/task.ts";
 import type { Inventory, Phase } from "./inventory.ts";
 import { type Authority, authorityOf, signerOf } from "./signer.ts";
-import type { Situation } from "./work.ts";
+import type { Situation } from "./due_files.ts";
 import type { HostNode } from "../model/node.ts";
 import { placedOn } from "../playbook/placement.ts";
 

@@ -15,9 +15,9 @@ import type { Service } from "../playbook/plugin.ts";
 import { forbidsWithFiles } from "./change_guard.ts";
 import { CertificateError } from "./error.ts";
 import { inventoriesIn, runsExpired } from "./inventory.ts";
-import { certificatePass, type PassEnd } from "./pass.ts";
+import { certificatePass, type PassEnd } from "./install_pass.ts";
 import { type CertificateRun, type Managed, observe, situationOf } from "./situation.ts";
-import { workOf } from "./work.ts";
+import { workOf } from "./due_files.ts";
 
 type Emit = (h: Happening) => void;
 

@@ -15,13 +15,14 @@ import { paused, readOnly } from "../rules/s23_paused.ts";
 import { alarms, reachesNobody } from "../rules/alarms.ts";
 import { removalOf } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
-import { findMembership, findUnfinishedJoins } from "./membership.ts";
-import { findDrift, findFirstLatches, findRepairs, isInBootstrap, neverRan } from "./repairs.ts";
+import { findMembership, findUnfinishedJoins } from "./add_remove_replace.ts";
+import { findRepairs, neverRan } from "./crashed_or_wiped.ts";
+import { findDrift, findFirstLatches, isInBootstrap } from "./settings_drift.ts";
 import { findSurplus } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
 import { findRetirees, findRisen } from "./retire.ts";
 import { findBegunUpgrade, findUpgrades } from "./upgrades.ts";
-import { bootstrapOr, restartOrLost, servedUnread } from "./no_quorum.ts";
+import { bootstrapOr, restartOrLost, servedUnread } from "./bootstrap_or_lost_quorum.ts";
 import { asRestart, findTasks } from "./tasks.ts";
 import {
   besideMaintenance,
@@ -30,7 +31,7 @@ import {
   findUnmark,
   isBystander,
   withoutQuorum,
-} from "./operations.ts";
+} from "./maintenance_requests.ts";
 import type { Operation } from "../model/operation.ts";
 import { unclearCluster } from "../rules/unclear_cluster.ts";
 

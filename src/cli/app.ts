@@ -16,7 +16,7 @@ import {
 } from "@stricli/core";
 import type { Cli } from "./cli.ts";
 import { rootShown } from "./help.ts";
-import { manual, type Name, purpose } from "./manual.ts";
+import { manual, type Name, purpose } from "./help_texts.ts";
 import { misuse, noCommand } from "./usage_errors.ts";
 import { versionText } from "./version.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { reasonOf } from "../config/load.ts";
+import { reasonOf } from "../config/find_file.ts";
 import { openSnapshot } from "../state/snapshot_file.ts";
 import type { PlannedChange } from "../model/plan.ts";
 import { checksumLine, type ProgramFile } from "../playbook/install_source.ts";

@@ -7,7 +7,7 @@ import { proposeCompletions } from "@stricli/core";
 import { appFor } from "./app.ts";
 import { commandAt, normalise } from "./argv.ts";
 import { isCase } from "../model/change.ts";
-import { cases } from "./cases.ts";
+import { cases } from "./explain_cases.ts";
 import type { Cli } from "./cli.ts";
 
 /** Prints one proposal a line, its description behind a tab. */

@@ -5,9 +5,9 @@
  */
 import type { Chosen, Config, OwnFiles, Problem } from "../config/config.ts";
 import { loadConfigs } from "../config/folder.ts";
-import type { Loaded } from "../config/load.ts";
-import { nearest } from "../config/nearest.ts";
-import { renderProblems } from "../config/render.ts";
+import type { Loaded } from "../config/find_file.ts";
+import { nearest } from "../config/did_you_mean.ts";
+import { renderProblems } from "../config/error_text.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused } from "./cli.ts";
 import { plugins } from "../run/registry.ts";
 

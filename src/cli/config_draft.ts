@@ -4,8 +4,8 @@
  * @module
  */
 import { basename, dirname, extname, join } from "node:path";
-import { readLimited } from "../config/file.ts";
-import { reasonOf } from "../config/load.ts";
+import { readLimited } from "../config/size_limit.ts";
+import { reasonOf } from "../config/find_file.ts";
 
 /** Why a config cannot be edited, or an edit not be put in place. */
 export class DraftError extends Error {

@@ -7,7 +7,7 @@ import type { Command, RouteMap } from "@stricli/core";
 import { definitions, wrap } from "../report/wrap.ts";
 import type { Cli } from "./cli.ts";
 import { globalFlags } from "./flags.ts";
-import { type Described, manual, type Name, purpose } from "./manual.ts";
+import { type Described, manual, type Name, purpose } from "./help_texts.ts";
 
 /** A name with what it means. */
 export type Row = readonly [name: string, meaning: string];

@@ -9,13 +9,13 @@ import { adopt, type Adopter, type Adoption, type From, onlyLatches, type Refuse
 import { firstApplyText } from "../adopt/first_apply.ts";
 import { namesakes } from "../adopt/names.ts";
 import { parseConfig } from "../config/read.ts";
-import { lookAt } from "../engine/examine.ts";
+import { lookAt } from "../engine/read_only_check.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import { planService } from "../plan/plan.ts";
 import type { Remark } from "../playbook/adopt.ts";
-import { changeText } from "../report/change_text.ts";
-import { refusalBlock } from "../report/blocks.ts";
-import { disabledNotices } from "../report/notices.ts";
+import { changeText } from "../report/plan_change_block.ts";
+import { refusalBlock } from "../report/refusal_text.ts";
+import { disabledNotices } from "../report/status_warnings.ts";
 import { hang, type Line } from "../report/lines.ts";
 import { count } from "../report/format.ts";
 import { parseHop } from "../ssh/endpoint.ts";

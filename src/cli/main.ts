@@ -8,7 +8,7 @@ import { appFor } from "./app.ts";
 import { normalise } from "./argv.ts";
 import { type Around, aroundProcess, catchEscaped } from "./process_env.ts";
 import { type Cli, EXIT } from "./cli.ts";
-import { crash } from "./crash.ts";
+import { crash } from "./uncaught_errors.ts";
 import { distrustOfUnpacked } from "./unpacked.ts";
 
 /** Runs the command line of this process. Never throws. */

@@ -9,7 +9,7 @@ import type { ShownPlan } from "../report/impact.ts";
 import { blank, type Line } from "../report/lines.ts";
 import { planDocument } from "../report/plan_json.ts";
 import { hasProblems, planSummary, planText } from "../report/plan_text.ts";
-import { runbook } from "../report/runbook.ts";
+import { runbook } from "../report/plan_shell_script.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, print } from "./cli.ts";
 import type { Chosen } from "../config/config.ts";
 

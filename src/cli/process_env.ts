@@ -6,7 +6,7 @@
  */
 import type { Surroundings } from "../ssh/endpoint.ts";
 import type { Stream } from "./cli.ts";
-import { crash } from "./crash.ts";
+import { crash } from "./uncaught_errors.ts";
 import { streamTo } from "./streams.ts";
 
 export interface Around {

@@ -7,13 +7,13 @@
 import { type Proposal, proposeRecovery, type RecoveryMethod, runRecovery } from "../engine/recovery.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { signals } from "../alerts/notifier.ts";
-import { isRecovery } from "../alerts/situation.ts";
+import { isRecovery } from "../alerts/headline.ts";
 import { type Event, exitCodeOf } from "../model/event.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { SnapshotSight } from "../playbook/snapshot.ts";
-import { lossInShort, statement } from "../report/recovery.ts";
-import { refusalBlock } from "../report/blocks.ts";
+import { lossInShort, statement } from "../report/recovery_prompt.ts";
+import { refusalBlock } from "../report/refusal_text.ts";
 import { blank } from "../report/lines.ts";
 import { planText } from "../report/plan_text.ts";
 import { duration } from "../report/format.ts";

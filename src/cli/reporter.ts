@@ -6,8 +6,8 @@
 import type { Event } from "../model/event.ts";
 import { ndjson } from "../report/json.ts";
 import type { Line } from "../report/lines.ts";
-import { liveList } from "../report/live.ts";
-import { plain } from "../report/plain.ts";
+import { liveList } from "../report/run_checklist.ts";
+import { plain } from "../report/run_log_lines.ts";
 import { draw } from "../report/terminal.ts";
 import type { ApplyFlags } from "./commands/apply.ts";
 import { type Cli, coloured, isVerbose, say } from "./cli.ts";

@@ -4,10 +4,10 @@
  * @module
  */
 import { recordAt, recordPath } from "../alerts/sent_record.ts";
-import { lookAt } from "../engine/examine.ts";
+import { lookAt } from "../engine/read_only_check.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Observation } from "../model/observation.ts";
-import type { Glance } from "../report/fleet.ts";
+import type { Glance } from "../report/status_many_services.ts";
 import { gistOfRun } from "../report/journal_text.ts";
 import { type StatusPage, statusPage } from "../report/status_page.ts";
 import { readJournal } from "../state/journal_reader.ts";

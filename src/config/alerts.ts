@@ -5,7 +5,7 @@
  */
 import * as v from "valibot";
 import type { Alerts } from "./config.ts";
-import { duration, flag, path, text } from "./fields.ts";
+import { duration, flag, path, text } from "./value_types.ts";
 
 const about = v.description;
 const optional = v.exactOptional;

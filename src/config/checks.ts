@@ -8,10 +8,10 @@ import type { Policy } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Plugin } from "../playbook/options.ts";
 import type { NodeConfig, ServiceConfig } from "./config.ts";
-import { isMap } from "./keys.ts";
-import { nearest } from "./nearest.ts";
+import { isMap } from "./unknown_keys.ts";
+import { nearest } from "./did_you_mean.ts";
 import type { WrittenLock } from "./schema.ts";
-import type { Finding, Place, Said } from "./source.ts";
+import type { Finding, Place, Said } from "./source_positions.ts";
 import type { WrittenAlerts } from "./alerts.ts";
 
 /** A plugin that is not there. */

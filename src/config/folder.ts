@@ -14,9 +14,9 @@
 import { isAbsolute, join } from "node:path";
 import type { Plugin } from "../playbook/options.ts";
 import type { Config, NodeConfig, OwnFiles, ServiceConfig } from "./config.ts";
-import { hostsOf, pairsOnNodes } from "./conflicts.ts";
-import { candidates, type Loaded, loadFile, notFound, reasonOf, type Wanted, without } from "./load.ts";
-import { limited, type Said } from "./source.ts";
+import { hostsOf, pairsOnNodes } from "./shared_ports_and_paths.ts";
+import { candidates, type Loaded, loadFile, notFound, reasonOf, type Wanted, without } from "./find_file.ts";
+import { limited, type Said } from "./source_positions.ts";
 
 interface LoadedConfigs {
   /** The file or the folder, as it was found. */

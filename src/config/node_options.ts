@@ -6,8 +6,8 @@
 import { differsByNode, optionsOn } from "../playbook/node_options.ts";
 import { isOptions, type Options, type OptionsSpec } from "../playbook/options.ts";
 import type { ServiceConfig } from "./config.ts";
-import { hostsOf, optionProblems } from "./conflicts.ts";
-import type { Finding, Place } from "./source.ts";
+import { hostsOf, optionProblems } from "./shared_ports_and_paths.ts";
+import type { Finding, Place } from "./source_positions.ts";
 
 /** `place`: of the service. */
 export function* nodeOptionProblems(

@@ -5,8 +5,8 @@
  */
 import * as v from "valibot";
 import { endpointFormats, type Publication } from "../model/endpoints.ts";
-import type { Finding } from "./source.ts";
-import { path, text } from "./fields.ts";
+import type { Finding } from "./source_positions.ts";
+import { path, text } from "./value_types.ts";
 
 const about = v.description;
 

@@ -5,7 +5,7 @@
  */
 import { dirname, isAbsolute, join } from "node:path";
 import * as v from "valibot";
-import { backupOf, bucketProblems, defragOf, maintenanceProblems } from "./maintenance.ts";
+import { backupOf, bucketProblems, defragOf, maintenanceProblems } from "./backup_defrag_reboot.ts";
 import type { Policy } from "../model/observation.ts";
 import type { Plugin } from "../playbook/options.ts";
 import type { SshSettings } from "../ssh/settings.ts";
@@ -32,8 +32,8 @@ import type {
   Problem,
   ServiceConfig,
 } from "./config.ts";
-import { optionProblems, sharedOnNodes } from "./conflicts.ts";
-import { isMap, keyProblems, labelOf } from "./keys.ts";
+import { optionProblems, sharedOnNodes } from "./shared_ports_and_paths.ts";
+import { isMap, keyProblems, labelOf } from "./unknown_keys.ts";
 import {
   fileSchema,
   nodeSchema,
@@ -42,8 +42,8 @@ import {
   type WrittenPolicy,
   type WrittenSsh,
 } from "./schema.ts";
-import { type Finding, limited, type Place, readSource, type Said, type Source } from "./source.ts";
-import { versionsTwice, withoutV, withSources } from "./versions.ts";
+import { type Finding, limited, type Place, readSource, type Said, type Source } from "./source_positions.ts";
+import { versionsTwice, withoutV, withSources } from "./versions_and_archives.ts";
 import { publishProblems } from "./publish.ts";
 import { nodeOptionProblems } from "./node_options.ts";
 
@@ -241,7 +241,7 @@ const isWhole = (services: unknown, name: string, members: number): boolean => {
 const entries = (value: unknown): readonly (readonly [string, unknown])[] =>
   isMap(value) ? Object.entries(value) : [];
 
-/** What valibot says of values; what it says of keys is said better by `keys.ts`. */
+/** What valibot says of values; what it says of keys is said better by `unknown_keys.ts`. */
 function valueFindings(issue: v.BaseIssue<unknown>, source: Source, above: Place): readonly Finding[] {
   if (issue.path?.at(-1)?.origin === "key") return [];
   // In a list that stands for a map, valibot takes the method `every` for a key.

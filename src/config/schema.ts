@@ -1,5 +1,5 @@
 /**
- * The form of `quorate.yaml`. What it asks of keys is checked by `keys.ts`, what it asks of values by valibot.
+ * The form of `quorate.yaml`. What it asks of keys is checked by `unknown_keys.ts`, what it asks of values by valibot.
  *
  * @module
  */
@@ -18,8 +18,8 @@ import {
   text,
   versionText,
   WORD,
-} from "./fields.ts";
-import { backupSchema, defragSchema, rebootSchema } from "./maintenance.ts";
+} from "./value_types.ts";
+import { backupSchema, defragSchema, rebootSchema } from "./backup_defrag_reboot.ts";
 import { nodeOptionsSchema, optionsSchema } from "./options.ts";
 import { publishSchema } from "./publish.ts";
 

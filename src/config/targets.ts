@@ -6,7 +6,7 @@
 import type { HostNode } from "../model/node.ts";
 import type { Target } from "../model/observation.ts";
 import type { Config, ServiceConfig } from "./config.ts";
-import { claimKeys, hostsOf } from "./conflicts.ts";
+import { claimKeys, hostsOf } from "./shared_ports_and_paths.ts";
 
 /** One target a service, in config order. */
 export const targetsOf = (config: Config): readonly Target[] => config.services.map(targetIn(config));

@@ -22,12 +22,12 @@ import { titleOf } from "../playbook/step.ts";
 import { answerOn } from "./facts/command_probe.ts";
 import { failureText, runSteps } from "./steps/runner.ts";
 import { type Applied, begin, type End, type Held } from "./run_lock.ts";
-import { inputOf } from "./examine.ts";
+import { inputOf } from "./read_only_check.ts";
 import { Findings } from "./facts/findings.ts";
-import { checkNetwork, isInDoubt } from "./facts/inspection.ts";
+import { checkNetwork, isInDoubt } from "./facts/data_and_network_checks.ts";
 import type { Lease } from "./lease.ts";
 import { type Locks, nodeLocks } from "./node_locks.ts";
-import { Unable } from "./steps/node_refusal.ts";
+import { Unable } from "./steps/failed_preflight.ts";
 import {
   afterComparison,
   atRest,
@@ -36,7 +36,7 @@ import {
   failedOnce,
   joinTimeLeft,
   remember,
-} from "./memory.ts";
+} from "./stored_memory.ts";
 import { unfound } from "./facts/dns_check.ts";
 import type { ServiceRun } from "./outside.ts";
 import { reusedSnapshot, takeSnapshotEarly } from "./snapshot_reuse.ts";

@@ -8,7 +8,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { placedAt } from "../playbook/placement.ts";
 import { quote } from "../playbook/render.ts";
 import { forgetting } from "../rules/s01_forget.ts";
-import { lookAt } from "./examine.ts";
+import { lookAt } from "./read_only_check.ts";
 import { nodeLocks } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
 import { lastLines, script } from "./steps/step_context.ts";

@@ -25,7 +25,7 @@ import { cannotRecord, loopOver } from "./apply.ts";
 import { type Applied, begin, type End, type Held } from "./run_lock.ts";
 import { failureText, runSteps } from "./steps/runner.ts";
 import { nodeLocks } from "./node_locks.ts";
-import { remember } from "./memory.ts";
+import { remember } from "./stored_memory.ts";
 import type { ServiceRun } from "./outside.ts";
 import { whyStopped } from "./steps/step_context.ts";
 import { StateError } from "../state/state_error.ts";

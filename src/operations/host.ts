@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { lookAt } from "../engine/examine.ts";
+import { lookAt } from "../engine/read_only_check.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { lastLines } from "../engine/steps/step_context.ts";
 import { exitCodeOf, worstExit } from "../model/event.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { lookAt } from "../engine/examine.ts";
+import { lookAt } from "../engine/read_only_check.ts";
 import { maybeRebooting } from "../engine/steps/reboot.ts";
 import { exitCodeOf } from "../model/event.ts";
 import { quote } from "../playbook/render.ts";

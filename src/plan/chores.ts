@@ -10,7 +10,7 @@ import { maintenanceLines } from "../node/maintenance_mark.ts";
 import { sh } from "../playbook/command.ts";
 import { placedOn } from "../playbook/placement.ts";
 import type { Service, StepContext } from "../playbook/plugin.ts";
-import { waitSettled } from "../playbook/shared_steps.ts";
+import { waitSettled } from "../playbook/fence_latch_steps.ts";
 import { refuse, run, type Step, step } from "../playbook/step.ts";
 import { node } from "../playbook/where.ts";
 

@@ -10,7 +10,7 @@ import shell from "./certificates.sh" with { type: "text" };
 import { type Command, sh } from "./command.ts";
 import { configures, restarts } from "./effect.ts";
 import { answers } from "./probe.ts";
-import { waitSettled } from "./shared_steps.ts";
+import { waitSettled } from "./fence_latch_steps.ts";
 import { run, type Step, step } from "./step.ts";
 import type { Task } from "./task.ts";
 import { node } from "./where.ts";

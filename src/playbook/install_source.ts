@@ -8,7 +8,7 @@ import type { HostNode } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { sh } from "./command.ts";
 import { nothing, tries } from "./effect.ts";
-import { eachInLane, waitSettled } from "./shared_steps.ts";
+import { eachInLane, waitSettled } from "./fence_latch_steps.ts";
 import { healthy } from "./probe.ts";
 import { put, run, step, wait } from "./step.ts";
 import { type Version, versionsIn } from "./version.ts";

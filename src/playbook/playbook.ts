@@ -17,7 +17,7 @@ import type { StepContext } from "./plugin.ts";
 import { type Task, taskSteps } from "./task.ts";
 import { baseId, refuse, type Step, step } from "./step.ts";
 
-export { type Hooks, type JoinFacts, type LeaveFacts, withHooks } from "./hooks.ts";
+export { type Hooks, type JoinFacts, type LeaveFacts, withHooks } from "./join_leave_hooks.ts";
 
 /** What a case may look at: its change, the observation, the config. Nothing else: no clock, no disk, no network. */
 export type Facts<K extends Case, O> = Changes[K] & Surroundings<O>;

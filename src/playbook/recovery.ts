@@ -8,7 +8,7 @@ import type { HostNode } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Command } from "./command.ts";
 import { nothing } from "./effect.ts";
-import { fenceFor, type ServiceLayout, startAlone, succeed } from "./shared_steps.ts";
+import { fenceFor, type ServiceLayout, startAlone, succeed } from "./fence_latch_steps.ts";
 import { given, put, run, type Step, step } from "./step.ts";
 import type { Asked } from "./plugin.ts";
 import { node } from "./where.ts";

@@ -14,7 +14,7 @@ import { interrupts } from "./effect_traits.ts";
 import type { Cases, Facts } from "./playbook.ts";
 import type { StepContext } from "./plugin.ts";
 import { renderCommand } from "./render.ts";
-import { waitSettled } from "./shared_steps.ts";
+import { waitSettled } from "./fence_latch_steps.ts";
 import type { Step } from "./step.ts";
 
 /** What a task knows of one healthy member when it decides whether it is due there. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostProblem, HostsDocument, HostStatus } from "./hosts.ts";
+import type { HostProblem, HostsDocument, HostStatus } from "./hosts_json.ts";
 import { blank, hang, type Line } from "./lines.ts";
 import { count } from "./format.ts";
 

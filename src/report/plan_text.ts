@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { headlineOf } from "../alerts/situation.ts";
+import { headlineOf } from "../alerts/headline.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { noticeBlock, refusalBlock } from "./blocks.ts";
-import { changeText, tallyOf } from "./change_text.ts";
+import { noticeBlock, refusalBlock } from "./refusal_text.ts";
+import { changeText, tallyOf } from "./plan_change_block.ts";
 import { count, quorumLine, stateOf } from "./format.ts";
 import type { ShownPlan } from "./impact.ts";
 import { blank, type Line, type Span } from "./lines.ts";
-import { PAUSED, serviceNotices } from "./notices.ts";
+import { PAUSED, serviceNotices } from "./status_warnings.ts";
 import { firstOf, problemText } from "./top_problems.ts";
 
 /** One service's plan, after the problems that no change ends. `verbose` adds every step with its command. */

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { labelOf } from "../alerts/situation.ts";
+import { labelOf } from "../alerts/headline.ts";
 import type { JournalRun } from "../state/journal_reader.ts";
-import { byUrgency, type Glance, summary } from "./fleet.ts";
+import { byUrgency, type Glance, summary } from "./status_many_services.ts";
 import { journalRows } from "./journal_text.ts";
 import { type Line, plainText, type Span } from "./lines.ts";
-import { isWarning } from "./notices.ts";
+import { isWarning } from "./status_warnings.ts";
 import { statusParts, type Table } from "./status_text.ts";
 
 /** What the page shows. */

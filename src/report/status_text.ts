@@ -4,15 +4,15 @@
  * @module
  */
 import { expiriesIn } from "../rules/certificate_expiry.ts";
-import { changeTitle } from "../alerts/situation.ts";
+import { changeTitle } from "../alerts/headline.ts";
 import { subjectOf } from "../model/change.ts";
 import type { BackupStatus } from "../model/maintenance.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { noticeBlock, refusalBlock } from "./blocks.ts";
+import { noticeBlock, refusalBlock } from "./refusal_text.ts";
 import { bytes, stateOf, stateText, votersText } from "./format.ts";
 import { blank, columns, type Line, type Span, type Style } from "./lines.ts";
-import { type NodeNotice, noticesOf, PAUSED } from "./notices.ts";
-import { type Looked, membersOf, type MemberStatus, refusalsOf, unitText } from "./status.ts";
+import { type NodeNotice, noticesOf, PAUSED } from "./status_warnings.ts";
+import { type Looked, membersOf, type MemberStatus, refusalsOf, unitText } from "./status_json.ts";
 import { firstOf, isSaid, problemText } from "./top_problems.ts";
 
 /** The first row is the heading. */

@@ -5,7 +5,7 @@
  */
 import type { Event } from "../model/event.ts";
 import { cut, ink, type Line, widthOf } from "./lines.ts";
-import type { Live, Size } from "./live.ts";
+import type { Live, Size } from "./run_checklist.ts";
 
 export interface Screen {
   write(text: string): void;

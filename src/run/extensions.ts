@@ -6,8 +6,8 @@
  */
 import type { Config, Problem } from "../config/config.ts";
 import { targetIn } from "../config/targets.ts";
-import { Own } from "../load/extensions.ts";
-import { rehearse } from "../load/rehearse.ts";
+import { Own } from "../load/custom_files.ts";
+import { rehearse } from "../load/validate_with_samples.ts";
 import { isCases } from "../playbook/playbook.ts";
 import * as testing from "../testing/mod.ts";
 import * as quorate from "../../mod.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { lookAt } from "../engine/examine.ts";
+import { lookAt } from "../engine/read_only_check.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { exitCodeOf } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
@@ -13,7 +13,7 @@ import { type Host, hostsOf } from "../operations/host.ts";
 import { rebootHosts } from "../operations/reboot.ts";
 import { progressFile, progressLock } from "../operations/reboot_progress.ts";
 import { clock } from "./compose.ts";
-import { deskOf } from "./desk.ts";
+import { deskOf } from "./operations.ts";
 import { Manager } from "./manager.ts";
 
 /** The manager has all services of the config. Returns the exit code. */

@@ -9,7 +9,7 @@
  * @module
  */
 import type { Input } from "../classify/input.ts";
-import { cannotJoin } from "../classify/membership.ts";
+import { cannotJoin } from "../classify/add_remove_replace.ts";
 import { classify } from "../classify/classify.ts";
 import type { Change, Verdict } from "../model/change.ts";
 import type { HostNode, Notice } from "../model/node.ts";

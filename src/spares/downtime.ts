@@ -5,7 +5,7 @@
  * @module
  */
 import type { Input } from "../classify/input.ts";
-import { cannotJoin } from "../classify/membership.ts";
+import { cannotJoin } from "../classify/add_remove_replace.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Memory, neverStarted, type Target } from "../model/observation.ts";
 import { heldByPerson, isStarting, startsInVain } from "../rules/node_fit.ts";

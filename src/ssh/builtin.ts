@@ -16,10 +16,10 @@ import { ProxySocket, startProxy } from "./proxy.ts";
 import { allowForwarding, codeOf, messageOf, SLOW } from "./trouble.ts";
 import type { Channel, Connection, Life, Taker } from "./client.ts";
 import type { Endpoint } from "./endpoint.ts";
-import { KeyFiles } from "./keys.ts";
-import { Seats } from "./session_slots.ts";
+import { KeyFiles } from "./private_keys.ts";
+import { Seats } from "./max_sessions.ts";
 import type { Trouble } from "../model/fleet.ts";
-import type { Warden } from "./reaper.ts";
+import type { Warden } from "./kill_children.ts";
 import { within } from "./within.ts";
 
 /** What the connections of a fleet are made with. */

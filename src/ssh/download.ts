@@ -5,7 +5,7 @@
  */
 import { Buffer } from "node:buffer";
 import { type Connection, timedOut } from "./client.ts";
-import { fetchInput, newTag } from "./remote_shell.ts";
+import { fetchInput, newTag } from "./login_shell_and_sudo.ts";
 import { GRACE_MS, type Manner, notStarted, withoutAnswer } from "./exec.ts";
 import type { Reply, Trouble } from "../model/fleet.ts";
 

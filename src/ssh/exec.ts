@@ -5,7 +5,7 @@
  */
 import { type Answer, AnswerReader, type Heard } from "./reply_frames.ts";
 import { type Channel, type Connection, type Ending, lost, timedOut } from "./client.ts";
-import { type Input, KILL_AFTER_MS, newTag, runInput } from "./remote_shell.ts";
+import { type Input, KILL_AFTER_MS, newTag, runInput } from "./login_shell_and_sudo.ts";
 import { messageOf } from "./trouble.ts";
 import type { Reply, Trouble } from "../model/fleet.ts";
 

@@ -5,7 +5,7 @@
  */
 import { AnswerReader } from "./reply_frames.ts";
 import { type Connection, type Ending, lost } from "./client.ts";
-import { agentInput, BUSY, newTag, pingFrame, quitFrame, runFrame } from "./remote_shell.ts";
+import { agentInput, BUSY, newTag, pingFrame, quitFrame, runFrame } from "./login_shell_and_sudo.ts";
 import { GRACE_MS, type Manner, replyOf, Talk, withoutAnswer } from "./exec.ts";
 import { isTrouble, unreachable } from "./trouble.ts";
 import type { Answer } from "./reply_frames.ts";

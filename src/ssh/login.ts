@@ -13,7 +13,7 @@ import type { AnyAuthMethod, AuthHandlerMiddleware, BaseAgent } from "ssh2";
 import { fingerprint } from "./host_keys.ts";
 import { shellWord, UNLOCK } from "./trouble.ts";
 import type { Endpoint, Identity } from "./endpoint.ts";
-import type { KeyFiles } from "./keys.ts";
+import type { KeyFiles } from "./private_keys.ts";
 import type { Trouble } from "../model/fleet.ts";
 
 /** One attempt to log in. */

@@ -6,8 +6,8 @@
 import { Buffer } from "node:buffer";
 import type { Life } from "./client.ts";
 import type { Place } from "./openssh_args.ts";
-import { newTag } from "./remote_shell.ts";
-import type { Warden } from "./reaper.ts";
+import { newTag } from "./login_shell_and_sudo.ts";
+import type { Warden } from "./kill_children.ts";
 
 /** What the connections of a fleet are made with. */
 export class Masters {

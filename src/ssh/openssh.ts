@@ -14,10 +14,10 @@ import { Mux } from "./mux.ts";
 import { commandArgs, masterArgs, masterConfig, type Place } from "./openssh_args.ts";
 import { type Clues, OWN_FOLDER, troubleOf } from "./openssh_errors.ts";
 import { messageOf } from "./trouble.ts";
-import { Seats } from "./session_slots.ts";
+import { Seats } from "./max_sessions.ts";
 import { stderrLines } from "./stderr.ts";
 import type { Trouble } from "../model/fleet.ts";
-import type { Warden } from "./reaper.ts";
+import type { Warden } from "./kill_children.ts";
 import { within } from "./within.ts";
 
 /** How much is kept of what `ssh` says. */

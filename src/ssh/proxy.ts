@@ -6,7 +6,7 @@
 import { Buffer } from "node:buffer";
 import { Duplex } from "node:stream";
 import { setImmediate } from "node:timers";
-import type { Warden } from "./reaper.ts";
+import type { Warden } from "./kill_children.ts";
 import { stderrLines } from "./stderr.ts";
 import { within } from "./within.ts";
 

@@ -6,7 +6,7 @@
  */
 import { compose } from "../../src/run/compose.ts";
 import { plugins } from "../../src/run/registry.ts";
-import { loadConfig } from "../../src/config/load.ts";
+import { loadConfig } from "../../src/config/find_file.ts";
 import { watchChange } from "./watch.ts";
 
 const [path = "", state = ""] = Deno.args;

@@ -6,7 +6,7 @@
  * @module
  */
 import { applyService } from "../../src/engine/apply.ts";
-import { lookAt } from "../../src/engine/examine.ts";
+import { lookAt } from "../../src/engine/read_only_check.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { About, Fleet, Reply, Session } from "../../src/model/fleet.ts";
 import type { Happening, Outcome } from "../../src/model/event.ts";

@@ -1,7 +1,7 @@
 /** Five hosts as they are on the first evening: `hosts` says what each lacks, and what it says helps. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import type { HostsDocument } from "../../src/report/hosts.ts";
+import type { HostsDocument } from "../../src/report/hosts_json.ts";
 import { Site } from "./kit.ts";
 
 const AS_UBUNTU = 'Please login as the user "ubuntu" rather than the user "root".';

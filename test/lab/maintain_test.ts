@@ -6,7 +6,7 @@ import { Site } from "./kit.ts";
 import { type Managed, policy } from "./managed.ts";
 import { furtherStep, furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
-import type { HostProblem, HostStatus } from "../../src/report/hosts.ts";
+import type { HostProblem, HostStatus } from "../../src/report/hosts_json.ts";
 
 const THREE = ["n1", "n2", "n3"];
 const BOOT = "cut -d ' ' -f 22 /proc/1/stat";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { parseConfig } from "../../src/config/read.ts";
-import { renderProblem } from "../../src/config/render.ts";
+import { renderProblem } from "../../src/config/error_text.ts";
 import { plugins } from "../unit/config/plugins.ts";
 
 const examples = new URL("../../examples/", import.meta.url);

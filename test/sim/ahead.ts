@@ -1,6 +1,6 @@
 /** A fleet by seed on which nothing goes wrong: what a plan of it says, and what a run then does. */
 import { applyService } from "../../src/engine/apply.ts";
-import { lookAt } from "../../src/engine/examine.ts";
+import { lookAt } from "../../src/engine/read_only_check.ts";
 import { subjectOf } from "../../src/model/change.ts";
 import type { Happening } from "../../src/model/event.ts";
 import type { HostNode } from "../../src/model/node.ts";

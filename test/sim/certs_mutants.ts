@@ -10,14 +10,14 @@ export const certificateMutants: readonly Mutant[] = [
   bug(
     "the old CA is dropped while members still present its certificates",
     "members keep trusting each other",
-    "work.ts",
+    "due_files.ts",
     'rotation?.phase !== "drop" || !rotation.from',
     '(rotation?.phase ?? "trust") === "trust" || !rotation.from',
   ),
   bug(
     "certificates are reissued before the operator has allowed it",
     "no client is locked out",
-    "work.ts",
+    "due_files.ts",
     'if ((rotation?.phase ?? "trust") === "trust" && rootsOf(path',
     "if (rotation === undefined && rootsOf(path",
   ),

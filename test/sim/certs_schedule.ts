@@ -3,7 +3,7 @@
  * hosts fail. Odd seeds play etcd, even ones ZooKeeper. `deno run -A test/sim/certs_schedule.ts FIRST LAST` plays a range.
  */
 import { etcd } from "../../plugins/etcd/mod.ts";
-import { ownSettings } from "../../plugins/etcd/settings/drift.ts";
+import { ownSettings } from "../../plugins/etcd/settings/desired_settings.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import { firstSettings } from "../../plugins/zookeeper/settings/drift.ts";
 import { certificatesIn } from "../../src/certs/certificate.ts";

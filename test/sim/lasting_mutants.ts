@@ -15,7 +15,7 @@ const everywhere: readonly Mutant[] = [
     name: "a member that does not start is rebuilt, although no error proves damage",
     invariant: "data of a current member stays",
     edits: [edit(
-      "src/classify/repairs.ts",
+      "src/classify/crashed_or_wiped.ts",
       'if (f.data.state === "damaged") return damaged(',
       'if (f.data.state === "damaged" || f.lastError !== undefined) return damaged(',
     )],
@@ -24,7 +24,7 @@ const everywhere: readonly Mutant[] = [
     name: "only the paths from a new node are tested, not those to it",
     invariant: "no node gets a vote over a blocked path",
     edits: [edit(
-      "src/engine/facts/inspection.ts",
+      "src/engine/facts/data_and_network_checks.ts",
       "nodes.filter((from) => from !== to)",
       "nodes.filter((from) => from !== to && !joiners.includes(to))",
     )],
@@ -41,7 +41,7 @@ const etcdOnly: readonly Mutant[] = [
     name: "the snapshot before its removal is taken on the diverged member",
     invariant: "no snapshot comes from a member of the minority",
     edits: [edit(
-      "src/playbook/shared_steps.ts",
+      "src/playbook/fence_latch_steps.ts",
       "return able.find((m) => !m.leader) ??",
       "return (leaving?.diverged ? leaving : undefined) ?? able.find((m) => !m.leader) ??",
     )],
@@ -55,7 +55,7 @@ const etcdOnly: readonly Mutant[] = [
     name: "the advice for a lost quorum names no command",
     invariant: "an intact newest disk leads back to a cluster",
     edits: [edit(
-      "src/classify/no_quorum.ts",
+      "src/classify/bootstrap_or_lost_quorum.ts",
       'voters: size },\n    remedies: [quorate("recover", i.target.service, "--dry-run")],',
       "voters: size },",
     )],

@@ -74,7 +74,7 @@ export const playbookMutants: readonly Mutant[] = [
     name: "a learner is promoted before it has caught up",
     edits: [
       edit(
-        "src/playbook/shared_steps.ts",
+        "src/playbook/fence_latch_steps.ts",
         "step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {",
         "step(`start-existing:${n.name}`, run(sh`systemctl start --no-block ${k.unit}`), {",
       ),
@@ -113,7 +113,7 @@ const zookeeperBugs: readonly Mutant[] = [
     edits: [
       emptyOnesVote,
       edit(
-        "src/classify/no_quorum.ts",
+        "src/classify/bootstrap_or_lost_quorum.ts",
         "  const why = cannotRun(i.seen, n);",
         '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(i.seen, n);',
       ),
@@ -167,7 +167,7 @@ const zookeeperBugs: readonly Mutant[] = [
     service: "disks",
     edits: [
       edit(
-        "src/classify/repairs.ts",
+        "src/classify/crashed_or_wiped.ts",
         'const isOwnData = (f: NodeFacts, m: Member): boolean =>\n  f.data.state === "present" &&',
         'const isOwnData = (f: NodeFacts, m: Member): boolean =>\n  (f.data.state === "present" || f.data.state === "blank") &&',
       ),
@@ -290,7 +290,7 @@ export const cephMutants: readonly SeededMutant[] = [
     seed: 106,
     edits: [
       edit(
-        "src/classify/no_quorum.ts",
+        "src/classify/bootstrap_or_lost_quorum.ts",
         "  const why = cannotRun(i.seen, n);",
         '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(i.seen, n);',
       ),

@@ -16,7 +16,7 @@ const lies: readonly Mutant[] = [
   {
     name: "the data of another member is not found",
     edits: [{
-      file: "src/classify/repairs.ts",
+      file: "src/classify/crashed_or_wiped.ts",
       find: 'kind: "dataMissing", node: n.name, member: m.id',
       plant: 'kind: "dataMissing", node: n.name, member: "another"',
     }],

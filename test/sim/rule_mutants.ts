@@ -16,7 +16,7 @@ const edit = (file: string, find: string, plant: string): Edit => ({ file, find,
 const rules = (file: string) => (find: string, plant: string): Edit =>
   edit(`src/rules/${file}.ts`, find, plant);
 const pieces = (find: string, plant: string): Edit => edit("plugins/etcd/shared_steps.ts", find, plant);
-const shared = (find: string, plant: string): Edit => edit("src/playbook/shared_steps.ts", find, plant);
+const shared = (find: string, plant: string): Edit => edit("src/playbook/fence_latch_steps.ts", find, plant);
 const standard = (find: string, plant: string): Edit => edit("src/playbook/standard_steps.ts", find, plant);
 const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/playbook.ts", find, plant);
 
@@ -83,7 +83,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "startNew(n, kept(s), sh`quorate_unmark ${s.service} started && etcd_start_new ${s.service}",
     ),
     edit(
-      "src/playbook/shared_steps.ts",
+      "src/playbook/fence_latch_steps.ts",
       '    effect: starts(n, "new"),\n    unless: markedStarted(n),',
       '    effect: starts(n, "new"),\n    idempotent: true,',
     ),
@@ -135,7 +135,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "what is not found where it was is taken for wiped",
     [...seeing, "test/property/core_test.ts"],
     edit(
-      "src/classify/repairs.ts",
+      "src/classify/crashed_or_wiped.ts",
       '  (f.data.state === "empty" || f.data.state === "blank") &&\n  (typeof f.latch !== "string" || typeof f.started !== "string" ||\n    (f.joining === true && f.data.state === "blank"));',
       '  f.data.state !== "present" && f.reached;',
     ),
@@ -403,7 +403,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a lost quorum is restarted as if it could come back",
     ["test/unit/classify", "test/golden/plan_test.ts"],
     edit(
-      "src/classify/no_quorum.ts",
+      "src/classify/bootstrap_or_lost_quorum.ts",
       "  const { needed } = quorumOf(size, 0);\n  const judged",
       "  const needed = Math.min(1, size);\n  const judged",
     ),
@@ -515,7 +515,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S28",
     "a node joins whichever paths are blocked",
     ["test/unit/rules/network_test.ts"],
-    edit("src/engine/facts/inspection.ts", "...(refusal && { refusal }),", ""),
+    edit("src/engine/facts/data_and_network_checks.ts", "...(refusal && { refusal }),", ""),
   ),
   beyond(
     "S29",

@@ -8,7 +8,7 @@ import { Masters } from "../../src/ssh/masters.ts";
 import { connect as connectOpenSsh } from "../../src/ssh/openssh.ts";
 import { runScript } from "../../src/ssh/exec.ts";
 import { isTrouble } from "../../src/ssh/trouble.ts";
-import { Warden } from "../../src/ssh/reaper.ts";
+import { Warden } from "../../src/ssh/kill_children.ts";
 import { bare, bothClients, type Client, exists, exited, kill, type Sshd, startSshd, until } from "./sshd.ts";
 
 const timeoutMs = 10_000;

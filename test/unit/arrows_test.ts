@@ -75,7 +75,7 @@ Deno.test("nothing imports the command line but the executable, and no plugin bu
 });
 
 /** The registry, and an example in the help. */
-const bound = ["src/run/registry.ts", "src/cli/manual.ts", "src/model/endpoints.ts"];
+const bound = ["src/run/registry.ts", "src/cli/help_texts.ts", "src/model/endpoints.ts"];
 /** What `lock:` in the config names is an etcd, whatever the services are. */
 const locks = [
   "src/run/leases.ts",

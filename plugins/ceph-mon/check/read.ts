@@ -21,7 +21,7 @@ import { staleAddressOf } from "../settings/public_network.ts";
 import { settingsIn } from "../settings/effective.ts";
 import { membersIn, type MonitorStatus, parseJson, readMap, readStatus, versionIn } from "./mon_status.ts";
 import { storeNotices } from "../tasks/backup.ts";
-import { exchanged } from "../upgrade/marks.ts";
+import { exchanged } from "../upgrade/interrupted.ts";
 import type { MonitorDetails } from "../details.ts";
 
 /** `id`: the name of the node's monitor. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Arg, type HostNode, parseVersion, text, unitCommand, unitFilePath } from "quorate";
-import { ownSettings } from "./drift.ts";
+import { ownSettings } from "./desired_settings.ts";
 import { type EtcdOptions, memberName, peerUrl } from "../options.ts";
 import { named } from "../versions/settings.ts";
 

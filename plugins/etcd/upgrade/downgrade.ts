@@ -26,7 +26,7 @@ import { type Scene, snapshot } from "../shared_steps.ts";
 import { stayTogether } from "../settings/force_new_cluster.ts";
 import { bring, startsIt } from "./install.ts";
 import { renameOn } from "./renamed_variables.ts";
-import { called, minorIn } from "./stage.ts";
+import { called, minorIn } from "./next_version.ts";
 import { cleaned, restarted, room, works, yielded } from "./steps.ts";
 
 export function downgradeSteps(f: Facts<"downgrade", unknown>, s: Scene) {

@@ -29,7 +29,7 @@ import {
   versionText,
 } from "quorate";
 import type { Scene } from "../shared_steps.ts";
-import { later, wantedOf } from "./stage.ts";
+import { later, wantedOf } from "./next_version.ts";
 import { brought } from "./path.ts";
 import { detailsOf } from "../details.ts";
 

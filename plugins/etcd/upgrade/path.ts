@@ -38,7 +38,7 @@ import {
   stageOf,
   type Wanted,
   wantedOf,
-} from "./stage.ts";
+} from "./next_version.ts";
 
 interface Runs {
   readonly member: Member;

@@ -44,7 +44,7 @@ import { stayTogether } from "../settings/force_new_cluster.ts";
 import { again, bring, startsIt, wholeWay } from "./install.ts";
 import { cancelled } from "./cancel.ts";
 import { forJoining } from "./version_to_install.ts";
-import { readable, readAsVoters, written } from "./data.ts";
+import { readable, readAsVoters, written } from "./v2_store_and_learners.ts";
 import { renameOn } from "./renamed_variables.ts";
 import { detailsOf } from "../details.ts";
 

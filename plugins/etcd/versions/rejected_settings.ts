@@ -12,7 +12,7 @@ import {
   type Version,
   versionText,
 } from "quorate";
-import { ownSettings } from "../settings/drift.ts";
+import { ownSettings } from "../settings/desired_settings.ts";
 import type { EtcdOptions } from "../options.ts";
 import { placeOf } from "../settings/effective.ts";
 import type { Told } from "../settings/sources.ts";

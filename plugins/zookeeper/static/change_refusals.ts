@@ -23,7 +23,7 @@ import { apartOnceTaken, costs, type Ids, missed, plus, voterIds, without } from
 import type { ZooKeeperOptions } from "../options.ts";
 import { isTrue } from "../check/member_list.ts";
 import { canVacate, hasTheList, isLate, listText, SERVERS, serving, unseen, vacated } from "./server_list.ts";
-import { FORMER } from "../upgrade/marks.ts";
+import { FORMER } from "../upgrade/interrupted.ts";
 import { detailsOf } from "../details.ts";
 import { atLarge, stillCounted } from "./reused_ids.ts";
 

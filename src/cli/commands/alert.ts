@@ -11,7 +11,7 @@ import type { Line } from "../../report/lines.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir } from "../cli.ts";
 import { readConfigs, withBroken } from "../config.ts";
 import { globalAliases, globalFlags, toggle } from "../flags.ts";
-import { timerOf, underLimits } from "../timer.ts";
+import { timerOf, underLimits } from "../installed_timer.ts";
 import { command } from "../command.ts";
 
 type AlertFlags = GlobalFlags & { readonly test: boolean };

@@ -10,7 +10,7 @@ import { type Cli, EXIT } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
 import { theService, withOutput } from "../flags.ts";
-import { notOffered, onDemand, type OnDemandFlags, onDemandFlags } from "../on_demand.ts";
+import { notOffered, onDemand, type OnDemandFlags, onDemandFlags } from "../backup_defrag_run.ts";
 
 type BackupFlags = Omit<OnDemandFlags, "dryRun">;
 const { dryRun: _, ...flags } = onDemandFlags;

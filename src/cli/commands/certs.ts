@@ -11,7 +11,7 @@ import { listingOf, listingText, pendingText } from "../../certs/listing.ts";
 import { mustBeNew, writeNew } from "../../certs/new_files.ts";
 import { CLIENTS_NEED } from "../../certs/rotation.ts";
 import { type CertificateRun, type Managed, managedOf, observe, situationOf } from "../../certs/situation.ts";
-import { agreedCas } from "../../certs/work.ts";
+import { agreedCas } from "../../certs/due_files.ts";
 import { compose } from "../../run/compose.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, printDocument, say, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";

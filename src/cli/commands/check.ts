@@ -7,7 +7,7 @@ import { isAbsolute, join } from "node:path";
 import { typeProblems } from "../../author/type_check.ts";
 import type { Config, OwnPlaybook, OwnPlugin, Problem, ServiceConfig } from "../../config/config.ts";
 import { parseConfig } from "../../config/read.ts";
-import { renderProblem } from "../../config/render.ts";
+import { renderProblem } from "../../config/error_text.ts";
 import { targetsOf } from "../../config/targets.ts";
 import { placeOfStep } from "../../load/call_sites.ts";
 import { type Case, caseNames, subjectOf } from "../../model/change.ts";

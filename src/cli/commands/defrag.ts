@@ -13,7 +13,7 @@ import { type Cli, EXIT } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
 import { theService, withOutput } from "../flags.ts";
-import { notOffered, onDemand, type OnDemandFlags, onDemandFlags } from "../on_demand.ts";
+import { notOffered, onDemand, type OnDemandFlags, onDemandFlags } from "../backup_defrag_run.ts";
 import { showPlans } from "./plan.ts";
 
 export default command<OnDemandFlags, [string]>("defrag", defrag, {

@@ -5,10 +5,10 @@
  */
 import { isAbsolute, join } from "node:path";
 import type { Config } from "../../config/config.ts";
-import { TooLarge } from "../../config/file.ts";
+import { TooLarge } from "../../config/size_limit.ts";
 import { loadConfigs, together } from "../../config/folder.ts";
-import { type Loaded, loadFile } from "../../config/load.ts";
-import { renderProblem, renderProblems } from "../../config/render.ts";
+import { type Loaded, loadFile } from "../../config/find_file.ts";
+import { renderProblem, renderProblems } from "../../config/error_text.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
 import { noSuch, ownFiles, rehearsed } from "../config.ts";
 import { type Draft, DraftError, draftOf } from "../config_draft.ts";
@@ -16,7 +16,7 @@ import { editorOf, openIn } from "../editor.ts";
 import { withoutSecrets } from "../../config/secrets.ts";
 import { diffLines } from "../../report/diff.ts";
 import { blank } from "../../report/lines.ts";
-import { changesTimer, timerOf } from "../timer.ts";
+import { changesTimer, timerOf } from "../installed_timer.ts";
 import { installing } from "./schedule.ts";
 import { showPlans } from "./plan.ts";
 import { plugins } from "../../run/registry.ts";

@@ -6,9 +6,9 @@
 import { isCase, subjectOf } from "../../model/change.ts";
 import { explainCase } from "../../plan/explain.ts";
 import { blank } from "../../report/lines.ts";
-import { refusalBlock } from "../../report/blocks.ts";
-import { stepsText } from "../../report/change_text.ts";
-import { cases } from "../cases.ts";
+import { refusalBlock } from "../../report/refusal_text.ts";
+import { stepsText } from "../../report/plan_change_block.ts";
+import { cases } from "../explain_cases.ts";
 import { type Cli, EXIT, misused, print } from "../cli.ts";
 import { noSuch, selectServices } from "../config.ts";
 import { type PrintedPlan, printPlans } from "../plan_output.ts";

@@ -5,7 +5,7 @@
  */
 import { forgetCluster, type Forgotten, type Remains } from "../../engine/forget.ts";
 import { CHECK_MS } from "../../engine/lock_wait.ts";
-import { refusalBlock } from "../../report/blocks.ts";
+import { refusalBlock } from "../../report/refusal_text.ts";
 import type { Line } from "../../report/lines.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir, viaSsh } from "../cli.ts";
 import { confirmed } from "../confirm.ts";

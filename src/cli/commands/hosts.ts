@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { lookAtHosts } from "../../engine/examine.ts";
-import { type HostLook, hostsDocument } from "../../report/hosts.ts";
+import { lookAtHosts } from "../../engine/read_only_check.ts";
+import { type HostLook, hostsDocument } from "../../report/hosts_json.ts";
 import { hostsText } from "../../report/hosts_text.ts";
 import { sharing } from "../../ssh/shared.ts";
 import { type Cli, EXIT, printDocument, stateDir, viaSsh } from "../cli.ts";

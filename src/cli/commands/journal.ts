@@ -8,7 +8,7 @@ import type { Event } from "../../model/event.ts";
 import { ndjson } from "../../report/json.ts";
 import { gistOfRun, journalList, journalText, runHeading } from "../../report/journal_text.ts";
 import { blank, type Line } from "../../report/lines.ts";
-import { plain } from "../../report/plain.ts";
+import { plain } from "../../report/run_log_lines.ts";
 import { count } from "../../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, print, say, stateDir } from "../cli.ts";
 import { atLeastOne, globalFlags, oneArgument, oneService, output, toggle, withOutput } from "../flags.ts";

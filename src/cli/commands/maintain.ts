@@ -17,7 +17,7 @@ import {
   newToken,
   nodeArgument,
   operatorOf,
-} from "../desk.ts";
+} from "../maintenance_run.ts";
 import { anyText, time, toggle, withOutput } from "../flags.ts";
 
 type MaintainFlags = DeskFlags & {

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { lookAt } from "../../engine/examine.ts";
+import { lookAt } from "../../engine/read_only_check.ts";
 import { type Cli, EXIT } from "../cli.ts";
 import { command } from "../command.ts";
 import { isNodeOf, selectServices } from "../config.ts";
-import { atDesk, type DeskFlags, deskFlags, nodeArgument } from "../desk.ts";
+import { atDesk, type DeskFlags, deskFlags, nodeArgument } from "../maintenance_run.ts";
 import { theService, withOutput } from "../flags.ts";
 
 export default command<DeskFlags, [string, string | undefined]>("move-leader", moveLeader, {

@@ -4,7 +4,7 @@
  * @module
  */
 import { withCertificates } from "../../certs/entry.ts";
-import { lookAt } from "../../engine/examine.ts";
+import { lookAt } from "../../engine/read_only_check.ts";
 import type { Request } from "../../engine/outside.ts";
 import { StateError } from "../../state/store.ts";
 import { worstExit } from "../../model/event.ts";

@@ -18,7 +18,7 @@ import {
   newToken,
   nodeArgument,
   operatorOf,
-} from "../desk.ts";
+} from "../maintenance_run.ts";
 import { toggle, withOutput } from "../flags.ts";
 import { exitCodeOf } from "../../model/event.ts";
 

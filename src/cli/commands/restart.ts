@@ -6,7 +6,7 @@
 import type { Cli } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
-import { atDesk, type DeskFlags, deskFlags } from "../desk.ts";
+import { atDesk, type DeskFlags, deskFlags } from "../maintenance_run.ts";
 import { theService, withOutput } from "../flags.ts";
 
 export default command<DeskFlags, [string]>("restart", restart, {

@@ -5,9 +5,9 @@
  */
 import { resolve } from "node:path";
 import { worstExit } from "../../model/event.ts";
-import { fleetText } from "../../report/fleet.ts";
+import { fleetText } from "../../report/status_many_services.ts";
 import { blank, type Span } from "../../report/lines.ts";
-import { checkCode, type Looked, statusDocument } from "../../report/status.ts";
+import { checkCode, type Looked, statusDocument } from "../../report/status_json.ts";
 import { labelled } from "../../report/status_text.ts";
 import { compose } from "../../run/compose.ts";
 import {
@@ -25,7 +25,7 @@ import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { globalFlags, output, services, toggle, withOutput } from "../flags.ts";
 import { glanceAt, renderStatusPage } from "../status_facts.ts";
-import { timerState } from "../timer.ts";
+import { timerState } from "../installed_timer.ts";
 
 type StatusFlags = GlobalFlags & {
   readonly output: "text" | "json" | "yaml" | "html";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { lookAt } from "../../engine/examine.ts";
+import { lookAt } from "../../engine/read_only_check.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { subjectOf } from "../../model/change.ts";
 import { exitCodeOf } from "../../model/event.ts";

@@ -13,7 +13,7 @@ import type { Refusal } from "../../model/refusal.ts";
 import { quote } from "../../playbook/render.ts";
 import { manageable } from "../../rules/alarms.ts";
 import type { ServiceRun } from "../outside.ts";
-import { cannotStart } from "../steps/node_refusal.ts";
+import { cannotStart } from "../steps/failed_preflight.ts";
 
 const TIMEOUT_MS = 15_000;
 /** getent(1): no such name was found, maybe because no name server answers. Any other end proves nothing: a node may have no getent. */

@@ -11,8 +11,8 @@ import type { Observation } from "../../model/observation.ts";
 import type { Inspection } from "../../observe/observe.ts";
 import { needsComparison } from "../../rules/s27_diverged.ts";
 import type { ServiceRun } from "../outside.ts";
-import type { Unable } from "../steps/node_refusal.ts";
-import { checkNetwork, compareData, coverageOf, together } from "./inspection.ts";
+import type { Unable } from "../steps/failed_preflight.ts";
+import { checkNetwork, compareData, coverageOf, together } from "./data_and_network_checks.ts";
 import type { View } from "./view.ts";
 
 export class Findings {

@@ -23,7 +23,7 @@ import { putFile } from "./upload.ts";
 import { resolveWhere } from "../../playbook/late_values.ts";
 import { type AppliedEffect, learns } from "../facts/fact_cache.ts";
 import { type Progress, progressOf } from "./progress.ts";
-import { saysNo } from "./node_refusal.ts";
+import { saysNo } from "./failed_preflight.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 import { followers, whomItConcerns } from "../facts/refresh_scope.ts";
 import { maybeRebooting, untilRebooted, wasSent, withRebootMark } from "./reboot.ts";

@@ -7,7 +7,7 @@
 import { type Effect, triedBy } from "../../playbook/effect.ts";
 import { isActing } from "../../playbook/step.ts";
 import { act } from "./command_step.ts";
-import type { Named } from "./lanes.ts";
+import type { Named } from "./parallel_lanes.ts";
 import type { Scene, StepEnd } from "./step_context.ts";
 
 /** A trial takes half a second, and few changes need longer from it to the removal. */

@@ -8,7 +8,7 @@ import { isActing, type Step } from "../../playbook/step.ts";
 import { needsNetwork } from "../../rules/s28_network.ts";
 import { act } from "./command_step.ts";
 import { ask } from "./wait_step.ts";
-import { lanesOf, type Named, stretchesOf } from "./lanes.ts";
+import { lanesOf, type Named, stretchesOf } from "./parallel_lanes.ts";
 import { brokenOff, type Scene, type StepEnd } from "./step_context.ts";
 import { Trials } from "./preflight_renewal.ts";
 import { followCatchUp } from "./progress.ts";

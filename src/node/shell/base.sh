@@ -6,7 +6,7 @@ quorate_fail() {
 	return 1
 }
 
-# WHAT NOW: the node refuses to join: WHAT is wrong there, and NOW is what helps (src/engine/steps/node_refusal.ts).
+# WHAT NOW: the node refuses to join: WHAT is wrong there, and NOW is what helps (src/engine/steps/failed_preflight.ts).
 quorate_refuse() {
 	printf '%s\n' quorate-refuses "$1" "$2" >&2
 	return 1

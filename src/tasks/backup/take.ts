@@ -7,7 +7,7 @@
  */
 import { createHash } from "node:crypto";
 import { answerOn } from "../../engine/facts/command_probe.ts";
-import { compareData } from "../../engine/facts/inspection.ts";
+import { compareData } from "../../engine/facts/data_and_network_checks.ts";
 import { viewOf } from "../../engine/facts/view.ts";
 import { nodeLocksOnly } from "../../engine/lease.ts";
 import { nodeLocks } from "../../engine/node_locks.ts";

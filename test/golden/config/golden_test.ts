@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
-import { renderProblem } from "../../../src/config/render.ts";
+import { renderProblem } from "../../../src/config/error_text.ts";
 import { plugins } from "../../unit/config/plugins.ts";
 
 // Not `.yaml`: the formatter would mend what is wrong on purpose.

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { requestsOf } from "../../../src/alerts/formats.ts";
+import { requestsOf } from "../../../src/alerts/slack_pagerduty_alertmanager.ts";
 import { testMessage } from "../../../src/alerts/message.ts";
 import { recordAt, recordPath } from "../../../src/alerts/sent_record.ts";
 import type { Receivers } from "../../../src/config/alerts.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { metricsText, updated } from "../../../src/alerts/metrics.ts";
 import { troublesOf } from "../../../src/alerts/problems.ts";
 import type { Account } from "../../../src/alerts/run_summary.ts";
-import { headlineOf } from "../../../src/alerts/situation.ts";
+import { headlineOf } from "../../../src/alerts/headline.ts";
 import { pemOf } from "../../../src/certs/certificate.ts";
 import type { Notice } from "../../../src/model/node.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";

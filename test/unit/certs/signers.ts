@@ -1,6 +1,6 @@
 /** CAs and certificates for tests. */
 import { type Certificate, certificatesIn, pemOf } from "../../../src/certs/certificate.ts";
-import type { Identity } from "../../../src/certs/identity.ts";
+import type { Identity } from "../../../src/certs/subject_and_names.ts";
 import { createCa, signLocally } from "../../../src/certs/local_ca.ts";
 import { newKey, x509 } from "../../../src/certs/library.ts";
 import { writeNew } from "../../../src/certs/new_files.ts";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { type Certificate, pemOf } from "../../../src/certs/certificate.ts";
-import { identityOf } from "../../../src/certs/identity.ts";
+import { identityOf } from "../../../src/certs/subject_and_names.ts";
 import { issueFor } from "../../../src/certs/installation.ts";
 import { readInventory } from "../../../src/certs/inventory.ts";
 import { progressOf } from "../../../src/certs/rotation.ts";
 import { authorityOf, type Signer } from "../../../src/certs/signer.ts";
-import { type Situation, workOf, workText } from "../../../src/certs/work.ts";
+import { type Situation, workOf, workText } from "../../../src/certs/due_files.ts";
 import type { Leaf } from "../../../src/playbook/capabilities/certificates.ts";
 import { sh } from "../../../src/playbook/command.ts";
 import { DAY, NOW, testCa } from "./signers.ts";

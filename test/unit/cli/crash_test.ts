@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { crash } from "../../../src/cli/crash.ts";
+import { crash } from "../../../src/cli/uncaught_errors.ts";
 
 function told(error: Error): string {
   let text = "";

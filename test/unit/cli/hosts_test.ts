@@ -1,6 +1,6 @@
 /** `quorate hosts` when no host answers; test/unit/report has what it says of those that do. */
 import assert from "node:assert/strict";
-import type { HostsDocument } from "../../../src/report/hosts.ts";
+import type { HostsDocument } from "../../../src/report/hosts_json.ts";
 import { inFolder, unreachable } from "./run.ts";
 
 Deno.test("hosts ends with 3 while one cannot be managed, in every format, and writes nothing", () =>

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { candidates, decode, loadConfig } from "../../../src/config/load.ts";
+import { candidates, decode, loadConfig } from "../../../src/config/find_file.ts";
 import { plugins } from "./plugins.ts";
 
 const GOOD = `version: 1

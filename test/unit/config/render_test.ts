@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Problem } from "../../../src/config/config.ts";
-import { renderProblem } from "../../../src/config/render.ts";
+import { renderProblem } from "../../../src/config/error_text.ts";
 
 const problem: Problem = {
   severity: "error",

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { configJsonSchema } from "../../../src/config/json_schema.ts";
-import { isMap } from "../../../src/config/keys.ts";
-import { loadConfig } from "../../../src/config/load.ts";
+import { isMap } from "../../../src/config/unknown_keys.ts";
+import { loadConfig } from "../../../src/config/find_file.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { sampleConfig } from "../../../src/config/sample.ts";
+import { sampleConfig } from "../../../src/config/init_template.ts";
 import { plugins as builtIn } from "../../../src/run/registry.ts";
 import { plugins } from "./plugins.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MAX_MIB } from "../../../src/config/file.ts";
+import { MAX_MIB } from "../../../src/config/size_limit.ts";
 import { loadConfigs } from "../../../src/config/folder.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { inFolder, unreachable } from "../cli/run.ts";

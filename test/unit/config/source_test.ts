@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { parseConfig } from "../../../src/config/read.ts";
-import { renderProblems } from "../../../src/config/render.ts";
-import { readSource } from "../../../src/config/source.ts";
+import { renderProblems } from "../../../src/config/error_text.ts";
+import { readSource } from "../../../src/config/source_positions.ts";
 import { plugins } from "./plugins.ts";
 
 const seen = (text: string) =>

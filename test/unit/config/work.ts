@@ -4,7 +4,7 @@
  */
 import { together } from "../../../src/config/folder.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { renderProblems } from "../../../src/config/render.ts";
+import { renderProblems } from "../../../src/config/error_text.ts";
 import { targetsOf } from "../../../src/config/targets.ts";
 import { plugins } from "./plugins.ts";
 import { shapes } from "./shapes.ts";

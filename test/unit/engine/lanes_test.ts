@@ -12,7 +12,7 @@ import {
   type Step,
   step,
 } from "../../../mod.ts";
-import { lanesOf, stretchesOf } from "../../../src/engine/steps/lanes.ts";
+import { lanesOf, stretchesOf } from "../../../src/engine/steps/parallel_lanes.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { cluster, host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { effect, fetch, inLane, node, nothing, removes, run, sh, type Step, step } from "../../../mod.ts";
 import { applyService } from "../../../src/engine/apply.ts";
 import { FactCache } from "../../../src/engine/facts/fact_cache.ts";
-import { lanesOf, stretchesOf } from "../../../src/engine/steps/lanes.ts";
+import { lanesOf, stretchesOf } from "../../../src/engine/steps/parallel_lanes.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { badOrder } from "../../../src/rules/order.ts";

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { etcdDrift, ownSettings } from "../../../plugins/etcd/settings/drift.ts";
+import { etcdDrift } from "../../../plugins/etcd/settings/drift.ts";
+import { ownSettings } from "../../../plugins/etcd/settings/desired_settings.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member } from "../../../src/model/observation.ts";
 import { unreached } from "../../../src/node/parse.ts";

@@ -1,7 +1,7 @@
 /** What a node says before it takes a seat: whether etcd would start there, and what to do where it would not (S12). */
 import assert from "node:assert/strict";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
-import { saysNo } from "../../../src/engine/steps/node_refusal.ts";
+import { saysNo } from "../../../src/engine/steps/failed_preflight.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { node, run, sh, step, tries as triesOn } from "../../../mod.ts";
 import { Host, n1 } from "../node/host.ts";

@@ -4,7 +4,7 @@ import { baseId, type HostNode, type Service } from "../../../mod.ts";
 import { bind, plugins } from "../../../src/run/registry.ts";
 import { own, rehearsed } from "../../../src/run/extensions.ts";
 import { validate } from "../../../src/cli/commands/validate.ts";
-import { loadConfig } from "../../../src/config/load.ts";
+import { loadConfig } from "../../../src/config/find_file.ts";
 import { caseNames } from "../../../src/model/change.ts";
 import { sampleCluster, samplesOf } from "../../../src/plan/sample.ts";
 import { planService } from "../../../src/plan/plan.ts";
@@ -193,7 +193,7 @@ Deno.test("every step of the built-in playbook can be amended: each is in some s
   const files = [
     "plugins/etcd/shared_steps.ts",
     "plugins/etcd/playbook.ts",
-    "src/playbook/shared_steps.ts",
+    "src/playbook/fence_latch_steps.ts",
     "src/playbook/standard_steps.ts",
   ];
   const source = files.map((name) => Deno.readTextFileSync(new URL(`../../../${name}`, import.meta.url)))

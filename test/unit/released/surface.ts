@@ -25,9 +25,9 @@ const exported = [
   "plugins/ceph-mon/mod.ts",
 ];
 const printed: Readonly<Record<string, readonly string[]>> = {
-  "src/report/hosts.ts": ["HostsDocument", "HostStatus", "HostProblem"],
+  "src/report/hosts_json.ts": ["HostsDocument", "HostStatus", "HostProblem"],
   "src/report/plan_json.ts": ["PlanDocument"],
-  "src/report/status.ts": ["StatusDocument", "MemberStatus"],
+  "src/report/status_json.ts": ["StatusDocument", "MemberStatus"],
   "src/model/event.ts": ["Event", "Happening", "StepName", "Failure", "Outcome"],
   "src/model/refusal.ts": ["Refusal"],
   "src/model/quorum.ts": ["Quorum"],

@@ -1,6 +1,6 @@
 /** Services with every fact that `status` shows, and a status page with markup in all text from outside. */
 import { sampleCluster, samplePolicy } from "../../../src/plan/sample.ts";
-import type { Looked } from "../../../src/report/status.ts";
+import type { Looked } from "../../../src/report/status_json.ts";
 import type { StatusPage } from "../../../src/report/status_page.ts";
 import { recount } from "../../../src/rules/project.ts";
 import { hostDown } from "../alerts/receiver.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Trouble } from "../../../src/model/fleet.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
-import { type HostLook, hostsDocument } from "../../../src/report/hosts.ts";
+import { type HostLook, hostsDocument } from "../../../src/report/hosts_json.ts";
 import { hostsText } from "../../../src/report/hosts_text.ts";
 import { jsonText } from "../../../src/report/json.ts";
 import { ink, plainText } from "../../../src/report/lines.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Event, Happening } from "../../../src/model/event.ts";
 import { ink } from "../../../src/report/lines.ts";
-import { type Live, liveList } from "../../../src/report/live.ts";
+import { type Live, liveList } from "../../../src/report/run_checklist.ts";
 import { golden } from "./golden.ts";
 import { events, runs } from "./samples.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Happening } from "../../../src/model/event.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";
 import { ink } from "../../../src/report/lines.ts";
-import { plain } from "../../../src/report/plain.ts";
+import { plain } from "../../../src/report/run_log_lines.ts";
 import { golden } from "./golden.ts";
 import { events, refusal, runs } from "./samples.ts";
 

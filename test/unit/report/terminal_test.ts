@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { liveList } from "../../../src/report/live.ts";
+import { liveList } from "../../../src/report/run_checklist.ts";
 import { draw } from "../../../src/report/terminal.ts";
 import { events, runs } from "./samples.ts";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Reason } from "../../../src/model/reason.ts";
 import type { Latch, NodeFacts } from "../../../src/model/node.ts";
 import type { LogEnd, Surveyed } from "../../../src/playbook/plugin.ts";
-import { statement } from "../../../src/report/recovery.ts";
+import { statement } from "../../../src/report/recovery_prompt.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { judgeRecovery } from "../../../src/rules/s19_recover_newest_disk.ts";

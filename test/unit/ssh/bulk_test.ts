@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
-import { overPipes, type Spawn, uploadFile } from "../../../src/ssh/bulk.ts";
+import { overPipes, type Spawn, uploadFile } from "../../../src/ssh/large_files.ts";
 import type { Connection } from "../../../src/ssh/client.ts";
 import { fetchFile } from "../../../src/ssh/download.ts";
 

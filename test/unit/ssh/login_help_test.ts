@@ -1,7 +1,7 @@
 /** The command that helps when a host does not take a key yet. */
 import assert from "node:assert/strict";
 import { findEndpoint } from "../../../src/ssh/endpoint.ts";
-import { KeyFiles } from "../../../src/ssh/keys.ts";
+import { KeyFiles } from "../../../src/ssh/private_keys.ts";
 import { login } from "../../../src/ssh/login.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
 

@@ -1,7 +1,7 @@
 /** Logins that are let in and run something else than our program. */
 import assert from "node:assert/strict";
 import { AnswerReader } from "../../../src/ssh/reply_frames.ts";
-import { newTag, runInput } from "../../../src/ssh/remote_shell.ts";
+import { newTag, runInput } from "../../../src/ssh/login_shell_and_sudo.ts";
 import { withoutAnswer } from "../../../src/ssh/exec.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
 

@@ -1,6 +1,6 @@
 /** When another connection to the same host is worth a try. */
 import assert from "node:assert/strict";
-import { Seats } from "../../../src/ssh/session_slots.ts";
+import { Seats } from "../../../src/ssh/max_sessions.ts";
 
 Deno.test("a server that refuses a command while others run takes no more than those", () => {
   const seats = new Seats();

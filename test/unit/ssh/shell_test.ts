@@ -9,7 +9,7 @@ import {
   pingFrame,
   runFrame,
   runInput,
-} from "../../../src/ssh/remote_shell.ts";
+} from "../../../src/ssh/login_shell_and_sudo.ts";
 
 /** Runs a program as a login shell would, with so much of its bytes. */
 async function run(input: Input, bytes: Uint8Array = input.bytes, env: Record<string, string> = {}) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { Warden } from "../../../src/ssh/reaper.ts";
+import { Warden } from "../../../src/ssh/kill_children.ts";
 
 Deno.test("a program of an account without a login shell gets one that runs commands", async () => {
   const warden = new Warden();

@@ -10,7 +10,7 @@ import {
   serving,
   shareQuorum,
 } from "../../../plugins/zookeeper/static/server_list.ts";
-import { FORMER } from "../../../plugins/zookeeper/upgrade/marks.ts";
+import { FORMER } from "../../../plugins/zookeeper/upgrade/interrupted.ts";
 import { votesIn } from "../../../plugins/zookeeper/settings/weights.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";

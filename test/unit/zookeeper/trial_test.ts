@@ -1,7 +1,7 @@
 /** What a node says before it takes a dead member's seat: whether ZooKeeper would start there (S12). */
 import assert from "node:assert/strict";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { saysNo } from "../../../src/engine/steps/node_refusal.ts";
+import { saysNo } from "../../../src/engine/steps/failed_preflight.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { node, run, sh, step, tries as triesOn } from "../../../mod.ts";
 import { Host, n1 } from "../node/host.ts";

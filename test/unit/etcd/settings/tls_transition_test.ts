@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import type { Member } from "../../../../mod.ts";
 import { endpoints } from "../../../../plugins/etcd/etcdctl.ts";
 import { type EtcdOptions, peerUrl } from "../../../../plugins/etcd/options.ts";
-import { etcdDrift, ownSettings } from "../../../../plugins/etcd/settings/drift.ts";
+import { etcdDrift } from "../../../../plugins/etcd/settings/drift.ts";
+import { ownSettings } from "../../../../plugins/etcd/settings/desired_settings.ts";
 import {
   besideSelfSigned,
   inTransition,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { untold } from "../../../../plugins/etcd/settings/conflicts.ts";
+import { untold } from "../../../../plugins/etcd/settings/unwritable_settings.ts";
 import type { Change } from "../../../../src/model/change.ts";
 import type { NodeFacts } from "../../../../src/model/node.ts";
 import { n1 } from "../../node/host.ts";

@@ -1,7 +1,8 @@
 /** Variables of the config that have another name in the next version of etcd. */
 import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
-import { etcdDrift, ownSettings } from "../../../../plugins/etcd/settings/drift.ts";
+import { etcdDrift } from "../../../../plugins/etcd/settings/drift.ts";
+import { ownSettings } from "../../../../plugins/etcd/settings/desired_settings.ts";
 import { endsWith } from "../../../../plugins/etcd/versions/settings.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import type { Version } from "../../../../src/playbook/version.ts";

@@ -4,8 +4,8 @@
  * @module
  */
 import { hang, type Line, type Style } from "./lines.ts";
-import { isWarning, noticesOf } from "./notices.ts";
-import type { Looked } from "./status.ts";
+import { isWarning, noticesOf } from "./status_warnings.ts";
+import type { Looked } from "./status_json.ts";
 import { statusText } from "./status_text.ts";
 import { count, votersText } from "./format.ts";
 

@@ -6,7 +6,7 @@
 import { dirname, isAbsolute, join } from "node:path";
 import type { Plugin } from "../playbook/options.ts";
 import type { OwnFiles, Problem } from "./config.ts";
-import { readLimited, TooLarge, withLineFeeds } from "./file.ts";
+import { readLimited, TooLarge, withLineFeeds } from "./size_limit.ts";
 import { type Named, namedFiles, parseConfig, type Reading } from "./read.ts";
 
 export interface Wanted {

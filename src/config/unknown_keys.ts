@@ -5,8 +5,8 @@
  * @module
  */
 import * as v from "valibot";
-import { nearest } from "./nearest.ts";
-import type { Finding, Place } from "./source.ts";
+import { nearest } from "./did_you_mean.ts";
+import type { Finding, Place } from "./source_positions.ts";
 
 /** What of a valibot schema tells about keys. */
 interface Shape {

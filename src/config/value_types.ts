@@ -5,7 +5,7 @@
  */
 import * as v from "valibot";
 import { DURATION, LONGEST_MS, millis } from "../model/duration.ts";
-import { AS_WRITTEN } from "./pasted.ts";
+import { AS_WRITTEN } from "./pasted_characters.ts";
 
 const CONTROL = "\\x00-\\x1f\\x7f";
 const TEXT = new RegExp(`^[^${CONTROL}]+$`);

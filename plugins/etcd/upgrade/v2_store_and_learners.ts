@@ -20,7 +20,7 @@ import { endpoints, etcdctl } from "../etcdctl.ts";
 import { URLS } from "../late_values.ts";
 import type { Scene } from "../shared_steps.ts";
 import { forJoining } from "./version_to_install.ts";
-import { minorIn } from "./stage.ts";
+import { minorIn } from "./next_version.ts";
 
 /** Checks the data of every member before the first one is upgraded: 3.6 cannot read all data, and reads some differently. */
 export const readable = ({ from, to }: Facts<"upgrade", unknown>, s: Scene) =>

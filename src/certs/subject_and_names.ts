@@ -7,7 +7,7 @@
 import type { Leaf } from "../playbook/capabilities/certificates.ts";
 import { type Certificate, covers, nameFor, pathOf, rootsOf } from "./certificate.ts";
 import type { Inventory } from "./inventory.ts";
-import { agreedCas, requiredNames, type Situation } from "./work.ts";
+import { agreedCas, requiredNames, type Situation } from "./due_files.ts";
 
 export interface Identity {
   /** A common name, or the certificate whose subject is kept. */

@@ -5,9 +5,9 @@
  * @module
  */
 import { type Document, isCollection, isScalar, type YAMLError } from "yaml";
-import { firstInvisible, pastedHint } from "./pasted.ts";
-import type { Said } from "./source.ts";
-import { nodesOf } from "./tree.ts";
+import { firstInvisible, pastedHint } from "./pasted_characters.ts";
+import type { Said } from "./source_positions.ts";
+import { nodesOf } from "./parse_yaml.ts";
 
 interface Slip {
   /** From and to which character of the text. */

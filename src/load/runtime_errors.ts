@@ -12,7 +12,7 @@ import type { NodeReading, Service, StepContext } from "../playbook/plugin.ts";
 import { refuse, type Step, step } from "../playbook/step.ts";
 import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
-import { judgeSteps } from "./steps.ts";
+import { judgeSteps } from "./validate_steps.ts";
 import type { ServiceTask } from "../playbook/task.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 

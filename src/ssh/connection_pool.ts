@@ -6,7 +6,7 @@
 import { type Choice, Chooser } from "./client_choice.ts";
 import { HostKeys } from "./host_keys.ts";
 import { isTrouble } from "./trouble.ts";
-import { Warden } from "./reaper.ts";
+import { Warden } from "./kill_children.ts";
 import type { BuiltIn, Means } from "./builtin.ts";
 import type { Connection, Life } from "./client.ts";
 import type { Endpoint } from "./endpoint.ts";

@@ -7,7 +7,7 @@ import type { Chosen } from "../config/config.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Desk } from "../operations/host.ts";
 import { compose } from "../run/compose.ts";
-import { deskOf } from "../run/desk.ts";
+import { deskOf } from "../run/operations.ts";
 import { Manager } from "../run/manager.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, stateDir, viaSsh } from "./cli.ts";
 import { type Configs, noSuch, selectServices } from "./config.ts";

@@ -6,7 +6,7 @@
 import { resolve } from "node:path";
 import type { Options } from "../playbook/options.ts";
 import { checksumLine } from "../playbook/install_source.ts";
-import type { Finding, Place } from "./source.ts";
+import type { Finding, Place } from "./source_positions.ts";
 
 /** `v3.5.33`, as releases are tagged, is 3.5.33. */
 export const withoutV = (version: string): string => version.replace(/^v(?=\d+\.\d)/, "");

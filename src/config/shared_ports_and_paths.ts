@@ -6,7 +6,7 @@
 import { posix } from "node:path";
 import { isOptions, type Options, type OptionsSpec } from "../playbook/options.ts";
 import type { ServiceConfig } from "./config.ts";
-import type { Finding, Place } from "./source.ts";
+import type { Finding, Place } from "./source_positions.ts";
 import type { HostNode } from "../model/node.ts";
 import { differsByNode, optionsOn } from "../playbook/node_options.ts";
 

@@ -12,9 +12,9 @@ import {
   RETENTION_DEFAULTS,
 } from "../model/maintenance.ts";
 import type { ServiceConfig } from "./config.ts";
-import { file, flag, integer, interval, path, text } from "./fields.ts";
-import { isMap, keyProblems } from "./keys.ts";
-import type { Finding, Place } from "./source.ts";
+import { file, flag, integer, interval, path, text } from "./value_types.ts";
+import { isMap, keyProblems } from "./unknown_keys.ts";
+import type { Finding, Place } from "./source_positions.ts";
 import { WINDOW } from "../model/time_window.ts";
 
 const about = v.description;
@@ -120,7 +120,7 @@ export function backupOf(
   return { ...same, ...every && { everyMs: every }, ...targets && { copyTo: targets } };
 }
 
-/** Unknown and missing keys of buckets; `keys.ts` does not check the items of lists. */
+/** Unknown and missing keys of buckets; `unknown_keys.ts` does not check the items of lists. */
 export function* bucketProblems(policy: unknown, place: Place): Generator<Finding> {
   const targets = isMap(policy) && isMap(policy["backup"]) ? policy["backup"]["copyTo"] : undefined;
   for (const [at, one] of Array.isArray(targets) ? targets.entries() : []) {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { changeTitle } from "../alerts/situation.ts";
+import { changeTitle } from "../alerts/headline.ts";
 import { type Change, subjectOf } from "../model/change.ts";
 import { memberText } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";

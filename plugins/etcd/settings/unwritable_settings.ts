@@ -9,7 +9,7 @@
  * @module
  */
 import type { Change, HostNode, Observation, Refusal } from "quorate";
-import { ownSettings } from "./drift.ts";
+import { ownSettings } from "./desired_settings.ts";
 import { type EtcdOptions, memberName, peerUrl } from "../options.ts";
 import { configFileOf, flagged, flagOf, type Told } from "./sources.ts";
 import { detailsOf } from "../details.ts";

@@ -7,7 +7,7 @@ import type { Chosen } from "../config/config.ts";
 import type { Work } from "../run/manager.ts";
 import { type Cli, EXIT, type GlobalFlags, say } from "./cli.ts";
 import { globalFlags, output, toggle } from "./flags.ts";
-import { withManager } from "./desk.ts";
+import { withManager } from "./maintenance_run.ts";
 
 export type OnDemandFlags = GlobalFlags & { readonly output: "text" | "json"; readonly dryRun: boolean };
 

@@ -5,10 +5,10 @@
  */
 import { type Document, isMap, isScalar, isSeq, type Node } from "yaml";
 import type { Problem } from "./config.ts";
-import { withLineFeeds } from "./file.ts";
-import { pastedHint } from "./pasted.ts";
-import { firstSlip } from "./syntax.ts";
-import { parseYaml, Tree, Unreadable } from "./tree.ts";
+import { withLineFeeds } from "./size_limit.ts";
+import { pastedHint } from "./pasted_characters.ts";
+import { firstSlip } from "./syntax_errors.ts";
+import { parseYaml, Tree, Unreadable } from "./parse_yaml.ts";
 
 /** Where in the value: keys and list indices from the top. */
 export type Place = readonly (string | number)[];

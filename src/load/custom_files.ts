@@ -8,7 +8,7 @@ import type { OwnFiles, OwnPlaybook, OwnPlugin, Problem } from "../config/config
 import { optionsSchema } from "../config/options.ts";
 import type { OptionSpec, Plugin } from "../playbook/options.ts";
 import { isCases } from "../playbook/playbook.ts";
-import { guardPlaybook, guardPlugin } from "./guard.ts";
+import { guardPlaybook, guardPlugin } from "./runtime_errors.ts";
 import { Modules, type Running } from "./modules.ts";
 import { spotOf } from "./source_positions.ts";
 

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Problem } from "./config.ts";
-import { withLineFeeds } from "./file.ts";
+import { withLineFeeds } from "./size_limit.ts";
 import { withoutSecrets } from "./secrets.ts";
 
 /** Lines that are longer are cut around what is marked. */

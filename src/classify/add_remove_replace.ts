@@ -16,7 +16,7 @@ import { leaderToTheEnd } from "../rules/s11_leader_last.ts";
 import { cannotFence } from "../rules/s17_unfenced.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
-import { notYetHealthy } from "./repairs.ts";
+import { notYetHealthy } from "./crashed_or_wiped.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
 
 /** Members that have joined and are not voters yet, or never started (S8, S25): finish them, or evict them by id. */

@@ -5,10 +5,10 @@
  * @module
  */
 import type { Event } from "../model/event.ts";
-import { changeTitle, isRecovery } from "../alerts/situation.ts";
+import { changeTitle, isRecovery } from "../alerts/headline.ts";
 import { type Course, resultOf } from "./last_line.ts";
 import { progressText } from "./progress.ts";
-import { plain } from "./plain.ts";
+import { plain } from "./run_log_lines.ts";
 import type { Line, Span } from "./lines.ts";
 import { count, duration, placeText } from "./format.ts";
 

@@ -5,10 +5,10 @@
  * @module
  */
 import type { Event, StepName } from "../model/event.ts";
-import { changeTitle, headlineOf, isRecovery } from "../alerts/situation.ts";
+import { changeTitle, headlineOf, isRecovery } from "../alerts/headline.ts";
 import { type Course, lastLine } from "./last_line.ts";
 import { problemText } from "./top_problems.ts";
-import { failureBlock, refusalBlock } from "./blocks.ts";
+import { failureBlock, refusalBlock } from "./refusal_text.ts";
 import { hang, type Line } from "./lines.ts";
 import { count, duration, placeText, quorumLine } from "./format.ts";
 

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { labelOf } from "../alerts/situation.ts";
+import { labelOf } from "../alerts/headline.ts";
 import type { Failure } from "../model/event.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { hang, type Line } from "./lines.ts";
-import { isWarning, type NodeNotice } from "./notices.ts";
+import { isWarning, type NodeNotice } from "./status_warnings.ts";
 
 /** What was run where, what it said, what to do now. */
 export const failureBlock = (failure: Failure): readonly Line[] => [

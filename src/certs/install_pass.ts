@@ -28,7 +28,7 @@ import { installCommand, type Issued, issueFor } from "./installation.ts";
 import { inventoriesIn, type Inventory, type Phase, rotationLine, runsExpired } from "./inventory.ts";
 import { allow } from "./rotation.ts";
 import { type CertificateRun, type Managed, observe, situationOf, viewWithFiles } from "./situation.ts";
-import { isUrgent, type NodeWork, type Situation, workOf } from "./work.ts";
+import { isUrgent, type NodeWork, type Situation, workOf } from "./due_files.ts";
 import { placedOn } from "../playbook/placement.ts";
 
 const STEP_MS = 120_000;

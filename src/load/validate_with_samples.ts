@@ -5,7 +5,7 @@
  * @module
  */
 import type { Problem } from "../config/config.ts";
-import { nearest } from "../config/nearest.ts";
+import { nearest } from "../config/did_you_mean.ts";
 import { type Case, caseNames, type Changes, isCase } from "../model/change.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import { ofTasks, samplesOf } from "../plan/sample.ts";
@@ -14,7 +14,7 @@ import { baseId, type Step } from "../playbook/step.ts";
 import { extended } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
 import { spotOfKey } from "./source_positions.ts";
-import { judgeSteps } from "./steps.ts";
+import { judgeSteps } from "./validate_steps.ts";
 
 interface Rehearsal {
   /** The service by its own playbook, unguarded: `bind` may throw what the author's file throws. */

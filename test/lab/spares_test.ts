@@ -76,7 +76,8 @@ async function underWatch(site: Managed) {
     async () => (await site.lab.on("n2", "grep -qsx tail /proc/[0-9]*/comm")).code === 0,
   );
   await site.lab.must("n2", `systemctl stop ${site.unitOn("n2")}`);
-  await ends("converged", '"changeDone","case":"repairCrashed"');
+  // While the other members elect a leader, no quorum is seen, and the case is `restart`.
+  await ends("converged", '"changeDone","case":"(repairCrashed|restart)"');
   assert.match(await get("/metrics"), /^quorate_build_info/m);
   assert.match(await get("/"), /^<!doctype html>[^]*n1[^]*n2[^]*n3/i);
   if (site instanceof Site) {

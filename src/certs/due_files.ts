@@ -19,6 +19,7 @@ import {
   timeText,
 } from "./certificate.ts";
 import { type Inventory, issuersOf, loadedUntil, pathOn, PHASES, type Rotation } from "./inventory.ts";
+import { sharesAlike } from "./node_paths.ts";
 import type { Authority } from "./signer.ts";
 
 /** New files that were taken back are not tried again for this long, unless the old ones have expired. */
@@ -151,6 +152,12 @@ function workOn(s: Situation, on: Inventory): NodeWork {
   const refused = (evidence: string, unblock: string): NodeWork => (
     { on, bundles: [], renewals: [], refusal: no(evidence, unblock) }
   );
+  if (on.own !== undefined && !sharesAlike(certificates, on.own.certificates)) {
+    return refused(
+      "two TLS options name the same file on some nodes, and different files on others",
+      "use the same layout on all nodes; only the names of the files may differ",
+    );
+  }
   const unknown = bundlesOf(certificates).find((path) => !s.inventories.some(({ files }) => files.has(path)));
   if (unknown !== undefined && s.unreadNodes.length > 0) {
     return refused(

@@ -27,3 +27,10 @@ export function ownFiles(service: Service, node: HostNode): OwnFiles | undefined
   // If two entries name the same file, the first one counts.
   return { certificates, paths: new Map(paths.toReversed()) };
 }
+
+/** Whether two options name the same file on a node exactly if they do in the common options. Otherwise a file would be missed. */
+export function sharesAlike(common: Certificates, own: Certificates): boolean {
+  const shapeOf = ({ leaves }: Certificates): string =>
+    leaves.flatMap(({ cert, key, ca }) => [cert, key, ca]).map((path, _, all) => all.indexOf(path)).join();
+  return shapeOf(common) === shapeOf(own);
+}

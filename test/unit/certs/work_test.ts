@@ -121,6 +121,17 @@ Deno.test("a stopped member keeps a certificate from another CA if the running m
   );
 });
 
+Deno.test("a node whose files are shared differently than in the common options is refused", async () => {
+  using ca = await testCa("ca");
+  const s = situation(ca.signer, holding(ca.pem, await ca.leaf({}, 70)));
+  const withKey = (key: string) => {
+    const own = { certificates: { ...s.certificates, leaves: [{ ...leaf, key }] }, paths: new Map() };
+    return outcome({ ...s, inventories: s.inventories.map((one) => ({ ...one, own })) });
+  };
+  assert.match(withKey("/other.key"), /^issue/);
+  assert.match(withKey(leaf.cert), /^no certificate .* name the same file/);
+});
+
 Deno.test("a node cannot choose its identity, and a new one gets what all others share", async () => {
   using ca = await testCa("ca");
   using own = await testCa("its own");

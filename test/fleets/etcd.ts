@@ -68,7 +68,7 @@ export async function setUpEtcd(name: string, fleet: EtcdFleet): Promise<SetUp> 
     adoption: {
       effects: THREE.flatMap(() => first),
       ...(first.includes("configures")
-        ? { written: /^\/(var\/lib\/quorate|etc\/(default|etcd))\/.*\n/gm }
+        ? { written: /^\/(var\/lib\/quorate|etc\/(default|etcd))[/.].*\n/gm }
         : {}),
     },
   };

@@ -63,7 +63,7 @@ for (const [kind, { own, other }] of Object.entries(kinds)) {
   });
 
   Deno.test(`${kind}: another disk proves nothing if it is older than the mark, or if the list of disks is not whole`, () => {
-    assert.match(whyNotGone(was, { ...successor, isNewer: false }) ?? "", /is a disk not mounted/);
+    assert.match(whyNotGone(was, { ...successor, isNewer: false }) ?? "", /a disk may not be mounted/);
     assert.ok(!isGone(was, { ...successor, attached: [] }));
     const { fsUuid: _, ...nameless } = successor;
     assert.ok(!isGone(was, nameless));

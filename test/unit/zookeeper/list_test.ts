@@ -146,7 +146,7 @@ Deno.test("lists that share no majority are put right by hand, and /quorate with
   const odd = detail(seenOf([2, 3, 4]), "n2", { running: list(1, 2) });
   const stop = zookeeperForbids(options, nodes, given(odd, 2, { [SERVERS]: list(2, 3, 4) }), odd);
   assert.equal(stop?.reason?.kind, "listsApart");
-  assert.match(stop?.unblock ?? "", /enter `addauth` .*, then set \/quorate "NAME HIGHEST"/);
+  assert.match(stop?.unblock ?? "", /enter `addauth` .* Then set \/quorate "NAME HIGHEST"/);
   const few = zookeeperForbids(options, nodes, remove(seenOf([1, 2]), 2), seenOf([1, 2]));
   assert.match(few?.unblock ?? "", /by hand .*docs\/zookeeper\.md .*membership: dynamic/);
 });

@@ -196,7 +196,7 @@ Deno.test("members are not changed where servers run without reconfiguration, or
   const advice = (o = options) => zookeeperForbids(o, nodes, add, all)?.unblock ?? "";
   assert.match(
     advice(),
-    /enter `addauth` .*, then set \/quorate "\S+ HIGHEST", where HIGHEST is the highest id/,
+    /enter `addauth` .* Then set \/quorate "\S+ HIGHEST", where HIGHEST is the highest id/,
   );
   assert.match(
     advice({ ...options, membership: "static" }),

@@ -90,16 +90,19 @@ class Simulated implements Stage {
     this.#bound = this.#bind(wish);
   }
 
-  #run(): ServiceRun {
-    const { target } = this.#bound;
-    const run = new Run(
+  #begin(): Run {
+    return new Run(
       this.#world,
       this.#manager,
       this.#random.fork(),
       `${++this.#runs}`,
-      target,
+      this.#bound.target,
       () => true,
     );
+  }
+
+  #run(run = this.#begin()): ServiceRun {
+    const { target } = this.#bound;
     return { service: withoutInput(this.#bound.service), target, outside: run.outside() };
   }
 
@@ -131,14 +134,16 @@ class Simulated implements Stage {
     const lines = plain({ quiet: false, verbose: false });
     const drawing = this.screen &&
       draw(liveList({ verbose: false, unicode: true }), { ...this.screen, now: () => time.now });
+    const run = this.#begin();
     const emit = (happening: Happening): void => {
+      run.follow(happening);
       const at = new Date(this.#manager.clockMs + time.now).toISOString();
       const event = { time: at, run: `${this.#runs}`, service: this.#bound.service.name, ...happening };
       if (drawing === undefined) this.print(lines(event));
       else drawing.onEvent(event);
     };
     const stop = new AbortController();
-    const { outcome } = await this.#passing(applyService(this.#run(), emit, stop.signal), true)
+    const { outcome } = await this.#passing(applyService(this.#run(run), emit, stop.signal), true)
       .finally(() => drawing?.close());
     if (exitCodeOf[outcome] !== 0) throw new Error(`apply ended ${outcome}`);
   }

@@ -8,7 +8,6 @@ import { latchHolds, type Member } from "../model/observation.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
-import { damaged } from "./rebuild.ts";
 
 /** An unfinished bootstrap goes on with this node, unless an operator has started its member by hand since. */
 export const isInBootstrap = (f: NodeFacts): boolean =>

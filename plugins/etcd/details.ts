@@ -1,4 +1,5 @@
 import type { DetailsOf, PluginDetails } from "quorate";
+import type { PodDetails } from "./kubeadm/reading.ts";
 
 /** What a check reads of etcd besides its settings. */
 interface Own {
@@ -16,6 +17,8 @@ interface Own {
   readonly revision: bigint;
   /** The first certificate path of the config that is missing on the node. */
   readonly noCertificate: string;
+  /** Only if etcd runs in a static pod. */
+  readonly pod: PodDetails;
 }
 export type EtcdDetails = PluginDetails<Own>;
 

@@ -30,6 +30,8 @@ import backupShell from "./tasks/backup.sh" with { type: "text" };
 import { etcdBackup } from "./tasks/backup.ts";
 import defragShell from "./tasks/defrag.sh" with { type: "text" };
 import { defragTasks } from "./tasks/defrag.ts";
+import { orKubeadm } from "./kubeadm/adopt.ts";
+import { orStaticPod } from "./kubeadm/service.ts";
 import { diskLatency } from "./check/disk_latency.ts";
 import { inTransition } from "./settings/tls_transition.ts";
 
@@ -62,11 +64,11 @@ export const etcd = definePlugin({
   name: "etcd",
   options: etcdOptions,
   playbook: etcdPlaybook,
-  adopt: adoptContainers(adoptEtcd),
+  adopt: orKubeadm(adoptContainers(adoptEtcd)),
   readSnapshot,
   backup: etcdBackup,
   defrag: defragTasks,
-  describe: knowingOthers(orInContainer(({ name, options, nodes, version }) => ({
+  describe: knowingOthers(orStaticPod(orInContainer(({ name, options, nodes, version }) => ({
     facts: { etcd: options, nodes, version },
     unit: options.unit,
     dataDir: options.dataDir,
@@ -113,5 +115,5 @@ export const etcd = definePlugin({
       lateShell: (late, seen, desired) => lateShell(late, seen, desired, nodes, inTransition(options, seen)),
       probeShell: (probe, seen) => probeShell(probe, seen, nodes, options),
     },
-  }))),
+  })))),
 });

@@ -30,6 +30,8 @@ export const ON_NODE: unique symbol = Symbol("on node"), TRANSITION: unique symb
 
 export interface EtcdOptions extends ProgramSources {
   readonly unit: string;
+  /** etcd runs in the static pod that this file defines (kubeadm/). */
+  readonly manifest?: string;
   readonly dataDir: string;
   /** The unit runs etcd in a container (container/mod.ts). */
   readonly container?: boolean;

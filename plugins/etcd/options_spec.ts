@@ -36,6 +36,11 @@ export const etcdOptions = {
     example: "etcd.service",
     exclusive: "unit",
   },
+  manifest: {
+    kind: "path",
+    doc: "The manifest of kubeadm's static pod. With it, unit, envFile, user, binary and env do not apply.",
+    exclusive: "path",
+  },
   dataDir: {
     perNode: true,
     kind: "path",

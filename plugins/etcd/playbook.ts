@@ -76,6 +76,7 @@ import { otherName } from "./versions/settings.ts";
 import { proven } from "./preflight/preflight.ts";
 import { beginFromDisk, beginFromSnapshot } from "./recovery/steps.ts";
 import { endpoints, etcdctl } from "./etcdctl.ts";
+import { withStaticPods } from "./kubeadm/playbook.ts";
 import { detailsOf } from "./details.ts";
 import { inTransition, provenTls } from "./settings/tls_transition.ts";
 
@@ -89,7 +90,7 @@ export interface Bound {
 
 const scene = (f: Surroundings<Bound>): Scene => sceneOf(f, inTransition(f.options.etcd, f.seen));
 
-export const etcdPlaybook = playbook<Bound>()({
+const underSystemd = playbook<Bound>()({
   bootstrap: (f) => {
     const s = scene(f);
     const o = s.options;
@@ -204,6 +205,7 @@ export const etcdPlaybook = playbook<Bound>()({
 
   retire: (f) => {
     const s = scene(f);
+    if (f.impostor) return [fence(f.node, kept(s))];
     return [fence(f.node, kept(s)), setAside(f.node, f.staleId ?? "none", kept(s))];
   },
 
@@ -323,3 +325,5 @@ export const etcdPlaybook = playbook<Bound>()({
 
   restore: (f) => beginFromSnapshot(f, scene(f)),
 });
+
+export const etcdPlaybook = withStaticPods(underSystemd);

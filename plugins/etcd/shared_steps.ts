@@ -100,7 +100,7 @@ export const kept = (s: Scene): ServiceLayout => ({
   unit: s.options.unit,
   dataDir: s.options.dataDir,
   process: "etcd",
-  diskId: "etcd_disk_id",
+  diskId: s.options.manifest === undefined ? "etcd_disk_id" : "etcd_pod_disk_id",
 });
 
 /** S12: all that can fail on a node fails here, before the cluster hears of it. */

@@ -18,6 +18,7 @@ import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } 
 import { findMembership, findUnfinishedJoins } from "./add_remove_replace.ts";
 import { findRepairs, neverRan } from "./crashed_or_wiped.ts";
 import { findDrift, findFirstLatches, isInBootstrap } from "./settings_drift.ts";
+import { findImpostors } from "./impostors.ts";
 import { findSurplus } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
 import { findRetirees, findRisen } from "./retire.ts";
@@ -106,14 +107,18 @@ function judged(i: Input): Verdict {
       if (nobody !== undefined) return { kind: "refused", refusals: [nobody] };
       return servedUnread(i) ?? bootstrapOr(i);
     }
-    case "lost":
+    case "lost": {
+      const fence = pick(i, findImpostors(i));
+      if (fence.kind === "change") return fence;
       return restartOrLost(i);
+    }
     case "held": {
       if (i.target.policy.readOnly !== undefined) return pick(i, findWhileReadOnly(i));
       const rebuild = requestedRebuild(i);
       if (rebuild !== undefined) return pick(i, [...findRisen(i), ...findFirstLatches(i), rebuild]);
       const [drift, begun] = [findDrift(i, staysOrIsWell), findBegunUpgrade(i)];
       const found = [
+        ...findImpostors(i),
         ...findRisen(i),
         ...findUnfinishedBootstrap(i),
         ...findFirstLatches(i),

@@ -134,6 +134,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     prelude: () => "",
     check: () => "ask broken 0 false",
     read: () => NOTHING_KNOWN,
+    prelude: () => "exit 1\n",
     claims: () => false,
     forbids: () => undefined,
     derived: () => undefined,

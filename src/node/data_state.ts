@@ -60,7 +60,8 @@ export function dataOf(
       ...(isThere ? { unreadable: true } : {}),
     };
   }
-  if (sight.disk !== "none" && !(sight.blank === true && marks.process === "no")) {
+  const isBlank = sight.blank === true && (marks.process === "no" || sight.impostor !== undefined);
+  if (sight.disk !== "none" && !isBlank) {
     const untouched = sight.unwritten === true && marks.process === "no" && marks.latch === "none" ||
       sight.view?.pristine === "yes" &&
         sight.view.identity?.memberId === sight.disk.memberId ||

@@ -62,6 +62,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     data,
     ...(lastError === undefined ? {} : { lastError: shortened(lastError) }),
     ...(sight.staleAddress === undefined ? {} : { staleAddress: sight.staleAddress }),
+    ...sight.impostor && { impostor: sight.impostor },
     latch,
     intent: readIntent(asks.intent),
     started,

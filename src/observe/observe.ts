@@ -10,7 +10,7 @@ import { formerClusters, type Member, type Observation } from "../model/observat
 import { quorumOf } from "../model/quorum.ts";
 import type { Tri } from "../model/tri.ts";
 import { listsDiffer, serves, truthful } from "../rules/s02_member_list.ts";
-import { foreignData, selfContradiction, twoClusters } from "../rules/s03_identity.ts";
+import { foreignData, sameIdsOtherData, selfContradiction, twoClusters } from "../rules/s03_identity.ts";
 import { healthOf } from "../rules/s05_health.ts";
 import { amongMembers, divergenceOf, type Fingerprints } from "../model/divergence.ts";
 import { matchMembers } from "./match.ts";
@@ -111,6 +111,7 @@ export function observe(reader: Reader, nodes: readonly HostNode[], seen: Seen):
     nodes: seen.facts,
     conflicts: [
       ...twoClusters(truths),
+      ...sameIdsOtherData(truths, Object.values(seen.facts)),
       ...listsDiffer(truths),
       ...matched.conflicts,
       ...Object.values(seen.facts).flatMap(selfContradiction),

@@ -48,6 +48,8 @@ export interface NodeReading {
   readonly common?: boolean;
   /** The data has its member's ids, and nothing else: what a start on a disk that was wiped leaves (S3). */
   readonly blank?: boolean;
+  /** As in `NodeFacts`. `disk` and `view` then have the ids of the latch, the data is `blank`, and the view does not serve. */
+  readonly impostor?: "empty" | "unproven";
   /**
    * The service's own error, if it proves that the data on the disk is damaged. Only for errors that the check itself
    * provoked or read from a file; {@linkcode Service.fatalLine} covers the unit's journal. It counts only while no process runs.

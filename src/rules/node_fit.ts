@@ -90,6 +90,14 @@ export function heldByPerson(
     what === "stopped" && !ours && f.fenced !== "yes" && f.unit.load === "loaded" &&
     f.unit.enabled === "disabled"
   ) {
+    if (f.unit.disabled !== undefined) {
+      return {
+        rule: "masked",
+        evidence: `${n.name} stays stopped: ${f.unit.disabled.what}`,
+        unblock: `on ${n.name}, ${f.unit.disabled.now}`,
+        reason: { kind: "heldByPerson", node: n.name, unit: "disabled" },
+      };
+    }
     return {
       rule: "masked",
       evidence: `the unit on ${n.name} is stopped and disabled: an operator did that${

@@ -22,6 +22,33 @@ export function twoClusters(truths: readonly (readonly [string, ServiceView])[])
   }];
 }
 
+/**
+ * A member serves with the cluster's id, and has never heard of a member whose data or latch is on another node. etcd derives ids
+ * from addresses, so a first node that starts on an empty disk gets its former ones. The other nodes would pass for removed.
+ */
+export function sameIdsOtherData(
+  truths: readonly (readonly [string, ServiceView])[],
+  nodes: readonly NodeFacts[],
+): readonly Refusal[] {
+  return truths.flatMap(([name, { alwaysAlone, identity }]) => {
+    const isUnknown = (i: NodeFacts["data"]["identity"]): boolean =>
+      typeof i === "object" && i.clusterId === identity?.clusterId && i.memberId !== identity.memberId;
+    const others = nodes.filter((f) => f.node !== name && [f.data.identity, f.latch].some(isUnknown)).map((
+      f,
+    ) => f.node);
+    return !alwaysAlone || identity === undefined || others.length === 0 ? [] : [{
+      rule: "S3",
+      evidence:
+        `${name} serves alone with the id of cluster ${identity.clusterId}, and has never known the members on ` +
+        `${others.join(", ")}: it has started on an empty disk, or was restored by hand`,
+      unblock:
+        `stop the service on ${name}, and move its data away. If you restored ${name} on purpose, move the data and the ` +
+        `latch in /var/lib/quorate away on ${others.join(", ")} instead`,
+      reason: { kind: "twoClusters", clusters: [identity.clusterId], nodes: [name, ...others] },
+    }];
+  });
+}
+
 /** One member id on two nodes: a copied data directory, an address that moved, or one machine that is listed twice. */
 export const twoNodesOneMember = (m: RecordedMember, nodes: readonly string[]): Refusal => ({
   rule: "S3",

@@ -8,6 +8,10 @@ import { startable, type Truth, untrue } from "./reasons.ts";
 
 /** Judges the result of the last run. */
 export function judgeEnd(truth: Truth, { outcome, refusals }: Result): void {
+  const undone = truth.world.cluster.leftUndone?.(outcome === "steady");
+  if (undone !== undefined) {
+    truth.world.violate("after the faults the config is reached, or a true reason told", undone);
+  }
   if (outcome === "steady") return judgeSteady(truth);
   const wrong = refusals.map((r) => untrue(r, truth)).find((why) => why !== undefined);
   // A blocked path may only be in the way of a restart in the middle of a change.

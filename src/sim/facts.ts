@@ -30,7 +30,7 @@ export function factsOf(w: World, h: Host): NodeFacts {
   const started = markedPlace(h.marks.get("started"));
   const view = h.process ? w.cluster.view(h) : undefined;
   const lastError = lastErrorOn(h);
-  return {
+  const facts: NodeFacts = {
     node: h.name,
     reached: true,
     trouble: undefined,
@@ -70,6 +70,7 @@ export function factsOf(w: World, h: Host): NodeFacts {
     disk: { freeBytes: h.full ? 0 : 1e11, totalBytes: 2e11, readOnly: false },
     notices: [],
   };
+  return w.cluster.amend?.(h, facts) ?? facts;
 }
 
 function maintenanceOn(w: World, h: Host): Pick<NodeFacts, "maintenanceMark"> {
@@ -126,7 +127,9 @@ function dataOf(
     };
   }
   const { clusterId, memberId } = identity;
-  if (!h.process && w.cluster.blank(disk)) return bare("blank", { clusterId, memberId });
+  if ((!h.process || w.cluster.isImpostor?.(h)) && w.cluster.blank(disk)) {
+    return bare("blank", { clusterId, memberId });
+  }
   const fencedSo = h.fence && !h.process && h.marks.get("fenced")?.get("pristine") === memberId;
   // Nobody has written to a package's default here; what does not run tells that by its log, unless it was latched.
   const unwritten = !h.process && latch === "none";

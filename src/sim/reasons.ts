@@ -63,6 +63,7 @@ const stays: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>>> =
   S28: ["pathBlocked"],
   alarm: ["refusesWrites"],
   masked: ["heldByPerson"],
+  node: ["unsupported"],
   playbook: ["wrongStep"],
 };
 

@@ -218,7 +218,7 @@ export class World {
     });
     host.unit = { ...host.unit, active: result === "success" ? "inactive" : "failed", result };
     if (!host.returns) return;
-    this.time.after(1_000, () => {
+    this.time.after(this.cluster.restartDelayMs?.(host) ?? 1_000, () => {
       if (host.turn !== turn) return;
       host.restarts++;
       this.start(host);

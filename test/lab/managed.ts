@@ -51,6 +51,10 @@ export async function runTool(lab: Lab, args: readonly string[], home: string): 
   return { code, out: stdout, err: stderr };
 }
 
+/** Starts the same; the pid is the tool's own, so a signal hits it. */
+export const startTool = (lab: Lab, args: readonly string[], home: string): Running =>
+  lab.spawn([...environment(home), ...program(MAIN), ...args]);
+
 /** The tool in one process for many runs, see tool.ts; it ends with the lab. */
 export class Tool {
   readonly #input = new TransformStream<Uint8Array<ArrayBuffer>>();

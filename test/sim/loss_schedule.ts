@@ -91,6 +91,10 @@ class Played {
       world.time.after(random.int(200, 1_500), write);
     };
     world.time.after(500, write);
+    if (world.cluster.isFormedByOperator) {
+      world.cluster.form(this.#target.desired.slice(0, this.way === "restore" ? -1 : undefined));
+      if (!await world.settle(5_000)) return;
+    }
     if (this.way === "restore" && !await this.#snapshotIsKept()) return;
     if (!await this.#until(this.#apply(), "steady") || !await world.settle(5_000)) return;
     const members = this.#target.desired.map((n) => world.host(n.name));

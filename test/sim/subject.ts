@@ -35,7 +35,7 @@ const onFive = (more: Partial<Policy> = {}): Target =>
     backup: { keep: 2 },
   });
 
-const etcdAs = (more: { readonly ctlEnv?: string } = {}) => (): Subject => {
+const etcdAs = (more: { readonly ctlEnv?: string; readonly manifest?: string } = {}) => (): Subject => {
   // Where passwords are asked for, a config that names an earlier version is refused.
   const t = onFive(more.ctlEnv === undefined ? { upgrade: { downgrade: true } } : {});
   const options = { ...etcdOptions, ...more };
@@ -48,6 +48,8 @@ const etcdAs = (more: { readonly ctlEnv?: string } = {}) => (): Subject => {
 export const etcdOnFive = etcdAs();
 /** With authentication on. */
 export const passwordsOnFive = etcdAs({ ctlEnv: "/etc/etcdctl.env" });
+/** In kubeadm's static pods. */
+export const podsOnFive = etcdAs({ manifest: "/etc/kubernetes/manifests/etcd.yaml" });
 
 export const zookeeperOptions = {
   unit: "zookeeper.service",
@@ -117,10 +119,11 @@ export const monitorsOnFive = (): Subject => {
   };
 };
 
-/** By the name of the plugin; `passwords` is another way of etcd's, `static`, `worst`, `disks`, `tls` and `adopted` are ZooKeeper's. */
+/** By the name of the plugin; `passwords` and `pods` are other ways of etcd's, `static`, `worst`, `disks`, `tls` and `adopted` are ZooKeeper's. */
 export const subjects = {
   etcd: etcdOnFive,
   passwords: passwordsOnFive,
+  pods: podsOnFive,
   zookeeper: zookeeperOnFive,
   static: staticOnFive,
   worst: worstOnFive,

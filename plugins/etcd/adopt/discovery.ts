@@ -9,7 +9,6 @@ import {
   isPath,
   linesOf,
   outputOf,
-  processesOf,
   type Remark,
   runningOn,
   type Stop,
@@ -62,15 +61,6 @@ export function findEtcd(
   yaml: (text: string) => unknown,
 ): Found | Remark {
   const stop = stopOn(host);
-  const processes = processesOf(asks);
-  if (asks.manifest?.code === 0 && !processes.some((p) => p.where === "host")) {
-    return stop(
-      "etcd runs as a static pod (/etc/kubernetes/manifests/etcd.yaml), which is not supported yet: the kubelet " +
-        "restarts the pod, so Quorate cannot keep etcd stopped (S16, S17). Also, etcd's settings " +
-        "and etcdctl are inside a container",
-      "keep it with kubeadm; or move etcd to a systemd unit on hosts of its own (external etcd), and adopt that",
-    );
-  }
   const one = runningOn(host, asks, { called: "etcd", isUnit: (unit) => isUnit.test(unit) }, wishes);
   return "kind" in one ? one : readFound(asks, one.pid, one.unit, stop, yaml);
 }

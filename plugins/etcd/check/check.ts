@@ -13,7 +13,7 @@ import { gatewayShell } from "./gateway.ts";
 import { clientUrl, type EtcdOptions, isSelfSigned, peerUrl, tlsFor } from "../options.ts";
 
 /** Shell text of etcd's part of the check on a node. `version` is that of the config. */
-export function etcdCheck(o: EtcdOptions, node: HostNode, version = ""): string {
+export function etcdCheck(o: EtcdOptions, node: HostNode, version = "", call = "etcd_look"): string {
   const look = [
     node.address,
     o.clientPort,
@@ -28,7 +28,7 @@ export function etcdCheck(o: EtcdOptions, node: HostNode, version = ""): string 
   const crls = [o.env.ETCD_PEER_CRL_FILE ?? [], o.env.ETCD_CLIENT_CRL_FILE ?? []].flat();
   const turnsOn = o.configureMembers && tlsFor(o, "clients") !== undefined;
   return `${askingShell(o)}
-${turnsOn ? "etcd_turns_on=yes " : ""}etcd_look ${look.map((word) => quote(String(word))).join(" ")}
+${turnsOn ? "etcd_turns_on=yes " : ""}${call} ${look.map((word) => quote(String(word))).join(" ")}
 ${crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(o)}`;
 }
 

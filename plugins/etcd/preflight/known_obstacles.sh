@@ -51,8 +51,12 @@ etcd_trusted() {
 	command -v openssl >/dev/null || { echo "no openssl on $node: it was not seen whether members trust its certificate"; return 0; }
 	[ -n "$peer_cert" ] || return 0
 	case $quorate_host in *:*) quorate_host="[$quorate_host]" ;; esac
-	etcd_said=$(printf 'GET /version HTTP/1.0\r\n\r\n' | timeout 5 openssl s_client -connect "$quorate_host:$quorate_port" -quiet \
-		-partial_chain -verify_return_error -CAfile "$peer_ca" -cert "$peer_cert" -key "$peer_key" 2>&1 | tr -d '\000\r')
+	# The peer port keeps the connection open for 5 s after its answer, so the client is ended then.
+	etcd_said=$(printf 'GET /version HTTP/1.0\r\n\r\n' | (
+		read -r self _ </proc/self/stat && echo "$self"
+		quorate_exec_timeout 5 openssl s_client -connect "$quorate_host:$quorate_port" -quiet \
+			-partial_chain -verify_return_error -CAfile "$peer_ca" -cert "$peer_cert" -key "$peer_key" 2>&1
+	) | { read -r client && sed '/^HTTP\/1/q' && kill "$client" 2>/dev/null; } | tr -d '\000\r')
 	case $etcd_said in *HTTP/1*) return 0 ;; esac
 	etcd_why=$(printf '%s\n' "$etcd_said" | sed -nE 's/^verify error:num=[0-9]+://p;s/.*:(tls[^:]*|sslv3)? ?alert ([^:]*):.*/\2/p;s/^(Could not (open|read) .*)/\1/p' | head -n 1)
 	# A member that is busy, or has just gone, proves nothing.

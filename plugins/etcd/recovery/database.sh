@@ -1,9 +1,9 @@
 # Reads the member list from etcd's database without etcd. snapshot.ts describes the format of the file (bbolt).
 
-# DIR: prints the values of the bucket `members`, one JSON object a line. A search for these would also find removed members in
+# DIR [BUCKET]: prints the values of the bucket `members`, or of BUCKET, one JSON object a line. A search for these would also find removed members in
 # free pages.
 etcd_disk_members() (
-	db=$1/member/snap/db
+	db=$1/member/snap/db bucket=${2:-members}
 	# shellcheck disable=SC2046
 	set -- $(od -An -v -tu4 -j 16 -N 56 -- "$db")
 	[ $# = 14 ] && [ "$1" = 3977042669 ] || exit 2
@@ -29,9 +29,9 @@ etcd_database_page() (
 			etcd_database_page $(($3 * size)) "$holds" "$depth" || exit
 		elif [ "$holds" = values ]; then
 			[ "$4" -le 16384 ] && etcd_database_bytes $((at + $2 + $3)) "$4" && echo || exit 2
-		elif [ "$3" = 7 ] && [ "$(etcd_database_bytes $((at + $2)) 7)" = members ]; then
+		elif [ "$3" = ${#bucket} ] && [ "$(etcd_database_bytes $((at + $2)) "$3")" = "$bucket" ]; then
 			# A small bucket has no page of its own, and follows its header.
-			value=$((at + $2 + 7))
+			value=$((at + $2 + $3))
 			page=$(od -An -tu4 -j "$value" -N 4 -- "$db") || exit 2
 			etcd_database_page $((page == 0 ? value + 16 : page * size)) values "$depth"
 			exit

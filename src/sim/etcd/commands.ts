@@ -22,7 +22,7 @@ import { type Disk, diskWith, type Entry, following } from "../peer.ts";
 import { idOf } from "../random.ts";
 import type { Said } from "../shell.ts";
 import { etcdctl } from "./ctl.ts";
-import type { Etcd } from "./model.ts";
+import type { Etcd } from "./cluster.ts";
 import { newVoter } from "./raft.ts";
 
 /** `etcdctl`, and the functions of the plugin's shell text. */

@@ -9,7 +9,7 @@ import { quorumOf } from "../../model/quorum.ts";
 import { changesMembers, type Deeds } from "../invariants.ts";
 import { type Peer, votersOf } from "../peer.ts";
 import type { Said } from "../shell.ts";
-import type { Etcd } from "./model.ts";
+import type { Etcd } from "./cluster.ts";
 import { addsBesideDead, followersPromote, minorOf, silentMs } from "./versions.ts";
 
 const failed = (err: string): Said => ({ code: 1, err: `Error: ${err}` });

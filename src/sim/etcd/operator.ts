@@ -9,7 +9,7 @@ import type { Host } from "../host.ts";
 import { idOf } from "../random.ts";
 import type { World } from "../world.ts";
 import { etcdctl } from "./ctl.ts";
-import type { Etcd } from "./model.ts";
+import type { Etcd } from "./cluster.ts";
 import { isNewer } from "./versions.ts";
 
 /** A cluster that somebody built by hand: with settings of its own, and never seen by a manager. */

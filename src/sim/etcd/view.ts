@@ -9,7 +9,7 @@ import type { Host } from "../host.ts";
 import { countOf } from "../inspections.ts";
 import { emptyLog, isVoter, type Peer } from "../peer.ts";
 import { ageOf } from "../programs.ts";
-import type { Etcd } from "./model.ts";
+import type { Etcd } from "./cluster.ts";
 import { listsAlone, minorOf } from "./versions.ts";
 import { noAnswer } from "../model.ts";
 import type { EtcdDetails } from "../../../plugins/etcd/details.ts";

@@ -1,0 +1,126 @@
+/**
+ * Derives the config of an etcd cluster that kubeadm has set up, stacked or external, from its manifests.
+ *
+ * @module
+ */
+import {
+  type Adopt,
+  type Adopted,
+  type Asks,
+  type FoundHost,
+  isPath,
+  outputOf,
+  processesOf,
+  type Remark,
+  sameOn,
+  stopOn,
+} from "quorate";
+import { hostIn } from "../options.ts";
+import { flawOf, isSealed, type Manifest, readManifest } from "./manifest.ts";
+
+const MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
+
+const hasUnit = (asks: Asks): boolean => processesOf(asks).some((p) => p.where === "host");
+
+function manifestOn({ asks = {} }: FoundHost): Manifest | undefined {
+  const text = outputOf(asks["pod-manifest"]);
+  return text === undefined || hasUnit(asks) ? undefined : readManifest(text);
+}
+
+/** Uses `usual`, unless a host has kubeadm's manifest. */
+export const orKubeadm = (usual: Adopt): Adopt => ({
+  ...usual,
+  probe: `${usual.probe}\nask pod-manifest 0 cat ${MANIFEST}\n`,
+  read: (found, ...rest) =>
+    found.some((h) => manifestOn(h) !== undefined) ? read(found) : usual.read(found, ...rest),
+});
+
+function read(found: readonly FoundHost[]): Adopted {
+  const hosts = found.map((h) => ({ ...h, manifest: manifestOn(h) }));
+  const addresses = hosts.map((h) =>
+    hostIn(h.member?.peerUrls[0] ?? firstUrl(h.manifest, "--initial-advertise-peer-urls") ?? "")
+  );
+  const stops = hosts.flatMap(obstaclesOn);
+  const same = (what: string, of: (manifest: Manifest) => string | undefined): string | undefined =>
+    sameOn(
+      hosts,
+      (h) => h.manifest && of(h.manifest),
+      (values) =>
+        stops.push({
+          kind: "stop",
+          what: `${what} differs between the manifests: ${values}`,
+          now: "use the same value on all nodes",
+        }),
+    );
+  const path = (flag: string) => same(flag, ({ flags }) => flags[flag]);
+  const port = (flag: string) =>
+    Number(same(`the port of ${flag}`, (manifest) => URL.parse(firstUrl(manifest, flag) ?? "")?.port));
+  const [clientPort, peerPort] = [port("--advertise-client-urls"), port("--initial-advertise-peer-urls")];
+  const [ca, cert, key, peerCa, peerCert, peerKey] = CERTIFICATES.map(path);
+  const common = {
+    manifest: MANIFEST,
+    dataDir: path("--data-dir"),
+    ...clientPort && clientPort !== 2379 ? { clientPort } : {},
+    ...peerPort && peerPort !== 2380 ? { peerPort } : {},
+  };
+  if (stops.length > 0) return { addresses, options: [], remarks: stops };
+  const tls = { ca, cert, key, ...peerCa === ca ? {} : { peerCa }, peerCert, peerKey };
+  const client = cert?.replace(/[^/]*$/, "healthcheck-client");
+  const unsealed = hosts.filter((h) => h.manifest !== undefined && !isSealed(h.manifest)).map((h) => h.name);
+  return {
+    addresses,
+    options: [
+      { ...common, tls: { ...tls, clientCert: `${client}.crt`, clientKey: `${client}.key` } },
+      { ...common, tls: { ...tls, clientCert: peerCert, clientKey: peerKey } },
+    ],
+    remarks: unsealed.length === 0 ? [] : [{
+      kind: "note",
+      what: `if a disk is lost on ${
+        unsealed.join(", ")
+      }, the kubelet starts etcd there without its data, or as a second, empty cluster`,
+      now:
+        "nothing with three or more members: the first apply seals these manifests, which restarts the members one at a time. " +
+        "To leave the manifests unchanged, set configureMembers: false",
+    }],
+  };
+}
+
+const CERTIFICATES = [
+  "--trusted-ca-file",
+  "--cert-file",
+  "--key-file",
+  "--peer-trusted-ca-file",
+  "--peer-cert-file",
+  "--peer-key-file",
+];
+
+const firstUrl = (manifest: Manifest | undefined, flag: string): string | undefined =>
+  manifest?.flags[flag]?.split(",")[0];
+
+/** A member whose host has no manifest is no obstacle: `kubeadm reset` may have failed to remove it. */
+function obstaclesOn(
+  { name, asks = {}, manifest }: FoundHost & { readonly manifest: Manifest | undefined },
+): readonly Remark[] {
+  const stop = stopOn(name);
+  if (hasUnit(asks)) {
+    return [
+      stop(
+        "etcd runs on the host itself, and in a static pod on other hosts",
+        "run all members in the same way",
+      ),
+    ];
+  }
+  if (manifest === undefined) return [];
+  const { flags, mounts } = manifest;
+  const unseen = CERTIFICATES.find((flag) =>
+    !isPath(flags[flag]) || !mounts.some((mount) => flags[flag]?.startsWith(`${mount}/`))
+  );
+  const flaw = flawOf(manifest, flags["--data-dir"] ?? "") ??
+    (unseen && `its ${unseen} is not a file at the same path of the host`);
+  return flaw === undefined ? [] : [
+    stop(
+      `${MANIFEST} differs from what kubeadm writes: ${flaw}`,
+      "correct the manifest. That restarts etcd, so edit one node at a time, and only while all other members are healthy",
+    ),
+  ];
+}

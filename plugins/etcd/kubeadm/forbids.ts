@@ -1,0 +1,180 @@
+/**
+ * Why a change must not be made to etcd in kubeadm's static pods.
+ *
+ * @module
+ */
+import {
+  type Change,
+  type HostNode,
+  type Objection,
+  type Observation,
+  parkedManifest,
+  type Refusal,
+} from "quorate";
+import { detailsOf } from "../details.ts";
+import { type EtcdOptions, ON_NODE, peerUrl } from "../options.ts";
+import { unverifiedRecovery } from "../recovery/verified_releases.ts";
+import { STALE } from "../settings/sources.ts";
+import { etcdForbids, startOf } from "../versions/rules.ts";
+import { flawOf, forcesNewCluster } from "./manifest.ts";
+import { podOf } from "./reading.ts";
+
+const unsupported = (what: string, node: string | undefined, evidence: string, unblock: string): Refusal => ({
+  rule: "node",
+  evidence,
+  unblock,
+  reason: { kind: "unsupported", what, node },
+});
+
+export const NO_BOOTSTRAP: Refusal = unsupported(
+  "bootstrap",
+  undefined,
+  "no etcd cluster exists, and kubeadm creates the clusters that run in static pods",
+  "run `kubeadm init` on the first node, and `kubeadm join --control-plane` on the others",
+);
+
+export const NO_UPGRADE: Refusal = unsupported(
+  "upgrade",
+  undefined,
+  "the config names a version, and kubeadm decides which version of etcd runs in its static pods",
+  "remove `version:` from the service, and run `kubeadm upgrade apply`, then `kubeadm upgrade node`",
+);
+
+export function podForbids(options: EtcdOptions, change: Change, seen: Observation): Objection | undefined {
+  const first = (nodes: readonly HostNode[], why: typeof cannotStop) =>
+    nodes.map((n) => why(n, seen, options)).find((one) => one !== undefined);
+  if (change.case === "upgrade" || change.case === "downgrade") return NO_UPGRADE;
+  const busy = kubeadmRuns(seen);
+  if (busy !== undefined) return busy;
+  if (change.case === "bootstrap") return NO_BOOTSTRAP;
+  // Without a quorum every member that can start is worth it.
+  if (change.case === "restart") {
+    return change.nodes.some((n) => !cannotStart(n, seen, options))
+      ? undefined
+      : first(change.nodes, cannotStart);
+  }
+  const start = startOf(change);
+  const starts = change.case === "recover" || change.case === "restore" || change.case === "rebuild"
+    ? change.node
+    : start?.node;
+  return first(stoppedBy(change), cannotStop) ?? (starts && cannotStart(starts, seen, options)) ??
+    (start?.how === "join" ? cannotJoin(start.node, seen, options) : undefined) ??
+    unverifiedRecovery(change, seen) ??
+    etcdForbids(change, seen);
+}
+
+/** kubeadm changes members and rewrites manifests, and takes no lock. */
+function kubeadmRuns({ nodes }: Observation): Objection | undefined {
+  const node = Object.values(nodes).find((facts) => podOf(facts)?.hasKubeadm)?.node;
+  return node === undefined ? undefined : {
+    ...unsupported(
+      "kubeadmRuns",
+      node,
+      `kubeadm is running on ${node}`,
+      "nothing to do: the next run continues once it has exited",
+    ),
+    passes: true,
+    actionable: false,
+  };
+}
+
+function stoppedBy(change: Change): readonly HostNode[] {
+  switch (change.case) {
+    case "recover":
+    case "restore":
+      return change.others;
+    case "replace":
+      return change.oldNode === undefined ? [] : [change.oldNode];
+    case "remove":
+    case "retire":
+      return change.node === undefined ? [] : [change.node];
+    default:
+      return [];
+  }
+}
+
+function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOptions): Refusal | undefined {
+  const { strays = [], manifest } = podOf(nodes[name]) ?? {};
+  if (strays.length > 0) {
+    return unsupported(
+      "strayManifest",
+      name,
+      `the kubelet on ${name} also starts etcd from ${strays.join(", ")}, so etcd would not stay stopped`,
+      `move that file out of the folder on ${name}`,
+    );
+  }
+  // All nodes share one supervisor, which finds the process by the common data directory.
+  const on = options[ON_NODE] ?? (() => options);
+  if (on(name).dataDir !== on("").dataDir || on(name).walDir !== undefined) {
+    const evidence =
+      `${name} has its own dataDir or a walDir, which Quorate does not support for static pods`;
+    return unsupported("options", name, evidence, "use one data directory on all nodes, with the log in it");
+  }
+  const flaw = manifest && flawOf(manifest, options.dataDir);
+  return flaw === undefined ? undefined : unsupported(
+    "manifest",
+    name,
+    `Quorate cannot stop or start etcd with ${options.manifest} on ${name}: ${flaw}`,
+    `correct the manifest on ${name}, or options.dataDir`,
+  );
+}
+
+/** Also asked before a restart, which must not stop a member that would stay down. */
+export function cannotStart(n: HostNode, seen: Observation, options: EtcdOptions): Refusal | undefined {
+  const { name } = n, facts = seen.nodes[name], pod = podOf(facts), path = options.manifest ?? "";
+  const stuck = cannotStop(n, seen, options);
+  if (pod === undefined || stuck !== undefined) return stuck;
+  if (pod.manifest === undefined) {
+    return unsupported(
+      "noManifest",
+      name,
+      `${name} has no manifest for etcd, and only kubeadm writes one`,
+      `run \`kubeadm join --control-plane\` on ${name}. If you have a manifest for ${name}, move it to ${
+        parkedManifest(path, "disabled")
+      }`,
+    );
+  }
+  if (!pod.hasKubelet) {
+    const evidence =
+      `the kubelet or its container runtime does not run on ${name}, so etcd cannot be started there`;
+    return unsupported(
+      "noKubelet",
+      name,
+      evidence,
+      `see \`systemctl status kubelet containerd\` on ${name}, and start them`,
+    );
+  }
+  if (forcesNewCluster(pod.manifest)) {
+    const evidence = `at its next start etcd on ${name} would remove all other members and serve alone`;
+    return unsupported("forceNewCluster", name, evidence, `remove --force-new-cluster from its manifest`);
+  }
+  const stale = facts?.settings?.[STALE];
+  return stale === undefined ? undefined : unsupported(
+    "address",
+    name,
+    `the manifest on ${name} has the address ${stale}, which the host no longer has`,
+    `give ${name} that address again; or remove it from \`members:\`, then run \`kubeadm reset\` and \`kubeadm join\` there`,
+  );
+}
+
+function cannotJoin(n: HostNode, { nodes }: Observation, options: EtcdOptions): Refusal | undefined {
+  const facts = nodes[n.name], { noCertificate } = detailsOf(facts);
+  const url = podOf(facts)?.manifest?.flags["--initial-advertise-peer-urls"];
+  if (url !== undefined && url !== peerUrl(n, options)) {
+    const evidence = `the manifest on ${n.name} has the peer URL ${url}, and the config says ${
+      peerUrl(n, options)
+    }`;
+    return unsupported(
+      "peerUrl",
+      n.name,
+      evidence,
+      `correct the address of ${n.name} in the config, or its manifest`,
+    );
+  }
+  return noCertificate === undefined || options.tls?.issue !== undefined ? undefined : unsupported(
+    "certificate",
+    n.name,
+    `${n.name} has no certificate ${noCertificate}`,
+    `run \`kubeadm init phase certs\` for etcd-server, etcd-peer and etcd-healthcheck-client on ${n.name}`,
+  );
+}

@@ -1,0 +1,68 @@
+# Writes into the manifest which cluster etcd joins on an empty disk, and checks a node before it joins.
+# shellcheck shell=sh disable=SC2034 # The functions of preflight/known_obstacles.sh read these variables.
+
+# [MEMBERS]: a filter for the manifest. With MEMBERS (NAME=URL,…) etcd joins these; without them it is sealed. A learner is never
+# ready, so it gets a day before its startup probe kills it. The seal restores that threshold.
+etcd_pod_manifest() (
+	text=$(cat) members='' probe=''
+	name=$(etcd_pod_flag name) url=$(etcd_pod_flag initial-advertise-peer-urls)
+	[ -n "$name" ] && [ -n "$url" ] || { quorate_fail "the manifest lacks --name or --initial-advertise-peer-urls"; exit; }
+	set -f
+	for entry in $(printf '%s\n' "${1:-$name=${url%%,*}}" | tr , ' '); do
+		case $entry in *[!]A-Za-z0-9_.:/=@[-]*) quorate_fail "cannot write the member $entry into the manifest"; exit ;; esac
+		# The member keeps the name that kubeadm has given it.
+		[ "${entry#*=}" != "$url" ] || entry=$name=$url
+		members=${members:+$members,}$entry
+	done
+	printf '%s\n' "$text" | while IFS= read -r line; do
+		case $probe$line in
+		*'#'*--initial-*) ;;
+		*--initial-cluster=* | *--initial-cluster-state=*) continue ;;
+		*--initial-advertise-peer-urls=*)
+			printf '%s\n' "$line" "${line%%-*}- --initial-cluster=$members"
+			line="${line%%-*}- --initial-cluster-state=existing"
+			;;
+		*startupProbe:) probe=startup ;;
+		startup*failureThreshold:*)
+			usual=${line##* } line="${line%%:*}: ${1:+8640 # Quorate restores }$usual" probe=''
+			;;
+		esac
+		printf '%s\n' "$line"
+	done
+)
+
+# NAME: prints the value of this flag in $text.
+etcd_pod_flag() {
+	printf '%s\n' "$text" | tr -d "\"'" | sed -n "s/^ *-  *--$1=\([^ ]*\).*/\1/p" | tail -n 1
+}
+
+# [MEMBERS]: edits the manifest. If it changes, the pod is left stopped.
+etcd_pod_configure() {
+	pod_edit etcd_pod_manifest "$@"
+}
+
+# UNIT: seals the manifest, and waits until etcd runs with it.
+etcd_pod_seal() {
+	[ "${quorate_waited:-0}" -gt 0 ] || {
+		! quorate_held "$1" || { quorate_fail "an operator has stopped the pod"; return; }
+		pod_edit etcd_pod_manifest
+	} || return
+	sv_start "$1"
+}
+
+# UNIT DIR NODE PEERURL CLIENTURL PEERS [CERT PEERCERT PEERKEY PEERCA]: no known obstacle keeps etcd from joining PEERS (S12).
+etcd_pod_try() (
+	unit=$1 dir=$2 node=$3 peer=$4 client=$5 peers=$6 client_cert=${7-} peer_cert=${8-} peer_key=${9-} peer_ca=${10-} called=etcd
+	why=$(pod_can_start 2>&1) || { quorate_refuse "the pod cannot start on $node: $why" "correct that on $node"; exit; }
+	etcd_ports_free && etcd_certified "$peer_cert" "$peer" && etcd_certified "$client_cert" "$client" && etcd_reaches_one
+)
+
+# Without a bump of the revision, kube-apiserver keeps serving objects from its cache that the new cluster does not have.
+etcd_pod_can_bump() {
+	etcd_restorer || return
+	# shellcheck disable=SC2154
+	case $("$etcd_tool" snapshot restore --help 2>&1) in
+	*--mark-compacted*) ;;
+	*) quorate_fail "this etcd cannot raise the revision of restored data, which kube-apiserver needs: use an image of etcd 3.5.10 or later" ;;
+	esac
+}

@@ -1,0 +1,55 @@
+/**
+ * Reads the manifest that kubeadm writes for etcd. Quorate edits it line by line (manifest.sh), so it is read the same way.
+ *
+ * @module
+ */
+import { isOn, type Told } from "../settings/sources.ts";
+
+export interface Manifest {
+  /** By their names with dashes, such as `--data-dir`. */
+  readonly flags: Told;
+  /** From the tag of the image. */
+  readonly version: string | undefined;
+  /** The paths that are both a `hostPath` and a `mountPath`. */
+  readonly mounts: readonly string[];
+  readonly hostNetwork: boolean;
+}
+
+/** Never throws: what it does not understand is left out. */
+export function readManifest(text: string): Manifest {
+  const lines = text.split("\n").map((line) => line.replace(/\s#.*/, "").replace(/["']/g, "").trim());
+  const values = (key: string): readonly string[] =>
+    lines.map((line) => line.replace(/^- +/, "")).filter((line) => line.startsWith(`${key}: `))
+      .map((line) => line.slice(key.length + 2).trim());
+  const flags = lines.flatMap((line) => {
+    const [, flag, value = "true"] = /^- +(--[a-z][a-z0-9-]*)(?:=(.*))?$/.exec(line) ?? [];
+    return flag === undefined ? [] : [[flag, value] as const];
+  });
+  return {
+    flags: Object.fromEntries(flags),
+    version: /:v?(3\.\d+\.\d+)[^/]*$/.exec(values("image")[0] ?? "")?.[1],
+    mounts: values("mountPath").filter((path) => values("path").includes(path)),
+    hostNetwork: values("hostNetwork").includes("true"),
+  };
+}
+
+/** On an empty disk etcd would exit: it has to join an existing cluster, and knows no other member to ask. */
+export const isSealed = ({ flags }: Manifest): boolean =>
+  flags["--initial-cluster-state"] === "existing" &&
+  new Set(flags["--initial-cluster"]?.split(",").map((entry) => entry.split("=")[0])).size === 1;
+
+/** Why Quorate cannot stop, start or edit this pod safely; undefined if it can. */
+export function flawOf({ flags, mounts, hostNetwork }: Manifest, dataDir: string): string | undefined {
+  const other = ["--config-file", "--wal-dir", "--discovery", "--discovery-srv"].find((flag) =>
+    flag in flags
+  );
+  const missing = ["--name", "--data-dir", "--initial-advertise-peer-urls"].find((flag) => !flags[flag]);
+  if (other !== undefined) return `it has the flag ${other}`;
+  if (missing !== undefined) return `it has no line \`- ${missing}=VALUE\``;
+  if (flags["--data-dir"] !== dataDir) return `its data directory is ${flags["--data-dir"]}, not ${dataDir}`;
+  if (!mounts.includes(dataDir)) return `it does not mount ${dataDir} from the same path of the host`;
+  return hostNetwork ? undefined : "it does not use the host's network";
+}
+
+/** At its next start etcd would remove all other members. */
+export const forcesNewCluster = ({ flags }: Manifest): boolean => isOn(flags["--force-new-cluster"]);

@@ -1,0 +1,101 @@
+/**
+ * Reads the node check of etcd in a static pod.
+ *
+ * The kubelet starts etcd on a wiped disk at once. Unless the manifest is sealed, that makes an empty cluster of one, and on the
+ * first node it has the real cluster id and the real member id. So ids prove nothing here. But such data lists one member and
+ * no removed ones, which the data of a cluster that ever had two members cannot (check.sh).
+ *
+ * @module
+ */
+import {
+  type Asks,
+  type HostNode,
+  type NodeFacts,
+  type NodeReading,
+  type Notice,
+  type PodFacts,
+  readPod,
+} from "quorate";
+import { readEtcd } from "../check/read.ts";
+import { detailsOf } from "../details.ts";
+import type { EtcdOptions } from "../options.ts";
+import { flawOf, forcesNewCluster, isSealed, type Manifest, readManifest } from "./manifest.ts";
+
+export interface PodDetails extends Omit<PodFacts, "manifest"> {
+  readonly manifest: Manifest | undefined;
+  /** The member id in the data of an impostor. The node's facts have that of the latch. */
+  readonly impostorId?: string | undefined;
+}
+
+/** Undefined if the node was not checked. */
+export const podOf = (facts: Pick<NodeFacts, "details"> | undefined): PodDetails | undefined =>
+  detailsOf(facts).pod;
+
+export function readPodMember(
+  given: Asks,
+  node: HostNode,
+  options: EtcdOptions,
+  service: string,
+): NodeReading {
+  const facts = readPod(given);
+  const manifest = facts.manifest === undefined ? undefined : readManifest(facts.manifest);
+  const [impostorId, origin] = given.impostor?.out.split(" ") ?? [];
+  const pod: PodDetails = { ...facts, manifest, impostorId };
+  const { unit: _, ...asks } = given;
+  const answer = (out: string) => ({ code: 0, out, err: "" });
+  const version = manifest?.version && { version: answer(`etcd Version: ${manifest.version}\n`) };
+  const read = readEtcd({ ...asks, env: answer(""), ...version }, node, options, service);
+  const reading: NodeReading = {
+    ...read,
+    dataPath: manifest?.flags["--data-dir"],
+    details: { ...read.details, pod },
+    // The other notices about the unit give advice for systemd.
+    notices: [...read.notices.filter(({ code }) => code !== "unit"), ...noticesOf(pod, options)],
+    view: read.view && given.alone?.code === 0 ? { ...read.view, alwaysAlone: true } : read.view,
+  };
+  return impostorId === undefined ? reading : asImpostor(reading, origin === "new", service);
+}
+
+const EMPTY = "etcd has started a cluster of its own, without the data of its member";
+
+/** Nothing that an impostor reports may count: neither its health nor its member list. */
+function asImpostor(reading: NodeReading, isNew: boolean, service: string): NodeReading {
+  const text = isNew
+    ? `${EMPTY}; \`quorate apply\` stops it`
+    : `${EMPTY}. If you restored it on purpose, delete /var/lib/quorate/${service}/latch on this node`;
+  return {
+    ...reading,
+    impostor: isNew ? "empty" : "unproven",
+    notices: [{ code: "disk", text }, ...reading.notices],
+    view: reading.view && {
+      identity: typeof reading.disk === "string" ? undefined : reading.disk,
+      linearizable: "no",
+      local: "no",
+      members: undefined,
+      leaderId: undefined,
+      role: undefined,
+      term: undefined,
+      index: undefined,
+      version: undefined,
+      alarms: [],
+      pristine: "no",
+      trouble: EMPTY,
+    },
+  };
+}
+
+function noticesOf({ manifest, strays, hasKubelet }: PodDetails, options: EtcdOptions): readonly Notice[] {
+  const flaw = manifest && flawOf(manifest, options.dataDir);
+  return [
+    ...strays.map((path) => `the kubelet also starts etcd from ${path}: move that file out of the folder`),
+    manifest && !hasKubelet &&
+    "the kubelet or its container runtime does not run, so nothing would restart etcd",
+    flaw && `Quorate cannot stop or start this member, because of ${options.manifest}: ${flaw}`,
+    manifest && forcesNewCluster(manifest) &&
+    `at its next start etcd would remove all other members: remove --force-new-cluster from ${options.manifest}`,
+    manifest && !isSealed(manifest) &&
+    `${options.manifest} is not sealed: on an empty disk etcd would start without its data`,
+    Object.keys(options.env).length > 0 &&
+    "options.env has no effect on a static pod: use etcd.local.extraArgs of kubeadm",
+  ].flatMap((text) => text ? [{ code: "unit", text } as const] : []);
+}

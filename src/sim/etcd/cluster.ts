@@ -1,0 +1,232 @@
+/**
+ * etcd, simulated: members that start as `new` or `existing`, as their settings say, and change who they are by
+ * `etcdctl`.
+ *
+ * @module
+ */
+import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
+import type { Host } from "../host.ts";
+import type { Deeds } from "../invariants.ts";
+import { Cluster, type Commands } from "../model.ts";
+import { type Disk, diskWith, emptyLog, type Entry, Peer, votersOf } from "../peer.ts";
+import { idOf } from "../random.ts";
+import type { World } from "../world.ts";
+import { commandsOf } from "./commands.ts";
+import { changeByHand, form } from "./operator.ts";
+import { type Medium, newVoter, Raft } from "./raft.ts";
+import { EtcdPrograms } from "./programs.ts";
+import { endsOn, minorOf, tooOld, type Upgrade, upgrades, usersDiffer } from "./versions.ts";
+import { detailsOf, viewOf } from "./view.ts";
+import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
+
+const TOO_OLD = "incompatible with current running cluster";
+
+export class Etcd extends Cluster implements Medium {
+  readonly called = "etcd";
+  readonly notifies: boolean = true;
+  readonly handsOver = true;
+  readonly returnsEmpty = false;
+  readonly consensus: Raft = new Raft(this);
+  readonly #roots = new Map<string, Entry>();
+  /** What people install in place of the first version, and the hosts where they have done so. */
+  upgrade: Upgrade | undefined;
+  readonly upgraded = new Set<string>();
+  readonly programs: EtcdPrograms;
+
+  /** `version`: of all hosts at first. */
+  constructor(world: World, version: string, readonly passwords: boolean) {
+    super(world);
+    this.upgrade = world.random.pick(upgrades[version] ?? []);
+    this.programs = new EtcdPrograms(version);
+  }
+
+  // ---- versions ----------------------------------------------------------------------------------------------------
+
+  /** It joins, or goes on as a member with the data that it has. */
+  override unsuited(h: Host, next = this.installed(h)): string | undefined {
+    this.catchUp();
+    const leader = this.world.leaders()[0];
+    if (leader === undefined) return undefined;
+    const { disk } = h.volume;
+    const own = leader.members.some((m) => m.id === disk?.memberId) ? disk : undefined;
+    const others = [...this.peers].filter((p) => p.host !== h.name && p.disk.realm === leader.disk.realm)
+      .map((p) => this.programs.of(p));
+    if (own === undefined ? tooOld(next, others) : this.programs.unfit(own.realm, next)) return TOO_OLD;
+    return this.passwords && usersDiffer(next, others)
+      ? "members would come to differ in their users"
+      : endsOn(
+        next,
+        own === undefined ? this.#oldest(leader.disk.realm) : this.#served(own),
+        own?.log ?? emptyLog,
+      );
+  }
+  /** The version that ran on this data last; for new data, the oldest of the members. */
+  #served(disk: Disk): string {
+    return this.programs.lastOn(disk) ?? this.#oldest(disk.realm);
+  }
+  #oldest(realm: string): string {
+    const all = [...this.peers].filter((p) => p.disk.realm === realm).map((p) => this.programs.of(p));
+    return all.toSorted((a, b) => minorOf(a) - minorOf(b))[0] ?? this.programs.first;
+  }
+  /** The leader learns the version of each voter. Called for each write, and for each read of the cluster version. */
+  agree(leader: Peer): void {
+    const voters = votersOf(leader.electorate);
+    const up = [...this.peers].filter((p) =>
+      p.disk.realm === leader.disk.realm && p.ready && voters.some((m) => m.id === p.id) &&
+      (p === leader || this.world.linked(p.host, leader.host))
+    );
+    if (up.length === voters.length) this.programs.agree(leader.disk.realm, up);
+  }
+
+  // ---- what Raft asks ----------------------------------------------------------------------------------------------
+
+  nameOf(name: string): { readonly name: string; readonly clientUrls: readonly string[] } {
+    const host = this.world.host(name);
+    return {
+      name: host.told?.get("ETCD_NAME") ?? name,
+      clientUrls: [
+        host.peer?.disk.pristine ? "http://localhost:2379" : this.world.model.clientUrl(host.node),
+      ],
+    };
+  }
+
+  // ---- processes ---------------------------------------------------------------------------------------------------
+
+  override write(leader: Peer): boolean {
+    this.agree(leader);
+    return this.consensus.propose(leader);
+  }
+  blank({ log }: Disk): boolean {
+    return log === emptyLog;
+  }
+  votesEmpty(): boolean {
+    return false;
+  }
+  stored(_: Host, { commit }: Disk): readonly RecordedMember[] {
+    return commit.config;
+  }
+  started(m: RecordedMember): boolean {
+    return m.name !== "";
+  }
+  protected launch(h: Host, disk: Disk): Peer {
+    const { random, time } = this.world;
+    const patience = 1_000 + random.int(0, 1_000);
+    const fetch = random.weighted([[6, 300], [2, 2_000], [1, 9_000]]) ?? 0;
+    return new Peer(h.name, disk, time.now + 50, fetch, patience);
+  }
+  open(h: Host): Disk | string {
+    const found = h.volume.disk ?? this.#firstStart(h);
+    if (typeof found === "string") return found;
+    h.volume.disk = found;
+    if (!found.pristine && this.programs.unfit(found.realm, this.installed(h))) return TOO_OLD;
+    const ends = found.pristine ? undefined : endsOn(this.installed(h), this.#served(found), found.log);
+    if (ends !== undefined) return ends;
+    // A leader that knows how far its log went tells it to commit that; another one takes its vote, and it knows nothing.
+    const knows = (p: Peer) =>
+      p.leads && p.disk.realm === found.realm && p.followers.has(found.memberId) &&
+      this.world.linked(h.name, p.host);
+    return found.log === emptyLog && [...this.peers].some(knows)
+      ? "panic: tocommit is out of range [lastIndex(0)]"
+      : found;
+  }
+
+  /** No data: as `new` or `existing`, as the settings say; without any, a package's default. */
+  #firstStart(host: Host): Disk | string {
+    const env = host.told ?? host.env;
+    const own = env.get("ETCD_INITIAL_ADVERTISE_PEER_URLS");
+    const urls = initialUrls(env);
+    if (own === undefined || urls.length === 0) return packageDefault(host);
+    if (!urls.includes(own)) return "couldn't find local name in the initial cluster configuration";
+    const { world } = this;
+    const others = [...this.peers].filter((p) =>
+      p.host !== host.name && !p.disk.pristine && p.listensAt <= world.time.now &&
+      world.connects(host.name, p.host) &&
+      urls.includes(world.model.peerUrl(world.host(p.host).node))
+    );
+    if (env.get("ETCD_INITIAL_CLUSTER_STATE") === "existing") {
+      const isDowngrading = (p: Peer): boolean => this.programs.goesBackTo(p.disk.realm) !== undefined;
+      // The leader ends a finished downgrade within seconds, also if nobody writes.
+      for (const leader of others.filter((p) => p.reigns && isDowngrading(p))) this.agree(leader);
+      if (others.some(isDowngrading)) return TOO_OLD;
+      return tooOld(this.installed(host), others.map((p) => this.programs.of(p)))
+        ? TOO_OLD
+        : join(urls, own, others);
+    }
+    const members = initialMembers(env);
+    const realm = realmOf(env);
+    const memberId = members.find((m) => m.peerUrls.includes(own))?.id ?? "";
+    const known = others.find((p) => p.disk.realm === realm)?.members.find((m) => m.id === memberId);
+    if (known !== undefined && known.name !== "") return `member ${memberId} has already been bootstrapped`;
+    const log = this.#roots.get(realm) ??
+      { term: 1, index: members.length, prev: undefined, config: members };
+    this.#roots.set(realm, log);
+    return diskWith(log, realm, memberId);
+  }
+
+  /** The cluster that a host's settings would make as `new`: its ids follow from the peer URLs and the token. */
+  realmTold(host: Host): string {
+    return realmOf(host.env);
+  }
+
+  // ---- what is seen and done on a host -----------------------------------------------------------------------------
+
+  view(h: Host): ServiceView {
+    return viewOf(this, h.peer);
+  }
+  /** Those in effect: what the file says now is for the next start. */
+  settings({ process, env, told }: Host): Readonly<Record<string, string>> {
+    if (!process || told === undefined) return Object.fromEntries(env);
+    return Object.fromEntries([...env].flatMap(([key, value]) => {
+      const now = key.startsWith("ETCD_INITIAL_") ? value : told.get(key);
+      return now === undefined ? [] : [[key, now]];
+    }));
+  }
+  details(h: Host): EtcdDetails {
+    return detailsOf(this, h);
+  }
+  commands(h: Host, by: Deeds): Commands {
+    return commandsOf(this, h, by);
+  }
+  form(nodes: readonly HostNode[]): void {
+    form(this.world, nodes);
+  }
+  override advised(h: Host, command: string): (() => void) | undefined {
+    return /^rm \S+\.quorate-failed'?$/.test(command) ? () => this.programs.failed.delete(h.name) : undefined;
+  }
+  edit(h: Host): boolean {
+    if (!h.env.has("ETCD_LISTEN_CLIENT_URLS")) return false;
+    h.env.set("ETCD_LISTEN_CLIENT_URLS", "http://192.0.2.1:2379");
+    return true;
+  }
+  changeByHand(h: Host, mayLose: () => boolean): Promise<void> {
+    return changeByHand(this, h, mayLose);
+  }
+}
+
+function join(urls: readonly string[], own: string, others: readonly Peer[]): Disk | string {
+  const remote = others.find((p) => p.members.length > 0);
+  if (remote === undefined) return "cannot fetch cluster info from peer urls";
+  const theirs = remote.members.flatMap((m) => m.peerUrls);
+  if (theirs.length !== urls.length) return "error validating peerURLs: member count is unequal";
+  const me = remote.members.find((m) => m.peerUrls.includes(own));
+  if (me === undefined || !theirs.every((u) => urls.includes(u))) {
+    return "error validating peerURLs: unmatched";
+  }
+  return diskWith(emptyLog, remote.disk.clusterId, me.id, remote.disk.realm);
+}
+
+function packageDefault(host: Host): Disk {
+  const member = newVoter("8e9e05c52164694d", "http://localhost:2380");
+  const log = { term: 1, index: 1, prev: undefined, config: [member] };
+  return { ...diskWith(log, "cdf818194e3a8c32", member.id, `default on ${host.name}`), pristine: true };
+}
+
+type Env = ReadonlyMap<string, string>;
+const realmOf = (env: Env): string => idOf(initialMembers(env).map((m) => m.id).sort().join());
+const initialUrls = (env: Env): readonly string[] =>
+  (env.get("ETCD_INITIAL_CLUSTER") ?? "").split(",").filter((p) => p !== "")
+    .map((p) => p.slice(p.indexOf("=") + 1));
+const initialMembers = (env: Env): readonly RecordedMember[] =>
+  initialUrls(env).map((url) =>
+    newVoter(idOf(`${url} ${env.get("ETCD_INITIAL_CLUSTER_TOKEN") ?? "etcd-cluster"}`), url)
+  );

@@ -1,0 +1,71 @@
+/**
+ * `apply` is killed at each step of a static pod's repair. Each run continues what the one before has left, and is killed in the
+ * first step at which no run was killed yet.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { until } from "../../../lab/mod.ts";
+import type { Stages } from "./life.ts";
+import type { KubeadmSite } from "./site.ts";
+
+/** Steps that stop or start a pod take seconds, and have states in between. */
+const SLOW = ["fence", "seal", "start", "start-existing", "restart"];
+
+/** Returns the step in which the run was killed; undefined if it has ended before a new one. */
+async function killInNewStep(site: KubeadmSite, killed: readonly string[]): Promise<string | undefined> {
+  // A manager without a memory does not back off after the interrupted tries.
+  const running = site.start("apply", "-v", "--state", `state-${crypto.randomUUID()}`);
+  let isOver = false;
+  running.exited.then(() => isOver = true);
+  const next = () =>
+    [...running.stderr().matchAll(/ step \d+\/\d+ ([a-z-]+).* … started:/g)].map(([, id = ""]) => id)
+      .find((id) => !killed.includes(id));
+  await until("a new step begins", () => isOver || next() !== undefined, 600_000);
+  const step = next();
+  if (SLOW.includes(step ?? "")) await new Promise((done) => setTimeout(done, Math.random() * 2_000));
+  running.kill("SIGKILL");
+  await running.exited;
+  return step;
+}
+
+async function killEverywhere(site: KubeadmSite, expected: readonly string[]): Promise<void> {
+  const killed: string[] = [];
+  // A run does nothing while the last command of the killed one holds its lock.
+  for (let idle = 0; idle < 5;) {
+    const step = await killInNewStep(site, killed);
+    if (step !== undefined) killed.push(step);
+    else if ((await site.quorate("status")).out.includes("in sync")) break;
+    else idle++;
+  }
+  console.log(`killed in: ${killed.join(", ")}`);
+  assert.deepEqual(expected.filter((step) => !killed.includes(step)), []);
+  await site.says(0, /in sync/, "status");
+}
+
+export const kills: Stages = {
+  async "apply is killed at each step of the repair of a damaged member"(site) {
+    await site.damage("n3");
+    await killEverywhere(site, [
+      "fence",
+      "set-aside",
+      "try",
+      "remove",
+      "register-learner",
+      "start-existing",
+      "seal",
+    ]);
+  },
+
+  async "apply is killed at each step of a seal"(site) {
+    const pid = await site.lab.must("n1", "pgrep -x etcd");
+    await site.plane.phases("n1", "etcd local");
+    const isRestarted = async () => ![pid, ""].includes((await site.lab.on("n1", "pgrep -x etcd")).stdout);
+    await until(
+      "the kubelet restarts it",
+      async () => await isRestarted() && await site.plane.serves("n1"),
+      180_000,
+    );
+    await killEverywhere(site, ["restart"]);
+  },
+};

@@ -1,0 +1,28 @@
+/**
+ * `deno task kubeadm [WORD…]`: etcd in kubeadm's static pods through its whole life, on three real hosts. With words, only the stages
+ * whose titles contain one of them. It needs `micromamba`, and fetches the rest.
+ *
+ * @module
+ */
+import { labUp } from "../../../lab/mod.ts";
+import { THREE } from "../../lab/adopt_kit.ts";
+import { kills } from "./kills.ts";
+import { adopt, stages } from "./life.ts";
+import { KubeadmSite } from "./site.ts";
+
+const words = Deno.args.filter((word) => !word.startsWith("-"));
+
+Deno.test("fleet: kubeadm", async (t) => {
+  await using site = new KubeadmSite(await labUp({ name: "kubeadm", hosts: 3 }));
+  await site.home();
+  const chosen = Object.entries({ ...stages, ...kills })
+    .filter(([title]) => words.length === 0 || words.some((word) => title.includes(word)));
+  for (const [title, stage] of [["kubeadm builds it, and Quorate adopts it", adopt] as const, ...chosen]) {
+    const passed = await t.step(title, async () => {
+      await stage(site);
+      await site.mustBe(...THREE);
+    });
+    if (!passed) break;
+  }
+  await site.plane.stopServer();
+});

@@ -1,3 +1,0 @@
-hosts:
-  cp1:
-    asks: { manifest: 0, processes: "" }

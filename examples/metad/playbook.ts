@@ -240,7 +240,7 @@ export const metadPlaybook = playbook<Metad>()({
 
   restart: (f) => [
     ...f.nodes.map((n) => startOwn(n, f.seen, keptBy(f))),
-    step("wait-quorum", wait(quorumHeld), { title: "wait until they elect a leader" }),
+    step("wait-quorum", wait(quorumHeld), { title: "wait until the members elect a leader" }),
   ],
 
   add: (f) => [

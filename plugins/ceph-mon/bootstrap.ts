@@ -33,8 +33,10 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
   if (!createCluster) {
     return {
       rule: "S1",
-      evidence: "no node has a monitor, and Quorate creates a storage cluster only if the config asks for it",
-      unblock: "to manage a cluster that exists: `quorate init --from HOST`. If there is none yet, set " +
+      evidence:
+        "no node has a monitor, and Quorate creates a storage cluster only if the config asks for one",
+      unblock:
+        "to manage an existing cluster, run `quorate init --from HOST`. If there is no cluster yet, set " +
         "`createCluster: true` under `options:`",
       remedies: [{ do: "set", key: "options.createCluster", value: true }],
       reason: { kind: "unsupported", what: "newCluster" },
@@ -52,7 +54,7 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
       }
       : {
         rule: "S1",
-        evidence: `${node} belongs to a storage cluster: there is ${trace}`,
+        evidence: `${node} belongs to a storage cluster: Quorate found ${trace}`,
         unblock:
           "start the monitors of that cluster, and take them over: `quorate init --from HOST`. If that " +
           `cluster was destroyed on purpose or was never created, move ${trace} on ${node} away`,
@@ -85,7 +87,8 @@ export function bootstrap<B>(f: Facts<"bootstrap", B>, s: Scene) {
           : { of: sh`cat ${seed}`, on: node(founder) },
       ),
       {
-        title: `mark ${n.name} as started, then make an empty store and start the monitor in the new cluster`,
+        title:
+          `mark ${n.name} as started, then create an empty store and start the monitor in the new cluster`,
         on: node(n),
         effect: starts(n, "new"),
         unless: markedStarted(n),
@@ -96,7 +99,7 @@ export function bootstrap<B>(f: Facts<"bootstrap", B>, s: Scene) {
     ...fresh.map((n) => writeIntent(n, f.desired, f.token, kept(n, s))),
     ...given(begun === undefined && founder, (n) => [
       step(`found:${n.name}`, run(sh`ceph_found ${s.service} ${map}`), {
-        title: `make the key and the first map of a new storage cluster on ${n.name}`,
+        title: `create the monitor key and the initial monmap of a new storage cluster on ${n.name}`,
         on: node(n),
         effect: nothing,
         idempotent: true,
@@ -109,7 +112,8 @@ export function bootstrap<B>(f: Facts<"bootstrap", B>, s: Scene) {
     ...f.nodes.map((n) => latchOn(n, s)),
     ...f.nodes.map((n) =>
       step(`formed:${n.name}`, run(sh`quorate_unmark ${s.service} seed intent`), {
-        title: `delete the bootstrap intent, the key and the first map on ${n.name}`,
+        title:
+          `delete the bootstrap intent and the temporary copy of the monitor key and the initial monmap on ${n.name}`,
         on: node(n),
         effect: effect("formed", n),
         idempotent: true,

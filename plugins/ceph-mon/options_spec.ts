@@ -12,7 +12,7 @@ export const MONITOR_NAME = "^[A-Za-z0-9][A-Za-z0-9._-]*$";
 export const cephMonOptions = {
   ids: {
     kind: "map",
-    doc: "Monitor names by node, for monitors that are not named after their node.",
+    doc: "A map from node name to monitor name, for monitors that are not named after their node.",
     keys: MONITOR_NAME,
     example: "n1",
     values: MONITOR_NAME,
@@ -43,7 +43,7 @@ export const cephMonOptions = {
   },
   recoverUnverified: {
     kind: "boolean",
-    doc: "Allows `recover` and `restore` on a release of Ceph on which Quorate has not tested them.",
+    doc: "Allows `recover` and `restore` on a Ceph release with which these commands have not been tested.",
   },
   ...upgradeOptions,
 } as const satisfies OptionsSpec;

@@ -210,7 +210,7 @@ export const cephMonPlaybook = playbook<Bound>()({
         makeReady(
           f.node,
           sh`${ready(f.node, s)} ${file} && rm -f -- ${file}`,
-          `build a single-monitor store from the snapshot, next to the data directory of ${f.node.name}`,
+          `build a single-monitor store from the snapshot, in a new directory beside the data directory of ${f.node.name}`,
         ),
       ],
     });

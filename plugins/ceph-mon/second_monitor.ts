@@ -77,7 +77,7 @@ export function mayNotStartSecond(
     evidence:
       `${
         first.node ?? first.id
-      } has no quorum without ${n.name}, which exited before it finished joining. ${n.name} is not started ` +
+      } has no quorum without ${n.name}, which exited before it finished joining. ${n.name} is not started again ` +
       `while an old monitor may be on ${on}`,
     unblock:
       `check that ${on} is reachable and has no monitor data. If that host is gone for good, remove it from \`nodes:\`: ` +

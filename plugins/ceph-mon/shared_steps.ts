@@ -57,7 +57,7 @@ export const election = derived("election");
 /** S18: it helps only if a majority of the disks is lost, since clients and OSDs are ahead of any older store. */
 export const snapshot = (s: Scene, leaving?: Member) =>
   snapshotSteps(s, leaving, "store.tgz", (file, host) => ({
-    title: `pack a copy of the store of ${host.name}`,
+    title: `archive a copy of the monitor store of ${host.name}`,
     command: sh`ceph_backup ${monitorOn(host, s.options)} ${file}`,
   }));
 
@@ -101,7 +101,8 @@ export const make = (n: HostNode, s: Scene, own?: Member) => {
       },
     ),
     {
-      title: `make an empty store on ${n.name}, with the key and the map of the monitors in quorum`,
+      title:
+        `create an empty store on ${n.name}, with the key and the monmap from the monitors that are in quorum`,
       on: node(n),
       effect: configures(n, "existing"),
       unless: running(n),
@@ -161,7 +162,7 @@ const joined = (n: HostNode, s: Scene) => [
 
 export const startAtBoot = (n: HostNode, s: Scene) =>
   step(`boot:${n.name}`, run(sh`ceph_joined ${s.service} ${monitorOn(n, s.options)}`), {
-    title: `let the monitor start at boot on ${n.name}`,
+    title: `enable the monitor to start at boot on ${n.name}`,
     on: node(n),
     effect: configures(n, "formed"),
     idempotent: true,

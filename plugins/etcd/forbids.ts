@@ -49,7 +49,7 @@ function withoutProgram(bound: Bound, change: Change, seen: Observation): Refusa
     rule: "node",
     evidence:
       `${bare.name} has no etcd, and options.archives has no version that is compatible with the other members`,
-    unblock: `install the members' version of etcd on ${bare.name}, or add it to options.archives`,
+    unblock: `install the members' version of etcd on ${bare.name}, or add that version to options.archives`,
     reason: { kind: "lacksPrograms", node: bare.name, programs: [bound.etcd.binary] },
   };
 }

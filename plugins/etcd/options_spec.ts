@@ -53,7 +53,7 @@ export const etcdOptions = {
     perNode: true,
     kind: "path",
     doc:
-      "The write-ahead log, if it is outside the data directory. etcd must be able to write to the folder above it.",
+      "The directory of the write-ahead log, if it is outside the data directory. etcd must be able to write to the parent folder of this directory.",
     exclusive: "path",
   },
   memberName: {
@@ -91,12 +91,12 @@ export const etcdOptions = {
   ctlEnv: {
     perNode: true,
     kind: "path",
-    doc: "A file of ETCDCTL_* variables on the node. The credentials in it stay there.",
+    doc: "A file of ETCDCTL_* variables on the node. The credentials in this file stay on the node.",
   },
   user: {
     perNode: true,
     kind: "string",
-    doc: "The user that runs etcd, if the node has no unit and Quorate writes one.",
+    doc: "The user that runs etcd. Applies only if the node has no unit, so that Quorate creates one.",
     default: "etcd",
     pattern: "^[a-z_][a-z0-9_-]{0,31}$",
     example: "etcd",
@@ -117,11 +117,15 @@ export const etcdOptions = {
       clientCert: {
         perNode: true,
         kind: "path",
-        doc: "The client certificate of etcdctl on the node. Default: cert.",
+        doc: "The client certificate of etcdctl on the node. Default: the value of cert.",
         needs: "clientKey",
       },
       clientKey: { perNode: true, kind: "path", doc: "The key of clientCert.", needs: "clientCert" },
-      peerCa: { perNode: true, kind: "path", doc: "The CA that signed the peer certificates. Default: ca." },
+      peerCa: {
+        perNode: true,
+        kind: "path",
+        doc: "The CA that signed the peer certificates. Default: the value of ca.",
+      },
       peerCert: {
         perNode: true,
         kind: "path",
@@ -132,14 +136,14 @@ export const etcdOptions = {
       clientCertAuth: {
         kind: "boolean",
         doc:
-          "Whether clients must show a certificate signed by ca. To turn this off on existing members, also set " +
+          "Whether clients must present a certificate signed by the CA in tls.ca. To turn this off on existing members, also set " +
           "ETCD_TRUSTED_CA_FILE: none under env.",
         default: true,
       },
       peerClientCertAuth: {
         kind: "boolean",
         doc:
-          "The value of ETCD_PEER_CLIENT_CERT_AUTH. Even if it is false, etcd requires peer certificates that peerCa has signed.",
+          "The value of ETCD_PEER_CLIENT_CERT_AUTH. Even if the value is false, etcd requires peer certificates signed by peerCa.",
       },
       only: {
         kind: "string",
@@ -164,8 +168,8 @@ export const etcdOptions = {
   archives: {
     kind: "map",
     doc:
-      "For upgrades and new nodes: release archives, or .deb or .rpm packages, on the management node, by " +
-      "version. Each value is the output of sha256sum.",
+      "For upgrades and new nodes: release archives or packages (.deb or .rpm) on the management node, listed by " +
+      "version. Each value is the output of sha256sum for the files of that version.",
     keys: VERSION,
     example: "3.6.17",
     values: `^(?:${FILE}|${PACKAGE}(?:\n${PACKAGE})*)\n?$`,
@@ -180,14 +184,15 @@ export const etcdOptions = {
   },
   configureMembers: {
     kind: "boolean",
-    doc: "true: keep the settings of members as in this config. false: configure only nodes that join.",
+    doc:
+      "true: keep the settings of all members in line with this config. false: configure only nodes that join.",
     default: true,
   },
   env: {
     kind: "map",
     doc: "More ETCD_* variables to keep in envFile.",
     keys: `^ETCD_(?!(?:${OWN.join("|")})$)[A-Z0-9_]+$`,
-    example: "ETCD_QUOTA_BACKEND_BYTES; variables that other options set are not allowed",
+    example: "ETCD_QUOTA_BACKEND_BYTES; a variable is not allowed here if another option sets it",
     default: {},
   },
 } as const satisfies OptionsSpec;

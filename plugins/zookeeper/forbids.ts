@@ -30,7 +30,8 @@ export const PLAIN = /^[A-Za-z0-9_./:=,@%+*-]*$/;
 
 /** Ports that differ between servers, and what helps. */
 export const PORTS = {
-  evidence: "the ports differ between the servers, and Quorate writes one set of ports into their lists",
+  evidence:
+    "the ports differ between the servers, but Quorate writes only one set of ports into the lists of servers",
   change: "give all servers the same ports, in every list of servers",
 } as const;
 
@@ -57,7 +58,8 @@ export function zookeeperForbids(
       evidence: `Quorate does not ${
         change.case === "bootstrap" ? "form an ensemble" : "change the version of a server"
       } that an init script starts`,
-      unblock: "replace the script by a unit, as docs/zookeeper.md says, and remove options.initScript",
+      unblock:
+        "replace the init script with a systemd unit, as docs/zookeeper.md says, and remove options.initScript",
       reason: { kind: "unsupported", what: "initScript" },
     };
   }
@@ -65,7 +67,7 @@ export function zookeeperForbids(
   if (odd !== undefined && (change.case === "bootstrap" || change.case === "repairConfig" || joins(change))) {
     return {
       rule: "S22",
-      evidence: `options.settings.${odd[0]} has a value with blanks, quotes or other characters ` +
+      evidence: `options.settings.${odd[0]} has a value with spaces, quotes or other characters ` +
         "that Quorate cannot write into zoo.cfg",
       unblock: "remove that key from options.settings, and set it in zoo.cfg by hand",
       reason: { kind: "unsupported", what: "settingNotPlain", setting: odd[0] },
@@ -144,7 +146,7 @@ function behindAnotherJoin({ name }: HostNode, seen: Observation): Refusal | und
   return other && {
     rule: "S8",
     evidence: `${name} has to wait: ${other.node ?? `server ${other.id}`} has joined and is not a voter yet`,
-    unblock: "nothing to do: a later run promotes it or removes it",
+    unblock: "nothing to do: a later run promotes or removes the server that has joined",
     reason: { kind: "joinUnderWay", member: other.id, node: name },
     actionable: false,
   };

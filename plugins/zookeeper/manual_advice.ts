@@ -26,4 +26,4 @@ export const giveRights = (voters: Voters): string =>
   `${
     withRestarts("set superUser to the name of that user in zoo.cfg", voters)
   }. Or put \`digest super:PASSWORD\`, for a ` +
-  "super user (superDigest), into a file on each host, and set options.auth to that file";
+  "super user (superDigest), into a file on each host. Then set options.auth to the path of that file";

@@ -25,7 +25,7 @@ const OWN = [
 export const zookeeperOptions = {
   unit: {
     kind: "string",
-    doc: "The systemd unit that runs ZooKeeper. If a node has none, Quorate writes it.",
+    doc: "The systemd unit that runs ZooKeeper. If a node has no such unit, Quorate creates it.",
     default: "zookeeper.service",
     pattern: "^[A-Za-z0-9:_.@\\\\-]+\\.service$",
     example: "zookeeper.service",
@@ -34,12 +34,13 @@ export const zookeeperOptions = {
   },
   initScript: {
     kind: "boolean",
-    doc: "true: systemd generates the unit from an init script, as for Debian's zookeeperd. Default: false.",
+    doc:
+      "Set to true if systemd generates the unit from an init script, as it does for Debian's zookeeperd. Default: false.",
   },
   container: containerOption,
   dataDir: {
     kind: "path",
-    doc: "The data directory, with myid. Old data is renamed, not deleted.",
+    doc: "The data directory, which contains the myid file. Old data is renamed, not deleted.",
     default: "/var/lib/zookeeper/data",
     exclusive: "path",
     perNode: true,
@@ -55,7 +56,7 @@ export const zookeeperOptions = {
   config: {
     kind: "path",
     doc:
-      "The path of zoo.cfg. ZooKeeper must be able to write to its folder: the dynamic configuration is kept there.",
+      "The path of zoo.cfg. ZooKeeper must be able to write to the folder of this file, because it keeps the dynamic configuration there.",
     default: "/etc/zookeeper/quorate/zoo.cfg",
     exclusive: "path",
     perNode: true,
@@ -81,7 +82,7 @@ export const zookeeperOptions = {
   clientPortBound: {
     kind: "boolean",
     doc:
-      "true: each server takes clients only at one address. New servers use the address of their node. Default: false, all addresses.",
+      "true: each server listens for clients on only one address. New servers use the address of their node. Default: false (listen on all addresses).",
   },
   clientTls: {
     kind: "boolean",
@@ -101,7 +102,7 @@ export const zookeeperOptions = {
   },
   quorumPort: {
     kind: "integer",
-    doc: "The port at which followers reach the leader.",
+    doc: "The port on which followers connect to the leader.",
     default: 2888,
     min: 1,
     max: 65535,
@@ -120,8 +121,8 @@ export const zookeeperOptions = {
   auth: {
     kind: "path",
     doc:
-      "A file on the node with the credentials of a user who may reconfigure, such as `digest super:PASSWORD`. By default, Quorate creates a super user on each " +
-      "node. That works only if Quorate also wrote the unit.",
+      "A file on the node with the credentials of a user who may reconfigure the ensemble, such as `digest super:PASSWORD`. By default, Quorate creates a super user on each " +
+      "node. This default works only if Quorate also created the systemd unit.",
     perNode: true,
   },
   ensemble: {
@@ -133,7 +134,8 @@ export const zookeeperOptions = {
   },
   user: {
     kind: "string",
-    doc: "The user that runs ZooKeeper, if an init script starts it or Quorate writes the unit.",
+    doc:
+      "The user that runs ZooKeeper. Applies only if an init script starts ZooKeeper, or if Quorate creates the unit.",
     default: "zookeeper",
     pattern: "^[a-z_][a-z0-9_-]{0,31}$",
     example: "zookeeper",
@@ -162,14 +164,15 @@ export const zookeeperOptions = {
   },
   configureMembers: {
     kind: "boolean",
-    doc: "true: keep the settings of members as in this config. false: configure only nodes that join.",
+    doc:
+      "true: keep the settings of all members in line with this config. false: configure only nodes that join.",
     default: true,
   },
   settings: {
     kind: "map",
-    doc: "More settings to keep in zoo.cfg. Their values must not have blanks or quotes.",
+    doc: "More settings to keep in zoo.cfg. Their values must not contain spaces or quotes.",
     keys: `^(?!(?:${OWN.join("|")})$)[A-Za-z0-9_.-]+$`,
-    example: "autopurge.purgeInterval; keys that other options set are not allowed",
+    example: "autopurge.purgeInterval; a key is not allowed here if another option sets it",
     default: {},
   },
   ...upgradeOptions,

@@ -109,7 +109,7 @@ export const zookeeperPlaybook = playbook<Bound>()({
       ...f.nodes.filter((n) => !fresh.includes(n)).map((n) => startOwn(n, f.seen, kept(s), startCommand(s))),
       waitFormed(f.nodes),
       step("name-ensemble", run(through(s, name)), {
-        title: "write the ensemble's name into /quorate",
+        title: "write the ensemble's name into the znode /quorate",
         on: anyVoter(),
         effect: nothing,
         idempotent: true,
@@ -211,7 +211,7 @@ export const zookeeperPlaybook = playbook<Bound>()({
     const steps = discardData(f.node, f.member, f.seen, kept(scene(f)));
     const elected = given(
       f.seen.nodes[f.node.name]?.process !== "no" && f.node,
-      () => [waitQuorum("wait until the others hold the quorum")],
+      () => [waitQuorum("wait until the other servers hold the quorum")],
     );
     return [...steps.slice(0, -1), ...elected, ...steps.slice(-1)];
   },

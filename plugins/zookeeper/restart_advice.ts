@@ -26,7 +26,7 @@ export function withRestarts(
 ): string {
   const hosts = on.length === 0 ? "each server" : on.join(", ");
   const how =
-    `${change}. Do this and restart ZooKeeper on ${hosts}: one at a time, the leader last, and wait each time ` +
+    `${change}. Make this change and restart ZooKeeper on ${hosts}: one at a time, the leader last, and wait each time ` +
     "until the server serves again";
   if (all.length > 0 && all.length < 3) {
     return `choose a time when clients can wait, because each restart stops the service. Then ${how}`;

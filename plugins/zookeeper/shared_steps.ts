@@ -95,7 +95,7 @@ const notYet = { forMs: 30_000, everyMs: 500 };
 /** S18: the data as of now, after a read in a new session at the same server, fetched from there. */
 export const snapshot = (s: Scene, leaving?: Member) =>
   snapshotSteps(s, leaving, "snapshot.tgz", (file) => ({
-    title: "archive the newest snapshot and the later logs, after a linearizable read",
+    title: "do a linearizable read, then archive the newest snapshot and the transaction logs that follow it",
     command: through(s, sh`zk_backup ${s.options.dataDir} ${file}`),
   }));
 
@@ -177,7 +177,7 @@ export const replaceWildcards = (s: Scene) =>
       "replace-wildcards",
       run(through(s, sh`zk_replace_list ${derived("version")} ${derived("addressed")}`)),
       {
-        title: `replace ${wildcard} in the list of servers by the addresses of the nodes`,
+        title: `replace ${wildcard} in the list of servers with the addresses of the nodes`,
         on: anyVoter(),
         effect: nothing,
         idempotent: true,
@@ -367,7 +367,8 @@ export const nameIt = (n: HostNode, s: Scene) =>
         `name-ensemble:${n.name}`,
         run(sh`zk_near ${words(s)} && zk_adopt ${name} ${highest} ${writers(s.options)}`),
         {
-          title: "write a name for the ensemble into /quorate, unless there is one",
+          title:
+            "write a name for the ensemble into the znode /quorate, unless the ensemble already has a name",
           on: node(n),
           effect: nothing,
           idempotent: true,

@@ -38,7 +38,7 @@ export function nobodyMay(o: ZooKeeperOptions, change: Change, seen: Observation
       rule: "S22",
       evidence: `the user that Quorate logs in as on ${
         through.join(", ")
-      } (${o.clientSasl}) may not change the members`,
+      } (${o.clientSasl}) is not allowed to change the members`,
       unblock: giveRights(votersIn(seen)),
       reason,
     };

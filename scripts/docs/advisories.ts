@@ -51,13 +51,13 @@ export const advisoriesPage = (): string =>
   [
     "# Known faults of versions",
     "<!-- Made by `deno task docs` of plugins/etcd/versions/advisories.ts and plugins/zookeeper/versions/advisories.ts. -->",
-    "`quorate status` reports the most serious known fault of the running version. If a fault makes membership changes unsafe, " +
-    "Quorate refuses them until the service is upgraded. The other faults appear only in `status`, and send no alert.",
+    "`quorate status` reports the most serious known fault of the running version. If a fault makes membership changes unsafe, Quorate " +
+    "refuses such changes until the service is upgraded. The other faults appear only in `status`, and send no alert.",
     ...partOf(etcdFaults),
-    "etcd is upgraded one minor version at a time, one member after the other: 3.5.32 or later before 3.6, 3.6.11 or later " +
-    "before 3.7, and 3.7.4 or later. etcd 3.4 with authentication cannot be upgraded while it runs. `status` reports a member whose binary was " +
-    "replaced, but which has not been restarted yet. A restart that would break these rules is refused. " +
-    "`version:` in the config [upgrades all members](upgrades.md) by these rules.",
+    "etcd is upgraded one minor version at a time, and one member at a time. An upgrade to 3.6 must start from 3.5.32 or later. " +
+    "An upgrade to 3.7 must start from 3.6.11 or later, and must install 3.7.4 or later. etcd 3.4 with authentication cannot be upgraded while it runs. `status` reports a member whose binary was " +
+    "replaced, but which has not been restarted yet. Quorate refuses a restart that would break these upgrade rules. " +
+    "If you set `version:` in the config, Quorate [upgrades all members](upgrades.md) according to these rules.",
     ...partOf(zookeeperFaults),
     "A distribution may have fixed a fault in its package without changing the version.",
   ].join("\n\n");

@@ -31,13 +31,13 @@ export async function casesPage(): Promise<string> {
   return [
     "# The cases",
     "<!-- Made by `deno task docs` of src/cli/explain_cases.ts and the playbook of etcd. -->",
-    "Each run compares the members in the config with those of the service, and finds the next change. A change belongs to " +
-    "one of these cases. Repairs come first, then dead members are removed, then new ones are added. After each change " +
+    "Each run compares the members in the config with those of the service, and finds the next change. Each change belongs to one " +
+    "of the cases on this page. Quorate makes repairs first, then removes dead members, and then adds new members. After each change " +
     "Quorate checks the nodes again.",
     "The steps below use `examples/quorate.yaml` with " +
     "sample members. `upgrade` and `downgrade` use `examples/upgrade.yaml`. `quorate explain CASE` prints the steps and commands for your " +
-    "own config. `quorate plan -v` prints what would run now. Before each step the " +
-    "[safety rules](refusals.md) may refuse it.",
+    "own config. `quorate plan -v` prints what would run now. The [safety rules](refusals.md) are checked before " +
+    "each step, and may refuse the step.",
     ...Object.entries(cases).flatMap(([name, { when, does }]) => [
       `## ${name}`,
       `Quorate does this when ${when}. It ${does}.`,

@@ -19,16 +19,16 @@ export async function configPage(): Promise<string> {
   return [
     "# The config",
     "<!-- Made by `deno task docs` of the schema in src/config. -->",
-    "The config is one YAML file, or a folder of them ([fleets](fleets.md)). `quorate init` writes one with comments. " +
-    "`quorate validate` checks it without connecting to a host. \`quorate explain KEY\` prints this page's entry for a " +
+    "The config is one YAML file, or a folder of them ([fleets](fleets.md)). \`quorate init\` writes a config with comments. " +
+    "\`quorate validate\` checks the config without connecting to any host. \`quorate explain KEY\` prints this page's entry for a " +
     "key. \`quorate schema\` prints the JSON Schema for editors.",
     `Quorate takes the first of these: \`-c FILE\`, \`$QUORATE_CONFIG\`, ${places.join(", ")}.`,
     "A duration is a whole number with a unit: `500ms`, `5s`, `10m`, `1h`. A name consists of letters, digits, `.`, " +
     "`_` and `-`, and starts with a letter or digit. Unknown keys are errors. Top-level keys that start with \`x-\` are allowed, so that you can keep YAML anchors there.",
-    `A file may have up to ${MAX_MIB} MiB, which is room for about 20,000 services. A larger fleet goes into a folder. ` +
+    `A file may have up to ${MAX_MIB} MiB, which is room for about 20,000 services. For a larger fleet, use a folder of config files. ` +
     `Quorate reports the first ${MAX_PROBLEMS} errors of a file, and as many warnings.`,
-    "A version may start with `v`. Relative paths in `archives` start at the folder of the config. `quorate plan` checks that " +
-    "each archive exists and has its hash. A missing or damaged archive is an error (exit code " +
+    "A version may start with `v`. Relative paths in \`archives\` are resolved from the folder that contains the config. \`quorate plan\` checks that each " +
+    "archive exists and matches its hash. A missing or damaged archive is an error (exit code " +
     "78) if the plan needs it. Otherwise it is a warning.",
     `\`\`\`yaml\n${example.trimEnd()}\n\`\`\``,
     "## The file",

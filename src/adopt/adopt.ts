@@ -166,7 +166,7 @@ const advice = ({ seen }: ServicePlan): readonly Remark[] =>
   Object.values(seen.nodes).flatMap((n) => n.notices).filter((n) => n.code === "version").map(({ text }) => ({
     kind: "note",
     what: text,
-    now: "nothing for this config; `quorate status` reports the problem until it is fixed",
+    now: "this config needs no change; `quorate status` reports the problem until it is fixed",
   }));
 
 /** A repair is refused on a node that lacks a program. That should not show only at the first failure. */
@@ -207,7 +207,8 @@ function whichRuns(plugins: readonly Adopter[], hosts: readonly Probed[]): Adopt
     return {
       kind: "stop",
       what: `${where}: no ${names(plugins, "and no")} runs there`,
-      now: "start the service, or name a host where it runs: Quorate reads the cluster from a running member",
+      now:
+        "start the service, or specify a host where it is running: Quorate reads the cluster's setup from a running member",
     };
   }
   return others.length === 0 ? one : {
@@ -222,7 +223,7 @@ const noMember = ({ name }: Host, members: readonly Member[]): Remark => ({
   what: `${name} does not run a member of the first host's cluster, which has ${
     members.map(memberText).join(", ")
   }`,
-  now: "take over one cluster at a time; a config can have a service for each",
+  now: "take over one cluster at a time; a config can have one service for each cluster",
 });
 
 /**

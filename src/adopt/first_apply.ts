@@ -21,7 +21,7 @@ export function firstApplyText({ changes }: ServicePlan): string {
   return [
     `the first \`quorate apply\` would only latch ${
       [...names].join(", ")
-    }: record each node's member ID on that node`,
+    }, which records each node's member ID on that node`,
     ...(keys.size === 0 ? [] : [`set ${[...keys].join(", ")} there for the next start`]),
     ...others,
   ].join("; ") + "; nothing is restarted";

@@ -47,7 +47,7 @@ function differentLists({ conflicts, nodes }: Observation): string | undefined {
 
 const lastingDifference = (lists: string): Refused =>
   stop(
-    `the members have different member lists, and these did not change between checks: ${lists}`,
+    `the members have different member lists, and the lists did not change between checks: ${lists}`,
     "give all members the same list, with the same spelling of each address. Make sure that all members serve. Then restart " +
       "the changed members one at a time. After each restart, wait until the member serves again",
   );

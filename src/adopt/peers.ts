@@ -88,7 +88,7 @@ export function withoutQuorum(seen: Observation, { listed, stopped, unreached }:
   return stop(
     `no member that was checked serves reads, and it is unknown whether the others hold the quorum: ${evidence}`,
     "add --from HOST for each other member, with its SSH address. If no member " +
-      "serves, the quorum is lost: bring members back first. Do not restart a member that serves",
+      "serves requests, the quorum is lost: bring members back first. Do not restart a member that still serves requests",
     "unreached",
   );
 }

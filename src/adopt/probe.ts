@@ -88,8 +88,8 @@ function troubleOf(reply: Reply): Trouble {
   const how = reply.kind === "timedOut" ? "too late" : "incomplete";
   return {
     code: "unreachable",
-    detail: `the check of the host came back ${how}`,
-    unblock: "check what the login shell prints, and the load on the host",
+    detail: `the reply to the host check was ${how}`,
+    unblock: "check the load on the host, and any output of its login shell",
   };
 }
 

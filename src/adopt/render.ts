@@ -43,7 +43,7 @@ ${
     comment(
       `Written by \`quorate init --from ${
         from.join(" --from ")
-      }\`, from what the hosts report; nothing was changed there.`,
+      }\`, based on what the hosts reported. Nothing was changed on the hosts.`,
     )
   }
 # Look at \`quorate plan\` before the first \`quorate apply\`. It should only latch: write down on each node which

@@ -53,7 +53,7 @@ export function situationOf(refusal: Refusal): string | undefined {
     case "lacksPrograms":
       return `${reason.node} cannot be managed`;
     case "notServing":
-      return `${reason.node} is running but does not serve`;
+      return `${reason.node} is running but does not serve requests`;
     case "heldByPerson":
       return `the unit on ${reason.node} is ${reason.unit}`;
     case "inMaintenance":

@@ -12,26 +12,29 @@ import { isWell } from "./message.ts";
 /** Each with its type and its help, in the order of the file. */
 const families = {
   quorate_build_info: ["gauge", "The version that wrote this file."],
-  quorate_run_timestamp_seconds: ["gauge", "When the newest run of a service ended, in seconds since 1970."],
+  quorate_run_timestamp_seconds: ["gauge", "When the latest run for a service ended, in seconds since 1970."],
   quorate_run_success_timestamp_seconds: [
     "gauge",
     "When a run last ended with the service matching the config.",
   ],
-  quorate_run_duration_seconds: ["gauge", "How long the newest run took."],
-  quorate_run_outcome: ["gauge", "How the newest run ended: 1 for that outcome, 0 for the others."],
+  quorate_run_duration_seconds: ["gauge", "How long the latest run took."],
+  quorate_run_outcome: [
+    "gauge",
+    "The outcome of the latest run: 1 for the outcome that occurred, 0 for all others.",
+  ],
   quorate_runs_total: ["counter", "Runs by how they ended."],
   quorate_changes_total: ["counter", "Changes that were completed."],
-  quorate_quorum_held: ["gauge", "Whether the members were seen to hold a quorum."],
+  quorate_quorum_held: ["gauge", "Whether Quorate found that the members have a quorum."],
   quorate_voters: ["gauge", "Voters in the member record."],
   quorate_voters_healthy: ["gauge", "Voters that were seen healthy."],
   quorate_voters_in_maintenance: [
     "gauge",
-    "Voters in maintenance, which count as unhealthy; absent if there are none.",
+    "The number of voters in maintenance. They count as unhealthy. The metric is absent if there are none.",
   ],
   quorate_voters_needed: ["gauge", "Voters that make a quorum."],
   quorate_writes_refused: ["gauge", "1 while the service itself refuses every write."],
   quorate_node_manageable: ["gauge", "Whether Quorate could manage the node at the last check."],
-  quorate_refused: ["gauge", "1 for each safety rule that refused a change in the newest run."],
+  quorate_refused: ["gauge", "1 for each safety rule that refused a change in the latest run."],
   quorate_certificate_expiry_timestamp_seconds: [
     "gauge",
     "When a member's certificate, or its CA, expires; absent while its node cannot be read.",
@@ -43,7 +46,7 @@ const families = {
   ],
   quorate_backup_copy_timestamp_seconds: [
     "gauge",
-    "When the newest backup at a target was taken; 0 if there is none.",
+    "For each copy target, when its newest backup was taken; 0 if there is none.",
   ],
   quorate_backup_problems: ["gauge", "Backups and copies that have failed or are overdue."],
 } as const;

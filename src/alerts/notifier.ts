@@ -120,7 +120,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
           });
         } catch (error) {
           unwritten(
-            `which alerts of ${account.service} were sent (each run repeats them until ${dir} can be written)`,
+            `which alerts of ${account.service} were sent (each run sends these alerts again until ${dir} can be written)`,
             error,
           );
         }

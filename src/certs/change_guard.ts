@@ -52,7 +52,7 @@ function forbidsJoin(
     const on = inventories.find((one) => one.node.name === node.name) ?? readInventory(node, "");
     const flaw = flawOf(c, on, run.outside.clock.wall()) ??
       (!on.running && outdated.includes(node.name)
-        ? "has TLS files that do not match those of the members"
+        ? "has TLS files that do not match the TLS files of the current members"
         : undefined);
     return flaw === undefined ? [] : [{
       rule: "node",

@@ -112,7 +112,7 @@ export function workOf(s: Situation): Work {
 }
 
 const no = (evidence: string, unblock: string): Refusal => ({ rule: "config", evidence, unblock });
-const NEW_CA = "create a new CA with `quorate ca init DIR`, and name it in options.tls.issue";
+const NEW_CA = "create a new CA with `quorate ca init DIR`, and set that CA in options.tls.issue";
 const rotate = (service: string): string => `\`quorate certs rotate ${service} trust\``;
 
 function wrongConfig({ certificates: c, issue, signer, nowMs }: Situation): Refusal | undefined {
@@ -126,11 +126,14 @@ function wrongConfig({ certificates: c, issue, signer, nowMs }: Situation): Refu
   if (shared !== undefined) {
     return no(
       `${shared.cert} holds both a certificate and the trusted CAs`,
-      "give the CAs a file of their own",
+      "put the trusted CAs into a separate file",
     );
   }
   if ((issue.renewBefore ?? 0) >= issue.lifetime) {
-    return no("options.tls.issue.renewBefore is not shorter than lifetime", "shorten renewBefore");
+    return no(
+      "options.tls.issue.renewBefore must be shorter than options.tls.issue.lifetime",
+      "shorten renewBefore",
+    );
   }
   return endOf(signer.cas) > nowMs
     ? undefined
@@ -174,7 +177,7 @@ function workOn(s: Situation, on: Inventory): NodeWork {
   if (untrusting !== undefined) {
     return refused(
       `${untrusting} does not trust ${signer.name}`,
-      `name the cluster's CA in options.tls.issue, or begin to replace it: ${rotate(service)}`,
+      `set the cluster's current CA in options.tls.issue, or start a CA rotation: ${rotate(service)}`,
     );
   }
   const renewals = leavesOf(certificates).flatMap((leaf) => renewalOf(s, on, leaf, next(leaf.ca)) ?? []);
@@ -186,7 +189,7 @@ function workOn(s: Situation, on: Inventory): NodeWork {
   if (late.length > 0) {
     const refusal = no(
       `${late.join(", ")} may not have loaded the new CA yet`,
-      "run `quorate apply` again after the restarts. The restarts need all members to be healthy. Until they are, set the old CA in options.tls.issue",
+      "run `quorate apply` again after the members have restarted. These restarts need all members to be healthy. Until all members are healthy, set the old CA in options.tls.issue",
     );
     return { ...work, renewals: [], refusal: { ...refusal, reason: { kind: "newCaNotLoaded" } } };
   }
@@ -194,8 +197,8 @@ function workOn(s: Situation, on: Inventory): NodeWork {
   const failed = s.inventories.find(({ failedMs = -Infinity }) => Math.abs(nowMs - failedMs) < HOLD_MS);
   if (failed !== undefined && s.request === undefined && bundles.length + renewals.length > 0) {
     return refused(
-      `new files failed their test on ${failed.node.name}, and the old ones were put back`,
-      `see \`quorate journal\` for the cause; \`quorate certs renew ${service}\` tries again, and so does \`apply\` after an hour`,
+      `the new TLS files failed their test on ${failed.node.name}, and the old ones were put back`,
+      `see \`quorate journal\` for the cause; \`quorate certs renew ${service}\` tries again now. Otherwise, the next attempt is made by \`apply\` after an hour`,
     );
   }
   for (const { leaf } of isKnown ? renewals : []) {
@@ -266,7 +269,7 @@ function renewalOf(
     }
   }
   if ((rotationOf(s)?.phase ?? "trust") !== "trust" && rootsOf(path, s.signer.anchors).length === 0) {
-    return due("the old CA has signed it");
+    return due("it was signed by the old CA");
   }
   const lacking = requiredNames(leaf, on.node, s.issue).find((name) => !covers(own.names, name));
   if (lacking !== undefined) return due(`it lacks the name ${lacking}`);

@@ -135,7 +135,11 @@ function forbidsTogether(
 function forbidsAlone({ seen, service }: Input, node: HostNode): Refusal | undefined {
   const member = memberOn(seen, node.name), change = asRestart(seen, node);
   if (seen.state !== "held") {
-    return { rule: "S24", evidence: "it is unknown whether the quorum depends on them", unblock: "" };
+    return {
+      rule: "S24",
+      evidence: "it is unknown whether the cluster would keep its quorum during the restart",
+      unblock: "",
+    };
   }
   if (member === undefined || change === undefined) return undefined;
   return service.forbids(change, seen) ??
@@ -158,9 +162,10 @@ function notRestarted(nodes: readonly string[], why: Refusal): Refusal {
   const names = nodes.join(", ");
   return {
     rule: why.rule,
-    evidence: `the service on ${names} runs with expired certificates, and is not restarted: ${why.evidence}`,
+    evidence:
+      `the service on ${names} runs with expired certificates, but Quorate does not restart it: ${why.evidence}`,
     unblock:
-      `repair what \`quorate status\` reports, and apply again; or restart the service on ${names} by hand when an outage is acceptable`,
+      `repair what \`quorate status\` reports, and apply again. Alternatively, restart the service on ${names} by hand when an outage is acceptable`,
     reason: { kind: "runsExpired", nodes },
   };
 }

@@ -195,7 +195,7 @@ class Pass {
           const caEnd = endOf([...s.signer.cas, ...one.chain.slice(1)]);
           return endOf(one.chain) < caEnd
             ? undefined
-            : `it is valid only until its CA expires, ${timeText(caEnd)}`;
+            : `the new certificate is valid only until its CA expires on ${timeText(caEnd)}`;
         },
       })),
       {

@@ -53,17 +53,17 @@ export async function issueFor(
     if (counts && cas.length > 0 && rootsOf(chain, cas).length === 0) {
       throw new CertificateError(
         `${leaf.ca} on ${node.name} does not trust the certificate from ${signer.name}`,
-        "have the signer print its intermediate CAs too, or use the cluster's CA",
+        "make the signing command also print its intermediate CA certificates, or use the cluster's CA",
       );
     }
     const clockMs = nowMs + (seen.nodes[node.name]?.clockOffsetMs ?? 0);
     const from = Math.max(...chain.map((cert) => cert.from));
     if (clockMs + CLOCK_TOLERANCE_MS < from || clockMs > endOf(chain)) {
       throw new CertificateError(
-        `the clock of ${node.name} says ${timeText(clockMs)}, and the new certificate is valid from ${
+        `the clock of ${node.name} says ${timeText(clockMs)}, but the new certificate is valid only from ${
           timeText(from)
         } to ${timeText(endOf(chain))}`,
-        `correct the clock of ${node.name}, or of the signer`,
+        `correct the clock of ${node.name}, or the clock of the signer`,
       );
     }
   }
@@ -115,6 +115,6 @@ function caOf(issued: readonly Issued[]): readonly Certificate[] {
   if (cas.length > 0) return cas;
   throw new CertificateError(
     "no node has a valid CA file, and the signer has printed no CA certificate",
-    "name the signer's CA in options.tls.issue.caFile",
+    "set the path of the signer's CA certificate in options.tls.issue.caFile",
   );
 }

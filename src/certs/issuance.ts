@@ -115,7 +115,7 @@ async function signByCommand(
       : reply.kind === "timedOut"
       ? `${name} did not finish within ${timeoutMs / 1000} s`
       : `${name} could not be started`,
-    "run options.tls.issue.command by hand, with a request on its standard input",
+    "run options.tls.issue.command by hand, with a certificate signing request on its standard input",
   );
 }
 

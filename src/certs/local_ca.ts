@@ -74,7 +74,7 @@ const CURVES: Readonly<Record<string, readonly [curve: string, hash: string]>> =
 };
 
 async function readKey(path: string, ca?: Certificate): Promise<{ key: CryptoKey; hash: string }> {
-  const restore = "put the CA's key there, unencrypted and with mode 600";
+  const restore = "put the CA's key at that path, unencrypted and with mode 600";
   const text = readText(path, restore);
   if (((Deno.statSync(path).mode ?? 0) & 0o077) !== 0) {
     throw new CertificateError(`other users have access to the CA key ${path}`, `run \`chmod 600 ${path}\``);
@@ -84,7 +84,7 @@ async function readKey(path: string, ca?: Certificate): Promise<{ key: CryptoKey
   const [namedCurve, hash = "SHA-256"] = CURVES[key.asymmetricKeyDetails?.namedCurve ?? ""] ?? [];
   if (namedCurve === undefined && key.asymmetricKeyType !== "rsa") {
     throw new CertificateError(
-      `${path} is neither an RSA, a P-256 nor a P-384 key`,
+      `${path} is not an RSA, P-256 or P-384 key`,
       "sign with this CA through options.tls.issue.command",
     );
   }

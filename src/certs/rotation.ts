@@ -66,12 +66,12 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
   if (from.length === 0) {
     throw refuse(
       `${signer.name} has already signed all certificates`,
-      "create a new CA with `quorate ca init DIR`, and name it in options.tls.issue",
+      "create a new CA with `quorate ca init DIR`, and set that CA in options.tls.issue",
     );
   }
   if (bundlesOf(c).length > 1 && issuers.some((ids) => ids.length < from.length)) {
     throw refuse(
-      "peers and clients have different CAs. If one CA signed both, any client could act as a peer",
+      "peers and clients have different CAs. If one CA signed both peer and client certificates, any client could act as a peer",
       "remove options.tls.issue, and renew these certificates with another tool",
     );
   }
@@ -115,8 +115,8 @@ export function progressOf(s: Situation): Progress | undefined {
     }; \`quorate apply\` continues it`
     : phase === "drop"
     ? "the CA rotation is complete"
-    : `the phase ${phase} of the CA rotation is complete. Next, ${CLIENTS_NEED[next]}; then run ${
-      commandOf(s.service, next)
-    }`;
+    : `the phase ${phase} of the CA rotation is complete. Before the next phase, ${
+      CLIENTS_NEED[next]
+    }; then run ${commandOf(s.service, next)}`;
   return { phase, behind: late, text };
 }

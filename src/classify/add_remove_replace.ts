@@ -192,7 +192,7 @@ export function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
         : `the service runs on ${n.name}, which is not a member`,
       unblock: `${
         f.lock === "held" ? "wait: another run may be adding it; if it stays so, " : ""
-      }find out what it is, and stop it on ${n.name}`,
+      }identify that process, and stop it on ${n.name}`,
       reason: { kind: f.process === "no" ? "answers" : "runs", node: n.name },
     };
   }

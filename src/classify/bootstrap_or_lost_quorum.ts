@@ -86,7 +86,7 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
     evidence: [
       `the cluster serves neither reads nor writes: ${
         up.length + down.length
-      } of ${size} members can run, and ` +
+      } of ${size} members can run, but ` +
       `${needed} are needed`,
       ...out.map((j) => j.why),
       ...up.filter((j) => isMute(i.seen.nodes[j.n.name])).map((j) => `${j.n.name} runs and does not answer`),
@@ -97,7 +97,7 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
     ].join("; "),
     unblock: i.startedInVain === undefined
       ? "the members run but have no leader. They may still be " +
-        "loading data; otherwise check their logs and the network between them"
+        "loading data. If they are not, check their logs and the network between them"
       : seeLogs(i.startedInVain, i.target.service),
     reason: { kind: "quorumLost", missing: lost, needed, voters: size },
     remedies: [quorate("recover", i.target.service, "--dry-run")],
@@ -166,7 +166,7 @@ function unreadable(i: Input, up: readonly HostNode[]): Refusal | undefined {
     evidence: "no member could be queried, so the state of the quorum is unknown: " +
       views.map(({ n, v }) => `${n.name} (${v?.trouble ?? "no answer"})`).join(", "),
     unblock:
-      "read the service's log on these nodes, and check any credentials in the options. If the log shows that " +
+      "read the service's log on these nodes, and check any credentials in the service's options. If the log shows that " +
       `the members find no leader, see \`quorate recover ${i.target.service} --dry-run\``,
     reason: { kind: "quorumUnknown", nodes: up.map((n) => n.name) },
     remedies: [quorate("recover", i.target.service, "--dry-run")],

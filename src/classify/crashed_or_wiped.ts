@@ -91,12 +91,14 @@ function correctedFirst(i: Input, m: Member): readonly Finding[] {
 export function notYetHealthy(n: HostNode, f: NodeFacts): Finding {
   const starts = f.unit.active === "activating";
   const look = `check the service's log, the network and the disk on ${n.name}`;
-  return wait(`${n.name} runs and is not healthy yet`, {
+  return wait(`${n.name} is running but is not healthy yet`, {
     rule: "S5",
     evidence: `${n.name} ${starts ? "is still starting:" : "runs and is unhealthy:"} ${
       f.view?.trouble ?? "it serves no reads"
     }`,
-    unblock: starts ? `nothing to do while it loads its data; if loading does not finish, ${look}` : look,
+    unblock: starts
+      ? `nothing to do while the member loads its data; if loading does not finish, ${look}`
+      : look,
     reason: { kind: "notServing", node: n.name },
   });
 }

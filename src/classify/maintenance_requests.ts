@@ -151,7 +151,7 @@ function findMove(i: Input, sinceMs: number, to: string | undefined): readonly F
     return [refusal({
       rule: "S11",
       evidence: node === undefined
-        ? "no node of the config is the leader"
+        ? "none of the nodes in the config is the leader"
         : to === undefined
         ? "no other voter is healthy"
         : `${to} is not a healthy voter`,
@@ -241,7 +241,7 @@ function shutdownBeside({ seen }: Input, name: string): Refusal | undefined {
   return node === undefined ? undefined : {
     rule: "S6",
     evidence: `${name} has to keep running, because a shutdown of ${node} is scheduled`,
-    unblock: `wait until ${node} is back, or cancel that with \`shutdown -c\` there`,
+    unblock: `wait until ${node} is back, or cancel the shutdown with \`shutdown -c\` there`,
     reason: { kind: "notServing", node },
   };
 }
@@ -250,13 +250,13 @@ const alreadyMarked = (node: string, hold: Hold): Refusal => ({
   rule: "masked",
   evidence: holdText(node, hold),
   unblock:
-    `to end it: \`quorate maintain ${node} --done\`; to set a new time: \`quorate maintain ${node} --extend\``,
+    `to end the maintenance: \`quorate maintain ${node} --done\`; to set a new end time: \`quorate maintain ${node} --extend\``,
   reason: { kind: "inMaintenance", node },
 });
 
 const notAllHealthy = ({ target }: Input, members: readonly Member[]): Refusal => ({
   rule: "S7",
-  evidence: `a rolling restart needs all members healthy, and these are not: ${
+  evidence: `a rolling restart requires all members to be healthy, but these members are not: ${
     members.map(memberText).join(", ")
   }`,
   unblock: `first repair them; \`quorate status ${target.service}\` shows what is wrong`,

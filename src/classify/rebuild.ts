@@ -24,7 +24,7 @@ export function damaged(i: Input, member: Member, node: HostNode, f: NodeFacts):
   return refusal(orRebuild(i, node, {
     rule: "S15",
     evidence: `the data on ${node.name} is damaged, and ${
-      stop?.evidence ?? `nothing proves that it belongs to member ${member.id}`
+      stop?.evidence ?? `nothing proves that the data belongs to member ${member.id}`
     }: ${why}`,
     unblock: `check that the right disk is mounted on ${node.name}`,
     reason: { kind: "dataDamaged", node: node.name },

@@ -33,7 +33,9 @@ export function whyBusy(wait: ApplyWait, other: OtherRun, waitedMs: number): str
   if (!wait.toTheEnd && !isHere(wait, other)) return undefined;
   const run = `another run (${otherRunText(other)})`;
   if (wait.stop.aborted) return `stopped waiting for ${run}: ${whyStopped(wait.stop)}`;
-  if (wait.configChanged()) return `the config changed while waiting for ${run}; run the command again`;
+  if (wait.configChanged()) {
+    return `the config changed while this command was waiting for ${run}; run the command again`;
+  }
   const state = other.changing === undefined
     ? `another run still holds its lock after ${duration(waitedMs)}`
     : "another run is changing it";

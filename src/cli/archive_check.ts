@@ -54,7 +54,7 @@ async function flawOf({ path, sha256 }: ProgramFile): Promise<string | undefined
     const actual = await file.sha256(file.size);
     return actual === sha256
       ? undefined
-      : `${path} has the SHA-256 ${actual}, and the config says ${sha256}. Download it again, or correct options.archives`;
+      : `${path} has the SHA-256 ${actual}, but the config says ${sha256}. Download the archive again, or correct options.archives`;
   } catch (error) {
     return `cannot read ${path}: ${reasonOf(error)}. Put the file there, or correct options.archives`;
   }

@@ -21,13 +21,14 @@ export const cases: Readonly<Record<Case, CaseWords>> = {
     does: "starts the members with their existing data",
   },
   add: {
-    when: "a node is under `members:` and has not joined yet, or its member was added but has never started",
+    when: "a node is under `members:` but has not joined yet, or its member was added but has never started",
     does:
       "prepares the node, adds it as a learner, starts it, waits until it is in sync, and makes it a voter",
   },
   remove: {
     when: "a member is no longer under `members:`",
-    does: "transfers leadership, removes the member, stops its service permanently, and renames its data",
+    does:
+      "transfers leadership, removes the member, stops its service permanently, and renames its data directory",
   },
   replace: {
     when: "one member must be removed and one node must be added",
@@ -46,10 +47,11 @@ export const cases: Readonly<Record<Case, CaseWords>> = {
   repairWiped: {
     when: "a member has lost its data, and its disk is verified as empty, not just unmounted",
     does:
-      "removes the member and adds the node again with a new id. If the service allows it, the member keeps its id and receives the data again instead",
+      "removes the member and adds the node again with a new id. If the service allows it, the member instead keeps its id and receives a new copy of the data",
   },
   rebuild: {
-    when: "the service's own error proves that a member's data is damaged, or you run `quorate rebuild`",
+    when:
+      "an error message from the service proves that a member's data is damaged, or you run `quorate rebuild`",
     does:
       "stops the member and renames its data while the other members hold the quorum. The case `repairWiped` follows",
   },
@@ -73,7 +75,7 @@ export const cases: Readonly<Record<Case, CaseWords>> = {
   },
   prune: {
     when: "everything is healthy, and a node has more renamed data than policy.backup.keep allows",
-    does: "deletes the oldest renamed data, but keeps each cluster's newest",
+    does: "deletes the oldest renamed data, but keeps the newest data of each cluster",
   },
   task: {
     when: "a task of the playbook is due on a member",
@@ -82,7 +84,7 @@ export const cases: Readonly<Record<Case, CaseWords>> = {
   recover: {
     when: "you run `quorate recover`, because the quorum is lost for good",
     does:
-      "starts a new cluster from the disk with the newest data. Later changes add the other hosts with empty disks",
+      "starts a new cluster from the disk with the newest data. Later changes add the other hosts, which join with empty disks",
   },
   restore: {
     when: "you run `quorate restore`, to start again from a snapshot",

@@ -100,6 +100,6 @@ export const topics = (): readonly string[] => [
 /** Why there is nothing to explain. */
 export function noTopic(name: string): string {
   const near = nearest(name, [...topics(), ...keys().map(({ path }) => path.replace(/^.*\./, ""))]);
-  return `there is no rule, key, case or term ${name}` +
+  return `there is no rule, key, case or term named ${name}` +
     (near === undefined ? `; the cases are ${caseNames.join(", ")}` : `, did you mean ${near}?`);
 }

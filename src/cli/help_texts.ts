@@ -21,7 +21,10 @@ export const manual = {
       ["plan", "all services"],
       ["plan -v", "with every step and its command"],
       ["plan metadata -o sh > runbook.sh", "the commands of one service, to run by hand"],
-      ["plan -q --detailed-exitcode", "for scripts: 0 nothing to do, 2 changes, 3 refused, 4 quorum lost"],
+      [
+        "plan -q --detailed-exitcode",
+        "exit codes for scripts: 0 nothing to do, 2 changes, 3 refused, 4 quorum lost",
+      ],
     ],
   },
   apply: {
@@ -36,7 +39,7 @@ export const manual = {
   },
   watch: {
     usage: "[-o text|json] [--every DURATION] [--listen ADDRESS] [SERVICE...]",
-    brief: "Keep running, and apply when a member exits or the config changes",
+    brief: "Keep running, and run apply when a member exits or the config changes",
     examples: [
       ["watch", "all services, until SIGTERM"],
       ["watch --listen 9463", "also serve the status page, /metrics and /healthz on loopback"],
@@ -52,8 +55,11 @@ export const manual = {
     brief: "Take a node out of service safely, or bring it back",
     examples: [
       ["maintain n2 --for 4h --reason firmware", "stops its members, if each quorum can spare them"],
-      ["maintain n2 --done", "starts them, and waits until they are healthy"],
-      ["maintain n2 -- apt-get -y upgrade", "stops the members, runs a command on the node, and starts them"],
+      ["maintain n2 --done", "starts the members of n2, and waits until they are healthy"],
+      [
+        "maintain n2 -- apt-get -y upgrade",
+        "stops the members, runs a command on n2, and starts the members again",
+      ],
     ],
   },
   reboot: {
@@ -77,7 +83,10 @@ export const manual = {
   wait: {
     usage: "[--timeout DURATION] [SERVICE...]",
     brief: "Wait until services match the config and are healthy",
-    examples: [["wait metadata --timeout 5m", "for scripts: exits with 0, or with 5 after the timeout"]],
+    examples: [[
+      "wait metadata --timeout 5m",
+      "for scripts: exits with 0 on success, or with 5 after the timeout",
+    ]],
   },
   endpoints: {
     usage: "SERVICE [-o FORMAT]",
@@ -150,7 +159,10 @@ export const manual = {
     brief: "Replace one member's data with a copy from the others",
     examples: [
       ["rebuild metadata n3 --dry-run", "shows the plan"],
-      ["rebuild metadata n3", "renames the data on n3, if the others hold the quorum; n3 joins again"],
+      [
+        "rebuild metadata n3",
+        "if the other members hold the quorum, renames the data on n3; then n3 rejoins",
+      ],
     ],
   },
   recover: {
@@ -176,7 +188,10 @@ export const manual = {
     usage: "SERVICE --cluster-id ID [--yes]",
     brief: "Forget a cluster that you destroyed on purpose",
     examples: [
-      ["forget metadata --cluster-id cdf818194e3a8c32", "asks first; refuses if the cluster may still exist"],
+      [
+        "forget metadata --cluster-id cdf818194e3a8c32",
+        "asks for confirmation; refuses if the cluster may still exist",
+      ],
     ],
   },
   edit: {
@@ -199,7 +214,7 @@ export const manual = {
     usage: "RULE|KEY|CASE|TERM [--node NODE] [-o text|json|yaml|sh] [SERVICE]",
     brief: "Explain a safety rule, a config key, a case or a term",
     examples: [
-      ["explain S19", "the rule that a refusal names, and what to do"],
+      ["explain S19", "a rule named in a refusal, and what to do"],
       ["explain policy.joinTimeout", "a key of the config, with its default"],
       ["explain add --node n4", "the steps that would add n4"],
       ["explain latch", "a term; `explain glossary` prints all"],
@@ -207,7 +222,7 @@ export const manual = {
   },
   simulate: {
     usage: "[SERVICE] [--seeds N] [--seed S]",
-    brief: "Try the config on simulated hosts that fail at random",
+    brief: "Test the config on simulated hosts that fail at random",
     examples: [
       ["simulate", "1000 runs with the first service"],
       ["simulate metadata --seeds 100000", "more runs, with one service"],
@@ -231,20 +246,20 @@ export const manual = {
       ["schedule install", "every minute; shows the files that it writes"],
       ["schedule install --every 5m --dry-run", "only shows the files"],
       ["schedule show", "the next run, and how the last one ended"],
-      ["schedule remove", "deletes the files that it wrote"],
+      ["schedule remove", "deletes the files that schedule install wrote"],
     ],
   },
   alert: {
     usage: "--test",
     brief: "Send a test alert",
-    examples: [["alert --test", "to the webhook and the command of the config"]],
+    examples: [["alert --test", "to the webhook and the alert command in the config"]],
   },
   init: {
     usage: "[--from HOST [--option NAME=VALUE]] [--service PLUGIN] [FILE]",
     brief: "Write a new config",
     examples: [
       ["init", "writes ./quorate.yaml"],
-      ["init /etc/quorate/quorate.yaml", "writes the config to the default place for root"],
+      ["init /etc/quorate/quorate.yaml", "writes the config to the root user's default path"],
       ["init --service zookeeper", "for zookeeper instead of etcd"],
       ["init --from root@n1", "for the cluster that runs on n1; changes no host"],
     ],
@@ -266,7 +281,7 @@ export const manual = {
     usage: "",
     brief: "Print this manual",
     examples: [
-      ["man", "shows the manual; in a pipe, prints it in roff format"],
+      ["man", "shows the manual; prints roff format if the output is piped"],
       ["man > /usr/local/share/man/man1/quorate.1", "for `man quorate`"],
     ],
   },

@@ -115,7 +115,7 @@ async function planOf(
         what: `the generated config would not be valid: ${p.message}`,
         now: `it takes ${
           p.expected ?? p.hint ?? "something else"
-        }: change it on the hosts, or name it by --option`,
+        }: change the setting on the hosts, or pass a value with --option`,
       })),
     };
   }
@@ -142,7 +142,7 @@ function told(
       : onlyLatches(plan)
       ? [[["green", firstApplyText(plan)] as const]]
       : [
-        [["yellow", "the first `quorate apply` would do more than latch:"] as const],
+        [["yellow", "the first `quorate apply` would do more than write the latch files:"] as const],
         ...more.slice(0, 1).flatMap((change) => changeText(change, undefined, true)),
         ...(more.length < 2 ? [] : [[`  and ${count(more.length - 1, "change")} more`]]),
         ...refusalBlock(plan.refusals),

@@ -30,7 +30,9 @@ export async function runLine(args: readonly string[], around: Around): Promise<
   try {
     const distrust = distrustOfUnpacked();
     if (distrust !== undefined) {
-      err.write(`quorate: ${distrust.message}: the file at that path is not started: ${distrust.hint}\n`);
+      err.write(
+        `quorate: ${distrust.message}, so Quorate does not start from that folder. To fix this: ${distrust.hint}\n`,
+      );
       return EXIT.failed;
     }
     if (args[0] === "__complete") {

@@ -42,9 +42,9 @@ export const recoveryFlags = {
   gone: {
     ...oneNode,
     variadic: true,
-    brief: "This host is gone for good, with its disk; can be repeated",
+    brief: "This host and its disk are gone for good; the flag can be repeated",
   },
-  dryRun: toggle("Only show the plan; -o sh implies this"),
+  dryRun: toggle("Only show the plan; -o sh implies this flag"),
   yesLoseWrites: toggle("Do not ask for confirmation"),
 } as const;
 
@@ -73,7 +73,7 @@ export async function again(
     return misused(
       cli,
       flags,
-      "this asks for confirmation on a terminal; without one, add --yes-lose-writes",
+      "this command asks for confirmation on a terminal; without a terminal, add --yes-lose-writes",
     );
   }
   const read = await selectServices(cli, flags, [name], false);

@@ -25,7 +25,7 @@ export function crash({ err }: Pick<Cli, "err">, loud: boolean, error: unknown):
   err.write(
     loud && error instanceof Error
       ? `${error.stack}\n`
-      : "quorate: run it again with -v to see the stack; the next run continues from the current state\n",
+      : "quorate: run the command again with -v to see the stack trace; the next run continues from the current state\n",
   );
   return EXIT.crash;
 }

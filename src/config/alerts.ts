@@ -26,7 +26,7 @@ export const alertsSchema = v.strictObject({
   format: optional(
     v.pipe(
       v.picklist(FORMATS, `one of ${FORMATS.join(", ")}`),
-      about("The body that the webhook gets. Default: json. The command always gets json."),
+      about("The format of the webhook's request body. Default: json. The alert command always gets json."),
     ),
   ),
   routingKeyFile: optional(
@@ -35,7 +35,7 @@ export const alertsSchema = v.strictObject({
   command: optional(
     v.pipe(
       v.array(text("text, in quotes where it could be read as a number"), "a list of words"),
-      v.minLength(1, "a list of words that starts with an absolute path"),
+      v.minLength(1, "a list with the absolute path of a program, followed by its arguments"),
       about(
         "A program, by its absolute path, and its arguments. It gets each alert as JSON on its standard input.",
       ),
@@ -55,7 +55,7 @@ export const alertsSchema = v.strictObject({
     duration("How long the webhook and the command may take; at most 60s.", 1, 60_000),
     "10s",
   ),
-}, "a map of webhook, format, routingKeyFile, command, on, tasks, timeout");
+}, "a map with the keys webhook, format, routingKeyFile, command, on, tasks, timeout");
 
 export type WrittenAlerts = v.InferOutput<typeof alertsSchema>;
 

@@ -23,7 +23,7 @@ const optional = v.exactOptional;
 const HOST = String.raw`(?:[A-Za-z0-9_][A-Za-z0-9_.-]*|\[[0-9A-Fa-f:.]+\])(?::[0-9]{1,5})?`;
 const PATH = String.raw`(?:/(?!\.\.?(?:/|$))[A-Za-z0-9_.=+@-]+)`;
 const S3 = `s3://[a-z0-9][a-z0-9._-]+${PATH}*/?`;
-const TARGET = "an absolute path, ssh://USER@HOST/PATH, s3://BUCKET/PREFIX, or a map with url";
+const TARGET = "an absolute path, ssh://USER@HOST/PATH, s3://BUCKET/PREFIX, or a map with the key url";
 
 const bucketSchema = v.strictObject({
   url: text("s3://BUCKET or s3://BUCKET/PREFIX", new RegExp(`^${S3}$`)),
@@ -36,7 +36,7 @@ const bucketSchema = v.strictObject({
 
 const count = (doc: string, min: number, fallback: number) =>
   optional(v.pipe(integer(min, 10_000), about(doc)), fallback);
-const BACKUP = "false, or a map of dir, keep, every, verify, retain, copyTo and encryptTo";
+const BACKUP = "false, or a map with the keys dir, keep, every, verify, retain, copyTo and encryptTo";
 
 export const backupSchema = v.union([
   v.pipe(v.literal(false), about("No snapshot before a change.")),
@@ -69,7 +69,7 @@ export const backupSchema = v.union([
             0,
             RETENTION_DEFAULTS.weekly,
           ),
-        }, "a map of last, daily and weekly"),
+        }, "a map with the keys last, daily and weekly"),
         about("How many scheduled backups are kept, locally and at each copy destination."),
       )),
       copyTo: optional(v.pipe(
@@ -81,22 +81,22 @@ export const backupSchema = v.union([
             ),
             bucketSchema,
           ], TARGET),
-          "a list of directories, ssh:// and s3:// URLs",
+          "a list of directories, ssh:// URLs or s3:// URLs",
         ),
         about(
-          "Where each backup is copied to: directories, `ssh://` and `s3://` URLs. A bucket may be a map of url, endpoint, region, pathStyle, ca and credentialsFile.",
+          "Where each backup is copied to: directories, `ssh://` and `s3://` URLs. An S3 destination can also be written as a map with the keys url, endpoint, region, pathStyle, ca and credentialsFile.",
         ),
       )),
       encryptTo: optional(v.pipe(
         v.array(
           text("an age public key, which starts with age1", /^age1[a-z0-9]{58,}$/),
-          "a list of public keys of age",
+          "a list of age public keys",
         ),
         v.minLength(1, "a list of at least one age public key"),
-        about("Encrypt the copies for these age recipients."),
+        about("Encrypt the copies with age, for these recipients (age public keys)."),
       )),
     }, BACKUP),
-    about("A snapshot before each change of members, and scheduled backups."),
+    about("Settings for scheduled backups, and for the snapshot before each membership change."),
   ),
 ], BACKUP);
 
@@ -128,14 +128,17 @@ export function* bucketProblems(policy: unknown, place: Place): Generator<Findin
   }
 }
 
-const DEFRAG = "true, false, or a map of unusedPercent, minSizeMiB, window and compact";
+const DEFRAG = "true, false, or a map with the keys unusedPercent, minSizeMiB, window and compact";
 
 export const defragSchema = v.pipe(
   v.union([
     flag,
     v.strictObject({
       unusedPercent: optional(
-        v.pipe(integer(1, 99), about("Defragment a member when this share of its database file is unused.")),
+        v.pipe(
+          integer(1, 99),
+          about("Defragment a member when this percentage of its database file is unused."),
+        ),
         DEFRAG_DEFAULTS.unusedPercent,
       ),
       minSizeMiB: optional(
@@ -176,7 +179,7 @@ export function* maintenanceProblems({ plugin, policy }: ServiceConfig, place: P
     said: { message, hint },
   });
   if (everyMs !== undefined && plugin.backup === undefined) {
-    yield ofBackup("every", `the plugin ${plugin.name} has no backups`, "remove every");
+    yield ofBackup("every", `the plugin ${plugin.name} does not support backups`, "remove every");
   }
   if (encryptTo !== undefined && copyTo.length === 0) {
     yield ofBackup("encryptTo", "only copies are encrypted, and no copies are configured", "add copyTo");
@@ -188,7 +191,7 @@ export function* maintenanceProblems({ plugin, policy }: ServiceConfig, place: P
     yield {
       place: [...place, "defrag"],
       on: "key",
-      said: { message: `the plugin ${plugin.name} has no defragmentation`, hint: "remove defrag" },
+      said: { message: `the plugin ${plugin.name} does not support defragmentation`, hint: "remove defrag" },
     };
   }
 }
@@ -201,6 +204,6 @@ export const rebootSchema = v.pipe(
     ),
   }, "a map with window"),
   about(
-    "Reboot hosts that need it after an update, one at a time. Every service on the host must allow reboots.",
+    "Reboot hosts, one at a time, when an update requires a reboot. Every service on the host must allow reboots.",
   ),
 );

@@ -42,7 +42,7 @@ export function* upgradeProblem(
   const unable = upgrades !== true
     ? `the plugin ${name} cannot upgrade members`
     : playbook !== undefined && playbook.cases.upgrade === undefined
-    ? "the playbook has no case upgrade"
+    ? "the playbook does not define the upgrade case"
     : undefined;
   if (unable === undefined) return;
   yield {
@@ -71,7 +71,7 @@ export function* lockProblems(
         place,
         said: {
           message: `${etcd} is not under services:`,
-          expected: "the name of an etcd service of this file, or a list of URLs",
+          expected: "the name of an etcd service in this file, or a list of URLs",
           didYouMean: nearest(etcd, names),
         },
       };
@@ -103,7 +103,7 @@ export function* lockProblems(
     if (new Set(etcd.map((url) => url.startsWith("https:"))).size > 1) {
       yield {
         place,
-        said: { message: "some of these URLs are http and some https", expected: "all of one kind" },
+        said: { message: "these URLs mix http and https", expected: "all of one kind" },
       };
     }
   }
@@ -184,7 +184,7 @@ export function* sameHosts(nodes: readonly NodeConfig[]): Generator<Finding> {
         place: ["nodes", name, address === host ? "host" : "address"],
         said: {
           message: `${sameAddress} and ${name} have the same address: ${address}`,
-          expected: "an address of its own on the service's network",
+          expected: "a separate address for each node on the service's network",
         },
       };
     }
@@ -213,7 +213,7 @@ export function* ownAddresses(
         place: ["nodes", name, address === host ? "host" : "address"],
         said: {
           message: `every other member would reach itself at ${address}, not ${name}`,
-          expected: `an address of ${name} on the service's network, set in host or address`,
+          expected: `an address of ${name} on the service's network, set with the key host or address`,
         },
       };
     }
@@ -236,7 +236,7 @@ export function* warnings(
     yield warn(
       ["members"],
       `${name} loses its quorum with any one member`,
-      "three members survive the loss of one",
+      "three members tolerate one failure",
     );
   } else if (n % 2 === 0) {
     yield warn(
@@ -258,7 +258,7 @@ export function* warnings(
   if (policy.backup === false) {
     yield warn(
       ["policy", "backup"],
-      `no snapshot is taken before changes of ${name}`,
+      `no snapshot is taken before a change to the service ${name}`,
       "remove the backup setting to get snapshots",
     );
   }

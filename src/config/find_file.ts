@@ -79,7 +79,7 @@ export async function loadFile(
     return without(path, {
       message: `cannot read the config: ${reasonOf(error)}`,
       hint: error instanceof TooLarge
-        ? "check that this is the right file; a larger fleet goes into a folder of configs"
+        ? "check that this is the right file; for a larger fleet, split the config into several files in one folder"
         : named === "folder"
         ? "Quorate reads every .yaml and .yml file in this folder: correct the file, or move it elsewhere"
         : named && `${named} names this file, so no other place was looked at`,

@@ -62,7 +62,7 @@ function valueSchema(option: OptionSpec): OptionSchema {
         path,
         v.description(option.doc),
         v.transform((one) => posix.normalize(one).replace(/\/$/, "")),
-        v.minLength(1, "an absolute path below the root"),
+        v.minLength(1, "an absolute path other than /"),
         // Each folder above a path is compared on each member.
         v.check(
           (one) => one.length < 4096 && one.split("/").length <= 33,
@@ -78,7 +78,7 @@ function valueSchema(option: OptionSpec): OptionSchema {
     case "list":
       return v.pipe(
         v.array(text("text, in quotes where it could be read as a number"), "a list of texts"),
-        v.minLength(1, "a list of at least one text"),
+        v.minLength(1, "a list of at least one string"),
       );
     case "map": {
       const keys = option.keys === undefined
@@ -87,7 +87,7 @@ function valueSchema(option: OptionSpec): OptionSchema {
       const values = option.values === undefined
         ? text("text, in quotes where it could be read as a number")
         : text(`text such as ${option.valueExample ?? option.values}`, new RegExp(option.values));
-      return v.record(keys, values, "a map of text by name");
+      return v.record(keys, values, "a map of names to strings");
     }
     case "group":
       return optionsSchema(option.options);

@@ -17,8 +17,10 @@ export const AS_WRITTEN = String.raw`(?![\u2018-\u201f\u00ab]|\$\w|.*(?:\$\{|\{\
 export function pastedHint(written: string): string | undefined {
   const unseen = INVISIBLE.exec(written);
   if (unseen !== null) return `it contains an invisible character (${codeOf(unseen[0])}): type it again`;
-  if (CURLY.test(written)) return "curly quotes are part of the text: use straight quotes, or none";
-  return VARIABLE.test(written) ? "variables are not filled in: write the value itself" : undefined;
+  if (CURLY.test(written)) {
+    return "YAML reads curly quotes as part of the value: use straight quotes, or none";
+  }
+  return VARIABLE.test(written) ? "variables are not expanded: write the value itself" : undefined;
 }
 
 /** The first invisible character that is neither in quotes nor in a comment. */

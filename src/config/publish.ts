@@ -18,17 +18,17 @@ export const publishSchema = v.pipe(
         about("As `quorate endpoints -o` prints it."),
       ),
       file: v.exactOptional(
-        v.pipe(path, about("A file on the management node, which is replaced atomically.")),
+        v.pipe(path, about("A file on the management node. Quorate replaces the file atomically.")),
       ),
       command: v.exactOptional(v.pipe(
         v.array(text("text, in quotes where it could be read as a number"), "a list of words"),
-        v.minLength(1, "a list of words that starts with an absolute path"),
+        v.minLength(1, "a list with the absolute path of a program, followed by its arguments"),
         about(
-          "A program and its arguments. It runs after the file is written, with the list on its standard input.",
+          "A program and its arguments. The program runs after the file is written, and gets the client addresses on its standard input.",
         ),
       )),
-    }, "a map with format, and file, command or both"),
-    "a list of maps with format, and file, command or both",
+    }, "a map with format and at least one of file and command"),
+    "a list of maps; each needs format, and at least one of file and command",
   ),
   about("Where to publish the client addresses whenever the members change. Default: nowhere."),
 );

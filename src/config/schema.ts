@@ -41,13 +41,15 @@ const sshSchema = v.strictObject({
   identityFiles: optional(
     v.pipe(
       v.array(file, "a list of files, such as [~/.ssh/id_ed25519]"),
-      about("Private keys, tried before the agent. Relative paths start at this file's folder."),
+      about(
+        "Private key files, tried before the SSH agent. Relative paths start at the config file's folder.",
+      ),
     ),
   ),
   knownHosts: optional(
     v.pipe(
       v.array(file, "a list of files, such as [~/.ssh/known_hosts]"),
-      about("Files of accepted host keys, instead of the user's and the system's."),
+      about("The known_hosts files to use instead of the user's and the system's default files."),
     ),
   ),
   jump: optional(
@@ -70,17 +72,17 @@ const sshSchema = v.strictObject({
   connectTimeout: optional(
     duration("How long the connection and the login may take. Default: 10s.", 1),
   ),
-}, "a map of user, port, identityFiles, knownHosts, jump, client, become, connectTimeout");
+}, "a map with the keys user, port, identityFiles, knownHosts, jump, client, become, connectTimeout");
 export type WrittenSsh = v.InferOutput<typeof sshSchema>;
 
 export const nodeSchema = v.strictObject({
   host: v.pipe(host, about("The SSH destination: a name, an address, or a Host from ssh_config.")),
   address: optional(
-    v.pipe(host, about("The address of the node in the network of the service. Default: host.")),
+    v.pipe(host, about("The node's address on the service's network. Default: the value of host.")),
   ),
   labels: optional(
     v.pipe(
-      v.record(name, text("text, in quotes where it could be read as a number"), "a map of text by name"),
+      v.record(name, text("text, in quotes where it could be read as a number"), "a map of names to strings"),
       about("Notes about the node, for people and playbooks."),
     ),
     {},
@@ -108,7 +110,10 @@ const policySchema = v.strictObject(
       "10m",
     ),
     joinTimeout: optional(
-      duration("How long a member may take to start and copy the data. The time may span several runs.", 1),
+      duration(
+        "How long a member may take to start and copy the data. This period may span several runs.",
+        1,
+      ),
       "30m",
     ),
     backup: optional(backupSchema, {}),
@@ -117,10 +122,14 @@ const policySchema = v.strictObject(
     paused: optional(v.pipe(flag, about("Check the service, but change nothing.")), false),
     readOnly: optional(v.pipe(
       text("the reason, as text"),
-      about("Only observe and take backups. The value is the reason, which each refused change quotes."),
+      about(
+        "Only check the service and take backups. Set the value to your reason, which Quorate quotes whenever it refuses a change.",
+      ),
     )),
     removalWindow: optional(
-      duration("Within this time, all runs together remove fewer than half of the voters."),
+      duration(
+        "Within a period of this length, Quorate removes fewer than half of the voters, counted across all runs.",
+      ),
       "1m",
     ),
     replaceAfter: optional(
@@ -128,7 +137,10 @@ const policySchema = v.strictObject(
       "10m",
     ),
     replaceLimit: optional(
-      v.pipe(integer(1, 1_000), about("With `spares:`: how many members are replaced in 24 hours.")),
+      v.pipe(
+        integer(1, 1_000),
+        about("With `spares:`: the maximum number of members that spares replace in 24 hours."),
+      ),
       2,
     ),
     moveAll: optional(v.pipe(flag, about("Allow a change that replaces every member.")), false),
@@ -139,7 +151,7 @@ const policySchema = v.strictObject(
           "true, or a list of units, such as [patroni.service]",
         ),
         about(
-          "Dependent systemd units that Quorate may stop permanently when it removes a member; true allows all.",
+          "Dependent systemd units that Quorate may stop permanently when it removes a member. The value true allows Quorate to stop any dependent unit.",
         ),
       ),
     ),
@@ -163,7 +175,7 @@ const policySchema = v.strictObject(
     ),
     alertAfter: optional(
       duration(
-        "How long hosts must have been out of reach before an alert is sent. A lost quorum is reported immediately.",
+        "How long hosts must have been unreachable before an alert is sent. A lost quorum is reported immediately.",
       ),
       "5m",
     ),
@@ -173,21 +185,21 @@ const policySchema = v.strictObject(
           v.pipe(
             v.literal("before-last", "before-last"),
             about(
-              "Stop an upgrade before its last member, because the previous version cannot start after that. To continue, remove this setting.",
+              "Pause an upgrade before the last member. Once that member is upgraded, the previous version can no longer start. To continue, remove this setting.",
             ),
           ),
         ),
         downgrade: optional(
           v.pipe(
             flag,
-            about("Allow downgrades: `version:` may name an earlier version than the members run."),
+            about("Allow downgrades: `version:` may be lower than the version that the members run."),
           ),
         ),
-      }, "a map of pause and downgrade"),
+      }, "a map with the keys pause and downgrade"),
       about("How Quorate applies the `version:` of the service."),
     )),
   },
-  "a map of stabilize, deadAfter, deadline, joinTimeout, backup, defrag, reboot, paused, readOnly, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
+  "a map with the keys stabilize, deadAfter, deadline, joinTimeout, backup, defrag, reboot, paused, readOnly, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
 );
 export type WrittenPolicy = v.InferOutput<typeof policySchema>;
 
@@ -206,14 +218,14 @@ export const serviceSchema = (plugin: Plugin | undefined, written = plugin?.name
   v.strictObject({
     plugin: v.pipe(
       written === undefined ? text("the name of a plugin") : v.literal(written, written),
-      about("The kind of service: the name of a plugin, or the file of your own."),
+      about("The kind of service: the name of a plugin, or the path of your own plugin file."),
     ),
     members: v.pipe(
       v.array(
         text("the name of a node, in quotes where it could be read as a number"),
         "a list of node names",
       ),
-      v.minLength(1, "a list of node names, one at least"),
+      v.minLength(1, "a list of at least one node name"),
       about("The nodes that should be members; usually 3 or 5."),
     ),
     spares: optional(v.pipe(
@@ -242,7 +254,7 @@ export const serviceSchema = (plugin: Plugin | undefined, written = plugin?.name
       v.record(
         name,
         plugin === undefined ? UNREAD : nodeOptionsSchema(plugin.options),
-        "a map of options by node",
+        "a map of node names to options",
       ),
       about(
         "Options that differ on single nodes, by node. In a path or a name, `{node}` stands for the node's name.",
@@ -253,10 +265,10 @@ export const serviceSchema = (plugin: Plugin | undefined, written = plugin?.name
     playbook: optional(
       v.pipe(
         text("a file such as ./playbook.ts", /^[^\s-].*\.ts$/),
-        about("Your own playbook, a TypeScript file; relative paths start at this file's folder."),
+        about("Your own playbook, a TypeScript file; relative paths start at the config file's folder."),
       ),
     ),
-  }, "a map with plugin and members");
+  }, "a map with the keys plugin and members");
 
 const lockSchema = v.strictObject({
   etcd: v.pipe(
@@ -267,21 +279,28 @@ const lockSchema = v.strictObject({
           text("an URL such as https://10.0.0.1:2379", ENDPOINT),
           "the name of an etcd service of this file, or a list of URLs",
         ),
-        v.minLength(1, "a list of URLs, one at least"),
+        v.minLength(1, "a list of at least one URL"),
       ),
     ], "the name of an etcd service of this file, or a list of URLs"),
-    about("The etcd that has the leases: the name of an etcd service in this file, or URLs."),
+    about(
+      "The etcd cluster that stores the leases: the name of an etcd service in this file, or a list of URLs.",
+    ),
   ),
   ttl: optional(
     duration(
-      "If a manager does not renew its lease for this long, the other managers take over its services.",
+      "If a management node does not renew its lease for this long, the other management nodes take over its services.",
       5_000,
     ),
     "30s",
   ),
-  ca: optional(v.pipe(file, about("The CA of an https etcd, in PEM. Default: the CAs of the system."))),
+  ca: optional(
+    v.pipe(
+      file,
+      about("The CA certificate for https connections to etcd, in PEM format. Default: the system's CAs."),
+    ),
+  ),
   cert: optional(v.pipe(file, about("The client certificate for etcd, a file on the management node."))),
-  key: optional(v.pipe(file, about("The key of the client certificate."))),
+  key: optional(v.pipe(file, about("The private key of the client certificate."))),
   prefix: optional(
     v.pipe(
       text("a prefix such as /quorate/lock/"),
@@ -291,7 +310,7 @@ const lockSchema = v.strictObject({
     ),
     "/quorate/lock/",
   ),
-}, "a map of etcd, ttl, ca, cert, key, prefix");
+}, "a map with the keys etcd, ttl, ca, cert, key, prefix");
 export type WrittenLock = v.InferOutput<typeof lockSchema>;
 
 /** The file, its nodes and services read by the given schemas. */
@@ -302,17 +321,17 @@ export const fileSchema = <N extends v.GenericSchema, S extends v.GenericSchema>
     lock: optional(
       v.pipe(
         lockSchema,
-        about("Leases in etcd, with which several management nodes share the work."),
+        about("Leases in etcd that let several management nodes share the work."),
       ),
     ),
     nodes: v.pipe(
       v.record(name, node, "a map of nodes by name"),
-      v.minEntries(1, "a map of nodes by name, one at least"),
+      v.minEntries(1, "a map of nodes by name, with at least one node"),
       about("All hosts that may run a member, by name."),
     ),
     services: v.pipe(
       v.record(name, service, "a map of services by name"),
-      v.minEntries(1, "a map of services by name, one at least"),
+      v.minEntries(1, "a map of services by name, with at least one service"),
       about("The services to manage, by name."),
     ),
     metrics: optional(v.pipe(metricsSchema, about("Metrics for Prometheus."))),
@@ -322,4 +341,4 @@ export const fileSchema = <N extends v.GenericSchema, S extends v.GenericSchema>
         about("Alerts about changes, and about the start and the end of an incident."),
       ),
     ),
-  }, "a map of version, nodes, services, ssh, lock, metrics and alerts");
+  }, "a map with the keys version, nodes, services, ssh, lock, metrics and alerts");

@@ -146,11 +146,11 @@ function clashPair(clashes: readonly Clash[], nodes: readonly string[]): readonl
     said: mine.service === theirs.service
       ? {
         message: `${mine.service} uses one thing twice: ${shared}`,
-        expected: "another value for one of them",
+        expected: "a different value for one of these options",
       }
       : {
         message: `${theirs.service} and ${mine.service} would break each other on ${where}: ${shared}`,
-        expected: "other options for one of them",
+        expected: "different options for one of the two services",
       },
   };
   return [{ services: [theirs.service, mine.service], finding }];

@@ -153,7 +153,10 @@ const spans = (node: Node | undefined, text: string): boolean =>
   node === undefined || isScalar(node) && node.range?.[0] === node.range?.[1] ||
   (isMap(node) || isSeq(node)) && text.slice(...rangeOf(node)).trimEnd().includes("\n");
 
-const BAD_MERGE: Said = { message: "<< cannot merge this", expected: "an alias of a map, or a list of them" };
+const BAD_MERGE: Said = {
+  message: "<< cannot merge this",
+  expected: "an alias of a map, or a list of such aliases",
+};
 const TOO_MANY: Said = {
   message: "the aliases of this file are circular or expand too far",
   expected: "fewer aliases of aliases",

@@ -76,11 +76,11 @@ function wordsBefore(doc: Document.Parsed, text: string, at: number): readonly [
   return isLine && between.every((line) => /^\s*(#|$)/.test(line)) ? last : undefined;
 }
 
-const SETTING = "a name, a colon, a space and the value; a comment starts with #";
+const SETTING = "a key, a colon, a space and a value; a comment starts with #";
 
 function saidOf(error: YAMLError, marked: string, line: string): Said {
   if (line.startsWith("```")) {
-    return { message: "this line is a code fence of Markdown", expected: "the file without its ``` lines" };
+    return { message: "this line is a Markdown code fence", expected: "the file without its ``` lines" };
   }
   switch (error.code) {
     case "MULTILINE_IMPLICIT_KEY":
@@ -88,7 +88,7 @@ function saidOf(error: YAMLError, marked: string, line: string): Said {
       if (/^(<{7}|={7}|>{7})/.test(line)) {
         return {
           message: "this is a merge conflict marker",
-          expected: "one of the two versions, without these lines",
+          expected: "one of the two conflicting versions, without the marker lines",
         };
       }
       return { message: "this line is no setting", expected: SETTING };
@@ -102,7 +102,7 @@ function saidOf(error: YAMLError, marked: string, line: string): Said {
         };
     case "BAD_INDENT":
       return {
-        message: "the indentation of this line fits no line above",
+        message: "the indentation of this line does not match any line above",
         expected: "the same number of spaces for all keys of a map",
       };
     case "BAD_SCALAR_START":
@@ -115,7 +115,10 @@ function saidOf(error: YAMLError, marked: string, line: string): Said {
     case "UNEXPECTED_TOKEN":
       return { message: `${marked.trim() === "" ? "something" : marked} does not belong here` };
     case "MULTIPLE_DOCS":
-      return { message: "the file holds more than one document", expected: 'no "---" after the first lines' };
+      return {
+        message: "the file contains more than one YAML document",
+        expected: 'no "---" after the first lines',
+      };
     case "TAB_AS_INDENT":
       return { message: "a tab cannot indent", expected: "spaces" };
     case "TAG_RESOLVE_FAILED":

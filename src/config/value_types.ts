@@ -21,11 +21,11 @@ const HOST =
 export const text = (expected: string, pattern = TEXT) =>
   v.pipe(v.string(expected), v.regex(pattern, expected));
 export const name = text(
-  "a name of letters, digits, '.', '_' and '-' that starts with a letter or digit and has at most 63 characters",
+  "a name of at most 63 characters (letters, digits, '.', '_' and '-') that starts with a letter or digit",
   NAME,
 );
 export const host = text("a host name or an address, without user and port", HOST);
-export const path = text("an absolute path below the root", PATH);
+export const path = text("an absolute path other than /", PATH);
 export const promFile = text(
   "an absolute path that ends in .prom",
   new RegExp(`^/${AS_WRITTEN}[^${CONTROL}]*[^/${CONTROL}]\\.prom$`),

@@ -405,7 +405,7 @@ class Loop {
       await this.#remember(failedOnce(this.#memory, change, outside.clock.wall()));
       return {
         outcome: "failed",
-        why: `${change.case} of ${subject} was completed ${times} times and is due again`,
+        why: `${change.case} of ${subject} was completed ${times} times, but is needed again`,
       };
     }
     // Only a completed change restarts a wait that has timed out; taking the locks does not.

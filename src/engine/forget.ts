@@ -80,7 +80,9 @@ export async function forgetCluster(
         timeoutMs: TIMEOUT_MS,
       });
       if (reply.kind !== "exited" || reply.code !== 0) {
-        const why = reply.kind === "exited" ? lastLines(reply.stderr) : "it is unknown whether it was done";
+        const why = reply.kind === "exited"
+          ? lastLines(reply.stderr)
+          : "it is unknown whether the files were deleted";
         return { kind: "failed", gone, node, why };
       }
       gone.push(node);

@@ -21,8 +21,9 @@ export async function publish(
   return error === undefined ? undefined : {
     rule: "config",
     evidence: `the client addresses could not be published: ${error}`,
-    unblock: "correct the file or command under `publish:`; each run tries again. Repairs continue, " +
-      "and healthy members are not removed",
+    unblock:
+      "correct the file or command under `publish:`; each run tries again. Until publishing works, repairs continue, " +
+      "but healthy members are not removed",
     reason: { kind: "notPublished" },
   };
 }

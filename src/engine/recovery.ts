@@ -97,7 +97,7 @@ function patienceOf({ target }: ServiceRun, { waiting }: RecoveryMethod): Patien
 }
 
 const busy = (holder: string): string =>
-  `another run is changing it (${holder}); when that has ended, run the same command again`;
+  `another run is changing the service (${holder}); when that has ended, run the same command again`;
 
 /** What it would do, without locks or changes. */
 export async function proposeRecovery(
@@ -327,7 +327,7 @@ class Beginning {
 
 const CHANGED: Refusal = {
   rule: "S19",
-  evidence: "the state of the hosts has changed since you were asked",
+  evidence: "the state of the hosts has changed since the confirmation prompt was shown",
   unblock: "run the command again, and check what it would do now",
   reason: { kind: "changedMeanwhile" },
 };

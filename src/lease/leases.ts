@@ -134,7 +134,7 @@ export class EtcdLeases {
         try {
           const owner = await etcd.owner(key, !own);
           if (owner?.lease === lease && owner.token === token) return { kind: "held" };
-          return { kind: "lost", holder: owner?.value ?? "nobody: the lease has run out" };
+          return { kind: "lost", holder: owner?.value ?? "nobody: the lease has expired" };
         } catch (error) {
           if (own) {
             silent = true;
@@ -162,8 +162,8 @@ const wordsOf = (error: unknown): string => error instanceof Error ? error.messa
 const untold = (service: string, why: string): Refusal => ({
   rule: "S20",
   evidence:
-    `it is unknown whether another manager works on ${service}, because the etcd that has the leases does not answer: ${why}`,
+    `it is unknown whether another management node is working on ${service}, because the etcd cluster that stores the leases does not answer: ${why}`,
   unblock:
-    "make the etcd under `lock:` in the config reachable from here, or, with a single manager, remove `lock:`",
+    "make the etcd under `lock:` in the config reachable from this machine. If you have only one management node, you can instead remove `lock:`",
   reason: { kind: "leaseUnknown" },
 });

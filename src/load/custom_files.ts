@@ -40,8 +40,10 @@ export class Own implements OwnFiles {
     const has = new Set(given.filter(([, steps]) => typeof steps === "function").map(([name]) => name));
     const missing = neededCases.filter((name) => !has.has(name));
     return this.modules.problem(path, spotOf(this.modules.textOf(path), DEFAULT), {
-      message: has.size === 0 ? "this is no playbook" : `the playbook has no case ${missing.join(", ")}`,
-      expected: `a function for each of ${neededCases.join(", ")}, as playbook() and extend() give them`,
+      message: has.size === 0
+        ? "this is no playbook"
+        : `the playbook does not define the case ${missing.join(", ")}`,
+      expected: `a function for each of ${neededCases.join(", ")}, as returned by playbook() or extend()`,
     });
   }
 
@@ -60,7 +62,7 @@ export class Own implements OwnFiles {
     if (!PLUGIN_NAME.test(plugin.name) || this.#taken.includes(plugin.name)) {
       return wrong({
         message: `a custom plugin cannot be called "${plugin.name}"`,
-        expected: `a word, and none of ${this.#taken.join(", ")}`,
+        expected: `a single word other than ${this.#taken.join(", ")}`,
       });
     }
     try {
@@ -70,7 +72,7 @@ export class Own implements OwnFiles {
         message: `the options of the plugin cannot be read: ${
           error instanceof Error ? error.message : error
         }`,
-        expected: "a kind and a doc for each option, plus the fields that the kind requires",
+        expected: "the fields kind and doc in each option, plus the fields that its kind requires",
       });
     }
     return { path, plugin, guard: (service) => guardPlugin(service, this.modules, path) };

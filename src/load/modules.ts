@@ -165,8 +165,8 @@ export class Modules {
       if (circle !== undefined) {
         const names = [from, ...circle].map((one) => relative(dirname(from), one) || basename(one));
         refuse({
-          message: `the imports go in a circle: ${names.join(" → ")}`,
-          hint: "move the shared code into a separate file; types are imported with `import type`",
+          message: `the imports are circular: ${names.join(" → ")}`,
+          hint: "move the shared code into a separate file; import types with `import type`",
         });
       }
       this.#import(from, path);
@@ -180,9 +180,9 @@ export class Modules {
       message: download
         ? `${specifier} cannot be imported: Quorate fetches nothing`
         : `there is no module ${specifier} to import`,
-      expected: `one of ${names.join(", ")}, a relative .ts file, or a module of Node such as node:path`,
+      expected: `one of ${names.join(", ")}, a relative .ts file, or a Node module such as node:path`,
       didYouMean: download ? undefined : nearest(specifier, names),
-      hint: download ? "copy what you need into a .ts file beside it" : undefined,
+      hint: download ? "copy the code that you need into a .ts file in the same folder" : undefined,
     });
   }
 

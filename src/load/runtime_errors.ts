@@ -32,7 +32,7 @@ const refusalOf = (rule: Refusal["rule"], what: string, problem: Problem): Refus
 
 /** Steps that say no. */
 const no = (refusal: Refusal): readonly Step[] => [
-  step("refuse", refuse(refusal), { title: "refuse what the playbook asks for" }),
+  step("refuse", refuse(refusal), { title: "refuse the playbook's steps" }),
 ];
 
 /** A service whose steps come from an author's playbook. */

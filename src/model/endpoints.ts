@@ -53,7 +53,7 @@ const SCHEMES: Partial<Record<EndpointFormat, RegExp>> = {
 
 /** Why `endpointsText` gives no list, and what to do. */
 export const noEndpoints = (format: EndpointFormat): string =>
-  `a voter has no client address that suits the format ${format}; check the format, and see \`quorate status\``;
+  `a voter has no client address that can be written in the format ${format}; check the format, and see \`quorate status\``;
 
 const LOCAL = /^(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\])(?::\d+)?$/;
 

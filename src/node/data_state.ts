@@ -36,7 +36,7 @@ export function dataOf(
     return unknown(unplaced("log", asks["log-disk-free"], 2));
   }
   const elsewhere = usesAnother("the service uses", sight.dataPath, service.dataDir, place) ??
-    usesAnother("the service keeps its log in", sight.logPath, service.logDir, log);
+    usesAnother("the service keeps its transaction log in", sight.logPath, service.logDir, log);
   if (elsewhere !== undefined) return unknown(elsewhere);
   const was = marks.latch === "none" ? marks.started : marks.latch;
   const isAsMarked = typeof was !== "string" && was.dataPath === place.dataPath && was.fsId === place.fsId;
@@ -76,7 +76,7 @@ export function dataOf(
   const found = bare === "empty"
     ? `${place.dataPath} is empty`
     : log === undefined
-    ? `the log in ${place.dataPath} holds nothing`
+    ? `the transaction log in ${place.dataPath} holds nothing`
     : `${place.dataPath} or ${log.dataPath} is empty, so the data is incomplete`;
   const why = was === "none" ? undefined : whyNotGone(was, foundPlace(place, asks["disk-place"], booted)) ??
     (log && whyLogNotGone(was, foundPlace(log, asks["log-disk-place"], booted)));
@@ -86,7 +86,7 @@ export function dataOf(
 
 const unplaced = (what: string, free: Asked | undefined, seconds: number): string =>
   free?.code === "timedOut"
-    ? `its file system did not answer within ${seconds} s: the disk hangs, or the host is overloaded`
+    ? `the file system did not answer within ${seconds} s: the disk hangs, or the host is overloaded`
     : `where the ${what} directory is stored could not be determined`;
 
 /** The process uses another path than the config says; `what` says how. */
@@ -100,7 +100,7 @@ function usesAnother(
   const used = trimmed(path);
   return used === trimmed(said) || used === found?.dataPath
     ? undefined
-    : `${what} ${used}, and the config says ${said}`;
+    : `${what} ${used}, but the config says ${said}`;
 }
 
 const whyLogNotGone = ({ log }: DataPlace, now: FoundPlace): string | undefined =>

@@ -37,10 +37,10 @@ export interface FoundPlace extends DataPlace {
 export function whyNotGone(was: DataPlace, now: FoundPlace): string | undefined {
   if (was.dataPath !== now.dataPath) return `the data was in ${was.dataPath}`;
   if (was.mount !== undefined && now.mount === undefined) {
-    return "Quorate cannot determine which disk is mounted there";
+    return "Quorate cannot determine which disk is mounted at that path";
   }
   if (was.mount !== undefined && was.mount !== now.mount) {
-    return `what was mounted at ${pointOf(was.mount)} earlier, with the data, is no longer mounted`;
+    return `what was mounted at ${pointOf(was.mount)} is no longer mounted`;
   }
   if (isSame(was, now) || isSuccessor(was, now)) return undefined;
   return was.fsUuid !== undefined && was.fsUuid !== now.fsUuid && now.attached.includes(was.fsUuid)

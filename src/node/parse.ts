@@ -27,7 +27,11 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   const document = readDocument(stdout);
   const answers = document?.services.get(service.name);
   if (document === undefined || answers === undefined) {
-    return blank(node, "the check came back incomplete", "see what the node's shell prints, and try again");
+    return blank(
+      node,
+      "the check came back incomplete",
+      "check what the login shell on the node prints, and try again",
+    );
   }
   const asks = withTime(answers, document.timeMs);
   const sight = service.read(asks, node);
@@ -115,12 +119,12 @@ export const readAsks = (stdout: Uint8Array, service: Service): Asks | undefined
 
 /** Facts of a node whose check gave no document: nothing is known of it (S4, S24). */
 export function unreached(node: HostNode, reply: Reply): NodeFacts {
-  const again = "look at the node's load and disks; the next run tries again";
+  const again = "check the node's load and disks; the next run tries again";
   switch (reply.kind) {
     case "unreachable":
       return { ...blank(node, "", ""), trouble: reply.trouble };
     case "timedOut":
-      return { ...blank(node, "the check did not end in time", again), heard: true };
+      return { ...blank(node, "the check timed out", again), heard: true };
     case "lost":
       return {
         ...blank(node, `the connection went away during the check: ${reply.detail}`, again),

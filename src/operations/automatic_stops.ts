@@ -18,7 +18,8 @@ const INSTEAD = "and use `quorate reboot --if-needed` or `policy.reboot` instead
 
 const reboots = (job: string, setting: string): AutomaticStop => ({
   code: "automaticReboot",
-  detail: `${job} reboots this host on its own, and may reboot other members at the same time`,
+  detail:
+    `${job} reboots this host automatically, and may reboot the hosts of other members at the same time`,
   unblock: `set ${setting}, ${INSTEAD}`,
 });
 

@@ -78,7 +78,7 @@ export async function rebootHosts(desk: Desk, file: ProgressFile, request: Reboo
     }
     if (code !== 0) {
       desk.warn(
-        `the reboot stopped at ${name}; not finished: ${names}. Run the same command again to continue`,
+        `the rolling reboot stopped at ${name}; not finished: ${names}. Run the same command again to continue`,
       );
       return code;
     }
@@ -101,13 +101,13 @@ function continuation(
   if (earlier === undefined || Math.abs(request.nowMs - earlier.startedMs) >= limitMs) return undefined;
   const since = new Date(earlier.startedMs).toISOString(), left = Object.keys(earlier.pending).join(", ");
   if (earlier.request === keyOf(request)) {
-    desk.note(`continuing the reboot of ${since}; left: ${left || "none"}`);
+    desk.note(`continuing the rolling reboot that began at ${since}; left: ${left || "none"}`);
     return earlier;
   }
   if (earlier.current === undefined) return undefined;
   desk.warn(
-    `the reboot of ${since} stopped at ${earlier.current}; not finished: ${left}. Run that command again to finish it, ` +
-      "or delete reboot.json in the state directory to give it up",
+    `the reboot of ${since} stopped at ${earlier.current}; not finished: ${left}. To finish that reboot, run its original command again, ` +
+      "or delete reboot.json in the state directory to abandon the reboot",
   );
   return exitCodeOf.refused;
 }
@@ -138,7 +138,7 @@ async function begin(desk: Desk, token: string, request: RebootRequest): Promise
       `nothing was rebooted: there are Ceph OSDs on ${
         withOsds.join(", ")
       }, and Quorate only protects the monitors. ` +
-        "Reboot these hosts one at a time, by name, each after `ceph osd ok-to-stop`",
+        "Reboot these hosts one at a time, by naming one host in each command. Before each reboot, check `ceph osd ok-to-stop`",
     );
     return exitCodeOf.refused;
   }

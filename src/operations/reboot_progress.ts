@@ -37,7 +37,7 @@ export function progressFile(dir: string, name = "reboot.json"): ProgressFile {
       } catch (error) {
         if (error instanceof Deno.errors.NotFound) return undefined;
         throw new StateError(
-          `${path} cannot be read, so it is unknown which hosts were rebooted; delete it to start over`,
+          `${path} cannot be read, so it is unknown which hosts were rebooted; delete the file to start over`,
         );
       }
     },

@@ -275,7 +275,7 @@ export function samplesOf(target: Target, kind: Case, nodeName?: string): readon
   };
   const fresh: readonly Sample[] = [
     variant("with a bare host", (f) => ({ ...f, unit: { ...f.unit, load: "not-found" } })),
-    variant("with a package's default on the host", (f) => ({ ...f, data: pristine })),
+    variant("with a package's default setup on the host", (f) => ({ ...f, data: pristine })),
   ];
   const first = { about: "", ...usual };
   switch (change.case) {
@@ -322,7 +322,7 @@ export function samplesOf(target: Target, kind: Case, nodeName?: string): readon
     case "repairWiped":
       return [
         first,
-        variant("of one that was started on its empty disk", (f) => ({
+        variant("of a member that was started on an empty disk", (f) => ({
           ...f,
           data: { state: "blank", identity: typeof f.latch === "string" ? "unknown" : f.latch, place },
         })),

@@ -137,7 +137,7 @@ function inputText({ input }: Running, seen: Observation, service: Service, targ
   const text = exactText(input.of, seen, service, target);
   const lines = `${preambleFor(text, placedAt(service, target.nodes, on))}${text}`.trim().split("\n");
   return [
-    `this reads what the following prints on ${on}. The output may be a secret, so do not save it`,
+    `this step reads the output of the following command, which runs on ${on}. The output may be a secret, so do not save it`,
     ...lines.map((line) => `  ${line}`),
   ].map((line) => `# ${line}\n`).join("");
 }

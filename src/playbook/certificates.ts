@@ -23,29 +23,32 @@ export const CERTIFICATES = "certificates";
 /** The spec of `options.tls.issue`. */
 export const issueOption = {
   kind: "group",
-  doc: "The signer. With it, Quorate issues and renews the certificates on the nodes.",
+  doc:
+    "The CA or command that signs certificates. If this is set, Quorate issues and renews the certificates on the nodes.",
   oneOf: ["ca", "command"],
   options: {
     ca: {
       kind: "string",
-      doc: "A folder on the management node with ca.crt and ca.key, relative to the config.",
+      doc:
+        "A folder on the management node that contains ca.crt and ca.key. The path is relative to the config file.",
       example: "pki",
     },
     command: {
       kind: "list",
-      doc: "A command on the management node that reads a request and prints a PEM chain.",
+      doc:
+        "A command on the management node that reads a certificate signing request and prints the certificate chain as PEM.",
     },
     caFile: {
       kind: "string",
       doc:
-        "The certificate of the CA that the command uses, as a PEM file on the management node. It is required for a CA rotation.",
+        "The certificate of the CA that the command uses, as a PEM file on the management node. A CA rotation requires this option.",
       example: "root.crt",
       needs: "command",
     },
     lifetime: { kind: "duration", doc: "How long a new certificate is valid.", default: "365d" },
     renewBefore: {
       kind: "duration",
-      doc: "Renew when this much time is left. Default: a third of the certificate's lifetime.",
+      doc: "Renew a certificate this long before it expires. Default: a third of the certificate's lifetime.",
     },
     names: { kind: "list", doc: "More DNS names and addresses for server certificates." },
   },

@@ -64,15 +64,15 @@ export function runningOn(
   const own = processes.filter((p) => p.where === "host");
   if (own.length === 0 && processes.some((p) => p.where === "container")) {
     return stop(
-      `${called} runs in a container that no systemd unit creates. Its runtime may start it at any time, so ` +
+      `${called} runs in a container that was not created by a systemd unit. The container runtime may start the container at any time, so ` +
         "Quorate cannot keep it stopped (S16, S17)",
-      `run ${called} from a unit, as docs/containers.md says. Convert one member at a time, then adopt the cluster`,
+      `run ${called} from a systemd unit, as docs/containers.md says. Convert one member at a time, then adopt the cluster`,
     );
   }
   if (own.length === 0 && processes.length > 0) {
     return stop(
-      `${called} runs under a user's own systemd`,
-      "run it from a system-wide unit, then adopt it",
+      `${called} runs under a per-user systemd instance`,
+      "run the service from a system-wide unit, then adopt the cluster",
     );
   }
   const named = wishes.unit === undefined ? own : own.filter((p) => p.unit === wishes.unit);
@@ -81,7 +81,7 @@ export function runningOn(
     return own.length === 0
       ? stop(
         `no ${called} runs there`,
-        "start the service, or name a host where it runs: Quorate reads the cluster from a running member",
+        "start the service, or specify a host where it is running: Quorate reads the cluster's setup from a running member",
       )
       : stop(
         `${wishes.unit} runs no ${called}; ${own.map((p) => p.unit).join(", ")} does`,

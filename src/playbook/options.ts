@@ -306,7 +306,7 @@ const typed = <S extends OptionsSpec>(
   optionsOn && ((node) => {
     const options = optionsOn(node);
     if (areOptionsOf(spec, options)) return options;
-    throw new TypeError(`The options of ${node} were not read by the plugin's own spec`);
+    throw new TypeError(`The options of ${node} were not parsed with the plugin's own options spec`);
   });
 
 const names = new WeakMap<readonly HostNode[], ReadonlySet<string>>();

@@ -167,7 +167,8 @@ function placedSteps(
       refuse({
         rule: "playbook",
         evidence: `the step ${unplaced.id} cannot be planned, because the options differ between the nodes`,
-        unblock: "run that step on a named node in the playbook, or use the same options on all nodes",
+        unblock:
+          "change the playbook to run that step on a specific node, or use the same options on all nodes",
         reason: { kind: "wrongStep", step: unplaced.id },
       }),
     ),

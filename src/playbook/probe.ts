@@ -159,7 +159,7 @@ const words: Readonly<Record<FactName, readonly [string, string]>> = {
   up: is("up"),
   dataEmpty: ["has an empty data directory", "has no empty data directory"],
   dataBlank: ["has a member id without data", "has no member id without data"],
-  dataPristine: ["has only the package's default data", "has no default data of the package"],
+  dataPristine: ["has only the package's default data", "does not have the package's default data"],
   latched: is("latched"),
   intended: ["has the bootstrap intent", "has no bootstrap intent"],
   markedStarted: is("marked as started"),

@@ -53,7 +53,7 @@ export function snapshotSteps(
   });
 }
 
-export const waitQuorum = (title = "wait until they elect a leader") =>
+export const waitQuorum = (title = "wait until the members elect a leader") =>
   step("wait-quorum", wait(quorumHeld), { title, timeoutMs: 60_000 });
 
 /** Waits for the members of a new cluster. */
@@ -93,6 +93,6 @@ export const mustBeServed = (n: HostNode) =>
     must(
       quorumHeld,
       `the other members have no quorum without ${n.name}`,
-      "bring the others back first; the next run continues",
+      "bring the other members back first; the next run continues",
     ),
   );

@@ -29,6 +29,6 @@ export const answeringHosts = (
 /** The result if the end of a log could not be read. Exit status 1 means that there is no data. */
 export const noLogEnd = (
   asked: Asked | undefined,
-  why = "the end of its log cannot be read",
+  why = "the end of the member's transaction log cannot be read",
 ): Pick<Surveyed, "log" | "why"> =>
   asked?.code === 1 ? { log: "none" } : { log: "unknown", why: lastErrorOf(asked) ?? why };

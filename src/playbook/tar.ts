@@ -190,19 +190,21 @@ async function sparse(header: Uint8Array, source: Source) {
 type Pax = ReadonlyMap<string, string>;
 
 function decimal(digits: string | undefined): number {
-  if (!/^\d{1,15}$/.test(digits ?? "")) throw new SyntaxError("a number in its pax header is damaged");
+  if (!/^\d{1,15}$/.test(digits ?? "")) {
+    throw new SyntaxError("a number in a pax header of the archive is damaged");
+  }
   return Number(digits);
 }
 
 /** Each record is `LENGTH KEYWORD=VALUE` and a line feed. LENGTH counts all bytes of the record. */
 async function readPax(source: Source, length: number): Promise<Pax> {
-  if (length > PIECE) throw new SyntaxError("a pax header in it is too large");
+  if (length > PIECE) throw new SyntaxError("a pax header in the archive is too large");
   const bytes = await source.exactly(length);
   const pax = new Map<string, string>();
   for (let at = 0; at < length;) {
     const blank = bytes.indexOf(32, at);
     const end = at + decimal(text(bytes.subarray(at, blank)));
-    if (end <= blank || end > length) throw new SyntaxError("a pax header in it is damaged");
+    if (end <= blank || end > length) throw new SyntaxError("a pax header in the archive is damaged");
     const [keyword = "", ...value] = text(bytes.subarray(blank + 1, end - 1)).split("=");
     pax.set(keyword, value.join("="));
     at = end;
@@ -224,7 +226,7 @@ async function paxParts(
   }
   if (pax.get("GNU.sparse.major") !== "1" || pax.get("GNU.sparse.minor") !== "0") {
     throw new SyntaxError(
-      "it has a sparse file in an old pax format: unpack it, and pack it again with tar --format=gnu",
+      "the archive has a sparse file in an old pax format: unpack the archive, and pack it again with tar --format=gnu",
     );
   }
   const numbers: number[] = [];

@@ -111,7 +111,7 @@ export function withTasks<const C extends Cases<never>>(
     const { name, every, steps } = task;
     const unknown = Object.keys(task).find((key) => !Object.hasOwn(FIELDS, key));
     const wrong = unknown !== undefined
-      ? `it has the unknown field ${unknown}; a task has ${Object.keys(FIELDS).join(", ")}`
+      ? `it has the unknown field ${unknown}; the fields of a task are ${Object.keys(FIELDS).join(", ")}`
       : typeof name !== "string" || !/^[a-z][a-z0-9-]*$/.test(name)
       ? "its name must consist of lower-case letters, digits and hyphens"
       : tasks.findIndex((one) => one.name === name) !== at

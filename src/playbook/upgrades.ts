@@ -136,7 +136,7 @@ function upgradeOf(
   if (down && !(half && mayGoBack)) {
     return refuse(
       "downgrade",
-      `${memberText(member)} ${has}, and the config asks for the older ${text}`,
+      `${memberText(member)} ${has}, but the config asks for the older version ${text}`,
       `set \`version:\` to "${version[0]}.${version[1]}" or remove it` +
         (half
           ? "; to give this upgrade up, allow that with `downgrade: true` under policy.upgrade"
@@ -153,9 +153,9 @@ function upgradeOf(
     const known = (near.length > 0 ? near : paths).map((path) => `from ${path.join(" to ")}`).join(", ");
     return refuse(
       "path",
-      `Quorate cannot upgrade ${called} from ${from} to ${text}, only ${known} and to later patches`,
+      `Quorate cannot upgrade ${called} from ${from} to ${text}, only ${known} and to later patch releases`,
       first === undefined
-        ? "upgrade it by hand, or set `version:` to another version"
+        ? "upgrade the service by hand, or set `version:` to another version"
         : `set \`version:\` to "${first}" first`,
     );
   }
@@ -168,15 +168,15 @@ function upgradeOf(
   if (to === undefined) {
     return refuse(
       "noProgram",
-      `${node.name} needs ${called} ${text}, and the config does not say how to install that version`,
-      "name its packages in options.archives, or a command in options.installCommands",
+      `${node.name} needs ${called} ${text}, but the config does not say how to install that version`,
+      "list the packages of that version in options.archives, or set an install command in options.installCommands",
     );
   }
   const next = versionText(to);
   if (sourceOf(sources, from) === undefined) {
     return refuse(
       "noFormer",
-      `${node.name} ${has}, and the config does not say how to reinstall that version if ${next} does not start`,
+      `${node.name} ${has}, but the config does not say how to reinstall that version in case ${next} does not start`,
       `add ${from} beside ${next} in options.archives or options.installCommands`,
       from,
     );

@@ -9,7 +9,7 @@ import type { Acting, Asking, Safe } from "./step.ts";
 import type { Where } from "./where.ts";
 
 const NO_GUARD =
-  "it has no guard: a step that changes something must be safe to run twice. Declare that with unless, onlyIf or idempotent: true";
+  "it has no guard: a step that changes something must be safe to run twice. Add one of these fields: unless, onlyIf or idempotent: true";
 const WHERE = "node(n), anyVoter(), onLeader or management";
 const EFFECTS = "nothing, starts(n, …), restarts(n), configures(n, …), removes(m), …";
 
@@ -21,7 +21,9 @@ export function lacks(options: { readonly [K in keyof Safe]?: unknown }): string
   }
   const guards = [options.unless, options.onlyIf, options.idempotent].filter((one) => one !== undefined);
   if (guards.length === 0) return NO_GUARD;
-  return guards.length > 1 ? "it has more than one of unless, onlyIf and idempotent" : undefined;
+  return guards.length > 1
+    ? "it has more than one guard: use only one of the fields unless, onlyIf and idempotent"
+    : undefined;
 }
 
 const actions: Readonly<Record<(Acting | Asking)["do"], readonly string[]>> = {
@@ -68,9 +70,9 @@ const written = (value: unknown): string =>
 /** What is wrong with a step, whatever made it; undefined if nothing is. */
 export function flawOf(step: unknown): string | undefined {
   const fields = fieldsOf(step);
-  if (fields === undefined) return `it is ${written(step)}: a step is made by step(…)`;
+  if (fields === undefined) return `it is ${written(step)}, not a step: create steps with step(…)`;
   const { id, action, on, effect, timeoutMs } = fields;
-  if (typeof id !== "string" || !/^[^\s:]+(:[^\n]+)?$/.test(id)) return "its id must be a word";
+  if (typeof id !== "string" || !/^[^\s:]+(:[^\n]+)?$/.test(id)) return "its id must be a single word";
   const act = fieldsOf(action);
   const needed = Object.entries(actions).find(([word]) => word === act?.do)?.[1];
   if (act === undefined || needed === undefined) {
@@ -146,5 +148,5 @@ function wrongArg(arg: unknown): string | undefined {
   if (fields !== undefined && "late" in fields) return undefined;
   if (fields !== undefined && Array.isArray(fields.sh)) return wrongArg(fields.args);
   if (fields !== undefined && Array.isArray(fields.plain)) return wrongArg(fields.with);
-  return `its command contains ${written(arg)}, which is neither text nor a number`;
+  return `its command contains ${written(arg)}, which is neither a string nor a number`;
 }

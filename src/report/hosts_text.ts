@@ -79,7 +79,7 @@ function nextLines(rest: readonly HostStatus[], isAll: boolean): readonly Line[]
   const hides = rest.some((one) => placeOf(one) < ANSWERED);
   return [
     ...(isSilent ? [["No host answers: first check the network of this machine."]] : []),
-    ["Go from top to bottom, then run `quorate hosts` again."],
+    ["Fix the problems from top to bottom, then run `quorate hosts` again."],
     ...(hides ? [["Missing programs can only be reported once the login works."]] : []),
   ];
 }

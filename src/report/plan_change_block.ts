@@ -56,7 +56,7 @@ function whyOf(change: Change): string {
         ? `${memberText(change.member)} is down; ${change.node.name} takes its place`
         : `the config asks for ${change.node.name} instead of ${memberText(change.member)}`;
     case "retire":
-      if (change.impostor) return `${change.node.name} has lost its data, and started a cluster of its own`;
+      if (change.impostor) return `${change.node.name} has lost its data, and started a separate cluster`;
       return `${change.node.name} is not a member, but still has data or an enabled unit`;
     case "repairCrashed":
       return `the service on ${change.node.name} is not running; its data is present`;
@@ -105,7 +105,7 @@ function clientsOf({ before, during, interrupted, leaderChanges }: Impact, after
   if (before.margin < 0) {
     return after.margin < 0 ? "get no service yet" : "are served once the members have started";
   }
-  if (during < 0) return "get no service for a while";
+  if (during < 0) return "are not served for a while";
   const effects = [
     ...(leaderChanges ? ["writes pause while the leader changes"] : []),
     ...(interrupted.length === 0 ? [] : [`requests to ${interrupted.join(", ")} fail or stall`]),

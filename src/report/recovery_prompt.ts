@@ -31,8 +31,8 @@ export function statement(begins: Begins, snapshot?: SnapshotSight): readonly Li
       : hang("  fenced       ", `${names(begins.others)}: they join the new cluster with empty disks`)),
     ...(begins.gone.length === 0 ? [] : hang(
       "  gone         ",
-      `${begins.gone.join(", ")}, as you specified. Keep these hosts off. If enough of them ` +
-        "return, they serve the old cluster until the next apply fences them",
+      `${begins.gone.join(", ")}, as you specified. Keep these hosts powered off. If enough of them ` +
+        "come back, they run the old cluster until the next apply fences them",
       "yellow",
     )),
   ];
@@ -96,5 +96,5 @@ function older({ later, node }: FromDisk, clusterId: string | undefined): string
   if (later === undefined) return "";
   return later.is === "certain"
     ? `ALL WRITES since cluster ${clusterId} was replaced in an earlier recovery; and `
-    : `ALL WRITES since ${node.name} was stopped, if ${later.on} started a new cluster then: ${later.on} cannot tell. And `;
+    : `ALL WRITES since ${node.name} was stopped, if ${later.on} started a new cluster at that time: ${later.on} cannot tell. And `;
 }

@@ -148,7 +148,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       case "yielded":
         now.told = true;
         return loud([
-          `${e.service}: another run is changing it (${e.holder}); to watch it: quorate journal --follow`,
+          `${e.service}: another run is changing this service (${e.holder}); to watch that run: quorate journal --follow`,
         ]);
       case "runEnded": {
         const line = lastLine(e, now.course, now.told);

@@ -149,7 +149,7 @@ function backupFacts(backups: BackupStatus | undefined, nowMs: number): StatusPa
     ? "not verified"
     : verifiedMs === newestMs
     ? "verified"
-    : `the newest verified one is ${age(verifiedMs)}`;
+    : `the newest verified backup is ${age(verifiedMs)}`;
   return [
     ["backup", newestMs === undefined ? age(newestMs) : `${age(newestMs)}, ${verified}`],
     ...copies.map(({ url, takenMs }) => ["copy", `${age(takenMs)}, ${url}`] as const),

@@ -37,16 +37,16 @@ export function noticesOf(
 ): readonly NodeNotice[] {
   const keep = backup === false ? ASIDE_MANY : backup.keep;
   const until = backup === false
-    ? "policy.backup is false, so apply deletes none of it"
+    ? "policy.backup is false, so apply deletes none of this data"
     : paused
-    ? "the service is paused, so apply deletes none of it"
-    : "apply deletes the oldest when all members are healthy";
+    ? "the service is paused, so apply deletes none of this data"
+    : "apply deletes the oldest data when all members are healthy";
   const versions = [...new Set(seen.members.flatMap((m) => m.version ?? []))].sort();
   return [
     ...Object.values(seen.nodes).flatMap(ofNode).filter((n) => verbose || n.minor !== true),
     ...Object.values(seen.nodes).flatMap(({ node, aside }): readonly NodeNotice[] => {
       if (surplus(aside, keep).length === 0) return [];
-      const text = `the data of ${aside.length} former members is kept here, the oldest since ${
+      const text = `the data of ${aside.length} former members is kept on this node, the oldest since ${
         aside[0]?.at
       }; ${until}`;
       return [{ code: "aside", text, node }];
@@ -102,7 +102,8 @@ function ofNode(facts: NodeFacts): readonly NodeNotice[] {
     ),
     ...more(
       "reach",
-      facts.notRoot === true && "the login has no root rights: log in as root, or set `ssh.become: sudo`",
+      facts.notRoot === true &&
+        "the SSH user has no root privileges: log in as root, or set `ssh.become: sudo`",
     ),
     ...more("alarm", view !== undefined && view.alarms.length > 0 && `alarm: ${view.alarms.join(", ")}`),
     ...more("unit", facts.lastError !== undefined && `the service has failed: ${facts.lastError}`),

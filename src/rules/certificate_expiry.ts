@@ -61,5 +61,5 @@ const advice = (of: "ca" | "member", managed: boolean, service: string): string 
   !managed
     ? `${of === "ca" ? "Replace the CA" : "Renew them"}, or set options.tls.issue so that Quorate can do it`
     : of === "ca"
-    ? `Name a new CA in options.tls.issue, and run \`quorate certs rotate ${service} trust\`; after the expiry, \`quorate apply\``
+    ? `Set a new CA in options.tls.issue, and run \`quorate certs rotate ${service} trust\`. If the old CA has already expired, set the new CA and run \`quorate apply\``
     : "`quorate apply` renews them";

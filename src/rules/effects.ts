@@ -101,7 +101,8 @@ export function forbidsEffect(seen: Observation, effect: Effect): Refusal | unde
 export const unknown = (what: never): Refusal => ({
   rule: "playbook",
   evidence: `no safety rule covers ${JSON.stringify(what)}`,
-  unblock: "use a case and an effect that this version of Quorate has; `quorate check` finds the place",
+  unblock:
+    "use a case and an effect that this version of Quorate supports; `quorate check` shows where the error is",
   reason: { kind: "wrongStep", step: "unknown" },
 });
 

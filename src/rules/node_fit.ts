@@ -20,7 +20,7 @@ export function unfit(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refu
   if (f.notRoot) {
     return {
       rule: "node",
-      evidence: `the login on ${n.name} is not root`,
+      evidence: `the SSH user on ${n.name} is not root`,
       unblock: `log in as root on ${n.name}, or set \`ssh.become: sudo\``,
       reason: { kind: "notRoot", node: n.name },
       remedies: [{ do: "set", key: "ssh.become", value: "sudo" }],
@@ -38,7 +38,7 @@ export function unfit(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refu
     return {
       rule: "node",
       evidence: `the disk with the ${f.disk.holds ?? "data"} directory of ${n.name} is read-only`,
-      unblock: `run \`dmesg\` on ${n.name} for the cause, and mount the disk writable again`,
+      unblock: `run \`dmesg\` on ${n.name} for the cause, and remount the disk read-write`,
       reason: { kind: "diskReadOnly", node: n.name },
     };
   }
@@ -78,7 +78,7 @@ export function heldByPerson(
   if (masked) {
     return {
       rule: "masked",
-      evidence: `the unit on ${n.name} is masked: an operator did that`,
+      evidence: `the unit on ${n.name} was masked by an operator`,
       unblock: `if it may run again: \`systemctl unmask\` it on ${n.name}`,
       reason: { kind: "heldByPerson", node: n.name, unit: "masked" },
       remedies: [{ do: "unit", node: n.name, verb: "unmask" }],
@@ -100,7 +100,7 @@ export function heldByPerson(
     }
     return {
       rule: "masked",
-      evidence: `the unit on ${n.name} is stopped and disabled: an operator did that${
+      evidence: `the unit on ${n.name} is stopped and disabled: an operator disabled it${
         f.latch === "none" ? ", or the host was reinstalled" : ""
       }`,
       unblock: `if it may run again: \`systemctl enable\` it on ${n.name}, and Quorate starts it`,

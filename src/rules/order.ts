@@ -69,7 +69,7 @@ export function misplaced(steps: readonly Step[], backup: boolean): Misplaced | 
         "S12",
         step,
         `${triedBy(e)} checks whether it can start only after members were changed`,
-        "move this step before those that register or remove a member",
+        "move this step before the steps that register or remove a member",
       );
     }
     if ((e.does === "setsAside" || e.does === "succeeds") && !earlier("fences", e.node)) {
@@ -80,7 +80,7 @@ export function misplaced(steps: readonly Step[], backup: boolean): Misplaced | 
         "S18",
         step,
         "no earlier step fetches a snapshot",
-        "move the snapshot first, or set policy.backup: false",
+        "move the snapshot steps before this step, or set policy.backup: false",
       );
     }
     seen.push({ effect: e, part, lane });

@@ -16,7 +16,7 @@ const named = (key: string): string => key.replace(":", key.startsWith("task:") 
  */
 const whenAgain = (key: string): string =>
   key.startsWith("repairCrashed:")
-    ? "fix the reported errors, and start the service there by hand"
+    ? "fix the reported errors, and start the service on that node by hand"
     : /^(up|down)grade:/.test(key)
     ? "Quorate tries again once `version:` names another version, or after one `quorate apply` without `version:`"
     : `Quorate tries again ${

@@ -42,7 +42,7 @@ export function absentMeansProvenAbsent(
   if (traces.length > 0 || memory.clusterId === undefined || ours) return traces;
   return [s1(
     { kind: "vanished", cluster: memory.clusterId },
-    `${target.service} existed before (cluster ${memory.clusterId}), and now no host has any trace of it`,
+    `${target.service} existed before (cluster ${memory.clusterId}), but now no host has any trace of it`,
     "find out where the data went; if the cluster was destroyed on purpose, delete this service's stored state from the " +
       "state directory",
   )];
@@ -74,15 +74,15 @@ function trace(
   if (typeof f.latch !== "string") {
     return [s1(
       { kind: "latched", node: n.name, member: f.latch.memberId, cluster: f.latch.clusterId },
-      `${n.name} was member ${f.latch.memberId} of cluster ${f.latch.clusterId} (its latch says so)`,
-      "start the old members again; or, if that cluster was destroyed on purpose, " +
+      `${n.name} was member ${f.latch.memberId} of cluster ${f.latch.clusterId} (according to its latch)`,
+      "start the old members again; or, if that cluster was destroyed on purpose, run " +
         `\`quorate forget ${service} --cluster-id ${f.latch.clusterId}\``,
     )];
   }
   if (f.latch === "unknown" || f.intent === "unknown" || f.started === "unknown") {
     return [s1(
       { kind: "unreadable", node: n.name, what: "marks" },
-      `the files of Quorate on ${n.name} cannot be read`,
+      `Quorate's files on ${n.name} cannot be read`,
       `look at /var/lib/quorate on ${n.name}`,
     )];
   }
@@ -118,7 +118,7 @@ function trace(
       s1(
         { kind: "holdsData", node: n.name, member, cluster },
         `${n.name} holds data${whose}`,
-        "start it with the other members; or, if nobody needs the data, move it away",
+        "start this member together with the other members; or, if nobody needs the data, move it away",
       ),
     ];
   }
@@ -143,9 +143,9 @@ export function serviceOfAnother(target: Target, seen: Observation): readonly Re
     `a service already answers on ${
       names || "a host"
     } (cluster ${seen.clusterId}). Quorate has never managed it as ` +
-      `${target.service}, and most configured members do not belong to it`,
-    `if it is ${target.service}, list exactly its members under members: (${names}), and apply before you change them. ` +
-      "Otherwise stop it and move its data away",
+      `${target.service}, and most configured members do not belong to that cluster`,
+    `if it is ${target.service}, list exactly its members under members: (${names}), and run quorate apply before you change that list. ` +
+      "Otherwise stop that cluster and move its data away",
     ...(nodes.length === 0 ? [] : [{ do: "set", key: "members", value: nodes } as const]),
   )];
 }
@@ -162,8 +162,8 @@ export function newBesideLatched(seen: Observation, node: string): Refusal | und
   if (typeof latch === "string") return undefined;
   return s1(
     { kind: "latched", node: other, member: latch.memberId, cluster: latch.clusterId },
-    `${node} would start as new, although cluster ${latch.clusterId} exists (the latch on ${other} says so)`,
-    "let the playbook start it as `existing`, so that it joins the cluster or uses its own data",
+    `${node} would start as a member of a new cluster, although cluster ${latch.clusterId} exists (the latch on ${other} says so)`,
+    "change the playbook to start the member as `existing`, so that the member joins the cluster or uses its own data",
   );
 }
 
@@ -193,7 +193,7 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
     return refuse(s1(
       { kind: "twoBootstraps", tokens },
       `two unfinished bootstraps were found (tokens ${tokens.join(", ")})`,
-      "two managers each began a bootstrap. Choose one of them to continue. On the nodes that it does not use, delete /var/lib/quorate/SERVICE",
+      "two management nodes each began a bootstrap. Choose which bootstrap to continue. On the nodes that are not part of that bootstrap, delete /var/lib/quorate/SERVICE",
     ));
   }
   // What those who started were told is what they run as; an earlier attempt that came to nothing may have lent its token.
@@ -211,10 +211,10 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
     { kind: "bootstrapLostData", nodes: wiped },
     `an unfinished bootstrap started ${
       wiped.join(", ")
-    }, and the data has since been lost: a new start could lose ` +
+    }, and the data has since been lost. Starting again could lose ` +
       "acknowledged writes",
-    `if nothing was written yet, stop the service, delete its data and /var/lib/quorate/${target.service} on all ` +
-      "nodes, and run again",
+    `if nothing was written yet, stop the service, and delete its data and /var/lib/quorate/${target.service} on all ` +
+      "nodes. Then run the command again",
   ));
 }
 
@@ -226,7 +226,7 @@ export function unlikeIntent(target: Target, intent: Intent | undefined): Refusa
   return s1(
     { kind: "otherBootstrap", begun: began, wanted: wants },
     `a bootstrap with ${begun} has started, and the config now lists ${wanted}`,
-    `set members: back to [${begun}], let the bootstrap finish, and then change them`,
+    `set members: back to [${begun}], let the bootstrap finish, and then change the members`,
     { do: "set", key: "members", value: began },
   );
 }

@@ -83,7 +83,7 @@ function against(f: NodeFacts, clusterId: string): readonly Refusal[] {
       `${
         running === clusterId ? `cluster ${clusterId} runs` : "the service, or a similar process, is running"
       } on ${f.node}`,
-      `if cluster ${clusterId} is no longer needed, stop it there first`,
+      `if cluster ${clusterId} is no longer needed, first stop the service on that host`,
     )];
   }
   const { state, identity, why } = f.data;

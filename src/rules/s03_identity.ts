@@ -56,8 +56,8 @@ export const twoNodesOneMember = (m: RecordedMember, nodes: readonly string[]): 
     nodes.join(", ")
   }`,
   unblock:
-    "if both nodes are the same machine, remove one of them from `nodes:`. Otherwise, find out which one is a " +
-    "copy. Stop the copy, and move its data and its latch in /var/lib/quorate away",
+    "if both nodes are the same machine, remove one of them from `nodes:`. Otherwise, find out which node is a " +
+    "copy. On that node, stop the service, and move away the data and the latch (in /var/lib/quorate)",
   reason: { kind: "memberTwice", member: m.id, nodes },
 });
 
@@ -90,7 +90,7 @@ const differ = (node: string, a: string, x: Identity, b: string, y: Identity): R
     `${node} has two identities: ${a} is member ${x.memberId} of cluster ${x.clusterId}, ${b} is member ` +
     `${y.memberId} of cluster ${y.clusterId}`,
   unblock:
-    `find out which one is right; then move the wrong data, or the latch in /var/lib/quorate, away on ${node}`,
+    `find out which identity is right. Then move away the wrong data or the wrong latch (in /var/lib/quorate) on ${node}`,
   reason: {
     kind: "contradicts",
     node,
@@ -123,9 +123,9 @@ export function foreignData(
   return [{
     rule: "S3",
     evidence:
-      `${other.node} holds data or a latch of cluster ${other.clusterId}, and this service is cluster ${own}`,
+      `${other.node} holds data or a latch of cluster ${other.clusterId}, but this service is cluster ${own}`,
     unblock:
-      `if ${other.node} belongs to another service, remove the node from this service. If that cluster is gone for ` +
+      `if ${other.node} belongs to another service, remove the node from this service. If the other cluster is gone for ` +
       `good, stop the service on ${other.node}, and move its data and its latch in /var/lib/quorate away`,
     reason: { kind: "foreignData", node: other.node, cluster: other.clusterId, own },
   }];

@@ -28,9 +28,9 @@ export function namesake(target: Target, seen: Observation): readonly Refusal[] 
     evidence: `another service called ${target.service} exists on ${
       found.map((f) => f.name).join(", ")
     }: its data is in ` +
-      `${first.latch.dataPath}, and this one uses ${first.dataPath}`,
+      `${first.latch.dataPath}, but the service in this config uses ${first.dataPath}`,
     unblock:
-      `if these are two services, rename this one under \`services:\`; if they are the same service, correct its ` +
+      `if these are two services, rename the service in this config under \`services:\`; if they are the same service, correct its ` +
       "dataDir under `options:`",
     reason: { kind: "foreignData", node: first.name, cluster: first.latch.clusterId },
   }];

@@ -17,7 +17,7 @@ export function oneLearner(seen: Observation, node: string): Refusal | undefined
   return {
     rule: "S8",
     evidence: `${node} has to wait: ${memberText(waiting)} has joined and is not a voter yet`,
-    unblock: "nothing to do: a later run promotes it or removes it",
+    unblock: "nothing to do: a later run promotes or removes the joining member",
     reason: { kind: "joinUnderWay", member: waiting.id, node },
     actionable: false,
   };

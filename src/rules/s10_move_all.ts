@@ -14,7 +14,7 @@ export function keepsNobody(target: Target, seen: Observation): Refusal | undefi
   if (recorded.some((m) => target.desired.some((n) => n.name === m.node))) return undefined;
   return {
     rule: "S10",
-    evidence: `the config keeps none of the recorded members (${recorded.map(memberText).join(", ")})`,
+    evidence: `the config keeps none of the current members (${recorded.map(memberText).join(", ")})`,
     unblock: "check that this is the right config; to replace every member, set policy.moveAll: true",
     reason: { kind: "keepsNobody", members: recorded.map((m) => m.id) },
     remedies: [{ do: "set", key: "policy.moveAll", value: true }],

@@ -33,7 +33,7 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
       data?.unreadable
         ? `make the files readable; or, if nobody needs them, move them out of ${data.place?.dataPath} on ${node}`
         : facts?.reached
-        ? `mount the data disk of ${node}, or correct the data directory in the options`
+        ? `mount the data disk of ${node}, or correct the data directory in the service's options`
         : `make ${node} reachable`,
     );
   }
@@ -42,7 +42,7 @@ export function notACurrentMember(seen: Observation, node: string): Refusal | un
     return refuse(
       { kind: "runs", node },
       `the service still runs on ${node}`,
-      "nothing to do: the next run stops it first",
+      "nothing to do: the next run stops the service first",
     );
   }
   if (typeof data.identity === "string") {
@@ -121,7 +121,7 @@ function othersServe(seen: Observation, node: string, member: string): Refusal |
   return {
     rule: "S15",
     evidence:
-      `the other members do not hold the quorum without ${node}, so its data may have writes that they lack`,
+      `the other members do not hold the quorum without ${node}, so that node may have writes that the other members lack`,
     unblock: missing.length > 0
       ? `first repair ${missing.join(", ")}`
       : seen.state === "held"

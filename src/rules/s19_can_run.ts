@@ -24,7 +24,7 @@ export function cannotRun(seen: Observation, n: Pick<HostNode, "name">): string 
     return `${n.name} holds data of cluster ${clusterId}, which was replaced in an earlier recovery`;
   }
   if (typeof f.latch !== "string" && !isLatchedAs(memberId)) {
-    return `the data on ${n.name} is from member ${memberId}, and its latch names ${f.latch.memberId}`;
+    return `the data on ${n.name} is from member ${memberId}, but the node's latch names member ${f.latch.memberId}`;
   }
   if (f.process === "yes") return undefined;
   return mayBeGivenUp(seen, f) ?? (f.process === "no" ? heldByPerson(n, f, "stopped")?.evidence : undefined);

@@ -18,12 +18,15 @@ export function wayOut({ service }: Pick<Target, "service">, seen: Observation, 
   const { missing, needed, voters } = reason;
   const again = `\`quorate recover ${service} --dry-run\``;
   const mute = [...votersOf(seen)].filter((node) => !missing.includes(node) && isMute(seen.nodes[node]));
-  const look = `see why the service on ${
+  const look = `find out why the service on ${
     mute.join(", ")
   } does not answer (its log, its disk), and restart it`;
   // Enough can run: they elect a leader, or find none, and the refusal says what to look at.
   if (mute.length === 0 && voters - missing.length >= needed && !isAnyMoved(seen)) {
-    return { ...refusal, unblock: `${refusal.unblock}. If they cannot form a quorum again, see ${again}` };
+    return {
+      ...refusal,
+      unblock: `${refusal.unblock}. If the members cannot form a quorum again, see ${again}`,
+    };
   }
   if (isAnyMoved(seen)) {
     return {

@@ -115,7 +115,7 @@ function noData({ service }: Target, replaced: readonly Survivor[]): Refusal {
       { kind: "noData" },
       `no readable disk holds the newest data of the service; ${best.node.name} holds data of cluster ` +
         `${best.clusterId}, which was replaced in an earlier recovery`,
-      `bring a host back with the newest data; or ${snapshot}; or go back to the data from before that ` +
+      `bring back a host that has the newest data; or ${snapshot}; or go back to the data from before that ` +
         `recovery: add --from ${best.node.name}`,
     );
   const older = best === undefined ? [] : [{ do: "again", args: ["--from", best.node.name] } as const];

@@ -34,7 +34,7 @@ export function givenUp(seen: Observation, { clusterId, former = [] }: Memory): 
       `cluster ${first.id} is back${on === "" ? "" : ` on ${on}`}; cluster ${clusterId} has replaced it, ` +
       "and no host of the new one can be seen",
     unblock: `bring the hosts of cluster ${clusterId} back, and stop the old cluster. ` +
-      `It lacks all writes since the recovery. If those hosts are gone for good, stop the old cluster and see \`quorate recover ${seen.service} --dry-run\``,
+      `The old cluster lacks all writes since the recovery. If the hosts of the new cluster are gone for good, stop the old cluster and see \`quorate recover ${seen.service} --dry-run\``,
     reason: { kind: "givenUpIsBack", cluster: first.id, own: clusterId, nodes },
     // `recover` refuses while the old cluster serves.
     ...(seen.state === "held" ? {} : { remedies: [quorate("recover", seen.service, "--dry-run")] }),

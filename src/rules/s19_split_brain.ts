@@ -41,8 +41,8 @@ export function nobodyElse(seen: Observation, node: string): Refusal | undefined
   );
   return free === undefined ? undefined : s19(
     { kind: "notFenced", node: free.node },
-    `${free.node} is not fenced, and could serve beside ${node}`,
-    "run the command again: it checks the hosts again first",
+    `${free.node} is not fenced, and could serve clients at the same time as ${node}`,
+    "run the command again: it starts with a new check of the hosts",
   );
 }
 
@@ -61,10 +61,10 @@ export function servesNow(seen: Observation, replaced: readonly string[] = []): 
     given
       ? "a recovery was interrupted before its new cluster started. To finish the recovery, " +
         `stop the old cluster on ${on} and run this command again. That loses all writes since the recovery began. To keep the old ` +
-        "cluster, delete the latch of the new cluster, then apply to bring all members back"
+        "cluster, delete the latch of the new cluster, then run quorate apply to bring all members back"
       : id !== undefined && replaced.includes(id)
       ? "this cluster was replaced in an earlier recovery. Bring the hosts of the new cluster " +
-        `back. If they are gone for good, stop the service on ${on}, and run this again`
+        `back. If those hosts are gone for good, stop the service on ${on}, and run this command again`
       : "the cluster works, so there is nothing to recover. To go back to a snapshot anyway, first stop the service on " +
         "all hosts",
   );
@@ -87,7 +87,7 @@ export function unaccounted(
     s19(
       { kind: "noSuchHost", node: name },
       `${name} is not under \`nodes:\`, and was not a voter of the lost cluster`,
-      "check the name: --gone takes a node of the config, or a voter of the lost cluster",
+      "check the name: --gone takes a node from the config, or a voter of the lost cluster",
     )
   );
   const strangers = voters.filter((name) => !known.has(name) && !gone.includes(name)).map((name) =>
@@ -174,7 +174,7 @@ function accounted(
   const why = f.data.why ?? surveyed[n.name]?.why ?? "its owner is unknown";
   const unread = s19(
     { kind: "unreadable", node: n.name, what: "data" },
-    `the data on ${n.name} cannot be read, and may be newer than that on other hosts: ${why}`,
+    `the data on ${n.name} cannot be read, and may be newer than the data on other hosts: ${why}`,
     `make it readable; or, if it is lost for good, ${
       runs(f) ? "stop the service there and " : ""
     }add --gone ${n.name}`,

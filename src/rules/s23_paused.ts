@@ -14,7 +14,7 @@ export const paused = (target: Target): Refusal | undefined =>
     (target.policy.paused
       ? {
         rule: "S23",
-        evidence: `${target.service} differs from the config, and is paused (policy.paused: true)`,
+        evidence: `${target.service} differs from the config, but is paused (policy.paused: true)`,
         unblock: "to allow changes again, set paused: false",
         reason: { kind: "paused" },
         remedies: [{ do: "set", key: "policy.paused", value: false }],
@@ -25,8 +25,10 @@ export const paused = (target: Target): Refusal | undefined =>
 export const readOnly = ({ service, policy }: Target): Refusal | undefined =>
   policy.readOnly === undefined ? undefined : {
     rule: "S23",
-    evidence: `Quorate does not change ${service}, because it is read-only: ${policy.readOnly}`,
-    unblock: "make the change by hand. To allow changes, fix that cause, and then remove policy.readOnly",
+    evidence:
+      `Quorate does not change ${service}, because the service is set to read-only: ${policy.readOnly}`,
+    unblock:
+      "make the change by hand. To let Quorate make changes, fix the cause that policy.readOnly gives, and then remove that setting",
     reason: { kind: "readOnly" },
   };
 
@@ -40,11 +42,11 @@ export function pausedBefore(
     rule: "S23",
     evidence: `${node.name} is the last member that runs ${from}. ` +
       (noWayBack
-        ? `After its upgrade to ${to} no member can join with ${from} (policy.upgrade.pause)`
-        : `Its upgrade to ${to} is the point of no return: after it, Quorate cannot put ${from} back ` +
+        ? `Once it is upgraded to ${to} no new member can join with version ${from} (policy.upgrade.pause)`
+        : `Its upgrade to ${to} is the point of no return: afterwards, Quorate cannot put version ${from} back ` +
           "(policy.upgrade.pause)"),
     unblock:
-      `if ${to} works well on the others, ${
+      `if ${to} works well on the other members, ${
         further(to, version)
       }remove \`pause:\` from policy.upgrade; the next run upgrades ${node.name}` +
       (noWayBack

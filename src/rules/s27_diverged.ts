@@ -35,7 +35,7 @@ export function diverged(seen: Observation): Refusal | undefined {
   if (minority.length === 0) {
     return {
       rule: "S27",
-      evidence: `the members hold different data, and no group is a majority (${facts})`,
+      evidence: `the members hold different data, and no majority has the same data (${facts})`,
       unblock: "if a member is down, bring it back, so that there is " +
         "a majority. Otherwise find out which member has the right data. Then run `systemctl disable --now` for the service on all members, and run " +
         `\`quorate recover ${service} --from NODE\``,
@@ -51,8 +51,8 @@ export function diverged(seen: Observation): Refusal | undefined {
     rule: "S27",
     evidence: `the data of ${named(minority)} has diverged from the majority (${facts})`,
     unblock: commands.length === 0
-      ? "add its host under `nodes:`, so that Quorate can remove the member"
-      : `replace its data with the majority's: ${commands.join(", then ")}`,
+      ? "add the member's host under `nodes:`, so that Quorate can remove the member"
+      : `replace the diverged data with a copy from the majority: ${commands.join(", then ")}`,
     reason,
     ...(remedies.length === 0 ? {} : { remedies }),
   };

@@ -35,7 +35,7 @@ export function stopsForGood(
     rule: "S29",
     evidence: `removing ${node} would stop ${
       units.join(", ")
-    } there for good, because of a systemd dependency on the service`,
+    } on that node permanently, because of a systemd dependency on the service`,
     unblock:
       `replace Requires=, BindsTo= or PartOf= in ${
         units.join(", ")

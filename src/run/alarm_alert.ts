@@ -11,7 +11,8 @@ interface Notifier {
   ended(service: string): Promise<void>;
 }
 
-const UNBLOCK = "nothing to do yet: Quorate is repairing this, and sends another alert with the result";
+const UNBLOCK =
+  "nothing to do yet: Quorate is repairing this problem, and will send another alert with the result";
 
 /** Stands before the notifier, for one run of one service. */
 export function withAlarmAlert(notifier: Notifier): Notifier {

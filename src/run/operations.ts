@@ -26,7 +26,9 @@ export function deskOf(manager: Manager, stop: AbortSignal, note: Desk["note"], 
         why: () => "another run has the service; run the command again",
       };
       const { outcome } = await inTurn(run, patience, emit, stop, (emit) => applyService(run, emit, stop));
-      if (outcome === "yielded") warn(`${service}: another run has the service; run the command again`);
+      if (outcome === "yielded") {
+        warn(`${service}: another Quorate run is working on this service; try the command again`);
+      }
       return exitCodeOf[outcome === "yielded" ? "unfinished" : outcome];
     }, { stop, only: new Set([service]) });
   return { runs: () => manager.composed.runs(), perform, note, warn, stop };

@@ -93,18 +93,18 @@ export function flawOf(schedule: Schedule, kind: Kind): string | undefined {
   if (odd !== undefined) {
     return `${
       JSON.stringify(odd)
-    } has a quotation mark, a backslash or a control character, which cannot be written into a unit or a ` +
+    } contains a quotation mark, a backslash or a control character. Such a path cannot be written into a unit or a ` +
       "crontab: give it another path";
   }
   if (kind !== "cron" && program[0]?.includes("'")) {
     return `systemd does not start ${
       program[0]
-    }, because its path has an apostrophe: move it, for example to /usr/local/bin`;
+    }, because the path contains an apostrophe: move the executable, for example to /usr/local/bin`;
   }
   // A unit with PrivateTmp= has a /tmp of its own: what is written there goes with each run, and nobody else sees it.
   const hidden = named.find((one) => /^\/(?:var\/)?tmp(?:\/|$)/.test(one));
   return kind !== "cron" && hidden !== undefined
-    ? `${hidden} is in a temporary folder, which a timer must not depend on: move it, for ` +
+    ? `${hidden} is in a temporary folder. A timer must not depend on such a path: move it, for ` +
       "example to /etc/quorate or /usr/local/bin"
     : undefined;
 }

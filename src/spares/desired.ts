@@ -137,7 +137,7 @@ function explained(r: Refusal, outlooks: readonly Outlook[]): Refusal {
   if (outlook === undefined) return r;
   return outlook.spare === undefined
     ? { ...r, evidence: `${r.evidence}; ${outlook.text}` }
-    : { ...r, unblock: `nothing to do: ${outlook.text}, unless it recovers`, actionable: false };
+    : { ...r, unblock: `nothing to do: ${outlook.text}, unless the node recovers first`, actionable: false };
 }
 
 const recent = ({ replaced = [] }: Memory, wallMs: number): readonly number[] =>

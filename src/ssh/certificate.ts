@@ -25,7 +25,7 @@ export function readCertificate(blob: Uint8Array): Certificate | undefined {
   const field = (): Buffer => {
     const from = at + 4;
     at = from + bytes.readUInt32BE(at);
-    if (at > bytes.length) throw new RangeError("Cannot read a certificate: it is cut short");
+    if (at > bytes.length) throw new RangeError("Cannot read a certificate: it is truncated");
     return bytes.subarray(from, at);
   };
   try {

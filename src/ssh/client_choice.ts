@@ -64,7 +64,7 @@ export class Chooser {
     const { canonicalizehostname, knownhostscommand, verifyhostkeydns } = endpoint.options;
     const authority = this.#hosts.authority(endpoint);
     const why = authority !== undefined
-      ? `${authority} has a @cert-authority line for it`
+      ? `${authority} has a @cert-authority line for this host`
       : isSet(knownhostscommand)
       ? "ssh_config sets KnownHostsCommand"
       : isOn(canonicalizehostname) && isIP(endpoint.host) === 0

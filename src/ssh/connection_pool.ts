@@ -169,7 +169,7 @@ export class Lines {
     return isTrouble(other)
       ? {
         ...other,
-        detail: `${other.detail}. By the built-in client: ${opened.detail}`,
+        detail: `${other.detail}. The built-in SSH client reported: ${opened.detail}`,
         unblock: `${other.unblock}; or ${opened.unblock}`,
       }
       : other;

@@ -340,7 +340,8 @@ async function askSsh(host: string, home: string): Promise<SshOptions | Trouble>
       detail: `ssh_config has Match blocks, and "ssh -G ${host}" could not tell what they mean: ${
         messageOf(thrown)
       }`,
-      unblock: "install the OpenSSH client here, or set user, port, identityFiles and jump in the config",
+      unblock:
+        "install the OpenSSH client on this machine, or set user, port, identityFiles and jump in the Quorate config",
     };
   }
 }

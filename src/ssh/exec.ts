@@ -116,7 +116,7 @@ export function withoutAnswer(
       code: "becomeRefused",
       detail: said,
       unblock:
-        "let this user run sh as root without a password, or log in as root. This command allows sudo " +
+        "let this user run sh as root without a password, or log in as root. To allow passwordless sudo, run this command in a shell " +
         'of this user there: echo "$USER ALL=(ALL) NOPASSWD: ALL" | sudo tee /etc/sudoers.d/quorate',
     };
   }
@@ -126,11 +126,11 @@ export function withoutAnswer(
   const words = lastWords(new TextDecoder().decode(heard.stdout)) || lastWords(said);
   return {
     code: "authRefused",
-    detail: "the login works, but it runs no command. " +
+    detail: "the login works, but the session runs no commands. " +
       (words === "" ? `It ends with exit code ${ending.code}` : `It says: ${words}`),
     unblock:
-      "set a user with a login shell in `ssh.user`, and set `ssh.become: sudo` if that is not root. If the " +
-      "user is already allowed, check that its shell startup files do not exit or read standard input",
+      "specify a user that has a login shell in `ssh.user`, and set `ssh.become: sudo` if that user is not root. If the " +
+      "user already has a login shell, check that its shell startup files do not exit or read standard input",
   };
 }
 

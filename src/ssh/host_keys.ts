@@ -138,7 +138,7 @@ function trouble(
     return {
       code: "hostKeyRevoked",
       detail: `${shown}, which ${file}:${number} marks as revoked`,
-      unblock: "give the host a new host key, and add that one to known_hosts",
+      unblock: "give the host a new host key, and add the new key to known_hosts",
     };
   }
   return {

@@ -150,7 +150,7 @@ class AgentSession implements Session {
 }
 
 const inWords = (ending: Ending): string =>
-  ending.kind === "lost" ? ending.detail : `the agent exited with exit code ${ending.code}`;
+  ending.kind === "lost" ? ending.detail : `the process that held the lock exited with code ${ending.code}`;
 
 const gone = (node: string, why: string): Trouble => ({
   code: "unreachable",

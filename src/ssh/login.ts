@@ -122,10 +122,10 @@ export function login(endpoint: Endpoint, files: KeyFiles): Login {
       if (offered.length === 0 && (left.length === 0 || left.includes("publickey"))) {
         return {
           code: "keyUnusable",
-          detail: `there is no key to log in to ${who}: neither an agent nor a key file` +
+          detail: `there is no key to log in to ${who}: no SSH agent or key file provides one` +
             (tried.length === 0 ? "" : ` (asked: ${tried.join(", ")})`),
           unblock: emptyAgent === undefined
-            ? "set ssh.identityFiles in the config, or start an agent"
+            ? "set ssh.identityFiles in the config, or start an SSH agent"
             : `${UNLOCK}, or set ssh.identityFiles in the config`,
         };
       }

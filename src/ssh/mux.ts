@@ -84,7 +84,7 @@ export class Mux {
     const type = message.readUInt32BE(0);
     this.#isProxy = type === IS_PROXY;
     if (this.#isProxy || type === HELLO) return;
-    this.#over = "the OpenSSH client here is older than 7.4";
+    this.#over = "the OpenSSH client on this machine is older than 7.4";
     this.close();
   }
 

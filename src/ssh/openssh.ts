@@ -147,7 +147,7 @@ export class OpenSsh implements Connection {
     this.#over = process.status.then(async ({ code }) => {
       this.#code = code; // at once: what it started may keep its stderr open
       await within(AFTERMATH_MS, Promise.all(heard));
-      ready.resolve(code === 127 ? "the OpenSSH client is not installed here" : "");
+      ready.resolve(code === 127 ? "the OpenSSH client is not installed on this machine" : "");
     });
   }
 

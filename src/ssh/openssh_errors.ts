@@ -23,7 +23,7 @@ export interface Clues {
 
 /** What helps if Quorate's own files cannot be written or started, as in a `/tmp` that is mounted with noexec. */
 export const OWN_FOLDER =
-  "make /tmp on this machine writable and executable for this user, or set XDG_RUNTIME_DIR to such a folder";
+  "make /tmp on this machine writable and executable for this user, or set XDG_RUNTIME_DIR to a writable and executable folder";
 
 /** Why `ssh` made no connection. `said`: all that it printed. */
 export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): Trouble {
@@ -38,7 +38,7 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
     return {
       code: "unreachable",
       detail: `${who}: ${words}`,
-      unblock: "install the OpenSSH client here, or set ssh.client to built-in",
+      unblock: "install the OpenSSH client on this machine, or set ssh.client to built-in",
     };
   }
   if (has(/host key.* revoked|REVOKED HOST KEY/i)) {
@@ -56,7 +56,7 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
         stored === undefined ? "" : `. ${stored}`
       }`,
       unblock:
-        `compare this fingerprint with the one on the host; if they are equal, remove the old key (ssh-keygen -R) and ${
+        `compare the fingerprint of the new key with the fingerprint on the host; if they match, remove the old key (ssh-keygen -R) and ${
           accept(endpoint)
         }`,
     };
@@ -65,7 +65,9 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
     return {
       code: "hostKeyUnknown",
       detail: `${who}: ${words}`,
-      unblock: `${accept(endpoint)}, and compare the fingerprint that it shows with the host's own`,
+      unblock: `${
+        accept(endpoint)
+      }, and compare the fingerprint that ssh shows with the fingerprint on the host`,
     };
   }
   if (has(/Permission denied \(|Too many authentication failures|No more authentication methods/)) {
@@ -87,12 +89,16 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
     }
     if (has(/^ssh_askpass: exec\(/)) return { code: "authRefused", detail, unblock: OWN_FOLDER };
     if (has(/^pin required/i)) {
-      return { code: "authRefused", detail, unblock: "set QUORATE_SSH_PASSPHRASE to the PIN of the token" };
+      return {
+        code: "authRefused",
+        detail,
+        unblock: "set QUORATE_SSH_PASSPHRASE to the PIN of the hardware token",
+      };
     }
     if (clues.locked !== undefined) {
       return {
         code: "authRefused",
-        detail: `${detail}; ${clues.locked} is encrypted, and there is no passphrase`,
+        detail: `${detail}; ${clues.locked} is encrypted, and no passphrase is set`,
         unblock: unlockKey(clues.locked),
       };
     }

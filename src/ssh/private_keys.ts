@@ -67,7 +67,7 @@ function readKey(path: string, passphrase: Endpoint["passphrase"]): KeyFile {
   if (key instanceof Error) {
     return {
       kind: "unusable",
-      why: encrypted ? `the passphrase does not open it (${key.message})` : key.message,
+      why: encrypted ? `the passphrase does not decrypt the key (${key.message})` : key.message,
       unblock: encrypted
         ? "correct QUORATE_SSH_PASSPHRASE"
         : `use an ed25519, ECDSA or RSA key; ssh-keygen -lf ${path} shows the key type`,
@@ -76,8 +76,8 @@ function readKey(path: string, passphrase: Endpoint["passphrase"]): KeyFile {
   if (!key.isPrivateKey()) {
     return {
       kind: "unusable",
-      why: "it holds only the public key",
-      unblock: "name the private key file, or add the key to an SSH agent",
+      why: "the file contains only the public key",
+      unblock: "specify the private key file, or add the key to an SSH agent",
     };
   }
   const ours = signing(key);

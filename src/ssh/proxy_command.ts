@@ -32,7 +32,7 @@ export function proxyCommand(options: SshOptions, tokens: ProxyTokens): string |
   if (written === "-" || isYes(options.proxyusefdpass)) {
     return cannot(
       `and ${written === "-" ? '"-" as the command' : "ProxyUseFdpass"}, which Quorate does not support`,
-      "use a ProxyCommand that relays the data itself, and set ProxyUseFdpass no; or set ssh.jump in the config",
+      "use a ProxyCommand that relays the data itself, and set ProxyUseFdpass no. Alternatively, set ssh.jump in the Quorate config",
     );
   }
   const used = new Map<string, string>();
@@ -47,7 +47,7 @@ export function proxyCommand(options: SshOptions, tokens: ProxyTokens): string |
   if (unknown !== undefined) {
     return cannot(
       `with the unknown token ${unknown}`,
-      "use %h, %k, %n, %p and %r there, and %% for a percent sign",
+      "in ProxyCommand, use only the tokens %h, %k, %n, %p and %r; write %% for a percent sign",
     );
   }
   const unsafe = [...used].find(([token, value]) => !(token === "r" ? safeUser(value) : safeHost(value)));

@@ -31,7 +31,7 @@ export const UNLOCK = "unlock the agent (`ssh-add -X`) or add a key to it (`ssh-
 
 /** What helps if a host was not connected in time. */
 export const SLOW =
-  "check that the host is up and its SSH port is not filtered; if it is only slow, raise `ssh.connectTimeout`";
+  "check that the host is up and its SSH port is not filtered; if the host is only slow, raise `ssh.connectTimeout`";
 
 /** Where a host refuses to be gone through. */
 export const allowForwarding = (hop: string): string =>

@@ -35,7 +35,7 @@ export function fileJournal(dir: string, rotation: Rotation = ROTATION): Journal
       using file = Deno.openSync(path, { read: true, append: true, create: true, mode: 0o600 });
       const line = new TextEncoder().encode(`${endsOpen(file) ? "\n" : ""}${lineOf(event)}\n`);
       const written = file.writeSync(line);
-      if (written < line.length) throw new Error(`${path}: only a part of a line could be written`);
+      if (written < line.length) throw new Error(`${path}: a line could be written only partially`);
     },
   };
 }

@@ -22,6 +22,6 @@ export function reasonOf(error: unknown, work: "read" | "write" = "write"): stri
     : known === "30"
     ? "that file system is read-only"
     : known === "122"
-    ? "the quota there is used up"
+    ? "the disk quota is exceeded"
     : text;
 }

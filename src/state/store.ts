@@ -104,12 +104,12 @@ async function readMemory(path: string): Promise<Memory> {
     text = await Deno.readTextFile(path);
   } catch (error) {
     if (error instanceof Deno.errors.NotFound) return { attempts: {} };
-    throw new StateError(`Cannot read the memory ${path}: ${reasonOf(error, "read")}`);
+    throw new StateError(`Cannot read the state file ${path}: ${reasonOf(error, "read")}`);
   }
   const memory = memoryOf(text);
   if (memory !== undefined) return memory;
   throw new StateError(
-    `The memory ${path} is damaged. This file prevents a second bootstrap, so Quorate ` +
+    `The memory ${path} is damaged. This state file prevents a second bootstrap, so Quorate ` +
       "does not ignore it. Check the members with `quorate status --state DIR`, where DIR is an empty folder. " +
       "If they are correct, delete the file",
   );

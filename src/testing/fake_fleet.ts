@@ -135,7 +135,7 @@ export class FakeFleet {
 
   #host(name: string): Host {
     const found = this.#hosts.get(name);
-    if (found === undefined) throw new RangeError(`Cannot find ${name}: it is no node of this fleet`);
+    if (found === undefined) throw new RangeError(`Cannot find ${name}: it is not a node of this fleet`);
     return found;
   }
 

@@ -47,7 +47,9 @@ export function planCase(of: Subject, kind: Case, which: WhichCase = {}): Planne
   const sample = samples.find(({ about }) => about === (which.form ?? ""));
   if (sample === undefined) {
     const forms = samples.map(({ about }) => about).filter((about) => about !== "");
-    throw new RangeError(`Cannot plan ${kind} ${which.form}: its forms are ${forms.join(", ") || "none"}`);
+    throw new RangeError(
+      `Cannot plan ${kind} ${which.form}: the forms of this case are ${forms.join(", ") || "none"}`,
+    );
   }
   const { seen, change } = sample;
   const backup = target.policy.backup !== false;

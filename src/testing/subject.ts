@@ -34,7 +34,7 @@ export interface Subject {
 export function bound(of: Subject): { readonly service: Service; readonly target: Target } {
   const { plugin, playbook, members = ["n1", "n2", "n3"], spares = ["n4"], backup = true } = of;
   if (playbook !== undefined && !isCases(playbook)) {
-    throw new TypeError("Cannot test a playbook without all cases");
+    throw new TypeError("Cannot test a playbook that does not define all cases");
   }
   const nodes = [...members, ...spares].map((name): HostNode => ({
     name,

@@ -13,7 +13,7 @@ export interface Address {
 export function addressOf(text: string): Address {
   const [, six, host, port] = /^(?:(?:\[([0-9A-Fa-f:.]+)\]|([\w.-]+)):)?(\d{1,5})$/.exec(text) ?? [];
   if (!(Number(port) >= 1 && Number(port) <= 65_535)) {
-    throw new RangeError("it must be a port, which means loopback, or an address such as 0.0.0.0:9463");
+    throw new RangeError("it must be an address such as 0.0.0.0:9463, or only a port to listen on loopback");
   }
   return { hostname: six ?? host ?? "127.0.0.1", port: Number(port) };
 }

@@ -109,7 +109,7 @@ Deno.test("a folder that was opened to others since is told, and nothing is done
   Deno.chmodSync(cache, 0o777);
   mustRefuse(
     await start(cache, { args: ["schema"] }),
-    /^quorate: \S+ can be written by everybody: the file at that path is not started: chmod go-w \S+\n$/,
+    /^quorate: \S+ can be written by everybody, so Quorate does not start from that folder. To fix this: chmod go-w \S+\n$/,
   );
 });
 

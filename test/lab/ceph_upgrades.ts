@@ -159,6 +159,6 @@ export async function cephUpgrades(): Promise<void> {
     );
   }
   const older = await site.apply(config("16.2"), 3);
-  assert.match(older.err, /runs Ceph 18\.2\.7, and the config asks for the older 16\.2/);
+  assert.match(older.err, /runs Ceph 18\.2\.7, but the config asks for the older version 16\.2/);
   await writes.judged(hosts);
 }

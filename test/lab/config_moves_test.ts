@@ -15,9 +15,9 @@ Deno.test("a config that moves all members is refused, unless it says so", async
   await site.put("n1", "kept", "yes");
 
   await t.step("the old members hold the quorum", async () => {
-    await site.refuses(moved, "S10", /keeps none of the recorded members \((n[123](, )?){3}\)/);
+    await site.refuses(moved, "S10", /keeps none of the current members \((n[123](, )?){3}\)/);
     site.forget();
-    await site.refuses(moved, "S10", /keeps none of the recorded members \((n[123](, )?){3}\)/);
+    await site.refuses(moved, "S10", /keeps none of the current members \((n[123](, )?){3}\)/);
   });
 
   await furtherStep(t, "the old members are unknown to all that Quorate left", async () => {

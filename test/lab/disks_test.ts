@@ -32,7 +32,7 @@ Deno.test("a disk that is not mounted is never taken for a wiped one, and a new 
     await site.serving("n1");
     assert.match(
       await plan(),
-      new RegExp(`was mounted at ${at} earlier, with the data, is no longer mounted`),
+      new RegExp(`was mounted at ${at} is no longer mounted`),
     );
     // Which is newer, the disk or the mark, is told by the second.
     await on(host, `sleep 1.1; mount $(disk /next ${type}) ${at}`);

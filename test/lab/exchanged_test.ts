@@ -17,7 +17,7 @@ Deno.test("a restart for settings is no upgrade by the way, and status tells wha
   );
   // The others are configured first, hence 5; 3.6 comes before 3.7.
   const refused = await site.apply(slower, 5);
-  assert.match(refused.err, /S22 +minor versions in a cluster differ by one at most/);
+  assert.match(refused.err, /S22 +minor versions in a cluster must not differ by more than one/);
   await site.mustBe(...three);
   assert.match(await site.lab.must("n2", "readlink /proc/$(pidof etcd)/exe"), /etcd/);
 

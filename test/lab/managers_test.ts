@@ -95,7 +95,7 @@ Deno.test("managers that meet, stop, die or lose their connections do no harm", 
       await using patient = site.start(three.config, "apply", "-o", "json", "--wait");
       const { code, err } = await site.quorate(three.config, "apply");
       assert.equal(code, 5, err);
-      assert.match(err, /^\S+ another run is changing it \(remove n4, by .*\n$/);
+      assert.match(err, /^\S+ another run is changing the service \(remove n4, by .*\n$/);
       const ends = await Promise.all([ended(first), ended(patient)]);
       assert.deepEqual(ends.map(({ code, outcome }) => [code, outcome]), [[0, "converged"], [0, "steady"]]);
       await crash.landed(three);

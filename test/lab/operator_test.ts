@@ -101,6 +101,6 @@ export default extend(etcdPlaybook, { add: { before: { promote: open } } });
       );
       const { code, err } = await run("check", "playbook.ts");
       assert.equal(code, 0, err);
-      assert.match(err, /warning: your steps run in add, but nodes also join in replace, repairWiped\./);
+      assert.match(err, /warning: your steps run in add, but nodes also join during replace, repairWiped\./);
     }),
 );

@@ -55,7 +55,7 @@ async function way(up: Upgrades): Promise<void> {
   await site.refuses(
     await up.config("3.6"),
     "S22",
-    /runs etcd 3\.7\.4, and the config asks for the older 3\.6/,
+    /runs etcd 3\.7\.4, but the config asks for the older version 3\.6/,
   );
 }
 

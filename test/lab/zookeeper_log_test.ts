@@ -54,7 +54,7 @@ for (const membership of scope(["dynamic"] as const, ["static"] as const)) {
           const { out, err } = await site.quorate(config(...all), "plan");
           assert.match(
             out + err,
-            new RegExp(`what was mounted at ${LOG} earlier, with the data, is no longer mounted`),
+            new RegExp(`what was mounted at ${LOG} is no longer mounted`),
           );
           // ZooKeeper itself refuses, too: the folder that it may not make is gone.
           await on(one, `gone /log.img ${LOG} 2>/dev/null; disk /log.img ${LOG}; systemctl start zookeeper`);

@@ -90,7 +90,7 @@ for (const membership of scope([], ["dynamic", "static"] as const)) {
       if (membership === "static") return;
       const own = "/var/lib/quorate/coordination/super";
       await Promise.all(left.map((host) => lab.must(host, `mv ${own} /root/`)));
-      await refused(/the user that Quorate logs in as on .* may not change the members/, ...all);
+      await refused(/the user that Quorate logs in as on .* is not allowed to change the members/, ...all);
       await Promise.all(left.map((host) => lab.must(host, `mv /root/super ${own}`)));
     });
 

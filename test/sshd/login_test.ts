@@ -56,11 +56,11 @@ Deno.test("an encrypted key logs in with its passphrase, is asked for it once, a
 
   const without = await meets(sshd, { identityFiles: [key] });
   assert.equal(without?.code, "keyUnusable");
-  assert.match(without.detail, /locked: it is encrypted, and there is no passphrase/);
+  assert.match(without.detail, /locked: it is encrypted, and no passphrase is set/);
   assert.match(without.unblock, /QUORATE_SSH_PASSPHRASE.*ssh-add/);
   const wrong = await meets(sshd, { identityFiles: [key], passphrase: () => "wrong" });
   assert.equal(wrong?.code, "keyUnusable");
-  assert.match(wrong.detail, /the passphrase does not open it/);
+  assert.match(wrong.detail, /the passphrase does not decrypt the key/);
 });
 
 Deno.test("the passphrase comes from the environment", async () => {
@@ -154,7 +154,7 @@ Deno.test("no key at all, and a key file that is not there, are told", async () 
   await using sshd = await startSshd();
   const none = await meets(sshd, { identityFiles: [] });
   assert.equal(none?.code, "keyUnusable");
-  assert.match(none.detail, /neither an agent nor a key file/);
+  assert.match(none.detail, /no SSH agent or key file provides one/);
   const missing = await meets(sshd, { identityFiles: ["/nonexistent/key"] });
   assert.equal(missing?.code, "keyUnusable");
   assert.match(missing.detail, /\/nonexistent\/key: there is no such file/);

@@ -109,7 +109,7 @@ Deno.test("the passphrase of a key with a certificate comes from where that of a
   const opened = await ours.tries("db", { passphrase: () => 'it\'s "open" $sesame' });
   assert.equal(opened.reply.kind, "exited", JSON.stringify(opened.reply));
   const without = troubleOf((await ours.tries("db", { passphrase: () => undefined })).reply);
-  assert.match(without.detail, /id_ed25519 is encrypted, and there is no passphrase$/);
+  assert.match(without.detail, /id_ed25519 is encrypted, and no passphrase is set$/);
   assert.match(without.unblock, /QUORATE_SSH_PASSPHRASE/);
   const wrong = troubleOf((await ours.tries("db", { passphrase: () => "wrong" })).reply);
   assert.equal(wrong.code, "authRefused");
@@ -160,7 +160,7 @@ Deno.test("one line for a host CA accepts every host, one that was set up anew a
   const ours = await manager(sshd, db(sshd, `IdentityFile ${sshd.key}`, `UserKnownHostsFile ${known}`));
   const first = await ours.tries("db");
   assert.equal(first.reply.kind, "exited", JSON.stringify(first.reply));
-  assert.deepEqual(first.why, [`${known} has a @cert-authority line for it`]);
+  assert.deepEqual(first.why, [`${known} has a @cert-authority line for this host`]);
 
   await Deno.remove(`${sshd.directory}/host_ed25519`);
   await keygen(`${sshd.directory}/host_ed25519`, "ed25519");

@@ -26,7 +26,9 @@ Deno.test("every rule is explained, and nothing that is no rule", () => {
 
 Deno.test("what is said never to be said is never said, and the rest is", () => {
   const sections = read("docs/refusals.md").split(/^### /m).slice(1);
-  const silent = sections.filter((s) => /No refusal names this rule\.\s*$/.test(s.split(/^## /m)[0] ?? ""))
+  const silent = sections.filter((s) =>
+    /No\srefusal\snames\sthis\srule\.\s*$/.test(s.split(/^## /m)[0] ?? "")
+  )
     .map((s) => s.split("\n")[0]);
   const said = new Set(
     ["src/rules", "src/classify", "src/engine", "src/observe", "src/plan", "plugins/etcd"].flatMap((folder) =>

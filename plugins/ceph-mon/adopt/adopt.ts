@@ -100,7 +100,7 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
   }
   if (asks.cephadm?.code === 0 && !processes.some((p) => UNIT.test(p.unit))) {
     return stop(
-      "cephadm runs this monitor, and redeploys it when it is missing",
+      "cephadm runs this monitor, and redeploys the monitor whenever it is missing",
       "change its monitors by `ceph orch apply mon`",
     );
   }
@@ -117,7 +117,7 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
   const [data] = linesOf(asks.elsewhere?.out);
   if (data !== undefined) {
     return stop(
-      `its data is in ${data}, and Quorate expects it in ${dataDir}`,
+      `its data is in ${data}, but Quorate expects it in ${dataDir}`,
       `run \`ln -sT ${quote(data)} ${dataDir}\` on that host, after you have moved any existing ` +
         "file out of the way. The monitor needs no restart",
     );

@@ -124,12 +124,12 @@ function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: 
   if (status === undefined) {
     return lastErrorOf(asks.status) ?? "its admin socket gives no whole answer";
   }
-  if (status.state === "probing") return "it is searching for the other monitors";
+  if (status.state === "probing") return "the monitor is searching for the other monitors";
   if (status.state === "synchronizing") return "it copies the others' data";
   if (status.state === "electing") return "it takes part in an election";
   if (isTimedOut(asks.record)) return "a query to the cluster through this monitor timed out";
   if (linearizable === "yes" || (linearizable === "unknown" && asks.record === undefined)) return undefined;
-  return lastErrorOf(asks.record) ?? `it is in the state ${status.state}`;
+  return lastErrorOf(asks.record) ?? `the monitor is in the state ${status.state}`;
 }
 
 /** `ceph_peers`: about monitors whose own nodes cannot be asked. */

@@ -27,7 +27,7 @@ export function holdsStrangers(n: HostNode, seen: Observation, o: CephMonOptions
   return files === undefined ? undefined : {
     rule: "S22",
     evidence: `${placeOf(monitorOn(n, o)).dataDir} on ${n.name} holds files that are not Ceph's: ${files}`,
-    unblock: "move them out of that directory; the next run continues",
+    unblock: "move those files out of that directory; the next run continues",
     reason: { kind: "unsupported", what: "strangeFiles", node: n.name },
   };
 }
@@ -37,7 +37,8 @@ export const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection 
   Object.values(seen.nodes).every((f) => detailsOf(f).stretched === undefined) ? undefined : {
     rule: "S22",
     evidence: "the storage cluster is in stretch mode, where a new monitor needs a location",
-    unblock: `add the monitor on ${name} by hand, with its location; Quorate manages it from then on`,
+    unblock:
+      `add the monitor on ${name} by hand, with its location; Quorate manages the monitor from then on`,
     reason: { kind: "unsupported", what: "stretchMode", node: name },
   };
 
@@ -47,7 +48,7 @@ export function noRoom({ name }: HostNode, seen: Observation): Objection | undef
   return {
     rule: "S22",
     evidence:
-      `less than 5 % of the disk with the data directory of ${name} is free, so a monitor cannot start there`,
+      `the disk with the data directory of ${name} has less than 5 % free space, so a monitor cannot start there`,
     unblock: `free some space on ${name}; the next run continues`,
     reason: { kind: "diskFull", node: name },
   };

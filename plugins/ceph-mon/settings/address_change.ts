@@ -19,7 +19,7 @@ export function hasMoved(n: HostNode, seen: Observation, o: CephMonOptions): Obj
   const leave: Remedy = { do: "removeMember", node: n.name };
   return {
     rule: "S22",
-    evidence: `the monitor ${id} is recorded at ${at}, and the config has ${n.name} at ${said}`,
+    evidence: `the monitor map has ${id} at ${at}, but the config has ${n.name} at ${said}`,
     unblock:
       `if ${n.name} still has ${at}, write \`address: ${at}\` for it under \`nodes:\`; if it has moved, remove ` +
       `${n.name} from \`members:\`, apply, and add it again`,

@@ -22,8 +22,10 @@ export function keyNotice(id: string): Notice {
   return {
     code: "tool",
     text:
-      `the key in ${dataDir}/keyring is missing or not valid, as after \`ceph auth rotate mon.\`. Write the current key ` +
-      `into that file on the host of each monitor; no restart is needed. Here: ${keyCommand(dataDir)}`,
+      `the key in ${dataDir}/keyring is missing or not valid, for example after \`ceph auth rotate mon.\`. Write the current key ` +
+      `into that file on the host of each monitor; no restart is needed. On this host, run: ${
+        keyCommand(dataDir)
+      }`,
   };
 }
 

@@ -14,7 +14,7 @@ export function nameTwice(o: CephMonOptions, nodes: readonly HostNode[]): Object
   const names = same.map((n) => n.name);
   return {
     rule: "S22",
-    evidence: `${names.join(" and ")} have monitors of the same name`,
+    evidence: `${names.join(" and ")} have monitors with the same name`,
     unblock:
       "correct `ids:` under `options:`: for a node that is not listed there, the monitor is named after the node",
     reason: { kind: "unsupported", what: "nameTwice", nodes: names },
@@ -26,7 +26,7 @@ export function noSuchNode(o: CephMonOptions, nodes: readonly HostNode[]): Objec
   const name = Object.keys(o.ids).find((id) => nodes.every((n) => n.name !== id));
   return name === undefined ? undefined : {
     rule: "S22",
-    evidence: `\`ids:\` names ${name}, and there is no such node`,
+    evidence: `\`ids:\` names ${name}, but the config has no such node`,
     unblock: `correct ${name} in \`ids:\` under \`options:\`, or delete it there`,
     reason: { kind: "unsupported", what: "noSuchNode", node: name },
   };

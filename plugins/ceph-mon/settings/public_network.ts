@@ -91,7 +91,7 @@ export function outsideNetwork(n: HostNode, seen: Observation, o: CephMonOptions
     rule: "S22",
     evidence:
       `the address ${address} of ${n.name} is outside Ceph's public_network ${networks.join(", ")}, ` +
-      "so OSDs and clients may not reach a monitor there",
+      "so OSDs and clients might be unable to reach a monitor at that address",
     unblock: inside === undefined
       ? `give ${n.name} an address in that network, and write it as \`address:\` under \`nodes:\`. ${anyway}`
       : `${n.name} has ${inside} in that network: write \`address: ${inside}\` for it under \`nodes:\`. ${anyway}`,
@@ -109,7 +109,7 @@ export function lacksAddress(n: HostNode, seen: Observation): Objection | undefi
   const own = addressesIn(details).filter((one) => !/^(127\.|::1$|fe80:)/.test(one));
   return {
     rule: "S22",
-    evidence: `the config has ${n.name} at ${address}, and that host has only ${
+    evidence: `the config has ${n.name} at ${address}, but that host has only ${
       own.join(", ") || "local addresses"
     }`,
     unblock: `correct \`address:\` of ${n.name} under \`nodes:\`, and run the command again`,

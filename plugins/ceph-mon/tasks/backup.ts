@@ -23,7 +23,7 @@ export function storeNotices({ size }: Asks): readonly Notice[] {
       text:
         `the monitor's store has ${
           gib.toFixed(1)
-        } GiB, and Ceph warns at ${LIMIT_GIB} GiB. It grows while placement ` +
+        } GiB, and Ceph warns at ${LIMIT_GIB} GiB. The store grows while placement ` +
         "groups are not clean, so check `ceph status` first; then run `ceph tell mon.ID compact`",
     }]
     : [];

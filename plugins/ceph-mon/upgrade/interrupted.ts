@@ -17,7 +17,7 @@ export function exchanged(
       code: "version",
       text:
         `the monitor has not served since Ceph ${installed} replaced ${former}. If it cannot start, install ` +
-        `${former} again there, and run \`quorate rebuild\` for that node`,
+        `${former} again on its node, and run \`quorate rebuild\` for that node`,
     }];
   }
   const release = (version: string): number => Number(version.split(".")[0]);
@@ -26,7 +26,7 @@ export function exchanged(
     : release(installed) < release(runs)
     ? `the installed version cannot read the monitor's store, so install Ceph ${
       release(runs)
-    } again before its next start`
+    } again before the monitor's next start`
     : "the next start runs it";
   return [{ code: "version", text: `Ceph ${runs} runs, and ${installed} is installed: ${what}` }];
 }

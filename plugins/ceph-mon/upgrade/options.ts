@@ -13,8 +13,8 @@ export const upgradeOptions = {
   archives: {
     kind: "map",
     doc:
-      "For upgrades: .deb or .rpm packages on the management node, by version. Each value is the output of sha256sum. " +
-      "Name all packages of Ceph that the nodes have.",
+      "For upgrades: .deb or .rpm packages on the management node. Each key is a version, and its value is the output of sha256sum for the package files. " +
+      "List every Ceph package that is installed on the nodes.",
     keys: VERSION,
     example: "18.2.7",
     values: `^${FILE}(?:\\n${FILE})*\\n?$`,

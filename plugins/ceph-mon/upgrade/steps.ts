@@ -84,7 +84,7 @@ export function upgradeSteps(f: Facts<"upgrade", unknown>, s: Scene) {
 
 const over = (n: HostNode, s: Scene) =>
   step(`works:${n.name}`, run(sh`ceph_upgraded ${s.service}`), {
-    title: `delete what the upgrade has left on ${n.name}`,
+    title: `delete the leftover files of the upgrade on ${n.name}`,
     on: node(n),
     effect: nothing,
     idempotent: true,

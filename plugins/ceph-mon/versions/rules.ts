@@ -31,8 +31,10 @@ export function unverified({ name }: HostNode, seen: Observation, o: CephMonOpti
   return {
     rule: "S22",
     evidence:
-      `${name} has Ceph ${installed}, and Quorate has tested a recovery only with ${VERIFIED.join(", ")}. ` +
-      "The new map of monitors could lack a setting that OSDs and clients need",
+      `${name} has Ceph ${installed}, but Quorate's recovery has been tested only with ${
+        VERIFIED.join(", ")
+      }. ` +
+      "The new monmap could lack a setting that OSDs and clients need",
     unblock:
       'follow "Removing Monitors from an Unhealthy Cluster" in Ceph\'s documentation, or accept the risk with ' +
       "`recoverUnverified: true` under `options:`; the present store is set aside, not deleted",
@@ -50,7 +52,7 @@ export function tooOld({ name }: HostNode, seen: Observation): Objection | undef
   if (Number(installed?.split(".")[0]) < needed) {
     return {
       rule: "S22",
-      evidence: `${name} has Ceph ${installed}, but the monitors require at least ${needed}`,
+      evidence: `${name} has Ceph ${installed}, but the monitors require at least release ${needed}`,
       unblock: `install Ceph ${needed} or later on ${name}`,
       reason,
     };

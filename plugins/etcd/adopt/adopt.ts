@@ -178,7 +178,7 @@ function extraOf(hosts: readonly Placed[]) {
   const remarks: readonly Remark[] = rest.length === 0 ? [] : [{
     kind: "note",
     what: `these settings are not in this config, because they differ between members: ${rest.join(", ")}`,
-    now: "nothing. If nodes that join need one, put it under env",
+    now: "nothing is required. If nodes that join need one, put it under env",
   }];
   return { env: Object.fromEntries(shared.map((k) => [k, all[0]?.[k] ?? ""])), remarks };
 }
@@ -205,12 +205,12 @@ function notesOf(hosts: readonly Running[]): readonly Remark[] {
   };
   note(
     sealed,
-    "nothing: the first apply prevents that, without a restart. It sets ETCD_INITIAL_CLUSTER_STATE=existing in the " +
-      "environment file. It also removes the other members from ETCD_INITIAL_CLUSTER, if that is set. With configureMembers: false, make both changes yourself",
+    "nothing is required: the first apply prevents that, without a restart. It sets ETCD_INITIAL_CLUSTER_STATE=existing in the " +
+      "environment file. The apply also removes the other members from ETCD_INITIAL_CLUSTER, if that variable is set. With configureMembers: false, make both changes yourself",
   );
   note(
     open.filter((h) => !sealed.includes(h)),
-    "in the unit's flags or etcd's config file, set initial-cluster to the member alone and initial-cluster-state to " +
+    "in the unit's flags or etcd's config file, set initial-cluster to list only this member, and set initial-cluster-state to " +
       "`existing`. Change both in one edit: `existing` together with a list of all members is less safe than `new`. No restart is needed",
   );
   return notes;
@@ -245,7 +245,7 @@ function driftOf(hosts: readonly Placed[], optionsOn: (host: Placed) => EtcdOpti
     const drift = etcdDrift(options, { settings: etcd.told }, node, {
       peerUrls: member?.peerUrls ?? [peerUrl(node, options)],
     });
-    const urls = drift.peerUrl === undefined ? [] : ["the peer URLs of the record"];
+    const urls = drift.peerUrl === undefined ? [] : ["the peer URLs in the member list"];
     return [...Object.keys(drift.settings), ...urls].map((what) => ({ what, name }));
   });
   if (differing.length === 0) return [];
@@ -258,6 +258,6 @@ function driftOf(hosts: readonly Placed[], optionsOn: (host: Placed) => EtcdOpti
       "some settings of the members differ from this config, so Quorate leaves those settings unchanged (configureMembers: " +
       `false): ${by.join("; ")}`,
     now:
-      "nothing. If Quorate should change them, set configureMembers: true, and look at `quorate plan` first",
+      "nothing is required. If Quorate should change them, set configureMembers: true, and look at `quorate plan` first",
   }];
 }

@@ -54,7 +54,7 @@ export function unsupportedLog(host: Placed): readonly Remark[] {
     kind: "readOnly",
     what: `the log of ${host.name}, ${log}, is a relative path, or overlaps the data directory`,
     now:
-      `to allow changes, stop etcd, move the log to ${host.etcd?.dataDir}/member/wal, remove the setting, and start etcd, ${ONE_AT_A_TIME_BY_HAND}`,
+      `to let Quorate make changes, stop etcd, and move the log to ${host.etcd?.dataDir}/member/wal. Then remove the wal-dir setting, and start etcd. Do this ${ONE_AT_A_TIME_BY_HAND}`,
   }];
 }
 

@@ -27,14 +27,15 @@ export function repairNotes(hosts: readonly Running[], withCredentials: boolean)
 function obstaclesOf(etcd: Found, withCredentials: boolean): readonly Pick<Remark, "what" | "now">[] {
   const { settings, told, next, unit, envFile, foreign, lacks, cannotAmend } = etcd;
   const place = configFileOf(told) ?? `${unit} and the files that it reads`;
-  const noRepair = "a wiped or damaged member could not be repaired";
+  const noRepair = "Quorate would not be able to repair a wiped or damaged member";
   const discovery = ["ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV"].find((key) => next[key]);
   const hasGateway = isOn(settings.ETCD_ENABLE_GRPC_GATEWAY ?? "true");
   return [
     discovery !== undefined && {
-      what: `${noRepair}, because etcd cannot join by a member list while it uses discovery (${discovery})`,
+      what:
+        `${noRepair}, because etcd cannot join with an explicit member list while it uses discovery (${discovery})`,
       now:
-        `remove that setting from ${place}. Only the first start of a cluster needs it, so no restart is needed`,
+        `remove that setting from ${place}. etcd uses the setting only at the first start of a cluster, so no restart is needed`,
     },
     foreign !== undefined && {
       what:
@@ -46,7 +47,8 @@ function obstaclesOf(etcd: Found, withCredentials: boolean): readonly Pick<Remar
       now: `install that, or let ${unit} read all settings from an environment file`,
     },
     !hasGateway && withCredentials && !isOn(settings.ETCD_CLIENT_CERT_AUTH) && {
-      what: `from etcd 3.6 on ${noRepair}: with passwords, a learner reports its status only over HTTP`,
+      what:
+        `from etcd 3.6 on ${noRepair}: with password authentication, a learner reports its status only over HTTP`,
       now: `remove enable-grpc-gateway from ${place}, and restart etcd, ${ONE_AT_A_TIME_BY_HAND}`,
     },
     lacks.length > 0 && {

@@ -75,13 +75,15 @@ export function tlsOf(
     const remark: Remark = cert === undefined || key === undefined
       ? {
         kind: "stop",
-        what: "the members use https, but not all of them name a certificate and a key by an absolute path",
+        what:
+          "the members use https, but not all of them specify their certificate and key with absolute paths",
         now: `set these paths on all members, and restart them ${ONE_AT_A_TIME_BY_HAND}`,
       }
       : {
         kind: "stop",
-        what: "the settings do not name the CA that signed the certificates",
-        now: "put the CA at one path on all hosts, and name it: --option tls.ca=/PATH",
+        what: "etcd's settings do not specify the CA that signed the certificates",
+        now:
+          "put the CA certificate at the same path on all hosts, and pass that path: --option tls.ca=/PATH",
       };
     return { on: () => undefined, env: {}, ways: [], remarks: [remark] };
   }

@@ -62,8 +62,8 @@ function cureOf(name: string, node: HostNode, options: EtcdOptions, service: str
   switch (name) {
     case "NOSPACE":
       return [
-        `compact, defragment and disarm, as root on ${node.name} (this discards the history of all keys, and keeps their current values). ` +
-        "A member does not serve while it is defragmented, so the loop handles one member at a time. Start the loop only while all members run:",
+        `compact, defragment and disarm the alarm, as root on ${node.name} (this discards the history of all keys, and keeps their current values). ` +
+        "A member does not serve while it is defragmented, so the loop below handles one member at a time. Start the loop only while all members are running:",
         ctl,
         `ctl compact "$(ctl endpoint status -w json | grep -o '"revision":[0-9]*' | cut -d : -f 2)"`,
         atEach("ctl defrag --command-timeout=5m || break"),
@@ -75,7 +75,7 @@ function cureOf(name: string, node: HostNode, options: EtcdOptions, service: str
         `find the member whose data differs, as root on ${node.name}:`,
         ctl,
         atEach("ctl endpoint hashkv"),
-        `if a majority has the same hash, run \`quorate rebuild ${service} NODE\` for each other member, one at a time; then:`,
+        `if a majority has the same hash, run \`quorate rebuild ${service} NODE\` for each member with a different hash, one at a time; then:`,
         "ctl alarm disarm",
       ].join("\n");
     default:

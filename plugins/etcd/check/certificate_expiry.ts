@@ -54,6 +54,6 @@ const invalid = ({ file, now, valid }: Read): string | undefined =>
     : valid.until < now
     ? `${file} expired on ${dateText(valid.until)}`
     : valid.from > now
-    ? `${file} is valid only from ${dateText(valid.from)}, and the clock of the node says ${dateText(now)}`
+    ? `${file} is valid only from ${dateText(valid.from)}, but the clock of the node says ${dateText(now)}`
     : undefined;
 const dateText = (ms: number): string => new Date(ms).toUTCString();

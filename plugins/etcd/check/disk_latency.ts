@@ -40,7 +40,7 @@ export const diskLatency = (options: EtcdOptions): Diagnostics => ({
       const ms = percentile99(text, metric);
       if (ms === undefined || ms <= limitMs) return [];
       const measured = `the 99th percentile of ${what} is ${Math.round(ms)} ms since etcd started`;
-      return [{ code: "disk", text: `the disk is slow: ${measured}, and should be below ${limitMs} ms` }];
+      return [{ code: "disk", text: `the disk is slow: ${measured}; it should be below ${limitMs} ms` }];
     });
   },
 });

@@ -217,7 +217,7 @@ function troubleOf(asks: Asks, { ctlEnv, clientPort, peerPort, tls }: EtcdOption
   const last = said.findLast((line) => !line.startsWith("{")) ?? said.at(-1) ?? "etcdctl failed";
   const why = last.replace(/^Error: /, "").slice(0, 300);
   if (failed === asks.status && failed.err.includes("etcdserver: permission denied")) {
-    return `${why}: before 3.5.32 and 3.6.12 etcd reports its status only to a user with the role root`;
+    return `${why}: before versions 3.5.32 and 3.6.12, etcd reports its status only to a user with the role root`;
   }
   if (ctlEnv !== undefined && failed.err.includes("invalid user ID or password")) {
     return `etcd does not accept the user and the password in ${ctlEnv}`;
@@ -232,7 +232,7 @@ function troubleOf(asks: Asks, { ctlEnv, clientPort, peerPort, tls }: EtcdOption
 /** Why no TLS connection comes about: etcdctl says it in its log only, and ends with a time-out. */
 function tlsTrouble(err: string, clientCert: string): string | undefined {
   if (/remote error: tls|client preface|server preface/.test(err)) {
-    return `etcd closes the TLS connection: it may not trust ${clientCert}. It reads a new CA only when it starts`;
+    return `etcd closes the TLS connection: it may not trust ${clientCert}. etcd reads a new CA only at startup`;
   }
   const why = /authentication handshake failed: ([^\n]*?)\\*"/.exec(err)?.[1];
   return why === undefined ? undefined : `no TLS connection to etcd: ${why.slice(0, 300)}`;
@@ -257,7 +257,7 @@ const roleNotices = ({ get }: Asks): readonly Notice[] =>
     ? [{
       code: "tool",
       text:
-        "the etcd user of Quorate lacks the role root, which is needed for snapshots and membership changes: " +
+        "Quorate's etcd user lacks the role root, which is needed for snapshots and membership changes: " +
         "run `etcdctl user grant-role USER root`",
     }]
     : [];

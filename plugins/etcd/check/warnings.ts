@@ -35,7 +35,7 @@ function exchangeNotices(runs: string | undefined, installed: string | undefined
     ? "runs it"
     : minorOf(now) < minorOf(next)
     ? "is an upgrade of this member"
-    : "is a downgrade, which etcd refuses unless one was enabled";
+    : "is a downgrade, which etcd refuses unless the downgrade was enabled first";
   return [{
     code: "version",
     text: `etcd ${versionText(now)} runs, and ${versionText(next)} is installed: the next start ${what}`,
@@ -103,15 +103,15 @@ function otherwise(told: Told, { configureMembers, env, tls, unit }: EtcdOptions
   ) =>
     `${unit} passes ${flagOf(key)}=${
       flagged(told, key)
-    }, and the config wants ${wanted}: remove the flag from the unit ` +
-    `and the files that it reads, then restart etcd (${ONE_AT_A_TIME}). The next run sets the variable`
+    }, but the config asks for ${wanted}: remove the flag from the unit ` +
+    `and from the files that the unit reads. Then restart etcd (${ONE_AT_A_TIME}). The next run sets the matching ETCD_* variable`
   );
   const asks = tls?.clientCertAuth === false && env.ETCD_TRUSTED_CA_FILE === undefined &&
     (told.ETCD_TRUSTED_CA_FILE ?? "") !== "";
   return asks
     ? [
       ...flags,
-      "clients need a certificate although the config says clientCertAuth: false, because ETCD_TRUSTED_CA_FILE is set. To accept clients without a certificate, set " +
+      "ETCD_TRUSTED_CA_FILE is set, so clients need a certificate although the config says clientCertAuth: false. To accept clients without a certificate, set " +
       "ETCD_TRUSTED_CA_FILE: none under options.env. `quorate apply` then restarts the members one at a time",
     ]
     : flags;

@@ -79,7 +79,7 @@ function read(found: readonly FoundHost[]): Adopted {
         unsealed.join(", ")
       }, the kubelet starts etcd there without its data, or as a second, empty cluster`,
       now:
-        "nothing with three or more members: the first apply seals these manifests, which restarts the members one at a time. " +
+        "nothing is required with three or more members: the first apply seals these manifests, which restarts the members one at a time. " +
         "To leave the manifests unchanged, set configureMembers: false",
     }],
   };

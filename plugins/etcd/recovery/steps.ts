@@ -43,7 +43,7 @@ export function beginFromDisk(f: Beginning & { readonly memberId: string }, s: S
     ...atNewAddress(n, s),
     ...given(!f.decided && n, (on) => [
       step(`rehearse:${n.name}`, run(sh`etcd_rehearse ${words}`), {
-        title: `check with a copy of the data on ${n.name} that a new cluster can start from it`,
+        title: `use a copy of the data on ${n.name} to check that a new cluster can start from that data`,
         on: node(on),
         effect: nothing,
         idempotent: true,
@@ -134,7 +134,7 @@ function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s
     makeReady(
       n,
       sh`etcd_ready_snapshot ${o.unit} ${o.dataDir} ${file} ${n.name} ${url} ${token}${bump(snapshot)}`,
-      `prepare a new cluster with the snapshot, beside the data directory of ${n.name}`,
+      `restore the snapshot into a new directory beside the data directory of ${n.name}`,
     ),
   ];
 }

@@ -53,12 +53,15 @@ function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "gap"> 
   const [, term, index, gap] =
     /^(\d+) (\d+) .+ \d+ \d+\n(gap\n)?$/.exec(asked?.code === 0 ? asked.out : "") ?? [];
   return term === undefined || index === undefined
-    ? { log: "unknown", why: asked?.err.trim().split("\n").at(-1) || "the end of its log cannot be read" }
+    ? {
+      log: "unknown",
+      why: asked?.err.trim().split("\n").at(-1) || "the end of the member's write-ahead log cannot be read",
+    }
     : {
       log: { term: BigInt(term), index: BigInt(index) },
-      ...(gap === undefined
-        ? {}
-        : { gap: `its log is unreadable after index ${index}, and the writes after that are lost` }),
+      ...(gap === undefined ? {} : {
+        gap: `the member's write-ahead log is unreadable after index ${index}, and all later writes are lost`,
+      }),
     };
 }
 

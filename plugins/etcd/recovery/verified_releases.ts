@@ -22,7 +22,8 @@ export function unverifiedRecovery(change: Change, seen: Observation): Refusal |
   return hasKnownFormat(installed) ? undefined : {
     rule: "S22",
     evidence: `${name} has etcd ${installed}, and \`quorate recover\` is verified only for etcd 3.4 to 3.7`,
-    unblock: `use a release of Quorate that supports etcd ${installed}; or start from a snapshot with ` +
+    unblock:
+      `use a release of Quorate that supports etcd ${installed}. Alternatively, start from a snapshot with ` +
       `\`quorate restore ${seen.service}\`; or recover by hand (docs/recovery.md)`,
     reason: { kind: "unsupported", what: "recoverUnverified", node: name },
     remedies: [{ do: "quorate", args: ["restore", seen.service] }],

@@ -160,7 +160,7 @@ export function staleSettings(o: EtcdOptions, change: Change, seen: Observation)
     rule: "node",
     evidence: `etcd on ${first.n.name} is configured with ${
       first.told[STALE]?.replaceAll(",", " and ")
-    }, which its host does not have`,
+    }, but the host has no such address`,
     unblock: [
       ...edits,
       `${reload ? "run `systemctl daemon-reload` after you edit a unit, " : ""}then run this command again`,

@@ -12,7 +12,9 @@ import { configFileOf, MOVES, type Told } from "./sources.ts";
 /** What a person has to correct; undefined if the next start finds the data. */
 export const movesBy = (told: Told, { envFile }: EtcdOptions): string | undefined =>
   told[MOVES] &&
-  `${configFileOf(told) ?? envFile} has ${told[MOVES]}, and the data of the running member is not there`;
+  `${configFileOf(told) ?? envFile} has ${
+    told[MOVES]
+  }, but the data of the running member is not at that path`;
 
 /** Refuses to restart a member that would not find its data. One that is stopped is judged by its disk (S3). */
 export function wouldMove(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {

@@ -39,13 +39,14 @@ export function unreadableLearner(
         seen.quorum.margin > 0
           ? `remove enable-grpc-gateway on one other voter and restart it, ${ONE_AT_A_TIME}`
           : "remove enable-grpc-gateway on one other voter and restart it. That restart causes a short " +
-            "outage, because no voter is spare",
+            "outage, because the quorum needs every healthy voter",
       ]
       : []),
   ];
   return edits.length === 0 ? undefined : {
     rule: "S22",
-    evidence: `${name} could not be promoted, because etcd's HTTP gateway is off. With passwords ` +
+    evidence:
+      `${name} could not be promoted, because etcd's HTTP gateway is off. With password authentication ` +
       "on etcd 3.6 or later, Quorate needs that gateway to check a learner",
     unblock: edits.join("; "),
     reason: { kind: "unsupported", what: "setting", node: name },

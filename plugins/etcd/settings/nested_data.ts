@@ -28,7 +28,7 @@ export function flawOf(told: Told, { dataDir, walDir }: EtcdOptions): Flaw | und
     return {
       what: `another etcd runs there with its data in ${inner}, inside this data directory`,
       now:
-        `stop that other etcd, move ${inner} out of the data directory, and start that etcd with the new path. Do this only while its own cluster can lose a member`,
+        `stop that other etcd, move ${inner} out of the data directory, and start the other etcd with the new path. Do this only while the cluster of the other etcd can lose a member`,
       kind: "nestedData",
     };
   }
@@ -36,9 +36,9 @@ export function flawOf(told: Told, { dataDir, walDir }: EtcdOptions): Flaw | und
   const setting = inEffect(told, "ETCD_WAL_DIR");
   const log = setting?.value.replace(/\/+$/, "") ?? own;
   return log === own ? undefined : {
-    what: `${setting?.name} keeps the log in ${log}, which is not ${own}`,
+    what: `${setting?.name} puts the write-ahead log in ${log}, which is not ${own}`,
     now:
-      `set options.walDir: ${log} in the config. Alternatively, stop etcd, move ${log} to ${own} if it is in use, remove the setting, and start etcd if it ran; do this ${ONE_AT_A_TIME}`,
+      `set options.walDir: ${log} in the config. Alternatively, stop etcd, move ${log} to ${own} if that log is in use, and remove the setting. Then start etcd if it was running before. Do this ${ONE_AT_A_TIME}`,
     kind: "logElsewhere",
   };
 }
@@ -54,7 +54,7 @@ export function notWhole(options: EtcdOptions, change: Change, seen: Observation
     if (flaw === undefined || (flaw.kind === "logElsewhere" && !left.some((n) => n.name === name))) continue;
     return {
       rule: "node",
-      evidence: `Quorate could not rename the data of etcd on ${name}: ${flaw.what}`,
+      evidence: `Quorate would not be able to rename etcd's data directory on ${name}: ${flaw.what}`,
       unblock: `on ${name}: ${flaw.now}`,
       reason: { kind: "unsupported", what: flaw.kind, node: name },
     };

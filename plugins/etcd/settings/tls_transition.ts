@@ -111,7 +111,8 @@ export function besideSelfSigned(o: EtcdOptions, change: Change, seen: Observati
   );
   return found?.node === undefined ? undefined : {
     rule: "node",
-    evidence: `${found.node} signs its own peer certificate, and a member with a peer CA would reject it`,
+    evidence:
+      `${found.node} signs its own peer certificate, and a member with a peer CA would reject that certificate`,
     unblock: `first move the peers to http: set options.tls.only: clients, ${
       isSelfSigned(o, "clients") ? "set options.autoTls: clients" : "remove options.autoTls"
     }, and run \`quorate apply\`. Then remove options.tls.only`,

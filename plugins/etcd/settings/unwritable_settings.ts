@@ -65,7 +65,7 @@ function withoutCertificate({ name }: HostNode, { nodes }: Observation): Untold 
   return certificate === undefined ? undefined : {
     what: "certificate",
     evidence: `${name} has no certificate ${certificate} (options.tls)`,
-    unblock: `copy the certificate and its key to the paths of options.tls on ${name}`,
+    unblock: `copy the certificate and its key to the paths set in options.tls, on ${name}`,
   };
 }
 
@@ -76,9 +76,9 @@ function notNew(node: HostNode, options: EtcdOptions, told: Told): Untold | unde
     return {
       what: "configFile",
       evidence: `${unit} on ${node.name} starts etcd with the config file ${file}, so etcd ignores ` +
-        `the variables in ${envFile}, which say which cluster to start`,
+        `the variables in ${envFile}. Those variables tell etcd which cluster to start`,
       unblock:
-        `move the settings of ${file} into ${envFile} on ${node.name}, and remove the config file from ${unit}`,
+        `move the settings of ${file} into ${envFile} on ${node.name}, and remove the config file setting from ${unit}`,
     };
   }
   const wanted: Readonly<Record<string, string | undefined>> = {
@@ -101,7 +101,7 @@ function notNew(node: HostNode, options: EtcdOptions, told: Told): Untold | unde
     what: "flag",
     evidence:
       `${unit} on ${node.name} passes ${flagOf(key)}=${flagged(told, key)} to etcd, and ${node.name} needs ` +
-      `${key}=${value ?? "…"} to start: etcd exits when a setting is both a flag and a variable`,
+      `${key}=${value ?? "…"} to start. However, etcd exits when a setting is both a flag and a variable`,
     unblock: `remove ${flags} from ${unit} on ${node.name}, and from the files that the unit reads`,
   };
 }

@@ -80,7 +80,7 @@ function obstacle(
     return {
       rule: "S24",
       evidence:
-        `${name} is not defragmented, because its version, its size or its free disk space is unknown`,
+        `${name} is not defragmented, because its etcd version, its database size or its free disk space is unknown`,
       unblock: "see `quorate status`",
       reason: { kind: "stepUnknown", step: "defrag" },
     };
@@ -98,7 +98,7 @@ function obstacle(
   const needed = space.inUse * 1.1 + 64 * MIB;
   return disk.freeBytes >= needed ? undefined : {
     rule: "node",
-    evidence: `defragmenting ${name} needs ${mib(needed)} on its data disk, and ${
+    evidence: `defragmenting ${name} needs ${mib(needed)} on its data disk, but only ${
       mib(disk.freeBytes)
     } are free`,
     unblock: `free disk space on ${name}`,

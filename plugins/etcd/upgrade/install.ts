@@ -106,7 +106,9 @@ export function wholeWay(next: string, wanted: string | undefined, { options }: 
       "archives",
       run(sh`printf '%s\\n' ${all.map((f) => `${f.sha256}  ${f.path}`)} | sha256sum --check --quiet`),
       {
-        title: `check the files of ${versions.map(versionText).join(" and ")} on this machine`,
+        title: `verify the checksums of the archives for ${
+          versions.map(versionText).join(" and ")
+        } on this machine`,
         on: management,
         effect: nothing,
         idempotent: true,

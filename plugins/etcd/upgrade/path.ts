@@ -133,7 +133,7 @@ const cannotGoBack = (
     rule: "S22",
     evidence: `${memberText(member)} runs etcd ${
       versionText(version)
-    }, and the config asks for the older ${text}`,
+    }, but the config asks for the older version ${text}`,
     unblock: `set \`version:\` to "${called(minorOf(version))}"` +
       (minor < 305
         ? " or remove it: etcd cannot be downgraded to 3.4"
@@ -147,7 +147,7 @@ const cannotGoBack = (
 
 const underWay = (to: string, { text }: Wanted): Refusal => ({
   rule: "S22",
-  evidence: `the downgrade of the cluster to etcd ${to} has begun, and the config asks for ${text}`,
+  evidence: `the downgrade of the cluster to etcd ${to} has begun, but the config asks for ${text}`,
   unblock: "run `etcdctl downgrade cancel` on a member",
   reason: { kind: "unsupported", what: "downgradeUnderWay", version: text },
 });
@@ -171,9 +171,9 @@ const noProgram = ({ name }: HostNode, stage: Stage, installed: string | undefin
   evidence: `${name} has etcd ${installed ?? "of an unknown version"} installed, and needs ${
     nameOf(stage)
   } next`,
-  unblock: `name an archive of ${
+  unblock: `list an archive of ${
     nameOf(stage)
-  } in options.archives, or install it on ${name} without a restart of etcd`,
+  } in options.archives, or install that version on ${name} without a restart of etcd`,
   reason: { kind: "unsupported", what: "noProgram", node: name, version: nameOf(stage) },
 });
 
@@ -191,7 +191,7 @@ const triedBefore = (node: string, version: string, { binary, unit }: EtcdOption
 const noFormer = ({ name }: HostNode, from: string, to: string): Refusal => ({
   rule: "S22",
   evidence:
-    `${name} runs etcd ${from}, and the config does not say how to reinstall that version if ${to} does not start`,
+    `${name} runs etcd ${from}, but the config does not say how to reinstall that version in case ${to} does not start`,
   unblock: `add ${from} beside ${to} in options.archives or options.installCommands`,
   reason: { kind: "unsupported", what: "noFormer", node: name, version: from },
 });
@@ -200,8 +200,8 @@ const noWay = ({ name }: HostNode, missing: Programs, { text }: Wanted, { down }
   rule: "S22",
   evidence: `${down ? "a downgrade" : "an upgrade"} to etcd ${text} also needs ${
     nameOf(missing)
-  }, and options.archives does not have it`,
-  unblock: `name its archive in options.archives, or set \`version:\` to ${
+  }, which is missing from options.archives`,
+  unblock: `add an archive of that version to options.archives, or set \`version:\` to ${
     down ? "a later" : "an earlier"
   } version first`,
   reason: { kind: "unsupported", what: "noProgram", node: name, version: nameOf(missing) },

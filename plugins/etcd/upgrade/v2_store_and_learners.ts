@@ -72,7 +72,8 @@ function recorded(s: Scene) {
   );
   return given(first, (one) => [
     step("record-voters", run(others.reduce((all, next) => sh`${all} && ${next}`, one)), {
-      title: "rewrite the record of each voter, so that etcd 3.6 does not mistake it for a learner",
+      title:
+        "rewrite each voter's entry in the member list, so that etcd 3.6 does not mistake the voter for a learner",
       on: anyVoter(),
       effect: nothing,
       idempotent: true,
@@ -93,7 +94,7 @@ export const written = ({ node: n, from, to }: Facts<"upgrade", unknown>, s: Sce
     const ctl = etcdctl(s.options, endpoints(s));
     return [
       step(`write:${at.name}`, run(sh`${ctl} put quorate/upgrade ${to} && ${ctl} del quorate/upgrade`), {
-        title: "write a key and delete it, so that 3.5 does not replay earlier membership changes",
+        title: "write a key and delete it, so that etcd 3.5 does not replay earlier membership changes",
         on: node(at),
         effect: nothing,
         idempotent: true,

@@ -62,7 +62,7 @@ export const etcdFaults = new KnownFaults("etcd", [
   {
     code: "revisionsDiffer",
     affected: [["3.5.0", "3.5.6"]],
-    what: "may let revisions differ after a crash during a defragmentation",
+    what: "may leave members with different revisions after a crash during a defragmentation",
     source: changelog("3.5"),
     how: "reported",
   },
@@ -70,14 +70,14 @@ export const etcdFaults = new KnownFaults("etcd", [
     code: "promotionsForgotten",
     affected: [["3.5.1", "3.5.24"]],
     what:
-      "does not store promotions in its v3 store: after an upgrade to 3.6, a voter may be a learner again",
+      "does not record learner promotions in its v3 store: after an upgrade to 3.6, a voter may be a learner again",
     source: issue(20793),
     how: "reported",
   },
   {
     code: "removedMembersReturn",
     affected: [["3.5.0", "3.5.26"]],
-    what: "keeps removed members in its v3 store: they return with an upgrade to 3.6",
+    what: "keeps removed members in its v3 store: those members reappear after an upgrade to 3.6",
     source: "https://etcd.io/blog/2025/zombie_members_upgrade/",
     how: "reported",
   },
@@ -85,7 +85,7 @@ export const etcdFaults = new KnownFaults("etcd", [
     code: "staleReads",
     affected: [["3.4.0", "3.4.42"], ["3.5.0", "3.5.28"], ["3.6.0", "3.6.9"]],
     what:
-      "may answer reads with old data after a pause or a change of leader (CVE-2026-33413, CVE-2026-33343)",
+      "may answer reads with stale data after a pause or a change of leader (CVE-2026-33413, CVE-2026-33343)",
     source: changelog("3.5"),
     how: "reported",
   },
@@ -100,7 +100,7 @@ export const etcdFaults = new KnownFaults("etcd", [
     code: "foreignMessages",
     affected: [["3.4.0", "3.4.32"], ["3.5.0", "3.5.14"]],
     what:
-      "may exit with «tocommit is out of range» when a wiped member rejoins at its old address; starting it again helps",
+      "may exit with «tocommit is out of range» when a wiped member rejoins at its old address; starting the member again helps",
     source: issue(17081),
     how: "listed",
   },
@@ -114,7 +114,7 @@ export const etcdFaults = new KnownFaults("etcd", [
   {
     code: "addNeedsAll",
     affected: [["3.5.0", "3.5.30"], ["3.6.0", "3.6.11"]],
-    what: "adds no member while any voter is down (CVE-2026-44283)",
+    what: "refuses to add a member while any voter is down (CVE-2026-44283)",
     source: changelog("3.5"),
     how: "listed",
   },
@@ -129,7 +129,7 @@ export const etcdFaults = new KnownFaults("etcd", [
   {
     code: "revokedCertificates",
     affected: [["3.5.0", "3.5.32"], ["3.6.0", "3.6.13"]],
-    what: "accepts revoked certificates where `listen-client-http-urls` is set",
+    what: "accepts revoked certificates if `listen-client-http-urls` is set",
     source: changelog("3.5"),
     how: "listed",
   },
@@ -137,7 +137,7 @@ export const etcdFaults = new KnownFaults("etcd", [
     code: "watchShowsMore",
     affected: [["3.5.0", "3.5.33"], ["3.6.0", "3.6.14"], ["3.7.0", "3.7.1"]],
     what:
-      "lets users watch keys that they may not read, and can run out of resources through unfinished TLS handshakes",
+      "lets users watch keys without read permission; also, unfinished TLS handshakes can exhaust etcd's resources",
     source: changelog("3.5"),
     how: "listed",
   },
@@ -151,7 +151,7 @@ export const etcdFaults = new KnownFaults("etcd", [
   {
     code: "downgradeBySnapshot",
     affected: [["3.7.0", "3.7.2"]],
-    what: "may allow a downgrade to a version that cannot read its log",
+    what: "may allow a downgrade to a version that cannot read the write-ahead log",
     source: issue(22201),
     how: "listed",
   },

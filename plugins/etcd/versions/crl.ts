@@ -35,14 +35,19 @@ function flawIn(told: Told | undefined): Flaw | undefined {
       file,
       is: "is of version 1",
       advice:
-        "have the CA reissue the revocation list as version 2 (for `openssl ca`, set crlnumber), in DER format",
+        "make the CA reissue the revocation list as version 2 (for `openssl ca`, set crlnumber), in DER format",
     };
   }
   // Replaces the file in one step, with its owner and mode. All versions read DER.
   const [pem, der] = [quote(file), quote(`${file}.der`)];
   const command =
     `cp -p ${pem} ${der} && openssl crl -in ${pem} -outform DER -out ${der} && mv ${der} ${pem}`;
-  return { file, is: "is in PEM format", advice: `convert it, also after each renewal: ${command}`, command };
+  return {
+    file,
+    is: "is in PEM format",
+    advice: `convert ${file} to DER with this command, and repeat that after each renewal: ${command}`,
+    command,
+  };
 }
 
 /** Refuses to start 3.6 or later with such a file. An upgrade does not begin while any member has one. */
@@ -63,7 +68,7 @@ export function unreadableCrl(change: Change, seen: Observation): Refusal | unde
     evidence:
       `etcd ${version} would reject every TLS connection, because it reads only revocation lists of version 2 in DER ` +
       `format: ${found.map(({ node, file, is }) => `${file} on ${node} ${is}`).join(", ")}`,
-    unblock: `replace each file; no restart is needed. On ${first.node}, ${first.advice}`,
+    unblock: `correct each revocation list; no restart is needed. On ${first.node}, ${first.advice}`,
     reason: { kind: "unsupported", what: "revocationList", node: first.node },
     ...(first.command === undefined
       ? {}

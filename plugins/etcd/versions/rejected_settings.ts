@@ -58,7 +58,7 @@ function wouldIgnore(
   const places = new Set(ignored.map((one) => placeOf(one, told, options)));
   return ignored.length === 0 ? undefined : {
     rule: "S22",
-    evidence: `etcd ${versionText(version)} would ignore settings of ${name}: ${
+    evidence: `etcd ${versionText(version)} would ignore these settings on ${name}: ${
       ignored.map((one) => one.what).join(", ")
     }`,
     unblock: `remove or rename them in ${[...places].join(" and ")} on ${name}, and under options.env`,

@@ -70,7 +70,7 @@ export const versionRules: readonly VersionRule[] = [
   {
     code: "oneMinorApart",
     when: ({ next, running }) => running.some((v) => Math.abs(minorOf(v) - minorOf(next)) > 1),
-    rule: "minor versions in a cluster differ by one at most",
+    rule: "minor versions in a cluster must not differ by more than one",
     why: "etcd upgrades and downgrades one minor version at a time",
     unblock: "install the members' version of etcd on NODE",
     source: "https://etcd.io/docs/v3.6/upgrades/upgrading-etcd/",
@@ -81,8 +81,8 @@ export const versionRules: readonly VersionRule[] = [
     when: ({ how, next, running, downgrade }) =>
       how !== "start" && running.length > 0 && running.every((v) => minorOf(v) > minorOf(next)) &&
       (downgrade === undefined || minorOf(next) < minorOf(downgrade)),
-    rule: "a member is not older than the cluster",
-    why: "etcd refuses to start below the version that the cluster has agreed on",
+    rule: "a member's version must not be older than the cluster version",
+    why: "etcd refuses to start if its version is older than the version that the cluster has agreed on",
     unblock: "install the members' version of etcd on NODE",
     source: "https://etcd.io/docs/v3.6/upgrades/upgrading-etcd/",
   },
@@ -91,16 +91,17 @@ export const versionRules: readonly VersionRule[] = [
     when: ({ next, running, passwords }) =>
       passwords && minorOf(next) === 305 && running.some((v) => minorOf(v) === 304),
     rule: "no etcd 3.5 beside 3.4 with authentication on",
-    why: "these versions store changes to users differently, so the members' data would diverge",
+    why: "these versions store changes to user accounts differently, so the members' data would diverge",
     unblock:
-      "install etcd 3.4 on NODE; for an upgrade, stop all members, or turn authentication off until it is done",
+      "install etcd 3.4 on NODE. To upgrade, either stop all members, or turn authentication off until the upgrade is done",
     source: "https://etcd.io/docs/v3.7/upgrades/upgrade_3_5/",
   },
   {
     code: "memberStore",
     when: ({ next, running }) => minorOf(next) >= 306 && running.some((v) => below(v, [3, 5, 26])),
     rule: "etcd 3.5.26 before 3.6",
-    why: "3.6 reads the members from the v3 store, and older versions keep removed members there",
+    why:
+      "etcd 3.6 reads the member list from the v3 store, but older versions leave removed members in that store",
     unblock: "upgrade the members to 3.5.32 or later first, one at a time, or install 3.5 on NODE",
     source: "https://etcd.io/blog/2025/zombie_members_upgrade/",
   },
@@ -114,13 +115,13 @@ export const versionRules: readonly VersionRule[] = [
     rule: "etcd 3.5.32 before 3.6, and 3.6.11 before 3.7",
     why: "older patch releases do not prepare the data for the next minor version",
     unblock:
-      "upgrade the members to the newest patch of their version first, one at a time, or install that patch on NODE",
+      "upgrade the members to the newest patch release of their minor version first, one at a time. Alternatively, install that patch release on NODE",
     source: "https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/",
   },
   {
     code: "removedLearnerPanic",
     when: ({ how, next }) => how === "restart" && minorOf(next) === 306 && below(next, [3, 6, 4]),
-    rule: "no restart on etcd 3.6.0 to 3.6.3",
+    rule: "members on etcd 3.6.0 through 3.6.3 must not be restarted",
     why: "these versions fail to restart after the removal of a member that joined as a learner",
     unblock: "install etcd 3.6.4 or later on NODE",
     source: "https://github.com/etcd-io/etcd/issues/20340",
@@ -130,8 +131,8 @@ export const versionRules: readonly VersionRule[] = [
     when: ({ how, next, running }) =>
       how !== "start" && minorOf(next) === 307 && below(next, [3, 7, 4]) &&
       running.some((v) => minorOf(v) < 307),
-    rule: "no upgrade to etcd 3.7.0 to 3.7.3",
-    why: "these versions may fail to start if the log still holds entries from 3.5",
+    rule: "etcd 3.7.0 through 3.7.3 must not be the target of an upgrade",
+    why: "these versions may fail to start if the write-ahead log still holds entries from etcd 3.5",
     unblock: "install etcd 3.7.4 or later on NODE",
     source: "https://github.com/etcd-io/etcd/blob/main/CHANGELOG/CHANGELOG-3.7.md",
   },
@@ -183,7 +184,7 @@ function learnerStays(change: Change, seen: Observation): Refusal | undefined {
     rule: "S22",
     evidence: `${learner.id} is a learner, and a member update makes etcd forget that ` +
       "(https://github.com/etcd-io/etcd/issues/21694)",
-    unblock: "nothing to do: the peer URL is updated once the learner is promoted or gone",
+    unblock: "nothing to do: the peer URL is updated once the learner is promoted or removed",
     reason: { kind: "unsupported", what: "peerUrlOfLearner", member: learner.id },
     actionable: false,
   };
@@ -249,7 +250,7 @@ export function cannotRestore(
     evidence: `the snapshot is from etcd ${version}, and ${node} has the older ${installed}`,
     unblock: `install etcd ${taken[0]}.${
       taken[1]
-    } on the nodes, or take an older snapshot (quorate snapshots)`,
+    } on the nodes, or choose an older snapshot (see quorate snapshots)`,
     reason: { kind: "unsupported", what: "snapshotNewer", node },
   };
 }

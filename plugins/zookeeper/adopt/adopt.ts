@@ -208,7 +208,7 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
   for (const h of hosts) {
     if (h.peer === undefined) {
       stop(
-        `${h.name}: its address for the other servers cannot be read`,
+        `${h.name}: this server's peer address cannot be read`,
         "in zoo.cfg, check the server.N line for this server's id. The format is HOST:QUORUMPORT:ELECTIONPORT",
       );
     } else if (isNowhere(h.peer.host) && !isWildcard(h.peer.host)) {
@@ -302,17 +302,18 @@ function extraOf(hosts: readonly Placed[]) {
         "`settings` has what all servers share in zoo.cfg. Nodes that join get the same. If somebody changes one of these " +
         "in zoo.cfg, the next apply changes it back and restarts that server",
       now:
-        "nothing. Change settings here, not in zoo.cfg. To leave members as they are, set configureMembers: false",
+        "nothing is required. Change settings in this config, not in zoo.cfg. To leave the settings of existing members unchanged, set configureMembers: false",
     });
   }
   if (rest.length > 0) {
     remarks.push({
       kind: "note",
       what:
-        `these settings are not in this config, because they differ between servers or belong to one host: ${
+        `these settings are not in this config, because they differ between servers or are specific to one host: ${
           rest.join(", ")
         }`,
-      now: "nothing. If nodes that join need one, write it into their zoo.cfg, or put it under settings",
+      now:
+        "nothing is required. If nodes that join need one, write it into their zoo.cfg, or put it under settings",
     });
   }
   return { settings: Object.fromEntries(settings), remarks };

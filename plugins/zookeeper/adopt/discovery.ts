@@ -138,8 +138,8 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
   const written = of("config");
   if (of("unmounted") !== undefined) {
     return stop(
-      `zoo.cfg, ${config}, exists only inside its container, so a change of the servers would not last`,
-      "copy that folder to the host, and mount it with --volume in the unit, one server at a time",
+      `${config} exists only inside the container, so a change to the list of servers would be lost with the container`,
+      "copy the folder of zoo.cfg to the host, and mount it with --volume in the unit. Do this on one server at a time",
     );
   }
   if (!isPath(config) || !written) {

@@ -20,11 +20,12 @@ export function beforeItsName(change: Change, seen: Observation): Refusal | unde
   if (latches && away.length === 0) return undefined;
   return {
     rule: "S22",
-    evidence: "the ensemble has no name yet, and Quorate can name it only while all its voters serve" +
+    evidence:
+      "the ensemble has no name yet, and Quorate can name it only while all voters are serving requests" +
       (away.length === 0 ? "" : `; not seen to serve: ${away.map((m) => m.node ?? m.name).join(", ")}`),
     unblock: away.length === 0
-      ? "set members: to the ensemble's current servers, and apply; then change the list"
-      : "start ZooKeeper there, or remove that server from the ensemble by hand; then apply",
+      ? "set the members list to the ensemble's current servers, and apply; after that, change the list"
+      : "start ZooKeeper on each server that is not serving, or remove that server from the ensemble by hand; then apply",
     reason: { kind: "unsupported", what: "unnamed", nodes: away.map((m) => m.node ?? m.name) },
     ...(away.length === 0
       ? { remedies: [{ do: "set", key: "members", value: voters(seen).flatMap((m) => m.node ?? []) }] }

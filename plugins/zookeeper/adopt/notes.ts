@@ -29,11 +29,11 @@ export function notesOf(
   const those = (is: (zk: Found) => boolean) => running.filter((h) => is(h.zk)).map((h) => h.name).join(", ");
   if (name !== undefined) {
     note(
-      "a ZooKeeper ensemble has no id of its own, so `ensemble` gives it a name. The number after the name is the " +
+      "a ZooKeeper ensemble has no id of its own, so `ensemble` gives the ensemble a name. The number after the name is the " +
         `highest server id known to have been used, ${
           name.split(" ")[1]
-        }. The first apply stores both in the znode /quorate, and ids up to that number are never used again`,
-      "if the ensemble ever had a server with a higher id, write that id there before the first apply",
+        }. The first apply stores the name and the number in the znode /quorate. Server ids up to that number are never used again`,
+      "if the ensemble ever had a server with a higher id, replace the number with that id before the first apply",
     );
   }
   const restarting = (change: string, on: string) => withRestarts(change, voters, on.split(", "));
@@ -42,12 +42,12 @@ export function notesOf(
   if (static_ !== "") {
     note(
       `the list of servers is in the config files of ${static_} (reconfigEnabled is not true). Quorate ` +
-        "changes it there, and restarts one server after the other",
+        "changes the list in those files, and restarts the servers one at a time",
       wildcards === ""
         ? "nothing is required. To change members without restarts, set reconfigEnabled=true " +
           "on one server at a time. Then run init again"
-        : `nothing. Do not set reconfigEnabled=true while ${wildcards} have a wildcard address in their own lines: ` +
-          "ZooKeeper would copy the leader's wildcard into every list",
+        : `nothing is required. Leave reconfigEnabled off while ${wildcards} use a wildcard address in their own server.N lines. ` +
+          "Otherwise ZooKeeper would give that address to all servers as the address of the leader",
     );
     const silent = those((zk) => !/(^|,)\s*(\*|conf)\s*(,|$)/.test(zk.words ?? ""));
     if (silent !== "") {
@@ -60,9 +60,9 @@ export function notesOf(
     }
     if (wishes.auth === undefined && name !== undefined && !running.some((h) => needsLogin(h.zk))) {
       note(
-        "without auth, the first apply creates the znode /quorate so that every client may write it (world:anyone:rw). Later " +
+        "without the auth option, the first apply creates the znode /quorate with write access for every client (world:anyone:rw). Later " +
           "this znode holds the list of servers that goes into every zoo.cfg",
-        "choose a name and a password before the first apply. On every current and future member, put `digest NAME:PASSWORD` into a file that " +
+        "choose a user name and a password before the first apply. On every current and future member, put `digest NAME:PASSWORD` into a file that " +
           "only root can read. Pass the file with --option auth=/PATH. The servers need no change",
       );
     }
@@ -70,14 +70,14 @@ export function notesOf(
   if (static_ === "" && wildcards !== "") {
     note(
       `the server.N line of ${wildcards} has a wildcard address. A dynamic ensemble has one list for all servers, so Quorate ` +
-        "replaces each wildcard by the node's address before it changes the members",
-      "if the node's name resolves to 127.0.1.1 on the node itself, set its IP address as `address` of the node",
+        "replaces each wildcard with the node's address before changing the members",
+      "if a node's host name resolves to 127.0.1.1 on the node itself, set the node's IP address as `address` of the node",
     );
   }
   const readOnly = those((zk) => keepsItsList(zk) && zk.readOnlyFolder);
   if (readOnly !== "") {
     note(
-      `the user of the unit cannot write to the folder of zoo.cfg on ${readOnly}. ZooKeeper stores its list of servers ` +
+      `the user that runs ZooKeeper cannot write to the folder of zoo.cfg on ${readOnly}. ZooKeeper stores its list of servers ` +
         "there, so Quorate cannot repair these servers or change the members",
       `run \`chown ${running[0]?.zk.user ?? "USER"} ${
         running[0]?.zk.config.replace(/\/[^/]*$/, "")
@@ -87,9 +87,9 @@ export function notesOf(
   const unhashed = those((zk) => !/(^|,)\s*(\*|hash)\s*(,|$)/.test(zk.words ?? ""));
   if (unhashed !== "") {
     note(
-      `the four-letter word hash is not allowed on ${unhashed}, so Quorate compares only the number of znodes between the ` +
+      `the four-letter command 'hash' is not allowed on ${unhashed}, so Quorate compares only the number of znodes between the ` +
         "servers, not their contents",
-      `to compare digests, add hash to ${WORDS} under settings; an apply sets it on one server at a time`,
+      `to compare digests, add hash to ${WORDS} under options.settings; an apply then changes that setting on one server at a time`,
     );
   }
   const mayLogin = running.every((h) => h.zk.session?.mayReconfigure === "yes");
@@ -104,7 +104,7 @@ export function notesOf(
     const how = anybody
       ? "everybody may (skipACL)"
       : superUser
-      ? "a super user may change the members, but Quorate cannot read its password"
+      ? "a super user may change the members, but Quorate cannot read that user's password"
       : "no user may change the members, because no server has a super user (superDigest)";
     const first = !anybody && !superUser
       ? `${withRestarts("give each server one in its unit", voters)}. Then `
@@ -113,13 +113,13 @@ export function notesOf(
       `Quorate cannot add or remove members until it has the necessary credentials: ${how}`,
       first +
         "put `digest super:PASSWORD` into a file that only root can read, on every current and future " +
-        "member. Pass the file with --option auth=/PATH. The first apply works without it",
+        "member. Pass the file with --option auth=/PATH. The first apply works without this file",
     );
   }
   const voting = those((zk) => zk.property("db.autocreate")?.toLowerCase() !== "false");
   if (voting !== "") {
     note(
-      `db.autocreate=false is not set on ${voting}. If such a server loses its disk and is then started outside Quorate, it ` +
+      `db.autocreate=false is not set on ${voting}. If such a server loses its disk and is then started without Quorate, the server ` +
         "could vote before it has the data",
       "nothing is required. To close this gap, set db.autocreate=false in zoo.cfg before the next restart",
     );
@@ -127,9 +127,9 @@ export function notesOf(
   const weighed = those((zk) => zk.list.some((line) => /^(group|weight)\./.test(line)));
   if (weighed !== "") {
     note(
-      `${weighed} counts votes by groups and weights. Quorate starts and repairs the servers of such an ensemble, and does not ` +
+      `${weighed} counts votes by groups and weights. Quorate starts and repairs the servers of such an ensemble, but does not ` +
         "change its members",
-      "nothing; to change the members, do so by hand, then update `members` in this config",
+      "nothing is required. If you need other members, change them by hand, then update `members` in this config",
     );
   }
   const secret = those((zk) =>
@@ -140,7 +140,7 @@ export function notesOf(
     note(
       `${secret} uses TLS or SASL. Passwords and keys stay on the hosts: neither this config nor Quorate has them`,
       "before a node joins, copy the keys, the certificates and the JAAS file " +
-        "to it. Also copy any ssl.quorum.*.password lines into its zoo.cfg",
+        "to that node. Also copy any ssl.quorum.*.password lines into that node's zoo.cfg",
     );
   }
   const makes = those((zk) =>
@@ -149,15 +149,15 @@ export function notesOf(
   if (makes !== "") {
     note(
       `datadir.autocreate=false is not set on ${makes}. If ZooKeeper is started outside Quorate while the log disk is lost or ` +
-        "unmounted, the server votes without the writes in that log",
-      "nothing is required. To close this gap, set db.autocreate=false in zoo.cfg before the next restart",
+        "unmounted, the server votes although it lacks the writes in its transaction log",
+      "nothing is required. To close this gap, set datadir.autocreate=false in zoo.cfg before the next restart",
     );
   }
   const whole = those((zk) => keepsItsList(zk) && !isTrue(zk.property("forceSnapshotSync")));
   if (whole !== "") {
     note(
       `Java runs without ${FORCE_SNAPSHOTS} on ${whole}. Without this flag, a leader may send incomplete data to a new server. This bug ` +
-        "of 3.8.0 affects leaders that once joined as observers, as all servers do with Quorate",
+        "of 3.8.0 affects leaders that originally joined as observers. With Quorate, all servers join as observers",
       restarting(
         "before you change members, add that flag in the unit (JVMFLAGS of zkServer.sh, or JDK_JAVA_OPTIONS)",
         whole,
@@ -167,7 +167,7 @@ export function notesOf(
   if (those((zk) => zk.settings.tickTime === undefined) !== "") {
     note(
       `tickTime is not set, so these servers use 3000; nodes that join would get ${SAMPLE.tickTime}`,
-      "set it in zoo.cfg of all servers, and under settings",
+      "set tickTime in zoo.cfg on all servers, and under options.settings",
     );
   }
   const observers = new Set(
@@ -177,8 +177,8 @@ export function notesOf(
   );
   if (observers.size > 0) {
     note(
-      `Quorate does not manage observers, and leaves these as they are: ${[...observers].join(", ")}`,
-      (running.every((h) => keepsItsList(h.zk)) ? "nothing; but do" : CARRY_LIST) +
+      `Quorate does not manage observers, and leaves these observers unchanged: ${[...observers].join(", ")}`,
+      (running.every((h) => keepsItsList(h.zk)) ? "nothing is required, but do" : CARRY_LIST) +
         " not put their hosts under nodes: Quorate would take them for servers that are joining as voters",
     );
   }
@@ -186,5 +186,5 @@ export function notesOf(
 }
 
 const CARRY_LIST =
-  "after each change of the members, write the new list of servers into their zoo.cfg, and restart them: with an outdated list they " +
+  "after each change of the members, write the new list of servers into each observer's zoo.cfg, and restart the observers. With an outdated list they " +
   "may not find the leader. Do";

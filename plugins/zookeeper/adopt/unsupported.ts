@@ -46,23 +46,23 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
     found.push(
       noRestart(
         `dataDir in zoo.cfg is ${dataDir || "not set"}, and has to be an absolute path below /`,
-        "set it to the full path of the data directory",
+        "set dataDir to the full path of the data directory",
       ),
     );
   } else if (!isPath(logs)) {
     found.push(noRestart(
       `dataLogDir in zoo.cfg is ${logs}, and has to be an absolute path below /`,
-      "set it to the full path of the directory of the logs",
+      "set dataLogDir to the full path of the transaction log directory",
     ));
   } else if (logOpen !== undefined && logOpen !== logs && logOpen !== zk.logSaid) {
     found.push(stop(
-      `its transaction logs are in ${logOpen}, and zoo.cfg says ${logs}. Quorate would miss the logs when it renames the data`,
-      `set dataLogDir=${logOpen} in zoo.cfg, and replace any version-2 link with a real directory in ${logs}`,
+      `its transaction logs are in ${logOpen}, but zoo.cfg says ${logs}. Quorate would miss the logs when it renames the data directories`,
+      `set dataLogDir=${logOpen} in zoo.cfg, and replace any symbolic link named version-2 with a real directory in ${logs}`,
     ));
   } else if (isNested) {
     found.push(readOnly(
       `its data directory ${dataDir} and its log directory ${logs} are nested, but Quorate must rename them separately`,
-      "stop the server, move the inner directory to a place beside the other, and correct dataDir and dataLogDir in zoo.cfg",
+      "stop the server, move the inner directory out of the outer one, and correct dataDir and dataLogDir in zoo.cfg",
     ));
   }
   if (!isTrue(s.reconfigEnabled) && s.dynamicConfigFile !== undefined) {
@@ -78,7 +78,7 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
       list.length === 0
         ? "it is a standalone server: zoo.cfg lists no servers"
         : `its own id (${myid ?? "there is no myid"}) is not in its list of servers`,
-      "list all servers of the ensemble in its zoo.cfg, this one too",
+      "list all servers of the ensemble in this server's zoo.cfg, including this server itself",
     ));
   } else if (/:observer(;|$)/.test(own)) {
     // If peerType says otherwise, ZooKeeper uses the list (QuorumPeerConfig.setupPeerType).
@@ -91,12 +91,12 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
     ));
   } else if (listens !== undefined && own !== undefined && listens !== plainHost(hostIn(own))) {
     found.push(readOnly(
-      `it serves clients only at ${listens}. That is not the address in its server.N line, so Quorate cannot reach it from the other servers`,
-      "make the server listen on the address of its server.N line, or on all addresses: change clientPortAddress, or the end of its server.N line",
+      `it serves clients only at ${listens}. That is not the address in its server.N line, so Quorate cannot reach this server from the other servers`,
+      "make the server listen on the address of its server.N line, or on all addresses. To do so, change clientPortAddress, or the client address at the end of the server.N line",
     ));
   } else if (listens !== undefined && onlyByTls(zk)) {
     found.push(readOnly(
-      `its TLS port is bound to ${listens}, and Quorate has not been tested with such a port`,
+      `its TLS port is bound to ${listens}, and Quorate has not been tested with a TLS port that is bound to one address`,
       "remove secureClientPortAddress",
     ));
   }
@@ -106,7 +106,7 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
       `clients need TLS, and ssl.${foreign}.location in zoo.cfg names no file that openssl can read without a password: ${
         s[`ssl.${foreign}.location`] ?? "it is not set there"
       }`,
-      "write key and certificates into PEM files and name these in zoo.cfg; or also set a clientPort, and restrict access to that port " +
+      "write the key and the certificates into PEM files, and set their paths in zoo.cfg. Alternatively, also set a clientPort, and restrict access to that port " +
         "with a firewall",
     ));
   }
@@ -114,7 +114,7 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
   if (locked !== undefined) found.push(locked);
   if (zk.foreign.length > 0 && !isNested) {
     found.push(noRestart(
-      `its data directories hold files that are not ZooKeeper's, and a repair renames these directories: ${
+      `a repair renames this server's data directories, but they contain files that do not belong to ZooKeeper: ${
         zk.foreign.join(", ").slice(0, 300)
       }`,
       `move these files out of ${[...new Set([trimmed(dataDir), logs])].join(" and ")}`,
@@ -130,9 +130,7 @@ function lockedOut(zk: Found, { clientSasl }: Wishes): Limit | undefined {
   if (zk.logins.length === 0) return undefined;
   if (!needsLogin(zk)) {
     return stop(
-      `clients have to authenticate themselves by ${
-        zk.logins.join(" or ")
-      }, and Quorate can only log in with SASL`,
+      `clients must authenticate with ${zk.logins.join(" or ")}, but Quorate can only log in with SASL`,
       `add sasl to enforce.auth.schemes; or ${byHand}`,
     );
   }

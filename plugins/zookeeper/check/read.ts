@@ -217,7 +217,7 @@ function viewOf(
     pristine: "no",
     trouble: lacks
       ? "it serves without /quorate. Run `get /quorate` on the other servers. If they have the znode, this server did not " +
-        "get all data from the leader: run `quorate rebuild SERVICE NODE` for it. If none has it, it " +
+        "get all data from the leader: run `quorate rebuild SERVICE NODE` for this server. If no server has the znode, it " +
         'was deleted: move no data, but create it again as "NAME HIGHEST-ID", with the NAME from the file ' +
         "quorate-ensemble beside the data"
       : provesNoQuorum(settings, options)
@@ -229,7 +229,7 @@ function viewOf(
 /** Sessions that only the server knows that they were opened at: a majority has no part in them. */
 export const LOCAL = {
   evidence:
-    "a server then opens sessions without the leader, so a session does not prove that there is a quorum",
+    "with local sessions, a server opens sessions without the leader, so a session does not prove that there is a quorum",
   change:
     'add localSessionsEnabled: "true" to options.settings, so that Quorate proves the quorum by a write',
 } as const;
@@ -281,7 +281,7 @@ function troubleOf(
   if (silent(asks.srvr)) return "ZooKeeper finds no majority";
   const said = asks.srvr?.out.trim() ?? "";
   if (said.includes("not in the whitelist")) {
-    return "the four-letter word srvr is not allowed: add it to 4lw.commands.whitelist in zoo.cfg";
+    return "the four-letter command 'srvr' is not allowed: add it to 4lw.commands.whitelist in zoo.cfg";
   }
   if (modeOf(asks.srvr) === undefined) {
     return asks.srvr?.code === "timedOut"
@@ -296,7 +296,7 @@ function troubleOf(
   }
   if (gaveOver(asks)) return "ZooKeeper stopped serving while it was asked";
   if (ensemble === undefined) {
-    return "not every client may read /zookeeper/config: give it the ACL world:anyone:r";
+    return "/zookeeper/config is not readable by all clients: give that znode the ACL world:anyone:r";
   }
   if (identity === undefined) {
     const highest = Math.max(...ensemble.members.map((m) => Number(m.id)));
@@ -346,7 +346,8 @@ function logElsewhere(asks: Asks, { dataLogDir }: ZooKeeperOptions): readonly No
   if (used === undefined || dataLogDir === undefined) return [];
   return used === dataLogDir || used === outputOf(asks["log-path"]) ? [] : [{
     code: "disk",
-    text: `ZooKeeper has its log in ${used}, and options.dataLogDir is ${dataLogDir}: move it there, as ` +
+    text:
+      `ZooKeeper has its log in ${used}, but options.dataLogDir is ${dataLogDir}: move the log to the configured directory, as ` +
       "docs/zookeeper.md says, or correct the option",
   }];
 }

@@ -128,7 +128,7 @@ export function cannotRestore(
   return {
     rule: "S22",
     evidence: `the snapshot is from ZooKeeper ${version}, and ${node} has the older ${installed}`,
-    unblock: `install ZooKeeper ${version} on the nodes, or take an older snapshot (quorate snapshots)`,
+    unblock: `install ZooKeeper ${version} on the nodes, or choose an older snapshot (see quorate snapshots)`,
     reason: { kind: "unsupported", what: "snapshotNewer", node },
   };
 }

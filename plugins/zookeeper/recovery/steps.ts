@@ -50,7 +50,7 @@ export const readyFromDisk = (n: HostNode, token: string, s: Scene) =>
   makeReady(
     n,
     sh`${superUser(s)} && zk_ready_disk ${readyWords(n, token, s, settingsOn(n, s))}`,
-    `replay a copy of the data of ${n.name}, and build a new ensemble from the copy, in a separate directory`,
+    `replay a copy of the data of ${n.name}, and build a new ensemble from that copy in a separate directory`,
   );
 
 export function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s: Scene) {
@@ -67,7 +67,7 @@ export function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnap
     makeReady(
       n,
       sh`${superUser(s)} && zk_ready_snapshot ${file} ${words}`,
-      `build a new ensemble from the snapshot, next to the data directory of ${n.name}`,
+      `restore the snapshot into a new directory beside the data directory of ${n.name}`,
     ),
   ];
 }

@@ -16,7 +16,9 @@ export function unverifiedForbids(change: Change, seen: Observation): Refusal | 
   if (version === undefined || VERIFIED.some((minor) => version.startsWith(`${minor}.`))) return undefined;
   return {
     rule: "S22",
-    evidence: `${node} has ZooKeeper ${version}, and recover is verified only for ${VERIFIED.join(" and ")}`,
+    evidence: `${node} has ZooKeeper ${version}, but the recover command is verified only for ${
+      VERIFIED.join(" and ")
+    }`,
     unblock:
       `install ZooKeeper ${VERIFIED.join(" or ")} on the members and run the command again. To stay on ` +
       `${version}, see "Other releases" in docs/zookeeper.md`,

@@ -23,8 +23,8 @@ export function switchedAtOnce(
       evidence:
         `with these settings ${node.name} could not talk to ${stranger}: only one of them would use SASL`,
       unblock:
-        "turn SASL on in three applies. In each apply, set the next of these to true: quorum.auth.enableSasl, " +
-        "quorum.auth.learnerRequireSasl, quorum.auth.serverRequireSasl. Turn it off in the opposite order",
+        "turn SASL on in three applies. In each apply, set one more of these settings to true, in this order: quorum.auth.enableSasl, " +
+        "quorum.auth.learnerRequireSasl, quorum.auth.serverRequireSasl. To turn SASL off, use the opposite order",
       reason: { kind: "unsupported", what: "saslAtOnce", node: node.name },
     };
   }
@@ -36,8 +36,7 @@ export function switchedAtOnce(
       return {
         rule: "S22",
         evidence: `zoo.cfg on ${who} is missing or has no dataDir, so it is unknown whether ${who} uses TLS`,
-        unblock:
-          `write zoo.cfg on ${who} by hand, with the settings that its server runs with, and apply again`,
+        unblock: `write zoo.cfg on ${who} by hand, with the settings of the running server, and apply again`,
         reason: { kind: "unsupported", what: "configLost", node: who },
       };
     }

@@ -149,7 +149,9 @@ export function ownAddressForbids(
   if (unnamed[0] !== undefined) {
     return {
       rule: "S22",
-      evidence: `${why}, but these names resolve to a loopback address or not at all: ${named(unnamed)}`,
+      evidence: `${why}, but these host names resolve to a loopback address or do not resolve: ${
+        named(unnamed)
+      }`,
       unblock: `set the IP address of each host in the config (${
         unnamed.map((n) => `nodes.${n.name}.address`).join(", ")
       }), or correct /etc/hosts there. No server needs a restart`,
@@ -161,7 +163,7 @@ export function ownAddressForbids(
     rule: "S22",
     evidence: `${why}, but no network interface has these addresses: ${named(foreign)}`,
     unblock: 'set quorumListenOnAllIPs: "true" under options.settings, and apply with the current members: ' +
-      "Quorate restarts the servers one at a time. Then change the members",
+      "Quorate restarts the servers one at a time. After those restarts, change the members",
     reason: { kind: "unsupported", what: "otherAddress", node: foreign[0].name },
     remedies: [{ do: "set", key: "options.settings.quorumListenOnAllIPs", value: "true" }],
   };

@@ -135,7 +135,7 @@ function rolls(
           `make ${
             hosts.join(", ")
           } reachable, with the data of server ${member.id}. Quorate then moves that data away, and ` +
-          `gives the id to the new server. Alternatively, keep the old one under members: until it is repaired; ${
+          `gives the id to the new server. Alternatively, keep the old node in the members list until it is repaired; ${
             withoutDisk(member)
           }`,
       };
@@ -157,7 +157,7 @@ function halfway(seen: Observation): Refusal | undefined {
     evidence:
       `it is not known yet whether ${late.node ?? `server ${late.id}`} uses the recorded list of servers, ` +
       "and no latch is written before that",
-    unblock: "the next run continues once it does",
+    unblock: "the next run continues once that server uses the recorded list",
     reason: { kind: "listNotSeen", member: late.id },
   };
 }
@@ -170,7 +170,7 @@ function fixed(seen: Observation): Refusal | undefined {
     if (isTrue(there.reconfigEnabled)) {
       return {
         rule: "S22",
-        evidence: `${m.node} runs with reconfigEnabled=true, and the options say that its ensemble is static`,
+        evidence: `${m.node} runs with reconfigEnabled=true, but the options say that the ensemble is static`,
         unblock: `set membership: dynamic. Or ${
           withRestarts("remove reconfigEnabled from zoo.cfg", votersIn(seen))
         }`,
@@ -205,7 +205,7 @@ function listUnread(o: ZooKeeperOptions, change: Membership, seen: Observation):
       return {
         rule: "S24",
         evidence: `${m.node} did not serve yet when Quorate asked which list of servers it uses`,
-        unblock: "nothing to do: the next run asks again; `quorate status` shows its state",
+        unblock: "nothing to do: the next run asks again; `quorate status` shows the server's state",
         reason: { kind: "listNotSeen", member: m.id },
         passes: true,
       };
@@ -215,7 +215,7 @@ function listUnread(o: ZooKeeperOptions, change: Membership, seen: Observation):
       return {
         rule: "S24",
         evidence:
-          `it is unknown which list of servers ${m.node} uses, because its processes cannot be listed`,
+          `it is unknown which list of servers ${m.node} uses, because the processes on that node cannot be listed`,
         unblock: "find out why its processes cannot be listed: `quorate status`",
         reason: { kind: "unreadable", node: facts.node, what: "processes" },
       };
@@ -227,7 +227,7 @@ function listUnread(o: ZooKeeperOptions, change: Membership, seen: Observation):
       return {
         rule: "S22",
         evidence:
-          `${m.node} does not answer the four-letter word conf, so it is unknown which list of servers it uses`,
+          `${m.node} does not answer the four-letter command 'conf', so it is unknown which list of servers it uses`,
         unblock:
           `allow that word: set ${WORDS}: "${words}" under options.settings, and apply with the current members. ` +
           "Quorate restarts the servers one at a time",
@@ -251,7 +251,7 @@ function isDown(change: Membership, seen: Observation): Refusal | undefined {
     ["empty", "blank"].includes(seen.nodes[m?.node ?? ""]?.data.state ?? "");
   return m && {
     rule: "S7",
-    evidence: `${m.node} is down, and it must get the new list of servers`,
+    evidence: `${m.node} is down, but it must receive the new list of servers`,
     unblock: waits
       ? `remove ${change.node.name} from members: until Quorate has repaired ${m.node}, then add it again`
       : `first repair ${m.node}, or remove it from members:`,
@@ -310,9 +310,9 @@ function unfinished(
   return edited === undefined ? undefined : {
     rule: "S2",
     evidence:
-      `the list of servers in zoo.cfg on ${edited.node} differs from the one that ZooKeeper uses there`,
+      `the list of servers in zoo.cfg on ${edited.node} differs from the list that the running server uses`,
     unblock:
-      `all servers need the same list: restore the list in zoo.cfg on ${edited.node}, which needs no restart. To change ` +
+      `all servers need the same list: restore the list in zoo.cfg on ${edited.node}; no restart is needed. To change ` +
       `the list by hand, ${withRestarts("write the same list into every zoo.cfg", votersIn(seen))}`,
     reason: { kind: "listEdited", member: edited.id, node: edited.node },
   };

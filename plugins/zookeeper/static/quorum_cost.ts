@@ -121,7 +121,7 @@ const nobodySpared = (list: Ids, serve: Ids, free: readonly string[]): Refusal =
   const { needed, healthy } = quorumOf(list.size, inBoth(list, serve));
   return {
     rule: "S6",
-    evidence: `the change restarts servers, but the quorum needs all that are up. Of the servers ${
+    evidence: `the change restarts servers, but the quorum needs every server that is up. Of the servers ${
       told(list)
     }, ${healthy} serve and ${needed} are needed. The service would stop during each restart (no data is at risk)`,
     unblock: list.size < 3
@@ -130,7 +130,7 @@ const nobodySpared = (list: Ids, serve: Ids, free: readonly string[]): Refusal =
       : former.length > 0
       ? `server ${
         told(former)
-      } is no longer a member, but its vote is still counted. Add another node, which can take over the id. Alternatively, during a planned outage, remove that ` +
+      } is no longer a member, but its vote is still counted. Add another node, which can take over that server id. Alternatively, during a planned outage, remove that ` +
         "server from each zoo.cfg, and restart the servers"
       : "first repair other servers; `quorate status` names the unhealthy ones",
     reason: { kind: "serverNeeded", members: [...list].sort(), needed, healthy },
@@ -146,8 +146,9 @@ function leadsUnseen(seen: Observation): Refusal | undefined {
   return {
     rule: "S24",
     evidence:
-      "it is unknown which server leads. If the leader is a former member, a server with the new list could not follow it",
-    unblock: "make the hosts of former members reachable, or stop ZooKeeper there; the next run continues",
+      "it is unknown which server is the leader. If the leader is a former member, servers with the new list could not follow that leader",
+    unblock:
+      "make the hosts of former members reachable, or stop ZooKeeper on those hosts; the next run continues",
     reason: { kind: "leaderNotSeen" },
   };
 }
@@ -189,8 +190,8 @@ function byHand(seen: Observation, stray: string, counted: Ids, up: Ids): string
   const former = seen.members.every((m) => m.id !== stray);
   if (!former || !isMajority(counted, new Set([...up, ...others.map((m) => m.id)]))) return undefined;
   const names = others.map((m) => m.node).join(", ");
-  return `check in the log of ${names} that it is only waiting for a leader that is a current member. Then stop ZooKeeper on ` +
+  return `check in the log of ${names} that ZooKeeper there is only waiting for a current member to become the leader. Then stop ZooKeeper on ` +
     `${
       strayLeader(seen)
-    }, whose server ${stray} is no longer a member, until another server leads. If no other server becomes leader, start the stopped server again`;
+    }, whose server ${stray} is no longer a member. Keep that server stopped until another server is the leader. If no other server becomes leader, start the stopped server again`;
 }

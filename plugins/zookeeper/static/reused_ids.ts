@@ -19,7 +19,7 @@ export function atLarge(m: Member, seen: Observation): Refusal | undefined {
     evidence:
       `${who} cannot be reached, so it may still run as server ${m.id}, and other servers count that vote`,
     unblock:
-      `bring ${who} back, so that Quorate can fence it; or put it under members: again, and it joins once it is back`,
+      `bring ${who} back, so that Quorate can fence it. Alternatively, add the node to the members list again: it then joins once it is back`,
     reason: { kind: "memberSilent", member: m.id, node: m.node },
   };
 }
@@ -46,7 +46,7 @@ export function stillCounted(o: ZooKeeperOptions, node: HostNode, seen: Observat
   return counts === undefined ? undefined : {
     rule: "S7",
     evidence: `${node.name} is no longer a member, but some servers still count its vote (${counts})`,
-    unblock: "nothing to do: the next run gives these servers the new list first",
+    unblock: "nothing to do: the next run first gives these servers the new list of servers",
     reason: { kind: "stillCounted", node: node.name },
   };
 }

@@ -132,7 +132,7 @@ export const reload = <const Id extends string>(id: Id, n: HostNode, s: Scene) =
     id,
     reloadWith(n, s, listFor(n)),
     {
-      title: `restart ZooKeeper on ${n.name}, once the others have a quorum without it`,
+      title: `restart ZooKeeper on ${n.name}, once the other servers have a quorum without it`,
       on: node(n),
       effect: restarts(n, { elects: true }),
       retry: notSpared,
@@ -144,7 +144,7 @@ export const reload = <const Id extends string>(id: Id, n: HostNode, s: Scene) =
 /** The same if no server can be spared and the service may stop for the restart (`growsAgain`). */
 const renew = <const Id extends string>(id: Id, n: HostNode, s: Scene) =>
   step(id, run(through(s, sh`zk_renew ${s.service} ${s.options.unit} ${listFor(n)}`)), {
-    title: `restart ZooKeeper on ${n.name}: the new ensemble stops for some seconds`,
+    title: `restart ZooKeeper on ${n.name}: the new ensemble is unavailable for a few seconds`,
     on: node(n),
     effect: starts(n, "itself"),
     timeoutMs: 120_000,

@@ -13,7 +13,7 @@ export const upgradeOptions = {
   archives: {
     kind: "map",
     doc:
-      "For upgrades: .deb or .rpm packages on the management node, by version. Each value is the output of sha256sum.",
+      "For upgrades: .deb or .rpm packages on the management node. Each key is a version, and its value is the output of sha256sum for the package files.",
     keys: VERSION,
     example: "3.9.6",
     values: `^${FILE}(?:\\n${FILE})*\\n?$`,
@@ -23,7 +23,7 @@ export const upgradeOptions = {
     kind: "map",
     doc:
       "Your own install command for each version, as an alternative to archives. The command runs on the node and installs ZooKeeper's jars in `classPath`. " +
-      "It has to replace the files (`install`, `mv`), not write into them (`cp`): the running server still reads them.",
+      "The command must replace the files (`install`, `mv`), not write into them (`cp`): the running server still reads them.",
     keys: VERSION,
     example: "3.9.6",
   },

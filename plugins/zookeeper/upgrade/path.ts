@@ -26,7 +26,7 @@ export const upgradesOf = (
     // 3.8.0 was tried on the disk of a 3.9.6 that had led the ensemble.
     mayGiveUp: true,
     sources: options,
-    ifSilent: "add srvr to 4lw.commands.whitelist in its zoo.cfg",
+    ifSilent: "add srvr to 4lw.commands.whitelist in that server's zoo.cfg",
     ifFailed: (node) =>
       `see \`journalctl -u ${options.unit}\` on ${node}, then choose another version or package. To retry the same version, ` +
       `run \`rm /var/lib/quorate/${service}/failed\` on ${node}`,

@@ -27,7 +27,7 @@ export const zookeeperFaults = new KnownFaults("ZooKeeper", [
   {
     code: "uncommittedKept",
     affected: [["3.5.0", "3.5.10"], ["3.6.0", "3.6.3"]],
-    what: "may let the data of servers differ after one has caught up with the leader",
+    what: "may leave servers with different data after a server has caught up with the leader",
     source: issue(3911),
     how: "reported",
   },
@@ -41,7 +41,7 @@ export const zookeeperFaults = new KnownFaults("ZooKeeper", [
   {
     code: "watchShowsMore",
     affected: [["3.6.0", "3.8.4"], ["3.9.0", "3.9.2"]],
-    what: "shows the names of znodes in a watch to clients that may not read them (CVE-2024-23944)",
+    what: "reveals znode names through watches to clients that lack read permission (CVE-2024-23944)",
     source: cve("2024-23944"),
     how: "listed",
   },
@@ -55,7 +55,7 @@ export const zookeeperFaults = new KnownFaults("ZooKeeper", [
   {
     code: "adminByHeader",
     affected: [["3.9.0", "3.9.3"]],
-    what: "trusts the IP address that a client of its admin server claims (CVE-2024-51504)",
+    what: "lets clients of its admin server spoof their IP address (CVE-2024-51504)",
     source: cve("2024-51504"),
     how: "listed",
   },

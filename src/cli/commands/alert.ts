@@ -18,14 +18,16 @@ type AlertFlags = GlobalFlags & { readonly test: boolean };
 
 export default command<AlertFlags, []>("alert", alert, {
   flags: {
-    test: toggle("Send a test alert to the webhook and the command of the config"),
+    test: toggle("Send a test alert to the webhook and the alert command in the config"),
     ...globalFlags,
   },
   aliases: globalAliases,
 });
 
 export async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
-  if (!flags.test) return misused(cli, flags, "say what to do: `quorate alert --test` sends a test message");
+  if (!flags.test) {
+    return misused(cli, flags, "a flag is required: `quorate alert --test` sends a test message");
+  }
   const read = await readConfigs(cli, flags);
   if (read === undefined) return EXIT.config;
   const dir = stateDir(cli, flags);
@@ -78,7 +80,7 @@ async function launcher(
   if (typeof launch !== "string") return launch;
   say(cli, flags, [[
     ["yellow", "quorate: "],
-    `the command is tested without the restrictions of the timer: ${launch}`,
+    `the alert command is tested without the restrictions that the timer's systemd unit sets: ${launch}`,
   ]]);
   return undefined;
 }

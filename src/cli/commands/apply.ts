@@ -34,16 +34,16 @@ export type ApplyFlags = GlobalFlags & {
 export default command<ApplyFlags & { readonly wait: boolean }, string[]>("apply", apply, {
   flags: {
     output: output(["text", "json"]),
-    jitter: { ...time, brief: "First wait for a random time of at most this long" },
+    jitter: { ...time, brief: "Before starting, wait for a random time up to this duration" },
     parallel: {
       kind: "parsed",
       parse: atLeastOne,
       optional: true,
       placeholder: "N",
-      brief: "Run at most N services at a time [default: all]",
+      brief: "Work on at most N services at a time [default: all]",
     },
-    deadline: { ...time, brief: "Start no new step after this time; the next run continues" },
-    wait: toggle("If another run is working on the service, wait for it"),
+    deadline: { ...time, brief: "Start no new step after this much time; the next run continues the work" },
+    wait: toggle("If another run is working on the service, wait for that run to end"),
     ...globalFlags,
   },
   aliases: withOutput,
@@ -155,7 +155,10 @@ async function applyInTurn(
   );
   if ((run.rebuild ?? run.failback ?? run.certificates) && outcome === "yielded" && !busy) {
     // A timer may leave the work to another manager. That one does not know of this request.
-    report.busy(name, "another manager is changing it; run the same command again when that has ended");
+    report.busy(
+      name,
+      "another management node is changing this service; run the same command again when that change has ended",
+    );
     return exitCodeOf.unfinished;
   }
   return exitCodeOf[busy ? "unfinished" : outcome];

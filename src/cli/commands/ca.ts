@@ -20,7 +20,7 @@ export default command<CaFlags, [string, string]>("ca", ca, {
     name: {
       ...anyText,
       placeholder: "NAME",
-      brief: "The CA's common name [default: Quorate CA and a random id]",
+      brief: "The CA's common name [default: 'Quorate CA' followed by a random id]",
     },
     lifetime: { ...anyText, placeholder: "DURATION", brief: "How long the CA is valid [default: 3650d]" },
     ...globalFlags,
@@ -39,7 +39,9 @@ async function ca(cli: Cli, flags: CaFlags, action: string, folder: string): Pro
   // Two CAs with one name confuse verifiers during a rotation.
   const { name = `Quorate CA ${crypto.randomUUID().slice(0, 8)}`, lifetime = "3650d" } = flags;
   const lifetimeMs = millis(lifetime) ?? 0;
-  if (action !== "init" || folder === "") return misused(cli, flags, "the command is `quorate ca init DIR`");
+  if (action !== "init" || folder === "") {
+    return misused(cli, flags, "the correct usage is `quorate ca init DIR`");
+  }
   if (lifetimeMs < 1000 || lifetimeMs > 36_500 * DAY_MS) {
     return misused(cli, flags, "--lifetime must be a duration such as 3650d, at most 36500d");
   }

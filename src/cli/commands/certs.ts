@@ -37,8 +37,12 @@ export default command<CertsFlags, string[]>("certs", certs, {
   flags: {
     output: output(["text", "json"]),
     dryRun: toggle("renew: only show the files"),
-    clientsReady: toggle("rotate: confirm that all clients are ready for this phase"),
-    out: { ...anyText, placeholder: "DIR", brief: "client: the folder for the files [default: ./NAME]" },
+    clientsReady: toggle("With rotate: confirm that all clients are ready for this phase"),
+    out: {
+      ...anyText,
+      placeholder: "DIR",
+      brief: "With client: the folder for the output files [default: ./NAME]",
+    },
     ...globalFlags,
   },
   aliases: withOutput,
@@ -65,12 +69,12 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
     ? "client"
     : undefined;
   if (misplaced !== undefined) {
-    return misused(cli, flags, `this flag belongs to \`quorate certs ${FORMS[misplaced]}\``);
+    return misused(cli, flags, `this flag is only valid with \`quorate certs ${FORMS[misplaced]}\``);
   }
   if (!isAction(action)) return await list(cli, flags, args);
   const phase = PHASES.find((one) => one === word);
   if (args.length !== (action === "renew" ? 2 : 3) || (action === "rotate" && phase === undefined)) {
-    return misused(cli, flags, `the command is \`quorate certs ${FORMS[action]}\``);
+    return misused(cli, flags, `the correct usage is \`quorate certs ${FORMS[action]}\``);
   }
   if (action === "rotate" && phase !== undefined && phase !== "trust" && !flags.clientsReady) {
     return misused(

@@ -63,7 +63,7 @@ export async function check(cli: Cli, flags: GlobalFlags, file: string): Promise
   }
   if (KIND !== "from source") {
     say(cli, flags, [[
-      "this executable has no compiler: check the types with tsc or `deno check` in a folder that `quorate types` prepared",
+      "this executable has no TypeScript compiler. To check the types, run tsc or `deno check` in a folder that `quorate types` prepared",
     ]]);
   }
   return EXIT.ok;
@@ -90,7 +90,7 @@ function onSamples(
   const named = "plugin" in loaded
     ? { plugins: new Map([[path, loaded]]), playbooks: new Map() }
     : { plugins: new Map(), playbooks: new Map([[path, loaded]]) };
-  const hint = "name a config whose service uses it: quorate check -c quorate.yaml FILE";
+  const hint = "pass a config in which a service uses this file: quorate check -c quorate.yaml FILE";
   const known = "plugin" in loaded ? path : own.modules.pluginOf(path);
   const text = JSON.stringify({
     version: 1,
@@ -147,7 +147,7 @@ function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }:
       }),
     ];
   });
-  const what = service.playbook === undefined ? `${file}: the plugin` : `${file}: a playbook of the plugin`;
+  const what = service.playbook === undefined ? `${file}: the plugin` : `${file}: a playbook for the plugin`;
   print(cli, flags, [[`${what} ${service.plugin.name}, with sample data; no host was contacted`], ...lines]);
   const [has, lacks] = [true, false].map((is) =>
     JOINS.filter((kind) => extended.has(kind) === is).join(", ")
@@ -155,7 +155,7 @@ function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }:
   if (has !== "" && lacks !== "") {
     say(cli, flags, [[
       ["yellow", `${file}: warning: `],
-      `your steps run in ${has}, but nodes also join in ${lacks}. To run a step at every join, use withHooks`,
+      `your steps run in ${has}, but nodes also join during ${lacks}. To run a step at every join, use withHooks`,
     ]]);
   }
   return caseNames.flatMap((kind) => samplesOf(target, kind)).length;

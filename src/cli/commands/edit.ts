@@ -49,8 +49,8 @@ export async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise
     return misused(
       cli,
       flags,
-      "edit needs a terminal. A script can write a copy of the config, check it with " +
-        "`quorate validate -c COPY`, and rename it",
+      "edit needs a terminal. In a script, write a copy of the config, check the copy with " +
+        "`quorate validate -c COPY`, and rename the copy to replace the config",
     );
   }
   const edited = await find(cli, flags, file);
@@ -182,7 +182,7 @@ async function find(cli: Cli, flags: GlobalFlags, name: string | undefined): Pro
       cli,
       flags,
       name === undefined
-        ? `${path} is a folder: say which file to edit: ${names.join(", ")}`
+        ? `${path} is a folder, so specify which file to edit: ${names.join(", ")}`
         : noSuch("file", name, names, { path }),
     );
   }
@@ -190,7 +190,7 @@ async function find(cli: Cli, flags: GlobalFlags, name: string | undefined): Pro
     return misused(
       cli,
       flags,
-      `${path} is a single file, not a folder containing ${name}: to edit another one, use -c`,
+      `${path} is a single file, not a folder containing ${name}: to edit another config, use -c`,
     );
   }
   if (one === undefined || !await isFile(absolute(cli, one.path))) {

@@ -22,7 +22,7 @@ type ExplainFlags = PrintedPlan & { readonly node?: string };
 export default command<ExplainFlags, [string, string | undefined]>("explain", explain, {
   flags: {
     output: output(["text", "json", "yaml", "sh"]),
-    node: { ...oneNode, brief: "With a case: the node to change" },
+    node: { ...oneNode, brief: "When explaining a case: the node to change" },
     ...globalFlags,
   },
   aliases: withOutput,

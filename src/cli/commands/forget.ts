@@ -22,7 +22,7 @@ export default command<ForgetFlags, [string]>("forget", forget, {
       kind: "parsed",
       parse: String,
       placeholder: "ID",
-      brief: "The id of the destroyed cluster; refusals name it",
+      brief: "The id of the destroyed cluster; refusal messages show this id",
     },
     yes: toggle("Do not ask for confirmation"),
     ...globalFlags,
@@ -39,12 +39,12 @@ export async function forget(cli: Cli, flags: ForgetFlags, name: string): Promis
     return misused(
       cli,
       flags,
-      `${clusterId} is no cluster id: copy it from a refusal, \`quorate status\` or a latch`,
+      `${clusterId} is not a cluster id: copy the id from a refusal, \`quorate status\` or a latch`,
     );
   }
   const asks = cli.ask !== undefined && !flags.noInput;
   if (!flags.yes && !asks) {
-    return misused(cli, flags, "forget asks for confirmation on a terminal; without one, add --yes");
+    return misused(cli, flags, "forget asks for confirmation on a terminal; without a terminal, add --yes");
   }
   const read = await selectServices(cli, flags, [name], false);
   if (typeof read === "number") return read;
@@ -102,7 +102,7 @@ function told(cli: Cli, flags: ForgetFlags, service: string, end: Forgotten): nu
       );
     case "busy":
       return bad(
-        [[["red", "quorate: "], `another manager is at work (${end.holder}): try again`]],
+        [[["red", "quorate: "], `another run is in progress (${end.holder}): try again`]],
         EXIT.failed,
       );
     case "declined":

@@ -24,20 +24,21 @@ export default command<InitFlags, [string]>("init", init, {
       ...anyText,
       variadic: true,
       placeholder: "HOST",
-      brief: "Describe the cluster that runs on this host, [user@]host[:port]; can be repeated",
+      brief:
+        "Write a config for the cluster that runs on HOST, given as [user@]host[:port]; the flag can be repeated",
     },
     option: {
       ...anyText,
       variadic: true,
       placeholder: "NAME=VALUE",
-      brief: "With --from: an option of the service that the hosts do not reveal",
+      brief: "With --from: set a service option that Quorate cannot detect on the hosts",
     },
     service: {
       ...anyText,
       placeholder: "PLUGIN",
       brief: `${plugins.map((p) => p.name).join(" or ")} [default: ${
         builtIn[0].plugin.name
-      }; with --from, the service that runs there]`,
+      }; with --from, the service that runs on that host]`,
     },
     ...globalFlags,
   },
@@ -46,7 +47,7 @@ export default command<InitFlags, [string]>("init", init, {
     parse: String,
     default: "quorate.yaml",
     placeholder: "FILE",
-    brief: "The file to write; - is standard output [default: quorate.yaml]",
+    brief: "The file to write; use - for standard output [default: quorate.yaml]",
   }),
 });
 

@@ -38,7 +38,7 @@ export default command<MaintainFlags, string[]>("maintain", maintain, {
       brief: "After this time the maintenance ends automatically, with an alert [default: 2h]",
     },
     reason: { ...anyText, placeholder: "TEXT", brief: "Why; status and refusals show it" },
-    extend: toggle("Set a new time for a node that is in maintenance already"),
+    extend: toggle("Set a new end time for a node that is already in maintenance"),
     ...deskFlags,
   },
   aliases: withOutput,
@@ -73,7 +73,7 @@ async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: str
 /** `escaped`: the number of arguments after `--`. */
 function mistakeIn(flags: MaintainFlags, words: readonly string[], escaped: number): string | undefined {
   if (words.length > escaped) {
-    return "maintain takes one node; put -- before a command that it should run there";
+    return "maintain takes one node; to run a command on that node, put -- before the command";
   }
   if ((flags.reason?.length ?? 0) > LONGEST_REASON) {
     return `--reason takes at most ${LONGEST_REASON} characters`;
@@ -123,7 +123,7 @@ async function around(
   if (now === undefined) return leave(`${name} has not come back`);
   const wasCutOff = reply.kind === "lost" || (reply.kind === "exited" && reply.code > 128);
   if (reply.kind === "lost" && now === boot) {
-    return leave(`the connection was lost, and the command may still run`);
+    return leave(`the connection was lost, and the command may still be running`);
   }
   const succeeded = (reply.kind === "exited" && reply.code === 0) || (wasCutOff && now !== boot);
   if (!succeeded) {

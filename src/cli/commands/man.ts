@@ -37,21 +37,24 @@ const exits: readonly Row[] = [
     "A safety rule refused a change, or the hosts command found a host that cannot be managed. The output says why, and what to do.",
   ],
   ["4", "The quorum is lost. The output says which members are missing, and what to do."],
-  ["5", "A change is not finished, or another run on this machine has the service. The next run continues."],
+  [
+    "5",
+    "A change is not finished, or another run on this machine holds the lock of the service. The next run continues.",
+  ],
   ["64", "The command line is wrong."],
   ["70", "Quorate has a defect."],
   [
     "78",
-    "The config has an error, or the plan needs an archive that is missing or damaged. With a folder of configs, the codes 4, 3 and 1 take precedence.",
+    "The config has an error, or the plan needs an archive that is missing or damaged. With a folder of configs, the exit codes 4, 3 and 1 take precedence over 78.",
   ],
 ];
 
 const variables: readonly Row[] = [
   ["QUORATE_CONFIG", "The config, if there is no -c."],
-  ["QUORATE_STATE", "The state directory, if there is no --state."],
+  ["QUORATE_STATE", "The state directory, unless --state is given."],
   [
     "QUORATE_CACHE",
-    "The folder where the executable unpacks itself. It needs 110 MB, and must be yours alone.",
+    "The folder where the executable unpacks itself. The folder needs 110 MB of space, must belong to you, and must not be writable by others.",
   ],
   ["QUORATE_SSH_PASSPHRASE", "The passphrase of encrypted key files."],
   ["SSH_AUTH_SOCK", "The socket of the SSH agent."],
@@ -62,12 +65,12 @@ const variables: readonly Row[] = [
 
 const files: readonly Row[] = [
   ["/etc/quorate/quorate.yaml", "The config."],
-  ["/etc/quorate/conf.d", "A folder of configs, which is used if that file does not exist."],
+  ["/etc/quorate/conf.d", "A folder of configs, which is used if /etc/quorate/quorate.yaml does not exist."],
   [
     "/var/lib/quorate",
     "Root's state directory, with the journal, locks and snapshots. On a node, this folder stores the identity of the member.",
   ],
-  ["~/.local/state/quorate", "The state directory of other users."],
+  ["~/.local/state/quorate", "The state directory of non-root users."],
   ["/var/cache/quorate, ~/.cache/quorate", "The unpacked executable."],
 ];
 
@@ -82,8 +85,9 @@ async function pages(): Promise<readonly Section[]> {
     { heading: "SYNOPSIS", lines: ["quorate COMMAND [FLAGS] [ARGUMENTS]"] },
     {
       heading: "DESCRIPTION",
-      text: "A timer runs quorate apply. It compares the members in the config with the members that the " +
-        "service reports, and makes one safe change at a time. If a change cannot be proven safe, it changes nothing " +
+      text:
+        "A timer runs quorate apply. This command compares the members in the config with the members that the " +
+        "service reports, and makes one safe change at a time. If a change cannot be proven safe, Quorate changes nothing " +
         "and says what to do.",
     },
     { heading: "COMMANDS" },

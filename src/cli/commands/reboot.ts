@@ -26,7 +26,7 @@ type RebootFlags = DeskFlags & { readonly ifNeeded: boolean; readonly dryRun: bo
 
 export default command<RebootFlags, string[]>("reboot", reboot, {
   flags: {
-    ifNeeded: toggle("Only hosts on which an update asks for a reboot"),
+    ifNeeded: toggle("Reboot only the hosts on which an update requires a reboot"),
     dryRun: toggle("Only show the order"),
     ...deskFlags,
   },

@@ -13,7 +13,7 @@ import { command } from "../command.ts";
 export default command<RecoveryFlags, [string]>("recover", recover, {
   flags: {
     ...recoveryFlags,
-    from: { ...oneNode, brief: "Use the disk of this node [default: the one with the newest data]" },
+    from: { ...oneNode, brief: "Use the disk of this node [default: the node with the newest data]" },
     ...globalFlags,
   },
   aliases: withOutput,

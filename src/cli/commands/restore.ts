@@ -28,7 +28,10 @@ type RestoreFlags = RecoveryFlags & {
 export default command<RestoreFlags, [string]>("restore", restore, {
   flags: {
     ...recoveryFlags,
-    from: { ...oneNode, brief: "Start on this node [default: the first member that can]" },
+    from: {
+      ...oneNode,
+      brief: "Start on this node [default: the first member that can start the new cluster]",
+    },
     snapshot: {
       ...anyText,
       placeholder: "FILE",
@@ -69,7 +72,7 @@ async function fromCopy(cli: Cli, flags: RestoreFlags, chosen: Chosen, localMs: 
     identities = identity === undefined ? undefined : await Deno.readTextFile(resolve(cli.cwd, identity));
   } catch (error) {
     return {
-      why: `the file of --identity cannot be read: ${error instanceof Error ? error.name : "unknown error"}`,
+      why: `the --identity file cannot be read: ${error instanceof Error ? error.name : "unknown error"}`,
     };
   }
   const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
@@ -109,7 +112,7 @@ async function prepare(
     : candidates.map((one) => one.path);
   const [newest] = paths;
   if (newest === undefined) {
-    return failed(`no snapshot of ${service.name} is kept: name a file with --snapshot`);
+    return failed(`no snapshot of ${service.name} is stored: pass a file with --snapshot`);
   }
   const read = async (path: string): Promise<Read | Unready> => {
     // All of it is read before any host is asked.

@@ -63,7 +63,7 @@ export default command<ScheduleFlags, [ScheduleAction]>("schedule", schedule, {
       values: ["systemd", "cron", "watch"],
       optional: true,
       brief:
-        "A timer, or a service that runs `quorate watch` [default: systemd, or cron where systemd does not run]",
+        "The scheduler: a systemd timer, cron, or a systemd service that runs `quorate watch` [default: systemd, or cron where systemd does not run]",
     },
     dryRun: toggle("Only show the files"),
     ...globalFlags,
@@ -128,7 +128,7 @@ const actions = {
       return failed(
         cli,
         flags,
-        `${foreign.path} was not written by \`quorate schedule\` , so it was not changed: move it ` +
+        `${foreign.path} was not written by \`quorate schedule\` and was left unchanged: move the file ` +
           "away, or set up the timer by hand",
       );
     }
@@ -136,7 +136,7 @@ const actions = {
       return failed(
         cli,
         flags,
-        "no cron daemon is running, so nothing would start the runs: install and start cron, or leave --with out",
+        "no cron daemon is running, so the scheduled runs would never start: install and start cron, or omit --with",
       );
     }
     return await carryOut(cli, flags, on, found, async () => {
@@ -170,7 +170,7 @@ const actions = {
         attempt(() => Deno.removeSync(`${on.root}${state}/locks`));
         attempt(() => Deno.removeSync(`${on.root}${state}`));
       }
-      return ["the timer is removed; a run that has started still finishes"];
+      return ["the timer is removed; a run that is already in progress will finish"];
     });
   },
 

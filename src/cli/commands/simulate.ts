@@ -52,7 +52,7 @@ export async function simulate(cli: Cli, flags: SimulateFlags, name?: string): P
   const bound = bind(first.config, service);
   const model = modelOf(service);
   if (model === undefined) {
-    const instead = "test it with FakeFleet of quorate/testing";
+    const instead = "test your plugin with FakeFleet from quorate/testing";
     return misused(
       cli,
       flags,

@@ -42,7 +42,7 @@ export default command<WatchFlags, string[]>("watch", watch, {
       parse: addressOf,
       optional: true,
       placeholder: "ADDRESS",
-      brief: "Serve the status page, /metrics and /healthz; a bare port means loopback",
+      brief: "Serve the status page, /metrics and /healthz; a port without a host listens on loopback",
     },
     ...globalFlags,
   },
@@ -122,7 +122,7 @@ const refuse = (path: string) => (): Work => (_run, emit) => {
   const refusal: Refusal = {
     rule: "config",
     evidence: `${path} has errors, so Quorate changes and repairs nothing`,
-    unblock: "run `quorate validate`, and correct the file; `watch` reads it again automatically",
+    unblock: "run `quorate validate`, and correct the file; `watch` reloads the file automatically",
   };
   emit({ event: "refused", refusals: [refusal] });
   emit({ event: "runEnded", outcome: "refused", changed: 0, ms: 0, why: refusal.evidence });

@@ -73,7 +73,7 @@ export async function compareData(run: ServiceRun, view: View, first: Observatio
       const missed = run.service.comparison === undefined ? [] : left.filter((m) => m.health !== "unhealthy");
       const text = `the data of ${
         missed.map(memberText).join(", ")
-      } could not be compared with that of the other members`;
+      } could not be compared with the data of the other members`;
       return {
         ...(divergence && { divergence }),
         ...(missed.length > 0 && { notices: [{ code: "alarm", text }] }),
@@ -128,11 +128,11 @@ export async function checkNetwork(
     .map((p): BlockedPath => p.from === leader || p.to === leader ? { ...p, bridged: true } : p);
   const notices: readonly Notice[] = [
     ...result.untested.map((node) =>
-      `the network could not be checked from ${node}: that needs an answer over SSH, and bash or perl`
+      `the network could not be checked from ${node}: the host must answer over SSH and have bash or perl`
     ),
     ...result.outside.filter(({ node }) => memberOn(seen, node.name) === undefined).map(({ node, subnet }) =>
-      `the address of ${node.name}, ${node.address}, is outside ${subnet}, which all members share; if the node has an ` +
-      `address there, set it as \`address\` in the config`
+      `the address of ${node.name}, ${node.address}, is outside ${subnet}, the subnet that all members share; if the node has an ` +
+      `address in that subnet, set it as \`address\` in the config`
     ),
   ].map((text) => ({ code: "network", text }));
   const refusal = joinBlocked(result.blocked, joining, target.desired.map((n) => n.name));

@@ -49,9 +49,9 @@ export async function unfound(
   const places = all.map(({ name, address }) => `${name} at ${address}`).join(", ");
   return cannotStart(
     first.name,
-    `the members would have to reach ${places}, but the other hosts cannot resolve that name`,
-    `if the name is an alias from ssh_config, set \`address\` of ${names} in the config to the ` +
-      "address in the members' network; otherwise fix the name resolution of the hosts",
+    `the members would have to reach ${places}, but the other hosts cannot resolve that host name`,
+    `if the host name is an alias from ssh_config, set \`address\` of ${names} in the config to the ` +
+      "address in the members' network. Otherwise fix name resolution on the hosts",
   );
 }
 

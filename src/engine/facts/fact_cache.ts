@@ -299,7 +299,8 @@ export const stillSilent = (node: HostNode): NodeFacts =>
     kind: "unreachable",
     trouble: {
       code: "unreachable",
-      detail: `${node.name} does not answer over SSH, and the other members cannot reach its member`,
+      detail:
+        `${node.name} does not answer over SSH, and the other members cannot reach the member on that host`,
       unblock: "check that the host is up and its SSH port is not filtered",
     },
   });

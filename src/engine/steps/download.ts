@@ -42,7 +42,7 @@ export async function fetchFile(
     const theirs = new TextDecoder().decode(summed.stdout).slice(0, 64).trim();
     const ours = cksum?.text() ?? file.sha256();
     if (ours !== theirs) {
-      return said(1, "", `${file.path}: ${called} is ${ours}, on the node it was ${theirs}`);
+      return said(1, "", `${file.path}: ${called} is ${ours}, but on the node it was ${theirs}`);
     }
     await file.keep(target.policy.backup === false ? 1 : target.policy.backup.keep);
     kept = true;

@@ -53,7 +53,8 @@ export async function putFile(
     if (there !== sha256) {
       return {
         ...said(1, "", `${from} should have the SHA-256 ${sha256}, but the uploaded file has ${there}`),
-        here: `compare both with \`sha256sum ${from}\` on this machine; the next run sends it again`,
+        here:
+          `compare both hashes with the output of \`sha256sum ${from}\` on this machine; the next run uploads the file again`,
       };
     }
     return await run(`mv -f -- ${quote(part)} ${quote(to)}`);

@@ -43,7 +43,7 @@ export const alsoInContainers = (plain: Adopt, own: ContainerDiscovery): Adopt =
         what: `${own.called} runs in a container on ${
           contained.map((h) => h.name).join(", ")
         }, but not on the other hosts`,
-        now: "run all members in the same way. Convert one member at a time",
+        now: "run either all members or no members in containers. Convert one member at a time",
       });
     }
     if (stops.length > 0) return { ...adopted, options: [], remarks: stops };
@@ -110,10 +110,10 @@ function withoutUnit({ name: host, asks = {} }: FoundHost, called: string): read
     return [{
       kind: "stop",
       what:
-        `${host}: no unit creates the container ${name} of ${called}. Its runtime may start it at any time, so Quorate cannot ` +
+        `${host}: no systemd unit creates the container ${name} of ${called}. The container runtime may start the container at any time, so Quorate cannot ` +
         "keep it stopped (S16, S17)",
       now: [
-        `save this as /etc/systemd/system/${name}.service, and add any ports, limits and capabilities of the container:`,
+        `save the following unit as /etc/systemd/system/${name}.service, and add any ports, limits and capabilities of the container:`,
         "[Unit]",
         `Wants=${needs}`,
         `After=${needs}`,

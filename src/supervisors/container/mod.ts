@@ -20,7 +20,7 @@ import runtime from "./runtime.sh" with { type: "text" };
 export const containerOption = {
   kind: "boolean",
   doc:
-    "true: the unit runs the service in a container, with podman, Docker or ctr. Binaries are then paths in the image. Default: false.",
+    "true: the unit runs the service in a container, with podman, Docker or ctr. The paths of binaries then refer to the container image. Default: false.",
 } as const satisfies OptionSpec;
 
 const IMAGES = "/var/cache/quorate/images/";
@@ -108,7 +108,7 @@ function unsupported(change: Change, [option]: readonly string[]): Refusal | und
   return change.case === "upgrade" || change.case === "downgrade"
     ? refusal(
       "Quorate does not change the image of a container",
-      "remove version: from the config. Change the image in each unit, and run `quorate restart`",
+      "remove the version key from the config. Change the image in each unit, and run `quorate restart`",
     )
     : undefined;
 }

@@ -125,7 +125,7 @@ function howDisabled(manifest: string, isParked: boolean): NonNullable<UnitFacts
     : {
       what: `the manifest ${manifest} is missing`,
       now:
-        `move it back, or move it to ${parked} to keep the pod stopped. After \`kubeadm reset\`, remove the node from ` +
+        `move the manifest back, or move it to ${parked} to keep the pod stopped. After \`kubeadm reset\`, remove the node from ` +
         "`members:` instead",
     };
 }

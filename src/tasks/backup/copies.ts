@@ -155,7 +155,7 @@ export async function downloadCopy(
 ): Promise<void> {
   const { suffix = "", sha256, bytes } = manifest.copy ?? {}, raw = `${path}.copy`;
   if (suffix.endsWith(".age") && identities === undefined) {
-    throw new Error("it is encrypted: name the file with the private key by --identity");
+    throw new Error("it is encrypted: pass the private key file with --identity");
   }
   const create = (at: string) => Deno.open(at, { write: true, create: true, truncate: true, mode: 0o600 });
   try {

@@ -58,7 +58,7 @@ export async function* encrypted(chunks: Bytes, recipients: readonly string[]): 
     try {
       encrypter.addRecipient(recipient);
     } catch {
-      throw new Error(`${recipient} in encryptTo is not a valid public key of age`);
+      throw new Error(`${recipient} in encryptTo is not a valid age public key`);
     }
   }
   yield* await encrypter.encrypt(ReadableStream.from(chunks));
@@ -73,6 +73,6 @@ export async function* decrypted(chunks: Bytes, identities: string): Bytes {
     throw new Error("the identity file has no valid line that starts with AGE-SECRET-KEY-");
   }
   yield* await decrypter.decrypt(ReadableStream.from(chunks)).catch(() => {
-    throw new Error("no key in the identity file decrypts it: use the key of a recipient in encryptTo");
+    throw new Error("no key in the identity file decrypts the copy: use the key of a recipient in encryptTo");
   });
 }

@@ -36,7 +36,7 @@ export async function retrieve(backups: Backups, wish: Wish, nowMs: number): Pro
   if (snapshot === undefined && lost !== undefined) {
     return {
       why:
-        `the manifest ${lost} of a newer backup is damaged. To use an older one, name it with --snapshot; \`quorate snapshots\` lists them`,
+        `the manifest ${lost} of a newer backup is damaged. To use an older backup, select it with --snapshot; \`quorate snapshots\` lists them`,
     };
   }
   const wanted = timed.filter(({ url, manifest: { name }, ms }) =>
@@ -62,5 +62,5 @@ export async function retrieve(backups: Backups, wish: Wish, nowMs: number): Pro
   }
   return wanted.length === 0
     ? undefined
-    : { why: `${failures.join("; ")}. \`quorate snapshots\` lists the others` };
+    : { why: `${failures.join("; ")}. \`quorate snapshots\` lists the other snapshots` };
 }

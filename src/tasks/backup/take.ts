@@ -147,7 +147,7 @@ const inDoubt = (target: Target, seen: Observation, memory: Memory): Refusal | u
 
 const noSource = (why: string): Refusal => ({
   rule: "S24",
-  evidence: `no member can give a backup: ${why}`,
+  evidence: `a backup cannot be taken from any member: ${why}`,
   unblock: "see `quorate status`",
   reason: { kind: "backupMissing" },
 });

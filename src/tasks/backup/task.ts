@@ -68,7 +68,11 @@ export function backupSteps(
             title: `check that ${node.name} is still a follower`,
           },
         ),
-        one("verify", run(commands.verify(facts)), "restore it in a private network, and compare its data"),
+        one(
+          "verify",
+          run(commands.verify(facts)),
+          "test-restore the snapshot in a private network, and compare the restored data",
+        ),
       ]
       : []),
     one("fetch-snapshot", fetch(file, BACKUP), "download the snapshot and verify its hash"),

@@ -162,7 +162,7 @@ Deno.test("a member's host that is down gets its entry, with a comment and a not
   assert.match(end.remarks.at(-1)?.now ?? "", /--from HOST/);
 });
 
-Deno.test("where the login is not root's all is asked again by sudo, and the config says so", async () => {
+Deno.test("where the login is not root's all is asked again by sudo, but the config says so", async () => {
   const hosts = {
     n1: running(1, "1000"),
     "sudo n1": running(1),

@@ -35,7 +35,7 @@ Deno.test("what is written beside the latches is told", () => {
   assert.equal(onlyLatches(plan), true);
   assert.equal(
     firstApplyText(plan),
-    "the first `quorate apply` would only latch n2, n3, n1: record each node's member ID on that node; " +
+    "the first `quorate apply` would only latch n2, n3, n1, which records each node's member ID on that node; " +
       "set ETCD_INITIAL_CLUSTER, ETCD_INITIAL_CLUSTER_STATE there for the next start; nothing is restarted",
   );
   assert.equal(firstApplyText(planOf({}, true)), "the first `quorate apply` would change nothing");

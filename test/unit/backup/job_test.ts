@@ -129,7 +129,7 @@ Deno.test("a wrong key, and a truncated or altered copy, are each refused with t
   await m.run();
   assert.equal(await m.restore(`# created: today\n${identity}\n`), m.schedule().newest?.name);
   assert.match(await m.restore(), /it is encrypted/);
-  assert.match(await m.restore(await generateIdentity()), /no key in the identity file decrypts it/);
+  assert.match(await m.restore(await generateIdentity()), /no key in the identity file decrypts the copy/);
   assert.match(await m.restore("text"), /no valid line/);
   const path = (await listCopies(m.backups)).copies[0]?.url ?? "", bytes = Deno.readFileSync(path);
   Deno.writeFileSync(path, bytes.subarray(0, -1));

@@ -24,7 +24,7 @@ Deno.test("a release that the others would not let in does not join", () => {
   const needs = (release: string) => ({ details: { minRelease: Number(release) } });
   assert.match(
     said(add, { installed: "16.2.15" }, needs("18"))?.evidence ?? "",
-    /Ceph 16\.2\.15.*at least 18/,
+    /Ceph 16\.2\.15.*at least release 18/,
   );
   assert.equal(said(add, { installed: "18.2.7" }, needs("18")), undefined);
   assert.equal(said(add, { installed: undefined }, needs("18")), undefined, "it is tried");
@@ -142,7 +142,7 @@ Deno.test("a monitor whose host has another address is not repaired in vain", ()
     const change: Change = { case: kind, member, node: { ...host("n2"), address } };
     return monitorForbids(change, failed, options, t.nodes)?.evidence;
   };
-  const moved = "the monitor n2 is recorded at 10.0.0.12, and the config has n2 at 10.0.0.99";
+  const moved = "the monitor map has n2 at 10.0.0.12, but the config has n2 at 10.0.0.99";
   assert.equal(repair("repairWiped", "10.0.0.99", "10.0.0.12", "inactive"), moved);
   assert.equal(repair("repairCrashed", "10.0.0.99", "10.0.0.12"), moved);
   assert.equal(repair("repairCrashed", "10.0.0.99", "10.0.0.12", "inactive"), undefined, "it is tried first");

@@ -68,7 +68,7 @@ Deno.test("a new CA is used only as far as an operator has allowed, and other CA
     /^no certificate .*rotate kv reissue --clients-ready`$/,
   );
   assert.deepEqual(progressOf(at(both, due, `${mark("trust")}\nrestart=${NOW + DAY}`))?.behind, ["n1"]);
-  assert.equal(outcome(at(both, due, mark("reissue"))), "issue /own.crt on n1: the old CA has signed it");
+  assert.equal(outcome(at(both, due, mark("reissue"))), "issue /own.crt on n1: it was signed by the old CA");
   assert.equal(outcome(at(both, fresh, mark("reissue"))), "");
   const [dropped] = workOf(at(both, fresh, mark("drop"))).nodes;
   assert.deepEqual(dropped?.bundles[0]?.cas.map((ca) => ca.subject), ["CN=clients", "CN=new"]);

@@ -15,7 +15,7 @@ const unseen = { state: "unknown", identity: "none", place } as const;
 
 Deno.test("a member whose data is not where the config says is no reason to mount a disk or to remove it", () => {
   const correct = "correct the data directory of n3 under `options:`";
-  const why = "the service uses /a, and the config says /b";
+  const why = "the service uses /a, but the config says /b";
   assert.equal(advice(() => ({ data: { ...unseen, why }, latch: "none", started: "none" })), correct);
   const moved = (now: NodeFacts) =>
     typeof now.latch === "string" ? assert.fail() : { ...now.latch, dataPath: "/elsewhere" };
@@ -50,5 +50,5 @@ Deno.test("nobody is told to stop a member that another run is just adding", () 
     return (verdict.kind === "refused" && verdict.refusals[0]?.unblock) || verdict.kind;
   };
   assert.match(advised("held"), /^wait: another run may be adding it; if it stays so, find out/);
-  assert.match(advised({ line: "", freeMs: 1 }), /^find out what it is, and stop it on n4$/);
+  assert.match(advised({ line: "", freeMs: 1 }), /^identify that process, and stop it on n4$/);
 });

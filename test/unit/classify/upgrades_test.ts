@@ -69,7 +69,7 @@ Deno.test("a cluster of two does not serve during a restart: a person decides wh
   const judge = { drift: () => ({ settings: {} }), forbids: () => undefined, upgrades };
   const verdict = classify(input(t, cluster(t, "n1 n2"), { judge }));
   assert.ok(verdict.kind === "refused");
-  assert.match(verdict.refusals[0]?.evidence ?? "", /n2 needs a restart to get version 1\.1/);
+  assert.match(verdict.refusals[0]?.evidence ?? "", /n2 needs a restart to apply version 1\.1/);
   assert.match(verdict.refusals[0]?.unblock ?? "", /quorate explain upgrade --node n2/);
 });
 

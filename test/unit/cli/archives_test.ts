@@ -48,7 +48,7 @@ Deno.test("plan names each archive that is missing, is no file, or has another h
     assert.deepEqual(err.match(/^warning: .*?(?=\. [A-Z])/gm), [
       `warning: metadata: archive of 3.5.31: ${files[1]} has the SHA-256 ${
         sumOf("rel")
-      }, and the config says ${SUM}`,
+      }, but the config says ${SUM}`,
       `warning: metadata: archive of 3.5.32: cannot read ${files[2]}: there is no such file`,
       "warning: metadata: archive of 3.5.33: cannot read /dev/zero: it is not a regular file",
     ]);

@@ -32,7 +32,7 @@ async function waiting(child: Deno.ChildProcess): Promise<() => Promise<{ code: 
 }
 
 const LINE = new RegExp(
-  `^metadata: another run is changing it \\(add n4, by \\S+:${Deno.pid} since \\S+\\); .* apply --wait\\n$`,
+  `^metadata: another run is changing the service \\(add n4, by \\S+:${Deno.pid} since \\S+\\); .* apply --wait\\n$`,
 );
 /** No host answers, so a run that gets its turn is refused. */
 const HAD_ITS_TURN = 3;

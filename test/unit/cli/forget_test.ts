@@ -8,7 +8,7 @@ Deno.test("forget asks a person; without a terminal it wants --yes, and an id th
     const ask = await run("forget", "metadata", "--cluster-id", "c1");
     assert.deepEqual([ask.code, ask.err], [
       64,
-      "quorate: forget asks for confirmation on a terminal; without one, add --yes\n",
+      "quorate: forget asks for confirmation on a terminal; without a terminal, add --yes\n",
     ]);
     for (const id of ["", "c 1", "../x", "c1\n"]) {
       assert.equal((await run("forget", "metadata", "--yes", "--cluster-id", id)).code, 64, id);

@@ -52,7 +52,7 @@ Deno.test("lock: an etcd of the config that never forgets is warned of, and one 
 
 Deno.test("lock: what is wrong with it is said at its place", () => {
   assert.deepEqual(said("{ etcd: lokcs }"), [
-    "3:15 lokcs is not under services:; the name of an etcd service of this file, or a list of URLs; locks?",
+    "3:15 lokcs is not under services:; the name of an etcd service in this file, or a list of URLs; locks?",
   ]);
   assert.deepEqual(said("{ etcd: ['http://a:1', 'https://b:1'] }").length, 1);
   for (const url of ["http://a:99999", "http://999.1.1.1:1", "http://[::::]:1"]) {
@@ -75,7 +75,7 @@ for (const etcd of ["locks", "['http://127.0.0.2:1']"]) {
       assert.match(err, /^locks: observed/m);
       assert.match(
         err,
-        /^other: refused by a safety rule\n {2}S20 {4}it is unknown whether another manager works on other/m,
+        /^other: refused by a safety rule\n {2}S20 {4}it is unknown whether another management node is working on other/m,
       );
       assert.doesNotMatch(err, /^other: observed/m);
     }));

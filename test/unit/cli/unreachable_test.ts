@@ -181,7 +181,7 @@ Deno.test("restore refuses what is no snapshot, and fails where there is none: n
       const { code, err } = await run("restore", "metadata", "--dry-run", ...more);
       return [code, err];
     };
-    const none = "quorate: no snapshot of metadata is kept: name a file with --snapshot\n";
+    const none = "quorate: no snapshot of metadata is stored: pass a file with --snapshot\n";
     assert.deepEqual(await restored(), [1, none]);
     const missing = "quorate: none.db cannot be read: there is no such file\n";
     assert.deepEqual(await restored("--snapshot", "none.db"), [1, missing]);

@@ -41,8 +41,14 @@ for (
     ["apply -o yaml", /text\|json/],
     ["validate extra", /Too many arguments/],
     ["explain", /TOPIC is missing; see --help/],
-    ["explain nothing", /there is no rule, key, case or term nothing; the cases are bootstrap, restart, add/],
-    ["explain joinTimout", /there is no rule, key, case or term joinTimout, did you mean joinTimeout\?/],
+    [
+      "explain nothing",
+      /there is no rule, key, case or term named nothing; the cases are bootstrap, restart, add/,
+    ],
+    [
+      "explain joinTimout",
+      /there is no rule, key, case or term named joinTimout, did you mean joinTimeout\?/,
+    ],
     ["apply --dry-run", /there is no flag --dry-run: `quorate plan` shows what apply would do/],
     ["status -w", /there is no flag -w: `watch quorate status` repeats it/],
     ["apply --force", /no flag overrules a safety rule/],
@@ -54,7 +60,7 @@ for (
     ["recover", /SERVICE is missing; see --help/],
     [
       "recover metadata --gone n2",
-      /this asks for confirmation on a terminal; without one, add --yes-lose-writes/,
+      /this command asks for confirmation on a terminal; without a terminal, add --yes-lose-writes/,
     ],
     ["restore metadata", /add --yes-lose-writes/],
     ["completion tcsh", /bash\|zsh\|fish/],

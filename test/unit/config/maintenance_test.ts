@@ -38,7 +38,7 @@ for (
     [`backup: { encryptTo: [age1${"q".repeat(58)}] }`, /only copies are encrypted/],
     ["backup: { retain: { last: 0 } }", /last cannot be 0/],
     ["defrag: { window: '02:00-02:00' }", /window cannot be/],
-    ["defrag: true", /zookeeper has no defragmentation/, "zookeeper"],
+    ["defrag: true", /zookeeper does not support defragmentation/, "zookeeper"],
   ] as const
 ) {
   Deno.test(`${policy} is an error`, () => {

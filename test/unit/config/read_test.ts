@@ -227,7 +227,7 @@ services:
   ],
   ["no pause and no backup", service("  policy: { stabilize: 0s, backup: false }"), [
     "8:24 warning: changes follow each other without a pause",
-    "8:36 warning: no snapshot is taken before changes of a",
+    "8:36 warning: no snapshot is taken before a change to the service a",
   ]],
   ["a pause as long as a run", service("  policy: { stabilize: 5m, deadline: 5m }"), [
     "8:24 warning: each run would end before it can confirm that a change is stable",

@@ -75,7 +75,9 @@ Deno.test("lines end with a carriage return as well", () => {
 });
 
 Deno.test("YAML of other kinds is refused in plain words", () => {
-  assert.deepEqual(seen("version: 1\n---\nversion: 1\n"), ["2:1 the file holds more than one document"]);
+  assert.deepEqual(seen("version: 1\n---\nversion: 1\n"), [
+    "2:1 the file contains more than one YAML document",
+  ]);
   assert.deepEqual(seen("nodes:\n\tn1: {}\n"), ["2:1 a tab cannot indent"]);
   assert.deepEqual(seen("? [a]\n: b\n"), ["1:3 a key must be plain text"]);
   assert.ok(seen("version: !v 1\n").includes("1:10 Unresolved tag: !v"));
@@ -93,7 +95,7 @@ Deno.test("a lone carriage return ends a line, also in the frame of a problem", 
 });
 
 Deno.test("a config that was pasted with its Markdown fence is refused for that", () => {
-  assert.deepEqual(seen("```yaml\nversion: 1\n```\n"), ["1:1 this line is a code fence of Markdown"]);
+  assert.deepEqual(seen("```yaml\nversion: 1\n```\n"), ["1:1 this line is a Markdown code fence"]);
 });
 
 Deno.test("aliases and merge keys give the same value as the yaml package", () => {

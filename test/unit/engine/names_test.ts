@@ -25,7 +25,7 @@ Deno.test("a dead member keeps its seat while nobody finds its successor by its 
   assert.equal(w.names, "n1 n2 n3");
   assert.deepEqual(w.log.toSorted(), ["n1", "n2", "n3"].map((name) => `${name}: getent ahosts db4`));
   assert.deepEqual(refusals(w).map((r) => [r.rule, r.evidence]), [
-    ["S12", "the members would have to reach n4 at db4, but the other hosts cannot resolve that name"],
+    ["S12", "the members would have to reach n4 at db4, but the other hosts cannot resolve that host name"],
   ]);
   assert.deepEqual(w.memory.attempts, {});
 });

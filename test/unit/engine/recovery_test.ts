@@ -108,7 +108,10 @@ Deno.test("a person who says no, another manager, and a state directory that is 
   for (const one of [busy, local]) {
     assert.equal((await one.go()).outcome, "failed");
     const end = one.world.events.at(-1);
-    assert.match(end?.event === "runEnded" && end.why || "", /another run is changing it \(.+run the same/);
+    assert.match(
+      end?.event === "runEnded" && end.why || "",
+      /another run is changing the service \(.+run the same/,
+    );
     assert.ok(one.world.events.every((e) => e.event !== "yielded"), "a run that yielded tells nobody why");
   }
   const full = lost();

@@ -86,7 +86,7 @@ Deno.test("a certificate that the node's clock is past, or has not come to, is w
   const said = at(begin - 1000)[0] ?? "";
   assert.match(
     said,
-    /^\/soon.pem is valid only from Fri, 18 Dec 2026 02:58:01 GMT, and the clock of the node says/,
+    /^\/soon.pem is valid only from Fri, 18 Dec 2026 02:58:01 GMT, but the clock of the node says/,
   );
   assert.equal(at(end - 1000)[0], "context deadline exceeded");
 });

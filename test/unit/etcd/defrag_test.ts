@@ -56,7 +56,7 @@ Deno.test("a version whose defragmentation can corrupt data is refused, also on 
 
 Deno.test("a data disk without room for a second file is refused with the figures", () => {
   assert.equal(due({ free: 175 }), DUE);
-  assert.match(due({ free: 173 }), /needs 174 MiB on its data disk, and 173 MiB are free/);
+  assert.match(due({ free: 173 }), /needs 174 MiB on its data disk, but only 173 MiB are free/);
   assert.match(due({ free: 173 }, { compact: true }, "defrag-full"), /needs 174 MiB/);
 });
 

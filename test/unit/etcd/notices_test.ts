@@ -64,7 +64,7 @@ Deno.test("where a member does not do what the config says, and is left so, that
   const flag = { "--quota-backend-bytes": "4" };
   assert.match(
     said(flag, { env })[0] ?? "",
-    /passes --quota-backend-bytes=4, and the config wants 8: remove the flag/,
+    /passes --quota-backend-bytes=4, but the config asks for 8: remove the flag/,
   );
   assert.deepEqual(said(flag, { env, configureMembers: false }), []);
   assert.deepEqual(said({ "--quota-backend-bytes": "8" }, { env }), []);

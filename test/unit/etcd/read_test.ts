@@ -300,7 +300,7 @@ Deno.test("a TLS error is told, not the time-out in which etcdctl ends", () => {
   for (
     const refused of ["failed to write client preface: write: reset", "remote error: tls: bad certificate"]
   ) {
-    assert.match(trouble(refused) ?? "", /it may not trust .*\. It reads a new CA only when it starts$/);
+    assert.match(trouble(refused) ?? "", /it may not trust .*\. etcd reads a new CA only at startup$/);
   }
 });
 

@@ -43,13 +43,19 @@ Deno.test("neighbouring minor versions may meet, upwards", () => {
 });
 
 Deno.test("versions that must not meet are refused, with the source of the rule", () => {
-  assert.equal(forbidden("3.6.1", "3.4.23"), "minor versions in a cluster differ by one at most");
-  assert.equal(forbidden("3.4.23", "3.5.30", "3.5.30"), "a member is not older than the cluster");
+  assert.equal(forbidden("3.6.1", "3.4.23"), "minor versions in a cluster must not differ by more than one");
+  assert.equal(
+    forbidden("3.4.23", "3.5.30", "3.5.30"),
+    "a member's version must not be older than the cluster version",
+  );
   assert.equal(forbidden("3.6.17", "3.5.26", "3.5.25"), "etcd 3.5.26 before 3.6");
   assert.equal(forbidden("3.6.17", "3.5.31"), "etcd 3.5.32 before 3.6");
   assert.equal(forbidden("3.7.4", "3.6.10"), "etcd 3.5.32 before 3.6");
-  assert.equal(forbidden("3.7.3", "3.6.17"), "no upgrade to etcd 3.7.0 to 3.7.3");
-  assert.equal(forbidden("3.7.3", "3.6.17", "3.7.4"), "no upgrade to etcd 3.7.0 to 3.7.3");
+  assert.equal(forbidden("3.7.3", "3.6.17"), "etcd 3.7.0 through 3.7.3 must not be the target of an upgrade");
+  assert.equal(
+    forbidden("3.7.3", "3.6.17", "3.7.4"),
+    "etcd 3.7.0 through 3.7.3 must not be the target of an upgrade",
+  );
   assert.equal(forbidden("3.3.25", "3.3.25"), "learners need etcd 3.4 on every member");
   const refusal = etcdForbids(add, seen("3.6.1", member("3.5.1")));
   assert.match(refusal?.evidence ?? "", /the members run 3\.5\.1, the node that joins 3\.6\.1: .*https:/);

@@ -122,7 +122,7 @@ Deno.test("while the lock's etcd is silent its own service is held without a tok
   assert.equal(other.refusal.rule, "S20");
   assert.match(
     other.refusal.evidence,
-    /it is unknown whether another manager works on m, .*connection refused/,
+    /it is unknown whether another management node is working on m, .*connection refused/,
   );
   shared.up = true;
   assert.equal((await a.of("m", false).take()).kind, "held", "and goes on when it is back");

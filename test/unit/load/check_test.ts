@@ -40,7 +40,7 @@ globalThis.addEventListener("unload", () => author[Symbol.dispose]());
 Deno.test("check runs every case, shows the steps and marks the author's own", async () => {
   const { code, out, err } = await author.says((cli, flags) => check(cli, flags, "playbook.ts"));
   assert.equal(code, 0, err);
-  assert.match(err, /^playbook.ts: warning: your steps run in add, but nodes also join in replace/);
+  assert.match(err, /^playbook.ts: warning: your steps run in add, but nodes also join during replace/);
   assert.match(err, /\nplaybook.ts is correct: \d+ cases checked in \d+ variants, and its types\n$/);
   assert.match(out, /\nadd n4\n(?: {4}.*\n)+ {2}\+ tell on this host {2}\$ logger n4\n/);
   assert.equal(out.match(/^ {2}\+/gm)?.length, 1, "nothing else is the author's");
@@ -104,13 +104,13 @@ export default extend(zookeeperPlaybook, {
   });
   const known = await author.says((cli, flags) => check(cli, flags, "zookeeper.ts"));
   assert.equal(known.code, 0, known.err);
-  assert.match(known.out, /^zookeeper\.ts: a playbook of the plugin zookeeper, with sample data/);
+  assert.match(known.out, /^zookeeper\.ts: a playbook for the plugin zookeeper, with sample data/);
   assert.match(known.out, /^ {2}\+ tell on this host {2}\$ logger 2181$/m);
   const unknown = await author.says((cli, flags) => check(cli, flags, "metad.ts"));
   assert.equal(unknown.code, 78);
   assert.match(
     unknown.err,
-    /^ {2}hint: name a config whose service uses it: quorate check -c quorate\.yaml FILE$/m,
+    /^ {2}hint: pass a config in which a service uses this file: quorate check -c quorate\.yaml FILE$/m,
   );
 });
 
@@ -128,7 +128,7 @@ Deno.test("simulate says which services it knows, and explain shows a plugin's o
   const simulated = await author.says((cli, flags) => simulate(cli, { ...flags, seeds: 1 }), "q.yaml");
   assert.deepEqual([simulated.code, simulated.err], [
     64,
-    "quorate: only etcd, zookeeper and ceph-mon can be simulated, not metad: test it with FakeFleet of quorate/testing\n",
+    "quorate: only etcd, zookeeper and ceph-mon can be simulated, not metad: test your plugin with FakeFleet from quorate/testing\n",
   ]);
   const { code, out } = await author.says(
     (cli, flags) => explain(cli, { ...flags, output: "text", node: "n4" }, "add"),

@@ -27,7 +27,7 @@ const mistakes: readonly (readonly [what: string, text: string, said: RegExp])[]
   [
     "an object in a command",
     playbook(`step("x", run(sh\`fw \${f.node}\`), { ${OK} })`),
-    /its command contains an object, which is neither text nor a number/,
+    /its command contains an object, which is neither a string nor a number/,
   ],
   [
     "an effect in quotes",
@@ -125,5 +125,5 @@ Deno.test("a playbook from before upgrades keeps its members, and validate refus
   assert.equal((await author.says(validate, "q.yaml")).code, 0);
   const { code, err } = await author.says(validate, "v.yaml");
   assert.equal(code, 78);
-  assert.match(err, /^v\.yaml:12:5: error: the playbook has no case upgrade/);
+  assert.match(err, /^v\.yaml:12:5: error: the playbook does not define the upgrade case/);
 });

@@ -19,7 +19,7 @@ interface Wrong {
 }
 
 const imports =
-  "one of quorate, quorate/plugins/ceph-mon, quorate/plugins/etcd, quorate/plugins/zookeeper, quorate/testing, a relative .ts file, or a module of Node such as node:path";
+  "one of quorate, quorate/plugins/ceph-mon, quorate/plugins/etcd, quorate/plugins/zookeeper, quorate/testing, a relative .ts file, or a Node module such as node:path";
 
 const wrong: readonly Wrong[] = [
   {
@@ -60,17 +60,17 @@ const wrong: readonly Wrong[] = [
     says: `playbook.ts:1:8: error: this is no playbook
   1 | export default 7;
     |        ^^^^^^^
-  expected: a function for each of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, repairConfig, prune, recover, restore, quorumLost, as playbook() and extend() give them
+  expected: a function for each of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, repairConfig, prune, recover, restore, quorumLost, as returned by playbook() or extend()
 `,
   },
   {
     what: "a playbook without some cases",
     files: { "playbook.ts": `${head}const { add, retire, ...rest } = etcdPlaybook;\nexport default rest;\n` },
-    says: `playbook.ts:4:8: error: the playbook has no case add, retire
+    says: `playbook.ts:4:8: error: the playbook does not define the case add, retire
   3 | const { add, retire, ...rest } = etcdPlaybook;
   4 | export default rest;
     |        ^^^^^^^
-  expected: a function for each of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, repairConfig, prune, recover, restore, quorumLost, as playbook() and extend() give them
+  expected: a function for each of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, repairConfig, prune, recover, restore, quorumLost, as returned by playbook() or extend()
 `,
   },
   {
@@ -149,7 +149,7 @@ export default extend(etcdPlaybook, {
 `,
     },
     says:
-      `playbook.ts:5:5: error: Cannot make step tell: it has no guard: a step that changes something must be safe to run twice. Declare that with unless, onlyIf or idempotent: true
+      `playbook.ts:5:5: error: Cannot make step tell: it has no guard: a step that changes something must be safe to run twice. Add one of these fields: unless, onlyIf or idempotent: true
   4 |   add: { after: { promote: (f) => [
   5 |     step("tell", run(sh\`logger \${f.node.name}\`), { on: management, effect: nothing }),
     |     ^
@@ -165,7 +165,7 @@ export default extend(etcdPlaybook, {
 `,
     },
     says:
-      `playbook.ts:4:21: error: step promote:n3: it has no guard: a step that changes something must be safe to run twice. Declare that with unless, onlyIf or idempotent: true
+      `playbook.ts:4:21: error: step promote:n3: it has no guard: a step that changes something must be safe to run twice. Add one of these fields: unless, onlyIf or idempotent: true
   3 | export default extend(etcdPlaybook, {
   4 |   add: { replace: { promote: ({ unless: _gone, ...own }) => [own] } },
     |                     ^^^^^^^
@@ -186,7 +186,7 @@ export default extend(etcdPlaybook, {
   4 |   remove: { before: { snapshot: (f) => [
   5 |     step("kick", run(sh\`true\`), { on: anyVoter(), effect: removes(f.member), idempotent: true }),
     |     ^
-  hint: move the snapshot first, or set policy.backup: false
+  hint: move the snapshot steps before this step, or set policy.backup: false
 `,
   },
   {
@@ -220,11 +220,11 @@ export default extend(etcdPlaybook, {
       "playbook.ts": 'import { b } from "./b.ts";\nexport const a = b;\nexport default a;\n',
       "b.ts": '/* import from "./playbook.ts" */\nimport { a } from "./playbook.ts";\nexport const b = a;\n',
     },
-    says: `b.ts:2:19: error: the imports go in a circle: b.ts → playbook.ts → b.ts
+    says: `b.ts:2:19: error: the imports are circular: b.ts → playbook.ts → b.ts
   1 | /* import from "./playbook.ts" */
   2 | import { a } from "./playbook.ts";
     |                   ^^^^^^^^^^^^^^^
-  hint: move the shared code into a separate file; types are imported with \`import type\`
+  hint: move the shared code into a separate file; import types with \`import type\`
 `,
   },
   {
@@ -234,7 +234,7 @@ export default extend(etcdPlaybook, {
   1 | import left from "npm:left-pad";
     |                  ^^^^^^^^^^^^^^
   expected: ${imports}
-  hint: copy what you need into a .ts file beside it
+  hint: copy the code that you need into a .ts file in the same folder
 `,
   },
   {
@@ -244,7 +244,7 @@ export default extend(etcdPlaybook, {
   1 | export default await import("https://example.com/x.ts");
     |                             ^^^^^^^^^^^^^^^^^^^^^^^^^^
   expected: ${imports}
-  hint: copy what you need into a .ts file beside it
+  hint: copy the code that you need into a .ts file in the same folder
 `,
   },
   {

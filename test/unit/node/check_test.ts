@@ -278,7 +278,7 @@ Deno.test("an empty directory is told from a disk that is not mounted, also afte
   assert.equal(data.state, "unknown");
   assert.match(
     data.why ?? "",
-    /is empty, and what was mounted at \S+ earlier, with the data, is no longer mounted$/,
+    /is empty, and what was mounted at \S+ is no longer mounted$/,
   );
 });
 

@@ -143,7 +143,7 @@ Deno.test("data that says whose it is, is present, also on a different file syst
 });
 
 Deno.test("a service that uses another directory than the config says leaves the data unknown", () => {
-  assert.match(read({}, { dataPath: "/other" }).data.why ?? "", /uses \/other, and the config says \/data/);
+  assert.match(read({}, { dataPath: "/other" }).data.why ?? "", /uses \/other, but the config says \/data/);
   assert.equal(read({}, { dataPath: "/data/" }).data.state, "empty");
   assert.equal(read({ path: answered("/real") }, { dataPath: "/real" }).data.state, "empty");
 });
@@ -156,7 +156,7 @@ Deno.test("data that cannot be read is unknown, with the reason that the disk ga
   assert.equal(read({ path: answered("", 1) }).data.state, "unknown");
   const hangs = read({ "disk-free": { code: "timedOut", out: "", err: "" } }).data;
   assert.equal(hangs.state, "unknown");
-  assert.match(hangs.why ?? "", /^its file system did not answer within 3 s/);
+  assert.match(hangs.why ?? "", /^the file system did not answer within 3 s/);
 });
 
 Deno.test("data is pristine while its service says so, and after it was fenced as such", () => {

@@ -106,6 +106,6 @@ Deno.test("another directory, or a mount that cannot be told, proves nothing", (
   const was = { ...at, fsId: "a54265dcdeff6c87" };
   assert.equal(whyNotGone({ ...was, dataPath: "/old" }, found(was)), "the data was in /old");
   const { mount: _, ...untold } = found(was);
-  assert.equal(whyNotGone(was, untold), "Quorate cannot determine which disk is mounted there");
+  assert.equal(whyNotGone(was, untold), "Quorate cannot determine which disk is mounted at that path");
   assert.match(whyNotGone({ ...was, mount: "/ /my\\040disk" }, found(was)) ?? "", /at \/my disk /);
 });

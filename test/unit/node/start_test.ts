@@ -205,7 +205,7 @@ Deno.test("a restart that goes on is not begun again, and one that fails is left
 Deno.test("a restart leaves a unit alone that a person has stopped and disabled meanwhile", async () => {
   await using held = starting("exit 0", { ActiveState: "inactive", UnitFileState: "disabled" });
   const { code, err } = await call(held, FIRST, "quorate_restart x.service");
-  assert.deepEqual([code, err], [1, "x.service is stopped and disabled: an operator did that\n"]);
+  assert.deepEqual([code, err], [1, "x.service is stopped and disabled: an operator disabled it\n"]);
   assert.deepEqual(changes(held), []);
   for (
     const state of [

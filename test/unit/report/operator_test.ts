@@ -121,7 +121,7 @@ Deno.test("status gives the age of the backups and of their copies", () => {
   const looked = { ...fiveMembers, wallMs: 10 * hour, seen: { ...fiveMembers.seen, backups } };
   assert.match(
     ink(statusText(looked), false),
-    /backup +3h old, the newest verified one is 5h old\n {2}copy +none yet, s3:\/\/b\/p\n/,
+    /backup +3h old, the newest verified backup is 5h old\n {2}copy +none yet, s3:\/\/b\/p\n/,
   );
   assert.equal(statusDocument([looked]).services[0]?.backups?.newest, "1970-01-01T07:00:00.000Z");
 });

@@ -65,7 +65,7 @@ Deno.test("a member that hangs is named first: its data is there, and a restart 
     assert.ok(verdict.kind === "quorumLost");
     return verdict.refusal;
   };
-  const look = "see why the service on n2 does not answer (its log, its disk), and restart it";
+  const look = "find out why the service on n2 does not answer (its log, its disk), and restart it";
   assert.match(lost(unreachable).evidence, /; n2 runs and does not answer$/);
   assert.ok(lost(unreachable).unblock.startsWith(`${look}; or bring n3 back: `));
   assert.equal(lost(says("n3", "no")).unblock, look);
@@ -102,6 +102,6 @@ Deno.test("while enough members run, the advice is the network first, and recove
   };
   assert.match(
     told("n1 n2 n3", nodes),
-    /^the members run.* network .* If they cannot form a quorum again, see `quorate recover/,
+    /^the members run.* network .* If the members cannot form a quorum again, see `quorate recover/,
   );
 });

@@ -19,7 +19,7 @@ Deno.test("latches of data at another place are those of another service, not of
   assert.deepEqual([found?.rule, more], ["S3", []]);
   assert.match(
     found?.evidence ?? "",
-    /on n1, n2, n3: its data is in \/var\/lib\/data, and .* \/var\/lib\/other/,
+    /on n1, n2, n3: its data is in \/var\/lib\/data, but .* \/var\/lib\/other/,
   );
   assert.deepEqual(found?.reason, { kind: "foreignData", node: "n1", cluster: clusterId });
 });

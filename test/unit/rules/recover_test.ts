@@ -200,7 +200,7 @@ Deno.test("the most advanced log is taken: a later term before a higher index; a
 });
 
 Deno.test("a typing mistake in the data directory is named, and no disk is said to be gone", () => {
-  const why = "the service uses /data, and the config says /dta";
+  const why = "the service uses /data, but the config says /dta";
   const data = { state: "unknown", identity: "none", place: { ...place, dataPath: "/dta" }, why } as const;
   const nodes = { n1: { ...stopped("n1"), data } };
   const seen = look(nodes);
@@ -356,7 +356,7 @@ Deno.test("data from before the last recovery is taken only from the node that a
     logs: { n1: bare, n2: logs.n2 },
   };
   assert.deepEqual(later(blankAgain), ["n2", [clusterId], { is: "possible", on: "n1" }]);
-  assert.match(shown(blankAgain), /if n1 started a new cluster then: n1 cannot tell/);
+  assert.match(shown(blankAgain), /if n1 started a new cluster at that time: n1 cannot tell/);
 });
 /** What a person is shown before they say yes. */
 const shown = (one: Case): string => {

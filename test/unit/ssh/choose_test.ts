@@ -80,7 +80,7 @@ Deno.test("other sources of host keys matter at once if no key of the host is kn
     assert.deepEqual(await choiceFor(plain, options), ["built-in", why]);
   }
   const authority = `@cert-authority d* ssh-ed25519 ${KEY}\n`;
-  const why = "known_hosts has a @cert-authority line for it";
+  const why = "known_hosts has a @cert-authority line for this host";
   assert.deepEqual(await choiceFor({ known_hosts: authority }), ["openssh", why]);
   assert.deepEqual(await choiceFor({ known_hosts: authority + plain.known_hosts }), ["built-in", why]);
   assert.deepEqual(await choiceFor({ known_hosts: authority.replace("d*", "web*") }), ["built-in"]);

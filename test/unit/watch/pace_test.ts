@@ -55,7 +55,7 @@ Deno.test("after a long refusal, a new fault is retried soon, and a spare that i
   assert.equal(pass(pace, 0, false), 2);
 });
 
-Deno.test("--listen with a bare port means loopback", () => {
+Deno.test("--listen with a port without a host listens on loopback", () => {
   assert.deepEqual(["9463", "0.0.0.0:1", "[::1]:80"].map(addressOf), [
     { hostname: "127.0.0.1", port: 9463 },
     { hostname: "0.0.0.0", port: 1 },

@@ -117,7 +117,7 @@ Deno.test("what was set aside is listed once, and pruned with its log", async ()
   assert.deepEqual(await listed(), [`data.${old}`, `data.${newest}`, `log/.${alone}`]);
   const prune = (path: string) =>
     run(host, `quorate_prune ${host.path("data")} ${host.process} ${host.path(path)}`);
-  assert.match((await prune(`data.${newest}`)).err, /is the newest data of cluster abc here/);
+  assert.match((await prune(`data.${newest}`)).err, /is that node's newest data of cluster abc here/);
   assert.match((await prune("log")).err, /was not set aside of/);
   for (const path of [`data.${old}`, `log/.${alone}`]) assert.deepEqual((await prune(path)).err, "");
   assert.deepEqual(await listed(), [`data.${newest}`]);
@@ -171,7 +171,7 @@ Deno.test("a latch names both places; a lost log is proven lost, and one that is
   const unmounted = await state((text) => text.replace(/^log\.mount=.*/m, "log.mount=/ /srv/log"));
   assert.match(
     unmounted.why ?? "",
-    /what was mounted at \/srv\/log earlier, with the data, is no longer mounted$/,
+    /what was mounted at \/srv\/log is no longer mounted$/,
   );
   const elsewhere = await state((text) => text.replace(/^log\..*\n/gm, ""));
   assert.match(elsewhere.why ?? "", /the log was not in \S+ when it held data$/);
@@ -211,6 +211,6 @@ Deno.test("a server that has its log elsewhere than the config says is told", ()
   assert.deepEqual([noticesOf("/srv/txnlog"), noticesOf("/mnt/fast")], [[], []]);
   assert.match(
     noticesOf(options.dataDir)[0] ?? "",
-    /has its log in \S+, and options.dataLogDir is \/srv\/txnlog/,
+    /has its log in \S+, but options.dataLogDir is \/srv\/txnlog/,
   );
 });

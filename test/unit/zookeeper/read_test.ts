@@ -111,7 +111,7 @@ Deno.test("where sessions are local, a session proves no majority", () => {
   assert.deepEqual([view?.linearizable, view?.local], ["unknown", "yes"]);
   assert.match(
     view?.trouble ?? "",
-    /localSessionsEnabled is set: a server then opens sessions without the leader/,
+    /localSessionsEnabled is set: with local sessions, a server opens sessions without the leader/,
   );
 });
 

@@ -6,6 +6,9 @@ nodes:
     notices:
       - code: alarm
         text: "etcd refuses every write: the alarm NOSPACE is raised by member c43a67ce07cdef7a"
-        alarm: { name: NOSPACE, unblock: "compact, defragment and disarm, as root on n1:\nctl alarm disarm" }
+        alarm: {
+          name: NOSPACE,
+          unblock: "compact, defragment and disarm the alarm, as root on n1:\nctl alarm disarm",
+        }
   n2: *full
   n3: *full

@@ -47,7 +47,7 @@ Deno.test("a variable of the config gets its new name with the upgrade, and the 
 Deno.test("a variable that a person wrote on the node is refused by name", () => {
   const { rename, no } = changed("3.6.17 3.7.4", {}, { [OLD]: "777" });
   assert.equal(rename, undefined);
-  assert.match(no ?? "", new RegExp(`would ignore settings of n3: ${OLD} \\(use ${NOW}\\)`));
+  assert.match(no ?? "", new RegExp(`would ignore these settings on n3: ${OLD} \\(use ${NOW}\\)`));
 });
 
 Deno.test("either name of a variable satisfies the config, and a changed value goes to the name that is there", () => {

@@ -56,10 +56,10 @@ Deno.test("of a server that is down it is said what is installed, not that it ru
     const said = bound(packages("3.8.0", "3.9.6")).upgrades?.("3.8", seen, false) ?? [];
     return "rule" in said ? said.evidence : "";
   };
-  assert.equal(evidence("healthy"), "n2 runs ZooKeeper 3.9.6, and the config asks for the older 3.8");
+  assert.equal(evidence("healthy"), "n2 runs ZooKeeper 3.9.6, but the config asks for the older version 3.8");
   assert.equal(
     evidence("unhealthy"),
-    "n2 has ZooKeeper 3.9.6 installed, and the config asks for the older 3.8",
+    "n2 has ZooKeeper 3.9.6 installed, but the config asks for the older version 3.8",
   );
 });
 

@@ -1,6 +1,5 @@
 /**
  * `quorate backup` of 2 GB to S3, against `etcdctl snapshot save`, `scp` and `curl` in a row.
- * Set `WEED` to the path of SeaweedFS's `weed`.
  *
  * @module
  */
@@ -11,21 +10,14 @@ import { quorate } from "./manager.ts";
 import type { Row } from "./rows.ts";
 
 export async function backup(rounds = 1): Promise<readonly Row[]> {
-  const weed = Deno.env.get("WEED");
-  if (weed === undefined) {
-    console.log(
-      "not measured: set WEED to the path of weed (micromamba create -p DIR -c conda-forge seaweedfs)",
-    );
-    return [];
-  }
   await using cluster = await Cluster.up("bench-backup");
   await cluster.fill(2000);
-  return await backupOf(cluster, weed, rounds);
+  return await backupOf(cluster, rounds);
 }
 
-export async function backupOf(cluster: Cluster, weed: string, rounds: number): Promise<readonly Row[]> {
+export async function backupOf(cluster: Cluster, rounds: number): Promise<readonly Row[]> {
   const { site, dir, megabytes } = cluster, { lab } = site;
-  const bucket = await s3Server(lab, weed, `${dir}/s3`);
+  const bucket = await s3Server(lab, `${dir}/s3`);
   // The script does not restore its snapshot for a test either.
   const config = await cluster.config({}, { copyTo: [bucket], verify: false });
   const leader = await site.leader(cluster.members),

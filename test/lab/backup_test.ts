@@ -1,7 +1,4 @@
-/**
- * Backups on real hosts. The S3 server is SeaweedFS: set `WEED` to the path of its `weed`
- * (`micromamba create -p DIR -c conda-forge seaweedfs`).
- */
+/** Backups on real hosts. The S3 server is SeaweedFS. */
 import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
 import { until } from "../../lab/mod.ts";
@@ -9,11 +6,10 @@ import { Monitors } from "./ceph_kit.ts";
 import { Site } from "./kit.ts";
 import { s3Server, withSignals } from "./maintenance_kit.ts";
 import type { Managed, Ran } from "./managed.ts";
-import { furtherTest, long } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const members = ["n1", "n2", "n3"];
-const weed = Deno.env.get("WEED");
 
 function ok({ code, out, err }: Ran): string {
   assert.equal(code, 0, err + out);
@@ -40,84 +36,80 @@ const traces = async ({ lab }: Managed): Promise<string> =>
     ),
   )).join("");
 
-Deno.test(
-  "etcd is restored from an encrypted copy in S3 alone",
-  { ignore: !long || weed === undefined },
-  async (t) => {
-    await using site = await Site.up("backup", { hosts: 3, etcd: "3.5", tls: true });
-    const { lab } = site, s3 = s3Server(lab, weed ?? "");
-    await site.apply(await site.config(members));
-    const identity = await generateIdentity(), key = `${lab.dir}/key.txt`, wrong = `${lab.dir}/wrong.txt`;
-    await Deno.writeTextFile(key, identity);
-    await Deno.writeTextFile(wrong, await generateIdentity());
-    const bucket = await s3, encryptTo = [await identityToRecipient(identity)];
-    const ssh = `ssh://root@${lab.hosts[0]?.address}/srv/copies`;
-    const configOf = (every: string, copyTo: readonly unknown[]) =>
-      site.config(members, {
-        policy: { deadline: "1m", deadAfter: "0s", alertAfter: "0s", backup: { every, copyTo, encryptTo } },
-      });
-    const config = await configOf("6h", [bucket, ssh]), alerts = withSignals(config);
-    await lab.must("n1", "head -c 1000000 /dev/urandom >/root/value");
-    for (let i = 0; i < 10; i++) ok(await site.etcdctl("n1", `put large/${i} <"/root/value"`));
-    await site.note("n1", "first");
-
-    await t.step(
-      "a scheduled backup is planned, verified on a follower and copied, without an alert",
-      async () => {
-        assert.match(ok(await site.quorate(config, "plan", "-v")), /backup on n\d[^]*etcd_verify/);
-        const leader = await site.leader(members), { err } = await site.apply(config);
-        assert.match(err, /verified: 11 keys at revision \d+/);
-        assert.doesNotMatch(err, new RegExp(`backup on ${leader}`));
-        await site.mustBeSteady(config);
-        assert.deepEqual([alerts(), await traces(site)], [[], ""]);
-        const metrics = await Deno.readTextFile(`${config}.prom`);
-        assert.equal(
-          metrics.match(/^quorate_backup_(verified|copy)_timestamp_seconds.* 1\d{9}/gm)?.length,
-          3,
-          metrics,
-        );
-      },
-    );
-
-    await t.step("a failed copy is an incident until it is retried, and no secret is written", async () => {
-      const credentials = await Deno.readTextFile(bucket.credentialsFile);
-      await Deno.writeTextFile(bucket.credentialsFile, credentials.replace("testsecret", "wrongsecret"));
-      await site.note("n1", "last");
-      const failed = await site.quorate(config, "backup", "metadata");
-      assert.deepEqual([failed.code, /answered 403/.test(failed.err)], [1, true], failed.err);
-      assert.match(ok(await site.quorate(config, "status")), /the copy to s3:\S+ failed/);
-      await site.quorate(config, "apply");
-      const sent = [...alerts()];
-      await Deno.writeTextFile(bucket.credentialsFile, credentials);
-      await until("the copy is retried", async () => {
-        await site.quorate(config, "apply");
-        return sent.push(...alerts()) >= 2;
-      }, 60_000);
-      assert.deepEqual(sent.map(({ kind }) => kind), ["refusal", "recovery"]);
-      const journal = await site.quorate(config, "journal", "-o", "json");
-      assert.doesNotMatch(failed.err + journal.out + JSON.stringify(sent), /testkey|(test|wrong)secret/);
+furtherTest("etcd is restored from an encrypted copy in S3 alone", async (t) => {
+  await using site = await Site.up("backup", { hosts: 3, etcd: "3.5", tls: true });
+  const { lab } = site, s3 = s3Server(lab);
+  await site.apply(await site.config(members));
+  const identity = await generateIdentity(), key = `${lab.dir}/key.txt`, wrong = `${lab.dir}/wrong.txt`;
+  await Deno.writeTextFile(key, identity);
+  await Deno.writeTextFile(wrong, await generateIdentity());
+  const bucket = await s3, encryptTo = [await identityToRecipient(identity)];
+  const ssh = `ssh://root@${lab.hosts[0]?.address}/srv/copies`;
+  const configOf = (every: string, copyTo: readonly unknown[]) =>
+    site.config(members, {
+      policy: { deadline: "1m", deadAfter: "0s", alertAfter: "0s", backup: { every, copyTo, encryptTo } },
     });
+  const config = await configOf("6h", [bucket, ssh]), alerts = withSignals(config);
+  await lab.must("n1", "head -c 1000000 /dev/urandom >/root/value");
+  for (let i = 0; i < 10; i++) ok(await site.etcdctl("n1", `put large/${i} <"/root/value"`));
+  await site.note("n1", "first");
 
-    await t.step("a new management node restores every key", async () => {
-      await site.note("n1", "lost");
-      await destroy(site);
-      const listed = ok(await site.quorate(config, "snapshots"));
-      assert.equal(listed.match(/(s3|ssh):\S+\.zst\.age \(verified\)/g)?.length, 4, listed);
-      const restore = (...args: string[]) =>
-        site.quorate(config, "restore", "metadata", "--yes-lose-writes", ...args);
-      assert.match((await restore()).err, /it is encrypted/);
-      assert.match(
-        (await restore("--identity", wrong)).err,
-        /s3:.*no key in the identity file.*ssh:.*no key in the/s,
+  await t.step(
+    "a scheduled backup is planned, verified on a follower and copied, without an alert",
+    async () => {
+      assert.match(ok(await site.quorate(config, "plan", "-v")), /backup on n\d[^]*etcd_verify/);
+      const leader = await site.leader(members), { err } = await site.apply(config);
+      assert.match(err, /verified: 11 keys at revision \d+/);
+      assert.doesNotMatch(err, new RegExp(`backup on ${leader}`));
+      await site.mustBeSteady(config);
+      assert.deepEqual([alerts(), await traces(site)], [[], ""]);
+      const metrics = await Deno.readTextFile(`${config}.prom`);
+      assert.equal(
+        metrics.match(/^quorate_backup_(verified|copy)_timestamp_seconds.* 1\d{9}/gm)?.length,
+        3,
+        metrics,
       );
-      assert.match(ok(await restore("--identity", key)), /using the copy s3:/);
-      await site.applied(config);
-      await site.mustBe(...members);
-      assert.deepEqual([...await site.noted("n3")].sort(), ["first", "last"]);
-      ok(await site.etcdctl("n1", "get large/9 --print-value-only | head -c 1000000 | cmp - /root/value"));
-    });
-  },
-);
+    },
+  );
+
+  await t.step("a failed copy is an incident until it is retried, and no secret is written", async () => {
+    const credentials = await Deno.readTextFile(bucket.credentialsFile);
+    await Deno.writeTextFile(bucket.credentialsFile, credentials.replace("testsecret", "wrongsecret"));
+    await site.note("n1", "last");
+    const failed = await site.quorate(config, "backup", "metadata");
+    assert.deepEqual([failed.code, /answered 403/.test(failed.err)], [1, true], failed.err);
+    assert.match(ok(await site.quorate(config, "status")), /the copy to s3:\S+ failed/);
+    await site.quorate(config, "apply");
+    const sent = [...alerts()];
+    await Deno.writeTextFile(bucket.credentialsFile, credentials);
+    await until("the copy is retried", async () => {
+      await site.quorate(config, "apply");
+      return sent.push(...alerts()) >= 2;
+    }, 60_000);
+    assert.deepEqual(sent.map(({ kind }) => kind), ["refusal", "recovery"]);
+    const journal = await site.quorate(config, "journal", "-o", "json");
+    assert.doesNotMatch(failed.err + journal.out + JSON.stringify(sent), /testkey|(test|wrong)secret/);
+  });
+
+  await t.step("a new management node restores every key", async () => {
+    await site.note("n1", "lost");
+    await destroy(site);
+    const listed = ok(await site.quorate(config, "snapshots"));
+    assert.equal(listed.match(/(s3|ssh):\S+\.zst\.age \(verified\)/g)?.length, 4, listed);
+    const restore = (...args: string[]) =>
+      site.quorate(config, "restore", "metadata", "--yes-lose-writes", ...args);
+    assert.match((await restore()).err, /it is encrypted/);
+    assert.match(
+      (await restore("--identity", wrong)).err,
+      /s3:.*no key in the identity file.*ssh:.*no key in the/s,
+    );
+    assert.match(ok(await restore("--identity", key)), /using the copy s3:/);
+    await site.applied(config);
+    await site.mustBe(...members);
+    assert.deepEqual([...await site.noted("n3")].sort(), ["first", "last"]);
+    ok(await site.etcdctl("n1", "get large/9 --print-value-only | head -c 1000000 | cmp - /root/value"));
+  });
+});
 
 furtherTest("ZooKeeper is restored from a copy in a directory alone", async () => {
   await using site = await Ensemble.up("zkbackup", 3);

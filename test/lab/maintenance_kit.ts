@@ -7,6 +7,7 @@ import { parse, stringify } from "yaml";
 import { type Lab, until } from "../../lab/mod.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import type { Site } from "./kit.ts";
+import { provideWeed } from "./seaweedfs.ts";
 
 /** Adds alerts and metrics to a config. Returns a function that takes the alerts that were sent since its last call. */
 export function withSignals(config: string): () => readonly Message[] {
@@ -37,7 +38,7 @@ export const fill = (site: Site, key: string, count: number, bytes = 1_000_000):
   );
 
 /** Starts SeaweedFS on the loopback of the lab's management network, and returns a bucket as an entry of `copyTo`. */
-export async function s3Server(lab: Lab, weed: string, dir = `${lab.dir}/s3`) {
+export async function s3Server(lab: Lab, dir = `${lab.dir}/s3`) {
   const endpoint = "http://127.0.0.1:8333", credentialsFile = `${dir}/credentials`;
   await Deno.mkdir(`${dir}/data`, { recursive: true });
   const credentials = [{ accessKey: "testkey", secretKey: "testsecret" }];
@@ -45,7 +46,7 @@ export async function s3Server(lab: Lab, weed: string, dir = `${lab.dir}/s3`) {
   await Deno.writeTextFile(`${dir}/s3.json`, JSON.stringify({ identities }));
   await Deno.writeTextFile(credentialsFile, "AWS_ACCESS_KEY_ID=testkey\nAWS_SECRET_ACCESS_KEY=testsecret\n");
   lab.spawn([
-    weed,
+    await provideWeed(),
     ..."server -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.telemetry=false -master.peers=none -volume.max=50"
       .split(" "),
     ..."-master.volumeSizeLimitMB=256 -s3 -s3.port=8333 -s3.port.iceberg=0".split(" "),

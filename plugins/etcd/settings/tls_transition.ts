@@ -38,7 +38,8 @@ const valueOn = (m: Member, { nodes }: Observation, key: string): string | undef
 
 /** The options for the next change. They are those of the config unless members still use http. */
 export function inTransition(o: EtcdOptions, seen: Observation | undefined): EtcdOptions {
-  if (o.tls === undefined || !o.configureMembers || seen?.state !== "held") return o;
+  if (o.tls === undefined || !o.configureMembers || seen === undefined) return o;
+  if (seen.state !== "held") return asConfigured(o, seen);
   const { members } = seen;
   const plainPeers = tlsFor(o, "peers") ? members.filter((m) => allPlain(m.peerUrls)) : [];
   const plainClients = tlsFor(o, "clients") ? members.filter((m) => allPlain(m.clientUrls)) : [];
@@ -66,6 +67,21 @@ export function inTransition(o: EtcdOptions, seen: Observation | undefined): Etc
         memberOn(seen, name)?.clientUrls.length === 0 ? plainClients.length > 0 : keepsClients(name),
     },
   };
+}
+
+/** Without a quorum, no member switches: a recovery starts a former member with the settings that it has. */
+function asConfigured(o: EtcdOptions, { nodes }: Observation): EtcdOptions {
+  const listensPlain = (key: string) => (name: string): boolean => {
+    const facts = nodes[name];
+    if (facts === undefined || (facts.latch === "none" && facts.data.state !== "present")) return false;
+    return allPlain(inEffect(facts.settings ?? {}, key)?.value.split(",") ?? []);
+  };
+  const hasPlainPeerUrl = listensPlain("ETCD_LISTEN_PEER_URLS");
+  const hasPlainClients = listensPlain("ETCD_LISTEN_CLIENT_URLS");
+  const isUnfinished = Object.keys(nodes).some((name) =>
+    (tlsFor(o, "peers") && hasPlainPeerUrl(name)) || (tlsFor(o, "clients") && hasPlainClients(name))
+  );
+  return isUnfinished ? { ...o, [TRANSITION]: { hasPlainPeerUrl, hasPlainClients } } : o;
 }
 
 /** Checks a member's files and connections before the restart that depends on them. No steps unless TLS is being turned on. */

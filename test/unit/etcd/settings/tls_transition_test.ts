@@ -86,3 +86,10 @@ Deno.test("a peer CA is refused beside members that sign their own certificates"
   assert.match(besideSelfSigned(wanted, add, seen)?.unblock ?? "", /first move the peers to http/);
   assert.equal(besideSelfSigned({ ...plain, tls: { ...tls, only: "clients" } }, add, seen), undefined);
 });
+
+Deno.test("without a quorum, a former member keeps the scheme that it listens on", () => {
+  const c = running(plain);
+  c.restart(wanted, 0, 1, 2, 0);
+  const lost = inTransition(wanted, { ...c.seen(), state: "lost", members: [] });
+  assert.deepEqual(t.nodes.map((n) => peerUrl(n, lost).split(":")[0]), ["https", "http", "http", "https"]);
+});

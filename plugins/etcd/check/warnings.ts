@@ -5,7 +5,7 @@
  */
 import { compareVersions, minorOf, type Notice, parseVersion, type ServiceView, versionText } from "quorate";
 import { ONE_AT_A_TIME } from "../restart_advice.ts";
-import type { EtcdOptions } from "../options.ts";
+import { type EtcdOptions, tlsFor } from "../options.ts";
 import { aloneBy } from "../settings/force_new_cluster.ts";
 import { movesBy } from "../settings/data_dir_moved.ts";
 import { configFileOf, flagged, flagOf, shadowed, type Told } from "../settings/sources.ts";
@@ -86,7 +86,17 @@ function settingNotices(program: string | undefined, told: Told, options: EtcdOp
   const flaw = flawOf(told, options);
   const stuck = flaw === undefined ? [] : [`this member cannot be removed: ${flaw.what}; ${flaw.now}`];
   const crl = crlWarnings(program, told);
-  return [...leaves, ...loses, ...stuck, ...both, ...ends, ...crl, ...silent, ...otherwise(told, options)]
+  return [
+    ...leaves,
+    ...loses,
+    ...stuck,
+    ...both,
+    ...ends,
+    ...crl,
+    ...silent,
+    ...otherwise(told, options),
+    ...plainPeersByFlag(told, options),
+  ]
     .map((
       text,
     ) => ({
@@ -95,8 +105,18 @@ function settingNotices(program: string | undefined, told: Told, options: EtcdOp
     }));
 }
 
+/** A flag overrides the variable, so Quorate cannot turn TLS on for this member's peers. */
+function plainPeersByFlag(told: Told, o: EtcdOptions): readonly string[] {
+  const urls = flagged(told, "ETCD_LISTEN_PEER_URLS");
+  return !o.configureMembers || tlsFor(o, "peers") === undefined || !urls?.startsWith("http:") ? [] : [
+    `peers connect without TLS, because ${o.unit} passes --listen-peer-urls=${urls}: move that flag into ${o.envFile} ` +
+    `as ETCD_LISTEN_PEER_URLS, and restart etcd (${ONE_AT_A_TIME}). The next run then turns TLS on`,
+  ];
+}
+
 /** Where the config is not what a member does, and Quorate leaves it so. */
-function otherwise(told: Told, { configureMembers, env, tls, unit }: EtcdOptions): readonly string[] {
+function otherwise(told: Told, options: EtcdOptions): readonly string[] {
+  const { configureMembers, env, tls, unit } = options;
   if (!configureMembers || configFileOf(told) !== undefined) return [];
   const flags = Object.entries(env).filter(([key, wanted]) => (flagged(told, key) ?? wanted) !== wanted).map((
     [key, wanted],

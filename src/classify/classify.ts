@@ -41,6 +41,8 @@ import { unclearCluster } from "../rules/unclear_cluster.ts";
  * that it refuses them is said first.
  */
 export function classify(i: Input): Verdict {
+  const isUnrelated = i.operation !== undefined && "node" in i.operation && isBystander(i, i.operation.node);
+  if (isUnrelated) return besideMaintenance(i, { kind: "steady" });
   const isRequested = i.operation !== undefined || i.rebuild !== undefined ||
     i.tasks?.some((task) => task.requestedMs !== undefined);
   const never = isRequested ? readOnly(i.target) : undefined;
@@ -68,7 +70,6 @@ export function classify(i: Input): Verdict {
 
 /** An operator's request is also carried out while the service is paused or has an alarm. */
 function requested(i: Input, operation: Operation): Verdict {
-  if ("node" in operation && isBystander(i, operation.node)) return { kind: "steady" };
   const unmark = operation.do === "resume" ? findUnmark(i, operation) : [];
   if (unmark.length > 0) return pick(i, unmark);
   const verdict = allowed({ ...i, target: { ...i.target, policy: { ...i.target.policy, paused: false } } });

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { readOnly } from "./s23_paused.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { Reason } from "../model/reason.ts";
@@ -31,6 +32,7 @@ export function forgetting(target: Target, seen: Observation, clusterId: string)
   return {
     nodes: latched.map((f) => f.node),
     refusals: [
+      ...[readOnly(target) ?? []].flat(),
       ...unseen,
       ...facts.flatMap((f) => against(f, clusterId)),
       ...[...strangers].map((name) =>

@@ -23,3 +23,9 @@ Deno.test("each change and each request is refused for a read-only service", () 
     assert.equal(judge(three, three, {}, { ...readOnly, ...request }), "refused S23");
   }
 });
+
+Deno.test("a read-only service does not block the maintenance of a host that has no member", () => {
+  const maintain = (node: string) =>
+    judge(three, three, {}, { ...readOnly, operation: { do: "maintain", node, token: "t", by: "me" } });
+  assert.deepEqual([maintain("n4"), maintain("n3")], ["steady", "refused S23"]);
+});

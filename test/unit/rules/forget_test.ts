@@ -59,3 +59,9 @@ Deno.test("data of it stops it, and so does what may be", () => {
 Deno.test("a voter's node that is in no config may hold it", () => {
   assert.deepEqual(rules({ n1: { ...destroyed, ...latch(gone, "n1 n2 n9") } }), ["S1"]);
 });
+
+Deno.test("the marks of a read-only service stay", () => {
+  const readOnly = target("n1 n2 n3", "n1 n2 n3 n4", { readOnly: "it was started by hand" });
+  const { refusals } = forgetting(readOnly, cluster(t, "", { nodes: all }), clusterId);
+  assert.deepEqual(refusals.map((r) => r.rule), ["S23"]);
+});

@@ -135,9 +135,13 @@ function explained(r: Refusal, outlooks: readonly Outlook[]): Refusal {
     : reason && "node" in reason && reason.node;
   const outlook = outlooks.find(({ node }) => node.name === about);
   if (outlook === undefined) return r;
-  return outlook.spare === undefined
-    ? { ...r, evidence: `${r.evidence}; ${outlook.text}` }
-    : { ...r, unblock: `nothing to do: ${outlook.text}, unless the node recovers first`, actionable: false };
+  if (outlook.spare === undefined) return { ...r, evidence: `${r.evidence}; ${outlook.text}` };
+  const { remedies: _, ...rest } = r;
+  return {
+    ...rest,
+    unblock: `nothing to do: ${outlook.text}, unless the node recovers first`,
+    actionable: false,
+  };
 }
 
 const recent = ({ replaced = [] }: Memory, wallMs: number): readonly number[] =>

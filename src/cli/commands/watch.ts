@@ -66,6 +66,9 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
   using _watchdog = watchdog();
   const intervalMs = flags.every ?? 60_000;
   let hasChangedSinceRead = false;
+  if (!flags.quiet && flags.output === "text") {
+    report.say([[`quorate: watching the services in ${read.path}; only changes and problems are printed`]]);
+  }
   try {
     for (;;) {
       const { path, broken } = read;

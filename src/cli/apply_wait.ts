@@ -38,7 +38,7 @@ export function whyBusy(wait: ApplyWait, other: OtherRun, waitedMs: number): str
   }
   const state = other.changing === undefined
     ? `another run still holds its lock after ${duration(waitedMs)}`
-    : "another run is changing it";
+    : "another run is changing the service";
   return `${state} (${otherRunText(other)}); to wait for that run: quorate apply --wait`;
 }
 

@@ -49,6 +49,6 @@ Deno.test("nobody is told to stop a member that another run is just adding", () 
     const verdict = classify(input(joins, cluster(joins, "n1 n2 n3", { nodes: { n4 } })));
     return (verdict.kind === "refused" && verdict.refusals[0]?.unblock) || verdict.kind;
   };
-  assert.match(advised("held"), /^wait: another run may be adding it; if it stays so, find out/);
+  assert.match(advised("held"), /^wait: another run may be adding it; if it stays so, identify that process/);
   assert.match(advised({ line: "", freeMs: 1 }), /^identify that process, and stop it on n4$/);
 });

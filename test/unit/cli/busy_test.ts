@@ -115,7 +115,10 @@ Deno.test("SIGTERM, --deadline and an edit of the config end --wait with 5", () 
     await using _lock = await changing(dir);
     const ends: readonly (readonly [(child: Deno.ChildProcess) => unknown, RegExp])[] = [
       [(child) => child.kill("SIGTERM"), /stopped waiting .*: asked to stop\n$/],
-      [() => write("quorate.yaml", `${unreachable}# edited\n`), /the config changed while waiting/],
+      [
+        () => write("quorate.yaml", `${unreachable}# edited\n`),
+        /the config changed while this command was waiting/,
+      ],
     ];
     for (const [interrupt, reason] of ends) {
       await using child = start("apply", "--wait");

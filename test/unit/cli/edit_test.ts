@@ -117,7 +117,7 @@ Deno.test("a folder of configs needs a file's name, and the edit is checked with
     await write("conf/a.yaml", config);
     await write("conf/b.yaml", config.replace("metadata", "other").replaceAll("127.0.0", "127.0.1"));
     const none = await edit(folder, [], [], "-c", "conf");
-    assert.deepEqual([none.code, /say which file to edit: a\.yaml, b\.yaml/.test(none.err)], [64, true]);
+    assert.deepEqual([none.code, /specify which file to edit: a\.yaml, b\.yaml/.test(none.err)], [64, true]);
     const typo = await edit(folder, [], [], "-c", "conf", "c.yaml");
     assert.deepEqual([typo.code, /there is no file c\.yaml in conf/.test(typo.err)], [64, true]);
     const twice = await edit(folder, ['sed -i s/other/metadata/ "$1"'], [null], "-c", "conf", "b.yaml");

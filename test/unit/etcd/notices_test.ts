@@ -70,7 +70,7 @@ Deno.test("where a member does not do what the config says, and is left so, that
   assert.deepEqual(said({ "--quota-backend-bytes": "8" }, { env }), []);
   const open = { tls: { ...tls, clientCertAuth: false } };
   const asking = { ETCD_TRUSTED_CA_FILE: tls.ca };
-  assert.match(said(asking, open)[0] ?? "", /^clients need a certificate although/);
+  assert.match(said(asking, open)[0] ?? "", /so clients need a certificate although/);
   assert.deepEqual([said({}, open), said(asking, { tls }), said(asking, { ...open, env: asking })], [
     [],
     [],
@@ -121,4 +121,13 @@ Deno.test("a downgrade that was enabled is read from the status", () => {
   assert.equal(readDetails({ env, status: status("") }, options).downgrade, undefined);
   const stored = { code: 0, out: '[{"Status":{"storageVersion":"3.7.0"}}]', err: "" };
   assert.equal(readDetails({ env, status: stored }, options).stored, "3.7.0");
+});
+
+Deno.test("a flag that keeps the peers on http is reported if the config asks for TLS", () => {
+  const flags = { "--listen-peer-urls": "http://10.0.0.11:2380" };
+  const isReported = (o: EtcdOptions) =>
+    etcdNotices(runs("3.6.17"), "3.6.17", flags, o).some((n) =>
+      n.text.startsWith("peers connect without TLS")
+    );
+  assert.deepEqual([{ ...options, tls }, options].map(isReported), [true, false]);
 });

@@ -10,10 +10,11 @@ import { editService } from "./spares_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const THREE = ["n1", "n2", "n3"];
-const LIMIT_MS = 420_000;
+/** On a busy machine, one check of Ceph with a dead host takes 15 s, and a replacement has about twenty. */
+const LIMIT_MS = 720_000;
 
 async function withSpare(site: Managed) {
-  const config = await site.config(THREE, { policy: { replaceAfter: "4s" } });
+  const config = await site.config(THREE, { policy: { replaceAfter: "4s", deadline: "10m" } });
   editService(config, (service) => service.spares = ["n4"]);
   await site.apply(config);
   return config;

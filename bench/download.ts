@@ -12,7 +12,7 @@ import type { Row } from "./rows.ts";
 const MEGABYTES = 600;
 
 export async function download(rounds = 3): Promise<readonly Row[]> {
-  await using lab = await labUp({ name: "bench-download", hosts: 1 });
+  await using lab = await labUp({ name: "bench-fetch", hosts: 1 });
   const config = await configure(lab, { metadata: ["n1"] });
   await lab.must("n1", `head -c ${MEGABYTES}MB /dev/urandom >/root/data`);
   const ssh = `ssh -F none -i ${lab.dir}/id_ed25519 -o UserKnownHostsFile=${lab.dir}/known_hosts`;

@@ -23,11 +23,11 @@ const readyWords = (
   settings: Readonly<Record<string, string>>,
 ): Command => {
   const o = s.options;
+  // A dynamic list has the port and its address, and ZooKeeper does not start with only the address in zoo.cfg.
+  const bound = isStatic(o) || o.clientTls ? boundSettings(n, o) : {};
   return sh`${s.service} ${o.unit} ${o.dataDir} ${o.config} ${o.java} ${o.classPath} ${o.jvm} ${
     serverSpec(n, "participant", o)
-  } ${token} ${highestKnown(s)} ${
-    settingWords({ ...placeSettings(o), ...boundSettings(n, o), ...settings })
-  }`;
+  } ${token} ${highestKnown(s)} ${settingWords({ ...placeSettings(o), ...bound, ...settings })}`;
 };
 
 /**

@@ -74,13 +74,18 @@ const build = (image: Image): string =>
   echo '[{"Config":"config.json","RepoTags":["lab.invalid/${image}:1"],"Layers":["layer.tar"]}]' >manifest.json
   tar -cf $to.part manifest.json config.json layer.tar`);
 
-/** Gives every host the runtime and the image `lab.invalid/IMAGE:1`. The image of etcd has version 3.5. */
-export async function installContainers(lab: Lab, runtime: Runtime, image: Image): Promise<void> {
+/** Gives the hosts the runtime and the image `lab.invalid/IMAGE:1`. The image of etcd has version 3.5. */
+export async function installContainers(
+  lab: Lab,
+  runtime: Runtime,
+  image: Image,
+  hosts = lab.hosts.map(({ name }) => name),
+): Promise<void> {
   const [files, archive] = [cached(`runtime-${runtime}.tar`), cached(`image-${image}.tar`)];
   await sh(UNPACK, [files, PACKAGES[runtime]], { timeoutMs: 600_000 });
   await sh(build(image), [archive, cached("etcd-3.5")], { timeoutMs: 600_000 });
   const [filesBytes, archiveBytes] = await Promise.all([Deno.readFile(files), Deno.readFile(archive)]);
-  await Promise.all(lab.hosts.map(async ({ name }) => {
+  await Promise.all(hosts.map(async (name) => {
     await lab.must(name, "tar -x --keep-directory-symlink --no-overwrite-dir -C /", { stdin: filesBytes });
     await lab.must(name, "cat >/tmp/image.tar", { stdin: archiveBytes });
     await lab.must(name, `set -e\n${CONFIGURE[runtime]}\nrm /tmp/image.tar`, { timeoutMs: 180_000 });

@@ -41,7 +41,6 @@ export async function setUpEtcd(name: string, fleet: EtcdFleet): Promise<SetUp> 
         lab,
       ),
     (lab, host) => filled(at, host, lab),
-    { netAdmin: fleet.container === "docker" },
   );
   const { lab } = site;
   try {

@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type EtcdVersion, type HostOptions, type Lab, labUp, until } from "../../lab/mod.ts";
+import { type EtcdVersion, type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
 import { Theirs, THREE } from "./adopt_kit.ts";
 
 /** An etcd cluster that was built by hand, and `etcdctl` as a witness. */
@@ -27,7 +27,7 @@ export class TheirEtcd extends Theirs {
     etcd: EtcdVersion,
     ctl: (lab: Lab, host: string) => string,
     at?: (lab: Lab, host: string) => string,
-    options: HostOptions = {},
+    options: Partial<LabOptions> = {},
   ): Promise<TheirEtcd> {
     const lab = await labUp({ name, hosts: 5, etcd, ...options });
     const site = new TheirEtcd(lab, (host) => ctl(lab, host), at && ((host) => at(lab, host)));

@@ -31,6 +31,8 @@ export interface Fleet {
   readonly crash?: string;
   /** Quorate can only observe it, for a reason that matches this expression. */
   readonly readOnly?: string;
+  /** Quorate refuses to change its members. Its life ends with that refusal and a backup. */
+  readonly fixedMembers?: boolean;
   /** Its life ends with a backup, a recovery and a restore. */
   readonly disasters?: boolean;
 }

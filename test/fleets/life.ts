@@ -111,6 +111,15 @@ export async function live(
     await lab.must("n3", `timeout 60 systemctl restart ${unit}`);
     await serves(THREE);
   });
+  if (fleet.fixedMembers) {
+    await step("it is backed up, and its members are not changed", async () => {
+      assert.match(await must("backup", site.plugin), /verified: /);
+      await site.edit(...THREE, "n4");
+      const { code, err } = await site.quorate("apply", "-c", site.config);
+      assert.deepEqual([code, /add is not verified/.test(err)], [3, true], err);
+    });
+    return;
+  }
   if (whole) await step("it grows, one host takes another's place, it shrinks", () => site.lives());
   if (!whole) return;
   const lose = (host: string) =>

@@ -3,7 +3,16 @@
  *
  * @module
  */
-import { type Adopt, alsoInContainers, type Binding, type Described, inContainer, inImage } from "quorate";
+import {
+  type Adopt,
+  alsoInContainers,
+  type Binding,
+  type Change,
+  type Described,
+  inContainer,
+  inImage,
+  type Refusal,
+} from "quorate";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 import overrides from "./overrides.sh" with { type: "text" };
 import probe from "./probe.sh" with { type: "text" };
@@ -17,7 +26,11 @@ export const orInContainer = <B>(describe: Describe<B>): Describe<B> => (to) => 
   const java = inImage(o.unit, o.java);
   const classPath = o.classPath.split(":").map((entry) => inImage(o.unit, entry)).join(":");
   const { archives, installCommands, initScript, clientSasl } = o;
-  return inContainer(describe({ ...to, options: { ...o, java, classPath } }), {
+  const plain = describe({ ...to, options: { ...o, java, classPath } });
+  return inContainer({
+    ...plain,
+    forbids: (change, seen) => unverified(change) ?? plain.forbids?.(change, seen),
+  }, {
     tools: [o.java],
     overrides,
     afterCheck: "container_translate config.out\ncontainer_translate used.out",
@@ -34,6 +47,25 @@ export const orInContainer = <B>(describe: Describe<B>): Describe<B> => (to) => 
   });
 };
 
+/** Refuses all but latches, starts, repairs of wiped servers and backups, which `test/fleets/zookeeper-podman` shows to work. */
+const unverified = (change: Change): Refusal | undefined =>
+  ["restart", "repairCrashed", "repairWiped", "task"].includes(change.case) ||
+    (change.case === "repairConfig" && change.latchOnly)
+    ? undefined
+    : {
+      rule: "S22",
+      evidence: `the case ${change.case} is not verified for ZooKeeper in containers: ${LIMIT}`,
+      unblock: "make this change by hand, then update the config to match",
+      reason: { kind: "unsupported", what: "container" },
+    };
+
+const LIMIT = "Quorate only starts the servers, repairs wiped ones, and takes backups";
+
 /** Extends the plugin's adoption to containers. */
 export const adoptContainers = (plain: Adopt): Adopt =>
-  alsoInContainers(plain, { called: "ZooKeeper", probe, options: ({ user: _root, ...found }) => found });
+  alsoInContainers(plain, {
+    called: "ZooKeeper",
+    note: { what: `in containers, ${LIMIT}`, now: "change the members and the settings by hand" },
+    probe,
+    options: ({ user: _root, ...found }) => found,
+  });

@@ -8,7 +8,3 @@ zk_key() {
 zk_installed() {
 	return 1
 }
-
-zk_untried() {
-	container_try "$(container_tool_paths)" -version
-}

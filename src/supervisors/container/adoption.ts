@@ -20,6 +20,8 @@ export interface ContainerDiscovery {
    * process of the host, with paths of the host, and the answer `obstacle.PID` in the form of `container_obstacle`.
    */
   readonly probe: string;
+  /** What Quorate does not do for this service in containers. */
+  readonly note?: Pick<Remark, "what" | "now">;
   /** Corrects the options that the plugin has derived from the answers of a host. */
   options?(found: WrittenOptions, asks: Asks, pid: string): WrittenOptions;
 }
@@ -61,6 +63,7 @@ export const alsoInContainers = (plain: Adopt, own: ContainerDiscovery): Adopt =
       })),
       remarks: [
         ...adopted.remarks,
+        ...(own.note === undefined ? [] : [{ kind: "note", ...own.note } as const]),
         ...[...Map.groupBy(obstacles, ({ what }) => what)].map(([what, same]): Remark => ({
           kind: "readOnly",
           what: `${same.map(({ name }) => name).join(", ")}: ${what}`,

@@ -4,4 +4,4 @@ container: podman
 unit: zookeeper.service
 dataDir: /srv/zookeeper/data
 prepare: install -d -o 1000 -g 1000 /srv/zookeeper/data /srv/zookeeper/log
-disasters: true
+fixedMembers: true

@@ -113,7 +113,7 @@ function withoutUnit({ name: host, asks = {} }: FoundHost, called: string): read
     return [{
       kind: "stop",
       what:
-        `${host}: no systemd unit creates the container ${name} of ${called}. The container runtime may start the container at any time, so Quorate cannot ` +
+        `${host}: no systemd unit creates the container ${name}, in which ${called} runs. The container runtime may start the container at any time, so Quorate cannot ` +
         "keep it stopped (S16, S17)",
       now: [
         `save the following unit as /etc/systemd/system/${name}.service, and add any ports, limits and capabilities of the container:`,

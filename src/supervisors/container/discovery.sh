@@ -25,7 +25,7 @@ container_unit_of() (
 		/^Id=/ { id = substr($0, 4) }
 		/^ExecStart=/ { command = $0 }
 		/^$/ { print id, command; command = "" }
-		END { print id, command }' | while read -r unit _ _ path command; do
+		END { print id, command }' | while read -r unit _ path command; do
 		case $command in
 		*podman* | *docker* | *ctr\ *) ;;
 		*) [ -n "$path" ] && [ "$(head -c 2 -- "${path#path=}" 2>/dev/null)" = '#!' ] || continue ;;

@@ -108,7 +108,7 @@ function unsupported(change: Change, [option]: readonly string[]): Refusal | und
   return change.case === "upgrade" || change.case === "downgrade"
     ? refusal(
       "Quorate does not change the image of a container",
-      "remove the version key from the config. Change the image in each unit, and run `quorate restart`",
+      "remove the version key from the config. Change the image in each unit, and restart one member at a time",
     )
     : undefined;
 }

@@ -39,6 +39,7 @@ export const etcdOptions = {
   manifest: {
     kind: "path",
     doc: "The manifest of kubeadm's static pod. With it, unit, envFile, user, binary and env do not apply.",
+    example: "/etc/kubernetes/manifests/etcd.yaml",
     exclusive: "path",
   },
   dataDir: {

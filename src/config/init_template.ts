@@ -103,7 +103,7 @@ function exampleOf(option: Exclude<OptionSpec, { readonly kind: "group" }>): unk
     case "string":
       return option.example ?? "text";
     case "path":
-      return "/path/on/the/node";
+      return option.example ?? "/path/on/the/node";
     case "integer":
       return option.min ?? 1;
     case "boolean":

@@ -131,7 +131,6 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
   const { comparison, diagnostics, supervisor, survey, unit, dataDir } = service;
   const safe = guard<Omit<Service, "steps">>(service, {
     placeOn: () => ({ unit, dataDir }),
-    prelude: () => "",
     check: () => "ask broken 0 false",
     read: () => NOTHING_KNOWN,
     prelude: () => "exit 1\n",

@@ -48,8 +48,8 @@ export type OptionSpec =
   & (
     /** Text without control characters; `pattern` is a regular expression, `example` what to show when it fails. */
     | { readonly kind: "string"; readonly pattern?: string; readonly example?: string } & Presence<string>
-    /** An absolute path on the node. */
-    | { readonly kind: "path" } & Presence<string>
+    /** An absolute path on the node. `example` is shown in the config that `init` writes. */
+    | { readonly kind: "path"; readonly example?: string } & Presence<string>
     | { readonly kind: "integer"; readonly min?: number; readonly max?: number } & Presence<number>
     | { readonly kind: "boolean" } & Presence<boolean>
     /** Written as `500ms`, `5s`, `10m` or `1h`, also as the default; read in milliseconds. */

@@ -78,7 +78,7 @@ export function heldByPerson(
   if (masked) {
     return {
       rule: "masked",
-      evidence: `the unit on ${n.name} was masked by an operator`,
+      evidence: `the unit on ${n.name} is masked, so an operator has taken the node out of service`,
       unblock: `if it may run again: \`systemctl unmask\` it on ${n.name}`,
       reason: { kind: "heldByPerson", node: n.name, unit: "masked" },
       remedies: [{ do: "unit", node: n.name, verb: "unmask" }],

@@ -242,7 +242,7 @@ export async function systemctl(w: World, h: Host, words: readonly string[]): Pr
 
 /** Why a restart of ours leaves a unit alone: a person has stopped and disabled it since the last look. */
 export const heldNow = (h: Host): Said | undefined =>
-  h.unit.active === "inactive" && !h.unit.enabled ? failed("an operator did that") : undefined;
+  h.unit.active === "inactive" && !h.unit.enabled ? failed("an operator disabled it") : undefined;
 
 const waited = (env: ReadonlyMap<string, string>): number => Number(env.get("quorate_waited") ?? 0);
 

@@ -52,7 +52,7 @@ quorate_start_new() {
 
 # UNIT: restarts the unit and waits as sv_start does, unless an operator has stopped and disabled it.
 quorate_restart() {
-	[ "${quorate_waited:-0}" -gt 0 ] || ! quorate_held "$1" || { quorate_fail "$1 is stopped and disabled: an operator did that"; return 1; }
+	[ "${quorate_waited:-0}" -gt 0 ] || ! quorate_held "$1" || { quorate_fail "$1 is stopped and disabled: an operator disabled it"; return 1; }
 	sv_restart "$1"
 }
 

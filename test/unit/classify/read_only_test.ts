@@ -26,6 +26,9 @@ Deno.test("each change and each request is refused for a read-only service", () 
 
 Deno.test("a read-only service does not block the maintenance of a host that has no member", () => {
   const maintain = (node: string) =>
-    judge(three, three, {}, { ...readOnly, operation: { do: "maintain", node, token: "t", by: "me" } });
+    judge(three, three, {}, {
+      ...readOnly,
+      operation: { do: "maintain", node, forMs: 1, token: "t", by: "me" },
+    });
   assert.deepEqual([maintain("n4"), maintain("n3")], ["steady", "refused S23"]);
 });

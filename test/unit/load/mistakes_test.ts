@@ -95,7 +95,11 @@ const mistakes: readonly (readonly [what: string, text: string, said: RegExp])[]
     playbook('step("x", run(sh`fw`), { on: node({ name: "n9" }), effect: nothing, idempotent: true })'),
     /step x: the config has no node n9: add it under nodes/,
   ],
-  ["text for a step", playbook('"fw open"'), /it is the text "fw open": a step is made by step\(…\)/],
+  [
+    "text for a step",
+    playbook('"fw open"'),
+    /it is the text "fw open", not a step: create steps with step\(…\)/,
+  ],
   [
     "an async case",
     'import { etcdPlaybook } from "quorate/plugins/etcd";\n' +

@@ -134,7 +134,7 @@ Deno.test("quorate_prune deletes older data of a cluster, twice alike, and never
   for (const newest of [inside, other]) {
     const { code, err } = await prune(host, newest);
     assert.notEqual(code, 0);
-    assert.match(err, /is that node's newest data of cluster c[12] here\n$/);
+    assert.match(err, /is the newest data of cluster c[12] here\n$/);
   }
   assert.deepEqual(
     [first, second, inside, other].map((p) => Deno.lstatSync(p.slice(0, p.lastIndexOf("/"))).isDirectory),

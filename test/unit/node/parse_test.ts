@@ -105,7 +105,7 @@ Deno.test("every other reply is a node that was not reached, and says why", () =
   const replies: readonly (readonly [Reply, RegExp])[] = [
     [{ kind: "unreachable", trouble }, /no key fits/],
     [{ kind: "lost", detail: "reset" }, /went away during the check: reset/],
-    [{ kind: "timedOut", stdout: none, stderr: none }, /did not end in time/],
+    [{ kind: "timedOut", stdout: none, stderr: none }, /the check timed out/],
     [{ kind: "exited", code: 3, stdout: none, stderr: bytes("a\nno space\n") }, /ended with 3: no space/],
   ];
   for (const [reply, why] of replies) {

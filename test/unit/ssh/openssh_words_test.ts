@@ -46,7 +46,7 @@ Deno.test("a missing client, a missing PIN and a host that does not forward are 
   assert.match((await meant(token)).unblock, /QUORATE_SSH_PASSPHRASE to the PIN/);
   const noexec =
     "ssh_askpass: exec(/tmp/q/1.askpass): Permission denied\r\nops@10.0.0.1: Permission denied (publickey).\r\n";
-  assert.match((await meant(noexec)).unblock, /start programs in \/tmp here/);
+  assert.match((await meant(noexec)).unblock, /make \/tmp on this machine writable and executable/);
   const via = { by: "bastion", said: "administratively prohibited: open failed" };
   const refused = await meant("Stdio forwarding request failed: Session open refused by peer\n", { via });
   assert.equal(refused.detail, "db (10.0.0.1:22) through bastion: administratively prohibited: open failed");

@@ -48,7 +48,7 @@ Deno.test("planCase() throws what the engine would refuse", () => {
   assert.throws(() => planCase({ plugin: etcd, playbook: bare }, "add"), /promote:n3: it has no guard/);
   assert.throws(() => planCase({ plugin: etcd }, "replace", { form: "of a red one" }), {
     name: "RangeError",
-    message: /its forms are of a dead one, /,
+    message: /the forms of this case are of a dead one, /,
   });
 });
 

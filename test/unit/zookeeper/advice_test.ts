@@ -50,7 +50,7 @@ Deno.test("a server with a wildcard in its own line is where the others list it"
     "10.0.0.3",
   ], 1]);
   assert.deepEqual(adoptZooKeeper.read([host(1), host(2)], {}).addresses, ["10.0.0.1", "10.0.0.2"]);
-  assert.match(said(host(1)), /Do not set reconfigEnabled=true/);
+  assert.match(said(host(1)), /Leave reconfigEnabled off/);
 });
 
 Deno.test("advice that restarts servers names all of them, and first asks that the others serve", () => {

@@ -117,7 +117,7 @@ Deno.test("what was set aside is listed once, and pruned with its log", async ()
   assert.deepEqual(await listed(), [`data.${old}`, `data.${newest}`, `log/.${alone}`]);
   const prune = (path: string) =>
     run(host, `quorate_prune ${host.path("data")} ${host.process} ${host.path(path)}`);
-  assert.match((await prune(`data.${newest}`)).err, /is that node's newest data of cluster abc here/);
+  assert.match((await prune(`data.${newest}`)).err, /is the newest data of cluster abc here/);
   assert.match((await prune("log")).err, /was not set aside of/);
   for (const path of [`data.${old}`, `log/.${alone}`]) assert.deepEqual((await prune(path)).err, "");
   assert.deepEqual(await listed(), [`data.${newest}`]);

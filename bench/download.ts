@@ -14,7 +14,7 @@ const MEGABYTES = 600;
 export async function download(rounds = 3): Promise<readonly Row[]> {
   await using lab = await labUp({ name: "bench-fetch", hosts: 1 });
   const config = await configure(lab, { metadata: ["n1"] });
-  await lab.must("n1", `head -c ${MEGABYTES}MB /dev/urandom >/root/data`);
+  await lab.must("n1", `head -c ${MEGABYTES}MB /dev/urandom >/root/data`, { timeoutMs: 600_000 });
   const ssh = `ssh -F none -i ${lab.dir}/id_ed25519 -o UserKnownHostsFile=${lab.dir}/known_hosts`;
   const ours: number[] = [], theirs: number[] = [], peaks: number[] = [];
   for (let round = 0; round < rounds; round++) {

@@ -58,7 +58,7 @@ export const kills: Stages = {
   },
 
   async "apply is killed at each step of a seal"(site) {
-    const pid = await site.lab.must("n1", "pgrep -x etcd");
+    const pid = (await site.lab.on("n1", "pgrep -x etcd")).stdout;
     await site.plane.phases("n1", "etcd local");
     const isRestarted = async () => ![pid, ""].includes((await site.lab.on("n1", "pgrep -x etcd")).stdout);
     await until(

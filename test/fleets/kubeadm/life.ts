@@ -24,7 +24,7 @@ export async function adopt(site: KubeadmSite): Promise<void> {
   }
   await plane.write();
   const before = await site.traces(THREE);
-  await site.says(0, /the first apply seals these manifests/, "init", "--from", "n1");
+  await site.says(2, /the first apply seals these manifests/, "init", "--from", "n1");
   await site.says(0, /3 of 3 voters healthy.* is not sealed/, "status");
   assert.equal(await site.traces(THREE), before, "init and status change nothing");
   await site.edit(...THREE);

@@ -49,13 +49,9 @@ export {
   type Capabilities,
   definePlugin,
   type Described,
-  type Options,
-  type OptionsOf,
-  type OptionSpec,
-  type OptionsSpec,
-  type OptionValue,
   type Plugin,
-} from "./src/playbook/options.ts";
+} from "./src/playbook/define_plugin.ts";
+export type { Options, OptionsOf, OptionSpec, OptionsSpec, OptionValue } from "./src/playbook/options.ts";
 export * from "./src/playbook/fence_latch_steps.ts";
 export * from "./src/playbook/playbook.ts";
 export { type Fault, KnownFaults } from "./src/playbook/advisories.ts";
@@ -80,7 +76,7 @@ export {
 } from "./src/playbook/task.ts";
 export { type TarBytes, tarEntries, type TarEntry } from "./src/playbook/tar.ts";
 export * from "./src/playbook/unit_text.ts";
-export * from "./src/playbook/upgrades.ts";
+export * from "./src/playbook/next_member_to_upgrade.ts";
 export * from "./src/playbook/version.ts";
 export * from "./src/playbook/where.ts";
 export { inTimeWindow } from "./src/model/time_window.ts";

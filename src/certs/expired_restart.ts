@@ -22,7 +22,7 @@ import type { Service } from "../playbook/plugin.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { full, heldByPerson, inMaintenance, unfit } from "../rules/node_fit.ts";
 import { rebootPending } from "../rules/s06_pending_reboot.ts";
-import { cannotRun } from "../rules/s19_can_run.ts";
+import { cannotRun } from "../rules/s19_member_can_start.ts";
 import { diverged } from "../rules/s27_diverged.ts";
 import { flawOf, type Inventory, loadedUntil, runsExpired } from "./inventory.ts";
 

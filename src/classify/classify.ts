@@ -12,7 +12,7 @@ import { unlikeIntent } from "../rules/s01_bootstrap.ts";
 import { dead } from "../rules/s05_health.ts";
 import { isAnyBeyondStart, wayOut } from "../rules/s19_lost_quorum_advice.ts";
 import { paused, readOnly } from "../rules/s23_paused.ts";
-import { alarms, reachesNobody } from "../rules/alarms.ts";
+import { alarms, reachesNobody } from "../rules/refused_writes_and_alarms.ts";
 import { removalOf } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
 import { findMembership, findUnfinishedJoins } from "./add_remove_replace.ts";

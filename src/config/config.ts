@@ -5,7 +5,8 @@
  */
 import type { HostNode } from "../model/node.ts";
 import type { Policy } from "../model/observation.ts";
-import type { Options, Plugin } from "../playbook/options.ts";
+import type { Options } from "../playbook/options.ts";
+import type { Plugin } from "../playbook/define_plugin.ts";
 import type { Cases } from "../playbook/playbook.ts";
 import type { Service } from "../playbook/plugin.ts";
 import type { SshSettings } from "../ssh/settings.ts";

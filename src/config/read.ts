@@ -7,7 +7,7 @@ import { dirname, isAbsolute, join } from "node:path";
 import * as v from "valibot";
 import { backupOf, bucketProblems, defragOf, maintenanceProblems } from "./backup_defrag_reboot.ts";
 import type { Policy } from "../model/observation.ts";
-import type { Plugin } from "../playbook/options.ts";
+import type { Plugin } from "../playbook/define_plugin.ts";
 import type { SshSettings } from "../ssh/settings.ts";
 import type { WrittenAlerts } from "./alerts.ts";
 import {

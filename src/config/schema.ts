@@ -4,7 +4,8 @@
  * @module
  */
 import * as v from "valibot";
-import type { Options, Plugin } from "../playbook/options.ts";
+import type { Options } from "../playbook/options.ts";
+import type { Plugin } from "../playbook/define_plugin.ts";
 import { alertsSchema } from "./alerts.ts";
 import {
   duration,

@@ -17,7 +17,7 @@ import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
 import { inRunOrder, snapshotStepsIn } from "../rules/s18_snapshot.ts";
 import { joinsTooEarly } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
-import { manageable, standing } from "../rules/alarms.ts";
+import { manageable, standing } from "../rules/refused_writes_and_alarms.ts";
 import { titleOf } from "../playbook/step.ts";
 import { answerOn } from "./facts/command_probe.ts";
 import { failureText, runSteps } from "./steps/runner.ts";

@@ -6,7 +6,8 @@
 import { neededCases } from "../model/change.ts";
 import type { OwnFiles, OwnPlaybook, OwnPlugin, Problem } from "../config/config.ts";
 import { optionsSchema } from "../config/options.ts";
-import type { OptionSpec, Plugin } from "../playbook/options.ts";
+import type { OptionSpec } from "../playbook/options.ts";
+import type { Plugin } from "../playbook/define_plugin.ts";
 import { isCases } from "../playbook/playbook.ts";
 import { guardPlaybook, guardPlugin } from "./runtime_errors.ts";
 import { Modules, type Running } from "./modules.ts";

@@ -15,7 +15,7 @@ import { nearest } from "../config/did_you_mean.ts";
 import { decode } from "../config/find_file.ts";
 import { NoSteps } from "../playbook/malformed.ts";
 import { forgetExtensions, located } from "./call_sites.ts";
-import { isBuiltin, registerHooks } from "./runtime.ts";
+import { isBuiltin, registerHooks } from "./node_module_hooks.ts";
 import { javaScriptOf, NotTypeScript, type Spot } from "./source.ts";
 import { fileOf, SCHEME, spotOfImport, spotOfKey, stackSpot, textOfError } from "./source_positions.ts";
 import { distrustOf } from "./file_permissions.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { stripTypeScriptTypes } from "./runtime.ts";
+import { stripTypeScriptTypes } from "./node_module_hooks.ts";
 
 /** Where in a file something is wrong; lines and columns count from 1. */
 export interface Spot {

@@ -114,17 +114,3 @@ export type Outcome =
   | "refused" // 3
   | "quorumLost" // 4
   | "unfinished"; // 5: changed something and has not converged
-
-/** Exit codes of the design, section 7. */
-export const exitCodeOf: Readonly<Record<Outcome, number>> = {
-  steady: 0,
-  converged: 0,
-  yielded: 0,
-  failed: 1,
-  refused: 3,
-  quorumLost: 4,
-  unfinished: 5,
-};
-/** Several services: 4 before 3 before 1 before 5 before 0. */
-export const worstExit = (codes: readonly number[]): number =>
-  [4, 3, 1, 5].find((c) => codes.includes(c)) ?? 0;

@@ -6,7 +6,7 @@
 import { lookAt } from "../engine/read_only_check.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { lastLines } from "../engine/steps/step_context.ts";
-import { exitCodeOf, worstExit } from "../model/event.ts";
+import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Reply } from "../model/fleet.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn } from "../model/observation.ts";

@@ -6,7 +6,7 @@
  */
 import { lookAt } from "../engine/read_only_check.ts";
 import { maybeRebooting } from "../engine/steps/reboot.ts";
-import { exitCodeOf } from "../model/event.ts";
+import { exitCodeOf } from "../model/exit_codes.ts";
 import { quote } from "../playbook/render.ts";
 import { type Desk, type Host, nameIn, whyNot } from "./host.ts";
 import type { Progress, ProgressFile } from "./reboot_progress.ts";

@@ -13,7 +13,7 @@ import type { Step } from "../playbook/step.ts";
 import { badOrder } from "../rules/order.ts";
 import { isFuture } from "../rules/project.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { runsAgain } from "./outcome.ts";
+import { runsAgain } from "./step_expectations.ts";
 import { Settled } from "./settled.ts";
 import { planChange } from "./steps.ts";
 import { afterTask } from "../classify/tasks.ts";

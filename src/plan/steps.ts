@@ -21,7 +21,7 @@ import { whereText } from "../playbook/where.ts";
 import { isFuture } from "../rules/project.ts";
 import { inRunOrder } from "../rules/s18_snapshot.ts";
 import { stoppedBy } from "../rules/s29_dependents.ts";
-import { outcome } from "./outcome.ts";
+import { outcome } from "./step_expectations.ts";
 import { stepsFor } from "./chores.ts";
 
 /** A change with its steps, and the observation that is expected after it. */

@@ -6,7 +6,7 @@
 import { memberById, memberOn, type Target } from "../model/observation.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";
-import { outcome, runsAgain } from "../plan/outcome.ts";
+import { outcome, runsAgain } from "../plan/step_expectations.ts";
 import { interrupts } from "../playbook/effect_traits.ts";
 import type { Service } from "../playbook/plugin.ts";
 

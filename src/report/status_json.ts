@@ -5,12 +5,12 @@
  */
 import type { Unsent } from "../alerts/sent_record.ts";
 import type { Verdict } from "../model/change.ts";
-import { exitCodeOf } from "../model/event.ts";
+import { exitCodeOf } from "../model/exit_codes.ts";
 import type { BlockedPath } from "../model/network.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, type Memory, type Observation, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { alarms } from "../rules/alarms.ts";
+import { alarms } from "../rules/refused_writes_and_alarms.ts";
 import { expiriesIn } from "../rules/certificate_expiry.ts";
 import { stateOf } from "./format.ts";
 

@@ -16,7 +16,7 @@ import { during, recount } from "./project.ts";
 import type { Effect } from "../playbook/effect.ts";
 import { changesMembership, interrupts, votesByItself } from "../playbook/effect_traits.ts";
 import { newBesideLatched } from "./s01_bootstrap.ts";
-import { neverSpendSafety } from "./s06_quorum_margin.ts";
+import { neverSpendSafety } from "./s06_s07_quorum_margin.ts";
 import { oneLearner, promoteInSync } from "./s08_learner_first.ts";
 import { leaderLast } from "./s11_leader_last.ts";
 import { onlyOlder } from "./s14_prune.ts";

@@ -5,7 +5,7 @@
  * @module
  */
 import { heldByPerson } from "./node_fit.ts";
-import { hasMoved } from "./s19_can_run.ts";
+import { hasMoved } from "./s19_member_can_start.ts";
 import { votersOf } from "./s19_split_brain.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";

@@ -19,7 +19,7 @@ import { formerClusters, type Observation, type Target } from "../model/observat
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 import type { Surveyed } from "../playbook/plugin.ts";
-import { enoughLeft, recoverFrom } from "./s19_enough.ts";
+import { enoughLeft, recoverFrom } from "./s19_recover_not_needed.ts";
 import { s19, servesNow, unaccounted, votersOf } from "./s19_split_brain.ts";
 import { type Later, mayBeReplaced, type Survivor, survivorsOf } from "./s19_survivors.ts";
 import { withStoredMembers } from "./s19_stored_member_list.ts";

@@ -13,7 +13,7 @@ import { formerClusters, type Observation, type Target } from "../model/observat
 import type { Reason } from "../model/reason.ts";
 import type { Refusal, RuleName } from "../model/refusal.ts";
 import type { Surveyed } from "../playbook/plugin.ts";
-import { hasFailed } from "./s19_can_run.ts";
+import { hasFailed } from "./s19_member_can_start.ts";
 import { serves } from "./s02_member_list.ts";
 
 export const s19 = (

@@ -6,7 +6,7 @@
 import type { HostNode } from "../model/node.ts";
 import { formerClusters, type Memory, type Observation, type Target } from "../model/observation.ts";
 import type { LogEnd, Surveyed } from "../playbook/plugin.ts";
-import { hasFailed } from "./s19_can_run.ts";
+import { hasFailed } from "./s19_member_can_start.ts";
 import { holdsLog } from "./s19_split_brain.ts";
 
 /** A disk with data of the cluster. */

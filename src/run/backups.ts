@@ -6,7 +6,8 @@
  */
 import { keepService } from "../certs/entry.ts";
 import type { Config } from "../config/config.ts";
-import { exitCodeOf, type Happening, worstExit } from "../model/event.ts";
+import type { Happening } from "../model/event.ts";
+import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { scheduleOf } from "../tasks/backup/schedule.ts";
 import { clock, type Composition } from "./compose.ts";

@@ -7,7 +7,7 @@ import { targetIn } from "../config/targets.ts";
 import type { Clock, ServiceRun } from "../engine/outside.ts";
 import { nodeChecks } from "../engine/facts/node_checks.ts";
 import { fileStore } from "../state/store.ts";
-import type { Told } from "../ssh/connection_pool.ts";
+import type { Told } from "../ssh/pool_and_jump_hosts.ts";
 import { sharedFleets } from "../ssh/shared.ts";
 import type { Chosen } from "../config/config.ts";
 import type { Surroundings } from "../ssh/endpoint.ts";

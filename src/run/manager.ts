@@ -6,7 +6,8 @@
  */
 import type { Config } from "../config/config.ts";
 import { whyStopped } from "../engine/steps/step_context.ts";
-import { type Event, exitCodeOf, type Happening, worstExit } from "../model/event.ts";
+import type { Event, Happening } from "../model/event.ts";
+import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
 import { StateError } from "../state/state_error.ts";
 import { withoutBackupTask } from "../tasks/backup/task.ts";

@@ -6,7 +6,7 @@
 import { applyService } from "../engine/apply.ts";
 import { inTurn, otherRunText, type Patience } from "../engine/lock_wait.ts";
 import type { ServiceRun } from "../engine/outside.ts";
-import { exitCodeOf } from "../model/event.ts";
+import { exitCodeOf } from "../model/exit_codes.ts";
 import { memberOn } from "../model/observation.ts";
 import type { Operation } from "../model/operation.ts";
 import type { Desk } from "../operations/host.ts";

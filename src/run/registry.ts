@@ -9,7 +9,7 @@ import * as zookeeper from "../../plugins/zookeeper/mod.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
 import { targetIn } from "../config/targets.ts";
 import type { Target } from "../model/observation.ts";
-import type { Plugin } from "../playbook/options.ts";
+import type { Plugin } from "../playbook/define_plugin.ts";
 import type { Cases } from "../playbook/playbook.ts";
 import type { Service } from "../playbook/plugin.ts";
 import { bindPerNode } from "../playbook/per_node.ts";

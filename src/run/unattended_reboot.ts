@@ -6,7 +6,7 @@
  */
 import { lookAt } from "../engine/read_only_check.ts";
 import type { ServiceRun } from "../engine/outside.ts";
-import { exitCodeOf } from "../model/event.ts";
+import { exitCodeOf } from "../model/exit_codes.ts";
 import type { HostNode } from "../model/node.ts";
 import { inTimeWindow } from "../model/time_window.ts";
 import { type Host, hostsOf } from "../operations/host.ts";

@@ -11,7 +11,7 @@ import type { Client, ClientChannel, KexAlgorithm } from "ssh2";
 import { channelOf, ExitStatus } from "./channel.ts";
 import { hostKeyAlgorithms, type HostKeys } from "./host_keys.ts";
 import { login } from "./login.ts";
-import { TURNED_AWAY } from "./connect_retry.ts";
+import { TURNED_AWAY } from "./retry_dropped_logins.ts";
 import { ProxySocket, startProxy } from "./proxy.ts";
 import { allowForwarding, codeOf, messageOf, SLOW } from "./trouble.ts";
 import type { Channel, Connection, Life, Taker } from "./client.ts";

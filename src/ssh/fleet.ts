@@ -8,7 +8,7 @@ import { type Endpoint, findEndpoint, readSurroundings, type Surroundings } from
 import { overPipes, type Spawn, uploadFile } from "./large_files.ts";
 import { fetchFile } from "./download.ts";
 import { type Limit, limit } from "./limit.ts";
-import { type Line, Lines, type Told } from "./connection_pool.ts";
+import { type Line, Lines, type Told } from "./pool_and_jump_hosts.ts";
 import { takeLock } from "./lock_session.ts";
 import { type Manner, runScript } from "./exec.ts";
 import { isTrouble, shellWord, unreachable } from "./trouble.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Endpoint } from "./endpoint.ts";
-import { TURNED_AWAY } from "./connect_retry.ts";
+import { TURNED_AWAY } from "./retry_dropped_logins.ts";
 import { stderrLines } from "./stderr.ts";
 import { allowForwarding, shellWord, SLOW, UNLOCK, unlockKey } from "./trouble.ts";
 import type { Trouble } from "../model/fleet.ts";

@@ -2,7 +2,7 @@
  * What schedules come to in the eyes of all that judges refusals: the loop, the simulator, exit codes and alerts. No text is
  * in it. `deno run -A judged.ts FIRST COUNT` prints it as JSON, for copies of the source whose texts were replaced.
  */
-import { exitCodeOf } from "../../src/model/event.ts";
+import { exitCodeOf } from "../../src/model/exit_codes.ts";
 import { add } from "../../src/alerts/run_summary.ts";
 import { troublesOf } from "../../src/alerts/problems.ts";
 import { playSchedule } from "../../src/sim/scenario.ts";

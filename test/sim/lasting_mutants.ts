@@ -49,7 +49,7 @@ const etcdOnly: readonly Mutant[] = [
   {
     name: "recover sends the operator back to apply, although the members do not start",
     invariant: "advice improves the situation",
-    edits: [edit("src/rules/s19_enough.ts", "(canStart(able) && !wasTried)", "canStart(able)")],
+    edits: [edit("src/rules/s19_recover_not_needed.ts", "(canStart(able) && !wasTried)", "canStart(able)")],
   },
   {
     name: "the advice for a lost quorum names no command",

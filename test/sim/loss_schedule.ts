@@ -8,7 +8,12 @@
  * @module
  */
 import { applyService } from "../../src/engine/apply.ts";
-import { recoverBy, type RecoveryMethod, restoreBy, runRecovery } from "../../src/engine/recovery.ts";
+import {
+  recoverBy,
+  type RecoveryMethod,
+  restoreBy,
+  runRecovery,
+} from "../../src/engine/recover_and_restore.ts";
 import type { Applied } from "../../src/engine/run_lock.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { Happening } from "../../src/model/event.ts";

@@ -8,7 +8,7 @@ import type { Observation, Target } from "../../src/model/observation.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import type { Surveyed } from "../../src/playbook/plugin.ts";
 import { judgeRecovery, type Recovery } from "../../src/rules/s19_recover_newest_disk.ts";
-import { type Wishes } from "../../src/rules/s19_new_cluster.ts";
+import type { Wishes } from "../../src/rules/s19_new_cluster.ts";
 import { survivorsOf } from "../../src/rules/s19_survivors.ts";
 import { erase, type Host } from "../../src/sim/host.ts";
 import type { World } from "../../src/sim/world.ts";

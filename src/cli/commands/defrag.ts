@@ -6,9 +6,9 @@
 import { resolve } from "node:path";
 import { applyService } from "../../engine/apply.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
-import { exitCodeOf } from "../../model/event.ts";
+import { exitCodeOf } from "../../model/exit_codes.ts";
 import { DEFRAG_DEFAULTS } from "../../model/maintenance.ts";
-import { changeWatch } from "../apply_wait.ts";
+import { changeWatch } from "../wait_for_other_run.ts";
 import { type Cli, EXIT } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";

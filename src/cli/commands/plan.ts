@@ -7,7 +7,7 @@ import { withCertificates } from "../../certs/entry.ts";
 import { lookAt } from "../../engine/read_only_check.ts";
 import type { Request } from "../../engine/outside.ts";
 import { StateError } from "../../state/store.ts";
-import { worstExit } from "../../model/event.ts";
+import { worstExit } from "../../model/exit_codes.ts";
 import type { ServicePlan } from "../../model/plan.ts";
 import { planService } from "../../plan/plan.ts";
 import { withImpacts } from "../../report/impact.ts";

@@ -20,7 +20,7 @@ import {
   operatorOf,
 } from "../maintenance_run.ts";
 import { toggle, withOutput } from "../flags.ts";
-import { exitCodeOf } from "../../model/event.ts";
+import { exitCodeOf } from "../../model/exit_codes.ts";
 
 type RebootFlags = DeskFlags & { readonly ifNeeded: boolean; readonly dryRun: boolean };
 

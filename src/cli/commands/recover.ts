@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { recoverBy, type RecoveryMethod } from "../../engine/recovery.ts";
+import { recoverBy, type RecoveryMethod } from "../../engine/recover_and_restore.ts";
 import { judgeRecovery } from "../../rules/s19_recover_newest_disk.ts";
-import { again, type RecoveryFlags, recoveryFlags } from "../recovery.ts";
+import { again, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
 import { type Cli, EXIT } from "../cli.ts";
 import { globalFlags, oneNode, theService, withOutput } from "../flags.ts";
 import { command } from "../command.ts";

@@ -4,14 +4,20 @@
  * @module
  */
 import { basename, resolve } from "node:path";
-import { type RecoveryMethod, restoreBy } from "../../engine/recovery.ts";
+import { type RecoveryMethod, restoreBy } from "../../engine/recover_and_restore.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
 import { isFuture } from "../../tasks/backup/retention.ts";
 import { backupsOf } from "../../tasks/backup/setup.ts";
 import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { fitsHere, judgeRestore } from "../../rules/s19_restore.ts";
-import { again, type Prepared, type RecoveryFlags, recoveryFlags, type Unready } from "../recovery.ts";
+import {
+  again,
+  type Prepared,
+  type RecoveryFlags,
+  recoveryFlags,
+  type Unready,
+} from "../recovery_confirmation.ts";
 import { type Cli, EXIT, say, stateDir } from "../cli.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { SnapshotSight } from "../../playbook/snapshot.ts";

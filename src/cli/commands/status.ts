@@ -4,7 +4,7 @@
  * @module
  */
 import { resolve } from "node:path";
-import { worstExit } from "../../model/event.ts";
+import { worstExit } from "../../model/exit_codes.ts";
 import { fleetText } from "../../report/status_many_services.ts";
 import { blank, type Span } from "../../report/lines.ts";
 import { checkCode, type Looked, statusDocument } from "../../report/status_json.ts";

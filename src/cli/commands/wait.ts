@@ -6,7 +6,7 @@
 import { lookAt } from "../../engine/read_only_check.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { subjectOf } from "../../model/change.ts";
-import { exitCodeOf } from "../../model/event.ts";
+import { exitCodeOf } from "../../model/exit_codes.ts";
 import { memberText } from "../../model/observation.ts";
 import { duration } from "../../report/format.ts";
 import { clock, compose } from "../../run/compose.ts";

@@ -7,7 +7,7 @@ import { join, resolve } from "node:path";
 import type { Config } from "../../config/config.ts";
 import { keepService } from "../../certs/entry.ts";
 import { inTurn } from "../../engine/lock_wait.ts";
-import { exitCodeOf } from "../../model/event.ts";
+import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { clock, compose } from "../../run/compose.ts";
 import { Manager, type Work } from "../../run/manager.ts";

@@ -7,7 +7,8 @@
 import type { Change } from "../../model/change.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import type { Described, OptionSpec } from "../../playbook/options.ts";
+import type { OptionSpec } from "../../playbook/options.ts";
+import type { Described } from "../../playbook/define_plugin.ts";
 import { quote } from "../../playbook/render.ts";
 import type { Supervisor } from "../../playbook/supervisor.ts";
 import { withOverrides } from "../overrides.ts";

@@ -6,7 +6,8 @@
 import { dirname, join } from "node:path";
 import type { Clock } from "../../engine/outside.ts";
 import { whyStopped } from "../../engine/steps/step_context.ts";
-import { exitCodeOf, type Happening } from "../../model/event.ts";
+import type { Happening } from "../../model/event.ts";
+import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { CopyTarget } from "../../model/maintenance.ts";
 import { lockFile } from "../../state/lock_file.ts";
 import { reasonOf } from "../../state/state_error.ts";

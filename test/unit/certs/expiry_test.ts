@@ -10,7 +10,7 @@ import type { Certificates } from "../../../src/playbook/capabilities/certificat
 import { withExpiry } from "../../../src/playbook/certificate_expiry.ts";
 import { sh } from "../../../src/playbook/command.ts";
 import type { NodeReading } from "../../../src/playbook/plugin.ts";
-import { standing } from "../../../src/rules/alarms.ts";
+import { standing } from "../../../src/rules/refused_writes_and_alarms.ts";
 import { expiryTimes } from "../../../src/rules/certificate_expiry.ts";
 import { target } from "../core_samples.ts";
 import { hostOf } from "../members.ts";

@@ -1,6 +1,6 @@
 /** `apply` and `recover` while another process holds the local lock. */
 import assert from "node:assert/strict";
-import { type ApplyWait, applyWaits, whyBusy } from "../../../src/cli/apply_wait.ts";
+import { type ApplyWait, applyWaits, whyBusy } from "../../../src/cli/wait_for_other_run.ts";
 import { fileStore } from "../../../src/state/store.ts";
 import { CHECK_MS } from "../../../src/engine/lock_wait.ts";
 import { inFolder, unreachable } from "./run.ts";

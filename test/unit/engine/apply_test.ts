@@ -14,7 +14,8 @@ import {
   voter,
 } from "../../../mod.ts";
 import { applyService } from "../../../src/engine/apply.ts";
-import { exitCodeOf, type Happening } from "../../../src/model/event.ts";
+import type { Happening } from "../../../src/model/event.ts";
+import { exitCodeOf } from "../../../src/model/exit_codes.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World, world } from "./world.ts";

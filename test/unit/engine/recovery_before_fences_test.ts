@@ -1,7 +1,7 @@
 /** What a new beginning needs is tried before anything is fenced, and what happened meanwhile counts. */
 import assert from "node:assert/strict";
 import { effect, fenced, node, nothing, run, type Service, sh, step } from "../../../mod.ts";
-import { recoverBy, runRecovery } from "../../../src/engine/recovery.ts";
+import { recoverBy, runRecovery } from "../../../src/engine/recover_and_restore.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { judgeRecovery } from "../../../src/rules/s19_recover_newest_disk.ts";
 import { target } from "../core_samples.ts";

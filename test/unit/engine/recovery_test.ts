@@ -7,7 +7,7 @@ import {
   recoverBy,
   type RecoveryMethod,
   runRecovery,
-} from "../../../src/engine/recovery.ts";
+} from "../../../src/engine/recover_and_restore.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { judgeRecovery } from "../../../src/rules/s19_recover_newest_disk.ts";
 import { clusterId, target } from "../core_samples.ts";

@@ -1,6 +1,6 @@
 /** A scripted fleet in memory: a record of members, nodes that run or do not, and bad luck on demand. No real time. */
 import assert from "node:assert/strict";
-import type { exitCodeOf } from "../../../src/model/event.ts";
+import type { exitCodeOf } from "../../../src/model/exit_codes.ts";
 import { StateError } from "../../../src/state/state_error.ts";
 import type { Leases } from "../../../src/engine/lease.ts";
 import type { Outside, ServiceRun } from "../../../src/engine/outside.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type Change, subjectOf } from "../../../src/model/change.ts";
-import { exitCodeOf, worstExit } from "../../../src/model/event.ts";
+import { exitCodeOf, worstExit } from "../../../src/model/exit_codes.ts";
 import { latchHolds, memberText } from "../../../src/model/observation.ts";
 import { quorumOf, quorumText } from "../../../src/model/quorum.ts";
 import { allTri, anyTri, known, notTri, type Tri } from "../../../src/model/tri.ts";

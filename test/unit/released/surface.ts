@@ -9,7 +9,7 @@ import { appFor } from "../../../src/cli/app.ts";
 import { EXIT } from "../../../src/cli/cli.ts";
 import { plugins } from "../../../src/run/registry.ts";
 import { configJsonSchema } from "../../../src/config/json_schema.ts";
-import { exitCodeOf } from "../../../src/model/event.ts";
+import { exitCodeOf } from "../../../src/model/exit_codes.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { matches, nodeFiles, stepIds } from "./on_nodes.ts";
 

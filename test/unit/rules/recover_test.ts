@@ -8,7 +8,7 @@ import { plainText } from "../../../src/report/lines.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { judgeRecovery } from "../../../src/rules/s19_recover_newest_disk.ts";
 import { fitsHere, judgeRestore } from "../../../src/rules/s19_restore.ts";
-import { type Wishes } from "../../../src/rules/s19_new_cluster.ts";
+import type { Wishes } from "../../../src/rules/s19_new_cluster.ts";
 import {
   cluster,
   clusterId,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { findEndpoint } from "../../../src/ssh/endpoint.ts";
-import { TURNED_AWAY } from "../../../src/ssh/connect_retry.ts";
+import { TURNED_AWAY } from "../../../src/ssh/retry_dropped_logins.ts";
 import { type Clues, troubleOf } from "../../../src/ssh/openssh_errors.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
 

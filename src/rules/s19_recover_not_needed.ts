@@ -10,7 +10,7 @@ import type { Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
-import { cannotRun, hasFailed, hasMoved } from "./s19_can_run.ts";
+import { cannotRun, hasFailed, hasMoved } from "./s19_member_can_start.ts";
 import { s19, voterLists, votersOf } from "./s19_split_brain.ts";
 import { isSuspect, type Known, type Survivor } from "./s19_survivors.ts";
 

@@ -10,7 +10,7 @@ import { Warden } from "./kill_children.ts";
 import type { BuiltIn, Means } from "./builtin.ts";
 import type { Connection, Life } from "./client.ts";
 import type { Endpoint } from "./endpoint.ts";
-import { letIn } from "./connect_retry.ts";
+import { letIn } from "./retry_dropped_logins.ts";
 import type { Limit } from "./limit.ts";
 import { Masters } from "./masters.ts";
 import type { OpenSsh } from "./openssh.ts";

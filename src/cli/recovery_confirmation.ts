@@ -4,11 +4,17 @@
  *
  * @module
  */
-import { type Proposal, proposeRecovery, type RecoveryMethod, runRecovery } from "../engine/recovery.ts";
+import {
+  type Proposal,
+  proposeRecovery,
+  type RecoveryMethod,
+  runRecovery,
+} from "../engine/recover_and_restore.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { signals } from "../alerts/notifier.ts";
 import { isRecovery } from "../alerts/headline.ts";
-import { type Event, exitCodeOf } from "../model/event.ts";
+import type { Event } from "../model/event.ts";
+import { exitCodeOf } from "../model/exit_codes.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { SnapshotSight } from "../playbook/snapshot.ts";

@@ -47,7 +47,7 @@ furtherTest("etcd is restored from an encrypted copy in S3 alone", async (t) => 
   const ssh = `ssh://root@${lab.hosts[0]?.address}/srv/copies`;
   const configOf = (every: string, copyTo: readonly unknown[]) =>
     site.config(members, {
-      policy: { deadline: "1m", deadAfter: "0s", alertAfter: "0s", backup: { every, copyTo, encryptTo } },
+      policy: { deadline: "10m", deadAfter: "0s", alertAfter: "0s", backup: { every, copyTo, encryptTo } },
     });
   const config = await configOf("6h", [bucket, ssh]), alerts = withSignals(config);
   await lab.must("n1", "head -c 1000000 /dev/urandom >/root/value");

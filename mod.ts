@@ -53,6 +53,7 @@ export {
 } from "./src/playbook/define_plugin.ts";
 export type { Options, OptionsOf, OptionSpec, OptionsSpec, OptionValue } from "./src/playbook/options.ts";
 export * from "./src/playbook/fence_latch_steps.ts";
+export type * from "./src/playbook/service_layout.ts";
 export * from "./src/playbook/playbook.ts";
 export { type Fault, KnownFaults } from "./src/playbook/advisories.ts";
 export type * from "./src/playbook/plugin.ts";

@@ -9,7 +9,8 @@ import { type Command, sh } from "./command.ts";
 import { configures, nothing } from "./effect.ts";
 import type { Facts, Surroundings } from "./playbook.ts";
 import { dataBlank, dataEmpty, quorumHeld, settled } from "./probe.ts";
-import { backupSource, prune, type ServiceLayout } from "./fence_latch_steps.ts";
+import { backupSource, prune } from "./fence_latch_steps.ts";
+import type { ServiceLayout } from "./service_layout.ts";
 import { fetch, given, must, refuse, run, step, wait } from "./step.ts";
 import { node } from "./where.ts";
 

@@ -1,0 +1,88 @@
+# Reads how far a member's log goes, by which `recover` ranks the disks; see survey.ts.
+
+# DIR: how far the log goes, read without etcd: the term and the index of its last entry; then the segment that it ends in,
+# the length of what is written in there, and the checksum so far. 1: there is no log. 2: it cannot be told.
+#
+# A segment is a sequence of frames of whole 64-bit words: the length of a record, the record, padding. A record is its
+# type (2 an entry, 3 Raft's state), the checksum of all data so far, and its data. Each segment begins with the state that
+# the former one ended with, and its name says which entry comes first in it. An entry begins with its type, term and index,
+# the state with its term: each a tag and a number. etcd 3.7 leaves the type of ordinary entries out, 3.4 to 3.6 write it; after
+# an upgrade one log holds both.
+etcd_log_end() {
+	segment=''
+	etcd_find_log "$1"
+	for segment in "$etcd_wal"/*.wal; do :; done
+	[ -e "$segment" ] || return 1
+	first=${segment##*-}
+	first=$((0x${first%.wal}))
+	od -An -v -tu4 -w8 -- "$segment" | awk -v name="$segment" -v last="$((first - 1))" '
+	BEGIN { TERM[2] = 16; TERM[3] = 8; INDEX = 24 }
+	function byte(at) { return int(word[int(at / 4)] / 256 ^ (at % 4)) % 256 }
+	function varint(  n, unit, b) {
+		n = 0
+		unit = 1
+		do { b = byte(p++); n += (b % 128) * unit; unit *= 128 } while (b > 127)
+		return n
+	}
+	function numbers(  tag) {
+		split("", number)
+		while (p < size && (tag = byte(p)) % 8 == 0 && tag > 0) {
+			p++
+			number[tag] = varint()
+		}
+	}
+	function record(  type) {
+		p = 0
+		if (byte(p++) != 8) { torn = 1; exit }
+		type = varint()
+		if (byte(p++) != 16) { torn = 1; exit }
+		sum = varint()
+		end = 8 * after
+		if (p >= size || byte(p++) != 26) return
+		varint()
+		if (type != 2 && type != 3) return
+		numbers()
+		if (!(TERM[type] in number) || type == 2 && !(INDEX in number)) { end = 0; exit }
+		if (type == 3) { state = number[TERM[type]]; return }
+		term = number[TERM[type]]
+		last = number[INDEX]
+	}
+	NR <= after {
+		at = NR - from - 1
+		if (at >= 10) next
+		word[2 * at] = $1
+		word[2 * at + 1] = $2
+		if (at == needed) record()
+		next
+	}
+	$1 == 0 && $2 == 0 { exit }
+	{
+		size = $1
+		words = (size + ($2 >= 2147483648 ? int($2 / 16777216) % 8 : 0)) / 8
+		if (words < 1 || words != int(words)) { torn = 1; exit }
+		from = NR
+		after = NR + words
+		needed = words > 10 ? 9 : words - 1
+	}
+	END {
+		if (end == 0) exit 2
+		# In mawk %d ends at 32 bits.
+		printf "%.0f %.0f %s %.0f %.0f\n", (term > 0 ? term : state), last, name, end, sum
+	}'
+}
+
+# DIR: sets etcd_end_term, etcd_end_index, etcd_segment, etcd_end and etcd_sum to the same. The path may contain spaces.
+etcd_read_end() {
+	etcd_said=$(etcd_log_end "$1") || return
+	etcd_end_term=${etcd_said%% *} etcd_segment=${etcd_said#* }
+	etcd_end_index=${etcd_segment%% *} etcd_segment=${etcd_segment#* }
+	etcd_sum=${etcd_segment##* } etcd_segment=${etcd_segment% *}
+	etcd_end=${etcd_segment##* } etcd_segment=${etcd_segment% *}
+}
+
+# DIR: as etcd_log_end, and a second line `gap` if more is written after that end than one torn page. The log has a hole then.
+etcd_log_survey() {
+	etcd_read_end "$1" || return
+	printf '%s\n' "$etcd_said"
+	[ "$(tail -c +$((etcd_end + 4097)) -- "$etcd_segment" | tr -d '\000' | head -c 1 | wc -c)" = 0 ] || echo gap
+}

@@ -38,7 +38,8 @@ export const etcdOptions = {
   },
   manifest: {
     kind: "path",
-    doc: "The manifest of kubeadm's static pod. With it, unit, envFile, user, binary and env do not apply.",
+    doc:
+      "The manifest of kubeadm's static pod. If it is set, these options do not apply: unit, envFile, user, binary, env.",
     example: "/etc/kubernetes/manifests/etcd.yaml",
     exclusive: "path",
   },

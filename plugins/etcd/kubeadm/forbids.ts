@@ -36,7 +36,7 @@ export const NO_BOOTSTRAP: Refusal = unsupported(
 export const NO_UPGRADE: Refusal = unsupported(
   "upgrade",
   undefined,
-  "the config names a version, and kubeadm decides which version of etcd runs in its static pods",
+  "the config sets `version:`, but only kubeadm can change the version of etcd in its static pods",
   "remove `version:` from the service, and run `kubeadm upgrade apply`, then `kubeadm upgrade node`",
 );
 

@@ -91,7 +91,8 @@ export function weighedForbids(change: Change, seen: Observation): Refusal | und
     rule: "S6",
     evidence:
       `restarting ${change.node.name} would leave no quorum: votes count by groups and weights (${key})`,
-    unblock: "bring the other members back first; or restart it by hand when clients can wait",
+    unblock:
+      "first bring the other members back; or, if a short outage is acceptable, restart the server by hand",
     reason,
   };
 }

@@ -125,7 +125,7 @@ const nobodySpared = (list: Ids, serve: Ids, free: readonly string[]): Refusal =
       told(list)
     }, ${healthy} serve and ${needed} are needed. The service would stop during each restart (no data is at risk)`,
     unblock: list.size < 3
-      ? 'change the list by hand when clients can wait: docs/zookeeper.md has the steps under "Static ensembles". Or let ' +
+      ? 'if a short outage is acceptable, change the list by hand: docs/zookeeper.md has the steps under "Static ensembles". Or let ' +
         "ZooKeeper manage the member list (membership: dynamic)"
       : former.length > 0
       ? `server ${

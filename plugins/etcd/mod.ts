@@ -32,6 +32,7 @@ import defragShell from "./tasks/defrag.sh" with { type: "text" };
 import { defragTasks } from "./tasks/defrag.ts";
 import { orKubeadm } from "./kubeadm/adopt.ts";
 import { orStaticPod } from "./kubeadm/service.ts";
+import { findingTools, withToolsDir } from "./tools_dir.ts";
 import { diskLatency } from "./check/disk_latency.ts";
 import { inTransition } from "./settings/tls_transition.ts";
 
@@ -64,11 +65,11 @@ export const etcd = definePlugin({
   name: "etcd",
   options: etcdOptions,
   playbook: etcdPlaybook,
-  adopt: orKubeadm(adoptContainers(adoptEtcd)),
+  adopt: orKubeadm(adoptContainers(findingTools(adoptEtcd))),
   readSnapshot,
   backup: etcdBackup,
   defrag: defragTasks,
-  describe: knowingOthers(orStaticPod(orInContainer(({ name, options, nodes, version }) => ({
+  describe: knowingOthers(orStaticPod(orInContainer(withToolsDir(({ name, options, nodes, version }) => ({
     facts: { etcd: options, nodes, version },
     unit: options.unit,
     dataDir: options.dataDir,
@@ -115,5 +116,5 @@ export const etcd = definePlugin({
       lateShell: (late, seen, desired) => lateShell(late, seen, desired, nodes, inTransition(options, seen)),
       probeShell: (probe, seen) => probeShell(probe, seen, nodes, options),
     },
-  })))),
+  }))))),
 });

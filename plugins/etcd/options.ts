@@ -47,6 +47,8 @@ export interface EtcdOptions extends ProgramSources {
   /** The user of the unit that Quorate renders where the node has only the binary. */
   readonly user: string;
   readonly binary: string;
+  /** The folder with etcdctl and etcdutl, if they are not on the PATH. */
+  readonly toolsDir?: string;
   readonly tls?: EtcdTls;
   /** `peers`, `clients` or `both`: etcd signs its own certificates for them. */
   readonly autoTls?: string;

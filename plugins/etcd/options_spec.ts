@@ -104,6 +104,11 @@ export const etcdOptions = {
     example: "etcd",
   },
   binary: { perNode: true, kind: "path", doc: "The etcd binary on the node.", default: "/usr/bin/etcd" },
+  toolsDir: {
+    perNode: true,
+    kind: "path",
+    doc: "The folder with etcdctl and etcdutl, if they are not on the PATH.",
+  },
   tls: {
     kind: "group",
     doc: "Certificates on the node. Adding them to a running cluster turns TLS on.",

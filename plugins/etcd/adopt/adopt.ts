@@ -84,8 +84,8 @@ function read(
 
 const noEtcdctl = (host: string): Remark => ({
   kind: "stop",
-  what: `${host}: there is no etcdctl`,
-  now: "install etcd's own command-line tool there (Debian: etcd-client): Quorate asks etcd through it",
+  what: `${host}: there is no etcdctl on the PATH or beside etcd`,
+  now: "name its folder with --option toolsDir=/PATH, or install it (Debian: etcd-client)",
 });
 
 // ---- where members are -------------------------------------------------------------------------------------------

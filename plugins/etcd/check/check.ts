@@ -11,6 +11,7 @@ import { type HostNode, quote, type RecordedMember, terse } from "quorate";
 import text from "./check.sh" with { type: "text" };
 import { gatewayShell } from "./gateway.ts";
 import { clientUrl, type EtcdOptions, isSelfSigned, peerUrl, tlsFor } from "../options.ts";
+import { toolsPath } from "../tools_dir.ts";
 
 /** Shell text of etcd's part of the check on a node. `version` is that of the config. */
 export function etcdCheck(o: EtcdOptions, node: HostNode, version = "", call = "etcd_look"): string {
@@ -68,7 +69,7 @@ const functions = `etcd_talk=${quote(terse(gatewayShell))}\n${terse(text)}`;
 
 /** What shell text needs that calls the functions of check.sh, e.g. `etcd_ctl ENDPOINTS SECONDS ARGUMENT…`. */
 export const askingShell = (o: EtcdOptions): string =>
-  `${credentials(o)}\n${peerCredentials(o)}\n${functions}`;
+  `${toolsPath(o)}${credentials(o)}\n${peerCredentials(o)}\n${functions}`;
 
 /** The certificates that the peer port accepts. */
 function peerCredentials(o: EtcdOptions): string {

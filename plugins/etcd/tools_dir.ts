@@ -1,0 +1,50 @@
+/**
+ * The option `toolsDir`, for hosts whose `etcdctl` and `etcdutl` are not on the PATH, as after a release archive was unpacked in /opt.
+ *
+ * @module
+ */
+import { type Adopt, type Binding, type Described, isPath, outputOf, quote } from "quorate";
+import type { EtcdOptions } from "./options.ts";
+
+/** A line of shell text that puts the tools on the PATH; empty without the option. */
+export const toolsPath = ({ toolsDir }: EtcdOptions): string =>
+  toolsDir === undefined ? "" : `PATH=$PATH:${quote(toolsDir)}\n`;
+
+/** Extends the plugin's description by the option. */
+export const withToolsDir =
+  <B>(describe: (to: Binding<EtcdOptions>) => Described<B>) => (to: Binding<EtcdOptions>): Described<B> => {
+    const usual = describe(to), { toolsDir } = to.options;
+    if (toolsDir === undefined) return usual;
+    const placed = (names: readonly string[]) =>
+      names.map((name) => name === "etcdctl" ? `${toolsDir}/${name}` : name);
+    return {
+      ...usual,
+      programs: placed(usual.programs ?? []),
+      ...usual.brings && { brings: placed(usual.brings) },
+      prelude: (command) => toolsPath(to.options) + (usual.prelude?.(command) ?? ""),
+    };
+  };
+
+/** It runs first, so that the rest of the probe finds the tools. */
+const PROBE =
+  `command -v etcdctl || for binary in $(quorate_processes etcd | sed -n 's|^\\([0-9]*\\) host .*|/proc/\\1/exe|p'); do
+\tbinary=$(readlink -- "$binary") && [ -x "\${binary%/*}/etcdctl" ] && tell tools "\${binary%/*}" && PATH=$PATH:\${binary%/*}
+done
+`;
+
+/** Finds the tools beside the running binary, unless `--option toolsDir=…` names their folder. */
+export const findingTools = (usual: Adopt): Adopt => ({
+  ...usual,
+  probe: `${PROBE}${usual.probe}`,
+  read(found, wishes, yaml) {
+    const named = { etcdctl: { code: 0, out: "", err: "" } };
+    const hosts = wishes.toolsDir === undefined
+      ? found
+      : found.map((h) => ({ ...h, asks: h.asks && { ...h.asks, ...named } }));
+    const adopted = usual.read(hosts, wishes, yaml);
+    const toolsDir = found.map((h) => outputOf(h.asks?.tools)).find(isPath);
+    return toolsDir === undefined
+      ? adopted
+      : { ...adopted, options: adopted.options.map((way) => ({ ...way, toolsDir })) };
+  },
+});

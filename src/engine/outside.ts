@@ -40,9 +40,9 @@ export interface Store {
   trouble(): Promise<string | undefined>;
   /**
    * Opens a place for a snapshot: pieces are written aside; `keep` gives it its name once its hash is verified and
-   * prunes older ones beyond `keep`; `drop` takes it away. With `isHashed` false, its `sha256` is not used.
+   * prunes older ones beyond `keep`; `drop` takes it away.
    */
-  snapshot(kind: string, isHashed?: boolean): Promise<SnapshotFile>;
+  snapshot(kind: string): Promise<SnapshotFile>;
   /** The wall clock of the newest verified snapshot of this kind. Undefined if there is none, or it cannot be read. */
   newestSnapshot?(kind: string): Promise<number | undefined>;
   /** Opens a file of the management node to be read; throws where that cannot be. */

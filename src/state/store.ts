@@ -43,9 +43,9 @@ export function fileStore(dir: string, service: string, backupDir?: string): Sto
     holder: lock.note,
     trouble: () => troubleIn(dir, name),
     open: openSnapshot,
-    async snapshot(kind, isHashed = true) {
+    async snapshot(kind) {
       await makeDir(snapshots);
-      return await snapshotFile(snapshots, safeKind(kind), isHashed);
+      return await snapshotFile(snapshots, safeKind(kind));
     },
     async newestSnapshot(kind) {
       const all = await listSnapshots(dir, service, backupDir).catch(() => []);
@@ -147,7 +147,7 @@ const PART = ".snapshot.part";
 const KEPT = ".snapshot";
 
 /** `<kind>-<UTC time>.snapshot`: the names of one kind sort by age. */
-async function snapshotFile(dir: string, kind: string, isHashed: boolean): Promise<SnapshotFile> {
+async function snapshotFile(dir: string, kind: string): Promise<SnapshotFile> {
   const ours = async (end: string): Promise<readonly string[]> => {
     const names = (await Array.fromAsync(Deno.readDir(dir))).map((entry) => entry.name);
     return names.filter((n) => n === nameAt(timeIn(n), end)).sort();
@@ -176,7 +176,7 @@ async function snapshotFile(dir: string, kind: string, isHashed: boolean): Promi
     path,
     async write(piece) {
       await writeAll(file, piece);
-      if (isHashed) hash.update(piece);
+      hash.update(piece);
     },
     sha256: () => hash.copy().digest("hex"),
     async keep(count) {

@@ -4,12 +4,11 @@
  * @module
  */
 import type { Transform } from "node:stream";
-import { crc32, createZstdCompress, createZstdDecompress } from "node:zlib";
+import { createZstdCompress, createZstdDecompress } from "node:zlib";
 
 declare module "node:zlib" {
-  function crc32(data: Uint8Array, value?: number): number;
   function createZstdCompress(options: { chunkSize: number; params: Record<number, number> }): Transform;
   function createZstdDecompress(options: { chunkSize: number }): Transform;
 }
 
-export { crc32, createZstdCompress, createZstdDecompress };
+export { createZstdCompress, createZstdDecompress };

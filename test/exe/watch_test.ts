@@ -59,7 +59,7 @@ furtherTest(
     );
     await lab.must("n2", "systemctl stop etcd && rm -rf /var/lib/etcd/default/*");
     await waitFor("n2 is repaired", () => journalHas('"changeDone","case":"repairWiped"'));
-    assert.ok(await journalHas("(cksum "), "the large snapshot was downloaded");
+    assert.ok(await journalHas("(SHA-256 "), "the large snapshot was downloaded");
 
     const fed = await shown("WatchdogTimestampMonotonic");
     await waitFor("the watchdog is fed", async () => await shown("WatchdogTimestampMonotonic") !== fed);

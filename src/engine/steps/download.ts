@@ -20,16 +20,13 @@ export async function fetchFile(
 ): Promise<Reply> {
   const size = await outside.fleet.sizeOf?.(session.node, action.from);
   const isLarge = size !== undefined && size >= LARGE_FILE;
-  const cksum = isLarge ? new (await import("./cksum.ts")).Cksum() : undefined;
-  const [program, called] = isLarge ? ["cksum", "cksum"] : ["sha256sum", "SHA-256"];
   let file: SnapshotFile | undefined;
   let kept = false, bytes = 0;
   // The node computes while the file is on its way.
-  const summing = session.run(`${program} < ${quote(action.from)}`, { timeoutMs });
+  const summing = session.run(`sha256sum < ${quote(action.from)}`, { timeoutMs });
   try {
-    const into = file = await outside.store.snapshot(action.kind, !isLarge);
+    const into = file = await outside.store.snapshot(action.kind);
     const take = (piece: Uint8Array): Promise<void> => {
-      cksum?.update(piece);
       progress?.(bytes += piece.length, size);
       return into.write(piece);
     };
@@ -40,14 +37,14 @@ export async function fetchFile(
     if (summed.kind !== "exited" || summed.code !== 0) return summed;
     if (reply.kind !== "exited" || reply.code !== 0) return reply;
     const theirs = new TextDecoder().decode(summed.stdout).slice(0, 64).trim();
-    const ours = cksum?.text() ?? file.sha256();
+    const ours = file.sha256();
     if (ours !== theirs) {
-      return said(1, "", `${file.path}: ${called} is ${ours}, but on the node it was ${theirs}`);
+      return said(1, "", `${file.path}: SHA-256 is ${ours}, but on the node it was ${theirs}`);
     }
     await file.keep(target.policy.backup === false ? 1 : target.policy.backup.keep);
     kept = true;
     await session.run(`rm -f -- ${quote(action.from)}`, { timeoutMs });
-    return said(0, `${file.path} (${called} ${ours})`, "");
+    return said(0, `${file.path} (SHA-256 ${ours})`, "");
   } catch (error) {
     return failedHere(file?.path ?? "the snapshot", error);
   } finally {

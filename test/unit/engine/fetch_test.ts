@@ -11,9 +11,6 @@ import { ends, exited, World } from "./world.ts";
 
 const sha256 = (text: string) => createHash("sha256").update(text).digest("hex");
 
-/** What `cksum` prints for "the data". */
-const CKSUM = "78790446 8";
-
 async function fetching(
   sent: string,
   arrives: string | Reply,
@@ -29,7 +26,6 @@ async function fetching(
     held: true,
     run: (script) => {
       ran.push(script);
-      if (script.startsWith("cksum")) return Promise.resolve(exited(0, `${CKSUM}\n`));
       return Promise.resolve(exited(0, script.startsWith("sha256sum") ? `${sha256(sent)}  -\n` : ""));
     },
     close: () => Promise.resolve(),
@@ -83,9 +79,9 @@ Deno.test("a file that arrives with another hash is deleted here, stays on the n
   assert.ok(said.includes(sha256("the data")) && said.includes(sha256("the dat")));
 });
 
-Deno.test("a large file is verified with cksum", async () => {
-  assert.deepEqual((await fetching("", "the data", undefined, 2 ** 30)).did, ["keep 7"]);
-  assert.deepEqual((await fetching("", "the date", undefined, 2 ** 30)).did, ["drop"]);
+Deno.test("a large file is verified too", async () => {
+  assert.deepEqual((await fetching("the data", "the data", undefined, 2 ** 30)).did, ["keep 7"]);
+  assert.deepEqual((await fetching("the data", "the date", undefined, 2 ** 30)).did, ["drop"]);
 });
 
 Deno.test("a connection that goes away, or a disk that is full here, leaves nothing behind", async () => {

@@ -259,6 +259,12 @@ class Pass {
       title: `restart the service on ${names}: it runs with expired certificates`,
       on: names,
       run: async () => {
+        // A joint restart may interrupt the service. Without one of its hosts, it may no longer be needed.
+        const alive = nodes.length > 1 ? await this.locks.alive() : undefined;
+        const gone = nodes.find(({ name }) => alive?.has(name) === false);
+        if (gone !== undefined) {
+          throw new CertificateError(`this run has lost its lock on ${gone.name}`, "the next run continues");
+        }
         const ends = await Promise.allSettled(nodes.map((node) =>
           this.#on(
             node,

@@ -17,3 +17,9 @@ Deno.test("members keep trusting each other through renewals, rotations and join
 Deno.test("the bugs for the certificate simulator can still be planted", () => {
   for (const mutant of certificateMutants) assert.equal(edited(mutant).size, 1);
 });
+
+Deno.test("members are not restarted together after one of their hosts has gone", async () => {
+  const { violation, trace } = await playCertificates(7156);
+  assert.equal(violation, undefined);
+  assert.match(trace.join("\n"), /n3 +a host is off\n.*certificates n2,n3/);
+});

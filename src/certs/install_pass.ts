@@ -240,14 +240,22 @@ class Pass {
         this.#notRestarted = [lost];
         return isDue;
       }
-      if (!await this.#restart(nodes) || together) return true;
+      if (!await this.#restart(nodes)) return true;
+      const rejoined = () => {
+        view.forget();
+        const until = clock.now() + REJOIN_MS;
+        return view.until(settled(nodes), () => clock.now() > until || stop.aborted);
+      };
+      if (together) {
+        // While all members are starting, none answers, and the run would end with a refusal.
+        await rejoined();
+        return true;
+      }
       nodes.forEach(({ name }) => restarted.add(name));
       if (!inventories.some((one) => runsExpired(one, clock.wall()) && !restarted.has(one.node.name))) {
         return true;
       }
-      view.forget();
-      const until = clock.now() + REJOIN_MS;
-      await view.until(settled(nodes), () => clock.now() > until || stop.aborted);
+      await rejoined();
       await stabilize(run, view, emit, stop, this.#deadlineAt);
     }
   }

@@ -4,10 +4,8 @@ import { parse } from "yaml";
 import { type EtcdFleet, setUpEtcd } from "../fleets/etcd.ts";
 import { filled, folder } from "../fleets/files.ts";
 import { setIssue, THREE } from "./certs_kit.ts";
+import { provideCfssl } from "./outside_programs.ts";
 import { furtherTest } from "./scope.ts";
-
-const hasCfssl = (): boolean =>
-  new Deno.Command("sh", { args: ["-c", "command -v cfssl"] }).outputSync().success;
 
 furtherTest("Kubespray's certificates are renewed, and its clients keep working", async (t) => {
   const fleet: EtcdFleet = parse(Deno.readTextFileSync(new URL("kubespray/fleet.yaml", folder)));
@@ -35,12 +33,9 @@ furtherTest("Kubespray's certificates are renewed, and its clients keep working"
   };
 
   await t.step("with the CA's folder", () => renews({ ca: "tls" }));
-  await t.step({
-    name: "with cfssl (Debian's golang-cfssl)",
-    ignore: !hasCfssl(),
-    fn: () => {
-      const sign = "cfssl sign -ca tls/ca.crt -ca-key tls/ca.key - | cfssljson -bare -stdout";
-      return renews({ command: ["sh", "-c", sign] });
-    },
+  await t.step("with Debian's cfssl", async () => {
+    const bin = await provideCfssl();
+    const sign = `${bin}/cfssl sign -ca tls/ca.crt -ca-key tls/ca.key - | ${bin}/cfssljson -bare -stdout`;
+    await renews({ command: ["sh", "-c", sign] });
   });
 });

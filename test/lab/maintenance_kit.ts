@@ -7,7 +7,7 @@ import { parse, stringify } from "yaml";
 import { type Lab, until } from "../../lab/mod.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import type { Site } from "./kit.ts";
-import { provideWeed } from "./seaweedfs.ts";
+import { provideWeed } from "./outside_programs.ts";
 
 /** Adds alerts and metrics to a config. Returns a function that takes the alerts that were sent since its last call. */
 export function withSignals(config: string): () => readonly Message[] {

@@ -130,7 +130,7 @@ async function byCron(lab: Lab): Promise<void> {
   const before = await files(lab, CRON);
   await on("echo '# mine' >/etc/cron.d/quorate");
   const refused = await lab.on(CRON, `quorate schedule install --with cron -c ${SHELL_CONFIG}`);
-  assert.match(refused.stderr, /^quorate: \/etc\/cron\.d\/quorate was not written by .* left alone/);
+  assert.match(refused.stderr, /^quorate: \/etc\/cron\.d\/quorate was not written by .* left unchanged/);
   assert.deepEqual([refused.code, await on("cat /etc/cron.d/quorate")], [1, "# mine"]);
   await on("rm /etc/cron.d/quorate");
   const idle = await lab.on(CRON, `quorate schedule install --with cron -c ${SHELL_CONFIG}`);

@@ -24,7 +24,7 @@ async function up(name: string, hosts: number, etcd: "3.4" | "3.5") {
   const members = site.lab.hosts.map((h) => h.name);
   const config = await site.config(members, { policy: { deadAfter: "0s", stabilize: "0s" } });
   const text = await Deno.readTextFile(config);
-  await Deno.writeTextFile(config, text.replace("connectTimeout: 3s", "connectTimeout: 1s"));
+  await Deno.writeTextFile(config, text.replace("connectTimeout: 3s", "connectTimeout: 2s"));
   await site.apply(config);
   return { site, config };
 }

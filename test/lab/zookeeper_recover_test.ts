@@ -21,7 +21,7 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
       options: { settings: { extendedTypesEnabled: "true" } },
       policy: { deadAfter: "0s", stabilize: "0s" },
     });
-    const text = Deno.readTextFileSync(path).replace("connectTimeout: 3s", "connectTimeout: 1s");
+    const text = Deno.readTextFileSync(path).replace("connectTimeout: 3s", "connectTimeout: 2s");
     Deno.writeTextFileSync(path, text);
     return path;
   };

@@ -59,7 +59,7 @@ function readKey(path: string, passphrase: Endpoint["passphrase"]): KeyFile {
   if (encrypted && !phrase) {
     return {
       kind: "unusable",
-      why: "it is encrypted, and there is no passphrase",
+      why: "it is encrypted, and no passphrase is set",
       unblock: unlockKey(path),
     };
   }

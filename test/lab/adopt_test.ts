@@ -52,8 +52,8 @@ END`,
     await site.lab.must(host, "grep -qx ETCD_INITIAL_CLUSTER_STATE=existing /etc/default/etcd");
   }
   assert.match(said, /etcd would start there on an empty one.*\n.*the first apply prevents that/);
-  assert.match(said, /do not give a new node the name of a member: kv-1, kv-2, kv-3/);
-  const { options } = parse(await Deno.readTextFile(site.config)).services.etcd;
+  const { options, nodeOptions } = parse(await Deno.readTextFile(site.config)).services.etcd;
+  assert.deepEqual(THREE.map((host) => nodeOptions[host].memberName), ["kv-1", "kv-2", "kv-3"]);
   assert.deepEqual(options.env, { ETCD_HEARTBEAT_INTERVAL: "200" });
   assert.equal(options.configureMembers, undefined, "what the options can say, Quorate keeps");
   await site.lives();

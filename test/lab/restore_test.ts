@@ -44,7 +44,7 @@ Deno.test("a snapshot begins again over what is left, and on empty hosts", async
           [["--snapshot", three], /is refused: it was cut off, or is no snapshot/],
           [
             ["--snapshot", newer],
-            /is refused: .* http:\S+.* none of these is a node of metadata; --foreign/,
+            /is refused: .* http:\S+.* none of these is a node of metadata; add --foreign/,
           ],
           [[], /S19 {4}the quorum is held/],
         ] as const

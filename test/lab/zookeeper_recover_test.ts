@@ -106,7 +106,7 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
         [["--snapshot", cut], /cut\.tgz is refused: it was cut off/],
         [
           ["--snapshot", foreign],
-          /foreign\.tgz is refused: .*192\.0\.2\.\S+.* none of these is a node of coordination; --foreign/,
+          /foreign\.tgz is refused: .*192\.0\.2\.\S+.* none of these is a node of coordination; add --foreign/,
         ],
         [["--snapshot", kept, "--gone", leader], /S19 {4}the quorum is held/],
       ] as const

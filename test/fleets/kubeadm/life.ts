@@ -53,7 +53,7 @@ export const stages: Stages = {
     await site.wipe("n1", { unsealed: true });
     await servesAlone(site, "n1");
     assert.deepEqual(await ids(), real);
-    await site.says(0, /quorum lost.* n1: etcd has started a separate cluster/, "status");
+    await site.says(0, /quorum lost.* n1: etcd has started a cluster of its own/, "status");
     await site.says(3, /fence n1/, "apply", "-v");
     assert.ok(!await site.runsEtcd("n1"));
     await Promise.all([lab.boot("n2"), lab.boot("n3")]);

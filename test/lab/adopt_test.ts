@@ -105,7 +105,7 @@ systemctl daemon-reload`,
   await site.lab.must("n3", "systemctl start ssh");
   assert.equal(partly.code, 0, partly.err);
   assert.match(partly.out, /^ {2}gamma: .*NOT CHECKED/m);
-  assert.match(partly.err, /only latch n\d, n\d:/);
+  assert.match(partly.err, /only latch n\d, n\d, which/);
 
   const pod = "mkdir -p /etc/kubernetes/manifests && touch /etc/kubernetes/manifests/etcd.yaml && " +
     "systemd-run -q --slice=kubepods-burstable.slice /usr/bin/etcd --data-dir=/tmp/etcd && pgrep etcd";

@@ -43,8 +43,8 @@ const groups: Readonly<Record<string, Group>> = {
 
 /** These vary what other tests on real hosts show. A whole run has them only with `--long`, to save time. */
 const VARIATIONS: ReadonlySet<string> = new Set(
-  "adopt_zookeeper begins_again bootstrap_killed comeback effects fleets forms matrix partition slow_start zookeeper_static"
-    .split(" ").map((name) => `test/lab/${name}_test.ts`),
+  `adopt_zookeeper begins_again bootstrap_killed comeback effects fleets forms frozen growth managers matrix partition
+  partition_add slow_start zookeeper_static`.split(/\s+/).map((name) => `test/lab/${name}_test.ts`),
 );
 
 /** The names that a command line may have. */

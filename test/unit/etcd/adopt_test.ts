@@ -9,7 +9,7 @@ import { Host } from "../node/host.ts";
 /** The probe on a host whose "etcd" has a name of its own: the machine may run real ones. */
 async function probed(host: Host): Promise<Asks> {
   const text = probeScript([{ name: "etcd", probe: etcd.adopt?.probe ?? "" }])
-    .replace("quorate_processes etcd", `quorate_processes ${host.process}`);
+    .replaceAll("quorate_processes etcd", `quorate_processes ${host.process}`);
   const { bytes } = await host.sh(text);
   const asks = readDocument(bytes)?.services.get("etcd");
   assert.ok(asks, "the probe came back whole");

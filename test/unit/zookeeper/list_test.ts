@@ -148,7 +148,7 @@ Deno.test("lists that share no majority are put right by hand, and /quorate with
   assert.equal(stop?.reason?.kind, "listsApart");
   assert.match(stop?.unblock ?? "", /enter `addauth` .* Then set \/quorate "NAME HIGHEST"/);
   const few = zookeeperForbids(options, nodes, remove(seenOf([1, 2]), 2), seenOf([1, 2]));
-  assert.match(few?.unblock ?? "", /by hand .*docs\/zookeeper\.md .*membership: dynamic/);
+  assert.match(few?.unblock ?? "", /by hand: docs\/zookeeper\.md .*membership: dynamic/);
 });
 
 Deno.test("what is not known of a server's list is not taken for the recorded one", () => {

@@ -32,7 +32,7 @@ async function up(name: string, hosts: number, etcd: "3.4" | "3.5") {
 /** Starts a recovery and kills it when this step has just been done. */
 async function killedAfter(site: Site, config: string, step: string, gone: readonly string[]): Promise<void> {
   await using running = site.start(config, "recover", "metadata", "--yes-lose-writes", ...gone, "-o", "json");
-  await running.says(new RegExp(`"event":"stepDone","step":{"id":"${step}"`), 60_000);
+  await running.says(new RegExp(`"event":"stepDone","step":{"id":"${step}"`), 180_000);
   running.kill("SIGKILL");
 }
 

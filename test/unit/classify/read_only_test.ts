@@ -28,7 +28,7 @@ Deno.test("a read-only service does not block the maintenance of a host that has
   const maintain = (node: string) =>
     judge(three, three, {}, {
       ...readOnly,
-      operation: { do: "maintain", node, forMs: 1, token: "t", by: "me" },
+      operation: { do: "maintain", node, forMs: 1, token: "t", by: "me", why: "a test" },
     });
   assert.deepEqual([maintain("n4"), maintain("n3")], ["steady", "refused S23"]);
 });

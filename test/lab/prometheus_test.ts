@@ -90,7 +90,7 @@ function seriesOf(
   return metricsText(samples, "1", "/q.prom").split("\n").filter((line) => /^quorate/.test(line)).map(
     (line) => {
       const [series = "", value] = line.split(" ");
-      const values = series.includes("_timestamp_")
+      const values = series.includes("_timestamp_") && !series.includes("_expiry_")
         ? `0+${stalled ? 0 : 60}x40`
         : `${value}+${series.includes("_total") ? value : 0}x40`;
       return { series, values };

@@ -49,7 +49,7 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
       ? {
         rule: "S1",
         evidence: `whether ${node} belongs to a storage cluster is unknown`,
-        unblock: `look at /etc/ceph and /var/lib/ceph on ${node}`,
+        unblock: `inspect /etc/ceph and /var/lib/ceph on ${node}`,
         reason: { kind: "unreadable", node, what: "data" },
       }
       : {

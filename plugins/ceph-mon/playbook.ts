@@ -127,7 +127,7 @@ export const cephMonPlaybook = playbook<Bound>()({
         "must-be-no-member",
         must(
           isNoMember(f.node),
-          `${f.node.name} has just become a member, or the other monitors have no quorum without it`,
+          `either ${f.node.name} has just become a member, or the other monitors have no quorum without it`,
           "nothing to do: the next run checks again",
           { actionable: false },
         ),

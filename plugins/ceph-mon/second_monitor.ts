@@ -77,8 +77,8 @@ export function mayNotStartSecond(
     evidence:
       `${
         first.node ?? first.id
-      } has no quorum without ${n.name}, which exited before it finished joining. ${n.name} is not started again ` +
-      `while an old monitor may be on ${on}`,
+      } has no quorum without ${n.name}, which exited before it finished joining. Quorate does not start ${n.name} again ` +
+      `until it has verified that no old monitor is on ${on}`,
     unblock:
       `check that ${on} is reachable and has no monitor data. If that host is gone for good, remove it from \`nodes:\`: ` +
       `the next run starts ${n.name}`,

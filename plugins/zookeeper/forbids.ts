@@ -100,10 +100,10 @@ export function zookeeperForbids(
         peerUrls.join(", ")
       }`,
       unblock:
-        `if the others hold the quorum without it, ${
+        `if the other servers hold the quorum without this server, ${
           inShell(`reconfig -remove ${id}`)
         }. The next apply retires the data on ` +
-        `${change.node.name}, and it joins again under another id`,
+        `${change.node.name}, and that node joins again with a new id`,
       reason: { kind: "unsupported", what: "otherAddress", node: change.node.name, member: id },
     };
   }

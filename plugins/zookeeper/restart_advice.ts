@@ -33,7 +33,7 @@ export function withRestarts(
   }
   const stoppable = all.length - unconfirmed.length > quorumOf(all.length, 0).needed;
   if (stoppable) return how;
-  return `restart no working server before all servers serve${
+  return `do not restart a working server until all servers are serving${
     unconfirmed.length === 0 ? "" : `; Quorate could not confirm that for ${unconfirmed.join(", ")}`
   }. Then ${how}`;
 }

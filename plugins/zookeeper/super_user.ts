@@ -20,7 +20,7 @@ export function loggedOut(change: Change, seen: Observation): Refusal | undefine
     evidence: `Quorate cannot log in to ZooKeeper: ${
       out.map((f) => `${f.node} (${detailsOf(f).loginError})`).join(", ")
     }`,
-    unblock: "correct that, and apply again; no server has to be restarted",
+    unblock: "fix the login error, and apply again; no server has to be restarted",
     reason: { kind: "unsupported", what: "noLogin", nodes: out.map((f) => f.node) },
   };
 }
@@ -51,8 +51,10 @@ export function nobodyMay(o: ZooKeeperOptions, change: Change, seen: Observation
         : `the file ${o.auth} (options.auth) does not exist or cannot be read`
     }`,
     unblock:
-      "put `digest super:PASSWORD`, of the super user that the servers were started with (superDigest), into a " +
-      `file of mode 600 on each host${o.auth === undefined ? ", and name it: options.auth" : `, ${o.auth}`}`,
+      "put `digest super:PASSWORD`, with the password of the servers' super user (superDigest), into a " +
+      `file of mode 600 on each host${
+        o.auth === undefined ? ", and set options.auth to its path" : `, at ${o.auth}`
+      }`,
     reason,
   };
 }

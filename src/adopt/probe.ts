@@ -96,4 +96,4 @@ function troubleOf(reply: Reply): Trouble {
 export const notSeen = ({ name, trouble }: Pick<Host, "name" | "trouble">): readonly Remark[] =>
   trouble === undefined
     ? []
-    : [{ kind: "stop", what: `${name} cannot be looked at: ${trouble.detail}`, now: trouble.unblock }];
+    : [{ kind: "stop", what: `${name} cannot be checked: ${trouble.detail}`, now: trouble.unblock }];

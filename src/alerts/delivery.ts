@@ -86,7 +86,7 @@ function hostOf(url: string): string {
   try {
     return new URL(url).host;
   } catch {
-    return "an address that is none";
+    return "an invalid URL";
   }
 }
 
@@ -126,7 +126,7 @@ async function start(
       ? `${program} did not end within ${timeoutMs / 1000} s`
       : code === 126 || code === 127
       ? `${program} could not be started`
-      : `${program} ended with exit code ${code}`;
+      : `${program} exited with code ${code}`;
     const last = await lastOf(said);
     return last === "" ? what : `${what}: ${last}`;
   } catch (error) {

@@ -13,7 +13,7 @@ import { type CertificateRun, type Managed, situationOf } from "./situation.ts";
 import { isUrgent, workOf } from "./due_files.ts";
 
 const AGAIN =
-  "correct what keeps Quorate from issuing certificates (`quorate certs`); the next run tries again";
+  "run `quorate certs` to see why Quorate cannot issue certificates, and fix the cause; the next run tries again";
 
 export function forbidsWithFiles(
   run: CertificateRun,

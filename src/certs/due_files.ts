@@ -157,8 +157,8 @@ function workOn(s: Situation, on: Inventory): NodeWork {
   );
   if (on.own !== undefined && !sharesAlike(certificates, on.own.certificates)) {
     return refused(
-      "two TLS options name the same file on some nodes, and different files on others",
-      "use the same layout on all nodes; only the names of the files may differ",
+      "two TLS options share one file on some nodes, but name separate files on other nodes",
+      "make those options share a file either on all nodes or on none; the file names may differ between nodes",
     );
   }
   const unknown = bundlesOf(certificates).find((path) => !s.inventories.some(({ files }) => files.has(path)));
@@ -176,7 +176,7 @@ function workOn(s: Situation, on: Inventory): NodeWork {
   const untrusting = bundlesOf(certificates).find((path) => isKnown && signerRoots(path).length === 0);
   if (untrusting !== undefined) {
     return refused(
-      `${untrusting} does not trust ${signer.name}`,
+      `the CA file ${untrusting} does not trust ${signer.name}`,
       `set the cluster's current CA in options.tls.issue, or start a CA rotation: ${rotate(service)}`,
     );
   }
@@ -189,7 +189,7 @@ function workOn(s: Situation, on: Inventory): NodeWork {
   if (late.length > 0) {
     const refusal = no(
       `${late.join(", ")} may not have loaded the new CA yet`,
-      "run `quorate apply` again after the members have restarted. These restarts need all members to be healthy. Until all members are healthy, set the old CA in options.tls.issue",
+      "run `quorate apply` again after the members have restarted. Quorate restarts them only while all members are healthy. If a member is unhealthy, set options.tls.issue back to the old CA until that member is repaired",
     );
     return { ...work, renewals: [], refusal: { ...refusal, reason: { kind: "newCaNotLoaded" } } };
   }
@@ -198,7 +198,7 @@ function workOn(s: Situation, on: Inventory): NodeWork {
   if (failed !== undefined && s.request === undefined && bundles.length + renewals.length > 0) {
     return refused(
       `the new TLS files failed their test on ${failed.node.name}, and the old ones were put back`,
-      `see \`quorate journal\` for the cause; \`quorate certs renew ${service}\` tries again now. Otherwise, the next attempt is made by \`apply\` after an hour`,
+      `see \`quorate journal\` for the cause; \`quorate certs renew ${service}\` tries again now. Otherwise, \`quorate apply\` tries again after an hour`,
     );
   }
   for (const { leaf } of isKnown ? renewals : []) {
@@ -207,10 +207,10 @@ function workOn(s: Situation, on: Inventory): NodeWork {
       // Trust is extended first, also where a certificate is due.
       if (bundles.length > 0 || s.request === "rotate") return { ...work, renewals: [] };
       return refused(
-        `${leaf.cert} was not signed by ${signer.name}, and clients may not trust that one yet`,
+        `${leaf.cert} was not signed by ${signer.name}, and clients might not trust that CA yet`,
         rotation === undefined
           ? `begin to replace the CA: ${rotate(service)}`
-          : `once they do: \`quorate certs rotate ${service} reissue --clients-ready\``,
+          : `once all clients trust that CA, run \`quorate certs rotate ${service} reissue --clients-ready\``,
       );
     }
     const isOwn = rootsOf(path, signer.anchors).length > 0;

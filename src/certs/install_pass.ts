@@ -338,7 +338,7 @@ class Pass {
     if (reply.code === 0) return new TextDecoder().decode(reply.stdout).trim();
     throw new CertificateError(
       lastLines(reply.stderr).split("\n").slice(-3).join("; ") || `exit code ${reply.code}`,
-      `correct that on ${name}, and run the command again`,
+      `fix the reported error on ${name}, and run the command again`,
     );
   }
 }

@@ -52,7 +52,7 @@ export async function issueFor(
     const counts = one === on || loadedUntil(s.certificates, one) > nowMs;
     if (counts && cas.length > 0 && rootsOf(chain, cas).length === 0) {
       throw new CertificateError(
-        `${leaf.ca} on ${node.name} does not trust the certificate from ${signer.name}`,
+        `the CA file ${leaf.ca} on ${node.name} does not trust the certificate from ${signer.name}`,
         "make the signing command also print its intermediate CA certificates, or use the cluster's CA",
       );
     }

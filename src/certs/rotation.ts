@@ -31,7 +31,10 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
   const current = rotationOf(s), [anchor] = signer.anchors;
   const refuse = (evidence: string, unblock: string) => new CertificateError(evidence, unblock);
   if (anchor === undefined) {
-    throw refuse(`the CA of ${signer.name} is unknown`, "name it in options.tls.issue.caFile");
+    throw refuse(
+      `the CA of ${signer.name} is unknown`,
+      "set options.tls.issue.caFile to the path of that CA's certificate",
+    );
   }
   const [reached, wanted] = [current ? PHASES.indexOf(current.phase) : -1, PHASES.indexOf(phase)];
   if (current !== undefined && reached >= wanted) return current;
@@ -39,7 +42,9 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
   if (wanted > reached + 1 || late.length > 0) {
     const first = PHASES[late.length > 0 ? reached : reached + 1];
     throw refuse(
-      `the phase ${first} is not complete${late.length > 0 ? ` on ${late.join(", ")}` : ""}`,
+      `the ${first} phase of the CA rotation is not complete${
+        late.length > 0 ? ` on ${late.join(", ")}` : ""
+      }`,
       `run ${commandOf(service, first)}`,
     );
   }
@@ -48,10 +53,10 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
   );
   if (seen.state !== "held" || absent.length > 0) {
     throw refuse(
-      `a CA rotation restarts each member, and ${
+      `a CA rotation restarts each member, but ${
         absent.map(memberText).join(", ") || "the service"
       } is not healthy`,
-      `see \`quorate status ${service}\`, and repair that first`,
+      `see \`quorate status ${service}\`, and first repair what it reports`,
     );
   }
   if (current !== undefined) return { ...current, phase };
@@ -71,7 +76,7 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
   }
   if (bundlesOf(c).length > 1 && issuers.some((ids) => ids.length < from.length)) {
     throw refuse(
-      "peers and clients have different CAs. If one CA signed both peer and client certificates, any client could act as a peer",
+      "peers and clients have different CAs, but a rotation would replace both with one CA. Any client could then act as a peer",
       "remove options.tls.issue, and renew these certificates with another tool",
     );
   }
@@ -110,12 +115,12 @@ export function progressOf(s: Situation): Progress | undefined {
   const { phase } = rotation, late = behind(s, rotation);
   const next = phase === "trust" ? "reissue" : "drop";
   const text = late.length > 0
-    ? `the phase ${phase} of the CA rotation is not complete on ${
+    ? `the ${phase} phase of the CA rotation is not complete on ${
       late.join(", ")
     }; \`quorate apply\` continues it`
     : phase === "drop"
     ? "the CA rotation is complete"
-    : `the phase ${phase} of the CA rotation is complete. Before the next phase, ${
+    : `the ${phase} phase of the CA rotation is complete. Before the next phase, ${
       CLIENTS_NEED[next]
     }; then run ${commandOf(s.service, next)}`;
   return { phase, behind: late, text };

@@ -166,11 +166,11 @@ export function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
       rule: "S3",
       evidence: `the data directory of ${n.name} cannot be checked: ${f.data.why ?? "it could not be read"}`,
       unblock: f.data.identity === "none" && typeof f.latch !== "string"
-        ? `mount its disk, or correct the options. If its data is gone for good, move its latch in ` +
-          `/var/lib/quorate/${i.target.service} away on ${n.name}`
+        ? `mount the data disk, or correct the service's options. If the data is gone for good, move the latch out of ` +
+          `/var/lib/quorate/${i.target.service} on ${n.name}`
         : f.data.unreadable
         ? `make the files readable; or, if nobody needs them, move them out of ${f.data.place?.dataPath} on ${n.name}`
-        : `make it readable, mount its disk, or correct the options`,
+        : `make the data directory readable, mount its disk, or correct the service's options`,
       reason: { kind: "unreadable", node: n.name, what: "data" },
     };
   }
@@ -191,7 +191,7 @@ export function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
         ? `${n.name} is in use: ${f.view?.trouble}`
         : `the service runs on ${n.name}, which is not a member`,
       unblock: `${
-        f.lock === "held" ? "wait: another run may be adding it; if it stays so, " : ""
+        f.lock === "held" ? "wait, because another run may be adding this node. If nothing changes, " : ""
       }identify that process, and stop it on ${n.name}`,
       reason: { kind: f.process === "no" ? "answers" : "runs", node: n.name },
     };

@@ -89,11 +89,11 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
       } of ${size} members can run, but ` +
       `${needed} are needed`,
       ...out.map((j) => j.why),
-      ...up.filter((j) => isMute(i.seen.nodes[j.n.name])).map((j) => `${j.n.name} runs and does not answer`),
+      ...up.filter((j) => isMute(i.seen.nodes[j.n.name])).map((j) => `${j.n.name} runs but does not answer`),
       ...up.flatMap((j) => i.seen.nodes[j.n.name] ?? []).filter(hasMoved).map(movedText),
       ...(started.length === 0
         ? []
-        : [`the service was started on ${started.join(", ")} and does not serve`]),
+        : [`the service was started on ${started.join(", ")} but does not serve`]),
     ].join("; "),
     unblock: i.startedInVain === undefined
       ? "the members run but have no leader. They may still be " +
@@ -108,7 +108,11 @@ function startOrLost(i: Input, [widest, ...narrower]: ReturnType<typeof electora
   if (up.length < needed) return { kind: "quorumLost", lost, refusal };
   const unread = unreadable(i, up.map((j) => j.n));
   if (i.patient) {
-    return { kind: "wait", why: "the members run and elect a leader", refusals: [unread ?? refusal] };
+    return {
+      kind: "wait",
+      why: "the members are running and are electing a leader",
+      refusals: [unread ?? refusal],
+    };
   }
   return unread === undefined
     ? { kind: "quorumLost", lost, refusal }

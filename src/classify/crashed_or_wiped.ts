@@ -93,7 +93,7 @@ export function notYetHealthy(n: HostNode, f: NodeFacts): Finding {
   const look = `check the service's log, the network and the disk on ${n.name}`;
   return wait(`${n.name} is running but is not healthy yet`, {
     rule: "S5",
-    evidence: `${n.name} ${starts ? "is still starting:" : "runs and is unhealthy:"} ${
+    evidence: `${n.name} ${starts ? "is still starting:" : "is running but is unhealthy:"} ${
       f.view?.trouble ?? "it serves no reads"
     }`,
     unblock: starts
@@ -155,9 +155,9 @@ function unproven(i: Input, m: Member, n: HostNode, f: NodeFacts): Refusal {
   return {
     rule: "S3",
     evidence: neverRan(f)
-      ? `member ${m.id} was never started on ${n.name}: its bootstrap was broken off`
+      ? `member ${m.id} was never started on ${n.name}: its bootstrap was interrupted`
       : f.data.state === "present"
-      ? `${n.name} should hold the data of member ${m.id}, and holds ${
+      ? `${n.name} should hold the data of member ${m.id}, but holds ${
         typeof f.data.identity === "string"
           ? "data that cannot be read"
           : `that of member ${f.data.identity.memberId}`

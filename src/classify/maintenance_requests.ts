@@ -99,7 +99,13 @@ export const findExpired = (i: Input): readonly Finding[] =>
   Object.entries(i.seen.maintenance ?? {}).flatMap(([name, { hold, expired }]) => {
     const node = hostNode(i, name);
     if (node === undefined || hold === undefined || !expired) return [];
-    const found = marking(i, node, EXPIRY_TASK, `the time is over: ${holdText(name, hold)}`, "mark");
+    const found = marking(
+      i,
+      node,
+      EXPIRY_TASK,
+      `the maintenance has expired: ${holdText(name, hold)}`,
+      "mark",
+    );
     // A plan lists it once.
     return found.kind === "change" && i.memory.done?.[tryKey(found.change)] === i.wallMs ? [] : [found];
   });
@@ -169,7 +175,8 @@ export function besideMaintenance({ seen }: Input, verdict: Verdict): Verdict {
   const text = held.map(({ node, hold }) => holdText(node, hold)).join("; ");
   const end = `\`quorate maintain ${held[0].node} --done\``;
   if (verdict.kind === "quorumLost") {
-    const unblock = `${text}; if it can run, start it with ${end}. Otherwise: ${verdict.refusal.unblock}`;
+    const unblock =
+      `${text}; if its member can run, start the member with ${end}. Otherwise: ${verdict.refusal.unblock}`;
     return { ...verdict, refusal: { ...verdict.refusal, unblock } };
   }
   const isOnlyCause = voters(seen).every((m) => m.health === "healthy" || m.maintenance);

@@ -19,7 +19,7 @@ const RETRY_MS = 86_400_000;
 const checkFailed = (task: string, node: string, error: string): Refusal => ({
   rule: "playbook",
   evidence: `the check of the task ${task} failed on ${node}: ${error}`,
-  unblock: "correct its command; it must end within 3 s",
+  unblock: "correct the task's `check` command, which must finish within 3 s",
   reason: { kind: "stepUnknown", step: task },
 });
 

@@ -14,7 +14,7 @@ export function confirmed({ ask }: Pick<Cli, "ask">, what: string, word: string)
     const typed = ask?.(question)?.trim();
     if (typed === word) return true;
     if (!typed) return false;
-    question = `That was not ${word}. Type it to ${what} (Enter: change nothing):`;
+    question = `That was not ${word}. To ${what}, type ${word} (Enter: change nothing):`;
   }
   return false;
 }

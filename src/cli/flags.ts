@@ -33,7 +33,7 @@ export const globalFlags: FlagParametersForType<GlobalFlags, Cli> = {
     optional: true,
     placeholder: "DIR",
     brief:
-      "The folder for journal, memory, locks and snapshots [default: $QUORATE_STATE, for root /var/lib/quorate]",
+      "The folder for journal, state files, locks and snapshots [default: $QUORATE_STATE, for root /var/lib/quorate]",
   },
   quiet: { kind: "boolean", default: false, withNegated: false, brief: "Print problems only" },
   verbose: { kind: "counter", optional: true, brief: "Also print observations, step ids and commands" },

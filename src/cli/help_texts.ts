@@ -67,7 +67,7 @@ export const manual = {
     brief: "Reboot hosts in turn, leaders last",
     examples: [
       ["reboot", "all members and spares; continues an interrupted reboot"],
-      ["reboot --if-needed", "only hosts on which an update asks for it"],
+      ["reboot --if-needed", "only hosts on which an update requires a reboot"],
     ],
   },
   restart: {
@@ -144,7 +144,7 @@ export const manual = {
     brief: "List, renew and issue certificates, or rotate the CA",
     examples: [
       ["certs", "all certificates on the nodes, with their expiry"],
-      ["certs renew metadata", "renew now, also if all have expired"],
+      ["certs renew metadata", "renew now, even if all certificates have expired"],
       ["certs rotate metadata trust", "the first of three phases: trust, reissue, drop"],
       ["certs client metadata app", "write a key and a certificate to ./app"],
     ],
@@ -236,7 +236,7 @@ export const manual = {
       ["journal", "the newest ten runs that changed something or failed"],
       ["journal 3f9a", "the steps of one run, given the first characters of its id"],
       ["journal metadata -n 1", "the newest run of a service"],
-      ["journal --follow", "what runs do now"],
+      ["journal --follow", "follows the runs that are in progress"],
     ],
   },
   schedule: {

@@ -81,7 +81,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
 }
 
 const headline = {
-  unkeepable: "this cannot be taken over as it is; nothing was written",
+  unkeepable: "this cluster cannot be taken over as it is; nothing was written",
   unreached: "not every host can be checked; nothing was written",
   quorumLost: "the quorum is lost; nothing was written",
 } as const;
@@ -113,7 +113,7 @@ async function planOf(
       remarks: wrong.map((p) => ({
         kind: "stop",
         what: `the generated config would not be valid: ${p.message}`,
-        now: `it takes ${
+        now: `the config expects ${
           p.expected ?? p.hint ?? "something else"
         }: change the setting on the hosts, or pass a value with --option`,
       })),
@@ -147,7 +147,7 @@ function told(
         ...(more.length < 2 ? [] : [[`  and ${count(more.length - 1, "change")} more`]]),
         ...refusalBlock(plan.refusals),
       ]),
-    [`read it, then run \`quorate plan${configFlag(cli, file)}\`${
+    [`review the config, then run \`quorate plan${configFlag(cli, file)}\`${
       unseen.length === 0 ? "" : ` once ${unseen.join(", ")} can be reached`
     }`],
   ];
@@ -157,8 +157,8 @@ const disabled = ({ seen }: ServicePlan): readonly Remark[] => {
   const nodes = disabledNotices(seen).map(({ node }) => node);
   return nodes.length === 0 ? [] : [{
     kind: "note",
-    what: `the unit is disabled on ${nodes.join(", ")}: nothing starts it there after a reboot`,
-    now: "`systemctl enable` it there",
+    what: `the unit is disabled on ${nodes.join(", ")}: the member will not start after a reboot`,
+    now: "enable the unit there with `systemctl enable`",
   }];
 };
 

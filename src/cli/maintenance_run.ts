@@ -76,7 +76,7 @@ export function hostNamed(cli: Cli, flags: GlobalFlags, read: Configs, name: str
   return other === undefined ? first : misused(
     cli,
     flags,
-    `${name} is ${first.host} in one config but ${other.host} in another; choose a config with --config`,
+    `node ${name} has the host ${first.host} in one config but ${other.host} in another; choose a config with --config`,
   );
 }
 

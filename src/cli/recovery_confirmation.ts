@@ -144,7 +144,7 @@ async function carryOut(
   const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
   const watching = (ms: number): void => {
     if (!flags.quiet) {
-      report.say([[`${run.service.name}: checking for ${duration(ms)} that no member serves`]]);
+      report.say([[`${run.service.name}: watching for ${duration(ms)} to verify that no member serves`]]);
     }
   };
   const waiting = (other: string): void => {

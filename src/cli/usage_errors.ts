@@ -17,7 +17,7 @@ const elsewhere: Readonly<Record<string, string>> = {
   "--limit": "name the services: `quorate apply SERVICE`",
 };
 
-const MEMBERS = "change `members:` in the config (`quorate edit`), and `quorate apply` does it";
+const MEMBERS = "change `members:` in the config (`quorate edit`), then run `quorate apply`";
 const SERVES = "`quorate apply` starts and repairs members";
 
 /** Commands that other programs have, and what does the same here. `remove` must not be taken for a typo of `recover`. */
@@ -26,7 +26,7 @@ const commandsElsewhere: Readonly<Record<string, string>> = {
     ["add", "join", "remove", "rm", "delete", "replace", "scale"].map((c) => [c, MEMBERS]),
   ),
   ...Object.fromEntries(["start", "repair", "fix"].map((c) => [c, SERVES])),
-  upgrade: "set `version:` in the config, and `quorate apply` does it",
+  upgrade: "set `version:` in the config, then run `quorate apply`",
   members: "`quorate status` lists the members",
   snapshot: "`quorate backup` takes a snapshot, and `quorate snapshots` lists them",
 };

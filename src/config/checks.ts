@@ -51,7 +51,7 @@ export function* upgradeProblem(
     said: {
       message: unable,
       expected: "no version:",
-      hint: "upgrade them by other means; Quorate goes on with whatever they run",
+      hint: "upgrade the members by other means; Quorate accepts any version that they run",
     },
   };
 }
@@ -88,7 +88,7 @@ export function* lockProblems(
           message:
             `${etcd} never deletes old revisions, and the leases add two revisions per service in each run`,
           hint:
-            'options: { env: { ETCD_AUTO_COMPACTION_RETENTION: "1" } } under it keeps only those of the last hour',
+            'options: { env: { ETCD_AUTO_COMPACTION_RETENTION: "1" } } on that service keeps only the revisions of the last hour',
         },
       };
     }
@@ -212,7 +212,7 @@ export function* ownAddresses(
       yield {
         place: ["nodes", name, address === host ? "host" : "address"],
         said: {
-          message: `every other member would reach itself at ${address}, not ${name}`,
+          message: `at ${address}, every other member would reach itself instead of ${name}`,
           expected: `an address of ${name} on the service's network, set with the key host or address`,
         },
       };
@@ -235,13 +235,13 @@ export function* warnings(
   if (n < 3) {
     yield warn(
       ["members"],
-      `${name} loses its quorum with any one member`,
+      `${name} loses its quorum if any one member fails`,
       "three members tolerate one failure",
     );
   } else if (n % 2 === 0) {
     yield warn(
       ["members"],
-      `${n} members survive the loss of ${quorumOf(n, n).margin}, no more than ${n - 1} would`,
+      `${n} members survive the loss of ${quorumOf(n, n).margin}, the same as a cluster of ${n - 1}`,
       "an odd number is usual",
     );
   }

@@ -87,7 +87,9 @@ export function together(files: readonly Loaded[]): readonly Loaded[] {
     for (const file of twice.length > 1 ? twice : []) {
       const others = twice.slice(0, 4).filter((other) => other !== file).slice(0, 3).map(({ path }) => path);
       add(file, name, {
-        message: `${name} is a service of ${others.join(", ")}${twice.length > 4 ? ", …" : ""} as well`,
+        message: `the service ${name} is also defined in ${others.join(", ")}${
+          twice.length > 4 ? ", …" : ""
+        }`,
         expected: "a unique name: state, journal and locks are stored under the service name",
       });
     }
@@ -116,7 +118,7 @@ export function together(files: readonly Loaded[]): readonly Loaded[] {
       add(file, name, {
         message: `${
           tornWith(shared.host)?.path
-        } also names ${shared.host}, and its errors hide which services it has there`,
+        } also names ${shared.host}, but that file has errors, so its services on that host are unknown`,
         expected: "that file without its errors",
       });
     }

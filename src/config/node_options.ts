@@ -29,7 +29,7 @@ export function* nodeOptionProblems(
     for (const [name, value] of Object.entries(own)) {
       if (!isOptions(value) || service.options[name] !== undefined) continue;
       const said = {
-        message: `${name} is set for ${node}, but not under options`,
+        message: `${name} is set for ${node}, but not under the service's options`,
         expected: `options.${name} as well`,
       };
       yield { place: [...here, name], on: "key", said };

@@ -277,7 +277,7 @@ const lockSchema = v.strictObject({
       name,
       v.pipe(
         v.array(
-          text("an URL such as https://10.0.0.1:2379", ENDPOINT),
+          text("a URL such as https://10.0.0.1:2379", ENDPOINT),
           "the name of an etcd service of this file, or a list of URLs",
         ),
         v.minLength(1, "a list of at least one URL"),

@@ -145,7 +145,7 @@ function clashPair(clashes: readonly Clash[], nodes: readonly string[]): readonl
     place: ["services", mine.service, "options", ...mine.option],
     said: mine.service === theirs.service
       ? {
-        message: `${mine.service} uses one thing twice: ${shared}`,
+        message: `${mine.service} has two options that conflict: ${shared}`,
         expected: "a different value for one of these options",
       }
       : {

@@ -40,7 +40,7 @@ export function firstSlip(text: string, doc: Document.Parsed): Slip {
   const isOdd = error.code === "UNEXPECTED_TOKEN" || error.code === "BAD_INDENT";
   const words = isOdd ? wordsBefore(doc, text, from) : undefined;
   if (words !== undefined) {
-    return { range: words, said: { message: "this line is no setting", expected: SETTING } };
+    return { range: words, said: { message: "this line is not a setting", expected: SETTING } };
   }
   const said = saidOf(error, text.slice(from, error.pos[1]), line);
   return { range: error.pos, said: { ...said, hint: pastedHint(line) ?? said.hint } };
@@ -91,7 +91,7 @@ function saidOf(error: YAMLError, marked: string, line: string): Said {
           expected: "one of the two conflicting versions, without the marker lines",
         };
       }
-      return { message: "this line is no setting", expected: SETTING };
+      return { message: "this line is not a setting", expected: SETTING };
     case "BLOCK_AS_IMPLICIT_KEY":
       return line.trimStart().startsWith("- ")
         ? { message: "a list item does not belong here", expected: 'a name and a colon, without "-"' }

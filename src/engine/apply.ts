@@ -495,6 +495,7 @@ class Loop {
 export const cannotRecord = (evidence: string): Refusal => ({
   rule: "state",
   evidence,
-  unblock: "make room there or make it writable, or name another state directory; until then runs only look",
+  unblock:
+    "free some space in the state directory, make it writable, or choose another one with --state. Until then, runs check the nodes but change nothing",
   reason: { kind: "notWritable" },
 });

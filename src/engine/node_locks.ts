@@ -149,9 +149,9 @@ function electorates(target: Target, seen: Observation): readonly Electorate[] {
   const both = [...new Set([...recorded, ...desired])];
   const unknown = target.policy.removeUnfenced ? 0 : seen.members.length - recorded.length;
   return [
-    { name: "recorded", nodes: recorded, size: recorded.length + unknown },
-    { name: "desired", nodes: desired, size: desired.length },
-    { name: "recorded and desired", nodes: both, size: both.length + unknown },
+    { name: "nodes in the member list", nodes: recorded, size: recorded.length + unknown },
+    { name: "nodes under `members:`", nodes: desired, size: desired.length },
+    { name: "nodes in the member list or under `members:`", nodes: both, size: both.length + unknown },
   ].filter((e) => e.size > 0);
 }
 const enough = (e: Electorate, held: ReadonlySet<string>): boolean =>
@@ -160,7 +160,7 @@ const enough = (e: Electorate, held: ReadonlySet<string>): boolean =>
 const tooFew = (short: Electorate, held: ReadonlySet<string>): Refusal => ({
   rule: "S20",
   evidence: `the lock is held on ${short.nodes.filter((n) => held.has(n)).length} of the ${short.size} ` +
-    `${short.name} nodes, and ${quorumOf(short.size, 0).needed} are needed`,
+    `${short.name}, but ${quorumOf(short.size, 0).needed} are needed`,
   unblock: "check the network between this machine and the nodes; the next run continues",
   reason: { kind: "notLocked" },
 });

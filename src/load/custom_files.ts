@@ -42,7 +42,7 @@ export class Own implements OwnFiles {
     const missing = neededCases.filter((name) => !has.has(name));
     return this.modules.problem(path, spotOf(this.modules.textOf(path), DEFAULT), {
       message: has.size === 0
-        ? "this is no playbook"
+        ? "this is not a playbook"
         : `the playbook does not define the case ${missing.join(", ")}`,
       expected: `a function for each of ${neededCases.join(", ")}, as returned by playbook() or extend()`,
     });
@@ -56,7 +56,7 @@ export class Own implements OwnFiles {
     const plugin = value.default;
     if (!isPlugin(plugin)) {
       return wrong({
-        message: "this is no plugin",
+        message: "this is not a plugin",
         expected: "what definePlugin({ name, options, playbook, describe }) gives",
       });
     }

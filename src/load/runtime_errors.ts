@@ -26,7 +26,7 @@ const refusalOf = (rule: Refusal["rule"], what: string, problem: Problem): Refus
   rule,
   evidence: `${placeText(problem)}: ${what}: ${problem.message}`,
   unblock: problem.hint ??
-    `correct it; \`quorate check ${problem.path}\` runs every case without touching a host`,
+    `correct the file; \`quorate check ${problem.path}\` runs every case without touching a host`,
   reason: { kind: "fileFault", place: placeText(problem) },
 });
 

@@ -42,7 +42,8 @@ export function rehearse({ bind, bindTo, target, path }: Rehearsal, modules: Mod
   const meant = modules.pluginOf(path);
   if (problems.length === 0 || meant === undefined || modules.suits(path, service.plugin)) return problems;
   // Whatever goes wrong then only follows from this.
-  const message = `it is a playbook for ${meant}, and ${target.service} is a service of ${service.plugin}`;
+  const message =
+    `it is a playbook for ${meant}, but the service ${target.service} uses the plugin ${service.plugin}`;
   return [modules.problem(path, undefined, { message })];
 }
 

@@ -104,7 +104,9 @@ function usesAnother(
 }
 
 const whyLogNotGone = ({ log }: DataPlace, now: FoundPlace): string | undefined =>
-  log === undefined ? `the log was not in ${now.dataPath} when it held data` : whyNotGone(log, now);
+  log === undefined
+    ? `the transaction log was not in ${now.dataPath} when the member last had data`
+    : whyNotGone(log, now);
 
 export function placeOf(asks: Asks, prefix: "" | "log-" = ""): DataPlace | undefined {
   const [path, free] = [asks[`${prefix}path`], asks[`${prefix}disk-free`]];

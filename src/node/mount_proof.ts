@@ -45,7 +45,7 @@ export function whyNotGone(was: DataPlace, now: FoundPlace): string | undefined 
   if (isSame(was, now) || isSuccessor(was, now)) return undefined;
   return was.fsUuid !== undefined && was.fsUuid !== now.fsUuid && now.attached.includes(was.fsUuid)
     ? `the disk that held the data is attached, but not mounted: its UUID is ${was.fsUuid}`
-    : "it is now on a different file system, so a disk may not be mounted";
+    : "that path is now on a different file system, so a disk may not be mounted";
 }
 
 function isSame(was: DataPlace, now: FoundPlace): boolean {

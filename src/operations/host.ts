@@ -83,7 +83,7 @@ export class Host {
       }
       for (const { run, node } of this.desk.stop.aborted ? [] : stopped) {
         this.desk.warn(
-          `${one.run.service.name} cannot spare ${node}, so ${run.service.name} is started again`,
+          `${one.run.service.name} cannot do without ${node}, so ${run.service.name} is started again on that node`,
         );
         await this.desk.perform(run.service.name, { do: "resume", node, token: request.token });
       }

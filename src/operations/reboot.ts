@@ -101,12 +101,12 @@ function continuation(
   if (earlier === undefined || Math.abs(request.nowMs - earlier.startedMs) >= limitMs) return undefined;
   const since = new Date(earlier.startedMs).toISOString(), left = Object.keys(earlier.pending).join(", ");
   if (earlier.request === keyOf(request)) {
-    desk.note(`continuing the rolling reboot that began at ${since}; left: ${left || "none"}`);
+    desk.note(`continuing the rolling reboot that began at ${since}; remaining: ${left || "none"}`);
     return earlier;
   }
   if (earlier.current === undefined) return undefined;
   desk.warn(
-    `the reboot of ${since} stopped at ${earlier.current}; not finished: ${left}. To finish that reboot, run its original command again, ` +
+    `the rolling reboot that began at ${since} stopped at ${earlier.current}; not finished: ${left}. To finish that reboot, run its original command again, ` +
       "or delete reboot.json in the state directory to abandon the reboot",
   );
   return exitCodeOf.refused;
@@ -124,7 +124,7 @@ async function begin(desk: Desk, token: string, request: RebootRequest): Promise
   const pending: Record<string, string> = {}, withOsds: string[] = [];
   for (const [name, reply] of replies) {
     if (reply.kind !== "exited" || reply.code !== 0) {
-      const advice = unattended ? "" : ". Name the other hosts to leave it out";
+      const advice = unattended ? "" : ". To skip that host, name the other hosts in the command";
       desk.warn(`nothing was rebooted, because ${name} cannot be asked: ${whyNot(reply)}${advice}`);
       return exitCodeOf.refused;
     }

@@ -139,7 +139,7 @@ function upgradeOf(
       `${memberText(member)} ${has}, but the config asks for the older version ${text}`,
       `set \`version:\` to "${version[0]}.${version[1]}" or remove it` +
         (half
-          ? "; to give this upgrade up, allow that with `downgrade: true` under policy.upgrade"
+          ? "; to abandon this upgrade, set `downgrade: true` under policy.upgrade"
           : `: Quorate does not downgrade ${called}`),
     );
   }
@@ -153,7 +153,7 @@ function upgradeOf(
     const known = (near.length > 0 ? near : paths).map((path) => `from ${path.join(" to ")}`).join(", ");
     return refuse(
       "path",
-      `Quorate cannot upgrade ${called} from ${from} to ${text}, only ${known} and to later patch releases`,
+      `Quorate cannot upgrade ${called} from ${from} to ${text}. Quorate can upgrade only ${known}, or to a later patch release`,
       first === undefined
         ? "upgrade the service by hand, or set `version:` to another version"
         : `set \`version:\` to "${first}" first`,
@@ -176,7 +176,7 @@ function upgradeOf(
   if (sourceOf(sources, from) === undefined) {
     return refuse(
       "noFormer",
-      `${node.name} ${has}, but the config does not say how to reinstall that version in case ${next} does not start`,
+      `${node.name} ${has}, but the config does not say how to reinstall that version. Quorate needs it for a rollback if ${next} does not start`,
       `add ${from} beside ${next} in options.archives or options.installCommands`,
       from,
     );

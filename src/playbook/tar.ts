@@ -155,14 +155,14 @@ function number(bytes: Uint8Array): number {
   const [first = 0, ...rest] = bytes;
   if (first >= 128) return rest.reduce((sum, byte) => sum * 256 + byte, 0);
   const digits = text(bytes).trim();
-  if (!/^[0-7]*$/.test(digits)) throw new SyntaxError("it is no tar file");
+  if (!/^[0-7]*$/.test(digits)) throw new SyntaxError("it is not a tar file");
   return parseInt(digits || "0", 8);
 }
 
 function readHeader(header: Uint8Array) {
   // The sum is that of a header with blanks in its place.
   const sum = header.reduce((all, byte, at) => all + (at >= 148 && at < 156 ? 32 : byte), 0);
-  if (sum !== number(header.subarray(148, 156))) throw new SyntaxError("it is no tar file");
+  if (sum !== number(header.subarray(148, 156))) throw new SyntaxError("it is not a tar file");
   return {
     name: text(header.subarray(0, 100)),
     type: String.fromCharCode(header[156] ?? 0),

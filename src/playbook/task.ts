@@ -148,7 +148,7 @@ export const bindTask = <O>(
     if (!why || typeof why === "string" || (typeof why === "object" && "evidence" in why)) {
       return why || undefined;
     }
-    throw new TypeError("`due` must return at once the reason as a text, or undefined");
+    throw new TypeError("`due` must synchronously return the reason as a string, or undefined");
   },
   steps: (due, context) => task.steps({ ...due, ...context, ...bound, task: task.name, disturbs: false }),
 });

@@ -88,7 +88,7 @@ function serviceText(plan: ServicePlan, place: (on: string) => string): string {
     "",
     comment(
       `# --- change ${i + 1} of ${plan.changes.length}: ${change.case} ${subjectOf(change)}` +
-        (exact ? "" : "; expected only: run `quorate plan` again before it"),
+        (exact ? "" : "; only a forecast: run `quorate plan` again before this change"),
     ),
     ...steps.map((step, j) => stepText(step, `${j + 1}/${steps.length}`, place(step.runbookOn ?? step.on))),
     "",

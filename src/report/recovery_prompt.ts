@@ -59,20 +59,20 @@ function beginning(begins: Begins, snapshot: SnapshotSight | undefined): string 
     ...begins.survivors.filter((s) => s.node === node),
     ...begins.survivors.filter((s) => s.node !== node),
   ];
-  const rest = others.map((s) => `${s.node.name} to ${logText(s)}`).join("; ");
-  return `the disk of ${node.name}, whose log goes to ${own === undefined ? "" : logText(own)}` +
-    (rest === "" ? "; no other disk could be read" : `; of the others ${rest}`);
+  const rest = others.map((s) => `${s.node.name} ends at ${logText(s)}`).join("; ");
+  return `the disk of ${node.name}, whose log ends at ${own === undefined ? "" : logText(own)}` +
+    (rest === "" ? "; no other disk could be read" : `; the other logs: ${rest}`);
 }
 
 function lost(begins: Begins, snapshot: SnapshotSight | undefined): string {
-  if (begins.kind === "decided") return "nothing more than that run has shown";
+  if (begins.kind === "decided") return "only the writes that the earlier run listed as lost";
   if (begins.kind === "snapshot") {
     const holding = names(begins.survivors.map((s) => s.node));
     return `every write since ${revisionText(snapshot) ?? "it was taken"}` +
-      (holding === "" ? "" : `; ${holding} may hold some of them: quorate recover keeps those`) +
+      (holding === "" ? "" : `; ${holding} may hold some of those writes, which quorate recover would keep`) +
       (begins.ready === undefined
         ? ""
-        : `; ${begins.ready.name} has the data ready that an earlier recovery chose: quorate recover goes on with it`);
+        : `; ${begins.ready.name} has the data that an earlier recovery prepared: quorate recover continues with that data`);
   }
   const own = begins.survivors.find((s) => s.node === begins.node);
   const unread = begins.voters.filter((v) => !begins.survivors.some((s) => s.node.name === v));
@@ -83,12 +83,12 @@ function lost(begins: Begins, snapshot: SnapshotSight | undefined): string {
   return older(begins, own?.clusterId) +
     `writes that were acknowledged and that ${begins.node.name} never received` +
     (own === undefined ? "" : `, all after ${own.log.called ?? `index ${own.log.index}`}`) +
-    (unread.length === 0 ? "" : `: what only ${unread.join(", ")} held`) +
+    (unread.length === 0 ? "" : `: those that only ${unread.join(", ")} held`) +
     (begins.damaged === undefined ? "" : ` (the data on ${begins.damaged.join(", ")} is damaged)`) +
     (ahead.length === 0
       ? ""
-      : `. ${ahead.map((s) => s.node.name).join(", ")} HOLDS MORE, and you chose another disk`) +
-    ". All writes that can be read from its log are kept, also any that were never acknowledged";
+      : `. ${ahead.map((s) => s.node.name).join(", ")} HOLDS MORE, but you chose another disk`) +
+    `. All writes that can be read from the log of ${begins.node.name} are kept, even if they were never acknowledged`;
 }
 
 /** Said first: it may be weeks, where a log that lacks its end is moments. */
@@ -96,5 +96,5 @@ function older({ later, node }: FromDisk, clusterId: string | undefined): string
   if (later === undefined) return "";
   return later.is === "certain"
     ? `ALL WRITES since cluster ${clusterId} was replaced in an earlier recovery; and `
-    : `ALL WRITES since ${node.name} was stopped, if ${later.on} started a new cluster at that time: ${later.on} cannot tell. And `;
+    : `ALL WRITES since ${node.name} was stopped, if ${later.on} started a new cluster at that time (Quorate could not check this on ${later.on}); and `;
 }

@@ -78,7 +78,7 @@ export const disabledNotices = ({ members, nodes }: Observation): readonly NodeN
     .map(({ node, unit: { disabled } }) => ({
       code: "unit",
       text: disabled === undefined
-        ? "the unit is disabled, so its member stays down after a reboot: `systemctl enable` it"
+        ? "the unit is disabled, so its member stays down after a reboot: enable the unit with `systemctl enable`"
         : `the member would not start again: ${disabled.what}; ${disabled.now}`,
       node,
     }));

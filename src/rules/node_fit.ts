@@ -79,7 +79,7 @@ export function heldByPerson(
     return {
       rule: "masked",
       evidence: `the unit on ${n.name} is masked, so an operator has taken the node out of service`,
-      unblock: `if it may run again: \`systemctl unmask\` it on ${n.name}`,
+      unblock: `if the member should run again, unmask the unit on ${n.name} with \`systemctl unmask\``,
       reason: { kind: "heldByPerson", node: n.name, unit: "masked" },
       remedies: [{ do: "unit", node: n.name, verb: "unmask" }],
     };
@@ -103,7 +103,8 @@ export function heldByPerson(
       evidence: `the unit on ${n.name} is stopped and disabled: an operator disabled it${
         f.latch === "none" ? ", or the host was reinstalled" : ""
       }`,
-      unblock: `if it may run again: \`systemctl enable\` it on ${n.name}, and Quorate starts it`,
+      unblock:
+        `if the member should run again, enable the unit on ${n.name} with \`systemctl enable\`; Quorate then starts it`,
       reason: { kind: "heldByPerson", node: n.name, unit: "disabled" },
       remedies: [{ do: "unit", node: n.name, verb: "enable" }],
     };
@@ -125,7 +126,7 @@ export const inMaintenance = (node: string, f: NodeFacts | undefined): Refusal |
   f?.hold && {
     rule: "masked",
     evidence: holdText(node, f.hold),
-    unblock: `wait until that has ended, or end it with \`quorate maintain ${node} --done\``,
+    unblock: `wait until the maintenance has ended, or end it with \`quorate maintain ${node} --done\``,
     reason: { kind: "inMaintenance", node },
     actionable: false,
   };

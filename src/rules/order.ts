@@ -68,7 +68,7 @@ export function misplaced(steps: readonly Step[], backup: boolean): Misplaced | 
       return broken(
         "S12",
         step,
-        `${triedBy(e)} checks whether it can start only after members were changed`,
+        `the preflight of ${triedBy(e)} runs only after the members have been changed`,
         "move this step before the steps that register or remove a member",
       );
     }

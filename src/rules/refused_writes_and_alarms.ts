@@ -47,7 +47,7 @@ function unmanageable(seen: Observation): readonly Refusal[] {
     if (memberOn(seen, f.node)?.health !== "healthy") return [];
     const not = unfit({ name: f.node }, f);
     if (not === undefined) return [];
-    const why = f.reached ? not.evidence : f.trouble?.detail ?? "it was not looked at";
+    const why = f.reached ? not.evidence : f.trouble?.detail ?? "it was not checked";
     return [{
       ...not,
       evidence: `the member on ${f.node} is serving, but Quorate cannot manage its host: ${why}`,

@@ -103,7 +103,7 @@ function trace(
     return [s1(
       { kind: "unreadable", node: n.name, what: "data" },
       `the data directory of ${n.name} cannot be checked: ${f.data.why ?? "it could not be read"}`,
-      `make it readable, mount its disk, or correct the options`,
+      `make the data directory readable, mount its disk, or correct the service's options`,
     )];
   }
   // Data under an intent is that of our own unfinished bootstrap, if that node was marked before its start.
@@ -144,7 +144,7 @@ export function serviceOfAnother(target: Target, seen: Observation): readonly Re
       names || "a host"
     } (cluster ${seen.clusterId}). Quorate has never managed it as ` +
       `${target.service}, and most configured members do not belong to that cluster`,
-    `if it is ${target.service}, list exactly its members under members: (${names}), and run quorate apply before you change that list. ` +
+    `if that cluster is ${target.service}, list exactly its members under members: (${names}), and run quorate apply before you change that list. ` +
       "Otherwise stop that cluster and move its data away",
     ...(nodes.length === 0 ? [] : [{ do: "set", key: "members", value: nodes } as const]),
   )];
@@ -209,9 +209,9 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
   const wiped = target.desired.filter((n) => !startable.includes(n)).map((n) => n.name);
   return refuse(s1(
     { kind: "bootstrapLostData", nodes: wiped },
-    `an unfinished bootstrap started ${
+    `an unfinished bootstrap started the service on ${
       wiped.join(", ")
-    }, and the data has since been lost. Starting again could lose ` +
+    }, but the data there has since been lost. Starting again could lose ` +
       "acknowledged writes",
     `if nothing was written yet, stop the service, and delete its data and /var/lib/quorate/${target.service} on all ` +
       "nodes. Then run the command again",

@@ -67,8 +67,8 @@ function against(f: NodeFacts, clusterId: string): readonly Refusal[] {
     return [refusal(
       "S24",
       { kind: "unreachable", node: f.node, trouble: f.trouble?.code },
-      `${f.node} cannot be looked at: ${f.trouble?.detail ?? "no answer"}`,
-      f.trouble?.unblock ?? "bring it back: it may hold data of the cluster",
+      `${f.node} cannot be checked: ${f.trouble?.detail ?? "no answer"}`,
+      f.trouble?.unblock ?? "bring the host back: it may hold data of the cluster",
     )];
   }
   if (f.latch === "unknown") {

@@ -17,7 +17,7 @@ export function twoClusters(truths: readonly (readonly [string, ServiceView])[])
   return [{
     rule: "S3",
     evidence: `two clusters serve at once: ${[...ids].map(([id, n]) => `${id} on ${n}`).join(", ")}`,
-    unblock: "decide which one holds your data; stop the other one and move its data directory away",
+    unblock: "decide which cluster holds your data; stop the other cluster and move its data directory away",
     reason: { kind: "twoClusters", clusters: [...ids.keys()], nodes: [...ids.values()] },
   }];
 }
@@ -40,10 +40,12 @@ export function sameIdsOtherData(
       rule: "S3",
       evidence:
         `${name} serves alone with the id of cluster ${identity.clusterId}, and has never known the members on ` +
-        `${others.join(", ")}: it has started on an empty disk, or was restored by hand`,
+        `${others.join(", ")}. Either ${name} started on an empty disk, or it was restored by hand`,
       unblock:
-        `stop the service on ${name}, and move its data away. If you restored ${name} on purpose, move the data and the ` +
-        `latch in /var/lib/quorate away on ${others.join(", ")} instead`,
+        `stop the service on ${name}, and move its data away. If you restored ${name} on purpose, keep its data. Instead, on ${
+          others.join(", ")
+        }, move away the data and the ` +
+        "latch (in /var/lib/quorate)",
       reason: { kind: "twoClusters", clusters: [identity.clusterId], nodes: [name, ...others] },
     }];
   });

@@ -84,8 +84,8 @@ export function nobodyToSpare(
     return {
       rule: "S6",
       evidence:
-        `the task ${change.task} interrupts the member on ${node.name}, and a cluster of fewer than 3 voters is unavailable during that interruption`,
-      unblock: "do it by hand when clients can wait, or add members",
+        `the task ${change.task} interrupts the member on ${node.name}, but a cluster of fewer than 3 voters is unavailable during that interruption`,
+      unblock: "do the task by hand when clients can wait, or add members",
       reason: { kind: "restartStopsAll", node: node.name, settings: {}, voters: n },
     };
   }
@@ -103,7 +103,7 @@ export function nobodyToSpare(
   ].join(", ");
   return {
     rule: "S6",
-    evidence: `${node.name} needs a restart to apply ${differs}, and a cluster of ${n} ` +
+    evidence: `${node.name} needs a restart to apply ${differs}, but a cluster of ${n} ` +
       `${n === 1 ? "voter" : "voters"} does not serve during a restart (no data is at risk)`,
     unblock:
       `${by} when clients can wait (\`quorate explain ${change.case} --node ${node.name}\` shows the steps), ` +

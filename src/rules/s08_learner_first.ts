@@ -16,7 +16,7 @@ export function oneLearner(seen: Observation, node: string): Refusal | undefined
   if (waiting === undefined) return undefined;
   return {
     rule: "S8",
-    evidence: `${node} has to wait: ${memberText(waiting)} has joined and is not a voter yet`,
+    evidence: `${node} has to wait: ${memberText(waiting)} has joined but is not a voter yet`,
     unblock: "nothing to do: a later run promotes or removes the joining member",
     reason: { kind: "joinUnderWay", member: waiting.id, node },
     actionable: false,

@@ -45,7 +45,7 @@ export function onlyOlder(seen: Observation, node: string, paths: readonly strin
     const one = aside.find((a) => a.path === path);
     if (one === undefined) continue; // gone already
     if (newerThan(one, aside.filter((a) => !paths.includes(a.path))).length === 0) {
-      return refuse(`${path} on ${node} is that node's newest data of cluster ${one.clusterId} there`, path);
+      return refuse(`${path} on ${node} is that node's newest data of cluster ${one.clusterId}`, path);
     }
     if (isCurrent(seen, one, node)) {
       return refuse(

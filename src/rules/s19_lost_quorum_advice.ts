@@ -51,7 +51,7 @@ export function wayOut({ service }: Pick<Target, "service">, seen: Observation, 
   return {
     ...refusal,
     unblock: begun !== undefined
-      ? `a recovery on ${begun} was interrupted, or the data there was lost after it: see ${again}`
+      ? `a recovery on ${begun} was interrupted, or that node lost its data after the recovery: see ${again}`
       : whole.length < short
       ? `too many disks are gone or damaged: to start again with the data that is left, see ${again}`
       : `${mute.length === 0 ? "" : `${look}; or `}bring ${some(short, whole)} back${

@@ -36,7 +36,7 @@ function withoutData({ node, data, joining }: NodeFacts): string {
       return `the data on ${node} is damaged: ${data.why}`;
     case "blank":
       return joining === true
-        ? `${node} ended before it had joined`
+        ? `the member on ${node} exited before it had joined`
         : `the data on ${node} has no Raft history. Either the disk was wiped, or the data was restored and never started`;
     case "empty":
       return `${node} has lost its data`;
@@ -54,7 +54,7 @@ function mayBeGivenUp(seen: Observation, { node, fenced, decider }: NodeFacts): 
   const other = seen.nodes[decider];
   return other?.reached === true && other.latch !== "unknown"
     ? undefined
-    : `${node} was fenced so that ${decider} could start a new cluster, but ${decider} cannot be asked whether that cluster started`;
+    : `${node} was fenced so that ${decider} could start a new cluster, but Quorate cannot check on ${decider} whether that cluster started`;
 }
 
 /** The unit has failed, or systemd starts it again and again. */

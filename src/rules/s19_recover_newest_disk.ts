@@ -115,8 +115,8 @@ function noData({ service }: Target, replaced: readonly Survivor[]): Refusal {
       { kind: "noData" },
       `no readable disk holds the newest data of the service; ${best.node.name} holds data of cluster ` +
         `${best.clusterId}, which was replaced in an earlier recovery`,
-      `bring back a host that has the newest data; or ${snapshot}; or go back to the data from before that ` +
-        `recovery: add --from ${best.node.name}`,
+      `bring back a host that has the newest data, or ${snapshot}. To go back to the data from before that ` +
+        `recovery instead, add --from ${best.node.name}`,
     );
   const older = best === undefined ? [] : [{ do: "again", args: ["--from", best.node.name] } as const];
   return { ...refusal, remedies: [quorate("restore", service, "--dry-run"), ...older] };

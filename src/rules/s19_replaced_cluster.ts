@@ -32,7 +32,7 @@ export function givenUp(seen: Observation, { clusterId, former = [] }: Memory): 
     rule: "S19",
     evidence:
       `cluster ${first.id} is back${on === "" ? "" : ` on ${on}`}; cluster ${clusterId} has replaced it, ` +
-      "and no host of the new one can be seen",
+      "and no host of the new cluster can be seen",
     unblock: `bring the hosts of cluster ${clusterId} back, and stop the old cluster. ` +
       `The old cluster lacks all writes since the recovery. If the hosts of the new cluster are gone for good, stop the old cluster and see \`quorate recover ${seen.service} --dry-run\``,
     reason: { kind: "givenUpIsBack", cluster: first.id, own: clusterId, nodes },

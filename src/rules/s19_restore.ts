@@ -80,7 +80,7 @@ function cannotBegin(n: HostNode, f: NodeFacts | undefined): Refusal | undefined
     : s19(
       { kind: "unreadable", node: n.name, what: "data" },
       `the data on ${n.name} cannot be read: ${f.data.why ?? "its owner is unknown"}`,
-      "look at it by hand",
+      "inspect that data by hand",
       "S3",
     );
 }
@@ -93,5 +93,7 @@ export function fitsHere(
 ): string | undefined {
   if (members === undefined || members.some((m) => nodes.some((n) => claims(m, n)))) return undefined;
   const where = members.flatMap((m) => m.peerUrls).join(", ");
-  return `it is from a cluster of ${where || "no members"}, and none of these is a node of ${service}`;
+  return `it is from a cluster of ${
+    where || "no members"
+  }, and none of these members is a node of ${service}`;
 }

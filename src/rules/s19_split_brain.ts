@@ -129,16 +129,16 @@ function accounted(
     if (heard.length > 0) {
       return [s19(
         { kind: "reachedByOthers", node: n.name, by: heard },
-        `${n.name} cannot be reached from here, and ${
+        `${n.name} cannot be reached from here, but ${
           heard.join(", ")
-        } can reach it: it may serve with others`,
+        } can reach it, so it may still serve together with other members`,
         `make ${n.name} reachable over SSH, so that it can be fenced`,
       )];
     }
     if (isGone && f?.heard) {
       return [s19(
         { kind: "notGone", node: n.name },
-        `${n.name} is not gone: SSH reaches it, and ${f.trouble?.detail}`,
+        `${n.name} is not gone: SSH reaches it, although the check failed: ${f.trouble?.detail}`,
         "run the command again",
       )];
     }
@@ -155,7 +155,7 @@ function accounted(
       ? [
         s19(
           { kind: "notGone", node: n.name },
-          `${n.name} is not gone: SSH reaches it, and it ${readable ? "holds its data" : "runs"}`,
+          `${n.name} is not gone: SSH reaches it, and it ${readable ? "holds its data" : "runs the service"}`,
           `leave --gone ${n.name} out`,
         ),
       ]

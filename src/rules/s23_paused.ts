@@ -42,7 +42,7 @@ export function pausedBefore(
     rule: "S23",
     evidence: `${node.name} is the last member that runs ${from}. ` +
       (noWayBack
-        ? `Once it is upgraded to ${to} no new member can join with version ${from} (policy.upgrade.pause)`
+        ? `Once it is upgraded to ${to}, no new member can join with version ${from} (policy.upgrade.pause)`
         : `Its upgrade to ${to} is the point of no return: afterwards, Quorate cannot put version ${from} back ` +
           "(policy.upgrade.pause)"),
     unblock:
@@ -51,7 +51,7 @@ export function pausedBefore(
       }remove \`pause:\` from policy.upgrade; the next run upgrades ${node.name}` +
       (noWayBack
         ? ""
-        : `. To give the upgrade up, set \`version:\` to ${from} and allow \`downgrade: true\` there`),
+        : `. To abandon the upgrade, set \`version:\` to ${from} and allow \`downgrade: true\` there`),
     reason: { kind: "upgradePaused", node: node.name, version: to },
   };
 }

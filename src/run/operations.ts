@@ -23,7 +23,7 @@ export function deskOf(manager: Manager, stop: AbortSignal, note: Desk["note"], 
           isSilent = true;
           return waitedMs < run.target.policy.deadlineMs;
         },
-        why: () => "another run has the service; run the command again",
+        why: () => "another run is working on the service; run the command again",
       };
       const { outcome } = await inTurn(run, patience, emit, stop, (emit) => applyService(run, emit, stop));
       if (outcome === "yielded") {

@@ -93,7 +93,7 @@ function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook
   if (memberOn(i.seen, node.name) !== undefined && recent(i.memory, i.wallMs).length >= replaceLimit) {
     return {
       node,
-      text: `no spare replaces it, because policy.replaceLimit (${replaceLimit} a day) is reached`,
+      text: `no spare replaces this node, because policy.replaceLimit (${replaceLimit} a day) is reached`,
     };
   }
   const rank = (n: HostNode): number =>

@@ -285,7 +285,7 @@ function notThrough(endpoint: Endpoint, { said }: ProxySocket, thrown: unknown):
     detail: `${placeOf(endpoint)}: ${message}${heard}`,
     unblock: /exchange_identification|Exceeded MaxStartups|Not allowed at this time/.test(said)
       ? TURNED_AWAY
-      : `see that "ssh ${endpoint.name}" works here without a question: ssh_config sets a ProxyCommand for it`,
+      : `see that "ssh ${endpoint.name}" works here without a prompt: ssh_config sets a ProxyCommand for this host`,
   };
 }
 

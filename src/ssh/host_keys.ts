@@ -116,13 +116,15 @@ function trouble(
   const add = `echo ${shellWord(line)} >> ${
     store === undefined || forgotten ? "~/.ssh/known_hosts" : shellWord(store)
   }`;
-  const compare = `compare it with "ssh-keygen -lf ${keyFile(type)}" on the host itself`;
+  const compare = `compare that fingerprint with the output of "ssh-keygen -lf ${
+    keyFile(type)
+  }" on the host itself`;
   if (verdict.kind === "unknown") {
     const others = verdict.otherTypes.length === 0
       ? ""
-      : `; known are only its ${verdict.otherTypes.join(", ")} keys`;
+      : `; only the host's ${verdict.otherTypes.join(", ")} keys are known`;
     const authority = verdict.certAuthority
-      ? "; only the system's `ssh` can use its @cert-authority line: install it, and let ssh.client be auto"
+      ? "; only the system's `ssh` can use its @cert-authority line: install the OpenSSH client, and set ssh.client to auto"
       : "";
     const where = endpoint.knownHosts.join(", ") || "any file";
     return {

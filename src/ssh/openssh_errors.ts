@@ -52,9 +52,10 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
     const stored = lines.find((line) => /^Offending .* key in /.test(line));
     return {
       code: "hostKeyChanged",
-      detail: `${who} shows another host key than before: it was set up anew, or somebody stands in between${
-        stored === undefined ? "" : `. ${stored}`
-      }`,
+      detail:
+        `${who} shows a different host key than before: the host was reinstalled, or the connection is being intercepted${
+          stored === undefined ? "" : `. ${stored}`
+        }`,
       unblock:
         `compare the fingerprint of the new key with the fingerprint on the host; if they match, remove the old key (ssh-keygen -R) and ${
           accept(endpoint)
@@ -122,7 +123,7 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
 export function wordsOf(said: string): string {
   const lines = stderrLines(said);
   const own = lines.filter((line) => !FOLLOWS.test(line));
-  return (own.length > 0 ? own : lines).slice(-4).join("; ").slice(-600) || "ssh ended without a word";
+  return (own.length > 0 ? own : lines).slice(-4).join("; ").slice(-600) || "ssh exited without a message";
 }
 
 /** How the end of a ProxyCommand looks to `ssh`: which of these it says depends on what it was doing. */

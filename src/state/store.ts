@@ -109,9 +109,9 @@ async function readMemory(path: string): Promise<Memory> {
   const memory = memoryOf(text);
   if (memory !== undefined) return memory;
   throw new StateError(
-    `The memory ${path} is damaged. This state file prevents a second bootstrap, so Quorate ` +
+    `The state file ${path} is damaged. This file prevents a second bootstrap, so Quorate ` +
       "does not ignore it. Check the members with `quorate status --state DIR`, where DIR is an empty folder. " +
-      "If they are correct, delete the file",
+      "If the members are correct, delete the damaged file",
   );
 }
 

@@ -95,13 +95,13 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
   if (processes.some((p) => linesOf(asks[`started.${p.pid}`]?.out).includes("rook"))) {
     return stop(
       "Rook runs this monitor, and starts it again whenever somebody stops it",
-      "leave its monitors to Rook",
+      "leave this cluster's monitors to Rook",
     );
   }
   if (asks.cephadm?.code === 0 && !processes.some((p) => UNIT.test(p.unit))) {
     return stop(
       "cephadm runs this monitor, and redeploys the monitor whenever it is missing",
-      "change its monitors by `ceph orch apply mon`",
+      "change this cluster's monitors with `ceph orch apply mon`",
     );
   }
   const isUnit = (unit: string) => isName.test(UNIT.exec(unit)?.[1] ?? "");
@@ -117,7 +117,7 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
   const [data] = linesOf(asks.elsewhere?.out);
   if (data !== undefined) {
     return stop(
-      `its data is in ${data}, but Quorate expects it in ${dataDir}`,
+      `the monitor's data is in ${data}, but Quorate expects it in ${dataDir}`,
       `run \`ln -sT ${quote(data)} ${dataDir}\` on that host, after you have moved any existing ` +
         "file out of the way. The monitor needs no restart",
     );
@@ -138,7 +138,7 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
   const answers = parseJson(asks.status?.code === 0 ? asks.status.out : undefined);
   return readStatus(Array.isArray(answers) ? answers[0] : undefined) ??
     stop(
-      `its admin socket gives no whole answer: ${
+      `its admin socket gave an incomplete answer: ${
         asks.status?.err.trim().split("\n").at(-1) ?? "it was not asked"
       }`,
       "check that /run/ceph exists and that perl is installed",

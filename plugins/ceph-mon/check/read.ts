@@ -122,11 +122,11 @@ const isTimedOut = (asked: Asked | undefined): boolean => asked?.code === "timed
 
 function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: Tri): string | undefined {
   if (status === undefined) {
-    return lastErrorOf(asks.status) ?? "its admin socket gives no whole answer";
+    return lastErrorOf(asks.status) ?? "its admin socket gave an incomplete answer";
   }
   if (status.state === "probing") return "the monitor is searching for the other monitors";
-  if (status.state === "synchronizing") return "it copies the others' data";
-  if (status.state === "electing") return "it takes part in an election";
+  if (status.state === "synchronizing") return "the monitor is copying the data from the other monitors";
+  if (status.state === "electing") return "the monitor is taking part in an election";
   if (isTimedOut(asks.record)) return "a query to the cluster through this monitor timed out";
   if (linearizable === "yes" || (linearizable === "unknown" && asks.record === undefined)) return undefined;
   return lastErrorOf(asks.record) ?? `the monitor is in the state ${status.state}`;

@@ -50,7 +50,7 @@ export function cannotRestore(
   return {
     rule: "S22",
     evidence: `the snapshot is from Ceph ${version}, and ${node} has the older ${installed}`,
-    unblock: `install Ceph ${taken} or later on ${node}, or take an older snapshot (quorate snapshots)`,
+    unblock: `install Ceph ${taken} or later on ${node}, or choose an older snapshot (see quorate snapshots)`,
     reason: { kind: "unsupported", what: "snapshotNewer", node },
   };
 }

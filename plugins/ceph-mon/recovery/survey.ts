@@ -58,7 +58,7 @@ const PROPOSALS = 2n ** 65n;
  */
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "complete" | "why"> {
   const [, last, proposal] = /^(\d+) (?:0|1 (\d+))\n$/.exec(outputOf(asked) ?? "") ?? [];
-  if (last === undefined) return noLogEnd(asked, "how far its store goes cannot be read");
+  if (last === undefined) return noLogEnd(asked, "the last commit in the monitor's store cannot be read");
   const more = proposal === undefined ? "" : `, and one more accepted (proposal ${proposal})`;
   const accepted = proposal === undefined ? 0n : BigInt(proposal) + 1n;
   return {

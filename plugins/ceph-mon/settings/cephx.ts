@@ -57,7 +57,7 @@ export function otherAuth({ name }: HostNode, seen: Observation): Objection | un
       evidence:
         `a monitor on ${name} would start with ${setting} = ${
           own.join(", ")
-        }, and the one on ${other.node} ` +
+        }, but the monitor on ${other.node} ` +
         `runs with ${other.settings?.[setting]}`,
       unblock:
         `in /etc/ceph/ceph.conf on ${name}, use the same auth_ settings as on ${other.node}; the next run continues`,

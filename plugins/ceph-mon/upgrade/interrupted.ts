@@ -16,7 +16,7 @@ export function exchanged(
     return former === undefined || former === installed ? [] : [{
       code: "version",
       text:
-        `the monitor has not served since Ceph ${installed} replaced ${former}. If it cannot start, install ` +
+        `the monitor has not served since Ceph ${installed} replaced ${former}. If the monitor cannot start, install ` +
         `${former} again on its node, and run \`quorate rebuild\` for that node`,
     }];
   }
@@ -27,6 +27,6 @@ export function exchanged(
     ? `the installed version cannot read the monitor's store, so install Ceph ${
       release(runs)
     } again before the monitor's next start`
-    : "the next start runs it";
+    : "the next start uses the installed version";
   return [{ code: "version", text: `Ceph ${runs} runs, and ${installed} is installed: ${what}` }];
 }

@@ -35,8 +35,8 @@ export function upgradeSteps(f: Facts<"upgrade", unknown>, s: Scene) {
   const [how, back] = [howToInstall(programs, to) ?? "", howToInstall(programs, from) ?? ""];
   const ends = releaseOf(from) === releaseOf(to)
     ? ""
-    : `. Ceph ${releaseOf(from)} cannot read its store after this` +
-      (f.last ? ", nor can a monitor join with it" : "");
+    : `. Ceph ${releaseOf(from)} cannot read the monitor's store after this` +
+      (f.last ? ", and no monitor can join with that release" : "");
   return [
     ...given(isFirst && s, (scene) => [
       ...roomFor(s.nodes.filter(({ name }) => seen.members.some((m) => m.node === name)), "/usr"),

@@ -158,8 +158,8 @@ function sameOf(hosts: readonly Placed[], wishes: Wishes) {
       (found) => stop(`${what}: ${found}`, `finish the change to TLS first, ${ONE_AT_A_TIME_BY_HAND}`),
     ) ?? "http";
   const schemes = {
-    peers: scheme((h) => h.peer?.scheme, "some peers speak https, others http"),
-    clients: scheme((h) => h.client?.scheme, "some members serve clients by https, others by http"),
+    peers: scheme((h) => h.peer?.scheme, "some peers use https, others http"),
+    clients: scheme((h) => h.client?.scheme, "some members serve clients over https, others over http"),
   };
   return { remarks, schemes };
 }
@@ -178,7 +178,7 @@ function extraOf(hosts: readonly Placed[]) {
   const remarks: readonly Remark[] = rest.length === 0 ? [] : [{
     kind: "note",
     what: `these settings are not in this config, because they differ between members: ${rest.join(", ")}`,
-    now: "nothing is required. If nodes that join need one, put it under env",
+    now: "nothing is required. If new members need one of these settings, put it under options.env",
   }];
   return { env: Object.fromEntries(shared.map((k) => [k, all[0]?.[k] ?? ""])), remarks };
 }
@@ -199,7 +199,7 @@ function notesOf(hosts: readonly Running[]): readonly Remark[] {
     notes.push({
       kind: "note",
       what:
-        `if a disk is lost on ${names}, etcd would start there on an empty one, and could vote twice in one election`,
+        `if a disk is lost on ${names}, etcd would start there on an empty disk, and could vote twice in one election`,
       now,
     });
   };

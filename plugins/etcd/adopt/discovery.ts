@@ -75,7 +75,7 @@ function readFound(
   const started = outputOf(asks[`started.${pid}`]);
   if (started === undefined) {
     return stop(
-      `how etcd was started cannot be read: ${lastLine(asks[`started.${pid}`]?.err)}`,
+      `Quorate cannot read how etcd was started: ${lastLine(asks[`started.${pid}`]?.err)}`,
       "log in as root, or as a user who may become root: --from USER@HOST",
     );
   }
@@ -86,13 +86,16 @@ function readFound(
   const configFile = flags.ETCD_CONFIG_FILE ?? environment.ETCD_CONFIG_FILE;
   const config = outputOf(asks[`config.${pid}`]);
   if (configFile !== undefined && !config) {
-    return stop(`the config file of etcd, ${configFile}, cannot be read`, "look at it, and try again");
+    return stop(
+      `the config file of etcd, ${configFile}, cannot be read`,
+      "check that the file exists and is readable, and try again",
+    );
   }
   const settings = configFile === undefined ? { ...environment, ...flags } : settingsIn(yaml(config ?? ""));
   if (settings === undefined) {
     return stop(
       `the config file of etcd, ${configFile}, is neither YAML nor JSON`,
-      "correct it, and try again",
+      "correct that file, and try again",
     );
   }
 

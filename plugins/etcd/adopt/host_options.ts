@@ -52,7 +52,8 @@ export function unsupportedLog(host: Placed): readonly Remark[] {
   const log = logOf(host);
   return log === undefined || isSeparate(log, host) ? [] : [{
     kind: "readOnly",
-    what: `the log of ${host.name}, ${log}, is a relative path, or overlaps the data directory`,
+    what:
+      `the write-ahead log directory of ${host.name} (${log}) is a relative path, or overlaps the data directory`,
     now:
       `to let Quorate make changes, stop etcd, and move the log to ${host.etcd?.dataDir}/member/wal. Then remove the wal-dir setting, and start etcd. Do this ${ONE_AT_A_TIME_BY_HAND}`,
   }];

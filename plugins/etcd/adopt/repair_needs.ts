@@ -44,11 +44,11 @@ function obstaclesOf(etcd: Found, withCredentials: boolean): readonly Pick<Remar
     },
     cannotAmend !== undefined && (envFile === undefined || needsMore(told)) && {
       what: `${noRepair}, because ${unit} must be started once with different settings, and ${cannotAmend}`,
-      now: `install that, or let ${unit} read all settings from an environment file`,
+      now: `install what is missing, or let ${unit} read all settings from an environment file`,
     },
     !hasGateway && withCredentials && !isOn(settings.ETCD_CLIENT_CERT_AUTH) && {
       what:
-        `from etcd 3.6 on ${noRepair}: with password authentication, a learner reports its status only over HTTP`,
+        `on etcd 3.6 or later, ${noRepair}. With password authentication, a learner reports its status only over HTTP`,
       now: `remove enable-grpc-gateway from ${place}, and restart etcd, ${ONE_AT_A_TIME_BY_HAND}`,
     },
     lacks.length > 0 && {

@@ -197,8 +197,8 @@ function otherScheme(settings: NodeReading["settings"], options: EtcdOptions): s
     return undefined;
   }
   return wanted === "https"
-    ? "it serves clients over http, and the config has options.tls; Quorate turns TLS on only if it keeps the URLs in envFile"
-    : "it serves clients over https, and the config has no options.tls";
+    ? "it serves clients over http, but the config has options.tls. Quorate can turn TLS on only if it manages etcd's URLs in options.envFile"
+    : "it serves clients over https, but the config has no options.tls";
 }
 
 /** What was said instead of the first answer that is missing, in one line. */

@@ -38,7 +38,9 @@ function exchangeNotices(runs: string | undefined, installed: string | undefined
     : "is a downgrade, which etcd refuses unless the downgrade was enabled first";
   return [{
     code: "version",
-    text: `etcd ${versionText(now)} runs, and ${versionText(next)} is installed: the next start ${what}`,
+    text: `etcd ${versionText(now)} is running, but ${
+      versionText(next)
+    } is installed: the next start ${what}`,
   }];
 }
 
@@ -57,7 +59,7 @@ function formerNotices(
       `etcd ${
         versionText(now)
       } does not serve. If that lasts longer than policy.joinTimeout while another member runs ` +
-      `${old[0]}.${old[1]}, \`quorate apply\` puts ${versionText(old)} back`,
+      `${old[0]}.${old[1]}, \`quorate apply\` rolls this member back to ${versionText(old)}`,
   }];
 }
 

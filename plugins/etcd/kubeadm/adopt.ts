@@ -79,7 +79,7 @@ function read(found: readonly FoundHost[]): Adopted {
         unsealed.join(", ")
       }, the kubelet starts etcd there without its data, or as a second, empty cluster`,
       now:
-        "nothing is required with three or more members: the first apply seals these manifests, which restarts the members one at a time. " +
+        "nothing is required with three or more members: the first apply seals these manifests, so that etcd exits on an empty disk. Sealing restarts the members one at a time. " +
         "To leave the manifests unchanged, set configureMembers: false",
     }],
   };
@@ -105,8 +105,8 @@ function obstaclesOn(
   if (hasUnit(asks)) {
     return [
       stop(
-        "etcd runs on the host itself, and in a static pod on other hosts",
-        "run all members in the same way",
+        "etcd runs directly on this host, but in a static pod on other hosts",
+        "run either all members or no members in static pods",
       ),
     ];
   }
@@ -116,7 +116,7 @@ function obstaclesOn(
     !isPath(flags[flag]) || !mounts.some((mount) => flags[flag]?.startsWith(`${mount}/`))
   );
   const flaw = flawOf(manifest, flags["--data-dir"] ?? "") ??
-    (unseen && `its ${unseen} is not a file at the same path of the host`);
+    (unseen && `its ${unseen} does not name a file that is mounted from the same path on the host`);
   return flaw === undefined ? [] : [
     stop(
       `${MANIFEST} differs from what kubeadm writes: ${flaw}`,

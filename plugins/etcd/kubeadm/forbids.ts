@@ -29,7 +29,7 @@ const unsupported = (what: string, node: string | undefined, evidence: string, u
 export const NO_BOOTSTRAP: Refusal = unsupported(
   "bootstrap",
   undefined,
-  "no etcd cluster exists, and kubeadm creates the clusters that run in static pods",
+  "no etcd cluster exists, and only kubeadm can create one in static pods",
   "run `kubeadm init` on the first node, and `kubeadm join --control-plane` on the others",
 );
 
@@ -71,7 +71,7 @@ function kubeadmRuns({ nodes }: Observation): Objection | undefined {
       "kubeadmRuns",
       node,
       `kubeadm is running on ${node}`,
-      "nothing to do: the next run continues once it has exited",
+      "nothing to do: the next run continues once kubeadm has exited",
     ),
     passes: true,
     actionable: false,
@@ -100,7 +100,7 @@ function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOpt
       "strayManifest",
       name,
       `the kubelet on ${name} also starts etcd from ${strays.join(", ")}, so etcd would not stay stopped`,
-      `move that file out of the folder on ${name}`,
+      `move that file out of the kubelet's manifest folder on ${name}`,
     );
   }
   // All nodes share one supervisor, which finds the process by the common data directory.
@@ -108,14 +108,19 @@ function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOpt
   if (on(name).dataDir !== on("").dataDir || on(name).walDir !== undefined) {
     const evidence =
       `${name} has its own dataDir or a walDir, which Quorate does not support for static pods`;
-    return unsupported("options", name, evidence, "use one data directory on all nodes, with the log in it");
+    return unsupported(
+      "options",
+      name,
+      evidence,
+      "use the same dataDir on all nodes, and keep the write-ahead log inside that directory",
+    );
   }
   const flaw = manifest && flawOf(manifest, options.dataDir);
   return flaw === undefined ? undefined : unsupported(
     "manifest",
     name,
     `Quorate cannot stop or start etcd with ${options.manifest} on ${name}: ${flaw}`,
-    `correct the manifest on ${name}, or options.dataDir`,
+    `correct the manifest on ${name}, or correct options.dataDir in the config`,
   );
 }
 
@@ -146,7 +151,12 @@ export function cannotStart(n: HostNode, seen: Observation, options: EtcdOptions
   }
   if (forcesNewCluster(pod.manifest)) {
     const evidence = `at its next start etcd on ${name} would remove all other members and serve alone`;
-    return unsupported("forceNewCluster", name, evidence, `remove --force-new-cluster from its manifest`);
+    return unsupported(
+      "forceNewCluster",
+      name,
+      evidence,
+      `remove --force-new-cluster from the manifest on ${name}`,
+    );
   }
   const stale = facts?.settings?.[STALE];
   return stale === undefined ? undefined : unsupported(
@@ -161,20 +171,20 @@ function cannotJoin(n: HostNode, { nodes }: Observation, options: EtcdOptions): 
   const facts = nodes[n.name], { noCertificate } = detailsOf(facts);
   const url = podOf(facts)?.manifest?.flags["--initial-advertise-peer-urls"];
   if (url !== undefined && url !== peerUrl(n, options)) {
-    const evidence = `the manifest on ${n.name} has the peer URL ${url}, and the config says ${
+    const evidence = `the manifest on ${n.name} has the peer URL ${url}, but the config says ${
       peerUrl(n, options)
     }`;
     return unsupported(
       "peerUrl",
       n.name,
       evidence,
-      `correct the address of ${n.name} in the config, or its manifest`,
+      `correct the address of ${n.name} in the config, or the peer URL in the manifest`,
     );
   }
   return noCertificate === undefined || options.tls?.issue !== undefined ? undefined : unsupported(
     "certificate",
     n.name,
-    `${n.name} has no certificate ${noCertificate}`,
+    `${n.name} has no certificate at ${noCertificate}`,
     `run \`kubeadm init phase certs\` for etcd-server, etcd-peer and etcd-healthcheck-client on ${n.name}`,
   );
 }

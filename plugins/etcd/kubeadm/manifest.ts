@@ -47,7 +47,7 @@ export function flawOf({ flags, mounts, hostNetwork }: Manifest, dataDir: string
   if (other !== undefined) return `it has the flag ${other}`;
   if (missing !== undefined) return `it has no line \`- ${missing}=VALUE\``;
   if (flags["--data-dir"] !== dataDir) return `its data directory is ${flags["--data-dir"]}, not ${dataDir}`;
-  if (!mounts.includes(dataDir)) return `it does not mount ${dataDir} from the same path of the host`;
+  if (!mounts.includes(dataDir)) return `it does not mount ${dataDir} from the same path on the host`;
   return hostNetwork ? undefined : "it does not use the host's network";
 }
 

@@ -168,7 +168,8 @@ function restore(f: Facts<"restore", Bound>, s: Scene) {
 
 const canBump = (n: HostNode) =>
   step(`tools:${n.name}`, run(sh`etcd_pod_can_bump`), {
-    title: `copy etcd's binaries out of its image on ${n.name}, and check that they can raise the revision`,
+    title:
+      `copy etcd's binaries out of its image on ${n.name}, and check that they can raise the revision of restored data`,
     on: node(n),
     effect: nothing,
     idempotent: true,
@@ -232,7 +233,7 @@ function join(n: HostNode, s: Scene) {
 
 const seal = (id: string, n: HostNode, { options }: Scene) =>
   step(id, run(sh`etcd_pod_seal ${options.unit}`), {
-    title: `seal the manifest on ${n.name}, which restarts etcd`,
+    title: `seal the manifest on ${n.name} so that etcd exits on an empty disk; this restarts etcd`,
     on: node(n),
     effect: effect("restarts", n),
     idempotent: true,

@@ -56,13 +56,13 @@ export function readPodMember(
   return impostorId === undefined ? reading : asImpostor(reading, origin === "new", service);
 }
 
-const EMPTY = "etcd has started a cluster of its own, without the data of its member";
+const EMPTY = "etcd has started a cluster of its own, without this member's data";
 
 /** Nothing that an impostor reports may count: neither its health nor its member list. */
 function asImpostor(reading: NodeReading, isNew: boolean, service: string): NodeReading {
   const text = isNew
-    ? `${EMPTY}; \`quorate apply\` stops it`
-    : `${EMPTY}. If you restored it on purpose, delete /var/lib/quorate/${service}/latch on this node`;
+    ? `${EMPTY}; \`quorate apply\` stops that cluster`
+    : `${EMPTY}. If you restored the data on purpose, delete /var/lib/quorate/${service}/latch on this node`;
   return {
     ...reading,
     impostor: isNew ? "empty" : "unproven",
@@ -87,15 +87,17 @@ function asImpostor(reading: NodeReading, isNew: boolean, service: string): Node
 function noticesOf({ manifest, strays, hasKubelet }: PodDetails, options: EtcdOptions): readonly Notice[] {
   const flaw = manifest && flawOf(manifest, options.dataDir);
   return [
-    ...strays.map((path) => `the kubelet also starts etcd from ${path}: move that file out of the folder`),
+    ...strays.map((path) =>
+      `the kubelet also starts etcd from ${path}: move that file out of the kubelet's manifest folder`
+    ),
     manifest && !hasKubelet &&
     "the kubelet or its container runtime does not run, so nothing would restart etcd",
     flaw && `Quorate cannot stop or start this member, because of ${options.manifest}: ${flaw}`,
     manifest && forcesNewCluster(manifest) &&
     `at its next start etcd would remove all other members: remove --force-new-cluster from ${options.manifest}`,
     manifest && !isSealed(manifest) &&
-    `${options.manifest} is not sealed: on an empty disk etcd would start without its data`,
+    `${options.manifest} is not sealed: on an empty disk, etcd would start without its data instead of exiting (see docs/kubeadm.md)`,
     Object.keys(options.env).length > 0 &&
-    "options.env has no effect on a static pod: use etcd.local.extraArgs of kubeadm",
+    "options.env has no effect on a static pod: use etcd.local.extraArgs in kubeadm's ClusterConfiguration",
   ].flatMap((text) => text ? [{ code: "unit", text } as const] : []);
 }

@@ -18,7 +18,7 @@ const SECTOR = 512;
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
   const damaged = (hash: string | undefined, damage: string) => ({ revision: undefined, hash, damage });
   if (file.size % SECTOR !== SUM || file.size <= SUM) {
-    return damaged(undefined, "it was cut off, or is no snapshot: no SHA-256 follows the data");
+    return damaged(undefined, "it was cut off, or is not a snapshot: no SHA-256 follows the data");
   }
   const length = file.size - SUM;
   const [told, hash] = [(await file.read(length, SUM)).toHex(), await file.sha256(length)];

@@ -152,7 +152,7 @@ export function staleSettings(o: EtcdOptions, change: Change, seen: Observation)
         : `on ${n.name}, in ${place}: put an address of the host into ${
           settings.map(({ name }) => name).join(", ")
         }; ` +
-          `if ${n.address} is not its address any more, correct nodes.${n.name} in the config instead`
+          `if ${n.address} is no longer the host's address, correct nodes.${n.name} in the config instead`
     )
   );
   const reload = [first, ...others].some(({ todo }) => todo.some(({ by }) => by === "flag" || by === "unit"));

@@ -23,7 +23,7 @@ export function wouldMove(options: EtcdOptions, change: Change, seen: Observatio
   const by = movesBy(seen.nodes[name]?.settings ?? {}, options);
   return by === undefined ? undefined : {
     rule: "node",
-    evidence: `after a restart etcd on ${name} would not find its data: ${by}`,
+    evidence: `after a restart, etcd on ${name} would not find its data: ${by}`,
     unblock: `change that line back on ${name}`,
     reason: { kind: "unsupported", what: "dataMoves", node: name },
   };

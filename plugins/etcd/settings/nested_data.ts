@@ -36,7 +36,7 @@ export function flawOf(told: Told, { dataDir, walDir }: EtcdOptions): Flaw | und
   const setting = inEffect(told, "ETCD_WAL_DIR");
   const log = setting?.value.replace(/\/+$/, "") ?? own;
   return log === own ? undefined : {
-    what: `${setting?.name} puts the write-ahead log in ${log}, which is not ${own}`,
+    what: `${setting?.name} puts the write-ahead log in ${log}, but Quorate expects it in ${own}`,
     now:
       `set options.walDir: ${log} in the config. Alternatively, stop etcd, move ${log} to ${own} if that log is in use, and remove the setting. Then start etcd if it was running before. Do this ${ONE_AT_A_TIME}`,
     kind: "logElsewhere",

@@ -100,8 +100,10 @@ function notNew(node: HostNode, options: EtcdOptions, told: Told): Untold | unde
   return {
     what: "flag",
     evidence:
-      `${unit} on ${node.name} passes ${flagOf(key)}=${flagged(told, key)} to etcd, and ${node.name} needs ` +
-      `${key}=${value ?? "…"} to start. However, etcd exits when a setting is both a flag and a variable`,
+      `${unit} on ${node.name} passes ${flagOf(key)}=${flagged(told, key)} to etcd, but ${node.name} needs ` +
+      `${key}=${
+        value ?? "…"
+      } to start. Quorate cannot set that variable, because etcd exits when a setting is both a flag and a variable`,
     unblock: `remove ${flags} from ${unit} on ${node.name}, and from the files that the unit reads`,
   };
 }

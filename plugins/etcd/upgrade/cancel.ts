@@ -40,7 +40,7 @@ export function takeBack(n: HostNode, s: Scene) {
       run(sh`etcd_give_up ${s.options.unit} ${s.options.binary} ${again(s, former)}`),
       {
         title:
-          `put etcd ${former} back on ${n.name}, which still runs that version, so that its next start does not use ${installed}`,
+          `reinstall etcd ${former}, the running version, on ${n.name}, so that the next start does not use ${installed}`,
         on: node(n),
         effect: installs(n, former),
         idempotent: true,
@@ -108,7 +108,7 @@ export function cancelForbids(
     evidence: `the cluster is being downgraded to etcd ${to}, and no member can join meanwhile${
       early === undefined
         ? ""
-        : `; ${memberText(early)} could not start after a cancel, because ${
+        : `; ${memberText(early)} could not start if the downgrade were cancelled, because ${
           nodes[early.node ?? ""]?.installed
         } is installed there`
     }`,

@@ -77,7 +77,7 @@ export const startsIt = (n: HostNode, version: string, { seen, options }: Scene)
   const facts = seen.nodes[n.name];
   return given(facts?.installed === version && detailsOf(facts).former === undefined && options, (o) => [
     step(`starts-it:${n.name}`, run(sh`etcd_install ${o.unit} ${o.dataDir} ${o.binary} ${version}`), {
-      title: `check that ${o.unit} on ${n.name} starts ${o.binary}, which is etcd ${version} already`,
+      title: `check that ${o.unit} on ${n.name} starts ${o.binary}, which is already etcd ${version}`,
       on: node(n),
       effect: nothing,
       idempotent: true,

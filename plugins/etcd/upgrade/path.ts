@@ -136,7 +136,7 @@ const cannotGoBack = (
     }, but the config asks for the older version ${text}`,
     unblock: `set \`version:\` to "${called(minorOf(version))}"` +
       (minor < 305
-        ? " or remove it: etcd cannot be downgraded to 3.4"
+        ? " or remove `version:`, because etcd cannot be downgraded to 3.4"
         : ", or allow the downgrade with `downgrade: true` under policy.upgrade"),
     reason: { kind: "unsupported", what: "downgrade", node: member.node, version: text },
     remedies: [
@@ -168,7 +168,7 @@ const notInConfig = (member: Member, { text }: Wanted): Refusal => ({
 
 const noProgram = ({ name }: HostNode, stage: Stage, installed: string | undefined): Refusal => ({
   rule: "S22",
-  evidence: `${name} has etcd ${installed ?? "of an unknown version"} installed, and needs ${
+  evidence: `${name} has etcd ${installed ?? "of an unknown version"} installed, but needs ${
     nameOf(stage)
   } next`,
   unblock: `list an archive of ${
@@ -191,7 +191,7 @@ const triedBefore = (node: string, version: string, { binary, unit }: EtcdOption
 const noFormer = ({ name }: HostNode, from: string, to: string): Refusal => ({
   rule: "S22",
   evidence:
-    `${name} runs etcd ${from}, but the config does not say how to reinstall that version in case ${to} does not start`,
+    `${name} runs etcd ${from}, but the config does not say how to reinstall that version. Quorate needs it for a rollback if ${to} does not start`,
   unblock: `add ${from} beside ${to} in options.archives or options.installCommands`,
   reason: { kind: "unsupported", what: "noFormer", node: name, version: from },
 });

@@ -13,7 +13,7 @@ export const etcdFaults = new KnownFaults("etcd", [
   {
     code: "appliedWritesLost",
     affected: [["3.5.0", "3.5.3"]],
-    what: "may lose writes on one member when it crashes, and members that join may copy that",
+    what: "may lose writes on one member when it crashes, and members that join may copy the incomplete data",
     source: "https://github.com/etcd-io/etcd/blob/main/Documentation/postmortems/v3.5-data-inconsistency.md",
     how: "refused",
   },

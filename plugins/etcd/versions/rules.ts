@@ -90,7 +90,7 @@ export const versionRules: readonly VersionRule[] = [
     code: "passwords",
     when: ({ next, running, passwords }) =>
       passwords && minorOf(next) === 305 && running.some((v) => minorOf(v) === 304),
-    rule: "no etcd 3.5 beside 3.4 with authentication on",
+    rule: "etcd 3.4 and 3.5 must not be mixed while authentication is on",
     why: "these versions store changes to user accounts differently, so the members' data would diverge",
     unblock:
       "install etcd 3.4 on NODE. To upgrade, either stop all members, or turn authentication off until the upgrade is done",
@@ -99,7 +99,7 @@ export const versionRules: readonly VersionRule[] = [
   {
     code: "memberStore",
     when: ({ next, running }) => minorOf(next) >= 306 && running.some((v) => below(v, [3, 5, 26])),
-    rule: "etcd 3.5.26 before 3.6",
+    rule: "etcd 3.6 requires 3.5.26 first",
     why:
       "etcd 3.6 reads the member list from the v3 store, but older versions leave removed members in that store",
     unblock: "upgrade the members to 3.5.32 or later first, one at a time, or install 3.5 on NODE",
@@ -112,7 +112,7 @@ export const versionRules: readonly VersionRule[] = [
       Object.entries(patchBefore).some(([minor, patch]) =>
         upgradesTo(start, Number(minor)) && start.running.some((v) => below(v, patch))
       ),
-    rule: "etcd 3.5.32 before 3.6, and 3.6.11 before 3.7",
+    rule: "etcd 3.6 requires 3.5.32 first, and 3.7 requires 3.6.11 first",
     why: "older patch releases do not prepare the data for the next minor version",
     unblock:
       "upgrade the members to the newest patch release of their minor version first, one at a time. Alternatively, install that patch release on NODE",
@@ -231,8 +231,8 @@ function apart(change: Change, seen: Observation): Refusal | undefined {
   const what = how === "join" ? "the node that joins" : `the binary that starts on ${node.name}`;
   return {
     rule: "S22",
-    evidence: `${broken.rule}, and the members run ${versions || "an unknown version"}, ` +
-      `${what} ${facts?.installed}: ${broken.why} (${broken.source})`,
+    evidence: `${broken.rule}. The members run ${versions || "an unknown version"}, and ` +
+      `${what} has version ${facts?.installed}. The reason for this rule: ${broken.why} (${broken.source})`,
     unblock: broken.unblock.replace("NODE", node.name),
     reason: { kind: "unsupported", what: broken.code, node: node.name },
   };

@@ -225,9 +225,9 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
     }
   }
   const link = (option: string, path: string | undefined) =>
-    `options.${option} must fit all servers: on each other host, make ${
+    `options.${option} must be the same path on all servers: on each other host, make ${
       path ?? "/PATH"
-    } a link to its own path, then add --option ${option}=${path ?? "/PATH"}`;
+    } a symbolic link to the path that the host uses, then add --option ${option}=${path ?? "/PATH"}`;
   const readOnlyUnless = (of: (h: Placed) => string | number | undefined, what: string, change: string) =>
     sameOn(
       hosts,
@@ -261,7 +261,7 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
   );
   one(
     (h) => h.zk && String(onlyByTls(h.zk)),
-    "some servers take clients without TLS, others do not",
+    "some servers accept clients without TLS, others do not",
     withRestarts("give all of them a clientPort, or none", voters),
   );
   one(
@@ -273,7 +273,7 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
     remarks,
     clientSasl: one(
       (h) => wishes.clientSasl ?? (h.zk && (needsLogin(h.zk) ? h.zk.jaas?.path : "")),
-      "the files with which clients log in differ",
+      "the paths of the JAAS file for client logins differ",
       link("clientSasl", first.jaas?.path),
     ) || undefined,
   };
@@ -313,7 +313,7 @@ function extraOf(hosts: readonly Placed[]) {
           rest.join(", ")
         }`,
       now:
-        "nothing is required. If nodes that join need one, write it into their zoo.cfg, or put it under settings",
+        "nothing is required. If new servers need one of these settings, write it into their zoo.cfg, or put it under options.settings",
     });
   }
   return { settings: Object.fromEntries(settings), remarks };

@@ -130,7 +130,7 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
   const started = of("started");
   if (started === undefined) {
     return stop(
-      `how ZooKeeper was started cannot be read: ${lastLine(asks[`started.${pid}`]?.err)}`,
+      `Quorate cannot read how ZooKeeper was started: ${lastLine(asks[`started.${pid}`]?.err)}`,
       "log in as root, or as a user who may become root: --from USER@HOST",
     );
   }
@@ -144,7 +144,7 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
   }
   if (!isPath(config) || !written) {
     return stop(
-      `zoo.cfg, ${config ?? "which its command line should name"}, cannot be read`,
+      `zoo.cfg (${config ?? "not named on ZooKeeper's command line"}) cannot be read`,
       "start ZooKeeper with the path of its config file as QuorumPeerMain's argument, and try again",
     );
   }

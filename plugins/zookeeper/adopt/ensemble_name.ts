@@ -22,7 +22,7 @@ export function beforeItsName(change: Change, seen: Observation): Refusal | unde
     rule: "S22",
     evidence:
       "the ensemble has no name yet, and Quorate can name it only while all voters are serving requests" +
-      (away.length === 0 ? "" : `; not seen to serve: ${away.map((m) => m.node ?? m.name).join(", ")}`),
+      (away.length === 0 ? "" : `; not known to be serving: ${away.map((m) => m.node ?? m.name).join(", ")}`),
     unblock: away.length === 0
       ? "set the members list to the ensemble's current servers, and apply; after that, change the list"
       : "start ZooKeeper on each server that is not serving, or remove that server from the ensemble by hand; then apply",

@@ -53,9 +53,9 @@ export function notesOf(
     if (silent !== "") {
       note(
         `${silent} cannot be asked which list of servers is in use, and Quorate needs that list to change members`,
-        `allow the four-letter word conf: settings: { ${WORDS}: "${
+        `allow the four-letter word conf: add settings: { ${WORDS}: "${
           withConf(running.map((h) => h.zk.words))
-        }" } here, and an apply sets it on one server after the other`,
+        }" } to the options in this config. An apply then sets it on one server at a time`,
       );
     }
     if (wishes.auth === undefined && name !== undefined && !running.some((h) => needsLogin(h.zk))) {
@@ -71,7 +71,7 @@ export function notesOf(
     note(
       `the server.N line of ${wildcards} has a wildcard address. A dynamic ensemble has one list for all servers, so Quorate ` +
         "replaces each wildcard with the node's address before changing the members",
-      "if a node's host name resolves to 127.0.1.1 on the node itself, set the node's IP address as `address` of the node",
+      "if a node's host name resolves to 127.0.1.1 on the node itself, set that node's `address` in the config to its IP address",
     );
   }
   const readOnly = those((zk) => keepsItsList(zk) && zk.readOnlyFolder);
@@ -95,7 +95,7 @@ export function notesOf(
   const mayLogin = running.every((h) => h.zk.session?.mayReconfigure === "yes");
   if (wishes.auth === undefined && static_ === "" && !mayLogin && running.some((h) => needsLogin(h.zk))) {
     note(
-      "the user that Quorate logs in as may not add or remove members. The first apply does not need this permission",
+      "Quorate's ZooKeeper user is not allowed to add or remove members. The first apply does not need this permission",
       giveRights(voters),
     );
   } else if (wishes.auth === undefined && static_ === "" && !mayLogin) {
@@ -107,7 +107,7 @@ export function notesOf(
       ? "a super user may change the members, but Quorate cannot read that user's password"
       : "no user may change the members, because no server has a super user (superDigest)";
     const first = !anybody && !superUser
-      ? `${withRestarts("give each server one in its unit", voters)}. Then `
+      ? `${withRestarts("give each server a superDigest in its unit", voters)}. Then `
       : "";
     note(
       `Quorate cannot add or remove members until it has the necessary credentials: ${how}`,
@@ -179,7 +179,7 @@ export function notesOf(
     note(
       `Quorate does not manage observers, and leaves these observers unchanged: ${[...observers].join(", ")}`,
       (running.every((h) => keepsItsList(h.zk)) ? "nothing is required, but do" : CARRY_LIST) +
-        " not put their hosts under nodes: Quorate would take them for servers that are joining as voters",
+        " not put their hosts under nodes: Quorate would mistake them for servers that are joining as voters",
     );
   }
   return notes;

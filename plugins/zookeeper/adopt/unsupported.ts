@@ -141,7 +141,7 @@ function lockedOut(zk: Found, { clientSasl }: Wishes): Limit | undefined {
     );
   }
   return clientSasl !== undefined || zk.jaas?.client?.endsWith("DigestLoginModule") ? undefined : noRestart(
-    `clients have to log in with SASL, and ${
+    `clients have to log in with SASL, but ${
       zk.jaas === undefined
         ? "java.security.auth.login.config names no file"
         : `${zk.jaas.path} has no section Client`

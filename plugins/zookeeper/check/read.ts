@@ -216,9 +216,9 @@ function viewOf(
     alarms: [],
     pristine: "no",
     trouble: lacks
-      ? "it serves without /quorate. Run `get /quorate` on the other servers. If they have the znode, this server did not " +
+      ? "it serves without the znode /quorate. Run `get /quorate` on the other servers. If they have the znode, this server did not " +
         "get all data from the leader: run `quorate rebuild SERVICE NODE` for this server. If no server has the znode, it " +
-        'was deleted: move no data, but create it again as "NAME HIGHEST-ID", with the NAME from the file ' +
+        'was deleted. In that case, leave the data in place, and create the znode again as "NAME HIGHEST-ID", with the NAME from the file ' +
         "quorate-ensemble beside the data"
       : provesNoQuorum(settings, options)
       ? `localSessionsEnabled is set: ${LOCAL.evidence}: ${LOCAL.change}`

@@ -54,7 +54,7 @@ const unverified = (change: Change): Refusal | undefined =>
     ? undefined
     : {
       rule: "S22",
-      evidence: `the case ${change.case} is not verified for ZooKeeper in containers: ${LIMIT}`,
+      evidence: `this kind of change (${change.case}) is not verified for ZooKeeper in containers: ${LIMIT}`,
       unblock: "make this change by hand, then update the config to match",
       reason: { kind: "unsupported", what: "container" },
     };

@@ -30,7 +30,7 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     return { ...none, damage: `it was cut off, is damaged, or is not a snapshot of ZooKeeper: ${why}` };
   }
   if (found.damage !== undefined) return { ...none, damage: found.damage };
-  if (found.trees === 0) return { ...none, damage: "it holds no snapshot.* of ZooKeeper" };
+  if (found.trees === 0) return { ...none, damage: "it holds no ZooKeeper snapshot file (snapshot.*)" };
   const members = readEnsemble(found.about, 0, () => true)?.members;
   const version = /^zookeeper=(\d+\.\d+\.\d+)$/m.exec(found.about)?.[1];
   return {

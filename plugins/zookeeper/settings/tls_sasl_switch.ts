@@ -53,8 +53,8 @@ export function switchedAtOnce(
     evidence:
       `with these settings ${node.name} could not talk to ${other}: one of them would use TLS, and the other would not`,
     unblock:
-      'set both under options.settings, sslQuorum: "true" and portUnification: "false" (or "false" and "false", ' +
-      "without TLS): Quorate then switches all servers over in rounds",
+      'under options.settings, set both sslQuorum: "true" and portUnification: "false" (or both to "false" ' +
+      "to turn TLS off). Quorate then switches all servers over in rounds",
     reason: { kind: "unsupported", what: "tlsAtOnce", node: node.name },
     ...(settings.sslQuorum !== undefined && settings.portUnification === undefined
       ? { remedies: [{ do: "set", key: "options.settings.portUnification", value: "false" }] }

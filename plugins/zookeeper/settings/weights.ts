@@ -60,7 +60,7 @@ export function weighedForbids(change: Change, seen: Observation): Refusal | und
   if (change.case === "recover" || change.case === "restore") {
     // Whether the quorum is lost was judged by plain majorities.
     const before =
-      "start ZooKeeper on all hosts that have their data: by weight, these may be enough. If not, ";
+      "start ZooKeeper on all hosts that have their data: with their vote weights, those servers may form a quorum. If they do not, ";
     return groupsLeft(Object.keys(seen.nodes), seen, change.case === "recover" ? before : "");
   }
   const apart = countsApart(change, seen);

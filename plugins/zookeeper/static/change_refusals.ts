@@ -155,8 +155,10 @@ function halfway(seen: Observation): Refusal | undefined {
   return late === undefined || !changed ? undefined : {
     rule: "S7",
     evidence:
-      `it is not known yet whether ${late.node ?? `server ${late.id}`} uses the recorded list of servers, ` +
-      "and no latch is written before that",
+      `it is not known yet whether ${
+        late.node ?? `server ${late.id}`
+      } uses the list of servers recorded in /quorate, ` +
+      "so Quorate cannot write a latch yet",
     unblock: "the next run continues once that server uses the recorded list",
     reason: { kind: "listNotSeen", member: late.id },
   };
@@ -193,7 +195,7 @@ function listUnread(o: ZooKeeperOptions, change: Membership, seen: Observation):
       if (m.id === leaves?.id) continue;
       return {
         rule: "S24",
-        evidence: `${m.node ?? `server ${m.id}`} cannot be reached, and it must get the new list of servers`,
+        evidence: `${m.node ?? `server ${m.id}`} cannot be reached, but it must get the new list of servers`,
         unblock: `bring ${m.node ?? `server ${m.id}`} back, or put its host under nodes:`,
         reason: { kind: "memberSilent", member: m.id, node: m.node },
       };
@@ -204,7 +206,7 @@ function listUnread(o: ZooKeeperOptions, change: Membership, seen: Observation):
     if (process === "yes" && view !== undefined && view.linearizable !== "yes" && view.local !== "unknown") {
       return {
         rule: "S24",
-        evidence: `${m.node} did not serve yet when Quorate asked which list of servers it uses`,
+        evidence: `${m.node} was not serving yet when Quorate asked which list of servers it uses`,
         unblock: "nothing to do: the next run asks again; `quorate status` shows the server's state",
         reason: { kind: "listNotSeen", member: m.id },
         passes: true,
@@ -253,7 +255,7 @@ function isDown(change: Membership, seen: Observation): Refusal | undefined {
     rule: "S7",
     evidence: `${m.node} is down, but it must receive the new list of servers`,
     unblock: waits
-      ? `remove ${change.node.name} from members: until Quorate has repaired ${m.node}, then add it again`
+      ? `remove ${change.node.name} from \`members:\` until Quorate has repaired ${m.node}, then add it again`
       : `first repair ${m.node}, or remove it from members:`,
     ...(waits ? { remedies: [{ do: "removeMember", node: change.node.name }] } : {}),
     reason: {
@@ -283,8 +285,10 @@ function unfinished(
     return {
       rule: "S7",
       evidence:
-        `it is unknown whether ${late.node ?? `server ${late.id}`} has the recorded list of servers, and ` +
-        "the next change starts only when all servers have it",
+        `it is unknown whether ${
+          late.node ?? `server ${late.id}`
+        } has the list of servers recorded in /quorate. ` +
+        "The next change starts only when all servers have that list",
       unblock: `bring ${late.node ?? `server ${late.id}`} back`,
       reason: { kind: "listNotSeen", member: late.id },
     };

@@ -93,7 +93,8 @@ export function apartOnceTaken(seen: Observation): Refusal | undefined {
     : undefined;
   return other && {
     ...apart(other, now),
-    unblock: "first repair other servers; the next run then gives all of them the recorded list",
+    unblock:
+      "first repair other servers; the next run then gives all servers the list that is recorded in /quorate",
   };
 }
 

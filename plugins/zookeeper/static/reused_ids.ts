@@ -19,7 +19,7 @@ export function atLarge(m: Member, seen: Observation): Refusal | undefined {
     evidence:
       `${who} cannot be reached, so it may still run as server ${m.id}, and other servers count that vote`,
     unblock:
-      `bring ${who} back, so that Quorate can fence it. Alternatively, add the node to the members list again: it then joins once it is back`,
+      `bring ${who} back, so that Quorate can fence it. Alternatively, add the node to the members list again, so that it rejoins when it is back`,
     reason: { kind: "memberSilent", member: m.id, node: m.node },
   };
 }

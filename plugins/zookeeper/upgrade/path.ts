@@ -49,9 +49,7 @@ export function unprovenForbids(change: Change, { members, nodes }: Observation)
   return {
     rule: "S26",
     evidence:
-      `${
-        memberText(member)
-      } runs ZooKeeper ${version}, and an upgrade that was broken off left ${installed} ` +
+      `${memberText(member)} runs ZooKeeper ${version}, but an interrupted upgrade left ${installed} ` +
       "installed there: its next start may fail",
     unblock: `install ${version} again on ${node}, without a restart of ZooKeeper; the next run continues`,
     reason: { kind: "unsupported", what: "unproven", node, version: installed },

@@ -116,7 +116,7 @@ export function settle(n: HostNode, version: string, s: Scene) {
       ...bringPackages(at, programsOf(s), version),
       step(`take-back:${at.name}`, settling(at, version, s), {
         title:
-          `install ZooKeeper ${version} again on ${at.name}, which runs it: ${installed} never ran there`,
+          `install ZooKeeper ${version} again on ${at.name}: that version is still running, and ${installed} never ran there`,
         on: node(at),
         effect: installs(at, version),
         idempotent: true,

@@ -34,7 +34,7 @@ export const zookeeperFaults = new KnownFaults("ZooKeeper", [
   {
     code: "strangersJoin",
     affected: [["3.5.0", "3.7.2"], ["3.8.0", "3.8.3"], ["3.9.0", "3.9.1"]],
-    what: "lets strangers into an ensemble whose servers log in with SASL (CVE-2023-44981)",
+    what: "lets unauthenticated servers into an ensemble whose servers log in with SASL (CVE-2023-44981)",
     source: cve("2023-44981"),
     how: "reported",
   },

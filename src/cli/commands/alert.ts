@@ -76,7 +76,7 @@ async function launcher(
   timeoutMs: number,
 ): Promise<Launch | undefined> {
   if (timerOf(resolve(cli.cwd, config))?.kind !== "systemd") return undefined;
-  const launch = Deno.uid() === 0 ? await underLimits(timeoutMs) : "only root can apply them";
+  const launch = Deno.uid() === 0 ? await underLimits(timeoutMs) : "only root can apply those restrictions";
   if (typeof launch !== "string") return launch;
   say(cli, flags, [[
     ["yellow", "quorate: "],

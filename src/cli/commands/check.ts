@@ -79,7 +79,7 @@ async function inConfig(cli: Cli, flags: GlobalFlags, path: string, file: string
   const all = chosen(cli, flags, read, []);
   if (typeof all === "number") return all;
   const found = all.find(({ service: s }) => s.playbook?.path === path || s.own?.path === path);
-  return found ?? misused(cli, flags, `no service of ${read.path} names ${file}`);
+  return found ?? misused(cli, flags, `no service in ${read.path} uses ${file}`);
 }
 
 /** By hosts that are names only: three members and one to spare. A playbook of an unknown plugin is taken for one of etcd. */

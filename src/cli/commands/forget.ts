@@ -110,7 +110,9 @@ function told(cli: Cli, flags: ForgetFlags, service: string, end: Forgotten): nu
     case "failed":
       return bad([
         [["red", `quorate: ${end.node}: `], end.why],
-        [`deleted on ${end.gone.join(", ") || "no node"}; run the same command again to continue`],
+        [`the cluster's records were deleted on ${
+          end.gone.join(", ") || "no node"
+        }; run the same command again to continue`],
       ], EXIT.failed);
   }
 }

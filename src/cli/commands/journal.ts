@@ -30,7 +30,7 @@ export default command<JournalFlags, [string | undefined]>("journal", journal, {
       placeholder: "N",
       brief: "Show the newest N runs",
     },
-    follow: toggle("Keep printing what runs do"),
+    follow: toggle("Keep printing new events as they happen"),
     ...globalFlags,
   },
   aliases: { ...withOutput, n: "number", f: "follow" },

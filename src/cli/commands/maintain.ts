@@ -37,7 +37,11 @@ export default command<MaintainFlags, string[]>("maintain", maintain, {
       ...time,
       brief: "After this time the maintenance ends automatically, with an alert [default: 2h]",
     },
-    reason: { ...anyText, placeholder: "TEXT", brief: "Why; status and refusals show it" },
+    reason: {
+      ...anyText,
+      placeholder: "TEXT",
+      brief: "The reason for the maintenance, shown in status and in refusals",
+    },
     extend: toggle("Set a new end time for a node that is already in maintenance"),
     ...deskFlags,
   },

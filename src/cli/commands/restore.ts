@@ -142,7 +142,9 @@ async function prepare(
     for (const older of snapshot === undefined ? paths.slice(1) : []) {
       const one = await read(older);
       if ("why" in one || fitsHere(one.sight, target, service.claims) !== undefined) continue;
-      other = `, and --snapshot ${basename(older)} an older one that has members of the config`;
+      other = `, or add --snapshot ${
+        basename(older)
+      } to use an older snapshot that has members of the config`;
       break;
     }
     return refused(`${path} is refused: ${stranger}; add --foreign to use it anyway${other}`);

@@ -150,7 +150,7 @@ const actions = {
           ? "systemd runs `quorate watch` from now on"
           : `${kind} runs \`quorate apply\` every ${everyMs / 1000} s from now on`,
         ...(before === path ? [] : [
-          `it applies ${path}, and no longer ${before}. To apply both, put them in one folder and pass that folder with -c`,
+          `the timer now applies ${path} instead of ${before}. To apply both configs, put them in one folder and pass that folder with -c`,
         ]),
         ...(isSilent
           ? ["problems are only logged: to be notified, set alerts or metrics in the config"]
@@ -214,7 +214,7 @@ function stateOf(one: Found, wanted: readonly Wanted[] | string): Line {
   if (!differs(one)) return [": as `install` writes it"];
   return [": ", [
     "yellow",
-    one.text === undefined ? "it is not there" : "not as `install` would write it now",
+    one.text === undefined ? "it is not there" : "differs from what `install` would write now",
   ]];
 }
 

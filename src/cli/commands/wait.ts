@@ -61,6 +61,6 @@ async function whyNotReady(run: ServiceRun): Promise<readonly string[]> {
     ? seen.members.filter((m) => m.health !== "healthy" && m.role !== "observer").map((m) =>
       `${memberText(m)} is ${m.maintenance ? "in maintenance" : "not healthy"}`
     )
-    : [verdict.refusals[0]?.evidence ?? "it is not steady"];
+    : [verdict.refusals[0]?.evidence ?? "the service is not stable yet"];
   return reasons.map((why) => `${run.service.name}: ${why}`);
 }

@@ -139,7 +139,7 @@ export async function act(
         return step.effect.does === "starts"
           ? {
             kind: "interrupted",
-            why: `${on} cannot be asked whether ${
+            why: `Quorate cannot check on ${on} whether ${
               placedAt(scene.run.service, scene.run.target.nodes, on).unit
             } is up`,
           }
@@ -236,9 +236,9 @@ async function guarded(scene: Scene, step: Step): Promise<Guarded> {
 
 export const notKnown = (id: string, probe: Probe): Refusal => ({
   rule: "S24",
-  evidence: `step ${id} depends on whether ${probeText(probe)}, and that is not known`,
+  evidence: `step ${id} depends on whether ${probeText(probe)}, but Quorate could not check that`,
   unblock:
-    "see `quorate status`: first repair the node that cannot be asked, or the service that does not answer",
+    "see `quorate status`: first repair the node that cannot be checked, or the service that does not answer",
   reason: { kind: "stepUnknown", step: id },
 });
 

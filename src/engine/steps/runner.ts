@@ -84,7 +84,7 @@ export async function runSteps(scene: Scene, steps: readonly Step[]): Promise<Ch
 /** Each run takes a snapshot of its own before members change: where that takes most of the time, no run gets further. */
 const tooShort = ({ stop, run: { target } }: Scene, fetchingMs: number): string =>
   !stop.aborted && 2 * fetchingMs > target.policy.deadlineMs
-    ? `, and the snapshot took ${Math.round(fetchingMs / 1000)} s of it: raise policy.deadline`
+    ? `, and the snapshot took ${Math.round(fetchingMs / 1000)} s of that time: raise policy.deadline`
     : "";
 
 type Broken = Exclude<StepEnd, { readonly kind: "done" } | { readonly kind: "skipped" }>;

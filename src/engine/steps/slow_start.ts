@@ -75,7 +75,7 @@ export async function untilStarted(
     if (goesOn(reply)) lost = 0;
     else if (reply.kind === "exited") return { reply };
     else if (++lost >= LOST_TRIES) {
-      const why = `${on} cannot be asked whether ${unit} is up`;
+      const why = `Quorate cannot check on ${on} whether ${unit} is up`;
       return { reply, end: { kind: "interrupted", why } };
     }
   }

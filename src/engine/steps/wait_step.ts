@@ -87,7 +87,7 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
       failure: {
         on: ended,
         cause: "serviceEnded",
-        what: "the service has ended again",
+        what: "the service has exited again",
         ...(lastError === undefined ? {} : { output: lastError }),
         next: `see its log on ${ended} (${
           scene.run.service.supervisor?.logs ??

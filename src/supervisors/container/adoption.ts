@@ -127,7 +127,7 @@ function withoutUnit({ name: host, asks = {} }: FoundHost, called: string): read
         "Restart=on-failure",
         "[Install]",
         "WantedBy=multi-user.target",
-        "Check that all data is on one of these volumes. Then run this on one member at a time, while the others serve:",
+        "Check that all data is on the volumes in ExecStart. Then run the following commands on one member at a time, while the others serve:",
         `(umask 077; ${cli} inspect --format '{{range .Config.Env}}{{println .}}{{end}}' ${name} >/etc/${name}.env)`,
         `${cli} stop ${name} && systemctl enable --now ${name}.service`,
       ].join("\n"),

@@ -64,7 +64,7 @@ export async function takeBackup(
   const split = seen.divergence?.minority.length === 0 ? diverged(seen) : undefined;
   if (split !== undefined) return refused(split);
   if (uncompared !== undefined && memory.diverged) {
-    return refused(noSource(`${uncompared.text}, and it differed before`));
+    return refused(noSource(`${uncompared.text}, and an earlier comparison found diverged data`));
   }
   if (uncompared !== undefined) emit({ event: "warned", text: uncompared.text });
   const source = sourceOf(backups, target, seen);

@@ -148,7 +148,7 @@ Deno.test("a member's host whose key is not known, or that refuses the login, en
   for (const code of ["hostKeyUnknown", "hostKeyChanged", "authRefused"] as const) {
     const { end } = await adopting({ hosts: { ...three, "10.0.0.13": troubled(code) } }, "n1");
     assert.equal(end.kind, "unreached", code);
-    assert.match(end.remarks[0]?.what ?? "", /^member n3 at 10\.0\.0\.13 cannot be looked at/);
+    assert.match(end.remarks[0]?.what ?? "", /^member n3 at 10\.0\.0\.13 cannot be checked/);
   }
 });
 
@@ -300,7 +300,7 @@ Deno.test("which service it is, the hosts tell; where both run or none does, it 
   const told = await adopting({ hosts: { ...three, n1: both }, service: "etcd" }, "n1");
   assert.equal(told.end.kind, "config");
   const other = await adopting({ hosts: { n1: both }, service: "zookeeper" }, "n1");
-  assert.match(other.end.remarks[0]?.what ?? "", /how ZooKeeper was started cannot be read/);
+  assert.match(other.end.remarks[0]?.what ?? "", /Quorate cannot read how ZooKeeper was started/);
   const none = document({ etcd: { uid: "0\n", processes: "" }, zookeeper: { uid: "0\n", processes: "" } });
   const nothing = await adopting({ hosts: { n1: none, n2: none } }, "n1", "n2");
   assert.equal(nothing.end.remarks[0]?.what, "n1 and n2: no etcd and no zookeeper runs there");

@@ -103,7 +103,7 @@ Deno.test("an alert that cannot be sent is recorded for status until it is sent"
   try {
     await runWith(dir, { command: ["/bin/false"] }, hostDown);
     await runWith(dir, { command: ["/bin/false"] }, runs.yielded);
-    assert.deepEqual(await unsent(), ["/bin/false ended with exit code 1"]);
+    assert.deepEqual(await unsent(), ["/bin/false exited with code 1"]);
     await runWith(dir, { command: ["/bin/true"] }, hostDown);
     assert.equal(await unsent(), undefined);
   } finally {

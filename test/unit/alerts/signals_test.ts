@@ -241,8 +241,8 @@ Deno.test("a program is given the document, its arguments whole, and an environm
 
 for (
   const [what, script, said] of [
-    ["fails", "exit 3", /ended with exit code 3$/],
-    ["says why it fails", "echo one; echo two >&2; exit 3", /ended with exit code 3: one \/ two$/],
+    ["fails", "exit 3", /exited with code 3$/],
+    ["says why it fails", "echo one; echo two >&2; exit 3", /exited with code 3: one \/ two$/],
     ["does not end", "exec sleep 600", /did not end within 0\.2 s$/],
     ["is not there", undefined, /notify could not be started: .*(not found|No such file)/],
   ] as const

@@ -50,7 +50,7 @@ Deno.test("a node that shares no method of authentication with the members does 
     const uses = (methods: string) => ({ settings: { [setting]: methods } });
     assert.equal(
       said(add, uses("cephx"), uses("none"))?.evidence,
-      `a monitor on n4 would start with ${setting} = cephx, and the one on n1 runs with none`,
+      `a monitor on n4 would start with ${setting} = cephx, but the monitor on n1 runs with none`,
     );
     assert.equal(said(add, uses("cephx, none"), uses("none")), undefined);
   }

@@ -171,7 +171,7 @@ Deno.test("packages that were exchanged under a running monitor are reported", (
   };
   assert.deepEqual(told(), ["16.2.15", []]);
   assert.deepEqual(told("16.2.15"), ["16.2.15", []]);
-  assert.deepEqual(told("16.2.16"), ["16.2.16", ["the next start runs it"]]);
+  assert.deepEqual(told("16.2.16"), ["16.2.16", ["the next start uses the instal"]]);
   assert.deepEqual(told("18.2.7"), ["18.2.7", ["the next start is an upgrade, "]]);
   assert.deepEqual(told("15.2.17"), ["15.2.17", ["the installed version cannot r"]]);
 });

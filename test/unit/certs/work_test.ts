@@ -129,7 +129,7 @@ Deno.test("a node whose files are shared differently than in the common options 
     return outcome({ ...s, inventories: s.inventories.map((one) => ({ ...one, own })) });
   };
   assert.match(withKey("/other.key"), /^issue/);
-  assert.match(withKey(leaf.cert), /^no certificate .* name the same file/);
+  assert.match(withKey(leaf.cert), /^no certificate .* share one file on some nodes/);
 });
 
 Deno.test("a node cannot choose its identity, and a new one gets what all others share", async () => {

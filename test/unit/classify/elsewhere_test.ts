@@ -37,7 +37,7 @@ Deno.test("a node that is to join, with the latch of data that is gone, tells th
   const verdict = classify(input(joins, cluster(joins, "n1 n2 n3", { nodes: { n4 } })));
   assert.match(
     (verdict.kind === "refused" && verdict.refusals[0]?.unblock) || verdict.kind,
-    /If its data is gone for good, move its latch in \/var\/lib\/quorate\/\w+ away on n4$/,
+    /If the data is gone for good, move the latch out of \/var\/lib\/quorate\/\w+ on n4$/,
   );
 });
 
@@ -49,6 +49,9 @@ Deno.test("nobody is told to stop a member that another run is just adding", () 
     const verdict = classify(input(joins, cluster(joins, "n1 n2 n3", { nodes: { n4 } })));
     return (verdict.kind === "refused" && verdict.refusals[0]?.unblock) || verdict.kind;
   };
-  assert.match(advised("held"), /^wait: another run may be adding it; if it stays so, identify that process/);
+  assert.match(
+    advised("held"),
+    /^wait, because another run may be adding this node\. If nothing changes, identify that process/,
+  );
   assert.match(advised({ line: "", freeMs: 1 }), /^identify that process, and stop it on n4$/);
 });

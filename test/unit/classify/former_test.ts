@@ -95,7 +95,7 @@ Deno.test("the only voter after a recovery loses its disk: the service is lost, 
   assert.ok(found.kind === "quorumLost", text(found));
   assert.match(
     found.refusal.unblock,
-    /recovery on n1 was interrupted, or .* lost after it: .*quorate recover kv/,
+    /recovery on n1 was interrupted, or .* lost its data after the recovery: .*quorate recover kv/,
   );
   // Broken off before the old data was set aside: to bring n1 back would be no advice.
   const early = { ...nodes, n1: { ...former("n1"), view: undefined, latch: alone } };

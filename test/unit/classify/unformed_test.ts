@@ -377,7 +377,7 @@ Deno.test("who was joining when it ended is not said to have lost its data", () 
   const n2 = { process: "no", latch: "none", joining: true, data } as const;
   const v = classify({ ...input(t, cluster(t, "n1 n2", { state: "lost", nodes: { n2 } })), patient: false });
   assert.ok(v.kind === "quorumLost");
-  assert.match(v.refusal.evidence, /; n2 ended before it had joined$/);
+  assert.match(v.refusal.evidence, /; the member on n2 exited before it had joined$/);
 });
 
 Deno.test("the second of two members that ended while it joined is started, if its data is of the same cluster", () => {

@@ -23,7 +23,7 @@ Deno.test("alert --test sends one message by each way, and shows what came of it
       assert.equal(
         out,
         `sent    the webhook at ${place}\n` +
-          `failed  ${dir}/notify ended with exit code 2: cannot write the log\n`,
+          `failed  ${dir}/notify exited with code 2: cannot write the log\n`,
       );
       assert.deepEqual(told.map((m) => [m.kind, m.service]), [["test", "metadata"]]);
       assert.deepEqual([...Deno.readDirSync(`${dir}/state`)], [], "what was printed does not stay");

@@ -7,7 +7,7 @@ function given(...answers: readonly (string | null)[]): readonly [boolean, numbe
   const ask = (question: string) => {
     assert.match(
       question,
-      asked === 0 ? /^To forget it, type c1a57 / : /^That was not c1a57\. Type it to forget it /,
+      asked === 0 ? /^To forget it, type c1a57 / : /^That was not c1a57\. To forget it, type c1a57 /,
     );
     return answers[asked++] ?? null;
   };

@@ -122,7 +122,10 @@ Deno.test("a folder of configs needs a file's name, and the edit is checked with
     assert.deepEqual([typo.code, /there is no file c\.yaml in conf/.test(typo.err)], [64, true]);
     const twice = await edit(folder, ['sed -i s/other/metadata/ "$1"'], [null], "-c", "conf", "b.yaml");
     assert.equal(twice.code, 78);
-    assert.match(twice.err, /^conf\/b\.yaml:\d+:\d+: error: metadata is a service of conf\/a\.yaml as well/);
+    assert.match(
+      twice.err,
+      /^conf\/b\.yaml:\d+:\d+: error: the service metadata is also defined in conf\/a\.yaml/,
+    );
     assert.equal((await folder.run("validate", "-c", "conf")).code, 0);
   }));
 

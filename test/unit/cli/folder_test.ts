@@ -32,7 +32,7 @@ Deno.test("plan shows the services whose memory can be read, and names the one w
     const both = await run("plan", "-c", "conf.d", "-o", "json");
     const { services } = JSON.parse(both.out);
     assert.deepEqual([both.code, services.map((s: { name: string }) => s.name)], [3, ["locks"]]);
-    assert.match(both.err, /^quorate: metadata: The memory .* is damaged/);
+    assert.match(both.err, /^quorate: metadata: The state file .* is damaged/);
     const one = await run("plan", "-c", "conf.d", "-o", "json", "metadata");
     assert.deepEqual([one.code, JSON.parse(one.out)], [1, { schemaVersion: 1, services: [] }]);
   }));

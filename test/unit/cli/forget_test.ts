@@ -26,5 +26,5 @@ Deno.test("hosts that cannot be asked may hold the cluster: nothing is taken awa
     await write("quorate.yaml", unreachable);
     const { code, out, err } = await run("forget", "metadata", "--yes", "--cluster-id", "c1");
     assert.deepEqual([code, out], [3, ""]);
-    assert.match(err, /^metadata: nothing was deleted\n {2}S24 {4}n1 cannot be looked at: /);
+    assert.match(err, /^metadata: nothing was deleted\n {2}S24 {4}n1 cannot be checked: /);
   }));

@@ -33,7 +33,7 @@ Deno.test("the newest snapshot is taken if it fits; otherwise a person chooses i
     await Deno.writeFile(file(1), own);
     assert.match(
       await restore(),
-      /otherhost.*and --snapshot snapshot-20260101T000000000Z\.snapshot an older one/s,
+      /otherhost.*or add --snapshot snapshot-20260101T000000000Z\.snapshot to use an older snapshot/s,
     );
     assert.match(await restore("--snapshot", "snapshot-20260101T000000000Z.snapshot"), /S19/);
     // What cannot be read is no choice.

@@ -192,5 +192,5 @@ Deno.test("restore refuses what is no snapshot, and fails where there is none: n
     await write("text.db", "no snapshot");
     const [code, err] = await restored("--snapshot", "text.db");
     assert.equal(code, 3);
-    assert.match(`${err}`, /^quorate: text\.db is refused: it was cut off, or is no snapshot/);
+    assert.match(`${err}`, /^quorate: text\.db is refused: it was cut off, or is not a snapshot/);
   }));

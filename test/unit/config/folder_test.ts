@@ -67,8 +67,16 @@ Deno.test("a folder or a link to nothing that is called like a config is told as
 Deno.test("a service name that two files use takes both of them out, and no third one", async () => {
   const files = await read({ "a.yaml": file("m", "a"), "b.yaml": file("m", "b"), "c.yaml": file("c", "c") });
   assert.deepEqual(files, [
-    { path: "conf.d/a.yaml", services: undefined, said: ["3:13 m is a service of conf.d/b.yaml as well"] },
-    { path: "conf.d/b.yaml", services: undefined, said: ["3:13 m is a service of conf.d/a.yaml as well"] },
+    {
+      path: "conf.d/a.yaml",
+      services: undefined,
+      said: ["3:13 the service m is also defined in conf.d/b.yaml"],
+    },
+    {
+      path: "conf.d/b.yaml",
+      services: undefined,
+      said: ["3:13 the service m is also defined in conf.d/a.yaml"],
+    },
     { path: "conf.d/c.yaml", services: ["c"], said: [] },
   ]);
 });
@@ -96,7 +104,10 @@ Deno.test("what a broken file keeps stays its own: a slip in it hands its hosts 
   }
   const lame = file("a").replace("n3]", "n4]");
   const [, { said: [said] } = { said: [] }] = await read({ "a.yaml": lame, "b.yaml": copy });
-  assert.match(said ?? "", /conf.d\/a.yaml also names h1, and its errors hide which services it has there/);
+  assert.match(
+    said ?? "",
+    /conf.d\/a.yaml also names h1, but that file has errors, so its services on that host are unknown/,
+  );
   // Names that only begin alike are other hosts.
   const [, other] = await read({ "a.yaml": lame, "b.yaml": file("other", "h1") });
   assert.deepEqual(other?.services, ["other"]);

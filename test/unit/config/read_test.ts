@@ -197,8 +197,8 @@ services:
   a: { plugin: etcd, members: [n1, n4, n5] }
 `,
     [
-      "6:15 error: every other member would reach itself at localhost, not n4",
-      "7:28 error: every other member would reach itself at 127.0.0.1, not n5",
+      "6:15 error: at localhost, every other member would reach itself instead of n4",
+      "7:28 error: at 127.0.0.1, every other member would reach itself instead of n5",
     ],
   ],
   [
@@ -213,16 +213,16 @@ services:
     ],
   ],
   ["one port twice in one service", service("  options: { clientPort: 2380 }"), [
-    "8:3 error: a uses one thing twice: clientPort and peerPort 2380",
+    "8:3 error: a has two options that conflict: clientPort and peerPort 2380",
   ]],
   ["two members", `${NODES}services:\n  a: { plugin: etcd, members: [n1, n2] }\n`, [
-    "7:31 warning: a loses its quorum with any one member",
+    "7:31 warning: a loses its quorum if any one member fails",
   ]],
   [
     "four members",
     `${NODES}  n4: { host: h4 }\nservices:\n  a: { plugin: etcd, members: [n1, n2, n3, n4] }\n`,
     [
-      "8:31 warning: 4 members survive the loss of 1, no more than 3 would",
+      "8:31 warning: 4 members survive the loss of 1, the same as a cluster of 3",
     ],
   ],
   ["no pause and no backup", service("  policy: { stabilize: 0s, backup: false }"), [

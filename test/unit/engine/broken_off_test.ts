@@ -202,6 +202,6 @@ Deno.test("a snapshot that takes most of the deadline is named, because each run
   const end = w.events.at(-1);
   assert.match(
     end?.event === "runEnded" ? end.why ?? "" : "",
-    /the snapshot took 70 s of it: raise policy\.deadline$/,
+    /the snapshot took 70 s of that time: raise policy\.deadline$/,
   );
 });

@@ -90,7 +90,9 @@ Deno.test("a state directory that is a file, or a journal that is a folder, is n
   inDir(async (dir) => {
     const state = join(dir, "state");
     await Deno.writeTextFile(state, "");
-    const asFile = new StateError(`Cannot read the journal ${file(state)}: a part of the path is no folder`);
+    const asFile = new StateError(
+      `Cannot read the journal ${file(state)}: a part of the path is not a folder`,
+    );
     await assert.rejects(readJournal(state, { runs: 1 }), asFile);
     await Deno.mkdir(file(dir));
     const asFolder = new StateError(`Cannot read the journal ${file(dir)}: it is a folder`);

@@ -15,7 +15,7 @@ Deno.test("members that were started and find no leader are a lost quorum, and t
   await ends(w, "quorumLost", 0);
   assert.deepEqual(w.log, ["n1: start n1", "n2: start n2", "n3: start n3"]);
   const [refusal] = lost(w);
-  assert.match(refusal?.evidence ?? "", /; the service was started on n1, n2, n3 and does not serve$/);
+  assert.match(refusal?.evidence ?? "", /; the service was started on n1, n2, n3 but does not serve$/);
   assert.match(
     refusal?.unblock ?? "",
     /^if they are still loading .* read the service's log on n1, n2, n3/,

@@ -47,7 +47,7 @@ for (
       await Deno.writeTextFile(join(dir, "memory/metadata.json"), text);
       await assert.rejects(() => store.readMemory(), (error) => {
         assert.ok(error instanceof StateError);
-        assert.match(error.message, /metadata\.json is damaged.*quorate status.*delete the file/);
+        assert.match(error.message, /metadata\.json is damaged.*quorate status.*delete the damaged file/);
         return true;
       });
     }));

@@ -33,7 +33,7 @@ Deno.test("a member that was upgraded and does not serve is reported, with what 
       .map((n) => n.text);
   assert.match(
     said("no", "3.5.33")[0] ?? "",
-    /while another member runs 3\.5, `quorate apply` puts 3\.5\.33 back$/,
+    /while another member runs 3\.5, `quorate apply` rolls this member back to 3\.5\.33$/,
   );
   assert.deepEqual([said("yes", "3.5.33"), said("no", "3.6.17")], [[], []]);
 });

@@ -273,9 +273,9 @@ Deno.test("a config with TLS for members without it says so, and the other way",
   };
   assert.match(
     trouble("http://10.9.0.11:2379", { ...options, tls }),
-    /over http, and the config has options\.tls/,
+    /over http, but the config has options\.tls/,
   );
-  assert.match(trouble("https://10.9.0.11:2379"), /over https, and the config has no options\.tls/);
+  assert.match(trouble("https://10.9.0.11:2379"), /over https, but the config has no options\.tls/);
   assert.match(trouble("http://10.9.0.11:2379"), /deadline exceeded/);
 });
 

@@ -31,7 +31,7 @@ const seen = (installed: string | undefined, ...members: readonly Member[]): Obs
 });
 const add: Change = { case: "add", node: n1 };
 const forbidden = (installed: string | undefined, ...running: readonly (string | undefined)[]) =>
-  etcdForbids(add, seen(installed, ...running.map((v) => member(v))))?.evidence.split(",")[0];
+  etcdForbids(add, seen(installed, ...running.map((v) => member(v))))?.evidence.split(". The members run")[0];
 
 Deno.test("neighbouring minor versions may meet, upwards", () => {
   assert.equal(forbidden("3.5.30", "3.5.30", "3.5.16"), undefined);
@@ -48,9 +48,12 @@ Deno.test("versions that must not meet are refused, with the source of the rule"
     forbidden("3.4.23", "3.5.30", "3.5.30"),
     "a member's version must not be older than the cluster version",
   );
-  assert.equal(forbidden("3.6.17", "3.5.26", "3.5.25"), "etcd 3.5.26 before 3.6");
-  assert.equal(forbidden("3.6.17", "3.5.31"), "etcd 3.5.32 before 3.6");
-  assert.equal(forbidden("3.7.4", "3.6.10"), "etcd 3.5.32 before 3.6");
+  assert.equal(forbidden("3.6.17", "3.5.26", "3.5.25"), "etcd 3.6 requires 3.5.26 first");
+  assert.equal(
+    forbidden("3.6.17", "3.5.31"),
+    "etcd 3.6 requires 3.5.32 first, and 3.7 requires 3.6.11 first",
+  );
+  assert.equal(forbidden("3.7.4", "3.6.10"), "etcd 3.6 requires 3.5.32 first, and 3.7 requires 3.6.11 first");
   assert.equal(forbidden("3.7.3", "3.6.17"), "etcd 3.7.0 through 3.7.3 must not be the target of an upgrade");
   assert.equal(
     forbidden("3.7.3", "3.6.17", "3.7.4"),
@@ -58,7 +61,10 @@ Deno.test("versions that must not meet are refused, with the source of the rule"
   );
   assert.equal(forbidden("3.3.25", "3.3.25"), "learners need etcd 3.4 on every member");
   const refusal = etcdForbids(add, seen("3.6.1", member("3.5.1")));
-  assert.match(refusal?.evidence ?? "", /the members run 3\.5\.1, the node that joins 3\.6\.1: .*https:/);
+  assert.match(
+    refusal?.evidence ?? "",
+    /The members run 3\.5\.1, and the node that joins has version 3\.6\.1\. .*https:/,
+  );
   assert.equal(refusal?.rule, "S22");
   assert.deepEqual(refusal?.reason, { kind: "unsupported", what: "memberStore", node: "n1" });
 });

@@ -83,7 +83,7 @@ Deno.test("check by a config uses its nodes and options, and says where the conf
   const named = await author.says((cli, flags) => check(cli, flags, "playbook.ts"), "q.yaml");
   assert.equal(named.code, 0, named.err);
   const other = await author.says((cli, flags) => check(cli, flags, "playbook.ts"), "r.yaml");
-  assert.deepEqual([other.code, other.err], [64, "quorate: no service of r.yaml names playbook.ts\n"]);
+  assert.deepEqual([other.code, other.err], [64, "quorate: no service in r.yaml uses playbook.ts\n"]);
 });
 
 Deno.test("check without a config knows the plugin of a playbook by what it imports", async () => {

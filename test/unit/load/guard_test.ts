@@ -72,7 +72,7 @@ Deno.test("a case that throws on real facts is a refusal that names file and lin
     rule: "playbook",
     evidence: `${author.dir}/playbook.ts:7:51: the case remove threw: not with 3.5.16`,
     unblock:
-      `correct it; \`quorate check ${author.dir}/playbook.ts\` runs every case without touching a host`,
+      `correct the file; \`quorate check ${author.dir}/playbook.ts\` runs every case without touching a host`,
     reason: { kind: "fileFault", place: `${author.dir}/playbook.ts:7:51` },
   }]);
 });

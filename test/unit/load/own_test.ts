@@ -57,7 +57,7 @@ const wrong: readonly Wrong[] = [
   {
     what: "a default export that is no playbook",
     files: { "playbook.ts": "export default 7;\n" },
-    says: `playbook.ts:1:8: error: this is no playbook
+    says: `playbook.ts:1:8: error: this is not a playbook
   1 | export default 7;
     |        ^^^^^^^
   expected: a function for each of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, repairConfig, prune, recover, restore, quorumLost, as returned by playbook() or extend()
@@ -319,7 +319,7 @@ Deno.test("a playbook for another plugin is told as such, not by all that follow
   const { code, err } = await author.says(validate, "q.yaml");
   assert.deepEqual([code, err], [
     78,
-    "playbook.ts: error: it is a playbook for etcd, and metadata is a service of zookeeper\n",
+    "playbook.ts: error: it is a playbook for etcd, but the service metadata uses the plugin zookeeper\n",
   ]);
 });
 

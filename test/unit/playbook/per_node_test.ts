@@ -59,7 +59,7 @@ Deno.test("mistakes in nodeOptions are errors of the config", () => {
     errorsOf("nodeOptions: { n1: { tls: { cert: /a } } }").join(),
     /tls is set for n1, but not under/,
   );
-  assert.match(errorsOf("nodeOptions: { n1: { peerPort: 2379 } }").join(), /uses one thing twice/);
+  assert.match(errorsOf("nodeOptions: { n1: { peerPort: 2379 } }").join(), /has two options that conflict/);
   assert.match(errorsOf(`options: { unit: "{node}" }`).join(), /unit would be n1 on n1/);
 });
 

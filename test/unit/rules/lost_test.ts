@@ -66,7 +66,7 @@ Deno.test("a member that hangs is named first: its data is there, and a restart 
     return verdict.refusal;
   };
   const look = "find out why the service on n2 does not answer (its log, its disk), and restart it";
-  assert.match(lost(unreachable).evidence, /; n2 runs and does not answer$/);
+  assert.match(lost(unreachable).evidence, /; n2 runs but does not answer$/);
   assert.ok(lost(unreachable).unblock.startsWith(`${look}; or bring n3 back: `));
   assert.equal(lost(says("n3", "no")).unblock, look);
 });
@@ -84,7 +84,7 @@ Deno.test("a member that a person has stopped comes back once its unit may run",
   });
   assert.match(
     told("n1 n2", nodes),
-    /^bring n1 and n2 back \(.*; if it may run again: `systemctl unmask` it on n2\): /,
+    /^bring n1 and n2 back \(.*; if the member should run again, unmask the unit on n2 with `systemctl unmask`\): /,
   );
 });
 

@@ -356,7 +356,10 @@ Deno.test("data from before the last recovery is taken only from the node that a
     logs: { n1: bare, n2: logs.n2 },
   };
   assert.deepEqual(later(blankAgain), ["n2", [clusterId], { is: "possible", on: "n1" }]);
-  assert.match(shown(blankAgain), /if n1 started a new cluster at that time: n1 cannot tell/);
+  assert.match(
+    shown(blankAgain),
+    /if n1 started a new cluster at that time \(Quorate could not check this on n1\)/,
+  );
 });
 /** What a person is shown before they say yes. */
 const shown = (one: Case): string => {
@@ -407,7 +410,10 @@ Deno.test("who restores is told of the data that an earlier recovery has ready",
   const nodes = { n1: { ...stopped("n1"), latch: successor } };
   const found = judgeRestore(t, look(nodes), surveyed, { gone: ["n2", "n3"] });
   const told = "kind" in found ? statement(found).map(plainText).join(" ") : "";
-  assert.match(told, /n1 has the data ready that an earlier recovery chose: quorate recover goes on with it/);
+  assert.match(
+    told,
+    /n1 has the data that an earlier recovery prepared: quorate recover continues with that data/,
+  );
 });
 
 Deno.test("a snapshot of other hosts is told; one that does not tell is taken", () => {

@@ -37,7 +37,7 @@ Deno.test("what ssh says is told as the built-in client tells it", async () => {
   };
   for (const [said, code] of Object.entries(cases)) assert.equal((await meant(said)).code, code, said);
   const { detail } = await meant(CHANGED);
-  assert.match(detail, /^db \(10\.0\.0\.1:22\) shows another host key.*known_hosts:3$/);
+  assert.match(detail, /^db \(10\.0\.0\.1:22\) shows a different host key.*known_hosts:3$/);
 });
 
 Deno.test("a missing client, a missing PIN and a host that does not forward are told with what to do", async () => {

@@ -61,7 +61,7 @@ Deno.test("advice that restarts servers names all of them, and first asks that t
   );
   assert.match(
     said(host(1, { config }), host(2, { session: "" })),
-    /\nrestart no working server before all servers serve; .* for n2, 10\.0\.0\.3\. Then write/,
+    /\ndo not restart a working server until all servers are serving; .* for n2, 10\.0\.0\.3\. Then write/,
   );
   assert.match(
     withRestarts("edit", { all: ["n1", "n2"], unconfirmed: [] }),

@@ -274,7 +274,10 @@ Deno.test("what is cut off, damaged or no snapshot is told", async () => {
     "version-2/snapshot.100000005": sealed.subarray(0, -2),
     "version-2/snapshot.0": "",
   };
-  assert.match((await sightOf(await packed(other, torn))).damage ?? "", /^it holds no snapshot/);
+  assert.match(
+    (await sightOf(await packed(other, torn))).damage ?? "",
+    /^it holds no ZooKeeper snapshot file/,
+  );
 });
 
 Deno.test("a snapshot of a newer minor version is refused, as far as both are known", () => {

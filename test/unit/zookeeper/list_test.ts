@@ -525,7 +525,7 @@ Deno.test("who joins gives way to a member that lost its data: each would wait f
   assert.equal(forbidsChange(wiped, repair)?.reason?.kind, "joinUnderWay");
   assert.equal(
     unblock(wiped),
-    "remove n4 from members: until Quorate has repaired n1, then add it again",
+    "remove n4 from `members:` until Quorate has repaired n1, then add it again",
   );
   assert.equal(why({ case: "remove", member: joins, node: node("n4") }, wiped), undefined);
   assert.equal(unblock(down("present")), "first repair n1, or remove it from members:");

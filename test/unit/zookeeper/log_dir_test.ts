@@ -174,7 +174,7 @@ Deno.test("a latch names both places; a lost log is proven lost, and one that is
     /what was mounted at \/srv\/log is no longer mounted$/,
   );
   const elsewhere = await state((text) => text.replace(/^log\..*\n/gm, ""));
-  assert.match(elsewhere.why ?? "", /the log was not in \S+ when it held data$/);
+  assert.match(elsewhere.why ?? "", /the transaction log was not in \S+ when the member last had data$/);
 
   host.write("log/version-2/log.100000001", "");
   Deno.removeSync(host.path("data"), { recursive: true });

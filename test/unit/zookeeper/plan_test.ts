@@ -276,7 +276,7 @@ Deno.test("members are not changed where no server's node says who may change th
     nodes: names,
   });
   assert.deepEqual(why(options, none)?.reason, nobody("n1", "n2", "n3"));
-  assert.match(why(options, none)?.unblock ?? "", /and name it: options\.auth$/);
+  assert.match(why(options, none)?.unblock ?? "", /and set options\.auth to its path$/);
   assert.match(
     why({ ...options, auth: "/etc/zk/super" }, none)?.evidence ?? "",
     /the file \/etc\/zk\/super \(options\.auth\) does not exist/,

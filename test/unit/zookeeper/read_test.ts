@@ -140,7 +140,7 @@ Deno.test("without /quorate an ensemble that is being formed goes by the name be
     ["yes", "no", undefined],
     "a majority took part, and it lacks what was there before it",
   );
-  assert.match(hollow.view?.trouble ?? "", /without \/quorate/);
+  assert.match(hollow.view?.trouble ?? "", /without the znode \/quorate/);
 });
 
 /** A follower's answers as in an ensemble that others built and nobody has named. */
@@ -181,7 +181,10 @@ Deno.test("an ensemble that nobody has named goes by the name that the options w
     assert.equal(detailsOf({ details }).unnamed, undefined, JSON.stringify(told));
     assert.ok(view?.identity === undefined || view.local === "no" || "intent" in told);
   }
-  assert.match(seen({ latch: said("quorate=1\n") }).view?.trouble ?? "", /serves without \/quorate/);
+  assert.match(
+    seen({ latch: said("quorate=1\n") }).view?.trouble ?? "",
+    /serves without the znode \/quorate/,
+  );
   assert.equal(seen({ myid: said("2\n") }).disk, "unknown", "another server's data");
 });
 

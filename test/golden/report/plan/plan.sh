@@ -38,7 +38,7 @@ etcdctl member promote "$(etcdctl member list | awk …)"
 
 # quorum after this change: 4 of 4 voters healthy, tolerates 1 failure
 
-# --- change 2 of 2: remove n3; expected only: run `quorate plan` again before it
+# --- change 2 of 2: remove n3; only a forecast: run `quorate plan` again before this change
 
 # step 1/1 remove, on n1 (10.0.0.11): remove n3
 #   effect: removes

@@ -91,7 +91,7 @@ Deno.test("a pause before the last monitor promises no way back", () => {
     classify(input({ ...t, version: "18.2", policy }, seen, { judge })),
     (_, value) => typeof value === "bigint" ? String(value) : value,
   );
-  assert.doesNotMatch(said, /downgrade|give the upgrade up/);
+  assert.doesNotMatch(said, /downgrade|abandon the upgrade/);
 });
 
 Deno.test("the former packages are on the node before the new ones are installed, and nothing undoes a restart", () => {

@@ -13,7 +13,7 @@ Deno.test("a restart for settings is no upgrade by the way, and status tells wha
   const status = await site.quorate(slower, "status");
   assert.match(
     status.out,
-    /n2: etcd 3\.5\.\d+ runs, and 3\.7\.\d+ is installed: the next start is an upgrade/,
+    /n2: etcd 3\.5\.\d+ is running, but 3\.7\.\d+ is installed: the next start is an upgrade/,
   );
   // The others are configured first, hence 5; 3.6 comes before 3.7.
   const refused = await site.apply(slower, 5);

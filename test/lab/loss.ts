@@ -113,7 +113,7 @@ class Losses {
     running.kill("SIGKILL");
     await running.exited;
     const said = running.stderr();
-    assert.match(said, new RegExp(`begins with {2}the disk of ${survivor}, whose log goes to `));
+    assert.match(said, new RegExp(`begins with {2}the disk of ${survivor}, whose log ends at `));
     assert.match(said, new RegExp(`acknowledged and that ${survivor} never received`));
   }
 

@@ -138,7 +138,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     assert.equal(shown.code, 0, shown.err);
     assert.match(
       shown.err,
-      /begins with {2}the disk of n1, whose log goes to term \d+, index \d+; no other disk/,
+      /begins with {2}the disk of n1, whose log ends at term \d+, index \d+; no other disk/,
     );
     assert.match(
       shown.err,
@@ -199,7 +199,7 @@ if (long) {
       await lab.boot("n2");
       await lab.boot("n1");
       const said = await recovered(site, config, ...lostHosts.flatMap((host) => ["--gone", host]));
-      assert.match(said, /begins with {2}the disk of n2, .*; of the others n1 to term/);
+      assert.match(said, /begins with {2}the disk of n2, .*; the other logs: n1 ends at term/);
       assert.match(said, /fenced {7}n1/);
       assert.match(
         said,

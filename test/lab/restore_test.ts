@@ -41,10 +41,10 @@ Deno.test("a snapshot begins again over what is left, and on empty hosts", async
       for (
         const [args, says] of [
           [["--snapshot", cut], /cut\.db is refused: it was cut off/],
-          [["--snapshot", three], /is refused: it was cut off, or is no snapshot/],
+          [["--snapshot", three], /is refused: it was cut off, or is not a snapshot/],
           [
             ["--snapshot", newer],
-            /is refused: .* http:\S+.* none of these is a node of metadata; add --foreign/,
+            /is refused: .* http:\S+.* none of these members is a node of metadata; add --foreign/,
           ],
           [[], /S19 {4}the quorum is held/],
         ] as const
@@ -84,7 +84,7 @@ Deno.test("a snapshot begins again over what is left, and on empty hosts", async
     );
     const { code, err } = await restore();
     assert.equal(code, 0, err);
-    assert.match(err, /may be lost {2}every write since revision \d+; n3 may hold some of them/);
+    assert.match(err, /may be lost {2}every write since revision \d+; n3 may hold some of those writes/);
     await site.mustBe("n1", "n2", "n3");
     await site.mustBeSteady(three);
     assert.equal(await site.get("n3", "early"), "kept");

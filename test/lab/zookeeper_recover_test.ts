@@ -51,7 +51,7 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
     const said = running.stderr();
     assert.match(
       said,
-      new RegExp(`begins with {2}the disk of ${left}, whose log goes to epoch \\d+, zxid 0x\\w+; no other`),
+      new RegExp(`begins with {2}the disk of ${left}, whose log ends at epoch \\d+, zxid 0x\\w+; no other`),
     );
     assert.match(said, /never received, all after epoch \d+, zxid 0x\w+: what only n\d, n\d held/);
     await site.apply(naming(left));
@@ -106,7 +106,7 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
         [["--snapshot", cut], /cut\.tgz is refused: it was cut off/],
         [
           ["--snapshot", foreign],
-          /foreign\.tgz is refused: .*192\.0\.2\.\S+.* none of these is a node of coordination; add --foreign/,
+          /foreign\.tgz is refused: .*192\.0\.2\.\S+.* none of these members is a node of coordination; add --foreign/,
         ],
         [["--snapshot", kept, "--gone", leader], /S19 {4}the quorum is held/],
       ] as const
@@ -137,7 +137,7 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
     const { code, err } = await site.quorate(naming("n4"), "restore", ...args);
     assert.equal(code, 0, err);
     assert.match(err, new RegExp(`begins with {2}the snapshot, zxid 0x\\w+, on n4`));
-    assert.match(err, /every write since zxid 0x\w+; n\d, n\d may hold some of them/);
+    assert.match(err, /every write since zxid 0x\w+; n\d, n\d may hold some of those writes/);
     await site.mustBe("n4");
     assert.equal(await there("n4"), "kept, late, quorate, zookeeper");
     for (const host of [left, other]) {

@@ -119,7 +119,7 @@ Deno.test("an ensemble is kept as the config says, from its bootstrap on, and lo
     await site.shell(members, "delete /quorate");
     const { err } = await site.apply(site.config(members), 3);
     assert.match(err, /S24.* the quorum is held/);
-    assert.match(err, /it was deleted: move no data/);
+    assert.match(err, /it was deleted\. In that case, leave the data in place/);
     await site.shell(members, `create /quorate "${text}" world:anyone:r`);
     await become(...members);
   });

@@ -203,7 +203,9 @@ for (const { plugin, host, urls, ids, peerUrl } of samples) {
             const { config, problems } = parseConfig(one, "quorate.yaml", [plugin]);
             const wrong = problems.filter((p) => p.severity === "error");
             // Each word is one that a config takes; what clashes is for a person to sort out.
-            if (wrong.some((p) => /have the same address|uses one thing twice/.test(p.message))) continue;
+            if (wrong.some((p) => /have the same address|has two options that conflict/.test(p.message))) {
+              continue;
+            }
             assert.deepEqual(wrong, [], one);
             assert.deepEqual(
               config?.nodes.map((n) => [n.name, n.host]),

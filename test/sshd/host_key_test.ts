@@ -87,7 +87,7 @@ Deno.test("a host that shows another type of key than the known one is named wit
   const trouble = await meets(sshd, [`[127.0.0.1]:${sshd.port} ${other}`]);
   assert.equal(trouble?.code, "hostKeyUnknown");
   assert.ok(trouble.detail.includes(await fingerprintOf(sshd, "rsa")));
-  assert.match(trouble.detail, /known are only its ssh-ed25519 keys/);
+  assert.match(trouble.detail, /only the host's ssh-ed25519 keys are known/);
 });
 
 Deno.test("a name by HostKeyAlias is looked up without a port", async () => {

@@ -66,7 +66,7 @@ function trace(
   if (f === undefined || !f.reached) {
     return [s1(
       { kind: "unreachable", node: n.name, trouble: f?.trouble?.code },
-      `${n.name} cannot be asked: ${f?.trouble?.detail ?? "it was not looked at"}`,
+      `${n.name} cannot be asked: ${f?.trouble?.detail ?? "it was not checked"}`,
       f?.trouble?.unblock ??
         (desired ? `make ${n.name} reachable` : `make ${n.name} reachable, or remove it from \`nodes:\``),
     )];

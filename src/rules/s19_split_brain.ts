@@ -144,7 +144,7 @@ function accounted(
     }
     return isGone ? [] : [s19(
       { kind: "unreachable", node: n.name, trouble: f?.trouble?.code },
-      `${n.name} cannot be asked: ${f?.trouble?.detail ?? "it was not looked at"}`,
+      `${n.name} cannot be asked: ${f?.trouble?.detail ?? "it was not checked"}`,
       `${f?.trouble?.unblock ?? `make ${n.name} reachable`}; or, if it is gone for good with its disk, add ` +
         `--gone ${n.name}`,
     )];

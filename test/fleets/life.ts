@@ -116,7 +116,7 @@ export async function live(
       assert.match(await must("backup", site.plugin), /verified: /);
       await site.edit(...THREE, "n4");
       const { code, err } = await site.quorate("apply", "-c", site.config);
-      assert.deepEqual([code, /add is not verified/.test(err)], [3, true], err);
+      assert.deepEqual([code, /\(add\) is not verified/.test(err)], [3, true], err);
     });
     return;
   }

@@ -53,7 +53,7 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
       said,
       new RegExp(`begins with {2}the disk of ${left}, whose log ends at epoch \\d+, zxid 0x\\w+; no other`),
     );
-    assert.match(said, /never received, all after epoch \d+, zxid 0x\w+: what only n\d, n\d held/);
+    assert.match(said, /never received, all after epoch \d+, zxid 0x\w+: those that only n\d, n\d held/);
     await site.apply(naming(left));
     await site.mustBe(left);
     assert.equal(await there(left), "kept, late, quorate, zookeeper");

@@ -54,7 +54,7 @@ export const stages: Stages = {
     await servesAlone(site, "n1");
     assert.deepEqual(await ids(), real);
     await site.says(0, /quorum lost.* n1: etcd has started a cluster of its own/, "status");
-    await site.says(3, /fence n1/, "apply", "-v");
+    await site.says(5, /fence n1/, "apply", "-v");
     assert.ok(!await site.runsEtcd("n1"));
     await Promise.all([lab.boot("n2"), lab.boot("n3")]);
     await until("the others serve", () => plane.serves("n2"), 120_000);

@@ -116,7 +116,8 @@ export const clock: Clock = {
         signal?.removeEventListener("abort", done);
         resolve();
       };
-      const timer = setTimeout(done, ms);
+      // A negative time would print a warning.
+      const timer = setTimeout(done, Math.max(ms, 0));
       if (signal?.aborted) done();
       else signal?.addEventListener("abort", done);
     }),

@@ -116,7 +116,8 @@ function withoutUnit({ name: host, asks = {} }: FoundHost, called: string): read
         `${host}: no systemd unit creates the container ${name}, in which ${called} runs. The container runtime may start the container at any time, so Quorate cannot ` +
         "keep it stopped (S16, S17)",
       now: [
-        `save the following unit as /etc/systemd/system/${name}.service, and add any ports, limits and capabilities of the container:`,
+        `if a unit does create it, give it --name, and write each option as \`--option=VALUE\` so that Quorate can read the command. ` +
+        `Otherwise save the following unit as /etc/systemd/system/${name}.service, and add any ports, limits and capabilities of the container:`,
         "[Unit]",
         `Wants=${needs}`,
         `After=${needs}`,

@@ -32,10 +32,11 @@ container_parse() {
 			if (sub(/^(src|source)=/, "", part[i])) from = part[i]
 			else if (sub(/^(dst|destination|target)=/, "", part[i])) to = part[i]
 		}
-		if (from != "") print "mount", from, to
+		if (from != "") print "mount", from, to; else print "hidden", to
 	}
 	function option(name, value,  part) {
-		if (name ~ /^(-v|--volume)$/ && split(value, part, ":") > 1) print "mount", part[1], part[2]
+		if (name ~ /^(-v|--volume)$/) { if (split(value, part, ":") > 1) print "mount", part[1], part[2]; else print "hidden", value }
+		if (name == "--tmpfs" && split(value, part, ":")) print "hidden", part[1]
 		if (name == "--mount") mount(value)
 		if (name ~ /^(-e|--env)$/ && value !~ /=/) {
 			if (!(value in variable)) return
@@ -161,6 +162,23 @@ container_sees() (
 	exit 1
 )
 
+# DIR…: prints a path of the container inside one of these directories that is stored elsewhere, or nowhere on the host. A check
+# of the host's directory would miss that part of the data, and a rename would leave it behind.
+container_covered() (
+	set -f
+	own=$(printf '%s\n' "$@" | container_paths inside)
+	# shellcheck disable=SC2046,SC2086
+	set -- $container_mounts $(container_all hidden | sed 's|/*$||;s/^/- /')
+	while [ $# -gt 1 ]; do
+		for path in $own; do
+			case $2/ in "$path"/?*) printf '%s\n' $own | grep -qxF -- "$2" && [ "$1" != - ] || { echo "$2"; exit; } ;; esac
+			[ "$1 $2" != "- $path" ] || { echo "$2"; exit; }
+		done
+		shift 2
+	done
+	exit 1
+)
+
 # Copies the properties of the unit from standard input, with the command and the variables that the container gets.
 container_as_service() {
 	grep -vE '^(ExecStart|Environment|EnvironmentFiles?)='
@@ -170,6 +188,7 @@ container_as_service() {
 }
 
 # UNIT DIR…: prints why Quorate cannot change the member of this unit, and then what helps. DIR has data of the member.
+# A third line says that the host's directories do not show all of the data.
 container_obstacle() {
 	container_read "$1" || {
 		printf '%s\n' "$1 has no \`podman run\`, \`docker run\` or \`ctr run\` with a container name" \
@@ -178,7 +197,9 @@ container_obstacle() {
 	}
 	container_label=$1
 	shift
-	if [ "$container_network" != host ]; then
+	if container_path=$(container_covered "$@"); then
+		printf '%s\n' "part of its data is on a separate mount, $container_path" "move that part into the data directory, and remove the mount from $container_label" unseen
+	elif [ "$container_network" != host ]; then
 		printf '%s\n' "its container has a network of its own, and changes are verified only on the host's network" "use --network=host in $container_label"
 	elif [ "${container_restart%%:*}" = always ] || [ "$container_restart" = unless-stopped ]; then
 		printf '%s\n' "the runtime starts its container without the unit (--restart=$container_restart)" "remove --restart from $container_label"

@@ -77,10 +77,13 @@ export function inContainer<B>(plain: Described<B>, contained: Contained): Descr
     check: (node, reads) => `${plain.check(node, reads)}\n${contained.afterCheck}\n`,
     read(asks, node) {
       const reading = plain.read(asks, node);
-      const [what, now] = asks.container?.out.split("\n") ?? [];
-      return what && now
-        ? { ...reading, details: { ...reading.details, container: `${what}\n${now}` } }
-        : reading;
+      const [what, now, third] = asks.container?.out.split("\n") ?? [];
+      if (!what || !now) return reading;
+      const details = { ...reading.details, container: `${what}\n${now}` };
+      // A part of the data proves neither a wipe nor damage.
+      return third === "unseen"
+        ? { ...reading, details, disk: "unknown", damage: undefined, blank: false }
+        : { ...reading, details };
     },
     forbids: (change, seen) =>
       unsupported(change, contained.unsupported) ?? obstacle(change, seen) ?? plain.forbids?.(change, seen),

@@ -91,11 +91,29 @@ Deno.test("settings are written without quotes and with the container's paths, a
 Deno.test("a unit whose changes are not verified has an obstacle", async () => {
   await using host = new Host();
   host.program("podman", "echo /volumes/kv/_data");
+  const PODMAN = "podman run --rm --name kv --network host -v /srv/kv:/data -v /srv/kv-tls:/tls";
   const obstacle = (start: string, more = {}, dir = "/srv/kv") =>
     run(host, `${start} kv:1`, `container_obstacle kv.service ${dir}`, more);
   assert.equal(await obstacle(`${PODMAN} --restart=on-failure:5`), "");
   assert.match(await obstacle(`${PODMAN} --restart always`), /^the runtime starts its container/);
   assert.match(await obstacle(`${PODMAN} --network=bridge`), /network of its own/);
+  for (
+    const mount of [
+      "-v /fast:/data/wal",
+      "-v /data/wal",
+      "--tmpfs /data:size=1g",
+      "--mount type=tmpfs,dst=/data/wal",
+    ]
+  ) {
+    assert.match(
+      await obstacle(`${PODMAN} ${mount}`),
+      /^part of its data is on a separate mount, \/data.*\n.*\nunseen\n$/,
+      mount,
+    );
+  }
+  assert.equal(await obstacle(`${PODMAN} --tmpfs /tmp -v /fast:/data/log`, {}, "/srv/kv /fast"), "");
+  const { disk } = described().read({ container: answered("what\nnow\nunseen\n") }, n1);
+  assert.deepEqual([described().read({}, n1).disk, disk], ["none", "unknown"]);
   assert.match(await obstacle(PODMAN, { User: "kv" }), /rootless/);
   assert.match(await obstacle(PODMAN, { UnitFileState: "generated" }), /Quadlet/);
   assert.match(await obstacle(PODMAN, {}, "/srv/other"), /^\/srv\/other is not a directory of the host/);

@@ -43,7 +43,7 @@ ${
     comment(
       `Written by \`quorate init --from ${
         from.join(" --from ")
-      }\`, based on what the hosts reported. Nothing was changed on the hosts.`,
+      }\`, based on what the hosts reported. The service was not changed.`,
     )
   }
 # Look at \`quorate plan\` before the first \`quorate apply\`. It should only latch: write down on each node which

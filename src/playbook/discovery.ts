@@ -13,6 +13,8 @@ export interface Sought {
   readonly called: string;
   /** Whether `options.unit` can name a unit. */
   isUnit(unit: string): boolean;
+  /** A process that no unit runs is accepted, with the unit `-`. */
+  readonly acceptsNoUnit?: boolean;
 }
 
 /** A process and the systemd unit that runs it. */
@@ -56,7 +58,7 @@ export const processesOf = (asks: Asks): readonly Process[] =>
 export function runningOn(
   host: string,
   asks: Asks,
-  { called, isUnit }: Sought,
+  { called, isUnit, acceptsNoUnit }: Sought,
   wishes: Wishes,
 ): Running | Remark {
   const stop = stopOn(host);
@@ -95,7 +97,7 @@ export function runningOn(
     );
   }
   if (one.unit === "-") {
-    return stop(
+    return acceptsNoUnit ? one : stop(
       `${called} was started by hand, not by a systemd unit`,
       "write a systemd unit, and restart the members under that unit one at a time. Then adopt the cluster",
     );

@@ -57,7 +57,7 @@ export async function live(
       const made = await site.quorate("init", "--from", "n1");
       assert.equal(made.code, 0, made.err);
       assert.match(made.err, reason);
-      await must("status");
+      assert.match((await site.quorate("status", "-c", site.config)).out, /3 of 3 voters healthy/);
       await site.edit("n1", "n2");
       assert.equal((await site.quorate("apply", "-c", site.config)).code, 3);
       await site.edit(...THREE);

@@ -73,6 +73,7 @@ function read(
   );
   const remarks = [
     ...same.remarks,
+    ...withoutUnit(running),
     ...tls.remarks,
     ...extra.remarks,
     ...notesOf(running),
@@ -87,6 +88,16 @@ const noEtcdctl = (host: string): Remark => ({
   what: `${host}: there is no etcdctl on the PATH or beside etcd`,
   now: "name its folder with --option toolsDir=/PATH, or install it (Debian: etcd-client)",
 });
+
+/** Quorate finds such a process by its data directory, but could neither start it nor keep it stopped. */
+function withoutUnit(hosts: readonly Running[]): readonly Remark[] {
+  const names = hosts.filter(({ etcd }) => !etcd.hasUnit).map(({ name }) => name);
+  return names.length === 0 ? [] : [{
+    kind: "readOnly",
+    what: `no systemd unit runs etcd on ${names.join(", ")}`,
+    now: `to let Quorate make changes, write a unit, and restart etcd under it ${ONE_AT_A_TIME_BY_HAND}`,
+  }];
+}
 
 // ---- where members are -------------------------------------------------------------------------------------------
 

@@ -21,7 +21,9 @@ import { etcdOptions } from "../options_spec.ts";
 
 /** One running etcd. */
 export interface Found {
+  /** The default name if no unit runs it. */
   readonly unit: string;
+  readonly hasUnit: boolean;
   readonly user: string | undefined;
   readonly binary: string | undefined;
   /** Absolute; undefined where nothing tells it. */
@@ -61,7 +63,8 @@ export function findEtcd(
   yaml: (text: string) => unknown,
 ): Found | Remark {
   const stop = stopOn(host);
-  const one = runningOn(host, asks, { called: "etcd", isUnit: (unit) => isUnit.test(unit) }, wishes);
+  const sought = { called: "etcd", isUnit: (unit: string) => isUnit.test(unit), acceptsNoUnit: true };
+  const one = runningOn(host, asks, sought, wishes);
   return "kind" in one ? one : readFound(asks, one.pid, one.unit, stop, yaml);
 }
 
@@ -118,7 +121,8 @@ function readFound(
   const binary = linesOf(outputOf(asks[`binary.${pid}`]))[0]?.replace(/ \(deleted\)$/, "");
   const inFile = names.filter((n) => n.file === envFile && ofEtcd(n.name)).map((n) => n.name);
   return {
-    unit,
+    unit: unit === "-" ? etcdOptions.unit.default : unit,
+    hasUnit: unit !== "-",
     user: isUser.test(user) ? user : undefined,
     binary: isPath(binary) ? binary : undefined,
     dataDir,

@@ -7,6 +7,7 @@ import {
   type Adopt,
   type Adopted,
   type Asks,
+  commonOptions,
   type FoundHost,
   isPath,
   outputOf,
@@ -14,6 +15,7 @@ import {
   type Remark,
   sameOn,
   stopOn,
+  type WrittenOptions,
 } from "quorate";
 import { hostIn } from "../options.ts";
 import { flawOf, isSealed, type Manifest, readManifest } from "./manifest.ts";
@@ -40,40 +42,33 @@ function read(found: readonly FoundHost[]): Adopted {
   const addresses = hosts.map((h) =>
     hostIn(h.member?.peerUrls[0] ?? firstUrl(h.manifest, "--initial-advertise-peer-urls") ?? "")
   );
-  const stops = hosts.flatMap(obstaclesOn);
-  const same = (what: string, of: (manifest: Manifest) => string | undefined): string | undefined =>
-    sameOn(
-      hosts,
-      (h) => h.manifest && of(h.manifest),
-      (values) =>
-        stops.push({
-          kind: "stop",
-          what: `${what} differs between the manifests: ${values}`,
-          now: "use the same value on all nodes",
-        }),
-    );
-  const path = (flag: string) => same(flag, ({ flags }) => flags[flag]);
-  const port = (flag: string) =>
-    Number(same(`the port of ${flag}`, (manifest) => URL.parse(firstUrl(manifest, flag) ?? "")?.port));
-  const [clientPort, peerPort] = [port("--advertise-client-urls"), port("--initial-advertise-peer-urls")];
-  const [ca, cert, key, peerCa, peerCert, peerKey] = CERTIFICATES.map(path);
-  const common = {
-    manifest: MANIFEST,
-    dataDir: path("--data-dir"),
-    ...clientPort && clientPort !== 2379 ? { clientPort } : {},
-    ...peerPort && peerPort !== 2380 ? { peerPort } : {},
-  };
+  const obstacles = hosts.flatMap(obstaclesOn);
+  const stops = obstacles.filter(({ kind }) => kind === "stop");
+  const dataDir = sameOn(hosts, (h) => h.manifest?.flags["--data-dir"], (values) =>
+    stops.push({
+      kind: "stop",
+      what: `--data-dir differs between the manifests: ${values}`,
+      now: "use the same value on all nodes",
+    }));
   if (stops.length > 0) return { addresses, options: [], remarks: stops };
-  const tls = { ca, cert, key, ...peerCa === ca ? {} : { peerCa }, peerCert, peerKey };
-  const client = cert?.replace(/[^/]*$/, "healthcheck-client");
+  const ways = [false, true].map((asPeer) =>
+    commonOptions(
+      hosts.flatMap(({ name, manifest }) =>
+        manifest === undefined ? [] : { name, options: optionsOf(manifest, asPeer) }
+      ),
+    )
+  );
+  const isDefault = ([key, value]: readonly [string, unknown]): boolean => DEFAULTS[key] === value;
   const unsealed = hosts.filter((h) => h.manifest !== undefined && !isSealed(h.manifest)).map((h) => h.name);
   return {
     addresses,
-    options: [
-      { ...common, tls: { ...tls, clientCert: `${client}.crt`, clientKey: `${client}.key` } },
-      { ...common, tls: { ...tls, clientCert: peerCert, clientKey: peerKey } },
-    ],
-    remarks: unsealed.length === 0 ? [] : [{
+    options: ways.map(({ options }) => ({
+      manifest: MANIFEST,
+      dataDir,
+      ...Object.fromEntries(Object.entries(options).filter((one) => !isDefault(one))),
+    })),
+    nodeOptions: ways.map(({ nodeOptions }) => nodeOptions),
+    remarks: obstacles.length > 0 || unsealed.length === 0 ? obstacles : [{
       kind: "note",
       what: `if a disk is lost on ${
         unsealed.join(", ")
@@ -82,6 +77,21 @@ function read(found: readonly FoundHost[]): Adopted {
         "nothing is required with three or more members: the first apply seals these manifests, so that etcd exits on an empty disk. Sealing restarts the members one at a time. " +
         "To leave the manifests unchanged, set configureMembers: false",
     }],
+  };
+}
+
+const DEFAULTS: Readonly<Record<string, number>> = { clientPort: 2379, peerPort: 2380 };
+
+/** The options of one node. `asPeer`: Quorate uses the peer certificate, instead of kubeadm's for health checks. */
+function optionsOf(manifest: Manifest, asPeer: boolean): WrittenOptions {
+  const port = (flag: string) => Number(URL.parse(firstUrl(manifest, flag) ?? "")?.port) || undefined;
+  const [ca, cert, key, peerCa, peerCert, peerKey] = CERTIFICATES.map((flag) => manifest.flags[flag]);
+  const client = cert?.replace(/[^/]*$/, "healthcheck-client");
+  const [clientCert, clientKey] = asPeer ? [peerCert, peerKey] : [`${client}.crt`, `${client}.key`];
+  return {
+    clientPort: port("--advertise-client-urls"),
+    peerPort: port("--initial-advertise-peer-urls"),
+    tls: { ca, cert, key, ...peerCa === ca ? {} : { peerCa }, peerCert, peerKey, clientCert, clientKey },
   };
 }
 
@@ -117,10 +127,12 @@ function obstaclesOn(
   );
   const flaw = flawOf(manifest, flags["--data-dir"] ?? "") ??
     (unseen && `its ${unseen} does not name a file that is mounted from the same path on the host`);
-  return flaw === undefined ? [] : [
-    stop(
-      `${MANIFEST} differs from what kubeadm writes: ${flaw}`,
-      "correct the manifest. That restarts etcd, so edit one node at a time, and only while all other members are healthy",
-    ),
-  ];
+  if (flaw === undefined) return [];
+  const remark = stop(
+    `${MANIFEST} differs from what kubeadm writes: ${flaw}`,
+    "correct the manifest. That restarts etcd, so edit one node at a time, and only while all other members are healthy",
+  );
+  // Quorate can still ask the member if it finds the process and the certificates.
+  const isReadable = unseen === undefined && isPath(flags["--data-dir"]) && !("--config-file" in flags);
+  return [isReadable ? { ...remark, kind: "readOnly" } : remark];
 }

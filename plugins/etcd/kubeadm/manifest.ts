@@ -12,6 +12,8 @@ export interface Manifest {
   readonly version: string | undefined;
   /** The paths that are both a `hostPath` and a `mountPath`. */
   readonly mounts: readonly string[];
+  /** Every `mountPath`. */
+  readonly targets?: readonly string[];
   readonly hostNetwork: boolean;
 }
 
@@ -29,6 +31,7 @@ export function readManifest(text: string): Manifest {
     flags: Object.fromEntries(flags),
     version: /:v?(3\.\d+\.\d+)[^/]*$/.exec(values("image")[0] ?? "")?.[1],
     mounts: values("mountPath").filter((path) => values("path").includes(path)),
+    targets: values("mountPath"),
     hostNetwork: values("hostNetwork").includes("true"),
   };
 }
@@ -39,7 +42,10 @@ export const isSealed = ({ flags }: Manifest): boolean =>
   new Set(flags["--initial-cluster"]?.split(",").map((entry) => entry.split("=")[0])).size === 1;
 
 /** Why Quorate cannot stop, start or edit this pod safely; undefined if it can. */
-export function flawOf({ flags, mounts, hostNetwork }: Manifest, dataDir: string): string | undefined {
+export function flawOf(
+  { flags, mounts, targets, hostNetwork }: Manifest,
+  dataDir: string,
+): string | undefined {
   const other = ["--config-file", "--wal-dir", "--discovery", "--discovery-srv"].find((flag) =>
     flag in flags
   );
@@ -48,6 +54,8 @@ export function flawOf({ flags, mounts, hostNetwork }: Manifest, dataDir: string
   if (missing !== undefined) return `it has no line \`- ${missing}=VALUE\``;
   if (flags["--data-dir"] !== dataDir) return `its data directory is ${flags["--data-dir"]}, not ${dataDir}`;
   if (!mounts.includes(dataDir)) return `it does not mount ${dataDir} from the same path on the host`;
+  const inner = targets?.find((path) => path.startsWith(`${dataDir}/`) && path !== `${dataDir}/`);
+  if (inner !== undefined) return `part of its data is on a separate mount, ${inner}`;
   return hostNetwork ? undefined : "it does not use the host's network";
 }
 

@@ -111,7 +111,10 @@ function judged(i: Input): Verdict {
     case "lost": {
       const fence = pick(i, findImpostors(i));
       if (fence.kind === "change") return fence;
-      return restartOrLost(i);
+      const verdict = restartOrLost(i);
+      return verdict.kind === "refused" && fence.kind === "refused"
+        ? { ...verdict, refusals: [...verdict.refusals, ...fence.refusals] }
+        : verdict;
     }
     case "held": {
       if (i.target.policy.readOnly !== undefined) return pick(i, findWhileReadOnly(i));

@@ -240,7 +240,7 @@ export interface NodeFacts {
   /** An address that the member is configured or recorded with, and that its host no longer has. */
   readonly staleAddress?: string;
   /**
-   * The latched member's data is gone, and the service has started a cluster of its own in its place. `empty`: that cluster began
+   * The service has started a cluster of its own, in place of the latched member or on a removed node. `empty`: that cluster began
    * without data. `unproven`: an operator may have restored it.
    */
   readonly impostor?: "empty" | "unproven";
@@ -274,6 +274,8 @@ export interface NodeFacts {
   readonly shutdownScheduled?: true;
   /** A manager has sent a reboot, and the host is still up. */
   readonly rebootPending?: true;
+  /** The name of a tool that runs on the node now, takes no lock, and may restart or change members. */
+  readonly otherTool?: string;
   /** Why the check of a task has failed, by the name of the task. */
   readonly taskErrors?: Readonly<Record<string, string>>;
   /** The output of each task's check, by the name of the task; none if the check failed. */

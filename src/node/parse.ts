@@ -67,6 +67,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...(lastError === undefined ? {} : { lastError: shortened(lastError) }),
     ...(sight.staleAddress === undefined ? {} : { staleAddress: sight.staleAddress }),
     ...sight.impostor && { impostor: sight.impostor },
+    ...sight.otherTool && { otherTool: sight.otherTool },
     latch,
     intent: readIntent(asks.intent),
     started,

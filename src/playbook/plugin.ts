@@ -48,8 +48,10 @@ export interface NodeReading {
   readonly common?: boolean;
   /** The data has its member's ids, and nothing else: what a start on a disk that was wiped leaves (S3). */
   readonly blank?: boolean;
-  /** As in `NodeFacts`. `disk` and `view` then have the ids of the latch, the data is `blank`, and the view does not serve. */
+  /** As in `NodeFacts`. The view then does not serve. `disk` has the ids of the latch and is `blank`, unless it holds other data. */
   readonly impostor?: "empty" | "unproven";
+  /** As in `NodeFacts`. */
+  readonly otherTool?: string;
   /**
    * The service's own error, if it proves that the data on the disk is damaged. Only for errors that the check itself
    * provoked or read from a file; {@linkcode Service.fatalLine} covers the unit's journal. It counts only while no process runs.

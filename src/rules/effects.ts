@@ -24,6 +24,7 @@ import { nobodyElse } from "./s19_split_brain.ts";
 import { notACurrentMember, othersHoldAll } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
 import { cutInTheWay } from "./s28_network.ts";
+import { otherToolRuns } from "./s06_other_tool.ts";
 import { rebootPending } from "./s06_pending_reboot.ts";
 
 /** The first rule that forbids an effect, or undefined. */
@@ -134,7 +135,7 @@ function quorum(
   const about = { text: what, step: effect.does, of: "node" in effect ? effect.node : effect.member };
   const judge = (now: Observation): Refusal | undefined =>
     neverSpendSafety(now, during(now, effect), about, touched === undefined ? [] : [touched.id]);
-  const stop = judge(seen) ?? rebootPending(seen, what, touched?.id);
+  const stop = judge(seen) ?? rebootPending(seen, what, touched?.id) ?? otherToolRuns(seen, what);
   const { blocked, ...open } = seen;
   // If only the network is in the way, the advice to repair members would lead nowhere.
   return stop !== undefined && blocked !== undefined && judge(recount(open)) === undefined

@@ -47,11 +47,15 @@ export function project(seen: Observation, effect: Effect): Observation {
     case "fences":
       return withMember(withNode(seen, effect.node, stopped), memberOn(seen, effect.node)?.id, down);
     case "setsAside":
-      return withNode(effect.rebuilds ? withoutCopy(seen, effect.whose) : seen, effect.node, (f) => ({
-        ...f,
-        data: { state: "empty", identity: "none", place: f.data.place },
-        ...(effect.rebuilds ? {} : { latch: "none", started: "none" }),
-      }));
+      return withNode(
+        effect.rebuilds ? withoutCopy(seen, effect.whose) : seen,
+        effect.node,
+        ({ impostor: _, ...f }) => ({
+          ...f,
+          data: { state: "empty", identity: "none", place: f.data.place },
+          ...(effect.rebuilds ? {} : { latch: "none", started: "none" }),
+        }),
+      );
     case "prunes":
       return withNode(seen, effect.node, (f) => ({
         ...f,

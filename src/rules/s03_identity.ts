@@ -33,19 +33,23 @@ export function sameIdsOtherData(
   return truths.flatMap(([name, { alwaysAlone, identity }]) => {
     const isUnknown = (i: NodeFacts["data"]["identity"]): boolean =>
       typeof i === "object" && i.clusterId === identity?.clusterId && i.memberId !== identity.memberId;
-    const others = nodes.filter((f) => f.node !== name && [f.data.identity, f.latch].some(isUnknown)).map((
-      f,
-    ) => f.node);
+    const holders = nodes.filter((f) => f.node !== name && [f.data.identity, f.latch].some(isUnknown));
+    // The other nodes may be unreachable.
+    const latch = nodes.find((f) => f.node === name)?.latch;
+    const latched =
+      typeof latch === "object" && latch.clusterId === identity?.clusterId && latch.voters.length > 1
+        ? latch.voters
+        : [];
+    const others = [...new Set([...holders.map((f) => f.node), ...latched])].filter((n) => n !== name);
     return !alwaysAlone || identity === undefined || others.length === 0 ? [] : [{
       rule: "S3",
       evidence:
         `${name} serves alone with the id of cluster ${identity.clusterId}, and has never known the members on ` +
         `${others.join(", ")}. Either ${name} started on an empty disk, or it was restored by hand`,
       unblock:
-        `stop the service on ${name}, and move its data away. If you restored ${name} on purpose, keep its data. Instead, on ${
-          others.join(", ")
-        }, move away the data and the ` +
-        "latch (in /var/lib/quorate)",
+        `stop the service on ${name}. If its data disk was mounted too late, start the service again; otherwise move its data away. ` +
+        `If you restored ${name} on purpose, delete the latch in /var/lib/quorate on all nodes instead, and move the data away on ` +
+        others.join(", "),
       reason: { kind: "twoClusters", clusters: [identity.clusterId], nodes: [name, ...others] },
     }];
   });

@@ -6,6 +6,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { DATA, Site } from "./kit.ts";
+import { furtherTest } from "./scope.ts";
 
 Deno.test("no vote of an empty disk loses a write: the one that has it is started, and the empty one joins anew", async () => {
   await using site = await Site.up("empty-disk", { hosts: 3 });
@@ -35,3 +36,30 @@ Deno.test("no vote of an empty disk loses a write: the one that has it is starte
     assert.match((await site.etcdctl(host, "get acked")).out, /^acked\nyes\n/);
   }
 });
+
+furtherTest(
+  "an empty cluster with the real ids is not taken for the real one, even if the real disk is mounted over it",
+  async () => {
+    await using site = await Site.up("empty-disk", { hosts: 3 });
+    const { lab } = site;
+    await site.apply(await site.config(["n1"]));
+    const founder = await lab.must("n1", "cat /etc/default/etcd");
+    const config = await site.config(["n1", "n2", "n3"]);
+    await site.apply(config);
+    await site.put("n1", "acked", "yes");
+    await Promise.all(["n1", "n2", "n3"].map((host) => lab.must(host, "systemctl stop etcd")));
+    // As in a cluster that an operator has grown from one member, and whose first settings are still in place.
+    await lab.must(
+      "n1",
+      `mv ${DATA} ${DATA}.real; install -d -o etcd -g etcd -m 700 ${DATA}
+    printf '%s\\n' '${founder.replace("=existing", "=new")}' >/etc/default/etcd; systemctl start etcd
+    mount --bind ${DATA}.real ${DATA}`,
+    );
+    await site.refuses(config, "S3", /n1 serves alone .* has never known the members on n2, n3/);
+
+    await lab.must("n1", "systemctl stop etcd");
+    await site.applied(config);
+    await site.mustBe("n1", "n2", "n3");
+    assert.equal(await site.get("n1", "acked"), "yes");
+  },
+);

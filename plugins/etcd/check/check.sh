@@ -94,6 +94,8 @@ etcd_look() {
 	# Who listens there while nothing of this service runs would be in its way, and may be what it once was (S1).
 	if [ -n "$pid" ]; then etcd_answers "$@"; else ask taken 0 quorate_listening "$2" "$6"; fi
 	[ -n "$etcd_led" ] || etcd_without_leader
+	etcd_count_listed
+	[ "$etcd_listed" != one ] || etcd_check_alone
 	# A flag or a variable of the process may be gone from the unit by now. That matters before an upgrade or a repair.
 	if [ -n "$pid" ] && { [ -z "$etcd_led" ] || [ -n "${8-}" ] || [ ! "/proc/$pid/exe" -ef "$5" ]; } && etcd_beyond_file; then
 		ask next 0 etcd_told_unit "$unit"
@@ -105,6 +107,23 @@ etcd_look() {
 		[ -e "$5.quorate-works" ] || etcd_unproven "$pid" "$5.quorate-former"
 	fi
 	[ ! -e "$5.quorate-failed" ] || ask failed 0 cat -- "$5.quorate-failed"
+}
+
+# Sets etcd_listed to how many members the process has listed: none, one or several.
+etcd_count_listed() {
+	etcd_listed=none
+	for etcd_list in gateway.out members.out; do
+		[ ! -e "$etcd_list" ] || while read -r line; do
+			case $line in *peerURLs*peerURLs*) etcd_listed=several ;; *peerURLs*) etcd_listed=one ;; esac
+		done <"$etcd_list"
+	done
+}
+
+# A member that lists no other may have started on an empty disk, with its former ids (S3). Sets etcd_db to the database that the
+# process has open, and reads that: the data directory may have been moved since, or a disk may have been mounted over it.
+etcd_check_alone() {
+	etcd_db=/proc/$pid/fd/$(ls -l "/proc/$pid/fd" | sed -n 's|.* \([0-9]*\) -> /.*/db\( (deleted)\)\{0,1\}$|\1|;T;p;q')
+	ask alone 0 etcd_was_always_alone "$etcd_db"
 }
 
 # Reads lines of KEY=VALUE, and sets the settings that the check itself needs.

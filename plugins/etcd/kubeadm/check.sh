@@ -7,19 +7,48 @@ etcd_pod_look() {
 	etcd_config=''
 	etcd_effective <told.out
 	ask disk 0 etcd_disk_id "$dir"
-	answered='' etcd_led='' listed=''
+	answered='' etcd_led=''
 	if [ -n "$pid" ]; then etcd_answers "$@"; else ask taken 0 quorate_listening "$2" "$6"; fi
 	[ -n "$etcd_led" ] || etcd_without_leader
-	[ ! -e gateway.out ] || while read -r line; do listed=$line; done <gateway.out
-	case $listed in *peerURLs*peerURLs*) return ;; esac
-	read -r _ member _ <disk.out || return
-	ask alone 0 etcd_pod_was_always_alone "$dir" "$member"
-	[ "$asked" = 0 ] && latched=$(etcd_pod_replaced "$dir") || return
-	tell disk "$latched blank
-"
+	etcd_count_listed
+	[ "$etcd_listed" = several ] || etcd_pod_check_impostor
+}
+
+# Reports data that began without the cluster. A container keeps the directory that it started with, also if a disk is mounted over it.
+etcd_pod_check_impostor() {
+	used=${pid:+/proc/$pid/root}$dir
+	if [ -n "$pid" ]; then
+		etcd_check_alone
+		# shellcheck disable=SC3013 # dash, bash and BusyBox have -ef.
+		[ "$asked" = 0 ] && [ "$etcd_db" -ef "$used/member/snap/db" ] || return
+	fi
+	ids=$(etcd_disk_id "$used" 2>/dev/null) || return
+	member=${ids#* } member=${member%% *}
+	etcd_pod_was_always_alone "$used" "$member" 2>/dev/null || return
 	# Restored data has a snapshot from its beginning, and other data after 10,000 writes.
-	set -- "$dir"/member/snap/*.snap
-	if [ ! -e "$1" ] && grep -q '^voters=.*,' latch.out; then tell impostor "$member new"; else tell impostor "$member"; fi
+	set -- "$used"/member/snap/*.snap
+	if latched=$(etcd_pod_replaced "$dir" "$used"); then
+		# shellcheck disable=SC3013
+		[ ! "$used" -ef "$dir" ] || tell disk "$latched blank
+"
+		if [ ! -e "$1" ] && grep -q '^voters=.*,' latch.out; then tell impostor "$member new"; else tell impostor "$member"; fi
+	elif [ ! -e "$1" ] && etcd_pod_outlives_fence; then
+		# Its cluster id would be a conflict, which forbids every change.
+		ask disk 0 etcd_pod_unknown "etcd has started a cluster of its own on this removed node"
+		tell impostor "$member new"
+	fi
+}
+
+# Quorate has removed this node, and kubeadm has written a manifest since.
+etcd_pod_outlives_fence() {
+	pod_settings
+	[ -e "$pod_marks/fenced" ] && [ ! -e "$pod_marks/latch" ] && [ -e "$pod_live" ]
+}
+
+# WHY: fails as etcd_disk_id does if it cannot tell whose data is there.
+etcd_pod_unknown() {
+	echo "$1" >&2
+	return 2
 }
 
 # Prints the flags of the manifest as etcd_told does.
@@ -28,20 +57,19 @@ etcd_pod_settings() {
 }
 
 # DIR MEMBER: the database lists this member alone, and no member was ever removed from it.
-etcd_pod_was_always_alone() (
-	members=$(etcd_disk_members "$1") && removed=$(etcd_disk_members "$1" members_removed) && [ -z "$removed" ] || exit 1
-	case $members in *peerURLs*peerURLs*) exit 1 ;; *"\"id\":$(printf %u "0x$2"),"*) ;; *) exit 1 ;; esac
-)
+etcd_pod_was_always_alone() {
+	case $(etcd_was_always_alone "$1/member/snap/db") in *"\"id\":$(printf %u "0x$2"),"*) ;; *) return 1 ;; esac
+}
 
-# DIR: for data that was always alone, prints the ids in the latch if that was written for other data: for a cluster with more
-# voters, or before this data began empty.
+# DIR [USED]: for data that was always alone, prints the ids in the latch if that was written for other data: for a cluster with more
+# voters, or before this data began empty. USED is the directory as the process sees it.
 etcd_pod_replaced() (
 	pod_settings
 	latch=$pod_marks/latch
 	grep -qsxF -- "dataPath=$(readlink -m -- "$1")" "$latch" || exit 1
 	grep -q '^voters=.*,' "$latch" || {
-		first=$1/member/wal/0000000000000000-0000000000000000.wal
-		set -- "$1"/member/snap/0000000000000001-*.snap
+		first=${2:-$1}/member/wal/0000000000000000-0000000000000000.wal
+		set -- "${2:-$1}"/member/snap/0000000000000001-*.snap
 		[ ! -e "$1" ] && [ -e "$first" ] && [ "$(stat -c %W -- "$first")" -gt "$(stat -c %Y -- "$latch")" ]
 	} || exit 1
 	echo "$(sed -n 's/^clusterId=//p' "$latch") $(sed -n 's/^memberId=//p' "$latch")"

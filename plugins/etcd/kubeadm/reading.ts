@@ -51,7 +51,11 @@ export function readPodMember(
     details: { ...read.details, pod },
     // The other notices about the unit give advice for systemd.
     notices: [...read.notices.filter(({ code }) => code !== "unit"), ...noticesOf(pod, options)],
-    view: read.view && given.alone?.code === 0 ? { ...read.view, alwaysAlone: true } : read.view,
+    // An empty cluster is so likely here that a member without others has to prove that it once had them.
+    view: read.view?.members?.length === 1 && given.alone?.code !== 1
+      ? { ...read.view, alwaysAlone: true }
+      : read.view,
+    ...facts.hasKubeadm && { otherTool: "kubeadm" },
   };
   return impostorId === undefined ? reading : asImpostor(reading, origin === "new", service);
 }
@@ -61,7 +65,7 @@ const EMPTY = "etcd has started a cluster of its own, without this member's data
 /** Nothing that an impostor reports may count: neither its health nor its member list. */
 function asImpostor(reading: NodeReading, isNew: boolean, service: string): NodeReading {
   const text = isNew
-    ? `${EMPTY}; \`quorate apply\` stops that cluster`
+    ? `${EMPTY}; \`quorate apply\` stops that cluster. If you created the cluster on purpose, delete /var/lib/quorate/${service} on this node`
     : `${EMPTY}. If you restored the data on purpose, delete /var/lib/quorate/${service}/latch on this node`;
   return {
     ...reading,

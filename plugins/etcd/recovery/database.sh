@@ -1,9 +1,20 @@
 # Reads the member list from etcd's database without etcd. snapshot.ts describes the format of the file (bbolt).
 
-# DIR [BUCKET]: prints the values of the bucket `members`, or of BUCKET, one JSON object a line. A search for these would also find removed members in
-# free pages.
-etcd_disk_members() (
-	db=$1/member/snap/db bucket=${2:-members}
+# DIR: prints the members, one JSON object a line. A search for these would also find removed members in free pages.
+etcd_disk_members() {
+	etcd_database_bucket "$1/member/snap/db" members
+}
+
+# FILE: prints the member if this database lists one member, and none was ever removed from it. 1: it has known others. 2: unknown.
+etcd_was_always_alone() (
+	members=$(etcd_database_bucket "$1" members) && removed=$(etcd_database_bucket "$1" members_removed) && [ -n "$members" ] || exit 2
+	case $members in *peerURLs*peerURLs*) exit 1 ;; esac
+	[ -z "$removed" ] && printf '%s\n' "$members"
+)
+
+# FILE BUCKET: prints the values in this bucket, one a line.
+etcd_database_bucket() (
+	db=$1 bucket=$2
 	# shellcheck disable=SC2046
 	set -- $(od -An -v -tu4 -j 16 -N 56 -- "$db")
 	[ $# = 14 ] && [ "$1" = 3977042669 ] || exit 2

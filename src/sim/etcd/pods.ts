@@ -123,7 +123,8 @@ export class EtcdInPods extends Etcd {
     return h.volume.disk?.pristine === true && h.marks.has("latch");
   }
 
-  override amend(h: Host, facts: NodeFacts): NodeFacts {
+  override amend(h: Host, plain: NodeFacts): NodeFacts {
+    const facts = this.#kubeadm.has(h) ? { ...plain, otherTool: "kubeadm" } : plain;
     const { disk } = h.volume, { latch, view, data } = facts;
     if (disk?.pristine !== true) return facts;
     if (typeof latch === "string") {

@@ -43,5 +43,8 @@ pod_edit() (
 	[ "$after" != "$before" ] || exit 0
 	pod_settings
 	pod_can_start && mkdir -p -- "$pod_marks" && quorate_replace "$pod_marks/manifest-before" 600 "$before" &&
-		pod_stop "$pod_stopped" 30 && pod_find_manifest && quorate_replace "$pod_file" 600 "$after"
+		pod_stop "$pod_stopped" 30 && pod_find_manifest || exit
+	[ "$pod_file" != "$pod_live" ] && [ "$(pod_manifest)" = "$before" ] ||
+		{ quorate_fail "another tool has written $pod_live during the edit"; exit; }
+	quorate_replace "$pod_file" 600 "$after"
 )

@@ -62,6 +62,29 @@ export const stages: Stages = {
     await plane.startServer();
   },
 
+  async "the first node's disk is mounted late, over the empty cluster that has started there"(site) {
+    const { lab, plane } = site;
+    await plane.stopServer();
+    await lab.kill("n3");
+    await site.whileStopped(
+      "n1",
+      "mv /var/lib/etcd /var/lib/real; mkdir /var/lib/etcd; kubeadm init phase etcd local --config /etc/kubeadm.yaml",
+    );
+    await servesAlone(site, "n1");
+    await lab.must("n1", "mount --bind /var/lib/real /var/lib/etcd");
+    await site.says(0, /quorum lost.* n1: etcd has started a cluster of its own/, "status");
+    assert.match((await site.quorate("apply", "-v")).err, /fence n1/);
+    await lab.boot("n3");
+    await site.converges();
+    await site.whileStopped(
+      "n1",
+      "umount /var/lib/etcd; rm -r /var/lib/etcd; mv /var/lib/real /var/lib/etcd",
+    );
+    await site.mustBe(...THREE);
+    assert.equal(await lab.must("n2", "ls -d /var/lib/etcd*"), "/var/lib/etcd\n", "nothing was set aside");
+    await plane.startServer();
+  },
+
   async "a later node is wiped after an upgrade, and starts a second cluster"(site) {
     await site.plane.stopServer();
     await site.wipe("n3", { unsealed: true });
@@ -85,7 +108,7 @@ export const stages: Stages = {
     await lab.must("n2", `mv ${key} ${key}.away; systemctl start kubelet`);
     await site.says(1, /peer\.key: no such file/, "apply");
     await lab.must("n2", `mv ${key}.away ${key}`);
-    await until("the repair is tried again", async () => (await site.quorate("apply")).code === 0, 180_000);
+    await site.converges();
   },
 
   async "Quorate waits for kubeadm, and restores the seal that it has removed"(site) {
@@ -119,6 +142,18 @@ export const stages: Stages = {
       await site.mustBe(...members);
       await site.lab.must(gone, `test -e ${DISABLED} && test ! -e ${MANIFEST} && ! pgrep -x etcd`);
     }
+    await site.set("members", THREE);
+    await site.apply();
+  },
+
+  async "kubeadm starts an empty cluster on a removed node, and Quorate stops it"(site) {
+    await site.set("members", ["n1", "n2"]);
+    await site.apply();
+    await site.plane.phases("n3", "etcd local");
+    await servesAlone(site, "n3");
+    await site.says(5, /fence n3.* n3 holds data or a latch of cluster/, "apply", "-v");
+    assert.ok(!await site.runsEtcd("n3"));
+    await site.lab.must("n3", "rm -r /var/lib/etcd/member");
     await site.set("members", THREE);
     await site.apply();
   },

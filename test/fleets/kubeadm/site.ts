@@ -52,6 +52,19 @@ export class KubeadmSite extends Theirs {
     return ran;
   }
 
+  /** Runs `apply` as a timer would, until nothing is left to do. */
+  async converges(): Promise<void> {
+    let last = "";
+    const isDone = async () => {
+      const { code, err } = await this.quorate("apply");
+      last = err;
+      return code === 0;
+    };
+    await until("apply exits with 0", isDone, 180_000).catch((cause) => {
+      throw new Error(last, { cause });
+    });
+  }
+
   start(...args: readonly string[]): Running {
     return startTool(this.lab, args, this.lab.dir);
   }

@@ -49,6 +49,10 @@ Deno.test("a manifest whose data is not where the config says is a flaw", () => 
   assert.equal(flaw("- --data-dir=/var/lib/etcd", '- "--data-dir=/var/lib/etcd" # quoted'), undefined);
   assert.match(flaw("--data-dir=/var/lib/etcd", "--data-dir=/srv") ?? "", /its data directory is \/srv/);
   assert.match(flaw(" path: /var/lib/etcd", " path: /srv") ?? "", /does not mount/);
+  assert.match(
+    flaw("mountPath: /etc/kubernetes/pki/etcd", "mountPath: /var/lib/etcd/member/wal") ?? "",
+    /separate mount/,
+  );
   assert.match(flaw("--name=cp1", "--wal-dir=/wal") ?? "", /--wal-dir/);
   assert.equal(readManifest(MANIFEST).version, "3.5.21");
 });
@@ -62,7 +66,7 @@ Deno.test("data that never knew another member counts as blank if the latch name
     );
     const command = `etcd_pod_disk_id ${host.path("data")}`;
     const stubs = `etcd_disk_id() { echo c2 ff; }
-      etcd_disk_members() { if [ -n "$2" ]; then echo '${removed}'; else echo '${members}'; fi; }`;
+      etcd_database_bucket() { if [ "$2" != members ]; then echo '${removed}'; else echo '${members}'; fi; }`;
     return (await host.sh(`${preambleFor(command, service)}${stubs}\n${command}`)).out.trim();
   };
   const [own, other] = ['{"id":255,"peerURLs":[]}', '{"id":7,"peerURLs":[]}'];
@@ -83,10 +87,13 @@ Deno.test("an impostor reports neither health nor members", () => {
     manifest: answered(MANIFEST),
     disk: answered("c1 a1 blank\n"),
     gateway: answered(
-      `{${header},"leader":"161"}\n{${header}}\n{${header},"members":[{"ID":"161","name":"cp1"}]}\n`,
+      `{${header},"leader":"161"}\n{${header}}\n{${header},"members":[{"ID":"161","name":"cp1","peerURLs":["https://10.0.0.11:2380"]}]}\n`,
     ),
   };
   assert.equal(service.read(asks, n1).view?.linearizable, "yes");
+  const isAlone = (code: number) =>
+    service.read({ ...asks, alone: { code, out: "", err: "" } }, n1).view?.alwaysAlone;
+  assert.deepEqual([0, 1, 2].map(isAlone), [true, undefined, true], "only a removed member disproves it");
   const { view, impostor } = service.read({ ...asks, impostor: answered("a1 new") }, n1);
   assert.deepEqual([impostor, view?.linearizable, view?.local, view?.members], [
     "empty",
@@ -105,4 +112,10 @@ Deno.test("without a latch, a member that was always alone conflicts with the da
   assert.deepEqual(sameIdsOtherData(alone, [holding("c1")]).map((r) => r.rule), ["S3"]);
   assert.deepEqual(sameIdsOtherData(alone, [holding("c2")]), []);
   assert.deepEqual(sameIdsOtherData([["n1", view({})]], [holding("c1")]), [], "n2 was removed");
+  const latched = (...voters: string[]): NodeFacts => ({
+    ...unreached(n1, { kind: "lost", detail: "" }),
+    latch: { clusterId: "c1", memberId: "a1", dataPath: "/data", fsId: "1", voters },
+  });
+  assert.match(sameIdsOtherData(alone, [latched("n1", "n2", "n3")])[0]?.evidence ?? "", /members on n2, n3/);
+  assert.deepEqual(sameIdsOtherData(alone, [latched("n1")]), []);
 });

@@ -129,6 +129,15 @@ Deno.test("a pod that could not start again is not stopped for a restart or an e
   assert.equal((await node.check()).fenced, "no", "a new manifest ends the fence");
 });
 
+Deno.test("an edit does not overwrite a manifest that another tool writes while the pod stops", async () => {
+  await using node = new Node();
+  const { host } = node, live = host.path("manifests/pod.yaml");
+  assert.equal((await node.run("quorate_start pod.yaml")).code, 0);
+  const { err } = await node.run(`pod_stop() { pod_move "$1"; echo upgraded >${live}; }\npod_edit sed 1d`);
+  assert.match(err, /another tool has written/);
+  assert.equal(host.read("manifests/pod.yaml"), "upgraded\n");
+});
+
 Deno.test("a start that fails prints the container's log, and the check reports it", async () => {
   await using node = new Node();
   const { code, out } = await node.run(

@@ -1,0 +1,20 @@
+/**
+ * S6 while another tool runs on a node, such as kubeadm: it may restart a healthy member at any moment. The check repeats before each
+ * step that takes or gives a vote, because the tool may start in the middle of a change.
+ *
+ * @module
+ */
+import type { Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+
+/** `what`: the step, such as `restarting n1`. */
+export function otherToolRuns(seen: Observation, what: string): Refusal | undefined {
+  const facts = Object.values(seen.nodes).find(({ otherTool }) => otherTool !== undefined);
+  return facts && {
+    rule: "S6",
+    evidence: `${what} has to wait, because ${facts.otherTool} is running on ${facts.node}`,
+    unblock: `nothing to do: the next run continues once ${facts.otherTool} has exited`,
+    reason: { kind: "unsupported", what: `${facts.otherTool}Runs`, node: facts.node },
+    actionable: false,
+  };
+}

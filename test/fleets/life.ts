@@ -59,7 +59,8 @@ export async function live(
       assert.match(made.err, reason);
       assert.match((await site.quorate("status", "-c", site.config)).out, /3 of 3 voters healthy/);
       await site.edit("n1", "n2");
-      assert.equal((await site.quorate("apply", "-c", site.config)).code, 3);
+      const refused = await site.quorate("apply", "-c", site.config);
+      assert.equal(refused.code, 3, refused.err);
       await site.edit(...THREE);
       assert.equal(await site.traces(THREE), before);
       assert.match(await must("backup", site.plugin), /verified: /);

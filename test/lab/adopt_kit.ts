@@ -87,7 +87,7 @@ export abstract class Theirs implements AsyncDisposable {
         .replace(/members: \[.*\]/, `members: [${members.join(", ")}]`)
         .replace(
           new RegExp(`(\\n {2}${this.plugin}:\\n)`),
-          "$1    policy: { stabilize: 0s, deadline: 2m }\n",
+          /^ +readOnly:/m.test(text) ? "$1" : "$1    policy: { stabilize: 0s, deadline: 2m }\n",
         ).replace(/(policy: .*\n)\s+policy: .*\n/, "$1"),
     );
   }

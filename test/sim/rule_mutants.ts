@@ -412,7 +412,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S19",
     "a lost quorum is bootstrapped anew",
     ["test/unit/classify", "test/golden/plan_test.ts"],
-    edit("src/classify/classify.ts", "      return restartOrLost(i);", "      return bootstrapOr(i);"),
+    edit("src/classify/classify.ts", "verdict = restartOrLost(i);", "verdict = bootstrapOr(i);"),
     s01(
       "  const wanted = new Set(target.desired.map((n) => n.name));\n  // Our own",
       "  if (target.desired.length > 0) return [];\n  const wanted = new Set(target.desired.map((n) => n.name));\n  // Our own",

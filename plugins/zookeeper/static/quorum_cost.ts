@@ -191,8 +191,7 @@ function byHand(seen: Observation, stray: string, counted: Ids, up: Ids): string
   const former = seen.members.every((m) => m.id !== stray);
   if (!former || !isMajority(counted, new Set([...up, ...others.map((m) => m.id)]))) return undefined;
   const names = others.map((m) => m.node).join(", ");
-  return `check in the log of ${names} that ZooKeeper there is only waiting for a current member to become the leader. Then stop ZooKeeper on ` +
-    `${
-      strayLeader(seen)
-    }, whose server ${stray} is no longer a member. Keep that server stopped until another server is the leader. If no other server becomes leader, start the stopped server again`;
+  const node = strayLeader(seen);
+  return `the leader, server ${stray} on ${node}, is no longer a member, so ${names} cannot follow it. Check that their logs show no other problem. ` +
+    `Then stop ZooKeeper on ${node}, and keep it stopped until another server is the leader. If none becomes the leader, start ZooKeeper on ${node} again`;
 }

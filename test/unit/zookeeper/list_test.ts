@@ -126,7 +126,10 @@ Deno.test("a former server that leads gives way only where the others hold a maj
   );
   const advice = (seen: Observation) =>
     zookeeperForbids(options, nodes, given(seen, 2, { [SERVERS]: without4 }), seen)?.unblock;
-  assert.match(advice(waits) ?? "", /^check in the log of n3 .* stop ZooKeeper on n4, whose server 4/);
+  assert.match(
+    advice(waits) ?? "",
+    /^the leader, server 4 on n4, .* so n3 cannot follow.* stop ZooKeeper on n4/,
+  );
   assert.match(
     advice(detail(waits, "n3", { written: with4 })) ?? "",
     /^first repair other servers/,

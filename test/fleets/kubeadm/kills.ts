@@ -12,6 +12,9 @@ import type { KubeadmSite } from "./site.ts";
 /** Steps that stop or start a pod take seconds, and have states in between. */
 const SLOW = ["fence", "seal", "start", "start-existing", "restart"];
 
+/** The longest time without a new step. */
+const IDLE_MS = 240_000;
+
 /** Returns the step in which the run was killed; undefined if it has ended before a new one. */
 async function killInNewStep(site: KubeadmSite, killed: readonly string[]): Promise<string | undefined> {
   // A manager without a memory does not back off after the interrupted tries.
@@ -32,11 +35,12 @@ async function killInNewStep(site: KubeadmSite, killed: readonly string[]): Prom
 async function killEverywhere(site: KubeadmSite, expected: readonly string[]): Promise<void> {
   const killed: string[] = [];
   // A run does nothing while the last command of the killed one holds its lock.
-  for (let idle = 0; idle < 5;) {
+  for (let limit = Date.now() + IDLE_MS; Date.now() < limit;) {
     const step = await killInNewStep(site, killed);
-    if (step !== undefined) killed.push(step);
-    else if ((await site.quorate("status")).out.includes("in sync")) break;
-    else idle++;
+    if (step !== undefined) {
+      killed.push(step);
+      limit = Date.now() + IDLE_MS;
+    } else if ((await site.quorate("status")).out.includes("in sync")) break;
   }
   console.log(`killed in: ${killed.join(", ")}`);
   assert.deepEqual(expected.filter((step) => !killed.includes(step)), []);

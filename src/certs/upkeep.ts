@@ -5,7 +5,8 @@
  *
  * @module
  */
-import { cannotRecord, loopOver } from "../engine/apply.ts";
+import { loopOver } from "../engine/apply.ts";
+import { cannotRecord } from "../engine/run_memory.ts";
 import type { Outside } from "../engine/outside.ts";
 import { type Applied, begin, type End, type Held } from "../engine/run_lock.ts";
 import type { Happening } from "../model/event.ts";

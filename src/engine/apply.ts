@@ -8,7 +8,7 @@ import { classify } from "../classify/classify.ts";
 import { caseTraits, type Change, disturbs, subjectOf, tryKey, type Verdict } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
-import { type Memory, type Observation, type Target, voters } from "../model/observation.ts";
+import { type Observation, type Target, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { expiryTimes } from "../rules/certificate_expiry.ts";
 import type { Input } from "../classify/input.ts";
@@ -40,14 +40,15 @@ import {
 import { unfound } from "./facts/dns_check.ts";
 import type { ServiceRun } from "./outside.ts";
 import { reusedSnapshot, takeSnapshotEarly } from "./snapshot_reuse.ts";
-import { type Scene, whyStopped } from "./steps/step_context.ts";
-import { StateError } from "../state/state_error.ts";
+import type { Scene } from "./steps/step_context.ts";
 import { stabilize } from "./stabilize.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { afterTask } from "../classify/tasks.ts";
 import { afterReplacement, upcomingReplacement, type WithSpares, withSpares } from "../spares/desired.ts";
 import { stepsFor } from "../plan/chores.ts";
 import { publish, publishingFirst } from "./publish.ts";
+import { type Ending, RunEnd } from "./run_end.ts";
+import { cannotRecord, RunMemory } from "./run_memory.ts";
 import { RemovalWindow } from "./removal_window.ts";
 
 /** What is worth a second look gets at least this long before it is a refusal. */
@@ -88,15 +89,13 @@ export async function loopOver(
   }
 }
 
-type Ending = Omit<End, "changed">;
-
 class Loop {
   changed = 0;
   /** The configured service, with the nodes that are desired now. */
   service: ServiceRun;
-  #acted = false;
+  readonly #end: RunEnd;
   #locked = false;
-  #memory: Memory = { attempts: {} };
+  readonly #stored: RunMemory;
   readonly #window: RemovalWindow;
   #awaitsWindow = false;
   #waitingSince: number | undefined;
@@ -104,8 +103,6 @@ class Loop {
   #startedInVain: readonly string[] | undefined;
   /** The next try of a change was waited for. */
   #paused = false;
-  /** Why nothing can be written down. */
-  #unwritten: string | undefined;
   readonly #view: View;
   readonly #completed = new Map<string, number>();
   readonly #unable = new Unable();
@@ -124,27 +121,29 @@ class Loop {
     trouble: string | undefined,
   ) {
     const service = this.service = configured;
-    this.#unwritten = trouble;
+    this.#end = new RunEnd(service.outside.clock, lease, emit, stop, deadlineAt);
+    this.#stored = new RunMemory(service.outside.store, trouble);
     this.#rebuild = service.rebuild;
     this.#window = new RemovalWindow(service.target.policy, service.outside.clock.wall());
     this.#view = viewOf(service, answerOn(service));
-    const onCompared = (isDiverged: boolean) => this.#remember(afterComparison(this.#memory, isDiverged));
+    const onCompared = (isDiverged: boolean) =>
+      this.#stored.write(afterComparison(this.#stored.now, isDiverged));
     this.#findings = new Findings(this.#view, this.#unable, emit, onCompared);
   }
 
   async run(): Promise<Ending> {
-    this.#memory = await this.service.outside.store.readMemory();
+    await this.#stored.read();
     for (;;) {
       const seen = await this.#observe();
       const verdict = this.#classify(seen);
       switch (verdict.kind) {
         case "steady": {
-          await this.#remember(atRest(this.#memory));
+          await this.#stored.write(atRest(this.#stored.now));
           const unpublished = await this.#publish(seen);
-          if (unpublished.length > 0) return await this.#refused(unpublished);
+          if (unpublished.length > 0) return await this.#end.refused(unpublished);
           return {
-            outcome: this.#acted || this.changed > 0 ? "converged" : "steady",
-            ...(this.#unwritten === undefined ? {} : { why: this.#unwritten }),
+            outcome: this.#end.hasActed || this.changed > 0 ? "converged" : "steady",
+            ...(this.#stored.unwritten === undefined ? {} : { why: this.#stored.unwritten }),
           };
         }
         case "refused": {
@@ -152,18 +151,18 @@ class Loop {
           if (early === true) continue;
           if (early !== false) return early;
           if (await this.#pause(verdict.refusals) || await this.#awaitWindow(verdict.refusals)) continue;
-          return await this.#refused([...verdict.refusals, ...await this.#publish(seen)]);
+          return await this.#end.refused([...verdict.refusals, ...await this.#publish(seen)]);
         }
         case "quorumLost":
-          return await this.#quorumLost(verdict.refusal);
+          return await this.#end.quorumLost(verdict.refusal);
         case "wait":
-          if (this.#over()) return this.#interrupted();
+          if (this.#end.isDue()) return this.#end.interrupted();
           this.#waitingSince ??= this.service.outside.clock.now();
           await this.service.outside.clock.sleep(POLL_MS, this.stop);
           this.#view.invalidate();
           continue;
         case "change": {
-          if (this.#over()) return this.#interrupted();
+          if (this.#end.isDue()) return this.#end.interrupted();
           const end = await this.#change(verdict.change, seen);
           if (end !== undefined) return end;
         }
@@ -186,17 +185,17 @@ class Loop {
     const { kind } = this.#classify(hasty);
     const isEnough = kind === "change" || (kind === "steady" && standing(hasty).length === 0);
     const checked = isEnough ? hasty : await this.#view.awaited(kind !== "wait") ?? hasty;
-    const seen = isInDoubt(checked, this.#memory)
+    const seen = isInDoubt(checked, this.#stored.now)
       ? await this.#findings.compare(this.service, checked)
       : checked;
     // What may not be this service at all must not be remembered as its cluster.
     const own = seen.conflicts.length === 0 && serviceOfAnother(this.service.target, seen).length === 0;
-    const memory = own ? remember(this.#memory, seen, outside.clock.wall()) : this.#memory;
-    await this.#remember(memory);
+    const memory = own ? remember(this.#stored.now, seen, outside.clock.wall()) : this.#stored.now;
+    await this.#stored.write(memory);
     if (this.configured.target.spares !== undefined) {
-      await this.#remember(this.#withSpares(seen).input.memory);
+      await this.#stored.write(this.#withSpares(seen).input.memory);
     }
-    this.#window.open(seen, this.#memory, outside.clock.wall());
+    this.#window.open(seen, this.#stored.now, outside.clock.wall());
     const ms = outside.clock.now() - began, maintenance = voters(seen).filter((m) => m.maintenance).length;
     const expiries = expiryTimes(seen);
     this.emit({
@@ -211,18 +210,6 @@ class Loop {
       ...(maintenance > 0 && { maintenance }),
     });
     return seen;
-  }
-
-  async #remember(memory: Memory): Promise<void> {
-    const news = memory !== this.#memory;
-    this.#memory = memory;
-    if (!news) return;
-    try {
-      await this.service.outside.store.writeMemory(memory);
-    } catch (error) {
-      if (!(error instanceof StateError)) throw error;
-      this.#unwritten = error.message;
-    }
   }
 
   #classify(seen: Observation): Verdict {
@@ -246,7 +233,7 @@ class Loop {
     // Waiting ends early enough to act on its result in the same run.
     const patience = Math.min(Math.max(2 * stabilizeMs, PATIENCE_MS), deadlineMs / 2);
     const patient = this.#waitingSince === undefined || clock.now() - this.#waitingSince < patience;
-    const input = inputOf(this.configured, seen, this.#memory, patient, this.#window.removals);
+    const input = inputOf(this.configured, seen, this.#stored.now, patient, this.#window.removals);
     return {
       ...input,
       judge: this.#unable.judge(input.judge),
@@ -257,13 +244,13 @@ class Loop {
 
   /** "locked" if a change may begin; else the end of the run, or undefined if the nodes must be checked again. */
   async #lock(seen: Observation, only?: string): Promise<Ending | "locked" | undefined> {
-    const unwritten = this.#unwritten ?? await this.service.outside.store.trouble();
-    if (unwritten !== undefined) return this.#refused([cannotRecord(unwritten)]);
+    const unwritten = await this.#stored.obstacle();
+    if (unwritten !== undefined) return this.#end.refused([cannotRecord(unwritten)]);
     if (this.locks.narrowTo(only)) this.#locked = false;
     if (!this.#locked) {
       const busy = await this.locks.majority(this.service.target, seen);
-      if (busy?.kind === "refused") return this.#refused([busy.refusal]);
-      if (busy?.kind === "busy") return this.#yielded(busy.holder);
+      if (busy?.kind === "refused") return this.#end.refused([busy.refusal]);
+      if (busy?.kind === "busy") return this.#end.yielded(busy.holder);
       this.#locked = true;
       // What was seen before the lock was held may have been another manager's work: then look again under it. Otherwise what
       // is due stays due, and each step looks at what it may touch; only a proof that nothing exists has to be of this moment.
@@ -284,7 +271,7 @@ class Loop {
   /** S18: takes the snapshot for a replacement that will soon be due. Returns whether to check again, or the end of the run. */
   async #snapshotEarly(seen: Observation): Promise<Ending | boolean> {
     const { service, target, failback } = this.service;
-    if (this.#hasSnapshotEarly || failback || this.#over()) return false;
+    if (this.#hasSnapshotEarly || failback || this.#end.isDue()) return false;
     const change = upcomingReplacement(this.#input(seen));
     if (change === undefined) return false;
     const desired = target.desired.map((n) => n.name === change.member.node ? change.node : n);
@@ -295,7 +282,7 @@ class Loop {
       joinTimeoutMs: 0,
     });
     const snapshot = snapshotStepsIn(steps);
-    if (snapshot.length === 0 || await reusedSnapshot(this.service, change, steps, this.#memory)) {
+    if (snapshot.length === 0 || await reusedSnapshot(this.service, change, steps, this.#stored.now)) {
       return false;
     }
     const locked = await this.#lock(seen);
@@ -316,16 +303,22 @@ class Loop {
     if (locked !== "locked") return locked;
     const { service, target, outside } = this.service;
     const grace = "node" in change && change.node !== undefined
-      ? joinTimeLeft(this.#memory, seen, change.node.name, target.policy.joinTimeoutMs, outside.clock.wall())
+      ? joinTimeLeft(
+        this.#stored.now,
+        seen,
+        change.node.name,
+        target.policy.joinTimeoutMs,
+        outside.clock.wall(),
+      )
       : target.policy.joinTimeoutMs;
     const backup = target.policy.backup !== false;
     const listed = stepsFor(service, change, { seen, desired: target.desired, backup, joinTimeoutMs: grace });
     const steps = inRunOrder(listed, change, seen);
     const bad = badOrder(listed, backup && seen.state === "held") ??
       joinsTooEarly(seen, steps.map((s) => s.effect));
-    if (bad !== undefined) return this.#refused([bad]);
+    if (bad !== undefined) return this.#end.refused([bad]);
     const lost = await unfound(this.service, change, seen);
-    if (lost !== undefined) return this.#unable.note(change, lost) ? undefined : this.#refused([lost]);
+    if (lost !== undefined) return this.#unable.note(change, lost) ? undefined : this.#end.refused([lost]);
     const joiners = joinersOf(change);
     const isLate = joiners.length > 0 && mayOpenPorts(steps);
     if (await this.#findings.inspect(this.service, change, seen, isLate ? [] : joiners)) return undefined;
@@ -345,13 +338,13 @@ class Loop {
     this.#view.concern(steps.flatMap(({ effect }) => "node" in effect ? [effect.node] : []));
     const end = await runSteps({
       ...this.#scene(),
-      skipped: await reusedSnapshot(this.service, change, steps, this.#memory),
+      skipped: await reusedSnapshot(this.service, change, steps, this.#stored.now),
       dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
       reboot: {
-        before: bootBefore(this.#memory, change, outside.clock.wall()),
+        before: bootBefore(this.#stored.now, change, outside.clock.wall()),
         note: (boot) =>
-          this.#remember({
-            ...this.#memory,
+          this.#stored.write({
+            ...this.#stored.now,
             reboot: { change: tryKey(change), boot, atMs: outside.clock.wall() },
           }),
       },
@@ -360,34 +353,34 @@ class Loop {
         ? () => late ??= checkNetwork(this.service, seen, joiners, true).then(({ refusal }) => refusal)
         : undefined,
     }, steps);
-    this.#acted ||= end.acted;
-    await this.#remember(this.#window.count(change, seen, end, this.#memory));
+    this.#end.hasActed ||= end.acted;
+    await this.#stored.write(this.#window.count(change, seen, end, this.#stored.now));
     if (
-      change.case === "replace" && end.removed.length > 0 && this.#memory.down?.[change.member.node ?? ""]
+      change.case === "replace" && end.removed.length > 0 && this.#stored.now.down?.[change.member.node ?? ""]
     ) {
-      await this.#remember(afterReplacement(this.#memory, outside.clock.wall()));
+      await this.#stored.write(afterReplacement(this.#stored.now, outside.clock.wall()));
     }
     if (end.kind === "outdated") return undefined;
     if (end.kind === "refused") {
-      return this.#unable.note(change, end.refusal) ? undefined : this.#refused([end.refusal]);
+      return this.#unable.note(change, end.refusal) ? undefined : this.#end.refused([end.refusal]);
     }
-    if (end.kind === "yielded") return this.#yielded(end.holder);
+    if (end.kind === "yielded") return this.#end.yielded(end.holder);
     if (end.kind === "interrupted") return { outcome: "unfinished", why: end.why };
     if (end.kind === "failed") {
-      await this.#remember(failedOnce(this.#memory, change, outside.clock.wall()));
+      await this.#stored.write(failedOnce(this.#stored.now, change, outside.clock.wall()));
       if (change.case === "repairCrashed" && await this.#isDamaged(change.node)) return undefined;
       const inVain = change.case === "restart" && end.failure.cause === "notTrueInTime";
       const failed: Ending = { outcome: "failed", why: failureText(end.failure) };
       return inVain ? await this.#lostAfter(change.nodes, failed) : failed;
     }
     this.changed++;
-    await this.#remember(afterTask(this.#memory, change, outside.clock.wall()));
+    await this.#stored.write(afterTask(this.#stored.now, change, outside.clock.wall()));
     // A task may change what the next task measures, whatever its effects are.
     if (change.case === "task") this.#view.invalidate();
     if (steps.some(({ effect }) => effect.does === "reboots")) {
       // The reboot has ended the lock on that node. The next change takes all locks again, like a new run.
-      const { reboot: _, ...memory } = this.#memory;
-      await this.#remember(memory);
+      const { reboot: _, ...memory } = this.#stored.now;
+      await this.#stored.write(memory);
       await this.locks.close();
       this.#locked = false;
       this.#view.forget();
@@ -402,7 +395,7 @@ class Loop {
     const times = (this.#completed.get(key) ?? 0) + 1;
     this.#completed.set(key, times);
     if (times >= SAME_CHANGE_LIMIT) {
-      await this.#remember(failedOnce(this.#memory, change, outside.clock.wall()));
+      await this.#stored.write(failedOnce(this.#stored.now, change, outside.clock.wall()));
       return {
         outcome: "failed",
         why: `${change.case} of ${subject} was completed ${times} times, but is needed again`,
@@ -430,14 +423,14 @@ class Loop {
     this.#waitingSince = -Infinity;
     this.#view.invalidate();
     const verdict = this.#classify(await this.#observe());
-    if (verdict.kind === "quorumLost") return await this.#quorumLost(verdict.refusal);
+    if (verdict.kind === "quorumLost") return await this.#end.quorumLost(verdict.refusal);
     const next = verdict.kind === "change" && verdict.change.case === "restart" ? verdict.change.nodes : [];
     return next.some((n) => !tried.includes(n.name)) ? undefined : failed;
   }
 
   /** S9: waits a moment if only the window of an earlier run is in the way. Repairs go on meanwhile. */
   async #awaitWindow(refusals: readonly Refusal[]): Promise<boolean> {
-    if (this.#window.hasRemoved || this.#over() || refusals.every((r) => r.rule !== "S9")) return false;
+    if (this.#window.hasRemoved || this.#end.isDue() || refusals.every((r) => r.rule !== "S9")) return false;
     if (!this.#awaitsWindow) {
       this.emit({ event: "warned", text: "the next removal waits for the end of policy.removalWindow (S9)" });
     }
@@ -452,50 +445,12 @@ class Loop {
     const { clock } = this.service.outside;
     const waits = refusals.flatMap(({ reason }) => reason?.kind === "triedJustNow" ? reason.waitMs : []);
     const ms = Math.min(...waits);
-    if (this.#paused || ms > PATIENCE_MS || clock.now() + ms > this.deadlineAt || this.#over()) return false;
+    if (this.#paused || ms > PATIENCE_MS || clock.now() + ms > this.deadlineAt || this.#end.isDue()) {
+      return false;
+    }
     this.#paused = true;
     await clock.sleep(ms, this.stop);
     this.#view.invalidate();
     return true;
   }
-
-  #over(): boolean {
-    return this.stop.aborted || this.service.outside.clock.now() > this.deadlineAt;
-  }
-  #interrupted(): Ending {
-    return {
-      outcome: "unfinished",
-      why: this.stop.aborted ? whyStopped(this.stop) : "policy.deadline has passed",
-    };
-  }
-  /** Another manager took the lease while this one was frozen. That manager sends the alert. */
-  async #takenOver(): Promise<Ending | undefined> {
-    const hold = await this.lease.holds();
-    return hold.kind === "lost" ? this.#yielded(hold.holder) : undefined;
-  }
-  #yielded(holder: string): Ending {
-    this.emit({ event: "yielded", holder });
-    return { outcome: this.#acted ? "unfinished" : "yielded" };
-  }
-  async #quorumLost(refusal: Refusal): Promise<Ending> {
-    const other = await this.#takenOver();
-    if (other !== undefined) return other;
-    this.emit({ event: "quorumLost", refusal });
-    return { outcome: "quorumLost", why: refusal.evidence };
-  }
-  async #refused(refusals: readonly Refusal[]): Promise<Ending> {
-    const other = await this.#takenOver();
-    if (other !== undefined) return other;
-    this.emit({ event: "refused", refusals });
-    return { outcome: this.#acted ? "unfinished" : "refused", why: refusals[0]?.evidence ?? "" };
-  }
 }
-
-/** What cannot be written down is not done: the next run would not know what was tried, nor a person what happened. */
-export const cannotRecord = (evidence: string): Refusal => ({
-  rule: "state",
-  evidence,
-  unblock:
-    "free some space in the state directory, make it writable, or choose another one with --state. Until then, runs check the nodes but change nothing",
-  reason: { kind: "notWritable" },
-});

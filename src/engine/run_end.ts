@@ -1,0 +1,63 @@
+/**
+ * The ways in which a run ends early. Each reports its event, and returns the outcome.
+ *
+ * @module
+ */
+import type { Happening } from "../model/event.ts";
+import type { Refusal } from "../model/refusal.ts";
+import type { Lease } from "./lease.ts";
+import type { ServiceRun } from "./outside.ts";
+import type { End } from "./run_lock.ts";
+import { whyStopped } from "./steps/step_context.ts";
+
+export type Ending = Omit<End, "changed">;
+
+export class RunEnd {
+  /** A step has changed something, so an early end leaves the run unfinished. */
+  hasActed = false;
+
+  constructor(
+    readonly clock: ServiceRun["outside"]["clock"],
+    readonly lease: Lease,
+    readonly emit: (h: Happening) => void,
+    readonly stop: AbortSignal,
+    readonly deadlineAt: number,
+  ) {}
+
+  /** The run was asked to stop, or its deadline has passed. */
+  isDue(): boolean {
+    return this.stop.aborted || this.clock.now() > this.deadlineAt;
+  }
+
+  interrupted(): Ending {
+    return {
+      outcome: "unfinished",
+      why: this.stop.aborted ? whyStopped(this.stop) : "policy.deadline has passed",
+    };
+  }
+
+  yielded(holder: string): Ending {
+    this.emit({ event: "yielded", holder });
+    return { outcome: this.hasActed ? "unfinished" : "yielded" };
+  }
+
+  async quorumLost(refusal: Refusal): Promise<Ending> {
+    const other = await this.#takenOver();
+    if (other !== undefined) return other;
+    this.emit({ event: "quorumLost", refusal });
+    return { outcome: "quorumLost", why: refusal.evidence };
+  }
+
+  async refused(refusals: readonly Refusal[]): Promise<Ending> {
+    const other = await this.#takenOver();
+    if (other !== undefined) return other;
+    this.emit({ event: "refused", refusals });
+    return { outcome: this.hasActed ? "unfinished" : "refused", why: refusals[0]?.evidence ?? "" };
+  }
+
+  /** Another manager took the lease while this one was frozen. That manager sends the alert. */
+  async #takenOver(): Promise<Ending | undefined> {
+    const hold = await this.lease.holds();
+    return hold.kind === "lost" ? this.yielded(hold.holder) : undefined;
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * The memory of one service during a run. A write that fails does not end the run, but forbids further changes.
+ *
+ * @module
+ */
+import type { Memory } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { StateError } from "../state/state_error.ts";
+import type { ServiceRun } from "./outside.ts";
+
+export class RunMemory {
+  now: Memory = { attempts: {} };
+
+  /** `unwritten`: why nothing can be recorded. */
+  constructor(readonly store: ServiceRun["outside"]["store"], public unwritten: string | undefined) {}
+
+  async read(): Promise<void> {
+    this.now = await this.store.readMemory();
+  }
+
+  async write(memory: Memory): Promise<void> {
+    if (memory === this.now) return;
+    this.now = memory;
+    try {
+      await this.store.writeMemory(memory);
+    } catch (error) {
+      if (!(error instanceof StateError)) throw error;
+      this.unwritten = error.message;
+    }
+  }
+
+  /** Why a change could not be recorded now. */
+  async obstacle(): Promise<string | undefined> {
+    return this.unwritten ?? await this.store.trouble();
+  }
+}
+
+/** Quorate makes no change that it cannot record: the next run would not know what was tried, nor an operator what happened. */
+export const cannotRecord = (evidence: string): Refusal => ({
+  rule: "state",
+  evidence,
+  unblock:
+    "free some space in the state directory, make it writable, or choose another one with --state. Until then, runs check the nodes but change nothing",
+  reason: { kind: "notWritable" },
+});

@@ -15,6 +15,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["ceph-mon", 6783, "one run fails at two changes"],
   ["ceph-mon", 6500, "a monitor without a latch is rebuilt"],
   ["ceph-mon", 8023, "the first of two new nodes is too old to replace a dead monitor"],
+  ["pods", 840, "a learner starts in the last second of its join time"],
 ];
 
 for (const [service, seed, situation] of pinned) {

@@ -63,6 +63,8 @@ import { podOf } from "./reading.ts";
 
 /** A stop of the pod, and a start by the kubelet. */
 const RESTART_MS = 180_000;
+/** A pod counts as started before etcd listens, so a join whose time is nearly over still waits this long. */
+const LISTEN_MS = 30_000;
 
 /** The same playbook, which uses the cases below for a service with `options.manifest`. */
 export function withStaticPods<C extends Cases<Bound>>(systemd: C): C {
@@ -209,7 +211,7 @@ function join(n: HostNode, s: Scene) {
   const inSync = (id: string, title: string) =>
     step(`${id}:${n.name}`, wait(any(caughtUp(n), all(voter(n), healthy(n)))), {
       title,
-      timeoutMs: s.joinTimeoutMs,
+      timeoutMs: Math.max(s.joinTimeoutMs, LISTEN_MS),
     });
   const configure = step(
     `configure:${n.name}`,

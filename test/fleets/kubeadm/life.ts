@@ -81,7 +81,7 @@ export const stages: Stages = {
       "umount /var/lib/etcd; rm -r /var/lib/etcd; mv /var/lib/real /var/lib/etcd",
     );
     await until("n1 serves", () => plane.serves("n1"), 120_000);
-    assert.equal(await lab.must("n2", "ls -d /var/lib/etcd*"), "/var/lib/etcd\n", "nothing was set aside");
+    assert.equal(await lab.must("n2", "ls -d /var/lib/etcd*"), "/var/lib/etcd", "nothing was set aside");
     await plane.startServer();
   },
 

@@ -43,6 +43,7 @@ import {
   handOver,
   kept,
   latchOn,
+  leavesLater,
   promote,
   ready,
   removeMember,
@@ -180,9 +181,9 @@ const underSystemd = playbook<Bound>()({
   },
 
   replace: (f) => {
-    const s = scene(f);
-    const leave = [...handOver(f.member, s), removeMember(f.member, s)];
-    const old = inLane("old", putAway(f.oldNode, f.member, f.seen, kept(s)));
+    const s = scene(f), stays = leavesLater(s);
+    const leave = stays ? [] : [...handOver(f.member, s), removeMember(f.member, s)];
+    const old = stays ? [] : inLane("old", putAway(f.oldNode, f.member, f.seen, kept(s)));
     const come = [...enter(f.node, s), ...catchUp(f.node, s)];
     return [
       ...cancelled(s),
@@ -199,7 +200,7 @@ const underSystemd = playbook<Bound>()({
         ...leave,
         ...old,
       ]),
-      ...settle(s, [f.node], f.member),
+      ...settle(s, [f.node], stays ? undefined : f.member),
     ];
   },
 

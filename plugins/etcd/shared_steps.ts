@@ -228,6 +228,9 @@ export const handOver = (m: Member, s: Scene) =>
     }),
   ]);
 
+/** The only voter has no successor and no other endpoint until its replacement has joined. So the next change removes it. */
+export const leavesLater = ({ seen }: Scene): boolean => seen.quorum.voters === 1;
+
 export const removeMember = (m: Member, s: Scene) =>
   step(`remove:${m.node ?? m.id}`, run(sh`${changing(s, m)} member remove ${m.id}`), {
     title: `remove member ${m.id}${m.node === undefined ? "" : ` (${m.node})`}`,

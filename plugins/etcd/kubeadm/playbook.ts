@@ -50,6 +50,7 @@ import {
   handOver,
   kept,
   latchOn,
+  leavesLater,
   promote,
   removeMember,
   type Scene,
@@ -106,7 +107,8 @@ const add = (f: Facts<"add", Bound>, s: Scene) => [
 ];
 
 function replace(f: Facts<"replace", Bound>, s: Scene) {
-  const leave = [
+  const stays = leavesLater(s);
+  const leave = stays ? [] : [
     ...handOver(f.member, s),
     removeMember(f.member, s),
     ...putAway(f.oldNode, f.member, f.seen, kept(s)),
@@ -118,7 +120,7 @@ function replace(f: Facts<"replace", Bound>, s: Scene) {
     ...f.dead
       ? [...leave, ...join(f.node, s)]
       : [...join(f.node, s), waitSettled("wait-joined", [f.node], f.seen), ...leave],
-    ...settle(s, [f.node], f.member),
+    ...settle(s, [f.node], stays ? undefined : f.member),
   ];
 }
 

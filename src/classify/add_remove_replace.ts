@@ -26,7 +26,9 @@ export function findUnfinishedJoins(i: Input): readonly Finding[] {
     if (n === undefined || !isDesired(i, m.node)) return removal(i, m);
     const f = i.seen.nodes[n.name];
     // A learner's data counts for nothing: it is removed, its data is set aside, and it joins again.
-    if (m.role === "learner" && (f?.data.state === "damaged" || m.diverged)) return removal(i, m);
+    if (m.role === "learner" && (f?.data.state === "damaged" || f?.impostor || m.diverged)) {
+      return removal(i, m);
+    }
     // One that has run here once is enabled, unless a person stopped it.
     const ran = f?.data.state === "present" || f?.data.state === "blank" ? "stopped" : "masked";
     const held = f === undefined || f.process !== "no" ? undefined : heldByPerson(n, f, ran) ?? full(n, f);
@@ -75,7 +77,7 @@ export function findMembership(i: Input): readonly Finding[] {
   fit.sort((a, b) => isRefused(a) - isRefused(b));
   const found = [...gone, ...well].map((m, at): Finding => {
     const n = fit[at];
-    return n === undefined ? removal(i, m) : replacement(i, m, n);
+    return n === undefined || blocksSuccessor(i, m, n) ? removal(i, m) : replacement(i, m, n);
   });
   const adds = fit.slice(leaving.length).map((node) => change({ case: "add", node }));
   // A removal without a replacement makes the cluster smaller: a healthy member stays until all who come are there.
@@ -102,6 +104,13 @@ const never: Member = {
   caughtUp: "no",
   version: undefined,
 };
+
+/** The dead member keeps an operator from preparing the node that is to replace it. With spares, no member goes before its replacement is ready. */
+function blocksSuccessor(i: Input, m: Member, n: HostNode): boolean {
+  if (!dead(m) || i.target.spares?.length) return false;
+  const found = replacement(i, m, n);
+  return found.kind === "change" && i.judge.forbids(found.change, i.seen)?.needsRemovalFirst === true;
+}
 
 /** The nodes are not checked at the same instant, so a join by the lock's holder may show here before it shows in the member list. */
 const mayBeJoining = (i: Input, { name }: HostNode, { reason }: Refusal): boolean =>

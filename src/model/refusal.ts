@@ -93,5 +93,8 @@ export const RULED_OUT = "refused by a safety rule";
 export interface Objection extends Refusal {
   /** It passes by itself within seconds: worth a second look before it is said. @default false */
   readonly passes?: boolean;
+  /** An operator can make the new node ready only after the dead member has been removed. @default false */
+  readonly needsRemovalFirst?: boolean;
 }
-export const plain = ({ passes: _passes, ...refusal }: Objection): Refusal => refusal;
+export const plain = ({ passes: _passes, needsRemovalFirst: _first, ...refusal }: Objection): Refusal =>
+  refusal;

@@ -41,7 +41,7 @@ export const NO_UPGRADE: Refusal = unsupported(
 );
 
 export function podForbids(options: EtcdOptions, change: Change, seen: Observation): Objection | undefined {
-  const first = (nodes: readonly HostNode[], why: typeof cannotStop) =>
+  const first = (nodes: readonly HostNode[], why: typeof cannotStart) =>
     nodes.map((n) => why(n, seen, options)).find((one) => one !== undefined);
   if (change.case === "upgrade" || change.case === "downgrade") return NO_UPGRADE;
   const busy = kubeadmRuns(seen);
@@ -125,12 +125,12 @@ function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOpt
 }
 
 /** Also asked before a restart, which must not stop a member that would stay down. */
-export function cannotStart(n: HostNode, seen: Observation, options: EtcdOptions): Refusal | undefined {
+export function cannotStart(n: HostNode, seen: Observation, options: EtcdOptions): Objection | undefined {
   const { name } = n, facts = seen.nodes[name], pod = podOf(facts), path = options.manifest ?? "";
   const stuck = cannotStop(n, seen, options);
   if (pod === undefined || stuck !== undefined) return stuck;
   if (pod.manifest === undefined) {
-    return unsupported(
+    const refusal = unsupported(
       "noManifest",
       name,
       `${name} has no manifest for etcd, and only kubeadm writes one`,
@@ -138,6 +138,8 @@ export function cannotStart(n: HostNode, seen: Observation, options: EtcdOptions
         parkedManifest(path, "disabled")
       }`,
     );
+    // `kubeadm join` fails while any member is unhealthy.
+    return { ...refusal, needsRemovalFirst: true };
   }
   if (!pod.hasKubelet) {
     const evidence =

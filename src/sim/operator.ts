@@ -196,7 +196,9 @@ export class Operator {
     if (best === undefined) return;
     world.tell("operator", `stops and disables all members; ${best.name} has the right data`);
     for (
-      const h of [...world.hosts.values()].filter((h) => record.some((m) => m.id === h.own.disk?.memberId))
+      const h of [...world.hosts.values()].filter((h) =>
+        record.some((m) => m.id === h.own.disk?.memberId || world.nodeOf(m)?.name === h.name)
+      )
     ) {
       world.end(h, "success");
       h.unit.enabled = false;

@@ -16,6 +16,12 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["ceph-mon", 6500, "a monitor without a latch is rebuilt"],
   ["ceph-mon", 8023, "the first of two new nodes is too old to replace a dead monitor"],
   ["pods", 840, "a learner starts in the last second of its join time"],
+  ["pods", 1427, "the first node never starts, and later forms an empty cluster"],
+  ["pods", 4146, "the last voter restarts without a quorum, and does not answer"],
+  ["pods", 4897, "the only voter is replaced"],
+  ["pods", 5274, "the key of the new node cannot be read"],
+  ["pods", 7047, "an operator registers a learner on the node of an empty cluster"],
+  ["pods", 8414, "a dead member is to be replaced by a node that kubeadm has not joined yet"],
 ];
 
 for (const [service, seed, situation] of pinned) {

@@ -45,15 +45,24 @@ etcd_pod_configure() {
 etcd_pod_seal() {
 	[ "${quorate_waited:-0}" -gt 0 ] || {
 		! quorate_held "$1" || { quorate_fail "an operator has stopped the pod"; return; }
-		pod_edit etcd_pod_manifest
+		etcd_pod_has_files && pod_edit etcd_pod_manifest
 	} || return
 	sv_start "$1"
 }
 
+# The certificates and keys that the manifest names are there. Without one of them, etcd would exit at its next start.
+etcd_pod_has_files() (
+	text=$(pod_manifest) || exit
+	for flag in cert-file key-file trusted-ca-file peer-cert-file peer-key-file peer-trusted-ca-file; do
+		file=$(etcd_pod_flag "$flag")
+		[ -z "$file" ] || [ -s "$file" ] || { quorate_fail "$file, the --$flag of etcd, is missing or empty"; exit; }
+	done
+)
+
 # UNIT DIR NODE PEERURL CLIENTURL PEERS [CERT PEERCERT PEERKEY PEERCA]: no known obstacle keeps etcd from joining PEERS (S12).
 etcd_pod_try() (
 	unit=$1 dir=$2 node=$3 peer=$4 client=$5 peers=$6 client_cert=${7-} peer_cert=${8-} peer_key=${9-} peer_ca=${10-} called=etcd
-	why=$(pod_can_start 2>&1) || { quorate_refuse "the pod cannot start on $node: $why" "correct that on $node"; exit; }
+	why=$({ pod_can_start && etcd_pod_has_files; } 2>&1) || { quorate_refuse "the pod cannot start on $node: $why" "correct that on $node"; exit; }
 	etcd_ports_free && etcd_certified "$peer_cert" "$peer" && etcd_certified "$client_cert" "$client" && etcd_reaches_one
 )
 

@@ -30,6 +30,8 @@ export class EtcdInPods extends Etcd {
   readonly #noKubelet = new Set<Host>();
   /** The node of `kubeadm init`, and the ids that it gets again on an empty disk. */
   #first: { readonly host: string; ids?: Identity } | undefined;
+  /** Some member has started, so a later start without data and without peers makes a second cluster. */
+  #isFormed = false;
 
   constructor(world: World, version: string, passwords: boolean) {
     super(world, version, passwords);
@@ -82,10 +84,11 @@ export class EtcdInPods extends Etcd {
     if (h.env.size === 0 || this.#noKubelet.has(h)) return "nothing starts the pod";
     const told = h.told ?? h.env;
     const isAlone = told.get(STATE) === "new" && told.get(CLUSTER)?.includes(",") === false;
-    const isFormed = this.#first?.ids !== undefined;
-    if (h.volume.disk === undefined && isAlone && isFormed) h.volume.disk = this.#emptyCluster(h);
+    if (h.volume.disk === undefined && isAlone && this.#isFormed) h.volume.disk = this.#emptyCluster(h);
     const disk = super.open(h);
-    if (this.#first?.host === h.name && typeof disk !== "string") this.#first.ids ??= disk;
+    if (typeof disk === "string" || disk.pristine) return disk;
+    this.#isFormed = true;
+    if (this.#first?.host === h.name) this.#first.ids ??= disk;
     return disk;
   }
 
@@ -124,7 +127,12 @@ export class EtcdInPods extends Etcd {
   }
 
   override amend(h: Host, plain: NodeFacts): NodeFacts {
-    const facts = this.#kubeadm.has(h) ? { ...plain, otherTool: "kubeadm" } : plain;
+    const isLeaderless = h.peer?.ready === false && this.leaderOf(h.peer) === undefined;
+    const facts: NodeFacts = {
+      ...plain,
+      ...this.#kubeadm.has(h) && { otherTool: "kubeadm" },
+      ...isLeaderless && plain.view && { view: { ...plain.view, local: "no" } },
+    };
     const { disk } = h.volume, { latch, view, data } = facts;
     if (disk?.pristine !== true) return facts;
     if (typeof latch === "string") {
@@ -169,9 +177,10 @@ export class EtcdInPods extends Etcd {
       pod_tools: () => ok,
       pod_copy_tools: () => ok,
       etcd_pod_can_bump: () => ok,
-      etcd_pod_try: soon(() =>
-        this.#obstacle(h) ? failed(`quorate-refuses\n${this.#obstacle(h)}\ncorrect that`) : ok
-      ),
+      etcd_pod_try: soon(() => {
+        const why = this.#obstacle(h) ?? h.broken;
+        return why === undefined ? ok : failed(`quorate-refuses\n${why}\ncorrect that`);
+      }),
       etcd_pod_configure: soon(async ([, members = ""]) => {
         if (h.env.get(CLUSTER) === members && h.env.get(STATE) === "existing") return ok;
         const said = cannotStart() ?? await systemctl(w, h, ["stop"]);

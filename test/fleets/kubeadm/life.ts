@@ -225,6 +225,12 @@ export const stages: Stages = {
       echo KUBELET_EXTRA_ARGS=--kubeconfig=/etc/kubernetes/kubelet.conf >/etc/default/kubelet; systemctl restart kubelet`,
     );
     await Promise.all([lab.kill("n2"), lab.kill("n3")]);
+    // The survivor restarts, and then answers no client.
+    await lab.must(
+      "n1",
+      "pid=$(pgrep -x etcd); kill -9 $pid; until pgrep -x etcd | grep -qvx $pid; do sleep 1; done",
+      { timeoutMs: 120_000 },
+    );
     await site.says(4, /quorate recover/, "apply");
     await site.beginAgain("recover", "etcd", "--gone", "n2", "--gone", "n3");
     await plane.mustHoldAll(["n1"]);

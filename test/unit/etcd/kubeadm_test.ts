@@ -43,6 +43,22 @@ Deno.test("a join and a seal change only the initial cluster and the startup pro
   assert.match((await edit(MANIFEST, "'a#b=https://10.0.0.12:2380'")).err, /cannot write the member a#b/);
 });
 
+Deno.test("a pod whose key is missing is neither sealed nor added", async () => {
+  await using host = new Host();
+  const key = host.write("server.key", "secret");
+  const run = async (command: string) => {
+    const stubs =
+      `pod_manifest() { echo '  - --key-file=${key}'; }\npod_can_start() { :; }\nquorate_held() { false; }`;
+    const { out, err } = await host.sh(`${preambleFor(command, service)}${stubs}\n${command}`);
+    return out + err;
+  };
+  assert.equal(await run("etcd_pod_has_files"), "");
+  Deno.removeSync(key);
+  for (const command of ["etcd_pod_seal etcd.yaml", "etcd_pod_try etcd.yaml /data n1 a b c"]) {
+    assert.match(await run(command), /server\.key, the --key-file of etcd, is missing/, command);
+  }
+});
+
 Deno.test("a manifest whose data is not where the config says is a flaw", () => {
   const flaw = (from: string, to: string) =>
     flawOf(readManifest(MANIFEST.replace(from, to)), "/var/lib/etcd");

@@ -112,6 +112,7 @@ Deno.test("a unit whose changes are not verified has an obstacle", async () => {
     );
   }
   assert.equal(await obstacle(`${PODMAN} --tmpfs /tmp -v /fast:/data/log`, {}, "/srv/kv /fast"), "");
+  assert.equal(await obstacle(`${PODMAN} -v /srv/kv/ssl:/data/ssl:ro`), "");
   const { disk } = described().read({ container: answered("what\nnow\nunseen\n") }, n1);
   assert.deepEqual([described().read({}, n1).disk, disk], ["none", "unknown"]);
   assert.match(await obstacle(PODMAN, { User: "kv" }), /rootless/);

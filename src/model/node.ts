@@ -151,8 +151,8 @@ export interface ServiceView {
   readonly alarms: readonly string[];
   /** One member, localhost URLs only, nothing ever written (S1). */
   readonly pristine: Tri;
-  /** Its data has never listed another member, not even a removed one. Left out: it has, or that is not known. */
-  readonly alwaysAlone?: true;
+  /** Its data has never listed another member, not even a removed one. `unknown`: it lists none now, and its data could not be read. */
+  readonly alwaysAlone?: true | "unknown";
   /** What was said instead of an answer. */
   readonly trouble: string | undefined;
 }

@@ -30,7 +30,7 @@ export function sameIdsOtherData(
   truths: readonly (readonly [string, ServiceView])[],
   nodes: readonly NodeFacts[],
 ): readonly Refusal[] {
-  return truths.flatMap(([name, { alwaysAlone, identity }]) => {
+  return truths.flatMap(([name, { alwaysAlone, identity }]): readonly Refusal[] => {
     const isUnknown = (i: NodeFacts["data"]["identity"]): boolean =>
       typeof i === "object" && i.clusterId === identity?.clusterId && i.memberId !== identity.memberId;
     const holders = nodes.filter((f) => f.node !== name && [f.data.identity, f.latch].some(isUnknown));
@@ -41,7 +41,9 @@ export function sameIdsOtherData(
         ? latch.voters
         : [];
     const others = [...new Set([...holders.map((f) => f.node), ...latched])].filter((n) => n !== name);
-    return !alwaysAlone || identity === undefined || others.length === 0 ? [] : [{
+    if (!alwaysAlone || identity === undefined || others.length === 0) return [];
+    if (alwaysAlone === "unknown") return [unprovenRemoval(name, others)];
+    return [{
       rule: "S3",
       evidence:
         `${name} serves alone with the id of cluster ${identity.clusterId}, and has never known the members on ` +
@@ -54,6 +56,19 @@ export function sameIdsOtherData(
     }];
   });
 }
+
+const unprovenRemoval = (node: string, others: readonly string[]): Refusal => ({
+  rule: "S3",
+  evidence:
+    `${node} serves alone, and its database could not be read. So Quorate cannot tell whether ${
+      others.join(", ")
+    } ` +
+    `left the cluster, or whether ${node} started on an empty disk`,
+  unblock:
+    `run the command again, because a busy database may change during the read. If that does not help, check that ${node} has your data. ` +
+    `Then delete the latch in /var/lib/quorate on all nodes, and move the data away on ${others.join(", ")}`,
+  reason: { kind: "unreadable", node, what: "data" },
+});
 
 /** One member id on two nodes: a copied data directory, an address that moved, or one machine that is listed twice. */
 export const twoNodesOneMember = (m: RecordedMember, nodes: readonly string[]): Refusal => ({

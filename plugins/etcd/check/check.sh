@@ -123,7 +123,9 @@ etcd_count_listed() {
 # process has open, and reads that: the data directory may have been moved since, or a disk may have been mounted over it.
 etcd_check_alone() {
 	etcd_db=/proc/$pid/fd/$(ls -l "/proc/$pid/fd" | sed -n 's|.* \([0-9]*\) -> /.*/db\( (deleted)\)\{0,1\}$|\1|;T;p;q')
-	ask alone 0 etcd_was_always_alone "$etcd_db"
+	# An ordinary cluster of one does not need the answer, and should not pay for retries.
+	if grep -qs '^voters=[^,]*$' latch.out; then etcd_tries=1; else etcd_tries=5; fi
+	ask alone 0 etcd_was_always_alone "$etcd_db" "$etcd_tries"
 }
 
 # Reads lines of KEY=VALUE, and sets the settings that the check itself needs.

@@ -138,7 +138,8 @@ function viewOf(
     ...databaseOf(status, settings),
     alarms: alarmsOf(status),
     pristine: pristineOf(members, revision, linearizable, peerUrl(node, options)),
-    ...asks.alone?.code === 0 && members?.length === 1 && { alwaysAlone: true },
+    ...members?.length === 1 && asks.alone !== undefined && asks.alone.code !== 1 &&
+      { alwaysAlone: asks.alone.code === 0 || "unknown" },
     trouble: textsOf(status?.errors).find((e) => !e.includes("alarm:")) ??
       (asks.port?.code === 0 && status === undefined ? otherScheme(settings, options) : undefined) ??
       (status === undefined ? invalidCertificates(asks, options) : undefined) ??

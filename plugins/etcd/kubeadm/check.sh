@@ -33,7 +33,7 @@ etcd_pod_check_impostor() {
 	fi
 	ids=$(etcd_disk_id "$used" 2>/dev/null) || return
 	member=${ids#* } member=${member%% *}
-	etcd_pod_was_always_alone "$used" "$member" 2>/dev/null || return
+	if [ -n "$pid" ]; then etcd_pod_is_member "$(cat alone.out)" "$member"; else etcd_pod_was_always_alone "$used" "$member" 2>/dev/null; fi || return
 	# Restored data has a snapshot from its beginning, and other data after 10,000 writes.
 	set -- "$used"/member/snap/*.snap
 	if latched=$(etcd_pod_replaced "$dir" "$used"); then
@@ -67,7 +67,12 @@ etcd_pod_settings() {
 
 # DIR MEMBER: the database lists this member alone, and no member was ever removed from it.
 etcd_pod_was_always_alone() {
-	case $(etcd_was_always_alone "$1/member/snap/db") in *"\"id\":$(printf %u "0x$2"),"*) ;; *) return 1 ;; esac
+	etcd_pod_is_member "$(etcd_was_always_alone "$1/member/snap/db")" "$2"
+}
+
+# JSON MEMBER: a node that joins replays the log, and for a moment lists only the cluster's first member.
+etcd_pod_is_member() {
+	case $1 in *"\"id\":$(printf %u "0x$2"),"*) ;; *) return 1 ;; esac
 }
 
 # DIR [USED]: for data that was always alone, prints the ids in the latch if that was written for other data: for a cluster with more

@@ -51,12 +51,9 @@ export function readPodMember(
     details: { ...read.details, pod },
     // The other notices about the unit give advice for systemd.
     notices: [...read.notices.filter(({ code }) => code !== "unit"), ...noticesOf(pod, options)],
-    view: read.view && {
-      ...read.view,
-      ...given.leaderless?.code === 0 && { local: "no", trouble: "etcd has found no leader since its start" },
-      // An empty cluster is so likely here that a member without others has to prove that it once had them.
-      ...read.view.members?.length === 1 && given.alone?.code !== 1 && { alwaysAlone: true },
-    },
+    view: read.view && given.leaderless?.code === 0
+      ? { ...read.view, local: "no", trouble: "etcd has found no leader since its start" }
+      : read.view,
     ...facts.hasKubeadm && { otherTool: "kubeadm" },
   };
   return impostorId === undefined ? reading : asImpostor(reading, origin === "new", service);

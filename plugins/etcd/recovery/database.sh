@@ -5,11 +5,26 @@ etcd_disk_members() {
 	etcd_database_bucket "$1/member/snap/db" members
 }
 
-# FILE: prints the member if this database lists one member, and none was ever removed from it. 1: it has known others. 2: unknown.
+# FILE [TRIES]: prints the member if this database lists one member, and none was ever removed from it. 1: it has known others. 2: unknown.
+# A running etcd reuses pages during the read. Another member shows in the text itself, but the absence of one counts only if
+# nothing was committed meanwhile.
 etcd_was_always_alone() (
-	members=$(etcd_database_bucket "$1" members) && removed=$(etcd_database_bucket "$1" members_removed) && [ -n "$members" ] || exit 2
-	case $members in *peerURLs*peerURLs*) exit 1 ;; esac
-	[ -z "$removed" ] && printf '%s\n' "$members"
+	tries=${2:-5}
+	while [ $((tries -= 1)) -ge 0 ]; do
+		before=$(etcd_database_commits "$1") || exit 2
+		removed=$(etcd_database_bucket "$1" members_removed) && members=$(etcd_database_bucket "$1" members) || members=''
+		case $removed in removed*) exit 1 ;; esac
+		case $members in '{"id":'*peerURLs*'{"id":'*peerURLs*) exit 1 ;; esac
+		[ -n "$members" ] && [ -z "$removed" ] && [ "$(etcd_database_commits "$1")" = "$before" ] || continue
+		printf '%s\n' "$members"
+		exit
+	done
+	exit 2
+)
+
+# FILE: prints the transaction ids in both meta pages.
+etcd_database_commits() (
+	size=$(od -An -tu4 -j 24 -N 4 -- "$1") && od -An -tu8 -j 64 -N 8 -- "$1" && od -An -tu8 -j $((size + 64)) -N 8 -- "$1"
 )
 
 # FILE BUCKET: prints the values in this bucket, one a line.

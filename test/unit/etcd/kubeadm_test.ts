@@ -82,6 +82,7 @@ Deno.test("data that never knew another member counts as blank if the latch name
     );
     const command = `etcd_pod_disk_id ${host.path("data")}`;
     const stubs = `etcd_disk_id() { echo c2 ff; }
+      etcd_database_commits() { :; }
       etcd_database_bucket() { if [ "$2" != members ]; then echo '${removed}'; else echo '${members}'; fi; }`;
     return (await host.sh(`${preambleFor(command, service)}${stubs}\n${command}`)).out.trim();
   };
@@ -97,6 +98,17 @@ Deno.test("data that never knew another member counts as blank if the latch name
   assert.equal(await idOf("n1", own), "c2 ff", "a cluster of one");
 });
 
+Deno.test("a database that changes during every read proves no empty cluster, but can prove a removal", async () => {
+  await using host = new Host();
+  const read = async (removed: string) => {
+    const command = "etcd_was_always_alone db";
+    const stubs = `etcd_database_commits() { date +%N; }
+      etcd_database_bucket() { if [ "$2" = members ]; then echo '{"id":1,"peerURLs":[]}'; else echo '${removed}'; fi; }`;
+    return (await host.sh(`${preambleFor(command, service)}${stubs}\n${command}`)).code;
+  };
+  assert.deepEqual([await read(""), await read("a reused page"), await read("removed")], [2, 2, 1]);
+});
+
 Deno.test("an impostor reports neither health nor members", () => {
   const header = '"header":{"cluster_id":"193","member_id":"161"}';
   const asks = {
@@ -109,7 +121,11 @@ Deno.test("an impostor reports neither health nor members", () => {
   assert.equal(service.read(asks, n1).view?.linearizable, "yes");
   const isAlone = (code: number) =>
     service.read({ ...asks, alone: { code, out: "", err: "" } }, n1).view?.alwaysAlone;
-  assert.deepEqual([0, 1, 2].map(isAlone), [true, undefined, true], "only a removed member disproves it");
+  assert.deepEqual(
+    [0, 1, 2].map(isAlone),
+    [true, undefined, "unknown"],
+    "only a removed member disproves it",
+  );
   const { view, impostor } = service.read({ ...asks, impostor: answered("a1 new") }, n1);
   assert.deepEqual([impostor, view?.linearizable, view?.local, view?.members], [
     "empty",
@@ -134,4 +150,6 @@ Deno.test("without a latch, a member that was always alone conflicts with the da
   });
   assert.match(sameIdsOtherData(alone, [latched("n1", "n2", "n3")])[0]?.evidence ?? "", /members on n2, n3/);
   assert.deepEqual(sameIdsOtherData(alone, [latched("n1")]), []);
+  const [unread] = sameIdsOtherData([["n1", view({ alwaysAlone: "unknown" })]], [holding("c1")]);
+  assert.match(unread?.unblock ?? "", /^run the command again/);
 });

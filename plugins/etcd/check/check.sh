@@ -122,6 +122,7 @@ etcd_count_listed() {
 # A member that lists no other may have started on an empty disk, with its former ids (S3). Sets etcd_db to the database that the
 # process has open, and reads that: the data directory may have been moved since, or a disk may have been mounted over it.
 etcd_check_alone() {
+	# shellcheck disable=SC2012 # The names are numbers.
 	etcd_db=/proc/$pid/fd/$(ls -l "/proc/$pid/fd" | sed -n 's|.* \([0-9]*\) -> /.*/db\( (deleted)\)\{0,1\}$|\1|;T;p;q')
 	# An ordinary cluster of one does not need the answer, and should not pay for retries.
 	if grep -qs '^voters=[^,]*$' latch.out; then etcd_tries=1; else etcd_tries=5; fi

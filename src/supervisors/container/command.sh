@@ -173,7 +173,7 @@ container_covered() (
 		for path in $own; do
 			# The same files may be mounted again, for example read-only.
 			[ "$1" != "$(printf '%s\n' "$path" | container_paths outside)${2#"$path"}" ] || continue
-			case $2/ in "$path"/?*) printf '%s\n' $own | grep -qxF -- "$2" && [ "$1" != - ] || { echo "$2"; exit; } ;; esac
+			case $2/ in "$path"/?*) printf '%s\n' "$own" | grep -qxF -- "$2" && [ "$1" != - ] || { echo "$2"; exit; } ;; esac
 			[ "$1 $2" != "- $path" ] || { echo "$2"; exit; }
 		done
 		shift 2

@@ -133,9 +133,17 @@ export interface Memory {
   readonly reboot?: { readonly change: string; readonly boot: string; readonly atMs: number };
   /** The removals of the last run that made any, and the wall clock at its start (S9). */
   readonly removals?: Removals & { readonly sinceMs: number };
-  /** By node: for how long its member has been seen down, and the wall clock of the first and of the last such check. */
+  /** By node: for how long its member has been seen down, the wall clock of the first and of the last such check, and the last long gap between two. */
   readonly down?: Readonly<
-    Record<string, { readonly forMs: number; readonly sinceMs?: number; readonly seenMs: number }>
+    Record<
+      string,
+      {
+        readonly forMs: number;
+        readonly sinceMs?: number;
+        readonly seenMs: number;
+        readonly longGapMs?: number;
+      }
+    >
   >;
   /** The wall clock of each recent replacement by a spare. */
   readonly replaced?: readonly number[];

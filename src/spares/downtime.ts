@@ -15,6 +15,10 @@ type Policy = Target["policy"];
 
 /** Checks that follow each other faster are not written down. */
 const RESOLUTION_MS = 1_000;
+/** The default interval of the timer. A gap up to this length never restarts a count. */
+const SHORT_GAP_MS = 60_000;
+/** Two gaps count as equal if they differ by at most this share. */
+const JITTER = 0.1;
 
 /**
  * The members that hold the quorum report this node's member as dead (S4), or it has no member and cannot get one. A unit that
@@ -36,7 +40,8 @@ export function isDown(i: Input, node: HostNode): boolean {
 /**
  * Adds the time since the last check to each node that is still down; the same object if nothing has changed. One gap counts
  * for at most half of `policy.replaceAfter`: neither a clock that jumps, nor a manager that was off between two reboots, may
- * use a spare up. A node whose health is unknown keeps its time and gains none.
+ * use a spare up. A longer gap restarts the count, unless it equals the last one, as with a slow timer: the member may have been
+ * back meanwhile, and seen by another manager. A node whose health is unknown keeps its time and gains none.
  */
 export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
   const { memory, wallMs, seen, target: { policy: { replaceAfterMs = 0 } } } = i;
@@ -53,9 +58,12 @@ export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
     const counted = isDown(i, node);
     const isOpen = seen.state === "held" && memberOn(seen, node.name)?.health === "unknown";
     if (!counted && !(isOpen && known !== undefined)) return [];
-    const more = counted ? Math.min(Math.max(gap, 0), Math.ceil(replaceAfterMs / 2)) : 0;
-    const sinceMs = known?.sinceMs ?? wallMs;
-    return [[node.name, { forMs: (known?.forMs ?? 0) + more, sinceMs, seenMs: wallMs }] as const];
+    const half = Math.ceil(replaceAfterMs / 2), isLong = gap > Math.max(half, SHORT_GAP_MS);
+    const isStale = isLong && Math.abs(gap - (known?.longGapMs ?? 0)) > gap * JITTER;
+    const longGapMs = isLong ? gap : known?.longGapMs;
+    const forMs = isStale ? 0 : (known?.forMs ?? 0) + (counted ? Math.min(Math.max(gap, 0), half) : 0);
+    const sinceMs = isStale ? wallMs : known?.sinceMs ?? wallMs;
+    return [[node.name, { forMs, sinceMs, seenMs: wallMs, ...longGapMs && { longGapMs } }] as const];
   });
   const isSame = entries.length === Object.keys(before).length &&
     entries.every(([n, one]) => before[n] === one);

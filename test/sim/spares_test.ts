@@ -15,3 +15,8 @@ for (const name of ["etcd", "zookeeper", "ceph-mon"] as const) {
     assert.ok(reused > 2, `${reused} of them with an earlier snapshot`);
   });
 }
+
+Deno.test("a manager that has missed the return of a member does not replace it at its next failure", async () => {
+  const { violation, trace } = await playSpares(subjects.etcd(), 2926);
+  assert.equal(violation, undefined, trace.slice(-25).join("\n"));
+});

@@ -12,13 +12,14 @@ import { heldByPerson, isStarting, startsInVain } from "../rules/node_fit.ts";
 import { dead } from "../rules/s05_health.ts";
 
 type Policy = Target["policy"];
+type Downtime = NonNullable<Memory["down"]>[string];
 
 /** Checks that follow each other faster are not written down. */
 const RESOLUTION_MS = 1_000;
 /** The default interval of the timer. A gap up to this length never restarts a count. */
 const SHORT_GAP_MS = 60_000;
-/** Two gaps count as equal if they differ by at most this share. */
-const JITTER = 0.1;
+/** So many long gaps in a row, equal within this share, are the interval of a slow timer. */
+const [REGULAR_GAPS, JITTER] = [3, 0.05];
 
 /**
  * The members that hold the quorum report this node's member as dead (S4), or it has no member and cannot get one. A unit that
@@ -38,10 +39,8 @@ export function isDown(i: Input, node: HostNode): boolean {
 }
 
 /**
- * Adds the time since the last check to each node that is still down; the same object if nothing has changed. One gap counts
- * for at most half of `policy.replaceAfter`: neither a clock that jumps, nor a manager that was off between two reboots, may
- * use a spare up. A longer gap restarts the count, unless it equals the last one, as with a slow timer: the member may have been
- * back meanwhile, and seen by another manager. A node whose health is unknown keeps its time and gains none.
+ * Adds the time since the last check to each node that is still down; the same object if nothing has changed. A node whose health
+ * is unknown keeps its time and gains none.
  */
 export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
   const { memory, wallMs, seen, target: { policy: { replaceAfterMs = 0 } } } = i;
@@ -58,16 +57,30 @@ export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
     const counted = isDown(i, node);
     const isOpen = seen.state === "held" && memberOn(seen, node.name)?.health === "unknown";
     if (!counted && !(isOpen && known !== undefined)) return [];
-    const half = Math.ceil(replaceAfterMs / 2), isLong = gap > Math.max(half, SHORT_GAP_MS);
-    const isStale = isLong && Math.abs(gap - (known?.longGapMs ?? 0)) > gap * JITTER;
-    const longGapMs = isLong ? gap : known?.longGapMs;
-    const forMs = isStale ? 0 : (known?.forMs ?? 0) + (counted ? Math.min(Math.max(gap, 0), half) : 0);
-    const sinceMs = isStale ? wallMs : known?.sinceMs ?? wallMs;
-    return [[node.name, { forMs, sinceMs, seenMs: wallMs, ...longGapMs && { longGapMs } }] as const];
+    const first = known ?? { forMs: 0, sinceMs: wallMs, seenMs: wallMs };
+    return [[node.name, advanced(first, wallMs, counted, replaceAfterMs)] as const];
   });
   const isSame = entries.length === Object.keys(before).length &&
     entries.every(([n, one]) => before[n] === one);
   return isSame ? memory : { ...memory, down: Object.fromEntries(entries) };
+}
+
+/**
+ * One gap counts for at most half of `replaceAfterMs`, so that a clock that jumps uses no spare. A longer gap restarts the count: the
+ * member may have been back meanwhile, and seen by another manager. Under a slow timer all gaps are long, so equal ones count in full.
+ */
+function advanced(known: Downtime, wallMs: number, counts: boolean, replaceAfterMs: number): Downtime {
+  const { forMs, sinceMs = wallMs, seenMs, longGaps = [] } = known;
+  const gap = Math.max(wallMs - seenMs, 0), half = Math.ceil(replaceAfterMs / 2);
+  if (gap <= Math.max(half, SHORT_GAP_MS)) {
+    // The checks of one run do not interrupt a row of long gaps.
+    const kept = longGaps.length > 0 && gap < SHORT_GAP_MS / 2 && { longGaps };
+    return { forMs: forMs + (counts ? Math.min(gap, half) : 0), sinceMs, seenMs: wallMs, ...kept };
+  }
+  const row = [...longGaps, gap].slice(-REGULAR_GAPS);
+  const isRegular = counts && row.length === REGULAR_GAPS &&
+    row.every((one) => Math.abs(one - gap) <= gap * JITTER);
+  return { forMs: isRegular ? replaceAfterMs : 0, sinceMs: wallMs, seenMs: wallMs, longGaps: row };
 }
 
 /** The snapshot for a replacement is taken this long before the replacement is due (S18). */

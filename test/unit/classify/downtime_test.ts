@@ -20,5 +20,10 @@ Deno.test("a long pause of the manager restarts the count", () => {
 });
 
 Deno.test("an hourly timer reaches replaceAfter in its fourth run", () => {
-  assert.deepEqual(counts(0, 60, 121, 180), [0, 0, 5, 10]);
+  assert.deepEqual(counts(0, 60, 121, 180), [0, 0, 0, 10]);
+  assert.deepEqual(
+    counts(0, 60, 120, 121, 181),
+    [0, 0, 0, 1, 0],
+    "a short gap shows that this is no slow timer",
+  );
 });

@@ -17,7 +17,7 @@ import { memberOn, type Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
-import { isDown, snapshotLeadMs, withDowntime } from "./downtime.ts";
+import { isCheckedTooRarely, isDown, snapshotLeadMs, withDowntime } from "./downtime.ts";
 import { recordedNodes, substituted, substitutionsIn } from "./substitution.ts";
 
 const DAY_MS = 86_400_000;
@@ -106,6 +106,11 @@ function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook
   if (spare === undefined) {
     const why = judged.map(({ spare, not }) => `${spare.name}: ${not?.evidence}`).join("; ");
     return { node, text: why === "" ? "no spare is left" : `no spare can replace it (${why})` };
+  }
+  if (isCheckedTooRarely(i.memory, node.name, i.target.policy)) {
+    const text =
+      "no spare replaces this node, because the checks are too far apart. Run Quorate every minute, or raise policy.replaceAfter";
+    return { node, text };
   }
   const leftMs = replaceAfterMs - (i.memory.down?.[node.name]?.forMs ?? 0);
   const when = leftMs <= 0

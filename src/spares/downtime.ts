@@ -16,8 +16,10 @@ type Downtime = NonNullable<Memory["down"]>[string];
 
 /** Checks that follow each other faster are not written down. */
 const RESOLUTION_MS = 1_000;
-/** The default interval of the timer. A gap up to this length never restarts a count. */
-const SHORT_GAP_MS = 60_000;
+/** The default interval of the timer, with some delay. A gap up to this length never restarts a count. */
+const SHORT_GAP_MS = 75_000;
+/** Shorter gaps may be runs that a fast timer has skipped, for example while another manager was at work. */
+const SLOW_TIMER_MS = 240_000;
 /** So many long gaps in a row, equal within this share, are the interval of a slow timer. */
 const [REGULAR_GAPS, JITTER] = [3, 0.05];
 
@@ -78,9 +80,15 @@ function advanced(known: Downtime, wallMs: number, counts: boolean, replaceAfter
     return { forMs: forMs + (counts ? Math.min(gap, half) : 0), sinceMs, seenMs: wallMs, ...kept };
   }
   const row = [...longGaps, gap].slice(-REGULAR_GAPS);
-  const isRegular = counts && row.length === REGULAR_GAPS &&
+  const isRegular = counts && gap >= SLOW_TIMER_MS && row.length === REGULAR_GAPS &&
     row.every((one) => Math.abs(one - gap) <= gap * JITTER);
   return { forMs: isRegular ? replaceAfterMs : 0, sinceMs: wallMs, seenMs: wallMs, longGaps: row };
+}
+
+/** Several gaps in a row have each restarted the count, so it may never end. */
+export function isCheckedTooRarely({ down }: Memory, node: string, { replaceAfterMs = 0 }: Policy): boolean {
+  const known = down?.[node];
+  return known?.longGaps?.length === REGULAR_GAPS && known.forMs < replaceAfterMs;
 }
 
 /** The snapshot for a replacement is taken this long before the replacement is due (S18). */

@@ -6,6 +6,7 @@
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { stringify } from "yaml";
 import type { Lab } from "../lab/mod.ts";
+import { lazily } from "../scripts/compile/self_extracting.ts";
 import { type Cost, cost } from "./client.ts";
 
 const file = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
@@ -33,7 +34,7 @@ export const quorateOf = (tree: string | undefined): readonly string[] =>
     : [Deno.execPath(), "run", "-A", "--no-check", "--config", `${tree}/deno.json`, `${tree}/src/main.ts`];
 
 /**
- * What is shipped of a tree: its bundle, on the runtime and with the flags that its executable has. `deno run` of the source
+ * What is shipped of a tree: its bundle, loaded lazily, on the runtime and with the flags that its executable has. `deno run` of the source
  * spends more on the start, the more files there are.
  */
 export async function shippedOf(tree: string, folder: string): Promise<readonly string[]> {
@@ -46,7 +47,8 @@ export async function shippedOf(tree: string, folder: string): Promise<readonly 
   const { sealed }: { readonly sealed: readonly string[] } = await import(
     pathToFileURL(`${tree}/scripts/compile/permissions.ts`).href
   );
-  return [Deno.execPath(), "run", "-A", ...sealed, `${folder}/main.js`];
+  const lazy = await lazily(folder, [...Deno.readDirSync(folder)].map(({ name }) => name));
+  return [Deno.execPath(), "run", "-A", ...sealed, `${lazy}/main.js`];
 }
 
 /** Fetches what another tree imports; throws with what Deno said. */

@@ -46,7 +46,7 @@ export async function selfExtracting(path: string, parts: Parts): Promise<void> 
  * Of these files a copy beside them whose files are read when they are asked for. Deno reads at each start whatever an
  * import of a literal may come to ask for, and that are all files, of which a command needs a third; ten milliseconds of 40.
  */
-async function lazily(folder: string, names: readonly string[]): Promise<string> {
+export async function lazily(folder: string, names: readonly string[]): Promise<string> {
   const copy = await Deno.makeTempDir({ dir: folder, prefix: "lazy-" });
   for (const name of names) {
     const code = await Deno.readTextFile(`${folder}/${name}`);

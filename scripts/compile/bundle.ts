@@ -28,6 +28,9 @@ export async function bundle(folder: string, commit: string): Promise<readonly s
       outdir: folder,
       bundle: true,
       splitting: true,
+      // Every start reads this text. Names stay, for stack traces.
+      minifyWhitespace: true,
+      minifySyntax: true,
       format: "esm",
       platform: "node",
       target: "esnext",

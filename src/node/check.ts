@@ -64,6 +64,16 @@ const common = (): string => ours ??= terse(`${shellFor(checkShell, "")}${checkS
 
 type Asking = Pick<Service, "name" | "unit" | "process" | "dataDir" | "logDir" | "shell" | "supervisor">;
 
+/** By the functions that a check needs: the same without comments and indentation. */
+const tersed = new Map<string, string>();
+
+function functionsFor({ shell, supervisor }: Asking, text: string): string {
+  const full = shellFor(supervisor === undefined ? text : `${checkShell}${text}`, shell, supervisor);
+  const short = tersed.get(full) ?? terse(full);
+  tersed.set(full, short);
+  return short;
+}
+
 function script(
   parts: readonly { readonly service: Asking; readonly text: string }[],
   needed: readonly string[],
@@ -76,9 +86,7 @@ function script(
 cd ${folder(i)} || exit
 service=${quote(s.name)} unit=${quote(s.unit)} process=${quote(s.process)} dir=${quote(s.dataDir)}
 ulimit -S -f 512 # at most 256 KiB of each answer; a plugin may lift that for files that are none
-${logDirFor(s)}${
-      shellFor(s.supervisor === undefined ? text : `${checkShell}${text}`, s.shell, s.supervisor)
-    }${text}
+${logDirFor(s)}${functionsFor(s, text)}${text}
 ) >/dev/null 2>&1 &
 `
   );

@@ -53,7 +53,8 @@ export function readStale(
   n: HostNode,
   own: RecordedMember | undefined,
 ): Stale {
-  const lines = addresses?.code === 0 ? addresses.out.split("\n") : [];
+  if (addresses?.code !== 0) return { all: [], recorded: undefined };
+  const lines = addresses.out.split("\n");
   const local = new Set(lines.flatMap((line) => canonical(line) ?? []));
   const isGone = (host: string): boolean =>
     local.size > 0 && isIp(host) && !local.has(host) && !/^(127\.|0\.0\.0\.0$|::1?$)/.test(host);

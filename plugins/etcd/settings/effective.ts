@@ -14,10 +14,11 @@ export interface Setting {
   readonly by: "configFile" | "flag" | "unit" | "envFile";
 }
 
+const given = (value: string | undefined, name: string, by: Setting["by"]): Setting | undefined =>
+  value ? { value, name, by } : undefined;
+
 /** `key` is the name of the variable. Undefined if etcd uses its default. */
 export function inEffect(told: Told, key: string): Setting | undefined {
-  const given = (value: string | undefined, name: string, by: Setting["by"]): Setting | undefined =>
-    value ? { value, name, by } : undefined;
   if (configFileOf(told) !== undefined) {
     return given(told[IN_CONFIG + key], flagOf(key).slice(2), "configFile");
   }

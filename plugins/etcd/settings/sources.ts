@@ -17,8 +17,18 @@
  */
 export type Told = Readonly<Record<string, string>>;
 
+/** Every check asks for about a hundred names. The limit is for names that come from nodes. */
+const flags = new Map<string, string>();
+const MOST_FLAGS = 1_000;
+
 /** `--data-dir` of `ETCD_DATA_DIR`. */
-export const flagOf = (key: string): string => `--${key.slice(5).toLowerCase().replaceAll("_", "-")}`;
+export function flagOf(key: string): string {
+  const known = flags.get(key);
+  if (known !== undefined) return known;
+  const flag = `--${key.slice(5).toLowerCase().replaceAll("_", "-")}`;
+  if (flags.size < MOST_FLAGS) flags.set(key, flag);
+  return flag;
+}
 /** `ETCD_DATA_DIR` of `data-dir`, `-data-dir` or `--data-dir`. */
 export const keyOf = (flag: string): string =>
   `ETCD_${flag.replace(/^--?/, "").toUpperCase().replaceAll("-", "_")}`;

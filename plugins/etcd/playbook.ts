@@ -181,7 +181,7 @@ const underSystemd = playbook<Bound>()({
   },
 
   replace: (f) => {
-    const s = scene(f), stays = leavesLater(s);
+    const s = scene(f), stays = !f.dead && leavesLater(s);
     const leave = stays ? [] : [...handOver(f.member, s), removeMember(f.member, s)];
     const old = stays ? [] : inLane("old", putAway(f.oldNode, f.member, f.seen, kept(s)));
     const come = [...enter(f.node, s), ...catchUp(f.node, s)];

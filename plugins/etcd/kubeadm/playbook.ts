@@ -107,7 +107,7 @@ const add = (f: Facts<"add", Bound>, s: Scene) => [
 ];
 
 function replace(f: Facts<"replace", Bound>, s: Scene) {
-  const stays = leavesLater(s);
+  const stays = !f.dead && leavesLater(s);
   const leave = stays ? [] : [
     ...handOver(f.member, s),
     removeMember(f.member, s),

@@ -96,3 +96,12 @@ Deno.test("growing, shrinking and replacing under a writer loses no write (etcd 
 
   await writer.judged("n1");
 });
+
+Deno.test("the only voter is replaced in one run", async () => {
+  await using site = await Site.up("sole-voter", { hosts: 2 });
+  await site.apply(await site.config(["n1"]));
+  await site.put("n1", "kept", "yes");
+  await site.apply(await site.config(["n2"], { policy: { moveAll: true } }));
+  await site.mustBe("n2");
+  assert.equal(await site.get("n2", "kept"), "yes");
+});

@@ -29,7 +29,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
     true: () => ok,
     mkdir: () => ok,
     journalctl: () => ok,
-    sha256sum: () => ({ code: 0, out: "0".repeat(64) }),
+    quorate_sha256: () => ({ code: 0, out: "0".repeat(64) }),
     rm: (words) => {
       if (words.some((x) => x.startsWith(w.dataDir))) {
         judge.deletes(w, h);

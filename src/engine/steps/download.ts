@@ -4,6 +4,7 @@
  * @module
  */
 import { LARGE_FILE, type Reply, type Session } from "../../model/fleet.ts";
+import { shellFor } from "../../node/shell.ts";
 import { quote } from "../../playbook/render.ts";
 import type { Acting } from "../../playbook/step.ts";
 import type { ServiceRun, SnapshotFile } from "../outside.ts";
@@ -23,7 +24,9 @@ export async function fetchFile(
   let file: SnapshotFile | undefined;
   let kept = false, bytes = 0;
   // The node computes while the file is on its way.
-  const summing = session.run(`sha256sum < ${quote(action.from)}`, { timeoutMs });
+  const summing = session.run(`${shellFor("quorate_sha256", "")}quorate_sha256 ${quote(action.from)}`, {
+    timeoutMs,
+  });
   try {
     const into = file = await outside.store.snapshot(action.kind);
     const take = (piece: Uint8Array): Promise<void> => {

@@ -23,7 +23,7 @@ export async function putFile(
   progress?: Progress,
 ): Promise<Reply> {
   const part = `${to}.part`;
-  const functions = shellFor("quorate_part quorate_sync", "");
+  const functions = shellFor("quorate_part quorate_sync quorate_sha256", "");
   const until = outside.clock.now() + timeoutMs;
   const run = (script: string) =>
     session.run(script, { timeoutMs: Math.max(1, until - outside.clock.now()) });
@@ -47,7 +47,7 @@ export async function putFile(
       const reply = await run(`${functions}\nquorate_part ${quote(part)} ${at} <<'END'\n${piece}\nEND\n`);
       if (reply.kind !== "exited" || reply.code !== 0) return reply;
     }
-    const summed = await run(`${functions}\nquorate_sync ${quote(part)} && sha256sum <${quote(part)}`);
+    const summed = await run(`${functions}\nquorate_sync ${quote(part)} && quorate_sha256 ${quote(part)}`);
     if (summed.kind !== "exited" || summed.code !== 0) return summed;
     const there = new TextDecoder().decode(summed.stdout).slice(0, 64);
     if (there !== sha256) {

@@ -22,6 +22,12 @@ quorate_sync() {
 	esac
 }
 
+# FILE: prints a line that begins with its SHA-256. OpenSSL uses the CPU's SHA instructions, which makes it up to six times as fast as
+# Debian 12's sha256sum.
+quorate_sha256() {
+	openssl dgst -sha256 -r 2>/dev/null <"$1" || sha256sum <"$1"
+}
+
 # PATH MODE [TEXT]: TEXT, or standard input, becomes PATH, whole or not at all.
 quorate_replace() (
 	new=$1.quorate-new

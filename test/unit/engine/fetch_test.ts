@@ -26,7 +26,7 @@ async function fetching(
     held: true,
     run: (script) => {
       ran.push(script);
-      return Promise.resolve(exited(0, script.startsWith("sha256sum") ? `${sha256(sent)}  -\n` : ""));
+      return Promise.resolve(exited(0, script.includes("quorate_sha256") ? `${sha256(sent)}  -\n` : ""));
     },
     close: () => Promise.resolve(),
   };

@@ -261,3 +261,14 @@ Deno.test("GNU's sync and timeout are taken where Ubuntu keeps them beside those
   assert.equal(host.read("gnu"), "sync -- /a /b\ntimeout 3 true\ntimeout -k 1 2 true\n");
   assert.ok(!host.list("").includes("synced"));
 });
+
+Deno.test("quorate_sha256 prints the same hash with OpenSSL, and where OpenSSL fails halfway", async () => {
+  await using host = new Host();
+  host.write("file", "abc");
+  const hash = /^ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad /;
+  const command = `quorate_sha256 ${host.path("file")}`;
+  assert.match((await run(host, command)).out, hash);
+  host.program("openssl", "read -r _; echo 'unknown option' >&2; exit 1\n");
+  assert.match((await run(host, command)).out, hash);
+  assert.notEqual((await run(host, `quorate_sha256 ${host.path("missing")}`)).code, 0);
+});

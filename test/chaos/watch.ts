@@ -6,7 +6,9 @@
  * @module
  */
 import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { shippedOf } from "../../bench/manager.ts";
 import { until } from "../../lab/mod.ts";
 import { warm } from "../../scripts/warm.ts";
 import { clock } from "../../src/run/compose.ts";
@@ -39,7 +41,10 @@ const config = await site.config(["n1", "n2", "n3"], { policy });
 editService(config, (service) => service.spares = ["n4"]);
 await site.apply(config);
 await using writer = new Writer(site);
-await using watch = site.start(config, "watch", "--every", "20s", "--listen", "9463", "-o", "json");
+// The runtime's flags decide how far its heap grows, so this is the program that the executable runs.
+const program = await shippedOf(fileURLToPath(new URL("../..", import.meta.url)), `${lab.dir}/quorate`);
+const flags = ["--state", site.state, "--every", "20s", "--listen", "9463", "-o", "json"];
+await using watch = lab.spawn([...program, "watch", "-c", config, ...flags]);
 
 /** The hosts of the three voters, if all of them serve. */
 async function healthy(): Promise<readonly string[] | undefined> {
@@ -117,7 +122,7 @@ for (const [what, unit] of [["mb", "MB"], ["files", "file descriptors"]] as cons
   });
   console.log(`median of each quarter: ${medians.join(", ")} ${unit}`);
   // The first quarter includes the warm-up of the runtime.
-  if (!((medians[3] ?? NaN) <= 1.15 * (medians[1] ?? NaN))) {
+  if (!((medians[3] ?? NaN) <= 1.05 * (medians[1] ?? NaN))) {
     console.log(`${unit} have grown`);
     Deno.exitCode = 1;
   }

@@ -10,6 +10,7 @@ import type { PathQuery, PathResult } from "../engine/facts/port_probe.ts";
 import type { Fleet, Reply, SessionReply } from "../model/fleet.ts";
 import type { Fingerprint, HostNode, NodeFacts } from "../model/node.ts";
 import type { Memory, Observation, Target } from "../model/observation.ts";
+import { memoryOf } from "../state/memory_format.ts";
 import { unreached } from "../node/parse.ts";
 import type { Surveyed } from "../playbook/plugin.ts";
 import { factsOf, peersOf, surveyOf } from "./facts.ts";
@@ -115,6 +116,8 @@ export class Run {
     const store: Store = {
       readMemory: () => Promise.resolve(manager.memory),
       writeMemory: (memory) => {
+        const text = JSON.stringify(memory);
+        if (memoryOf(text) === undefined) throw new Error(`The next run could not read this memory: ${text}`);
         manager.memory = memory;
         return Promise.resolve();
       },

@@ -9,6 +9,7 @@ import type { Memory } from "../model/observation.ts";
 import { syncDir, writeAll, writeAside } from "./atomic_write.ts";
 import { openSnapshot } from "./snapshot_file.ts";
 import { fileIn } from "./journal.ts";
+import { memoryOf } from "./memory_format.ts";
 import { lockFile } from "./lock_file.ts";
 import type { SnapshotFile, Store } from "../engine/outside.ts";
 import { reasonOf, StateError } from "./state_error.ts";
@@ -114,34 +115,6 @@ async function readMemory(path: string): Promise<Memory> {
       "If the members are correct, delete the damaged file",
   );
 }
-
-function memoryOf(text: string): Memory | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  return isMemory(value) ? value : undefined;
-}
-
-function isMemory(value: unknown): value is Memory {
-  if (!isRecord(value) || !isRecord(value["attempts"])) return false;
-  const id = value["clusterId"];
-  const former = value["former"];
-  const { done = {}, removals = {}, down = {}, replaced = [] } = value;
-  return Array.isArray(replaced) && isRecord(down) &&
-    [done, removals, ...Object.values(down)].every((one) =>
-      isRecord(one) && Object.values(one).every(Number.isFinite)
-    ) &&
-    (id === undefined || typeof id === "string") &&
-    (former === undefined || (Array.isArray(former) && former.every((one) => typeof one === "string"))) &&
-    Object.values(value["attempts"]).every((a) =>
-      isRecord(a) && typeof a["count"] === "number" && typeof a["lastMs"] === "number"
-    );
-}
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
 
 const PART = ".snapshot.part";
 const KEPT = ".snapshot";

@@ -1,0 +1,36 @@
+/**
+ * Parses the state file in which a manager keeps its memory of one service.
+ *
+ * @module
+ */
+import type { Memory } from "../model/observation.ts";
+
+/** Undefined if the text is damaged. */
+export function memoryOf(text: string): Memory | undefined {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  return isMemory(value) ? value : undefined;
+}
+
+function isMemory(value: unknown): value is Memory {
+  if (!isRecord(value) || !isRecord(value["attempts"])) return false;
+  const id = value["clusterId"];
+  const former = value["former"];
+  const { done = {}, removals = {}, down = {}, replaced = [] } = value;
+  return Array.isArray(replaced) && isRecord(down) &&
+    [done, removals].every(isNumbers) && Object.values(down).every(isDowntime) &&
+    (id === undefined || typeof id === "string") &&
+    (former === undefined || (Array.isArray(former) && former.every((one) => typeof one === "string"))) &&
+    Object.values(value["attempts"]).every((a) =>
+      isRecord(a) && typeof a["count"] === "number" && typeof a["lastMs"] === "number"
+    );
+}
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+const isNumbers = (value: unknown): boolean => isRecord(value) && Object.values(value).every(Number.isFinite);
+/** Some versions also wrote the list `longGaps`, which is no longer used. */
+const isDowntime = (value: unknown): boolean => isRecord(value) && isNumbers({ ...value, longGaps: 0 });

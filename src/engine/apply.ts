@@ -45,6 +45,7 @@ import { stabilize } from "./stabilize.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { afterTask } from "../classify/tasks.ts";
 import { afterReplacement, upcomingReplacement, type WithSpares, withSpares } from "../spares/desired.ts";
+import { afterEarlySnapshot } from "../spares/downtime.ts";
 import { stepsFor } from "../plan/chores.ts";
 import { publish, publishingFirst } from "./publish.ts";
 import { type Ending, RunEnd } from "./run_end.ts";
@@ -270,7 +271,7 @@ class Loop {
 
   /** S18: takes the snapshot for a replacement that will soon be due. Returns whether to check again, or the end of the run. */
   async #snapshotEarly(seen: Observation): Promise<Ending | boolean> {
-    const { service, target, failback } = this.service;
+    const { service, target, failback, outside } = this.service;
     if (this.#hasSnapshotEarly || failback || this.#end.isDue()) return false;
     const change = upcomingReplacement(this.#input(seen));
     if (change === undefined) return false;
@@ -290,6 +291,7 @@ class Loop {
     this.#hasSnapshotEarly = true;
     if ((await this.#findings.compare(this.service, seen)).divergence !== undefined) return true;
     const end = await takeSnapshotEarly(this.#scene(), snapshot, change.member.node ?? change.member.id);
+    await this.#stored.write(afterEarlySnapshot(this.#stored.now, outside.clock.wall(), target.policy));
     this.#view.invalidate();
     // After any other end, the replacement takes its own snapshot.
     return end.kind === "failed" ? { outcome: "failed", why: failureText(end.failure) } : true;

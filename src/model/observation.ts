@@ -133,7 +133,7 @@ export interface Memory {
   readonly reboot?: { readonly change: string; readonly boot: string; readonly atMs: number };
   /** The removals of the last run that made any, and the wall clock at its start (S9). */
   readonly removals?: Removals & { readonly sinceMs: number };
-  /** By node: for how long its member has been seen down, the wall clock of the first and of the last such check, and the last long gaps between checks. */
+  /** By node: for how long its member has been seen down, the wall clock of the first and of the last such check, and the count of long gaps. */
   readonly down?: Readonly<
     Record<
       string,
@@ -141,7 +141,7 @@ export interface Memory {
         readonly forMs: number;
         readonly sinceMs?: number;
         readonly seenMs: number;
-        readonly longGaps?: readonly number[];
+        readonly pausesMs?: number;
       }
     >
   >;

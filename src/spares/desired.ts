@@ -17,7 +17,7 @@ import { memberOn, type Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
-import { isCheckedTooRarely, isDown, snapshotLeadMs, withDowntime } from "./downtime.ts";
+import { isDown, snapshotLeadMs, withDowntime } from "./downtime.ts";
 import { recordedNodes, substituted, substitutionsIn } from "./substitution.ts";
 
 const DAY_MS = 86_400_000;
@@ -107,18 +107,15 @@ function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook
     const why = judged.map(({ spare, not }) => `${spare.name}: ${not?.evidence}`).join("; ");
     return { node, text: why === "" ? "no spare is left" : `no spare can replace it (${why})` };
   }
-  if (isCheckedTooRarely(i.memory, node.name, i.target.policy)) {
-    const text =
-      "no spare replaces this node, because the checks are too far apart. Run Quorate every minute, or raise policy.replaceAfter";
-    return { node, text };
-  }
-  const leftMs = replaceAfterMs - (i.memory.down?.[node.name]?.forMs ?? 0);
+  const { forMs = 0, pausesMs = 0 } = i.memory.down?.[node.name] ?? {};
+  const leftMs = replaceAfterMs - forMs;
   const when = leftMs <= 0
     ? "now"
     : leftMs < 120_000
     ? `in ${Math.ceil(leftMs / 1000)} s`
     : `in ${Math.ceil(leftMs / 60_000)} min`;
-  return { node, spare, isDue: leftMs <= 0, text: `the spare ${spare.name} replaces it ${when}` };
+  const rarely = leftMs > 0 && pausesMs > 0 ? " (later if Quorate runs rarely)" : "";
+  return { node, spare, isDue: leftMs <= 0, text: `the spare ${spare.name} replaces it ${when}${rarely}` };
 }
 
 /** Why this spare cannot replace this node. */

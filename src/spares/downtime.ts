@@ -18,10 +18,11 @@ type Downtime = NonNullable<Memory["down"]>[string];
 const RESOLUTION_MS = 1_000;
 /** The default interval of the timer, with some delay. A gap up to this length never restarts a count. */
 const SHORT_GAP_MS = 75_000;
-/** Shorter gaps may be runs that a fast timer has skipped, for example while another manager was at work. */
-const SLOW_TIMER_MS = 240_000;
-/** So many long gaps in a row, equal within this share, are the interval of a slow timer. */
-const [REGULAR_GAPS, JITTER] = [3, 0.05];
+/** Under a slow timer every gap is long. Each adds at most the first time to a second count, which ends at the second. */
+const [PAUSE_MS, PAUSES_MS] = [240_000, 720_000];
+
+/** A longer gap between two checks restarts the count. It exceeds half of the wait, so that a timer of that interval may be late. */
+const longestGapMs = (replaceAfterMs: number): number => Math.max(0.6 * replaceAfterMs, SHORT_GAP_MS);
 
 /**
  * The members that hold the quorum report this node's member as dead (S4), or it has no member and cannot get one. A unit that
@@ -68,40 +69,42 @@ export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
 }
 
 /**
- * One gap counts for at most half of `replaceAfterMs`, so that a clock that jumps uses no spare. A longer gap restarts the count: the
- * member may have been back meanwhile, and seen by another manager. Under a slow timer all gaps are long, so equal ones count in full.
+ * One gap counts for at most half of `replaceAfterMs`, so that a clock that jumps uses no spare. A long gap restarts the count: the
+ * member may have been back meanwhile. A member that is found down after each of at least three long gaps is replaced all the same.
  */
 function advanced(known: Downtime, wallMs: number, counts: boolean, replaceAfterMs: number): Downtime {
-  const { forMs, sinceMs = wallMs, seenMs, longGaps = [] } = known;
-  const gap = Math.max(wallMs - seenMs, 0), half = Math.ceil(replaceAfterMs / 2);
-  if (gap <= Math.max(half, SHORT_GAP_MS)) {
-    // The checks of one run do not interrupt a row of long gaps.
-    const kept = longGaps.length > 0 && gap < SHORT_GAP_MS / 2 && { longGaps };
-    return { forMs: forMs + (counts ? Math.min(gap, half) : 0), sinceMs, seenMs: wallMs, ...kept };
+  const { forMs, sinceMs = wallMs, seenMs, pausesMs = 0 } = known;
+  const gap = Math.max(wallMs - seenMs, 0), counted = counts ? gap : 0;
+  if (gap <= longestGapMs(replaceAfterMs)) {
+    const added = Math.min(counted, Math.ceil(replaceAfterMs / 2));
+    return { forMs: forMs + added, sinceMs, seenMs: wallMs, ...pausesMs > 0 && { pausesMs } };
   }
-  const row = [...longGaps, gap].slice(-REGULAR_GAPS);
-  const isRegular = counts && gap >= SLOW_TIMER_MS && row.length === REGULAR_GAPS &&
-    row.every((one) => Math.abs(one - gap) <= gap * JITTER);
-  return { forMs: isRegular ? replaceAfterMs : 0, sinceMs: wallMs, seenMs: wallMs, longGaps: row };
+  const total = pausesMs + Math.min(counted, PAUSE_MS);
+  return { forMs: total >= PAUSES_MS ? replaceAfterMs : 0, sinceMs: wallMs, seenMs: wallMs, pausesMs: total };
 }
 
-/** Several gaps in a row have each restarted the count, so it may never end. */
-export function isCheckedTooRarely({ down }: Memory, node: string, { replaceAfterMs = 0 }: Policy): boolean {
-  const known = down?.[node];
-  return known?.longGaps?.length === REGULAR_GAPS && known.forMs < replaceAfterMs;
+/** The snapshot for a replacement has kept the run from checking. If that took long, the time neither counts nor restarts the count. */
+export function afterEarlySnapshot(memory: Memory, wallMs: number, { replaceAfterMs = 0 }: Policy): Memory {
+  const entries = Object.entries(memory.down ?? {}).map(([node, one]) =>
+    [
+      node,
+      wallMs - one.seenMs > longestGapMs(replaceAfterMs) * 0.8 ? { ...one, seenMs: wallMs } : one,
+    ] as const
+  );
+  return { ...memory, down: Object.fromEntries(entries) };
 }
 
 /** The snapshot for a replacement is taken this long before the replacement is due (S18). */
 export const snapshotLeadMs = ({ replaceAfterMs = 0 }: Policy): number =>
   Math.min(replaceAfterMs / 2, 900_000);
 
-/** The wall clock at which the next replacement, or its snapshot, is due. Infinity if none is ahead. */
+/** The wall clock at which a replacement, its snapshot, or a check that keeps the count going is due. Infinity if none is ahead. */
 export function nextDue({ down = {} }: Memory, policy: Policy): number {
   const { replaceAfterMs = 0 } = policy;
   return Math.min(
     ...Object.values(down).flatMap(({ forMs, seenMs }) =>
       [replaceAfterMs - snapshotLeadMs(policy), replaceAfterMs].filter((at) => at > forMs)
-        .map((at) => seenMs + Math.max(at - forMs, RESOLUTION_MS))
+        .map((at) => seenMs + Math.min(Math.max(at - forMs, RESOLUTION_MS), longestGapMs(replaceAfterMs) / 2))
     ),
   );
 }

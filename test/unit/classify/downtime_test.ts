@@ -1,33 +1,83 @@
 /** How long a member counts as down. */
 import assert from "node:assert/strict";
 import type { Memory } from "../../../src/model/observation.ts";
-import { isCheckedTooRarely, withDowntime } from "../../../src/spares/downtime.ts";
+import { Random } from "../../../src/sim/random.ts";
+import { afterEarlySnapshot, nextDue, withDowntime } from "../../../src/spares/downtime.ts";
+import { memoryOf } from "../../../src/state/memory_format.ts";
 import { cluster, down, input, sick, target } from "../core_samples.ts";
 
-/** The count in minutes, or the complaint, after each check at these minutes, with `replaceAfter: 10m`. */
+/** A manager that finds n3 down in each check, and reads its memory back from the state file's text. Times are minutes. */
+class Checks {
+  memory: Memory = { attempts: {} };
+  readonly target;
+  constructor(replaceAfter = 10) {
+    this.target = target("n1 n2 n3", "n1 n2 n3", { replaceAfterMs: replaceAfter * 60_000 });
+  }
+  at(minute: number) {
+    const t = this.target, seen = cluster(t, "n1 n2 n3", { members: { n3: sick }, nodes: { n3: down } });
+    const next = withDowntime(input(t, seen, { memory: this.memory, wallMs: minute * 60_000 }), t.desired);
+    this.memory = memoryOf(JSON.stringify(next)) ?? assert.fail("the state file cannot be read");
+    return this.memory.down!.n3!.forMs / 60_000;
+  }
+}
 function counts(...minutes: number[]) {
-  const t = target("n1 n2 n3", "n1 n2 n3", { replaceAfterMs: 600_000 });
-  const seen = cluster(t, "n1 n2 n3", { members: { n3: sick }, nodes: { n3: down } });
-  let memory: Memory = { attempts: {} };
-  return minutes.map((minute) => {
-    memory = withDowntime(input(t, seen, { memory, wallMs: minute * 60_000 }), t.desired);
-    return isCheckedTooRarely(memory, "n3", t.policy) ? "too rarely" : memory.down!.n3!.forMs / 60_000;
-  });
+  const checks = new Checks();
+  return minutes.map((minute) => checks.at(minute));
 }
 
 Deno.test("a long pause of the manager restarts the count", () => {
   assert.deepEqual(counts(0, 4, 8, 12, 600, 601), [0, 4, 8, 12, 0, 1]);
 });
 
-Deno.test("an hourly timer reaches replaceAfter in its fourth run", () => {
-  assert.deepEqual(counts(0, 60, 121, 180), [0, 0, 0, 10]);
-  assert.deepEqual(
-    counts(0, 60, 120, 121, 181),
-    [0, 0, 0, 1, 0],
-    "a short gap shows that this is no slow timer",
-  );
+Deno.test("a slow timer reaches replaceAfter in its fourth run, however long its runs take", () => {
+  assert.deepEqual(counts(0, 60, 125, 180), [0, 0, 0, 10]);
+  assert.deepEqual(counts(0, 1, 60, 61, 120, 121, 180), [0, 1, 0, 1, 0, 1, 10]);
 });
 
-Deno.test("long pauses of different lengths are reported", () => {
-  assert.deepEqual(counts(0, 60, 90, 180, 181), [0, 0, 0, "too rarely", 1]);
+Deno.test("every schedule with a random delay completes the count, and none does so early", () => {
+  const random = new Random(1);
+  for (const replaceAfter of [0.5, 2, 10, 60]) {
+    for (const every of [1, 2, 3, 5, 6, 10, 15, 60]) {
+      for (let trial = 0; trial < 10; trial++) {
+        const checks = new Checks(replaceAfter), what = `replaceAfter ${replaceAfter}m, every ${every}m`;
+        const latest = 2 * Math.max(replaceAfter, 12) + 5 * every;
+        let minute = 0;
+        for (let run = 1; checks.at(minute) < replaceAfter; run++) {
+          minute = every * (run + random.int(0, 100) / 1000);
+          assert.ok(minute <= latest, what);
+        }
+        assert.ok(minute >= replaceAfter, what);
+      }
+    }
+  }
+});
+
+Deno.test("a slow snapshot does not restart the count, and a quick one counts", () => {
+  for (const [ended, expected] of [[12, 6], [6, 7]] as const) {
+    const checks = new Checks();
+    checks.at(0);
+    checks.at(5);
+    checks.memory = afterEarlySnapshot(checks.memory, ended * 60_000, checks.target.policy);
+    assert.equal(checks.at(ended + 1), expected);
+    assert.equal(checks.memory.down!.n3!.sinceMs, 0, "the snapshot can be reused");
+  }
+});
+
+Deno.test("watch checks often enough to keep the count going, although each check takes time", () => {
+  for (const replaceAfter of [2, 5, 10]) {
+    const checks = new Checks(replaceAfter);
+    let minute = 0;
+    while (checks.at(minute) < replaceAfter) {
+      minute = nextDue(checks.memory, checks.target.policy) / 60_000 + 0.35;
+      assert.ok(minute < replaceAfter + 0.5, `replaceAfter ${replaceAfter}m`);
+    }
+  }
+});
+
+Deno.test("a state file with the former list of long gaps opens", () => {
+  const checks = new Checks();
+  checks.memory = memoryOf(
+    '{"attempts":{},"down":{"n3":{"forMs":0,"sinceMs":0,"seenMs":0,"longGaps":[81185]}}}',
+  )!;
+  assert.equal(checks.at(1), 1);
 });

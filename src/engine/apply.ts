@@ -44,7 +44,7 @@ import type { Scene } from "./steps/step_context.ts";
 import { stabilize } from "./stabilize.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { afterTask } from "../classify/tasks.ts";
-import { afterReplacement, upcomingReplacement, type WithSpares, withSpares } from "../spares/desired.ts";
+import { upcomingReplacement, type WithSpares, withSpares } from "../spares/desired.ts";
 import { afterEarlySnapshot } from "../spares/downtime.ts";
 import { stepsFor } from "../plan/chores.ts";
 import { publish, publishingFirst } from "./publish.ts";
@@ -357,11 +357,6 @@ class Loop {
     }, steps);
     this.#end.hasActed ||= end.acted;
     await this.#stored.write(this.#window.count(change, seen, end, this.#stored.now));
-    if (
-      change.case === "replace" && end.removed.length > 0 && this.#stored.now.down?.[change.member.node ?? ""]
-    ) {
-      await this.#stored.write(afterReplacement(this.#stored.now, outside.clock.wall()));
-    }
     if (end.kind === "outdated") return undefined;
     if (end.kind === "refused") {
       return this.#unable.note(change, end.refusal) ? undefined : this.#end.refused([end.refusal]);

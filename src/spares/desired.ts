@@ -18,7 +18,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { isDown, snapshotLeadMs, withDowntime } from "./downtime.ts";
-import { recordedNodes, substituted, substitutionsIn } from "./substitution.ts";
+import { recordedNodes, substituted, type Substitution, substitutionsIn } from "./substitution.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -41,10 +41,12 @@ export interface WithSpares {
 
 /** `failback`: an operator wants the configured members again. Pure. */
 export function withSpares(i: Input, failback = false): WithSpares {
-  if (!i.target.spares?.length || failback) return { input: i, notices: [], explained: (verdict) => verdict };
+  if (!i.target.spares?.length) return { input: i, notices: [], explained: (verdict) => verdict };
   const current = substitutionsIn(i.target, i.seen);
+  if (failback) return { input: i, notices: [], explained: eachRefusal((r) => cannotFailBack(r, current)) };
   const members = substituted(i.target.desired, current);
-  const timed = { ...i, memory: withDowntime(i, members), target: { ...i.target, desired: members } };
+  const memory = withDowntime({ ...i, memory: withReplacements(i, members) }, members);
+  const timed = { ...i, memory, target: { ...i.target, desired: members } };
   const free = [...i.target.spares, ...current.map(({ member }) => member)].filter((n) =>
     !members.includes(n)
   );
@@ -65,11 +67,22 @@ export function withSpares(i: Input, failback = false): WithSpares {
   return {
     input: { ...timed, target: { ...i.target, desired } },
     notices: texts.map((text) => ({ code: "spare", text })),
-    explained: (verdict) =>
-      verdict.kind === "refused"
-        ? { ...verdict, refusals: verdict.refusals.map((r) => explained(r, outlooks)) }
-        : verdict,
+    explained: eachRefusal((r) => explained(r, outlooks)),
   };
+}
+
+const eachRefusal = (change: (r: Refusal) => Refusal) => (verdict: Verdict): Verdict =>
+  verdict.kind === "refused" ? { ...verdict, refusals: verdict.refusals.map(change) } : verdict;
+
+/** The usual advice, to remove the node from `members:`, would also remove its spare. */
+function cannotFailBack(r: Refusal, current: readonly Substitution[]): Refusal {
+  const { reason, remedies: _, ...rest } = r;
+  const one = current.find(({ member }) => reason?.kind === "unreachable" && reason.node === member.name);
+  if (one === undefined || reason === undefined) return r;
+  const [member, spare] = [one.member.name, one.spare.name];
+  const unblock = `run the command again when ${member} is back; until then ${spare} stays a member. ` +
+    `If ${member} is gone for good, move ${spare} from \`spares:\` to its place in \`members:\``;
+  return { ...rest, reason, unblock };
 }
 
 /** The replacement that will be due soon if nothing changes, so that its snapshot can be taken now (S18). Pure. */
@@ -89,7 +102,7 @@ export function upcomingReplacement(
 
 function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook {
   const { replaceAfterMs = 0, replaceLimit = Infinity } = i.target.policy;
-  // If the member is gone already, its replacement was counted when it began.
+  // If the member is gone already, its replacement has begun and is finished.
   if (memberOn(i.seen, node.name) !== undefined && recent(i.memory, i.wallMs).length >= replaceLimit) {
     return {
       node,
@@ -149,8 +162,14 @@ function explained(r: Refusal, outlooks: readonly Outlook[]): Refusal {
 const recent = ({ replaced = [] }: Memory, wallMs: number): readonly number[] =>
   replaced.filter((at) => Math.abs(wallMs - at) < DAY_MS);
 
-/** Counts one replacement by a spare against the limit per day. */
-export const afterReplacement = (memory: Memory, wallMs: number): Memory => ({
-  ...memory,
-  replaced: [...recent(memory, wallMs), wallMs],
-});
+/**
+ * Counts a node that was down and has a substitute now against the limit per day. The member list shows this, so the replacement also
+ * counts if its run was killed, or if another manager made it.
+ */
+function withReplacements({ memory, target, seen, wallMs }: Input, members: readonly HostNode[]): Memory {
+  const replaced = [...target.desired, ...target.spares ?? []].filter((n) =>
+    seen.state === "held" && memory.down?.[n.name] && !members.includes(n) && !memberOn(seen, n.name)
+  );
+  if (replaced.length === 0) return memory;
+  return { ...memory, replaced: [...recent(memory, wallMs), ...replaced.map(() => wallMs)] };
+}

@@ -8,7 +8,7 @@ import type { HostNode } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import { votersOf } from "../rules/s19_split_brain.ts";
 
-interface Substitution {
+export interface Substitution {
   readonly spare: HostNode;
   readonly member: HostNode;
 }

@@ -1,0 +1,44 @@
+/** Which nodes are desired when a member is down and the service has spares. */
+import assert from "node:assert/strict";
+import { classify } from "../../../src/classify/classify.ts";
+import type { Memory } from "../../../src/model/observation.ts";
+import { withSpares } from "../../../src/spares/desired.ts";
+import { cluster, host, input, sick, target, unreachable } from "../core_samples.ts";
+
+const NOW = 100_000_000;
+const t = {
+  ...target("n1 n2 n3", "n1 n2 n3 n4 n5", { replaceAfterMs: 600_000, replaceLimit: 1 }),
+  spares: [host("n4"), host("n5")],
+};
+const due = (node: string): Memory => ({
+  attempts: {},
+  down: { [node]: { forMs: 600_000, sinceMs: NOW - 660_000, seenMs: NOW - 60_000 } },
+});
+const n3Dead = cluster(t, "n1 n2 n3", { members: { n3: sick }, nodes: { n3: unreachable } });
+const n3Replaced = cluster(t, "n1 n2 n4", { nodes: { n3: unreachable } });
+const decide = (seen: typeof n3Dead, memory: Memory, wallMs = NOW) =>
+  withSpares(input(t, seen, { memory, wallMs }));
+const desired = (decided: ReturnType<typeof decide>) =>
+  decided.input.target.desired.map((n) => n.name).join(" ");
+
+Deno.test("a replacement counts once, also if the run that made it has recorded nothing", () => {
+  assert.equal(decide(n3Dead, due("n3")).input.memory.replaced, undefined);
+  const { memory } = decide(n3Replaced, due("n3")).input;
+  assert.deepEqual(memory.replaced, [NOW]);
+  assert.deepEqual(decide(n3Replaced, memory, NOW + 60_000).input.memory.replaced, [NOW]);
+});
+
+Deno.test("replaceLimit holds a replacement back for a day", () => {
+  const held = decide(n3Dead, { ...due("n3"), replaced: [NOW - 86_000_000] });
+  assert.equal(desired(held), "n1 n2 n3");
+  assert.match(held.notices[0]!.text, /policy\.replaceLimit \(1 a day\) is reached/);
+  assert.equal(desired(decide(n3Dead, { ...due("n3"), replaced: [NOW - 87_000_000] })), "n1 n2 n4");
+});
+
+Deno.test("a failback to a host that is still down does not advise to shrink the cluster", () => {
+  const { input: asked, explained } = withSpares(input(t, n3Replaced), true);
+  const verdict = explained(classify(asked));
+  assert.ok(verdict.kind === "refused");
+  assert.deepEqual(verdict.refusals.map((r) => r.remedies), [undefined]);
+  assert.match(verdict.refusals[0]!.unblock, /move n4 from `spares:` to its place in `members:`/);
+});

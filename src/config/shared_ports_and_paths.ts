@@ -167,4 +167,7 @@ function sharedText({ mine, theirs }: Clash): string {
 /** The nodes on which a service runs, or may run without an edit of the config. */
 export const hostsOf = (
   { members, spares = [] }: ServiceConfig,
-): readonly HostNode[] => [...members, ...spares];
+): readonly HostNode[] => [
+  ...members,
+  ...spares.filter((spare) => members.every(({ name }) => name !== spare.name)),
+];

@@ -136,6 +136,13 @@ const wrong: readonly (readonly [string, string, readonly string[]])[] = [
   ["a member named twice", `${NODES}services:\n  a: { plugin: etcd, members: [n1, n2, n1] }\n`, [
     "7:40 error: n1 is named twice",
   ]],
+  [
+    "a member that is a spare too",
+    `${NODES}services:\n  a: { plugin: etcd, members: [n1, n2, n3], spares: [n3] }\n`,
+    [
+      "7:54 error: n3 is named twice",
+    ],
+  ],
   ["no member", `${NODES}services:\n  a: { plugin: etcd, members: [] }\n`, [
     "7:31 error: members cannot be an empty list",
   ]],

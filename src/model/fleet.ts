@@ -80,12 +80,18 @@ export type SessionReply =
   | { readonly kind: "busy"; readonly holder: string }
   | { readonly kind: "failed"; readonly reply: Reply };
 
+export interface RunOptions {
+  readonly timeoutMs: number;
+  /** The script only waits for an event, so it does not count towards the limit of scripts on one node. */
+  readonly isIdle?: boolean;
+}
+
 /** All nodes of a config. One connection a node is opened at first use and kept until `close`. */
 export interface Fleet {
   /** Forgets failed lookups and the known host keys. Open connections stay. */
   renew?(): void;
   /** Runs a POSIX sh script on a node, as root, its text sent on standard input. */
-  run(node: string, script: string, options: { readonly timeoutMs: number }): Promise<Reply>;
+  run(node: string, script: string, options: RunOptions): Promise<Reply>;
   /** Opens a shell on a node that holds `flock` on `lockPath` (made if missing) without waiting for it. */
   lock(node: string, lockPath: string): Promise<SessionReply>;
   /**

@@ -13,7 +13,7 @@ import { takeLock } from "./lock_session.ts";
 import { type Manner, runScript } from "./exec.ts";
 import { isTrouble, shellWord, unreachable } from "./trouble.ts";
 import type { Connection } from "./client.ts";
-import type { Fleet, Reply, SessionReply, Trouble } from "../model/fleet.ts";
+import type { Fleet, Reply, RunOptions, SessionReply, Trouble } from "../model/fleet.ts";
 import type { SshTarget } from "./settings.ts";
 
 /** How a fleet works, apart from where its nodes are. */
@@ -82,12 +82,11 @@ class SshFleet implements Fleet {
     this.#around = this.#given = options.surroundings;
   }
 
-  async run(name: string, script: string, { timeoutMs }: { readonly timeoutMs: number }): Promise<Reply> {
+  async run(name: string, script: string, { timeoutMs, isIdle }: RunOptions): Promise<Reply> {
     const node = this.#node(name);
     const ms = Math.max(1, timeoutMs);
-    return replied(
-      await node.runs(() => this.#use(node, (connection, how) => runScript(connection, script, ms, how))),
-    );
+    const run = () => this.#use(node, (connection, how) => runScript(connection, script, ms, how));
+    return replied(await (isIdle ? run() : node.runs(run)));
   }
 
   async lock(name: string, lockPath: string): Promise<SessionReply> {

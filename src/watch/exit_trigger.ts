@@ -55,7 +55,10 @@ export class ExitTrigger {
     const { fleet, clock } = runs[0].outside;
     while (!this.stop.aborted) {
       const began = clock.now();
-      const reply = await fleet.run(node.name, scriptFor(runs, node), { timeoutMs: (WAIT_S + 30) * 1000 });
+      const reply = await fleet.run(node.name, scriptFor(runs, node), {
+        timeoutMs: (WAIT_S + 30) * 1000,
+        isIdle: true,
+      });
       const said = reply.kind === "exited" && reply.code === 0
         ? new TextDecoder().decode(reply.stdout).trim()
         : undefined;

@@ -301,6 +301,18 @@ Deno.test("only so many connections are opened at a time", async () => {
   assert.equal(sshd.sessions().length, names.length);
 });
 
+bothClients("scripts that only wait do not hold up other scripts on their node", async (client) => {
+  await using sshd = await startSshd({ client });
+  await using fleet = sshd.fleet();
+  const file = `${sshd.directory}/go`;
+  const waiting = Array.from(
+    { length: 12 },
+    () => fleet.run("n", `until [ -e ${file} ]; do sleep 0.1; done`, { timeoutMs: 30_000, isIdle: true }),
+  );
+  await fleet.run("n", `touch ${file}`, { timeoutMs });
+  for (const reply of await Promise.all(waiting)) assert.equal(exited(reply).code, 0);
+});
+
 /** A way to a server that first does something else with a connection. */
 async function doorTo(
   sshd: Sshd,

@@ -44,6 +44,7 @@ export class Modules {
   readonly #running: Running;
   #found: Problem | undefined;
   #generation = 0;
+  #hasFailed = false;
 
   constructor(running: Running) {
     this.#running = Object.fromEntries(
@@ -54,11 +55,21 @@ export class Modules {
     Object.assign(console, new Console(process.stderr));
   }
 
-  /** Files are read again when they are next loaded. The runtime keeps their former modules. */
+  /** Files are read again when they are next loaded. The runtime never frees their former modules, so this needs a reason. */
   reload(): void {
+    if (!this.#hasFailed && [...this.#texts.keys()].every((path) => this.#isUnchanged(path))) return;
     this.#generation++;
+    this.#hasFailed = false;
+    this.#texts.clear();
     this.#imports.clear();
     forgetExtensions();
+  }
+  #isUnchanged(path: string): boolean {
+    try {
+      return decode(this.#bytes(path), path).text === this.textOf(path);
+    } catch {
+      return false;
+    }
   }
   #urlOf(path: string): string {
     return pathToFileURL(path).href.replace(/^file:/, SCHEME) +
@@ -95,6 +106,7 @@ export class Modules {
     try {
       return await Promise.race([import(this.#urlOf(path)), late.promise]);
     } catch (error) {
+      this.#hasFailed = true;
       return this.#found ?? this.problemOf(error, path);
     } finally {
       clearTimeout(timer);

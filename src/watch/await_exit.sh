@@ -10,7 +10,8 @@ await_exit() {
 		# tail tests the process without starting another one, and exits when its reader has gone.
 		timeout "$4" tail --pid="$await_pid" -s 0.2 -f /dev/null || exit
 		await_left=20
-		while [ $((await_left -= 1)) -ge 0 ]; do
+		# Right after the exit, `active` may still be the old state.
+		while [ $((await_left -= 1)) -ge 0 ] && [ "$(sv_state "$1")" != failed ]; do
 			sleep 0.1
 			case $(sv_state "$1") in failed | active) break ;; esac
 			sleep 0.4

@@ -13,14 +13,14 @@ import { cannotJoin } from "../classify/add_remove_replace.ts";
 import { classify } from "../classify/classify.ts";
 import type { Change, Verdict } from "../model/change.ts";
 import type { HostNode, Notice } from "../model/node.ts";
-import { memberOn, type Memory } from "../model/observation.ts";
+import { memberOn } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { isDown, snapshotLeadMs, withDowntime } from "./downtime.ts";
-import { recordedNodes, substituted, type Substitution, substitutionsIn } from "./substitution.ts";
-
-const DAY_MS = 86_400_000;
+import { failbackVerdict, withoutFormerSpares } from "./failback.ts";
+import { recentReplacements, withReplacements } from "./limit.ts";
+import { recordedNodes, substituted, substitutionsIn } from "./substitution.ts";
 
 /** What becomes of a node that is down. */
 interface Outlook {
@@ -43,7 +43,10 @@ export interface WithSpares {
 export function withSpares(i: Input, failback = false): WithSpares {
   if (!i.target.spares?.length) return { input: i, notices: [], explained: (verdict) => verdict };
   const current = substitutionsIn(i.target, i.seen);
-  if (failback) return { input: i, notices: [], explained: eachRefusal((r) => cannotFailBack(r, current)) };
+  if (failback) {
+    const input = { ...i, memory: withoutFormerSpares(i) };
+    return { input, notices: [], explained: (verdict) => failbackVerdict(i, verdict, current) };
+  }
   const members = substituted(i.target.desired, current);
   const memory = withDowntime({ ...i, memory: withReplacements(i, members) }, members);
   const timed = { ...i, memory, target: { ...i.target, desired: members } };
@@ -67,22 +70,11 @@ export function withSpares(i: Input, failback = false): WithSpares {
   return {
     input: { ...timed, target: { ...i.target, desired } },
     notices: texts.map((text) => ({ code: "spare", text })),
-    explained: eachRefusal((r) => explained(r, outlooks)),
+    explained: (verdict) =>
+      verdict.kind === "refused"
+        ? { ...verdict, refusals: verdict.refusals.map((r) => explained(r, outlooks)) }
+        : verdict,
   };
-}
-
-const eachRefusal = (change: (r: Refusal) => Refusal) => (verdict: Verdict): Verdict =>
-  verdict.kind === "refused" ? { ...verdict, refusals: verdict.refusals.map(change) } : verdict;
-
-/** The usual advice, to remove the node from `members:`, would also remove its spare. */
-function cannotFailBack(r: Refusal, current: readonly Substitution[]): Refusal {
-  const { reason, remedies: _, ...rest } = r;
-  const one = current.find(({ member }) => reason?.kind === "unreachable" && reason.node === member.name);
-  if (one === undefined || reason === undefined) return r;
-  const [member, spare] = [one.member.name, one.spare.name];
-  const unblock = `run the command again when ${member} is back; until then ${spare} stays a member. ` +
-    `If ${member} is gone for good, move ${spare} from \`spares:\` to its place in \`members:\``;
-  return { ...rest, reason, unblock };
 }
 
 /** The replacement that will be due soon if nothing changes, so that its snapshot can be taken now (S18). Pure. */
@@ -103,7 +95,9 @@ export function upcomingReplacement(
 function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook {
   const { replaceAfterMs = 0, replaceLimit = Infinity } = i.target.policy;
   // If the member is gone already, its replacement has begun and is finished.
-  if (memberOn(i.seen, node.name) !== undefined && recent(i.memory, i.wallMs).length >= replaceLimit) {
+  if (
+    memberOn(i.seen, node.name) !== undefined && recentReplacements(i.memory, i.wallMs).length >= replaceLimit
+  ) {
     return {
       node,
       text: `no spare replaces this node, because policy.replaceLimit (${replaceLimit} a day) is reached`,
@@ -157,19 +151,4 @@ function explained(r: Refusal, outlooks: readonly Outlook[]): Refusal {
     unblock: `nothing to do: ${outlook.text}, unless the node recovers first`,
     actionable: false,
   };
-}
-
-const recent = ({ replaced = [] }: Memory, wallMs: number): readonly number[] =>
-  replaced.filter((at) => Math.abs(wallMs - at) < DAY_MS);
-
-/**
- * Counts a node that was down and has a substitute now against the limit per day. The member list shows this, so the replacement also
- * counts if its run was killed, or if another manager made it.
- */
-function withReplacements({ memory, target, seen, wallMs }: Input, members: readonly HostNode[]): Memory {
-  const replaced = [...target.desired, ...target.spares ?? []].filter((n) =>
-    seen.state === "held" && memory.down?.[n.name] && !members.includes(n) && !memberOn(seen, n.name)
-  );
-  if (replaced.length === 0) return memory;
-  return { ...memory, replaced: [...recent(memory, wallMs), ...replaced.map(() => wallMs)] };
 }

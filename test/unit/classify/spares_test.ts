@@ -42,3 +42,27 @@ Deno.test("a failback to a host that is still down does not advise to shrink the
   assert.deepEqual(verdict.refusals.map((r) => r.remedies), [undefined]);
   assert.match(verdict.refusals[0]!.unblock, /move n4 from `spares:` to its place in `members:`/);
 });
+
+Deno.test("the interrupted replacement of a dead spare goes on at once, and counts once", () => {
+  const nodes = { n3: unreachable, n4: unreachable };
+  const between = decide(cluster(t, "n1 n2", { nodes }), due("n4"));
+  assert.equal(desired(between), "n1 n2 n5");
+  assert.deepEqual(between.input.memory.replaced, []);
+  assert.deepEqual(decide(cluster(t, "n1 n2 n5", { nodes }), between.input.memory).input.memory.replaced, [
+    NOW,
+  ]);
+});
+
+Deno.test("a failback does not remove a dead spare while its member cannot join", () => {
+  const seen = cluster(t, "n1 n2 n4", { members: { n4: sick }, nodes: { n3: unreachable, n4: unreachable } });
+  const { input: asked, explained } = withSpares(input(t, seen), true);
+  const verdict = explained(classify(asked));
+  assert.ok(verdict.kind === "refused");
+  assert.match(verdict.refusals[0]!.unblock, /when n3 is back/);
+});
+
+Deno.test("a failback from a dead spare does not count towards replaceLimit", () => {
+  const back = cluster(t, "n1 n2 n3", { nodes: { n4: unreachable } });
+  const { memory } = withSpares(input(t, back, { memory: due("n4"), wallMs: NOW }), true).input;
+  assert.equal(decide(back, memory).input.memory.replaced, undefined);
+});

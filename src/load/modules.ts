@@ -55,9 +55,12 @@ export class Modules {
     Object.assign(console, new Console(process.stderr));
   }
 
-  /** Files are read again when they are next loaded. The runtime never frees their former modules, so this needs a reason. */
+  /** Whether a file has changed since it was loaded, or could not be loaded. */
+  isOutdated(): boolean {
+    return this.#hasFailed || [...this.#texts.keys()].some((path) => !this.#isUnchanged(path));
+  }
+  /** Files are read again when they are next loaded. The runtime never frees their former modules. */
   reload(): void {
-    if (!this.#hasFailed && [...this.#texts.keys()].every((path) => this.#isUnchanged(path))) return;
     this.#generation++;
     this.#hasFailed = false;
     this.#texts.clear();

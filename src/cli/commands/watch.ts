@@ -99,8 +99,9 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
       if (stop.signal.aborted) return EXIT.ok;
       // An editor may still be writing.
       await clock.sleep(200);
-      (await import("../../run/extensions.ts")).own.modules.reload();
+      const { modules } = (await import("../../run/extensions.ts")).own;
       const before = stampOf(files);
+      if (hasChangedSinceRead || before !== stamp || modules.isOutdated()) modules.reload();
       const next = await selectServices(cli, flags, names);
       hasChangedSinceRead = stampOf(files) !== before;
       state.isValid = typeof next !== "number" && next.broken <= broken;

@@ -3,15 +3,16 @@ import assert from "node:assert/strict";
 import { own } from "../../../src/run/extensions.ts";
 import { Author } from "./author.ts";
 
-Deno.test("a reload evaluates the files again only if one of them has changed or has failed", async () => {
+Deno.test("files are outdated if one of them has changed or has failed, and a reload reads them again", async () => {
   using author = new Author({ "a.ts": 'export { value } from "./b.ts";' });
-  const load = () => own.modules.load(`${author.dir}/a.ts`);
-  const reloaded = () => (own.modules.reload(), load());
+  const { modules } = own;
+  const reloaded = () => (modules.reload(), modules.load(`${author.dir}/a.ts`));
   assert.match(String((await reloaded()).message), /there is no file/);
-  author.write("b.ts", "export const value = 1;");
-  const first = await reloaded();
-  assert.deepEqual({ ...first }, { value: 1 });
-  assert.equal(await reloaded(), first);
-  author.write("b.ts", "export const value = 2;");
-  assert.deepEqual({ ...await reloaded() }, { value: 2 });
+  assert.equal(modules.isOutdated(), true);
+  for (const value of [1, 2]) {
+    author.write("b.ts", `export const value = ${value};`);
+    assert.equal(modules.isOutdated(), true);
+    assert.deepEqual({ ...await reloaded() }, { value });
+    assert.equal(modules.isOutdated(), false);
+  }
 });

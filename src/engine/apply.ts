@@ -45,6 +45,7 @@ import { stabilize } from "./stabilize.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { afterTask } from "../classify/tasks.ts";
 import { upcomingReplacement, type WithSpares, withSpares } from "../spares/desired.ts";
+import { shareReturns } from "./shared_returns.ts";
 import { afterEarlySnapshot } from "../spares/downtime.ts";
 import { stepsFor } from "../plan/chores.ts";
 import { publish, publishingFirst } from "./publish.ts";
@@ -194,6 +195,7 @@ class Loop {
     const memory = own ? remember(this.#stored.now, seen, outside.clock.wall()) : this.#stored.now;
     await this.#stored.write(memory);
     if (this.configured.target.spares !== undefined) {
+      await this.#stored.write(await shareReturns(this.configured, seen, this.#stored.now));
       await this.#stored.write(this.#withSpares(seen).input.memory);
     }
     this.#window.open(seen, this.#stored.now, outside.clock.wall());

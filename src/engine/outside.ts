@@ -65,6 +65,14 @@ export interface SnapshotFile {
   drop(): Promise<void>;
 }
 
+/** Notes on the nodes that say when a manager last saw a member return. Neither method fails. */
+export interface ReturnNotes {
+  /** Notes on the node `on` that the member of `node` is healthy now. */
+  write(on: string, node: string): Promise<void>;
+  /** The age of that note in milliseconds; undefined if there is none, or it cannot be read. */
+  ageMs(on: string, node: string): Promise<number | undefined>;
+}
+
 export interface Outside {
   readonly fleet: Fleet;
   /** The node checks over that fleet, shared by all services of a run. */
@@ -75,6 +83,7 @@ export interface Outside {
   readonly store: Store;
   /** The lease of this service, where several managers share it; left out: this is the only manager. */
   readonly leases?: Leases;
+  readonly returns?: ReturnNotes;
   /** Gives clients the addresses of these members, and returns why that failed. Left out: the config has no `publish:`. */
   publish?(members: readonly Member[]): Promise<string | undefined>;
   /** The size of the service's data on a node, for reports of progress. Undefined if it cannot be measured. */

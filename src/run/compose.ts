@@ -18,6 +18,7 @@ import { withBackupTask } from "../tasks/backup/task.ts";
 import { placedAt } from "../playbook/placement.ts";
 import { dataSize } from "./data_size.ts";
 import { here } from "./local_exec.ts";
+import { returnNotes } from "./return_notes.ts";
 import { leasesOf } from "./leases.ts";
 import { bind } from "./registry.ts";
 import { publisher } from "./publisher.ts";
@@ -80,6 +81,7 @@ export function compose(
           token,
           holder,
           store,
+          returns: returnNotes(fleet, target.service),
           ...(leases && { leases }),
         };
         const publish = one.publish && { publish: publisher(one.publish, target, stateDir) };

@@ -76,6 +76,8 @@ export class Host {
   fence = false;
   /** What stands in the file of the service's lock. */
   lockLine = "";
+  /** By node: when a manager has noted here that its member has returned. Lost with the power. */
+  readonly returns = new Map<string, number>();
   unit: {
     loaded: boolean;
     enabled: boolean;

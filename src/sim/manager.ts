@@ -5,7 +5,7 @@
  * @module
  */
 import type { Checks } from "../engine/facts/node_checks.ts";
-import type { Outside, Store } from "../engine/outside.ts";
+import type { Outside, ReturnNotes, Store } from "../engine/outside.ts";
 import type { PathQuery, PathResult } from "../engine/facts/port_probe.ts";
 import type { Fleet, Reply, SessionReply } from "../model/fleet.ts";
 import type { Fingerprint, HostNode, NodeFacts } from "../model/node.ts";
@@ -165,6 +165,7 @@ export class Run {
     return {
       fleet,
       checks: this.#checks(),
+      returns: this.#returns(),
       here: () => Promise.resolve(exited(0)),
       clock: {
         now: () => world.time.now,
@@ -174,6 +175,21 @@ export class Run {
       store,
       token: () => this.random.hex(32),
       holder: `${manager.name}:${this.id}`,
+    };
+  }
+
+  #returns(): ReturnNotes {
+    const { world } = this;
+    const on = async (name: string): Promise<Host["returns"] | undefined> => {
+      await this.move(world.time.sleep(20));
+      return world.linked(this.manager.name, name) ? world.host(name).returns : undefined;
+    };
+    return {
+      write: async (name, node) => void (await on(name))?.set(node, world.time.now),
+      async ageMs(name, node) {
+        const at = (await on(name))?.get(node);
+        return at === undefined ? undefined : world.time.now - at;
+      },
     };
   }
 

@@ -2,9 +2,10 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { until } from "../../lab/mod.ts";
+import { fileStore } from "../../src/state/store.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Site } from "./kit.ts";
-import type { Managed } from "./managed.ts";
+import { type Managed, runTool } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { editService } from "./spares_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
@@ -106,6 +107,34 @@ async function underWatch(site: Managed) {
   watch.kill("SIGTERM");
   assert.equal((await watch.exited).code, 0);
 }
+
+Deno.test("a manager restarts its count if another manager has seen the member return", async () => {
+  await using site = await Site.up("spare-two", { hosts: 4 });
+  const config = await site.config(THREE, { policy: { replaceAfter: "1h" } });
+  editService(config, (service) => service.spares = ["n4"]);
+  await site.apply(config);
+  const apply = (manager: string) =>
+    runTool(site.lab, ["apply", "-c", config, "--state", `${site.lab.dir}/${manager}`], site.lab.dir);
+  const since = async (manager: string): Promise<number> => {
+    const count = async () =>
+      (await fileStore(`${site.lab.dir}/${manager}`, "metadata").readMemory()).down?.n3;
+    await until(
+      "n3 counts as down",
+      async () => (await apply(manager), await count() !== undefined),
+      LIMIT_MS,
+    );
+    return (await count())!.sinceMs!;
+  };
+  await site.lab.kill("n3");
+  await since("first");
+  const before = await since("second");
+  await site.lab.boot("n3");
+  await until("the first manager sees n3", async () => (await apply("first")).code === 0, LIMIT_MS);
+  await site.lab.kill("n3");
+  const after = await since("second");
+  assert.ok(after > before, "the count has started again");
+  assert.equal(await since("second"), after, "the same note restarts it only once");
+});
 
 const services = {
   etcd: (name: string) => Site.up(name, { hosts: 4 }),

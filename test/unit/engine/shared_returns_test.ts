@@ -1,0 +1,35 @@
+/** Managers share the returns of members through notes on the nodes. */
+import assert from "node:assert/strict";
+import type { ReturnNotes, ServiceRun } from "../../../src/engine/outside.ts";
+import { shareReturns } from "../../../src/engine/shared_returns.ts";
+import type { Memory } from "../../../src/model/observation.ts";
+import { cluster, sick, target, unreachable } from "../core_samples.ts";
+
+const NOW = 1_000_000;
+const counting: Memory = {
+  attempts: {},
+  down: { n3: { forMs: 90_000, sinceMs: NOW - 100_000, seenMs: NOW - 10_000 } },
+};
+
+async function share(isBack: boolean, ages: Record<string, number>, memory = counting, paused = false) {
+  const t = target("n1 n2 n3", "n1 n2 n3", { paused }), written: string[] = [];
+  const returns: ReturnNotes = {
+    write: (on, node) => Promise.resolve(void written.push(`${node} on ${on}`)),
+    ageMs: (on) => Promise.resolve(ages[on]),
+  };
+  const run = { target: t, outside: { returns, clock: { wall: () => NOW } } } as ServiceRun;
+  const seen = cluster(t, "n1 n2 n3", isBack ? {} : { members: { n3: sick }, nodes: { n3: unreachable } });
+  return { written, down: (await shareReturns(run, seen, memory)).down };
+}
+
+Deno.test("a return is noted on every healthy member's node, unless the service is paused", async () => {
+  assert.deepEqual((await share(true, {})).written, ["n3 on n1", "n3 on n2", "n3 on n3"]);
+  assert.deepEqual((await share(true, {}, counting, true)).written, []);
+  assert.deepEqual((await share(true, {}, { attempts: {} })).written, []);
+});
+
+Deno.test("one note that is newer than a count drops it, and an older note does not", async () => {
+  assert.deepEqual((await share(false, { n1: 500_000, n2: 50_000 })).down, {});
+  assert.deepEqual((await share(false, { n1: 101_000 })).down, counting.down);
+  assert.deepEqual((await share(false, {})).down, counting.down);
+});

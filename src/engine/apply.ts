@@ -195,8 +195,8 @@ class Loop {
     const memory = own ? remember(this.#stored.now, seen, outside.clock.wall()) : this.#stored.now;
     await this.#stored.write(memory);
     if (this.configured.target.spares !== undefined) {
-      await this.#stored.write(await shareReturns(this.configured, seen, this.#stored.now));
-      await this.#stored.write(this.#withSpares(seen).input.memory);
+      const counted = this.#withSpares(seen).input.memory;
+      await this.#stored.write(await shareReturns(this.configured, seen, this.#stored.now, counted));
     }
     this.#window.open(seen, this.#stored.now, outside.clock.wall());
     const ms = outside.clock.now() - began, maintenance = voters(seen).filter((m) => m.maintenance).length;

@@ -67,7 +67,7 @@ export interface SnapshotFile {
 
 /** Notes on the nodes that say when a manager last saw a member return. Neither method fails. */
 export interface ReturnNotes {
-  /** Notes on the node `on` that the member of `node` is healthy now. */
+  /** Notes on the node `on` that the member of `node` is no longer down. */
   write(on: string, node: string): Promise<void>;
   /** The age of that note in milliseconds; undefined if there is none, or it cannot be read. */
   ageMs(on: string, node: string): Promise<number | undefined>;

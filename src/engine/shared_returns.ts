@@ -9,27 +9,32 @@ import { memberOn, type Memory, type Observation, voters } from "../model/observ
 import { paused } from "../rules/s23_paused.ts";
 import type { ServiceRun } from "./outside.ts";
 
-/** Notes the returns in `seen`, and drops the counts that another manager's note makes obsolete. No command runs unless one was down. */
+/**
+ * `before` and `after` are the memory before and after `seen` was counted. Notes each member whose count has ended, and returns `after`
+ * with the counts restarted that began before a note. No command runs unless a member was down.
+ */
 export async function shareReturns(
   { target, outside }: ServiceRun,
   seen: Observation,
-  memory: Memory,
+  before: Memory,
+  after: Memory,
 ): Promise<Memory> {
-  const { returns, clock } = outside, counts = Object.entries(memory.down ?? {});
-  if (returns === undefined || counts.length === 0) return memory;
+  const { returns, clock } = outside;
+  const counts = Object.entries(before.down ?? {}).filter(([node]) => memberOn(seen, node) !== undefined);
+  if (returns === undefined || counts.length === 0) return after;
   const hosts = voters(seen).flatMap(({ health, node }) =>
     health === "healthy" && node !== undefined && seen.nodes[node]?.reached ? [node] : []
   );
-  const obsolete = await Promise.all(counts.map(async ([node, { seenMs, sinceMs = seenMs }]) => {
-    const member = memberOn(seen, node);
-    if (member?.health === "healthy") {
+  const restarted = await Promise.all(counts.map(async ([node, { seenMs, sinceMs = seenMs }]) => {
+    if (after.down?.[node] === undefined) {
       if (paused(target) === undefined) await Promise.all(hosts.map((on) => returns.write(on, node)));
-      return false;
+      return [];
     }
-    const ages = member === undefined ? [] : await Promise.all(hosts.map((on) => returns.ageMs(on, node)));
-    return ages.some((ageMs) => ageMs !== undefined && clock.wall() - ageMs > sinceMs);
-  }));
-  return obsolete.includes(true)
-    ? { ...memory, down: Object.fromEntries(counts.filter((_, at) => !obsolete[at])) }
-    : memory;
+    const ages = await Promise.all(hosts.map((on) => returns.ageMs(on, node))), wallMs = clock.wall();
+    const isObsolete = ages.some((ageMs) => ageMs !== undefined && wallMs - ageMs > sinceMs);
+    return isObsolete ? [[node, { forMs: 0, sinceMs: wallMs, seenMs: wallMs }] as const] : [];
+  })).then((all) => all.flat());
+  return restarted.length === 0
+    ? after
+    : { ...after, down: { ...after.down, ...Object.fromEntries(restarted) } };
 }

@@ -19,7 +19,7 @@ async function share(isBack: boolean, ages: Record<string, number>, memory = cou
   };
   const run = { target: t, outside: { returns, clock: { wall: () => NOW } } } as ServiceRun;
   const seen = cluster(t, "n1 n2 n3", isBack ? {} : { members: { n3: sick }, nodes: { n3: unreachable } });
-  return { written, down: (await shareReturns(run, seen, memory)).down };
+  return { written, down: (await shareReturns(run, seen, memory, isBack ? { attempts: {} } : memory)).down };
 }
 
 Deno.test("a return is noted on every healthy member's node, unless the service is paused", async () => {
@@ -28,8 +28,10 @@ Deno.test("a return is noted on every healthy member's node, unless the service 
   assert.deepEqual((await share(true, {}, { attempts: {} })).written, []);
 });
 
-Deno.test("one note that is newer than a count drops it, and an older note does not", async () => {
-  assert.deepEqual((await share(false, { n1: 500_000, n2: 50_000 })).down, {});
+Deno.test("one note that is newer than a count restarts it, and an older note does not", async () => {
+  assert.deepEqual((await share(false, { n1: 500_000, n2: 50_000 })).down, {
+    n3: { forMs: 0, sinceMs: NOW, seenMs: NOW },
+  });
   assert.deepEqual((await share(false, { n1: 101_000 })).down, counting.down);
   assert.deepEqual((await share(false, {})).down, counting.down);
 });

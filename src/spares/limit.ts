@@ -14,23 +14,23 @@ export const recentReplacements = ({ replaced = [] }: Memory, wallMs: number): r
   replaced.filter((at) => Math.abs(wallMs - at) < DAY_MS);
 
 /**
- * Counts each node that was down and is no longer among `members`. If its place is still vacant, the replacement was interrupted: the
- * node that is desired there inherits the downtime, so that the wait does not start again.
+ * Counts each node that was down and is no longer among `members`, unless no spare is left there, as after a failback. If a spare has
+ * left a vacant place, its replacement was interrupted: the node that is desired there inherits the downtime, and does not wait again.
  */
 export function withReplacements(
   { memory, target, seen, wallMs }: Input,
   members: readonly HostNode[],
 ): Memory {
-  const down = { ...memory.down };
-  const gone = [...target.desired, ...target.spares ?? []].filter((n) => !members.includes(n))
-    .flatMap(({ name }) => memberOn(seen, name) === undefined ? down[name] ?? [] : []);
+  const down = { ...memory.down }, { desired, spares = [] } = target;
+  const isOut = ({ name }: HostNode): boolean => memberOn(seen, name) === undefined;
+  const gone = [...desired, ...spares].filter((n) => down[n.name] && isOut(n) && !members.includes(n));
   if (seen.state !== "held" || gone.length === 0) return memory;
-  const vacant = members.filter(({ name }) => memberOn(seen, name) === undefined && down[name] === undefined);
+  const vacant = members.filter((n) => isOut(n) && !down[n.name]);
   const replaced = [...recentReplacements(memory, wallMs)];
-  for (const [at, downtime] of gone.entries()) {
-    const heir = vacant[at];
-    if (heir === undefined) replaced.push(wallMs);
-    else down[heir.name] = downtime;
+  for (const node of gone) {
+    const heir = spares.includes(node) ? vacant.shift() : undefined, downtime = down[node.name];
+    if (heir !== undefined && downtime !== undefined) down[heir.name] = downtime;
+    else if (members.some((n) => spares.includes(n))) replaced.push(wallMs);
   }
   return { ...memory, down, replaced };
 }

@@ -65,4 +65,11 @@ Deno.test("a failback from a dead spare does not count towards replaceLimit", ()
   const back = cluster(t, "n1 n2 n3", { nodes: { n4: unreachable } });
   const { memory } = withSpares(input(t, back, { memory: due("n4"), wallMs: NOW }), true).input;
   assert.equal(decide(back, memory).input.memory.replaced, undefined);
+  assert.deepEqual(decide(back, due("n4")).input.memory.replaced, [], "on another manager");
+});
+
+Deno.test("a vacant place does not inherit the downtime of a configured member", () => {
+  const { memory } = decide(cluster(t, "n1 n4", { nodes: { n3: unreachable } }), due("n3")).input;
+  assert.deepEqual(memory.replaced, [NOW]);
+  assert.equal(memory.down?.n2?.forMs ?? 0, 0);
 });

@@ -69,7 +69,7 @@ export function switchOff(w: World, h: Host): void {
   });
   h.lock = undefined;
   h.lockLine = "";
-  h.returns.clear();
+  h.returnNotes.clear();
 }
 
 export function powerOff(w: World, h: Host, lowMs: number, highMs: number): void {

@@ -77,7 +77,7 @@ export class Host {
   /** What stands in the file of the service's lock. */
   lockLine = "";
   /** By node: when a manager has noted here that its member has returned. Lost with the power. */
-  readonly returns = new Map<string, number>();
+  readonly returnNotes = new Map<string, number>();
   unit: {
     loaded: boolean;
     enabled: boolean;

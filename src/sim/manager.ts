@@ -180,9 +180,9 @@ export class Run {
 
   #returns(): ReturnNotes {
     const { world } = this;
-    const on = async (name: string): Promise<Host["returns"] | undefined> => {
+    const on = async (name: string): Promise<Host["returnNotes"] | undefined> => {
       await this.move(world.time.sleep(20));
-      return world.linked(this.manager.name, name) ? world.host(name).returns : undefined;
+      return world.linked(this.manager.name, name) ? world.host(name).returnNotes : undefined;
     };
     return {
       write: async (name, node) => void (await on(name))?.set(node, world.time.now),

@@ -15,7 +15,8 @@ export function returnNotes(fleet: Fleet, service: string): ReturnNotes {
   const file = (node: string): string => quote(`/run/quorate/${fileNameOf(`${service}:${node}`)}.returned`);
   const run = (on: string, script: string) => fleet.run(on, script, { timeoutMs: TIMEOUT_MS });
   return {
-    write: async (on, node) => void await run(on, `mkdir -p /run/quorate && cat /proc/uptime >${file(node)}`),
+    write: async (on, node) =>
+      void await run(on, `umask 077; mkdir -p /run/quorate && cat /proc/uptime >${file(node)}`),
     async ageMs(on, node) {
       const reply = await run(on, `cat ${file(node)} /proc/uptime`);
       if (reply.kind !== "exited" || reply.code !== 0) return undefined;

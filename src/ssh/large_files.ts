@@ -12,7 +12,7 @@ const SSH_FAILED = 255;
 
 export type Spawn = (command: string) => Promise<Spawned>;
 
-/** The same connection, with each command in a process. All pieces of an output share one buffer. */
+/** The same connection, with each command in a process. The pieces of an output share two buffers. */
 export const overPipes = (connection: Connection, spawn: Spawn): Connection => ({
   name: connection.name,
   gone: undefined,
@@ -49,20 +49,26 @@ function channelOver({ process, kill }: Spawned, taker: Taker): Channel {
   };
 }
 
+/** One buffer is filled while `take` works on the other. A pipe holds so little that `ssh` would stall otherwise. */
 async function inBlocks(stream: ReadableStream<Uint8Array>, take: Taker["stdout"]): Promise<void> {
   const reader = stream.getReader({ mode: "byob" });
+  let taking = Promise.resolve();
   try {
-    for (let buffer = new ArrayBuffer(BLOCK), filled = 0;;) {
+    for (let buffer = new ArrayBuffer(BLOCK), other = new ArrayBuffer(BLOCK), filled = 0;;) {
       const { value, done } = await reader.read(new Uint8Array(buffer, filled));
-      if (value === undefined) return;
+      if (value === undefined) break;
       buffer = value.buffer;
       filled += value.length;
       if (filled === BLOCK || (done && filled > 0)) {
-        await take(new Uint8Array(buffer, 0, filled));
-        filled = 0;
+        await taking;
+        taking = Promise.resolve(take(new Uint8Array(buffer, 0, filled)));
+        // A failure ends the wait for more input, and is thrown below.
+        taking.catch(() => reader.cancel().catch(() => {}));
+        [buffer, other, filled] = [other, buffer, 0];
       }
-      if (done) return;
+      if (done) break;
     }
+    await taking;
   } finally {
     await reader.cancel();
   }

@@ -148,8 +148,9 @@ async function snapshotFile(dir: string, kind: string): Promise<SnapshotFile> {
   return {
     path,
     async write(piece) {
-      await writeAll(file, piece);
+      const writing = writeAll(file, piece);
       hash.update(piece);
+      await writing;
     },
     sha256: () => hash.copy().digest("hex"),
     async keep(count) {

@@ -46,3 +46,18 @@ Deno.test("a file arrives unchanged in both directions, and each failure is repo
     await Deno.remove(dir, { recursive: true });
   }
 });
+
+Deno.test("a piece stays unchanged while a slow sink works on it, and the sink's late failure is reported", async () => {
+  const path = await Deno.makeTempFile(), large = randomBytes(5_500_000), pieces: Buffer[] = [];
+  const pause = () => new Promise((done) => setTimeout(done, 30));
+  try {
+    await Deno.writeFile(path, large);
+    const slow = (piece: Uint8Array) => pause().then(() => void pieces.push(Buffer.from(piece)));
+    assert.equal(resultOf(await download(shell(), path, slow)), 0);
+    assert.ok(Buffer.concat(pieces).equals(large));
+    const failing = () => pause().then(() => assert.fail("the disk is full"));
+    await assert.rejects(download(shell(), path, failing), /the disk is full/);
+  } finally {
+    await Deno.remove(path);
+  }
+});

@@ -94,7 +94,7 @@ export function upcomingReplacement(
 
 function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook {
   const { replaceAfterMs = 0, replaceLimit = Infinity } = i.target.policy;
-  // If the member is gone already, its replacement has begun and is finished.
+  // The limit holds back only removals: a vacant place is always filled.
   if (
     memberOn(i.seen, node.name) !== undefined && recentReplacements(i.memory, i.wallMs).length >= replaceLimit
   ) {

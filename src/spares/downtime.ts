@@ -85,6 +85,7 @@ function advanced(known: Downtime, wallMs: number, counts: boolean, replaceAfter
 
 /** The snapshot for a replacement has kept the run from checking. If that took long, the time neither counts nor restarts the count. */
 export function afterEarlySnapshot(memory: Memory, wallMs: number, { replaceAfterMs = 0 }: Policy): Memory {
+  // The factor leaves time for the check that follows the snapshot.
   const entries = Object.entries(memory.down ?? {}).map(([node, one]) =>
     [
       node,

@@ -160,11 +160,8 @@ certs_prove() {
 
 # With TLS 1.3 a client learns only after the handshake that its certificate was refused, so this waits for an answer.
 certs_connect() (
-	chain=''
-	[ "$(grep -c 'BEGIN CERTIFICATE' -- "$4")" -lt 2 ] || chain=$4
 	said=$(if [ -n "${6-}" ]; then printf 'GET /version HTTP/1.0\r\n\r\n'; else sleep 0.5; fi |
-		timeout 5 openssl s_client -connect "$1" ${6:+-ign_eof} -partial_chain -CAfile "$3" -cert "$4" -key "$5" \
-			${chain:+-cert_chain "$chain"} 2>&1 | tr -d '\000\r')
+		quorate_exec_tls 5 "$4" "$5" -connect "$1" ${6:+-ign_eof} -partial_chain -CAfile "$3" 2>&1 | tr -d '\000\r')
 	# While a cluster moves to TLS, a member has the files before all of its ports use them.
 	case $said in *'wrong version number'* | *'packet length too long'*) echo "$1 does not use TLS, and was not tested" && exit ;; esac
 	served=$(printf '%s\n' "$said" | openssl x509 -noout -fingerprint 2>/dev/null) ||

@@ -259,6 +259,7 @@ etcd_find_voters() {
 etcd_voters() (
 	set -a
 	etcd_peer_credentials
+	quorate_find_chain "${ETCDCTL_CERT-}"
 	quorate_exec_timeout -k 1 1 bash -c "$etcd_talk" - "$1" voters
 )
 
@@ -271,6 +272,7 @@ etcd_has_user() (
 etcd_gateway() (
 	set -a
 	etcd_credentials || exit
+	quorate_find_chain "${ETCDCTL_CERT-}"
 	quorate_exec_timeout -k 1 2 bash -c "$etcd_talk" - "$@"
 )
 

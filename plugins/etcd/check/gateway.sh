@@ -39,6 +39,8 @@ talk() {
 		[[ $host == *:* || $host != *[!0-9.]* ]] && how+=(-verify_ip "$host") || how+=(-verify_hostname "$host")
 		[ -z "$ETCDCTL_CACERT" ] || how+=(-CAfile "$ETCDCTL_CACERT")
 		[ -z "$ETCDCTL_CERT" ] || how+=(-cert "$ETCDCTL_CERT" -key "$ETCDCTL_KEY")
+		# The caller has run quorate_find_chain: this script has no shared functions.
+		[ -z "$quorate_chain" ] || how+=(-cert_chain "$quorate_chain")
 		said=$(printf %s "$requests" | openssl s_client "${how[@]}" 2>/dev/null)
 	fi
 	requests=''

@@ -54,8 +54,8 @@ etcd_trusted() {
 	# The peer port keeps the connection open for 5 s after its answer, so the client is ended then.
 	etcd_said=$(printf 'GET /version HTTP/1.0\r\n\r\n' | (
 		read -r self _ </proc/self/stat && echo "$self"
-		quorate_exec_timeout 5 openssl s_client -connect "$quorate_host:$quorate_port" -quiet \
-			-partial_chain -verify_return_error -CAfile "$peer_ca" -cert "$peer_cert" -key "$peer_key" 2>&1
+		quorate_exec_tls 5 "$peer_cert" "$peer_key" -connect "$quorate_host:$quorate_port" -quiet \
+			-partial_chain -verify_return_error -CAfile "$peer_ca" 2>&1
 	) | { read -r client && sed '/^HTTP\/1/q' && kill "$client" 2>/dev/null; } | tr -d '\000\r')
 	case $etcd_said in *HTTP/1*) return 0 ;; esac
 	etcd_why=$(printf '%s\n' "$etcd_said" | sed -nE 's/^verify error:num=[0-9]+://p;s/.*:(tls[^:]*|sslv3)? ?alert ([^:]*):.*/\2/p;s/^(Could not (open|read) .*)/\1/p' | head -n 1)

@@ -35,8 +35,8 @@ etcd_tls_calls() (
 	for url; do
 		place=${url#https://}
 		host=$(printf '%s\n' "${place%:*}" | tr -d '[]')
-		printf 'GET /version HTTP/1.0\r\n\r\n' | timeout 10 openssl s_client -connect "$place" -quiet -partial_chain -verify_return_error \
-			"$(etcd_name_check "$host")" "$host" -CAfile "$ca" -cert "$cert" -key "$key" 2>/dev/null | grep -q '^HTTP/1' && continue
+		printf 'GET /version HTTP/1.0\r\n\r\n' | quorate_exec_tls 10 "$cert" "$key" -connect "$place" -quiet -partial_chain -verify_return_error \
+			"$(etcd_name_check "$host")" "$host" -CAfile "$ca" 2>/dev/null | grep -q '^HTTP/1' && continue
 		quorate_fail "no TLS connection to the peer $url with $cert: check that each end trusts the other's certificate, and see etcd's log there"
 		exit
 	done

@@ -81,8 +81,8 @@ zk_reach_tls() {
 	zk_key=$(zk_pem keyStore) && zk_ca=$(zk_pem trustStore) || return 3
 	case $1 in *:*) set -- "[$1]" "$2" "$3" ;; esac
 	{
-		zk_why=$(timeout -k 1 "$3" openssl s_client -quiet -verify_quiet -verify_return_error -partial_chain \
-			-connect "$1:$2" -cert "$zk_key" -key "$zk_key" -CAfile "$zk_ca" 2>&1 >&3)
+		zk_why=$(quorate_exec_tls "$3" "$zk_key" "$zk_key" -quiet -verify_quiet -verify_return_error -partial_chain \
+			-connect "$1:$2" -CAfile "$zk_ca" 2>&1 >&3)
 	} 3>&1
 	zk_code=$?
 	case $zk_code/$zk_why in 0/* | 1/*'unexpected eof'*) return 0 ;; esac

@@ -1,4 +1,4 @@
-# Finds listening ports, and tests TCP connections between nodes (S12, S28).
+# Finds listening ports, and tests TCP and TLS connections between nodes (S12, S28).
 
 # PORT…: succeeds if a process listens on one of these ports.
 quorate_listening() {
@@ -75,6 +75,25 @@ quorate_connect() {
 	*'Name or service not known'*) echo 'unknown name' ;;
 	*) return 2 ;;
 	esac
+}
+
+# SECONDS CERT KEY OPTION…: replaces this shell with `openssl s_client`, which presents the whole chain in CERT, as the services do.
+quorate_exec_tls() {
+	quorate_seconds=$1 quorate_cert=$2 quorate_key=$3
+	shift 3
+	quorate_find_chain "$quorate_cert"
+	quorate_exec_timeout -k 1 "$quorate_seconds" openssl s_client "$@" -cert "$quorate_cert" -key "$quorate_key" \
+		${quorate_chain:+-cert_chain "$quorate_chain"}
+}
+
+# CERT: sets quorate_chain to CERT if that file has several certificates. `-cert` sends only the first one, and `-cert_chain`
+# (OpenSSL 1.0.2 and later) adds the others. It repeats the first one, which Go and Java accept.
+quorate_find_chain() {
+	quorate_chain='' quorate_first=''
+	[ -f "$1" ] && [ -r "$1" ] || return 0
+	while read -r quorate_line; do
+		case $quorate_line in *'BEGIN CERTIFICATE'*) quorate_chain=$quorate_first quorate_first=$1 ;; esac
+	done <"$1"
 }
 
 # ADDRESS PORT: prints the address in numbers if a process listens there.

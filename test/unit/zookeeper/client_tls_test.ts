@@ -39,7 +39,7 @@ Deno.test("a server is asked with the key and the CA that its own zoo.cfg names"
   const pem = host.path("etc/own.pem");
   const asked = host.read("asked");
   assert.match(asked, /-verify_return_error -partial_chain -connect \[fd00::1\]:2281 /);
-  assert.ok(asked.includes(`-cert ${pem} -key ${pem} -CAfile ${pem}\nsrvr`), asked);
+  assert.ok(asked.includes(`-CAfile ${pem} -cert ${pem} -key ${pem}\nsrvr`), asked);
   assert.match((await run(host, "zk_tls_flags")).out, /-Dzookeeper.client.secure=true .*trustStore.type=PEM/);
   assert.equal(
     (await run(host, "zk_replaying=yes; zk_tls_flags")).out,

@@ -23,7 +23,10 @@ export async function configPage(): Promise<string> {
     "\`quorate validate\` checks the config without connecting to any host. \`quorate explain KEY\` prints this page's entry for a " +
     "key. \`quorate schema\` prints the JSON Schema for editors.",
     `Quorate takes the first of these: \`-c FILE\`, \`$QUORATE_CONFIG\`, ${places.join(", ")}.`,
-    "A duration is a whole number with a unit: `500ms`, `5s`, `10m`, `1h`. A name consists of letters, digits, `.`, " +
+    "`validate` prints what Quorate will do without an operator. It warns of settings that have no effect, and of files that are " +
+    "missing on this machine. A mistake that breaks only one feature, such as a mistyped age key, is an error for `validate` " +
+    "(exit code 78) and a warning for `plan` and `edit`. It does not keep `apply` from repairing the cluster.",
+    "A duration is a whole number with a unit: `500ms`, `5s`, `10m`, `1h`, `7d`. A name consists of letters, digits, `.`, " +
     "`_` and `-`, and starts with a letter or digit. Unknown keys are errors. Top-level keys that start with \`x-\` are allowed, so that you can keep YAML anchors there.",
     `A file may have up to ${MAX_MIB} MiB, which is room for about 20,000 services. For a larger fleet, use a folder of config files. ` +
     `Quorate reports the first ${MAX_PROBLEMS} errors of a file, and as many warnings.`,

@@ -115,7 +115,8 @@ const no = (evidence: string, unblock: string): Refusal => ({ rule: "config", ev
 const NEW_CA = "create a new CA with `quorate ca init DIR`, and set that CA in options.tls.issue";
 const rotate = (service: string): string => `\`quorate certs rotate ${service} trust\``;
 
-function wrongConfig({ certificates: c, issue, signer, nowMs }: Situation): Refusal | undefined {
+/** Why these options can never lead to a certificate. */
+export function wrongOptions(c: Certificates, issue: Issue): Refusal | undefined {
   const shared = c.leaves.find(({ cert, key }) => bundlesOf(c).some((path) => path === cert || path === key));
   if (c.leaves.length === 0) {
     return no(
@@ -135,10 +136,14 @@ function wrongConfig({ certificates: c, issue, signer, nowMs }: Situation): Refu
       "shorten renewBefore",
     );
   }
-  return endOf(signer.cas) > nowMs
-    ? undefined
-    : no(`${signer.name} expired on ${timeText(endOf(signer.cas))}`, NEW_CA);
+  return undefined;
 }
+
+const wrongConfig = ({ certificates, issue, signer, nowMs }: Situation): Refusal | undefined =>
+  wrongOptions(certificates, issue) ??
+    (endOf(signer.cas) > nowMs
+      ? undefined
+      : no(`${signer.name} expired on ${timeText(endOf(signer.cas))}`, NEW_CA));
 
 /** The members that would reject a certificate from the new CA. One that runs with expired files is restarted anyway. */
 function lagging(s: Situation, rotation: Rotation): readonly string[] {

@@ -8,6 +8,7 @@ import { loadConfigs } from "../config/folder.ts";
 import type { Loaded } from "../config/find_file.ts";
 import { nearest } from "../config/did_you_mean.ts";
 import { renderProblems } from "../config/error_text.ts";
+import { type Finding, limited } from "../config/source_positions.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused } from "./cli.ts";
 import { plugins } from "../run/registry.ts";
 
@@ -21,6 +22,26 @@ export interface Configs {
   readonly broken: number;
 }
 
+/** Further checks of a config without errors. */
+type Review = (config: Config) => Promise<readonly Finding[]>;
+
+/** The mistakes that `validate` rejects, as warnings for the commands that work in spite of them. */
+export const mistakesAsWarnings: Review = async (config) =>
+  (await (await import("../run/config_review.ts")).mistakesIn(config))
+    .map((finding) => ({ ...finding, severity: "warning" }));
+
+/** The findings of a review, with their positions in the file. */
+export async function reviewed({ config, problemAt }: Loaded, review?: Review): Promise<readonly Problem[]> {
+  if (config === undefined || problemAt === undefined || review === undefined) return [];
+  const findings = await review(config);
+  return (["error", "warning"] as const).flatMap((severity) =>
+    limited(
+      findings.filter((one) => (one.severity ?? "error") === severity),
+      ({ place, said, on }) => ({ ...problemAt(place, said, on), severity }),
+    )
+  ).sort((a, b) => a.line - b.line || a.column - b.column);
+}
+
 /**
  * The config, or undefined when it is missing or all of it is broken; its problems are told, warnings only if `warn`.
  */
@@ -28,6 +49,7 @@ export async function readConfigs(
   cli: Cli,
   flags: GlobalFlags,
   warn = !flags.quiet,
+  review?: Review,
 ): Promise<Configs | undefined> {
   const { env, cwd } = cli;
   const wanted = { env, cwd, ...(flags.config === undefined ? {} : { path: flags.config }) };
@@ -35,10 +57,12 @@ export async function readConfigs(
   const colour = coloured(cli, cli.err, flags);
   const configs: Config[] = [];
   for (const file of files) {
-    const wrong = await rehearsed(file);
-    const problems = [...file.problems, ...wrong].filter(({ severity }) => warn || severity === "error");
+    const more = [...await rehearsed(file), ...await reviewed(file, review)];
+    const problems = [...file.problems, ...more].filter(({ severity }) => warn || severity === "error");
     if (problems.length > 0) cli.err.write(renderProblems(problems, file.text, { colour }) + "\n");
-    if (file.config !== undefined && wrong.length === 0) configs.push(file.config);
+    if (file.config !== undefined && more.every(({ severity }) => severity !== "error")) {
+      configs.push(file.config);
+    }
   }
   return configs.length === 0 ? undefined : { path, configs, broken: files.length - configs.length };
 }
@@ -58,8 +82,9 @@ export async function selectServices(
   flags: GlobalFlags,
   names: readonly string[],
   warn?: boolean,
+  review?: Review,
 ): Promise<Configs & { readonly services: readonly Chosen[] } | number> {
-  const read = await readConfigs(cli, flags, warn);
+  const read = await readConfigs(cli, flags, warn, review);
   if (read === undefined) return EXIT.config;
   const services = chosen(cli, flags, read, names);
   return typeof services === "number" ? services : { ...read, services };

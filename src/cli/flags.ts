@@ -4,7 +4,7 @@
  * @module
  */
 import type { FlagParametersForType, TypedPositionalParameters } from "@stricli/core";
-import { LONGEST_MS, millis } from "../model/duration.ts";
+import { A_DURATION, durationHint, LONGEST_MS, millis } from "../model/duration.ts";
 import type { Cli, GlobalFlags } from "./cli.ts";
 
 const text = (input: string): string => input;
@@ -52,9 +52,11 @@ export const time = {
   kind: "parsed",
   parse(input: string): number {
     const ms = millis(input);
-    if (ms === undefined || ms < 1 || ms > LONGEST_MS) {
-      throw new RangeError("it must be a duration such as 500ms, 5s, 10m or 1h");
+    if (ms === undefined) {
+      const hint = durationHint(input);
+      throw new RangeError(`it must be ${A_DURATION}${hint === undefined ? "" : `; ${hint}`}`);
     }
+    if (ms < 1 || ms > LONGEST_MS) throw new RangeError("it must be a duration from 1ms to 596h");
     return ms;
   },
   optional: true,

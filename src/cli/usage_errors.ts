@@ -48,6 +48,9 @@ export function misuse(message: string): string {
   const flag = /^No (?:flag|alias) registered for (-[^\s,]*)/.exec(message)?.[1];
   const missing = /^Expected argument for (\S+)$/.exec(message)?.[1];
   if (missing !== undefined) return `${missing} is missing; see --help`;
+  const [, value, name = "", why] = /^Failed to parse (".*") for (\S+): (.*)$/s.exec(message) ?? [];
+  // Positional arguments have upper-case names.
+  if (value !== undefined) return `${/^[a-z]/.test(name) ? "--" : ""}${name} cannot be ${value}: ${why}`;
   if (flag === undefined) return `${message}; see --help`;
   const near = /, did you mean (.*)\?$/.exec(message)?.[1];
   const other = Object.hasOwn(elsewhere, flag) ? elsewhere[flag] : undefined;

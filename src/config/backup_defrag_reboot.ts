@@ -13,6 +13,7 @@ import {
 } from "../model/maintenance.ts";
 import type { ServiceConfig } from "./config.ts";
 import { file, flag, integer, interval, path, text } from "./value_types.ts";
+import { AS_WRITTEN } from "./pasted_characters.ts";
 import { isMap, keyProblems } from "./unknown_keys.ts";
 import type { Finding, Place } from "./source_positions.ts";
 import { WINDOW } from "../model/time_window.ts";
@@ -21,12 +22,28 @@ const about = v.description;
 const optional = v.exactOptional;
 
 const HOST = String.raw`(?:[A-Za-z0-9_][A-Za-z0-9_.-]*|\[[0-9A-Fa-f:.]+\])(?::[0-9]{1,5})?`;
-const PATH = String.raw`(?:/(?!\.\.?(?:/|$))[A-Za-z0-9_.=+@-]+)`;
+const SLASH = String.raw`/(?!\.\.?(?:/|$))`;
+const FOLDER = String.raw`${AS_WRITTEN}(?:${SLASH}[^/\x00-\x1f\x7f]+)+/?`;
+/** One part of the path of a URL. It is taken literally, so characters such as `%`, `?` and `#` would be ambiguous. */
+const PATH = String.raw`(?:${SLASH}[A-Za-z0-9 _.=+@\u00a1-\uffff-]+)`;
 const S3 = `s3://[a-z0-9][a-z0-9._-]+${PATH}*/?`;
+const SSH = `ssh://(?:[A-Za-z0-9_][A-Za-z0-9_.-]*@)?${HOST}${PATH}+/?`;
 const TARGET = "an absolute path, ssh://USER@HOST/PATH, s3://BUCKET/PREFIX, or a map with the key url";
 
+/** Says what is wrong with a destination that has the right beginning. */
+const targetText = (expected: string, pattern: string) =>
+  v.pipe(
+    v.string(expected),
+    v.regex(new RegExp(`^(?:${pattern})$`), ({ input }) => {
+      if (/^(?:\/|\w+:\/\/).*(?:\/\/|\/\.\.?(?:\/|$))/.test(input)) return "a path without //, . and ..";
+      return /^(?:ssh|s3):\/\/[^/]+\/.*[^\w /.=+@\u00a1-\uffff-]/.test(input)
+        ? "a URL whose path has only letters, digits, spaces and _.=+@-, without percent-encoding"
+        : expected;
+    }),
+  );
+
 const bucketSchema = v.strictObject({
-  url: text("s3://BUCKET or s3://BUCKET/PREFIX", new RegExp(`^${S3}$`)),
+  url: targetText("s3://BUCKET or s3://BUCKET/PREFIX", S3),
   endpoint: optional(text("a URL such as https://s3.example.org:9000", new RegExp(`^https?://${HOST}/?$`))),
   region: optional(text("a region such as eu-central-1", /^[A-Za-z0-9_-]+$/)),
   pathStyle: optional(flag),
@@ -74,13 +91,7 @@ export const backupSchema = v.union([
       )),
       copyTo: optional(v.pipe(
         v.array(
-          v.union([
-            text(
-              TARGET,
-              new RegExp(`^(?:${PATH}+/?|ssh://(?:[A-Za-z0-9_][A-Za-z0-9_.-]*@)?${HOST}${PATH}+/?|${S3})$`),
-            ),
-            bucketSchema,
-          ], TARGET),
+          v.union([targetText(TARGET, `${FOLDER}|${SSH}|${S3}`), bucketSchema], TARGET),
           "a list of directories, ssh:// URLs or s3:// URLs",
         ),
         about(

@@ -139,19 +139,27 @@ export function unknownNodeIn(nodes: ReadonlySet<string>): (name: string) => Sai
   });
 }
 
-/** Members that are no node, or named twice. */
+/** Members that are no node, or named twice. For a list of spares, `taken` is the list of members. */
 export function* memberProblems(
   members: unknown,
   nodes: ReadonlySet<string>,
   unknownNode: (name: string) => Said,
   place: Place,
-  namedBefore: unknown = [],
+  taken: unknown = [],
 ): Generator<Finding> {
   if (!Array.isArray(members)) return;
-  const seen = new Set<unknown>(Array.isArray(namedBefore) ? namedBefore : []);
+  const seen = new Set<string>(), voters = new Set<unknown>(Array.isArray(taken) ? taken : []);
   for (const [i, member] of members.entries()) {
     if (typeof member !== "string") continue;
-    if (seen.has(member)) {
+    if (voters.has(member)) {
+      yield {
+        place: [...place, i],
+        said: {
+          message: `${member} is both a member and a spare`,
+          expected: "a node that is not under members:",
+        },
+      };
+    } else if (seen.has(member)) {
       yield {
         place: [...place, i],
         said: { message: `${member} is named twice`, expected: "each node once" },

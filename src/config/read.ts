@@ -6,6 +6,7 @@
 import { dirname, isAbsolute, join } from "node:path";
 import * as v from "valibot";
 import { backupOf, bucketProblems, defragOf, maintenanceProblems } from "./backup_defrag_reboot.ts";
+import { A_DURATION, durationHint } from "../model/duration.ts";
 import type { Policy } from "../model/observation.ts";
 import type { Plugin } from "../playbook/define_plugin.ts";
 import type { SshSettings } from "../ssh/settings.ts";
@@ -32,6 +33,7 @@ import type {
   Problem,
   ServiceConfig,
 } from "./config.ts";
+import { alertWarnings, policyWarnings } from "./doubtful_policy.ts";
 import { optionProblems, sharedOnNodes } from "./shared_ports_and_paths.ts";
 import { isMap, keyProblems, labelOf } from "./unknown_keys.ts";
 import {
@@ -209,12 +211,13 @@ function readValue(source: Source, path: string, plugins: readonly Plugin[], nam
       versionsTwice(service.options, [...place, "options"]),
       maintenanceProblems(one, [...place, "policy"]),
       warnings(name, service.members.length, one.policy, place),
+      policyWarnings(one, raw.policy, [...place, "policy"]),
     );
     return [one];
   });
   note(sameHosts(nodes), ownAddresses(services), sharedOnNodes(services));
 
-  note(alertProblems(top?.alerts));
+  note(alertProblems(top?.alerts), alertWarnings(top?.alerts));
   const lock = top?.lock;
   if (lock !== undefined) note(lockProblems(lock, written.services));
   const config: Config = {
@@ -264,7 +267,11 @@ function valueFindings(issue: v.BaseIssue<unknown>, source: Source, above: Place
         ? `${labelOf(place)} has no value`
         : `${labelOf(place)} cannot be ${written}`,
       expected: issue.message,
-      ...(isQuoted(issue) ? { hint: "without quotes" } : {}),
+      hint: isQuoted(issue)
+        ? "without quotes"
+        : issue.message === A_DURATION && typeof issue.input !== "object"
+        ? durationHint(String(issue.input))
+        : undefined,
     },
   }];
 }

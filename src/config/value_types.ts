@@ -4,7 +4,7 @@
  * @module
  */
 import * as v from "valibot";
-import { DURATION, LONGEST_MS, millis } from "../model/duration.ts";
+import { A_DURATION, DURATION, durationText, LONGEST_MS, millis } from "../model/duration.ts";
 import { AS_WRITTEN } from "./pasted_characters.ts";
 
 const CONTROL = "\\x00-\\x1f\\x7f";
@@ -53,25 +53,15 @@ export const integer = (min: number, max: number) => {
 export const port = integer(1, 65535);
 
 /** Reads a duration in milliseconds. A JSON Schema ends where a value is turned into another: its doc comes before. */
-export const duration = (doc: string, minMs = 0, maxMs = LONGEST_MS) => {
-  const expected = "a duration such as 500ms, 5s, 10m or 1h";
-  return v.pipe(
-    v.string(expected),
-    v.regex(DURATION, expected),
+export const duration = (doc: string, minMs = 0, maxMs = LONGEST_MS) =>
+  v.pipe(
+    v.string(A_DURATION),
+    v.regex(DURATION, A_DURATION),
     v.description(doc),
     v.transform((written) => millis(written) ?? NaN),
-    v.minValue(
-      minMs,
-      minMs > 1 ? `${expected}, ${minMs / 1000} s at least` : `${expected}, longer than nothing`,
-    ),
-    v.maxValue(
-      maxMs,
-      `a duration of at most ${
-        maxMs === LONGEST_MS ? "596h" : maxMs === TEN_YEARS_MS ? "3650d" : `${maxMs / 1000}s`
-      }`,
-    ),
+    v.minValue(minMs, `a duration of at least ${durationText(minMs)}`),
+    v.maxValue(maxMs, `a duration of at most ${maxMs === LONGEST_MS ? "596h" : durationText(maxMs)}`),
   );
-};
 
 const TEN_YEARS_MS = 3650 * 86_400_000;
 /** A duration that no timer waits for, such as the age of a backup. */

@@ -14,3 +14,38 @@ export const millis = (written: string): number | undefined =>
   DURATION.test(written)
     ? Number.parseInt(written, 10) * (UNITS[written.replace(/^[0-9]+/, "")] ?? NaN)
     : undefined;
+
+/** A duration as a config would have it, in the largest unit that fits: 90,000 is "90s". */
+export function durationText(ms: number): string {
+  const [unit, size] = Object.entries(UNITS).findLast(([, size]) => ms >= size && ms % size === 0) ??
+    ["ms", 1];
+  return `${ms / size}${unit}`;
+}
+
+export const A_DURATION = "a duration such as 500ms, 5s, 10m, 1h or 7d";
+
+/** Units as people and other tools write them. `M` is left out, because it may mean minutes or months. */
+const SPELLINGS: readonly (readonly [RegExp, number])[] = [
+  [/^(?:ms|msecs?|milliseconds?)$/i, 1],
+  [/^(?:s|secs?|seconds?)$/i, 1000],
+  [/^(?:m|[Mm]ins?|[Mm]inutes?)$/, 60_000],
+  [/^(?:h|hrs?|hours?)$/i, 3_600_000],
+  [/^(?:d|days?)$/i, 86_400_000],
+  [/^(?:w|weeks?)$/i, 7 * 86_400_000],
+  [/^(?:mo|months?)$/i, 30 * 86_400_000],
+  [/^(?:y|years?)$/i, 365 * 86_400_000],
+];
+
+/** How to write an invalid duration such as `1y`, `1h30m` or `2`; undefined if its meaning is unclear. */
+export function durationHint(written: string): string | undefined {
+  if (/^\d{1,9}$/.test(written)) return `add a unit, such as ${written}s, ${written}m or ${written}h`;
+  if (DURATION.test(written) || !/^(?:\d{1,9}(?:\.\d{1,3})? ?[a-z]{1,12} ?){1,4}$/i.test(written)) {
+    return undefined;
+  }
+  const ms = [...written.matchAll(/([\d.]+) ?([a-z]+)/gi)].reduce(
+    (sum, [, amount, unit = ""]) =>
+      sum + Number(amount) * (SPELLINGS.find(([one]) => one.test(unit))?.[1] ?? NaN),
+    0,
+  );
+  return Number.isNaN(ms) ? undefined : `write ${durationText(Math.round(ms))}`;
+}

@@ -10,7 +10,7 @@ import { loadConfigs, together } from "../../config/folder.ts";
 import { type Loaded, loadFile } from "../../config/find_file.ts";
 import { renderProblem, renderProblems } from "../../config/error_text.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
-import { noSuch, ownFiles, rehearsed } from "../config.ts";
+import { mistakesAsWarnings, noSuch, ownFiles, rehearsed, reviewed } from "../config.ts";
 import { type Draft, DraftError, draftOf } from "../config_draft.ts";
 import { editorOf, openIn } from "../editor.ts";
 import { withoutSecrets } from "../../config/secrets.ts";
@@ -216,7 +216,7 @@ async function check(
   const read = await loadFile({ path: copy, named: "-c" }, cli.cwd, plugins, ownFiles);
   const file = read === undefined ? undefined : together([read, ...others])[0];
   if (file === undefined) return undefined;
-  const problems = [...file.problems, ...await rehearsed(file)];
+  const problems = [...file.problems, ...await rehearsed(file), ...await reviewed(file, mistakesAsWarnings)];
   const placed = problems.map((problem) => problem.path === copy ? { ...problem, path } : problem);
   const colour = coloured(cli, cli.err, flags);
   if (placed.length > 0) cli.err.write(renderProblems(placed, file.text, { colour }) + "\n");

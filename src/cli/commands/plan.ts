@@ -15,7 +15,7 @@ import type { Line } from "../../report/lines.ts";
 import { badArchives } from "../archive_check.ts";
 import { type Cli, EXIT, say, stateDir, viaSsh } from "../cli.ts";
 import { compose, type Composition } from "../../run/compose.ts";
-import { selectServices, withBroken } from "../config.ts";
+import { mistakesAsWarnings, selectServices, withBroken } from "../config.ts";
 import { exitCode, type PrintedPlan, printPlans } from "../plan_output.ts";
 import { globalFlags, output, services, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
@@ -34,7 +34,7 @@ export default command<PlanFlags, string[]>("plan", plan, {
 });
 
 export async function plan(cli: Cli, flags: PlanFlags, ...names: string[]): Promise<number> {
-  const read = await selectServices(cli, flags, names);
+  const read = await selectServices(cli, flags, names, !flags.quiet, mistakesAsWarnings);
   if (typeof read === "number") return read;
   return withBroken(read, await showPlans(cli, flags, read.services));
 }

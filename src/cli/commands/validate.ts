@@ -3,30 +3,23 @@
  *
  * @module
  */
-import type { Config } from "../../config/config.ts";
-import type { Line } from "../../report/lines.ts";
+import { missingFiles } from "../../config/local_files.ts";
+import { configSummary } from "../../report/config_summary.ts";
+import { mistakesIn, unreadableCas } from "../../run/config_review.ts";
 import { type Cli, EXIT, type GlobalFlags, print } from "../cli.ts";
 import { readConfigs, withBroken } from "../config.ts";
-import { count } from "../../report/format.ts";
 import { globalAliases, globalFlags } from "../flags.ts";
 import { command } from "../command.ts";
 
 export default command<GlobalFlags, []>("validate", validate, { flags: globalFlags, aliases: globalAliases });
 
 export async function validate(cli: Cli, flags: GlobalFlags): Promise<number> {
-  const read = await readConfigs(cli, flags);
+  const read = await readConfigs(cli, flags, !flags.quiet, async (config) => [
+    ...await mistakesIn(config),
+    ...unreadableCas(config, cli.cwd),
+    ...await missingFiles(config, cli.cwd, cli.env.HOME),
+  ]);
   if (read === undefined) return EXIT.config;
-  if (!flags.quiet) print(cli, flags, read.configs.flatMap(valid));
+  if (!flags.quiet) print(cli, flags, read.configs.flatMap(configSummary));
   return withBroken(read, EXIT.ok);
 }
-
-const valid = (config: Config): readonly Line[] => [
-  [
-    ["green", `${config.path} is valid: `],
-    `${count(config.nodes.length, "node")}, ${count(config.services.length, "service")}`,
-  ],
-  ...config.services.map((s) => [
-    `  ${s.name}: ${s.plugin.name} on ${s.members.map((n) => n.name).join(", ")}` +
-    (s.playbook === undefined ? "" : `, by ${s.playbook.path}`),
-  ]),
-];

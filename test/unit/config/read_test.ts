@@ -140,7 +140,7 @@ const wrong: readonly (readonly [string, string, readonly string[]])[] = [
     "a member that is a spare too",
     `${NODES}services:\n  a: { plugin: etcd, members: [n1, n2, n3], spares: [n3] }\n`,
     [
-      "7:54 error: n3 is named twice",
+      "7:54 error: n3 is both a member and a spare",
     ],
   ],
   ["no member", `${NODES}services:\n  a: { plugin: etcd, members: [] }\n`, [
@@ -270,7 +270,7 @@ Deno.test("parseConfig() reads who is told of what", () => {
   assert.deepEqual(said("alerts: { webhook: http://h, on: [changes] }\n"), ["on[0] cannot be changes"]);
   assert.equal(read("alerts: { webhook: http://h, timeout: 60s }\n").config?.alerts?.timeoutMs, 60_000);
   const long = read("alerts: { webhook: http://h, timeout: 61s }\n");
-  assert.match(JSON.stringify(long.problems), /timeout cannot be 61s.*a duration of at most 60s/);
+  assert.match(JSON.stringify(long.problems), /timeout cannot be 61s.*a duration of at most 1m/);
   assert.deepEqual(said("metrics: { textfile: /m/q.txt }\n"), ["textfile cannot be /m/q.txt"]);
   assert.deepEqual(said("metrics: { file: /m/q.prom }\n"), [
     'metrics has no "textfile"',

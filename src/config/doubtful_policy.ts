@@ -1,0 +1,61 @@
+/**
+ * Warnings about settings that are allowed, but probably do not do what their author expects.
+ *
+ * @module
+ */
+import { durationText } from "../model/duration.ts";
+import type { WrittenAlerts } from "./alerts.ts";
+import type { ServiceConfig } from "./config.ts";
+import type { Finding, Place } from "./source_positions.ts";
+import { isMap } from "./unknown_keys.ts";
+
+const MINUTE_MS = 60_000;
+
+const warn = (place: Place, message: string, hint: string): Finding => (
+  { severity: "warning", place, on: "key", said: { message, hint } }
+);
+
+/** `written` is the policy as the file has it, without defaults, and `place` is its place. */
+export function* policyWarnings(
+  { policy, spares }: ServiceConfig,
+  written: unknown,
+  place: Place,
+): Generator<Finding> {
+  for (const key of ["replaceAfter", "replaceLimit"]) {
+    if (spares !== undefined || !isMap(written) || written[key] === undefined) continue;
+    yield warn(
+      [...place, key],
+      `${key} has no effect, because the service has no spares`,
+      "to have dead members replaced, list spare nodes under spares:, beside members:",
+    );
+  }
+  const { everyMs, copyTo = [], retain } = policy.backup || {};
+  if (everyMs === undefined && (copyTo.length > 0 || retain !== undefined)) {
+    const key = copyTo.length > 0 ? "copyTo" : "retain";
+    yield warn(
+      [...place, "backup", key],
+      `no backups are scheduled, so ${key} applies only when you run \`quorate backup\``,
+      "to schedule backups, add a key such as every: 6h",
+    );
+  }
+  if (everyMs !== undefined && everyMs < MINUTE_MS) {
+    yield warn(
+      [...place, "backup", "every"],
+      `a backup every ${durationText(everyMs)} copies the whole database in almost every run`,
+      "check the unit: an interval such as 1h or 6h is usual",
+    );
+  }
+}
+
+export function* alertWarnings(alerts: WrittenAlerts | undefined): Generator<Finding> {
+  if (alerts?.on.length === 0) {
+    yield warn(["alerts", "on"], "no event sends an alert", "remove this key to get all alerts");
+  }
+  if (alerts?.routingKeyFile !== undefined && alerts.format !== "pagerduty") {
+    yield warn(
+      ["alerts", "routingKeyFile"],
+      "routingKeyFile has no effect with this format",
+      "add format: pagerduty",
+    );
+  }
+}

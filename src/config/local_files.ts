@@ -1,0 +1,100 @@
+/**
+ * Checks that the files which a config names on the management node exist. Each finding is a warning, because a config may be
+ * validated on another machine, or before its files are created.
+ *
+ * @module
+ */
+import { dirname, resolve } from "node:path";
+import { checksumLine } from "../playbook/install_source.ts";
+import { isOptions } from "../playbook/options.ts";
+import type { Receivers } from "./alerts.ts";
+import type { Config, ServiceConfig } from "./config.ts";
+import { reasonOf } from "./find_file.ts";
+import type { Finding, Place } from "./source_positions.ts";
+
+interface Needed {
+  readonly place: Place;
+  readonly path: string | undefined;
+  readonly kind: "file" | "folder" | "program";
+  /** What fails without it. */
+  readonly otherwise: string;
+}
+
+/** Each path is reported once. Relative paths start at `cwd`. */
+export async function missingFiles(
+  config: Config,
+  cwd: string,
+  home: string | undefined,
+): Promise<readonly Finding[]> {
+  const findings: Finding[] = [], checked = new Set<string>();
+  for (const { place, path, kind, otherwise } of neededBy(config)) {
+    if (path === undefined || checked.has(path)) continue;
+    checked.add(path);
+    const flaw = await flawOf(resolve(cwd, path.replace(/^~(?=\/)/, home ?? "~")), kind);
+    if (flaw === undefined) continue;
+    const hint = `correct the path, or provide the ${kind} on the management node; otherwise ${otherwise}`;
+    findings.push({ severity: "warning", place, said: { message: `${path} ${flaw}`, hint } });
+  }
+  return findings;
+}
+
+async function flawOf(path: string, kind: Needed["kind"]): Promise<string | undefined> {
+  try {
+    const { isDirectory, mode } = await Deno.stat(path);
+    if (isDirectory !== (kind === "folder")) return `is not a ${kind}`;
+    return kind === "program" && ((mode ?? 0o111) & 0o111) === 0 ? "is not executable" : undefined;
+  } catch (error) {
+    return error instanceof Deno.errors.NotFound ? "does not exist" : `cannot be checked: ${reasonOf(error)}`;
+  }
+}
+
+function* neededBy(config: Config): Generator<Needed> {
+  const { lock, metrics, nodes, services } = config, alerts: Receivers | undefined = config.alerts;
+  const logins = [
+    { above: [], ssh: config.ssh },
+    ...nodes.map(({ name, ssh }) => ({ above: ["nodes", name], ssh })),
+  ];
+  for (const { above, ssh } of logins) {
+    for (const [at, path] of ssh.identityFiles?.entries() ?? []) {
+      // SSH expands tokens such as %h for each host.
+      if (path.includes("%")) continue;
+      const place = [...above, "ssh", "identityFiles", at];
+      yield { place, path, kind: "file", otherwise: "SSH cannot log in with this key" };
+    }
+  }
+  for (const key of ["ca", "cert", "key"] as const) {
+    yield { place: ["lock", key], path: lock?.[key], kind: "file", otherwise: "no lease can be taken" };
+  }
+  yield {
+    place: ["metrics", "textfile"],
+    path: metrics && dirname(metrics.textfile),
+    kind: "folder",
+    otherwise: "no metrics are written",
+  };
+  const otherwise = "alerts are not delivered";
+  yield { place: ["alerts", "routingKeyFile"], path: alerts?.routingKeyFile, kind: "file", otherwise };
+  yield { place: ["alerts", "command", 0], path: alerts?.command?.[0], kind: "program", otherwise };
+  for (const service of services) yield* neededByService(service);
+}
+
+function* neededByService({ name, policy, publish = [], options }: ServiceConfig): Generator<Needed> {
+  const above = ["services", name], { copyTo = [] } = policy.backup || {};
+  for (const [at, target] of copyTo.entries()) {
+    const place = [...above, "policy", "backup", "copyTo", at];
+    const otherwise = "no backup is copied to this destination";
+    if (target.url.startsWith("/")) yield { place, path: target.url, kind: "folder", otherwise };
+    for (const key of ["ca", "credentialsFile"] as const) {
+      yield { place: [...place, key], path: target[key], kind: "file", otherwise };
+    }
+  }
+  for (const [at, { command }] of publish.entries()) {
+    const place = [...above, "publish", at, "command", 0];
+    yield { place, path: command?.[0], kind: "program", otherwise: "the addresses are not published" };
+  }
+  for (const [version, lines] of Object.entries(isOptions(options.archives) ? options.archives : {})) {
+    for (const { path } of String(lines).split("\n").flatMap((line) => checksumLine(line) ?? [])) {
+      const place = [...above, "options", "archives", version];
+      yield { place, path, kind: "file", otherwise: `${version} cannot be installed` };
+    }
+  }
+}

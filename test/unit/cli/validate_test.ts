@@ -1,0 +1,120 @@
+/** `quorate validate` on typical mistakes: which are errors, which are warnings, and that none stops a repair. */
+import assert from "node:assert/strict";
+import { inFolder, unreachable } from "./run.ts";
+
+const KEY = "age1gqcjnrf9hn97tnf375efu78qxz5q9z0yq362c3ca9aj8e48tk3hsr68amp";
+const FILES = "ca: /pki/ca.crt, cert: /pki/own.crt, key: /pki/own.key";
+const ONE_FILE = "ca: /pki/a.pem, cert: /pki/a.pem, key: /pki/a.pem";
+
+const configWith = (service: string, top = ""): string =>
+  `${unreachable.replace("policy: { stabilize: 100ms }", service)}${top}\n`;
+const backup = (keys: string): string => `policy: { backup: { ${keys} } }`;
+const tls = (keys: string): string => `options: { tls: { ${keys} } }`;
+
+const ERRORS: readonly (readonly [service: string, message: RegExp])[] = [
+  [backup(`every: 6h, copyTo: [/tmp], encryptTo: [${KEY.slice(0, -1)}q]`), /not a valid age public key/],
+  [
+    tls(`${FILES}, issue: { command: [sign], lifetime: 30d, renewBefore: 60d }`),
+    /renewBefore must be shorter/,
+  ],
+  [tls(`${ONE_FILE}, issue: { command: [sign] }`), /holds both a certificate and the trusted CAs/],
+];
+
+Deno.test("a mistake that breaks one feature is an error for validate, and does not stop plan or apply", () =>
+  inFolder(async ({ run, write }) => {
+    for (const [service, message] of ERRORS) {
+      await write("quorate.yaml", configWith(service));
+      const checked = await run("validate");
+      assert.deepEqual([checked.code, checked.out], [78, ""], service);
+      assert.match(checked.err, new RegExp(`^quorate\\.yaml:9:\\d+: error: .*${message.source}`));
+      const planned = await run("plan");
+      assert.match(planned.err, new RegExp(`warning: .*${message.source}`));
+      // Both get as far as the hosts, which do not answer.
+      assert.deepEqual([planned.code, (await run("apply")).code], [3, 3], service);
+    }
+  }));
+
+const WARNINGS: readonly (readonly [service: string, top: string, message: RegExp])[] = [
+  [backup("copyTo: [/tmp]"), "", /no backups are scheduled, so copyTo/],
+  [backup("retain: { last: 2 }"), "", /no backups are scheduled, so retain/],
+  [backup("every: 1s"), "", /a backup every 1s/],
+  [backup("every: 6h, copyTo: [/nonexistent]"), "", /\/nonexistent does not exist/],
+  [
+    backup("every: 6h, copyTo: [{ url: 's3://bucket', credentialsFile: s3.env }]"),
+    "",
+    /s3\.env does not exist/,
+  ],
+  [backup("every: 6h, copyTo: [{ url: 's3://bucket', ca: ~/ }]"), "", /~\/ is not a file/],
+  ["policy: { replaceAfter: 10m }", "", /replaceAfter has no effect/],
+  [tls(ONE_FILE), "", /both a private key and the trusted CAs/],
+  [tls(`${FILES}, issue: { ca: pki }`), "", /pki\/ca\.crt does not exist/],
+  [tls(`${FILES}, issue: { command: [sign], caFile: quorate.yaml }`), "", /not the PEM certificate of a CA/],
+  [tls(`${FILES}, issue: { command: [sign], lifetime: 12m }`), "", /certificates expire after 12m/],
+  [`options: { archives: { 3.6.17: "${"0".repeat(64)}  etcd.tar.gz" } }`, "", /etcd\.tar\.gz does not exist/],
+  ["", "metrics: { textfile: /nonexistent/quorate.prom }", /\/nonexistent does not exist/],
+  ["", "alerts: { command: [/etc/passwd] }", /\/etc\/passwd is not executable/],
+  ["", "alerts: { command: [/bin/sh], on: [] }", /no event sends an alert/],
+];
+
+Deno.test("a doubtful setting or a missing file gives one warning, and the config stays valid", () =>
+  inFolder(async ({ run, write }) => {
+    for (const [service, top, message] of WARNINGS) {
+      await write("quorate.yaml", configWith(service, top));
+      const { code, err } = await run("validate");
+      assert.equal(code, 0, err);
+      assert.equal(err.match(/: warning: /g)?.length, 1, `${service}${top}\n${err}`);
+      assert.match(err, message);
+    }
+  }));
+
+Deno.test("validate has no warning for a sound config, and prints what runs without an operator", () =>
+  inFolder(async ({ run, write, dir }) => {
+    await Deno.mkdir(`${dir}/my sauvegardés`);
+    assert.equal((await run("ca", "init", "pki")).code, 0);
+    const copies = `every: 360m, copyTo: ["${dir}/my sauvegardés/"], encryptTo: [${KEY}]`;
+    await write(
+      "quorate.yaml",
+      configWith(
+        `spares: [n4], ${
+          tls(`${FILES}, issue: { ca: pki }`)
+        }, policy: { replaceAfter: 90s, backup: { ${copies} } }`,
+        "alerts: { webhook: 'https://example.org/secret' }",
+      ),
+    );
+    assert.deepEqual(await run("validate"), {
+      code: 0,
+      err: "",
+      out: `quorate.yaml is valid: 4 nodes, 1 service
+  metadata: etcd on n1, n2, n3
+    spares               n4: a member is replaced after 90s of downtime, at most 2 a day
+    backups              every 6h
+    copies               encrypted, to ${dir}/my sauvegardés
+    certificate renewal  by the CA in pki, valid for 365d
+    off                  defrag, reboots
+  alerts: to the webhook
+`,
+    });
+  }));
+
+Deno.test("a rejected value gets a message that names its cause", () =>
+  inFolder(async ({ run, write }) => {
+    const cases: readonly (readonly [string, RegExp])[] = [
+      [tls(`${FILES}, issue: { ca: pki, lifetime: 1y }`), /1h or 7d\n {2}hint: write 365d\n/],
+      [backup("every: 1h30m"), /hint: write 90m\n/],
+      [backup("every: 1.5 hours"), /hint: write 90m\n/],
+      [backup("every: 6"), /hint: add a unit, such as 6s, 6m or 6h\n/],
+      [backup("every: 1M"), /1h or 7d\n$/],
+      [backup("copyTo: [/mnt/../etc]"), /expected: a path without \/\/, \. and \.\./],
+      [backup("copyTo: ['ssh://host/my%20backups']"), /without percent-encoding/],
+      [backup("copyTo: ['/mnt/${HOST}']"), /variables are not expanded/],
+    ];
+    for (const [service, message] of cases) {
+      await write("quorate.yaml", configWith(service));
+      const { code, err } = await run("validate");
+      assert.equal(code, 78, service);
+      assert.match(err, message);
+    }
+    const { code, err } = await run("maintain", "n2", "--for", "2");
+    assert.equal(code, 64);
+    assert.match(err, /--for cannot be "2": .*add a unit, such as 2s, 2m or 2h\n/);
+  }));

@@ -22,7 +22,8 @@ type Query = Readonly<Record<string, string>>;
 class Rejected extends Error {}
 
 export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<Destination> {
-  const { hostname: name, pathname } = new URL(target.url), prefix = `${pathname.slice(1)}/`;
+  const { hostname: name, pathname } = new URL(target.url);
+  const prefix = `${decodeURIComponent(pathname).slice(1)}/`;
   const { region = Deno.env.get("AWS_REGION") || "us-east-1", pathStyle = target.endpoint !== undefined } =
     target;
   const { protocol, host } = new URL(target.endpoint ?? `https://s3.${region}.amazonaws.com`);

@@ -17,7 +17,7 @@ export function sshDirectory(
   url: string,
   { ssh: { become: _, ...common }, surroundings }: Backups,
 ): Destination {
-  const { username, hostname, port, pathname: dir } = new URL(url);
+  const { username, hostname, port, pathname } = new URL(url), dir = decodeURIComponent(pathname);
   const host = hostname.replace(/^\[|\]$/g, "");
   const ssh = { ...common, ...username && { user: username }, ...port && { port: Number(port) } };
   const fleet = sshFleet([{ name: host, host, ssh }], surroundings === undefined ? {} : { surroundings });

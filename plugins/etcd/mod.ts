@@ -74,6 +74,10 @@ export const etcd = definePlugin({
     unit: options.unit,
     dataDir: options.dataDir,
     logDir: options.walDir,
+    // etcd starts as a new member if it finds no log (`wal.Exist`).
+    dataFiles: options.walDir === undefined
+      ? { data: "member/wal/*.wal" }
+      : { data: "member/snap/db", log: "*.wal" },
     process: "etcd",
     programs: ["etcdctl", options.binary],
     ...(broughtVersions(options).length === 0 ? {} : { brings: ["etcdctl", options.binary] }),

@@ -64,6 +64,8 @@ export const zookeeper = definePlugin({
     unit: options.unit,
     dataDir: options.dataDir,
     logDir: options.dataLogDir,
+    // Snapshots or logs. The files of the epochs do not count: a server writes them on an empty disk too.
+    dataFiles: { data: "version-2/[sl]*.*", log: "version-2/log.*" },
     process: "java",
     ...(options.initScript ? { supervisor: initScriptSupervisor(options.user) } : {}),
     programs: [

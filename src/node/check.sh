@@ -67,6 +67,7 @@ look() {
 		*) ask "$mark" 0 cat -- "$file" ;;
 		esac
 	done
+	quorate_check_guard
 	line=none lock=/run/quorate/$unit.lock
 	[ ! -e "$lock" ] || { line=''; read -r line <"$lock"; }
 	tell lock "$line"

@@ -13,7 +13,7 @@ import { placedOn } from "../playbook/placement.ts";
 import { quote, terse } from "../playbook/render.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import checkShell from "./check.sh" with { type: "text" };
-import { logDirFor, shellFor } from "./shell.ts";
+import { shellFor, variablesFor } from "./shell.ts";
 import { withTaskChecks } from "./task_checks.ts";
 
 /** Deadline for the whole check in milliseconds: what to give to `Fleet.run`. Its parts need 8 s at most. */
@@ -62,7 +62,10 @@ let ours: string | undefined;
 /** What every check is made of, the same for all nodes. */
 const common = (): string => ours ??= terse(`${shellFor(checkShell, "")}${checkShell}\n`);
 
-type Asking = Pick<Service, "name" | "unit" | "process" | "dataDir" | "logDir" | "shell" | "supervisor">;
+type Asking = Pick<
+  Service,
+  "name" | "unit" | "process" | "dataDir" | "logDir" | "dataFiles" | "shell" | "supervisor"
+>;
 
 /** By the functions that a check needs: the same without comments and indentation. */
 const tersed = new Map<string, string>();
@@ -86,7 +89,7 @@ function script(
 cd ${folder(i)} || exit
 service=${quote(s.name)} unit=${quote(s.unit)} process=${quote(s.process)} dir=${quote(s.dataDir)}
 ulimit -S -f 512 # at most 256 KiB of each answer; a plugin may lift that for files that are none
-${logDirFor(s)}${functionsFor(s, text)}${text}
+${variablesFor(common(), s)}${functionsFor(s, text)}${text}
 ) >/dev/null 2>&1 &
 `
   );

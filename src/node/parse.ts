@@ -16,6 +16,7 @@ import { clockNotices, diskNotices, offsetOf, readDisk, type Sent } from "./disk
 import { dataOf, placeOf } from "./data_state.ts";
 import { readAsides } from "./set_aside_data.ts";
 import { type Document, readDocument } from "./document.ts";
+import { guardNotices, lacksGuard } from "./guard.ts";
 import { fatalLineOf, shortened } from "./last_error.ts";
 import { type Fence, readFence, readIntent, readLatch, readStarted } from "./marks.ts";
 import { readTaskChecks } from "./task_checks.ts";
@@ -88,6 +89,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     disk,
     notices: [
       ...sight.notices,
+      ...guardNotices(asks),
       ...diskNotices(disk),
       ...clockNotices(clockOffsetMs, clock, document.tookMs),
     ],
@@ -176,7 +178,7 @@ function processOf(pids: Asked | undefined, unit: UnitFacts): Tri {
 /**
  * Marks a latch as outdated if the log was moved since, so that it would name the wrong disk, or if the plugin says so; and if a
  * fence was broken off before it stopped the unit, which would fail at its next start: who latches it anew takes that away.
- * Writing the latch also starts the dependent units that a fence has stopped.
+ * Writing the latch also installs the start guard, and starts the dependent units that a fence has stopped.
  */
 function outdatedBy(
   latch: Latch | "none" | "unknown",
@@ -187,7 +189,7 @@ function outdatedBy(
 ): typeof latch {
   if (typeof latch === "string") return latch;
   const isMoved = latch.log?.dataPath !== (logDir && placeOf(asks, "log-")?.dataPath);
-  return isMoved || latchOutdated || isSpared ? { ...latch, outdated: true } : latch;
+  return isMoved || latchOutdated || isSpared || lacksGuard(asks) ? { ...latch, outdated: true } : latch;
 }
 
 type Fenced = Fence | "none" | "unknown";

@@ -16,6 +16,7 @@ import base from "./shell/base.sh" with { type: "text" };
 import data from "./shell/data.sh" with { type: "text" };
 import dependents from "./shell/dependents.sh" with { type: "text" };
 import files from "./shell/files.sh" with { type: "text" };
+import guard from "./shell/guard.sh" with { type: "text" };
 import lifecycle from "./shell/lifecycle.sh" with { type: "text" };
 import marks from "./shell/marks.sh" with { type: "text" };
 import mounts from "./shell/mounts.sh" with { type: "text" };
@@ -23,26 +24,34 @@ import network from "./shell/network.sh" with { type: "text" };
 import processes from "./shell/processes.sh" with { type: "text" };
 import quoting from "./shell/quoting.sh" with { type: "text" };
 
-const core = [base, data, dependents, files, lifecycle, marks, mounts, network, processes, quoting].join(
-  "\n",
-);
+const core = [base, data, dependents, files, guard, lifecycle, marks, mounts, network, processes, quoting]
+  .join(
+    "\n",
+  );
 
 /** All functions of a service that systemd runs, as shell text. */
 export const nodeShell: string = `${core}\n${systemd.shell}`;
 
-/** Sets `$quorate_log_dir` for all functions, if the log of a service has its own directory. */
-export const logDirFor = ({ logDir }: Pick<Service, "logDir">): string =>
-  logDir === undefined ? "" : `quorate_log_dir=${quote(logDir)}\n`;
+type Layout = Pick<Service, "logDir" | "supervisor" | "dataFiles"> & Partial<Pick<Service, "unit">>;
+
+/** Sets the variables that these functions read: the directory of the log, and what the start guard needs. */
+export function variablesFor(functions: string, { unit, logDir, supervisor, dataFiles }: Layout): string {
+  const set = (name: string, value: string | undefined): string =>
+    value === undefined || !functions.includes(name) ? "" : `${name}=${quote(value)}\n`;
+  const guarded = (supervisor ?? systemd).shell.includes("\nsv_guard() ") ? dataFiles : undefined;
+  return set("quorate_log_dir", logDir) + set("quorate_guarded", guarded && unit) +
+    set("quorate_data_files", dataFiles?.data) + set("quorate_log_files", dataFiles?.log);
+}
 
 /** The text to put before a command of a service: the functions that it calls, and the variables that these read. */
 export function preambleFor(
   commandText: string,
-  service: Pick<Service, "shell" | "logDir" | "supervisor" | "prelude">,
+  service: Layout & Pick<Service, "shell" | "prelude">,
 ): string {
   const prelude = service.prelude?.(commandText) ?? "";
   const named = prelude === "" ? commandText : `${commandText}\n${prelude}`;
   const functions = shellFor(named, service.shell, service.supervisor) + prelude;
-  return functions.includes("quorate_log_dir") ? `${logDirFor(service)}${functions}` : functions;
+  return variablesFor(functions, service) + functions;
 }
 
 /** The functions of a shell text, and caches of what commands need of them. */
@@ -64,7 +73,7 @@ const known = new WeakMap<Supervisor, Map<string, Functions>>();
 const definedIn = (shell: string): readonly (readonly [string, string])[] =>
   [...shell.matchAll(/^([a-z_][a-z0-9_]*)\(\) [{(]\n[\s\S]*?^[)}]$/gm)].map((m) => [m[1] ?? "", m[0]]);
 
-/** Preflights, installation and replays fail with a reason under a supervisor that does not define them. */
+/** Preflights, installation, replays and start guards fail with a reason under a supervisor that does not define them. */
 const onlySystemd = (): string =>
   definedIn(systemd.shell).map(([name]) => `${name}() {\n\tquorate_fail "${name} needs systemd"\n}\n`).join(
     "",

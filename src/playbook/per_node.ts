@@ -62,11 +62,12 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
   return {
     ...common,
     placeOn(node) {
-      const own = on(node.name), { unit, dataDir, logDir, programs, brings, certificates } = own;
+      const own = on(node.name), { unit, dataDir, logDir, dataFiles, programs, brings, certificates } = own;
       return {
         unit,
         dataDir,
         logDir,
+        dataFiles,
         programs,
         ...brings && { brings },
         certificates,

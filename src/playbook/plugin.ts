@@ -82,7 +82,7 @@ export type Sight = NodeReading;
 /** What a service is called and where it lies on one node. */
 export type Placement =
   & Pick<Service, "unit" | "dataDir" | "logDir" | "brings" | "certificates" | "prelude">
-  & Partial<Pick<Service, "programs">>;
+  & Partial<Pick<Service, "programs" | "dataFiles">>;
 
 /** A plugin bound to one service of a config: the core, and the members of all capabilities side by side. Everything is pure. */
 export interface Service
@@ -107,6 +107,11 @@ export interface ServiceCore {
    * part is `blank`.
    */
   readonly logDir?: string | undefined;
+  /**
+   * Shell patterns of files that a member cannot do without, relative to `dataDir` and to `logDir`. A latched member does not
+   * start unless each pattern matches a file. Left out: the service itself refuses to start on an empty disk.
+   */
+  readonly dataFiles?: { readonly data: string; readonly log?: string } | undefined;
   /**
    * The same three on one node, where they are called after it. `unit` and `dataDir` then only stand for them in texts. Left
    * out: all nodes have the same.

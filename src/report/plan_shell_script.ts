@@ -45,8 +45,8 @@ const FUNCTIONS = `
 # --- functions: the steps call these. Paste them once into the shell on each host, before its first step.
 `;
 
-/** The functions that stand before the command of a step. Comments and the variable that the functions read may come first. */
-const PREAMBLE = /^((?:#.*\n|quorate_log_dir=.*\n)*)((?:[a-z_]\w*\(\) [{(]\n(?:.*\n)*?[)}]\n)*)\n?/;
+/** The functions that stand before the command of a step. Comments and the variables that the functions read may come first. */
+const PREAMBLE = /^((?:#.*\n|quorate_\w+=.*\n)*)((?:[a-z_]\w*\(\) [{(]\n(?:.*\n)*?[)}]\n)*)\n?/;
 const DEFINITION = /^[a-z_]\w*\(\) [{(]\n(?:.*\n)*?[)}]\n/gm;
 
 const definitionsIn = (text: string): readonly string[] => PREAMBLE.exec(text)?.[2]?.match(DEFINITION) ?? [];

@@ -19,11 +19,10 @@ import text from "./probe.sh" with { type: "text" };
 import { repairNotes } from "./repair_needs.ts";
 import { ONE_AT_A_TIME_BY_HAND } from "../restart_advice.ts";
 import foreign from "../preflight/foreign_files.sh" with { type: "text" };
-import { etcdDrift, inFile, startsEmpty } from "../settings/drift.ts";
+import { etcdDrift, startsEmpty } from "../settings/drift.ts";
 import { findEtcd, type Found, type Running } from "./discovery.ts";
 import { type EtcdOptions, peerUrl } from "../options.ts";
 import { etcdOptions } from "../options_spec.ts";
-import { configFileOf, flagged } from "../settings/sources.ts";
 import { type Scheme, type Tls, tlsOf } from "./tls.ts";
 import { hostOptions, ownOptions, type Placed, unsupportedLog, type Url } from "./host_options.ts";
 
@@ -198,33 +197,15 @@ const NOT_KEPT = /^ETCD_(CONFIG_FILE|TRUSTED_CA_FILE|UNSUPPORTED_ARCH|PROXY.*|VE
 // ---- what a person should know ---------------------------------------------------------------------------------------
 
 function notesOf(hosts: readonly Running[]): readonly Remark[] {
-  const notes: Remark[] = [];
-  const open = hosts.filter((h) => startsEmpty(h.etcd.next));
-  const sealed = open.filter(({ etcd: { told } }) =>
-    configFileOf(told) === undefined && inFile(told) && flagged(told, "ETCD_INITIAL_CLUSTER") === undefined &&
-    (flagged(told, "ETCD_INITIAL_CLUSTER_STATE") ?? "existing") === "existing"
-  );
-  const note = (those: typeof open, now: string) => {
-    if (those.length === 0) return;
-    const names = those.map((h) => h.name).join(", ");
-    notes.push({
-      kind: "note",
-      what:
-        `if a disk is lost on ${names}, etcd would start there on an empty disk, and could vote twice in one election`,
-      now,
-    });
-  };
-  note(
-    sealed,
-    "nothing is required: the first apply prevents that, without a restart. It sets ETCD_INITIAL_CLUSTER_STATE=existing in the " +
-      "environment file. The apply also removes the other members from ETCD_INITIAL_CLUSTER, if that variable is set. With configureMembers: false, make both changes yourself",
-  );
-  note(
-    open.filter((h) => !sealed.includes(h)),
-    "in the unit's flags or etcd's config file, set initial-cluster to list only this member, and set initial-cluster-state to " +
-      "`existing`. Change both in one edit: `existing` together with a list of all members is less safe than `new`. No restart is needed",
-  );
-  return notes;
+  const names = hosts.filter((h) => startsEmpty(h.etcd.next)).map((h) => h.name).join(", ");
+  return names === "" ? [] : [{
+    kind: "note",
+    what:
+      `if a disk is lost on ${names}, etcd could start there on the empty disk, and vote without its data`,
+    now:
+      "nothing is required: the first apply prevents that without a restart, with a drop-in that lets the unit start only while the " +
+      "data exists. With policy.readOnly, Quorate does not write that drop-in",
+  }];
 }
 
 /** The options as the plugin will read them. */

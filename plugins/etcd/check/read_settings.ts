@@ -16,6 +16,7 @@ import {
   FORCED,
   IN_CONFIG,
   IN_UNIT,
+  isOfFirstStart,
   keyOf,
   MOVES,
   NESTED,
@@ -45,7 +46,7 @@ export function readTold(asks: Asks, options: EtcdOptions): NodeReading["setting
   const [first, ...rest] = told?.code === 0 ? told.out.split("\n") : [];
   const said = new Map([first ?? "", ...rest].flatMap(assignment));
   const now = ([key, value]: readonly [string, string]): readonly (readonly [string, string])[] => {
-    if (first !== "process" || !key.startsWith("ETCD_") || key.startsWith("ETCD_INITIAL_") || key === FORCE) {
+    if (first !== "process" || !key.startsWith("ETCD_") || isOfFirstStart(key) || key === FORCE) {
       return [[key, value]];
     }
     // The next version may call it by another name, and is not running yet.
@@ -96,7 +97,7 @@ export const readDetails = (asks: Asks, options: EtcdOptions): EtcdDetails => ({
 
 /** Settings that some rule judges, wherever they are set. */
 const isJudged = (key: string): boolean =>
-  isVersioned(key) ||
+  isVersioned(key) || isOfFirstStart(key) ||
   /^ETCD_(\w+_URLS|WAL_DIR|PEER_(?:AUTO_TLS|CERT_FILE|TRUSTED_CA_FILE)|QUOTA_BACKEND_BYTES|ENABLE_GRPC_GATEWAY)$/
     .test(key);
 

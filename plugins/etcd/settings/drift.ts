@@ -5,7 +5,17 @@
  */
 import { type Drift, type HostNode, type Member, type NodeFacts, parseVersion } from "quorate";
 import { type EtcdOptions, peerUrl, withScheme } from "../options.ts";
-import { configFileOf, flagged, isOn, shadowed, type Told, UNHEARD } from "./sources.ts";
+import {
+  configFileOf,
+  flagged,
+  IN_UNIT,
+  isOfFirstStart,
+  isOn,
+  keyOf,
+  shadowed,
+  type Told,
+  UNHEARD,
+} from "./sources.ts";
 import { isWritable, together } from "./force_new_cluster.ts";
 import { named, otherName } from "../versions/settings.ts";
 import {
@@ -55,7 +65,11 @@ export function etcdDrift(
   const listens = flagged(there, LISTEN_PEER);
   const heard = listens === undefined || sameSetting(LISTEN_PEER, listens, wantedPeer);
   const firstStart = {
-    ...(lost || (ours && startsEmpty(there)) ? sealing(there, options, node, lost) : {}),
+    ...(hasForeignList(there)
+      ? unsealing(there)
+      : lost || (ours && startsEmpty(there))
+      ? sealing(there, options, node, lost)
+      : {}),
     // Told again what the flag says, etcd_set_keys puts the variable out of force.
     ...Object.fromEntries(shadowed(there).map((key) => [key, flagged(there, key) ?? ""])),
     ...(isWritable(there, options) ? together : {}),
@@ -87,12 +101,33 @@ export function lostSettings(
 export const inFile = (there: Told): boolean => LISTEN_PEER in there || LISTEN_CLIENT in there;
 
 /**
- * What of it can be written. A list is never added: where a flag or discovery tells who the others are, etcd refuses to start
- * with both, data or not. Without any, etcd takes the member alone for the list.
+ * A member list may come from outside the environment file and the flags: from a variable of the unit, from discovery, or from a
+ * setting of the first start that Quorate does not know.
+ */
+const hasForeignList = (there: Told): boolean =>
+  Object.entries(there).some(([name, value]) => {
+    const key = name.startsWith("--") ? keyOf(name) : name.replace(IN_UNIT, "");
+    return value !== "" && isOfFirstStart(key) &&
+      (!KNOWN_AT_FIRST_START.test(key) || (name === IN_UNIT + INITIAL_CLUSTER && value.includes(",")));
+  });
+const KNOWN_AT_FIRST_START =
+  /^ETCD_(INITIAL_(CLUSTER(_STATE|_TOKEN)?|ADVERTISE_PEER_URLS|ELECTION_TICK_ADVANCE)|DISCOVERY_FALLBACK)$/;
+
+/**
+ * With `existing` and a list of the others, etcd starts on an empty disk under its former id, with its vote (seen on 3.5). With `new`
+ * it asks the others first, and exits. Earlier releases of Quorate wrote `existing` beside such a list.
+ */
+const unsealing = (there: Told): Readonly<Record<string, string>> =>
+  there[INITIAL_STATE] === "existing" && flagged(there, INITIAL_STATE) === undefined
+    ? { [INITIAL_STATE]: "new" }
+    : {};
+
+/**
+ * The settings that keep etcd from starting on an empty disk, as far as they can be written. They also hold where the start guard
+ * does not, as for a start outside the unit. Without a list, etcd takes the member alone for the list, so none is added.
  *
- * Where a flag says `new`, nothing is: with a list of the others etcd asks them first, and ends because the member was there
- * before; with the member alone it would begin a cluster of its own. Nor is `existing` written beside a flag that lists others:
- * with both, etcd starts on an empty disk under its former id, with its vote (seen on 3.5).
+ * Nothing is written beside a flag that says `new`: with the member alone in its list, etcd would begin a cluster of its own. Nor is
+ * `existing` written beside a flag that lists others.
  */
 function sealing(
   there: Told,
@@ -108,14 +143,13 @@ function sealing(
   return may.every(([key, value]) => there[key] === value) ? {} : Object.fromEntries(may);
 }
 
-/**
- * What a formed member is told would let it start after its disk was lost: as a member of the cluster of then, where it
- * still hears `new`, or has the list and not the word; or of the one that its list names.
- */
+/** The settings of a formed member would let it start after the loss of its disk. */
 export function startsEmpty(there: Told): boolean {
   const list = flagged(there, INITIAL_CLUSTER) ?? there[INITIAL_CLUSTER];
   const state = flagged(there, INITIAL_STATE) ?? there[INITIAL_STATE];
-  return (state ?? (list === undefined ? "existing" : "new")) !== "existing" || list?.includes(",") === true;
+  return (state ?? (list === undefined ? "existing" : "new")) !== "existing" ||
+    list?.includes(",") === true ||
+    hasForeignList(there);
 }
 
 /** A switch that is not there is off, and an empty variable is none. */

@@ -206,7 +206,7 @@ etcd_takes() {
 #
 # With a name they are those of a first start. Which cluster that one joins etcd hears in any case (join_wrapper.sh).
 etcd_set_keys() (
-	# A first start finds an empty disk, so the seal has to go.
+	# Earlier releases wrote this drop-in in place of the start guard. A first start finds an empty disk.
 	case " $* " in *" ETCD_NAME="*) systemd_remove_drop_in "/etc/systemd/system/$1.d/quorate-seal.conf" || exit ;; esac
 	case " $* " in
 	*" ETCD_NAME="*" ETCD_INITIAL_CLUSTER_STATE=existing "*) etcd_join "$@" ;;
@@ -243,28 +243,13 @@ etcd_rename() (
 	done
 )
 
-# UNIT FILE ETCD_DATA_DIR=DIR KEY=VALUE…: a formed member is not to start on an empty disk. Where variables cannot keep it from
-# that, because of a config file or of flags, systemd does.
+# UNIT FILE ETCD_DATA_DIR=DIR KEY=VALUE…: keeps a formed member from starting on an empty disk. The start guard does that in any case.
+# The variables do it a second time, unless a config file, flags or a later file would win over them.
 etcd_seal() {
-	etcd_unit=$1 etcd_file=$2 etcd_data=${3#*=}
+	etcd_unit=$1 etcd_file=$2
+	quorate_guard "${3#*=}" && etcd_unit_flags "$etcd_unit" || return
 	shift 3
-	etcd_unit_flags "$etcd_unit" || return
-	case $etcd_flags in
-	*"$nl--config-file="* | *"${nl}ETCD_INITIAL_CLUSTER"*) ;;
-	*)
-		etcd_flagged=' '
-		# What a later file says would win.
-		etcd_last=${etcd_shown##*EnvironmentFile}
-		case ${etcd_last#*=} in "$etcd_file (ignore_errors="*) etcd_write "$etcd_unit" "$etcd_file" "$@"; return ;; esac
-		;;
-	esac
-	etcd_drop=/etc/systemd/system/$etcd_unit.d/quorate-seal.conf
-	mkdir -p -- "${etcd_drop%/*}" && quorate_replace "$etcd_drop" 644 <<-end && systemd_reload
-		# Quorate: on an empty disk this member would start with its vote, and without what it voted for. To begin anew by hand,
-		# remove the member from its cluster first, then this file.
-		[Unit]
-		# A disk that mounts late is waited for.
-		RequiresMountsFor=$(quorate_unit_word "$etcd_data") $(quorate_unit_word "$(readlink -f -- "$etcd_data")")
-		AssertPathExists=$(printf '%s\n' "$etcd_data" | sed 's/%/%%/g')/member
-	end
+	case $etcd_flags in *"$nl--config-file="* | *"${nl}ETCD_INITIAL_CLUSTER"*) return 0 ;; esac
+	etcd_flagged=' ' etcd_last=${etcd_shown##*EnvironmentFile}
+	case ${etcd_last#*=} in "$etcd_file (ignore_errors="*) etcd_write "$etcd_unit" "$etcd_file" "$@" ;; esac
 }

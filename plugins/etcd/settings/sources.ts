@@ -72,6 +72,9 @@ export const IN_UNIT = "unit:";
 /** Prefix of a setting of etcd's config file, named as its variable (effective.ts). */
 export const IN_CONFIG = "config:";
 
+/** The variable matters only for a start on an empty disk. */
+export const isOfFirstStart = (key: string): boolean => /^ETCD_(INITIAL_|DISCOVERY)/.test(key);
+
 /** As Go reads a switch. */
 export const isOn = (value: string | undefined): boolean => /^(1|t|T|true|True|TRUE)$/.test(value ?? "");
 

@@ -119,7 +119,7 @@ export function notesOf(
   const voting = those((zk) => zk.property("db.autocreate")?.toLowerCase() !== "false");
   if (voting !== "") {
     note(
-      `db.autocreate=false is not set on ${voting}. If such a server loses its disk and is then started without Quorate, the server ` +
+      `db.autocreate=false is not set on ${voting}. If such a server loses its disk and is then started outside its unit, the server ` +
         "could vote before it has the data",
       "nothing is required. To close this gap, set db.autocreate=false in zoo.cfg before the next restart",
     );

@@ -168,7 +168,8 @@ quorate_ready() (
 # WHOSE (a member id, `pristine` or `none`) owns the former data, NODE is the one voter, and FORMER are the clusters given up (S19).
 quorate_succeed() (
 	service=$1 unit=$2 process=$3 dir=$(readlink -m -- "$4") idfn=$5 whose=$6 node=$7 former=${8:+former=$8}
-	quorate_next "$dir" && quorate_stopped "$unit" "$process" "$dir" || exit
+	# Restored data may have no log before its first start.
+	quorate_next "$dir" && quorate_stopped "$unit" "$process" "$dir" && quorate_unguard || exit
 	ids=$("$idfn" "$quorate_next" 2>/dev/null) || {
 		ids=$("$idfn" "$dir") && grep -qsxF "clusterId=${ids%% *}" "/var/lib/quorate/$service/latch" && {
 			[ ! -d "$quorate_next" ] || quorate_drop_next

@@ -22,9 +22,10 @@ quorate_stage() {
 	[ -z "${quorate_log_dir-}" ] || quorate_data_dir "$2" "$quorate_log_dir"
 }
 
-# UNIT [later]: enables and starts the unit, and waits as sv_start does; with `later`, the playbook enables it after the join.
+# UNIT [later]: the first start of a member that joins. Enables and starts the unit, and waits as sv_start does; with `later`, the playbook enables it after the join.
 # A unit that fails is stopped, so that its supervisor does not start it again beside what follows.
 quorate_start() {
+	[ "${quorate_waited:-0}" -gt 0 ] || quorate_unguard || return
 	quorate_start_own "$@"
 	set -- "$1" $?
 	[ "$2" -ne 1 ] || sv_stop "$1" 30

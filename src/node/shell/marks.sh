@@ -29,10 +29,10 @@ quorate_unmark() (
 	rm -f -- "$@" && quorate_sync .
 )
 
-# SERVICE DIR MEMBER IDFN LINE…: records where the data of this member is, and removes what an interrupted fence has left. The
-# place is read before the owner of the data, so that a disk that goes away in between is not latched as the empty folder below it.
+# SERVICE DIR MEMBER IDFN LINE…: records where the data of this member is, installs its start guard, and removes what an
+# interrupted fence has left. The place is read before the owner of the data, so that a disk that goes away in between is not latched as the empty folder below it.
 quorate_latch() {
-	quorate_place "$2" && quorate_holds "$2" "$3" "$4" || return
+	quorate_place "$2" && quorate_holds "$2" "$3" "$4" && quorate_guard "$2" || return
 	quorate_as=$1
 	shift 4
 	quorate_mark "$quorate_as" latch "$quorate_lines" "$@" && quorate_spare "$quorate_as" && quorate_start_dependents "$quorate_as"
@@ -65,7 +65,7 @@ quorate_forget() (
 	[ -e "/var/lib/quorate/$1/latch" ] || exit 0
 	grep -qxF "clusterId=$2" "/var/lib/quorate/$1/latch" || { quorate_fail "the latch is not of cluster $2"; exit; }
 	quorate_stopped "$3" "$4" "$5" || exit
-	quorate_unmark "$1" started intent && quorate_unmark "$1" latch
+	quorate_unguard && quorate_unmark "$1" started intent && quorate_unmark "$1" latch
 )
 
 # SERVICE UNIT DIR IDFN PROCESS: checks that the intent is there, that this node was never started, and that it has no data and no
@@ -79,5 +79,5 @@ quorate_first() {
 	[ $? -eq 1 ] || { quorate_fail "$3 holds data"; return 1; }
 	pids=$(quorate_pids "$5" "$2" "$3") || return 1
 	[ -z "$pids" ] || { quorate_fail "$5 runs already (pid $pids)"; return 1; }
-	quorate_mark_place "$1" started "$3" || return 1
+	quorate_unguard && quorate_mark_place "$1" started "$3" || return 1
 }

@@ -5,6 +5,7 @@
  */
 import type { Asks } from "../../playbook/plugin.ts";
 import type { Supervisor, UnitReading } from "../../playbook/supervisor.ts";
+import guard from "./guard.sh" with { type: "text" };
 import install from "./install.sh" with { type: "text" };
 import preflight from "./preflight.sh" with { type: "text" };
 import primitives from "./primitives.sh" with { type: "text" };
@@ -12,7 +13,7 @@ import slowStart from "./slow_start.sh" with { type: "text" };
 import units from "./units.sh" with { type: "text" };
 
 export const systemd: Supervisor = {
-  shell: [primitives, units, slowStart, preflight, install].join("\n"),
+  shell: [primitives, units, slowStart, guard, preflight, install].join("\n"),
   programs: ["systemctl"],
   read,
 };

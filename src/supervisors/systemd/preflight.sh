@@ -91,6 +91,8 @@ quorate_can_try() {
 	quorate_can_bind || return
 	[ -z "$trial_own" ] || { trial_why="$unit has $trial_own"; return 1; }
 	trial_text=$(systemctl cat -- "$unit") || { trial_why="systemctl cat $unit failed"; return 1; }
+	# Quorate's own drop-ins are no part of the unit.
+	trial_text=$(printf '%s\n' "$trial_text" | awk '/^# \// { ours = /\/(zz-)?quorate-[a-z]+\.conf$/ } !ours')
 	# For such a command systemd keeps nothing read-only (apply_mount_namespace): it would write its log where the real one belongs.
 	! printf '%s\n' "$trial_text" | grep -qE '^[[:blank:]]*ExecStart[[:blank:]]*=[[:blank:]]*[-@:]*\+' || { trial_why="$unit has ExecStart=+"; return 1; }
 }
@@ -160,7 +162,6 @@ quorate_trial_text() {
 		trial_file=$file trial_copy=${trial_env-} awk '
 		# EnvironmentFile= takes a pattern, and the name of a unit may have a backslash.
 		BEGIN { copy = ENVIRON["trial_copy"]; gsub(/\\/, "&&", copy) }
-		/^# \// { ours = /\/(zz-)?quorate-[a-z]+\.conf$/ }
 		!goes_on && /^[ \t]*\[/ { of_service = /^[ \t]*\[Service\]/ }
 		{ goes_on = /\\$/ }
 		of_service && /^[ \t]*EnvironmentFile[ \t]*=/ {
@@ -169,7 +170,7 @@ quorate_trial_text() {
 			gsub(/%%/, "%", path)
 			if (copy != "" && path == ENVIRON["trial_file"]) $0 = "EnvironmentFile=" copy
 		}
-		of_service && !ours'
+		of_service'
 	cat <<-end
 		[Service]
 		RuntimeMaxSec=60

@@ -70,12 +70,10 @@ Deno.test("names, initial-* values and the data directory of a formed member are
 Deno.test("a formed member that would start on an empty disk is told not to, without a restart", () => {
   const list = { ETCD_INITIAL_CLUSTER: "n1=http://10.9.0.11:2380" };
   const firstStart = { ...list, ETCD_INITIAL_CLUSTER_STATE: "existing" };
-  // With a list beside discovery or a flag etcd would not start at all.
-  const alone = { ETCD_INITIAL_CLUSTER_STATE: "existing" };
-  for (const more of [{}, { ETCD_DISCOVERY_SRV: "example.com" }]) {
-    const there = { ...own, ...more, ETCD_INITIAL_CLUSTER_STATE: "new" };
-    assert.deepEqual(drift(there), { settings: {}, firstStart: alone });
-  }
+  assert.deepEqual(drift({ ...own, ETCD_INITIAL_CLUSTER_STATE: "new" }), {
+    settings: {},
+    firstStart: { ETCD_INITIAL_CLUSTER_STATE: "existing" },
+  });
   assert.deepEqual(
     drift({ ...own, ...list }),
     { settings: {}, firstStart },
@@ -91,6 +89,21 @@ Deno.test("a formed member that would start on an empty disk is told not to, wit
   assert.deepEqual(drift({ ...own, ...existing, ...list }), { settings: {} });
   assert.deepEqual(drift(own), { settings: {} });
   assert.deepEqual(drift({ ETCD_INITIAL_CLUSTER_STATE: "new" }), { settings: {} }, "flags configure it");
+});
+
+Deno.test("the state is never `existing` beside a member list from elsewhere", () => {
+  const sources = [
+    { ETCD_DISCOVERY_SRV: "example.com" },
+    { "--discovery": "https://example.com/token" },
+    { "unit:ETCD_DISCOVERY_ENDPOINTS": "http://a:2379" },
+    { "unit:ETCD_INITIAL_CLUSTER": "n1=http://a:2380,n2=http://b:2380" },
+    { ETCD_INITIAL_MEMBERS_OF_A_LATER_RELEASE: "a,b" },
+  ];
+  for (const source of sources) {
+    const state = (is: string) => drift({ ...own, ...source, ETCD_INITIAL_CLUSTER_STATE: is });
+    assert.deepEqual(state("new"), { settings: {} });
+    assert.deepEqual(state("existing"), { settings: {}, firstStart: { ETCD_INITIAL_CLUSTER_STATE: "new" } });
+  }
 });
 
 Deno.test("a member that flags configure keeps what it has, and its peer URL", () => {

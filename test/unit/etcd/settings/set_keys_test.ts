@@ -13,9 +13,7 @@ interface Unit {
 }
 
 /** Writes keys on a host whose unit is this one; what the file says then, or why nothing was written. */
-const set = (unit: Unit, ...pairs: readonly string[]): Promise<string> => setOn(unit, pairs);
-
-async function setOn(unit: Unit, pairs: readonly string[], then: (host: Host) => void = () => {}) {
+async function set(unit: Unit, ...pairs: readonly string[]) {
   await using host = new Host();
   const env = unit.file === undefined ? host.path("etc/env") : host.write("etc/env", unit.file);
   host.write("etc/script", '#!/bin/sh\nexec /usr/bin/etcd --name "$(hostname)" \\\n  --data-dir=/script\n');
@@ -31,7 +29,6 @@ async function setOn(unit: Unit, pairs: readonly string[], then: (host: Host) =>
     `${nodeShell}\n${etcdShell}\netcd_set_keys kv.service ${env} ${words}\n`,
   );
   const after = host.list("etc").includes("env") ? host.read("etc/env") : undefined;
-  then(host);
   if (code === 0) return after ?? "";
   assert.equal(after, unit.file, "a refusal writes nothing");
   return err.replaceAll(host.root, "");
@@ -83,7 +80,7 @@ Deno.test("a variable is never written beside its flag, wherever the flag comes 
   assert.match(await set(shell, "ETCD_NAME=n1"), /passes --name=/, "etcd 3.4 and later end there, too");
 });
 
-Deno.test("a formed member is kept from an empty disk: by variables, or by systemd where those do not count", async () => {
+Deno.test("a formed member is sealed by variables only where those count", async () => {
   const data = "ETCD_DATA_DIR=/data";
   const alone = ["ETCD_INITIAL_CLUSTER=n1=http://a:2380", "ETCD_INITIAL_CLUSTER_STATE=existing"];
   const all = "ETCD_INITIAL_CLUSTER=n1=http://a:2380,n2=http://b:2380\n";
@@ -94,10 +91,7 @@ Deno.test("a formed member is kept from an empty disk: by variables, or by syste
     { command: "/usr/bin/etcd", file: all, reads: "/etc/other" },
   ];
   for (const unit of others) {
-    const drop: string[] = [];
-    const seen = (host: Host) => drop.push(host.read("units/kv.service.d/quorate-seal.conf"));
-    assert.equal(await setOn(unit, [data, ...alone], seen), all, "nothing that would not count is written");
-    assert.match(drop.join(), /^RequiresMountsFor=\/data \/data\nAssertPathExists=\/data\/member$/m);
+    assert.equal(await set(unit, data, ...alone), all, "nothing that would not count is written");
   }
 });
 

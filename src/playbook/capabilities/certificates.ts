@@ -15,6 +15,8 @@ export interface Certificates {
   readonly ports: readonly TlsPort[];
   /** The service reads a certificate at each handshake. Otherwise it needs a restart, as it always does for a CA. */
   readonly reloads: boolean;
+  /** Of several CAs with the same subject in one file, the service loads only one. */
+  readonly oneCaPerSubject?: boolean;
   /** The owner of new files on a node that has no unit yet. */
   readonly user: string;
   restart(node: HostNode): Command;

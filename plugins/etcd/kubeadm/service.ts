@@ -50,7 +50,7 @@ export const orStaticPod = (describe: Describe): Describe => (to) => {
     }),
     programs: [],
     shell: [usual.shell, checkShell, manifestShell].join("\n"),
-    // A temporary instance, and a restore, need binaries that outlast the container.
+    // A temporary instance, and a restore, need the binaries of the current image.
     prelude: (command) =>
       command.includes(binary) || /\b(etcdutl|etcd_ready_snapshot|etcd_pod_can_bump)\b/.test(command)
         ? "pod_copy_tools || exit\n"

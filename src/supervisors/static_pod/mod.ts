@@ -85,6 +85,7 @@ function settingsOf({ service, manifest, name, dataDir, argument, binaries }: St
     disabled: parkedManifest(manifest, "disabled"),
     marks: `/var/lib/quorate/${service}`,
     bin: podBinaries(service),
+    cache: `/var/cache/quorate/pods/${service}`,
     name,
     data: dataDir,
     argument,

@@ -108,8 +108,9 @@ sv_logs() {
 	esac
 }
 
+# Without current copies, an older copy or a tool of the host serves.
 sv_exec() {
-	pod_container_tools
+	pod_check_tools || command -v "$2" >/dev/null || { quorate_fail "$pod_why"; return; }
 	quorate_exec_timeout -k 1 "$@"
 }
 

@@ -1,53 +1,81 @@
-# Puts the service's binaries on the PATH: those of the running container, or copies from its image. They run on the host, with the
-# host's paths.
+# Puts copies of the service's binaries on the PATH. They run as root on the host, so they come only from the image, and never from the
+# files of a running container, which that container can change.
 # shellcheck shell=sh disable=SC2154 # pod_settings (mod.ts) sets these variables.
 
-# Uses the running container, or else copies that exist. It writes nothing, so a check may call it.
-pod_container_tools() {
-	pod_read_state
-	if [ "$pod_state" = active ]; then PATH=/proc/$pod_pid/root/usr/local/bin:$PATH; else PATH=$pod_bin:$PATH; fi
-}
-
-# The same, but it makes the copies if no container runs.
+# For client commands, which also work with the copies of an earlier image. Those help if the disk is full.
 pod_tools() {
-	pod_container_tools
-	[ "$pod_state" = active ] || pod_copy_tools
-}
-
-# Uses copies, which outlast the container. They are made again when the manifest names another image.
-pod_copy_tools() {
 	pod_settings
-	pod_image=$(pod_manifest | sed -n "s/^[ -]*image: *[\"']\{0,1\}\([^\"' ]*\).*/\1/p")
-	[ -n "$pod_image" ] || { quorate_fail "$pod_live names no image"; return; }
-	grep -qsxF -e "$pod_image" "$pod_bin/image" || pod_copy_image || return
+	pod_why=$(pod_update_copies 300 2>&1) || [ -e "$pod_bin/image" ] || { quorate_fail "$pod_why"; return; }
 	PATH=$pod_bin:$PATH
 }
 
+# The same for a check, which must not write among the marks, and cannot wait long. Fails with the reason in pod_why.
+pod_check_tools() {
+	pod_settings
+	PATH=$pod_bin:$PATH
+	! { pod_read_image 2>/dev/null && pod_has_copies; } || return 0
+	pod_why=$(pod_bin=$pod_cache && pod_update_copies 4 2>&1) && PATH=$pod_cache:$PATH || { PATH=$PATH:$pod_cache && return 1; }
+}
+
+# Uses copies of the image that the manifest names.
+pod_copy_tools() {
+	pod_settings
+	pod_update_copies 300 && PATH=$pod_bin:$PATH
+}
+
+pod_read_image() {
+	pod_image=$(pod_manifest | sed -n "s/^[ -]*image: *[\"']\{0,1\}\([^\"' ]*\).*/\1/p")
+	[ -n "$pod_image" ] || quorate_fail "$pod_live names no image"
+}
+
+# SECONDS: copies the binaries into pod_bin, unless they are there. After SECONDS, the copy is finished in the background.
+pod_update_copies() {
+	pod_read_image || return
+	! pod_has_copies || return 0
+	mkdir -p -- "${pod_bin%/*}" || return
+	pod_copy_image </dev/null >/dev/null 2>"$pod_bin.log" &
+	pod_copier=$! pod_polls=0
+	while grep -qs '^State:.[^ZX]' "/proc/$pod_copier/status"; do
+		[ $((pod_polls += 1)) -le $((10 * $1)) ] || { quorate_fail "the binaries of $pod_image are still being copied"; return; }
+		sleep 0.1
+	done
+	wait "$pod_copier" || quorate_fail "cannot copy the binaries of $pod_image ($(tail -n 1 -- "$pod_bin.log" | sed 's/.*: //'))." \
+		"Copy these binaries of the image into $pod_marks/bin: $pod_binaries. Then run: echo $pod_image >$pod_marks/bin/image"
+}
+
+# Copies from layers also record those: the container may have been older than the manifest.
+pod_has_copies() {
+	grep -qsxF -e "$pod_image" "$pod_bin/image" || return
+	[ ! -e "$pod_bin/layers" ] || ! pod_now=$(pod_layers) || [ "$pod_now" = "$(cat -- "$pod_bin/layers")" ]
+}
+
 pod_copy_image() (
+	trap '' HUP
+	exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&-
 	# A check limits the size of files.
 	# shellcheck disable=SC3045
 	ulimit -S -f unlimited
-	mkdir -p -- "$pod_marks" && new=$(mktemp -d "$pod_bin.XXXXXX") || exit
+	cd / && exec 9>"$pod_bin.lock" && flock -w 300 9 || exit
+	! pod_has_copies || exit 0
+	new=$pod_bin.new
+	rm -rf -- "$new" && mkdir -m 700 -- "$new" || exit
 	trap 'rm -rf -- "$new"' EXIT
-	pod_read_state
-	pod_copy_from "/proc/$pod_pid/root" 2>/dev/null || why=$(pod_copy_from_containerd 2>&1) || {
-		quorate_fail "cannot read the image $pod_image (${why##*: }). Copy these binaries of it into $pod_bin: $pod_binaries." \
-			"Then run: echo $pod_image >$pod_bin/image"
-		exit
-	}
+	pod_copy_from_containerd 9>&- || pod_copy_from_layers || exit
 	printf '%s\n' "$pod_image" >"$new/image" && quorate_sync "$new"/* && rm -rf -- "$pod_bin" && mv -T -- "$new" "$pod_bin"
 )
 
-# ROOT: copies the binaries into $new. Older images lack some tools, but never the service itself.
+# ROOT…: copies each binary into $new, from the first ROOT that has it. Some images lack a tool, but never the service itself.
 pod_copy_from() {
 	for binary in $pod_binaries; do
-		[ "$binary" = "$pod_name" ] || [ -e "$1/usr/local/bin/$binary" ] || continue
-		cp -- "$1/usr/local/bin/$binary" "$new/" || return
+		for layer; do [ ! -e "$layer/usr/local/bin/$binary" ] || break; done
+		# In a layer, a device file marks a file that was deleted.
+		[ ! -f "$layer/usr/local/bin/$binary" ] || cp -- "$layer/usr/local/bin/$binary" "$new/" || return
 	done
+	[ -e "$new/$pod_name" ] || quorate_fail "the image has no /usr/local/bin/$pod_name"
 }
 
 pod_copy_from_containerd() {
-	command -v ctr >/dev/null || { quorate_fail "no container runs, and the host has no ctr"; return; }
+	command -v ctr >/dev/null || { quorate_fail "the host has no ctr"; return; }
 	snapshotter=$(containerd config dump 2>/dev/null | sed -n "s/^ *snapshotter = [\"']\([a-z].*\)[\"']\$/\1/p" | head -n 1)
 	set -- --snapshotter "${snapshotter:-overlayfs}"
 	point=$(mktemp -d /run/quorate-image.XXXXXX) || return
@@ -56,4 +84,27 @@ pod_copy_from_containerd() {
 	timeout 30 ctr -n k8s.io images unmount --rm "$@" "$point" >/dev/null 2>&1
 	rmdir -- "$point"
 	return "$code"
+}
+
+# For CRI-O and Docker, and while containerd is down.
+pod_copy_from_layers() {
+	layers=$(pod_layers) || return
+	# shellcheck disable=SC2086
+	pod_copy_from $layers && printf '%s\n' "$layers" >"$new/layers"
+}
+
+# Prints the read-only layers of the running container's image, the top one first. They are read from the host's mount table, because
+# a container may be able to change its own.
+pod_layers() (
+	pod_read_state
+	[ "$pod_state" = active ] && pod_is_static "$pod_pid" || exit
+	grep -F ' - overlay ' /proc/self/mountinfo | while read -r _ _ _ _ point options; do
+		# shellcheck disable=SC3013
+		[ ! "$point" -ef "/proc/$pod_pid/root" ] || printf '%s\n' "$options"
+	done | tail -n 1 | tr ', ' '\n' | sed -n 's/^lowerdir+\{0,1\}=//p' | tr : '\n' | grep '^/'
+)
+
+# PID: any pod can imitate the name and the mounts of a process, but not its cgroup. Only the id of a static pod has no dashes.
+pod_is_static() {
+	grep -oE 'pod[0-9a-f]{8}[-_0-9a-f]*' "/proc/$1/cgroup" | head -n 1 | grep -qxE 'pod[0-9a-f]{32}'
 }

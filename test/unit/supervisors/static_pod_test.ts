@@ -29,7 +29,7 @@ class Node implements AsyncDisposable {
       name,
       dataDir: host.path("data"),
       argument: "600",
-      binaries: [],
+      binaries: [name, "kvctl", "kvutl"],
     });
     const overrides = `pod_has_kubelet() {\n[ -e ${host.path("kubelet")} ]\n}\n`;
     this.service = service(host, { unit: "pod.yaml", supervisor: { ...pod, overrides } });
@@ -146,4 +146,84 @@ Deno.test("a start that fails prints the container's log, and the check reports 
   assert.deepEqual([code, out], [1, '"600"\nno such key\n']);
   const { unit, lastError } = await node.check();
   assert.deepEqual([unit.active, lastError], ["failed", "no such key"]);
+});
+
+/** A node whose pod runs. `/proc/PID/root` is the folder `container`, in which every program reports that it ran. */
+async function withContainer(node: Node): Promise<(command: string) => Promise<Ran>> {
+  const { host } = node;
+  host.write("manifests/.pod.yaml.disabled", `metadata:\n  name: ${host.process}\n    image: kv:1\n`);
+  assert.equal((await node.run("quorate_start pod.yaml")).code, 0);
+  const programs = {
+    container: [host.process, "kvctl", "timeout"],
+    image: [host.process, "kvctl", "kvutl"],
+    top: ["kvctl"],
+  };
+  for (const [root, names] of Object.entries(programs)) {
+    for (const name of names) {
+      Deno.chmodSync(host.write(`${root}/usr/local/bin/${name}`, `#!/bin/sh\necho ${root}\n`), 0o755);
+    }
+  }
+  host.program("containerd", "");
+  host.write("cgroup", "");
+  return (command) =>
+    node.sh(
+      `${preambleFor(command, node.service)}\n${command}\n`.replaceAll(
+        "/proc/$pod_pid/root",
+        host.path("container"),
+      )
+        .replaceAll("/proc/$1/cgroup", host.path("cgroup")).replaceAll(
+          "/proc/self/mountinfo",
+          host.path("mounts"),
+        )
+        .replaceAll("/run/quorate-image", host.path("point")).replaceAll(
+          "/var/cache/quorate",
+          host.path("cache"),
+        ),
+    );
+}
+
+Deno.test("tools come from the image, and never from the running container", async () => {
+  await using node = new Node();
+  const { host } = node, run = await withContainer(node);
+  host.program(
+    "ctr",
+    `for last; do :; done; case $4 in mount) cp -r ${host.path("image")}/. $last ;; *) rm -r $last/* ;; esac`,
+  );
+  assert.deepEqual([(await run("sv_exec 5 kvctl")).out, host.list("state")], ["image\n", []]);
+  for (const command of ["pod_tools && timeout 5 kvctl", "pod_copy_tools && kvctl"]) {
+    assert.equal((await run(command)).out, "image\n", command);
+    Deno.removeSync(host.path("state/metadata"), { recursive: true });
+  }
+
+  assert.equal((await run("pod_tools")).code, 0);
+  host.write("manifests/pod.yaml", "    image: kv:2\n");
+  host.program("ctr", "echo ctr: no space left on device >&2; exit 1");
+  assert.equal((await run("pod_tools && kvctl")).out, "image\n", "an older client still serves");
+  assert.match(
+    (await run("pod_copy_tools")).err,
+    /^cannot copy the binaries of kv:2 \(no space left on device\)/,
+  );
+});
+
+Deno.test("without containerd, tools come from the read-only layers of a static pod, and of no other pod", async () => {
+  await using node = new Node();
+  const { host } = node, run = await withContainer(node);
+  host.program("ctr", "exit 1");
+  const mount = (...layers: readonly string[]) =>
+    host.write(
+      "mounts",
+      `9 1 0:5 / ${host.path("container")} rw - overlay overlay rw,lowerdir=${
+        layers.map((one) => host.path(one)).join(":")
+      },upperdir=/u\n`,
+    );
+  mount("top", "image");
+  host.write(
+    "cgroup",
+    `0::/kubepods.slice/kubepods-pod0a1b2c3d_1111_2222_3333_444455556666.slice/pod${"a".repeat(32)}\n`,
+  );
+  assert.match((await run("sv_exec 5 kvctl")).err, /^cannot copy the binaries of kv:1/);
+  host.write("cgroup", `0::/kubepods.slice/kubepods-burstable-pod${"a".repeat(32)}.slice/crio-1.scope\n`);
+  assert.equal((await run("pod_tools && kvctl && kvutl")).out, "top\nimage\n");
+  mount("image");
+  assert.equal((await run("pod_tools && kvctl")).out, "image\n", "the container was replaced");
 });

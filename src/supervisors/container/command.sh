@@ -4,13 +4,14 @@
 # Variables are expanded as systemd does it. Prints nothing if the unit runs no container.
 container_parse() {
 	timeout 10 systemctl show -p ExecStart -p Environment -p EnvironmentFiles -p User -p UnitFileState -- "$1" | awk '
-	function assign(text,  at, value) {
+	function assign(text, in_script,  at, value) {
 		sub(/^[ \t"]*(export +)?/, "", text)
 		if (text !~ /^[A-Za-z_][A-Za-z0-9_]*=/) return
 		at = index(text, "=")
 		value = substr(text, at + 1)
 		gsub(/^["\047]|["\047][ \t]*$/, "", value)
 		variable[substr(text, 1, at - 1)] = value
+		scripted[substr(text, 1, at - 1)] = in_script
 	}
 	function expanded(text,  done, name) {
 		while (match(text, /[$][{]?[A-Za-z_][A-Za-z0-9_]*[}]?/)) {
@@ -39,10 +40,11 @@ container_parse() {
 		if (name == "--tmpfs" && split(value, part, ":")) print "hidden", part[1]
 		if (name == "--mount") mount(value)
 		if (name ~ /^(-e|--env)$/ && value !~ /=/) {
+			# The value may be a secret, so the option keeps only the name.
 			if (!(value in variable)) return
-			value = value "=" variable[value]
-		}
-		if (name ~ /^(-e|--env)$/) print "env", value
+			print "env", value "=" variable[value]
+			if (scripted[value]) print "script-env", value "=" variable[value]
+		} else if (name ~ /^(-e|--env)$/) print "env", value
 		if (name ~ /^(-u|--user)$/) print "user", value
 		if (name ~ /^--net(work)?$/) print "network", value
 		if (name ~ /^--(name|env-file|restart)$/) print substr(name, 3), value
@@ -63,7 +65,7 @@ container_parse() {
 		script = command
 		sub(/ .*/, "", script)
 		if (command !~ RUN && script ~ /^\// && script !~ /["\047$`]/ && system("head -c 2 \047" script "\047 2>/dev/null | grep -q ^#!") == 0) {
-			while (continued(script)) if (line ~ RUN && line !~ /^[ \t]*#/) command = line; else assign(expanded(line))
+			while (continued(script)) if (line ~ RUN && line !~ /^[ \t]*#/) command = line; else assign(expanded(line), 1)
 		}
 		gsub(/[$]@|["\047]/, "", command)
 		if (command !~ RUN) exit

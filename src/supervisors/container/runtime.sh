@@ -194,11 +194,16 @@ container_amend() (
 		container_all argument
 		for word; do case $word in -*) printf '%s\n' "$word" ;; esac; done
 	} | sed 's/[\\"]/\\&/g;s/[%$]/&&/g;s/.*/"&"/' | tr '\n' ' ')
-	mkdir -p -- "${drop%/*}" && quorate_replace "$drop" 600 "# Quorate amends the command for one start. This file is deleted when that start ends.
+	# The amended command bypasses the unit's script. Its variables go into a file, because all users can read a unit's properties.
+	variables=$(container_all script-env | sed 's/[\\"$`]/\\&/g;s/=\(.*\)/="\1"/') file=''
+	[ -z "$variables" ] || file=${drop%/*}.quorate-env
+	mkdir -p -- "${drop%/*}" && { [ -z "$file" ] || quorate_replace "$file" 600 "$variables"; } || exit
+	quorate_replace "$drop" 600 "# Quorate amends the command for one start. This file is deleted when that start ends.
 [Service]
 Restart=no
 ExecStart=
-ExecStart=$command
-ExecStopPost=-/bin/rm -f $(quorate_unit_word "$drop")
+ExecStart=$command${file:+
+EnvironmentFile=-$file}
+ExecStopPost=-/bin/rm -f $(quorate_unit_word "$drop")${file:+ $(quorate_unit_word "$file")}
 ExecStopPost=-$(command -v systemctl) daemon-reload" && systemd_reload
 )

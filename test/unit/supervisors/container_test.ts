@@ -88,6 +88,31 @@ Deno.test("settings are written without quotes and with the container's paths, a
   assert.equal(host.read("env"), "KV_DIR=/data\nKV_URL=http://[::1]:1\n");
 });
 
+Deno.test("a variable that the unit passes by name reaches no command line", async () => {
+  await using host = new Host();
+  host.program("podman", `echo "$*" >>${host.path("argv")}; echo id`);
+  Deno.chmodSync(host.write("root/bin/true", "#!/bin/sh\n"), 0o755);
+  const drop = host.path("run/kv.service.d/join.conf");
+  const unit = { EnvironmentFiles: `${host.write("env", "TOKEN=s3cret\n")} (ignore_errors=no)` };
+  const start = "podman run --name kv --network host -v /srv/kv:/data -e TOKEN --env=PHRASE kv:1";
+  const script = host.write("start", `#!/bin/sh\nexport PHRASE='s3cret "2"'\nexec ${start}\n`);
+  const preflight =
+    "quorate_data_dir() { :; }; container_tools() { container_cache=$PWD; }; unit=kv.service dir=/srv/kv; container_try /bin/true -v";
+  assert.equal(await run(host, script, `${preflight} && container_amend kv.service ${drop} A=1`, unit), "");
+  assert.match(host.read("argv"), /^run --rm .* -e TOKEN --env=PHRASE /m);
+  assert.match(
+    host.read("run/kv.service.d/join.conf"),
+    /"-e" "TOKEN" "--env=PHRASE" "--env=A=1".*\nEnvironmentFile=/,
+  );
+  assert.doesNotMatch(host.read("argv") + host.read("run/kv.service.d/join.conf"), /s3cret/);
+  assert.equal(host.read("run/kv.service.d.quorate-env"), 'PHRASE="s3cret \\"2\\""\n');
+  assert.equal((Deno.statSync(host.path("run/kv.service.d.quorate-env")).mode ?? 0) & 0o777, 0o600);
+  assert.match(
+    await run(host, script, "container_read kv.service && container_all env", unit),
+    /^TOKEN=s3cret\n/,
+  );
+});
+
 Deno.test("a unit whose changes are not verified has an obstacle", async () => {
   await using host = new Host();
   host.program("podman", "echo /volumes/kv/_data");

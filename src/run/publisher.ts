@@ -11,6 +11,7 @@ import type { Target } from "../model/observation.ts";
 import { whyNot } from "../operations/host.ts";
 import { quote } from "../playbook/render.ts";
 import { writeAside } from "../state/atomic_write.ts";
+import { resolveForWrite } from "../state/links.ts";
 import { here } from "./local_exec.ts";
 
 const TIMEOUT_MS = 30_000;
@@ -57,10 +58,12 @@ const contentOf = (path: string): Promise<string | undefined> =>
 
 /** An existing file keeps its mode and owner, and a symbolic link stays one. */
 async function replace(link: string, text: string, mode: number): Promise<void> {
-  const path = await Deno.realPath(link).catch(() => link);
-  const before = await Deno.stat(path).catch(() => undefined);
+  const path = await resolveForWrite(link);
+  const before = await Deno.lstat(path).catch(() => undefined);
   if (before !== undefined && !before.isFile) throw new Error("it is not a regular file");
   await Deno.mkdir(dirname(path), { recursive: true });
-  await writeAside(path, text, (before?.mode ?? mode) & 0o777);
-  if (before !== undefined && Deno.uid() === 0) await Deno.chown(path, before.uid, before.gid);
+  const owner = before !== undefined && Deno.uid() === 0
+    ? { uid: before.uid ?? 0, gid: before.gid ?? 0 }
+    : undefined;
+  await writeAside(path, text, (before?.mode ?? mode) & 0o777, owner);
 }

@@ -3,25 +3,53 @@
  *
  * @module
  */
-import { dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
+import { resolveForWrite } from "./links.ts";
 
-/** Whoever reads sees the former text or this one, whole, also after a crash or a power cut. Nothing stays where it fails. */
-export async function writeAside(path: string, text: string, mode = 0o600): Promise<void> {
-  const aside = `${path}.${Deno.pid}.new`;
+interface Owner {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/**
+ * A reader sees the former text or this one, whole, also after a crash or a power cut. A failure leaves no file behind.
+ * Another user may own the folder, so a link at `path` is replaced, and the new file is only changed through its descriptor.
+ */
+export async function writeAside(
+  path: string,
+  text: string,
+  mode = 0o600,
+  owner?: Owner,
+): Promise<void> {
+  const real = join(await resolveForWrite(dirname(path)), basename(path));
+  const aside = `${real}.${crypto.getRandomValues(new Uint8Array(6)).toHex()}.new`;
   try {
     {
-      using file = await Deno.open(aside, { write: true, create: true, truncate: true, mode });
+      using file = await Deno.open(aside, { write: true, createNew: true, mode });
       await writeAll(file, new TextEncoder().encode(text));
+      const created = await file.stat();
       // A umask takes bits away.
-      await Deno.chmod(aside, mode);
+      if (owner !== undefined || ((created.mode ?? 0) & 0o777) !== mode) {
+        await setRights(aside, created, mode, owner);
+      }
       await file.sync();
     }
-    await Deno.rename(aside, path);
+    await Deno.rename(aside, real);
   } catch (error) {
     await Deno.remove(aside).catch(() => {});
     throw error;
   }
-  await syncDir(path);
+  await syncDir(real);
+}
+
+/** Deno's own `chmod` and `chown` take only a path. */
+async function setRights(path: string, created: Deno.FileInfo, mode: number, owner?: Owner): Promise<void> {
+  const { constants, open } = await import("node:fs/promises");
+  await using file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  const { dev, ino } = await file.stat();
+  if (dev !== created.dev || ino !== created.ino) throw new Error(`another process has replaced ${path}`);
+  if (owner !== undefined) await file.chown(owner.uid, owner.gid);
+  await file.chmod(mode);
 }
 
 /** Makes a rename last. */

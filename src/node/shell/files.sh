@@ -28,16 +28,76 @@ quorate_sha256() {
 	openssl dgst -sha256 -r 2>/dev/null <"$1" || sha256sum <"$1"
 }
 
+# PATH: fails if another user can use a symbolic link in PATH to make root write where that user cannot. The service's user owns its
+# data directory, and often the folders of its settings and certificates. Links that only root can have created are followed.
+quorate_check_links() (
+	target=$(readlink -m -- "$1") || exit
+	[ "$target" != "$1" ] || exit 0
+	near=$target path=$1
+	while [ ! -e "$near" ]; do near=${near%/*} near=${near:-/}; done
+	owners=" $(stat -c %u -- "$near") "
+	[ -d "$target" ] || [ "$near" != "$target" ] || owners="$owners$(stat -c %u -- "${target%/*}/") "
+	case $path in /*) ;; *) path=$PWD/$path ;; esac
+	quorate_check_each_link "$path" 0
+)
+
+# PATH DEPTH: the part of quorate_check_links that walks along PATH and its links.
+quorate_check_each_link() (
+	path=$1
+	[ "$2" -lt 40 ] || { quorate_fail "$1 has too many levels of symbolic links"; exit; }
+	while [ -n "$path" ]; do
+		folder=${path%/*}/
+		if [ -L "$path" ]; then
+			owner=$(stat -c %u -- "$path") && next=$(readlink -- "$path") || exit
+			case " 0 $(id -u)$owners" in
+			*" $owner "*) ;;
+			*) [ -O "$folder" ] && [ $((0$(stat -c %a -- "$folder") & 18)) = 0 ] || {
+				quorate_fail "Quorate does not write to $target through the link $path, because the user $(stat -c %U -- "$path") owns" \
+					"the link but not its target. If the link is correct, run \`chown -h root $path\`"
+				exit
+			} ;;
+			esac
+			case $next in /*) ;; *) next=$folder$next ;; esac
+			quorate_check_each_link "$next" $(($2 + 1)) || exit
+		fi
+		path=${path%/*}
+	done
+)
+
+# PATH COMMAND…: creates PATH as a new, empty file, whatever was there, and runs COMMAND. COMMAND reaches the file as /proc/self/fd/9,
+# which still names it if the owner of the folder replaces PATH with a link.
+quorate_create() (
+	rm -f -- "$1" || exit
+	set -C
+	exec 9>"$1"
+	set +C
+	# `set -C` lets a link to a device pass.
+	[ -f /proc/self/fd/9 ] || { quorate_fail "$1 is not a regular file"; exit; }
+	shift
+	"$@"
+)
+
+# MODE [TEXT]: fills the file of quorate_create with TEXT, or with standard input.
+quorate_fill() {
+	if [ $# -gt 1 ]; then printf '%s\n' "$2"; else cat; fi >&9 && chmod -- "$1" /proc/self/fd/9
+}
+
+# FORMER: the same with standard input, and with the owner, mode and ACL of FORMER. uutils' cp sets no mode through a link.
+quorate_fill_like() {
+	cp -p -- "$1" /proc/self/fd/9 && cat >/proc/self/fd/9 && chown --reference="$1" /proc/self/fd/9 && chmod --reference="$1" /proc/self/fd/9
+}
+
 # PATH MODE [TEXT]: TEXT, or standard input, becomes PATH, whole or not at all.
 quorate_replace() (
-	new=$1.quorate-new
+	path=$1 new=$1.quorate-new
+	shift
 	umask 077
+	case $path in ?*/*) quorate_check_links "${path%/*}" || exit ;; esac
 	why=$({
-		if [ $# -gt 2 ]; then printf '%s\n' "$3"; else cat; fi >"$new" && chmod -- "$2" "$new" &&
-			quorate_sync "$new" && mv -f -- "$new" "$1" && quorate_sync "${1%/*}/"
+		quorate_create "$new" quorate_fill "$@" && quorate_sync "$new" && mv -fT -- "$new" "$path" && quorate_sync "${path%/*}/"
 	} 2>&1) && exit 0
-	rm -f -- "$new"
-	quorate_fail "cannot write $1: ${why##*: }"
+	rm -f -- "$new" 2>/dev/null
+	quorate_fail "cannot write $path: ${why##*: }"
 )
 
 # PATH MODE [CHANGED]: replaces PATH atomically with standard input. An existing file keeps its owner and mode, and its
@@ -46,14 +106,15 @@ quorate_write() (
 	umask 077
 	path=$1
 	[ ! -L "$path" ] || path=$(readlink -m -- "$1") || exit 1
+	quorate_check_links "$1" || exit
 	[ -e "$path" ] || { quorate_replace "$path" "$2"; exit; }
 	new=$path.quorate-new former=$path.quorate-$(date -u +%Y%m%dT%H%M%SZ)
-	# With the owner and the mode of the former one.
-	why=$({ cp -p -- "$path" "$new" && cat >"$new"; } 2>&1) || { rm -f -- "$new"; quorate_fail "cannot write $path: ${why##*: }"; exit; }
+	why=$(quorate_create "$new" quorate_fill_like "$path" 2>&1) || { rm -f -- "$new"; quorate_fail "cannot write $path: ${why##*: }"; exit; }
 	if [ -z "${3-}" ] && [ "$(sha256sum <"$new")" = "$(sha256sum <"$path")" ]; then rm -f -- "$new"; exit 0; fi
+	# shellcheck disable=SC2094 # Both uses of $path read it.
 	why=$({
-		quorate_sync "$new" && { ln -- "$path" "$former" 2>/dev/null || [ -e "$former" ] || cp -p -- "$path" "$former"; } &&
-			mv -f -- "$new" "$path" && quorate_sync "${path%/*}/"
+		quorate_sync "$new" && { ln -T -- "$path" "$former" 2>/dev/null || [ -e "$former" ] ||
+			quorate_create "$former" quorate_fill_like "$path" <"$path"; } && mv -fT -- "$new" "$path" && quorate_sync "${path%/*}/"
 	} 2>&1) && exit 0
 	rm -f -- "$new"
 	quorate_fail "cannot write $path: ${why##*: }"

@@ -1,0 +1,107 @@
+/** Root does not write through the links of another user: on the management node, and on nodes. Only root can set this up. */
+import assert from "node:assert/strict";
+import { shellFor } from "../../../src/node/shell.ts";
+import { publisher } from "../../../src/run/publisher.ts";
+import { writeAside } from "../../../src/state/atomic_write.ts";
+import { cluster, target } from "../core_samples.ts";
+import { Host } from "../node/host.ts";
+
+const USER = 4711;
+const test = (name: string, fn: () => Promise<void>) => Deno.test({ name, fn, ignore: Deno.uid() !== 0 });
+
+/** `theirs` belongs to the user, and `etc/secret` to root. Returns a function that creates a link of the user. */
+function prepare(host: Host): (name: string, to: string) => string {
+  Deno.chownSync(host.write("theirs/own", "old\n"), USER, USER);
+  Deno.chownSync(host.path("theirs"), USER, USER);
+  Deno.chmodSync(host.write("etc/secret", "secret\n"), 0o600);
+  return (name, to) => {
+    Deno.symlinkSync(host.path(to), host.path(name));
+    assert.ok(new Deno.Command("chown", { args: ["-h", `${USER}`, host.path(name)] }).outputSync().success);
+    return host.path(name);
+  };
+}
+
+function assertUntouched(host: Host): void {
+  const { uid, mode } = Deno.statSync(host.path("etc/secret"));
+  assert.deepEqual([host.list("etc"), host.read("etc/secret"), uid, (mode ?? 0) & 0o777], [
+    ["secret"],
+    "secret\n",
+    0,
+    0o600,
+  ]);
+}
+
+const REFUSED = /does not write to \S+ through the link \S+theirs\/\w+, .*chown -h root/;
+
+/** Each way to write returns its error, or "". */
+const ways: Readonly<Record<string, (host: Host, path: string) => Promise<string>>> = {
+  async publish(host, file) {
+    const members = cluster(target("n1"), "n1").members.map((m) => ({ ...m, clientUrls: ["http://new:1"] }));
+    return await publisher([{ format: "text", file }], target("n1"), host.path("state"))(members) ??
+      "";
+  },
+  async quorate_write(host, path) {
+    return (await host.sh(`${shellFor("quorate_write", "")}echo http://new:1 | quorate_write ${path} 644`))
+      .err;
+  },
+};
+
+for (const [name, write] of Object.entries(ways)) {
+  test(`${name} refuses a link of another user to a file or folder of root`, async () => {
+    await using host = new Host();
+    const link = prepare(host),
+      file = link("theirs/file", "etc/secret"),
+      folder = link("theirs/folder", "etc");
+    Deno.symlinkSync(file, host.path("ours"));
+    for (
+      const path of [
+        file,
+        `${folder}/secret`,
+        `${folder}/new`,
+        link("theirs/dangling", "etc/new"),
+        host.path("ours"),
+      ]
+    ) {
+      assert.match(await write(host, path), REFUSED, path);
+    }
+    assertUntouched(host);
+  });
+
+  test(`${name} follows a link to that user's own file, and a link that only root can have created`, async () => {
+    await using host = new Host();
+    const link = prepare(host);
+    assert.equal(await write(host, link("theirs/file", "theirs/own")), "");
+    assert.deepEqual([host.read("theirs/own"), Deno.statSync(host.path("theirs/own")).uid], [
+      "http://new:1\n",
+      USER,
+    ]);
+    assert.equal(await write(host, link("given", "etc/secret")), "");
+    assert.equal(host.read("etc/secret"), "http://new:1\n");
+  });
+}
+
+test("a link at the name of the temporary file is not followed", async () => {
+  await using host = new Host();
+  const link = prepare(host), own = host.path("theirs/own");
+  link(`theirs/own.${Deno.pid}.new`, "etc/secret");
+  await writeAside(own, "new\n", 0o666);
+  assert.equal((Deno.lstatSync(own).mode ?? 0) & 0o777, 0o666);
+  assertUntouched(host);
+  for (const command of [`echo 1 | quorate_write ${own} 644`, `quorate_replace ${own} 644 2`]) {
+    link("theirs/own.quorate-new", "etc/secret");
+    assert.equal((await host.sh(`${shellFor(command, "")}${command}`)).err, "");
+    assertUntouched(host);
+  }
+  assert.equal(host.read("theirs/own"), "2\n");
+});
+
+test("a file that is replaced does not land in a folder that a link of another user names", async () => {
+  await using host = new Host();
+  const link = prepare(host), folder = link("theirs/folder", "etc");
+  const replace = (path: string) =>
+    host.sh(`${shellFor("quorate_replace", "")}quorate_replace ${path} 644 1`);
+  await assert.rejects(writeAside(`${folder}/quorate.prom`, ""), REFUSED);
+  assert.match((await replace(`${folder}/myid`)).err, REFUSED);
+  assert.equal((await replace(folder)).code, 0);
+  assertUntouched(host);
+});

@@ -124,12 +124,14 @@ function alertmanagerAlerts(message: Message): readonly unknown[] {
   const { kind, host, service, text, time, since, run } = message;
   const isNotice = kind === "change" || kind === "test";
   const resolved = resolvedBy(message);
-  const lastsMs = (name: string): number => resolved.includes(name) ? 0 : isNotice ? NOTICE_MS : FIRING_MS;
+  // It rejects an alert that ends before it starts, as after a clock was set back.
+  const startsAt = !isNotice && since !== undefined && since < time ? since : time;
+  const endsAt = new Date(Date.parse(time) + (isNotice ? NOTICE_MS : FIRING_MS)).toISOString();
   return [...resolved, ...firedBy(message)].map((alertname) => ({
     labels: { alertname, service, instance: host, severity: severityOf(alertname), ...(isNotice && { run }) },
     annotations: { summary: text },
-    // It rejects an alert that ends before it starts, as after a clock was set back.
-    startsAt: !isNotice && since !== undefined && since < time ? since : time,
-    endsAt: new Date(Date.parse(time) + lastsMs(alertname)).toISOString(),
+    startsAt,
+    // An end that is in the future by its own clock would lose against the later end that it has (`Merge` in its alert.go).
+    endsAt: resolved.includes(alertname) ? startsAt : endsAt,
   }));
 }

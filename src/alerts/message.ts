@@ -94,6 +94,23 @@ export const servesAgain = ({ done, end }: Pick<Account, "done" | "end">): boole
 /** Commands stand in lines of their own. */
 const inOneLine = (text: string): string => text.replaceAll(":\n", ": ").replaceAll("\n", "; ");
 
+/** PagerDuty's summary has 1,024 characters, and the advice comes after the error. */
+const LONGEST_ERROR = 400;
+
+/** The end of the step's output, in whole lines where possible. */
+function errorOf({ output = "" }: Failure): string {
+  const lines = output.split("\n").map((line) => line.trim().replace(/\.$/, "")).filter((line) =>
+    line !== ""
+  );
+  const fits = (_: string, at: number) =>
+    at === lines.length - 1 || lines.slice(at).join("; ").length <= LONGEST_ERROR;
+  const text = lines.filter(fits).join("; ");
+  if (text === "") return "";
+  return `. Error: ${
+    text.length <= LONGEST_ERROR ? text : `${text.slice(0, LONGEST_ERROR).toWellFormed()}..`
+  }`;
+}
+
 const titlesOf = (changes: Account["changes"]): string => changes.map(changeTitle).join(", ");
 
 /** The situation, the margin, what helps, and then the evidence. */
@@ -110,7 +127,9 @@ function sentencesOf(
   const adviceOf = (r: Refusal): string =>
     remedyOf(r, done.some(isRecovery)) ?? `Fix: ${inOneLine(r.unblock)}.`;
   const last = changes.length > done.length || kind === "failure" ? changes.at(-1) : undefined;
-  const why = failure === undefined ? end?.why : `${failure.what} (step ${failure.step} on ${failure.on})`;
+  const why = failure === undefined
+    ? end?.why
+    : `${failure.what} (step ${failure.step} on ${failure.on})${errorOf(failure)}`;
   const failed = `${last === undefined ? "the run" : changeTitle(last)} failed${
     why === undefined ? "" : `: ${why}`
   }.`;

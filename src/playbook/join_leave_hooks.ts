@@ -115,7 +115,10 @@ function stepsOf<F>(
   }
   const steps: readonly Step[] = hook(facts);
   if (!Array.isArray(steps)) throw new TypeError(`the hook ${name}: ${noList(steps)}`);
+  const after = name.startsWith("after") && { afterChange: true } as const;
   return steps.map((one: Step) =>
-    typeof one?.id !== "string" || one.id.includes(":") ? one : { ...one, id: `${one.id}:${node}` }
+    typeof one?.id !== "string"
+      ? one
+      : { ...one, ...after, id: one.id.includes(":") ? one.id : `${one.id}:${node}` }
   );
 }

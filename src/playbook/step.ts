@@ -131,6 +131,8 @@ export interface Step<Id extends string = string> {
   readonly retry?: Retry;
   /** The step was written in the operator's playbook, not in the plugin. Set by the loader. */
   readonly custom?: true;
+  /** The step follows a change that is complete, so no later run repeats it. Set by `withHooks`. */
+  readonly afterChange?: true;
 }
 
 /**

@@ -389,7 +389,7 @@ const failure = (step: Source, reply: Reply, output: string, { on, text } = repl
     ...(output === "" || here !== undefined ? {} : { output }),
     next: reply.kind === "unreachable" ? reply.trouble.unblock : here ??
       (on === "management"
-        ? "this command ran on this machine: fix the error that it reports; the next run tries again"
+        ? "fix the error on the management node, where this step ran; the next run continues from the current state"
         : `see the service's log on ${on}; the next run continues from the current state`),
   };
 };

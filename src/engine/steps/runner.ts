@@ -113,11 +113,15 @@ async function runStep(
   const end = isActing(action)
     ? await act(scene, step, action, name, trials.renewal(step.effect))
     : await ask(scene, step, action, name, next);
-  if (end.kind === "failed") {
-    scene.emit({ event: "stepFailed", step: name, ms: clock.now() - began, failure: end.failure });
-  }
-  return end;
+  if (end.kind !== "failed") return end;
+  const failure = step.afterChange ? { ...end.failure, next: NOT_REPEATED } : end.failure;
+  scene.emit({ event: "stepFailed", step: name, ms: clock.now() - began, failure });
+  return { ...end, failure };
 }
+
+const NOT_REPEATED =
+  "the change itself is complete, so Quorate does not repeat this step, and skips the steps after it. Fix the error, and run them " +
+  "by hand; `quorate journal` shows the command that failed";
 
 /** What a failure was, for the run's last line. */
 export const failureText = (f: Failure): string => `${f.what}${f.on === "everywhere" ? "" : ` (on ${f.on})`}`;

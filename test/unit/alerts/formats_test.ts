@@ -1,4 +1,8 @@
 import assert from "node:assert/strict";
+import { management, nothing, run, sh, step, withHooks } from "quorate";
+import { etcdPlaybook } from "../../../plugins/etcd/mod.ts";
+import { ends, World, world } from "../engine/world.ts";
+import { fakeService } from "../fake_service.ts";
 import { requestsOf } from "../../../src/alerts/slack_pagerduty_alertmanager.ts";
 import { testMessage } from "../../../src/alerts/message.ts";
 import { recordAt, recordPath } from "../../../src/alerts/sent_record.ts";
@@ -161,4 +165,42 @@ Deno.test("a requested upgrade pause is one notice, and keeps no incident open",
     ["change", "metadata: the upgrade to 3.6.1 is paused before n3. Next: remove `pause:`. (quorate on mg)"],
   ]);
   assert.deepEqual((await posted({}, hostDown, paused)).map((one) => one.kind), ["refusal", "recovery"]);
+});
+
+Deno.test("a resolve ends when its alert began, which is in the past also if Alertmanager's clock is behind", () => {
+  const since = "2026-01-01T09:00:00.000Z", message = testMessage(["a"], "mg", "2026-01-01T12:00:00.000Z");
+  const [request] = requestsOf("alertmanager", "", { ...message, kind: "recovery", since });
+  assert.deepEqual(JSON.stringify(request?.body).match(/(?<="endsAt":")[^"]+/g), [since, since]);
+});
+
+Deno.test("the alert for a failed step has the end of its output, and still has room for the advice", async () => {
+  const text = async (output: string) => {
+    const failed = runs.failed.map((h) =>
+      h.event === "stepFailed" ? { ...h, failure: { ...h.failure, output } } : h
+    );
+    return (await posted({ format: "pagerduty" }, failed))[0]?.payload?.summary ?? "";
+  };
+  assert.match(
+    await text("first\nbind: address already in use\n"),
+    /\. Error: first; bind: address already in use\. .*Fix: /,
+  );
+  assert.match(await text(`${"x".repeat(2000)}\nlast`), /\. Error: last\. /);
+  assert.match(await text("x".repeat(2000)), /Error: x+\.\.\. .*Fix: .*\(quorate on mg\)$/);
+});
+
+Deno.test("the alert for a failed afterJoin step has its error, and promises no retry", async () => {
+  const afterJoin = () => [step("log", run(sh`log`), { on: management, effect: nothing, idempotent: true })];
+  const steps: typeof fakeService.steps = (...args) => {
+    const own = () => fakeService.steps(...args);
+    const { add } = withHooks({ ...etcdPlaybook, add: own }, { afterJoin });
+    return Reflect.apply(add, undefined, [args[0]]);
+  };
+  const w = new World(world("n1 n2 n3 n4").target, "n1 n2 n3", { ...fakeService, steps });
+  w.luck = (command) =>
+    command === "log" ? { says: "cannot create /var/log/x: Read-only file system" } : undefined;
+  await ends(w, "failed");
+  const [{ text = "" } = {}] = await posted({}, w.events);
+  assert.match(text, /Error: cannot create .*: Read-only file system\..* does not repeat this step/);
+  assert.doesNotMatch(text, /next run/);
+  await ends(w, "steady");
 });

@@ -84,7 +84,7 @@ Deno.test("what fails on the management node is not looked for in a service's lo
   await ends(w, "failed", 0);
   const [failed] = w.events.flatMap((e) => e.event === "stepFailed" ? [e.failure] : []);
   assert.deepEqual([failed?.on, failed?.output], ["management", "a: FAILED"]);
-  assert.match(failed?.next ?? "", /^this command ran on this machine/);
+  assert.match(failed?.next ?? "", /^fix the error on the management node/);
 });
 
 Deno.test("a silent host is not asked any more once its member was removed", async () => {

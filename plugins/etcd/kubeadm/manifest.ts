@@ -15,6 +15,8 @@ export interface Manifest {
   /** Every `mountPath`. */
   readonly targets?: readonly string[];
   readonly hostNetwork: boolean;
+  /** For how long the liveness probe may time out before the kubelet restarts the container. Left out without that probe. */
+  readonly livenessSeconds?: number;
 }
 
 /** Never throws: what it does not understand is left out. */
@@ -33,6 +35,19 @@ export function readManifest(text: string): Manifest {
     mounts: values("mountPath").filter((path) => values("path").includes(path)),
     targets: values("mountPath"),
     hostNetwork: values("hostNetwork").includes("true"),
+    ...livenessOf(text),
+  };
+}
+
+function livenessOf(text: string): Pick<Manifest, "livenessSeconds"> {
+  const probe = /^( +)livenessProbe:.*(?:\n\1 .*)*/m.exec(text)?.[0];
+  if (probe === undefined) return {};
+  // The defaults are those of Kubernetes.
+  const value = (key: string, usual: number): number =>
+    Number(new RegExp(`\\b${key}: *(\\d+)`).exec(probe)?.[1]) || usual;
+  return {
+    livenessSeconds: value("failureThreshold", 3) *
+      Math.max(value("periodSeconds", 10), value("timeoutSeconds", 1)),
   };
 }
 

@@ -16,9 +16,13 @@ etcd_compact() {
 	done
 }
 
-# CLIENT
+# CLIENT [SECONDS]: the kubelet restarts a member that has not answered for SECONDS.
 etcd_defrag() {
-	etcd_client "$1" defrag --command-timeout=600s
+	etcd_began=$(date +%s)
+	etcd_client "$1" defrag --command-timeout=600s && return
+	[ $# -lt 2 ] || [ $(($(date +%s) - etcd_began)) -lt "$2" ] ||
+		quorate_fail "the kubelet restarts etcd if a defragmentation takes over $2 s: raise livenessProbe.failureThreshold in its manifest"
+	return 1
 }
 
 # CLIENT: etcdctl clears all alarms at once, so no other one may be raised.

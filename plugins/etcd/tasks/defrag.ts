@@ -14,6 +14,7 @@ import {
   inTimeWindow,
   type Member,
   node,
+  type NodeFacts,
   nothing,
   parseVersion,
   pauses,
@@ -29,6 +30,7 @@ import {
 } from "quorate";
 import { detailsOf } from "../details.ts";
 import { ownEndpoint } from "../etcdctl.ts";
+import { podOf } from "../kubeadm/reading.ts";
 import { clientUrl } from "../options.ts";
 import type { Bound } from "../playbook.ts";
 import { clientText } from "./client.ts";
@@ -42,6 +44,8 @@ const TIMEOUT_MS = 660_000;
 const FULL = 0.9;
 /** Each commit leaves a few pages unused, also right after a defragmentation. */
 const SLACK = MIB / 4;
+/** Bytes per second that a defragmentation is assumed to write. A slow cloud disk is no faster. */
+const SLOW_DISK = 25 * MIB;
 /** Earlier releases may corrupt a member that receives a snapshot during a defragmentation (versions/advisories.ts). */
 const FIXED: readonly Version[] = [[3, 4, 38], [3, 5, 23], [3, 6, 5]];
 
@@ -58,7 +62,7 @@ export const defragTasks = (policy: DefragPolicy): readonly Task<Bound>[] => [
       const isDue = space !== undefined && voters(facts.seen).length >= 3 &&
         inTimeWindow(policy.window, facts.nowMs) &&
         space.size >= policy.minSizeMiB * MIB && unused(space) * 100 >= space.size * policy.unusedPercent;
-      return isDue ? obstacle(facts, space) ?? unusedText(space) : undefined;
+      return isDue ? obstacle(facts, space) ?? probeObstacle(facts, space) ?? unusedText(space) : undefined;
     },
     steps: defragSteps,
   },
@@ -72,7 +76,9 @@ const isFull = ({ size, quota }: Space): boolean => size >= quota * FULL;
 
 /** Why this member must not be defragmented. */
 function obstacle(
-  { member, node: { name }, host: { disk } }: Facts,
+  { member, node: { name }, host: { disk } }: Pick<Facts, "member" | "host"> & {
+    readonly node: Pick<HostNode, "name">;
+  },
   space: Space | undefined,
 ): Refusal | undefined {
   const version = parseVersion(member.version);
@@ -106,6 +112,46 @@ function obstacle(
   };
 }
 
+/** For how many seconds the kubelet lets a member fail its liveness probe, which reads the database. */
+const probeSeconds = (host: NodeFacts | undefined): number | undefined =>
+  podOf(host)?.manifest?.livenessSeconds;
+
+/** A restart loses no data, so this stops only routine work. An operator's request and the end of NOSPACE are tried. */
+function probeObstacle({ node: { name }, host }: Facts, { inUse }: Space): Refusal | undefined {
+  const seconds = probeSeconds(host);
+  return seconds === undefined || inUse / SLOW_DISK <= seconds ? undefined : {
+    rule: "node",
+    evidence:
+      `${name} is not defragmented, because the kubelet restarts etcd after ${seconds} s without an answer, and ` +
+      `rewriting ${mib(inUse)} may take longer`,
+    unblock:
+      `raise livenessProbe.failureThreshold in etcd's manifest on ${name}, or run \`quorate defrag\` if the disk is fast`,
+    reason: { kind: "unsupported", what: "defrag", node: name },
+  };
+}
+
+/**
+ * Why a compaction would discard the history and leave the alarm: the file shrinks only in a defragmentation. How much disk space
+ * that needs is not known before the compaction.
+ */
+function compactionObstacle({ seen, node }: Facts): Refusal | undefined {
+  const count = voters(seen).length;
+  if (count < 3) {
+    return {
+      rule: "S6",
+      evidence:
+        "the history is not compacted, because a cluster of fewer than 3 voters is unavailable during the defragmentation that must follow",
+      unblock:
+        "raise ETCD_QUOTA_BACKEND_BYTES, or run `etcdctl compact`, `etcdctl defrag` and `etcdctl alarm disarm` when clients can wait",
+      reason: { kind: "restartStopsAll", node: node.name, settings: {}, voters: count },
+    };
+  }
+  return seen.members.flatMap((member) => {
+    const { node: name = "" } = member, host = seen.nodes[name], { space } = spaceDetails(host);
+    return (host && obstacle({ member, node: { name }, host }, space && { ...space, inUse: 0 })) ?? [];
+  })[0];
+}
+
 const clientOf = ({ etcd }: Bound, member: Member, host: HostNode): string =>
   clientText(etcd, ownEndpoint(member, host, etcd) ?? clientUrl(host, etcd));
 
@@ -113,9 +159,13 @@ const clientOf = ({ etcd }: Bound, member: Member, host: HostNode): string =>
 const onNode = (id: string, title: string, host: HostNode, command: Command): Step =>
   step(id, run(command), { title, on: node(host), effect: nothing, idempotent: true, timeoutMs: TIMEOUT_MS });
 
-function defragSteps(f: Pick<Facts, "options" | "member" | "node">): readonly Step[] {
+function defragSteps(f: Pick<Facts, "options" | "member" | "node" | "seen">): readonly Step[] {
+  const client = clientOf(f.options, f.member, f.node), seconds = probeSeconds(f.seen.nodes[f.node.name]);
+  const command = seconds === undefined
+    ? sh`etcd_defrag ${client}`
+    : sh`etcd_defrag ${client} ${`${seconds}`}`;
   return [
-    step(`defrag:${f.node.name}`, run(sh`etcd_defrag ${clientOf(f.options, f.member, f.node)}`), {
+    step(`defrag:${f.node.name}`, run(command), {
       title: `defragment ${f.node.name}, which does not serve meanwhile`,
       on: node(f.node),
       effect: pauses(f.node),
@@ -144,6 +194,9 @@ const compact: Task<Bound> = {
   due(facts) {
     const all = spaces(facts);
     if (all === undefined) return undefined;
+    const blocked = compactionObstacle(facts);
+    // After the quota was raised, only the alarm is left to clear.
+    if (blocked !== undefined) return all.some(isFull) ? blocked : undefined;
     const lastMs = facts.completedMs("compact"), ageMs = Math.abs(facts.nowMs - lastMs);
     const isNewAlarm = lastMs <= facts.completedMs("disarm") || ageMs > 1_800_000;
     // An operator may have deleted keys since the last compaction.
@@ -188,7 +241,7 @@ const disarm: Task<Bound> = {
     const full = all.filter(isFull);
     if (full.length === 0 || facts.isPlanned("defrag-full")) return "all members are below their quota";
     const stuck = full.find((one) => !isReclaimable(one));
-    return stuck === undefined || facts.isPlanned("compact") ? undefined : {
+    return stuck === undefined || facts.isPlanned("compact") || compactionObstacle(facts) ? undefined : {
       rule: "alarm",
       evidence: `live data fills the quota: after compaction, ${stuck.node} uses ${mib(stuck.inUse)} of ${
         mib(stuck.quota)

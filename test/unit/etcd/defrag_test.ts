@@ -1,6 +1,7 @@
 /** When etcd's members are defragmented, and when that is refused. */
 import assert from "node:assert/strict";
 import { defragTasks } from "../../../plugins/etcd/tasks/defrag.ts";
+import { readManifest } from "../../../plugins/etcd/kubeadm/manifest.ts";
 import { MIB } from "../../../plugins/etcd/tasks/space.ts";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { DEFRAG_DEFAULTS, type DefragPolicy } from "../../../src/model/maintenance.ts";
@@ -9,22 +10,32 @@ import type { ServiceTask } from "../../../src/playbook/task.ts";
 import { bound } from "../../../src/testing/subject.ts";
 
 /** Sizes are in MiB, and the same on all members. */
-const USUAL = { size: 200, inUse: 100, free: 1000, version: "3.5.30", at: "12:00", members: "n1 n2 n3" };
+const USUAL = {
+  size: 200,
+  inUse: 100,
+  free: 1000,
+  version: "3.5.30",
+  at: "12:00",
+  members: "n1 n2 n3",
+  manifest: "",
+};
 
 /** Why the task is due on n1, or the rule and evidence of its refusal. */
 function due(given: Partial<typeof USUAL>, policy: Partial<DefragPolicy> = {}, name = "defrag"): string {
-  const { size, inUse, free, version, at, members } = { ...USUAL, ...given };
+  const { size, inUse, free, version, at, members, manifest } = { ...USUAL, ...given };
   const { target } = bound({ plugin: etcd, members: members.split(" ") });
-  const all = sampleCluster(target, target.desired);
+  const sample = sampleCluster(target, target.desired);
+  const all = { ...sample, members: sample.members.map((m) => ({ ...m, version })) };
+  const pod = { manifest: readManifest(manifest) };
   const space = { size: size * MIB, inUse: inUse * MIB, quota: 256 * MIB };
   const disk = { freeBytes: free * MIB, totalBytes: 2000 * MIB, readOnly: false };
   const nodes = Object.fromEntries(
-    Object.entries(all.nodes).map(([node, f]) => [node, { ...f, disk, details: { space } }]),
+    Object.entries(all.nodes).map(([node, f]) => [node, { ...f, disk, details: { space, pod } }]),
   );
   const task = defragTasks({ ...DEFRAG_DEFAULTS, ...policy }).find((one) => one.name === name);
   const why = (task as Pick<ServiceTask, "due">).due({
     seen: { ...all, nodes },
-    member: { ...all.members[0]!, version },
+    member: all.members[0]!,
     node: target.desired[0]!,
     host: nodes["n1"]!,
     output: undefined,
@@ -74,4 +85,33 @@ Deno.test("the few unused pages of an almost empty database do not delay the end
   const tiny = { size: 28 / 1024, inUse: 16 / 1024 };
   assert.equal(due(tiny, { compact: true }, "defrag-full"), "");
   assert.equal(due(tiny, { compact: true }, "disarm"), "all members are below their quota");
+});
+
+Deno.test("the history is not compacted if the defragmentation that must follow is refused", () => {
+  const during = (name: string, given: Partial<typeof USUAL>) =>
+    due({ size: 256, inUse: 256, ...given }, { compact: true }, name);
+  assert.equal(during("compact", { free: 100 }), "the alarm NOSPACE is raised");
+  for (
+    const [given, refusal] of [[{ version: "3.5.21" }, /^S22/], [{ members: "n1" }, /^S6/], [
+      { free: 1 },
+      /^node/,
+    ]] as const
+  ) {
+    assert.match(during("compact", given), refusal);
+    assert.equal(during("disarm", given), "");
+    assert.equal(during("compact", { ...given, size: 200 }), "", "the quota was raised");
+    assert.equal(during("disarm", { ...given, size: 200 }), "all members are below their quota");
+  }
+});
+
+Deno.test("a routine defragmentation that the kubelet may interrupt is refused", () => {
+  const probes = (failures: number) =>
+    `    livenessProbe:\n      failureThreshold: ${failures}\n      httpGet:\n        path: /livez\n      periodSeconds: 10\n` +
+    "      timeoutSeconds: 15\n    startupProbe:\n      failureThreshold: 240\n";
+  const large = { size: 8000, inUse: 4000, free: 9000, manifest: probes(8) };
+  assert.equal(due({ manifest: probes(8) }), DUE);
+  assert.match(due(large), /the kubelet restarts etcd after 120 s/);
+  assert.match(due({ ...large, manifest: probes(40) }), /are unused$/);
+  assert.match(due(large, { compact: true }, "defrag-full"), /are unused$/);
+  assert.equal(due(large, { requestedMs: 1 }), "an operator asked for it");
 });

@@ -125,7 +125,9 @@ function flawOf(leaf: Certificate, key: x509.PublicKey, { identity, nowMs }: Ord
   if (leaf.x509.ca) return "a CA certificate";
   // These two decide about users and groups. Signers often set the other attributes themselves.
   const wanted = subjectOf(identity);
-  const decisive = ["CN", "O"].filter((type) => wanted.getField(type).length > 0);
+  const decisive = ["CN", "O"].filter((type) =>
+    wanted.getField(type).length > 0 || (type === "CN" && identity.withoutCn)
+  );
   if (subjectText(cert.subjectName, decisive) !== subjectText(wanted, decisive)) {
     return `the subject ${subjectText(cert.subjectName)} instead of ${subjectText(wanted)}`;
   }

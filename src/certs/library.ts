@@ -13,9 +13,9 @@ export { x509 };
 
 const TYPES = { DNS: "dns", IP: "ip", URI: "url", email: "email" } as const;
 
-export const subjectOf = ({ subject }: Pick<Identity, "subject">): x509.Name =>
+export const subjectOf = ({ subject, withoutCn }: Pick<Identity, "subject" | "withoutCn">): x509.Name =>
   typeof subject === "string"
-    ? new x509.Name([{ CN: [{ utf8String: subject }] }])
+    ? new x509.Name([{ [withoutCn ? "OU" : "CN"]: [{ utf8String: subject }] }])
     : new x509.X509Certificate(subject.pem).subjectName;
 
 /** The attributes of a subject, in order. */

@@ -12,6 +12,8 @@ import { agreedCas, requiredNames, type Situation } from "./due_files.ts";
 export interface Identity {
   /** A common name, or the certificate whose subject is kept. */
   readonly subject: string | Certificate;
+  /** The name is an organisational unit instead, because etcd's HTTP gateway may reject a common name. */
+  readonly withoutCn?: boolean;
   readonly names: readonly string[];
   /** It is for servers and clients. Otherwise only for clients. */
   readonly serves: boolean;

@@ -23,13 +23,14 @@ type CertsFlags = GlobalFlags & {
   readonly output: "text" | "json";
   readonly dryRun: boolean;
   readonly clientsReady: boolean;
+  readonly withoutCn: boolean;
   readonly out?: string;
 };
 
 const FORMS = {
   renew: "renew SERVICE [--dry-run]",
   rotate: "rotate SERVICE trust|reissue|drop [--clients-ready]",
-  client: "client SERVICE NAME [--out DIR]",
+  client: "client SERVICE NAME [--out DIR] [--without-cn]",
 } as const;
 const isAction = (word: string): word is keyof typeof FORMS => Object.hasOwn(FORMS, word);
 
@@ -38,6 +39,7 @@ export default command<CertsFlags, string[]>("certs", certs, {
     output: output(["text", "json"]),
     dryRun: toggle("renew: only show the files"),
     clientsReady: toggle("With rotate: confirm that all clients are ready for this phase"),
+    withoutCn: toggle("With client: issue a certificate without a common name"),
     out: {
       ...anyText,
       placeholder: "DIR",
@@ -65,7 +67,7 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
     ? "renew"
     : flags.clientsReady && action !== "rotate"
     ? "rotate"
-    : flags.out !== undefined && action !== "client"
+    : (flags.out !== undefined || flags.withoutCn) && action !== "client"
     ? "client"
     : undefined;
   if (misplaced !== undefined) {
@@ -155,7 +157,7 @@ async function client(
       inventoriesIn(run, await observe(run, managed)),
     );
     const { key, chain } = await (await import("../../certs/issuance.ts")).issueWithKey(signer, {
-      identity: { subject: name, names: [], serves: false, keyType: "ec" },
+      identity: { subject: name, withoutCn: flags.withoutCn, names: [], serves: false, keyType: "ec" },
       lifetimeMs: managed.issue.lifetime,
       nowMs,
     });

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { isIssuedBy, pemOf } from "../../../src/certs/certificate.ts";
-import { issue, subjectArgument } from "../../../src/certs/issuance.ts";
+import { issue, issueWithKey, subjectArgument } from "../../../src/certs/issuance.ts";
 import { writeNew } from "../../../src/certs/new_files.ts";
-import { signerOf } from "../../../src/certs/signer.ts";
+import { authorityOf, signerOf } from "../../../src/certs/signer.ts";
 import { here } from "../../../src/run/local_exec.ts";
 import { DAY, n1, NOW, testCa } from "./signers.ts";
 
@@ -94,4 +94,16 @@ Deno.test("what a command returns is checked", async () => {
   await assert.rejects(by("echo {}"), /no PEM certificate/);
   await assert.rejects(by("echo denied >&2; exit 2"), /exited with code 2: denied/);
   await assert.rejects(by("sleep 20", 200), /did not finish/);
+});
+
+Deno.test("a client certificate can be without a common name, and a signer must not add one", async () => {
+  using ca = await testCa("ca");
+  const client = {
+    ...order,
+    identity: { ...n1, subject: "patroni", names: [], serves: false, withoutCn: true },
+  };
+  assert.equal((await issueWithKey(authorityOf(ca.signer), client)).chain[0]?.subject, "OU=patroni");
+  const command = ["sh", "-c", "openssl x509 -req -CA ca.crt -CAkey ca.key -subj /OU=patroni/CN=x"];
+  const adding = authorityOf(signerOf({ command, lifetime: DAY }, `${ca.dir}/q.yaml`, here));
+  await assert.rejects(issueWithKey(adding, client), /the subject CN=x/);
 });

@@ -9,7 +9,7 @@ import { quote } from "../playbook/render.ts";
 import shell from "./host.sh" with { type: "text" };
 
 interface AutomaticStop {
-  readonly code: "automaticReboot" | "automaticRestart";
+  readonly code: "automaticReboot" | "automaticRestart" | "rebootPending" | "rebootUnknown";
   readonly detail: string;
   readonly unblock: string;
 }
@@ -23,14 +23,31 @@ const reboots = (job: string, setting: string): AutomaticStop => ({
   unblock: `set ${setting}, ${INSTEAD}`,
 });
 
+const PENDING: AutomaticStop = {
+  code: "rebootPending",
+  detail: "an update requires a reboot of this host",
+  unblock: "run `quorate reboot --if-needed`, or set `policy.reboot`",
+};
+
+const UNKNOWN: AutomaticStop = {
+  code: "rebootUnknown",
+  detail:
+    "`policy.reboot` cannot tell whether this host needs a reboot, because it has no kernel in /boot and no needs-restarting",
+  unblock: "let your update job create /run/reboot-required",
+};
+
+/** Also reports a reboot that an update requires. `hasPolicy`: `policy.reboot` applies to the node. */
 export async function automaticStops(
   fleet: Fleet,
   node: string,
   units: readonly string[],
+  hasPolicy: boolean,
 ): Promise<readonly AutomaticStop[]> {
-  const script = `${shell}\nhost_automatic_stops ${units.map(quote).join(" ")}\n`;
+  const script = `${shell}\nhost_automatic_stops ${
+    units.map(quote).join(" ")
+  }\necho needs-reboot "$(host_needs_reboot)"\n`;
   const reply = await fleet.run(node, script, { timeoutMs: 10_000 });
-  const lines = reply.kind === "exited" ? new TextDecoder().decode(reply.stdout).split("\n") : [];
+  const lines = "stdout" in reply ? new TextDecoder().decode(reply.stdout).split("\n") : [];
   return lines.flatMap((line): readonly AutomaticStop[] => {
     const [job = "", unit = ""] = line.split(" ");
     switch (job) {
@@ -38,6 +55,14 @@ export async function automaticStops(
         return [reboots(job, '`Unattended-Upgrade::Automatic-Reboot "false";` in /etc/apt/apt.conf.d')];
       case "dnf-automatic":
         return [reboots(job, "`reboot = never` in /etc/dnf/automatic.conf")];
+      case "kured":
+        return [{
+          code: "automaticReboot",
+          detail: "kured reboots this host under its own lock, and may do so while another member is down",
+          unblock: `keep kured's pods off the hosts of members, ${INSTEAD}`,
+        }];
+      case "needs-reboot":
+        return unit === "yes" ? [PENDING] : unit === "unknown" && hasPolicy ? [UNKNOWN] : [];
       case "needrestart":
         return [{
           code: "automaticRestart",

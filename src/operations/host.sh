@@ -17,12 +17,32 @@ host_is_stopping() {
 		org.freedesktop.login1.Manager PreparingForShutdown 2>/dev/null | grep -q true
 }
 
-# Succeeds if an update asks for a reboot: Debian's file, or RHEL's needs-restarting, which also exits with 1 on errors.
-host_needs_reboot() {
-	[ -e /run/reboot-required ] && return
-	{ LC_ALL=C timeout 60 needs-restarting -r || LC_ALL=C timeout 60 dnf -C needs-restarting -r; } 2>/dev/null |
-		grep -qi '^Reboot is required'
-}
+# Prints whether an update asks for a reboot: yes, no, or unknown. Debian's kernel packages create no file, unless unattended-upgrades
+# is installed. RHEL's and SUSE's needs-restarting also exit with 1 on errors.
+host_needs_reboot() (
+	if [ -e /run/reboot-required ] || [ -e /run/reboot-needed ]; then echo yes && exit; fi
+	said=$({ LC_ALL=C timeout 60 needs-restarting -r || LC_ALL=C timeout 60 dnf -C needs-restarting -r; } 2>/dev/null)
+	case $said in
+	*'Reboot is required'* | *'Reboot is suggested'*) echo yes && exit ;;
+	*'Reboot should not be necessary'* | *'Reboot is probably not necessary'*) answer=no ;;
+	*) answer=unknown ;;
+	esac
+	running=$(uname -r) booted=$(($(date +%s) - $(host_uptime))) || exit
+	for kernel in /boot/vmlinuz-[0-9]* /boot/vmlinux-[0-9]* /usr/lib/modules/*/vmlinuz; do
+		[ -f "$kernel" ] || continue
+		answer=no version=${kernel#/boot/vmlinu?-} version=${version#/usr/lib/modules/} version=${version%/vmlinuz}
+		# A newer kernel from before the boot is one that the boot loader does not choose, so another reboot would not help.
+		[ "$(stat -L -c %Z -- "$kernel")" -gt "$booted" ] || continue
+		[ "$(printf '%s\n' "$running" "$version" | sort -V | tail -n 1)" != "$version" ] || { echo yes && exit; }
+	done
+	echo "$answer"
+)
+
+# Prints for how many seconds process 1 has run. The kernel counts in hundredths of a second.
+host_uptime() (
+	boot=$(host_boot_id) && read -r up _ </proc/uptime || exit
+	echo $((${up%.*} - ${boot#*/} / 100))
+)
 
 # BOOT: reboots the host, unless it has another boot id by now. So any number of calls reboot it once.
 host_reboot() {
@@ -40,6 +60,7 @@ host_automatic_stops() (
 			! systemctl -q is-enabled "$timer.timer" 2>/dev/null || { echo dnf-automatic && break; }
 		done
 	fi
+	! grep -qsx kured /proc/[0-9]*/comm || echo kured
 	[ -e /etc/needrestart/needrestart.conf ] || exit 0
 	settings=$(cat /etc/needrestart/needrestart.conf /etc/needrestart/conf.d/*.conf 2>/dev/null | sed 's/#.*//')
 	mode=$(printf '%s\n' "$settings" | sed -n 's/.*nrconf{restart}[^a-z]*\([ail]\).*/\1/p' | tail -n 1)

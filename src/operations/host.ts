@@ -9,7 +9,7 @@ import { lastLines } from "../engine/steps/step_context.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Reply } from "../model/fleet.ts";
 import type { HostNode } from "../model/node.ts";
-import { memberOn } from "../model/observation.ts";
+import { type Member, memberOn } from "../model/observation.ts";
 import type { Operation } from "../model/operation.ts";
 import shell from "./host.sh" with { type: "text" };
 
@@ -26,8 +26,23 @@ export interface Desk {
 
 type Request = Omit<Operation & { readonly do: "maintain" }, "do" | "node">;
 
+/** One service on this host. */
+interface State {
+  readonly service: string;
+  readonly node: string;
+  readonly hasQuorum: boolean;
+  readonly member: Member | undefined;
+  /** The node is in maintenance. */
+  readonly isHeld: boolean;
+}
+
 const POLL_MS = 1_000;
 const ASK_MS = 150_000;
+/** For so long after a boot, a member may lack an address, a mount or a name that it needs. */
+const BOOTING_S = 600;
+/** Its start is then tried again for this long: four times, with the usual back-off. */
+const AFTER_BOOT_MS = 90_000;
+const RETRY_MS = 5_000;
 
 /** Configs in a folder may have different names for one host. */
 export const nameIn = (
@@ -94,23 +109,66 @@ export class Host {
 
   /**
    * Ends the maintenance, and waits until the members are healthy. A failure of one service does not stop the others. With
-   * `token`, it refuses to end the maintenance of another request.
+   * `token`, it refuses to end the maintenance of another request. Soon after a boot, it tries again for `retryMs`.
    */
-  async resume(token?: string): Promise<number> {
-    const codes: number[] = [];
-    for (const { run, node } of this.services()) {
-      codes.push(await this.desk.perform(run.service.name, { do: "resume", node, token }));
-    }
-    if (worstExit(codes) !== 0) return worstExit(codes);
-    for (const { run, node } of this.services()) {
-      const member = memberOn((await lookAt(run)).seen, node);
-      if (member === undefined || member.health === "healthy") continue;
-      this.desk.warn(
-        `${run.service.name} is not healthy on ${node}; see \`quorate status ${run.service.name}\``,
+  async resume(token?: string, retryMs = AFTER_BOOT_MS): Promise<number> {
+    const clock = this.services()[0]?.run.outside.clock;
+    if (clock === undefined) return 0;
+    const until = clock.now() + retryMs, { stop } = this.desk;
+    for (let isFirst = true;; isFirst = false) {
+      const codes: number[] = [];
+      for (const { run, node } of this.services()) {
+        codes.push(await this.desk.perform(run.service.name, { do: "resume", node, token }));
+      }
+      const down = (await this.#states()).find(({ member, isHeld }) =>
+        member && member.health !== "healthy" && !isHeld
       );
-      return exitCodeOf.unfinished;
+      const code = worstExit(codes);
+      if (down === undefined && code === 0) return 0;
+      // A member may have come up right after its start has failed.
+      const mayPass = down !== undefined || code !== exitCodeOf.refused;
+      if (!mayPass || clock.now() >= until || stop.aborted || (isFirst && !await this.#isBooting())) {
+        if (down) {
+          this.desk.warn(
+            `${down.service} is not healthy on ${down.node}; see \`quorate status ${down.service}\``,
+          );
+        }
+        return code || exitCodeOf.unfinished;
+      }
+      if (isFirst) {
+        this.desk.note(
+          `${this.node.name}: the host has just booted, so Quorate keeps trying for up to ${
+            retryMs / 1000
+          } s`,
+        );
+      }
+      await clock.sleep(RETRY_MS, stop);
     }
-    return 0;
+  }
+
+  /** Every service has its quorum, and neither a member nor a maintenance on this host. */
+  async isUnused(): Promise<boolean> {
+    return (await this.#states()).every(({ hasQuorum, member, isHeld }) => hasQuorum && !member && !isHeld);
+  }
+
+  #states(): Promise<readonly State[]> {
+    return Promise.all(
+      this.services().map(async ({ run, node }) => {
+        const { seen } = await lookAt(run);
+        return {
+          service: run.service.name,
+          node,
+          hasQuorum: seen.state === "held",
+          member: memberOn(seen, node),
+          isHeld: seen.nodes[node]?.hold !== undefined,
+        };
+      }),
+    );
+  }
+
+  async #isBooting(): Promise<boolean> {
+    const reply = await this.ask(`[ "$(host_uptime)" -lt ${BOOTING_S} ]`);
+    return reply.kind === "exited" && reply.code === 0;
   }
 
   /** Runs a script as root. */

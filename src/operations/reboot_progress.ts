@@ -6,7 +6,7 @@
 import { join } from "node:path";
 import * as v from "valibot";
 import { writeAside } from "../state/atomic_write.ts";
-import { StateError } from "../state/state_error.ts";
+import { reasonOf, StateError } from "../state/state_error.ts";
 import { fileStore } from "../state/store.ts";
 
 const schema = v.object({
@@ -19,6 +19,15 @@ const schema = v.object({
   pending: v.record(v.string(), v.string()),
   /** The host that may be in maintenance now. */
   current: v.optional(v.string()),
+  /** Only for `policy.reboot`: the hosts that are tried again later. One that could not be asked has no `problem`. */
+  delayed: v.optional(v.record(
+    v.string(),
+    v.object({
+      tries: v.number(),
+      lastMs: v.number(),
+      problem: v.optional(v.object({ evidence: v.string(), unblock: v.string(), service: v.string() })),
+    }),
+  )),
 });
 export type Progress = v.InferOutput<typeof schema>;
 
@@ -28,18 +37,32 @@ export interface ProgressFile {
   write(progress: Progress | undefined): Promise<void>;
 }
 
+export const BY_POLICY = "reboot-by-policy.json";
+
+/** Undefined if the text is damaged. */
+export function progressIn(text: string): Progress | undefined {
+  try {
+    return v.parse(schema, JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}
+
 export function progressFile(dir: string, name = "reboot.json"): ProgressFile {
   const path = join(dir, name);
   return {
     async read() {
-      try {
-        return v.parse(schema, JSON.parse(await Deno.readTextFile(path)));
-      } catch (error) {
+      const text = await Deno.readTextFile(path).catch((error) => {
         if (error instanceof Deno.errors.NotFound) return undefined;
-        throw new StateError(
-          `${path} cannot be read, so it is unknown which hosts were rebooted; delete the file to start over`,
-        );
-      }
+        throw new StateError(`${path} cannot be read: ${reasonOf(error, "read")}`);
+      });
+      if (text === undefined) return undefined;
+      const progress = progressIn(text);
+      if (progress !== undefined) return progress;
+      await this.write(undefined);
+      throw new StateError(
+        `${path} was damaged, so it is unknown which hosts were rebooted. The file is deleted, and the next reboot starts over`,
+      );
     },
     async write(progress) {
       try {

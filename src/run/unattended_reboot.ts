@@ -6,12 +6,12 @@
  */
 import { lookAt } from "../engine/read_only_check.ts";
 import type { ServiceRun } from "../engine/outside.ts";
-import { exitCodeOf } from "../model/exit_codes.ts";
+import type { Event } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
 import { inTimeWindow } from "../model/time_window.ts";
 import { type Host, hostsOf } from "../operations/host.ts";
-import { rebootHosts } from "../operations/reboot.ts";
-import { progressFile, progressLock } from "../operations/reboot_progress.ts";
+import { type Failure, rebootUnattended } from "../operations/reboot_by_policy.ts";
+import { BY_POLICY, progressFile, progressLock } from "../operations/reboot_progress.ts";
 import { clock } from "./compose.ts";
 import { deskOf } from "./operations.ts";
 import { Manager } from "./manager.ts";
@@ -21,41 +21,42 @@ export async function rebootByPolicy(manager: Manager, stop: AbortSignal): Promi
   const { composed, settings } = manager;
   await using local = await progressLock(settings.dir);
   if (local === undefined || stop.aborted) return 0;
-  const problems: string[] = [];
+  let failure: Failure | undefined;
+  const onEvent = (event: Event): void => {
+    failure ??= failureIn(event);
+    settings.onEvent(event);
+  };
   const desk = deskOf(
-    new Manager(composed, { ...settings, configs: [] }),
+    new Manager(composed, { ...settings, onEvent, configs: [] }),
     stop,
     () => {},
-    (text) => problems.push(text),
+    (text) => failure ??= { evidence: text, unblock: "check that host" },
   );
-  const runs = desk.runs();
-  const hosts = hostsOf(desk, runs.flatMap(listed)).filter((host) =>
+  const hosts = hostsOf(desk, desk.runs().flatMap(listed)).filter((host) =>
     policiesOn(host).every(({ reboot }) => reboot)
   );
-  const code = await rebootHosts(desk, progressFile(settings.dir, "reboot-by-policy.json"), {
+  return await rebootUnattended(desk, progressFile(settings.dir, BY_POLICY), {
     hosts,
-    ifNeeded: true,
     by: `policy.reboot@${Deno.hostname()}`,
     token: crypto.getRandomValues(new Uint8Array(8)).toHex(),
     nowMs: clock.wall(),
-    unattended: {
-      isAllowed: (host) =>
-        policiesOn(host).every((p) =>
-          !p.paused && !p.readOnly && inTimeWindow(p.reboot?.window, clock.wall())
-        ),
-      isCalm: async () => (await Promise.all(desk.runs().map(isSteady))).every(Boolean),
+    isAllowed: (host) =>
+      policiesOn(host).every((p) => !p.paused && !p.readOnly && inTimeWindow(p.reboot?.window, clock.wall())),
+    isCalm: async () => (await Promise.all(desk.runs().map(isSteady))).every(Boolean),
+    takeFailure() {
+      const taken = failure;
+      failure = undefined;
+      return taken;
     },
+    warn: (text) => settings.warn(`policy.reboot: ${text}`),
   });
-  // Anything else is either temporary, or found and reported by the next pass.
-  if (code !== exitCodeOf.failed) return 0;
-  const why = `policy.reboot: ${problems[0] ?? "a step has failed; see `quorate journal`"}`;
-  return await manager.pass((_, emit) => {
-    emit({ event: "runEnded", outcome: "failed", changed: 0, ms: 0, why });
-    return Promise.resolve(code);
-  }, {
-    stop,
-    only: new Set(runs.filter(({ target }) => target.policy.reboot).slice(0, 1).map((r) => r.service.name)),
-  });
+}
+
+function failureIn(event: Event): Failure | undefined {
+  if (event.event === "refused") return event.refusals[0];
+  if (event.event !== "stepFailed") return undefined;
+  const { what, output, on } = event.failure;
+  return { evidence: output?.split("\n").at(-1) ?? what, unblock: `fix that error on ${on}` };
 }
 
 const listed = ({ target }: ServiceRun): readonly HostNode[] => [...target.desired, ...target.spares ?? []];

@@ -47,7 +47,8 @@ async function look({ configs }: Configs, runs: readonly Composition[]): Promise
       });
       const fleet = here.find(({ seen }) => seen.nodes[node.name]?.reached)?.outside.fleet;
       const units = here.map(({ service }) => placedOn(service, node).unit);
-      const automatic = fleet === undefined ? [] : await automaticStops(fleet, node.name, units);
+      const hasPolicy = here.some(({ target }) => target.policy.reboot !== undefined);
+      const automatic = fleet === undefined ? [] : await automaticStops(fleet, node.name, units, hasPolicy);
       return { key: names[i]?.get(node.name), node, glimpses, automatic };
     })
   ));

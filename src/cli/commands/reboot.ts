@@ -60,6 +60,7 @@ async function reboot(cli: Cli, flags: RebootFlags, ...names: string[]): Promise
     (desk) =>
       rebootHosts(desk, progressFile(dir), {
         hosts: hostsOf(desk, nodes),
+        areNamed: names.length > 0,
         ifNeeded,
         dryRun,
         by: operatorOf(cli),

@@ -8,7 +8,6 @@ import { furtherTest } from "./scope.ts";
 
 const MS = { timeoutMs: 120_000 };
 
-/** Patroni reads `hosts` only at its start. Killed and started again, it leaves PostgreSQL running and keeps its key. */
 const SUPERVISE =
   `cd "$0" && export HOME=$0 PYTHONPATH=$0/usr/lib/python3/dist-packages LD_LIBRARY_PATH=$(echo $0/usr/lib/*-linux-gnu)
 while [ -d conf ]; do
@@ -16,8 +15,14 @@ while [ -d conf ]; do
   echo $! >pid
   wait
 done`;
-const RESTART = `cd "$0"; [ -e pid ] || exit 0; kill -KILL $(cat pid); sleep 0.5; ` +
-  `until curl -fs --noproxy '*' -o /dev/null http://127.0.0.1:8008/leader; do sleep 0.5; done`;
+/** As docs/maintenance.md advises. Without the pause, the signal would stop PostgreSQL and give up the leader key. */
+const RESTART = `set -e; cd "$0"; [ -e pid ] || exit 0
+export HOME=$0 PYTHONPATH=$0/usr/lib/python3/dist-packages
+ctl() { /usr/bin/python3 usr/bin/patronictl -c conf "$@" db; }
+ctl pause --wait
+pid=$(cat pid); kill -TERM $pid
+until [ "$(cat pid)" != $pid ] && curl -fs --noproxy '*' -o /dev/null http://127.0.0.1:8008/leader; do sleep 0.5; done
+ctl resume`.replaceAll("\n", "; ");
 
 furtherTest("Patroni keeps its leader key while all three etcd members are replaced", async () => {
   const dir = await Deno.makeTempDir({ prefix: "quorate-patroni-" });
@@ -41,7 +46,7 @@ furtherTest("Patroni keeps its leader key while all three etcd members are repla
       name: "primary",
       // Without this Patroni would ask etcd for its members, too.
       etcd3: { use_proxies: true },
-      restapi: { listen: "127.0.0.1:8008", connect_address: "client:8008" },
+      restapi: { listen: "0.0.0.0:8008", connect_address: "mgmt:8008" },
       bootstrap: {
         dcs: { ttl: 30, loop_wait: 2, retry_timeout: 10 },
         initdb: ["no-sync", { auth: "trust" }],
@@ -82,5 +87,5 @@ furtherTest("Patroni keeps its leader key while all three etcd members are repla
   const earlier = await renewals();
   await until("Patroni renews its key at the new members", async () => await renewals() > earlier + 2);
   assert.equal((await keyOn("n4"))?.create_revision, before.create_revision, await log());
-  assert.doesNotMatch(await log(), /demot/i);
+  assert.doesNotMatch(await log(), /demot|shutdown request/i);
 });

@@ -7,7 +7,7 @@
 import type { Observation } from "../model/observation.ts";
 import { memberText } from "../model/observation.ts";
 import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
-import { has, pathOf, rootsOf } from "./certificate.ts";
+import { type Certificate, has, pathOf, rootsOf } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
 import { type Inventory, issuersOf, type Phase, PHASES, type Rotation } from "./inventory.ts";
 import { rotationOf, type Situation } from "./due_files.ts";
@@ -80,6 +80,13 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
       "remove options.tls.issue, and renew these certificates with another tool",
     );
   }
+  const twin = c.oneCaPerSubject && twinOf(s);
+  if (twin) {
+    throw refuse(
+      `the new CA has the same subject as a CA that the members trust (${twin.subject}), and ${service} loads only one CA for each subject`,
+      "create a CA with another name, such as with `quorate ca init DIR --name NAME`, and set that CA in options.tls.issue",
+    );
+  }
   // The CAs of a rotation that was abandoned for this one would otherwise stay trusted for ever.
   const abandoned = s.inventories.flatMap(({ rotation }) =>
     rotation === undefined ? [] : [rotation.to, ...rotation.from]
@@ -91,6 +98,16 @@ export function allow(s: Situation, phase: Phase, seen: Observation): Rotation {
   );
   return { phase, to: anchor.id, from: [...new Set([...from, ...abandoned])] };
 }
+
+/** A trusted CA that has the subject of a new one, but another key. Java ignores the case in the aliases of a key store. */
+const twinOf = ({ inventories, certificates, signer: { anchors } }: Situation): Certificate | undefined =>
+  inventories.flatMap(({ files }) => bundlesOf(certificates).flatMap((path) => files.get(path) ?? [])).find((
+    old,
+  ) =>
+    anchors.some(({ subject, x509 }) =>
+      subject.toLowerCase() === old.subject.toLowerCase() && !x509.publicKey.equals(old.x509.publicKey)
+    )
+  );
 
 const commandOf = (service: string, phase: Phase | undefined): string =>
   `\`quorate certs rotate ${service} ${phase}${phase === "trust" ? "" : " --clients-ready"}\``;

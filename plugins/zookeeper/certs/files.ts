@@ -26,6 +26,8 @@ export function zookeeperCertificates(service: string, o: ZooKeeperOptions): Cer
       ...usesTls(o.settings) ? peer.map(at(o.electionPort)) : [],
     ],
     reloads: false,
+    // ZOOKEEPER-4992
+    oneCaPerSubject: true,
     user: o.user,
     restart: (n) => sh`zk_restart ${service} ${o.unit} ${clientAddress(n, o)}`,
   };

@@ -3,11 +3,12 @@ import { type Certificate, pemOf } from "../../../src/certs/certificate.ts";
 import { identityOf } from "../../../src/certs/subject_and_names.ts";
 import { issueFor } from "../../../src/certs/installation.ts";
 import { readInventory } from "../../../src/certs/inventory.ts";
-import { progressOf } from "../../../src/certs/rotation.ts";
+import { allow, progressOf } from "../../../src/certs/rotation.ts";
 import { authorityOf, type Signer } from "../../../src/certs/signer.ts";
 import { type Situation, workOf, workText } from "../../../src/certs/due_files.ts";
 import type { Leaf } from "../../../src/playbook/capabilities/certificates.ts";
 import { sh } from "../../../src/playbook/command.ts";
+import { cluster, target } from "../core_samples.ts";
 import { DAY, NOW, testCa } from "./signers.ts";
 
 const leaf: Leaf = { use: "server", cert: "/own.crt", key: "/own.key", ca: "/ca.crt" };
@@ -159,4 +160,21 @@ Deno.test("a node whose clock is behind gets no certificate that it would reject
   };
   await behind(30);
   await assert.rejects(behind(90), /the clock of n1 says/);
+});
+
+Deno.test("a new CA with the old subject is refused for a service that loads one CA for each subject", async () => {
+  using old = await testCa("root");
+  using twin = await testCa("Root");
+  using other = await testCa("other");
+  const files = holding(old.pem, await old.leaf());
+  const trust = (signer: Signer, oneCaPerSubject: boolean) => {
+    const s = situation(signer, files);
+    return allow(
+      { ...s, certificates: { ...s.certificates, oneCaPerSubject } },
+      "trust",
+      cluster(target("n1"), "n1"),
+    ).phase;
+  };
+  assert.throws(() => trust(twin.signer, true), /the same subject .*CN=root/);
+  assert.deepEqual([trust(other.signer, true), trust(twin.signer, false)], ["trust", "trust"]);
 });

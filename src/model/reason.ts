@@ -99,6 +99,8 @@ export interface Reasons {
 
   // ---- a bootstrap ---------------------------------------------------------------------------------------------------
 
+  /** No host has data of the service, but it has backups, or places for backups cannot be listed. */
+  readonly backupsExist: { readonly newest?: string | undefined; readonly unlisted: readonly string[] };
   readonly twoBootstraps: { readonly tokens: readonly string[] };
   /** A bootstrap has begun with other members than the config names. */
   readonly otherBootstrap: { readonly begun: readonly string[]; readonly wanted: readonly string[] };

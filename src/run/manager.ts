@@ -8,6 +8,7 @@ import type { Config } from "../config/config.ts";
 import { whyStopped } from "../engine/steps/step_context.ts";
 import type { Event, Happening } from "../model/event.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
+import { withRebootProblems } from "../operations/reboot_problems.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
 import { StateError } from "../state/state_error.ts";
 import { withoutBackupTask } from "../tasks/backup/task.ts";
@@ -110,7 +111,7 @@ export class Manager {
         return event;
       };
       const emit = (happening: Happening): void => {
-        const event = report(withBackupProblems(run, happening));
+        const event = report(withRebootProblems(dir, run, withBackupProblems(run, happening)));
         try {
           record(event);
         } catch (error) {

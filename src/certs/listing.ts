@@ -63,7 +63,7 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
     managed: managed !== undefined,
     certificates: c === undefined ? [] : inventories.flatMap((on) => {
       const { node: { name: node }, files } = on;
-      return [
+      const own = [
         ...bundlesOf(c).flatMap((path) =>
           (files.get(path) ?? [undefined]).map((ca): Listed => ({
             node,
@@ -79,6 +79,17 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
           ...about(files.get(cert)?.[0], true),
         })),
       ].map((one) => ({ ...one, path: pathOn(on, one.path) }));
+      // Of a certificate that the options do not name, the check reads only the expiry.
+      const others = (seen.nodes[node]?.notices ?? []).flatMap(({ expiry }): readonly Listed[] =>
+        expiry?.use !== "client" || own.some(({ path }) => path === expiry.path) ? [] : [{
+          node,
+          path: expiry.path,
+          use: "client",
+          state: expiry.state === "expired" ? "expired" : "valid",
+          notAfter: timeText(expiry.untilMs),
+        }]
+      );
+      return [...own, ...others];
     }),
     unread: [...target.desired, ...target.spares ?? []].map((n) => n.name).filter((one) =>
       !inventories.some(({ node }) => node.name === one)

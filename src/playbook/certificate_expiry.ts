@@ -8,7 +8,7 @@ import type { Certificates, Leaf } from "./capabilities/certificates.ts";
 import { type Fields, fieldsIn, namesIssuer } from "./certificate_fields.ts";
 import { bundlesOf, CERTIFICATES, leavesOf } from "./certificates.ts";
 import type { Asks, Service } from "./plugin.ts";
-import { quote } from "./render.ts";
+import { quote, renderCommand } from "./render.ts";
 
 /** Prints each file's name and its certificates. A key may be in the same file. */
 const PRINT = "1F;/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p";
@@ -24,8 +24,13 @@ export function withExpiry(own: Checking, c: Certificates): Checking {
   const ask = c.issue !== undefined || c.leaves.length === 0
     ? ""
     : `ask expiry 0 sed -n -s -e ${quote(PRINT)} -- ${pathsOf(c).map(quote).join(" ")}\n`;
+  const askOther = c.otherClient === undefined ? "" : `other=$(${renderCommand(c.otherClient, () => "''")})
+case $other in '' | ${pathsOf(c).map(quote).join(" | ")}) ;; *) ask client-expiry 0 sed -n -e ${
+    quote(PRINT)
+  } -- "$other" ;; esac
+`;
   return {
-    check: (node, reads) => `${ask}${own.check(node, reads)}`,
+    check: (node, reads) => `${ask}${askOther}${own.check(node, reads)}`,
     read(asks, node) {
       const reading = own.read(asks, node);
       return { ...reading, notices: [...reading.notices, ...expiryNotices(asks, c)] };
@@ -37,12 +42,13 @@ function expiryNotices(asks: Asks, c: Certificates): readonly Notice[] {
   const output = (asks.expiry ?? asks[`task.${CERTIFICATES}`])?.out;
   if (output === undefined || asks.time === undefined) return [];
   const nowMs = Number(asks.time.out), files = filesIn(output, pathsOf(c));
-  const all = leavesOf(c).flatMap((leaf) => expiriesOf(leaf, files));
+  const other = otherClientIn(asks),
+    all = [...leavesOf(c).flatMap((leaf) => expiriesOf(leaf, files)), ...other];
   return [...new Map(all.map((one) => [`${one.use} ${one.path} ${one.untilMs}`, one])).values()].map(
     (one) => {
       const leftMs = one.untilMs - nowMs;
       // Quorate renews a member's certificate in time, and a lifetime may be shorter than 30 days.
-      const isRenewed = c.issue !== undefined && one.use !== "ca";
+      const managed = c.issue !== undefined && !other.includes(one), isRenewed = managed && one.use !== "ca";
       const state = leftMs < 0 ? "expired" : leftMs <= EXPIRY_WARNING_MS && !isRenewed ? "expiring" : "valid";
       return {
         code: "certificate",
@@ -50,7 +56,7 @@ function expiryNotices(asks: Asks, c: Certificates): readonly Notice[] {
           leftMs < 0 ? "expired on" : "is valid until"
         } ${new Date(one.untilMs).toUTCString()}`,
         ...state === "valid" && { minor: true },
-        expiry: { ...one, state, managed: c.issue !== undefined },
+        expiry: { ...one, state, managed },
       };
     },
   );
@@ -64,6 +70,11 @@ function filesIn(output: string, paths: readonly string[]): ReadonlyMap<string, 
 }
 
 type Dated = Pick<Expiry, "path" | "use" | "untilMs">;
+
+function otherClientIn(asks: Asks): readonly Dated[] {
+  const output = asks["client-expiry"]?.out ?? "", [path = ""] = output.split("\n");
+  return fieldsIn(output).slice(0, 1).map(({ until }) => ({ path, use: "client", untilMs: until }));
+}
 
 /**
  * A CA file may have CAs that nobody uses any more. So only the issuers of the node's own certificate count; if the file has

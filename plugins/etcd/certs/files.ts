@@ -21,6 +21,9 @@ export function etcdCertificates(o: EtcdOptions): Certificates | undefined {
       : o.tls.only === "clients"
       ? [server, client]
       : [server, peer, client],
+    otherClient: o.ctlEnv === undefined || o.tls.only === "peers"
+      ? undefined
+      : sh`. ${o.ctlEnv} >/dev/null && printf %s "$ETCDCTL_CERT"`,
     ports: [
       ...o.tls.only === "peers"
         ? []

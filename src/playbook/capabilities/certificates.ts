@@ -12,6 +12,8 @@ export interface Certificates {
   readonly issue: Issue | undefined;
   /** If two entries name the same file, the first one counts. */
   readonly leaves: readonly Leaf[];
+  /** Prints the path of a client certificate that only a file on the node names. It is listed and watched, but never renewed. */
+  readonly otherClient?: Command | undefined;
   readonly ports: readonly TlsPort[];
   /** The service reads a certificate at each handshake. Otherwise it needs a restart, as it always does for a CA. */
   readonly reloads: boolean;

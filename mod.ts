@@ -28,6 +28,7 @@ export {
   voters,
 } from "./src/model/observation.ts";
 export { type Quorum, quorumOf, quorumText } from "./src/model/quorum.ts";
+export type { Emergency } from "./src/model/readiness.ts";
 export type { Reason, ReasonKind, Reasons } from "./src/model/reason.ts";
 export type { Objection, Refusal } from "./src/model/refusal.ts";
 export type { Remedy } from "./src/model/remedy.ts";

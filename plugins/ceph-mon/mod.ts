@@ -21,12 +21,13 @@ import { cephMonShell } from "./shell.ts";
 import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
 import { monitorSurvey } from "./recovery/survey.ts";
 import { cephMonOptions } from "./options_spec.ts";
+import { monitorReadiness, readinessShell } from "./readiness/needs.ts";
 import { upgradeForbids, upgradesOf } from "./upgrade/path.ts";
 
 export { cephMonPlaybook } from "./playbook.ts";
 export type { CephMonOptions } from "./options.ts";
 
-const shell = `${cephMonShell}\n${backupShell}`;
+const shell = `${cephMonShell}\n${backupShell}\n${readinessShell}`;
 
 /** Keeps the monitors of a Ceph cluster that packages installed, 16 and later; those of cephadm and Rook keep themselves. */
 export const cephMon = definePlugin({
@@ -73,6 +74,7 @@ export const cephMon = definePlugin({
     },
     inspection: { ports: () => portsOf(options), comparison: storeComparison, fatalLine },
     upgrade: { upgrades: upgradesOf(name, options, nodes) },
+    readiness: monitorReadiness(name, options),
     recovery: { survey: monitorSurvey(options), cannotRestore },
     runbook: {
       // Whoever types the steps of a runbook judges by what is there then.

@@ -34,12 +34,13 @@ import { orKubeadm } from "./kubeadm/adopt.ts";
 import { orStaticPod } from "./kubeadm/service.ts";
 import { findingTools, withToolsDir } from "./tools_dir.ts";
 import { diskLatency } from "./check/disk_latency.ts";
+import { etcdReadiness, readinessShell } from "./readiness/needs.ts";
 import { inTransition } from "./settings/tls_transition.ts";
 
 export { etcdPlaybook } from "./playbook.ts";
 export type { EtcdOptions, EtcdTls } from "./options.ts";
 
-const shell = [etcdShell, defragShell, backupShell].join("\n");
+const shell = [etcdShell, defragShell, backupShell, readinessShell].join("\n");
 
 /** A learner this many entries behind catches up within the round trip that promotes it. */
 const IN_SYNC_ENTRIES = 1000n;
@@ -115,6 +116,7 @@ export const etcd = definePlugin({
       exchanged: (facts) => detailsOf(facts).age !== undefined,
       upgrades: (wanted, seen, back) => upgradesOf(options, nodes, wanted, seen, back),
     },
+    readiness: etcdReadiness(options, nodes),
     recovery: { survey: etcdSurvey(options), cannotRestore },
     runbook: {
       lateShell: (late, seen, desired) => lateShell(late, seen, desired, nodes, inTransition(options, seen)),

@@ -26,6 +26,7 @@ import { zookeeperSurvey } from "./recovery/survey.ts";
 import { unverifiedForbids } from "./recovery/verified_releases.ts";
 import { unsettled } from "./upgrade/interrupted.ts";
 import { unprovenForbids, upgradesOf } from "./upgrade/path.ts";
+import { readinessShell, zookeeperReadiness } from "./readiness/needs.ts";
 import { detailsOf, type ZooKeeperDetails } from "./details.ts";
 
 export { zookeeperPlaybook } from "./playbook.ts";
@@ -78,7 +79,7 @@ export const zookeeper = definePlugin({
       ...(options.clientTls ? ["openssl"] : []),
       ...(options.clientSasl === undefined ? [] : ["awk", "dd", "md5sum", "mkfifo"]),
     ],
-    shell: `${shellOf(options)}\n${backupShell}`,
+    shell: `${shellOf(options)}\n${backupShell}\n${readinessShell}`,
     check: (node) => zookeeperCheck(options, node),
     read: (asks, node) => withPurgeNotice(readZooKeeper(asks, options, nodes, node)),
     claims: (member, node) => member.peerUrls.includes(peerAddress(node, options)),
@@ -125,6 +126,7 @@ export const zookeeper = definePlugin({
       exchanged: (facts) => detailsOf(facts).age !== undefined,
       upgrades: upgradesOf(name, options, nodes),
     },
+    readiness: zookeeperReadiness(name, options),
     recovery: { survey: zookeeperSurvey(options, nodes), cannotRestore },
     runbook: { lateShell: (late, seen) => lateShell(late, seen, nodes, options) },
   })),

@@ -5,6 +5,9 @@
  */
 import { recordAt, recordPath } from "../alerts/sent_record.ts";
 import { lookAt } from "../engine/read_only_check.ts";
+import type { ReadinessRun } from "../readiness/node_tests.ts";
+import { checkReadiness } from "../readiness/readiness.ts";
+import { readReadiness } from "../readiness/record.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Glance } from "../report/status_many_services.ts";
@@ -14,16 +17,24 @@ import { readJournal } from "../state/journal_reader.ts";
 import { StateError } from "../state/state_error.ts";
 import { withDiagnostics } from "../engine/facts/diagnostics.ts";
 
-/** Checks one service without locks. `dir` is the state directory; if it cannot be read, only this service has failed. */
-export async function glanceAt(run: ServiceRun, dir: string): Promise<Glance> {
+/**
+ * Checks one service without locks. `dir` is the state directory; if it cannot be read, only this service has failed. A page that
+ * reloads shows the `stored` results of the readiness checks, because these start programs on every node.
+ */
+export async function glanceAt(
+  run: ReadinessRun,
+  dir: string,
+  results: "stored" | "current" = "stored",
+): Promise<Glance> {
   try {
     const looked = await lookAt(run);
-    const [seen, uptimes, { told: { unsent = [] } }] = await Promise.all([
+    const [seen, uptimes, readiness, { told: { unsent = [] } }] = await Promise.all([
       withDiagnostics(run, looked.seen),
       uptimesOf(run, looked.seen),
+      results === "stored" ? readReadiness(dir, run.service.name) : checkReadiness(run, looked.seen),
       recordAt(recordPath(dir, run.service.name)),
     ]);
-    return { plugin: run.service.plugin, target: run.target, ...looked, seen, uptimes, unsent };
+    return { plugin: run.service.plugin, target: run.target, ...looked, seen, uptimes, readiness, unsent };
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };

@@ -149,6 +149,8 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     fatalLine: () => undefined,
     exchanged: () => false,
     upgrades: () => [],
+    memberNeeds: () => [],
+    spareNeeds: () => [],
     cannotRestore: () => broken,
     lateShell: () => "false",
     probeShell: () => undefined,

@@ -21,13 +21,26 @@ import lifecycle from "./shell/lifecycle.sh" with { type: "text" };
 import marks from "./shell/marks.sh" with { type: "text" };
 import mounts from "./shell/mounts.sh" with { type: "text" };
 import network from "./shell/network.sh" with { type: "text" };
+import paths from "./shell/paths.sh" with { type: "text" };
 import processes from "./shell/processes.sh" with { type: "text" };
 import quoting from "./shell/quoting.sh" with { type: "text" };
+import readiness from "./shell/readiness.sh" with { type: "text" };
 
-const core = [base, data, dependents, files, guard, lifecycle, marks, mounts, network, processes, quoting]
-  .join(
-    "\n",
-  );
+const core = [
+  base,
+  data,
+  dependents,
+  files,
+  guard,
+  lifecycle,
+  marks,
+  mounts,
+  network,
+  paths,
+  processes,
+  quoting,
+  readiness,
+].join("\n");
 
 /** All functions of a service that systemd runs, as shell text. */
 export const nodeShell: string = `${core}\n${systemd.shell}`;

@@ -9,6 +9,7 @@ import type {
   ConfigurationCapability,
   InspectionCapability,
   MembershipCapability,
+  ReadinessCapability,
   RecoveryCapability,
   RunbookCapability,
   Service,
@@ -68,6 +69,7 @@ export interface Capabilities {
   readonly configuration?: Partial<ConfigurationCapability>;
   readonly inspection?: InspectionCapability;
   readonly upgrade?: UpgradeCapability;
+  readonly readiness?: ReadinessCapability;
   readonly recovery?: Partial<RecoveryCapability>;
   readonly runbook?: Partial<Pick<RunbookCapability, "probeShell">> & {
     /** Undefined: the runbook shows the current value, or a word that the operator has to replace. */
@@ -92,6 +94,7 @@ export type Described<B> =
   & Groups["configuration"]
   & Groups["inspection"]
   & Groups["upgrade"]
+  & Groups["readiness"]
   & Groups["recovery"]
   & Groups["runbook"]
   & {
@@ -165,14 +168,16 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
     if (!areOptionsOf(plugin.options, options)) {
       throw new TypeError(`Cannot bind ${plugin.name} to ${name}: its options were not read by its own spec`);
     }
-    const { facts, membership, configuration, inspection, upgrade, recovery, runbook, ...flat } = plugin
-      .describe({ name, options, nodes, version, optionsOn: typed(plugin.options, optionsOn) });
+    const { facts, membership, configuration, inspection, upgrade, readiness, recovery, runbook, ...flat } =
+      plugin
+        .describe({ name, options, nodes, version, optionsOn: typed(plugin.options, optionsOn) });
     const own = {
       ...flat,
       ...membership,
       ...configuration,
       ...inspection,
       ...upgrade,
+      ...readiness,
       ...recovery,
       ...runbook,
     };

@@ -80,6 +80,8 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     askPeers: (members, from) => on(from.name).askPeers(members, from),
     drift: (facts, node, member, seen) => on(node.name).drift(facts, node, member, seen),
     forbids: (change, seen) => about(change).forbids(change, seen),
+    memberNeeds: (node, seen) => on(node.name).memberNeeds?.(node, seen) ?? [],
+    spareNeeds: (node, seen) => on(node.name).spareNeeds?.(node, seen) ?? [],
     ...ports && { ports: (node) => on(node.name).ports?.(node) ?? [] },
     ...comparison && {
       comparison: {

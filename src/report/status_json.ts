@@ -9,6 +9,7 @@ import { exitCodeOf } from "../model/exit_codes.ts";
 import type { BlockedPath } from "../model/network.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, type Memory, type Observation, type Target } from "../model/observation.ts";
+import { failuresIn, type Readiness, type ReadinessResult } from "../model/readiness.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { alarms } from "../rules/refused_writes_and_alarms.ts";
 import { expiriesIn } from "../rules/certificate_expiry.ts";
@@ -27,6 +28,8 @@ export interface Looked {
   /** For how many seconds the service's process has run, by node. */
   readonly uptimes?: Readonly<Record<string, number>>;
   readonly unsent?: readonly Unsent[];
+  /** Undefined: it was not checked, because a member is unhealthy. */
+  readonly readiness?: Readiness | undefined;
 }
 
 export interface StatusDocument {
@@ -59,6 +62,8 @@ export interface StatusDocument {
       readonly use: "ca" | "server" | "peer" | "client";
       readonly notAfter: string;
     }[];
+    /** What backups, repairs, spares and recoveries need. `checked` is ISO 8601 in UTC. Left out: a member is unhealthy. */
+    readonly readiness?: { readonly checked: string; readonly results: readonly ReadinessResult[] };
     /** `policy.paused` is set. */
     readonly paused?: true;
     /** `policy.readOnly`. */
@@ -96,7 +101,7 @@ export interface MemberStatus {
 /** Several services as one document. */
 export const statusDocument = (services: readonly Looked[]): StatusDocument => ({
   schemaVersion: 1,
-  services: services.map(({ plugin, target, seen, verdict, uptimes, unsent = [] }) => ({
+  services: services.map(({ plugin, target, seen, verdict, uptimes, readiness, unsent = [] }) => ({
     name: seen.service,
     plugin,
     quorum: stateOf(seen.state, refusalsOf(verdict)),
@@ -122,6 +127,8 @@ export const statusDocument = (services: readonly Looked[]): StatusDocument => (
       },
     }),
     ...certificatesOf(seen),
+    ...(readiness &&
+      { readiness: { checked: new Date(readiness.checkedMs).toISOString(), results: readiness.results } }),
     ...(target.policy.paused ? { paused: true } : {}),
     ...(target.policy.readOnly === undefined ? {} : { readOnly: target.policy.readOnly }),
     ...(unsent.length === 0 ? {} : { unsentAlerts: unsent }),
@@ -211,7 +218,10 @@ function measuresOf(
   };
 }
 
-/** The exit code of `status --check`: that of an `apply` that ends in this state. Routine work that is due is no problem. */
+/**
+ * The exit code of `status --check`: that of an `apply` that ends in this state. Routine work that is due is no problem. An
+ * emergency that would fail needs an operator.
+ */
 export function checkCode(looked: Looked): number {
   const { seen, verdict } = looked;
   const awaitsQuorum = verdict.kind === "wait" &&
@@ -221,7 +231,8 @@ export function checkCode(looked: Looked): number {
   if (verdict.kind === "wait") return isTransient(looked) ? exitCodeOf.unfinished : exitCodeOf.refused;
   const isRoutine = verdict.kind === "steady" || verdict.change.case === "task" ||
     verdict.change.case === "prune";
-  return isRoutine ? exitCodeOf.steady : exitCodeOf.unfinished;
+  if (!isRoutine) return exitCodeOf.unfinished;
+  return failuresIn(looked.readiness).length > 0 ? exitCodeOf.refused : exitCodeOf.steady;
 }
 
 /** A member whose process is younger than this may still be starting. */

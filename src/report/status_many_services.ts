@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { problemsIn } from "../model/readiness.ts";
 import { hang, type Line, type Style } from "./lines.ts";
 import { isWarning, noticesOf } from "./status_warnings.ts";
 import type { Looked } from "./status_json.ts";
@@ -57,6 +58,7 @@ export function fleetText(services: readonly Glance[], verbose: boolean): readon
   const brief = (one: Glance): boolean =>
     !verbose && services.length > 1 && "verdict" in one && urgencyOf(one) === "in sync" &&
     !one.target.policy.paused && !one.unsent?.length &&
+    problemsIn(one.readiness).every(({ result }) => result === "unsupported") &&
     noticesOf(one.seen, one.target.policy).filter(isWarning).every((n) => n.code === "version");
   const blocks = sorted.filter((one) => !brief(one)).flatMap((one): readonly Line[] => [
     ...("failed" in one ? failedText(one) : statusText(one, verbose)),

@@ -7,6 +7,8 @@ import { expiriesIn } from "../rules/certificate_expiry.ts";
 import { changeTitle } from "../alerts/headline.ts";
 import { subjectOf } from "../model/change.ts";
 import type { BackupStatus } from "../model/maintenance.ts";
+import { failuresIn, problemsIn } from "../model/readiness.ts";
+import { emergencyNames, problemLine, problemTexts } from "../readiness/problems.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { noticeBlock, refusalBlock } from "./refusal_text.ts";
 import { bytes, stateOf, stateText, votersText } from "./format.ts";
@@ -31,7 +33,7 @@ interface StatusParts {
   readonly operation: readonly (readonly [string, Span])[];
 }
 
-/** `verbose` adds member ids and minor notices. */
+/** `verbose` adds member ids, minor notices, and the readiness checks that have passed. */
 export function statusParts(looked: Looked, verbose: boolean): StatusParts {
   const { target, seen, verdict, uptimes, unsent = [] } = looked;
   const { first, rest } = firstOf(seen, refusalsOf(verdict));
@@ -50,6 +52,7 @@ export function statusParts(looked: Looked, verbose: boolean): StatusParts {
       ...(seen.clusterId === undefined ? [] : [["cluster", seen.clusterId] as const]),
       ...backupFacts(seen.backups, looked.wallMs ?? Date.now()),
       ...certificateFacts(seen, looked.wallMs ?? Date.now()),
+      ...readinessFacts(looked.readiness, verbose),
     ],
     members: [
       head(
@@ -79,7 +82,10 @@ export function statusParts(looked: Looked, verbose: boolean): StatusParts {
         ];
       }),
     ],
-    notices: noticesOf(seen, target.policy, verbose).filter((n) => !isSaid(n, refusals)),
+    notices: [
+      ...problemTexts(looked.readiness).map((one) => ({ code: "tool", text: problemLine(one) }) as const),
+      ...noticesOf(seen, target.policy, verbose).filter((n) => !isSaid(n, refusals)),
+    ],
     operation: [
       ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
       ...(target.policy.readOnly === undefined
@@ -164,6 +170,15 @@ function certificateFacts(seen: Looked["seen"], nowMs: number): StatusParts["fac
     untilMs < nowMs ? `expired ${age} ago` : `the first expires in ${age}`
   }: ${path} on ${node}`;
   return [["certs", state === "valid" ? text : [state === "expired" ? "red" : "yellow", text]]];
+}
+
+function readinessFacts(readiness: Looked["readiness"], verbose: boolean): StatusParts["facts"] {
+  if (readiness === undefined) return [];
+  const failures = failuresIn(readiness),
+    doubtful = new Set(problemsIn(readiness).flatMap((p) => p.neededFor));
+  if (failures.length > 0) return [["ready", ["red", `no: ${emergencyNames(failures)} would fail`]]];
+  const proven = readiness.results.flatMap((r) => r.neededFor).filter((one) => !doubtful.has(one));
+  return !verbose || proven.length === 0 ? [] : [["ready", `for ${emergencyNames([{ neededFor: proven }])}`]];
 }
 
 const nameOf = ({ node, name, id }: MemberStatus): string => node ?? (name || (id ?? ""));

@@ -15,6 +15,7 @@ import { withoutBackupTask } from "../tasks/backup/task.ts";
 import { dueBackups, withBackupProblems, writeBackupMetrics } from "./backups.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";
+import { withReadiness } from "./readiness.ts";
 import { withAlarmAlert } from "./alarm_alert.ts";
 
 interface ManagerSettings {
@@ -54,18 +55,20 @@ export class Manager {
     const { configs } = this.settings, { stop, parallel, only } = pass;
     const bound = () => this.composed.runs().filter(({ service }) => only?.has(service.name) ?? true);
     const runs = bound(), serving = new Set<string>();
+    // A pass without configs is an operator's command.
+    const isCommand = configs.length === 0;
+    const whole = isCommand ? work : withReadiness(work, this.settings, stop);
     const code = await this.#round(
       runs,
       (run, emit) =>
-        work(run, (h) => {
+        whole(run, (h) => {
           if (h.event === "observed") serving[h.state === "held" ? "add" : "delete"](run.service.name);
           emit(h);
         }),
       pass,
       configs,
     );
-    // A pass without configs is an operator's command.
-    if (configs.length === 0) return code;
+    if (isCommand) return code;
     const backups = await dueBackups(runs.filter(({ service }) => serving.has(service.name)), {
       stop,
       isOutdated: () => stampOf(configs) !== this.#stamp,

@@ -107,7 +107,7 @@ function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook
     recordedNodes(i.seen).has(n.name) ? 0 : n.labels["zone"] === node.labels["zone"] ? 1 : 2;
   const judged = free.toSorted((a, b) => rank(a) - rank(b)).map((spare) => ({
     spare,
-    not: obstacle(i, node, spare),
+    not: spareObstacle(i, node, spare),
   }));
   const spare = judged.find(({ not }) => not === undefined)?.spare;
   if (spare === undefined) {
@@ -126,7 +126,7 @@ function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook
 }
 
 /** Why this spare cannot replace this node. */
-function obstacle(i: Input, oldNode: HostNode, node: HostNode): Refusal | undefined {
+export function spareObstacle(i: Input, oldNode: HostNode, node: HostNode): Refusal | undefined {
   if (recordedNodes(i.seen).has(node.name)) return undefined;
   const member = memberOn(i.seen, oldNode.name);
   const change = member === undefined

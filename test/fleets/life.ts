@@ -72,6 +72,7 @@ export async function live(
     await site.adopted(adoption);
     await Promise.all(lab.hosts.map((h) => lab.must(h.name, `set -e\n${filled(noted, h.name, lab)}`)));
     await follow?.();
+    await must("status", "--check");
   });
   await step("each member starts again, one by one and all at once", async () => {
     for (const host of THREE) {

@@ -47,7 +47,7 @@ export async function status(cli: Cli, flags: StatusFlags, ...names: string[]): 
   if (typeof read === "number") return read;
   const dir = stateDir(cli, flags);
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
-  const glances = await Promise.all(composed.runs().map((run) => glanceAt(run, dir)));
+  const glances = await Promise.all(composed.runs().map((run) => glanceAt(run, dir, "current")));
   const looked = glances.filter((one): one is Looked => "verdict" in one);
   const failed = glances.flatMap((one) => "failed" in one ? [one] : []);
   const timer = async (): Promise<readonly [string, Span]> => {

@@ -1,0 +1,38 @@
+/**
+ * What backups, repairs, recoveries and spares of Ceph's monitors need on a node.
+ *
+ * @module
+ */
+import { type ReadinessCapability, sh, voters } from "quorate";
+import { type CephMonOptions, monitorOn, placeOf, portsOf } from "../options.ts";
+import { keyCommand } from "../settings/cephx.ts";
+
+export { default as readinessShell } from "./tests.sh" with { type: "text" };
+
+export const monitorReadiness = (service: string, o: CephMonOptions): ReadinessCapability => ({
+  memberNeeds(node, seen) {
+    const id = monitorOn(node, o), { dataDir } = placeOf(id);
+    const monitors = voters(seen).flatMap((m) => m.clientUrls).join(",");
+    const fix = `write the current key into that file; the monitor needs no restart: ${keyCommand(dataDir)}`;
+    return [
+      { id: "login", neededFor: ["repair", "replace"], test: sh`ceph_needs_login ${id} ${monitors} ${fix}` },
+      { id: "store-tool", neededFor: ["backup", "recover", "restore"], test: sh`ceph_needs_store_tool` },
+      {
+        id: "new-store",
+        neededFor: ["verify", "repair", "recover", "restore"],
+        test: sh`ceph_needs_new_store`,
+      },
+      {
+        id: "snapshot-room",
+        neededFor: ["backup"],
+        test: sh`ceph_needs_room 2 /var/lib/quorate/${service}`,
+      },
+      { id: "recovery-room", neededFor: ["recover"], test: sh`ceph_needs_room 1 ${dataDir}/..` },
+      { id: "own-files", neededFor: ["repair"], test: sh`ceph_needs_own_files` },
+    ];
+  },
+  spareNeeds: () => [
+    { id: "ports", neededFor: ["replace"], test: sh`ceph_needs_ports ${portsOf(o).map(({ port }) => port)}` },
+    { id: "new-store", neededFor: ["replace"], test: sh`ceph_needs_new_store` },
+  ],
+});

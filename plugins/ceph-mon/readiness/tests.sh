@@ -1,0 +1,49 @@
+# Tests what backups, repairs and recoveries of Ceph's monitors need on a node; see needs.ts. They write only to a temporary
+# folder in memory.
+
+# ID MONITORS FIX: the key in this monitor's data directory is accepted, as a repair of another monitor needs.
+ceph_needs_login() {
+	said=$(ceph_ask "$1" "$2" 10 fsid 2>&1) && return
+	case $? in
+	124) return 124 ;;
+	13) quorate_refuse "the monitors reject the key in $dir/keyring" "$3" ;;
+	*) quorate_refuse "\`ceph\` cannot log in with $dir/keyring: $(printf '%s\n' "$said" | tail -n 1)" "$3" ;;
+	esac
+}
+
+# Ceph's tool opens a copy of the store. The monitor may delete a table while the copy is made, so there are several tries.
+ceph_needs_store_tool() {
+	for _ in 1 2 3 4; do
+		said=$(ceph_patience=15 && ceph_fsid "$dir" 2>&1) && return
+		sleep 0.3
+	done
+	quorate_refuse "ceph-kvstore-tool cannot read the store: $(printf '%s\n' "$said" | tail -n 1)" \
+		"install the ceph-kvstore-tool of the monitor's release, and check that /run has free space"
+}
+
+# Ceph's tools make a map and a key that belong to the user ceph, as a new store needs.
+ceph_needs_new_store() (
+	ceph_work || exit
+	said=$({ ceph_first_map "$ceph_work/map" a '[v2:127.0.0.1:3300]' </proc/sys/kernel/random/uuid && ceph_give_key "$ceph_work"; } 2>&1) ||
+		quorate_refuse "Ceph's tools cannot make a monmap and a key: $(printf '%s\n' "$said" | tail -n 1 | sed 's/^sh: [0-9]*: //')" \
+			"install monmaptool and ceph-authtool (the packages ceph-base and ceph-common)"
+)
+
+# COPIES DIR: as ceph_has_room, for a directory that may not exist yet.
+ceph_needs_room() {
+	quorate_near "$2" || return
+	ceph_has_room "$dir" "$quorate_near" "$1" ||
+		quorate_refuse "$ceph_need MB are needed in $quorate_near, and $ceph_free MB are free" "free some space there"
+}
+
+# The files in the data directory are Ceph's, so that a new store can be made there.
+ceph_needs_own_files() {
+	strangers=$(ceph_strangers "$dir" | paste -s -d ' ' -)
+	[ -z "$strangers" ] || quorate_refuse "the monitor's data directory holds files that are not Ceph's: $strangers" "move them out of $dir"
+}
+
+# PORT…: no other program uses these ports.
+ceph_needs_ports() {
+	called='the monitor'
+	quorate_ports_free ceph-mon "$@"
+}

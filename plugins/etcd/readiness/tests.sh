@@ -1,0 +1,73 @@
+# Tests what backups, repairs and recoveries of etcd need on a node; see needs.ts. They change nothing.
+
+# CLIENT: its user has the role root. etcd checks that role for a hash as it does for a snapshot and for a change of members
+# (IsAdminPermitted). It then refuses a revision in the future, so it hashes nothing and writes nothing to its log.
+etcd_needs_root() {
+	said=$(etcd_client "$1" endpoint hashkv --rev=9000000000000000000 --dial-timeout=3s --command-timeout=5s 2>&1) && return
+	who=$(etcd_client_user "$1")
+	other="name the certificate of a user with that role in options.tls.clientCert and clientKey, or a file with ETCDCTL_USER in options.ctlEnv"
+	case $said in
+	*'future revision'*) ;;
+	*'permission denied'*) quorate_refuse "Quorate's etcd user${who:+ $who} lacks the role root" "run \`etcdctl user grant-role ${who:-USER} root\`. Or $other" ;;
+	*'user name not found'*) quorate_refuse "Quorate's certificate names ${who:-a user}, but etcd has no such user, and Quorate needs the role root" "$other" ;;
+	*'user name is empty'*) quorate_refuse "etcd requires a login, and Quorate needs the role root" "$other" ;;
+	*)
+		quorate_refuse "etcdctl cannot query etcd: $(printf '%s\n' "$said" | grep -v '^{' | tail -n 1)" \
+			"check the files in options.tls and options.ctlEnv on that host"
+		;;
+	esac
+}
+
+# CLIENT: prints the user that it logs in as: the one in ETCDCTL_USER, or else the common name of its certificate.
+etcd_client_user() (
+	etcdctl() {
+		for word; do case $word in --cert=*) ETCDCTL_CERT=${word#*=} ;; esac; done
+		[ -z "${ETCDCTL_USER-}" ] || { printf '%s\n' "${ETCDCTL_USER%%:*}"; return; }
+		openssl x509 -noout -subject -nameopt multiline -in "${ETCDCTL_CERT-}" | sed -n 's/^ *commonName *= //p'
+	}
+	env() {
+		while [ "$1" = -u ]; do shift 2; done
+		"$@"
+	}
+	eval "$1" 2>/dev/null
+)
+
+# FIX: a tool that restores a snapshot runs here.
+etcd_needs_restorer() {
+	etcd_restorer 2>/dev/null || quorate_refuse "no working etcdutl was found, and this etcdctl cannot restore a snapshot" "$1"
+}
+
+# BINARY: the running member was started by this path, or by another one to the same file.
+etcd_needs_own_binary() {
+	for pid in $(quorate_pids etcd "$unit" "$dir"); do
+		started=$(quorate_started_as "$pid") && [ ! "$started" -ef "$1" ] || continue
+		quorate_refuse "options.binary is $1, but $unit runs another version from $started" "set options.binary to $(quorate_unversioned "$started")"
+		return
+	done
+}
+
+# The files in the data directory are etcd's, so that a wiped directory can be recognized.
+etcd_needs_own_files() {
+	foreign=$(etcd_foreign_files "$dir")
+	[ -z "$foreign" ] || quorate_refuse "the data directory holds files that are not etcd's: $foreign" "move them out of $dir"
+}
+
+# ENVFILE: the unit can start a member that joins. A node without a unit gets one from Quorate.
+etcd_needs_unit() {
+	file=$1 called=etcd
+	quorate_unit_show || return
+	etcd_shown=$trial_shown
+	case $etcd_shown in *LoadState=loaded*) quorate_unit_fits && etcd_data_there ;; esac
+}
+
+# ENVFILE: the same, and the unit can get other settings for one start if a join needs that.
+etcd_needs_amendable_unit() {
+	etcd_needs_unit "$1" || return
+	quorate_can_bind || etcd_untried "$quorate_cannot"
+}
+
+# CLIENT PEER PEERS [CERT PEERCERT PEERKEY PEERCA]: the known obstacles of the preflight, for a spare with these URLs and files.
+etcd_needs_members() {
+	client=$1 peer=$2 peers=$3 client_cert=${4-} peer_cert=${5-} peer_key=${6-} peer_ca=${7-} called=etcd
+	etcd_ports_free && etcd_certified "$peer_cert" "$peer" && etcd_certified "$client_cert" "$client" && etcd_reaches_one
+}

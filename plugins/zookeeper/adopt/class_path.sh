@@ -1,0 +1,58 @@
+# Rewrites the class path of a running server so that it stays valid after an upgrade.
+
+# PID: prints its class path. Jars with a version in their names give way to DIR/* if they are all the jars of that folder, as
+# zkServer.sh lists them; otherwise to a link without a version, if there is one. It also lists paths of a source build,
+# which are left out if they do not exist.
+zk_lasting_class_path() (
+	places=$(tr '\000' '\n' <"/proc/$1/cmdline" | zk_with_argument_files "$1" | sed -nE '/^(-cp|-classpath|--class-path)$/{n;h;};${g;p;}')
+	[ -n "$places" ] || places=$(tr '\000' '\n' <"/proc/$1/environ" | sed -n 's/^CLASSPATH=//p')
+	root='' cwd=$(readlink -- "/proc/$1/cwd") lasting=: folder=''
+	[ "/proc/$1/root" -ef / ] || root=/proc/$1/root
+	IFS=:
+	set -f
+	for place in $places; do
+		set +f
+		[ -n "$place" ] || continue
+		case ${place##*/} in
+		*[0-9].[0-9]*.jar)
+			[ "${place%/*}" = "$folder" ] || { folder=${place%/*} && is_whole=$(zk_lists_all_jars "$folder"); }
+			[ -z "$is_whole" ] || place=$folder/*
+			;;
+		esac
+		case $place in /*) ;; *) place=$cwd/$place ;; esac
+		case $place in */../* | *[0-9].[0-9]*) [ -n "$root" ] || [ -e "${place%\*}" ] || continue ;; esac
+		case $lasting in *":$place:"*) ;; *) lasting=$lasting$place: ;; esac
+	done
+	set -f
+	for place in ${lasting#:}; do
+		set +f
+		case $place in *.jar) case $lasting in *":${place%/*}/*:"*) continue ;; esac ;; esac
+		[ -n "$root" ] || place=$(zk_unversioned "$place")
+		printf '%s\n' "$place"
+	done | paste -s -d : -
+)
+
+# FOLDER: prints a word if the class path of zk_lasting_class_path lists every jar there, or another version of a jar that was
+# replaced since the start.
+zk_lists_all_jars() {
+	case $1 in /*) zk_real=$root$1 ;; *) zk_real=$root$cwd/$1 ;; esac
+	for zk_one in "$zk_real"/*.jar; do
+		zk_name=${zk_one##*/}
+		case :$places: in *":$1/$zk_name:"* | *":$1/${zk_name%%-[0-9]*}-"[0-9]*) ;; *) return ;; esac
+	done
+	echo all
+}
+
+# PATH: as quorate_unversioned. A path with `..` after a link leads elsewhere once it is shortened, and then stays as it is.
+zk_unversioned() {
+	zk_short=$(quorate_unversioned "${1%/\*}")
+	if [ ! "$zk_short" -ef "${1%/\*}" ]; then printf '%s\n' "$1"; else printf '%s\n' "$zk_short${1#"${1%/\*}"}"; fi
+}
+
+# PID: copies a command line from standard input, with the words of each @FILE in its place.
+zk_with_argument_files() {
+	while IFS= read -r word; do
+		case $word in @/*) file=${word#@} ;; @*) file=/proc/$1/cwd/${word#@} ;; *) printf '%s\n' "$word"; continue ;; esac
+		sed 's/#.*//' -- "$file" | tr -d "\"'" | tr -s '[:space:]' '\n'
+	done
+}

@@ -1,0 +1,44 @@
+/**
+ * Whether the work of an emergency would succeed, as found out while the cluster is healthy. It is plain data, and can be stored
+ * as JSON.
+ *
+ * @module
+ */
+
+/** `verify` is the test restore of a backup, `repair` that of a wiped member, and `replace` the replacement by a spare. */
+export const emergencies = ["backup", "verify", "repair", "replace", "recover", "restore"] as const;
+export type Emergency = typeof emergencies[number];
+
+/** One requirement on one node. */
+export type ReadinessResult =
+  & {
+    /** The id of a test, or `rule:` and the name of the safety rule that would refuse; `rules` if none would. */
+    readonly check: string;
+    readonly node: string;
+    readonly neededFor: readonly Emergency[];
+    /** The node is a spare, and the result is about the replacement of this member. */
+    readonly replaces?: string;
+  }
+  & (
+    | { readonly result: "ok" }
+    | {
+      /** `unsupported`: a limit of Quorate with this release or setup. `unknown`: the test gave no answer. */
+      readonly result: "fails" | "unsupported" | "unknown";
+      readonly evidence: string;
+      readonly unblock: string;
+    }
+  );
+
+export type ReadinessProblem = Exclude<ReadinessResult, { readonly result: "ok" }>;
+
+export interface Readiness {
+  /** In milliseconds since 1970. */
+  readonly checkedMs: number;
+  readonly results: readonly ReadinessResult[];
+}
+
+export const problemsIn = (readiness: Readiness | undefined): readonly ReadinessProblem[] =>
+  readiness?.results.filter((one) => one.result !== "ok") ?? [];
+
+export const failuresIn = (readiness: Readiness | undefined): readonly ReadinessProblem[] =>
+  problemsIn(readiness).filter(({ result }) => result === "fails");

@@ -1,0 +1,121 @@
+/**
+ * Runs the tests of what emergencies need on the nodes. Each test is sent like the command of a step, with the same functions,
+ * PATH and credentials, so it fails where that step would fail.
+ *
+ * @module
+ */
+import type { ServiceRun } from "../engine/outside.ts";
+import { saysNo } from "../engine/steps/failed_preflight.ts";
+import { filledIn, script } from "../engine/steps/step_context.ts";
+import type { Reply } from "../model/fleet.ts";
+import type { HostNode } from "../model/node.ts";
+import type { Member, Observation } from "../model/observation.ts";
+import type { ReadinessResult } from "../model/readiness.ts";
+import { sh } from "../playbook/command.ts";
+import { tries } from "../playbook/effect.ts";
+import { placedOn } from "../playbook/placement.ts";
+import type { Need } from "../playbook/plugin.ts";
+import { run as running, step } from "../playbook/step.ts";
+import { node as onNode } from "../playbook/where.ts";
+import type { Backups } from "../tasks/backup/records.ts";
+import { verifies, withScratchShell } from "../tasks/backup/task.ts";
+import shell from "./tests.sh" with { type: "text" };
+
+/** A service, with its backups if its plugin has any. */
+export interface ReadinessRun extends ServiceRun {
+  readonly backups?: Backups | undefined;
+}
+
+const TIMEOUT_MS = 20_000;
+/** The exit code of `timeout`. */
+const TIMED_OUT = 124;
+/** What `quorate_scratch_create` leaves free for the member. */
+const RESERVE_KIB = 262_144;
+
+/** What every service needs on the node of a member, and what its plugin adds. */
+export function memberNeeds(
+  run: ReadinessRun,
+  seen: Observation,
+  member: Member,
+  node: HostNode,
+): readonly Need[] {
+  const { service, backups } = run, { dataDir, logDir } = placedOn(service, node);
+  const marks = `/var/lib/quorate/${service.name}`, dir = `${marks}/backup`;
+  const facts = { service: service.name, options: undefined, seen, member, node, dir, file: "" };
+  return [
+    {
+      id: "marks",
+      neededFor: ["backup", "repair", "recover", "restore"],
+      test: sh`quorate_needs_writable ${marks}`,
+    },
+    {
+      id: "set-aside",
+      neededFor: ["repair", "recover", "restore"],
+      test: sh`quorate_needs_renaming ${logDir === undefined ? [dataDir] : [dataDir, logDir]}`,
+    },
+    ...backups === undefined ? [] : [
+      {
+        id: "backup-room",
+        neededFor: ["backup"],
+        test: sh`quorate_needs_room ${marks} ${verifies(backups, seen) ? 2 : 1} ${RESERVE_KIB} ${
+          backups.commands().data(facts)
+        }`,
+      },
+      { id: "private-network", neededFor: ["verify"], test: sh`quorate_needs_scratch` },
+    ] as const,
+    ...service.memberNeeds?.(node, seen) ?? [],
+  ];
+}
+
+export const spareNeeds = ({ service }: ReadinessRun, seen: Observation, node: HostNode): readonly Need[] => [
+  { id: "marks", neededFor: ["replace"], test: sh`quorate_needs_writable /var/lib/quorate/${service.name}` },
+  ...service.spareNeeds?.(node, seen) ?? [],
+];
+
+/** Runs the tests one after the other, so that a member's host has little extra load. */
+export async function testOn(
+  run: ReadinessRun,
+  seen: Observation,
+  node: HostNode,
+  needs: readonly Need[],
+): Promise<readonly ReadinessResult[]> {
+  const scratch = withScratchShell(run.service), { name, unit, dataDir } = placedOn(scratch, node);
+  const testing = { ...run, service: { ...scratch, shell: `${scratch.shell}\n${shell}` } };
+  const results: ReadinessResult[] = [];
+  let silence: Reply | undefined;
+  for (const need of needs) {
+    const command =
+      sh`quorate_checking=yes service=${name} node=${node.name} unit=${unit} dir=${dataDir}\n${need.test}`;
+    const text = filledIn(command, seen, run);
+    // A host that hangs is waited for only once.
+    const reply = text === undefined ? undefined : silence ??
+      await run.outside.fleet.run(node.name, script(text, testing, node.name), { timeoutMs: TIMEOUT_MS });
+    if (reply?.kind !== "exited") silence ??= reply;
+    results.push(resultOf(need, node, reply));
+  }
+  return results;
+}
+
+function resultOf({ id, neededFor, test }: Need, node: HostNode, reply: Reply | undefined): ReadinessResult {
+  const about = { check: id, node: node.name, neededFor };
+  if (reply?.kind !== "exited" || reply.code === TIMED_OUT) {
+    return {
+      ...about,
+      result: "unknown",
+      evidence: "the test gave no answer",
+      unblock: "check the load and the disks of the host, and run `quorate status` again",
+    };
+  }
+  if (reply.code === 0) return { ...about, result: "ok" };
+  const refusal = saysNo(
+    step(id, running(test), { on: onNode(node), effect: tries(node), idempotent: true }),
+    reply,
+  );
+  const said = new TextDecoder().decode(reply.stderr).trim().split("\n").at(-1);
+  return {
+    ...about,
+    result: "fails",
+    evidence: (refusal?.evidence ?? (said || `the test ${id} exited with ${reply.code}`)).slice(0, 600),
+    unblock: refusal?.unblock.slice(0, 1200) ?? "correct that on the host",
+  };
+}

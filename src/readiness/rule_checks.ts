@@ -1,0 +1,101 @@
+/**
+ * Asks the rules about failures that have not happened: a member loses its disk, its host, or the quorum. These are the
+ * functions that judge the real change, so the answers stay right when a rule changes. Pure.
+ *
+ * @module
+ */
+import type { Input } from "../classify/input.ts";
+import type { Change } from "../model/change.ts";
+import { quorumOver } from "../model/network.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import type { Member, Observation } from "../model/observation.ts";
+import type { Emergency, ReadinessResult } from "../model/readiness.ts";
+import type { Objection } from "../model/refusal.ts";
+import { unreached } from "../node/parse.ts";
+import { unfit } from "../rules/node_fit.ts";
+import { spareObstacle } from "../spares/desired.ts";
+
+/** A voter on a node of the config. */
+export interface Voter {
+  readonly member: Member;
+  readonly node: HostNode;
+}
+
+/** The result of the rules for one node. There is none if the refusal ends without an operator, as with the first apply. */
+export function ruled(
+  node: HostNode,
+  emergency: Emergency,
+  refusal: Objection | undefined,
+): readonly ReadinessResult[] {
+  const about = { node: node.name, neededFor: [emergency] };
+  if (refusal === undefined) return [{ ...about, check: "rules", result: "ok" }];
+  const { rule, reason, evidence, unblock, passes, actionable } = refusal;
+  const limit = reason?.kind === "unsupported" ? reason.what : undefined;
+  if (passes || actionable === false || limit === "unnamed") return [];
+  const isLimit = limit !== undefined && (emergency === "recover" || emergency === "restore");
+  return [{ ...about, check: `rule:${rule}`, result: isLimit ? "unsupported" : "fails", evidence, unblock }];
+}
+
+/** The observation after this member has failed, with `facts` for its node. */
+function without(seen: Observation, failed: Member, facts: NodeFacts): Observation {
+  const leader = seen.members.filter((m) => m.id !== failed.id && m.role === "voter")
+    .toSorted((a, b) => Number(b.leader) - Number(a.leader))[0];
+  const members = seen.members.map((m): Member =>
+    m.id === failed.id
+      ? { ...m, health: "unhealthy", leader: false, version: undefined }
+      : { ...m, leader: m === leader }
+  );
+  const nodes = { ...seen.nodes, [facts.node]: facts };
+  return { ...seen, members, nodes, quorum: quorumOver(members, seen.blocked) };
+}
+
+const stopped = (facts: NodeFacts): NodeFacts => ({
+  ...facts,
+  process: "no",
+  view: undefined,
+  unit: { ...facts.unit, active: "inactive", mainPid: undefined },
+});
+
+/** Whether the member would be repaired after it has lost its data. */
+export function repairResult({ seen, judge }: Input, { member, node }: Voter): readonly ReadinessResult[] {
+  const facts = seen.nodes[node.name];
+  if (facts === undefined) return [];
+  const after = without(seen, member, {
+    ...stopped(facts),
+    data: { state: "empty", identity: "none", place: facts.data.place },
+  });
+  const change: Change = { case: "repairWiped", member: { ...member, health: "unhealthy" }, node };
+  return ruled(node, "repair", unfit(node, facts) ?? judge.forbids(change, after));
+}
+
+/** Whether `recover` and `restore` would accept this node after all members have stopped. */
+export function recoveryResults({ seen, judge }: Input, { member, node }: Voter): readonly ReadinessResult[] {
+  const members = seen.members.map((m): Member => ({ ...m, health: "unhealthy", leader: false }));
+  const nodes = Object.fromEntries(Object.values(seen.nodes).map((f) => [f.node, stopped(f)]));
+  const after: Observation = { ...seen, state: "lost", members, nodes, quorum: quorumOver(members) };
+  const beginning = { node, others: [], former: [], token: "", decided: false, memberId: member.id };
+  return ([
+    { case: "recover", ...beginning },
+    { case: "restore", ...beginning, snapshot: { path: "", sha256: "" } },
+  ] as const).flatMap((change) =>
+    ruled(node, change.case, unfit(node, seen.nodes[node.name]) ?? judge.forbids(change, after))
+  );
+}
+
+/** Whether the spare would replace the member after its host is lost. */
+export function replaceResult(
+  i: Input,
+  { member, node }: Voter,
+  spare: HostNode,
+): readonly ReadinessResult[] {
+  const trouble = { code: "unreachable", detail: "its host is lost", unblock: "" } as const;
+  const seen = without(i.seen, member, unreached(node, { kind: "unreachable", trouble }));
+  const refusal = spareObstacle({ ...i, seen }, node, spare);
+  // The advice of the quorum rules is meant for the time after the failure.
+  const advised = refusal?.rule !== "S6" && refusal?.rule !== "S7" ? refusal : {
+    ...refusal,
+    unblock:
+      `add voters, or remove ${spare.name} from \`spares:\`. After a loss of ${node.name}, an operator has to act: ${refusal.unblock}`,
+  };
+  return ruled(spare, "replace", advised).map((one) => ({ ...one, replaces: node.name }));
+}

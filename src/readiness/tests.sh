@@ -1,0 +1,27 @@
+# Tests what the emergencies of every service need on a node. They change nothing; see node_tests.ts.
+
+# DIR: root can create files there, or in the nearest directory above it that exists.
+quorate_needs_writable() {
+	quorate_near "$1" || return
+	[ -w "$quorate_near" ] ||
+		quorate_refuse "$quorate_near is not writable" "mount its file system read-write, and remove the immutable attribute if \`lsattr -d\` shows one"
+}
+
+# DIR…: data is set aside, and a recovery is prepared, next to these directories; in a mount point, inside it.
+quorate_needs_renaming() {
+	for quorate_one; do
+		quorate_next "$quorate_one" && quorate_needs_writable "${quorate_next%/*}/" || return
+	done
+}
+
+# The test restore of a backup runs in a temporary unit with a private network (src/tasks/backup/scratch.sh).
+quorate_needs_scratch() {
+	quorate_otherwise="or set policy.backup.verify to false"
+	quorate_needs_programs "$quorate_otherwise" systemd-run nsenter || return
+	quorate_version=$(systemd-run --version) && quorate_version=${quorate_version#systemd } && quorate_version=${quorate_version%%[!0-9]*}
+	[ "${quorate_version:-0}" -ge 240 ] ||
+		{ quorate_refuse "the host has systemd $quorate_version, and the temporary unit needs 240" "upgrade systemd, $quorate_otherwise"; return; }
+	quorate_scratch_network 2>/dev/null ||
+		{ quorate_refuse "the host cannot create a private network" "install unshare and ip, and allow user namespaces; $quorate_otherwise"; return; }
+	[ -z "$quorate_holder" ] || kill "$quorate_holder"
+}

@@ -1,0 +1,92 @@
+/**
+ * Runs the readiness checks at the end of a run that leaves its service in sync, if they are due. Otherwise a run only pays for
+ * reading their record.
+ *
+ * @module
+ */
+import { createHash } from "node:crypto";
+import { answerOn } from "../engine/facts/command_probe.ts";
+import type { Checks } from "../engine/facts/node_checks.ts";
+import { viewOf } from "../engine/facts/view.ts";
+import type { Happening } from "../model/event.ts";
+import type { NodeFacts } from "../model/node.ts";
+import { isDue, type ReadinessRecord, readReadiness, writeReadiness } from "../readiness/record.ts";
+import { reasonOf } from "../state/state_error.ts";
+import type { Composition } from "./compose.ts";
+import type { Work } from "./manager.ts";
+
+interface Settings {
+  /** The state directory. */
+  readonly dir: string;
+  readonly version: string;
+}
+
+/** The same work, with a warning for each new problem before the end of its run. The service's lock is free by then. */
+export const withReadiness =
+  (work: Work, settings: Settings, stop: AbortSignal): Work => async (run, emit) => {
+    const facts = new Map<string, NodeFacts>(), { checks } = run.outside;
+    const check: Checks["check"] = async (service, node, toTheEnd) => {
+      const found = await checks.check(service, node, toTheEnd);
+      facts.set(node.name, found);
+      return found;
+    };
+    let end: Happening | undefined, isHealthy = false;
+    const code = await work({ ...run, outside: { ...run.outside, checks: { ...checks, check } } }, (h) => {
+      if (h.event === "observed") isHealthy = h.state === "held" && h.quorum.healthy === h.quorum.voters;
+      if (h.event === "runEnded" && (h.outcome === "steady" || h.outcome === "converged")) end = h;
+      else emit(h);
+    });
+    if (end === undefined) return code;
+    const stamp = stampOf(run, facts, settings.version), last = readReadiness(settings.dir, run.service.name);
+    if (isHealthy && !stop.aborted && isDue(last, stamp, run.outside.clock.wall())) {
+      for (const text of await refresh(run, settings.dir, stamp, last)) emit({ event: "warned", text });
+    }
+    emit(end);
+    return code;
+  };
+
+/** Changes with the config, and with a restart, an upgrade or a new setting on a member or a spare. */
+function stampOf(run: Composition, facts: ReadonlyMap<string, NodeFacts>, version: string): string {
+  const nodes = [...run.target.desired, ...run.target.spares ?? []].map(({ name }) => {
+    const f = facts.get(name);
+    return f?.reached
+      ? [f.unit.load, f.unit.mainPid, f.installed, f.missing, f.settings, f.data.state]
+      : name;
+  });
+  return createHash("sha256").update(JSON.stringify([version, writtenMs(run.configPath), nodes])).digest(
+    "hex",
+  );
+}
+
+function writtenMs(path: string): number | undefined {
+  try {
+    const { isFile, mtime } = Deno.statSync(path);
+    return isFile ? mtime?.getTime() : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Runs the checks and stores their results. Returns the warnings. */
+async function refresh(
+  run: Composition,
+  dir: string,
+  stamp: string,
+  last: ReadinessRecord | undefined,
+): Promise<readonly string[]> {
+  const [{ checkReadiness }, { problemLine, problemTexts }] = await Promise.all([
+    import("../readiness/readiness.ts"),
+    import("../readiness/problems.ts"),
+  ]);
+  const readiness = await checkReadiness(run, await viewOf(run, answerOn(run)).observe());
+  if (readiness === undefined) return [];
+  const known = new Set(problemTexts(last).map(({ key }) => key));
+  const warnings = problemTexts(readiness).filter(({ key, result }) => result === "fails" && !known.has(key))
+    .map(problemLine);
+  return await writeReadiness(dir, run.service.name, { stamp, ...readiness }).then(
+    () => warnings,
+    (
+      error,
+    ) => [...warnings, `the results of the readiness checks cannot be stored in ${dir}: ${reasonOf(error)}`],
+  );
+}

@@ -26,9 +26,10 @@ export const withToolsDir =
   };
 
 /** It runs first, so that the rest of the probe finds the tools. */
-const PROBE =
-  `command -v etcdctl || for binary in $(quorate_processes etcd | sed -n 's|^\\([0-9]*\\) host .*|/proc/\\1/exe|p'); do
-\tbinary=$(readlink -- "$binary") && [ -x "\${binary%/*}/etcdctl" ] && tell tools "\${binary%/*}" && PATH=$PATH:\${binary%/*}
+const PROBE = `command -v etcdctl || for id in $(quorate_processes etcd | sed -n 's| host .*||p'); do
+\tfor binary in "$(quorate_started_as "$id")" "$(readlink -- "/proc/$id/exe")"; do
+\t\t[ -x "\${binary%/*}/etcdctl" ] && tell tools "$(quorate_unversioned "\${binary%/*}")" && PATH=$PATH:\${binary%/*} && break
+\tdone
 done
 `;
 

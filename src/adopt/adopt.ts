@@ -7,8 +7,10 @@
 import type { Fleet } from "../model/fleet.ts";
 import { type Member, memberText, type Observation } from "../model/observation.ts";
 import type { ServicePlan } from "../model/plan.ts";
+import { failuresIn, type Readiness } from "../model/readiness.ts";
 import type { ProbeOf } from "../node/check.ts";
 import type { Adopt, Remark, Wishes } from "../playbook/adopt.ts";
+import { problemTexts } from "../readiness/problems.ts";
 import type { SshTarget } from "../ssh/settings.ts";
 import {
   type Host,
@@ -24,6 +26,7 @@ import { shortName } from "./names.ts";
 import { checkPeers, type Peers, type Search, withoutQuorum } from "./peers.ts";
 import { patiently, readRecord, whyUnread } from "./member_list.ts";
 import { waysOf } from "./candidate_configs.ts";
+import { versionNotes } from "./versioned_paths.ts";
 import { readYaml } from "./yaml.ts";
 
 /** A plugin that takes over what others built. */
@@ -38,6 +41,8 @@ export interface Adopting {
   fleet(targets: readonly SshTarget[]): Fleet;
   /** Reads a config with the project's own loader and looks with it, as `plan` does; or says what is wrong with it. */
   plan(config: string): Promise<ServicePlan | Refused>;
+  /** Checks what emergencies would need with a config that `plan` has accepted. */
+  readiness(config: string, seen: Observation): Promise<Readiness | undefined>;
 }
 
 /** One `--from`, as it was typed and as it was read. */
@@ -89,7 +94,8 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
   if ("kind" in best) return best;
   return {
     kind: "config",
-    ...best,
+    text: best.text,
+    plan: best.plan,
     unseen: unseen.map((u) => u.name),
     remarks: [
       ...notes,
@@ -100,7 +106,8 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
         now: `${NAME_IT}. Otherwise ${trouble.unblock}; then see \`quorate plan\``,
       })),
       ...advice(best.plan),
-      ...missingPrograms(best.plan),
+      ...versionNotes(readYaml(best.text)),
+      ...best.readiness === undefined ? missingPrograms(best.plan) : readinessNotes(best.readiness),
     ],
   };
 }
@@ -169,7 +176,10 @@ const advice = ({ seen }: ServicePlan): readonly Remark[] =>
     now: "this config needs no change; `quorate status` reports the problem until it is fixed",
   }));
 
-/** A repair is refused on a node that lacks a program. That should not show only at the first failure. */
+const readinessNotes = (readiness: Readiness): readonly Remark[] =>
+  problemTexts(readiness).map(({ what, fix }) => ({ kind: "note", what, now: fix }));
+
+/** A repair is refused on a node that lacks a program. This is known also while a member is unhealthy. */
 const missingPrograms = ({ seen }: ServicePlan): readonly Remark[] =>
   Object.values(seen.nodes).filter((n) => n.missing.length > 0).map(({ node, missing }) => ({
     kind: "note",
@@ -269,18 +279,30 @@ async function lookAtOthers(
 
 const nameOf = (m: Member): string => `member ${m.name === "" ? m.id : m.name}`;
 
-/** The first config whose plan only writes latches, or the likeliest one if there is none. */
-async function bestOf(
-  { plan }: Adopting,
-  texts: readonly string[],
-): Promise<Refused | { readonly text: string; readonly plan: ServicePlan }> {
-  let likeliest: Refused | { readonly text: string; readonly plan: ServicePlan } | undefined;
+interface Candidate {
+  readonly text: string;
+  readonly plan: ServicePlan;
+  readonly readiness: Readiness | undefined;
+}
+
+/**
+ * Of the configs whose plan only writes latches, the first with the fewest failed checks: credentials that can read the status may
+ * still lack the rights for a repair. If there is no such config, the likeliest one.
+ */
+async function bestOf({ plan, readiness }: Adopting, texts: readonly string[]): Promise<Refused | Candidate> {
+  const failures = (one: Candidate): number => failuresIn(one.readiness).length;
+  let likeliest: Refused | Candidate | undefined, best: Candidate | undefined;
   for (const text of texts) {
     const planned = await patiently(plan, text);
-    const one = "kind" in planned ? planned : { text, plan: planned };
-    if (!("kind" in one) && onlyLatches(one.plan)) return one;
+    const one = "kind" in planned
+      ? planned
+      : { text, plan: planned, readiness: await readiness(text, planned.seen) };
     likeliest ??= one;
+    if ("kind" in one || !onlyLatches(one.plan)) continue;
+    if (best === undefined || failures(one) < failures(best)) best = one;
+    if (failures(best) === 0) break;
   }
-  if (likeliest === undefined) throw new RangeError("Cannot choose among no configs");
-  return likeliest;
+  const chosen = best ?? likeliest;
+  if (chosen === undefined) throw new RangeError("Cannot choose among no configs");
+  return chosen;
 }

@@ -77,10 +77,14 @@ export async function readRecord(
       "there is nothing to take over: `quorate init` writes a config for a new cluster",
     );
   }
-  return seen !== undefined && nodes.some(isOut)
-    ? { kind: "memberOut", seen }
-    : stop(`the list of members could not be read: ${whyUnread(seen)}`, adopt.unread);
+  if (seen !== undefined && nodes.some(isOut)) return { kind: "memberOut", seen };
+  const hasExpired = nodes.some(({ notices }) => notices.some(({ expiry }) => expiry?.state === "expired"));
+  return stop(`the list of members could not be read: ${whyUnread(seen)}`, hasExpired ? RENEW : adopt.unread);
 }
+
+const RENEW =
+  "replace the expired certificates on every member, and run init again. If you have the key of the CA, Quorate " +
+  "can issue them: write the config by hand, with options.tls.issue, and run `quorate apply` (docs/certificates.md)";
 
 /** The member on this node is known to serve no reads. */
 export const isOut = ({ view }: NodeFacts): boolean => view?.local === "no" || view?.linearizable === "no";

@@ -13,6 +13,7 @@ import { lookAt } from "../engine/read_only_check.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import { planService } from "../plan/plan.ts";
 import type { Remark } from "../playbook/adopt.ts";
+import { checkReadiness } from "../readiness/readiness.ts";
 import { changeText } from "../report/plan_change_block.ts";
 import { refusalBlock } from "../report/refusal_text.ts";
 import { disabledNotices } from "../report/status_warnings.ts";
@@ -63,6 +64,13 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
           ...(cli.ssh === undefined ? {} : { surroundings: cli.ssh }),
         }),
       plan: (text) => planOf(cli, text, file, stateDir(cli, flags), (cluster) => known = cluster),
+      async readiness(text, seen) {
+        const { config } = parseConfig(text, file, plugins);
+        const services = config?.services.map((service) => ({ config, service })) ?? [];
+        await using composed = compose(services, stateDir(cli, flags), cli);
+        const [run] = composed.runs();
+        return run && await checkReadiness(run, seen);
+      },
     },
     distinct(from.flatMap((f) => typeof f === "string" ? [] : [f])),
     Object.fromEntries(wishes.flatMap((w) => typeof w === "string" ? [] : [[w[1] ?? "", w[2] ?? ""]])),

@@ -38,9 +38,8 @@ const OF_PROCESS = [
 ];
 const usualZooKeeper: Said = {
   token: " b9 1f c2 61 35 54 a1 ab b3 db 1c a9 02 8f a5 69\n",
-  java: "/usr/lib/jvm/java-17-openjdk-amd64/bin/java\n",
   processes: "77 host zookeeper.service\n",
-  binary: "/usr/lib/jvm/java-17-openjdk-amd64/bin/java\n",
+  binary: "/usr/bin/java\n",
   cwd: "/\n",
   unit: "User=zookeeper\nLoadState=loaded\n",
   used: 1,

@@ -16,18 +16,17 @@ import {
   type WrittenOptions,
 } from "quorate";
 import text from "./probe.sh" with { type: "text" };
-import { repairNotes } from "./repair_needs.ts";
 import { ONE_AT_A_TIME_BY_HAND } from "../restart_advice.ts";
-import foreign from "../preflight/foreign_files.sh" with { type: "text" };
 import { etcdDrift, startsEmpty } from "../settings/drift.ts";
 import { findEtcd, type Found, type Running } from "./discovery.ts";
 import { type EtcdOptions, peerUrl } from "../options.ts";
 import { etcdOptions } from "../options_spec.ts";
+import { isOn } from "../settings/sources.ts";
 import { type Scheme, type Tls, tlsOf } from "./tls.ts";
 import { hostOptions, ownOptions, type Placed, unsupportedLog, type Url } from "./host_options.ts";
 
 export const adoptEtcd: Adopt = {
-  probe: `${foreign}\n${text}`,
+  probe: text,
   runs: (asks) => asks.manifest?.code === 0 || (asks.processes?.out ?? "") !== "",
   unread:
     "if etcd needs other credentials, put ETCDCTL_… variables into a file on each host, and pass that file with " +
@@ -76,7 +75,7 @@ function read(
     ...tls.remarks,
     ...extra.remarks,
     ...notesOf(running),
-    ...repairNotes(running, wishes.ctlEnv !== undefined || first.ctlEnv !== undefined),
+    ...wishes.ctlEnv !== undefined || first.ctlEnv !== undefined ? withoutGateway(running) : [],
     ...differs,
   ];
   return { addresses, options, nodeOptions: exceptions, remarks, ...peersOf(hosts) };
@@ -95,6 +94,19 @@ function withoutUnit(hosts: readonly Running[]): readonly Remark[] {
     kind: "readOnly",
     what: `no systemd unit runs etcd on ${names.join(", ")}`,
     now: `to let Quorate make changes, write a unit, and restart etcd under it ${ONE_AT_A_TIME_BY_HAND}`,
+  }];
+}
+
+/** The readiness checks judge only the installed version, and this obstacle may come with an upgrade. */
+function withoutGateway(hosts: readonly Running[]): readonly Remark[] {
+  const names = hosts.filter(({ etcd: { settings } }) =>
+    !isOn(settings.ETCD_ENABLE_GRPC_GATEWAY ?? "true") && !isOn(settings.ETCD_CLIENT_CERT_AUTH)
+  ).map(({ name }) => name);
+  return names.length === 0 ? [] : [{
+    kind: "note",
+    what: `${names.join(", ")}: on etcd 3.6 or later, Quorate could not repair a wiped or damaged member. ` +
+      "With password authentication, a learner reports its status only over HTTP",
+    now: `remove enable-grpc-gateway from etcd's settings, and restart etcd, ${ONE_AT_A_TIME_BY_HAND}`,
   }];
 }
 

@@ -38,12 +38,6 @@ export interface Found {
   readonly told: Told;
   /** A file of `ETCDCTL_*` variables that a shell can read. */
   readonly ctlEnv: string | undefined;
-  /** Names of files in the data directory that are not etcd's. */
-  readonly foreign: string | undefined;
-  /** Programs that `recover` and `restore` need and that the host lacks. */
-  readonly lacks: readonly string[];
-  /** Why the unit cannot get other settings for one start. */
-  readonly cannotAmend: string | undefined;
 }
 
 /** A host on which it was found. */
@@ -137,9 +131,6 @@ function readFound(
       ...(configFile === undefined ? [] : [["--config-file", configFile]]),
     ]),
     ctlEnv: names.some((n) => n.name === "sh" && n.file === ctlEnv) ? ctlEnv : undefined,
-    foreign: linesOf(outputOf(asks[`foreign.${pid}`]))[0]?.slice(0, 300),
-    lacks: ["awk", "etcdutl"].filter((name) => linesOf(outputOf(asks.lacks)).includes(name)),
-    cannotAmend: linesOf(outputOf(asks.amend))[0]?.slice(0, 100),
   };
 }
 const DATABASE = "/member/snap/db";

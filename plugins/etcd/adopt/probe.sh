@@ -37,21 +37,9 @@ etcd_next_start() {
 	done
 }
 
-# PID: the files in its data directory that are not etcd's.
-etcd_foreign_in() {
-	file=$(sed -n 's|/member/snap/db$||p' "open.$1.out")
-	[ -z "$file" ] || etcd_foreign_files "$file"
-}
-
-# Prints the programs that `recover` and `restore` need and that are missing. etcdctl cannot restore a snapshot since 3.6.
-etcd_lacks() {
-	command -v awk >/dev/null || echo awk
-	command -v etcdutl >/dev/null || ETCDCTL_API=3 timeout 5 etcdctl snapshot restore --help 2>&1 | grep -q -e --data-dir || echo etcdutl
-}
-
-# Prints why a unit cannot get other settings for one start (settings/join_wrapper.ts).
-etcd_cannot_amend() {
-	quorate_can_bind || echo "$quorate_cannot"
+# PID: the path of its binary that also holds after an upgrade.
+etcd_lasting_binary() {
+	etcd_path=$(quorate_started_as "$1") && quorate_unversioned "$etcd_path"
 }
 
 etcd_adopt() {
@@ -61,15 +49,12 @@ etcd_adopt() {
 	while read -r id where unit; do
 		[ "$where" = host ] || continue
 		ask "started.$id" 0 etcd_started_with "$id"
-		ask "binary.$id" 0 readlink -- "/proc/$id/exe"
+		ask "binary.$id" 0 etcd_lasting_binary "$id"
 		ask "open.$id" 0 etcd_open_files "$id"
 		ask "config.$id" 0 etcd_config_file "$id"
 		ask "unit.$id" 0 sv_show 3 "$unit" LoadState EnvironmentFiles User ExecStart
 		ask "names.$id" 0 etcd_env_names "$id"
 		ask "next.$id" 0 etcd_next_start "$id"
-		ask "foreign.$id" 0 etcd_foreign_in "$id"
-		ask lacks 0 etcd_lacks
-		ask amend 0 etcd_cannot_amend
 	done <processes.out
 }
 etcd_adopt

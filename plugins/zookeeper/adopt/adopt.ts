@@ -15,6 +15,7 @@ import {
   type Wishes,
   type WrittenOptions,
 } from "quorate";
+import classPath from "./class_path.sh" with { type: "text" };
 import text from "./probe.sh" with { type: "text" };
 import { checkShell, SECRET } from "../check/check.ts";
 import { SAMPLE } from "../settings/drift.ts";
@@ -41,7 +42,7 @@ import { zookeeperOptions } from "../options_spec.ts";
 import { limitsOf } from "./unsupported.ts";
 
 export const adoptZooKeeper: Adopt = {
-  probe: `${checkShell}\n${loginShell}\n${text}`,
+  probe: `${checkShell}\n${loginShell}\n${classPath}\n${text}`,
   runs: (asks) => (asks.processes?.out ?? "") !== "",
   unread:
     "fix the reported error. Quorate needs the four-letter word `srvr`, and permission to read /zookeeper/config",

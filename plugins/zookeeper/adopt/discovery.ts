@@ -29,7 +29,6 @@ export interface Found {
   readonly user: string | undefined;
   /** The path of what systemd made the unit of, where that is an init script. */
   readonly script: string | undefined;
-  /** Undefined where it is what `/usr/bin/java` leads to. */
   readonly java: string | undefined;
   /** Its entries absolute; undefined where nothing tells it, or no option could say it. */
   readonly classPath: string | undefined;
@@ -161,9 +160,9 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
     ...flagsIn("_JAVA_OPTIONS"),
   ];
   const cwd = linesOf(of("cwd"))[0] ?? "";
-  const classPath = (classPathIn(flags) ?? variable("CLASSPATH", variables))?.split(":").filter((e) =>
-    e !== ""
-  )
+  const classPath = (linesOf(of("jars"))[0] ?? classPathIn(flags) ?? variable("CLASSPATH", variables))?.split(
+    ":",
+  ).filter((e) => e !== "")
     .map((entry) => entry.startsWith("/") ? entry : `${cwd}/${entry}`).join(":");
   const binary = linesOf(of("binary"))[0]?.replace(/ \(deleted\)$/, "");
   const property = (name: string) => variable(name, linesOf(of("unit")));
@@ -176,7 +175,7 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
     unit,
     user: isUser.test(user) ? user : undefined,
     script,
-    java: isPath(binary) && binary !== outputOf(asks.java)?.trim() ? binary : undefined,
+    java: isPath(binary) ? binary : undefined,
     classPath: classPath !== undefined && isClassPath.test(classPath) ? classPath : undefined,
     flags: flags.filter((f) => isFlag.test(f) && !isClassPathFlag(f)),
     config,

@@ -19,12 +19,11 @@ zk_started_with() {
 		tr '\000' '\n' <"/proc/$1/cmdline" | zk_with_argument_files "$1" | zk_masked
 }
 
-# PID: copies a command line from standard input, with the words of each @FILE in its place.
-zk_with_argument_files() {
-	while IFS= read -r word; do
-		case $word in @/*) file=${word#@} ;; @*) file=/proc/$1/cwd/${word#@} ;; *) printf '%s\n' "$word"; continue ;; esac
-		sed 's/#.*//' -- "$file" | tr -d "\"'" | tr -s '[:space:]' '\n'
-	done
+# PID: the path of its Java that also holds after an update. A container's paths cannot be resolved from the host.
+zk_lasting_java() {
+	[ "/proc/$1/root" -ef / ] || { readlink -- "/proc/$1/exe"; return; }
+	zk_path=$(quorate_started_as "$1") || return
+	if [ "$zk_path" -ef /usr/bin/java ]; then echo /usr/bin/java; else quorate_unversioned "$zk_path"; fi
 }
 
 # DIR: the files there that are not ZooKeeper's.
@@ -38,9 +37,10 @@ zk_config_path() {
 	file=$(sed -n "/^$zk_main\$/{n;p;}" "started.$1.out")
 	case $file in
 	'') return 1 ;;
-	/*) realpath -ms -- "$file" ;;
-	*) realpath -ms -- "$(readlink -- "/proc/$1/cwd")/$file" ;;
+	/*) ;;
+	*) file=$(readlink -- "/proc/$1/cwd")/$file ;;
 	esac
+	if [ "/proc/$1/root" -ef / ]; then quorate_unversioned "$file"; else realpath -ms -- "$file"; fi
 }
 
 # PID: the servers that its files name, and those of former lists beside them: a line "--" between.
@@ -87,7 +87,8 @@ zk_logins() {
 zk_probe_one() {
 	id=$1 unit=$2
 	ask "started.$id" 0 zk_started_with "$id"
-	ask "binary.$id" 0 readlink -- "/proc/$id/exe"
+	ask "binary.$id" 0 zk_lasting_java "$id"
+	ask "jars.$id" 0 zk_lasting_class_path "$id"
 	ask "cwd.$id" 0 readlink -- "/proc/$id/cwd"
 	ask "unit.$id" 0 sv_show 3 "$unit" LoadState User SourcePath
 	ask "used.$id" 0 zk_used "$id"
@@ -114,7 +115,6 @@ zk_probe_one() {
 zk_probe() {
 	# A name that an ensemble without one could get.
 	ask token 0 od -An -N 16 -tx1 /dev/urandom
-	ask java 0 readlink -f /usr/bin/java
 	ask processes 0 zk_processes
 	while read -r id where unit; do
 		[ "$where" = host ] || continue

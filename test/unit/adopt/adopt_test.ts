@@ -6,6 +6,7 @@ import { adopt, type Adopting, type From, type Refused } from "../../../src/adop
 import type { Fleet, Reply, Trouble } from "../../../src/model/fleet.ts";
 import type { ServiceView } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
+import type { Readiness } from "../../../src/model/readiness.ts";
 import type { ServicePlan } from "../../../src/model/plan.ts";
 import { unreached } from "../../../src/node/parse.ts";
 import { n1, view } from "../node/host.ts";
@@ -82,6 +83,7 @@ const planned = (seen: Partial<Observation>, refusals: ServicePlan["refusals"] =
 });
 
 interface World {
+  readonly readiness?: (text: string) => Readiness;
   readonly hosts: Readonly<Record<string, Reply>>;
   readonly plan?: (text: string) => ServicePlan | Refused;
   /** What a person says that it is. */
@@ -89,7 +91,10 @@ interface World {
 }
 
 /** What an adoption comes to, and what it did on the way. */
-async function adopting({ hosts, plan = () => planned({}), service }: World, ...from: readonly string[]) {
+async function adopting(
+  { hosts, plan = () => planned({}), readiness, service }: World,
+  ...from: readonly string[]
+) {
   const asked: SshTarget[] = [];
   const texts: string[] = [];
   let open = 0;
@@ -122,6 +127,7 @@ async function adopting({ hosts, plan = () => planned({}), service }: World, ...
       texts.push(text);
       return Promise.resolve(plan(text));
     },
+    readiness: (text) => Promise.resolve(readiness?.(text)),
   };
   const named = from.map((host): From => ({ text: host, host, user: undefined, port: undefined }));
   const end = await adopt(outside, named, {});
@@ -182,6 +188,38 @@ Deno.test("credentials are tried one after another: the first config whose plan 
       text.includes("clientCert: /pki/p.crt") ? planned({}) : { ...refused, seen: planned({}).seen },
   }, "n1");
   assert.match(end.kind === "config" ? end.text : "", /clientCert: \/pki\/p\.crt/);
+});
+
+Deno.test("credentials without the rights for a repair give way to others, or get a note", async () => {
+  const about = { check: "root-role", node: "n1", neededFor: ["repair"] } as const;
+  const adoptedIf = async (hasRights: (text: string) => boolean) =>
+    (await adopting({
+      hosts: three,
+      readiness: (text) => ({
+        checkedMs: 0,
+        results: hasRights(text)
+          ? []
+          : [{ ...about, result: "fails", evidence: "no role", unblock: "grant it" }],
+      }),
+    }, "n1")).end;
+  const better = await adoptedIf((text) => text.includes("clientCert:"));
+  assert.match(better.kind === "config" ? better.text : "", /clientCert: \/pki\/p\.crt/);
+  assert.deepEqual((await adoptedIf(() => false)).remarks.at(-1), {
+    kind: "note",
+    what: "repair would fail on n1: no role",
+    now: "grant it",
+  });
+});
+
+Deno.test("an expired certificate is to be renewed, not replaced by other credentials", async () => {
+  const expiry = { path: "/pki/s.crt", use: "server", untilMs: 0, state: "expired", managed: false } as const;
+  const { nodes = {} } = nodeSays({ local: "unknown", trouble: "/pki/s.crt expired" });
+  const expired = Object.values(nodes).map((
+    f,
+  ) => [f.node, { ...f, notices: [{ code: "certificate", text: "", expiry }] }]);
+  const plan = () => planned({ nodes: Object.fromEntries(expired), state: "lost" });
+  const { end } = await adopting({ hosts: three, plan }, "n1");
+  assert.match(end.remarks[0]?.now ?? "", /^replace the expired certificates/);
 });
 
 Deno.test("where no config's plan only latches, the likeliest is given with its plan", async () => {

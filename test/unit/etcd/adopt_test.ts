@@ -54,33 +54,14 @@ Deno.test("where nothing runs, the probe says so", async () => {
   assert.equal(remarks[0]?.kind, "stop");
 });
 
-Deno.test("what would block a later repair or recovery is noted at the take-over", async () => {
+Deno.test("the initial cluster names the other hosts", async () => {
   await using host = new Host();
   host.program("etcdctl", "");
   const pid = await host.start({
-    ETCD_DISCOVERY_SRV: "example.org",
     ETCD_DATA_DIR: "/data",
     ETCD_INITIAL_CLUSTER: "a=http://10.0.0.1:2380,b=http://b.example:2380",
   });
-  const answer = (out: string) => ({ code: 0, out, err: "" });
-  const asks = {
-    ...await probed(host),
-    processes: answer(`${pid} host etcd.service\n`),
-    [`foreign.${pid}`]: answer("backup.db"),
-    lacks: answer("etcdutl\n"),
-    amend: answer("that takes systemd 240\n"),
-  };
-  const { remarks = [], peers } = etcd.adopt?.read([{ name: "n1", asks, member: undefined }], {}) ?? {};
+  const asks = { ...await probed(host), processes: { code: 0, out: `${pid} host etcd.service\n`, err: "" } };
+  const { peers } = etcd.adopt?.read([{ name: "n1", asks, member: undefined }], {}) ?? {};
   assert.deepEqual(peers, ["10.0.0.1", "b.example"]);
-  const notes = remarks.filter(({ kind }) => kind === "note").map(({ what }) => what).join("\n");
-  for (
-    const cause of [
-      /discovery \(ETCD_DISCOVERY_SRV\)/,
-      /not etcd's: backup.db/,
-      /needs etcdutl/,
-      /systemd 240/,
-    ]
-  ) {
-    assert.match(notes, cause);
-  }
 });

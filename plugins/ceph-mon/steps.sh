@@ -100,14 +100,14 @@ ceph_stage() {
 	id -u ceph >/dev/null 2>&1 || { quorate_fail "there is no user ceph here: install ceph-mon"; return; }
 	# The daemon loads plugins of this package, and Debian 13's does not depend on it.
 	command -v monmaptool >/dev/null || { quorate_fail "monmaptool is missing: install ceph-base"; return; }
-	ceph_home && { [ -d "$ceph_dir" ] || install -d -o ceph -g ceph -m 750 "$ceph_dir"; } &&
+	ceph_home && quorate_check_links "$ceph_dir" && { [ -d "$ceph_dir" ] || install -d -o ceph -g ceph -m 750 "$ceph_dir"; } &&
 		chown ceph:ceph -- "$ceph_dir" && ceph_bare "$ceph_dir" && quorate_stage "$1" "$ceph_unit" "$ceph_dir" &&
 		quorate_enable ceph-mon.target
 }
 
 # The package of the daemon makes these when it is installed.
 ceph_home() {
-	install -d -o ceph -g ceph -m 750 /var/lib/ceph/mon && install -d -o ceph -g ceph -m 2770 /var/log/ceph
+	quorate_check_links /var/lib/ceph/mon && install -d -o ceph -g ceph -m 750 /var/lib/ceph/mon && install -d -o ceph -g ceph -m 2770 /var/log/ceph
 }
 
 # DIR: its store was made, and has never been in a quorum.

@@ -111,7 +111,7 @@ zk_configure() (
 	# The list goes first: a zoo.cfg that names dataDir counts as complete.
 	list=$config.dynamic${zk_versioned:+.$zk_versioned}
 	zk_with_wildcard "$myid" "${zk_wildcard-}" $servers | quorate_write "$list" 644 &&
-		chown --reference="${config%/*}" -- "$list" &&
+		chown -h --reference="${config%/*}" -- "$list" &&
 		zk_set_keys "$config" "$@" ${zk_client:+"$zk_client"} "dynamicConfigFile=$list" &&
 		zk_is "$dir" "$myid" "$ensemble"
 )
@@ -126,7 +126,7 @@ zk_without_list() {
 # CONFIG KEY=VALUE…: a file that is there keeps its owner and its mode; a new one is its folder's owner's.
 zk_set_keys() {
 	[ ! -e "$1" ] || { zk_respell "$@" && quorate_set_keys "$@"; return; }
-	quorate_set_keys "$@" && chown --reference="${1%/*}" -- "$1"
+	quorate_set_keys "$@" && chown -h --reference="${1%/*}" -- "$1"
 }
 
 # CONFIG KEY=VALUE…: writes these keys as `KEY=` wherever they stand as `KEY = `, `KEY: ` or `KEY `. Of two lines with one key
@@ -165,27 +165,27 @@ zk_is() {
 	rm -f -- "$1/initialize" "$1/quorate-begin" ${quorate_log_dir:+"$quorate_log_dir/initialize" "$quorate_log_dir/quorate-first"}
 	printf '%s\n' "$3" | quorate_replace "$1/quorate-ensemble" 644 &&
 		printf '%s\n' "$2" | quorate_replace "$1/myid" 644 &&
-		chown --reference="$1" -- "$1/quorate-ensemble" "$1/myid" || return
+		chown -h --reference="$1" -- "$1/quorate-ensemble" "$1/myid" || return
 	[ -z "${quorate_log_dir-}" ] || { zk_version_2 "$1" && zk_log_is "$quorate_log_dir" "$3" "$2"; }
 }
 
 # DIR ENSEMBLE MYID: whose log comes to lie there.
 zk_log_is() {
 	zk_version_2 "$1" && printf '%s %s\n' "$2" "$3" | quorate_replace "$1/quorate-log" 644 &&
-		chown --reference="$1" -- "$1/quorate-log"
+		chown -h --reference="$1" -- "$1/quorate-log"
 }
 
 # DIR: a server that may not make this folder itself (datadir.autocreate) does not start on a disk that was wiped.
 zk_version_2() {
-	[ -d "$1/version-2" ] || { mkdir -m 755 -- "$1/version-2" && chown --reference="$1" -- "$1/version-2"; }
+	[ -d "$1/version-2" ] || { mkdir -m 755 -- "$1/version-2" && chown -h --reference="$1" -- "$1/version-2"; }
 }
 
 # SERVICE UNIT DIR: the server takes `initialize` away; without it an empty one has no vote (db.autocreate).
 zk_start_new() {
 	# FileTxnSnapLog looks for it where the log is.
 	zk_first=${quorate_log_dir:-$3}
-	[ -z "${quorate_log_dir-}" ] || : >"$quorate_log_dir/quorate-first" || return
-	: >"$zk_first/initialize" && chown --reference="$zk_first" -- "$zk_first/initialize" || return
+	[ -z "${quorate_log_dir-}" ] || quorate_create "$quorate_log_dir/quorate-first" : || return
+	quorate_create "$zk_first/initialize" : && chown -h --reference="$zk_first" -- "$zk_first/initialize" || return
 	quorate_start_new "$1" "$2" "$3" zk_disk_id java && return
 	rm -f -- "$zk_first/initialize"
 	return 1

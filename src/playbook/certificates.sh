@@ -11,7 +11,7 @@ certs_with() {
 
 # FUNCTION: calls it for each file, until it fails.
 certs_each() {
-	printf '%s\n' "$certs_files" | while IFS= read -r certs_path; do "$1" "$(readlink -m -- "$certs_path")" || exit; done
+	printf '%s\n' "$certs_files" | while IFS= read -r certs_path; do quorate_check_links "$certs_path" && "$1" "$(readlink -m -- "$certs_path")" || exit; done
 }
 
 # FILE: it may be replaced, and its folder exists. A Java key store or a DER file must not be overwritten.
@@ -25,7 +25,7 @@ certs_request() (
 	umask 077
 	command -v openssl >/dev/null || { quorate_fail "openssl is not installed"; exit; }
 	key=$(readlink -m -- "$1")
-	certs_writable "$key" || exit
+	quorate_check_links "$1" && certs_writable "$key" || exit
 	if ! grep -qs -e 'PRIVATE KEY-----' -- "$key"; then
 		key=$key.quorate-key
 		case $2 in rsa) option=rsa_keygen_bits:2048 ;; *) option=ec_paramgen_curve:P-256 ;; esac
@@ -53,19 +53,23 @@ certs_stage() (
 	umask 077
 	path=$(readlink -m -- "$1")
 	next=$path.quorate-next
-	certs_writable "$path" || exit
-	why=$({
-		if [ -e "$path" ]; then
-			cp -p -- "$path" "$next" && sed -n '/^-----BEGIN .*PRIVATE KEY-----/,/^-----END .*PRIVATE KEY-----/p' -- "$path" >"$next"
-		else
-			: >"$next" && chown -- "$certs_owner:" "$next" && chmod -- "$2" "$next"
-		fi &&
-			{ [ -s "$next" ] || [ ! -e "$path.quorate-key" ] || { chmod o= -- "$next" && cat -- "$path.quorate-key" >"$next"; }; } &&
-			{ [ -z "${3-}" ] || printf '%s\n' "$3" >>"$next"; } && quorate_sync "$next"
-	} 2>&1) && exit 0
+	quorate_check_links "$1" && certs_writable "$path" || exit
+	why=$({ quorate_create "$next" certs_fill "$2" "${3-}" && quorate_sync "$next"; } 2>&1) && exit 0
 	certs_each certs_unstage
 	quorate_fail "cannot write $path: ${why##*: }"
 )
+
+# MODE CERTIFICATES: the part of certs_stage that fills the new file.
+certs_fill() {
+	new=/proc/self/fd/9
+	if [ -e "$path" ]; then
+		quorate_fill_like "$path" </dev/null && sed -n '/^-----BEGIN .*PRIVATE KEY-----/,/^-----END .*PRIVATE KEY-----/p' -- "$path" >"$new"
+	else
+		chown -- "$certs_owner:" "$new" && chmod -- "$1" "$new"
+	fi &&
+		{ [ -s "$new" ] || [ ! -e "$path.quorate-key" ] || { chmod o= -- "$new" && dd if="$path.quorate-key" iflag=nofollow status=none >"$new"; }; } &&
+		{ [ -z "$2" ] || printf '%s\n' "$2" >>"$new"; }
+}
 
 certs_unstage() {
 	rm -f -- "$1.quorate-next"
@@ -107,7 +111,7 @@ certs_still_starting() {
 
 certs_keep() {
 	[ -e "$1.quorate-next" ] && [ ! -e "$1.quorate-previous" ] || return 0
-	if [ -e "$1" ]; then ln -- "$1" "$1.quorate-previous"; else : >"$1.quorate-previous"; fi
+	if [ -e "$1" ]; then ln -T -- "$1" "$1.quorate-previous"; else quorate_create "$1.quorate-previous" :; fi
 }
 
 certs_swap() {

@@ -29,6 +29,8 @@ export interface Fleet {
   readonly container?: Runtime;
   /** Shell text that lets a member crash, and waits until it has. @default its unit is killed and stopped */
   readonly crash?: string;
+  /** The value of a variable that etcd must get, and that no command line may show. */
+  readonly secret?: string;
   /** Quorate can only observe it, for a reason that matches this expression. */
   readonly readOnly?: string;
   /** Quorate refuses to change its members. Its life ends with that refusal and a backup. */

@@ -110,6 +110,11 @@ export async function live(
     await lab.must("n3", `systemctl stop ${unit} && find ${dataDir}/ -mindepth 1 -delete`);
     await site.apply();
     await serves(THREE);
+    if (fleet.secret !== undefined) {
+      assert.ok((await lab.must("n3", "cat /proc/$(pgrep -x etcd)/environ")).includes(fleet.secret));
+      const shown = await lab.must("n3", `ps -ewwo args; systemctl show ${unit}`);
+      assert.deepEqual(shown.split("\n").filter((line) => line.includes(fleet.secret ?? "")), []);
+    }
     await lab.must("n3", `timeout 60 systemctl restart ${unit}`);
     await serves(THREE);
   });

@@ -23,7 +23,7 @@ ceph_ciphers_of() {
 # DIR: gives a copy of a store a key if it has none, as in a cluster without cephx. On localhost, too, a monitor without cephx would
 # give its data to any user.
 ceph_give_key() {
-	[ -s "$1/keyring" ] || { ceph_new_key "$1/keyring" && chown ceph:ceph -- "$1/keyring"; }
+	[ -s "$1/keyring" ] || { rm -f -- "$1/keyring" && ceph_new_key "$1/keyring" && chown -h ceph:ceph -- "$1/keyring"; }
 }
 
 # ID DATA WORD…: becomes this monitor's program on a directory, without the host's own configuration. The flags overrule the config

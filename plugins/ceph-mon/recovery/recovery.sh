@@ -26,7 +26,7 @@ ceph_log_end() (
 ceph_ready() (
 	umask 077
 	id=$1 at=$2 dir=/var/lib/ceph/mon/ceph-$1 own='' other='' ceph_guard=''
-	[ -d "$dir" ] || install -d -o ceph -g ceph -m 750 "$dir" || exit
+	[ -d "$dir" ] || { quorate_check_links "$dir" && install -d -o ceph -g ceph -m 750 "$dir"; } || exit
 	quorate_stopped "ceph-mon@$id.service" ceph-mon "$dir" && quorate_next "$dir" || exit
 	# A later run puts in place whatever lies ready: so only a whole store gets that name.
 	next=${quorate_next%next}half from=$dir

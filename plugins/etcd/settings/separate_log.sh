@@ -15,8 +15,8 @@ etcd_move_log() (
 	[ -e "$inside/.quorate-move" ] || exit 0
 	etcd_log_folders "$1" || exit
 	for segment in "$inside"/*.wal; do
-		cp -p -- "$segment" "$quorate_log_dir/.copy" && quorate_sync "$quorate_log_dir/.copy" &&
-			mv -- "$quorate_log_dir/.copy" "$quorate_log_dir/${segment##*/}" || exit
+		cp -pP --remove-destination -- "$segment" "$quorate_log_dir/.copy" && quorate_sync "$quorate_log_dir/.copy" &&
+			mv -T -- "$quorate_log_dir/.copy" "$quorate_log_dir/${segment##*/}" || exit
 	done
 	quorate_sync "$quorate_log_dir" && rm -- "$inside/.quorate-move" && quorate_sync "$inside" && rm -r -- "$inside"
 )

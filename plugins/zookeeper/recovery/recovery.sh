@@ -237,7 +237,7 @@ zk_begin() (
 		zk_drop_lists "$config"
 		printf '%s\n' "$server" | quorate_replace "$config.dynamic.$version" 644 || exit
 		zk_without_list "$config" && zk_set_keys "$config" "$@" "dynamicConfigFile=$config.dynamic.$version" &&
-			chown --reference="${config%/*}" -- "$config.dynamic.$version" || exit
+			chown -h --reference="${config%/*}" -- "$config.dynamic.$version" || exit
 	fi
 	rm -f -- "$begin" && quorate_sync "${begin%/*}"
 )
@@ -247,9 +247,10 @@ zk_move_logs() {
 	[ -n "${quorate_log_dir-}" ] || return 0
 	quorate_data_dir "$1" "$quorate_log_dir" && read -r zk_ensemble <"$2/quorate-ensemble" && read -r zk_myid <"$2/myid" &&
 		zk_log_is "$quorate_log_dir" "$zk_ensemble" "$zk_myid" || return
+	quorate_check_links "$quorate_log_dir/version-2" || return
 	for zk_one in "$2"/version-2/log.*; do
 		[ -e "$zk_one" ] || return 0
-		zk_why=$(cp -p -- "$zk_one" "$quorate_log_dir/version-2/" 2>&1) || { quorate_fail "cannot copy the log: ${zk_why##*: }"; return; }
+		zk_why=$(cp -pP --remove-destination -- "$zk_one" "$quorate_log_dir/version-2/" 2>&1) || { quorate_fail "cannot copy the log: ${zk_why##*: }"; return; }
 	done
-	chown --reference="$quorate_log_dir" -- "$quorate_log_dir"/version-2/* && sync -f -- "$quorate_log_dir" && rm -f -- "$2"/version-2/log.*
+	chown -h --reference="$quorate_log_dir" -- "$quorate_log_dir"/version-2/* && sync -f -- "$quorate_log_dir" && rm -f -- "$2"/version-2/log.*
 }

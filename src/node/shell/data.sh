@@ -13,7 +13,7 @@ quorate_data_dir() {
 	user=${quorate_user-$(sv_value "$1" User)}
 	[ -n "$user" ] || user=root
 	group=$(id -gn "$user") || return 1
-	mkdir -p -- "${2%/*}/" && install -d -m 700 -o "$user" -g "$group" "$2"
+	quorate_check_links "$2" && mkdir -p -- "${2%/*}/" && install -d -m 700 -o "$user" -g "$group" "$2"
 }
 
 # DIR WHOSE IDFN UNIT PROCESS [unreadable]: renames the data to DIR.quorate-TIME-CLUSTER-MEMBER and leaves an empty directory, if
@@ -83,8 +83,9 @@ quorate_rename_aside() {
 		quorate_sync "$1"
 		return
 	fi
+	[ ! -L "$1.quorate-new" ] || rm -- "$1.quorate-new" || return
 	[ -d "$1.quorate-new" ] || mkdir -m 700 -- "$1.quorate-new" || return
-	chown --reference="$1" -- "$1.quorate-new" && chmod --reference="$1" -- "$1.quorate-new" &&
+	chown -h --reference="$1" -- "$1.quorate-new" && chmod --reference="$1" -- "$1.quorate-new" &&
 		mv -T -- "$1" "$1.$2" && mv -T -- "$1.quorate-new" "$1" && quorate_sync "${1%/*}/"
 }
 
@@ -182,7 +183,7 @@ quorate_succeed() (
 	quorate_mark_place "$service" latch "$dir" "clusterId=$cluster" "memberId=$member" "voters=$node" ${former:+"$former"} &&
 		quorate_unmark "$service" started intent && quorate_set_aside "$dir" "$whose" "$idfn" "$unit" "$process" || exit
 	for entry in "$quorate_next"/*; do
-		[ -d "$entry" ] || { cp -p -- "$entry" "$dir/" && quorate_sync "$dir/${entry##*/}"; } || exit
+		[ -d "$entry" ] || { cp -pP --remove-destination -- "$entry" "$dir/" && quorate_sync "$dir/${entry##*/}"; } || exit
 	done
 	for entry in "$quorate_next"/*/; do mv -- "${entry%/}" "$dir/" || exit; done
 	quorate_sync "$dir" && quorate_drop_next

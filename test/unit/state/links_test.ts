@@ -1,6 +1,8 @@
 /** Root does not write through the links of another user: on the management node, and on nodes. Only root can set this up. */
 import assert from "node:assert/strict";
+import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { shellFor } from "../../../src/node/shell.ts";
+import certificates from "../../../src/playbook/certificates.sh" with { type: "text" };
 import { publisher } from "../../../src/run/publisher.ts";
 import { writeAside } from "../../../src/state/atomic_write.ts";
 import { cluster, target } from "../core_samples.ts";
@@ -103,5 +105,26 @@ test("a file that is replaced does not land in a folder that a link of another u
   await assert.rejects(writeAside(`${folder}/quorate.prom`, ""), REFUSED);
   assert.match((await replace(`${folder}/myid`)).err, REFUSED);
   assert.equal((await replace(folder)).code, 0);
+  assertUntouched(host);
+});
+
+test("data directories, ZooKeeper's marker and certificates are not written through a link of the service's user", async () => {
+  await using host = new Host();
+  const link = prepare(host), theirs = host.path("theirs");
+  const run = (command: string) =>
+    host.sh(`${shellFor(command, `${zookeeperShell}\n${certificates}`)}${command}`);
+  assert.match(
+    (await run(`quorate_data_dir kv.service ${link("theirs/data", "etc/new")}/data`)).err,
+    REFUSED,
+  );
+  link("theirs/initialize", "etc/secret");
+  assert.equal((await run(`quorate_start_new() { :; }; zk_start_new zk zk.service ${theirs}`)).err, "");
+  link("theirs/server.crt.quorate-next", "etc/secret");
+  assert.equal((await run(`certs_owner=root; certs_stage ${theirs}/server.crt 644 text`)).err, "");
+  assert.equal(host.read("theirs/server.crt.quorate-next"), "text\n");
+  assert.match(
+    (await run(`certs_owner=root; certs_stage ${link("theirs/ca", "etc/new")} 644 text`)).err,
+    REFUSED,
+  );
   assertUntouched(host);
 });

@@ -85,7 +85,6 @@ export function readEtcd(
       ...certificateNotices(asks, options),
       ...(configFileOf(settings ?? {}) === undefined ? unitNotices(asks, options) : []),
       ...plainClientsNotice(options, settings),
-      ...roleNotices(asks),
       ...gatewayNotices(given, view),
     ],
   };
@@ -252,17 +251,6 @@ function readDisk(asked: Asked | undefined): Identity | "none" | "unknown" {
 }
 
 // ---- notices -----------------------------------------------------------------------------------------------------
-
-/** A user with the role root may read every key. */
-const roleNotices = ({ get }: Asks): readonly Notice[] =>
-  get?.err.includes("etcdserver: permission denied") === true
-    ? [{
-      code: "tool",
-      text:
-        "Quorate's etcd user lacks the role root, which is needed for snapshots and membership changes: " +
-        "run `etcdctl user grant-role USER root`",
-    }]
-    : [];
 
 const unitNotices = (asks: Asks, { unit, envFile }: EtcdOptions): readonly Notice[] =>
   isUnread(outputOf(asks.unit) ?? "", envFile)

@@ -98,6 +98,7 @@ function settingNotices(program: string | undefined, told: Told, options: EtcdOp
     ...silent,
     ...otherwise(told, options),
     ...plainPeersByFlag(told, options),
+    ...overriddenCa(options),
   ]
     .map((
       text,
@@ -105,6 +106,17 @@ function settingNotices(program: string | undefined, told: Told, options: EtcdOp
       code: "unit",
       text,
     }));
+}
+
+/** `init --from` may write this variable into the config, where it outlives a later change of `options.tls`. */
+function overriddenCa(o: EtcdOptions): readonly string[] {
+  const [tls, file] = [tlsFor(o, "clients"), o.env.ETCD_TRUSTED_CA_FILE];
+  if (tls === undefined || file === undefined || file === tls.ca) return [];
+  if (file === "none" && !tls.clientCertAuth) return [];
+  return [
+    `etcd does not check clients against options.tls.ca (${tls.ca}), because options.env has ETCD_TRUSTED_CA_FILE: ${file}. ` +
+    "Give both keys the same path",
+  ];
 }
 
 /** A flag overrides the variable, so Quorate cannot turn TLS on for this member's peers. */

@@ -78,6 +78,19 @@ Deno.test("where a member does not do what the config says, and is left so, that
   ]);
 });
 
+Deno.test("an adopted ETCD_TRUSTED_CA_FILE that overrides options.tls is reported", () => {
+  const said = (file: string, clientCertAuth: boolean) =>
+    etcdNotices(runs("3.6.17"), "3.6.17", {}, {
+      ...options,
+      tls: { ...tls, clientCertAuth },
+      env: { ETCD_TRUSTED_CA_FILE: file },
+    })
+      .map((n) => n.text).join();
+  assert.match(said("/old/ca.crt", false), /does not check clients against options.tls.ca .*\/old\/ca.crt/);
+  assert.match(said("none", true), /does not check clients against options.tls.ca/);
+  assert.deepEqual([said("none", false), said(tls.ca, true)], ["", ""]);
+});
+
 Deno.test("no member is touched where etcd would end of its settings", () => {
   const add: Change = { case: "add", node: n1 };
   const forbidden = (installed: string, settings: Readonly<Record<string, string>>, env = {}) => {

@@ -90,7 +90,7 @@ export function nobodyToSpare(
     };
   }
   const by = change.case === "repairConfig"
-    ? "restart it by hand"
+    ? `write these values into the settings of the service on ${node.name}, and restart it by hand`
     : `install version ${change.to} on ${node.name} and restart it by hand`;
   const { settings, peerUrl } = change.case !== "repairConfig"
     ? { settings: { version: change.to }, peerUrl: undefined }

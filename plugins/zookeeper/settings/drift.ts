@@ -29,7 +29,24 @@ export const ownSettings = (o: ZooKeeperOptions): Readonly<Record<string, string
   // that was wiped could elect itself together with one that is behind. Only a bootstrap lets one vote, by a file.
   "db.autocreate": "false",
   ...o.settings,
+  ...amendedSettings(o),
 });
+
+/** A server whose log disk was lost would start with its snapshots alone, and vote without knowing what it has acknowledged. */
+export const NO_NEW_FOLDERS = { "datadir.autocreate": "false" } as const;
+
+/**
+ * What Quorate writes in place of configured values that would defeat it; `init --from` copies such values from zoo.cfg. A
+ * static ensemble cannot change its members without `conf`. No server is restarted only for this difference.
+ */
+function amendedSettings(o: ZooKeeperOptions): Readonly<Record<string, string>> {
+  const words = o.settings[WORDS];
+  const lacksConf = isStatic(o) && words?.split(",").every((word) => word !== "conf" && word !== "*");
+  return {
+    ...(lacksConf ? { [WORDS]: withConf([words]) } : {}),
+    ...(o.dataLogDir !== undefined && "datadir.autocreate" in o.settings ? NO_NEW_FOLDERS : {}),
+  };
+}
 
 /** The values of ZooKeeper's own sample. */
 export const SAMPLE: Readonly<Record<string, string>> = { tickTime: "2000", initLimit: "10", syncLimit: "5" };
@@ -74,9 +91,10 @@ export function zookeeperDrift(
   const shared = servers[SERVERS] === undefined ? {} : { shared: true } as const;
   if (!o.configureMembers) return { settings: servers, ...shared };
   const due = detailsOf(facts).restartDue;
-  const differs = Object.entries(atThisMoment(o, facts, seen).settings).filter(([key, value]) =>
-    due || there[key] !== value
-  );
+  const amended = amendedSettings(o);
+  const differs = Object.entries(atThisMoment(o, facts, seen).settings)
+    .filter(([key, value]) => due || (there[key] !== value && there[key] !== (amended[key] ?? value)))
+    .map(([key, value]) => [key, amended[key] ?? value] as const);
   const restart = due && differs.length === 0 ? { [RESTART]: "due" } : {};
   return { ...shared, settings: { ...servers, ...restart, ...Object.fromEntries(differs) } };
 }

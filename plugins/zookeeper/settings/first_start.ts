@@ -4,7 +4,7 @@
  * @module
  */
 import { type Observation, text, unitCommand } from "quorate";
-import { defaultSettings, ownSettings } from "./drift.ts";
+import { defaultSettings, NO_NEW_FOLDERS, ownSettings } from "./drift.ts";
 import { flagValue } from "./java_flags.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 import { isTrue } from "../check/member_list.ts";
@@ -18,9 +18,6 @@ export const keysOf = (
 /** `KEY=value` words, for zoo.cfg. */
 export const settingWords = (settings: Readonly<Record<string, string>>) =>
   Object.entries(keysOf(settings)).map(([key, value]) => text`${key}=${value}`);
-
-/** A server whose log disk was lost would start with its snapshots alone, and vote without knowing what it has acknowledged. */
-const NO_NEW_FOLDERS = { "datadir.autocreate": "false" } as const;
 
 /** Where the data of a server is. */
 export const placeSettings = (

@@ -24,6 +24,7 @@ import { hostAddresses, isLoopback } from "./address_change.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 import { isTrue, readServers, serverLines } from "../check/member_list.ts";
 import { readSession } from "../check/session.ts";
+import { votersIn, withRestarts } from "../restart_advice.ts";
 import { detailsOf, type ZooKeeperDetails } from "../details.ts";
 
 type Members = readonly RecordedMember[];
@@ -162,8 +163,11 @@ export function ownAddressForbids(
   return foreign[0] === undefined ? undefined : {
     rule: "S22",
     evidence: `${why}, but no network interface has these addresses: ${named(foreign)}`,
-    unblock: 'set quorumListenOnAllIPs: "true" under options.settings, and apply with the current members: ' +
-      "Quorate restarts the servers one at a time. After those restarts, change the members",
+    unblock: `set quorumListenOnAllIPs: "true" under options.settings${
+      // Quorate restarts no server that the quorum needs, and none at all without configureMembers.
+      seen.state === "held" && (seen.quorum.margin < 1 || !o.configureMembers)
+        ? `. Also ${withRestarts(`write quorumListenOnAllIPs=true into ${o.config}`, votersIn(seen))}`
+        : ", and apply with the current members: Quorate restarts the servers one at a time"}. After those restarts, change the members`,
     reason: { kind: "unsupported", what: "otherAddress", node: foreign[0].name },
     remedies: [{ do: "set", key: "options.settings.quorumListenOnAllIPs", value: "true" }],
   };

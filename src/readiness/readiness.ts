@@ -22,9 +22,9 @@ export async function checkReadiness(run: ReadinessRun, seen: Observation): Prom
   if (!isHealthy) return undefined;
   const checkedMs = run.outside.clock.wall(), possible = possibleIn(run, seen);
   const input = inputOf(run, seen, { attempts: {} }, false);
-  const members = voters(seen).flatMap((member): readonly Voter[] => {
-    const node = run.target.nodes.find(({ name }) => name === member.node);
-    return node === undefined ? [] : [{ member, node }];
+  const members = run.target.nodes.flatMap((node): readonly Voter[] => {
+    const member = memberOn(seen, node.name);
+    return member?.role === "voter" ? [{ member, node }] : [];
   });
   const test = async (node: HostNode, needs: readonly Need[]): Promise<readonly ReadinessResult[]> => {
     const facts = seen.nodes[node.name];

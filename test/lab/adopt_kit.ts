@@ -131,9 +131,9 @@ export abstract class Theirs implements AsyncDisposable {
     assert.equal(applied.code, 0, applied.err);
     assert.doesNotMatch(applied.err, /restart|register|remove/i);
     assert.equal(
-      (await this.traces(THREE)).replace(written, ""),
+      (await this.traces(THREE)).replace(written, "").replace(/^\S+\/zz-quorate-guard\.conf .*\n/gm, ""),
       before.replace(written, ""),
-      "apply leaves latches and nothing else",
+      "apply leaves latches, their guards, and nothing else",
     );
     const again = await this.type(apply);
     assert.deepEqual(again, { code: 0, out: "", err: "" });

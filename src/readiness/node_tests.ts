@@ -32,16 +32,16 @@ const TIMED_OUT = 124;
 /** What `quorate_scratch_create` leaves free for the member. */
 const RESERVE_KIB = 262_144;
 
-/** What every service needs on the node of a member, and what its plugin adds. */
+/** What every service needs on the node of a member, and what its plugin adds. Backups need a `member`. */
 export function memberNeeds(
   run: ReadinessRun,
   seen: Observation,
-  member: Member,
+  member: Member | undefined,
   node: HostNode,
 ): readonly Need[] {
   const { service, backups } = run, { dataDir, logDir } = placedOn(service, node);
   const marks = `/var/lib/quorate/${service.name}`, dir = `${marks}/backup`;
-  const facts = { service: service.name, options: undefined, seen, member, node, dir, file: "" };
+  const facts = member && { service: service.name, options: undefined, seen, member, node, dir, file: "" };
   return [
     {
       id: "marks",
@@ -53,7 +53,7 @@ export function memberNeeds(
       neededFor: ["repair", "recover", "restore"],
       test: sh`quorate_needs_renaming ${logDir === undefined ? [dataDir] : [dataDir, logDir]}`,
     },
-    ...backups === undefined ? [] : [
+    ...backups === undefined || facts === undefined ? [] : [
       {
         id: "backup-room",
         neededFor: ["backup"],

@@ -16,7 +16,12 @@ export const monitorReadiness = (service: string, o: CephMonOptions): ReadinessC
     const fix = `write the current key into that file; the monitor needs no restart: ${keyCommand(dataDir)}`;
     return [
       { id: "login", neededFor: ["repair", "replace"], test: sh`ceph_needs_login ${id} ${monitors} ${fix}` },
-      { id: "store-tool", neededFor: ["backup", "recover", "restore"], test: sh`ceph_needs_store_tool` },
+      {
+        id: "store-tool",
+        neededFor: ["backup", "recover", "restore"],
+        ofRunningMember: true,
+        test: sh`ceph_needs_store_tool`,
+      },
       {
         id: "new-store",
         neededFor: ["verify", "repair", "recover", "restore"],

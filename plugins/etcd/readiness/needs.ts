@@ -64,6 +64,7 @@ function memberNeeds(o: EtcdOptions, node: HostNode, seen: Observation): readonl
       {
         id: "binary",
         neededFor: ["verify", "recover", "restore"],
+        ofRunningMember: true,
         test: sh`etcd_needs_own_binary ${o.binary}`,
       } as const,
     ],

@@ -25,7 +25,14 @@ export function zookeeperReadiness(service: string, o: ZooKeeperOptions): Readin
       const isOtherVersion = !o.container && seen.nodes[name]?.installed !== memberOn(seen, name)?.version;
       return [
         need("jars", REPLAYS, loads),
-        ...isOtherVersion ? [need("own-jars", REPLAYS, sh`zk_needs_own_jars ${o.classPath}`)] : [],
+        ...isOtherVersion
+          ? [
+            {
+              ...need("own-jars", REPLAYS, sh`zk_needs_own_jars ${o.classPath}`),
+              ofRunningMember: true,
+            } as const,
+          ]
+          : [],
         ...agents.length > 0 ? [need("agents", REPLAYS, sh`zk_needs_agents ${agents}`)] : [],
         need("tar", ["backup"], sh`zk_needs_tar`),
         need("awk", ["recover"], sh`quorate_needs_programs '' awk`),

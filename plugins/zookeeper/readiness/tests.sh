@@ -9,7 +9,11 @@ zk_class_path_advice() {
 
 # JAVA CLASSPATH: this Java loads the server from these jars. It does not run it.
 zk_needs_server() {
-	said=$(timeout 15 "$1" -Xmx32m -XX:+UseSerialGC -XX:-UsePerfData --dry-run -cp "$2" org.apache.zookeeper.server.quorum.QuorumPeerMain 2>&1) && return
+	said=$(timeout 15 "$1" -Xmx32m -XX:+UseSerialGC -XX:-UsePerfData --dry-run -cp "$2" org.apache.zookeeper.server.quorum.QuorumPeerMain 2>&1) && {
+		# A dry run does not initialize the class, and so misses the library that its first line needs.
+		said=$(timeout 15 "$1" -Xmx32m -XX:+UseSerialGC -XX:-UsePerfData --dry-run -cp "$2" org.slf4j.LoggerFactory 2>&1)
+		case $said in *ClassNotFound*) ;; *) return 0 ;; esac
+	}
 	[ $? != 124 ] || return 124
 	case $said in
 	*'Unrecognized option: --dry-run'*) quorate_refuse "$1 is older than Java 9" "install a newer Java, and set options.java to its path" ;;

@@ -16,6 +16,8 @@ import type { HostNode, Notice } from "../model/node.ts";
 import { memberOn } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
+import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
+import { keepsNobody } from "../rules/s10_move_all.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { isDown, snapshotLeadMs, withDowntime } from "./downtime.ts";
 import { failbackVerdict, withoutFormerSpares } from "./failback.ts";
@@ -41,7 +43,10 @@ export interface WithSpares {
 
 /** `failback`: an operator wants the configured members again. Pure. */
 export function withSpares(i: Input, failback = false): WithSpares {
-  if (!i.target.spares?.length) return { input: i, notices: [], explained: (verdict) => verdict };
+  // S1: only the configured members can show that a cluster without latches is this service's.
+  if (!i.target.spares?.length || serviceOfAnother(i.target, i.seen).length > 0) {
+    return { input: i, notices: [], explained: (verdict) => verdict };
+  }
   const current = substitutionsIn(i.target, i.seen);
   if (failback) {
     const input = { ...i, memory: withoutFormerSpares(i) };
@@ -60,7 +65,9 @@ export function withSpares(i: Input, failback = false): WithSpares {
   // One at a time: a join that has begun is finished first.
   const isJoining = i.seen.members.some((m) => m.role === "learner");
   const next = isJoining ? undefined : outlooks.find(({ isDue }) => isDue);
-  const desired = members.map((n) => n === next?.node ? next.spare ?? n : n);
+  const replaced = members.map((n) => n === next?.node ? next.spare ?? n : n);
+  // S10 would refuse every change if the spare replaced the last member that the config keeps.
+  const desired = keepsNobody({ ...i.target, desired: replaced }, i.seen) === undefined ? replaced : members;
   const texts = [
     ...current.map(({ spare, member }) =>
       `the spare ${spare.name} stands in for ${member.name}; to switch back: quorate failback ${i.target.service}`
@@ -72,7 +79,7 @@ export function withSpares(i: Input, failback = false): WithSpares {
     notices: texts.map((text) => ({ code: "spare", text })),
     explained: (verdict) =>
       verdict.kind === "refused"
-        ? { ...verdict, refusals: verdict.refusals.map((r) => explained(r, outlooks)) }
+        ? { ...verdict, refusals: verdict.refusals.map((r) => explained(r, outlooks, i.target.spares ?? [])) }
         : verdict,
   };
 }
@@ -137,14 +144,20 @@ export function spareObstacle(i: Input, oldNode: HostNode, node: HostNode): Refu
 }
 
 /** Nobody has to act while a spare is ready. */
-function explained(r: Refusal, outlooks: readonly Outlook[]): Refusal {
+function explained(r: Refusal, outlooks: readonly Outlook[], spares: readonly HostNode[]): Refusal {
   const { reason } = r;
   const about = reason?.kind === "triedInVain"
     ? reason.change.split(":")[1]
     : reason && "node" in reason && reason.node;
   const outlook = outlooks.find(({ node }) => node.name === about);
   if (outlook === undefined) return r;
-  if (outlook.spare === undefined) return { ...r, evidence: `${r.evidence}; ${outlook.text}` };
+  if (outlook.spare === undefined) {
+    const isSpare = spares.includes(outlook.node) && r.remedies?.some((one) => one.do === "removeMember");
+    const unblock = isSpare
+      ? `${r.unblock}. ${about} is a spare, so make that edit under \`spares:\``
+      : r.unblock;
+    return { ...r, evidence: `${r.evidence}; ${outlook.text}`, unblock };
+  }
   const { remedies: _, ...rest } = r;
   return {
     ...rest,

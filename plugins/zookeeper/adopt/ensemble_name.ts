@@ -14,7 +14,8 @@ import { detailsOf } from "../details.ts";
 export function beforeItsName(change: Change, seen: Observation): Refusal | undefined {
   if (!isUnnamed(seen)) return undefined;
   const serves = (m: Member): boolean =>
-    m.health === "healthy" && m.node !== undefined && seen.nodes[m.node]?.view?.identity?.memberId === m.id;
+    (m.health === "healthy" || m.diverged === true) && m.node !== undefined &&
+    seen.nodes[m.node]?.view?.identity?.memberId === m.id;
   const away = seen.members.filter((m) => m.role !== "observer" && !serves(m));
   const latches = change.case === "repairConfig" && change.latchOnly;
   if (latches && away.length === 0) return undefined;

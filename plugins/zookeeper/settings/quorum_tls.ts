@@ -57,8 +57,8 @@ export function toJoin(
   node: string,
   { members, nodes }: Seen,
 ): ZooKeeperOptions {
-  if (!isInRounds(o.settings)) return o;
   const all = settingsOf({ members: members.filter((m) => m.node !== node), nodes });
+  if (!isInRounds(o.settings)) return likeOthers(o, all.filter((s) => s !== undefined));
   const isThrough = (s: Server) =>
     connects(s, o.settings) && isTrue(s.portUnification) === isTrue(o.settings.portUnification);
   const others = all.filter((s) => s !== undefined);
@@ -66,6 +66,14 @@ export function toJoin(
       (others.length === all.length || others.every(isThrough))
     ? o
     : inBetween(o, others[0] ?? {});
+}
+
+/** A switch in one step is refused for the members (`switchedAtOnce`). A server that made it alone could not reach them. */
+function likeOthers(o: ZooKeeperOptions, others: readonly Server[]): ZooKeeperOptions {
+  const { sslQuorum } = o.settings;
+  const isAlone = sslQuorum !== undefined && others.length > 0 &&
+    others.every((s) => isTrue(s.sslQuorum) !== isTrue(sslQuorum));
+  return isAlone ? { ...o, settings: { ...o.settings, sslQuorum: String(!isTrue(sslQuorum)) } } : o;
 }
 
 /** It runs with this way to connect to others. */

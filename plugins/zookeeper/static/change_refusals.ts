@@ -39,6 +39,9 @@ export function staticForbids(
   switch (change.case) {
     case "retire":
       return stillCounted(o, change.node, seen);
+    case "rebuild":
+      // The servers may still count a former member, so the record alone does not show whether this one can be spared.
+      return seen.quorum.voters < 3 ? undefined : missed(seen, change.member.id);
     case "repairConfig":
       if (change.latchOnly) return change.settings[FORMER] === undefined ? halfway(seen) : undefined;
       // Of fewer than three the engine's own rule has the better word.
@@ -108,7 +111,7 @@ function rolls(
   // One that does not serve is fenced first, and then no list with it can do harm.
   const leaves = ({ id }: Member): Refusal | undefined =>
     fencedFirst(change, seen)
-      ? costs(seen, [{ list: without(now, id) }], serve, id)
+      ? costs(seen, [{ list: without(now, id) }], without(serve, id), id)
       : through(serve, without(now, id));
   switch (change.case) {
     case "add":

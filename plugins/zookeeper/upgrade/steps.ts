@@ -6,6 +6,7 @@
  */
 import {
   bringPackages,
+  configures,
   effect,
   type Facts,
   given,
@@ -111,7 +112,11 @@ const settling = (n: HostNode, version: string, s: Scene) => {
 export function settle(n: HostNode, version: string, s: Scene) {
   const { installed = "another version" } = s.seen.nodes[n.name] ?? {};
   return [
-    ...given(installed === version && n, (at) => [over(at, version, s)]),
+    // It is the only step, so without an effect the node would not be checked again.
+    ...given(
+      installed === version && n,
+      (at) => [{ ...over(at, version, s), effect: configures(at, "unchanged") }],
+    ),
     ...given(installed !== version && n, (at) => [
       ...bringPackages(at, programsOf(s), version),
       step(`take-back:${at.name}`, settling(at, version, s), {

@@ -211,8 +211,14 @@ function electorates(i: Input): readonly [Electorate, ...Electorate[]] {
     return { nodes: i.target.nodes.filter((n) => latched.has(n.name)), size: latched.size };
   };
   const all = named(told.flat());
-  const staying = named(told.flat().filter((n) => !leftItsLatch(i.seen.nodes[n])));
-  const [widest, ...narrower] = [...own, all, ...told.map(named), staying].filter((e) => e.nodes.length > 0);
+  // A removed Ceph monitor has blank data, and the run may have ended before it wrote the latches.
+  const wasRemoved = (n: string): boolean => !isDesired(i, n) && i.seen.nodes[n]?.data.state === "blank";
+  const staying = named(told.flat().filter((n) => !leftItsLatch(i.seen.nodes[n]) && !wasRemoved(n)));
+  // An operator may have removed members before they were latched.
+  const latchedOnly = named(told.flat().filter((n) => i.seen.nodes[n]?.latch !== "none"));
+  const [widest, ...narrower] = [...own, all, ...told.map(named), staying, latchedOnly].filter((e) =>
+    e.nodes.length > 0
+  );
   return widest === undefined
     ? [{ nodes: i.target.desired, size: i.target.desired.length }]
     : [widest, ...narrower];

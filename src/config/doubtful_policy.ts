@@ -29,6 +29,22 @@ export function* policyWarnings(
       "to have dead members replaced, list spare nodes under spares:, beside members:",
     );
   }
+  if (policy.deadlineMs < 10_000) {
+    yield warn(
+      [...place, "deadline"],
+      `a run that ends after ${durationText(policy.deadlineMs)} may never complete a change`,
+      "check the unit: 10m is the default",
+    );
+  }
+  if (policy.joinTimeoutMs < 10_000) {
+    yield warn(
+      [...place, "joinTimeout"],
+      `a member that needs more than ${
+        durationText(policy.joinTimeoutMs)
+      } to start and copy the data can never join`,
+      "check the unit: 30m is the default",
+    );
+  }
   const { everyMs, copyTo = [], retain } = policy.backup || {};
   if (everyMs === undefined && (copyTo.length > 0 || retain !== undefined)) {
     const key = copyTo.length > 0 ? "copyTo" : "retain";

@@ -46,6 +46,8 @@ const WARNINGS: readonly (readonly [service: string, top: string, message: RegEx
   ],
   [backup("every: 6h, copyTo: [{ url: 's3://bucket', ca: ~/ }]"), "", /~\/ is not a file/],
   ["policy: { replaceAfter: 10m }", "", /replaceAfter has no effect/],
+  ["policy: { deadline: 9s }", "", /may never complete a change/],
+  ["policy: { joinTimeout: 3s }", "", /can never join/],
   [tls(ONE_FILE), "", /both a private key and the trusted CAs/],
   [tls(`${FILES}, issue: { ca: pki }`), "", /pki\/ca\.crt does not exist/],
   [tls(`${FILES}, issue: { command: [sign], caFile: quorate.yaml }`), "", /not the PEM certificate of a CA/],

@@ -9,6 +9,7 @@ import type { Applied } from "../engine/run_lock.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Happening } from "../model/event.ts";
 import { judgeRecovery } from "../rules/s19_recover_newest_disk.ts";
+import { readOnly } from "../rules/s23_paused.ts";
 
 /** `restore` and `forget` are for a service that has lost all of its data, which chance never causes here. */
 export const simulatedCommands: readonly string[] = ["apply", "rebuild", "recover"];
@@ -30,6 +31,11 @@ export async function runCommand(
     return await applyService({ ...run, rebuild: node }, emit, signal);
   }
   if (command !== "recover") throw new TypeError(`Cannot simulate quorate ${args.join(" ")}`);
+  const never = readOnly(run.target);
+  if (never !== undefined) {
+    emit({ event: "refused", refusals: [never] });
+    return { outcome: "refused", changed: 0 };
+  }
   const from = valuesOf(args, "--from").at(-1);
   const known = await run.outside.store.readMemory();
   const wishes = { gone: valuesOf(args, "--gone"), known, ...(from === undefined ? {} : { from }) };

@@ -36,11 +36,18 @@ export class Edited {
     this.#list([...this.desired.filter((n) => n.name !== node), ...(spare === undefined ? [] : [spare])]);
   }
 
-  /** A node that is not under `members:`, and was not taken out on advice. */
+  /** An operator takes a node out of `spares:` to make it a member, or on the advice to remove it. */
+  stillSpares(configured: readonly HostNode[]): readonly HostNode[] {
+    return configured.filter((n) => !this.desired.includes(n) && !this.#removed.has(n.name));
+  }
+
+  /** A node that is not under `members:`, and was not taken out on advice; if possible, one that is not a member either. */
   spare(): HostNode | undefined {
-    return this.world.nodes.find((n) =>
+    const { world } = this;
+    const free = world.nodes.filter((n) =>
       this.desired.every((d) => d.name !== n.name) && !this.#removed.has(n.name)
     );
+    return free.find((n) => !world.record()?.some((m) => world.nodeOf(m) === n)) ?? free[0];
   }
 
   /** The edit that sets a key that advice names; undefined if the key is not simulated. */

@@ -4,11 +4,14 @@
  * @module
  */
 import type { Result } from "./operator.ts";
-import { startable, type Truth, untrue } from "./reasons.ts";
+import { isLimit, startable, type Truth, untrue } from "./reasons.ts";
 
 /** Judges the result of the last run. */
 export function judgeEnd(truth: Truth, { outcome, refusals }: Result): void {
-  const undone = truth.world.cluster.leftUndone?.(outcome === "steady");
+  // The config forbids a kind of change, and the other refusals may only follow from that.
+  if (outcome !== "steady" && refusals.some(isLimit)) return;
+  const isKept = outcome === "steady" && truth.target.policy.readOnly === undefined;
+  const undone = truth.world.cluster.leftUndone?.(isKept);
   if (undone !== undefined) {
     truth.world.violate("after the faults the config is reached, or a true reason told", undone);
   }
@@ -25,12 +28,17 @@ export function judgeEnd(truth: Truth, { outcome, refusals }: Result): void {
   );
 }
 
-function judgeSteady({ world, target: { desired, version } }: Truth): void {
+function judgeSteady({ world, target: { desired, spares = [], version, policy } }: Truth): void {
   const record = world.record();
   const hosts = [...world.hosts.values()];
   const wanted = desired.map((n) => n.name).sort().join(" ");
-  const are = record?.map((m) => world.nodeOf(m)?.name ?? "?");
-  if (are?.sort().join(" ") !== wanted || record?.some((m) => m.role !== "voter")) {
+  const are = record?.map((m) => world.nodeOf(m)?.name ?? "?").sort();
+  // A spare may stand in for any member.
+  const allowed = [...desired, ...spares].filter((n) => are?.includes(n.name));
+  if (
+    are?.length !== desired.length || allowed.length !== desired.length ||
+    record?.some((m) => m.role !== "voter")
+  ) {
     world.violate("steady means as desired", `recorded: ${are?.join(" ") ?? "nobody"}; desired: ${wanted}`);
   }
   const other = hosts.find((h) =>
@@ -49,7 +57,7 @@ function judgeSteady({ world, target: { desired, version } }: Truth): void {
     disk?.realm === world.leaders()[0]?.disk.realm && !disk?.pristine &&
     record?.every((m) => m.id !== disk?.memberId)
   );
-  if (left !== undefined) {
+  if (left !== undefined && policy.readOnly === undefined) {
     world.violate(
       "who was removed does not come back",
       `${left.name} still holds the data of member ${left.own.disk?.memberId}`,

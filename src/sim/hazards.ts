@@ -8,6 +8,7 @@
  */
 import type { RecordedMember } from "../model/node.ts";
 import type { Host } from "./host.ts";
+import { contentOf } from "./inspections.ts";
 import type { Deeds } from "./invariants.ts";
 import { type Gap, votersOf } from "./peer.ts";
 import type { World } from "./world.ts";
@@ -109,7 +110,10 @@ function judgePaths(w: World, { target }: Deeds, outset: Outset, joiner: Host): 
 export function judgeSnapshot(w: World, by: Deeds, h: Host): void {
   const outset = undisturbed(w, by);
   for (const gap of outset?.gaps.keys() ?? []) {
-    const witnesses = outset?.serving.filter((other) => !lacks(other, gap)).length ?? 0;
+    // Only members with the same data show which data is right.
+    const whole = outset?.serving.filter((other) => !lacks(other, gap)) ?? [];
+    const groups = Map.groupBy(whole, (other) => contentOf(other.own.disk));
+    const witnesses = Math.max(0, ...[...groups.values()].map(({ length }) => length));
     if (lacks(h, gap) && 2 * witnesses > votersOf(w.record() ?? []).length) {
       w.violate("no snapshot comes from a member of the minority", `${h.name} lacks writes (${gap.name})`);
     }

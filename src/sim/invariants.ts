@@ -55,8 +55,12 @@ export class Deeds {
   gone: readonly string[] = [];
   /** When the last change that touched what serves was done. */
   disturbed = -Infinity;
+  /** The config has spares, or had them before an edit. */
+  hadSpares: boolean;
 
-  constructor(readonly who: string, readonly target: Target) {}
+  constructor(readonly who: string, readonly target: Target) {
+    this.hadSpares = target.spares !== undefined;
+  }
 }
 
 /** Cases after which the cluster has to come to rest. */
@@ -113,7 +117,8 @@ export function completes(w: World, by: Deeds): void {
 /** A step with an effect starts on a node. */
 export function acts(w: World, by: Deeds, step: string, effect: Effect): void {
   if (effect.does === "nothing") return;
-  if (by.target.policy.paused) w.violate("nothing is changed while it is paused", step);
+  const { paused, readOnly } = by.target.policy;
+  if (paused || readOnly !== undefined) w.violate("nothing is changed while it is paused", step);
   const nodes = (w.record() ?? []).flatMap((m) => w.nodeOf(m) ?? []);
   const locked = nodes.filter((n) => w.host(n.name).lock?.by === by).length;
   if (
@@ -128,7 +133,10 @@ export function acts(w: World, by: Deeds, step: string, effect: Effect): void {
   // Whoever is latched is this service's from then on.
   by.latched ||= [...w.hosts.values()].some((h) => h.marks.has("latch"));
   const mine = nodes.filter((n) => by.target.desired.some((d) => d.name === n.name)).length;
-  if (effect.does === "latches" && !by.latched && 2 * mine <= by.target.desired.length && known(w)) {
+  if (
+    effect.does === "latches" && !by.latched && nodes.length > 0 && 2 * mine <= by.target.desired.length &&
+    known(w)
+  ) {
     w.violate(
       "another's service is left alone",
       `${by.who} takes that on ${nodes.map((n) => n.name).join(", ")}`,
@@ -188,7 +196,7 @@ export function changesMembers(
 /** S18: only a repair may come before its snapshot, and the replacement of a dead member may use a recent one. */
 function judgeWithoutSnapshot(w: World, by: Deeds, what: string, gone: RecordedMember | undefined): void {
   const isRecent = w.time.now - by.storedAt <= 3_600_000 + by.target.policy.deadlineMs;
-  if (by.case === "replace" && by.target.spares !== undefined && isRecent) return;
+  if (by.case === "replace" && by.hadSpares && isRecent) return;
   // `judgeGoing` checks that a member which is repaired as wiped has no data. A join that fails removes its learner.
   if (by.case === "repairWiped" || (by.case === "add" && gone?.role !== "voter")) by.owesSnapshot = true;
   else w.violate("the members change only after a snapshot", what);
@@ -236,16 +244,22 @@ function judgeGoing(
   gone: RecordedMember,
   before: readonly RecordedMember[],
 ): void {
-  const { desired, policy } = by.target;
+  const { desired, spares = [], policy } = by.target;
   const hosts = [...w.hosts.values()];
   const cap = Math.max(1, Math.floor((by.voters - 1) / 2));
   const planned = by.case === "remove" || by.case === "replace";
   // One whose replacement has joined is none the fewer.
   const joined = by.promoted || votersOf(before).length > by.voters;
-  if (planned && !joined && by.removed++ >= cap) {
+  // An operator may have registered the successor as a voter, so that it needs no promotion.
+  const isSucceeded = votersOf(before).some((m) =>
+    w.nodeOf(m)?.name === by.successor && serves(w, leader, m)
+  );
+  if (planned && !joined && !isSucceeded && by.removed++ >= cap) {
     w.violate("one run removes a minority at most", `${what}, the ${by.removed}th of ${by.voters} voters`);
   }
-  const stays = votersOf(before).some((m) => desired.some((n) => m.peerUrls.includes(w.model.peerUrl(n))));
+  const stays = votersOf(before).some((m) =>
+    [...desired, ...spares].some((n) => m.peerUrls.includes(w.model.peerUrl(n)))
+  );
   if (planned && !policy.moveAll && !stays && known(w)) {
     w.violate("a config that keeps no member is not followed", what);
   }
@@ -326,8 +340,12 @@ export function setsAside(w: World, h: Host, by: Deeds): void {
   const served = w.leaders()[0]?.disk.realm;
   const mayRebuild = by.case === "rebuild" &&
     (by.rebuilds === h.name || (disk.damage?.proof ?? "none") !== "none");
+  // Where ids are names, the data of a removed member has the id of its successor.
+  const isFormer = w.cluster.namesMembers === true && w.cluster.blank(disk);
   if (mayRebuild) judgeRebuild(w, h);
-  else if (served === realm && disk.torn !== true && w.record()?.some((m) => m.id === memberId)) {
+  else if (
+    served === realm && disk.torn !== true && !isFormer && w.record()?.some((m) => m.id === memberId)
+  ) {
     w.violate("data of a current member stays", `${h.name} sets the data of member ${memberId} aside`);
   }
   if (served !== undefined && served !== realm && !disk.pristine && !w.givenUp.has(realm)) {

@@ -12,6 +12,7 @@ import type { Edited } from "./edits.ts";
 import { erase, type Host } from "./host.ts";
 import { setFirewall } from "./lasting_faults.ts";
 import { type Disk, newer } from "./peer.ts";
+import { isLimit } from "./reasons.ts";
 import type { World } from "./world.ts";
 
 /** How a command has ended. */
@@ -39,6 +40,8 @@ export class Operator {
   readonly #followed = new Set<string>();
   /** The node that was last taken out of `members:` on advice. */
   #leaving: string | undefined;
+  /** The config has forbidden an advised command. What an operator then does by hand is not simulated. */
+  #isLimited = false;
 
   constructor(readonly world: World, readonly config: Edited, readonly terminal: Terminal) {}
 
@@ -47,6 +50,8 @@ export class Operator {
     const { world } = this;
     let result: Result | undefined = first;
     for (let round = 0; result !== undefined; round++) {
+      if (this.#isLimited || result.refusals.some(isLimit)) return round > 0;
+      if (round === MOST_ROUNDS && !this.#hasHope()) return true;
       if (round === MOST_ROUNDS) world.violate(HELPS, `there is still advice after ${round} rounds`);
       else if (!await this.#act(result.refusals)) {
         if (world.violation === undefined) this.#judgeDeadEnd(result);
@@ -78,7 +83,8 @@ export class Operator {
       if (end === "leadsOn") this.#followed.delete(key(remedy));
       if (end !== "refused") return true;
     }
-    if (remedies.length > 0 && this.#hasHope()) {
+    const hasPortToOpen = refusals.some((r) => r.reason?.kind === "pathBlocked") && command[0] === "apply";
+    if (remedies.length > 0 && !hasPortToOpen && this.#hasHope()) {
       world.violate(HELPS, `no remedy helps against ${textOf(refusals)}`);
     }
     return false;
@@ -132,8 +138,14 @@ export class Operator {
     advising: readonly Refusal[],
   ): Promise<Progress> {
     const args = words.filter((word) => word !== "--dry-run");
-    const result = await this.terminal.run(args);
+    let result = await this.terminal.run(args);
+    // A member that keeps restarting may change its state between the prompt and the confirmation.
+    for (let left = 5; left > 0 && result?.refusals[0]?.reason?.kind === "changedMeanwhile"; left--) {
+      result = await this.terminal.run(args);
+    }
     if (result?.outcome !== "refused") return "done";
+    this.#isLimited ||= result.refusals.some(isLimit);
+    if (this.#isLimited) return "done";
     if (args[0] === "rebuild") return await this.#afterRebuild(result.refusals, advising);
     // What `apply` refuses is read after the next run of the timer.
     if (args[0] === "apply") return "done";
@@ -211,7 +223,13 @@ export class Operator {
   #judgeDeadEnd({ outcome, refusals }: Result): void {
     const { world } = this;
     const leaving = this.#leaving;
-    if (leaving !== undefined && world.record()?.some((m) => world.nodeOf(m)?.name === leaving)) {
+    // The node that was to replace it may have a version that cannot join.
+    const isUnsuited = refusals.some(({ reason }) =>
+      reason?.kind === "unsupported" && reason.what === "olderThanMembers"
+    );
+    if (
+      leaving !== undefined && !isUnsuited && world.record()?.some((m) => world.nodeOf(m)?.name === leaving)
+    ) {
       world.violate(HELPS, `${leaving} was taken out on advice, and stays: ${textOf(refusals)}`);
     }
     if (world.record() !== undefined || outcome !== "quorumLost" || !this.#hasHope()) return;

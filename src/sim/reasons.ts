@@ -31,6 +31,21 @@ export function untrue(refusal: Refusal, truth: Truth): string | undefined {
   return isSo(reason, truth, rule) ? undefined : `that is not so: ${told}`;
 }
 
+/** What a plugin does not support because of the options alone, so that no host can contradict it. */
+const LIMITS: readonly string[] = [
+  "container",
+  "initScript",
+  "options",
+  "manifest",
+  "portsDiffer",
+  "noSuchNode",
+  "nameTwice",
+];
+
+/** The config forbids a whole kind of change, so an operator has to make it by hand. */
+export const isLimit = ({ reason }: Refusal): boolean =>
+  reason?.kind === "readOnly" || (reason?.kind === "unsupported" && LIMITS.includes(reason.what));
+
 /** Rules that may keep a service from what is desired when all is well around it, and for which reasons. */
 const stays: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>>> = {
   S1: [
@@ -57,7 +72,9 @@ const stays: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>>> =
   S18: ["wrongStep"],
   S19: ["quorumLost"],
   S22: ["unsupported"],
-  S23: ["paused"],
+  S23: ["paused", "readOnly", "upgradePaused"],
+  // Members that wait for a quorum during their start answer nothing, for up to `policy.joinTimeout`.
+  S24: ["quorumUnknown"],
   S26: ["marginAtRisk", "joinUnderWay"],
   S27: ["diverged"],
   S28: ["pathBlocked"],
@@ -222,8 +239,9 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
     case "serverNeeded": {
       const up = reason.members.filter((id) => id !== reason.without && serves(t, id)).length;
       if (reason.without !== undefined) return up < reason.needed;
-      // One that is to join is expected to serve.
-      return reason.healthy - 1 < reason.needed && up <= reason.healthy && up >= reason.healthy - 1;
+      // One that is to join is expected to serve, and one that has diverged may be stopped first.
+      const sound = reason.members.filter((id) => isSound(t, id)).length;
+      return reason.healthy - 1 < reason.needed && sound <= reason.healthy && up >= reason.healthy - 1;
     }
     case "quorumAtRisk": {
       const voters = votersOf(record(t));
@@ -279,8 +297,18 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       return !t.world.connects(reason.from, reason.to);
     case "quorumLost":
       return lost(t);
+    case "quorumUnknown":
+      return t.world.record() === undefined && reason.nodes.every((node) => at(node)?.process);
     case "paused":
       return t.target.policy.paused;
+    case "readOnly":
+      return t.target.policy.readOnly !== undefined;
+    case "upgradePaused":
+      return t.target.policy.upgrade?.pause !== undefined &&
+        hosts(t).every((h) =>
+          record(t).every((m) => m.id !== h.peer?.id) ||
+          isNewer(reason.version, t.world.cluster.view(h).version) === (h.name === reason.node)
+        );
     case "refusesWrites":
       return hosts(t).some((h) => h.process && t.world.cluster.view(h).alarms.includes(reason.alarm));
     case "heldByPerson":
@@ -293,8 +321,8 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
     case "unsupported": {
       const h = reason.node === undefined ? undefined : at(reason.node);
       const { cluster } = t.world;
-      // The archives are in the config, so no host can contradict this reason.
-      if (reason.what === "noProgram") return true;
+      // Archives and settings are in the config, so no host can contradict these reasons.
+      if (["noProgram", "noFormer", "setting", ...LIMITS].includes(reason.what)) return true;
       // A service that is only taken over, and there is none.
       if (reason.what === "newCluster") return hosts(t).every((x) => disk(x) === undefined);
       if (reason.what === "failedBefore") {

@@ -191,10 +191,12 @@ class Played {
       // A member that is still being elected reports no version.
       if (this.#last.outcome === "steady" && isQuiet && election === world.lastElection) break;
       const said = this.#last.refusals.map(keyOf).join("\n");
+      // A start that hangs may take all of `policy.joinTimeout`.
+      const isStarting = this.#last.refusals.some((r) => r.rule === "S3" && r.reason?.kind === "runs");
       // The same refusal after the longest pause stays, unless a start that hung has ended meanwhile.
       if (
         pause === LAST_PAUSE_MS && said !== "" && changes === this.#changes && said === before &&
-        leaders === leadersIn(world)
+        leaders === leadersIn(world) && !isStarting
       ) break;
       before = said;
     }
@@ -235,9 +237,13 @@ class Played {
     const id = ++this.#runs;
     const policy = { ...this.subject.target.policy, ...this.#config.policy, paused };
     const wanted = version === undefined ? {} : { version };
-    const target: Target = { ...this.subject.target, desired, ...wanted, policy };
-    const run = new Run(world, manager, random, `${id}`, target, (h) => this.#mayTouch(h, desired));
+    const { spares: configured = [], ...rest } = this.subject.target;
+    const spares = this.#config.stillSpares(configured);
+    const target: Target = { ...rest, desired, ...spares.length > 0 && { spares }, ...wanted, policy };
+    const named = [...desired, ...spares];
+    const run = new Run(world, manager, random, `${id}`, target, (h) => this.#mayTouch(h, named));
     const { deeds } = run;
+    deeds.hadSpares = configured.length > 0;
     if (args !== APPLY) world.tell(manager.name, `quorate ${args.join(" ")}`);
     if (args[0] === "rebuild") deeds.rebuilds = args[2];
     deeds.gone = valuesOf(args, "--gone");
@@ -271,6 +277,7 @@ class Played {
       if (h.event === "stepFailed" || (h.event === "runEnded" && h.outcome === "failed")) fails();
       run.follow(h);
     };
+    const deadlineAt = world.time.now + policy.deadlineMs;
     const applied = runCommand({ service: this.subject.service, target, outside }, args, emit);
     const end = await Promise.race([applied, run.death]);
     if (end === undefined) return more(this.#ends, "killed");
@@ -280,8 +287,13 @@ class Played {
     more(this.#ends, end.outcome);
     for (const rule of new Set(refusals.map((r) => r.rule))) more(this.#rules, rule);
     if (end.outcome === "steady") this.#managers.forEach((m) => m.failed.clear());
-    if (end.outcome === "failed" && !undone && run.lossPerMille === 0) this.#judgeUndo(before);
-    if (!this.#faulty && args === APPLY && !["steady", "converged", "yielded"].includes(end.outcome)) {
+    // A join that is still under way stays if the repair of another member fails.
+    const isRepair = change.startsWith("repairCrashed:");
+    if (end.outcome === "failed" && !undone && !isRepair && run.lossPerMille === 0) this.#judgeUndo(before);
+    // Many changes may need more than one run.
+    const isOutOfTime = end.outcome === "unfinished" && end.changed > 0 && world.time.now >= deadlineAt;
+    const isSmooth = isOutOfTime || ["steady", "converged", "yielded"].includes(end.outcome);
+    if (!this.#faulty && args === APPLY && !isSmooth) {
       this.#judgeSmooth(manager, end.outcome, failedOn);
     }
   }

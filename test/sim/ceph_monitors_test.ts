@@ -19,7 +19,7 @@ class Scene {
 
   private constructor() {
     const { nodes, desired } = target("n1 n2 n3", "n1 n2 n3 n4 n5");
-    const model = modelFor({});
+    const model = modelFor({ ids: {}, createCluster: false, port: 3300, legacyPort: 6789 });
     this.world = new World(new Random(3), nodes, model, "16.2.15", "/data");
     this.world.cluster.form(desired);
     const { cluster } = this.world;

@@ -3,15 +3,13 @@
  *
  * @module
  */
-import { withoutInput } from "../../sim/input.ts";
-import { playSchedule, type Schedule, type Subject } from "../../sim/scenario.ts";
+import { playSchedule, type Schedule } from "../../sim/scenario.ts";
 import { noTally, rowsOf, type Tally, tallyOf, together } from "../../sim/tally.ts";
 import type { Line } from "../../report/lines.ts";
 import { duration } from "../../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say } from "../cli.ts";
 import { selectServices } from "../config.ts";
-import { modelOf, simulated } from "../../run/simulator_models.ts";
-import { bind } from "../../run/registry.ts";
+import { simulated, simulationFor } from "../../run/simulator_models.ts";
 import { atLeastOne, globalAliases, globalFlags, oneArgument, oneService } from "../flags.ts";
 import { command } from "../command.ts";
 
@@ -49,9 +47,8 @@ export async function simulate(cli: Cli, flags: SimulateFlags, name?: string): P
   const [first] = read.services;
   if (first === undefined) return misused(cli, flags, `${read.path} has no service`);
   const { service } = first;
-  const bound = bind(first.config, service);
-  const model = modelOf(service);
-  if (model === undefined) {
+  const simulation = simulationFor(first);
+  if (simulation === undefined) {
     const instead = "test your plugin with FakeFleet from quorate/testing";
     return misused(
       cli,
@@ -61,12 +58,7 @@ export async function simulate(cli: Cli, flags: SimulateFlags, name?: string): P
       } can be simulated, not ${service.plugin.name}: ${instead}`,
     );
   }
-  const target = { ...bound.target, policy: { ...bound.target.policy, paused: false } };
-  // The simulator runs no checks of tasks, so such a task is always due.
-  const tasks = (bound.service.tasks ?? []).map((task) =>
-    task.check ? { ...task, due: () => "it is simulated" } : task
-  );
-  const subject: Subject = { service: { ...withoutInput(bound.service), tasks }, target, model };
+  const { subject, notes } = simulation;
 
   if (flags.seed !== undefined) {
     const played = await playSchedule(subject, flags.seed);
@@ -92,7 +84,11 @@ export async function simulate(cli: Cli, flags: SimulateFlags, name?: string): P
     return EXIT.failed;
   }
   bar.clear();
-  print(cli, flags, [[["green", `${service.name}: every invariant held`]], ...table(tally)]);
+  print(cli, flags, [
+    [["green", `${service.name}: every invariant held`]],
+    ...table(tally),
+    ...notes.map((note) => [`note: ${note}`]),
+  ]);
   return EXIT.ok;
 }
 

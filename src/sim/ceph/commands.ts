@@ -12,7 +12,7 @@ import type { Commands } from "../model.ts";
 import type { Entry } from "../peer.ts";
 import type { Said } from "../shell.ts";
 import type { Ceph } from "./model.ts";
-import { type Mon, monitorWith } from "./monitor.ts";
+import { type Mon, monitorAt } from "./monitor.ts";
 import { type MonMap, names, Store, storeOf } from "./store.ts";
 
 /**
@@ -24,10 +24,6 @@ const COMMAND_MS = 8_000;
 /** The time as a map tells when it was made. */
 export const stamp = ({ world: { time } }: Ceph): string =>
   new Date(1_700_000_000_000 + time.now).toISOString().replaceAll(/\D/g, "").slice(0, 14);
-
-/** `[v2:10.0.0.14:3300,v1:10.0.0.14:6789]` */
-const monitorAt = (id: string, addresses: string): RecordedMember =>
-  monitorWith(id, addresses.replaceAll(/[[\]]/g, "").split(","));
 
 export function commandsOf(ceph: Ceph, h: Host, by: Deeds): Commands {
   const { world: w } = ceph;

@@ -13,26 +13,30 @@ import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
 import { changeByHand, form } from "./operator.ts";
 import { judgeElection, judgeStart } from "./invariants.ts";
-import { addressesOf, Mon } from "./monitor.ts";
+import { Mon, monitorAt } from "./monitor.ts";
 import { type Medium, Paxos } from "./paxos.ts";
 import { Releases, releases } from "./releases.ts";
 import { clusterOf, type MonMap, names, storeOf } from "./store.ts";
 import { detailsOf, viewOf } from "./view.ts";
 import type { MonitorDetails } from "../../../plugins/ceph-mon/details.ts";
 import { wantedOf } from "../programs.ts";
-import type { CephMonOptions } from "../../../plugins/ceph-mon/options.ts";
+import { addressesOf, type CephMonOptions, monitorOn } from "../../../plugins/ceph-mon/options.ts";
 
 /** So long the others may not talk to a monitor whose host was a member until then. */
 const RECENTLY_MS = 60_000;
 
-/** Monitors on Ceph's own ports. */
-export const modelFor = ({ archives }: Pick<CephMonOptions, "archives">): Model => ({
-  peerUrl: (n) => addressesOf(n)[0] ?? "",
-  clientUrl: (n) => addressesOf(n)[0] ?? "",
-  versions: releases,
-  wanted: wantedOf(archives),
-  members: (world, version) => new Ceph(world, version),
-});
+/** Monitors with the names and ports of these options. */
+export function modelFor(o: CephMonOptions): Model {
+  const monitorOf = (n: HostNode): RecordedMember => monitorAt(monitorOn(n, o), addressesOf(n, o));
+  const url = (n: HostNode): string => monitorOf(n).peerUrls[0] ?? "";
+  return {
+    peerUrl: url,
+    clientUrl: url,
+    versions: releases,
+    wanted: wantedOf(o.archives),
+    members: (world, version) => new Ceph(world, version, monitorOf),
+  };
+}
 
 export class Ceph extends Cluster<Mon> implements Medium {
   readonly called = "the monitor";
@@ -42,7 +46,7 @@ export class Ceph extends Cluster<Mon> implements Medium {
   readonly returnsEmpty = true;
   readonly paxos = new Paxos(this);
   protected readonly consensus = this.paxos;
-  /** Hosts whose monitor has run since it was last removed. */
+  /** The monitors that have run since they were last removed. */
   readonly ran = new Set<string>();
   readonly removedAt = new Map<string, number>();
   /** The run that did something on a host last, and when; none where a person did. */
@@ -56,7 +60,7 @@ export class Ceph extends Cluster<Mon> implements Medium {
   /** A person has installed an old release on a host. */
   outdated = false;
 
-  constructor(world: World, readonly version: string) {
+  constructor(world: World, readonly version: string, readonly monitorOf: (n: HostNode) => RecordedMember) {
     super(world);
     this.programs = new Releases(this, version);
   }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember } from "../../model/node.ts";
+import type { RecordedMember } from "../../model/node.ts";
 import { Peer } from "../peer.ts";
 import { type MonMap, names, type Store } from "./store.ts";
 
@@ -59,11 +59,8 @@ export function takesFrom(mon: Mon, other: Mon): boolean {
   return areInTouch && other.store.joined && (isNewer || mon.seeded);
 }
 
-export const addressesOf = ({ address }: HostNode): readonly string[] => [
-  `v2:${address}:3300`,
-  `v1:${address}:6789`,
-];
-
-export function monitorWith(id: string, urls: readonly string[]): RecordedMember {
+/** `addresses`: such as `[v2:10.0.0.14:3300,v1:10.0.0.14:6789]`. */
+export function monitorAt(id: string, addresses: string): RecordedMember {
+  const urls = addresses.slice(1, -1).split(",");
   return { id, name: id, role: "voter", peerUrls: urls, clientUrls: urls };
 }

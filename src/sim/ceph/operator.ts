@@ -3,29 +3,27 @@
  *
  * @module
  */
-import type { HostNode, RecordedMember } from "../../model/node.ts";
+import type { HostNode } from "../../model/node.ts";
 import { later } from "../faults.ts";
 import type { Host } from "../host.ts";
 import { idOf } from "../random.ts";
 import { leaderFrom, removeMonitor, stamp } from "./commands.ts";
 import type { Ceph } from "./model.ts";
-import { addressesOf, type Mon, monitorWith } from "./monitor.ts";
+import type { Mon } from "./monitor.ts";
 import { releases } from "./releases.ts";
 import { Store } from "./store.ts";
 import { CONFIG } from "./view.ts";
 
-const memberOf = (n: HostNode): RecordedMember => monitorWith(n.name, addressesOf(n));
-
 /** A storage cluster whose monitors have run for a while. */
 export function form(ceph: Ceph, nodes: readonly HostNode[]): void {
   const { world: w } = ceph;
-  const members = nodes.map(memberOf);
+  const members = nodes.map(ceph.monitorOf);
   const name = nodes.map((n) => n.name).join();
   const map = { epoch: 1, fsid: `${idOf(name)}${idOf(`${name}, too`)}`, created: stamp(ceph), members };
   const log = { term: 1, index: 1, prev: undefined, config: members };
   for (const n of nodes) {
     const h = w.host(n.name);
-    const store = new Store(n.name, map);
+    const store = new Store(ceph.monitorOf(n).id, map);
     store.log = store.commit = log;
     store.term = 1;
     store.joined = true;
@@ -42,7 +40,7 @@ export async function changeByHand(ceph: Ceph, h: Host, mayLose: () => boolean):
   const record = w.record();
   if (leader === undefined || record === undefined) return;
   const tell = (what: string): void => w.fault("hand", `${what}: ${h.name}`, `another hand: ${what}`);
-  const own = record.find((m) => m.id === h.name);
+  const own = record.find((m) => m.id === ceph.monitorOf(h.node).id);
   if (own !== undefined && w.random.percent(50)) return fillUp(ceph, h, tell);
   if (own === undefined) return await add(ceph, h, tell);
   const asked = await leaderFrom(ceph, leader.host);
@@ -82,9 +80,9 @@ async function add(ceph: Ceph, h: Host, tell: (what: string) => void): Promise<v
   tell("adds a monitor");
   const leader = await leaderFrom(ceph, h.name);
   if (leader === undefined || h.process || !h.awake || h.fence || h.volume.disk !== undefined) return;
-  const { map } = leader;
-  const members = map.members.some((m) => m.id === h.name) ? map.members : [...map.members, memberOf(h.node)];
-  h.volume.disk = new Store(h.name, { ...map, members });
+  const { map } = leader, own = ceph.monitorOf(h.node);
+  const members = map.members.some((m) => m.id === own.id) ? map.members : [...map.members, own];
+  h.volume.disk = new Store(own.id, { ...map, members });
   h.unit.enabled = true;
   ceph.lastBy.delete(h.name);
   w.start(h);

@@ -35,6 +35,11 @@ export function commandsOf(etcd: Etcd, h: Host, by: Deeds): Commands {
     if (said.code === 0) etcd.programs.failed.set(h.name, program);
     return said;
   };
+  const install = soon(async ([, , , , version = ""]) => {
+    await w.time.sleep(w.random.int(200, 3_000));
+    etcd.programs.exchange(h.name, version);
+    return ok;
+  });
   return {
     etcdctl: async (words, env) => {
       const flag = words.find((x) => x.startsWith("--endpoints="))?.slice("--endpoints=".length);
@@ -48,11 +53,10 @@ export function commandsOf(etcd: Etcd, h: Host, by: Deeds): Commands {
     // No unit of a simulated host passes flags.
     etcd_takes: () => ok,
     etcd_set_keys: ([, , , ...lines]) => setKeys(h, lines),
-    etcd_install: soon(async ([, , , , version = ""]) => {
-      await w.time.sleep(w.random.int(200, 3_000));
-      etcd.programs.exchange(h.name, version);
-      return ok;
-    }),
+    etcd_install: install,
+    etcd_install_by: install,
+    // The simulated log has no place of its own.
+    etcd_move_log: () => ok,
     etcd_put_back: soon(([, , , program = ""]) => putBack(program)),
     etcd_put_back_unless_up: soon(async ([, , , program = ""]) => {
       while (h.process && !h.peer?.ready && h.restarts === 0 && w.time.now - h.startedAt < 15_000) {

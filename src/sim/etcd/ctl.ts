@@ -25,8 +25,11 @@ export async function etcdctl(
 ): Promise<Said> {
   const { world: w, consensus: raft } = etcd;
   await w.time.sleep(w.random.int(10, 30));
+  // During the move to TLS, one port serves both schemes.
+  const isAsked = (url: string): boolean =>
+    endpoints.some((one) => one.split("//")[1] === url.split("//")[1]);
   const peers = [...raft.peers].filter((p) =>
-    endpoints.includes(w.model.clientUrl(w.host(p.host).node)) && p.listensAt <= w.time.now &&
+    isAsked(w.model.clientUrl(w.host(p.host).node)) && p.listensAt <= w.time.now &&
     w.connects(from, p.host) && !p.disk.pristine
   );
   const peer = peers[0];

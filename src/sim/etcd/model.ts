@@ -11,11 +11,13 @@ import { EtcdInPods } from "./pods.ts";
 import { versions } from "./versions.ts";
 
 /** etcd with these options. A file of credentials means that authentication is on. */
-export const modelFor = (options: EtcdOptions): Model => ({
-  peerUrl: (n) => peerUrl(n, options),
-  clientUrl: (n) => clientUrl(n, options),
+export const modelFor = (options: EtcdOptions, on: (node: string) => EtcdOptions): Model => ({
+  peerUrl: (n) => peerUrl(n, on(n.name)),
+  clientUrl: (n) => clientUrl(n, on(n.name)),
   versions,
   wanted: wantedOf(options.manifest === undefined ? options.archives : undefined),
   members: (world, version) =>
-    new (options.manifest === undefined ? Etcd : EtcdInPods)(world, version, options.ctlEnv !== undefined),
+    options.manifest === undefined
+      ? new Etcd(world, version, options.ctlEnv !== undefined)
+      : new EtcdInPods(world, version, options.ctlEnv !== undefined, options.configureMembers),
 });

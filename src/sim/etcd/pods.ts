@@ -33,7 +33,8 @@ export class EtcdInPods extends Etcd {
   /** Some member has started, so a later start without data and without peers makes a second cluster. */
   #isFormed = false;
 
-  constructor(world: World, version: string, passwords: boolean) {
+  /** `seals`: the config lets Quorate edit the manifests of existing members. */
+  constructor(world: World, version: string, passwords: boolean, readonly seals: boolean) {
     super(world, version, passwords);
     for (const h of world.hosts.values()) h.unit.restart = "always";
   }
@@ -224,7 +225,7 @@ export class EtcdInPods extends Etcd {
     );
     const unsealed = hosts.find((h) => voters.some((m) => m.id === h.peer?.id) && !this.#isSealed(h));
     if (empty !== undefined) return `an empty cluster is left running on ${empty.name}`;
-    return isSteady && voters.length >= 3 && unsealed !== undefined
+    return isSteady && this.seals && voters.length >= 3 && unsealed !== undefined
       ? `${unsealed.name} is not sealed`
       : undefined;
   }

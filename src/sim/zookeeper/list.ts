@@ -11,8 +11,9 @@ export const SERVERS = "zoo.cfg.dynamic";
 
 /** `server.3=10.0.0.3:2888:3888:participant;0.0.0.0:2181`; an observer votes for nothing: a learner to everybody here. */
 export function readServer(text: string): RecordedMember | undefined {
-  const [, id = "", address = "", role, port] =
-    /^server\.(\d+)=(.+?):(participant|observer);(?:.*:)?(\d+)$/.exec(text) ?? [];
+  // A line has no client port if that port takes only TLS.
+  const [, id = "", address = "", role, port = "2181"] =
+    /^server\.(\d+)=(.+?):(participant|observer)(?:;(?:.*:)?(\d+))?$/.exec(text) ?? [];
   if (role === undefined) return undefined;
   return {
     id,

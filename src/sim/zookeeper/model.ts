@@ -25,9 +25,9 @@ import {
 } from "../../../plugins/zookeeper/options.ts";
 
 /** ZooKeeper with these options. */
-export const modelFor = (o: ZooKeeperOptions): Model => ({
-  peerUrl: (n) => peerAddress(n, o),
-  clientUrl: (n) => clientAddress(n, o),
+export const modelFor = (o: ZooKeeperOptions, on: (node: string) => ZooKeeperOptions): Model => ({
+  peerUrl: (n) => peerAddress(n, on(n.name)),
+  clientUrl: (n) => clientAddress(n, on(n.name)),
   versions: ["3.8.0", "3.9.3"],
   wanted: wantedOf(o.archives),
   ...(isStatic(o) ? { fewest: 3 } : {}),

@@ -23,3 +23,21 @@ Deno.test("simulate plays Ceph's monitors, whose new members get a key and a map
     assert.match(many.out, /metadata: every invariant held\n\s+10 {2}schedules\n/);
     assert.match(many.out, /\d+ {2}changes/);
   }));
+
+Deno.test("simulate passes with a spare and with issued certificates, and says what it leaves out", () =>
+  inFolder(async ({ run, write }) => {
+    const withKeys = (keys: string) =>
+      write("quorate.yaml", unreachable.replace("policy: { stabilize: 100ms }", keys));
+    await withKeys("spares: [n4]");
+    const spare = await run("simulate", "--seeds", "12");
+    assert.deepEqual([spare.code, spare.err], [0, ""], spare.out);
+    await withKeys(
+      "policy: { deadline: 1d }, options: { tls: { ca: /p/ca, cert: /p/crt, key: /p/key, issue: { ca: pki } } }",
+    );
+    const tls = await run("simulate", "--seeds", "3");
+    assert.equal(tls.code, 0, tls.out);
+    assert.match(
+      tls.out,
+      /deadline is simulated as 30m, not 1d\n.*not simulated: the issuing of certificates\n/,
+    );
+  }));

@@ -1,0 +1,21 @@
+/**
+ * `quorate simulate` passes for generated configs. For a wider search, name a range of seeds:
+ * `deno test -A --no-check test/sim/configs_test.ts -- 1 5000`.
+ */
+import assert from "node:assert/strict";
+import { playSchedule } from "../../src/sim/scenario.ts";
+import { generatedConfig, seedsOf, subjectOf, yamlOf } from "./generated_configs.ts";
+
+Deno.test("every invariant holds for generated configs", async () => {
+  const played = new Set<string>();
+  for (const seed of seedsOf(Deno.args, 60)) {
+    const config = generatedConfig(seed), { violation, trace } = await playSchedule(subjectOf(config), seed);
+    assert.equal(
+      violation,
+      undefined,
+      `${trace.slice(-30).join("\n")}\nsimulate --seed ${seed}\n${yamlOf(config)}`,
+    );
+    played.add(config.services.store.plugin);
+  }
+  if (Deno.args.length === 0) assert.equal(played.size, 3);
+});

@@ -6,6 +6,7 @@
 import { applyService } from "../engine/apply.ts";
 import type { Applied } from "../engine/run_lock.ts";
 import type { Happening } from "../model/event.ts";
+import type { Looked } from "../model/plan.ts";
 import type { ShownPlan } from "../report/impact.ts";
 import type { CertificateRun } from "./situation.ts";
 
@@ -21,18 +22,24 @@ export async function keepService(
   return await applyWithCertificates(run, { ...certificates, issue: certificates.issue }, emit, stop);
 }
 
-/** Adds the refusals about certificates to a plan, and lists the files that `apply` would write before its changes. */
+/** Plans a service with `planOf`, including the files that `apply` would write before its changes, and the restarts that they need. */
 export async function withCertificates(
   run: CertificateRun,
-  plan: ShownPlan,
+  looked: Looked,
+  planOf: (looked: Looked) => ShownPlan,
 ): Promise<ShownPlan> {
-  if (run.service.certificates?.issue === undefined) return plan;
-  const { due, refusals } = (await import("./listing.ts")).listingOf(run, plan.seen);
+  const { certificates } = run.service;
+  if (certificates?.issue === undefined) return planOf(looked);
+  const { due, refusals } = (await import("./listing.ts")).listingOf(run, looked.seen);
+  const { afterInstallation } = await import("./due_restarts.ts");
+  const plan = planOf(afterInstallation(run, { ...certificates, issue: certificates.issue }, looked));
   const isRefused = plan.case === "steady" && refusals.length > 0;
   return {
     ...plan,
     ...isRefused && { case: "refused" },
     refusals: [...refusals, ...plan.refusals],
     ...due.length > 0 && { certificates: due },
+    // New files may bring the quorum back.
+    ...due.length > 0 && plan.seen.state === "lost" && { isPartial: true },
   };
 }

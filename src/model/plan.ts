@@ -36,6 +36,8 @@ export interface PlannedStep {
   readonly guard?: string;
   /** Active units that systemd stops or restarts together with the service in this step (S29). */
   readonly stops?: readonly string[];
+  /** It stops the running process on its node, and starts it again. */
+  readonly restarts?: true;
   /** The guard says that it is already done. */
   readonly skip: boolean;
 }
@@ -44,6 +46,8 @@ export interface PlannedChange {
   readonly change: Change;
   /** True for the first change: it is what runs now. Later ones follow from what is expected. */
   readonly exact: boolean;
+  /** The state that is expected when it begins. */
+  readonly before?: Observation;
   readonly steps: readonly PlannedStep[];
   readonly quorumAfter: Quorum;
 }
@@ -56,4 +60,6 @@ export interface ServicePlan {
   readonly seen: Observation;
   readonly changes: readonly PlannedChange[];
   readonly refusals: readonly Refusal[];
+  /** `apply` may make further changes, which cannot be planned before these are made. */
+  readonly isPartial?: true;
 }

@@ -5,22 +5,22 @@
  */
 import { classify } from "../classify/classify.ts";
 import type { Verdict } from "../model/change.ts";
-import { memberById, type Target, voters } from "../model/observation.ts";
+import { memberById, type Memory, type Target, voters } from "../model/observation.ts";
 import type { Looked, PlannedChange, ServicePlan } from "../model/plan.ts";
 import type { Service } from "../playbook/plugin.ts";
 import { refusalOf } from "../playbook/refused.ts";
 import type { Step } from "../playbook/step.ts";
 import { badOrder } from "../rules/order.ts";
-import { isFuture } from "../rules/project.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { runsAgain } from "./step_expectations.ts";
+import { afterStarts } from "./forecast.ts";
 import { Settled } from "./settled.ts";
 import { planChange } from "./steps.ts";
 import { afterTask } from "../classify/tasks.ts";
 import { stepsFor } from "./chores.ts";
 
-/** A plan goes no further than this: what comes so late will be planned anew many times. */
-const MOST_CHANGES = 32;
+/** Enough for nine members that move to TLS and through four versions. A playbook that never converges needs a limit. */
+const MOST_CHANGES = 128;
 
 /** Plans one service. Pure. */
 export function planService(service: Service, configured: Target, looked: Looked): ServicePlan {
@@ -29,11 +29,11 @@ export function planService(service: Service, configured: Target, looked: Looked
   const settled = new Settled();
   let votersAtStart = voters(looked.seen).length;
   let removed = 0;
-  let { seen, verdict, memory } = looked;
+  let { seen, verdict } = looked, memory = withoutWaits(looked.memory, target.policy.deadlineMs);
   let restarted = false;
   while (verdict.kind === "change" && changes.length < MOST_CHANGES) {
     const { change } = verdict;
-    const { planned, after } = planChange(service, target, seen, change, changes.length === 0);
+    const { planned, after, started } = planChange(service, target, seen, change, changes.length === 0);
     const steps = stepsFor(service, change, {
       seen,
       desired: target.desired,
@@ -46,13 +46,14 @@ export function planService(service: Service, configured: Target, looked: Looked
       break;
     }
     changes.push(planned);
-    settled.by(change, steps);
     memory = afterTask(memory, change, looked.wallMs);
     if (change.case === "remove" && memberById(seen, change.member.id)?.role === "voter") removed++;
     const next = change.case === "restart" ? runsAgain(after) : after;
-    if (next === undefined) break;
-    seen = next;
     restarted ||= change.case === "restart";
+    if (next === undefined) break;
+    const expected = afterStarts(service, started, change, seen, next);
+    settled.by(change, steps, expected.known);
+    seen = expected.seen;
     votersAtStart ||= voters(seen).length;
     verdict = classify({
       target,
@@ -61,8 +62,7 @@ export function planService(service: Service, configured: Target, looked: Looked
       tasks: service.tasks,
       judge: {
         ...service,
-        drift: (facts, node, m, o) =>
-          isFuture(m) ? { settings: {} } : settled.rest(m, node.name, service.drift(facts, node, m, o)),
+        drift: (facts, node, m, o) => settled.rest(m, node.name, () => service.drift(facts, node, m, o)),
       },
       wallMs: looked.wallMs,
       token: "<token>",
@@ -79,8 +79,18 @@ export function planService(service: Service, configured: Target, looked: Looked
     seen: looked.seen,
     changes,
     refusals: open ? [] : refusalsOf(verdict),
+    // Stopped members do not report their versions, nor the addresses in their member list.
+    ...(restarted || verdict.kind === "change") && { isPartial: true },
   };
 }
+
+/** The back-off after an earlier failure may end while the run makes its first changes. */
+const withoutWaits = (memory: Memory, runMs: number): Memory => ({
+  ...memory,
+  attempts: Object.fromEntries(
+    Object.entries(memory.attempts).map(([key, tried]) => [key, { ...tried, lastMs: tried.lastMs - runMs }]),
+  ),
+});
 
 /** A playbook whose first step says no. */
 function refusedAtOnce([first]: readonly Step[]): Refusal | undefined {

@@ -5,12 +5,14 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
+import type { HostNode } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import { lateValue, resolveWhere } from "../playbook/late_values.ts";
 import { type Acting, titleOf, transferText, withInputText } from "../playbook/step.ts";
 import { preambleFor } from "../node/shell.ts";
 import type { Command, Late } from "../playbook/command.ts";
+import type { Effect } from "../playbook/effect.ts";
 import { evaluate } from "../playbook/evaluate.ts";
 import { placedAt } from "../playbook/placement.ts";
 import type { Service } from "../playbook/plugin.ts";
@@ -24,14 +26,14 @@ import { stoppedBy } from "../rules/s29_dependents.ts";
 import { outcome } from "./step_expectations.ts";
 import { stepsFor } from "./chores.ts";
 
-/** A change with its steps, and the observation that is expected after it. */
+/** A change with its steps, the observation that is expected after it, and the nodes on which it starts the process. */
 export function planChange(
   service: Service,
   target: Target,
   seen: Observation,
   change: Change,
   exact: boolean,
-): { readonly planned: PlannedChange; readonly after: Observation } {
+): { readonly planned: PlannedChange; readonly after: Observation; readonly started: readonly HostNode[] } {
   const steps = stepsFor(service, change, {
     seen,
     desired: target.desired,
@@ -39,15 +41,26 @@ export function planChange(
     joinTimeoutMs: target.policy.joinTimeoutMs,
   });
   let now = seen;
+  const started = new Set<string>();
   const planned = inRunOrder(steps, change, seen).map((step): PlannedStep => {
     const skip = isDone(step, now);
     const text = planStep(step, now, service, target);
     const stops = skip ? [] : stoppedBy(step.effect, now);
+    const node = skip ? undefined : startedBy(step.effect);
+    if (node !== undefined) started.add(node);
+    const restarts = node !== undefined && now.nodes[node]?.process === "yes";
     if (!skip) now = outcome(step, now, service, target.desired);
-    return { ...text, ...(stops.length === 0 ? {} : { stops }), skip };
+    return { ...text, ...(stops.length === 0 ? {} : { stops }), ...restarts && { restarts }, skip };
   });
-  return { planned: { change, exact, steps: planned, quorumAfter: now.quorum }, after: now };
+  return {
+    planned: { change, exact, before: seen, steps: planned, quorumAfter: now.quorum },
+    after: now,
+    started: target.nodes.filter(({ name }) => started.has(name)),
+  };
 }
+
+const startedBy = (e: Effect): string | undefined =>
+  e.does === "starts" || e.does === "restarts" || e.does === "reboots" ? e.node : undefined;
 
 const isDone = (step: Step, seen: Observation): boolean =>
   (step.unless !== undefined && evaluate(step.unless, seen) === "yes") ||

@@ -6,7 +6,7 @@
 import { memberById, memberOn, type Target } from "../model/observation.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";
-import { outcome, runsAgain } from "../plan/step_expectations.ts";
+import { outcome } from "../plan/step_expectations.ts";
 import { interrupts } from "../playbook/effect_traits.ts";
 import type { Service } from "../playbook/plugin.ts";
 
@@ -27,12 +27,14 @@ export interface ShownPlan extends ServicePlan {
   readonly paused?: boolean;
   /** The certificate files that `apply` writes before the changes, one line each. */
   readonly certificates?: readonly string[];
+  /** The hosts that `policy.reboot` reboots within its window, once nothing else is due. */
+  readonly reboots?: { readonly nodes: readonly string[]; readonly window: string };
 }
 
 /** Adds the impact of each change to a plan of this service. */
 export function withImpacts(plan: ServicePlan, service: Service, { desired, policy }: Target): ShownPlan {
-  let seen = plan.seen;
-  const impacts = plan.changes.map(({ change, steps: planned }): Impact => {
+  const impacts = plan.changes.map(({ change, steps: planned, before: first = plan.seen }): Impact => {
+    let seen = first;
     const before = seen.quorum;
     const context = { seen, desired, backup: policy.backup !== false, joinTimeoutMs: policy.joinTimeoutMs };
     const skipped = new Set(planned.filter((step) => step.skip).map((step) => step.id));
@@ -55,7 +57,6 @@ export function withImpacts(plan: ServicePlan, service: Service, { desired, poli
       seen = outcome(step, seen, service, desired);
       during = Math.min(during, seen.quorum.margin);
     }
-    if (change.case === "restart") seen = runsAgain(seen) ?? seen;
     return { before, during, interrupted: [...interrupted], leaderChanges };
   });
   return { ...plan, impacts, paused: policy.paused };

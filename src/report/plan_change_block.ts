@@ -129,6 +129,7 @@ export function changeText(
   const [style, sign] = signOf(change);
   const named = { case: change.case, subject: subjectOf(change) };
   const stops = [...new Set(steps.flatMap((step) => step.stops ?? []))];
+  const restarted = steps.filter((step) => step.restarts).map((step) => step.on);
   return [
     [
       [style, `  ${sign.padStart(3)} `],
@@ -136,6 +137,7 @@ export function changeText(
       ["dim", verbose && !exact ? "  (expected steps)" : ""],
     ],
     ...field("why", whyOf(change)),
+    ...(restarted.length === 0 ? [] : field("restarts", restarted.join(", "))),
     ...field("tolerates", toleranceOf(quorumAfter, impact)),
     ...(impact === undefined ? [] : field("clients", clientsOf(impact, quorumAfter))),
     ...(stops.length === 0 ? [] : field("warning", `also stops ${stops.join(", ")}`, "yellow")),

@@ -32,12 +32,18 @@ export interface PlanDocument {
         readonly command?: string;
         /** Other active units that the step stops or restarts. */
         readonly stops?: readonly string[];
+        /** Only on a step that restarts a running member. */
+        readonly restarts?: true;
         /** Only on a step that is done already. */
         readonly skip?: true;
       }[];
       readonly quorumAfter: Quorum;
     }[];
     readonly refusals: readonly Refusal[];
+    /** The hosts that `policy.reboot` will reboot, and its window in UTC. */
+    readonly reboots?: { readonly nodes: readonly string[]; readonly window: string };
+    /** More changes may follow, which can be planned only after these. */
+    readonly partial?: true;
     /** The certificate files that are written before the changes, if any. */
     readonly certificates?: readonly string[];
   }[];
@@ -50,6 +56,8 @@ export const planDocument = (plans: readonly ShownPlan[]): PlanDocument => ({
     name: p.name,
     case: p.case,
     quorum: quorum(p.seen.quorum),
+    ...(p.reboots && { reboots: p.reboots }),
+    ...(p.isPartial && { partial: true }),
     ...(p.certificates && { certificates: p.certificates }),
     changes: p.changes.map((c) => ({
       case: c.change.case,
@@ -77,12 +85,13 @@ const about = (change: Change): { readonly node?: string; readonly member?: stri
 });
 
 const steps = (change: PlannedChange) =>
-  change.steps.map(({ id, title, on, effect, command, stops, skip }: PlannedStep) => ({
+  change.steps.map(({ id, title, on, effect, command, stops, restarts, skip }: PlannedStep) => ({
     id,
     title,
     on,
     effect,
     ...(command === undefined ? {} : { command }),
     ...(stops === undefined ? {} : { stops }),
+    ...(restarts && { restarts }),
     ...(skip ? { skip } as const : {}),
   }));

@@ -14,6 +14,8 @@ import { blank, type Line, type Span } from "./lines.ts";
 import { PAUSED, serviceNotices } from "./status_warnings.ts";
 import { firstOf, problemText } from "./top_problems.ts";
 
+const PARTIAL = "More changes and restarts may follow. They can be planned only after those above.";
+
 /** One service's plan, after the problems that no change ends. `verbose` adds every step with its command. */
 export function planText(plan: ShownPlan, verbose = false): readonly Line[] {
   const { first, rest } = firstOf(plan.seen, plan.refusals);
@@ -26,6 +28,8 @@ export function planText(plan: ShownPlan, verbose = false): readonly Line[] {
       ? [blank, ...plan.certificates.map((text): Line => [["green", "  + "], text])]
       : []),
     ...plan.changes.flatMap((change, i) => [blank, ...changeText(change, plan.impacts?.[i], verbose)]),
+    ...rebootText(plan),
+    ...(plan.isPartial ? [blank, [["yellow", `  ${PARTIAL}`]] as const] : []),
     ...(rest.length === 0 ? [] : [blank, ...refusalBlock(rest)]),
     ...warningText(plan),
   ];
@@ -46,7 +50,7 @@ export function planSummary(plans: readonly ShownPlan[], verbose: boolean): Line
   return [
     ["bold", "Plan: "],
     tallies.length + files === 0
-      ? "no changes."
+      ? plans.some(({ reboots }) => reboots) ? "no changes except reboots." : "no changes."
       : `${sum(0)} to add, ${sum(1)} to change, ${sum(2)} to remove${
         files === 0 ? "" : `, ${count(files, "TLS file")} to write`
       }.`,
@@ -58,6 +62,15 @@ export function planSummary(plans: readonly ShownPlan[], verbose: boolean): Line
   ];
 }
 
+const rebootText = ({ reboots }: ShownPlan): readonly Line[] =>
+  reboots === undefined ? [] : [
+    blank,
+    ...reboots.nodes.map((node): Line => [
+      ["yellow", "  ~ "],
+      `reboot ${node} in the window ${reboots.window} UTC: an update requires it`,
+    ]),
+  ];
+
 function warningText({ seen }: ServicePlan): readonly Line[] {
   const notices = Object.values(seen.nodes).flatMap(({ node, notices }) =>
     notices.filter((n) => n.code === "version").map((n) => ({ ...n, node }))
@@ -68,6 +81,9 @@ function warningText({ seen }: ServicePlan): readonly Line[] {
 
 function headline(plan: ShownPlan, first: readonly Refusal[]): Span {
   if (plan.case === "steady" && plan.certificates) return ["cyan", "certificates are due"];
+  if (plan.case === "steady" && plan.reboots && first.length === 0) {
+    return ["cyan", "in sync, but reboots are due"];
+  }
   switch (plan.case) {
     case "steady":
       return first.length === 0

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
 import type { EtcdVersion } from "../../lab/mod.ts";
+import type { PlanDocument } from "../../src/report/plan_json.ts";
 import { exits, THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";
 import { scope } from "./scope.ts";
@@ -21,14 +22,34 @@ async function cluster(etcd: EtcdVersion, first: object) {
         scheme === "https" ? `--cacert=${files.ca} --cert=${files.cert} --key=${files.key}` : ""
       } ${line}`,
     );
+  const edit = (options: object) => {
+    const all = parse(Deno.readTextFileSync(config));
+    all.services.metadata.options = options;
+    Deno.writeTextFileSync(config, stringify(all));
+  };
+  const starts = () =>
+    Promise.all(
+      THREE.map(async (host) =>
+        Number(await site.lab.must(host, "journalctl -u etcd | grep -c 'Starting etcd'"))
+      ),
+    );
   return {
     site,
     ctl,
     apply(options: object, code = 0) {
-      const all = parse(Deno.readTextFileSync(config));
-      all.services.metadata.options = options;
-      Deno.writeTextFileSync(config, stringify(all));
+      edit(options);
       return exits(site, config, code, "apply");
+    },
+    /** Applies, and checks that each member is restarted this many times, as the plan has said. */
+    async applyAsPlanned(options: object, times: number) {
+      edit(options);
+      const { services: [plan] }: PlanDocument = JSON.parse(
+        (await exits(site, config, 0, "plan -o json")).out,
+      );
+      const planned = plan?.changes.flatMap(({ steps }) => steps.filter((s) => s.restarts).map((s) => s.on));
+      const before = await starts(), { err } = await exits(site, config, 0, "apply");
+      assert.deepEqual(planned?.sort(), THREE.flatMap((host) => Array(times).fill(host)));
+      assert.deepEqual(await starts(), before.map((count) => count + times), err);
     },
     run: (line: string) => exits(site, config, 0, line),
     /** Of each member: the schemes of its peer URL and of its client URL. */
@@ -54,12 +75,12 @@ for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {
     assert.match((await c.apply({ tls: files }, 1)).err, /there is no \/etc\/etcd\/pki\/ca.crt/);
     assert.deepEqual(await started(), before);
 
-    await c.apply({ tls });
+    await c.applyAsPlanned({ tls }, 2);
     assert.deepEqual(await c.schemes(), THREE.map(() => "https http"));
     assert.match((await c.run("status")).out, /still serves clients without TLS/);
     await writer.judged("n2");
 
-    await c.apply({ tls: { ...tls, plainClients: false } });
+    await c.applyAsPlanned({ tls: { ...tls, plainClients: false } }, 1);
     assert.deepEqual(await c.schemes(), THREE.map(() => "https https"));
     for (const host of THREE) {
       assert.notEqual((await c.ctl(host, "http", "get a")).code, 0, `${host} still serves http`);

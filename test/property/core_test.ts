@@ -369,7 +369,7 @@ holds("a plan ends, never throws, and its first change is the one that runs now"
   const service = { ...fakeService, drift: i.judge.drift };
   const verdict = classify(i);
   const plan = planService(service, i.target, { seen: i.seen, verdict, memory: i.memory, wallMs: i.wallMs });
-  assert.ok(plan.changes.length <= 32);
+  assert.ok(plan.changes.length <= 128);
   if (verdict.kind === "change" && plan.changes.length > 0) {
     assert.deepEqual(plan.changes[0]?.change, verdict.change);
   }

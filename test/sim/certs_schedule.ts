@@ -7,6 +7,7 @@ import { ownSettings } from "../../plugins/etcd/settings/desired_settings.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import { firstSettings } from "../../plugins/zookeeper/settings/drift.ts";
 import { certificatesIn } from "../../src/certs/certificate.ts";
+import { withCertificates } from "../../src/certs/entry.ts";
 import { PHASES, rotationLine } from "../../src/certs/inventory.ts";
 import type { CertificateRun } from "../../src/certs/situation.ts";
 import { applyWithCertificates } from "../../src/certs/upkeep.ts";
@@ -14,6 +15,9 @@ import type { Happening } from "../../src/model/event.ts";
 import type { HostNode } from "../../src/model/node.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { applyService } from "../../src/engine/apply.ts";
+import { lookAt } from "../../src/engine/read_only_check.ts";
+import type { Looked } from "../../src/model/plan.ts";
+import { planService } from "../../src/plan/plan.ts";
 import { modelOf } from "../../src/run/simulator_models.ts";
 import {
   authority,
@@ -33,6 +37,7 @@ import { type Host, placeOf } from "../../src/sim/host.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { target as targetOf } from "../unit/core_samples.ts";
+import { recordStarts } from "./planned_starts.ts";
 import { etcdOptions, zookeeperOptions } from "./subject.ts";
 
 const issue = { ca: "pki", lifetime: LIFETIME_MS };
@@ -152,6 +157,37 @@ class Schedule {
       await this.#withFaults();
     }
     await this.#converge();
+  }
+
+  /** Plans and applies without faults. A rotation is first requested by a run that may be killed. */
+  async planAndApply() {
+    const { world, story } = this;
+    await prepare(world.nodes, 0);
+    if (story !== "bootstrap") await this.#build();
+    await this.#begin();
+    if (story === "rotation") {
+      await this.#run({ request: { certificates: PHASES[this.phase]! }, unlucky: true });
+      await world.settle(120_000);
+    }
+    const outside = outsideOf(
+      world,
+      new Run(world, this.managers[0], this.random.fork(), "plan", this.target, () => true),
+    );
+    const service = { ...this.subject.service, drift: () => ({ settings: {} }) }, { target } = this;
+    const run = {
+      service,
+      target,
+      outside,
+      configPath: "quorate.yaml",
+      authority: authority(this.signer, () => false),
+    };
+    let looked: Looked | undefined;
+    lookAt(run).then((found) => looked = found);
+    await world.pass(HOUR_MS, () => looked !== undefined);
+    const plan = await withCertificates(run, looked!, (one) => planService(service, target, one));
+    const started = recordStarts(world);
+    await this.#run();
+    return { plan, started: started.toSorted(), trace: world.trace };
   }
 
   /** A cluster that others built, with certificates of different ages. */
@@ -433,6 +469,8 @@ export async function playCertificates(seed: number): Promise<TrustWorld> {
   await schedule.play();
   return schedule.world;
 }
+
+export const planAndRenew = (seed: number) => new Schedule(seed).planAndApply();
 
 if (import.meta.main) {
   const [first = "1", last = first, until] = Deno.args, counts = new Map<string, number>();

@@ -10,7 +10,7 @@ import { StateError } from "../../state/store.ts";
 import { worstExit } from "../../model/exit_codes.ts";
 import type { ServicePlan } from "../../model/plan.ts";
 import { planService } from "../../plan/plan.ts";
-import { withImpacts } from "../../report/impact.ts";
+import { type ShownPlan, withImpacts } from "../../report/impact.ts";
 import type { Line } from "../../report/lines.ts";
 import { badArchives } from "../archive_check.ts";
 import { type Cli, EXIT, say, stateDir, viaSsh } from "../cli.ts";
@@ -68,11 +68,34 @@ async function planOf(
 ): Promise<ServicePlan | { readonly service: string; readonly failed: string }> {
   try {
     const service = run.rebuild !== undefined || run.failback ? { ...run.service, tasks: [] } : run.service;
-    const looked = await lookAt(run);
-    const plan = withImpacts(planService(service, run.target, looked), service, looked.target ?? run.target);
-    return await withCertificates(run, plan);
+    const plan = await withCertificates(
+      run,
+      await lookAt(run),
+      (looked) => withImpacts(planService(service, run.target, looked), service, looked.target ?? run.target),
+    );
+    return { ...plan, ...await rebootsIn(run, plan) };
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };
   }
+}
+
+/** The hosts that `apply` reboots under `policy.reboot`. */
+async function rebootsIn(
+  { target, outside }: Composition,
+  { seen }: ServicePlan,
+): Promise<Pick<ShownPlan, "reboots">> {
+  const { reboot, paused, readOnly } = target.policy;
+  if (reboot === undefined || paused || readOnly !== undefined) return {};
+  const { automaticStops } = await import("../../operations/automatic_stops.ts");
+  const found = await Promise.all(
+    [...target.desired, ...target.spares ?? []].filter(({ name }) => seen.nodes[name]?.reached).map(async (
+      { name },
+    ) =>
+      (await automaticStops(outside.fleet, name, [], true)).some(({ code }) => code === "rebootPending")
+        ? [name]
+        : []
+    ),
+  );
+  return found.flat().length === 0 ? {} : { reboots: { nodes: found.flat(), window: reboot.window } };
 }

@@ -1,3 +1,4 @@
+import type { Change } from "../../model/change.ts";
 import type { HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
 import type { Member, Observation } from "../../model/observation.ts";
 
@@ -11,6 +12,11 @@ export interface ConfigurationCapability {
    */
   outdated?(facts: NodeFacts): boolean;
   /**
+   * What a check would find on a node after a change has started or restarted its process. A plan needs it to show settings that
+   * change in several rounds. Left out, or undefined: the plan expects no further drift on that node.
+   */
+  forecast?(start: PlannedStart): Forecast | undefined;
+  /**
    * What the node of a healthy member says in `settings` and `forbids` or `derived` need, for hosts that exist by name only
    * (`FakeFleet`). Left out: they need nothing.
    */
@@ -18,6 +24,20 @@ export interface ConfigurationCapability {
   /** The same for `details`. */
   sampleDetails?(members: readonly RecordedMember[]): object;
 }
+
+/** A change of a plan that starts the process on a node. */
+export interface PlannedStart {
+  readonly node: HostNode;
+  readonly facts: NodeFacts;
+  readonly change: Change;
+  readonly before: Observation;
+  /** With only the declared effects of the steps. */
+  readonly after: Observation;
+}
+
+export type Forecast =
+  & Pick<NodeFacts, "settings" | "details">
+  & Partial<Pick<Member, "peerUrls" | "clientUrls">>;
 
 /** What differs between a member's configuration on its node and what the config asks for. */
 export interface Drift {

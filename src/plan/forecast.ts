@@ -1,0 +1,44 @@
+/**
+ * What a check would find on the nodes whose process a change has started. Later changes may depend on it, such as the next
+ * round of a move to TLS.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import { memberOn, type Observation } from "../model/observation.ts";
+import { CERTIFICATES } from "../playbook/certificates.ts";
+import type { Service } from "../playbook/plugin.ts";
+
+/** `known` has the nodes whose settings the plugin has forecast. */
+export function afterStarts(
+  { forecast }: Pick<Service, "forecast">,
+  started: readonly HostNode[],
+  change: Change,
+  before: Observation,
+  after: Observation,
+): { readonly seen: Observation; readonly known: readonly string[] } {
+  let seen = after;
+  const known: string[] = [];
+  for (const node of started) {
+    const facts = seen.nodes[node.name], member = memberOn(seen, node.name);
+    if (facts === undefined || member === undefined) continue;
+    const { peerUrls = member.peerUrls, clientUrls = member.clientUrls, ...found } =
+      forecast?.({ node, facts, change, before, after }) ?? {};
+    if ("settings" in found) known.push(node.name);
+    seen = {
+      ...seen,
+      nodes: { ...seen.nodes, [node.name]: { ...withLoadedFiles(facts), ...found } },
+      members: seen.members.map((m) => m === member ? { ...m, peerUrls, clientUrls } : m),
+    };
+  }
+  return { seen, known };
+}
+
+/** Any start loads the new TLS files, so that the task only has to test them. */
+function withLoadedFiles(facts: NodeFacts): NodeFacts {
+  const output = facts.tasks?.[CERTIFICATES];
+  return output === undefined
+    ? facts
+    : { ...facts, tasks: { ...facts.tasks, [CERTIFICATES]: `${output}\nrestarted=yes` } };
+}

@@ -1,0 +1,39 @@
+/**
+ * `plan` shows every start and restart that `apply` then makes. For a wider search, name a range of seeds:
+ * `deno test -A --no-check test/sim/planned_starts_test.ts -- 1 5000`.
+ */
+import assert from "node:assert/strict";
+import { planAndRenew } from "./certs_schedule.ts";
+import { seedsOf } from "./generated_configs.ts";
+import { planAndApply, startsIn } from "./planned_starts.ts";
+
+Deno.test("after an edit of the config, each member is started as often as the plan says", async () => {
+  const inRounds = new Set<string>();
+  for (const seed of seedsOf(Deno.args, 60)) {
+    const { plan, started, story } = await planAndApply(seed);
+    // Only a stopped cluster keeps a plan from knowing what follows.
+    if (plan.isPartial) assert.equal(plan.changes[0]?.change.case, "restart", `seed ${seed}\n${story}`);
+    else assert.deepEqual(startsIn(plan), started, `seed ${seed}\n${story}`);
+    const restarts = plan.changes.filter(({ change }) => change.case === "repairConfig" && !change.latchOnly);
+    if (restarts.length >= 2 * plan.seen.members.length) inRounds.add(plan.plugin);
+  }
+  if (Deno.args.length === 0) assert.ok(inRounds.has("etcd") && inRounds.has("zookeeper"));
+});
+
+Deno.test("a plan shows the restarts that new certificates need", async () => {
+  let restarts = 0;
+  for (const seed of seedsOf(Deno.args, 16)) {
+    const { plan, started, trace } = await planAndRenew(seed);
+    if (plan.isPartial && plan.seen.state === "lost") continue;
+    const expired = (plan.certificates ?? []).flatMap((line) =>
+      /^restart the service on (\w+)/.exec(line)?.[1] ?? []
+    );
+    assert.deepEqual(
+      [...startsIn(plan), ...expired].sort(),
+      started,
+      `seed ${seed}\n${trace.slice(-40).join("\n")}`,
+    );
+    restarts += startsIn(plan).length;
+  }
+  if (Deno.args.length === 0) assert.ok(restarts > 0);
+});

@@ -11,6 +11,7 @@ import { adoptContainers, orInContainer } from "./container/mod.ts";
 import { leaderUrl } from "./etcdctl.ts";
 import { derive, lateShell, probeShell } from "./late_values.ts";
 import { etcdDrift } from "./settings/drift.ts";
+import { etcdForecast } from "./settings/forecast.ts";
 import { etcdFatalLine } from "./check/damage.ts";
 import { etcdComparison } from "./check/comparison.ts";
 import { forbidsOf } from "./forbids.ts";
@@ -98,6 +99,7 @@ export const etcd = definePlugin({
       recordIn: (output, before) => membersIn(output) ?? promotedIn(output, before),
     },
     configuration: {
+      forecast: (start) => etcdForecast(options, start),
       drift: (facts, node, member, seen) => {
         const drift = etcdDrift(inTransition(options, seen), facts, node, member);
         const left = leftover(facts, member, seen);

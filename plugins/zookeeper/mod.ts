@@ -12,6 +12,7 @@ import { fatalLine } from "./check/damage.ts";
 import { derive, lateShell } from "./late_values.ts";
 import { firstSettings, isElsewhere, zookeeperDrift } from "./settings/drift.ts";
 import { portsForbid, zookeeperForbids } from "./forbids.ts";
+import { zookeeperForecast } from "./settings/forecast.ts";
 import { adoptContainers, orInContainer } from "./container/mod.ts";
 import { isStatic, peerAddress } from "./options.ts";
 import { zookeeperPlaybook } from "./playbook.ts";
@@ -91,6 +92,7 @@ export const zookeeper = definePlugin({
     certificates: zookeeperCertificates(name, options),
     membership: { askPeers: (members) => zookeeperAskPeers(members), readPeers, caughtUp },
     configuration: {
+      forecast: (start) => zookeeperForecast(options, start),
       sampleSettings: () => firstSettings(options),
       sampleDetails: (members): ZooKeeperDetails => {
         const list = isStatic(options) ? listText(members) : undefined;

@@ -143,6 +143,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     readPeers: () => ({}),
     drift: () => ({ settings: {} }),
     outdated: () => false,
+    forecast: () => undefined,
     sampleSettings: () => ({}),
     sampleDetails: () => ({}),
     ports: () => [],

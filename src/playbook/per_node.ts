@@ -79,6 +79,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     claims: (member, node) => on(node.name).claims(member, node),
     askPeers: (members, from) => on(from.name).askPeers(members, from),
     drift: (facts, node, member, seen) => on(node.name).drift(facts, node, member, seen),
+    forecast: (start) => on(start.node.name).forecast?.(start),
     forbids: (change, seen) => about(change).forbids(change, seen),
     memberNeeds: (node, seen) => on(node.name).memberNeeds?.(node, seen) ?? [],
     spareNeeds: (node, seen) => on(node.name).spareNeeds?.(node, seen) ?? [],

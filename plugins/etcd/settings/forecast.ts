@@ -1,0 +1,27 @@
+/**
+ * The settings and URLs that a member will have after a change of a plan. The phases of the move to TLS follow from them.
+ *
+ * @module
+ */
+import type { Forecast, PlannedStart } from "quorate";
+import { type EtcdOptions, peerUrl, TRANSITION } from "../options.ts";
+import { ADVERTISE_CLIENT, ownSettings } from "./desired_settings.ts";
+import { UNHEARD } from "./sources.ts";
+import { inTransition } from "./tls_transition.ts";
+
+export function etcdForecast(
+  options: EtcdOptions,
+  { node, facts, change, before }: PlannedStart,
+): Forecast | undefined {
+  const o = inTransition(options, before);
+  if (o[TRANSITION] === undefined) return undefined;
+  const { [UNHEARD]: _, ...present } = facts.settings ?? {};
+  const after = (written: Readonly<Record<string, string>>): Forecast => ({
+    settings: { ...present, ...written },
+    ...written[ADVERTISE_CLIENT] && { clientUrls: written[ADVERTISE_CLIENT].split(",") },
+  });
+  if (change.case === "repairConfig") return after(change.settings);
+  return change.case === "add" || change.case === "replace" || change.case === "repairWiped"
+    ? { ...after(ownSettings(o, node)), peerUrls: [peerUrl(node, o)] }
+    : undefined;
+}

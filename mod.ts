@@ -17,6 +17,7 @@ export type {
   RecordedMember,
   ServiceView,
   UnitFacts,
+  WriteFault,
 } from "./src/model/node.ts";
 export type { Member, Observation } from "./src/model/observation.ts";
 export {
@@ -25,6 +26,7 @@ export {
   memberOn,
   memberText,
   neverStarted,
+  takesPart,
   voters,
 } from "./src/model/observation.ts";
 export { type Quorum, quorumOf, quorumText } from "./src/model/quorum.ts";

@@ -27,6 +27,8 @@ interface Own {
   /** The features that the monitor's map requires, and those that the installed release has. Separated by blanks. */
   readonly needsFeatures: string;
   readonly hasFeatures: string;
+  /** `mon_data_avail_crit` for the next start. Of a running monitor, it is read only while the disk is nearly full. */
+  readonly leastFreePercent: string;
   /** Why Ceph cannot read the node's config file. */
   readonly badConfig: string;
   /** The unknown files in a data directory that has no store. */

@@ -41,6 +41,8 @@ export function monitorForbids(
     }
     case "upgrade":
       return noRoom(change.node, seen);
+    case "repairConfig":
+      return change.latchOnly ? undefined : noRoom(change.node, seen);
     case "restart":
       return mayNotStartSecond(change, seen);
     case "retire":

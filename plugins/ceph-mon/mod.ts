@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { definePlugin } from "quorate";
+import { definePlugin, sh } from "quorate";
 import { adoptMonitors } from "./adopt/adopt.ts";
 import { mayNotCreate } from "./bootstrap.ts";
 import { askPeers, monitorCheck } from "./check/check.ts";
@@ -72,7 +72,12 @@ export const cephMon = definePlugin({
       askPeers: (members, from) => askPeers(options, members, from),
       readPeers,
     },
-    inspection: { ports: () => portsOf(options), comparison: storeComparison, fatalLine },
+    inspection: {
+      ports: () => portsOf(options),
+      comparison: storeComparison,
+      startCheck: (node) => sh`ceph_can_return ${monitorOn(node, options)}`,
+      fatalLine,
+    },
     upgrade: { upgrades: upgradesOf(name, options, nodes) },
     readiness: monitorReadiness(name, options),
     recovery: { survey: monitorSurvey(options), cannotRestore },

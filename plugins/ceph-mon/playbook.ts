@@ -17,6 +17,7 @@ import {
   playbook,
   putAway,
   putSnapshot,
+  restartStep,
   sceneOf,
   setAside,
   setRestAside,
@@ -24,6 +25,7 @@ import {
   standardCases,
   startOwn,
   step,
+  stopStep,
   type Surroundings,
   waitQuorum,
   waitSettled,
@@ -179,6 +181,13 @@ export const cephMonPlaybook = playbook<Bound>()({
       ...given(f.seen.nodes[n.name]?.joining === true && n, (at) => [startAtBoot(at, scene(f))]),
       ...settle(n, scene(f)),
     ]),
+
+  restartMember: (
+    f,
+  ) => [mustBeSpare(f.node, scene(f)), restartStep(f.node, kept(f.node, scene(f)), { elects: true })],
+  stopMember: (
+    f,
+  ) => [mustBeSpare(f.node, scene(f)), stopStep(f.node, kept(f.node, scene(f)), { elects: true })],
 
   upgrade: (f) => upgradeSteps(f, scene(f)),
 

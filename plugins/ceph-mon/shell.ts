@@ -12,6 +12,7 @@ import copy from "./check/store_copy.sh" with { type: "text" };
 import { provesDamageShell } from "./check/damage.ts";
 import settings from "./settings/effective.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
+import canReturn from "./preflight/can_return.sh" with { type: "text" };
 import trial from "./preflight/preflight.sh" with { type: "text" };
 import upgrade from "./upgrade/install.sh" with { type: "text" };
 
@@ -24,6 +25,7 @@ export const cephMonShell: string = [
   steps,
   apart,
   trial,
+  canReturn,
   again,
   bootstrap,
   upgrade,

@@ -3,7 +3,15 @@
  *
  * @module
  */
-import { type Command, type HostNode, type Late, type Member, type Observation, sh } from "quorate";
+import {
+  type Command,
+  type HostNode,
+  type Late,
+  type Member,
+  type Observation,
+  sh,
+  takesPart,
+} from "quorate";
 import { clientUrl, type EtcdOptions, isSelfSigned, tlsFor, TRANSITION, withScheme } from "./options.ts";
 
 const loopback = /^https?:\/\/(localhost|127\.|\[::1\])/;
@@ -65,6 +73,6 @@ export const leaderUrl = (
   nodes: readonly HostNode[],
   o: EtcdOptions,
 ): string | undefined => {
-  const leads = seen.members.find((m) => m.leader && (m.health === "healthy" || m.diverged));
+  const leads = seen.members.find((m) => m.leader && takesPart(m));
   return leads && ownEndpoint(leads, nodes.find((n) => n.name === leads.node), o);
 };

@@ -19,6 +19,7 @@ import { type EtcdOptions, ON_NODE, peerUrl, withScheme } from "./options.ts";
 import { etcdPlaybook } from "./playbook.ts";
 import { readEtcd, readPeers } from "./check/read.ts";
 import { membersIn, promotedIn } from "./check/member_list.ts";
+import { startCheckOf } from "./preflight/preflight.ts";
 import { readSnapshot } from "./recovery/snapshot.ts";
 import { etcdShell } from "./shell.ts";
 import { etcdOptions } from "./options_spec.ts";
@@ -112,6 +113,7 @@ export const etcd = definePlugin({
       ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
       comparison: etcdComparison(options),
       diagnostics: diskLatency(options),
+      startCheck: startCheckOf(options),
       fatalLine: etcdFatalLine,
     },
     upgrade: {

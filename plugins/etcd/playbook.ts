@@ -19,6 +19,7 @@ import {
   node,
   playbook,
   putAway,
+  restartStep,
   run,
   sceneOf,
   setAside,
@@ -26,6 +27,7 @@ import {
   standardCases,
   startNew,
   step,
+  stopStep,
   type Surroundings,
   takeIntentAway,
   text,
@@ -321,6 +323,9 @@ const underSystemd = playbook<Bound>()({
   ...standardCases<Bound>((f) => kept(scene(f))),
 
   task: (f) => handOver(f.member, scene(f)),
+
+  restartMember: (f) => [restartStep(f.node, kept(scene(f)))],
+  stopMember: (f) => [stopStep(f.node, kept(scene(f)))],
 
   recover: (f) => beginFromDisk(f, scene(f)),
 

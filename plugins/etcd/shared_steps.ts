@@ -43,6 +43,7 @@ import {
   startExisting,
   startOwn,
   step,
+  takesPart,
   text,
   toLatch,
   voter,
@@ -69,12 +70,15 @@ const changing = (s: Scene, not?: Member) => etcdctl(s.options, endpoints(s, not
  */
 const toLeader = (s: Scene) =>
   s.options.ctlEnv === undefined ? ctl(s) : etcdctl(s.options, derived("leaderUrl"));
-/** etcdctl needs the leader among its endpoints to transfer leadership, and a diverged leader does not count as healthy. */
+/** etcdctl needs the leader among its endpoints to transfer leadership, and a leader may not count as healthy. */
 const withLeader = (s: Scene, m: Member) => {
   const own = ownEndpoint(m, s.nodes.find((n) => n.name === m.node), s.options);
   return etcdctl(
     s.options,
-    withOneScheme([...endpoints(s), ...(m.diverged && own !== undefined ? [own] : [])]),
+    withOneScheme([
+      ...endpoints(s),
+      ...(m.health !== "healthy" && takesPart(m) && own !== undefined ? [own] : []),
+    ]),
   );
 };
 /**

@@ -7,6 +7,7 @@ import { diskIdShell } from "./check/disk_identity.ts";
 import once from "./settings/join_wrapper.sh" with { type: "text" };
 import told from "./settings/sources.sh" with { type: "text" };
 import known from "./preflight/known_obstacles.sh" with { type: "text" };
+import canReturn from "./preflight/can_return.sh" with { type: "text" };
 import trial from "./preflight/preflight.sh" with { type: "text" };
 import programs from "./upgrade/install.sh" with { type: "text" };
 import survey from "./recovery/survey.sh" with { type: "text" };
@@ -15,4 +16,4 @@ import steps from "./steps.sh" with { type: "text" };
 import tls from "./settings/tls_transition.sh" with { type: "text" };
 
 export const etcdShell: string =
-  `${diskIdShell}\n${told}\n${once}\n${known}\n${trial}\n${steps}\n${survey}\n${again}\n${programs}\n${tls}`;
+  `${diskIdShell}\n${told}\n${once}\n${known}\n${trial}\n${canReturn}\n${steps}\n${survey}\n${again}\n${programs}\n${tls}`;

@@ -25,9 +25,14 @@ export const withToolsDir =
     };
   };
 
-/** It runs first, so that the rest of the probe finds the tools. */
+/**
+ * It runs first, so that the rest of the probe finds the tools. Any user can call a process `etcd`, so root trusts the tool only if it
+ * is root's, or if that process is the main one of a system unit.
+ */
 const PROBE = `command -v etcdctl || for id in $(quorate_processes etcd | sed -n 's| host .*||p'); do
+\towner=$(quorate_processes etcd | sed -n "s|^$id host ||p")
 \tfor binary in "$(quorate_started_as "$id")" "$(readlink -- "/proc/$id/exe")"; do
+\t\t{ [ -O "\${binary%/*}/etcdctl" ] && [ -O "\${binary%/*}" ]; } || [ "$(sv_value "$owner" MainPID 2>/dev/null)" = "$id" ] || continue
 \t\t[ -x "\${binary%/*}/etcdctl" ] && tell tools "$(quorate_unversioned "\${binary%/*}")" && PATH=$PATH:\${binary%/*} && break
 \tdone
 done

@@ -17,6 +17,7 @@ import { adoptContainers, orInContainer } from "./container/mod.ts";
 import { isStatic, peerAddress } from "./options.ts";
 import { zookeeperPlaybook } from "./playbook.ts";
 import { readPeers, readZooKeeper } from "./check/read.ts";
+import { startCheckOf } from "./preflight/preflight.ts";
 import { growsAgain, listText, listToJoin } from "./static/server_list.ts";
 import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
 import backupShell from "./tasks/backup.sh" with { type: "text" };
@@ -122,6 +123,7 @@ export const zookeeper = definePlugin({
         { port: options.clientPort, use: "client" },
       ],
       comparison: zookeeperComparison(options),
+      startCheck: startCheckOf(name, options),
       fatalLine,
     },
     upgrade: {

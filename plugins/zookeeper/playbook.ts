@@ -31,6 +31,7 @@ import {
   startNew,
   startOwn,
   step,
+  stopStep,
   type Surroundings,
   takeIntentAway,
   waitFormed,
@@ -61,7 +62,15 @@ import {
   unit,
 } from "./shared_steps.ts";
 import { configureAgain, setKeys, tellAgain } from "./settings/lost_settings.ts";
-import { finish, followLeader, relist, reload, roll, startAgain } from "./static/rolling_restart.ts";
+import {
+  finish,
+  followLeader,
+  mustBeSpare,
+  relist,
+  reload,
+  roll,
+  startAgain,
+} from "./static/rolling_restart.ts";
 import { listText, SERVERS } from "./static/server_list.ts";
 import { keysOf } from "./settings/first_start.ts";
 import { removeStatic, replaceStatic } from "./static/cases.ts";
@@ -75,6 +84,20 @@ interface Bound {
 }
 
 const scene = (f: Surroundings<Bound>): Scene => sceneOf(f, f.options.zookeeper);
+
+/** A leader stays down until the others have elected another. A server of a static ensemble first asks whether they can spare it. */
+const restart = (n: HostNode, s: Scene) =>
+  isStatic(s.options) ? reload(`restart:${n.name}`, n, s) : step(
+    `restart:${n.name}`,
+    run(sh`zk_restart ${s.service} ${s.options.unit} ${clientAddress(n, s.options)}`),
+    {
+      title: `restart ZooKeeper on ${n.name}`,
+      on: node(n),
+      effect: restarts(n, { elects: true }),
+      timeoutMs: 90_000,
+      idempotent: true,
+    },
+  );
 
 export const zookeeperPlaybook = playbook<Bound>()({
   bootstrap: (f) => {
@@ -254,17 +277,14 @@ export const zookeeperPlaybook = playbook<Bound>()({
           idempotent: true,
         },
       ),
-      step(`restart:${f.node.name}`, run(sh`zk_restart ${s.service} ${o.unit} ${clientAddress(f.node, o)}`), {
-        title: `restart ZooKeeper on ${f.node.name}`,
-        on: node(f.node),
-        effect: restarts(f.node, { elects: true }),
-        timeoutMs: 90_000,
-        idempotent: true,
-      }),
+      restart(f.node, s),
       waitSettled("wait-all", [f.node], f.seen),
       ...latches,
     ];
   },
+
+  restartMember: (f) => [restart(f.node, scene(f))],
+  stopMember: (f) => [mustBeSpare(f.node, scene(f)), stopStep(f.node, kept(scene(f)), { elects: true })],
 
   upgrade: (f) => upgradeSteps(f, scene(f)),
   /** An upgrade is given up before its last server. */

@@ -17,6 +17,7 @@ import list from "./static/server_list.sh" with { type: "text" };
 import restart from "./restart.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
 import upgrade from "./upgrade/install.sh" with { type: "text" };
+import canReturn from "./preflight/can_return.sh" with { type: "text" };
 import trial from "./preflight/preflight.sh" with { type: "text" };
 
 export const zookeeperShell: string = [
@@ -26,6 +27,7 @@ export const zookeeperShell: string = [
   steps,
   restart,
   trial,
+  canReturn,
   list,
   ownLine,
   txnLog,

@@ -1,5 +1,5 @@
 /**
- * Forbids the changes of the ordinary loop that would start a member which the others reject.
+ * Forbids the changes of the ordinary loop that would let a node join with certificates which the others reject.
  *
  * @module
  */
@@ -29,13 +29,6 @@ export function forbidsWithFiles(
     case "repairWiped":
       return forbidsJoin(run, c, [change.node], seen) ??
         besideExpired(run, c, seen, `${change.node.name} could not join`, leaderOf(seen));
-    case "repairConfig":
-      return change.latchOnly || change.member.health !== "healthy"
-        ? undefined
-        : besideExpired(run, c, seen, `${change.node.name} might not rejoin after a restart`);
-    case "upgrade":
-    case "downgrade":
-      return besideExpired(run, c, seen, `${change.node.name} might not rejoin after a restart`);
     default:
       return undefined;
   }
@@ -83,10 +76,10 @@ function besideExpired(
   c: Managed,
   seen: Observation,
   consequence: string,
-  only?: string,
+  only: string,
 ): Refusal | undefined {
   const expired = inventoriesIn(run, seen).find((one) =>
-    one.running && (only ?? one.node.name) === one.node.name &&
+    one.running && only === one.node.name &&
     Math.min(filesEnd(c, one), loadedUntil(c, one)) <= run.outside.clock.wall()
   )?.node.name;
   return expired === undefined ? undefined : {

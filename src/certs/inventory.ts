@@ -28,6 +28,8 @@ export interface Inventory {
   readonly running: boolean;
   /** By the path that the common options name; see `node_paths.ts`. */
   readonly files: ReadonlyMap<string, readonly Certificate[]>;
+  /** The paths of all files that exist and are not empty, whatever their format. */
+  readonly present: ReadonlySet<string>;
   /** The paths that hold a private key. */
   readonly keys: ReadonlySet<string>;
   /** The process has loaded files that were replaced since. They expire at this time, in milliseconds since 1970. */
@@ -59,6 +61,7 @@ export function readInventory(node: HostNode, output: string): Inventory {
     node,
     running: value("pid") !== undefined,
     files,
+    present: new Set(parts.filter((part) => part.startsWith("/"))),
     keys,
     restart: restart === undefined || value("restarted") !== undefined ? undefined : Number(restart),
     loaded: value("loaded")?.split(" ") ?? [],
@@ -91,7 +94,9 @@ export const loadedUntil = (c: Certificates, on: Inventory): number =>
 /** Why the service would not work if it started with these files, such as "has no /etc/ca.crt"; undefined if it would. */
 export function flawOf(c: Certificates, on: Inventory, nowMs: number): string | undefined {
   const missing = filesOf(c).find((path) => !on.files.has(path) && !on.keys.has(path));
-  if (missing !== undefined) return `has no ${missing}`;
+  if (missing !== undefined) {
+    return on.present.has(missing) ? `has no PEM data in ${missing}` : `has no ${missing}`;
+  }
   return filesEnd(c, on) <= nowMs ? "has an expired certificate" : undefined;
 }
 
@@ -109,6 +114,7 @@ function byCommonPaths(found: Inventory, own: OwnFiles | undefined): Inventory {
         [...found.files].filter(([path]) => path === real).map(([, file]) => [common, file] as const)
       ),
     ),
+    present: new Set(paths.flatMap(([common, real]) => found.present.has(real) ? common : [])),
     keys: new Set(paths.flatMap(([common, real]) => found.keys.has(real) ? common : [])),
   };
 }

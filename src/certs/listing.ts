@@ -20,7 +20,8 @@ interface Listed {
   readonly node: string;
   readonly path: string;
   readonly use: "ca" | "server" | "peer" | "client";
-  readonly state: "valid" | "expired" | "missing";
+  /** `unreadable`: the file exists, and holds no certificate in PEM format. */
+  readonly state: "valid" | "expired" | "missing" | "unreadable";
   readonly subject?: string;
   readonly names?: readonly string[];
   readonly sha256?: string;
@@ -48,8 +49,8 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
   const { service: { name, certificates: c }, target } = run;
   const inventories = inventoriesIn(run, seen), nowMs = run.outside.clock.wall();
   const managed = managedOf(run);
-  const about = (one: Certificate | undefined, isLeaf: boolean) =>
-    one === undefined ? { state: "missing" as const } : {
+  const about = (one: Certificate | undefined, isLeaf: boolean, exists: boolean) =>
+    one === undefined ? { state: exists ? "unreadable" as const : "missing" as const } : {
       state: one.until > nowMs ? "valid" as const : "expired" as const,
       subject: one.subject,
       names: one.names,
@@ -69,14 +70,14 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
             node,
             path,
             use: "ca",
-            ...about(ca, false),
+            ...about(ca, false, on.present.has(path)),
           }))
         ),
         ...leavesOf(c).map(({ cert, use }) => ({
           node,
           path: cert,
           use,
-          ...about(files.get(cert)?.[0], true),
+          ...about(files.get(cert)?.[0], true, on.present.has(cert)),
         })),
       ].map((one) => ({ ...one, path: pathOn(on, one.path) }));
       // Of a certificate that the options do not name, the check reads only the expiry.

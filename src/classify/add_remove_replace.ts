@@ -5,7 +5,7 @@
  * @module
  */
 import type { HostNode, NodeFacts } from "../model/node.ts";
-import { type Member, memberOn, neverStarted } from "../model/observation.ts";
+import { type Member, memberOn, neverStarted, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { full, heldByPerson, inMaintenance, unfit } from "../rules/node_fit.ts";
 import { dead } from "../rules/s05_health.ts";
@@ -121,7 +121,7 @@ const mayBeJoining = (i: Input, { name }: HostNode, { reason }: Refusal): boolea
 function mayRecover(i: Input, m: Member): readonly Finding[] {
   const node = hostNode(i, m.node);
   const f = node === undefined ? undefined : i.seen.nodes[node.name];
-  return node !== undefined && f?.process === "yes" && !m.diverged && !m.maintenance
+  return node !== undefined && f?.process === "yes" && !takesPart(m) && !m.maintenance
     ? [notYetHealthy(node, f)]
     : [];
 }
@@ -186,10 +186,16 @@ export function cannotJoin(i: Input, n: HostNode): Refusal | undefined {
   if (f.data.state === "present" || f.data.state === "damaged") {
     const { identity } = f.data;
     const [member, cluster] = typeof identity === "string" ? [] : [identity.memberId, identity.clusterId];
+    const isFormer = cluster !== undefined && cluster === i.seen.clusterId &&
+      i.seen.members.every((m) => m.id !== member);
     return {
       rule: "S15",
-      evidence: `${n.name} holds data that is not from a former member of this cluster`,
-      unblock: `inspect that data; if nobody needs it, move it out of the data directory`,
+      evidence: isFormer
+        ? `${n.name} still holds the data of its former member ${member}`
+        : `${n.name} holds data that is not from a former member of this cluster`,
+      unblock: isFormer
+        ? `Quorate sets that data aside first; \`quorate plan\` shows what keeps it from retiring ${n.name}`
+        : `inspect that data; if nobody needs it, move it out of the data directory`,
       reason: { kind: "holdsData", node: n.name, member, cluster },
     };
   }

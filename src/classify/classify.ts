@@ -9,6 +9,8 @@ import type { Member } from "../model/observation.ts";
 import { keyOf, type Objection, plain, type Refusal } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { unlikeIntent } from "../rules/s01_bootstrap.ts";
+import { noRoomFor } from "../rules/node_fit.ts";
+import { couldNotReturn } from "../rules/s12_can_return.ts";
 import { dead } from "../rules/s05_health.ts";
 import { isAnyBeyondStart, wayOut } from "../rules/s19_lost_quorum_advice.ts";
 import { paused, readOnly } from "../rules/s23_paused.ts";
@@ -179,8 +181,11 @@ function pick(i: Input, findings: readonly Finding[]): Verdict {
 
 function unlessForbidden(i: Input, c: Change): Finding {
   const asked = c.case === "task" ? asRestart(c) : c;
-  const stop: Objection | undefined = readOnly(i.target) ?? (asked && i.judge.forbids(asked, i.seen)) ??
-    forbidsChange(i.seen, c, i.judge.joinsAs);
+  const stop: Objection | undefined = readOnly(i.target) ?? i.judge.refused?.(c) ??
+    (asked && i.judge.forbids(asked, i.seen)) ??
+    forbidsChange(i.seen, c, i.judge.joinsAs) ??
+    ("node" in c ? noRoomFor(c, i.seen.nodes[c.node?.name ?? ""]) : undefined) ??
+    couldNotReturn(i.seen, c, i.judge, i.target.nodes, i.wallMs);
   if (stop === undefined) return change(c);
   const unhealthy = stop.rule === "S7" && stop.reason?.kind === "marginAtRisk" ? stop.reason.members : [];
   const remedies = i.seen.members.filter((m) => unhealthy.includes(m.id) && dead(m) && !m.maintenance)

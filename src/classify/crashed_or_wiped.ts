@@ -13,6 +13,7 @@ import { orRebuild, rejoining } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
 import { damaged, holdsNothing } from "./rebuild.ts";
 import { configured, drifted } from "./settings_drift.ts";
+import { diagnosisOf, notServing } from "./stalled.ts";
 
 /** What there is to repair, in config order: crashed members first, then wiped ones, then the rest. */
 export function findRepairs(i: Input): readonly Finding[] {
@@ -66,7 +67,7 @@ function outOfOrder(i: Input, m: Member): Finding {
   }
   // Somebody recorded its node anew under another id: the former member that runs there never becomes this one.
   if (isAnothers(f, m)) return wait(`${n.name} runs as another member`, unproven(i, m, n, f));
-  return notYetHealthy(n, f);
+  return notServing(i, m, n, f);
 }
 
 /**
@@ -88,20 +89,8 @@ function correctedFirst(i: Input, m: Member): readonly Finding[] {
 }
 
 /** Its process runs: it may be well again in a moment, or once it has loaded its data. */
-export function notYetHealthy(n: HostNode, f: NodeFacts): Finding {
-  const starts = f.unit.active === "activating";
-  const look = `check the service's log, the network and the disk on ${n.name}`;
-  return wait(`${n.name} is running but is not healthy yet`, {
-    rule: "S5",
-    evidence: `${n.name} ${starts ? "is still starting:" : "is running but is unhealthy:"} ${
-      f.view?.trouble ?? "it serves no reads"
-    }`,
-    unblock: starts
-      ? `nothing to do while the member loads its data; if loading does not finish, ${look}`
-      : look,
-    reason: { kind: "notServing", node: n.name },
-  });
-}
+export const notYetHealthy = (n: HostNode, f: NodeFacts): Finding =>
+  wait(`${n.name} is running but is not healthy yet`, diagnosisOf(n, f, {}));
 
 function tried(i: Input, member: Member, node: HostNode, kind: "repairCrashed" | "repairWiped"): Finding {
   const stop = triedEnough(i.memory, `${kind}:${node.name}`, i.target.policy.repairTries, i.wallMs);

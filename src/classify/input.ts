@@ -7,18 +7,20 @@ import type { Change } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Member, Memory, Observation, Removals, Target } from "../model/observation.ts";
 import type { Objection, Refusal } from "../model/refusal.ts";
-import type { Drift, Upgrade } from "../playbook/plugin.ts";
+import type { Drift, Service, Upgrade } from "../playbook/plugin.ts";
 import type { ServiceTask } from "../playbook/task.ts";
 import type { Operation } from "../model/operation.ts";
 
 /** What of a plugin's service classifying needs. */
-export interface Judge {
+export interface Judge extends Pick<Service, "certificates" | "placeOn"> {
   drift(facts: NodeFacts, node: HostNode, member: Member, seen: Observation): Drift;
   outdated?(facts: NodeFacts): boolean;
   exchanged?(facts: NodeFacts): boolean;
   upgrades?(version: string, seen: Observation, mayGoBack: boolean): readonly Upgrade[] | Refusal;
   forbids(change: Change, seen: Observation): Objection | undefined;
   readonly joinsAs?: "learner" | "voter";
+  /** Why a node has refused this very change in this run (S12). */
+  refused?(change: Change): Refusal | undefined;
   /** Why a node has refused to join in this run (S12). */
   unable?(node: HostNode): Refusal | undefined;
 }

@@ -22,7 +22,7 @@ export const isInBootstrap = (f: NodeFacts): boolean =>
  */
 export function findDrift(i: Input, of: (m: Member) => boolean): readonly Finding[] {
   return i.seen.members
-    .filter((m) => m.role === "voter" && !m.diverged && !m.maintenance && of(m))
+    .filter((m) => m.role === "voter" && !m.diverged && !m.writeFault && !m.maintenance && of(m))
     .filter((m) => m.health === "healthy" || (m.health === "unhealthy" && !i.patient))
     .flatMap((m) => drifted(i, m))
     .filter((d) => d.member.health === "healthy" || (!d.latchOnly && d.facts.process === "yes"))

@@ -13,9 +13,6 @@ import { unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { change, type Finding, hostNode, type Input, refusal } from "./input.ts";
 
-/** A task that has used its tries up is tried once more after this time. */
-const RETRY_MS = 86_400_000;
-
 const checkFailed = (task: string, node: string, error: string): Refusal => ({
   rule: "playbook",
   evidence: `the check of the task ${task} failed on ${node}: ${error}`,
@@ -60,9 +57,8 @@ export function findTasks(i: Input, isSettled: boolean): readonly Finding[] {
       const steps = task.steps({ member, node, why }, { seen, desired, backup: false, joinTimeoutMs: 0 });
       const disturbs = steps.some(({ effect }) => !quiet(effect));
       if (disturbs && !mayDisturb) return isRequested ? [refusal(notNow(name, seen.service))] : [];
-      // A failure on one member stops the task for those after it, and is not repeated without end.
-      const isRecent = Math.abs(wallMs - (memory.attempts[tryKey(unsure)]?.lastMs ?? 0)) < RETRY_MS;
-      const limit = disturbs && isRecent ? policy.repairTries : Infinity;
+      // A failure on one member stops the task for those after it.
+      const limit = disturbs ? policy.repairTries : Infinity;
       const tried = isRequested ? undefined : triedEnough(memory, tryKey(unsure), limit, wallMs);
       return [
         tried === undefined ? change({ ...unsure, why, disturbs, ...cures && { cures } }) : refusal(tried),

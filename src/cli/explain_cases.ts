@@ -40,9 +40,9 @@ export const cases: Readonly<Record<Case, CaseWords>> = {
     does: "stops the service on that node permanently, and renames the data directory",
   },
   repairCrashed: {
-    when: "a member still has its data, but its process is down or does not finish starting",
-    does:
-      "starts the member and waits until the member is healthy. Quorate tries at most policy.repairTries times",
+    when:
+      "a member still has its data, but its process is down, does not finish starting, or has not served for policy.restartAfter",
+    does: "kills a process that does not serve, starts the member, and waits until the member is healthy",
   },
   repairWiped: {
     when: "a member has lost its data, and its disk is verified as empty, not just unmounted",

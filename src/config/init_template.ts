@@ -47,7 +47,7 @@ ${maintenanceLines(plugin)}
       # paused: false            # true: look, but change nothing
       # moveAll: false           # true: allow a change that keeps none of the present members
       # removeUnfenced: false    # true: allow the removal of a member whose node is in no config
-      # repairTries: 5           # how often one repair is tried before it is only reported
+      # repairTries: 5           # failed tries of a repair before it is reported, and retried rarely
       # alertAfter: 5m           # how long a host must be unreachable before an alert is sent
 
 # An alert is sent when a problem begins, and one when it ends. \`quorate explain alerts\` shows every key.

@@ -332,6 +332,8 @@ const policyOf = (written: WrittenPolicy, folder: string): Policy => ({
   removeUnfenced: written.removeUnfenced,
   ...(written.stopDependents ? { stopDependents: written.stopDependents } : {}),
   repairTries: written.repairTries,
+  ...(written.restartAfter === false ? {} : { restartAfterMs: written.restartAfter }),
+  ...(written.startCheck ? {} : { skipStartCheck: true }),
   alertAfterMs: written.alertAfter,
   ...(written.upgrade === undefined ? {} : { upgrade: written.upgrade }),
 });

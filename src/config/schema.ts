@@ -169,10 +169,23 @@ const policySchema = v.strictObject(
       v.pipe(
         integer(1, 1_000_000),
         about(
-          "How many times Quorate tries a repair, across runs. After that, Quorate only reports the problem.",
+          "After this many failed tries of a change, Quorate reports it, and tries again only every 10 to 60 minutes (upgrades and tasks: daily).",
         ),
       ),
       5,
+    ),
+    restartAfter: optional(
+      v.pipe(
+        v.union([v.literal(false), duration("")], "a duration such as 5m, or false"),
+        about(
+          "Restart a member that has run for this long without serving or making progress, if the others hold the quorum. The value false turns that off.",
+        ),
+      ),
+      "1m",
+    ),
+    startCheck: optional(
+      v.pipe(flag, about("Before a planned stop, test on the node that the member could start again.")),
+      true,
     ),
     alertAfter: optional(
       duration(

@@ -7,12 +7,13 @@
 import { classify } from "../classify/classify.ts";
 import { caseTraits, type Change, disturbs, subjectOf, tryKey, type Verdict } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
-import type { HostNode } from "../model/node.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Observation, type Target, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { expiryTimes } from "../rules/certificate_expiry.ts";
 import type { Input } from "../classify/input.ts";
 import { badOrder } from "../rules/order.ts";
+import { noRoomFor } from "../rules/node_fit.ts";
 import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
 import { inRunOrder, snapshotStepsIn } from "../rules/s18_snapshot.ts";
 import { joinsTooEarly } from "../rules/s27_diverged.ts";
@@ -36,6 +37,7 @@ import {
   failedOnce,
   joinTimeLeft,
   remember,
+  withoutFailures,
 } from "./stored_memory.ts";
 import { unfound } from "./facts/dns_check.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -43,6 +45,7 @@ import { reusedSnapshot, takeSnapshotEarly } from "./snapshot_reuse.ts";
 import type { Scene } from "./steps/step_context.ts";
 import { stabilize } from "./stabilize.ts";
 import { type View, viewOf } from "./facts/view.ts";
+import { countStalls } from "../classify/stalled.ts";
 import { afterTask } from "../classify/tasks.ts";
 import { upcomingReplacement, type WithSpares, withSpares } from "../spares/desired.ts";
 import { shareReturns } from "./shared_returns.ts";
@@ -136,6 +139,7 @@ class Loop {
 
   async run(): Promise<Ending> {
     await this.#stored.read();
+    if (this.configured.retry) await this.#stored.write(withoutFailures(this.#stored.now));
     for (;;) {
       const seen = await this.#observe();
       const verdict = this.#classify(seen);
@@ -194,7 +198,7 @@ class Loop {
     // What may not be this service at all must not be remembered as its cluster.
     const own = seen.conflicts.length === 0 && serviceOfAnother(this.service.target, seen).length === 0;
     const memory = own ? remember(this.#stored.now, seen, outside.clock.wall()) : this.#stored.now;
-    await this.#stored.write(memory);
+    await this.#stored.write(countStalls(memory, seen, outside.clock.wall()));
     if (this.configured.target.spares !== undefined) {
       const counted = this.#withSpares(seen).input.memory;
       const shared = await shareReturns(this.configured, seen, this.#stored.now, counted);
@@ -284,7 +288,7 @@ class Loop {
     const change = upcomingReplacement(this.#input(seen));
     if (change === undefined) return false;
     const desired = target.desired.map((n) => n.name === change.member.node ? change.node : n);
-    const steps = stepsFor(service, change, {
+    const steps = stepsFor(service, target, change, {
       seen,
       desired,
       backup: target.policy.backup !== false,
@@ -322,7 +326,12 @@ class Loop {
       )
       : target.policy.joinTimeoutMs;
     const backup = target.policy.backup !== false;
-    const listed = stepsFor(service, change, { seen, desired: target.desired, backup, joinTimeoutMs: grace });
+    const listed = stepsFor(service, target, change, {
+      seen,
+      desired: target.desired,
+      backup,
+      joinTimeoutMs: grace,
+    });
     const steps = inRunOrder(listed, change, seen);
     const bad = badOrder(listed, backup && seen.state === "held") ??
       joinsTooEarly(seen, steps.map((s) => s.effect));
@@ -372,8 +381,13 @@ class Loop {
     if (end.kind === "yielded") return this.#end.yielded(end.holder);
     if (end.kind === "interrupted") return { outcome: "unfinished", why: end.why };
     if (end.kind === "failed") {
-      await this.#stored.write(failedOnce(this.#stored.now, change, outside.clock.wall()));
-      if (change.case === "repairCrashed" && await this.#isDamaged(change.node)) return undefined;
+      const after = "node" in change ? await this.#factsNow(change.node) : undefined;
+      // The next run refuses the change for this obstacle, and makes it as soon as the obstacle is gone.
+      if (noRoomFor(change, after) === undefined) {
+        await this.#stored.write(failedOnce(this.#stored.now, change, outside.clock.wall()));
+      }
+      // A start that has failed may prove that the data is damaged. Then this run rebuilds the member.
+      if (change.case === "repairCrashed" && after?.data.state === "damaged") return undefined;
       const inVain = change.case === "restart" && end.failure.cause === "notTrueInTime";
       const failed: Ending = { outcome: "failed", why: failureText(end.failure) };
       return inVain ? await this.#lostAfter(change.nodes, failed) : failed;
@@ -412,10 +426,10 @@ class Loop {
     return undefined;
   }
 
-  /** Whether the start that has just failed proves that the data is damaged. Then this run rebuilds the member. */
-  async #isDamaged({ name }: HostNode): Promise<boolean> {
+  async #factsNow(node: HostNode | undefined): Promise<NodeFacts | undefined> {
+    if (node === undefined) return undefined;
     this.#view.invalidate();
-    return (await this.#view.see("all")).nodes[name]?.data.state === "damaged";
+    return (await this.#view.see("all")).nodes[node.name];
   }
 
   /**

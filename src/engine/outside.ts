@@ -109,6 +109,8 @@ export interface Request {
   backupStatus?(): BackupStatus;
   /** An operator wants the configured members in place of the spares. */
   readonly failback?: true;
+  /** An operator has fixed the cause of earlier failures. */
+  readonly retry?: true;
   /** Planned work. The run does nothing else. */
   readonly operation?: Operation;
 }

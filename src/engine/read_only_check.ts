@@ -80,7 +80,7 @@ async function checkService(run: ServiceRun): Promise<Looked> {
   ]);
   const context = { seen: checked, desired: spared.input.target.desired, backup: false, joinTimeoutMs: 0 };
   const isEarly = change !== undefined && network?.refusal !== undefined &&
-    mayOpenPorts(stepsFor(run.service, change, context));
+    mayOpenPorts(stepsFor(run.service, run.target, change, context));
   const refusal = isEarly ? undefined : network?.refusal;
   const warning =
     `${network?.refusal?.evidence}. \`apply\` checks this again after the steps of your playbook`;

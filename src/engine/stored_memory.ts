@@ -70,6 +70,12 @@ function isWell(seen: Observation, key: string): boolean {
   return m?.role === "voter" && m.health === "healthy";
 }
 
+/** Forgets the failed tries, at an operator's request. A join keeps the time at which it began. */
+export const withoutFailures = (memory: Memory): Memory => ({
+  ...memory,
+  attempts: Object.fromEntries(Object.entries(memory.attempts).filter(([, { count }]) => count === 0)),
+});
+
 /** Counts one more failed try. */
 export const failedOnce = (memory: Memory, change: Change, wallMs: number): Memory => ({
   ...memory,

@@ -135,6 +135,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     read: () => NOTHING_KNOWN,
     prelude: () => "exit 1\n",
     claims: () => false,
+    startCheck: () => undefined,
     forbids: () => undefined,
     derived: () => undefined,
     caughtUp: () => "unknown",

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { Chore } from "../model/operation.ts";
 import type { Problem } from "../config/config.ts";
 import { nearest } from "../config/did_you_mean.ts";
 import { type Case, caseNames, type Changes, isCase } from "../model/change.ts";
@@ -120,16 +121,30 @@ function unknownIds(
     return [
       ...misplaced,
       ...ids.flatMap(({ case: kind, id }): readonly Problem[] => {
-        if (!isCase(kind)) return [unknown(kind, caseNames, `there is no case ${kind}`)];
-        const known = idsOf(service, target, kind);
+        const chore = MEMBER_CASES.get(kind);
+        const known = chore
+          ? idsOf(service, target, "task", chore)
+          : isCase(kind)
+          ? idsOf(service, target, kind)
+          : undefined;
+        if (known === undefined) {
+          return [unknown(kind, [...caseNames, ...MEMBER_CASES.keys()], `there is no case ${kind}`)];
+        }
         return known.has(id) ? [] : [unknown(id, [...known], `no step of ${kind} has the id ${id}`)];
       }),
     ];
   });
 }
 
-function idsOf(service: Service, target: Target, kind: Case): ReadonlySet<string> {
-  const ids = samplesOf(target, kind).flatMap(({ seen, change }) => {
+const MEMBER_CASES = new Map<string, Chore>([["restartMember", { do: "restart" }], ["stopMember", {
+  do: "stop",
+  on: [],
+  entries: {},
+}]]);
+
+function idsOf(service: Service, target: Target, kind: Case, chore?: Chore): ReadonlySet<string> {
+  const ids = samplesOf(target, kind).flatMap(({ seen, change: sample }) => {
+    const change = chore && sample.case === "task" ? { ...sample, chore } : sample;
     try {
       return service.steps(change, { seen, ...contextOf(target, true) }).map((s) => baseId(s.id));
     } catch {

@@ -28,7 +28,8 @@ export interface Changes {
    * runs a cluster of its own in place of its member. It is only fenced; `repairWiped` follows.
    */
   readonly retire: { readonly node: HostNode; readonly staleId?: string; readonly impostor?: true };
-  readonly repairCrashed: { readonly member: Member; readonly node: HostNode };
+  /** `stalled`: its process runs and does not serve. Quorate kills that process before the steps of the playbook. */
+  readonly repairCrashed: { readonly member: Member; readonly node: HostNode; readonly stalled?: true };
   readonly repairWiped: { readonly member: Member; readonly node: HostNode };
   /**
    * The data of a current member is set aside while the other members hold the quorum, because it is damaged or because an

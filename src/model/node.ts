@@ -121,6 +121,14 @@ export interface Fingerprint {
   readonly approximate?: true;
 }
 
+/** Why a member that runs, and may answer reads, does not count as a voter (S5). */
+export interface WriteFault {
+  /** A clause about the member, such as "its transaction log does not grow". */
+  readonly why: string;
+  /** What an operator has to do. Left out: a restart helps. */
+  readonly fix?: string;
+}
+
 /** What the service on one node says, heard on that node: a vantage of its own. */
 export interface ServiceView {
   /** Its own claim of who it is. */
@@ -136,6 +144,8 @@ export interface ServiceView {
    * them. Theirs may then be `unknown`. Left out: each member reads for itself.
    */
   readonly inQuorum?: readonly string[];
+  /** By member id: members that this one knows to be unable to acknowledge or serve a write, itself included. */
+  readonly writeFaults?: Readonly<Record<string, WriteFault>>;
   /** It was not asked for a linearizable read, since another member reads for all; see `check` of a plugin's service. */
   readonly couldRead?: true;
   readonly leaderId: string | undefined;
@@ -222,6 +232,20 @@ export interface Aside extends Identity {
   readonly named?: true;
 }
 
+/** Tells a process that hangs from one that loads its data or catches up. */
+export interface Activity {
+  /** Changes with every start of the process. */
+  readonly run: string;
+  /** The bytes that it has read and written, and its resident memory. */
+  readonly workBytes: number;
+  /** A signal has stopped it. */
+  readonly stopped?: true;
+  /** The error that its log repeats most often. Only read while it does not serve. */
+  readonly error?: string;
+  /** The log of this very process proves that its data is damaged. */
+  readonly damage?: string;
+}
+
 export interface NodeFacts {
   readonly node: string;
   readonly reached: boolean;
@@ -237,6 +261,8 @@ export interface NodeFacts {
   readonly data: DataFacts;
   /** The last fatal log line of a service that has failed, shortened. */
   readonly lastError?: string;
+  /** What the running process does. */
+  readonly activity?: Activity;
   /** An address that the member is configured or recorded with, and that its host no longer has. */
   readonly staleAddress?: string;
   /**
@@ -270,6 +296,8 @@ export interface NodeFacts {
   readonly maintenanceMark?: Readonly<Record<string, MaintenanceEntry>>;
   /** This node is in maintenance, by the copies of all members. */
   readonly hold?: Hold;
+  /** A directory whose disk is too full for Quorate's marks and drop-ins. */
+  readonly noRoomIn?: string;
   /** A shutdown of the host is scheduled, as by `shutdown -r +60`. */
   readonly shutdownScheduled?: true;
   /** A manager has sent a reboot, and the host is still up. */
@@ -289,6 +317,10 @@ export interface NodeFacts {
       readonly freeBytes: number;
       readonly totalBytes: number;
       readonly readOnly: boolean;
+      /** The file system has no inode left. `freeBytes` is 0 then, because no file can be created. */
+      readonly noInodes?: true;
+      /** More free space, which only root may use. Left out: the process is not root's. */
+      readonly reservedBytes?: number;
       /** What the disk holds; left out: the data. Of two disks, the one that is read-only or has less room is reported. */
       readonly holds?: "log";
     }

@@ -5,7 +5,7 @@
  */
 import type { BackupPolicy, BackupStatus, DefragPolicy } from "./maintenance.ts";
 import type { BlockedPath } from "./network.ts";
-import type { HostNode, Latch, NodeFacts, Notice } from "./node.ts";
+import type { Activity, HostNode, Latch, NodeFacts, Notice, WriteFault } from "./node.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Tri } from "./tri.ts";
@@ -29,6 +29,8 @@ export interface Member {
   readonly version: string | undefined;
   /** S27: its data differs from that of a majority. It counts as unhealthy, although it runs and votes, and may lead. */
   readonly diverged?: true;
+  /** S5: it cannot acknowledge a write. It counts as unhealthy, although it runs and votes, and may lead. */
+  readonly writeFault?: WriteFault;
   /** Its node is in maintenance. It counts as unhealthy, although it may run and vote. */
   readonly maintenance?: true;
 }
@@ -107,7 +109,11 @@ export interface Policy {
   readonly removeUnfenced: boolean;
   /** S29: units that the removal of a member may stop for good; `true` allows all. Left out: none. */
   readonly stopDependents?: true | readonly string[];
-  /** Tries of one repair over several runs before it is only reported. */
+  /** How long a member may run without serving before it is restarted. Left out: it is never restarted. */
+  readonly restartAfterMs?: number;
+  /** A planned stop does not wait for a test of the member's next start (S12). */
+  readonly skipStartCheck?: true;
+  /** Failed tries of one change, over several runs, before they are reported and the next ones are rare. */
   readonly repairTries: number;
   /** How long a host, or all of them, must have been out of reach before people are told. */
   readonly alertAfterMs: number;
@@ -145,6 +151,10 @@ export interface Memory {
       }
     >
   >;
+  /** By node: since when its process has neither served nor made progress, while the other members held the quorum. */
+  readonly stalled?: Readonly<
+    Record<string, Pick<Activity, "run" | "workBytes"> & { readonly sinceMs: number }>
+  >;
   /** The wall clock of each recent replacement by a spare. */
   readonly replaced?: readonly number[];
   /** Tries by change, e.g. "repairCrashed:n2", with the wall clock of the last. */
@@ -164,6 +174,9 @@ export const memberOn = (o: Observation, node: string): Member | undefined =>
   o.members.find((m) => m.node === node);
 export const memberById = (o: Observation, id: string): Member | undefined =>
   o.members.find((m) => m.id === id);
+/** It answers, and takes part in elections, whether or not it counts as healthy. */
+export const takesPart = (m: Member): boolean =>
+  m.health === "healthy" || m.diverged === true || m.writeFault !== undefined;
 /** Registered and never started (S25). */
 export const neverStarted = (m: Member): boolean => m.name === "";
 /**

@@ -36,7 +36,7 @@ look() {
 		quorate_mounted "$looked_at"
 		looked_mount=$quorate_mounted
 		# Nobody waits for a disk that hangs; one that does not has answered long before systemd has.
-		stat -f -c '%i %S %b %a %f' -- "$quorate_near" >.free 2>/dev/null &
+		stat -f -c '%i %S %b %a %f %c %d' -- "$quorate_near" /var/lib /etc >.free 2>/dev/null &
 		free=$!
 		if [ -w "$quorate_near" ]; then tell mount rw; else tell mount ro; fi
 		ask aside 0 quorate_asides "$quorate_path"
@@ -55,6 +55,7 @@ look() {
 		read -r pid <pids.out
 		pid=${pid:-$main}
 	fi
+	[ -z "$pid" ] || ask activity 0 look_activity
 	for mark in latch intent started fenced; do
 		file=/var/lib/quorate/$service/$mark
 		ask "$mark" 0 look_mark "$file"
@@ -72,13 +73,33 @@ look() {
 	[ ! -e "$lock" ] || { line=''; read -r line <"$lock"; }
 	tell lock "$line"
 	# On a busy host it may not even have begun.
-	[ -z "$free" ] || if read -r line <.free; then
+	[ -z "$free" ] || if { read -r line && look_own_room; } <.free; then
 		tell disk-free "$line"
 	else
 		kill "$free"
-		ask disk-free 3 stat -f -c '%i %S %b %a %f' -- "$quorate_near"
+		ask disk-free 3 stat -f -c '%i %S %b %a %f %c %d' -- "$quorate_near"
 	fi
 	[ -z "${quorate_log_dir-}" ] || look_log
+}
+
+# Reads the free space of the disks with Quorate's own files. Root may use their reserved blocks.
+look_own_room() {
+	for own in /var/lib /etc; do
+		read -r _ _ blocks _ unused inodes spare || break
+		{ [ "$blocks" = 0 ] || [ "$unused" -gt 16 ]; } && { [ "$inodes" = 0 ] || [ "$spare" -gt 4 ]; } || tell no-room "$own"
+	done
+}
+
+# The state of the process, what it has read and written, and whether it is root's (activity.ts).
+look_activity() {
+	look_mark "/proc/$pid/stat" && look_mark "/proc/$pid/io"
+	[ ! -O "/proc/$pid" ] || [ ! -O /proc/1 ] || echo root
+}
+
+# For a plugin to call if its process runs and does not serve: the end of the supervisor's log, and of the process's own log files.
+look_errors() {
+	ask running-log 0 sv_recent_log "$unit"
+	ask running-files 2 sh -c 'cd "$0" && ls -l | sed -nE "s/.* ([0-9]+) -> .*[^0-9][.](log|out)\$/\1/p;s/.* ([0-9]+) -> \/var\/log\/.*/\1/p" | head -n 3 | while read -r fd; do [ ! -f "$fd" ] || tail -c 30000 "$fd"; done' "/proc/$pid/fd"
 }
 
 # The same for a log that has its own directory.
@@ -89,7 +110,7 @@ look_log() {
 	quorate_mounted "$log_at"
 	log_mount=$quorate_mounted
 	if [ -w "$log_at" ]; then tell log-mount rw; else tell log-mount ro; fi
-	ask log-disk-free 2 stat -f -c '%i %S %b %a %f' -- "$log_at"
+	ask log-disk-free 2 stat -f -c '%i %S %b %a %f %c %d' -- "$log_at"
 }
 
 # What tells a wiped disk from one that is not mounted (mount_proof.ts). It is needed only where a mark says that there was data,

@@ -25,13 +25,18 @@ export function readDisk(asks: Asks): DiskFacts | undefined {
 function diskOf(asks: Asks, prefix: "" | "log-"): DiskFacts | undefined {
   const [free, mount] = [asks[`${prefix}disk-free`], asks[`${prefix}mount`]];
   const found = free?.code === 0
-    ? /^[0-9a-f]+ (\d+) (\d+) (\d+) (\d+)$/.exec(free.out.trim())?.slice(1).map(Number)
+    ? /^[0-9a-f]+ (\d+) (\d+) (\d+) (\d+)(?: (\d+) (\d+))?$/.exec(free.out.trim())?.slice(1).map(Number)
     : undefined;
-  const [size, total, available] = found ?? [];
+  const [size, total, available, unused = 0, inodes = 0, freeInodes] = found ?? [];
   if (size === undefined || total === undefined || available === undefined) return undefined;
   if (mount?.code !== 0 || mount.out.trim() === "") return undefined;
+  // File systems that allocate inodes as needed report none at all.
+  const noInodes = inodes > 0 && freeInodes === 0;
+  const isRoot = asks.activity?.out.endsWith("root\n") === true;
   return {
-    freeBytes: size * available,
+    freeBytes: noInodes ? 0 : size * available,
+    ...(noInodes && { noInodes }),
+    ...(isRoot && unused > available && { reservedBytes: size * (unused - available) }),
     totalBytes: size * total,
     readOnly: mount.out.trim() === "ro" && asks.rights === undefined,
   };
@@ -45,7 +50,9 @@ export function diskNotices(disk: NodeFacts["disk"]): readonly Notice[] {
   const free = `${(freeBytes / gib).toFixed(1)} GiB (${Math.floor((100 * freeBytes) / (totalBytes || 1))} %)`;
   return [
     ...(readOnly ? [`the disk of the ${holds} directory is read-only`] : []),
-    ...(freeBytes < gib || freeBytes < totalBytes / 10
+    ...(disk.noInodes
+      ? [`the disk of the ${holds} directory has no free inode`]
+      : freeBytes < gib || freeBytes < totalBytes / 10
       ? [`only ${free} are free on the disk of the ${holds} directory`]
       : []),
   ].map((text) => ({ code: "disk", text }));

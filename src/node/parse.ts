@@ -11,6 +11,7 @@ import type { Asked, Asks, Service, Sight } from "../playbook/plugin.ts";
 import { placedOn } from "../playbook/placement.ts";
 import type { UnitReading } from "../playbook/supervisor.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
+import { readActivity } from "./activity.ts";
 import { tools } from "./check.ts";
 import { clockNotices, diskNotices, offsetOf, readDisk, type Sent } from "./disk_and_clock.ts";
 import { dataOf, placeOf } from "./data_state.ts";
@@ -66,6 +67,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     aside: readAsides(asks.aside, service),
     data,
     ...(lastError === undefined ? {} : { lastError: shortened(lastError) }),
+    ...(process === "yes" && readActivity(asks, service)),
     ...(sight.staleAddress === undefined ? {} : { staleAddress: sight.staleAddress }),
     ...sight.impostor && { impostor: sight.impostor },
     ...sight.otherTool && { otherTool: sight.otherTool },
@@ -82,6 +84,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     installed: sight.installed,
     ...readTaskChecks(asks),
     ...(asks.maintenance && { maintenanceMark: readMaintenance(asks.maintenance, document.timeMs) }),
+    ...(asks["no-room"] && { noRoomIn: asks["no-room"].out }),
     ...(asks.shutdown && { shutdownScheduled: true }),
     ...(asks.rebooting && { rebootPending: true }),
     missing: missingOf(document, service, data),

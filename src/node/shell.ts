@@ -13,6 +13,7 @@ import type { Supervisor } from "../playbook/supervisor.ts";
 import { withOverrides } from "../supervisors/overrides.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import base from "./shell/base.sh" with { type: "text" };
+import canReturn from "./shell/can_return.sh" with { type: "text" };
 import data from "./shell/data.sh" with { type: "text" };
 import dependents from "./shell/dependents.sh" with { type: "text" };
 import files from "./shell/files.sh" with { type: "text" };
@@ -28,6 +29,7 @@ import readiness from "./shell/readiness.sh" with { type: "text" };
 
 const core = [
   base,
+  canReturn,
   data,
   dependents,
   files,

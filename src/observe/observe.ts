@@ -11,7 +11,7 @@ import { quorumOf } from "../model/quorum.ts";
 import type { Tri } from "../model/tri.ts";
 import { listsDiffer, serves, truthful } from "../rules/s02_member_list.ts";
 import { foreignData, sameIdsOtherData, selfContradiction, twoClusters } from "../rules/s03_identity.ts";
-import { healthOf } from "../rules/s05_health.ts";
+import { healthOf, writeFaultOf } from "../rules/s05_health.ts";
 import { amongMembers, divergenceOf, type Fingerprints } from "../model/divergence.ts";
 import { matchMembers } from "./match.ts";
 import { withMaintenance } from "./maintenance.ts";
@@ -74,6 +74,7 @@ export function observe(reader: Reader, nodes: readonly HostNode[], seen: Seen):
     standIn(truths.map(([, v]) => v), list.filter((m) => m.role === "voter").length);
 
   const inQuorum = new Set(truths.flatMap(([, v]) => v.inQuorum ?? []));
+  const ofCluster = truths.map(([, v]) => v).filter((v) => v.identity?.clusterId === cluster);
   const { blocked, notices } = seen.inspection ?? {};
   const divergence = !held ? undefined : amongMembers(seen.inspection?.divergence, list) ??
     divergenceOf(list, fingerprintsOf(views.map(([, v]) => v), clusterId));
@@ -81,15 +82,18 @@ export function observe(reader: Reader, nodes: readonly HostNode[], seen: Seen):
     const node = matched.nodeOf.get(m.id);
     const facts = node === undefined ? undefined : seen.facts[node];
     const view = facts?.view?.identity?.memberId === m.id ? facts.view : undefined;
+    const health = healthOf(
+      m,
+      facts,
+      view?.local === "yes" && inQuorum.has(m.id) ? "yes" : seen.peers[m.id] ?? "unknown",
+    );
+    const writeFault = held && health === "healthy" ? writeFaultOf(m, facts, ofCluster) : undefined;
     return {
       ...m,
       node,
       leader: m.id === leaderId,
-      health: healthOf(
-        m,
-        facts,
-        view?.local === "yes" && inQuorum.has(m.id) ? "yes" : seen.peers[m.id] ?? "unknown",
-      ),
+      health,
+      ...(writeFault && { health: "unhealthy", writeFault }),
       caughtUp: m.role !== "learner"
         ? "no"
         : view === undefined || leaderView === undefined

@@ -1,10 +1,12 @@
 /**
- * The steps of a change. Those of an operator's request are the same for all plugins, except for the leadership transfer, which
- * is the playbook's case `task`.
+ * The steps of a change. An operator's request is made of the playbook's cases `task`, which transfers leadership, and
+ * `restartMember` or `stopMember`.
  *
  * @module
  */
 import type { Change, Changes } from "../model/change.ts";
+import type { HostNode } from "../model/node.ts";
+import type { Target } from "../model/observation.ts";
 import type { Chore } from "../model/operation.ts";
 import { maintenanceLines } from "../node/maintenance_mark.ts";
 import { sh } from "../playbook/command.ts";
@@ -12,13 +14,33 @@ import { placedOn } from "../playbook/placement.ts";
 import type { Service, StepContext } from "../playbook/plugin.ts";
 import { waitSettled } from "../playbook/fence_latch_steps.ts";
 import { refuse, run, type Step, step } from "../playbook/step.ts";
+import { healthy } from "../playbook/probe.ts";
+import { restartStep, stopStep } from "../playbook/standard_steps.ts";
 import { node } from "../playbook/where.ts";
+import { withStartChecks } from "./start_check.ts";
 
-export function stepsFor(service: Service, change: Change, context: StepContext): readonly Step[] {
-  return change.case === "task" && change.chore !== undefined
+export function stepsFor(
+  service: Service,
+  target: Target,
+  change: Change,
+  context: StepContext,
+): readonly Step[] {
+  const steps = change.case === "task" && change.chore !== undefined
     ? choreSteps(service, change, change.chore, context)
     : service.steps(change, context);
+  const kill = change.case === "repairCrashed" && change.stalled ? [killStep(service, change.node)] : [];
+  return withStartChecks([...kill, ...steps], service, target, change, context.seen);
 }
+
+/** A leader that does not serve cannot be relied on to transfer its leadership. */
+const killStep = (service: Service, n: HostNode): Step =>
+  step(`kill:${n.name}`, run(sh`quorate_kill ${service.name} ${placedOn(service, n).unit}`), {
+    title: `kill the process on ${n.name}, which does not serve`,
+    on: node(n),
+    effect: { does: "pauses", node: n.name, elects: true },
+    unless: healthy(n),
+    timeoutMs: 90_000,
+  });
 
 function choreSteps(
   service: Service,
@@ -26,37 +48,29 @@ function choreSteps(
   chore: Chore,
   context: StepContext,
 ): readonly Step[] {
-  const { name } = task.node, { unit } = placedOn(service, task.node);
-  const healthy = waitSettled("wait-all", [task.node], context.seen);
-  const marks = "entries" in chore ? markSteps(service.name, name, chore) : [];
+  const settled = waitSettled("wait-all", [task.node], context.seen);
+  const marks = "entries" in chore ? markSteps(service.name, task.node.name, chore) : [];
   if (chore.do === "mark") return marks;
-  if (chore.do === "await") return [...marks, healthy];
+  if (chore.do === "await") return [...marks, settled];
   // No task has this name, so these are the steps of the case alone. The last one waits until all are healthy.
-  const handOver = service.steps({ ...task, case: "task", task: "", disturbs: true }, context);
+  const { chore: _, ...plain } = task;
+  const handOver = service.steps({ ...plain, case: "task", task: "", disturbs: true }, context);
   if (handOver[0]?.action.do === "refuse") return handOver;
   const transfers = handOver.some(({ effect }) => effect.does === "movesLeaderFrom");
   if (chore.do === "handOver") return transfers ? handOver : [cannotTransfer(service)];
-  const how = { node: name, ...(transfers ? {} : { elects: true } as const) };
-  const here = { on: node(task.node), idempotent: true, timeoutMs: 120_000 } as const;
-  if (chore.do === "restart") {
-    const restart = step(`restart:${name}`, run(sh`quorate_restart ${unit}`), {
-      title: `restart ${service.name} on ${name}`,
-      effect: { does: "restarts", ...how },
-      ...here,
-    });
-    return [...handOver.slice(0, -1), restart, healthy];
-  }
-  const stop = step(
-    `stop:${name}`,
-    run(sh`quorate_note_dependents ${service.name} ${unit} && sv_stop ${unit} 100`),
-    {
-      title: `stop ${service.name} on ${name}`,
-      effect: { does: "pauses", ...how },
-      ...here,
-    },
+  const own = service.steps({ ...task, case: "task" }, context);
+  const unit = { service: service.name, unit: placedOn(service, task.node).unit };
+  const usual = (chore.do === "restart" ? restartStep : stopStep)(
+    task.node,
+    unit,
+    transfers ? {} : { elects: true },
   );
   // The mark comes last. If the run is killed before it, the next run starts the member again.
-  return [...handOver.slice(0, -1), stop, ...marks];
+  return [
+    ...handOver.slice(0, -1),
+    ...(own.length > 0 ? own : [usual]),
+    ...(chore.do === "restart" ? [settled] : marks),
+  ];
 }
 
 function markSteps(

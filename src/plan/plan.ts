@@ -34,7 +34,7 @@ export function planService(service: Service, configured: Target, looked: Looked
   while (verdict.kind === "change" && changes.length < MOST_CHANGES) {
     const { change } = verdict;
     const { planned, after, started } = planChange(service, target, seen, change, changes.length === 0);
-    const steps = stepsFor(service, change, {
+    const steps = stepsFor(service, target, change, {
       seen,
       desired: target.desired,
       backup: hasBackup(target),

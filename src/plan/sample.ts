@@ -26,6 +26,7 @@ export const samplePolicy: Policy = {
   moveAll: false,
   removeUnfenced: false,
   repairTries: 5,
+  restartAfterMs: 60_000,
   alertAfterMs: 300_000,
 };
 

@@ -34,7 +34,7 @@ export function planChange(
   change: Change,
   exact: boolean,
 ): { readonly planned: PlannedChange; readonly after: Observation; readonly started: readonly HostNode[] } {
-  const steps = stepsFor(service, change, {
+  const steps = stepsFor(service, target, change, {
     seen,
     desired: target.desired,
     backup: target.policy.backup !== false,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Expiry, EXPIRY_WARNING_MS, type Notice } from "../model/node.ts";
+import { type Expiry, EXPIRY_WARNING_MS, type NodeFacts, type Notice } from "../model/node.ts";
 import type { Certificates, Leaf } from "./capabilities/certificates.ts";
 import { type Fields, fieldsIn, namesIssuer } from "./certificate_fields.ts";
 import { bundlesOf, CERTIFICATES, leavesOf } from "./certificates.ts";
@@ -60,6 +60,26 @@ function expiryNotices(asks: Asks, c: Certificates): readonly Notice[] {
       };
     },
   );
+}
+
+/**
+ * A file with an expired certificate that the member on this node presents or verifies, or has still loaded. Its client certificate
+ * does not count.
+ */
+export function expiredFileOn(f: NodeFacts, c: Certificates, nowMs: number): string | undefined {
+  const output = f.tasks?.[CERTIFICATES];
+  if (output === undefined) {
+    return f.notices.find(({ expiry }) => expiry?.state === "expired" && expiry.use !== "client")?.expiry
+      ?.path;
+  }
+  const loadedUntil = /^restarted=/m.test(output)
+    ? Infinity
+    : Number(/^restart=(.+)$/m.exec(output)?.[1] ?? Infinity);
+  const files = filesIn(output, pathsOf(c));
+  return leavesOf(c).flatMap((leaf) => expiriesOf(leaf, files)).find(({ use, untilMs }) =>
+    use !== "client" && untilMs <= nowMs
+  )
+    ?.path ?? (loadedUntil <= nowMs ? "loaded before its files were replaced" : undefined);
 }
 
 function filesIn(output: string, paths: readonly string[]): ReadonlyMap<string, readonly Fields[]> {

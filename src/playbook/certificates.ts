@@ -12,6 +12,8 @@ import { configures, restarts } from "./effect.ts";
 import { answers } from "./probe.ts";
 import { waitSettled } from "./fence_latch_steps.ts";
 import { run, type Step, step } from "./step.ts";
+import type { Cases } from "./playbook.ts";
+import { restartStep } from "./standard_steps.ts";
 import type { Task } from "./task.ts";
 import { node } from "./where.ts";
 
@@ -93,7 +95,12 @@ const INVENTORY = [
 ].join(";");
 
 /** Its check lists the files of each node. It is due where files were replaced under a running process. */
-export function certificateTask(c: Certificates, service: string, unit: string): Task<unknown> {
+export function certificateTask<O>(
+  c: Certificates,
+  service: string,
+  unit: string,
+  restartMember?: Cases<O>["restartMember"],
+): Task<O> {
   const folder = `/var/lib/quorate/${service}`;
   const files = withFiles(c, service, unit);
   const isRestarted = (output = ""): boolean => /^restarted=/m.test(output);
@@ -117,22 +124,21 @@ export function certificateTask(c: Certificates, service: string, unit: string):
         : isRestarted(output)
         ? "its new TLS files have not been tested"
         : "it has not loaded its new TLS files",
-    steps: ({ node: n, seen }) =>
-      isRestarted(seen.nodes[n.name]?.tasks?.[CERTIFICATES]) ? [prove(n)] : [
-        step(`restart:${n.name}`, run(c.restart(n)), {
-          title: `restart the service on ${n.name}`,
-          on: node(n),
-          effect: restarts(n),
-          timeoutMs: 90_000,
-          idempotent: true,
-          undo: {
-            command: sh`${files} && certs_undo && ${c.restart(n)} && certs_loaded`,
-            if: answers(sh`test -e ${`${folder}/certificates-restart`}`, node(n)),
-            effect: restarts(n, { elects: true }),
-          },
-        }),
+    steps(f) {
+      const { node: n, seen } = f;
+      if (isRestarted(seen.nodes[n.name]?.tasks?.[CERTIFICATES])) return [prove(n)];
+      const undo = {
+        command: sh`${files} && certs_undo && ${c.restart(n)} && certs_loaded`,
+        if: answers(sh`test -e ${`${folder}/certificates-restart`}`, node(n)),
+        effect: restarts(n, { elects: true }),
+      };
+      const restart = restartMember?.(f) ??
+        [{ ...restartStep(n, { service, unit }), action: run(c.restart(n)) }];
+      return [
+        ...restart.map((one) => one.effect.does === "restarts" ? { ...one, undo } : one),
         waitSettled(`wait-rejoined:${n.name}`, [n], seen),
         prove(n),
-      ],
+      ];
+    },
   };
 }

@@ -188,7 +188,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
     const chosen: Cases<B> = playbook ?? plugin.playbook;
     const managed = own.certificates?.issue && own.certificates;
     const builtIn: readonly Task<B>[] = [
-      ...managed ? [certificateTask(managed, name, own.unit)] : [],
+      ...managed ? [certificateTask(managed, name, own.unit, chosen.restartMember)] : [],
       ...(defrag && plugin.defrag?.(defrag)) ?? [],
     ];
     const cases = builtIn.length > 0 ? { ...chosen, tasks: [...builtIn, ...chosen.tasks ?? []] } : chosen;

@@ -76,6 +76,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     },
     check: (node, reads) => on(node.name).check(node, reads),
     read: (asks, node) => on(node.name).read(asks, node),
+    startCheck: (node, seen, settings) => on(node.name).startCheck?.(node, seen, settings),
     claims: (member, node) => on(node.name).claims(member, node),
     askPeers: (members, from) => on(from.name).askPeers(members, from),
     drift: (facts, node, member, seen) => on(node.name).drift(facts, node, member, seen),

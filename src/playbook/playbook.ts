@@ -9,6 +9,7 @@ import {
   caseNames,
   type Change,
   type Changes,
+  type Due,
   type LaterCase,
   neededCases,
 } from "../model/change.ts";
@@ -19,8 +20,19 @@ import { baseId, refuse, type Step, step } from "./step.ts";
 
 export { type Hooks, type JoinFacts, type LeaveFacts, withHooks } from "./join_leave_hooks.ts";
 
+/** How a running member is restarted, or stopped for a while: at an operator's request, or for new certificates. */
+interface MemberCases {
+  readonly restartMember: Pick<Due, "member" | "node">;
+  readonly stopMember: Pick<Due, "member" | "node">;
+}
+type Subjects = Changes & MemberCases;
+/** A function of a playbook. */
+type Entry = keyof Subjects;
+type OptionalEntry = LaterCase | keyof MemberCases;
+const entries: readonly Entry[] = [...caseNames, "restartMember", "stopMember"];
+
 /** What a case may look at: its change, the observation, the config. Nothing else: no clock, no disk, no network. */
-export type Facts<K extends Case, O> = Changes[K] & Surroundings<O>;
+export type Facts<K extends Entry, O> = Subjects[K] & Surroundings<O>;
 
 /** What every case may look at, whatever its change. */
 export interface Surroundings<O> extends StepContext {
@@ -28,13 +40,13 @@ export interface Surroundings<O> extends StepContext {
   readonly options: O;
 }
 
-export type CaseSteps<K extends Case, O, Id extends string = string> = (
+export type CaseSteps<K extends Entry, O, Id extends string = string> = (
   facts: Facts<K, O>,
 ) => readonly Step<Id>[];
 type Needed<O> = { readonly [K in Exclude<Case, LaterCase>]: CaseSteps<K, O> };
 export type Cases<O> =
   & Needed<O>
-  & { readonly [K in LaterCase]?: CaseSteps<K, O> }
+  & { readonly [K in OptionalEntry]?: CaseSteps<K, O> }
   & { readonly tasks?: readonly Task<O>[] };
 
 /** Whether a value has a function for every case; what these take and give is for the compiler to see. */
@@ -52,11 +64,11 @@ export const playbook = <O>() => <const C extends Cases<O>>(cases: C): C => Obje
 /** `start:n4` is addressed by `start`: an amendment applies to that step on every node. */
 type Base<Id extends string> = Id extends `${infer B}:${string}` ? B : Id;
 type IdOf<C> = C extends (...a: never[]) => readonly Step<infer I>[] ? Base<I> : never;
-type IdIn<C, K extends Case> = K extends keyof C ? IdOf<C[K]> : never;
+type IdIn<C, K extends Entry> = K extends keyof C ? IdOf<C[K]> : never;
 type OptionsOf<C> = C extends Cases<infer O> ? O : never;
 
 /** What an amendment adds: before, after, or in place of one step. */
-export interface Amendment<K extends Case, O, Id extends string, New extends string> {
+export interface Amendment<K extends Entry, O, Id extends string, New extends string> {
   readonly before?: { readonly [I in Id]?: (facts: Facts<K, O>) => readonly Step<New>[] };
   readonly after?: { readonly [I in Id]?: (facts: Facts<K, O>) => readonly Step<New>[] };
   readonly replace?: { readonly [I in Id]?: (own: Step, facts: Facts<K, O>) => readonly Step<New>[] };
@@ -68,11 +80,11 @@ export interface Amendment<K extends Case, O, Id extends string, New extends str
  */
 export function extend<
   const C extends Cases<never>,
-  const New extends { readonly [K in Case]?: string } = Record<never, string>,
+  const New extends { readonly [K in Entry]?: string } = Record<never, string>,
 >(
   base: C,
   amend: {
-    readonly [K in Case]?: Amendment<
+    readonly [K in Entry]?: Amendment<
       K,
       OptionsOf<C>,
       IdIn<C, K>,
@@ -88,7 +100,7 @@ export function extend<
     >;
   }
   & {
-    readonly [K in LaterCase]?: CaseSteps<
+    readonly [K in OptionalEntry]?: CaseSteps<
       K,
       OptionsOf<C>,
       IdIn<C, K> | (K extends keyof New ? New[K] & string : never)
@@ -96,12 +108,12 @@ export function extend<
   };
 export function extend(
   base: Cases<unknown>,
-  amend: { readonly [K in Case]?: Amendment<K, unknown, string, string> },
+  amend: { readonly [K in Entry]?: Amendment<K, unknown, string, string> },
 ): Cases<unknown> {
   if (!isCases(base) || typeof amend !== "object") {
     throw new TypeError("extend takes a playbook, and what changes in it: extend(playbook, { … })");
   }
-  const amended = <K extends Case>(kind: K, steps: CaseSteps<K, unknown>): CaseSteps<K, unknown> => {
+  const amended = <K extends Entry>(kind: K, steps: CaseSteps<K, unknown>): CaseSteps<K, unknown> => {
     const a: Amendment<K, unknown, string, string> | undefined = amend[kind];
     if (a === undefined) return steps;
     return (facts) =>
@@ -114,12 +126,12 @@ export function extend(
         ];
       });
   };
-  const cases: { readonly [K in Case]?: CaseSteps<K, unknown> } = base;
-  const entry = <K extends Case>(kind: K) => {
+  const cases: { readonly [K in Entry]?: CaseSteps<K, unknown> } = base;
+  const entry = <K extends Entry>(kind: K) => {
     const steps = cases[kind];
     return steps === undefined ? [] : [[kind, amended<K>(kind, steps)] as const];
   };
-  return Object.freeze({ ...base, ...Object.fromEntries(caseNames.flatMap(entry)) });
+  return Object.freeze({ ...base, ...Object.fromEntries(entries.flatMap(entry)) });
 }
 
 /** What an amendment gives, if anything: it may have been written without a compiler. */
@@ -161,8 +173,11 @@ export function stepsOf<O>(
   change: Change,
   rest: Surroundings<O>,
 ): readonly Step[] {
+  if (change.case === "task" && (change.chore?.do === "restart" || change.chore?.do === "stop")) {
+    return cases[`${change.chore.do}Member`]?.({ ...change, ...rest }) ?? [];
+  }
   if (change.case === "task") return taskSteps(cases, { ...change, ...rest });
   const all: { readonly [K in Case]?: CaseSteps<K, O> } = cases;
-  const of = <K extends Case>(kind: K, about: Changes[K]) => all[kind]?.({ ...about, ...rest });
+  const of = <K extends Case>(kind: K, about: Subjects[K]) => all[kind]?.({ ...about, ...rest });
   return all[change.case] === undefined ? without(change.case) : of(change.case, change) as readonly Step[];
 }

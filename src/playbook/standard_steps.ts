@@ -54,6 +54,30 @@ export function snapshotSteps(
   });
 }
 
+type Unit = Pick<ServiceLayout, "service" | "unit">;
+/** `elects`: the service has no command that transfers leadership, and elects a leader when the current one stops. */
+type Electing = { readonly elects?: true };
+
+/** Restarts a running member. */
+export const restartStep = (n: HostNode, { service, unit }: Unit, how: Electing = {}) =>
+  step(`restart:${n.name}`, run(sh`quorate_restart ${unit}`), {
+    title: `restart ${service} on ${n.name}`,
+    on: node(n),
+    effect: { does: "restarts", node: n.name, ...how },
+    idempotent: true,
+    timeoutMs: 120_000,
+  });
+
+/** Stops a running member for a while. */
+export const stopStep = (n: HostNode, { service, unit }: Unit, how: Electing = {}) =>
+  step(`stop:${n.name}`, run(sh`quorate_note_dependents ${service} ${unit} && sv_stop ${unit} 100`), {
+    title: `stop ${service} on ${n.name}`,
+    on: node(n),
+    effect: { does: "pauses", node: n.name, ...how },
+    idempotent: true,
+    timeoutMs: 120_000,
+  });
+
 export const waitQuorum = (title = "wait until the members elect a leader") =>
   step("wait-quorum", wait(quorumHeld), { title, timeoutMs: 60_000 });
 

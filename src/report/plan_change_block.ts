@@ -59,7 +59,9 @@ function whyOf(change: Change): string {
       if (change.impostor) return `${change.node.name} has lost its data, and started a separate cluster`;
       return `${change.node.name} is not a member, but still has data or an enabled unit`;
     case "repairCrashed":
-      return `the service on ${change.node.name} is not running; its data is present`;
+      return `the service on ${change.node.name} ${
+        change.stalled ? "runs but does not serve" : "is not running"
+      }; its data is present`;
     case "repairWiped":
       return `${change.node.name} has lost its data, and gets a copy from the other members`;
     case "rebuild":

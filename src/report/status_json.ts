@@ -89,6 +89,8 @@ export interface MemberStatus {
   readonly recorded: boolean;
   /** Its data differs from that of the majority. */
   readonly diverged?: true;
+  /** Why it counts as unhealthy although it answers (S5). */
+  readonly cannotWrite?: string;
   /** This and the following are left out where they are not known. */
   readonly address?: string;
   readonly databaseBytes?: number;
@@ -178,6 +180,7 @@ export const membersOf = (
     desired: target.desired.some((n) => n.name === m.node),
     recorded: true,
     ...(m.diverged ? { diverged: true as const } : {}),
+    ...(m.writeFault && { cannotWrite: m.writeFault.why }),
     ...measuresOf(m, target, seen, uptimes),
   })),
   ...target.desired.filter((n) => memberOn(seen, n.name) === undefined).map((n) => ({

@@ -208,6 +208,7 @@ function memberRow(m: MemberStatus, known: boolean, verbose: boolean): readonly 
     ...(m.recorded ? [] : [known ? "not a member yet" : "unknown: no member list"]),
     ...(m.node === undefined ? ["not in the config"] : []),
     ...(m.diverged ? ["data has diverged"] : []),
+    ...(m.cannotWrite === undefined ? [] : ["cannot write"]),
     ...(m.desired || m.role === "observer" ? [] : ["to be removed"]),
   ];
   const sizes = [m.databaseBytes, m.quotaBytes].filter((n) => n !== undefined).map(shortBytes);

@@ -81,11 +81,12 @@ function decisive(seen: Observation, change: Change, joinsAs: JoinsAs): readonly
       return change.disturbs
         ? [movesLeaderFrom(change.member), { does: "pauses", node: change.node.name }]
         : [];
+    case "repairCrashed":
+      return change.stalled ? [{ does: "pauses", node: change.node.name, elects: true }] : [];
     // These take no vote away, or there is no quorum to keep.
     case "bootstrap":
     case "restart":
     case "retire":
-    case "repairCrashed":
     case "prune":
     case "recover":
     case "restore":

@@ -9,6 +9,7 @@ import {
   memberOn,
   memberText,
   type Observation,
+  takesPart,
   voters,
 } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -72,7 +73,7 @@ export function forbidsEffect(seen: Observation, effect: Effect): Refusal | unde
       // Fencing a node whose member still counts is stopping a voter.
       const member = memberOn(seen, effect.node);
       const votes = member?.role === "voter" &&
-        (member.health === "healthy" || member.diverged || member.maintenance);
+        (takesPart(member) || member.maintenance);
       return votes ? quorum(seen, effect, `stopping ${effect.node}`, member) : undefined;
     }
     case "setsAside":

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import type { HostNode, NodeFacts } from "../model/node.ts";
+import type { HostNode, NodeFacts, WriteFault } from "../model/node.ts";
+import type { Change } from "../model/change.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { holdText } from "../model/operation.ts";
 
@@ -46,8 +47,8 @@ export function unfit(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refu
 }
 
 /**
- * What is as good as no room: a service that is started here may even serve for a moment, and ends at its next write.
- * Who runs already is left alone, and so is a service whose quorum is lost: there every start is worth a try.
+ * What is as good as no room: a service may serve from such a disk for a while, and fails at one of its next writes. While
+ * the quorum is lost, a start is tried anyway.
  */
 const FULL_BYTES = 1024 ** 2;
 
@@ -58,10 +59,51 @@ export function full(n: HostNode, f: NodeFacts | undefined): Refusal | undefined
   const kept = oldest && ` (data of former members is kept there, the oldest in ${oldest.path})`;
   return {
     rule: "node",
-    evidence: `the disk with the ${f.disk.holds ?? "data"} directory of ${n.name} is full`,
-    unblock: `free some space on ${n.name}${kept ?? ""}; the next run continues`,
+    evidence: `the disk with the ${f.disk.holds ?? "data"} directory of ${n.name} ${
+      f.disk.noInodes ? "has no free inode" : "is full"
+    }`,
+    unblock: `free some ${f.disk.noInodes ? "inodes" : "space"} on ${n.name}${
+      kept ?? ""
+    }; the next run continues`,
     reason: { kind: "diskFull", node: n.name },
   };
+}
+
+/**
+ * Why a change cannot write what it has to on its own node. This is a refusal, not a failed try, so the change is made as soon as
+ * there is room. A removal does not wait for the old host, and a start writes no mark.
+ */
+export function noRoomFor(change: Change, f: NodeFacts | undefined): Refusal | undefined {
+  if (f === undefined || !("node" in change) || change.node === undefined || change.case === "remove") {
+    return undefined;
+  }
+  if (change.case === "repairCrashed") return full(change.node, f);
+  // A fence needs no room beside the data.
+  const isFenced = change.case === "retire" && f.fenced === "yes";
+  if (f.noRoomIn === undefined || change.case === "prune" || change.case === "task") {
+    return isFenced ? full(change.node, f) : undefined;
+  }
+  return {
+    rule: "node",
+    evidence: `the disk with ${f.noRoomIn} on ${f.node} is full, so Quorate cannot write its own files there`,
+    unblock: `free some space on ${f.node}; the next run continues`,
+    reason: { kind: "diskFull", node: f.node },
+  };
+}
+
+/** Why a running member cannot be relied on to store the next write. */
+export function diskFault({ node, disk }: NodeFacts): WriteFault | undefined {
+  if (disk === undefined) return undefined;
+  const its = `the disk with its ${disk.holds ?? "data"} directory`;
+  if (disk.readOnly) {
+    return {
+      why: `${its} is read-only`,
+      fix: `run \`dmesg\` on ${node} for the cause, and remount the disk read-write`,
+    };
+  }
+  if (disk.noInodes) return { why: `${its} has no free inode`, fix: `delete files on that disk of ${node}` };
+  const isFull = disk.freeBytes + (disk.reservedBytes ?? 0) < FULL_BYTES;
+  return isFull ? { why: `${its} is full`, fix: `free some space on ${node}` } : undefined;
 }
 
 /**

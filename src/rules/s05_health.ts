@@ -1,6 +1,6 @@
 /**
  * S5 two health signals, and S4 unreachable is not dead. A member is healthy if it serves a linearizable read and answers
- * a status request. An SSH failure proves nothing about it: the members that hold the quorum are asked instead, and if
+ * a status request, and if it can acknowledge a write: the other members may commit what it answers. An SSH failure proves nothing about it: the members that hold the quorum are asked instead, and if
  * they cannot tell, its health is unknown.
  *
  * Source: etcd's `/health` is true on a learner and on a stray cluster; ceph PR 42690 (a monitor evicted because the
@@ -8,8 +8,9 @@
  *
  * @module
  */
-import type { NodeFacts, RecordedMember } from "../model/node.ts";
+import type { NodeFacts, RecordedMember, ServiceView, WriteFault } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
+import { diskFault } from "./node_fit.ts";
 import type { Tri } from "../model/tri.ts";
 
 /** Judges one member by its own node where that could be asked, otherwise by its peers' answer. */
@@ -25,6 +26,19 @@ export function healthOf(m: RecordedMember, node: NodeFacts | undefined, peers: 
   if (node?.reached === true && node.process === "no" && isItsNode(m, node)) return "unhealthy";
   return word(peers);
 }
+
+/** Why a voter that answers does not count. Its disk comes first: while that is full, no restart helps. */
+export function writeFaultOf(
+  m: RecordedMember,
+  node: NodeFacts | undefined,
+  views: readonly ServiceView[],
+): WriteFault | undefined {
+  if (m.role !== "voter") return undefined;
+  const isOwn = node?.view?.identity?.memberId === m.id;
+  return (isOwn ? diskFault(node) : undefined) ??
+    views.find((v) => v.writeFaults?.[m.id])?.writeFaults?.[m.id];
+}
+
 const isItsNode = (m: RecordedMember, f: NodeFacts): boolean =>
   [f.data.identity, f.latch].some((i) => typeof i !== "string" && i.memberId === m.id) || m.name === "";
 const word = (t: Tri): Member["health"] => (t === "yes" ? "healthy" : t === "no" ? "unhealthy" : "unknown");

@@ -5,22 +5,14 @@
 import assert from "node:assert/strict";
 import { provide } from "../../lab/setup.ts";
 import { DATA, Site } from "./kit.ts";
-
-/** In a host: `disk FILE TYPE` prints the device that a new disk has, `attach FILE` that of one that was there before. */
-const SHELL = `attach() {
-  [ -e /dev/loop-control ] || mknod /dev/loop-control c 10 237
-  device=$(losetup -f)
-  [ -e $device ] || mknod $device b 7 \${device#/dev/loop}
-  losetup $device $1 && echo $device
-}
-disk() { truncate -s 400M $1 && device=$(attach $1) && mkfs.$2 -q $device && echo $device; }`;
+import { LOOP_DISKS } from "./loop_disks.ts";
 
 Deno.test("a disk that is not mounted is never taken for a wiped one, and a new one in its place is", async () => {
   await provide({ e2fsprogs: "ext4 on disks of the hosts", xfsprogs: "XFS on disks of the hosts" });
   await using site = await Site.up("disks", { hosts: 3 });
   const { lab } = site;
   const config = await site.config(["n1", "n2", "n3"]);
-  const on = (host: string, command: string) => lab.must(host, `${SHELL}\n${command}`);
+  const on = (host: string, command: string) => lab.must(host, `${LOOP_DISKS}\n${command}`);
   const plan = async () => {
     const { out, err } = await site.quorate(config, "plan");
     return out + err;

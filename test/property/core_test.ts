@@ -202,7 +202,7 @@ Deno.test("the situations are of all kinds: every case and every kind of verdict
       const v = classify(i);
       seen.add(v.kind === "change" ? v.change.case : v.kind);
     }),
-    { numRuns: 8_000, seed: 1 },
+    { numRuns: 20_000, seed: 1 },
   );
   const kinds = [
     "steady",

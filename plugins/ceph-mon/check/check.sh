@@ -39,9 +39,10 @@ ceph_ask() {
 }
 
 # ID MONITORS: prints the map, then the entries for public_network in the config database, which a running monitor does not report.
-# One `ceph` process takes both commands for the price of one. The rest of that database may hold secrets, and stays on the node.
+# Then comes the leader's last comparison of the clocks. One `ceph` process takes all commands for the price of one. The rest of that
+# database may hold secrets, and stays on the node. Without the override, the client goes on with any monitor of the map.
 ceph_record() {
-	ceph_said=$(printf '%s\n' 'mon dump' 'config dump' | ceph_ask "$1" "$2" 8 -f json) || return
+	ceph_said=$(printf '%s\n' 'mon dump' 'config dump' time-sync-status | ceph_ask "$1" "$2" 8 --mon_host_override="$2" -f json) || return
 	printf '%s\n' "$ceph_said" | grep -oE '^\{.*|\{"section":"[^"]*","name":"public_network",[^{}]*\}'
 }
 
@@ -51,14 +52,18 @@ ceph_look() {
 	# A disk that is slow must not keep the rest of the check from ending.
 	ceph_patience=4 reading=''
 	[ -z "$pid" ] || ask status 0 ceph_socket "$1" mon_status version =public_network =public_bind_addr =auth_supported \
-		=auth_cluster_required =auth_service_required
+		=auth_cluster_required =auth_service_required =mon_lease =mon_lease_renew_interval_factor
 	if [ -n "$pid" ] && [ "$asked" = 0 ]; then
 		if grep -Eq "\"state\": *\"($3)\"" status.out; then
 			ask record 0 ceph_record "$1" "$2" &
 			reading=$!
+			# The leader's read has failed.
+			[ "$3" = leader ] || look_errors
 		elif ! grep -Eq '"state": *"peon"' status.out; then
 			ask addresses 0 ceph_addresses
+			look_errors
 		fi
+		! ceph_is_nearly_full || ask settings 0 ceph_settings "$1" "$unit"
 		case $(readlink "/proc/$pid/exe") in *' (deleted)') ask program 3 ceph-mon --version ;; esac
 	else
 		ceph_look_stopped "$1" &
@@ -74,6 +79,11 @@ ceph_look() {
 	other=$asked
 	ask disk 0 ceph_look_disk "$dir" "$other"
 	[ -z "$reading" ] || wait "$reading"
+}
+
+# At most a tenth of the disk is free.
+ceph_is_nearly_full() {
+	{ read -r _ _ ceph_total ceph_free _ || [ -n "${ceph_free-}" ]; } <disk-free.out && [ $((10 * ceph_free)) -le "$ceph_total" ]
 }
 
 # ID: what decides whether a monitor that does not answer could start and join.

@@ -16,6 +16,7 @@ import {
   upgradeMarksIn,
 } from "quorate";
 import { isLoginRefused, keyNotice } from "../settings/cephx.ts";
+import { expiredLease, leaseFaults, skewNotices, skewsIn } from "./clock_skew.ts";
 import { damageIn } from "./damage.ts";
 import { staleAddressOf } from "../settings/public_network.ts";
 import { settingsIn } from "../settings/effective.ts";
@@ -34,8 +35,12 @@ export function readMonitor(asks: Asks, id: string): NodeReading {
   const installed = versionIn(outputOf(asks.program)) ?? version;
   const upgrade = upgradeMarksIn(asks);
   const isUpgraded = upgrade.former !== undefined && version !== undefined && version === installed;
+  const skews = skewsIn(outputOf(asks.record) ?? "");
   return {
-    view: asks.status === undefined ? undefined : viewOf(asks, status, version),
+    view: asks.status && {
+      ...viewOf(asks, status, version),
+      ...(skews.length > 0 && { writeFaults: leaseFaults(skews, configured) }),
+    },
     disk: diskOf(asks.disk),
     damage: damageIn(asks),
     staleAddress: staleAddressOf(own, details),
@@ -59,6 +64,7 @@ export function readMonitor(asks: Asks, id: string): NodeReading {
     installed,
     notices: [
       ...storeNotices(asks),
+      ...skewNotices(skews),
       ...exchanged(version, installed, upgrade.former),
       ...(isLoginRefused(asks.record) ? [keyNotice(id)] : []),
     ],
@@ -127,7 +133,9 @@ function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: 
   if (status.state === "probing") return "the monitor is searching for the other monitors";
   if (status.state === "synchronizing") return "the monitor is copying the data from the other monitors";
   if (status.state === "electing") return "the monitor is taking part in an election";
-  if (isTimedOut(asks.record)) return "a query to the cluster through this monitor timed out";
+  if (isTimedOut(asks.record)) {
+    return `a query to the cluster through this monitor timed out${expiredLease(asks)}`;
+  }
   if (linearizable === "yes" || (linearizable === "unknown" && asks.record === undefined)) return undefined;
   return lastErrorOf(asks.record) ?? `the monitor is in the state ${status.state}`;
 }

@@ -7,8 +7,8 @@ import type { HostNode, Objection, Observation } from "quorate";
 import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
 import { detailsOf } from "../details.ts";
 
-/** `mon_data_avail_crit`: a monitor that runs goes on below this, and one that is started refuses (exit code 28). */
-const LEAST_FREE = 0.05;
+/** The default of `mon_data_avail_crit`. */
+const LEAST_FREE_PERCENT = 5;
 
 /** No monitor starts with such a file. */
 export function hasBadConfig({ name }: HostNode, seen: Observation): Objection | undefined {
@@ -42,14 +42,19 @@ export const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection 
     reason: { kind: "unsupported", what: "stretchMode", node: name },
   };
 
+/** A monitor that has no more free space than `mon_data_avail_crit` exits with 28 when it starts. Ceph rounds the share down. */
 export function noRoom({ name }: HostNode, seen: Observation): Objection | undefined {
   const disk = seen.nodes[name]?.disk;
-  if (disk === undefined || disk.freeBytes >= LEAST_FREE * disk.totalBytes) return undefined;
+  const least = Number(detailsOf(seen.nodes[name]).leastFreePercent ?? LEAST_FREE_PERCENT);
+  const free = disk && Math.floor(100 * disk.freeBytes / disk.totalBytes);
+  if (free === undefined || !(free <= least)) return undefined;
   return {
     rule: "S22",
     evidence:
-      `the disk with the data directory of ${name} has less than 5 % free space, so a monitor cannot start there`,
-    unblock: `free some space on ${name}; the next run continues`,
+      `the disk with the data directory of ${name} has only ${free} % free space, so a monitor cannot start there ` +
+      `(mon_data_avail_crit is ${least})`,
+    unblock:
+      `free some space on ${name}, or lower mon_data_avail_crit in its ceph.conf; the next run continues`,
     reason: { kind: "diskFull", node: name },
   };
 }

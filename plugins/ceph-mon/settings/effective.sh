@@ -6,7 +6,7 @@ ceph_settings() (
 	set -f
 	# shellcheck disable=SC2046
 	all=$(timeout -k 1 4 ceph-conf --name "mon.$1" $(ceph_flags "$2") --show-config) || exit
-	printf '%s\n' "$all" | grep -E '^(public_(network|addrv?|bind_addr)|auth_(supported|(cluster|service)_required)) = '
+	printf '%s\n' "$all" | grep -E '^(public_(network|addrv?|bind_addr)|auth_(supported|(cluster|service)_required)|mon_data_avail_crit) = '
 )
 
 # UNIT: prints its flags for the config file, networks and authentication: from ExecStart=, from the variables that it names, and
@@ -26,7 +26,7 @@ ceph_flags() {
 		}
 		$command =~ s/\$\{?(\w+)\}?/$env{$1}/g;
 		$command = ($env{CEPH_CONF} ? "--conf $env{CEPH_CONF}" : "") . " $env{CEPH_ARGS} $command";
-		print "$1 $2\n" while $command =~ m{(?<!\S)(-c(?= /\S*[.]conf)|--conf|--(?:auth|public)[-_a-z]+)[ =]+(\S+)}g'
+		print "$1 $2\n" while $command =~ m{(?<!\S)(-c(?= /\S*[.]conf)|--conf|--(?:auth|public|mon[-_]data[-_]avail)[-_a-z]+)[ =]+(\S+)}g'
 }
 
 # Prints the addresses of this host.

@@ -36,6 +36,7 @@ export function settingsIn(
         storedNetworks(outputOf(asks.record) ?? "").filter(([, list]) => list !== ""),
       ),
       ownAddress: get("public_addrv") || get("public_addr") || undefined,
+      leastFreePercent: get("mon_data_avail_crit") || undefined,
       bindAddress: get("public_bind_addr") || undefined,
       addresses: outputOf(asks.addresses)?.trim().split(/\s+/).join(" "),
       needsFeatures: status?.features.join(" "),

@@ -90,10 +90,11 @@ etcd_look() {
 	tell used "$used"
 	etcd_check_crl "$etcd_peer_crl" "$etcd_client_crl"
 	ask disk 0 etcd_disk_id "$dir" "$wal"
-	answered='' etcd_led=''
+	answered='' etcd_led='' etcd_serves=yes
 	# Who listens there while nothing of this service runs would be in its way, and may be what it once was (S1).
 	if [ -n "$pid" ]; then etcd_answers "$@"; else ask taken 0 quorate_listening "$2" "$6"; fi
 	[ -n "$etcd_led" ] || etcd_without_leader
+	[ -z "$pid" ] || [ "$etcd_led$etcd_serves" = yesyes ] || look_errors
 	etcd_count_listed
 	[ "$etcd_listed" != one ] || etcd_check_alone
 	# A flag or a variable of the process may be gone from the unit by now. That matters before an upgrade or a repair.
@@ -292,8 +293,11 @@ etcd_asked() {
 	ask user 0 etcd_has_user
 	case $status in *'"leader":'[1-9]*) etcd_led=yes ;; esac
 	case $status in *'"isLearner":true'*) return ;; esac
+	# The write before the read, as in gateway.sh.
+	[ -z "$etcd_led" ] || ask written 0 etcd_ctl "$etcd_endpoint" 1 alarm list
 	ask get 0 etcd_ctl "$etcd_endpoint" 2 get quorate --keys-only -w json
 	code=$asked
+	[ "$code" = 0 ] || etcd_serves=
 	[ "$code" != 0 ] && seconds=1 || seconds=2
 	ask members 0 etcd_ctl "$etcd_endpoint" "$seconds" member list -w json
 	# A leader may have been elected while the read waited for it.

@@ -23,6 +23,8 @@ import { clientUrl, type EtcdOptions } from "../options.ts";
 import { identityOf } from "./member_list.ts";
 import { detailsOf } from "../details.ts";
 
+const MOST_INDEXES = 16;
+
 const answerOf = (asked: Asked | undefined) => parseJson(outputOf(asked) ?? "");
 
 /** The revision in an answer, if it is from this member. */
@@ -37,10 +39,14 @@ function revisionIn(answer: JsonObject, memberId: string | undefined): bigint | 
  *
  * 1. An entry counts as committed before it is applied. So if both indexes are equal, the revision includes no later entry.
  * 2. The revision of a later read includes every entry up to the applied index. So if it is the same, no entry is missing.
+ *
+ * The same holds up to `later`, an index that the member applied before that read. Each check adds an entry to the log, so the members
+ * are rarely asked at the same index.
  */
 export function revisionAtIndex(
   status: JsonObject | undefined,
   read: Asked | undefined,
+  later = 0n,
 ): readonly Fingerprint[] {
   const own = identityOf(status?.header)?.memberId;
   const [before, after] = [revisionIn(status ?? {}, own), revisionIn(objectOf(answerOf(read)), own)];
@@ -48,7 +54,10 @@ export function revisionAtIndex(
   return index === undefined || index !== wholeOf(status?.raftIndex) || before === undefined ||
       before !== after
     ? []
-    : [{ at: `index ${index}`, is: `revision ${before}` }];
+    : Array.from(
+      { length: 1 + Math.min(Math.max(0, Number(later - index)), MOST_INDEXES) },
+      (_, i) => ({ at: `index ${index + BigInt(i)}`, is: `revision ${before}` }),
+    );
 }
 
 /**

@@ -108,6 +108,9 @@ if [ -n "$ETCDCTL_USER" ] && ! login "$url"; then
 	done
 fi
 post maintenance/status '{}'
+# Listing the alarms is an entry in the log, and changes nothing. A member that cannot store it answers no later request.
+post maintenance/alarm '{}'
+post maintenance/status '{}'
 post kv/range '{"key":"cXVvcmF0ZQ==","keys_only":true}'
 post cluster/member/list '{}' close
 talk "$url"
@@ -116,7 +119,12 @@ status=$answer
 # A learner serves neither reads nor lists.
 [[ ! $status =~ \"isLearner\":\ ?true ]] || { printf '%s\n' "$status"; exit; }
 [[ $status =~ \"leader\":\ ?\"[1-9] ]] || no 'no leader'
+# A user without the role root may be refused the alarms.
+[[ ${said%%$'\r\n\r\n'*} =~ [Cc]ontent-[Ll]ength:\ *([0-9]+) ]] || no 'no answer'
+said=${said#*$'\r\n\r\n'} said=${said:BASH_REMATCH[1]}
+next
+later=$answer
 next
 read=$answer
 next
-printf '%s\n' "$status" "$read" "$answer"
+printf '%s\n' "$status" "$read" "$answer" "$later"

@@ -2,7 +2,7 @@
  * Checks a healthy member through etcd's HTTP gateway. The client port also takes JSON over plain HTTP/1, so one bash
  * process on the node replaces three runs of etcdctl.
  *
- * It asks for the member's own status, then for a linearizable read, and only then for the member list, over one
+ * It asks for the member's own status, makes it write one log entry, then asks for a linearizable read, and only then for the member list, over one
  * connection, on which etcd answers one request after the other. What etcd lists is what this member knows; after its
  * linearizable read that is at least what a majority knew when the read began (S2).
  *
@@ -21,12 +21,13 @@ export const gatewayShell: string = text;
 /** The answers of a check, as if etcdctl had given those of the gateway. */
 export function withGateway(asks: Asks): Asks {
   if (asks.gateway?.code !== 0) return asks;
-  const [status = "", get, members] = asks.gateway.out.split("\n").filter((line) => line !== "");
+  const [status = "", get, members, later] = asks.gateway.out.split("\n").filter((line) => line !== "");
   return {
     ...asks,
     port: answer(""),
     status: answer(`[{"Status":${status}}]`),
     ...(get === undefined || members === undefined ? {} : { get: answer(get), members: answer(members) }),
+    ...(later === undefined ? {} : { later: answer(later) }),
   };
 }
 const answer = (out: string): Asked => ({ code: 0, out, err: "" });

@@ -132,7 +132,7 @@ function viewOf(
     role: status === undefined ? undefined : status.isLearner === true ? "learner" : "voter",
     term: wholeOf(status?.raftTerm),
     index: wholeOf(status?.raftAppliedIndex),
-    fingerprints: revisionAtIndex(status, asks.get),
+    fingerprints: revisionAtIndex(status, asks.get, indexAfterWrite(asks, status)),
     version: textOf(status?.version),
     ...databaseOf(status, settings),
     alarms: alarmsOf(status),
@@ -144,6 +144,12 @@ function viewOf(
       (status === undefined ? invalidCertificates(asks, options) : undefined) ??
       troubleOf(asks, options),
   };
+}
+
+/** An index that the member had applied after the write of the check. */
+function indexAfterWrite({ later, written }: Asks, status: JsonObject | undefined): bigint | undefined {
+  if (later !== undefined) return wholeOf(objectOf(parseJson(later.out)).raftAppliedIndex);
+  return written?.code === 0 ? (wholeOf(status?.raftAppliedIndex) ?? 0n) + 1n : undefined;
 }
 
 /**

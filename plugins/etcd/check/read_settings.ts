@@ -87,9 +87,12 @@ export const readDetails = (asks: Asks, options: EtcdOptions): EtcdDetails => ({
   failed: outputOf(asks.failed)?.trimEnd(),
   // A shell exits with 127 if it finds no such binary.
   noProgram: asks.version?.code === 127 || undefined,
-  // The answer names each file that could be read.
+  // The answer names each file that could be read, and its errors say why another could not.
   noCertificate: certificates(options).find((file) =>
-    asks.certificates?.out.split("\n").includes(file) === false
+    asks.certificates?.out.split("\n").includes(file) === false &&
+    !asks.certificates.err.split("\n").some((line) =>
+      line.includes(`${file}:`) && !line.includes("No such file")
+    )
   ),
   noGateway: /\b404\b/.test(asks.gateway?.err ?? "") || undefined,
   passwords: hasPasswords(asks) || undefined,

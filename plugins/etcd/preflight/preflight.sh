@@ -7,7 +7,7 @@ etcd_try() (
 	shift 3
 	for pair; do
 		case $pair in
-		ETCD_NAME=*) node=${pair#*=} ;;
+		ETCD_NAME=*) node=${pair#*=} name=${pair#*=} ;;
 		ETCD_DATA_DIR=*) dir=${pair#*=} ;;
 		ETCD_INITIAL_ADVERTISE_PEER_URLS=*) peer=${pair#*=} ;;
 		ETCD_ADVERTISE_CLIENT_URLS=*) client=${pair#*=} ;;
@@ -54,7 +54,7 @@ etcd_trial_files() {
 	case $etcd_flags in *"$nl--config-file="*) ;; *) etcd_write "$unit" "$trial_env" "$@" || return ;; esac
 	etcd_hello='echo quorate-reached $$ >&2'
 	# A cluster of one, which elects itself within milliseconds.
-	etcd_stand_in "$trial_dir" etcd-trial "ETCD_NAME=$node" "ETCD_INITIAL_ADVERTISE_PEER_URLS=$peer" "ETCD_INITIAL_CLUSTER=$node=$peer" \
+	etcd_stand_in "$trial_dir" etcd-trial "ETCD_NAME=$name" "ETCD_INITIAL_ADVERTISE_PEER_URLS=$peer" "ETCD_INITIAL_CLUSTER=$name=$peer" ${etcd_also:+"$etcd_also"} \
 		ETCD_INITIAL_CLUSTER_STATE=new ETCD_HEARTBEAT_INTERVAL=1 ETCD_ELECTION_TIMEOUT=10 ETCD_LOG_OUTPUTS=stderr \
 		${quorate_log_dir:+"ETCD_WAL_DIR=$dir/member/wal"} || return
 	[ -x "$trial_dir/etcd" ] || { quorate_cannot="no program may run in /var/lib/quorate"; return 1; }
@@ -79,6 +79,7 @@ etcd_trial() {
 	elif ! quorate_trial_tells "$etcd_code" quorate-reached; then
 		etcd_untried "${quorate_cannot:-$trial_why}"
 	elif [ "$etcd_code" != 0 ]; then
+		case $trial_said in *'multiple discovery'*) etcd_untried "it uses discovery"; return ;; esac
 		quorate_refuse "etcd does not start on $node when $unit starts it: $(etcd_error)" \
 			"correct that on $node; no member was touched, and the next run tries again"
 	elif [ -n "$etcd_elsewhere" ]; then

@@ -14,10 +14,12 @@
  *
  * @module
  */
-import { given, type HostNode, node, recorded, run, sh, step, tries } from "quorate";
+import { given, type HostNode, node, recorded, run, type Service, sh, step, tries } from "quorate";
 import { readdress } from "../settings/address_change.ts";
-import { memberName, peerUrl } from "../options.ts";
-import { type Scene, unit } from "../shared_steps.ts";
+import { detailsOf } from "../details.ts";
+import { clientUrl, type EtcdOptions, memberName, peerUrl } from "../options.ts";
+import { inTransition } from "../settings/tls_transition.ts";
+import { type Scene, settingWords, unit } from "../shared_steps.ts";
 import { initialSettings } from "../settings/first_start.ts";
 import { programOf } from "../upgrade/version_to_install.ts";
 
@@ -42,3 +44,16 @@ export function proven(n: HostNode, s: Scene, { again = false } = {}) {
     ]),
   ];
 }
+
+/**
+ * Tests that a running member could start again. There is no test start in a container, nor half-way through an upgrade, whose own
+ * steps test the binary and roll back.
+ */
+export const startCheckOf = (o: EtcdOptions): NonNullable<Service["startCheck"]> => (n, seen, settings) => {
+  const hasTestStart = o.manifest === undefined && !o.container &&
+    detailsOf(seen.nodes[n.name]).former === undefined;
+  const now = inTransition(o, seen);
+  return sh`etcd_can_return ${hasTestStart ? o.binary : ""} ${o.envFile} ${memberName(n.name, o)} ${
+    peerUrl(n, now)
+  } ${clientUrl(n, now)} ${hasTestStart ? settingWords(settings) : []}`;
+};

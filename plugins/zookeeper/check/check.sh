@@ -167,8 +167,33 @@ zk_follows() {
 
 # PID: the data directory that a running server has its log in.
 zk_used() {
+	zk_open_log "$1" && printf '%s\n' "${zk_open%/version-2/log.*}"
+}
+
+# PID: sets zk_open to the transaction log that the server has open, and zk_fd to its descriptor.
+zk_open_log() {
 	# One process for all of its files: a server has one for each of its clients.
-	readlink -- "/proc/$1/fd"/* 2>/dev/null | sed -n '/\/version-2\/log\..*/{s///p;q;}' | grep .
+	# shellcheck disable=SC2012 # The names are numbers.
+	zk_open=$(QUOTING_STYLE=literal ls -l "/proc/$1/fd" 2>/dev/null | sed -n 's|^[^>]* \([0-9][0-9]*\) -> \(.*/version-2/log\..*\)|\1 \2|;T;p;q')
+	zk_fd=${zk_open%% *} zk_open=${zk_open#* }
+	[ -n "$zk_fd" ]
+}
+
+# PID: sets zk_position to how far the server has written that log.
+zk_position() {
+	zk_position=''
+	[ -z "$zk_fd" ] || { read -r _ zk_position <"/proc/$1/fdinfo/$zk_fd"; } 2>/dev/null
+	zk_position=$zk_open:$zk_position
+}
+
+# PID POSITION: the server has logged something since. The other servers can commit a write without it, so it may answer before it logs.
+zk_has_logged() {
+	for zk_pause_for in 0 0.05 0.2 0.5 1 1; do
+		[ "$zk_pause_for" = 0 ] || { sleep "$zk_pause_for"; zk_open_log "$1"; }
+		zk_position "$1"
+		[ "$zk_position" = "$2" ] || return 0
+	done
+	return 1
 }
 
 # DIR: the ensemble and the id of the data that lies there, by what Quorate wrote beside it. 1: there is no data. 2: it
@@ -346,6 +371,7 @@ zk_look() {
 		ask used 0 zk_used "$pid"
 		! zk_is_bound || zk_reader=$(zk_listener "$2")
 		zk_check_server "$zk_reader" "$2" "$4" "$7" && return
+		look_errors
 	fi
 	# The host may have lost the address in the server's own line.
 	[ ! -s list.out ] || ask addresses 0 zk_host_addresses
@@ -357,8 +383,13 @@ zk_check_server() {
 	read -r code <port.code
 	[ "$code" = 0 ] || return 1
 	ask srvr 0 zk_word "$1" "$2" srvr
-	grep -q '^Mode: ' srvr.out || return 1
+	zk_mode=''
+	while read -r line; do case $line in 'Mode: '*) zk_mode=$line ;; esac; done <srvr.out
+	[ -n "$zk_mode" ] || return 1
+	zk_position "$pid"
 	ask read 0 zk_read "$1" "$2"
+	[ ! -s read.out ] || [ ! -r "/proc/$pid/fd" ] || [ "$zk_mode" = 'Mode: observer' ] || ask logs 0 zk_has_logged "$pid" "$zk_position"
+	[ -s read.out ] && [ "$asked" = 0 ] || look_errors
 	ask follows 0 zk_follows "$3"
 	if [ "$4" != dynamic ]; then
 		ask conf 0 zk_word "$1" "$2" conf

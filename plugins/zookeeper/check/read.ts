@@ -202,6 +202,13 @@ function viewOf(
       ? "no"
       : "unknown",
     members,
+    // After a write to its log has failed, a server of 3.8.0 can go on answering without its `SyncThread`.
+    ...(identity && asks.logs?.code === 1 && !provesNoQuorum(settings, options) &&
+      {
+        writeFaults: {
+          [identity.memberId]: { why: "it answers clients, but writes nothing to its transaction log" },
+        },
+      }),
     leaderId: mode === "leader"
       ? identity?.memberId
       : mode === "follower"

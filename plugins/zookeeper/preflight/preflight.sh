@@ -29,6 +29,7 @@ zk_trial_files() {
 (cd -- $(quorate_script_word "$quorate_near") && rmdir -p -- $(quorate_script_word "${zk_made#/}")) 2>/dev/null"
 	}
 	quorate_trial_files "$zk_after" && quorate_check_links "$zk_config" && mkdir -p -- "${zk_config%/*}" && : >>"$zk_config" && cp -p -- "$zk_config" "$trial_dir/zoo.cfg" &&
+		sed -i -E '/^[[:space:]]*(dynamicConfigFile|peerType|(group|weight)\.[0-9]+)[[:space:]]*[=:]/d' -- "$trial_dir/zoo.cfg" &&
 		zk_defaults "$trial_dir/zoo.cfg" $zk_words && quorate_set_keys "$trial_dir/zoo.cfg" "$@" &&
 		quorate_set_keys "$trial_dir/zoo.cfg" admin.enableServer=false ${quorate_log_dir:+"dataLogDir=$dir"} && zk_servers "$trial_dir/zoo.cfg" "$zk_line" 1 &&
 		chmod --reference="$trial_real" -- "$trial_scratch" && echo 1 >"$trial_scratch/myid" && : >"$trial_scratch/initialize" && mkdir -- "$trial_scratch/version-2" &&

@@ -7,18 +7,42 @@
  *
  * @module
  */
-import { given, type HostNode, node, recorded, run, sh, step, tries, voters } from "quorate";
+import {
+  given,
+  type HostNode,
+  node,
+  type Observation,
+  recorded,
+  run,
+  type Service,
+  sh,
+  step,
+  tries,
+  voters,
+} from "quorate";
 import { defaultSettings } from "../settings/drift.ts";
-import { serverSpec } from "../options.ts";
+import { serverSpec, type ZooKeeperOptions } from "../options.ts";
 import { ready, type Scene, unit } from "../shared_steps.ts";
-import { ownWords } from "../settings/first_start.ts";
+import { ownWords, settingWords } from "../settings/first_start.ts";
+
+/** Those of the other healthy voters. Of `ADDRESS:QUORUMPORT:ELECTIONPORT`, a follower listens only on the last. */
+const electionPorts = (seen: Observation, { name }: HostNode): readonly string[] =>
+  voters(seen).flatMap((m) =>
+    m.health === "healthy" && m.node !== name
+      ? m.peerUrls.map((url) => url.replace(/^\[?(.*?)\]?:\d+(:\d+)$/, "$1$2"))
+      : []
+  );
+
+/** Tests that a running server could start again. */
+export const startCheckOf =
+  (service: string, o: ZooKeeperOptions): NonNullable<Service["startCheck"]> => (n, seen, settings) =>
+    sh`zk_can_return ${service} ${o.config} ${o.quorumPort} ${`server.1=${
+      serverSpec(n, "participant", o)
+    }`} ${electionPorts(seen, n).join(" ")} ${settingWords(settings)}`;
 
 export function proven(n: HostNode, s: Scene) {
   const { options: o, seen, service } = s;
-  // Of `ADDRESS:QUORUMPORT:ELECTIONPORT` a follower listens on the last alone.
-  const peers = voters(seen).flatMap((m) =>
-    m.health === "healthy" ? m.peerUrls.map((url) => url.replace(/^\[?(.*?)\]?:\d+(:\d+)$/, "$1$2")) : []
-  );
+  const peers = electionPorts(seen, n);
   const defaults = Object.entries(defaultSettings(o)).map(([key, value]) => `${key}=${value}`);
   return [
     ...unit(n, s),

@@ -19,6 +19,7 @@ import {
   memberId,
   node,
   not,
+  nothing,
   restarts,
   run,
   sh,
@@ -141,7 +142,25 @@ export const reload = <const Id extends string>(id: Id, n: HostNode, s: Scene) =
     },
   );
 
-/** The same if no server can be spared and the service may stop for the restart (`growsAgain`). */
+/** The last check before a server is stopped. In a static ensemble, each server counts the majority by its own list. */
+export const mustBeSpare = (n: HostNode, s: Scene) =>
+  step(
+    `spare:${n.name}`,
+    run(
+      isStatic(s.options)
+        ? through(s, sh`zk_may_stop ${memberId({ node: n.name })} ${listFor(n)}`)
+        : sh`zk_keeps_log`,
+    ),
+    {
+      title: `check that the other servers can spare ${n.name}`,
+      on: node(n),
+      effect: nothing,
+      retry: notSpared,
+      idempotent: true,
+    },
+  );
+
+/** The same as `reload` if no server can be spared and the service may stop for the restart (`growsAgain`). */
 const renew = <const Id extends string>(id: Id, n: HostNode, s: Scene) =>
   step(id, run(through(s, sh`zk_renew ${s.service} ${s.options.unit} ${listFor(n)}`)), {
     title: `restart ZooKeeper on ${n.name}: the new ensemble is unavailable for a few seconds`,

@@ -222,6 +222,12 @@ zk_majority() (
 	[ "$((2 * have))" -gt "$all" ]
 )
 
+# ID SERVERS: the server may be stopped for a while. One that serves nobody is not missed.
+zk_may_stop() {
+	zk_keeps_log || return
+	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>&1) in *'Mode: '*) zk_spared "$1" $2 ;; esac
+}
+
 # SERVICE UNIT ID SERVERS: lets the server work with what its zoo.cfg says now. One that says that it serves nobody, or that
 # does not listen, is not missed; one that answers late, or may not tell, may serve.
 zk_reload() {

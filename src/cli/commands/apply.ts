@@ -30,29 +30,35 @@ export type ApplyFlags = GlobalFlags & {
   readonly deadline?: number;
   readonly parallel?: number;
   readonly wait?: boolean;
+  readonly retry?: boolean;
 };
 
-export default command<ApplyFlags & { readonly wait: boolean }, string[]>("apply", apply, {
-  flags: {
-    output: output(["text", "json"]),
-    jitter: { ...time, brief: "Before starting, wait for a random time up to this duration" },
-    parallel: {
-      kind: "parsed",
-      parse: atLeastOne,
-      optional: true,
-      placeholder: "N",
-      brief: "Work on at most N services at a time [default: all]",
+export default command<ApplyFlags & { readonly wait: boolean; readonly retry: boolean }, string[]>(
+  "apply",
+  apply,
+  {
+    flags: {
+      output: output(["text", "json"]),
+      jitter: { ...time, brief: "Before starting, wait for a random time up to this duration" },
+      parallel: {
+        kind: "parsed",
+        parse: atLeastOne,
+        optional: true,
+        placeholder: "N",
+        brief: "Work on at most N services at a time [default: all]",
+      },
+      deadline: { ...time, brief: "Start no new step after this much time; the next run continues the work" },
+      wait: toggle("If another run is working on the service, wait for that run to end"),
+      retry: toggle("Try changes that have failed again at once, without the usual wait"),
+      ...globalFlags,
     },
-    deadline: { ...time, brief: "Start no new step after this much time; the next run continues the work" },
-    wait: toggle("If another run is working on the service, wait for that run to end"),
-    ...globalFlags,
+    aliases: withOutput,
+    positional: services,
   },
-  aliases: withOutput,
-  positional: services,
-});
+);
 
 export function apply(cli: Cli, flags: ApplyFlags, ...names: string[]): Promise<number> {
-  return applyTo(cli, flags, names);
+  return applyTo(cli, flags, names, flags.retry ? { retry: true } : {});
 }
 
 /** The same with an operator's request. */

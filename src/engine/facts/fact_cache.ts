@@ -13,7 +13,7 @@
  * @module
  */
 import type { HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
-import { memberById, memberOn, type Observation } from "../../model/observation.ts";
+import { memberById, memberOn, type Observation, takesPart } from "../../model/observation.ts";
 import { unreached } from "../../node/parse.ts";
 import type { Effect } from "../../playbook/effect.ts";
 import {
@@ -290,7 +290,7 @@ function isNoticed(effect: Effect, seen: Observation): boolean {
     ? memberOn(seen, effect.node)
     : "any";
   return member === "any" ||
-    (member !== undefined && (member.health !== "unhealthy" || member.leader || member.diverged === true));
+    (member !== undefined && (member.health !== "unhealthy" || member.leader || takesPart(member)));
 }
 
 /** What is known of a host that was left out while it had not answered. */

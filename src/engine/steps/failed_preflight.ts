@@ -57,6 +57,7 @@ export class Unable {
   judge(judge: Judge): Judge {
     return {
       ...judge,
+      refused: (change) => this.#changes.get(tryKey(change)),
       unable: (node) => this.#nodes.get(node.name),
       forbids: (change, seen) => this.#changes.get(tryKey(change)) ?? judge.forbids(change, seen),
     };

@@ -57,6 +57,13 @@ quorate_restart() {
 	sv_restart "$1"
 }
 
+# SERVICE UNIT: kills a process that does not serve. It may be frozen, and would then hold up an ordinary stop.
+quorate_kill() {
+	quorate_note_dependents "$1" "$2" || :
+	sv_kill "$2"
+	sv_stop "$2" 60 && { sv_reset "$2" || :; }
+}
+
 # UNIT: a person may have stopped and disabled it since the last look.
 quorate_held() {
 	quorate_state=$(sv_show 10 "$1" ActiveState UnitFileState)

@@ -21,6 +21,7 @@ export interface Certificates {
   readonly oneCaPerSubject?: boolean;
   /** The owner of new files on a node that has no unit yet. */
   readonly user: string;
+  /** Restarts the member without asking the others: to take new files back, or after the certificates have expired. */
   restart(node: HostNode): Command;
 }
 

@@ -1,5 +1,6 @@
 import type { Fingerprint, HostNode, Notice } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
+import type { Command } from "../command.ts";
 import type { Asks } from "../plugin.ts";
 
 /** Checks that go beyond the health of one member: the network, the data, and the cause of a failed start. */
@@ -9,6 +10,15 @@ export interface InspectionCapability {
   /** Left out: only the fingerprints of a check are compared. */
   readonly comparison?: Comparison;
   readonly diagnostics?: Diagnostics;
+  /**
+   * A command that tests on its node whether a running member could start again, with these changes to its settings (S12). It may use
+   * `$node`, `$unit`, `$dir` and `$pid`, and refuses with `quorate_stays WHY FIX`. Left out: only the unit and the files are tested.
+   */
+  startCheck?(
+    node: HostNode,
+    seen: Observation,
+    settings: Readonly<Record<string, string>>,
+  ): Command | undefined;
   /** Finds the fatal line in the end of the journal of a failed start. Left out: the last line is quoted, and proves nothing. */
   fatalLine?(log: string): FatalLine | undefined;
 }

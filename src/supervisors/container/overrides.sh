@@ -67,6 +67,11 @@ sv_fence() {
 	plain_sv_fence "$1"
 }
 
+sv_can_start() {
+	plain_sv_can_start || return
+	! container_is "$unit" || container_image_id >/dev/null || quorate_stays "it no longer has the image $container_image" "pull or load the image"
+}
+
 sv_exec() {
 	container_tools "${container_unit:-$unit}" 2 && plain_sv_exec "$@"
 }

@@ -122,3 +122,11 @@ systemd_replay() {
 	timeout 10 systemctl reset-failed -- "$systemd_replay" 2>/dev/null
 	timeout 900 systemd-run -q --unit="$systemd_replay" -p LimitNOFILE=65536 "$@"
 }
+
+sv_can_start() {
+	pod_why=$(pod_can_start 2>&1) || quorate_stays "$pod_why" "correct that"
+}
+
+sv_recent_log() {
+	sv_logs "$1"
+}

@@ -104,6 +104,7 @@ quorate_trial_files() {
 	umask 022
 	trial_scratch=$trial_real.quorate-trial trial_made=${trial_real#"$trial_near"} trial_made=${trial_made#/}
 	! mountpoint -q -- "$trial_real" || trial_scratch=$trial_real/.quorate-trial
+	[ -z "${trial_elsewhere-}" ] || trial_scratch=$(mktemp -u "$trial_elsewhere/quorate-trial.XXXXXXXX")
 	mkdir -p -- "$trial_dir" && cat >"$trial_dir/over" <<-end || return
 		echo "quorate-ended \$SERVICE_RESULT \$EXIT_STATUS" >>'$trial_dir/log'
 		well=''
@@ -176,6 +177,7 @@ quorate_trial_text() {
 		RuntimeMaxSec=60
 		$trial_lines
 		Restart=no
+		OOMScoreAdjust=1000
 		KillMode=control-group
 		KillSignal=SIGKILL
 		SendSIGKILL=yes
@@ -221,6 +223,10 @@ quorate_trial_tells() {
 	sv_stop "$trial_unit" 30 2>/dev/null
 	# Java repeats variables that it reads, such as the hash of a password.
 	trial_said=$(sed '/Picked up /d' <&7)
+	# etcd 3.4 writes an error in its settings straight to the journal.
+	printf '%s\n' "$trial_said" | grep -qv '^quorate-' ||
+		trial_said="$(quorate_last_words --since=-30s "_PID=$(printf '%s\n' "$trial_said" | sed -n 's/^quorate-reached //p' | tail -n 1)")
+$trial_said"
 	trial_why=$(printf '%s\n' "$trial_said" | tail -n 2 | tr '\n' ' ' | cut -c 1-300)
 	case $trial_said in
 	# What systemd ended, or kept from writing, has not failed by itself.

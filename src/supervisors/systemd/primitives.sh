@@ -169,6 +169,26 @@ sv_logs() {
 	quorate_last_words "_SYSTEMD_INVOCATION_ID=$1" + "INVOCATION_ID=$1"
 }
 
+# After quorate_can_return: refuses with quorate_stays if it could not start $unit again. Optional.
+sv_can_start() (
+	trial_shown=$(timeout 10 systemctl show -p Id -p LoadState -p ExecStart -p ExecStartPre -p EnvironmentFiles -p User -p WorkingDirectory \
+		-p DynamicUser -p RootDirectory -p RootImage -p RuntimeDirectory -p StateDirectory -p CacheDirectory -p LogsDirectory -p FragmentPath -- "$unit") ||
+		{ quorate_fail "systemctl show $unit failed"; exit; }
+	state=$(printf '%s\n' "$trial_shown" | sed -n 's/^LoadState=//p') path=$(printf '%s\n' "$trial_shown" | sed -n 's/^FragmentPath=//p')
+	[ "$state" = loaded ] && [ -e "${path:-/}" ] || { quorate_stays "the file of $unit is missing or unusable (LoadState=$state)" "correct the unit"; exit; }
+	quorate_unit_fits || exit
+	case $trial_own in Root*) exit 0 ;; esac
+	printf '%s\n' "$trial_shown" | sed -nE 's/^ExecStart(Pre)?=\{ path=([^;]*) ; .* ; ignore_errors=no .*/\2/p' | while IFS= read -r program; do
+		case $program in /*) [ -x "$program" ] ;; *) command -v "$program" >/dev/null ;; esac ||
+			{ quorate_stays "$unit runs $program, which is missing or not executable" "install it again, or correct the unit"; exit; }
+	done
+)
+
+# UNIT: after sv_check, prints the last lines that the running process has logged. Optional.
+sv_recent_log() {
+	[ -z "$started_as" ] || timeout 2 journalctl -q -n 200 --no-pager -o cat "_SYSTEMD_INVOCATION_ID=$started_as" | cut -c 1-1000
+}
+
 # SECONDS COMMAND…: replaces this shell with one of the service's own tools, wherever those are installed.
 sv_exec() {
 	quorate_exec_timeout -k 1 "$@"

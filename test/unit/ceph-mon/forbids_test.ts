@@ -15,9 +15,10 @@ const said = (change: Change, n4: Partial<NodeFacts>, n1: Partial<NodeFacts> = {
   monitorForbids(change, cluster(t, "n1 n2 n3", { nodes: { n4, n1 } }), options, t.nodes);
 const disk = (freeBytes: number) => ({ disk: { freeBytes, totalBytes: 100, readOnly: false } });
 
-Deno.test("a disk with less than 5 % free takes no monitor, and 5 % are enough", () => {
-  assert.deepEqual(said(add, disk(4))?.reason, { kind: "diskFull", node: "n4" });
-  assert.equal(said(add, disk(5)), undefined);
+Deno.test("a monitor needs more free space than its own mon_data_avail_crit", () => {
+  assert.deepEqual(said(add, disk(5))?.reason, { kind: "diskFull", node: "n4" });
+  assert.equal(said(add, disk(6)), undefined);
+  assert.equal(said(add, { ...disk(2), details: { leastFreePercent: "1" } }), undefined);
 });
 
 Deno.test("a release that the others would not let in does not join", () => {

@@ -246,7 +246,7 @@ Deno.test("a member that ended is told what the config corrects, where its addre
   const no = { rule: "S22", evidence: "", unblock: "" } as const;
   const kept = { ...moved, forbids: (c: Change) => c.case === "repairConfig" ? no : undefined };
   assert.equal(judge(three, three, seen, { judge: kept }), "repairCrashed n3", "what cannot be corrected");
-  const failed = { attempts: { "repairConfig:n3": { count: 3, lastMs: 0 } } };
+  const failed = { attempts: { "repairConfig:n3": { count: 3, lastMs: 900_000 } } };
   assert.equal(judge(three, three, seen, { judge: moved, memory: failed }), "repairCrashed n3");
 });
 
@@ -306,15 +306,18 @@ Deno.test("S10: with moveAll a service moves one by one", () => {
   assert.equal(text(classify(input(t, cluster(t, three)))), "replace n2→n4");
 });
 
-Deno.test("tries that were in vain delay a repair, a join and a retirement, and then end them", () => {
+Deno.test("failed tries delay a repair, a join and a retirement", () => {
   const memory = (key: string, count: number, ago: number) => ({
     memory: { attempts: { [key]: { count, lastMs: 1_000_000 - ago } } },
   });
   const down2 = crashed("n2");
   assert.equal(judge(three, three, down2, memory("repairCrashed:n2", 1, 5_000)), "refused S8");
   assert.equal(judge(three, three, down2, memory("repairCrashed:n2", 1, 11_000)), "repairCrashed n2");
-  assert.equal(judge(three, three, down2, memory("repairCrashed:n2", 3, 900_000)), "refused S8");
-  assert.equal(judge("n1 n2 n3 n4", three, {}, memory("add:n4", 3, 900_000)), "refused S8");
+  assert.equal(judge(three, three, down2, memory("repairCrashed:n2", 3, 500_000)), "refused S8");
+  assert.equal(judge(three, three, down2, memory("repairCrashed:n2", 3, 900_000)), "repairCrashed n2");
+  assert.equal(judge("n1 n2 n3 n4", three, {}, memory("add:n4", 3, 500_000)), "refused S8");
+  assert.equal(judge("n1 n2 n3 n4", three, {}, memory("add:n4", 3, 900_000)), "add n4");
+  assert.equal(judge("n1 n2 n3 n4", three, { nodes: { n4: { noRoomIn: "/etc" } } }), "refused node");
   const stale = { nodes: { n4: latch({ clusterId, memberId: "old" }) } };
   assert.equal(judge("n1 n2 n3 n5", three, stale, memory("retire:n4", 1, 1_000)), "add n5");
 });

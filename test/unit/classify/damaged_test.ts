@@ -36,7 +36,7 @@ Deno.test("without proof of the damage or of the owner, the advice is one comman
     process: "no",
     data: { state: "unknown", identity: "unknown", place, unreadable: true },
   } as const;
-  const tried = { "repairCrashed:n3": { count: 3, lastMs: 0 } };
+  const tried = { "repairCrashed:n3": { count: 3, lastMs: 900_000 } };
   for (
     const [n3, attempts] of [[damaged("n3", false), {}], [unreadable, {}], [
       { process: "no" },
@@ -53,7 +53,7 @@ Deno.test("without proof of the damage or of the owner, the advice is one comman
 
 Deno.test("a member that keeps failing is reported with its last error", () => {
   const [refusal] = refusals({ n3: { process: "no", lastError: "out of memory" } }, {
-    "repairCrashed:n3": { count: 3, lastMs: 0 },
+    "repairCrashed:n3": { count: 3, lastMs: 900_000 },
   });
   assert.match(refusal?.evidence ?? "", /its last error: out of memory/);
 });

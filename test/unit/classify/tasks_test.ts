@@ -109,11 +109,13 @@ Deno.test("etcd transfers leadership before a task, and ZooKeeper elects", () =>
   const task = { name: "chore", every: "1d", steps: (f: { node: HostNode }) => work(f.node, pauses(f.node)) };
   const ids = (of: Parameters<typeof planCase>[0]) => planCase(of, "task", { form: "chore" }).ids;
   assert.deepEqual(ids({ plugin: etcd, playbook: withTasks(etcdPlaybook, task) }), [
+    "can-return",
     "hand-over",
     "work",
     "wait-all",
   ]);
   assert.deepEqual(ids({ plugin: zookeeper, playbook: withTasks(zookeeperPlaybook, task) }), [
+    "can-return",
     "work",
     "wait-all",
   ]);

@@ -61,7 +61,7 @@ Deno.test("lock: what is wrong with it is said at its place", () => {
     ]);
   }
   assert.match(said("{ etcd: ['a:2379'] }").join(), /expected|URL/);
-  assert.match(said("{ etcd: locks, ttl: 1s }").join(), /^3:27 ttl cannot be 1s; a duration .*5 s at least/);
+  assert.match(said("{ etcd: locks, ttl: 1s }").join(), /^3:27 ttl cannot be 1s; a duration of at least 5s/);
   assert.deepEqual(said("{ etcd: locks, cert: c }"), ["3:22 cert needs key as well; both or none"]);
 });
 

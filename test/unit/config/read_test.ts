@@ -315,6 +315,7 @@ Deno.test("parseConfig() fills in the defaults", () => {
       replaceLimit: 2,
       removeUnfenced: false,
       repairTries: 5,
+      restartAfterMs: 60_000,
       alertAfterMs: 300_000,
     },
   }]);

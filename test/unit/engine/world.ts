@@ -210,7 +210,7 @@ export class World {
   }
 
   #execute(node: string, command: string): Reply {
-    if (command === "true") return exited(0);
+    if (command === "true" || command.includes("\nquorate_can_return n")) return exited(0);
     const line = `${node}: ${command}`;
     this.log.push(line);
     const luck = this.luck(command, this.log.filter((l) => l.endsWith(`: ${command}`)).length);

@@ -15,11 +15,11 @@ const healthy = await recorded("3.5.30-healthy");
 const noQuorum = await recorded("3.5.30-no-quorum");
 const learner = await recorded("3.5.30-learner");
 
-Deno.test("a healthy member is asked three questions: its status, a linearizable read, the members", async () => {
+Deno.test("a healthy member is asked for its status, a write, a linearizable read and the members", async () => {
   await using host = new EtcdHost(healthy);
   await host.run();
   const { view, installed, process } = await host.look();
-  assert.deepEqual(host.asked(), ["status", "get", "member list"]);
+  assert.deepEqual(host.asked(), ["status", "alarm list", "get", "member list"]);
   assert.deepEqual([view?.linearizable, view?.local, view?.members?.length], ["yes", "yes", 3]);
   assert.deepEqual([installed, process], ["3.5.30", "yes"]);
   assert.match(host.lines()[0] ?? "", new RegExp(` 3 http://127.0.0.1:${host.port} +$`));

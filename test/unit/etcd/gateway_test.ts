@@ -16,7 +16,9 @@ const read = asStrings(healthy.get?.out ?? "");
 const members = asStrings(healthy.members?.out ?? "");
 const answer = (json: string, head = `Content-Length: ${json.length}\r\n`): string =>
   `HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n${head}\r\n${json}`;
-const all = [status, read, members].map((json) => answer(json)).join("");
+/** The answers before the read: the status, the alarms, and the status again. */
+const first = answer(status) + answer("{}") + answer(status);
+const all = first + answer(read) + answer(members);
 
 /** A log of the member that was recorded: cluster c8592717c8217af, member c43a67ce07cdef7a. */
 const log = Uint8Array.fromHex(
@@ -45,10 +47,16 @@ Deno.test("a healthy member tells all over HTTP, and the same as by etcdctl", as
     3,
     "3.5.30",
   ]);
-  assert.deepEqual(long.asked(), ["status", "get", "member list"]);
+  assert.deepEqual(long.asked(), ["status", "alarm list", "get", "member list"]);
   // etcd answers them in their order: the list is read after the read.
   const paths = [...(short.requests[0] ?? "").matchAll(/POST \/v3\/(\S+)/g)].map((m) => m[1]);
-  assert.deepEqual(paths, ["maintenance/status", "kv/range", "cluster/member/list"]);
+  assert.deepEqual(paths, [
+    "maintenance/status",
+    "maintenance/alarm",
+    "maintenance/status",
+    "kv/range",
+    "cluster/member/list",
+  ]);
 });
 
 Deno.test("a learner tells its status over HTTP, although it serves nothing else", async () => {
@@ -60,7 +68,7 @@ Deno.test("a learner tells its status over HTTP, although it serves nothing else
 });
 
 Deno.test("a list that is too long to tell its length is whole where the connection ends", async () => {
-  await using one = await host(() => answer(status) + answer(read) + answer(members, ""));
+  await using one = await host(() => first + answer(read) + answer(members, ""));
   const { view } = await one.look();
   assert.deepEqual([one.lines(), view?.members?.length], [[], 3]);
 });
@@ -68,9 +76,7 @@ Deno.test("a list that is too long to tell its length is whole where the connect
 Deno.test("an answer is as long in bytes as it says, whatever the names of members and the node's locale", async () => {
   const named = members.replace(/"name":"[^"]*"/, '"name":"é1"');
   const length = new TextEncoder().encode(named).length;
-  await using one = await host(() =>
-    answer(status) + answer(read) + answer(named, `Content-Length: ${length}\r\n`)
-  );
+  await using one = await host(() => first + answer(read) + answer(named, `Content-Length: ${length}\r\n`));
   one.program("timeout", 'export LC_ALL=C.UTF-8\nshift 3\nexec "$@"\n');
   const { view } = await one.look();
   assert.deepEqual([one.lines(), view?.members?.some((m) => m.name === "é1")], [[], true]);
@@ -86,11 +92,11 @@ const bad: Readonly<Record<string, Gateway>> = {
   "a status alone": () => answer(status),
   "half a list": () => all.slice(0, -10),
   "half a list without a length": () =>
-    answer(status) + answer(read) + answer(members.slice(0, members.indexOf("},{")), ""),
+    first + answer(read) + answer(members.slice(0, members.indexOf("},{")), ""),
   "an answer of another member": () => all.replaceAll("14139728114674954106", "14139728114674954107"),
   "an answer of another cluster": () => all.replaceAll("902288316475512751", "902288316475512752"),
   "a read that another member answers": () =>
-    answer(status) + answer(read.replace("14139728114674954106", "13475947448177645115")) + answer(members),
+    first + answer(read.replace("14139728114674954106", "13475947448177645115")) + answer(members),
   "a member without a leader": () =>
     answer(status.replace(/"leader":"\d+",/, "")) + all.slice(answer(status).length),
 };
@@ -98,7 +104,7 @@ for (const [name, gateway] of Object.entries(bad)) {
   Deno.test(`${name} proves nothing over HTTP: etcdctl has the say`, async () => {
     await using one = await host(gateway);
     const { view } = await one.look();
-    assert.deepEqual(one.asked(), ["status", "get", "member list"]);
+    assert.deepEqual(one.asked(), ["status", "alarm list", "get", "member list"]);
     assert.deepEqual([view?.linearizable, view?.local, view?.members?.length], ["yes", "yes", 3]);
   });
 }
@@ -107,7 +113,7 @@ Deno.test("whoever answers for a disk that names no member proves nothing over H
   await using one = await host(() => all);
   Deno.removeSync(one.path("data"), { recursive: true });
   const { view } = await one.look();
-  assert.deepEqual([one.asked().length, view?.identity?.memberId], [3, "c43a67ce07cdef7a"]);
+  assert.deepEqual([one.asked().length, view?.identity?.memberId], [4, "c43a67ce07cdef7a"]);
 });
 
 Deno.test("that etcdctl had to be asked is told to whoever wants to know all", async () => {
@@ -135,7 +141,7 @@ Deno.test("without bash, or with one that cannot connect, etcdctl has the say", 
     one.program("bash", program);
     Deno.removeSync(one.path("bin/timeout"));
     const { view } = await one.look();
-    assert.deepEqual([one.asked().length, one.requests.length, view?.linearizable], [3, 0, "yes"], program);
+    assert.deepEqual([one.asked().length, one.requests.length, view?.linearizable], [4, 0, "yes"], program);
   }
 });
 
@@ -148,7 +154,7 @@ Deno.test("a password goes over the connection once, and stands in no argument",
   assert.deepEqual([one.lines(), view?.linearizable], [[], "yes"]);
   const [login = "", asked = "", ...more] = one.requests;
   assert.ok(login.endsWith(JSON.stringify({ name: "root", password: 'p"w\\ :x' })), login);
-  assert.equal([...asked.matchAll(/\r\nAuthorization: secret\.7\r\n/g)].length, 3);
+  assert.equal([...asked.matchAll(/\r\nAuthorization: secret\.7\r\n/g)].length, 5);
   assert.deepEqual(more, []);
   assert.doesNotMatch(one.read("arguments"), /p"w|secret/);
 });
@@ -156,13 +162,13 @@ Deno.test("a password goes over the connection once, and stands in no argument",
 Deno.test("that authentication is on is seen where users log in by certificate, and etcdctl has the say", async () => {
   const refused = 'HTTP/1.0 400 Bad Request\r\n\r\n{"error":"etcdserver: user name is empty","code":3}';
   // Before 3.5.28 the status was told to everybody.
-  for (const said of [refused, answer(status) + refused]) {
+  for (const said of [refused, first + refused]) {
     await using one = await host(() => said);
     const { details, view } = await one.look();
     assert.deepEqual([detailsOf({ details }).passwords, view?.linearizable, one.asked().length], [
       true,
       "yes",
-      3,
+      4,
     ]);
   }
   await using off = await host(() => all);
@@ -232,4 +238,17 @@ issue server -CA middle.crt -CAkey middle.key -addext subjectAltName=IP:127.0.0.
     )).out;
   assert.equal(await voters("middle.crt"), "voter=https://a:2380\n");
   assert.equal(await voters("other.crt"), "");
+});
+
+Deno.test("a refused write of the check is no fault, and the revision holds for each index up to the second status", async () => {
+  const later = status.replace(
+    /"raftAppliedIndex":"(\d+)"/,
+    (_, index) => `"raftAppliedIndex":"${Number(index) + 2}"`,
+  );
+  const denied = "HTTP/1.0 403 Forbidden\r\nContent-Length: 2\r\n\r\n{}";
+  await using one = await host(() =>
+    answer(status) + denied + answer(later) + answer(read) + answer(members)
+  );
+  const { view } = await one.look();
+  assert.deepEqual([one.lines(), view?.linearizable, view?.fingerprints?.length], [[], "yes", 3]);
 });

@@ -70,7 +70,7 @@ exit "$(cat answers/$name.code)"
 
   /** Which questions were put to etcdctl. */
   asked(): readonly string[] {
-    return this.lines().map((line) => /status|get|member list/.exec(line)?.[0] ?? line);
+    return this.lines().map((line) => /status|alarm list|get|member list/.exec(line)?.[0] ?? line);
   }
   lines(): readonly string[] {
     try {

@@ -207,7 +207,7 @@ Deno.test("every step of the built-in playbook can be amended: each is in some s
   );
   assert.deepEqual(
     [...written].filter((id) => !seen.some((s) => baseId(s.id) === id)),
-    ["must-be-served"],
-    "etcd removes a wiped member instead",
+    ["stop", "must-be-served"],
+    "the first is of stopMember, and etcd removes a wiped member instead of the second",
   );
 });

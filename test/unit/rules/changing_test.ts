@@ -202,7 +202,7 @@ Deno.test("S23: a paused service is named", () => {
   assert.deepEqual(rulesOf([paused(target("n1", "n1", { paused: true }))]), ["S23"]);
 });
 
-Deno.test("tries of one change are bounded and wait longer each time, at most ten minutes", () => {
+Deno.test("tries of one change wait longer each time, become rare, and never end", () => {
   assert.deepEqual([0, 1, 2, 3, 7, 50].map(backoffMs), [0, 10_000, 20_000, 40_000, 600_000, 600_000]);
   const tried = (count: number, ago: number) =>
     triedEnough({ attempts: { "add:n4": { count, lastMs: 1_000_000 } } }, "add:n4", 3, 1_000_000 + ago);
@@ -211,12 +211,14 @@ Deno.test("tries of one change are bounded and wait longer each time, at most te
   assert.deepEqual(tried(1, 4_000)?.reason, { kind: "triedJustNow", change, tries: 1, waitMs: 6_000 });
   assert.equal(tried(1, 10_000), undefined);
   assert.deepEqual(tried(2, 19_999)?.reason, { kind: "triedJustNow", change, tries: 2, waitMs: 1 });
-  assert.deepEqual(tried(3, 1e9)?.reason, { kind: "triedInVain", change, tries: 3 });
+  assert.deepEqual(tried(3, 599_999)?.reason, { kind: "triedInVain", change, tries: 3 });
+  assert.equal(tried(3, 600_000), undefined);
+  assert.equal(tried(50, 3_600_000), undefined);
   assert.equal(tried(2, -5_000), undefined, "a clock that jumped back does not make it wait for ever");
   const upgrade = "upgrade:n4 to 3.6.17";
-  const vain = triedEnough({ attempts: { [upgrade]: { count: 3, lastMs: 0 } } }, upgrade, 3, 1e9);
+  const vain = triedEnough({ attempts: { [upgrade]: { count: 3, lastMs: 0 } } }, upgrade, 3, 86_000_000);
   assert.equal(vain?.evidence, "upgrade of n4 to 3.6.17 failed 3 times");
-  assert.match(vain?.unblock ?? "", /another version/);
+  assert.match(vain?.unblock ?? "", /apply --retry/);
 });
 
 Deno.test("a node that cannot be reached, lacks a tool or has a read-only disk is not acted on", () => {

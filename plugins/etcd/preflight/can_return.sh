@@ -1,0 +1,34 @@
+# Tests that a running member could start again (S12), after quorate_can_return.
+
+# BINARY FILE NAME PEERURL CLIENTURL [KEY=VALUE…]: there is room for the log, and UNIT starts etcd once, alone, with these changes to FILE.
+etcd_can_return() (
+	binary=$1 file=$2 called=etcd name=$3 peer=$4 client=$5 wal=${quorate_log_dir:-$dir/member/wal}
+	shift 5
+	# etcd keeps the next segment of its log allocated, and frees it when it stops.
+	[ -e "$wal/0.tmp" ] || [ -e "$wal/1.tmp" ] || quorate_has_room "$wal" 62500 "the next segment of etcd's log" || exit
+	[ -n "$binary" ] || exit 0
+	said=$(timeout 10 "$binary" --version 2>&1) || { quorate_stays "$binary does not run: ${said##*: }" "install etcd again"; exit; }
+	quorate_unit_show && quorate_unit_fits || exit
+	etcd_shown=$trial_shown
+	etcd_read_unit
+	etcd_list=$(etcd_words | tr '\000' '\n')
+	etcd_flags=$nl$(printf '%s\n' "$etcd_list" | tr '\n' '\000' | etcd_told)$nl
+	etcd_value ETCD_DISCOVERY_SRV
+	# A member with data ignores discovery, and a cluster of one cannot have it.
+	case $value$etcd_flags in "$nl"*ETCD_DISCOVERY_SRV=* | [!"$nl"]*) etcd_also=ETCD_DISCOVERY_SRV= ;; esac
+	etcd_untried() { echo "whether etcd would start again on $node is not known: $1"; }
+	# It has to listen where the running process does.
+	etcd_hears() {
+		etcd_deaf=''
+		for etcd_url in "$peer" "$client"; do
+			quorate_endpoint "$etcd_url" && etcd_at=$(quorate_address "$quorate_host")
+			! quorate_listens "${pid:-self}" "$etcd_at" "$quorate_port" || quorate_listens "$1" "$etcd_at" "$quorate_port" || { etcd_deaf=$etcd_url; return 1; }
+		done
+	}
+	quorate_trial || exit
+	if { quorate_can_try && quorate_has_spare_memory 0 && etcd_trial_files "$@"; } 2>/dev/null; then
+		etcd_trial && quorate_trial_over
+	else
+		etcd_untried "${quorate_cannot:-${trial_why:-its files cannot be written}}"
+	fi
+)

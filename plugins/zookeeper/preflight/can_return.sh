@@ -1,0 +1,78 @@
+# Tests that a running server could start again (S12), after quorate_can_return.
+
+# SERVICE CONFIG QUORUMPORT SERVER PEERS [KEY=VALUE…]: there is room for a snapshot, the key stores are usable, and UNIT starts ZooKeeper
+# once, as SERVER alone, with these changes to CONFIG. PEERS are the election ports of the other servers.
+zk_can_return() (
+	called=ZooKeeper file=/var/lib/quorate/$1/java.env zk_config=$(readlink -m -- "$2") zk_quorum=$3 zk_line=$4 zk_peers=$5 zk_words=''
+	shift 5
+	[ -s "$zk_config" ] || { quorate_stays "$zk_config is missing or empty" "put that file back"; exit; }
+	# A server writes a snapshot when it starts.
+	size=$(stat -c %s -- "$dir"/version-2/snapshot.* 2>/dev/null | sort -n | tail -n 1)
+	quorate_has_room "$dir" $((${size:-0} / 1024 + 1024)) "the snapshot of its start" && zk_can_load_stores "$@" || exit
+	zk_untried() { echo "whether ZooKeeper would start again on $node is not known: ${quorate_cannot:-$1}"; }
+	zk_ports_free() { quorate_trial_over; }
+	quorate_unit_show && quorate_unit_fits && quorate_trial || exit
+	if quorate_can_try && quorate_has_spare_memory && zk_trial_files "$@" standaloneEnabled=false reconfigEnabled=false; then
+		zk_trial
+	else
+		zk_untried "${trial_why:-its files cannot be written}"
+	fi
+)
+
+# KEY=VALUE…: a server opens its stores only when it connects, so a start alone proves nothing about them.
+zk_can_load_stores() {
+	zk_changes=$(printf '%s\n' "$@")
+	if [ "$(zk_next sslQuorum)" = true ]; then zk_can_load ssl.quorum.keyStore && zk_can_load ssl.quorum.trustStore && zk_peers_valid || return; fi
+	[ -z "$(zk_next secureClientPort)" ] || { zk_can_load ssl.keyStore && zk_can_load ssl.trustStore; }
+}
+
+# KEY: prints its value at the next start: from the changes, from zoo.cfg, or from a Java property of the running process.
+zk_next() {
+	{
+		tr '\000' '\n' <"/proc/${pid:-self}/cmdline" | sed -n 's/^-Dzookeeper\.//p'
+		cat -- "$zk_config"
+		printf '\n%s\n' "$zk_changes"
+	} | sed -nE "s/[[:space:]]+\$//;s/^[[:space:]]*$1[[:space:]]*[=:][[:space:]]*//p" | tail -n 1
+}
+
+# STORE: the server can read this store, in any format, and it has a certificate that is still valid.
+zk_can_load() (
+	store=$(zk_next "$1.location") root=/proc/${pid:-self}/root
+	case $store in /*) ;; *) exit 0 ;; esac
+	zk_reads "${pid:-self}" "$store" || { quorate_stays "it cannot read $store ($1.location)" "correct that file, its owner or its permissions"; exit; }
+	[ -e "$store" ] || store=$root$store
+	if grep -q -e '-----BEGIN' -- "$store"; then listed=$(cat -- "$store"); else zk_list_store "$1" "$store" || exit; fi
+	[ -n "$listed" ] && command -v openssl >/dev/null || { echo "the certificates in $store on $node were not tested"; exit 0; }
+	# Of a key store, only the first certificate of each key counts.
+	printf '%s\n' "$listed" | awk -v own="${1##*.}" '
+		/^Entry type/ { skips = own == "keyStore" && !/PrivateKeyEntry/ }
+		/^-----BEGIN CERTIFICATE/ { on = !skips; text = "" }
+		on { sub(/\r$/, ""); text = text $0 "|" }
+		on && /^-----END/ { print text; on = 0; skips = own == "keyStore" }' | {
+		while IFS= read -r one; do
+			! printf %s "$one" | tr '|' '\n' | openssl x509 -noout -checkend 0 >/dev/null 2>&1 || exit 0
+		done
+		quorate_stays "${store#"$root"} ($1.location) has no certificate that is still valid" "renew it"
+	}
+)
+
+# STORE FILE: sets `listed` to the certificates of a JKS or PKCS #12 file, or to nothing if there is no tool for it.
+zk_list_store() {
+	listed='' zk_tool=$(readlink "/proc/${pid:-self}/exe") zk_secret=$(zk_next "$1.password")
+	zk_tool=${zk_tool%/*}/keytool
+	[ -x "$zk_tool" ] || zk_tool=$(command -v keytool) || return 0
+	[ -z "$(zk_next "$1.passwordPath")" ] || zk_secret=$(cat -- "$(zk_next "$1.passwordPath")")
+	# keytool has no provider for BCFKS, and an escape in zoo.cfg is not undone here.
+	case $(zk_next "$1.type")$2/$zk_secret in BCFKS* | *.bcfks/* | *\\* | */) return 0 ;; esac
+	listed=$(zk_secret=$zk_secret timeout 60 "$zk_tool" -J-Duser.language=en -J-Xmx64m -list -rfc -keystore "$2" -storepass:env zk_secret 2>&1 </dev/null) ||
+		quorate_stays "Java cannot open $2 ($1.location): $(printf '%s\n' "$listed" | sed -n 's/^keytool error: //p' | head -n 1)" "correct that file or its password"
+}
+
+# The other servers present valid certificates. They keep those that they loaded when they started, whatever their files hold now.
+zk_peers_valid() {
+	for zk_peer in $zk_peers; do
+		zk_shown=$(timeout 5 openssl s_client -connect "$zk_peer" </dev/null 2>/dev/null | openssl x509 2>/dev/null) || continue
+		printf '%s\n' "$zk_shown" | openssl x509 -noout -checkend 0 >/dev/null ||
+			{ quorate_stays "the server at $zk_peer runs with an expired certificate" "renew the certificates, and restart the servers that have expired ones together, by hand"; return; }
+	done
+}

@@ -1,0 +1,98 @@
+/**
+ * Finds members that run but do not serve. Such a member is restarted after `policy.restartAfter`, unless it loads its data or
+ * catches up. The rules allow that only while the other members hold the quorum without it (S6).
+ *
+ * @module
+ */
+import type { HostNode, NodeFacts } from "../model/node.ts";
+import type { Member, Memory, Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { heldByPerson, unfit } from "../rules/node_fit.ts";
+import { triedEnough } from "../rules/retry_backoff.ts";
+import { orRebuild } from "./advice.ts";
+import { change, type Finding, type Input, refusal, wait } from "./input.ts";
+
+/** More than a process causes that only logs errors, and less than one moves in seconds when it loads or receives data. */
+const PROGRESS_BYTES = 4 * 1024 ** 2;
+
+/** A restart may help this member. One that has diverged or has a full disk needs something else. */
+const mayBeStalled = (m: Member, f: NodeFacts | undefined): boolean =>
+  m.role === "voter" && m.health === "unhealthy" && !m.maintenance && !m.diverged &&
+  m.writeFault?.fix === undefined && f?.process === "yes" && f.unit.active === "active" &&
+  f.data.state === "present" && typeof f.data.identity === "object" && f.data.identity.memberId === m.id;
+
+/** Notes since when each such member has made no progress: the same object if nothing changed. */
+export function countStalls(memory: Memory, seen: Observation, wallMs: number): Memory {
+  const { stalled: before = {}, ...rest } = memory;
+  const stalled = seen.state !== "held" ? [] : seen.members.flatMap((m) => {
+    const f = seen.nodes[m.node ?? ""];
+    if (f?.activity === undefined || !mayBeStalled(m, f)) return [];
+    const { run, workBytes } = f.activity, known = before[f.node];
+    // A member that answers clients and does not log is busy, but gets nowhere.
+    const isSame = known?.run === run && known.sinceMs <= wallMs &&
+      (m.writeFault !== undefined || workBytes - known.workBytes < PROGRESS_BYTES);
+    return [[f.node, isSame ? known : { run, workBytes, sinceMs: wallMs }] as const];
+  });
+  const isUnchanged = stalled.length === Object.keys(before).length &&
+    stalled.every(([node, one]) => before[node] === one);
+  return isUnchanged
+    ? memory
+    : { ...rest, ...(stalled.length > 0 && { stalled: Object.fromEntries(stalled) }) };
+}
+
+/** The next step for a desired member whose process runs, and which is not healthy. */
+export function notServing(i: Input, member: Member, node: HostNode, f: NodeFacts): Finding {
+  const { restartAfterMs, repairTries, readOnly } = i.target.policy;
+  const diagnosis = diagnosisOf(node, f, member);
+  if (member.writeFault?.fix !== undefined) return refusal(diagnosis);
+  const later = (r: Refusal): Finding => wait(`${node.name} is running but is not healthy yet`, r);
+  const advised = (text: string): Refusal => ({ ...diagnosis, unblock: `${diagnosis.unblock}. ${text}` });
+  if (
+    restartAfterMs === undefined || readOnly !== undefined || !mayBeStalled(member, f) ||
+    f.activity === undefined
+  ) {
+    return later(diagnosis);
+  }
+  const key = `repairCrashed:${node.name}`, hasFailed = i.memory.attempts[key] !== undefined;
+  const sinceMs = countStalls(i.memory, i.seen, i.wallMs).stalled?.[node.name]?.sinceMs ?? i.wallMs;
+  const isDue = i.wallMs - sinceMs >= restartAfterMs;
+  const not = unfit(node, f) ?? heldByPerson(node, f, "masked");
+  if (isDue && not !== undefined) return refusal(not);
+  if (isDue && hasFailed && f.activity.damage !== undefined && !i.patient) {
+    const stop = triedEnough(i.memory, `rebuild:${node.name}`, repairTries, i.wallMs);
+    return stop === undefined ? change({ case: "rebuild", member, node }) : refusal(stop);
+  }
+  // The second restart comes much later, because the first one has not helped.
+  if (isDue && !i.patient && triedEnough(i.memory, key, 1, i.wallMs) === undefined) {
+    return change({ case: "repairCrashed", member, node, stalled: true });
+  }
+  return later(
+    hasFailed
+      ? orRebuild(i, node, advised("A restart has not helped; `quorate apply --retry` tries one more"))
+      : advised(`Quorate restarts the member once it has made no progress for ${restartAfterMs / 1000} s`),
+  );
+}
+
+/** What is wrong with a member whose process runs, in its own words if it has any. */
+export function diagnosisOf(n: HostNode, f: NodeFacts, { writeFault }: Pick<Member, "writeFault">): Refusal {
+  const reason = { kind: "notServing", node: n.name } as const;
+  const check = `check the service's log, the network and the disk on ${n.name}`;
+  const { stopped, error } = f.activity ?? {};
+  const logged = error === undefined || stopped ? "" : `; its log repeats: ${error}`;
+  if (writeFault !== undefined) {
+    const evidence = `${n.name} is running but does not count as a voter: ${writeFault.why}${logged}`;
+    return { rule: "S5", evidence, unblock: writeFault.fix ?? check, reason };
+  }
+  const isStarting = f.unit.active === "activating";
+  const trouble = stopped ? "a signal has stopped its process" : f.view?.trouble ?? "it serves no reads";
+  return {
+    rule: "S5",
+    evidence: `${n.name} ${
+      isStarting ? "is still starting" : "is running but is unhealthy"
+    }: ${trouble}${logged}`,
+    unblock: isStarting
+      ? `nothing to do while the member loads its data; if loading does not finish, ${check}`
+      : check,
+    reason,
+  };
+}

@@ -1,0 +1,62 @@
+/**
+ * Reads what a running process does from a node check: whether it makes progress, and which error it repeats.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../model/node.ts";
+import type { Asks, Service } from "../playbook/plugin.ts";
+import { shortened } from "./last_error.ts";
+
+/** Only growth matters, so a node with larger pages may be underestimated. */
+const PAGE_BYTES = 4096;
+
+export function readActivity(asks: Asks, service: Pick<Service, "fatalLine">): Pick<NodeFacts, "activity"> {
+  const text = asks.activity?.out ?? "";
+  // proc(5): after the name come the state, the start time as the 20th field, and the resident pages as the 22nd.
+  const [, pid, rest = ""] = /^(\d+) \(.*\) (.*)/.exec(text) ?? [];
+  const fields = rest.split(" ");
+  if (pid === undefined || fields.length < 22) return {};
+  const bytes = [...text.matchAll(/^(?:rchar|wchar|read_bytes): (\d+)$/gm)].map(([, count]) => Number(count));
+  const own = asks["running-log"]?.out ?? "";
+  const error = repeatedError(`${asks["running-files"]?.out ?? ""}\n${own}`);
+  // A log file may still have the errors of an earlier process, so it proves nothing.
+  const fatal = own === "" ? undefined : service.fatalLine?.(own);
+  return {
+    activity: {
+      run: `${pid}@${fields[19]}`,
+      workBytes: bytes.reduce((sum, one) => sum + one, (Number(fields[21]) || 0) * PAGE_BYTES),
+      ...(/^[Tt]$/.test(fields[0] ?? "") && { stopped: true }),
+      ...(error !== undefined && { error }),
+      ...(fatal?.damaged && { damage: shortened(fatal.line) }),
+    },
+  };
+}
+
+/** Errors and then warnings, as zap, capnslog, log4j, Java and Ceph write them. */
+const LEVELS: readonly RegExp[] = [
+  /"level":"(error|fatal|panic)"|\b(ERROR|FATAL|SEVERE)\b| [CE] \| | -1 |^(Caused by: )?[\w.$]{1,200}(Exception|Error)\b/,
+  /"level":"warn"|\bWARN(ING)?\b| W \| |\[WRN\]/,
+];
+
+/** The most frequent error of a log, or else its most frequent warning. Lines that differ only in numbers count as the same. */
+export function repeatedError(log: string): string | undefined {
+  const lines = log.split("\n").map((line) => line.slice(0, 1000));
+  for (const level of LEVELS) {
+    const groups = Map.groupBy(
+      lines.filter((line) => level.test(line)).map(withoutPrefix),
+      (line) => line.replaceAll(/[0-9a-f]*\d[0-9a-f]*/g, "0"),
+    );
+    // Of equally frequent lines, the one that appeared last.
+    const most = [...groups.values()].reverse().toSorted((a, b) => b.length - a.length)[0]?.at(-1);
+    if (most !== undefined) return shortened(most);
+  }
+  return undefined;
+}
+
+/** The message and the error of a JSON line; any other line without its time. */
+function withoutPrefix(line: string): string {
+  const field = (name: string) => new RegExp(`"${name}":"((?:[^"\\\\]|\\\\.)*)"`).exec(line)?.[1];
+  return line.startsWith("{") && field("msg") !== undefined
+    ? [field("msg"), field("error")].filter((one) => one !== undefined).join(": ")
+    : line.replace(/^\[?\d{4}-\d\d-\d\d[T ][\d:.,+Z-]+\]? /, "");
+}

@@ -1,0 +1,68 @@
+# Tests that a running member could start again (S12); see src/plan/start_check.ts. These functions change nothing.
+
+# NODE UNIT PROCESS DIR: its data is there, and its user may use it. Sets `node`, `unit`, `dir` and `pid` for the checks that follow.
+quorate_can_return() {
+	node=$1 unit=$2 dir=$4 called='the service' file=''
+	pid=$(quorate_pids "$3" "$2" "$4" | head -n 1)
+	[ -n "${quorate_data_files-}" ] || return 0
+	quorate_has_data "$dir" || { quorate_stays "its data is no longer in $dir${quorate_log_dir:+ and $quorate_log_dir}" "mount the disk, or run quorate rebuild for $node"; return; }
+	quorate_may_use "$dir" "$quorate_data_files" && { [ -z "${quorate_log_dir-}" ] || quorate_may_use "$quorate_log_dir" "${quorate_log_files-}"; }
+}
+
+# WHY NOW: refuses the stop.
+quorate_stays() {
+	quorate_refuse "the member on $node could not start again: $1" "$2; nothing was stopped"
+}
+
+# DIR SCRIPT [ARGUMENT…]: runs SCRIPT in DIR, with the user and the groups of the process. 0 if that is not possible here.
+quorate_as_member() (
+	[ -n "$pid" ] && cd -- "$1" || exit 0
+	script=$2
+	shift 2
+	groups=$(sed -n 's/^Groups:[[:space:]]*//p' "/proc/$pid/status" | tr -s '[:space:]' , | sed 's/,$//')
+	rights=$(sed -nE 's/^Uid:[[:space:]]*([0-9]+).*/--reuid \1/p;s/^Gid:[[:space:]]*([0-9]+).*/--regid \1/p' "/proc/$pid/status")
+	if [ -n "$groups" ]; then rights="$rights --groups $groups"; else rights="$rights --clear-groups"; fi
+	# shellcheck disable=SC2086
+	setpriv $rights true 2>/dev/null || { echo "file permissions on $node were not tested: that needs setpriv" >&2; exit 0; }
+	# shellcheck disable=SC2086
+	setpriv $rights sh -c "$script" - "$@"
+)
+
+# DIR PATTERN: the member may read these files, and create others beside them. A tool that was run as root often takes that away.
+quorate_may_use() {
+	# shellcheck disable=SC2016
+	quorate_denied=$(quorate_as_member "$1" 'for one in ./$1; do [ -r "$one" ] && [ -w "${one%/*}" ] || { echo "${one#./}"; exit 1; }; done' "$2") ||
+		quorate_stays "its user may not use $1/$quorate_denied" "correct the owner and the permissions of that file and its directories"
+}
+
+# DIR KIB WHAT: the disk of DIR has that much free space.
+quorate_has_room() {
+	# shellcheck disable=SC2046
+	set -- "$@" $(stat -f -c '%S %a %f' -- "$1")
+	[ $# = 6 ] || return 0
+	if [ -O "/proc/${pid:-none}" ]; then quorate_free=$(($4 * $6 / 1024)); else quorate_free=$(($4 * $5 / 1024)); fi
+	[ "$quorate_free" -ge "$2" ] ||
+		quorate_stays "the disk of $1 has $((quorate_free / 1024)) MiB free, and $3 needs $((($2 + 1023) / 1024)) MiB" "free some space on $node"
+}
+
+# CERT KEY CA: these files exist. If they are PEM files, the key belongs to the certificate, and that has not expired.
+quorate_can_load() {
+	for quorate_one; do
+		[ -s "$quorate_one" ] || { quorate_stays "$quorate_one is missing or empty" "put that file back"; return; }
+	done
+	command -v openssl >/dev/null && grep -q -e '-----BEGIN' -- "$1" || return 0
+	quorate_public=$(openssl x509 -noout -pubkey -in "$1" 2>/dev/null) || { quorate_stays "$1 holds no valid certificate" "put the certificate back"; return; }
+	openssl x509 -noout -checkend 0 -in "$1" >/dev/null || { quorate_stays "the certificate in $1 has expired" "renew it"; return; }
+	# Only the service has the password of an encrypted key.
+	! grep -q ENCRYPTED -- "$2" || return 0
+	[ "$(openssl pkey -pubout -in "$2" 2>/dev/null)" = "$quorate_public" ] ||
+		quorate_stays "the key in $2 does not belong to the certificate in $1" "install the matching key and certificate"
+}
+
+# The preflight beside a running member must not take the memory or the disk space that the member needs. Sets trial_why if it would.
+quorate_has_spare_memory() {
+	quorate_used=$(sed -n 's/^VmRSS:[^0-9]*\([0-9]*\).*/\1/p' "/proc/${pid:-self}/status")
+	quorate_free=$(sed -n 's/^MemAvailable:[^0-9]*\([0-9]*\).*/\1/p' /proc/meminfo)
+	[ "${quorate_free:-0}" -gt $((${1:-${quorate_used:-0}} + 262144)) ] || { trial_why="too little memory is free for a test start"; return 1; }
+	quorate_has_room "$dir" 1048576 - 2>/dev/null || trial_elsewhere=/dev/shm
+}

@@ -1,0 +1,61 @@
+/**
+ * The steps that test, before a change begins, that each member which it stops could start again (S12). They come from the declared
+ * effects, so they also protect the steps of custom playbooks and tasks.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { HostNode } from "../model/node.ts";
+import { memberOn, type Observation, type Target } from "../model/observation.ts";
+import { sh } from "../playbook/command.ts";
+import { tries } from "../playbook/effect.ts";
+import { interrupts } from "../playbook/effect_traits.ts";
+import { placedOn } from "../playbook/placement.ts";
+import type { Service } from "../playbook/plugin.ts";
+import { run, type Step, step } from "../playbook/step.ts";
+import { node } from "../playbook/where.ts";
+import { systemd } from "../supervisors/systemd/mod.ts";
+
+export function withStartChecks(
+  steps: readonly Step[],
+  service: Service,
+  { nodes, policy }: Pick<Target, "nodes" | "policy">,
+  change: Change,
+  seen: Observation,
+): readonly Step[] {
+  if (policy.skipStartCheck || steps.some(({ action }) => action.do === "refuse")) return steps;
+  const isStalled = change.case === "repairCrashed" && change.stalled === true;
+  const stopped = nodes.filter(({ name }) =>
+    steps.some(({ effect }) => interrupts(effect) && effect.node === name) &&
+    seen.nodes[name]?.process === "yes" &&
+    (isStalled || memberOn(seen, name)?.health === "healthy")
+  );
+  const settingsOf = (n: HostNode) =>
+    change.case === "repairConfig" && change.node.name === n.name ? change.settings : {};
+  return [...stopped.map((n) => startCheck(placedOn(service, n), n, seen, settingsOf(n))), ...steps];
+}
+
+/** `settings`: those that the change writes before the start. */
+function startCheck(
+  service: Service,
+  n: HostNode,
+  seen: Observation,
+  settings: Readonly<Record<string, string>>,
+): Step {
+  const { unit, process, dataDir, certificates, supervisor = systemd } = service;
+  const inUse = new Set(Object.values({ ...seen.nodes[n.name]?.settings, ...settings }));
+  const checks = [
+    sh`quorate_can_return ${n.name} ${unit} ${process} ${dataDir}`,
+    ...supervisor.shell.includes("\nsv_can_start() ") ? [sh`sv_can_start`] : [],
+    ...(certificates?.leaves ?? []).filter(({ cert }) => inUse.has(cert))
+      .map(({ cert, key, ca }) => sh`quorate_can_load ${cert} ${key} ${ca}`),
+    ...[service.startCheck?.(n, seen, settings)].filter((own) => own !== undefined),
+  ];
+  return step(`can-return:${n.name}`, run(checks.reduce((all, next) => sh`${all} && ${next}`)), {
+    title: `check that the member on ${n.name} could start again`,
+    on: node(n),
+    effect: tries(n),
+    idempotent: true,
+    timeoutMs: 120_000,
+  });
+}

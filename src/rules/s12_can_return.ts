@@ -1,0 +1,59 @@
+/**
+ * S12 for a planned stop: a member is not stopped if it could not come back. A running process hides most causes, because it keeps its
+ * binary, its settings and its connections. This rule judges what the node check has found; the step `can-return`
+ * (`src/plan/start_check.ts`) tests the rest on the node.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { HostNode } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { expiredFileOn } from "../playbook/certificate_expiry.ts";
+import type { Service } from "../playbook/plugin.ts";
+import { full } from "./node_fit.ts";
+
+/** The node whose running member this change stops, interrupts or restarts. */
+function stoppedBy(c: Change): HostNode | undefined {
+  switch (c.case) {
+    case "repairConfig":
+      return c.latchOnly || c.member.health !== "healthy" ? undefined : c.node;
+    case "upgrade":
+    case "downgrade":
+      return c.node;
+    case "task":
+      return c.disturbs ? c.node : undefined;
+    case "repairCrashed":
+      return c.stalled && c.node;
+    default:
+      return undefined;
+  }
+}
+
+/** Why the member that this change stops might not come back, or undefined. */
+export function couldNotReturn(
+  seen: Observation,
+  change: Change,
+  service: Pick<Service, "certificates" | "placeOn">,
+  nodes: readonly HostNode[],
+  wallMs: number,
+): Refusal | undefined {
+  const node = stoppedBy(change);
+  if (node === undefined || seen.nodes[node.name]?.process !== "yes") return undefined;
+  return full(node, seen.nodes[node.name]) ?? nodes.flatMap((other): readonly Refusal[] => {
+    const facts = seen.nodes[other.name];
+    if (facts?.process !== "yes" || seen.members.every((m) => m.node !== other.name)) return [];
+    // Open connections outlast an expiry, but an expired certificate at either end prevents new ones.
+    const certificates = service.placeOn?.(other).certificates ?? service.certificates;
+    const file = certificates && expiredFileOn(facts, certificates, wallMs);
+    return file === undefined ? [] : [{
+      rule: "S7",
+      evidence:
+        `${node.name} might not rejoin after a restart, because ${other.name} runs with an expired certificate (${file})`,
+      unblock: certificates?.issue === undefined
+        ? `renew the certificate on ${other.name}; \`quorate certs\` lists all of them`
+        : "run `quorate apply`, which renews it; `quorate certs` shows why, if Quorate cannot issue certificates",
+      reason: { kind: "unsupported", what: "certificate", node: other.name },
+    }];
+  })[0];
+}

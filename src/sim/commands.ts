@@ -42,6 +42,11 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
     // What another node hands out only matters to models that know it.
     quorate_given: () => ok,
     quorate_stage: () => stage(h),
+    quorate_can_return: async () => {
+      const said = await tried(w, h);
+      h.wasStartChecked = said.code === 0;
+      return said;
+    },
     quorate_start_new: () => startNew(w, h),
     quorate_latch: async ([, , , member = "", , ...lines]) => {
       const at = place(h);
@@ -160,7 +165,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
     // Only the effect says what such a command does to the member.
     if (effect?.does === "reboots" && ["mkdir", ":"].includes(words[0] ?? "")) return ok;
     if (words[0] === "quorate_note_dependents") return ok;
-    if (words[0] === "sv_stop") return await systemctl(w, h, ["stop"]);
+    if (words[0] === "sv_stop" || words[0] === "quorate_kill") return await systemctl(w, h, ["stop"]);
     if (effect?.does === "pauses" || effect?.does === "reboots") return await declared(w, h, by, effect);
     const [name = ""] = words;
     const mine = Object.hasOwn(special, name) ? special[name] : undefined;

@@ -28,7 +28,10 @@ export function factsOf(w: World, h: Host): NodeFacts {
   const place = placeOf(h.volume);
   const latch = latchOf(h.marks.get("latch"), h.marks.has("joining"));
   const started = markedPlace(h.marks.get("started"));
-  const view = h.process ? w.cluster.view(h) : undefined;
+  const own = h.process ? w.cluster.view(h) : undefined;
+  const view = own && peer?.cannotLog && !peer.leads
+    ? { ...own, writeFaults: { [peer.id]: { why: "it writes nothing to its log" } } }
+    : own;
   const lastError = lastErrorOn(h);
   const facts: NodeFacts = {
     node: h.name,
@@ -52,6 +55,7 @@ export function factsOf(w: World, h: Host): NodeFacts {
     })),
     data: dataOf(w, h, view, latch, started, place),
     ...(lastError === undefined ? {} : { lastError }),
+    ...(h.process && { activity: { run: String(h.turn), workBytes: workOf(w, h) } }),
     latch,
     intent: intentOf(h.marks.get("intent")),
     started,
@@ -72,6 +76,12 @@ export function factsOf(w: World, h: Host): NodeFacts {
   };
   return w.cluster.amend?.(h, facts) ?? facts;
 }
+
+/** A process moves a megabyte a second while it loads or fetches data. One whose start hangs moves nothing. */
+const workOf = ({ time }: World, { peer, loadsMs, startedAt }: Host): number =>
+  loadsMs === Infinity
+    ? 0
+    : 1000 * Math.min(time.now, Math.max(startedAt + loadsMs, peer?.fetchedAt ?? 0, 0));
 
 function maintenanceOn(w: World, h: Host): Pick<NodeFacts, "maintenanceMark"> {
   const mark = h.marks.get("maintenance");

@@ -69,6 +69,8 @@ export class Host {
   full = false;
   /** Why the service ends at each start, e.g. a key that it may not read. Who runs goes on. */
   broken: string | undefined;
+  /** A manager has tested the next start, so it cannot know of a later fault. */
+  wasStartChecked = false;
   /** Why the last start has failed. */
   lastError: string | undefined;
   /** Since when a firewall lets no connection in but SSH. Connections that the host opens work. */

@@ -205,7 +205,7 @@ function judgeWithoutSnapshot(w: World, by: Deeds, what: string, gone: RecordedM
 const serves = (w: World, leader: Peer, m: RecordedMember): boolean =>
   [...w.cluster.peers].some((p) =>
     p.id === m.id && p.disk.realm === leader.disk.realm && p.listensAt <= w.time.now &&
-    (p === leader || w.linked(p.host, leader.host))
+    (p === leader || (!p.cannotLog && w.linked(p.host, leader.host)))
   );
 
 /** Voters of a configuration that this leader can hear. */
@@ -318,7 +318,10 @@ export function stops(w: World, h: Host, what: string): void {
 
 /** A process is stopped to be started again at once: then its program has to be one that starts. */
 export function restarts(w: World, h: Host): void {
-  const why = h.peer?.ready ? w.cluster.unsuited?.(h) : undefined;
+  const why = h.peer?.ready
+    ? w.cluster.unsuited?.(h) ?? (h.wasStartChecked ? undefined : h.broken)
+    : undefined;
+  h.wasStartChecked = false;
   if (why !== undefined && known(w)) {
     w.violate("no member is restarted that would not come back", `${h.name}: ${why}`);
   }

@@ -79,6 +79,8 @@ export function diskWith(log: Entry, clusterId: string, memberId: string, realm 
 /** A running process of the service. */
 export class Peer {
   leads = false;
+  /** As a follower it answers, and stores no entry. */
+  cannotLog = false;
   /** The leader that it follows, by id. */
   leader: string | undefined;
   hearing = false;

@@ -16,6 +16,7 @@ import { judgeEnd } from "./ending.ts";
 import { strike } from "./faults.ts";
 import type { Host } from "./host.ts";
 import { planLastingFaults } from "./lasting_faults.ts";
+import { planLatentFault } from "./latent_faults.ts";
 import { Manager, Run } from "./manager.ts";
 import { Operator, type Result, type Terminal } from "./operator.ts";
 import { isVoter } from "./peer.ts";
@@ -64,6 +65,8 @@ const MOST_RUNS = 30;
 const RUN_MS = 3_600_000;
 /** So many of 100 schedules with faults also have faults that last. */
 const LASTING_PERCENT = 40;
+/** Of the other schedules with faults, so many have one that a running member hides. */
+const LATENT_PERCENT = 20;
 const APPLY = ["apply"];
 
 /** Plays one seed to its end. The same seed gives the same trace, byte for byte. */
@@ -110,6 +113,9 @@ class Played {
     // A manager does not answer for what has just happened, so half of these schedules have no other faults of hosts.
     else if (faulty && !(lasting && luck.percent(50))) this.#misfortune(end);
     if (lasting) planLastingFaults(world, luck, this.#config, FAULTS_MS);
+    else if (faulty && this.subject.worst !== true && luck.percent(LATENT_PERCENT)) {
+      planLatentFault(world, luck, this.#config, FAULTS_MS);
+    }
     const edits = random.int(0, 3);
     const edit = (): void =>
       world.begins === undefined ? this.#config.edit() : editForTheDead(world, this.#config);

@@ -32,6 +32,7 @@ const onFive = (more: Partial<Policy> = {}): Target =>
     stabilizeMs: 2_000,
     deadlineMs: 300_000,
     joinTimeoutMs: 60_000,
+    restartAfterMs: 20_000,
     backup: { keep: 2 },
   });
 

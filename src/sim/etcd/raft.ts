@@ -111,7 +111,7 @@ export class Raft extends Elections<Peer, Medium> {
       p.disk.term = disk.term;
       p.leader = leader.id;
       p.hearing = true;
-      if (this.fetches(p, now)) continue;
+      if (p.cannotLog || this.fetches(p, now)) continue;
       if (p.disk.log === emptyLog) p.disk.gaps = disk.gaps;
       p.disk.log = disk.log;
       leader.followers.add(p.id);

@@ -208,7 +208,7 @@ export class Zab extends Elections<Server, Medium> {
       s.patience = Math.min(s.patience, SILENT_MS + 1_000);
       if (s === leader) continue;
       s.disk.term = disk.term;
-      if (this.fetches(s, now)) continue;
+      if (s.cannotLog || this.fetches(s, now)) continue;
       if (s.disk.realm !== disk.realm) {
         if (s.disk.log !== emptyLog) this.medium.overwritten(s, leader);
         s.disk.realm = disk.realm;

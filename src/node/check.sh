@@ -99,6 +99,7 @@ look_activity() {
 # For a plugin to call if its process runs and does not serve: the end of the supervisor's log, and of the process's own log files.
 look_errors() {
 	ask running-log 0 sv_recent_log "$unit"
+	# shellcheck disable=SC2016
 	ask running-files 2 sh -c 'cd "$0" && ls -l | sed -nE "s/.* ([0-9]+) -> .*[^0-9][.](log|out)\$/\1/p;s/.* ([0-9]+) -> \/var\/log\/.*/\1/p" | head -n 3 | while read -r fd; do [ ! -f "$fd" ] || tail -c 30000 "$fd"; done' "/proc/$pid/fd"
 }
 

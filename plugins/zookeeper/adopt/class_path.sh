@@ -4,6 +4,7 @@
 # zkServer.sh lists them; otherwise to a link without a version, if there is one. It also lists paths of a source build,
 # which are left out if they do not exist.
 zk_lasting_class_path() (
+	# shellcheck disable=SC2016
 	places=$(tr '\000' '\n' <"/proc/$1/cmdline" | zk_with_argument_files "$1" | sed -nE '/^(-cp|-classpath|--class-path)$/{n;h;};${g;p;}')
 	[ -n "$places" ] || places=$(tr '\000' '\n' <"/proc/$1/environ" | sed -n 's/^CLASSPATH=//p')
 	root='' cwd=$(readlink -- "/proc/$1/cwd") lasting=: folder=''
@@ -16,7 +17,7 @@ zk_lasting_class_path() (
 		case ${place##*/} in
 		*[0-9].[0-9]*.jar)
 			[ "${place%/*}" = "$folder" ] || { folder=${place%/*} && is_whole=$(zk_lists_all_jars "$folder"); }
-			[ -z "$is_whole" ] || place=$folder/*
+			[ -z "$is_whole" ] || place="$folder/*"
 			;;
 		esac
 		case $place in /*) ;; *) place=$cwd/$place ;; esac

@@ -318,9 +318,9 @@ export function stops(w: World, h: Host, what: string): void {
 
 /** A process is stopped to be started again at once: then its program has to be one that starts. */
 export function restarts(w: World, h: Host): void {
-  const why = h.peer?.ready
-    ? w.cluster.unsuited?.(h) ?? (h.wasStartChecked ? undefined : h.broken)
-    : undefined;
+  // Without a quorum, every start is worth a try.
+  const isAvoidable = !h.wasStartChecked && h.peer !== undefined && w.cluster.leaderOf(h.peer) !== undefined;
+  const why = h.peer?.ready ? w.cluster.unsuited?.(h) ?? (isAvoidable ? h.broken : undefined) : undefined;
   h.wasStartChecked = false;
   if (why !== undefined && known(w)) {
     w.violate("no member is restarted that would not come back", `${h.name}: ${why}`);

@@ -85,3 +85,16 @@ furtherTest("a follower of an idle cluster whose disk takes no writes is not cou
     );
   }
 });
+
+furtherTest("no member is restarted while the leader's peer certificate has expired", async () => {
+  await using site = await Site.up("hidden", { hosts: 3, tls: true });
+  const config = await site.config(THREE);
+  await site.apply(config);
+  // The leader keeps its open connections, and presents this file to each new one.
+  await site.lab.must(
+    await site.leader(THREE),
+    "cd /etc/etcd/tls; openssl x509 -in peer.crt -signkey peer.key -days -1 -out old && cat old >peer.crt",
+  );
+  assert.match(await ran(site, config, 3, "restart metadata"), /runs with an expired certificate/);
+  await site.mustBe(...THREE);
+});

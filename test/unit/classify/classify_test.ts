@@ -306,6 +306,15 @@ Deno.test("S10: with moveAll a service moves one by one", () => {
   assert.equal(text(classify(input(t, cluster(t, three)))), "replace n2→n4");
 });
 
+Deno.test("no healthy member is restarted beside one that has still loaded an expired certificate", () => {
+  const certificates = { leaves: [], ports: [], reloads: false };
+  const drifting = { drift: () => ({ settings: { A: "b" } }), forbids: () => undefined, certificates };
+  const beside = (output) =>
+    judge(three, three, { nodes: { n1: { tasks: { certificates: output } } } }, { judge: drifting });
+  assert.equal(beside("restart=1\n"), "refused S7");
+  assert.equal(beside("restart=1\nrestarted=yes\n"), "repairConfig n2");
+});
+
 Deno.test("failed tries delay a repair, a join and a retirement", () => {
   const memory = (key: string, count: number, ago: number) => ({
     memory: { attempts: { [key]: { count, lastMs: 1_000_000 - ago } } },

@@ -5,7 +5,7 @@
  */
 import { classify } from "../classify/classify.ts";
 import { inputOf } from "../engine/read_only_check.ts";
-import type { Looked } from "../model/plan.ts";
+import type { Looked, ServicePlan } from "../model/plan.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
 import { type Situation, workOf } from "./due_files.ts";
 import { CertificateError } from "./error.ts";
@@ -34,6 +34,22 @@ export function afterInstallation(run: CertificateRun, c: Managed, looked: Looke
     seen,
     ...isOpen && { verdict: classify(inputOf({ ...run, target }, seen, memory, false)) },
   };
+}
+
+/**
+ * One line for each member that needs a restart which the plan does not have. The installation may end what is in its way, such as
+ * another member's expired certificate.
+ */
+export function laterRestarts({ seen, changes }: ServicePlan): readonly string[] {
+  const planned = changes.flatMap(({ steps }) =>
+    steps.filter((step) => step.restarts).map((step) => step.on)
+  );
+  return Object.values(seen.nodes).filter(({ node, tasks }) => {
+    const output = tasks?.[CERTIFICATES] ?? "";
+    return /^restart=/m.test(output) && !/^restarted=/m.test(output) && !planned.includes(node);
+  }).map(({ node }) =>
+    `restart the service on ${node} once all members are healthy: it must load its new TLS files`
+  );
 }
 
 /** Undefined if the signer cannot be read; the plan has a refusal for that. */

@@ -31,14 +31,14 @@ export async function withCertificates(
   const { certificates } = run.service;
   if (certificates?.issue === undefined) return planOf(looked);
   const { due, refusals } = (await import("./listing.ts")).listingOf(run, looked.seen);
-  const { afterInstallation } = await import("./due_restarts.ts");
+  const { afterInstallation, laterRestarts } = await import("./due_restarts.ts");
   const plan = planOf(afterInstallation(run, { ...certificates, issue: certificates.issue }, looked));
   const isRefused = plan.case === "steady" && refusals.length > 0;
   return {
     ...plan,
     ...isRefused && { case: "refused" },
     refusals: [...refusals, ...plan.refusals],
-    ...due.length > 0 && { certificates: due },
+    ...due.length > 0 && { certificates: [...due, ...laterRestarts(plan)] },
     // New files may bring the quorum back.
     ...due.length > 0 && plan.seen.state === "lost" && { isPartial: true },
   };

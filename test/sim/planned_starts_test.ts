@@ -25,11 +25,14 @@ Deno.test("a plan shows the restarts that new certificates need", async () => {
   for (const seed of seedsOf(Deno.args, 16)) {
     const { plan, started, trace } = await planAndRenew(seed);
     if (plan.isPartial && plan.seen.state === "lost") continue;
-    const expired = (plan.certificates ?? []).flatMap((line) =>
+    const listed = (plan.certificates ?? []).flatMap((line) =>
       /^restart the service on (\w+)/.exec(line)?.[1] ?? []
     );
+    const planned = [...startsIn(plan), ...listed].sort();
+    // A member that has crashed for lack of its files may be started by its supervisor first.
+    const isExact = plan.refusals.length === 0 && plan.case !== "repairCrashed";
     assert.deepEqual(
-      [...startsIn(plan), ...expired].sort(),
+      isExact ? planned : planned.filter((node) => started.includes(node)),
       started,
       `seed ${seed}\n${trace.slice(-40).join("\n")}`,
     );

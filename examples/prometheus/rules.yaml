@@ -47,6 +47,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The {{ $labels.use }} certificate on {{ $labels.node }} expires within 14 days. Run `quorate certs`."
+      - alert: QuorateBackupFailing
+        # Backups do not count in quorate_runs_total.
+        expr: quorate_backup_problems > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "A backup or a copy of {{ $labels.service }} has failed or is overdue. Run `quorate status`."
       - alert: QuorateNotRunning
         # Longer than `policy.deadline`: the file is written when a run ends.
         expr: time() - quorate_run_timestamp_seconds > 15 * 60

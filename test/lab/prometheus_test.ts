@@ -12,6 +12,7 @@ import { events, runs } from "../unit/report/samples.ts";
 import { furtherTest } from "./scope.ts";
 
 const RULES = new URL("../../examples/prometheus/rules.yaml", import.meta.url).pathname;
+const BACKUP = "QuorateBackupFailing";
 const MS = { timeoutMs: 120_000 };
 
 /** A temporary folder with the files of a package. */
@@ -123,21 +124,28 @@ furtherTest("each Prometheus rule fires for its problem and for no other", async
     [[{ ...seen, expiries: { n1: { ca: 4e12 } } }, end], []],
     [[seen, { event: "refused", refusals: [{ rule: "S23", evidence: "", unblock: "" }] }, end], []],
   ];
-  const tests = cases.map(([run, firing, stalled = false]) => ({
+  const testOf = (series: ReturnType<typeof seriesOf>, firing: readonly string[]) => ({
     interval: "1m",
-    input_series: run === undefined ? [] : seriesOf(run, stalled),
+    input_series: series,
     promql_expr_test: [{
       expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
       eval_time: "35m",
       exp_samples: firing.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 })),
     }],
-  }));
+  });
+  const tests = cases.map(([run, firing, stalled = false]) =>
+    testOf(run === undefined ? [] : seriesOf(run, stalled), firing)
+  );
+  for (const problems of [0, 1]) {
+    const series = { series: 'quorate_backup_problems{service="metadata"}', values: `${problems}+0x40` };
+    tests.push(testOf([...seriesOf(runs.steady, false), series], problems === 0 ? [] : [BACKUP]));
+  }
   await Deno.writeTextFile(`${files.dir}/tests.yml`, stringify({ rule_files: [RULES], tests }));
   await sh('"$1/usr/bin/promtool" check rules "$2" && "$1/usr/bin/promtool" test rules "$1/tests.yml"', [
     files.dir,
     RULES,
   ], MS);
   const { groups }: { groups: { rules: { alert: string }[] }[] } = parse(await Deno.readTextFile(RULES));
-  const tested = new Set(cases.flatMap(([, firing]) => firing));
+  const tested = new Set([BACKUP, ...cases.flatMap(([, firing]) => firing)]);
   assert.deepEqual(groups.flatMap(({ rules }) => rules).filter(({ alert }) => !tested.has(alert)), []);
 });

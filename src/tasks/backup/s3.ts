@@ -24,8 +24,9 @@ class Rejected extends Error {}
 export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<Destination> {
   const { hostname: name, pathname } = new URL(target.url);
   const prefix = `${decodeURIComponent(pathname).slice(1)}/`;
-  const { region = Deno.env.get("AWS_REGION") || "us-east-1", pathStyle = target.endpoint !== undefined } =
-    target;
+  // AWS's certificate covers only one label in front of its host name.
+  const { pathStyle = target.endpoint !== undefined || name.includes(".") } = target;
+  const { region = Deno.env.get("AWS_REGION") || "us-east-1" } = target;
   const { protocol, host } = new URL(target.endpoint ?? `https://s3.${region}.amazonaws.com`);
   const base = pathStyle ? `${protocol}//${host}/${name}/` : `${protocol}//${name}.${host}/`;
   const credentials = await credentialsOf(target);
@@ -47,7 +48,11 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
       region,
       service: "s3",
       url: `${base}${key.split("/").map(encodeURIComponent).join("/")}?${new URLSearchParams(query)}`,
-      headers: { "x-amz-content-sha256": createHash("sha256").update(body ?? "").digest("hex") },
+      headers: {
+        "x-amz-content-sha256": createHash("sha256").update(body ?? "").digest("hex"),
+        // With Object Lock retention, AWS and B2 reject an object or a part without it.
+        ...body && { "content-md5": createHash("md5").update(body).digest("base64") },
+      },
     }).sign();
     const stalled = new AbortController();
     const watch = () =>
@@ -68,17 +73,7 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
           const why = error.cause instanceof Error ? error.cause.message : error.message;
           throw new Error(`cannot reach ${host}: ${why.replace(/^error sending request.*?\): /, "")}`);
         });
-      if (!response.ok) {
-        // The rest of the answer may repeat the access key and the session token.
-        const why = `${host} answered ${response.status} ${valuesOf("Code", await response.text())[0] ?? ""}`
-          .trim();
-        const hint = response.status === 403
-          ? ": check the credentials, their permissions, and this machine's clock"
-          : "";
-        throw response.status >= 500 || [408, 429].includes(response.status)
-          ? new Error(why)
-          : new Rejected(why + hint);
-      }
+      if (!response.ok) throw await errorOf(response, host, region);
       for await (const chunk of response.body ?? []) {
         clearTimeout(timer);
         await sink(chunk);
@@ -159,6 +154,26 @@ export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<De
     },
     [Symbol.asyncDispose]: () => Promise.resolve(client.close()),
   };
+}
+
+/** Quotes only the error code and the region: the rest of the answer may repeat the access key and the session token. */
+async function errorOf(response: Response, host: string, region: string): Promise<Error> {
+  const { status, headers } = response, text = await response.text(), [code = ""] = valuesOf("Code", text);
+  const why = `${host} answered ${status} ${code}`.trim();
+  // RequestTimeout comes with the status 400.
+  if (status >= 500 || [408, 429].includes(status) || code === "RequestTimeout") return new Error(why);
+  const own = /^[\w-]+$/.exec(headers.get("x-amz-bucket-region") ?? valuesOf("Region", text)[0] ?? "")?.[0];
+  const isMisplaced = own === undefined
+    ? ["PermanentRedirect", "AuthorizationHeaderMalformed"].includes(code)
+    : own !== region;
+  const hint = isMisplaced
+    ? `: the request was for the region ${region}. Set \`region\` of this target to ${
+      own ?? "the bucket's region"
+    }`
+    : status === 403
+    ? ": check the credentials, their permissions, and this machine's clock"
+    : "";
+  return new Rejected(why + hint);
 }
 
 /** The names and tokens that are read here contain no markup. */

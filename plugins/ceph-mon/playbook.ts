@@ -220,6 +220,7 @@ export const cephMonPlaybook = playbook<Bound>()({
           f.node,
           sh`${ready(f.node, s)} ${file} && rm -f -- ${file}`,
           `build a single-monitor store from the snapshot, in a new directory beside the data directory of ${f.node.name}`,
+          f.snapshot,
         ),
       ],
     });

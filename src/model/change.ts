@@ -124,6 +124,10 @@ export interface KeptSnapshot {
   readonly sha256: string;
   /** How long ago it was taken, in milliseconds. */
   readonly ageMs?: number;
+  /** The manager's clock, in milliseconds since 1970. */
+  readonly nowMs?: number;
+  /** The highest revision in any snapshot, copy or disk of the service, in decimal. */
+  readonly highest?: string;
 }
 
 export type Case = keyof Changes;

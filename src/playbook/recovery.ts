@@ -6,7 +6,7 @@
 import type { Beginning, KeptSnapshot } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
-import type { Command } from "./command.ts";
+import { type Command, sh } from "./command.ts";
 import { nothing } from "./effect.ts";
 import { fenceFor, startAlone, succeed } from "./fence_latch_steps.ts";
 import type { ServiceLayout } from "./service_layout.ts";
@@ -38,11 +38,14 @@ export function again<Id extends string>(
 ) {
   const keptOn = typeof kept === "function" ? kept : () => kept;
   const k = keptOn(n);
+  // An upload needs room and time, and may fail: it comes before anything is stopped.
+  const [uploads, rest] = [true, false].map((is) => steps.filter((s) => (s.action.do === "put") === is));
   return [
+    ...given(!decided && uploads, (all) => all),
     ...others.map((other) => fenceFor(n, other, keptOn(other))),
     ...given(!decided && unit, (all) => all),
     fenceFor(n, n, k, whose === "pristine" ? pristineId(seen, n.name) : undefined),
-    ...given(!decided && steps, (all) => all),
+    ...given(!decided && rest, (all) => all),
     succeed(n, whose, former, k),
     ...startAlone(n, k, start),
   ];
@@ -60,9 +63,17 @@ export const putSnapshot = (n: HostNode, snapshot: KeptSnapshot, file: string) =
     ...onItself(n),
   });
 
-/** Makes the data of a new cluster ready beside what lies there: nothing of that is touched yet. */
-export const makeReady = (n: HostNode, command: Command, title: string) =>
-  step(`ready:${n.name}`, run(command), { title, ...onItself(n) });
+/**
+ * Prepares the data of a new cluster beside the current data, which is not touched yet. With a snapshot, the command gets
+ * the manager's clock for `quorate_clock`, and the highest known revision as `$quorate_highest`.
+ */
+export function makeReady(n: HostNode, command: Command, title: string, snapshot?: KeptSnapshot) {
+  const { nowMs, highest = "0" } = snapshot ?? {};
+  const known = nowMs === undefined
+    ? command
+    : sh`quorate_now=${Math.floor(nowMs / 1000)} quorate_highest=${highest} && ${command}`;
+  return step(`ready:${n.name}`, run(known), { title, ...onItself(n) });
+}
 
 /** What `quorate_ready` says, for {@linkcode Surveyed.ready}. */
 export const readyIn = (asked: Asked | undefined): string =>

@@ -13,6 +13,8 @@ export interface SnapshotBytes {
   read(at: number, length: number): Promise<Uint8Array>;
   /** Lower-case hex SHA-256 of the first `length` bytes. */
   sha256(length: number): Promise<string>;
+  /** Only the revision, `landmarks` and `recovered` are wanted, so the reader need not verify the whole file. */
+  readonly skipChecks?: true;
 }
 
 /** What a snapshot says of itself. */
@@ -27,6 +29,15 @@ export interface SnapshotSight {
   readonly version?: string | undefined;
   /** The members of the cluster that it was taken of; undefined where the file does not tell. */
   readonly members?: readonly RecordedMember[] | undefined;
+  /**
+   * Samples of the history, by name. In a later snapshot of the same cluster, a sample has a higher position `at`, or the same
+   * position and digest. Otherwise the cluster was rebuilt. They are stored unencrypted.
+   */
+  readonly landmarks?: Readonly<Record<string, { readonly at: number; readonly digest: string }>> | undefined;
+  /** Its cluster was started by `recover` or `restore`. */
+  readonly recovered?: boolean | undefined;
+  /** What an operator has to know before restoring it. */
+  readonly caveat?: string | undefined;
   /** Why it is not whole. */
   readonly damage: string | undefined;
 }

@@ -66,7 +66,7 @@ export function judgeRecovery(
   if (enough !== undefined) return [enough];
   const [best] = current;
   if (best === undefined && (replaced.length === 0 || wishes.from === undefined)) {
-    return [noData(target, replaced)];
+    return [noData(target, replaced, databaseAdvice(target, seen, surveyed))];
   }
   const survivors = best === undefined ? replaced : current;
   const from = wishes.from === undefined ? best : survivors.find((s) => s.node.name === wishes.from);
@@ -101,15 +101,36 @@ export function judgeRecovery(
   };
 }
 
+/** A member may be unable to start although its database is intact. Names the newest such database; empty if there is none. */
+function databaseAdvice(
+  { service }: Target,
+  seen: Observation,
+  surveyed: Readonly<Record<string, Surveyed>>,
+): string {
+  const former = formerClusters(seen.nodes);
+  const [best] = Object.values(seen.nodes).flatMap(({ node, data: { state, identity, place } }) => {
+    const { database, revision = 0n } = surveyed[node] ?? {};
+    const isOwn = state === "damaged" && (typeof identity === "string" || !former.has(identity.clusterId));
+    return isOwn && database !== undefined
+      ? [{ node, revision, path: `${place?.dataPath ?? "."}/${database}` }]
+      : [];
+  }).toSorted((a, b) => Number(b.revision - a.revision));
+  return best === undefined
+    ? ""
+    : `. The database on ${best.node} may still be usable: it ends at revision ` +
+      `${best.revision}, and lacks the writes that are only in the log. Copy ${best.path} from ${best.node} to this ` +
+      `machine, and run \`quorate restore ${service} --snapshot FILE\``;
+}
+
 /** Older data is nobody's choice but a person's. */
-function noData({ service }: Target, replaced: readonly Survivor[]): Refusal {
+function noData({ service }: Target, replaced: readonly Survivor[], database: string): Refusal {
   const [best] = replaced;
   const snapshot = "start from a snapshot: `quorate restore`";
   const refusal = best === undefined
     ? s19(
       { kind: "noData" },
       "no disk holds usable data of the service",
-      `bring a host back with its data, or ${snapshot}`,
+      `bring a host back with its data, or ${snapshot}${database}`,
     )
     : s19(
       { kind: "noData" },

@@ -18,6 +18,8 @@ export interface Restore extends Begun {
   readonly kind: "snapshot";
   readonly memberId?: string;
   readonly survivors: readonly Survivor[];
+  /** The revisions on the disks that could be read. */
+  readonly revisions?: readonly bigint[];
   /** Where the data of a recovery that was broken off lies ready. */
   readonly ready?: HostNode;
 }
@@ -55,12 +57,14 @@ export function judgeRestore(
     : data?.state === "damaged"
     ? "unknown"
     : undefined;
+  const revisions = Object.values(surveyed).flatMap(({ revision }) => revision ?? []);
   const begun = decided(target, seen, surveyed);
   return {
     kind: "snapshot",
     node: found.node,
     ...(memberId === undefined ? {} : { memberId }),
     ...(begun === undefined ? {} : { ready: begun.node }),
+    ...(revisions.length === 0 ? {} : { revisions }),
     survivors: survivorsOf(target, seen, surveyed).current,
     others: othersOf(target, seen, found.node),
     gone: wishes.gone,

@@ -65,8 +65,8 @@ export function servesNow(seen: Observation, replaced: readonly string[] = []): 
       : id !== undefined && replaced.includes(id)
       ? "this cluster was replaced in an earlier recovery. Bring the hosts of the new cluster " +
         `back. If those hosts are gone for good, stop the service on ${on}, and run this command again`
-      : "the cluster works, so there is nothing to recover. To go back to a snapshot anyway, first stop the service on " +
-        "all hosts",
+      : "the cluster works, so there is nothing to recover. To go back to a snapshot anyway, first set `policy.paused: true`, " +
+        "so that no run starts the members again. Then stop the service on all hosts",
   );
 }
 

@@ -91,11 +91,12 @@ ceph_agree() {
 }
 
 # Monitors take the newest map of any other one with the same fsid. Those that are given up may have changed their list after this
-# one was lost, or may themselves come from a recovery. So the epoch is the number of minutes since 1970: newer than any of theirs.
+# one was lost, or may themselves come from a recovery. So the epoch comes from the clock: newer than any of theirs,
+# and than any that a client has seen.
 ceph_alone() {
 	ceph-kvstore-tool rocksdb "$next/store.db" get monmap last_committed out "$next.epoch" >"$next.said" 2>&1 &&
-		epoch=$(($(od -An -t u8 "$next.epoch") + 1000)) minutes=$(($(date +%s) / 60)) &&
-		ceph-kvstore-tool rocksdb "$next/store.db" set monmap last_committed ver "$((epoch > minutes ? epoch : minutes))" >"$next.said" 2>&1 &&
+		epoch=$(od -An -t u8 "$next.epoch") && seconds=$(quorate_clock) &&
+		ceph-kvstore-tool rocksdb "$next/store.db" set monmap last_committed ver "$((seconds > epoch ? seconds : epoch + 1000))" >"$next.said" 2>&1 &&
 		chown -R ceph:ceph -- "$next" || { quorate_fail "the epoch of its map cannot be raised: $(tail -n 1 "$next.said")"; return; }
 	printf %s "$fsid" | ceph_first_map "$next.map" "$id" "$at" &&
 		(ceph_program "$id" "$next" --inject-monmap "$next.map") >/dev/null 2>&1 && quorate_sync "$next/store.db" "$next" ||

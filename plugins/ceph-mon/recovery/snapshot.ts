@@ -10,9 +10,16 @@ const LARGEST_TEXT = 64 * 1024;
 /** Monitors without cephx have no keyring. */
 const NEEDED = ["quorate-snapshot", "store/store.db/CURRENT"];
 
+/** Only `recover` and `restore` raise the epoch of the monitor map this far. */
+const RECOVERED = 1_000_000;
+
+const OLD_MAPS =
+  "only the monitor map gets a new epoch. OSDs and clients keep their newer OSD maps and ignore the restored ones, so " +
+  'restart the clients. If there are OSDs, first read "Recovery using OSDs" in Ceph\'s documentation';
+
 /** Reads a snapshot; never throws for what the file holds. */
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
-  const none = { revision: undefined, hash: await file.sha256(file.size) };
+  const none = { revision: undefined, hash: file.skipChecks ? undefined : await file.sha256(file.size) };
   const found = new Set<string>();
   let about = "";
   try {
@@ -20,16 +27,17 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
       found.add(name);
       if (name === NEEDED[0]) {
         about = new TextDecoder().decode(await content.take(Math.min(size, LARGEST_TEXT)));
+        if (file.skipChecks) break;
       }
     }
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     return { ...none, damage: `it was cut off, is damaged, or is not a snapshot of Ceph monitors: ${why}` };
   }
-  const lacks = NEEDED.find((name) => !found.has(name));
+  const lacks = NEEDED.slice(0, file.skipChecks ? 1 : undefined).find((name) => !found.has(name));
   if (lacks !== undefined) return { ...none, damage: `it holds no ${lacks}` };
   const last = /^version=(\d+)$/m.exec(about)?.[1];
-  const version = versionIn(about);
+  const version = versionIn(about), fsid = /^fsid (\S+)$/m.exec(about)?.[1];
   return {
     ...none,
     revision: last === undefined ? undefined : BigInt(last),
@@ -37,6 +45,9 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     ...(last === undefined ? {} : { called: `version ${last}` }),
     ...(version === undefined ? {} : { version }),
     members: membersIn(about),
+    ...(fsid === undefined ? {} : { landmarks: { fsid: { at: 0, digest: fsid } } }),
+    ...(Number(/^epoch (\d+)$/m.exec(about)?.[1]) >= RECOVERED ? { recovered: true } : {}),
+    caveat: OLD_MAPS,
   };
 }
 

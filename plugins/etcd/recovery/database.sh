@@ -1,4 +1,4 @@
-# Reads the member list from etcd's database without etcd. snapshot.ts describes the format of the file (bbolt).
+# Reads etcd's database without etcd, and raises its revision. snapshot.ts describes the format of the file (bbolt).
 
 # DIR: prints the members, one JSON object a line. A search for these would also find removed members in free pages.
 etcd_disk_members() {
@@ -27,9 +27,15 @@ etcd_database_commits() (
 	size=$(od -An -tu4 -j 24 -N 4 -- "$1") && od -An -tu8 -j 64 -N 8 -- "$1" && od -An -tu8 -j $((size + 64)) -N 8 -- "$1"
 )
 
-# FILE BUCKET: prints the values in this bucket, one a line.
+# FILE: prints the revision of the last change of a key.
+etcd_database_revision() {
+	etcd_database_bucket "$1" key last
+}
+
+# FILE BUCKET [last|place]: prints the values in this bucket, one a line. `last`: the revision that its last key begins with.
+# `place`: the offset of the bucket's header.
 etcd_database_bucket() (
-	db=$1 bucket=$2
+	db=$1 bucket=$2 wanted=${3-values}
 	# shellcheck disable=SC2046
 	set -- $(od -An -v -tu4 -j 16 -N 56 -- "$db")
 	[ $# = 14 ] && [ "$1" = 3977042669 ] || exit 2
@@ -59,11 +65,36 @@ etcd_database_page() (
 			# A small bucket has no page of its own, and follows its header.
 			value=$((at + $2 + $3))
 			page=$(od -An -tu4 -j "$value" -N 4 -- "$db") || exit 2
-			etcd_database_page $((page == 0 ? value + 16 : page * size)) values "$depth"
+			case $wanted in
+			place) echo "$value" ;;
+			last) etcd_database_last $((page == 0 ? value + 16 : page * size)) ;;
+			*) etcd_database_page $((page == 0 ? value + 16 : page * size)) values "$depth" ;;
+			esac
 			exit
 		fi
 		shift 4
 	done
+)
+
+# OFFSET: follows the last element of each page down to a leaf.
+etcd_database_last() (
+	at=$1
+	for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do
+		head=$(od -An -tu4 -j $((at + 8)) -N 4 -- "$db") && kind=$((${head:-0} & 65535)) count=$((${head:-0} >> 16)) || exit 2
+		[ "$kind $count" != '2 0' ] || { echo 0; exit; }
+		at=$((at + 16 * count))
+		# shellcheck disable=SC2046
+		set -- $(od -An -v -tu4 -j "$at" -N 16 -- "$db")
+		case $kind/$# in
+		1/4) at=$(($3 * size)) ;;
+		2/4)
+			key=$(od -An -v -tx1 -j $((at + $2)) -N 9 -- "$db" | tr -d ' ')
+			case $key in [0-7]???????????????5f) echo $((0x${key%5f})) && exit ;; *) exit 2 ;; esac
+			;;
+		*) exit 2 ;;
+		esac
+	done
+	exit 2
 )
 
 # OFFSET LENGTH

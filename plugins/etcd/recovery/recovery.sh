@@ -96,7 +96,15 @@ etcd_whole() {
 etcd_ready_snapshot() (
 	etcd_bump=${7-}
 	quorate_data_dir "$1" "$2" && dir=$(readlink -m -- "$2") && quorate_next "$dir" && etcd_restorer && etcd_next_empty || exit
-	etcd_ready "$dir" "$3" "$4" "$5" "$6" && rm -f -- "$3"
+	file=$3
+	set -- "$dir" "$3" "$4" "$5" "$6"
+	# A copy of a member's database has no checksum at its end, so all its pages are checked.
+	if [ $(($(stat -c %s -- "$file") % 512)) = 0 ]; then
+		why=$("$etcd_tool" snapshot status "$file" 2>&1) ||
+			{ quorate_fail "the database is damaged: $(echo "$why" | grep -m 1 -E '^(Error|panic)' | cut -c 1-300)"; exit; }
+		set -- "$@" --skip-hash-check
+	fi
+	etcd_ready "$@" && rm -f -- "$file"
 )
 
 # Sets etcd_tool: etcdctl cannot restore any more since 3.6.
@@ -120,21 +128,26 @@ etcd_replay() {
 		--advertise-client-urls=$here:2379 --listen-peer-urls=$here:2380 || {
 		sv_logs "$systemd_replay" >&2
 		sv_stop "$systemd_replay" 120 2>/dev/null
-		quorate_fail "etcd cannot replay its log: try \`quorate restore\`, or the database without its log (docs/recovery.md, \"By hand\")"
+		quorate_fail "etcd cannot replay its log: try \`quorate restore\`, with a backup, or with a copy of the member's file member/snap/db as --snapshot"
 		return
 	}
 	sv_stop "$systemd_replay" 120
 }
 
 # DIR DATABASE NODE URL TOKEN [FLAG]: ids of its own keep members of the cluster of then away, and clients that have seen
-# more than is left must not take what comes now for what they know, where etcd can see to that.
+# more than is left must not take what comes now for what they know (revision.sh).
 etcd_ready() (
 	dir=$1 db=$2 node=$3 url=$4 token=$5
 	shift 5
+	last=$(etcd_database_revision "$db") && next=$(etcd_next_revision "$last") ||
+		{ quorate_fail "the revision of the database cannot be read"; exit; }
 	case $("$etcd_tool" snapshot restore --help 2>&1) in
-	*--mark-compacted*) set -- "$@" --bump-revision "${etcd_bump:-1000000000}" --mark-compacted ;;
+	*--mark-compacted*) set -- "$@" --bump-revision $((next - last)) --mark-compacted ;;
+	*)
+		etcd_mark_compacted "$db" "$next" || { quorate_fail "the revision of the database cannot be raised"; exit; }
+		set -- "$@" --skip-hash-check
+		;;
 	esac
-	said=$("$etcd_tool" snapshot status "$db" 2>&1 | tail -n 1)
 	why=$("$etcd_tool" snapshot restore "$db" --data-dir "$quorate_next/restored" --name "$node" \
 		--initial-cluster "$node=$url" --initial-advertise-peer-urls "$url" --initial-cluster-token "$token" "$@" 2>&1) ||
 		{ quorate_fail "$etcd_tool cannot restore it: $(echo "$why" | tail -n 1)"; exit; }
@@ -143,5 +156,5 @@ etcd_ready() (
 	chown -R --reference="$dir" -- "$quorate_next" && sync -f "$quorate_next" || exit
 	mv -- "$quorate_next/restored/member" "$quorate_next/member" && rmdir -- "$quorate_next/restored" &&
 		quorate_sync "$quorate_next" || exit
-	echo "its data ends at revision $(echo "$said" | cut -d , -f 2 | tr -d ' ')"
+	echo "its data ends at revision $last; the new cluster starts at revision $next"
 )

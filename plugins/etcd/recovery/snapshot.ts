@@ -4,7 +4,7 @@
  *
  * bbolt: pages of one size; two meta pages, of which the newer valid one names the root bucket; a bucket is a B+ tree of
  * branch and leaf pages (`page.go`, `bucket.go`). Revisions are the keys of the bucket `key`: main revision as eight
- * bytes, `_`, sub revision; the last one is the snapshot's, as `etcdctl snapshot status` tells it.
+ * bytes, `_`, sub revision; the last one is the snapshot's, unless a compaction has removed it.
  *
  * @module
  */
@@ -14,21 +14,29 @@ import { idOf, objectOf, parseJson, textOf, textsOf } from "../check/json.ts";
 const SUM = 32;
 const SECTOR = 512;
 
-/** Reads a snapshot; never throws for what the file holds. */
+/** Only `recover` and `restore` take a young cluster this far. */
+const RECOVERED = 1_000_000_000n;
+
+const DATABASE =
+  "this is a copy of a member's database, not a snapshot. Writes that were only in the member's log are lost. " +
+  "The file has no checksum, and may be inconsistent if it was copied while etcd was writing";
+
+/** Reads a snapshot, or a copy of `member/snap/db`; never throws for what the file holds. */
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
   const damaged = (hash: string | undefined, damage: string) => ({ revision: undefined, hash, damage });
-  if (file.size % SECTOR !== SUM || file.size <= SUM) {
-    return damaged(undefined, "it was cut off, or is not a snapshot: no SHA-256 follows the data");
+  const hasSum = file.size % SECTOR === SUM && file.size > SUM, length = file.size - (hasSum ? SUM : 0);
+  const tree = length % SECTOR === 0 ? await treeOf(file, length) : undefined;
+  if (!hasSum && (tree === undefined || tree.pages * BigInt(tree.pageSize) > length)) {
+    return damaged(undefined, "it was cut off, or is not a snapshot or a database of etcd");
   }
-  const length = file.size - SUM;
-  const [told, hash] = [(await file.read(length, SUM)).toHex(), await file.sha256(length)];
-  if (told !== hash) {
+  const hash = file.skipChecks ? undefined : await file.sha256(length);
+  const stored = hasSum && hash !== undefined ? (await file.read(length, SUM)).toHex() : hash;
+  if (stored !== hash) {
     return damaged(
-      told,
+      stored,
       `it is damaged: its data has the SHA-256 ${hash}, which differs from the checksum at the end of the file`,
     );
   }
-  const tree = await treeOf(file, length);
   const revision = tree === undefined ? undefined : await revisionOf(tree);
   if (tree === undefined || revision === undefined) {
     return damaged(hash, "its database cannot be read, or is not etcd's");
@@ -40,6 +48,8 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     damage: undefined,
     ...(version === undefined ? {} : { version }),
     ...(members === undefined ? {} : { members }),
+    ...(revision >= RECOVERED ? { recovered: true } : { landmarks: await landmarksOf(tree, revision) }),
+    ...(hasSum ? {} : { caveat: DATABASE }),
   };
 }
 
@@ -67,6 +77,8 @@ interface Tree {
   readonly pageSize: number;
   readonly end: number;
   readonly root: bigint;
+  /** The number of pages in use. */
+  readonly pages: bigint;
 }
 
 /** The version that the cluster had agreed on. */
@@ -95,9 +107,58 @@ async function membersOf(tree: Tree): Promise<readonly RecordedMember[] | undefi
 /** 0 for a database that nobody has written to. */
 async function revisionOf(tree: Tree): Promise<bigint | undefined> {
   const last = await lastKey(tree, await bucketIn(tree, "key"));
-  if (last === "none") return 0n;
+  if (last === "none") return await compactedIn(tree);
   if (last === undefined || last.length < 17 || last[8] !== "_".charCodeAt(0)) return undefined;
-  return viewOf(last).getBigUint64(0);
+  const [written, compacted] = [viewOf(last).getBigUint64(0), await compactedIn(tree)];
+  return written > compacted ? written : compacted;
+}
+
+async function compactedIn(tree: Tree): Promise<bigint> {
+  const { value } = (await entriesIn(tree, "meta")).find(({ key }) => text(key) === "finishedCompactRev") ??
+    {};
+  return value === undefined || value.length < 8 ? 0n : viewOf(value).getBigUint64(0);
+}
+
+/** The first change at or after each power of two. A change is never rewritten, and only a compaction removes it. */
+async function landmarksOf(tree: Tree, revision: bigint): Promise<SnapshotSight["landmarks"]> {
+  const root = await bucketIn(tree, "key"), found: Record<string, { at: number; digest: string }> = {};
+  for (let from = 2n; from <= revision; from *= 2n) {
+    const change = await firstChange(tree, root, from, { left: MOST_PAGES });
+    if (change !== undefined) {
+      found[`${from}`] = { at: Number(viewOf(change.key).getBigUint64(0)), digest: digestOf(change.value) };
+    }
+  }
+  return found;
+}
+
+async function firstChange(
+  tree: Tree,
+  page: Page | undefined,
+  from: bigint,
+  pages: { left: number },
+): Promise<ReturnType<typeof leafAt>> {
+  const revisionIn = (key: Uint8Array | undefined): bigint =>
+    key === undefined || key.length < 8 ? -1n : viewOf(key).getBigUint64(0);
+  for (let i = 0; page !== undefined && i < page.count && pages.left > 0; i++) {
+    if (page.leaf) {
+      if (revisionIn(leafAt(page, i)?.key) >= from) return leafAt(page, i);
+    } else if (i === page.count - 1 || revisionIn(branchAt(page, i + 1)?.key) >= from) {
+      pages.left--;
+      const found = await firstChange(tree, await pageAt(tree, branchAt(page, i)?.child ?? -1n), from, pages);
+      if (found !== undefined) return found;
+    }
+  }
+  return undefined;
+}
+
+/**
+ * A hash (FNV-1a) of the size of a change and of its first field, the name of the key (`mvccpb.KeyValue`). The value may be a
+ * secret, and is left out.
+ */
+function digestOf(change: Uint8Array): string {
+  const name = change.subarray(0, 2 + Math.min(change[1] ?? 0, 127));
+  return (name.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5 ^ change.length) >>> 0)
+    .toString(16);
 }
 
 async function treeOf(file: SnapshotBytes, end: number): Promise<Tree | undefined> {
@@ -116,7 +177,8 @@ function metaOf(bytes: Uint8Array, end: number) {
   if (at(0) !== MAGIC || at(4) !== 2 || pageSize < SECTOR || pageSize > LARGEST_PAGE || pageSize > end) {
     return undefined;
   }
-  return { pageSize, root: view.getBigUint64(HEADER + 16, true), txid: view.getBigUint64(HEADER + 48, true) };
+  const word = (offset: number): bigint => view.getBigUint64(HEADER + offset, true);
+  return { pageSize, root: word(16), pages: word(40), txid: word(48) };
 }
 
 /** The first page of a bucket of the root. A small bucket is stored in its value. */

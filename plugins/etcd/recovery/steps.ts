@@ -100,7 +100,7 @@ function atNewAddress(n: HostNode, { seen, options: o }: Scene) {
   ];
 }
 
-/** The default bump of 10^9 revisions covers a week at 1500 writes a second (Kubernetes' recovery guide). */
+/** What `etcd_next_revision` adds if it cannot use the clock: 10^9 for each week. */
 function bump({ ageMs = 0 }: KeptSnapshot) {
   const weeks = Math.ceil(ageMs / (7 * 86_400_000));
   return weeks > 1 ? sh` ${weeks * 1_000_000_000}` : sh``;
@@ -135,6 +135,7 @@ function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s
       n,
       sh`etcd_ready_snapshot ${o.unit} ${o.dataDir} ${file} ${n.name} ${url} ${token}${bump(snapshot)}`,
       `restore the snapshot into a new directory beside the data directory of ${n.name}`,
+      snapshot,
     ),
   ];
 }

@@ -9,6 +9,7 @@ import {
   type Asked,
   type Asks,
   below,
+  outputOf,
   parseVersion,
   quote,
   readyIn,
@@ -26,6 +27,7 @@ export const etcdSurvey = (o: EtcdOptions): Survey => ({
       askingShell(o),
       'ask log 0 etcd_log_survey "$dir" &',
       'ask members 0 etcd_disk_members "$dir" &',
+      'ask revision 0 etcd_database_revision "$dir/member/snap/db" &',
       `ask version 0 etcd_version 3 ${quote(o.binary)} &`,
       'ask ready 0 quorate_ready "$dir" etcd_disk_id &',
       ...silent.map((n) =>
@@ -42,6 +44,7 @@ export const etcdSurvey = (o: EtcdOptions): Survey => ({
   read: (asks, silent) => ({
     ...logOf(asks.log),
     ...membersOf(asks),
+    ...databaseOf(asks.revision),
     ready: readyIn(asks.ready),
     answering: silent.filter((n) => answers(asks[`host.${n.name}`]) || asks[`plain.${n.name}`]?.code === 0)
       .map((n) => n.name),
@@ -63,6 +66,11 @@ function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "gap"> 
         gap: `the member's write-ahead log is unreadable after index ${index}, and all later writes are lost`,
       }),
     };
+}
+
+function databaseOf(asked: Asked | undefined): Pick<Surveyed, "revision" | "database"> {
+  const revision = /^\d+$/m.exec(outputOf(asked) ?? "")?.[0];
+  return revision === undefined ? {} : { revision: BigInt(revision), database: "member/snap/db" };
 }
 
 /** etcd 3.5 before 3.5.24 does not store promotions in its database, so a learner in there may be a voter. */

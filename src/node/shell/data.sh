@@ -153,6 +153,13 @@ quorate_next() {
 	fi
 }
 
+# Prints the seconds since 2020, by this node's clock or by the manager's ($quorate_now), whichever is later; 0 if they do not fit
+# into 31 bits. A new cluster takes its revision or epoch from them, and so is ahead of every earlier one, known or not.
+quorate_clock() (
+	now=$(date +%s) && seconds=$(((now > ${quorate_now:-0} ? now : ${quorate_now:-0}) - 1577836800))
+	echo $((seconds > 0 && seconds < 2000000000 ? seconds : 0))
+)
+
 # DIR IDFN: whose data lies ready to take the place of DIR's. 1: there is none. Others: it cannot be told.
 quorate_ready() (
 	quorate_next "$1" || exit 2

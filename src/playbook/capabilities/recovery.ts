@@ -31,6 +31,10 @@ export interface Surveyed {
   readonly gap?: string;
   /** The member list in this node's data, where the service can read it without a quorum. It may be newer than the latches. */
   readonly members?: readonly RecordedMember[];
+  /** How far the data goes, as `SnapshotSight` counts. A restore makes the new cluster start above it. */
+  readonly revision?: bigint;
+  /** A readable file in the data directory, by its relative path, that `restore` accepts as a snapshot. */
+  readonly database?: string;
   /** Those of the silent hosts on which the service answers this node. */
   readonly answering: readonly string[];
   /** The cluster whose data lies ready to take the place of the node's own (`readyIn`), `none`, or `unknown`. */

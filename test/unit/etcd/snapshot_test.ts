@@ -28,7 +28,9 @@ Deno.test("the revision is the one that etcdctl snapshot status tells, the hash 
     const [bytes, revision] of [[empty, 0n], [older, 151n], [newer, 71n], [of36, 41n], [of37, 41n]] as const
   ) {
     const hash = hashOf(bytes.subarray(0, -32));
-    const { members: _, version: _version, ...sight } = await readSnapshot(fileOf(bytes));
+    const { members: _, version: _version, landmarks: _landmarks, ...sight } = await readSnapshot(
+      fileOf(bytes),
+    );
     assert.deepEqual(sight, { revision, hash, damage: undefined });
   }
 });
@@ -54,7 +56,7 @@ Deno.test("it tells the version that its cluster had agreed on, and whose member
 Deno.test("a file that was cut off anywhere, or changed anywhere, is named as damaged", async () => {
   await fc.assert(
     fc.asyncProperty(fc.constantFrom(older, newer), fc.nat(), async (bytes, at) => {
-      const cut = await readSnapshot(fileOf(bytes.subarray(0, at % bytes.length)));
+      const cut = await readSnapshot(fileOf(bytes.subarray(0, at % (bytes.length - 32))));
       assert.match(cut.damage ?? "", /cut off|has the SHA-256/);
       const changed = bytes.slice();
       changed[at % bytes.length] = (changed[at % bytes.length] ?? 0) ^ 1;
@@ -62,6 +64,27 @@ Deno.test("a file that was cut off anywhere, or changed anywhere, is named as da
     }),
     { numRuns: 300 },
   );
+});
+
+Deno.test("a copy of a member's database is accepted with a caveat, unless it lacks pages", async () => {
+  for (const bytes of [older, newer, of36, of37]) {
+    const database = bytes.subarray(0, -32), whole = await readSnapshot(fileOf(bytes));
+    const { caveat, ...sight } = await readSnapshot(fileOf(database));
+    assert.deepEqual(sight, whole);
+    assert.match(caveat ?? "", /only in the member's log are lost/);
+    // etcd grows the file ahead of its use.
+    assert.equal(
+      (await readSnapshot(fileOf(new Uint8Array([...database, ...new Uint8Array(8192)])))).damage,
+      undefined,
+    );
+    assert.match((await readSnapshot(fileOf(database.subarray(0, -4096)))).damage ?? "", /cut off/);
+  }
+});
+
+Deno.test("landmarks are the first changes at the powers of two", async () => {
+  const { landmarks = {} } = await readSnapshot(fileOf(older));
+  assert.deepEqual(Object.values(landmarks).map(({ at }) => at), [2, 4, 8, 16, 32, 64, 128]);
+  assert.equal(new Set(Object.values(landmarks).map(({ digest }) => digest)).size, 7);
 });
 
 Deno.test("a database of any bytes whose sum fits is read, or said not to be readable, and never more than it is", async () => {

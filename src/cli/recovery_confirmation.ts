@@ -15,10 +15,10 @@ import { signals } from "../alerts/notifier.ts";
 import { isRecovery } from "../alerts/headline.ts";
 import type { Event } from "../model/event.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
-import type { ServicePlan } from "../model/plan.ts";
+import type { ShownPlan } from "../report/impact.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { SnapshotSight } from "../playbook/snapshot.ts";
-import { lossInShort, statement } from "../report/recovery_prompt.ts";
+import { managedOf } from "../certs/situation.ts";
+import { type ChosenSnapshot, lossInShort, sourceLines, statement } from "../report/recovery_prompt.ts";
 import { refusalBlock } from "../report/refusal_text.ts";
 import { blank } from "../report/lines.ts";
 import { planText } from "../report/plan_text.ts";
@@ -56,8 +56,8 @@ export const recoveryFlags = {
 
 /** How a service begins again; `snapshot` is what that says of itself. */
 export interface Prepared {
-  readonly how: Pick<RecoveryMethod, "judge" | "change">;
-  readonly snapshot?: SnapshotSight;
+  readonly how: Pick<RecoveryMethod, "judge" | "change" | "certificates" | "obstacles">;
+  readonly snapshot?: ChosenSnapshot;
 }
 
 /** Why a service cannot begin again, before any host is asked: 3 where what it would begin with is refused, 1 where there is none. */
@@ -92,11 +92,14 @@ export async function again(
     say(cli, flags, refusalBlock([never]));
     return EXIT.refused;
   }
-  const prepared = await prepare(run, one);
-  if ("why" in prepared) {
-    say(cli, flags, [[["red", "quorate: "], prepared.why]]);
-    return prepared.code;
+  const own = await prepare(run, one);
+  if ("why" in own) {
+    say(cli, flags, [[["red", "quorate: "], own.why]]);
+    return own.code;
   }
+  const managed = managedOf(run);
+  const certificates = managed && (await import("../certs/before_recovery.ts")).issuedFirst(run, managed);
+  const prepared = { ...own, how: { ...own.how, certificates } };
   return dryRun
     ? await show(cli, flags, run, read.services, prepared)
     : await carryOut(cli, flags, composed, run, one.config, prepared);
@@ -112,7 +115,11 @@ async function show(
   const nobody: RecoveryMethod = { ...how, watching: () => {}, confirm: () => Promise.resolve(false) };
   const found = await proposeRecovery(run, nobody);
   if (isRefused(found)) {
-    say(cli, flags, [[["yellow", `${run.service.name}: refused by a safety rule`]], ...refusalBlock(found)]);
+    say(cli, flags, [
+      ...sourceLines(snapshot),
+      [["yellow", `${run.service.name}: refused by a safety rule`]],
+      ...refusalBlock(found),
+    ]);
     return EXIT.refused;
   }
   say(cli, flags, statement(found.begins, snapshot));
@@ -122,13 +129,14 @@ async function show(
 
 const isRefused = (found: Proposal | readonly Refusal[]): found is readonly Refusal[] => Array.isArray(found);
 
-const planOf = ({ service }: ServiceRun, { change, seen, planned }: Proposal): ServicePlan => ({
+const planOf = ({ service }: ServiceRun, { change, seen, planned, certificates }: Proposal): ShownPlan => ({
   name: service.name,
   plugin: service.plugin,
   case: change.case,
   seen,
   changes: [planned],
   refusals: [],
+  ...certificates.length > 0 && { certificates },
 });
 
 async function carryOut(

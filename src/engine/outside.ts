@@ -10,6 +10,7 @@ import type { Operation } from "../model/operation.ts";
 import type { Member, Memory, Target } from "../model/observation.ts";
 import type { Service } from "../playbook/plugin.ts";
 import type { SnapshotBytes } from "../playbook/snapshot.ts";
+import type { ExistingBackups } from "../rules/s01_backups.ts";
 import type { Leases } from "./lease.ts";
 import type { Checks } from "./facts/node_checks.ts";
 
@@ -88,6 +89,8 @@ export interface Outside {
   publish?(members: readonly Member[]): Promise<string | undefined>;
   /** The size of the service's data on a node, for reports of progress. Undefined if it cannot be measured. */
   readonly dataBytes?: (node: string) => Promise<number | undefined>;
+  /** Searches the management node and the copy targets. Left out: there can be no backups. */
+  existingBackups?(): Promise<ExistingBackups>;
   /** A fresh one-time token: 128 random bits in hex. */
   token(): string;
   /** "host:pid", written into locks. */
@@ -111,6 +114,8 @@ export interface Request {
   readonly failback?: true;
   /** An operator has fixed the cause of earlier failures. */
   readonly retry?: true;
+  /** An operator wants an empty cluster, and has confirmed that with this word (S1). */
+  readonly despiteBackups?: string;
   /** Planned work. The run does nothing else. */
   readonly operation?: Operation;
 }

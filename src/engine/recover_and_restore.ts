@@ -41,6 +41,8 @@ export interface Proposal {
   readonly change: Change;
   readonly seen: Observation;
   readonly planned: PlannedChange;
+  /** The TLS files that are written first, one line each. */
+  readonly certificates: readonly string[];
 }
 
 /** How a service begins again: what it comes to in the eyes of the rules, and the change that follows. */
@@ -50,6 +52,23 @@ export interface RecoveryMethod {
     surveyed: Readonly<Record<string, Surveyed>>,
   ) => Begins | readonly Refusal[];
   readonly change: (begins: Begins, token: string) => Change;
+  /** Tests the tools, paths and permissions on these nodes. */
+  readonly obstacles?: (
+    seen: Observation,
+    on: Pick<Begins, "node" | "others">,
+  ) => Promise<readonly Refusal[]>;
+  /** Left out: Quorate does not issue this service's certificates. */
+  readonly certificates?: {
+    /** The files that would be written, and why others cannot be. */
+    due(seen: Observation): { readonly due: readonly string[]; readonly refusals: readonly Refusal[] };
+    /** Writes them on these nodes. Returns the end of the run if that has failed. */
+    install(
+      nodes: readonly string[],
+      held: Held,
+      emit: (h: Happening) => void,
+      stop: AbortSignal,
+    ): Promise<Omit<End, "changed"> | undefined>;
+  } | undefined;
   /** Told before the loss is watched for so long. */
   readonly watching: (ms: number) => void;
   /** Reports that the run waits for this other run. */
@@ -109,20 +128,32 @@ export async function proposeRecovery(
   return await propose(run, how, view, "<token>");
 }
 
+/** `isFirst`: no certificate has been issued and no data has been prepared yet. */
 async function propose(
   run: ServiceRun,
   how: RecoveryMethod,
   view: View,
   token: string,
+  isFirst = true,
 ): Promise<Proposal | readonly Refusal[]> {
   const seen = await view.observe();
   const begins = how.judge(seen, await survey(run, seen));
-  if (isRefused(begins)) return begins;
+  if (isRefused(begins)) {
+    // The refusal tells an operator who wants a rollback to stop the service. That must not be for a restore that then fails.
+    const [node] = run.target.desired, isHeld = begins[0]?.reason?.kind === "quorumHeld";
+    return [...isHeld && node && await how.obstacles?.(seen, { node, others: [] }) || [], ...begins];
+  }
   const change = how.change(begins, token);
   const stop = run.service.forbids(change, seen);
-  if (stop !== undefined) return [plain(stop)];
+  const { due = [], refusals = [] } = how.certificates?.due(seen) ?? {};
+  const lacksCertificate = stop?.reason?.kind === "unsupported" && stop.reason.what === "certificate";
+  if (stop !== undefined && !(lacksCertificate && isFirst && due.length > 0 && refusals.length === 0)) {
+    return [...lacksCertificate ? refusals : [], plain(stop)];
+  }
+  const obstacles = isFirst && begins.kind !== "decided" ? await how.obstacles?.(seen, begins) ?? [] : [];
+  if (obstacles.length > 0) return obstacles;
   const { planned } = planChange(run.service, run.target, seen, change, true);
-  return { begins, change, seen, planned };
+  return { begins, change, seen, planned, certificates: due };
 }
 
 /** Every node that can be reached tells of its disk, and of hosts that cannot. */
@@ -173,6 +204,10 @@ class Beginning {
     }
 
     const nodes = this.#locked(first);
+    const unissued = first.certificates.length === 0
+      ? undefined
+      : await this.how.certificates?.install(this.#reached(first.seen), this.held, this.emit, this.stop);
+    if (unissued !== undefined) return { ...unissued, changed: 0 };
     const { locks, short } = await this.#lock(nodes, first.seen);
     try {
       if (short?.kind === "refused") return this.#refused([short.refusal]);
@@ -182,7 +217,7 @@ class Beginning {
       // A person may have taken long to answer, and others may have been at work.
       const judgedNow = async (): Promise<Proposal | readonly Refusal[]> => {
         view.forget();
-        const now = await propose(this.service, this.how, view, token);
+        const now = await propose(this.service, this.how, view, token, false);
         if (isRefused(now)) return now;
         const same = nameOf(now) === nameOf(first) && this.#locked(now).every((n) => nodes.includes(n));
         return same ? now : [CHANGED];
@@ -234,12 +269,14 @@ class Beginning {
     }
   }
 
+  #reached(seen: Observation): readonly string[] {
+    return this.service.target.nodes.map((n) => n.name).filter((n) => seen.nodes[n]?.reached === true);
+  }
+
   /** Every node that can be reached and has a part in it: whoever else is at work holds one of these locks. */
   #locked({ begins, seen }: Proposal): readonly string[] {
     const part = [begins.node, ...begins.others, ...this.service.target.desired].map((n) => n.name);
-    return this.service.target.nodes.map((n) => n.name).filter((n) =>
-      part.includes(n) && seen.nodes[n]?.reached === true
-    );
+    return this.#reached(seen).filter((n) => part.includes(n));
   }
 
   async #carryOut(

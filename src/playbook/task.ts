@@ -95,7 +95,10 @@ export interface BackupFacts<O>
 export interface BackupCommands<O> {
   /** The file or directory on the node whose size a snapshot has at most. */
   data(facts: BackupFacts<O>): string;
-  /** Writes `file` after a linearizable read, and notes in `dir` what `verify` has to find. */
+  /**
+   * Writes `file` after a linearizable read, and notes in `dir` what `verify` has to find. It may write one line to `dir/contents`:
+   * the number of keys, and optionally a word that changes only when the cluster is rebuilt.
+   */
   take(facts: BackupFacts<O>): Command;
   /** Starts the service on a copy of `file` with `quorate_scratch_start`, and fails if the data differs. */
   verify(facts: BackupFacts<O>): Command;

@@ -7,18 +7,35 @@ import type { Begins } from "../engine/recover_and_restore.ts";
 import type { FromDisk } from "../rules/s19_recover_newest_disk.ts";
 import type { Survivor } from "../rules/s19_survivors.ts";
 import type { SnapshotSight } from "../playbook/snapshot.ts";
+import { duration } from "./format.ts";
 import { hang, type Line } from "./lines.ts";
 
+/** The snapshot of a restore. */
+export interface ChosenSnapshot extends SnapshotSight {
+  /** Its path, or the URL of its copy, and how long ago it was taken, in milliseconds. */
+  readonly source?: { readonly file: string; readonly ageMs: number };
+}
+
 const logText = ({ log }: Survivor): string => log.called ?? `term ${log.term}, index ${log.index}`;
-const revisionText = (snapshot: SnapshotSight | undefined): string | undefined =>
+const revisionText = (snapshot: ChosenSnapshot | undefined): string | undefined =>
   snapshot?.called ?? (snapshot?.revision === undefined ? undefined : `revision ${snapshot.revision}`);
 const names = (list: readonly { readonly name: string }[]): string => list.map((n) => n.name).join(", ");
 
+/** Names the snapshot's file and its age. */
+export const sourceLines = (snapshot: ChosenSnapshot | undefined): readonly Line[] =>
+  snapshot?.source === undefined ? [] : hang(
+    "  snapshot     ",
+    `${snapshot.source.file}, ${duration(Math.max(0, snapshot.source.ageMs))} old`,
+    "bold",
+  );
+
 /** The statement, a line each. */
-export function statement(begins: Begins, snapshot?: SnapshotSight): readonly Line[] {
+export function statement(begins: Begins, snapshot?: ChosenSnapshot): readonly Line[] {
   return [
     ...hang("  begins with  ", beginning(begins, snapshot), "bold"),
+    ...sourceLines(snapshot),
     ...hang("  may be lost  ", lost(begins, snapshot), "yellow"),
+    ...(snapshot?.caveat === undefined ? [] : hang("  note         ", snapshot.caveat, "yellow")),
     ...(begins.kind === "disk" ? begins.survivors : []).flatMap(({ node, gap }) =>
       gap === undefined ? [] : hang("  damaged      ", `the log on ${node.name}: ${gap}`, "yellow")
     ),
@@ -39,14 +56,14 @@ export function statement(begins: Begins, snapshot?: SnapshotSight): readonly Li
 }
 
 /** The possible loss in a few words, for the prompt. */
-export function lossInShort(begins: Begins, snapshot?: SnapshotSight): string {
+export function lossInShort(begins: Begins, snapshot?: ChosenSnapshot): string {
   if (begins.kind === "decided") return "the writes that the interrupted recovery listed as lost";
   if (begins.kind === "snapshot") return `every write since ${revisionText(snapshot) ?? "the snapshot"}`;
   const unreceived = `acknowledged writes that ${begins.node.name} never received`;
   return begins.later === undefined ? unreceived : `ALL WRITES since an earlier recovery, and ${unreceived}`;
 }
 
-function beginning(begins: Begins, snapshot: SnapshotSight | undefined): string {
+function beginning(begins: Begins, snapshot: ChosenSnapshot | undefined): string {
   const { node } = begins;
   if (begins.kind === "decided") {
     return `the data that an earlier run has prepared on ${node.name}`;
@@ -64,7 +81,7 @@ function beginning(begins: Begins, snapshot: SnapshotSight | undefined): string 
     (rest === "" ? "; no other disk could be read" : `; the other logs: ${rest}`);
 }
 
-function lost(begins: Begins, snapshot: SnapshotSight | undefined): string {
+function lost(begins: Begins, snapshot: ChosenSnapshot | undefined): string {
   if (begins.kind === "decided") return "only the writes that the earlier run listed as lost";
   if (begins.kind === "snapshot") {
     const holding = names(begins.survivors.map((s) => s.node));

@@ -6,7 +6,7 @@
 import { targetIn } from "../config/targets.ts";
 import type { Clock, ServiceRun } from "../engine/outside.ts";
 import { nodeChecks } from "../engine/facts/node_checks.ts";
-import { fileStore } from "../state/store.ts";
+import { fileStore, snapshotsDir } from "../state/store.ts";
 import type { Told } from "../ssh/pool_and_jump_hosts.ts";
 import { sharedFleets } from "../ssh/shared.ts";
 import type { Chosen } from "../config/config.ts";
@@ -68,7 +68,23 @@ export function compose(
         const { fleet, checks, targetOf } = around;
         const { service, target } = bind(config, one, targetOf);
         const { backup } = target.policy;
-        const store = fileStore(stateDir, service.name, backup === false ? undefined : backup.dir);
+        const backups = backupsOf({ config, service: one }, stateDir, ssh);
+        const backupDir = backup === false ? undefined : backup.dir, { readSnapshot } = one.plugin;
+        const store = fileStore(
+          stateDir,
+          service.name,
+          backupDir,
+          readSnapshot &&
+            (async (paths, keep) =>
+              (await import("../tasks/backup/restore_points.ts")).surplusSnapshots(
+                paths,
+                keep,
+                readSnapshot,
+              )),
+        );
+        const existingBackups = async () =>
+          (await import("../tasks/backup/existing.ts"))
+            .existingBackups(snapshotsDir(stateDir, service.name, backupDir), backups);
         const leases = around.leases?.of(one);
         const dataBytes = (node: string) =>
           dataSize(fleet, node, placedAt(service, target.nodes, node).dataDir);
@@ -81,11 +97,11 @@ export function compose(
           token,
           holder,
           store,
+          existingBackups,
           returns: returnNotes(fleet, target.service),
           ...(leases && { leases }),
         };
         const publish = one.publish && { publish: publisher(one.publish, target, stateDir) };
-        const backups = backupsOf({ config, service: one }, stateDir, ssh);
         const run = {
           service,
           target,

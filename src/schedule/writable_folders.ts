@@ -8,7 +8,7 @@ import type { Config } from "../config/config.ts";
 
 const servicesOf = (configs: readonly Config[]): Config["services"] => configs.flatMap((one) => one.services);
 
-/** Those that Quorate creates: for snapshots, their copies, and published addresses. */
+/** Those for snapshots, their copies, and published addresses. */
 export const ownFolders = (configs: readonly Config[]): readonly string[] => [
   ...new Set(
     servicesOf(configs).flatMap(({ policy: { backup }, publish = [] }) => [
@@ -17,6 +17,12 @@ export const ownFolders = (configs: readonly Config[]): readonly string[] => [
     ]).filter((one) => one.startsWith("/")),
   ),
 ];
+
+/** Those that `schedule install` creates. A missing folder for copies may be on a share that is not mounted. */
+export function createdFolders(configs: readonly Config[]): readonly string[] {
+  const targets = servicesOf(configs).flatMap(({ policy: { backup } }) => backup && backup.copyTo || []);
+  return ownFolders(configs).filter((folder) => targets.every(({ url }) => url !== folder));
+}
 
 export const metricsFolders = (configs: readonly Config[]): readonly string[] => [
   ...new Set(configs.flatMap(({ metrics }) => metrics === undefined ? [] : [dirname(metrics.textfile)])),

@@ -17,12 +17,14 @@ export interface SnapshotKept {
 }
 
 /** What is kept of a service, the newest first; nothing where there is no folder. */
-export async function listSnapshots(
+export const listSnapshots = (
   dir: string,
   service: string,
   backupDir?: string,
-): Promise<readonly SnapshotKept[]> {
-  const folder = snapshotsDir(dir, service, backupDir);
+): Promise<readonly SnapshotKept[]> => snapshotsIn(snapshotsDir(dir, service, backupDir));
+
+/** The same by the folder. */
+export async function snapshotsIn(folder: string): Promise<readonly SnapshotKept[]> {
   const found: SnapshotKept[] = [];
   try {
     for await (const { name, isFile } of Deno.readDir(folder)) {

@@ -18,11 +18,19 @@ import { listSnapshots } from "./snapshots.ts";
 
 export { fileNameOf, snapshotsDir, StateError };
 
+/** Chooses the snapshots to delete. `paths`: the newest first. */
+type Surplus = (paths: readonly string[], keep: number) => Promise<readonly string[]>;
+
 /**
  * The files of one service under a state directory. Nothing is made before it is needed, so that `plan` and `status`
  * leave no trace. Snapshots go to `backupDir` where that is given.
  */
-export function fileStore(dir: string, service: string, backupDir?: string): Store {
+export function fileStore(
+  dir: string,
+  service: string,
+  backupDir?: string,
+  surplus: Surplus = (paths, keep) => Promise.resolve(paths.slice(keep)),
+): Store {
   const name = fileNameOf(service);
   const memory = join(dir, "memory", `${name}.json`);
   const locks = join(dir, "locks");
@@ -46,7 +54,7 @@ export function fileStore(dir: string, service: string, backupDir?: string): Sto
     open: openSnapshot,
     async snapshot(kind) {
       await makeDir(snapshots);
-      return await snapshotFile(snapshots, safeKind(kind));
+      return await snapshotFile(snapshots, safeKind(kind), surplus);
     },
     async newestSnapshot(kind) {
       const all = await listSnapshots(dir, service, backupDir).catch(() => []);
@@ -120,7 +128,7 @@ const PART = ".snapshot.part";
 const KEPT = ".snapshot";
 
 /** `<kind>-<UTC time>.snapshot`: the names of one kind sort by age. */
-async function snapshotFile(dir: string, kind: string): Promise<SnapshotFile> {
+async function snapshotFile(dir: string, kind: string, surplus: Surplus): Promise<SnapshotFile> {
   const ours = async (end: string): Promise<readonly string[]> => {
     const names = (await Array.fromAsync(Deno.readDir(dir))).map((entry) => entry.name);
     return names.filter((n) => n === nameAt(timeIn(n), end)).sort();
@@ -158,8 +166,8 @@ async function snapshotFile(dir: string, kind: string): Promise<SnapshotFile> {
       close();
       await Deno.rename(aside, path);
       await syncDir(path);
-      const former = await ours(KEPT);
-      for (const name of former.slice(0, -Math.max(count, 1))) await Deno.remove(join(dir, name));
+      const all = (await ours(KEPT)).toReversed().map((name) => join(dir, name));
+      for (const old of await surplus(all, Math.max(count, 1))) await Deno.remove(old);
     },
     async drop() {
       close();

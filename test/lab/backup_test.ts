@@ -115,6 +115,7 @@ furtherTest("ZooKeeper is restored from a copy in a directory alone", async () =
   await using site = await Ensemble.up("zkbackup", 3);
   const copies = `${site.lab.dir}/copies`;
   await Deno.mkdir(copies);
+  await Deno.writeTextFile(`${copies}/.quorate-copies`, "");
   await site.apply(site.config(members));
   assert.ok(await site.note("n1", "kept"));
   const config = site.config(members, {

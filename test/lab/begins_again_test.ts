@@ -32,8 +32,8 @@ for (const etcd of scope<EtcdVersion>(["3.7"], ["3.6", "3.5", "3.4"])) {
       await t.step("without etcdutl nothing is fenced", async () => {
         await lab.must("n1", "mv /usr/bin/etcdutl /root/");
         const { code, err } = await recover();
-        assert.equal(code, 1, err);
-        assert.match(err, /there is no etcdutl here/);
+        assert.equal(code, 3, err);
+        assert.match(err, /recover would fail on n1: no working etcdutl/);
         const untouched = "systemctl is-active etcd && [ ! -e /var/lib/quorate/metadata/fenced ]";
         assert.equal(await lab.must("n1", untouched), "active");
         await lab.must("n1", "mv /root/etcdutl /usr/bin/");

@@ -9,6 +9,7 @@ etcd_number() {
 etcd_backup() (
 	said=$(etcd_client "$1" get '' --from-key --limit=1 --keys-only --command-timeout=60s -w json) || exit
 	echo "$(etcd_number revision "$said") $(etcd_number count "$said")" >"$2/expected" &&
+		etcd_number count "$said" >"$2/contents" &&
 		etcd_client "$1" snapshot save "$3" >/dev/null
 )
 

@@ -8,8 +8,22 @@ zk_totals() {
 # DATA DIR FILE: notes the totals of this server before and after the snapshot.
 zk_noted_backup() {
 	zk_word "$zk_host" "$zk_port" srvr | zk_totals >"$2/before" && zk_backup "$1" "$3" &&
-		zk_word "$zk_host" "$zk_port" srvr | zk_totals >"$2/after"
+		zk_word "$zk_host" "$zk_port" srvr | zk_totals >"$2/after" && zk_contents "$2/after" >"$2/contents"
 }
+
+# TOTALS: prints the number of znodes without those of ZooKeeper and Quorate, and when /quorate was created. The answers of a
+# session are packets with a length; the second has a header of 16 bytes, the data with its length, two zxids, and that time.
+zk_contents() (
+	read -r _ count <"$1" || exit
+	hex=$(zk_session "$zk_host" "$zk_port" 2>/dev/null | od -An -v -tx1 | tr -d ' \n')
+	number() { echo $((0x0$(printf %s "$hex" | cut -c "$(($1 + 1))-$(($1 + 8))"))); }
+	at=$((16 + 2 * $(number 0))) created=''
+	[ "$(number "$at") $(number $((at + 24)))" != '1 0' ] || {
+		at=$((at + 72 + 2 * $(number $((at + 32)))))
+		created=$(printf %s "$hex" | cut -c "$((at + 1))-$((at + 16))")
+	}
+	echo "$((count > 6 ? count - 6 : 0))${created:+ $created}"
+)
 
 # DIR FILE JAVA CLASSPATH JVM: ZooKeeper cannot count the znodes at an earlier zxid. So the count may differ from the noted one by
 # as much as there were transactions in between. The long tick keeps the restored sessions from expiring.

@@ -8,6 +8,7 @@ import { judgeRecovery } from "../../rules/s19_recover_newest_disk.ts";
 import { again, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
 import { type Cli, EXIT } from "../cli.ts";
 import { globalFlags, oneNode, theService, withOutput } from "../flags.ts";
+import { recoveryObstacles } from "../../run/recovery_needs.ts";
 import { command } from "../command.ts";
 
 export default command<RecoveryFlags, [string]>("recover", recover, {
@@ -30,7 +31,8 @@ export function recover(cli: Cli, flags: RecoveryFlags, name: string): Promise<n
       known: await outside.store.readMemory(),
       ...(flags.from === undefined ? {} : { from: flags.from }),
     };
-    const how: Pick<RecoveryMethod, "judge" | "change"> = {
+    const how: Pick<RecoveryMethod, "judge" | "change" | "obstacles"> = {
+      obstacles: (seen, on) => recoveryObstacles({ service, target, outside }, "recover", seen, on),
       judge: (seen, surveyed) => judgeRecovery(target, seen, surveyed, wishes),
       change: (begins, token) => {
         if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");

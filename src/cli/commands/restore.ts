@@ -7,6 +7,10 @@ import { basename, resolve } from "node:path";
 import { type RecoveryMethod, restoreBy } from "../../engine/recover_and_restore.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
 import { isFuture } from "../../tasks/backup/retention.ts";
+import { revisionOf } from "../../tasks/backup/history.ts";
+import { localBackups } from "../../tasks/backup/records.ts";
+import { doubtAboutNewest } from "../../report/restore_choice.ts";
+import { restorePoints, type SnapshotReader } from "../../tasks/backup/restore_points.ts";
 import { backupsOf } from "../../tasks/backup/setup.ts";
 import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
 import { reasonOf } from "../../state/state_error.ts";
@@ -22,6 +26,7 @@ import { type Cli, EXIT, say, stateDir } from "../cli.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { SnapshotSight } from "../../playbook/snapshot.ts";
 import { anyText, globalFlags, oneNode, theService, toggle, withOutput } from "../flags.ts";
+import { recoveryObstacles } from "../../run/recovery_needs.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
 
@@ -65,57 +70,77 @@ interface Read {
 const failed = (why: string): Unready => ({ why, code: EXIT.failed });
 const refused = (why: string): Unready => ({ why, code: EXIT.refused });
 
-/** Downloads the copy that the flags name, or one that is newer than every snapshot on this machine. */
-async function fromCopy(cli: Cli, flags: RestoreFlags, chosen: Chosen, localMs: number | undefined) {
-  const backups = backupsOf(chosen, stateDir(cli, flags), cli.ssh), { snapshot, identity } = flags;
-  if (backups?.policy.copyTo === undefined) return undefined;
-  // A file of the operator's own must not wait for targets that may be unreachable.
-  const isOwn = snapshot !== undefined && !/\.zst(\.age)?$/.test(snapshot) &&
-    await Deno.stat(resolve(cli.cwd, snapshot)).then(() => true, () => false);
-  if (isOwn) return undefined;
+interface Candidate {
+  readonly path: string;
+  /** Of a copy that was downloaded to `path`. */
+  readonly url?: string;
+  readonly takenMs?: number;
+}
+
+/** The files to restore from, the chosen one first, and the revisions of all snapshots and copies. */
+async function choose(
+  cli: Cli,
+  flags: RestoreFlags,
+  chosen: Chosen,
+  readSnapshot: SnapshotReader,
+): Promise<{ readonly candidates: readonly Candidate[]; readonly revisions: readonly bigint[] } | Unready> {
+  const { name, policy: { backup } } = chosen.service, { snapshot, identity } = flags, nowMs = Date.now();
+  const dir = stateDir(cli, flags), backups = backupsOf(chosen, dir, cli.ssh);
+  const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
+  const kept = await listSnapshots(dir, name, backup === false ? undefined : backup.dir);
+  const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, nowMs));
+  const local = kept.filter(({ path, unfinished }) =>
+    !unfinished && (snapshot === undefined || [snapshot, `${snapshot}.snapshot`].includes(basename(path)))
+  ).toSorted((a, b) => isMisdated(a) - isMisdated(b));
+  // A file on this machine must not wait for targets that may be unreachable.
+  const isHere = snapshot !== undefined && (local.length > 0 || !/\.zst(\.age)?$/.test(snapshot) &&
+      await Deno.stat(resolve(cli.cwd, snapshot)).then(() => true, () => false));
+  const listing = isHere || backups?.policy.copyTo === undefined
+    ? undefined
+    : await (await import("../../tasks/backup/copies.ts")).listCopies(backups);
+  listing?.errors.forEach(warn);
+  const manifests = backups === undefined ? [] : localBackups(backups);
+  const points = await restorePoints(kept, manifests, listing?.copies ?? [], readSnapshot, nowMs);
+  const doubt = snapshot === undefined ? doubtAboutNewest(points, listing?.unlisted ?? [], nowMs) : undefined;
+  if (doubt !== undefined) return refused(doubt);
+  const revisions = points.flatMap((one) => revisionOf(one) ?? []);
+  const own = local.length === 0 && snapshot !== undefined ? [{ path: snapshot }] : local;
+  if (backups === undefined || listing === undefined) return { candidates: own, revisions };
   let identities: string | undefined;
   try {
     identities = identity === undefined ? undefined : await Deno.readTextFile(resolve(cli.cwd, identity));
   } catch (error) {
-    return {
-      why: `the --identity file cannot be read: ${error instanceof Error ? error.name : "unknown error"}`,
-    };
+    return refused(
+      `the --identity file cannot be read: ${error instanceof Error ? error.name : "unknown error"}`,
+    );
   }
-  const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
   const { retrieve } = await import("../../tasks/backup/retrieval.ts");
-  return await retrieve(backups, { snapshot, localMs, identities, warn }, Date.now());
+  const copy = await retrieve(
+    backups,
+    listing,
+    { snapshot, localMs: local[0]?.takenMs, identities, warn },
+    nowMs,
+  );
+  if (copy !== undefined && "why" in copy) return refused(copy.why);
+  return { candidates: copy === undefined ? own : [copy, ...local], revisions };
 }
+
+/** A higher one comes from a damaged file, and would overflow on the node. */
+const HIGHEST_REVISION = 2n ** 63n - 2n ** 48n;
 
 async function prepare(
   cli: Cli,
   flags: RestoreFlags,
-  { service, target }: ServiceRun,
+  { service, target, outside }: ServiceRun,
   chosen: Chosen,
 ): Promise<Prepared | Unready> {
-  const { plugin, policy } = chosen.service;
-  const { cannotRestore } = service;
-  const { readSnapshot } = plugin;
+  const { cannotRestore } = service, { readSnapshot } = chosen.service.plugin, { snapshot, foreign } = flags;
   if (readSnapshot === undefined || cannotRestore === undefined) {
     return failed(`the plugin ${service.plugin} cannot restore a snapshot`);
   }
-  const { backup } = policy;
-  const kept = await listSnapshots(
-    stateDir(cli, flags),
-    service.name,
-    backup === false ? undefined : backup.dir,
-  );
-  const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, Date.now()));
-  const whole = kept.filter((one) => !one.unfinished).toSorted((a, b) => isMisdated(a) - isMisdated(b));
-  const { snapshot, foreign } = flags;
-  const local = snapshot === undefined ? whole : whole.filter((one) => basename(one.path) === snapshot);
-  const copy = snapshot !== undefined && local.length > 0
-    ? undefined
-    : await fromCopy(cli, flags, chosen, local[0]?.takenMs);
-  if (copy !== undefined && "why" in copy) return refused(copy.why);
-  const candidates = copy === undefined ? local : [copy, ...local];
-  const paths = candidates.length === 0 && snapshot !== undefined
-    ? [snapshot]
-    : candidates.map((one) => one.path);
+  const choice = await choose(cli, flags, chosen, readSnapshot);
+  if ("why" in choice) return choice;
+  const { candidates, revisions } = choice, paths = candidates.map((one) => one.path);
   const [newest] = paths;
   if (newest === undefined) {
     return failed(`no snapshot of ${service.name} is stored: pass a file with --snapshot`);
@@ -152,7 +177,8 @@ async function prepare(
   const takenMs = candidates[0]?.takenMs ?? (await Deno.stat(resolve(cli.cwd, path))).mtime?.getTime();
   const ageMs = Date.now() - (takenMs ?? Date.now());
   const wishes = { gone: flags.gone ?? [], ...(flags.from === undefined ? {} : { from: flags.from }) };
-  const how: Pick<RecoveryMethod, "judge" | "change"> = {
+  const how: Pick<RecoveryMethod, "judge" | "change" | "obstacles"> = {
+    obstacles: (seen, on) => recoveryObstacles({ service, target, outside }, "restore", seen, on),
     judge: (seen, surveyed) => {
       const begins = judgeRestore(target, seen, surveyed, wishes);
       if (!("kind" in begins)) return begins;
@@ -162,8 +188,16 @@ async function prepare(
     },
     change: (begins, token) => {
       if (begins.kind !== "snapshot") throw new TypeError("Cannot restore without a snapshot");
-      return restoreBy(begins, token, { path: resolve(cli.cwd, path), sha256, ageMs });
+      const highest = [...revisions, ...begins.revisions ?? []]
+        .reduce((a, b) => b > a && b < HIGHEST_REVISION ? b : a, 0n).toString();
+      return restoreBy(begins, token, {
+        path: resolve(cli.cwd, path),
+        sha256,
+        ageMs,
+        nowMs: Date.now(),
+        highest,
+      });
     },
   };
-  return { how, snapshot: sight };
+  return { how, snapshot: { ...sight, source: { file: candidates[0]?.url ?? path, ageMs } } };
 }

@@ -41,7 +41,7 @@ import { KIND } from "../version.ts";
 import { buildChoiceParser } from "@stricli/core";
 import { anyText, globalAliases, globalFlags, oneArgument, toggle } from "../flags.ts";
 import { command } from "../command.ts";
-import { metricsFolders, ownFolders } from "../../schedule/writable_folders.ts";
+import { createdFolders, metricsFolders, ownFolders } from "../../schedule/writable_folders.ts";
 
 const scheduleActions = ["install", "show", "remove"] as const;
 type ScheduleAction = typeof scheduleActions[number];
@@ -294,7 +294,7 @@ export const withoutFolder = (
 const foldersOf = (
   configs: readonly Config[],
   state: string,
-): readonly string[] => [state, ...ownFolders(configs)];
+): readonly string[] => [state, ...createdFolders(configs)];
 
 /** What started this process, to be started again. */
 function program(): readonly string[] {

@@ -17,7 +17,7 @@ import {
   parseManifest,
   takenMs,
 } from "./manifest.ts";
-import { type Backups, snapshotPath } from "./records.ts";
+import { type Backups, type Progress, snapshotPath } from "./records.ts";
 import { DAY_MS, expired } from "./retention.ts";
 
 /** The snapshot on this machine is not what its manifest says. */
@@ -39,29 +39,37 @@ export async function storeCopy(
   nowMs: number,
   warn: (text: string) => void,
   stop: AbortSignal,
-): Promise<void> {
+): Promise<Pick<Progress, "mount">> {
   await using destination = await openDestination(backups, target, stop);
+  const { mount, warning } = await destination.check?.() ?? {};
+  if (warning !== undefined) warn(warning);
   const files = await destination.list();
   const isStored = [".json", suffixOf(backups)].every((end) => files.includes(backup.name + end));
   if (!isStored) await upload(backups, destination, backup, stop);
+  // Another manager may still be uploading a recent one.
+  const isStale = (file: string): boolean => nowMs - takenMs(file) > DAY_MS && nameIn(file) !== backup.name;
   try {
-    const present = (await manifestsIn(destination, files.filter((file) => !isManual(file))))
+    const present = (await manifestsIn(destination, files))
       .filter(({ name, copy }) => name !== backup.name && files.includes(`${name}${copy?.suffix}`));
     for (const { name, copy } of expired([backup, ...present], backup, nowMs, backups.policy.retain)) {
       await destination.remove(`${name}.json`);
       await destination.remove(`${name}${copy?.suffix}`);
     }
-    // Another manager may still be uploading a recent one.
-    const isStale = (file: string): boolean => nowMs - takenMs(file) > DAY_MS && nameIn(file) !== backup.name;
     const isUnfinished = (file: string): boolean =>
       file.endsWith(".part") || (!isManual(file) && !files.includes(`${nameIn(file)}.json`));
     for (const file of files.filter((one) => isStale(one) && isUnfinished(one))) {
       await destination.remove(file);
     }
-    await destination.abortUploads?.((file) => isStale(file) || nameIn(file) === backup.name);
   } catch (error) {
     warn(`expired copies in ${target.url} were not deleted: ${reasonOf(error)}`);
   }
+  await destination.abortUploads?.((file) => isStale(file) || nameIn(file) === backup.name).catch((error) =>
+    warn(
+      `interrupted uploads to ${target.url}, if any, were not discarded: ${reasonOf(error)}. ` +
+        "That needs the permissions s3:ListBucketMultipartUploads and s3:AbortMultipartUpload",
+    )
+  );
+  return mount === undefined ? {} : { mount };
 }
 
 const suffixOf = ({ policy }: Backups): string =>
@@ -103,17 +111,19 @@ async function manifestsIn(destination: Destination, files: readonly string[]): 
   return found;
 }
 
-interface Listing {
+export interface Listing {
   readonly copies: readonly Copy[];
   /** Names the targets and the manifests that cannot be read. */
   readonly errors: readonly string[];
+  /** The URLs of those targets. */
+  readonly unlisted: readonly string[];
   /** The file names of those manifests. */
   readonly damaged: readonly string[];
 }
 
 /** The copies at all targets. */
 export async function listCopies(backups: Backups): Promise<Listing> {
-  const errors: string[] = [], damaged: string[] = [];
+  const errors: string[] = [], damaged: string[] = [], unlisted: string[] = [];
   const lists = await Promise.all(
     (backups.policy.copyTo ?? []).map(async (target): Promise<readonly Copy[]> => {
       const folder = `${target.url}/${backups.service}`;
@@ -135,12 +145,13 @@ export async function listCopies(backups: Backups): Promise<Listing> {
           };
         });
       } catch (error) {
+        unlisted.push(target.url);
         errors.push(`the copies in ${target.url} cannot be listed: ${reasonOf(error, "read")}`);
         return [];
       }
     }),
   );
-  return { copies: lists.flat(), errors, damaged };
+  return { copies: lists.flat(), errors, unlisted, damaged };
 }
 
 /**

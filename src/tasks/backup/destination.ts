@@ -5,6 +5,7 @@
  */
 import type { CopyTarget } from "../../model/maintenance.ts";
 import type { Backups } from "./records.ts";
+import type { Share } from "./share.ts";
 
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
@@ -16,6 +17,8 @@ export interface Destination extends AsyncDisposable {
   write(file: string, chunks: Chunks): Promise<void>;
   read(file: string, sink: (chunk: Uint8Array) => void | Promise<void>): Promise<void>;
   remove(file: string): Promise<void>;
+  /** Of a directory on this machine: where it is mounted. */
+  check?(): Promise<Share>;
   /** Discards interrupted uploads that `list` does not show. */
   abortUploads?(isStale: (file: string) => boolean): Promise<void>;
 }
@@ -28,7 +31,7 @@ export async function openDestination(
   const url = `${target.url}/${backups.service}`;
   if (url.startsWith("s3://")) return await (await import("./s3.ts")).bucket({ ...target, url }, stop);
   if (url.startsWith("ssh://")) return (await import("./ssh.ts")).sshDirectory(url, backups);
-  return (await import("./directory.ts")).directory(target.url, backups.service);
+  return (await import("./directory.ts")).directory(target.url, backups);
 }
 
 /** Yields blocks of `size` bytes, and a last one that may be shorter or empty. Each is valid only until the next one. */

@@ -3,18 +3,21 @@
  *
  * @module
  */
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { syncDir, writeAll } from "../../state/atomic_write.ts";
+import { resolveForWrite } from "../../state/links.ts";
 import type { Destination } from "./destination.ts";
+import { type Backups, readRecord } from "./records.ts";
+import { checkShare } from "./share.ts";
 
-/** `root` has to exist: if a share is not mounted, the copies must not go to the local disk instead. */
-export function directory(root: string, service: string): Destination {
-  const dir = join(root, service);
+/** A share that is not mounted is neither listed as empty, nor written to. */
+export function directory(root: string, backups: Backups): Destination {
+  const dir = join(root, backups.service);
+  const check = () => checkShare(root, dirname(backups.recordFile), readRecord(backups).copies[root]?.mount);
   return {
+    check,
     async list() {
-      if (await Deno.stat(root).catch(() => undefined) === undefined) {
-        throw new Error(`${root} does not exist: create or mount it`);
-      }
+      await check();
       const entries = await Array.fromAsync(Deno.readDir(dir)).catch((error) => {
         if (error instanceof Deno.errors.NotFound) return [];
         throw error;
@@ -22,10 +25,13 @@ export function directory(root: string, service: string): Destination {
       return entries.map(({ name }) => name);
     },
     async write(name, chunks) {
-      const path = join(dir, name), part = `${path}.part`;
+      await check();
       await Deno.mkdir(dir, { recursive: true, mode: 0o700 });
+      // Another user may own the share, and can predict the name.
+      const path = join(await resolveForWrite(dir), name), part = `${path}.part`;
+      await Deno.remove(part).catch(() => {});
       try {
-        using file = await Deno.open(part, { write: true, create: true, truncate: true, mode: 0o600 });
+        using file = await Deno.open(part, { write: true, createNew: true, mode: 0o600 });
         for await (const chunk of chunks) await writeAll(file, chunk);
         await file.sync();
         await Deno.rename(part, path);

@@ -12,6 +12,7 @@ import type { CopyTarget } from "../../model/maintenance.ts";
 import { lockFile } from "../../state/lock_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { DamagedBackup, storeCopy } from "./copies.ts";
+import { lostBy } from "./history.ts";
 import { type Manifest, nameIn } from "./manifest.ts";
 import {
   type Backups,
@@ -22,7 +23,7 @@ import {
   snapshotPath,
   writeRecord,
 } from "./records.ts";
-import { expired } from "./retention.ts";
+import { expired, newestFirst } from "./retention.ts";
 import { scheduleOf } from "./schedule.ts";
 import { busy, type Miss } from "./take.ts";
 
@@ -93,6 +94,14 @@ async function* work(job: Job): AsyncGenerator<Miss | undefined> {
     await update(undefined, "name" in end ? () => ({}) : missed(end));
   }
   if (taken !== undefined) {
+    const previous = newestFirst(localBackups(backups), clock.wall()).find(({ name }) => name !== taken.name);
+    if (previous !== undefined && lostBy(taken, [previous]).length > 0) {
+      job.emit({
+        event: "warned",
+        text: `the cluster was rebuilt or emptied since ${previous.name}. Its earlier backups are kept; ` +
+          "if you no longer need them, delete them by hand",
+      });
+    }
     for (const { name } of expired(localBackups(backups), taken, clock.wall(), backups.policy.retain)) {
       await Deno.remove(snapshotPath(backups, name));
       await Deno.remove(manifestPath(backups, name));
@@ -104,9 +113,9 @@ async function* work(job: Job): AsyncGenerator<Miss | undefined> {
     if (backup === undefined) return;
     if (stop.aborted) return yield { outcome: "unfinished", why: whyStopped(stop) };
     await update(target, begun);
-    const miss = await copy(job, target, backup);
-    yield miss;
-    await update(target, miss === undefined ? () => ({ name: backup.name }) : missed(miss));
+    const end = await copy(job, target, backup);
+    yield "outcome" in end ? end : undefined;
+    await update(target, "outcome" in end ? missed(end) : () => end);
   }
 }
 
@@ -121,14 +130,22 @@ async function copy(
   { backups, clock, emit, stop }: Job,
   target: CopyTarget,
   backup: Manifest,
-): Promise<Miss | undefined> {
+): Promise<Miss | Progress> {
   const began = clock.now(), change = { case: "task", subject: `copy to ${target.url}` };
   const named = { id: "copy", title: `copy ${backup.name}, and delete expired copies` };
   const step = { ...named, index: 1, total: 1 };
   emit({ event: "changeStarted", ...change, steps: [named] });
   emit({ event: "stepStarted", step, on: "management" });
+  let stored: Progress;
   try {
-    await storeCopy(backups, target, backup, clock.wall(), (text) => emit({ event: "warned", text }), stop);
+    stored = await storeCopy(
+      backups,
+      target,
+      backup,
+      clock.wall(),
+      (text) => emit({ event: "warned", text }),
+      stop,
+    );
   } catch (error) {
     if (stop.aborted) return { outcome: "unfinished", why: whyStopped(stop) };
     // Without its manifest it is no backup any more, so a new one is due.
@@ -139,5 +156,5 @@ async function copy(
   }
   emit({ event: "stepDone", step, ms: clock.now() - began });
   emit({ event: "changeDone", ...change, ms: clock.now() - began });
-  return undefined;
+  return { ...stored, name: backup.name };
 }

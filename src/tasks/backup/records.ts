@@ -35,6 +35,8 @@ const progress = v.object({
   failure: v.optional(v.object({ count: v.number(), lastMs: v.number(), why: v.string() })),
   /** Of a copy: the newest backup that is there. */
   name: v.optional(v.string()),
+  /** Of a copy in a directory: the mount point of the share that has it. */
+  mount: v.optional(v.string()),
 });
 export type Progress = v.InferOutput<typeof progress>;
 

@@ -4,6 +4,7 @@
  * @module
  */
 import { type Retention, RETENTION_DEFAULTS } from "../../model/maintenance.ts";
+import { historyOf, isEmptied } from "./history.ts";
 import { isManual, type Manifest, takenMs } from "./manifest.ts";
 
 export const DAY_MS = 86_400_000;
@@ -21,7 +22,7 @@ export const newestFirst = (all: readonly Manifest[], nowMs: number): readonly M
 
 /**
  * The scheduled backups that are no longer needed once `current` is stored. Only days and weeks that have a backup count, so neither
- * an outage nor a clock that jumps ahead expires anything. Those of another cluster stay: an empty new cluster must not replace them.
+ * an outage nor a clock that jumps ahead expires anything. Those of a cluster that was since replaced, rebuilt or emptied stay.
  */
 export function expired(
   all: readonly Manifest[],
@@ -29,9 +30,9 @@ export function expired(
   nowMs: number,
   { last, daily, weekly }: Retention = RETENTION_DEFAULTS,
 ): readonly Manifest[] {
-  const own = newestFirst(all, nowMs).filter((one) =>
-    !isManual(one.name) && one.clusterId === current.clusterId
-  );
+  const older = newestFirst(all, nowMs).filter(({ name }) => takenMs(name) < takenMs(current.name));
+  const { continued, isRebuilt } = historyOf(current, older);
+  const own = [current, ...continued].filter((one) => !isManual(one.name) && !isEmptied(current, one));
   const day = ({ name }: Manifest): number => Math.floor(takenMs(name) / DAY_MS);
   // Weeks start on Monday, and day 0 was a Thursday.
   const week = (one: Manifest): number => Math.floor((day(one) + 3) / 7);
@@ -42,6 +43,7 @@ export function expired(
     ...newestOf(day, daily),
     ...newestOf(week, weekly),
     own.find((one) => one.verified),
+    isRebuilt ? continued.at(-1) : undefined,
   ]);
-  return own.filter((one) => !kept.has(one) && one.name !== current.name);
+  return own.filter((one) => !kept.has(one) && one !== current);
 }

@@ -5,7 +5,7 @@
  */
 import { basename, join } from "node:path";
 import { reasonOf } from "../../state/state_error.ts";
-import { downloadCopy, listCopies } from "./copies.ts";
+import { downloadCopy, type Listing } from "./copies.ts";
 import { takenMs } from "./manifest.ts";
 import type { Backups } from "./records.ts";
 import { isFuture } from "./retention.ts";
@@ -19,12 +19,18 @@ interface Wish {
   warn(text: string): void;
 }
 
-type Retrieved = { readonly path: string; readonly takenMs: number } | { readonly why: string };
+type Retrieved = { readonly path: string; readonly url: string; readonly takenMs: number } | {
+  readonly why: string;
+};
 
 /** Undefined if no copy is wanted. If a copy is unusable, the same backup is tried at the other targets, but never an older one. */
-export async function retrieve(backups: Backups, wish: Wish, nowMs: number): Promise<Retrieved | undefined> {
-  const { copies, errors, damaged } = await listCopies(backups), { snapshot, localMs = -Infinity } = wish;
-  errors.forEach(wish.warn);
+export async function retrieve(
+  backups: Backups,
+  { copies, damaged }: Listing,
+  wish: Wish,
+  nowMs: number,
+): Promise<Retrieved | undefined> {
+  const { snapshot, localMs = -Infinity } = wish;
   const timed = copies.map((copy) => ({ ...copy, ms: takenMs(copy.manifest.name) })).toSorted((a, b) =>
     Number(isFuture(a.ms, nowMs)) - Number(isFuture(b.ms, nowMs)) || b.ms - a.ms
   );
@@ -55,7 +61,13 @@ export async function retrieve(backups: Backups, wish: Wish, nowMs: number): Pro
       }
       await downloadCopy(backups, copy, wish.identities, own);
       [...failures, `using the copy ${copy.url}`].forEach(wish.warn);
-      return { path: own, takenMs: copy.ms };
+      if (backups.policy.encryptTo !== undefined && !copy.url.endsWith(".age")) {
+        wish.warn(
+          "this copy is not encrypted, although policy.backup.encryptTo is set. " +
+            `Unless it is older than that setting, find out who wrote it to ${copy.target.url}`,
+        );
+      }
+      return { path: own, url: copy.url, takenMs: copy.ms };
     } catch (error) {
       failures.push(`${copy.url} cannot be used: ${reasonOf(error)}`);
     }

@@ -10,6 +10,7 @@ import { sshFleet } from "../../ssh/mod.ts";
 import { blocks, type Destination } from "./destination.ts";
 import { isManifest } from "./manifest.ts";
 import type { Backups } from "./records.ts";
+import shell from "./ssh.sh" with { type: "text" };
 
 const BLOCK = 3 * 1024 ** 2;
 
@@ -25,10 +26,10 @@ export function sshDirectory(
     outputOf(await fleet.run(host, script, { timeoutMs: 300_000 }));
   const path = (file: string): string => quote(`${dir}/${file}`);
   return {
-    list: async () => (await run(`[ ! -e ${quote(dir)} ] || ls -- ${quote(dir)}`)).split("\n"),
+    list: async () => (await run(`${shell}\nquorate_list_copies ${quote(dir)}`)).split("\n"),
     async write(file, chunks) {
       const part = path(`${file}.part`), hash = createHash("sha256");
-      await run(`umask 077 && mkdir -p -- ${quote(dir)} && : >${part}`);
+      await run(`umask 077 && mkdir -p -- ${quote(dir)} && rm -f -- ${part} && set -C && : >${part}`);
       try {
         for await (const block of blocks(chunks, BLOCK)) {
           hash.update(block);

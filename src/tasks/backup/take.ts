@@ -17,7 +17,7 @@ import { script } from "../../engine/steps/step_context.ts";
 import type { Happening } from "../../model/event.ts";
 import type { Memory, Observation, Target } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { renderCommand } from "../../playbook/render.ts";
+import { quote, renderCommand } from "../../playbook/render.ts";
 import { titleOf } from "../../playbook/step.ts";
 import { serviceOfAnother } from "../../rules/s01_bootstrap.ts";
 import { namesake } from "../../rules/s03_namesake.ts";
@@ -26,9 +26,10 @@ import { diverged } from "../../rules/s27_diverged.ts";
 import { writeAll, writeAside } from "../../state/atomic_write.ts";
 import { type HashedPrefix, openSnapshot } from "../../state/snapshot_file.ts";
 import { countGarbage } from "./garbage.ts";
+import { contentsOf } from "./history.ts";
 import { backupName, type Manifest, manifestText } from "./manifest.ts";
 import { type Backups, manifestPath, snapshotPath } from "./records.ts";
-import { BACKUP, backupSteps, sourceOf, verifies, withScratchShell } from "./task.ts";
+import { BACKUP, backupSteps, scratchOf, sourceOf, verifies, withScratchShell } from "./task.ts";
 
 /** How a backup or a copy ended without success. Its events say so already. */
 export interface Miss {
@@ -53,7 +54,7 @@ export async function takeBackup(
   const snapshot = () =>
     partFile(`${snapshotPath(backups, name)}.part`, (...found) => [digest, prefix] = found);
   const run = { ...given, service, outside: { ...given.outside, store: { ...store, snapshot } } };
-  let digest = { bytes: 0, sha256: "" }, prefix: HashedPrefix | undefined;
+  let digest = { bytes: 0, sha256: "" }, prefix: HashedPrefix | undefined, noted = "";
 
   const view = viewOf(run, answerOn(run));
   const [first, memory] = await Promise.all([view.observe(true), store.readMemory()]);
@@ -84,8 +85,16 @@ export async function takeBackup(
       ...change,
       steps: steps.map((s) => ({ id: s.id, title: titleOf(s) })),
     });
+    // Read after the download, and before the last step removes it.
+    const beforeStep = async (): Promise<undefined> => {
+      if (digest.bytes === 0) return;
+      const reply = await lock.session.run(`cat -- ${quote(`${scratchOf(backups)}/contents`)}`, {
+        timeoutMs: 60_000,
+      });
+      if (reply.kind === "exited") noted = new TextDecoder().decode(reply.stdout);
+    };
     const end = await runSteps(
-      { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity },
+      { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity, beforeStep },
       steps,
     );
     const cleanUp = steps.at(-1)?.action;
@@ -114,8 +123,9 @@ export async function takeBackup(
 
   const path = snapshotPath(backups, name);
   using file = await openSnapshot(`${path}.part`, prefix);
-  const { damage, revision, version } = await backups.readSnapshot(file);
+  const sight = await backups.readSnapshot(file), { damage, version } = sight;
   if (damage !== undefined) throw new Error(`the snapshot of ${source.node.name} is unusable: ${damage}`);
+  const [, entries, origin] = /^(\d+)(?: (\w+))?\n/.exec(noted) ?? [];
   const manifest: Manifest = {
     format: 1,
     name,
@@ -124,7 +134,9 @@ export async function takeBackup(
     clusterId: seen.clusterId ?? "",
     node: source.node.name,
     version: source.member.version ?? version,
-    revision: revision?.toString(),
+    ...contentsOf(sight),
+    ...origin && { landmarks: { ...sight.landmarks, origin: { at: 0, digest: origin } } },
+    ...entries && { entries: Number(entries) },
     verified: verifies(backups, seen),
     ...digest,
   };

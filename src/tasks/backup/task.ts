@@ -39,6 +39,9 @@ export function sourceOf(backups: Backups, { nodes }: Target, seen: Observation)
 export const verifies = ({ policy }: Backups, seen: Observation): boolean =>
   policy.verify !== false && voters(seen).length > 1;
 
+/** The folder of the temporary files on the node. */
+export const scratchOf = ({ service }: Backups): string => `/var/lib/quorate/${service}/backup`;
+
 /** The last step cleans up, and is also run after a failure. */
 export function backupSteps(
   backups: Backups,
@@ -47,7 +50,7 @@ export function backupSteps(
   source: Source,
 ): readonly Step[] {
   const { service } = backups, { member, node } = source, timeoutMs = target.policy.deadlineMs;
-  const dir = `/var/lib/quorate/${service}/backup`, file = `${dir}/snapshot`;
+  const dir = scratchOf(backups), file = `${dir}/snapshot`;
   const facts = { service, options: undefined, seen, ...source, dir, file }, commands = backups.commands();
   const one = (id: string, action: Acting, title: string): Step =>
     step(id, action, { title, on: onNode(node), effect: nothing, idempotent: true, timeoutMs });

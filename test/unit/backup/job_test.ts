@@ -1,70 +1,10 @@
-/** The schedule, retention and copies of backups, with real files and a simulated clock and cluster. */
+/** The schedule, retention and copies of backups. */
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
 import { generateIdentity, identityToRecipient } from "age-encryption";
-import type { BackupPolicy } from "../../../src/model/maintenance.ts";
 import { listCopies } from "../../../src/tasks/backup/copies.ts";
-import { runBackups } from "../../../src/tasks/backup/job.ts";
-import { backupName, type Manifest, manifestText } from "../../../src/tasks/backup/manifest.ts";
-import { type Backups, localBackups, manifestPath, snapshotPath } from "../../../src/tasks/backup/records.ts";
-import { retrieve } from "../../../src/tasks/backup/retrieval.ts";
-import { scheduleOf } from "../../../src/tasks/backup/schedule.ts";
-
-const HOUR = 3_600_000, DAY = 24 * HOUR;
-type Fault = "none" | "fails" | "rots";
-
-function manager(policy: Partial<BackupPolicy> = {}) {
-  const dir = Deno.makeTempDirSync(), share = `${dir}/share`;
-  Deno.mkdirSync(share);
-  const unused = (): never => assert.fail("the cluster is simulated");
-  const backups: Backups = {
-    service: "metadata",
-    policy: { keep: 1, everyMs: DAY, copyTo: [{ url: share }], ...policy },
-    folder: `${dir}/snapshots`,
-    recordFile: `${dir}/record.json`,
-    lockFile: `${dir}/lock`,
-    ssh: {},
-    commands: unused,
-    readSnapshot: unused,
-  };
-  const world = { nowMs: Date.UTC(2027, 0, 1), clusterId: "first" };
-  const run = (fault: Fault = "none", isManual = false): Promise<number> =>
-    runBackups({
-      backups,
-      clock: { now: () => 0, wall: () => world.nowMs, sleep: unused },
-      isManual,
-      stop: new AbortController().signal,
-      emit: () => {},
-      take() {
-        if (fault === "fails") return Promise.resolve({ outcome: "failed", why: "the disk is full" });
-        const name = backupName(isManual, world.nowMs),
-          sha256 = createHash("sha256").update(name).digest("hex");
-        const about = { service: "metadata", plugin: "etcd", clusterId: world.clusterId, node: "n2" };
-        const manifest: Manifest = { format: 1, name, ...about, verified: true, bytes: name.length, sha256 };
-        Deno.writeTextFileSync(snapshotPath(backups, name), fault === "rots" ? name.toUpperCase() : name);
-        Deno.writeTextFileSync(manifestPath(backups, name), manifestText(manifest));
-        return Promise.resolve(manifest);
-      },
-    });
-  const restore = async (identities?: string): Promise<string> => {
-    const found = await retrieve(
-      backups,
-      { snapshot: undefined, localMs: undefined, identities, warn() {} },
-      world.nowMs,
-    );
-    return found === undefined ? "" : "why" in found ? found.why : Deno.readTextFileSync(found.path);
-  };
-  const schedule = () => scheduleOf(backups, world.nowMs);
-  return {
-    backups,
-    share,
-    world,
-    run,
-    restore,
-    schedule,
-    [Symbol.dispose]: () => Deno.removeSync(dir, { recursive: true }),
-  };
-}
+import { backupName } from "../../../src/tasks/backup/manifest.ts";
+import { localBackups } from "../../../src/tasks/backup/records.ts";
+import { DAY, HOUR, manager } from "./manager.ts";
 
 Deno.test("in a year with faults, the newest backup is never older than the interval plus the outage", async () => {
   using m = manager();
@@ -112,17 +52,6 @@ Deno.test("the backups of a new cluster do not replace those of the former one",
   assert.deepEqual(localBackups(m.backups).map((one) => one.clusterId).sort(), ["first", "second"]);
 });
 
-Deno.test("a copy to a share that is not mounted fails, and is retried without a new backup", async () => {
-  using m = manager();
-  Deno.removeSync(m.share);
-  assert.equal(await m.run(), 1);
-  assert.match(m.schedule().problems[0]?.evidence ?? "", /does not exist: create or mount it/);
-  Deno.mkdirSync(m.share);
-  m.world.nowMs += 60_000;
-  assert.equal(await m.run("fails"), 0);
-  assert.deepEqual(m.schedule().problems, []);
-});
-
 Deno.test("a wrong key, and a truncated or altered copy, are each refused with their reason", async () => {
   const identity = await generateIdentity();
   using m = manager({ encryptTo: [await identityToRecipient(identity)] });
@@ -158,4 +87,14 @@ Deno.test("a manifest without its file does not count as a copy", async () => {
   Deno.removeSync(m.backups.recordFile);
   assert.equal(await m.run(), 0);
   assert.equal(await m.restore(), m.schedule().newest?.name);
+});
+
+Deno.test("a plain copy is used with a warning if the config asks for encryption", async () => {
+  using m = manager();
+  await m.run();
+  await m.restore();
+  assert.doesNotMatch(m.warnings.join(), /not encrypted/);
+  Object.assign(m.backups.policy, { encryptTo: [await identityToRecipient(await generateIdentity())] });
+  assert.equal(await m.restore(), m.schedule().newest?.name);
+  assert.match(m.warnings.join(), /this copy is not encrypted, although/);
 });

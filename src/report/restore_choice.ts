@@ -1,0 +1,38 @@
+/**
+ * Explains why `restore` has no default snapshot, and names the choices.
+ *
+ * @module
+ */
+import { isEmptied, lostBy } from "../tasks/backup/history.ts";
+import type { RestorePoint } from "../tasks/backup/restore_points.ts";
+import { isFuture } from "../tasks/backup/retention.ts";
+import { duration } from "./format.ts";
+
+/** Why an operator has to choose the snapshot; undefined if the newest one continues all others. `unlisted`: copy targets. */
+export function doubtAboutNewest(
+  points: readonly RestorePoint[],
+  unlisted: readonly string[],
+  nowMs: number,
+): string | undefined {
+  const [newest, ...older] = points.filter((one) => !isFuture(one.takenMs, nowMs));
+  const [other] = newest === undefined ? [] : lostBy(newest, older);
+  const choice = ({ name, takenMs, revision, entries, clusterId }: RestorePoint): string =>
+    `--snapshot ${name} (${
+      [
+        `${duration(Math.max(0, nowMs - takenMs))} old`,
+        ...revision === undefined ? [] : [`revision ${revision}`],
+        ...entries === undefined ? [] : [`${entries} ${entries === 1 ? "key" : "keys"}`],
+        ...clusterId === undefined ? [] : [`cluster ${clusterId}`],
+      ].join(", ")
+    })`;
+  if (unlisted.length > 0) {
+    const found = [newest, other].filter((one) => one !== undefined).map(choice).join(" or ");
+    return `the newest snapshot is unknown, because ${
+      unlisted.join(", ")
+    } cannot be listed. Correct that, or add ${found || "--snapshot FILE"}`;
+  }
+  if (newest === undefined || other === undefined) return undefined;
+  const what = isEmptied(newest, other) ? "emptied or rebuilt" : "rebuilt";
+  return `the newest snapshot may lack the data that you want, because the cluster was ${what} before it was taken. ` +
+    `For the data from before that, add ${choice(other)}. For the newest snapshot, add ${choice(newest)}`;
+}

@@ -1,0 +1,58 @@
+/**
+ * S1: backups prove that a service has existed. After all hosts and the management node were reinstalled, they are the only trace.
+ * A bootstrap would then give the clients an empty cluster, so it needs an operator's confirmation. A place that cannot be listed
+ * may have backups.
+ *
+ * The confirmation names the newest backup. So a command that was left in a script does not confirm the next total loss.
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
+
+/** The snapshots of a service on the management node and at its copy targets. */
+export interface ExistingBackups {
+  /** One entry for each snapshot in each place, the newest first. */
+  readonly found: readonly { readonly name: string; readonly takenMs: number; readonly place: string }[];
+  readonly unlisted: readonly { readonly place: string; readonly why: string }[];
+}
+
+/** A bootstrap that has started a member has passed this rule, and is finished by any run. */
+export const startsEmptyCluster = (change: Change, { state, nodes }: Observation): boolean =>
+  change.case === "bootstrap" && state !== "held" &&
+  Object.values(nodes).every((f) => typeof f.intent === "string" || typeof f.started === "string");
+
+/** What an operator has to type to bootstrap all the same; empty if nothing is in the way. */
+export const confirmationOf = ({ found: [newest], unlisted }: ExistingBackups): string =>
+  [...newest === undefined ? [] : [newest.name], ...unlisted.length === 0 ? [] : ["unlisted"]].join("+");
+
+/** Why no empty cluster may be formed. `confirmed`: what the operator has typed. */
+export function besideBackups(
+  service: string,
+  existing: ExistingBackups,
+  confirmed?: string,
+): Refusal | undefined {
+  const word = confirmationOf(existing), { found, unlisted } = existing, [newest] = found;
+  if (word === "" || word === confirmed) return undefined;
+  const count = new Set(found.map(({ name }) => name)).size;
+  const evidence = [
+    ...newest === undefined ? [] : [
+      `it has ${count} ${
+        count === 1 ? "backup" : "backups"
+      }; the newest is ${newest.name} in ${newest.place}`,
+    ],
+    ...unlisted.map(({ place, why }) => `${place} may have backups, and cannot be listed: ${why}`),
+  ];
+  const empty = `To start an empty cluster instead, run \`quorate bootstrap ${service}\``;
+  return {
+    rule: "S1",
+    evidence: `no host has data of ${service}, but ${evidence.join("; ")}`,
+    unblock: newest === undefined
+      ? `correct that, and the next run checks again. ${empty}`
+      : `to bring the data back, run \`quorate restore ${service}\`. ${empty}`,
+    reason: { kind: "backupsExist", newest: newest?.name, unlisted: unlisted.map(({ place }) => place) },
+    ...newest && { remedies: [quorate("restore", service, "--dry-run")] },
+  };
+}

@@ -13,6 +13,7 @@ const WRITING = [
   "alert",
   "apply",
   "backup",
+  "bootstrap",
   "ca",
   "certs",
   "defrag",

@@ -41,6 +41,7 @@ const commands: Readonly<Record<Name, () => Promise<{ readonly default: Command<
   rebuild: () => import("./commands/rebuild.ts"),
   recover: () => import("./commands/recover.ts"),
   restore: () => import("./commands/restore.ts"),
+  bootstrap: () => import("./commands/bootstrap.ts"),
   forget: () => import("./commands/forget.ts"),
   edit: () => import("./commands/edit.ts"),
   validate: () => import("./commands/validate.ts"),

@@ -184,6 +184,11 @@ export const manual = {
       ["restore metadata --snapshot /root/snapshot.db", "restores this file, after you confirm the plan"],
     ],
   },
+  bootstrap: {
+    usage: "SERVICE [--despite BACKUP] [-o text|json]",
+    brief: "Start an empty cluster although backups of the service exist",
+    examples: [["bootstrap metadata", "names the newest backup, asks for confirmation, and applies"]],
+  },
   forget: {
     usage: "SERVICE --cluster-id ID [--yes]",
     brief: "Forget a cluster that you destroyed on purpose",

@@ -39,6 +39,7 @@ import {
   remember,
   withoutFailures,
 } from "./stored_memory.ts";
+import { backupsForbid } from "./facts/backups_check.ts";
 import { unfound } from "./facts/dns_check.ts";
 import type { ServiceRun } from "./outside.ts";
 import { reusedSnapshot, takeSnapshotEarly } from "./snapshot_reuse.ts";
@@ -336,6 +337,8 @@ class Loop {
     const bad = badOrder(listed, backup && seen.state === "held") ??
       joinsTooEarly(seen, steps.map((s) => s.effect));
     if (bad !== undefined) return this.#end.refused([bad]);
+    const backedUp = await backupsForbid(this.service, change, seen);
+    if (backedUp !== undefined) return this.#end.refused([backedUp]);
     const lost = await unfound(this.service, change, seen);
     if (lost !== undefined) return this.#unable.note(change, lost) ? undefined : this.#end.refused([lost]);
     const joiners = joinersOf(change);

@@ -10,6 +10,7 @@ import { memberOn, type Memory, type Observation, voters } from "../model/observ
 import type { Looked } from "../model/plan.ts";
 import { needsComparison } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
+import { backupsForbid, backupStatusOf } from "./facts/backups_check.ts";
 import { answerOn } from "./facts/command_probe.ts";
 import { checkNetwork, compareData, isInDoubt, together } from "./facts/data_and_network_checks.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -45,7 +46,7 @@ export const inputOf = (
 
 /** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
 export async function lookAt(run: ServiceRun): Promise<Looked> {
-  const looked = await checkService(run), backups = run.backupStatus?.();
+  const looked = await checkService(run), backups = await backupStatusOf(run, looked.verdict);
   if (backups === undefined) return looked;
   const problems = backups.problems.map((
     r,
@@ -93,6 +94,8 @@ async function checkService(run: ServiceRun): Promise<Looked> {
   if (change !== undefined && refusal !== undefined) {
     unable.refuse(change, joiners.map((n) => n.name).join(), refusal);
   }
+  const backedUp = change && await backupsForbid(run, change, checked);
+  if (change !== undefined && backedUp !== undefined) unable.refuse(change, "", backedUp);
   const input = inputOf(run, seen, memory, false);
   const { input: final, notices: ofSpares, explained } = withSpares(
     { ...input, judge: unable.judge(input.judge) },

@@ -1,0 +1,35 @@
+/**
+ * Searches for backups, but only when a run is about to form an empty cluster (S1).
+ *
+ * @module
+ */
+import type { Change, Verdict } from "../../model/change.ts";
+import type { BackupStatus } from "../../model/maintenance.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { besideBackups, startsEmptyCluster } from "../../rules/s01_backups.ts";
+import type { ServiceRun } from "../outside.ts";
+
+/** Why backups forbid this change, if they do. */
+export async function backupsForbid(
+  { target, outside, despiteBackups }: ServiceRun,
+  change: Change,
+  seen: Observation,
+): Promise<Refusal | undefined> {
+  if (outside.existingBackups === undefined || !startsEmptyCluster(change, seen)) return undefined;
+  return besideBackups(target.service, await outside.existingBackups(), despiteBackups);
+}
+
+/** A new management node has no record of the copies that forbid a bootstrap, so `status` takes their times from the targets. */
+export async function backupStatusOf(run: ServiceRun, verdict: Verdict): Promise<BackupStatus | undefined> {
+  const status = run.backupStatus?.();
+  const isForbidden = verdict.kind === "refused" &&
+    verdict.refusals.some(({ reason }) => reason?.kind === "backupsExist");
+  if (status === undefined || !isForbidden) return status;
+  const { found = [] } = await run.outside.existingBackups?.() ?? {};
+  const copies = status.copies.map(({ url, takenMs }) => ({
+    url,
+    takenMs: found.find(({ place }) => place === url)?.takenMs ?? takenMs,
+  }));
+  return { ...status, copies };
+}

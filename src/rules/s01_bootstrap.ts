@@ -43,8 +43,8 @@ export function absentMeansProvenAbsent(
   return [s1(
     { kind: "vanished", cluster: memory.clusterId },
     `${target.service} existed before (cluster ${memory.clusterId}), but now no host has any trace of it`,
-    "find out where the data went; if the cluster was destroyed on purpose, delete this service's stored state from the " +
-      "state directory",
+    `find out where the data went. If a backup is left, run \`quorate restore ${target.service}\`. If the cluster was ` +
+      `destroyed on purpose, run \`quorate forget ${target.service} --cluster-id ${memory.clusterId}\``,
   )];
 }
 

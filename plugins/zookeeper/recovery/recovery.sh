@@ -111,7 +111,7 @@ zk_ready_snapshot() (
 	shift
 	quorate_data_dir "$2" "$3" && dir=$(readlink -m -- "$3") && zk_replay_empty "$2" "$dir" || exit
 	why=$(tar -xzf "$file" -C "$quorate_next/replay" 2>&1) || { quorate_fail "cannot unpack the snapshot: ${why##*: }"; exit; }
-	zk_ready "$@" && rm -f -- "$file"
+	zk_expires=yes && zk_ready "$@" && rm -f -- "$file"
 )
 
 # UNIT DIR: sets quorate_next, where nothing but an empty folder to replay data in lies then.
@@ -137,10 +137,12 @@ zk_ready() {
 	zk_has_server "$classes" && replay=$quorate_next/replay || return
 	epoch=0
 	for known in "$(quorate_log_dir='' && zk_epoch "$replay")" "$(zk_epoch "$dir")" "$(zk_number "$replay/version-2/acceptedEpoch")" \
-		$(($(zk_list_version "$config") >> 32)); do
+		$(($(zk_list_version "$config") >> 32)) $((${quorate_highest:-0} >> 32)); do
 		[ "$known" -le "$epoch" ] || epoch=$known
 	done
-	echo $((epoch + 1000)) >"$replay/version-2/acceptedEpoch" || return
+	# Clients may have seen epochs of which no trace is left, so the epoch comes from the clock, unless that is behind.
+	seconds=$(quorate_clock)
+	echo $((seconds > epoch ? seconds : epoch + 1000)) >"$replay/version-2/acceptedEpoch" || return
 	zk_replay "$@" || { zk_replay_stop "$unit"; return 1; }
 	zk_replay_stop "$unit" || return
 	printf '%s\n' "$zk_id" >"$quorate_next/myid" && printf '%s\n' "$token" >"$quorate_next/quorate-ensemble" &&
@@ -165,7 +167,7 @@ zk_replay() {
 	# Where clients need TLS, a list has no port for them.
 	case $spec in *\;*) zk_at=$spec ;; *) zk_at="$spec;0.0.0.0:$(printf '%s\n' "$@" | sed -n 's/^secureClientPort=//p')" ;; esac
 	printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 "dataDir=$replay" reconfigEnabled=true standaloneEnabled=false \
-		admin.enableServer=false extendedTypesEnabled=true "dynamicConfigFile=$replay/zoo.cfg.dynamic" \
+		admin.enableServer=false extendedTypesEnabled=true 4lw.commands.whitelist=mntr "dynamicConfigFile=$replay/zoo.cfg.dynamic" \
 		${zk_algorithm:+"DigestAuthenticationProvider.digestAlg=$zk_algorithm"} >"$replay/zoo.cfg" &&
 		printf '%s\n' "$zk_at" | sed -E 's/^.*:([0-9]+:[0-9]+:participant;).*:/server.1=127.83.79.83:\1127.83.79.83:/' >"$replay/zoo.cfg.dynamic" &&
 		echo 1 >"$replay/myid" && chown -R --reference="$dir" -- "$quorate_next" || return
@@ -185,6 +187,7 @@ zk_replay() {
 		}
 		sleep 0.5
 	done
+	[ -z "${zk_expires-}" ] || zk_await_expiry
 	zk_given=$(zk_given_id)
 	zk_verb=create zk_acl=world:anyone:r
 	[ -z "$zk_given" ] || zk_verb='set' zk_acl=''
@@ -205,6 +208,17 @@ zk_replay() {
 	zk_record || { quorate_fail "the replayed data cannot be read back"; return; }
 	case $zk_text in *"$token $zk_id$zk_more"*) ;; *) zk_complain; return ;; esac
 	zk_list=${zk_text##*version=} zk_list=${zk_list%%[!0-9a-f]*}
+}
+
+# Waits until the sessions in a snapshot have expired, which no client can prevent during the replay. A client that resumed its
+# session would keep its cache and its locks: no watch reports data that went back. By default a session lasts 40 s at most.
+zk_await_expiry() {
+	zk_until=$(($(date +%s) + 300))
+	until zk_word "$zk_host" "$zk_port" mntr 2>/dev/null | grep -qE '^zk_global_sessions[[:blank:]]+0$'; do
+		[ "$(date +%s)" -lt "$zk_until" ] && [ "$(sv_state "$systemd_replay")" = active ] ||
+			{ echo "some sessions of the snapshot have not expired: restart the clients"; return; }
+		sleep 0.5
+	done
 }
 
 # UNIT: what was replayed is on disk when the process is gone.

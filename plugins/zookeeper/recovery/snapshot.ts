@@ -17,6 +17,8 @@ import { readEnsemble } from "../check/member_list.ts";
 /** The last thing in a snapshot is the text `/`, with its length before it. */
 const SEAL = "000000012f";
 const LARGEST_TEXT = 64 * 1024;
+/** Only `recover` and `restore` take a young ensemble to this epoch. */
+const RECOVERED = 1_000n;
 
 /** Reads a snapshot; never throws for what the file holds. */
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
@@ -37,6 +39,7 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     revision: found.last,
     hash,
     damage: undefined,
+    ...(found.last >> 32n >= RECOVERED ? { recovered: true } : {}),
     called: `zxid 0x${found.last.toString(16)}`,
     ...(version === undefined ? {} : { version }),
     ...(members === undefined ? {} : { members }),

@@ -68,6 +68,7 @@ export function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnap
       n,
       sh`${superUser(s)} && zk_ready_snapshot ${file} ${words}`,
       `restore the snapshot into a new directory beside the data directory of ${n.name}`,
+      snapshot,
     ),
   ];
 }

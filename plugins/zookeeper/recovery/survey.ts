@@ -45,11 +45,14 @@ export const zookeeperSurvey = (o: ZooKeeperOptions, nodes: readonly HostNode[] 
 };
 
 /** A history is newer by its epoch, then by its last transaction: so does an election judge (FastLeaderElection). */
-function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why"> {
+function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "revision"> {
   const [, epoch, zxid] = /^(\d+) (\d+)\n$/.exec(outputOf(asked) ?? "") ?? [];
   if (epoch === undefined || zxid === undefined) return noLogEnd(asked);
   const index = BigInt(zxid);
-  return { log: { term: BigInt(epoch), index, called: `epoch ${epoch}, zxid 0x${index.toString(16)}` } };
+  return {
+    log: { term: BigInt(epoch), index, called: `epoch ${epoch}, zxid 0x${index.toString(16)}` },
+    revision: index,
+  };
 }
 
 /** A log with a gap counts only up to the gap, so that an intact disk with more transactions is preferred. */

@@ -99,6 +99,7 @@ Deno.test("nobody listens there has to be proven; anything else is an answer", (
     log: { term: 3n, index: 0x3_00000001n, called: "epoch 3, zxid 0x300000001" },
     answering: [],
     ready: "unknown",
+    revision: 0x3_00000001n,
   });
   for (const [client, election] of [[0, 1], [1, 0], [2, 1], [1, "timedOut"]] as const) {
     assert.deepEqual(read(client, election).answering, ["n2"]);

@@ -71,6 +71,15 @@ Deno.test("a log counts up to a hole, a bad length or a missing file, and the su
   }
 });
 
+Deno.test("a hole is also found in the high epoch of a recovered ensemble", async () => {
+  const epoch = 0x0d234567;
+  const { last, gap } = await surveyed({
+    "log.d23456700000001": log(record(1, epoch), hole, record(3, epoch), record(4, epoch)),
+  });
+  assert.equal(last, "d23456700000001");
+  assert.match(gap ?? "", /up to zxid 0xd23456700000004 /);
+});
+
 Deno.test("a torn last write, a new epoch and a hole that the snapshot covers are no gap", async () => {
   const next = { "log.200000001": log(record(1, 2)) };
   for (

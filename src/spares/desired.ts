@@ -64,7 +64,8 @@ export function withSpares(i: Input, failback = false): WithSpares {
   }
   // One at a time: a join that has begun is finished first.
   const isJoining = i.seen.members.some((m) => m.role === "learner");
-  const next = isJoining ? undefined : outlooks.find(({ isDue }) => isDue);
+  // A member that an operator asks to rebuild keeps its place.
+  const next = isJoining ? undefined : outlooks.find(({ isDue, node }) => isDue && node.name !== i.rebuild);
   const replaced = members.map((n) => n === next?.node ? next.spare ?? n : n);
   // S10 would refuse every change if the spare replaced the last member that the config keeps.
   const desired = keepsNobody({ ...i.target, desired: replaced }, i.seen) === undefined ? replaced : members;

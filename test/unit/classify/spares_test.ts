@@ -73,3 +73,9 @@ Deno.test("a vacant place does not inherit the downtime of a configured member",
   assert.deepEqual(memory.replaced, [NOW]);
   assert.equal(memory.down?.n2?.forMs ?? 0, 0);
 });
+
+Deno.test("no spare replaces the member that an operator asks to rebuild", () => {
+  const asked = input(t, n3Dead, { memory: due("n3"), wallMs: NOW });
+  assert.equal(desired(withSpares(asked)), "n1 n2 n4");
+  assert.equal(desired(withSpares({ ...asked, rebuild: "n3" })), "n1 n2 n3");
+});

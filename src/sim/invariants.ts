@@ -161,7 +161,11 @@ export function changesMembers(
   if (had.margin >= 0 && has.margin < 0 && w.time.now - w.lastFault > NOTICE_MS) {
     w.violate("no action of ours costs the quorum", `${what} leaves ${has.healthy} of ${has.voters} voters`);
   }
-  const hurt = votersOf(before).find((m) => m.id !== gone?.id && !serves(w, leader, m));
+  // A voter that cannot write answers its peers, so only its own host shows the fault.
+  const isHidden = (m: RecordedMember): boolean =>
+    strength(w, leader, [m]).healthy > 0 &&
+    w.time.now - (by.missed.get(w.nodeOf(m)?.name ?? "") ?? -Infinity) <= NOTICE_MS;
+  const hurt = votersOf(before).find((m) => m.id !== gone?.id && !serves(w, leader, m) && !isHidden(m));
   // The vote of a member that lacks acknowledged writes is no safety, and S27 allows no other removal first.
   const isDiverged = gone !== undefined && serves(w, leader, gone) &&
     [...w.cluster.peers].some((p) => p.id === gone.id && p.disk.gaps?.length && differs(w, p));

@@ -50,13 +50,14 @@ export class Operator {
     const { world } = this;
     let result: Result | undefined = first;
     for (let round = 0; result !== undefined; round++) {
-      if (this.#isLimited || result.refusals.some(isLimit)) return round > 0;
+      if (result.refusals.some(isLimit)) return round > 0;
       if (round === MOST_ROUNDS && !this.#hasHope()) return true;
       if (round === MOST_ROUNDS) world.violate(HELPS, `there is still advice after ${round} rounds`);
       else if (!await this.#act(result.refusals)) {
         if (world.violation === undefined) this.#judgeDeadEnd(result);
         return round > 0;
       }
+      if (this.#isLimited) return true;
       result = world.violation === undefined ? await this.terminal.wait() : undefined;
     }
     return true;

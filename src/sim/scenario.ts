@@ -324,6 +324,9 @@ class Played {
   #judgeSmooth(manager: Manager, outcome: Outcome, failedOn: string | undefined): void {
     if (outcome === "failed" && this.#wantsBroken(manager, failedOn)) return;
     const { refusals } = this.#last;
+    // The wait for the end of the removal window may use up a run's deadline.
+    const { removalWindowMs = 0, deadlineMs } = this.#truth(manager).target.policy;
+    if (outcome === "unfinished" && refusals.length === 0 && removalWindowMs >= deadlineMs) return;
     const wrong = refusals.map((r) => untrue(r, this.#truth(manager))).find((why) => why !== undefined);
     if (refusals.length > 0 && wrong === undefined) return;
     // Only etcd sees before each join that it would fail.

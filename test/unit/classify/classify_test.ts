@@ -1,5 +1,6 @@
 /** From an observation to one verdict. */
 import assert from "node:assert/strict";
+import { sh } from "../../../mod.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Change } from "../../../src/model/change.ts";
@@ -307,9 +308,16 @@ Deno.test("S10: with moveAll a service moves one by one", () => {
 });
 
 Deno.test("no healthy member is restarted beside one that has still loaded an expired certificate", () => {
-  const certificates = { leaves: [], ports: [], reloads: false };
+  const certificates = {
+    leaves: [],
+    ports: [],
+    reloads: false,
+    issue: undefined,
+    user: "kv",
+    restart: () => sh`true`,
+  };
   const drifting = { drift: () => ({ settings: { A: "b" } }), forbids: () => undefined, certificates };
-  const beside = (output) =>
+  const beside = (output: string): string =>
     judge(three, three, { nodes: { n1: { tasks: { certificates: output } } } }, { judge: drifting });
   assert.equal(beside("restart=1\n"), "refused S7");
   assert.equal(beside("restart=1\nrestarted=yes\n"), "repairConfig n2");

@@ -7,7 +7,7 @@
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Member, Memory, Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { heldByPerson, unfit } from "../rules/node_fit.ts";
+import { heldByPerson, isStarting, unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { orRebuild } from "./advice.ts";
 import { change, type Finding, type Input, refusal, wait } from "./input.ts";
@@ -15,10 +15,10 @@ import { change, type Finding, type Input, refusal, wait } from "./input.ts";
 /** More than a process causes that only logs errors, and less than one moves in seconds when it loads or receives data. */
 const PROGRESS_BYTES = 4 * 1024 ** 2;
 
-/** A restart may help this member. One that has diverged or has a full disk needs something else. */
+/** This member runs or starts, and may hang. One that has diverged or has a full disk needs something else. */
 const mayBeStalled = (m: Member, f: NodeFacts | undefined): boolean =>
   m.role === "voter" && m.health === "unhealthy" && !m.maintenance && !m.diverged &&
-  m.writeFault?.fix === undefined && f?.process === "yes" && f.unit.active === "active" &&
+  m.writeFault?.fix === undefined && f?.process === "yes" && (f.unit.active === "active" || isStarting(f)) &&
   f.data.state === "present" && typeof f.data.identity === "object" && f.data.identity.memberId === m.id;
 
 /** Notes since when each such member has made no progress: the same object if nothing changed. */
@@ -40,6 +40,12 @@ export function countStalls(memory: Memory, seen: Observation, wallMs: number): 
     : { ...rest, ...(stalled.length > 0 && { stalled: Object.fromEntries(stalled) }) };
 }
 
+/** Whether the process on this node has made no progress for `policy.restartAfter`. */
+export function isStalled(i: Input, node: string): boolean {
+  const sinceMs = countStalls(i.memory, i.seen, i.wallMs).stalled?.[node]?.sinceMs;
+  return sinceMs !== undefined && i.wallMs - sinceMs >= (i.target.policy.restartAfterMs ?? Infinity);
+}
+
 /** The next step for a desired member whose process runs, and which is not healthy. */
 export function notServing(i: Input, member: Member, node: HostNode, f: NodeFacts): Finding {
   const { restartAfterMs, repairTries, readOnly } = i.target.policy;
@@ -49,13 +55,12 @@ export function notServing(i: Input, member: Member, node: HostNode, f: NodeFact
   const advised = (text: string): Refusal => ({ ...diagnosis, unblock: `${diagnosis.unblock}. ${text}` });
   if (
     restartAfterMs === undefined || readOnly !== undefined || !mayBeStalled(member, f) ||
-    f.activity === undefined
+    f.activity === undefined || isStarting(f)
   ) {
     return later(diagnosis);
   }
   const key = `repairCrashed:${node.name}`, hasFailed = i.memory.attempts[key] !== undefined;
-  const sinceMs = countStalls(i.memory, i.seen, i.wallMs).stalled?.[node.name]?.sinceMs ?? i.wallMs;
-  const isDue = i.wallMs - sinceMs >= restartAfterMs;
+  const isDue = isStalled(i, node.name);
   const not = unfit(node, f) ?? heldByPerson(node, f, "masked");
   if (isDue && not !== undefined) return refusal(not);
   if (isDue && hasFailed && f.activity.damage !== undefined && !i.patient) {
@@ -83,14 +88,14 @@ export function diagnosisOf(n: HostNode, f: NodeFacts, { writeFault }: Pick<Memb
     const evidence = `${n.name} is running but does not count as a voter: ${writeFault.why}${logged}`;
     return { rule: "S5", evidence, unblock: writeFault.fix ?? check, reason };
   }
-  const isStarting = f.unit.active === "activating";
+  const starts = f.unit.active === "activating";
   const trouble = stopped ? "a signal has stopped its process" : f.view?.trouble ?? "it serves no reads";
   return {
     rule: "S5",
     evidence: `${n.name} ${
-      isStarting ? "is still starting" : "is running but is unhealthy"
+      starts ? "is still starting" : "is running but is unhealthy"
     }: ${trouble}${logged}`,
-    unblock: isStarting
+    unblock: starts
       ? `nothing to do while the member loads its data; if loading does not finish, ${check}`
       : check,
     reason,

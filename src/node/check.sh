@@ -82,11 +82,11 @@ look() {
 	[ -z "${quorate_log_dir-}" ] || look_log
 }
 
-# Reads the free space of the disks with Quorate's own files. Root may use their reserved blocks.
+# Reads the free space of the disks with Quorate's own files. Root may use their reserved blocks. A read-only image is always full.
 look_own_room() {
 	for own in /var/lib /etc; do
 		read -r _ _ blocks _ unused inodes spare || break
-		{ [ "$blocks" = 0 ] || [ "$unused" -gt 16 ]; } && { [ "$inodes" = 0 ] || [ "$spare" -gt 4 ]; } || tell no-room "$own"
+		{ [ "$blocks" = 0 ] || [ "$unused" -gt 16 ]; } && { [ "$inodes" = 0 ] || [ "$spare" -gt 4 ]; } || [ ! -w "$own" ] || tell no-room "$own"
 	done
 }
 

@@ -102,7 +102,8 @@ export function diskFault({ node, disk }: NodeFacts): WriteFault | undefined {
     };
   }
   if (disk.noInodes) return { why: `${its} has no free inode`, fix: `delete files on that disk of ${node}` };
-  const isFull = disk.freeBytes + (disk.reservedBytes ?? 0) < FULL_BYTES;
+  // A file system without a size, such as ramfs, reports no free space either.
+  const isFull = disk.totalBytes > 0 && disk.freeBytes + (disk.reservedBytes ?? 0) < FULL_BYTES;
   return isFull ? { why: `${its} is full`, fix: `free some space on ${node}` } : undefined;
 }
 

@@ -22,7 +22,8 @@ function stoppedBy(c: Change): HostNode | undefined {
     case "downgrade":
       return c.node;
     case "task":
-      return c.disturbs ? c.node : undefined;
+      // An operator may take out a member that no longer counts, for example to replace its full disk.
+      return c.disturbs && !(c.chore?.do === "stop" && c.member.health === "unhealthy") ? c.node : undefined;
     case "repairCrashed":
       return c.stalled && c.node;
     default:

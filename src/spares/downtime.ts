@@ -6,6 +6,7 @@
  */
 import type { Input } from "../classify/input.ts";
 import { cannotJoin } from "../classify/add_remove_replace.ts";
+import { isStalled } from "../classify/stalled.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Memory, neverStarted, type Target } from "../model/observation.ts";
 import { heldByPerson, isStarting, startsInVain } from "../rules/node_fit.ts";
@@ -37,13 +38,13 @@ export function isDown(i: Input, node: HostNode): boolean {
   const hold = member === undefined || isReinstalled ? "masked" : "stopped";
   if (facts.reached && heldByPerson(node, facts, hold)) return false;
   if (member === undefined) return cannotJoin(i, node) !== undefined;
-  const isLoading = isStarting(facts) && !startsInVain(facts);
+  const isLoading = isStarting(facts) && !startsInVain(facts) && !isStalled(i, node.name);
   return dead(member) && member.role === "voter" && !neverStarted(member) && !member.diverged && !isLoading;
 }
 
 /**
  * Adds the time since the last check to each node that is still down; the same object if nothing has changed. A node whose health
- * is unknown keeps its time and gains none.
+ * is unknown keeps its time and gains none. So does a member that is still starting after a repair has failed.
  */
 export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
   const { memory, wallMs, seen, target: { policy: { replaceAfterMs = 0 } } } = i;
@@ -58,7 +59,10 @@ export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
       return [[node.name, known] as const];
     }
     const counted = isDown(i, node);
-    const isOpen = seen.state === "held" && memberOn(seen, node.name)?.health === "unknown";
+    const facts = seen.nodes[node.name], hasFailed = `repairCrashed:${node.name}` in memory.attempts;
+    const isOpen = seen.state === "held" &&
+      (memberOn(seen, node.name)?.health === "unknown" ||
+        (hasFailed && facts !== undefined && isStarting(facts)));
     if (!counted && !(isOpen && known !== undefined)) return [];
     const first = known ?? { forMs: 0, sinceMs: wallMs, seenMs: wallMs };
     return [[node.name, advanced(first, wallMs, counted, replaceAfterMs)] as const];

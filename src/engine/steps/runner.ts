@@ -10,6 +10,7 @@ import { act } from "./command_step.ts";
 import { ask } from "./wait_step.ts";
 import { lanesOf, type Named, stretchesOf } from "./parallel_lanes.ts";
 import { brokenOff, type Scene, type StepEnd } from "./step_context.ts";
+import { stallWatch } from "./no_progress.ts";
 import { Trials } from "./preflight_renewal.ts";
 import { followCatchUp } from "./progress.ts";
 import { undo } from "./undo.ts";
@@ -24,7 +25,9 @@ export type ChangeEnd =
   & ({ readonly kind: "done" } | Broken);
 
 /** Runs the steps of one change. */
-export async function runSteps(scene: Scene, steps: readonly Step[]): Promise<ChangeEnd> {
+export async function runSteps(given: Scene, steps: readonly Step[]): Promise<ChangeEnd> {
+  const dead = given.view.newest.members.find(({ id }) => id === given.dead);
+  const scene = { ...given, stalled: stallWatch(given.run.target, dead, steps) };
   const tried: Step[] = [];
   const trials = new Trials(scene);
   const removed: string[] = [];

@@ -65,10 +65,12 @@ export async function untilStarted(
       return { reply, end: { kind: "failed", failure } };
     }
     view.invalidate();
-    const { members } = await view.see("all");
-    if (members.some((m) => well.includes(m.id) && m.health === "unhealthy")) {
+    const seen = await view.see("all");
+    if (seen.members.some((m) => well.includes(m.id) && m.health === "unhealthy")) {
       return { reply, end: { kind: "outdated" } };
     }
+    const stalled = scene.stalled?.(seen, clock.now());
+    if (stalled !== undefined) return { reply, end: { kind: "failed", failure: stalled } };
     const session = await leaseForbids(scene) ?? await sessionOn(scene, on);
     if ("kind" in session) return { reply, end: session };
     reply = await session.run(script(text, run, on, clock.now() - sentAt), { timeoutMs: step.timeoutMs });

@@ -31,6 +31,8 @@ export interface Scene {
   readonly deadlineAt: number;
   /** The member that the change takes for dead: one that is back is not removed before another has its place. */
   readonly dead?: string | undefined;
+  /** Why it is no use to wait any longer for the member that the change has started. */
+  readonly stalled?: ((seen: Observation, nowMs: number) => Failure | undefined) | undefined;
   /** `before`: the boot id at which an earlier run sent the reboot of this change. `note` stores it for the next run. */
   readonly reboot?: { readonly before: string | undefined; note(boot: string): Promise<void> };
   /** Steps whose result exists already. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { StepName } from "../../model/event.ts";
+import type { Failure, StepName } from "../../model/event.ts";
 import { memberById, type Observation } from "../../model/observation.ts";
 import { placedAt } from "../../playbook/placement.ts";
 import { type Probe, probeText } from "../../playbook/probe.ts";
@@ -60,6 +60,7 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
   let alive = began;
   let ended: string | undefined;
   let lastError: string | undefined;
+  let stalled: Failure | undefined;
   scene.emit({ event: "stepStarted", step: name, on: "everywhere" });
   const { joinTimeoutMs } = scene.run.target.policy;
   let limitMs = step.timeoutMs;
@@ -71,7 +72,8 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
     ended = endedOn(until, seen);
     if (ended === undefined) alive = clock.now();
     lastError = seen.nodes[ended ?? ""]?.lastError;
-    if (seen.nodes[ended ?? ""]?.data.state === "damaged") return true;
+    stalled = scene.stalled?.(seen, clock.now());
+    if (stalled !== undefined || seen.nodes[ended ?? ""]?.data.state === "damaged") return true;
     return scene.stop.aborted || clock.now() > scene.deadlineAt || over() || clock.now() - alive > ENDED_MS;
     // What is waited for is mostly there at the first look, and what comes next then needs no look of its own.
   }, "all");
@@ -81,6 +83,7 @@ async function waitFor(scene: Scene, step: Step, until: Probe, name: StepName): 
     return { kind: "done" };
   }
   if (scene.stop.aborted) return { kind: "interrupted", why: whyStopped(scene.stop) };
+  if (stalled !== undefined) return { kind: "failed", failure: stalled };
   if (ended !== undefined) {
     return {
       kind: "failed",

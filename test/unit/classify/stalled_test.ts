@@ -1,48 +1,64 @@
 /** A member that runs but does not serve, or cannot write. */
 import assert from "node:assert/strict";
+import { healthy, run, sh, starts, step } from "../../../mod.ts";
+import type { Finding } from "../../../src/classify/input.ts";
 import { countStalls, notServing } from "../../../src/classify/stalled.ts";
+import { stallWatch } from "../../../src/engine/steps/no_progress.ts";
+import type { Change } from "../../../src/model/change.ts";
+import type { Activity, NodeFacts, WriteFault } from "../../../src/model/node.ts";
+import type { Member, Memory, Observation, Policy } from "../../../src/model/observation.ts";
+import type { Chore } from "../../../src/model/operation.ts";
 import { repeatedError } from "../../../src/node/activity.ts";
+import { node as onNode } from "../../../src/playbook/where.ts";
 import { diskFault } from "../../../src/rules/node_fit.ts";
-import { samplesOf } from "../../../src/plan/sample.ts";
-import { target } from "../core_samples.ts";
+import { couldNotReturn } from "../../../src/rules/s12_can_return.ts";
+import { isDown } from "../../../src/spares/downtime.ts";
+import { cluster, host, input, sick, target } from "../core_samples.ts";
 
-const wanted = target("n1 n2 n3", "n1 n2 n3");
-const [{ seen: crashed, change: { member, node } }] = samplesOf(wanted, "repairCrashed");
-const MINUTE = 60_000;
+const THREE = "n1 n2 n3", MINUTE = 60_000;
+const wanted = target(THREE), node = host("n2");
+const factsIn = (seen: Observation): NodeFacts => seen.nodes.n2!;
+const memberIn = (seen: Observation): Member => seen.members.find((m) => m.node === "n2")!;
 
-function running(activity = {}, more = {}) {
-  const before = crashed.nodes[node.name];
-  const facts = {
-    ...before,
-    process: "yes",
-    unit: { ...before.unit, active: "active" },
-    activity: { run: "1@1", workBytes: 0, ...activity },
-  };
-  const members = crashed.members.map((m) => m.id === member.id ? { ...m, ...more } : m);
-  return { ...crashed, members, nodes: { ...crashed.nodes, [node.name]: facts } };
+/** n2 runs, and is unhealthy. */
+const running = (
+  activity: Partial<Activity> = {},
+  member: Partial<Member> = {},
+  facts: Partial<NodeFacts> = {},
+): Observation =>
+  cluster(wanted, THREE, {
+    members: { n2: { ...sick, ...member } },
+    nodes: { n2: { activity: { run: "1@1", workBytes: 0, ...activity }, ...facts } },
+  });
+const fullDisk = { freeBytes: 0, totalBytes: 1e9, readOnly: false };
+const faultOf = (disk: NodeFacts["disk"]): WriteFault | undefined =>
+  diskFault(factsIn(running({}, {}, { disk })));
+
+interface Before {
+  readonly policy?: Policy;
+  readonly attempts?: Memory["attempts"];
 }
 
 /** The finding of a second check, `afterMs` after the first. */
-function found(seen, afterMs, { policy = {}, attempts = {} } = {}) {
+function found(
+  seen: Observation,
+  afterMs: number,
+  { policy = wanted.policy, attempts = {} }: Before = {},
+): Finding {
   const memory = countStalls({ attempts }, running(), 0);
-  const judge = { forbids: () => undefined };
-  const i = {
-    target: { ...wanted, policy: { ...wanted.policy, ...policy } },
-    seen,
-    memory,
-    judge,
-    wallMs: afterMs,
-  };
-  return notServing(i, seen.members.find((m) => m.id === member.id), node, seen.nodes[node.name]);
+  const i = input({ ...wanted, policy }, seen, { memory, wallMs: afterMs });
+  return notServing(i, memberIn(seen), node, factsIn(seen));
 }
+const changeOf = (f: Finding): Change | undefined => f.kind === "change" ? f.change : undefined;
+const isRestart = (f: Finding): boolean =>
+  f.kind === "change" && f.change.case === "repairCrashed" && f.change.stalled === true;
+const said = (f: Finding): string => f.kind === "change" ? "" : `${f.refusal.evidence}\n${f.refusal.unblock}`;
 
 Deno.test("a member that makes no progress is restarted after the grace period, and not before", () => {
-  assert.match(
-    found(running({ error: "no space" }), MINUTE - 1).refusal.evidence,
-    /its log repeats: no space/,
-  );
-  assert.equal(found(running(), MINUTE).change.stalled, true);
-  assert.equal(found(running(), MINUTE, { policy: { restartAfterMs: undefined } }).kind, "wait");
+  assert.match(said(found(running({ error: "no space" }), MINUTE - 1)), /its log repeats: no space/);
+  assert.ok(isRestart(found(running(), MINUTE)));
+  const { restartAfterMs: _, ...policy } = wanted.policy;
+  assert.equal(found(running(), MINUTE, { policy }).kind, "wait");
 });
 
 Deno.test("loading data, a new process or a lost quorum starts the grace period again", () => {
@@ -53,26 +69,60 @@ Deno.test("loading data, a new process or a lost quorum starts the grace period 
 });
 
 Deno.test("a busy member that does not log is restarted, unless its disk is full", () => {
-  const busy = (writeFault) => found(running({ workBytes: 1e9 }, { writeFault }), MINUTE);
-  assert.equal(busy({ why: "it does not log" }).change.stalled, true);
-  const disk = { freeBytes: 0, totalBytes: 1e9, readOnly: false };
-  assert.match(busy(diskFault({ node: "n2", disk })).refusal.unblock, /free some space on n2/);
-  assert.equal(
-    diskFault({ node: "n2", disk: { ...disk, reservedBytes: 1e8 } }),
-    undefined,
-    "root may use the reserve",
-  );
+  const busy = (writeFault: WriteFault): Finding =>
+    found(running({ workBytes: 1e9 }, { writeFault }), MINUTE);
+  assert.ok(isRestart(busy({ why: "it does not log" })));
+  assert.match(said(busy(faultOf(fullDisk)!)), /free some space on n2/);
+  assert.equal(faultOf({ ...fullDisk, reservedBytes: 1e8 }), undefined, "root may use the reserve");
+  assert.equal(faultOf({ ...fullDisk, totalBytes: 0 }), undefined, "ramfs has no size");
 });
 
 Deno.test("after a restart that has not helped, a rebuild is advised, or made if the log proves the damage", () => {
-  const attempts = { [`repairCrashed:${node.name}`]: { count: 1, lastMs: 0 } };
-  assert.match(found(running(), MINUTE, { attempts }).refusal.unblock, /has not helped.*quorate rebuild/);
-  assert.equal(found(running({ damage: "crc mismatch" }), MINUTE, { attempts }).change.case, "rebuild");
-  assert.equal(found(running(), 10 * MINUTE, { attempts }).change.stalled, true, "it is tried again later");
+  const attempts = { "repairCrashed:n2": { count: 1, lastMs: 0 } };
+  assert.match(said(found(running(), MINUTE, { attempts })), /has not helped.*quorate rebuild/);
+  assert.equal(changeOf(found(running({ damage: "crc mismatch" }), MINUTE, { attempts }))?.case, "rebuild");
+  assert.ok(isRestart(found(running(), 10 * MINUTE, { attempts })), "it is tried again later");
+});
+
+Deno.test("a member that is still starting counts as down once it makes no progress, and is never killed", () => {
+  const unit = { ...factsIn(running()).unit, active: "activating" } as const;
+  const starting = (workBytes: number): Observation => running({ workBytes }, {}, { unit });
+  const memory = countStalls({ attempts: {} }, starting(0), 0);
+  const isDownAt = (seen: Observation, wallMs: number): boolean =>
+    isDown(input(wanted, seen, { memory, wallMs }), node);
+  assert.equal(isDownAt(starting(0), MINUTE - 1), false);
+  assert.equal(isDownAt(starting(1e8), MINUTE), false);
+  assert.equal(isDownAt(starting(0), MINUTE), true);
+  assert.equal(found(starting(0), MINUTE).kind, "wait");
+});
+
+Deno.test("the wait for a repaired member ends when it makes no progress, unless a failure would undo a step", () => {
+  const start = step("start", run(sh`true`), {
+    on: onNode(node),
+    effect: starts(node, "itself"),
+    idempotent: true,
+  });
+  const watch = stallWatch(wanted, memberIn(running()), [start])!;
+  const at = (minutes: number, workBytes: number): string | undefined =>
+    watch(running({ workBytes, error: "no route" }), minutes * MINUTE)?.output;
+  assert.deepEqual([at(0, 0), at(5, 1e8), at(5.9, 1e8)], [undefined, undefined, undefined]);
+  assert.match(at(6, 1e8) ?? "", /no route/);
+  const undo = { command: sh`true`, if: healthy(node), effect: start.effect };
+  assert.equal(stallWatch(wanted, memberIn(running()), [{ ...start, undo }]), undefined);
+});
+
+Deno.test("a member with a full disk may be taken out for maintenance, but not restarted", () => {
+  const seen = running({}, {}, { disk: fullDisk }), member = memberIn(seen);
+  const refusal = (chore: Chore): string | undefined =>
+    couldNotReturn(seen, { case: "task", task: "", why: "", member, node, disturbs: true, chore }, {}, [], 0)
+      ?.evidence;
+  assert.equal(refusal({ do: "stop", on: [], entries: {} }), undefined);
+  assert.match(refusal({ do: "restart" }) ?? "", /is full/);
 });
 
 Deno.test("the error that a log repeats most often is quoted without its time", () => {
-  const zap = (n) => `{"level":"warn","ts":"${n}","msg":"prober failed","error":"dial 10.0.0.${n}: refused"}`;
+  const zap = (n: number): string =>
+    `{"level":"warn","ts":"${n}","msg":"prober failed","error":"dial 10.0.0.${n}: refused"}`;
   assert.equal(
     repeatedError([zap(1), '{"level":"warn","msg":"slow"}', zap(2)].join("\n")),
     "prober failed: dial 10.0.0.2: refused",

@@ -47,14 +47,18 @@ const core = [
 /** All functions of a service that systemd runs, as shell text. */
 export const nodeShell: string = `${core}\n${systemd.shell}`;
 
-type Layout = Pick<Service, "logDir" | "supervisor" | "dataFiles"> & Partial<Pick<Service, "unit">>;
+type Layout =
+  & Pick<Service, "logDir" | "supervisor" | "dataFiles">
+  & Partial<Pick<Service, "unit" | "dataDir">>;
 
 /** Sets the variables that these functions read: the directory of the log, and what the start guard needs. */
-export function variablesFor(functions: string, { unit, logDir, supervisor, dataFiles }: Layout): string {
+export function variablesFor(functions: string, layout: Layout): string {
+  const { unit, dataDir, logDir, supervisor, dataFiles } = layout;
   const set = (name: string, value: string | undefined): string =>
     value === undefined || !functions.includes(name) ? "" : `${name}=${quote(value)}\n`;
   const guarded = (supervisor ?? systemd).shell.includes("\nsv_guard() ") ? dataFiles : undefined;
   return set("quorate_log_dir", logDir) + set("quorate_guarded", guarded && unit) +
+    set("quorate_guarded_dir", guarded && dataDir) +
     set("quorate_data_files", dataFiles?.data) + set("quorate_log_files", dataFiles?.log);
 }
 

@@ -16,6 +16,11 @@ quorate_guard() {
 	sv_guard "$quorate_guarded" "$1" "${quorate_data_files-}" ${quorate_log_dir:+"$quorate_log_dir" "${quorate_log_files-}"}
 }
 
+# Before a start on the member's own data, which an operator may have moved: an existing guard follows it to $quorate_guarded_dir.
+quorate_move_guard() {
+	[ -z "${quorate_guarded_dir-}" ] || ! sv_has_guard "${quorate_guarded-}" || quorate_guard "$quorate_guarded_dir"
+}
+
 # Removes the guard, right before a start on an empty disk that the rules have allowed.
 quorate_unguard() {
 	[ -z "${quorate_guarded-}" ] || sv_unguard "$quorate_guarded"

@@ -35,13 +35,14 @@ quorate_start() {
 # UNIT: a member with its own data. One that has failed is left to its unit, which may start it again: it may have been slow, or
 # cut off from the others, and then it comes back without us.
 quorate_start_own() {
+	[ "${quorate_waited:-0}" -gt 0 ] || quorate_move_guard || return
 	[ "${quorate_waited:-0}" -gt 0 ] || [ "${2-}" = later ] || sv_boot check "$1" || quorate_enable "$1" || return
 	sv_start "$1"
 }
 
 # UNIT: starts one that is not up before those on other nodes are.
 quorate_start_together() {
-	sv_launch "$1" || return
+	quorate_move_guard && sv_launch "$1" || return
 	sv_extend "$1" "${quorate_patience:-1800}" || :
 }
 

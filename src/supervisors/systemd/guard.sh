@@ -12,7 +12,8 @@ sv_guard() (
 	[ "${version:-0}" -ge 231 ] && as_root=+ || as_root=''
 	text="# Quorate guards $1${3:+ and $3}
 # Without its data this member would vote under its former id, and acknowledged writes could be lost. \`quorate apply\` repairs
-# such a member. To do that by hand, remove the member from its cluster first, and then delete this file."
+# such a member. To do that by hand, remove the member from its cluster first, and then delete this file.
+# If you have moved the data, put its new path into Quorate's config, and run \`quorate apply\`."
 	while [ $# -gt 0 ]; do
 		text="$text
 [Unit]
@@ -27,6 +28,12 @@ ExecStartPre=$as_root/bin/sh -c 'set -- \"\$\$1\" \"\$\$1\"/$2; [ -e \"\$\$2\" ]
 		mkdir -p -- "${drop%/*}" && quorate_replace "$drop" 644 "$text" && systemd_reload
 	fi
 )
+
+# UNIT: it has a guard.
+sv_has_guard() {
+	quorate_name "$1"
+	[ -e "/etc/systemd/system/$quorate_name.d/zz-quorate-guard.conf" ]
+}
 
 # UNIT: removes its guard, if it has one.
 sv_unguard() {

@@ -83,6 +83,32 @@ export async function live(
     await serves(THREE);
   });
   await site.edit(...THREE);
+  const startOn = (host: string) => lab.must(host, `systemctl show -p InvocationID ${unitOn(host)}`);
+  if (whole && !fleet.fixedMembers) {
+    await step("each member can come back, and is restarted in turn", async () => {
+      const before = await Promise.all(THREE.map(startOn));
+      const said = await must("restart", site.plugin);
+      await serves(THREE);
+      assert.deepEqual((await Promise.all(THREE.map(startOn))).filter((one) => before.includes(one)), []);
+      // The test hosts cannot give their IPv6 addresses to a private network.
+      const hasTestStart = fleet.container === undefined && !fleet.at?.includes(":") &&
+        !/initScript: true/.test(await Deno.readTextFile(site.config));
+      assert.equal(!/warning: whether .* is not known/.test(said), hasTestStart, said);
+    });
+  }
+  if (whole) {
+    await step("a member that is frozen is restarted", async () => {
+      const text = await Deno.readTextFile(site.config), before = await startOn("n2");
+      await Deno.writeTextFile(site.config, text.replace("policy: {", "policy: { restartAfter: 1s,"));
+      await lab.must("n2", "kill -STOP $(pgrep -x 'etcd|java|ceph-mon')");
+      await until("n2 is restarted", async () => {
+        await site.quorate("apply", "-c", site.config);
+        return await startOn("n2") !== before;
+      }, 240_000);
+      await serves(THREE);
+      await Deno.writeTextFile(site.config, text);
+    });
+  }
   await step("a member that crashed is started", async () => {
     const unit = unitOn("n2");
     await lab.must(

@@ -4,7 +4,7 @@
 ceph_can_return() (
 	said=$(timeout 20 ceph-mon --version 2>&1) || { quorate_stays "ceph-mon does not run: ${said##*: }" "install Ceph again"; exit; }
 	said=$(ceph_settings "$1" "$unit" 2>&1) || case $? in
-	124 | 137) echo "the settings of the monitor on $node were not tested: ceph-conf took too long" && said='' ;;
+	124 | 137) quorate_warn "the settings of the monitor on $node were not tested: ceph-conf took too long" && said='' ;;
 	*) quorate_stays "Ceph cannot read its settings: $(printf '%s\n' "$said" | tail -n 1)" "correct ceph.conf"; exit ;;
 	esac
 	least=$(printf '%s\n' "$said" | sed -n 's/^mon_data_avail_crit = //p')

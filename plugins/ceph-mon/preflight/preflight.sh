@@ -23,7 +23,7 @@ ceph_try() (
 		tries=$((tries + 1))
 		sleep 0.25
 	done
-	echo "whether a monitor starts on $node is not known: it took too long"
+	quorate_warn "whether a monitor starts on $node is not known: it took too long"
 )
 
 ceph_refuses() {

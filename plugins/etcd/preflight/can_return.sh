@@ -1,12 +1,17 @@
 # Tests that a running member could start again (S12), after quorate_can_return.
 
 # BINARY FILE NAME PEERURL CLIENTURL [KEY=VALUE…]: there is room for the log, and UNIT starts etcd once, alone, with these changes to FILE.
+# There is no test start if BINARY is empty or `container`.
 etcd_can_return() (
 	binary=$1 file=$2 called=etcd name=$3 peer=$4 client=$5 wal=${quorate_log_dir:-$dir/member/wal}
 	shift 5
 	# etcd keeps the next segment of its log allocated, and frees it when it stops.
 	[ -e "$wal/0.tmp" ] || [ -e "$wal/1.tmp" ] || quorate_has_room "$wal" 62500 "the next segment of etcd's log" || exit
-	[ -n "$binary" ] || exit 0
+	etcd_untried() { quorate_warn "whether etcd would start again on $node is not known: $1"; }
+	case $binary in
+	'') exit 0 ;;
+	container) etcd_untried "it runs in a container, so its settings were not tested"; exit ;;
+	esac
 	said=$(timeout 10 "$binary" --version 2>&1) || { quorate_stays "$binary does not run: ${said##*: }" "install etcd again"; exit; }
 	quorate_unit_show && quorate_unit_fits || exit
 	etcd_shown=$trial_shown
@@ -16,7 +21,6 @@ etcd_can_return() (
 	etcd_value ETCD_DISCOVERY_SRV
 	# A member with data ignores discovery, and a cluster of one cannot have it.
 	case $value$etcd_flags in "$nl"*ETCD_DISCOVERY_SRV=* | [!"$nl"]*) etcd_also=ETCD_DISCOVERY_SRV= ;; esac
-	etcd_untried() { echo "whether etcd would start again on $node is not known: $1"; }
 	# It has to listen where the running process does.
 	etcd_hears() {
 		etcd_deaf=''

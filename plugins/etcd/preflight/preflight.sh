@@ -36,7 +36,7 @@ etcd_untried() {
 	*"$nl--config-file="* | *"${nl}ETCD_NAME="* | *"${nl}ETCD_INITIAL_"*) set -- "$1" told ;;
 	esac
 	case $etcd_shown in *"$file"*) ;; *) set -- "$1" told ;; esac
-	[ -n "$quorate_cannot" ] && [ $# -gt 1 ] || { echo "whether etcd starts on $node is not known: $1"; return 0; }
+	[ -n "$quorate_cannot" ] && [ $# -gt 1 ] || { quorate_warn "whether etcd starts on $node is not known: $1"; return 0; }
 	quorate_refuse "$unit does not let $file tell etcd on $node which cluster to join, and it cannot be told otherwise: $1" "let $unit read its settings from $file"
 }
 
@@ -101,7 +101,7 @@ etcd_hears() {
 # Of what etcd said the last line that tells of an error, else the last.
 etcd_error() {
 	etcd_lines=$(printf '%s\n' "$trial_said" | sed '/^quorate-/d')
-	printf '%s\n' "$etcd_lines" | sed -nE '/"level":"(error|fatal|panic)"| [CE] \| |^(error|conflicting|panic:|flag provided)|ermission denied|No such file/p' |
+	printf '%s\n' "$etcd_lines" | sed -nE '/"level":"(error|fatal|panic)"| [CE] \| |failed to verify flags|^(error|conflicting|panic:|flag provided)|ermission denied|No such file/p' |
 		tail -n 1 | sed -E 's/^[0-9: .-]+[CE] \| //;s/,?"stacktrace".*//;s/^\{.*"msg":"//;s/",?"error":"/: /;s/\\?"|\}$//g' | cut -c 1-500 | grep . ||
 		printf '%s\n' "$etcd_lines" | tail -n 1 | cut -c 1-500
 }

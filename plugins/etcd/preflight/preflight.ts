@@ -50,10 +50,11 @@ export function proven(n: HostNode, s: Scene, { again = false } = {}) {
  * steps test the binary and roll back.
  */
 export const startCheckOf = (o: EtcdOptions): NonNullable<Service["startCheck"]> => (n, seen, settings) => {
-  const hasTestStart = o.manifest === undefined && !o.container &&
-    detailsOf(seen.nodes[n.name]).former === undefined;
+  const isContained = o.manifest !== undefined || o.container;
+  const hasTestStart = !isContained && detailsOf(seen.nodes[n.name]).former === undefined;
+  const binary = hasTestStart ? o.binary : isContained ? "container" : "";
   const now = inTransition(o, seen);
-  return sh`etcd_can_return ${hasTestStart ? o.binary : ""} ${o.envFile} ${memberName(n.name, o)} ${
-    peerUrl(n, now)
-  } ${clientUrl(n, now)} ${hasTestStart ? settingWords(settings) : []}`;
+  return sh`etcd_can_return ${binary} ${o.envFile} ${memberName(n.name, o)} ${peerUrl(n, now)} ${
+    clientUrl(n, now)
+  } ${hasTestStart ? settingWords(settings) : []}`;
 };

@@ -6,10 +6,14 @@ zk_can_return() (
 	called=ZooKeeper file=/var/lib/quorate/$1/java.env zk_config=$(readlink -m -- "$2") zk_quorum=$3 zk_line=$4 zk_peers=$5 zk_words=''
 	shift 5
 	[ -s "$zk_config" ] || { quorate_stays "$zk_config is missing or empty" "put that file back"; exit; }
+	# The test start has its own id and list of servers.
+	zk_changes=$(printf '%s\n' "$@") zk_list=$(zk_next dynamicConfigFile)
+	case $zk_list in /*) zk_needs_file "$zk_list" || exit ;; esac
+	zk_needs_file "$dir/myid" || exit
 	# A server writes a snapshot when it starts.
 	size=$(stat -c %s -- "$dir"/version-2/snapshot.* 2>/dev/null | sort -n | tail -n 1)
-	quorate_has_room "$dir" $((${size:-0} / 1024 + 1024)) "the snapshot of its start" && zk_can_load_stores "$@" || exit
-	zk_untried() { echo "whether ZooKeeper would start again on $node is not known: ${quorate_cannot:-$1}"; }
+	quorate_has_room "$dir" $((${size:-0} / 1024 + 1024)) "the snapshot of its start" && zk_can_load_stores || exit
+	zk_untried() { quorate_warn "whether ZooKeeper would start again on $node is not known: ${quorate_cannot:-$1}"; }
 	zk_ports_free() { quorate_trial_over; }
 	quorate_unit_show && quorate_unit_fits && quorate_trial || exit
 	if quorate_can_try && quorate_has_spare_memory && zk_trial_files "$@" standaloneEnabled=false reconfigEnabled=false; then
@@ -19,9 +23,13 @@ zk_can_return() (
 	fi
 )
 
-# KEY=VALUE…: a server opens its stores only when it connects, so a start alone proves nothing about them.
+# FILE: it exists on the host or in the server's container, and is not empty.
+zk_needs_file() {
+	[ -s "$1" ] || [ -s "/proc/${pid:-self}/root$1" ] || quorate_stays "$1 is missing or empty" "put that file back"
+}
+
+# A server opens its stores only when it connects, so a start alone proves nothing about them.
 zk_can_load_stores() {
-	zk_changes=$(printf '%s\n' "$@")
 	if [ "$(zk_next sslQuorum)" = true ]; then zk_can_load ssl.quorum.keyStore && zk_can_load ssl.quorum.trustStore && zk_peers_valid || return; fi
 	[ -z "$(zk_next secureClientPort)" ] || { zk_can_load ssl.keyStore && zk_can_load ssl.trustStore; }
 }
@@ -42,7 +50,7 @@ zk_can_load() (
 	zk_reads "${pid:-self}" "$store" || { quorate_stays "it cannot read $store ($1.location)" "correct that file, its owner or its permissions"; exit; }
 	[ -e "$store" ] || store=$root$store
 	if grep -q -e '-----BEGIN' -- "$store"; then listed=$(cat -- "$store"); else zk_list_store "$1" "$store" || exit; fi
-	[ -n "$listed" ] && command -v openssl >/dev/null || { echo "the certificates in $store on $node were not tested"; exit 0; }
+	[ -n "$listed" ] && command -v openssl >/dev/null || { quorate_warn "the certificates in $store on $node were not tested"; exit 0; }
 	# Of a key store, only the first certificate of each key counts.
 	printf '%s\n' "$listed" | awk -v own="${1##*.}" '
 		/^Entry type/ { skips = own == "keyStore" && !/PrivateKeyEntry/ }

@@ -13,13 +13,18 @@ zk_try() (
 
 # WHY: that is no reason to refuse.
 zk_untried() {
-	echo "whether ZooKeeper starts on $node is not known: ${quorate_cannot:-$1}"
+	quorate_warn "whether ZooKeeper starts on $node is not known: ${quorate_cannot:-$1}"
 }
 
 # KEY=VALUE…: writes what the trial needs: an ensemble of this server alone, which elects itself at once. It has no admin server:
 # where another program has that one's port, ZooKeeper serves without it (QuorumPeer.start).
 zk_trial_files() {
-	zk_after=''
+	zk_after='' zk_type=''
+	# In the background, ZooKeeper would write its errors to a file, which is read-only in a trial.
+	zk_foreground=$(printf '%s\n' "$trial_text" | sed -E '/^[[:blank:]]*ExecStart[[:blank:]]*=/!b
+		s/(zkServer\.sh( +--config +[^ ]+)?) +start( |$)/\1 start-foreground\3/;s/(zookeeper-server-start(\.sh)?) +-daemon /\1 /')
+	[ "$zk_foreground" = "$trial_text" ] || trial_text=$zk_foreground zk_type='
+Type=simple'
 	# One file can only be mounted over another.
 	[ -e "$zk_config" ] || {
 		quorate_near "${zk_config%/*}"
@@ -34,7 +39,7 @@ zk_trial_files() {
 		quorate_set_keys "$trial_dir/zoo.cfg" admin.enableServer=false ${quorate_log_dir:+"dataLogDir=$dir"} && zk_servers "$trial_dir/zoo.cfg" "$zk_line" 1 &&
 		chmod --reference="$trial_real" -- "$trial_scratch" && echo 1 >"$trial_scratch/myid" && : >"$trial_scratch/initialize" && mkdir -- "$trial_scratch/version-2" &&
 		chown --reference="$trial_real" -- "$trial_scratch"/* && zk_server "$zk_line" &&
-		quorate_trial_unit "BindReadOnlyPaths=$(quorate_unit_word "$trial_dir/zoo.cfg"):$(quorate_unit_word "$zk_config")" "$zk_host"
+		quorate_trial_unit "BindReadOnlyPaths=$(quorate_unit_word "$trial_dir/zoo.cfg"):$(quorate_unit_word "$zk_config")$zk_type" "$zk_host"
 }
 
 # Starts that unit, looks, and ends it. Only where Java or ZooKeeper itself ended with an error does the node refuse.

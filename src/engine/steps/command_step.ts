@@ -23,7 +23,7 @@ import { putFile } from "./upload.ts";
 import { resolveWhere } from "../../playbook/late_values.ts";
 import { type AppliedEffect, learns } from "../facts/fact_cache.ts";
 import { type Progress, progressOf } from "./progress.ts";
-import { saysNo } from "./failed_preflight.ts";
+import { saysNo, warningsOf } from "./failed_preflight.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 import { followers, whomItConcerns } from "../facts/refresh_scope.ts";
 import { maybeRebooting, untilRebooted, wasSent, withRebootMark } from "./reboot.ts";
@@ -212,7 +212,10 @@ function isProven({ target }: ServiceRun, seen: Observation, effect: Effect, tex
 
 function done(scene: Scene, step: Step, name: StepName, began: number, output: string | undefined): StepEnd {
   const ms = scene.run.outside.clock.now() - began;
-  const tell = step.effect.does === "nothing" && output !== undefined && output !== "";
+  const warnings = warningsOf(step, output);
+  for (const text of warnings) scene.emit({ event: "warned", text });
+  const tell = step.effect.does === "nothing" && output !== undefined && output !== "" &&
+    warnings.length === 0;
   scene.emit({ event: "stepDone", step: name, ms, ...(tell ? { output } : {}) });
   return { kind: "done" };
 }

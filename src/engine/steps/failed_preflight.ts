@@ -23,6 +23,10 @@ export function saysNo({ effect }: Step, reply: Reply): Refusal | undefined {
     : cannotStart(node, evidence, unblock);
 }
 
+/** What a test says that it could not find out: the lines of `quorate_warn`. */
+export const warningsOf = ({ effect }: Step, output = ""): readonly string[] =>
+  triedBy(effect) === undefined ? [] : output.match(/(?<=^warning: ).+/gm) ?? [];
+
 /** S12: a service would not start on this node. */
 export const cannotStart = (node: string, evidence: string, unblock: string): Refusal => ({
   rule: "S12",

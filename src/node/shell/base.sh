@@ -8,8 +8,13 @@ quorate_fail() {
 
 # WHAT NOW: the node refuses to join: WHAT is wrong there, and NOW is what helps (src/engine/steps/failed_preflight.ts).
 quorate_refuse() {
-	printf '%s\n' quorate-refuses "$1" "$2" >&2
+	printf '%s\n' quorate-refuses "$1" "$2${quorate_beside:+. If this test is wrong, set policy.startCheck to false}" >&2
 	return 1
+}
+
+# TEXT: a test could not find something out. The step goes on, and the operator sees TEXT as a warning.
+quorate_warn() {
+	printf 'warning: %s\n' "$1"
 }
 
 # SECONDS COMMAND…: up to 0.8, uutils' timeout sees only every 0.1 s whether the command has ended. Ubuntu, which has it, keeps

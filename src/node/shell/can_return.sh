@@ -1,8 +1,9 @@
 # Tests that a running member could start again (S12); see src/plan/start_check.ts. These functions change nothing.
 
-# NODE UNIT PROCESS DIR: its data is there, and its user may use it. Sets `node`, `unit`, `dir` and `pid` for the checks that follow.
+# NODE UNIT PROCESS DIR: its data is there, and its user may use it. Sets `node`, `unit`, `dir` and `pid` for the checks that follow,
+# and `quorate_beside`, which tells the preflight that a member runs beside it.
 quorate_can_return() {
-	node=$1 unit=$2 dir=$4 called='the service' file=''
+	node=$1 unit=$2 dir=$4 called='the service' file='' quorate_beside=yes
 	pid=$(quorate_pids "$3" "$2" "$4" | head -n 1)
 	[ -n "${quorate_data_files-}" ] || return 0
 	quorate_has_data "$dir" || { quorate_stays "its data is no longer in $dir${quorate_log_dir:+ and $quorate_log_dir}" "mount the disk, or run quorate rebuild for $node"; return; }
@@ -23,7 +24,7 @@ quorate_as_member() (
 	rights=$(sed -nE 's/^Uid:[[:space:]]*([0-9]+).*/--reuid \1/p;s/^Gid:[[:space:]]*([0-9]+).*/--regid \1/p' "/proc/$pid/status")
 	if [ -n "$groups" ]; then rights="$rights --groups $groups"; else rights="$rights --clear-groups"; fi
 	# shellcheck disable=SC2086
-	setpriv $rights true 2>/dev/null || { echo "file permissions on $node were not tested: that needs setpriv" >&2; exit 0; }
+	setpriv $rights true 2>/dev/null || { quorate_warn "file permissions on $node were not tested: that needs setpriv"; exit 0; }
 	# shellcheck disable=SC2086
 	setpriv $rights sh -c "$script" - "$@"
 )
@@ -32,7 +33,8 @@ quorate_as_member() (
 quorate_may_use() {
 	# shellcheck disable=SC2016
 	quorate_denied=$(quorate_as_member "$1" 'for one in ./$1; do [ -r "$one" ] && [ -w "${one%/*}" ] || { echo "${one#./}"; exit 1; }; done' "$2") ||
-		quorate_stays "its user may not use $1/$quorate_denied" "correct the owner and the permissions of that file and its directories"
+		quorate_stays "its user may not use $1/$quorate_denied" "correct the owner and the permissions of that file and its directories" || return
+	[ -z "$quorate_denied" ] || printf '%s\n' "$quorate_denied"
 }
 
 # DIR KIB WHAT: the disk of DIR has that much free space.

@@ -154,7 +154,8 @@ quorate_trial_hosts() {
 }
 
 # The text of a unit that runs the service as $unit does, and nothing beside it: in a network of its own, with an empty folder in
-# place of the data, and with all else read-only. What systemd would read of the unit's name is written out.
+# place of the data, and with all else read-only. What systemd would read of the unit's name is written out. Beside a running member it
+# sends no signals, because a start script may first kill what it takes for a stale process.
 quorate_trial_text() {
 	name=${trial_name%.service} prefix=${trial_name%.service} instance=''
 	case $name in *@*) prefix=${name%%@*} instance=${name#*@} ;; esac
@@ -203,6 +204,8 @@ quorate_trial_text() {
 		PrivateNetwork=yes
 		PrivateTmp=yes
 		ProtectSystem=strict
+		ReadOnlyPaths=-/home -/root
+		${quorate_beside:+SystemCallFilter=~kill:EPERM pidfd_send_signal:EPERM}
 		ReadWritePaths=
 		ReadWritePaths=$(quorate_unit_word "$trial_real")
 		BindPaths=$(quorate_unit_word "$trial_scratch"):$(quorate_unit_word "$trial_real")
@@ -231,15 +234,21 @@ $trial_said"
 	case $trial_said in
 	# What systemd ended, or kept from writing, has not failed by itself.
 	*"quorate-ended timeout"* | *"quorate-ended oom-kill"* | *"ead-only file system"*) return 1 ;;
+	# A trial has its own /tmp.
+	*"open /tmp/"* | *"open /var/tmp/"*) return 1 ;;
 	# A container may not give addresses to a network.
 	*quorate-unaddressed*"annot assign requested address"*) return 1 ;;
 	# EXIT_NAMESPACE
 	*"quorate-ended exit-code 226"*) quorate_cannot="systemd cannot mount anything for a unit there" && return 1 ;;
 	esac
-	# What these make for the service is not there in a trial.
+	# What these make for the service is not there in a trial, unless it is left from the start of a running member.
 	case $1/$trial_text in
 	0/*) ;;
-	*ExecStartPre=* | *RuntimeDirectory=* | *StateDirectory=* | *CacheDirectory=* | *ConfigurationDirectory=*) return 1 ;;
+	*ExecStartPre=* | *RuntimeDirectory=* | *StateDirectory=* | *CacheDirectory=* | *ConfigurationDirectory=*)
+		[ -n "${quorate_beside-}" ] || return 1
+		case $trial_text in *_DIRECTORY*) return 1 ;; esac
+		case $trial_said in *'o such file'* | *'ermission denied'* | *NoSuchFile* | *'is missing'*) return 1 ;; esac
+		;;
 	esac
 	printf '%s\n' "$trial_said" | grep -qE -- "$2"
 }

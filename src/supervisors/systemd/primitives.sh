@@ -172,17 +172,39 @@ sv_logs() {
 # After quorate_can_return: refuses with quorate_stays if it could not start $unit again. Optional.
 sv_can_start() (
 	trial_shown=$(timeout 10 systemctl show -p Id -p LoadState -p ExecStart -p ExecStartPre -p EnvironmentFiles -p User -p WorkingDirectory \
-		-p DynamicUser -p RootDirectory -p RootImage -p RuntimeDirectory -p StateDirectory -p CacheDirectory -p LogsDirectory -p FragmentPath -- "$unit") ||
+		-p DynamicUser -p RootDirectory -p RootImage -p RuntimeDirectory -p StateDirectory -p CacheDirectory -p LogsDirectory -p FragmentPath \
+		-p Requires -p Requisite -p BindsTo -- "$unit") ||
 		{ quorate_fail "systemctl show $unit failed"; exit; }
 	state=$(printf '%s\n' "$trial_shown" | sed -n 's/^LoadState=//p') path=$(printf '%s\n' "$trial_shown" | sed -n 's/^FragmentPath=//p')
 	[ "$state" = loaded ] && [ -e "${path:-/}" ] || { quorate_stays "the file of $unit is missing or unusable (LoadState=$state)" "correct the unit"; exit; }
-	quorate_unit_fits || exit
+	quorate_unit_fits && systemd_has_requirements && systemd_meets_conditions || exit
 	case $trial_own in Root*) exit 0 ;; esac
 	printf '%s\n' "$trial_shown" | sed -nE 's/^ExecStart(Pre)?=\{ path=([^;]*) ; .* ; ignore_errors=no .*/\2/p' | while IFS= read -r program; do
 		case $program in /*) [ -x "$program" ] ;; *) command -v "$program" >/dev/null ;; esac ||
 			{ quorate_stays "$unit runs $program, which is missing or not executable" "install it again, or correct the unit"; exit; }
 	done
 )
+
+# The units that the one in trial_shown requires exist, and are not masked. systemd quotes escaped names, which are those of devices and mounts.
+systemd_has_requirements() {
+	# shellcheck disable=SC2046
+	set -- $(printf '%s\n' "$trial_shown" | sed -nE 's/^(Requires|Requisite|BindsTo)=//p' | tr ' ' '\n' | grep -v '["\\*?]')
+	for required; do
+		state=$(sv_value "$required" LoadState)
+		case $state in
+		not-found | masked | bad-setting) quorate_stays "$unit requires $required, whose LoadState is $state" "correct either unit" || return ;;
+		esac
+	done
+}
+
+# With a failed condition on a path, systemd stops the unit and skips its start. A list that is reset, or has specifiers, is not judged.
+systemd_meets_conditions() {
+	conditions=$(systemctl cat -- "$unit" 2>/dev/null | grep -E '^(Condition|Assert)(Path|File|Directory)[A-Za-z]*=') || return 0
+	! printf '%s\n' "$conditions" | grep -qE '%|=[[:space:]]*$' || return 0
+	failed=$(printf '%s\n' "$conditions" | tr '\n' '\000' | xargs -0 systemd-analyze condition 2>&1) ||
+		! failed=$(printf '%s\n' "$failed" | grep -oE '(Condition|Assert)[A-Za-z]+=.* failed') ||
+		quorate_stays "in $unit, $(printf '%s\n' "$failed" | tail -n 1)" "put that path back, or correct the unit"
+}
 
 # UNIT: after sv_check, prints the last lines that the running process has logged. Optional.
 sv_recent_log() {

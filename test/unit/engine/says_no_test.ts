@@ -88,3 +88,11 @@ Deno.test("S12: a refusal in any other change ends, too", async () => {
   await ends(w, "refused");
   assert.deepEqual(w.log, ["n1: try n1"]);
 });
+
+Deno.test("a test that proves nothing lets the change go on, with a warning", async () => {
+  const w = refusing("n1 n2 n3 n4");
+  w.luck = (command) =>
+    command === "try n4" ? { code: 0, says: "a word before\nwarning: it is not known\n" } : undefined;
+  await ends(w, "converged");
+  assert.match(JSON.stringify(w.told("warned")), /"text":"it is not known"/);
+});

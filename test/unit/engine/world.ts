@@ -218,7 +218,9 @@ export class World {
     const reply = done ? this.#do(command) : exited(1);
     this.onRun(command);
     if (luck === undefined) return reply;
-    if (typeof luck === "object") return exited(luck.code ?? 1, "", luck.says);
+    if (typeof luck === "object") {
+      return luck.code === 0 ? exited(0, luck.says) : exited(luck.code ?? 1, "", luck.says);
+    }
     return luck.startsWith("lost")
       ? { kind: "lost", detail: "the connection went away" }
       : { kind: "timedOut", stdout: bytes(""), stderr: bytes("") };

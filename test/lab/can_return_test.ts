@@ -1,0 +1,98 @@
+/** The test before a planned stop, and the start guard, with units that Quorate did not write. */
+import assert from "node:assert/strict";
+import { ran, THREE } from "./etcd_field_kit.ts";
+import { DATA, Site } from "./kit.ts";
+import { furtherTest } from "./scope.ts";
+import { Ensemble } from "./zookeeper_kit.ts";
+
+const DROP_IN = "/etc/systemd/system/etcd.service.d/own.conf";
+const PID = "systemctl show -p MainPID --value etcd";
+const WRONG = "echo ETCD_SNAPSHOT_COUNT=many >>/etc/default/etcd";
+const withLines = (...lines: readonly string[]) =>
+  `printf '%s\\n' ${lines.map((line) => `'${line}'`).join(" ")} >${DROP_IN}; systemctl daemon-reload`;
+
+furtherTest("etcd 3.7 under a unit that an operator has changed", async (t) => {
+  await using site = await Site.up("can-return", { hosts: 3, etcd: "3.7" });
+  const { lab } = site;
+  const config = await site.config(THREE);
+  await site.apply(config);
+  await site.lead("n1", THREE);
+  await lab.must("n2", "cp /etc/default/etcd /root/env");
+  const undo = () =>
+    lab.must("n2", `rm -f ${DROP_IN}; cp /root/env /etc/default/etcd; systemctl daemon-reload`);
+  const refused = (cause: RegExp, edit: string) => async () => {
+    const pid = await lab.must("n2", `${edit}; ${PID}`);
+    const { code, err } = await site.quorate(config, "maintain", "n2");
+    await undo();
+    if (code === 0) await ran(site, config, 0, "maintain n2 --done");
+    assert.equal(code, 3, err);
+    assert.match(err, cause);
+    assert.match(err, /policy\.startCheck/);
+    assert.equal(await lab.must("n2", PID), pid);
+    await site.mustBe(...THREE);
+  };
+
+  await t.step(
+    "a wrong setting is found although the unit has a command of its own before etcd",
+    refused(
+      /starts it: failed to verify flags.*many/,
+      `${withLines("[Service]", "ExecStartPre=/bin/true")}; ${WRONG}`,
+    ),
+  );
+  await t.step(
+    "a required unit that is gone",
+    refused(/requires gone\.service/, withLines("[Unit]", "Requires=gone.service")),
+  );
+  await t.step(
+    "a condition that fails",
+    refused(/ConditionPathExists=\/etc\/gone failed/, withLines("[Unit]", "ConditionPathExists=/etc/gone")),
+  );
+  await t.step("a start script reaches neither the running member nor a home directory", async () => {
+    await refused(
+      /does not start/,
+      `install -d -o etcd /home/etcd; touch /home/etcd/pid
+      printf '%s\\n' '#!/bin/sh' 'exec 3>&2 2>/dev/null' 'rm -f /home/etcd/pid' 'kill -9 $(pgrep -x etcd)' 'exec /usr/bin/etcd 2>&3' >/opt/start
+      chmod +x /opt/start; ${withLines("[Service]", "ExecStart=", "ExecStart=/opt/start")}; ${WRONG}`,
+    )();
+    await lab.must("n2", "test -e /home/etcd/pid");
+  });
+  await t.step("a test start that proves nothing is reported", async () => {
+    await lab.must(
+      "n2",
+      withLines("[Unit]", "ConditionPathExists=/etc", "[Service]", "ExecStart=", "ExecStart=+/usr/bin/etcd"),
+    );
+    const said = await ran(site, config, 0, "maintain n2");
+    await undo();
+    await ran(site, config, 0, "maintain n2 --done");
+    assert.match(said, /warning: whether etcd would start again on n2 is not known/);
+  });
+
+  await t.step("the guard follows data that an operator has moved", async () => {
+    const moved = "/var/lib/etcd/moved";
+    await Promise.all(["n1", "n3"].map((host) => lab.must(host, `ln -s default ${moved}`)));
+    await lab.must("n2", `systemctl stop etcd; mv ${DATA} ${moved}`);
+    const edited = await site.config(THREE, { options: { dataDir: moved } });
+    assert.match((await site.apply(edited, 5)).err, /the service uses/);
+    assert.notEqual((await lab.on("n2", "systemctl start etcd")).code, 0, "its settings name the empty path");
+    await lab.must("n2", `systemctl stop etcd; sed -i s,${DATA},${moved}, /etc/default/etcd`);
+    await site.apply(edited);
+    await site.mustBe(...THREE);
+    await lab.must("n2", `systemctl stop etcd; mv ${moved} /var/lib/etcd/gone`);
+    assert.notEqual((await lab.on("n2", "systemctl start etcd")).code, 0, "the new path is guarded");
+  });
+});
+
+furtherTest("a ZooKeeper server is not stopped without the files that the test start replaces", async () => {
+  await using site = await Ensemble.up("can-return", 3);
+  const config = site.config(THREE);
+  await site.apply(config);
+  const list = "$(sed -n s/^dynamicConfigFile=//p /etc/zookeeper/quorate/zoo.cfg)";
+  for (const file of [list, `${site.data}/myid`]) {
+    await site.lab.must("n1", `mv ${file} /root/kept`);
+    const { code, err } = await site.quorate(config, "maintain", "n1");
+    await site.lab.must("n1", `mv /root/kept ${file}`);
+    assert.equal(code, 3, err);
+    assert.match(err, /dynamic|myid/);
+  }
+  assert.equal((await site.quorate(config, "maintain", "n1")).code, 0);
+});

@@ -170,11 +170,12 @@ zk_used() {
 	zk_open_log "$1" && printf '%s\n' "${zk_open%/version-2/log.*}"
 }
 
-# PID: sets zk_open to the transaction log that the server has open, and zk_fd to its descriptor.
+# PID: sets zk_open to the transaction log that the server writes, and zk_fd to its descriptor. A leader also opens older logs,
+# to read from them for a follower.
 zk_open_log() {
 	# One process for all of its files: a server has one for each of its clients.
 	# shellcheck disable=SC2012 # The names are numbers.
-	zk_open=$(QUOTING_STYLE=literal ls -l "/proc/$1/fd" 2>/dev/null | sed -n 's|^[^>]* \([0-9][0-9]*\) -> \(.*/version-2/log\..*\)|\1 \2|;T;p;q')
+	zk_open=$(QUOTING_STYLE=literal ls -l "/proc/$1/fd" 2>/dev/null | sed -n 's|^l.w[^>]* \([0-9][0-9]*\) -> \(.*/version-2/log\..*\)|\1 \2|;T;p;q')
 	zk_fd=${zk_open%% *} zk_open=${zk_open#* }
 	[ -n "$zk_fd" ]
 }

@@ -125,10 +125,16 @@ async function landmarksOf(tree: Tree, revision: bigint): Promise<SnapshotSight[
   for (let from = 2n; from <= revision; from *= 2n) {
     const change = await firstChange(tree, root, from, { left: MOST_PAGES });
     if (change !== undefined) {
-      found[`${from}`] = { at: Number(viewOf(change.key).getBigUint64(0)), digest: digestOf(change.value) };
+      found[`${from}`] = { at: positionOf(change.key), digest: digestOf(change.value) };
     }
   }
   return found;
+}
+
+/** The changes of one transaction share a revision, and a compaction may remove only some. So the sub revision is the fraction. */
+function positionOf(key: Uint8Array): number {
+  const view = viewOf(key), sub = key.length < 17 ? 0 : Number(view.getBigUint64(9));
+  return Number(view.getBigUint64(0)) + Math.min(sub, 2 ** 20 - 1) / 2 ** 20;
 }
 
 async function firstChange(

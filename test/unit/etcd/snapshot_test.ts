@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { readSnapshot } from "../../../plugins/etcd/recovery/snapshot.ts";
 import type { SnapshotBytes } from "../../../src/playbook/snapshot.ts";
+import { contentsOf, historyOf } from "../../../src/tasks/backup/history.ts";
 
 const hashOf = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("hex");
 const fileOf = (bytes: Uint8Array): SnapshotBytes => ({
@@ -103,4 +104,14 @@ Deno.test("a database of any bytes whose sum fits is read, or said not to be rea
     ),
     { numRuns: 500 },
   );
+});
+
+Deno.test("a compaction that removes the first change of a transaction does not look like a rebuilt cluster", async () => {
+  const contents = async (name: string) => contentsOf(await readSnapshot(fileOf(await recorded(name))));
+  const [before, after] = [
+    await contents("3.4.23-transaction"),
+    await contents("3.4.23-transaction-compacted"),
+  ];
+  assert.notEqual(after.landmarks?.[2]?.digest, before.landmarks?.[2]?.digest);
+  assert.deepEqual(historyOf(after, [before]), { continued: [before], isRebuilt: false });
 });

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isEmptied, lostBy } from "../tasks/backup/history.ts";
+import { isEmptied, lostBy, revisionOf } from "../tasks/backup/history.ts";
 import type { RestorePoint } from "../tasks/backup/restore_points.ts";
 import { isFuture } from "../tasks/backup/retention.ts";
 import { duration } from "./format.ts";
@@ -14,12 +14,17 @@ export function doubtAboutNewest(
   unlisted: readonly string[],
   nowMs: number,
 ): string | undefined {
-  const [newest, ...older] = points.filter((one) => !isFuture(one.takenMs, nowMs));
+  const future = points.filter((one) => isFuture(one.takenMs, nowMs));
+  const [newest, ...older] = future.length === points.length
+    ? points
+    : points.filter((one) => !future.includes(one));
   const [other] = newest === undefined ? [] : lostBy(newest, older);
   const choice = ({ name, takenMs, revision, entries, clusterId }: RestorePoint): string =>
     `--snapshot ${name} (${
       [
-        `${duration(Math.max(0, nowMs - takenMs))} old`,
+        isFuture(takenMs, nowMs)
+          ? `dated ${duration(takenMs - nowMs)} ahead`
+          : `${duration(Math.max(0, nowMs - takenMs))} old`,
         ...revision === undefined ? [] : [`revision ${revision}`],
         ...entries === undefined ? [] : [`${entries} ${entries === 1 ? "key" : "keys"}`],
         ...clusterId === undefined ? [] : [`cluster ${clusterId}`],
@@ -31,7 +36,14 @@ export function doubtAboutNewest(
       unlisted.join(", ")
     } cannot be listed. Correct that, or add ${found || "--snapshot FILE"}`;
   }
-  if (newest === undefined || other === undefined) return undefined;
+  if (newest === undefined) return undefined;
+  // A future date alone may come from a clock that was wrong long ago.
+  const later = future.find((one) => (revisionOf(one) ?? 0n) > (revisionOf(newest) ?? 0n));
+  if (later !== undefined && !future.includes(newest)) {
+    return "the newest snapshot is unknown, because one with later data has a future date. " +
+      `Check this machine's clock, or add ${choice(later)} or ${choice(newest)}`;
+  }
+  if (other === undefined) return undefined;
   const what = isEmptied(newest, other) ? "emptied or rebuilt" : "rebuilt";
   return `the newest snapshot may lack the data that you want, because the cluster was ${what} before it was taken. ` +
     `For the data from before that, add ${choice(other)}. For the newest snapshot, add ${choice(newest)}`;

@@ -55,12 +55,14 @@ export function historyOf<T extends Contents>(newest: Contents, older: readonly 
   return { continued: end < 0 ? own : own.slice(0, end), isRebuilt: end >= 0 };
 }
 
-/** The older snapshots whose data `newest` has lost, unless an operator gave that data up with `recover` or `restore`. */
+/** The older snapshots whose data `newest` has lost. `recover` and `restore` give up a history on purpose, but rarely most keys. */
 export function lostBy<T extends Contents>(newest: Contents, older: readonly T[]): readonly T[] {
   const { continued } = historyOf(newest, older);
   // The snapshot of a change has no count, so the last backup before it speaks for it.
   const counted = [newest, ...continued].find((one) =>
     one.entries !== undefined && one.recovered === newest.recovered
   );
-  return older.filter((one) => continued.includes(one) ? isEmptied(counted ?? {}, one) : !newest.recovered);
+  return older.filter((one) =>
+    isEmptied(counted ?? {}, one) || (!continued.includes(one) && !newest.recovered)
+  );
 }

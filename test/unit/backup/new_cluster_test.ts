@@ -75,6 +75,31 @@ Deno.test("a cluster with another id is the default only if it was recovered or 
   assert.deepEqual([restored.left, restored.doubt], [[50, 1, 2e13], undefined]);
 });
 
+Deno.test("a restored cluster that was emptied before its first backup is not the default", async () => {
+  const restored = (entries: number) =>
+    after(at(50, { entries: 800 }), at(2e13, { clusterId: "new", recovered: true, entries }));
+  assert.match((await restored(0)).doubt ?? "", /was emptied.*800 keys.*0 keys/);
+  assert.equal((await restored(790)).doubt, undefined);
+});
+
+Deno.test("a clock that is behind does not choose the default of restore", () => {
+  // Each pair is a day and a revision, in the order of `restorePoints`. The clock shows day 5.
+  const doubt = (...pairs: readonly (readonly [number, number])[]) =>
+    doubtAboutNewest(
+      pairs.map(([day, n]) => ({ ...at(n), name: `s${day}`, takenMs: day * DAY })),
+      [],
+      5 * DAY,
+    );
+  assert.match(
+    doubt([4, 50], [9, 90]) ?? "",
+    /clock.*--snapshot s9 \(dated 96 h 0 min ahead.*--snapshot s4 /,
+  );
+  assert.match(doubt([9, 1], [8, 90]) ?? "", /was rebuilt.*before that, add --snapshot s8 /);
+  assert.equal(doubt([9, 90], [8, 50]), undefined);
+  // The clock was ahead once, long ago.
+  assert.equal(doubt([4, 50], [9, 20]), undefined);
+});
+
 Deno.test("the snapshot of a change does not hide that the cluster was emptied or replaced before it", () => {
   for (const later of [{ clusterId: "a", entries: 0 }, { clusterId: "b", entries: 9 }]) {
     const points = [at(30), at(20, later), at(10, { clusterId: "a", entries: 9 })]

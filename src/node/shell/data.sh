@@ -153,11 +153,15 @@ quorate_next() {
 	fi
 }
 
-# Prints the seconds since 2020, by this node's clock or by the manager's ($quorate_now), whichever is later; 0 if they do not fit
-# into 31 bits. A new cluster takes its revision or epoch from them, and so is ahead of every earlier one, known or not.
+# Prints the seconds since 2020, by this node's clock or by the manager's ($quorate_now), whichever is later and fits into 31 bits;
+# otherwise 0. A new cluster takes its revision or epoch from them, and so is ahead of every earlier one, known or not.
 quorate_clock() (
-	now=$(date +%s) && seconds=$(((now > ${quorate_now:-0} ? now : ${quorate_now:-0}) - 1577836800))
-	echo $((seconds > 0 && seconds < 2000000000 ? seconds : 0))
+	latest=0
+	for now in "$(date +%s)" "${quorate_now-}"; do
+		seconds=$((${now:-0} - 1577836800))
+		latest=$((seconds > latest && seconds < 2000000000 ? seconds : latest))
+	done
+	echo "$latest"
 )
 
 # DIR IDFN: whose data lies ready to take the place of DIR's. 1: there is none. Others: it cannot be told.

@@ -66,9 +66,7 @@ export function withSpares(i: Input, failback = false): WithSpares {
   const isJoining = i.seen.members.some((m) => m.role === "learner");
   // A member that an operator asks to rebuild keeps its place.
   const next = isJoining ? undefined : outlooks.find(({ isDue, node }) => isDue && node.name !== i.rebuild);
-  const replaced = members.map((n) => n === next?.node ? next.spare ?? n : n);
-  // S10 would refuse every change if the spare replaced the last member that the config keeps.
-  const desired = keepsNobody({ ...i.target, desired: replaced }, i.seen) === undefined ? replaced : members;
+  const desired = members.map((n) => n === next?.node ? next.spare ?? n : n);
   const texts = [
     ...current.map(({ spare, member }) =>
       `the spare ${spare.name} stands in for ${member.name}; to switch back: quorate failback ${i.target.service}`
@@ -115,7 +113,9 @@ function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook
     recordedNodes(i.seen).has(n.name) ? 0 : n.labels["zone"] === node.labels["zone"] ? 1 : 2;
   const judged = free.toSorted((a, b) => rank(a) - rank(b)).map((spare) => ({
     spare,
-    not: spareObstacle(i, node, spare),
+    // S10 would refuse every change if the spare replaced the last member that the config keeps.
+    not: spareObstacle(i, node, spare) ??
+      keepsNobody({ ...i.target, desired: i.target.desired.map((n) => n === node ? spare : n) }, i.seen),
   }));
   const spare = judged.find(({ not }) => not === undefined)?.spare;
   if (spare === undefined) {

@@ -79,3 +79,11 @@ Deno.test("no spare replaces the member that an operator asks to rebuild", () =>
   assert.equal(desired(withSpares(asked)), "n1 n2 n4");
   assert.equal(desired(withSpares({ ...asked, rebuild: "n3" })), "n1 n2 n3");
 });
+
+Deno.test("no replacement is promised for the last member that the config keeps", () => {
+  const moved = { ...target("n3 n5 n6", "n1 n2 n3 n4 n5 n6", t.policy), spares: [host("n4")] };
+  const seen = cluster(moved, "n1 n2 n3", { members: { n3: sick }, nodes: { n3: unreachable } });
+  const decided = withSpares(input(moved, seen, { memory: due("n3"), wallMs: NOW }));
+  assert.equal(desired(decided), "n3 n5 n6");
+  assert.match(decided.notices[0]?.text ?? "", /no spare can replace it \(n4: .*keeps none/);
+});

@@ -18,7 +18,7 @@ export function inWindow({ removals }: Memory, policy: Policy, wallMs: number): 
   return age >= 0 && age < (policy.removalWindowMs ?? 0) ? removals : undefined;
 }
 
-/** Refuses one more removal when the run has made as many as it may. */
+/** Refuses one more removal when this run, or an earlier one in the window, has made as many as it may. */
 export function capped(
   removals: Removals,
   who: string,
@@ -28,8 +28,10 @@ export function capped(
   return {
     rule: "S9",
     evidence:
-      `${who} has to wait: this run has removed ${removals.done} of ${removals.votersAtStart} voters, which is the limit for one ` +
-      `run`,
+      `${who} has to wait: ${removals.done} of ${removals.votersAtStart} voters ${
+        removals.done === 1 ? "is" : "are"
+      } already removed, ` +
+      "which is the limit for one run and for one policy.removalWindow",
     unblock: "nothing to do: the next run continues",
     reason: {
       kind: "enoughRemoved",

@@ -36,6 +36,8 @@ export const cephMon = definePlugin({
   playbook: cephMonPlaybook,
   adopt: adoptMonitors,
   readSnapshot,
+  unsupportedOptions: ({ options, nodes }) =>
+    Object.keys(options.ids).length === 0 ? undefined : nameTwice(options, nodes),
   backup: monitorBackup,
   describe: ({ name, options, nodes }) => ({
     facts: { ceph: options, nodes },

@@ -33,6 +33,7 @@ import { etcdBackup } from "./tasks/backup.ts";
 import defragShell from "./tasks/defrag.sh" with { type: "text" };
 import { defragTasks } from "./tasks/defrag.ts";
 import { orKubeadm } from "./kubeadm/adopt.ts";
+import { unsupportedForPods } from "./kubeadm/forbids.ts";
 import { orStaticPod } from "./kubeadm/service.ts";
 import { findingTools, withToolsDir } from "./tools_dir.ts";
 import { diskLatency } from "./check/disk_latency.ts";
@@ -70,6 +71,7 @@ export const etcd = definePlugin({
   playbook: etcdPlaybook,
   adopt: orKubeadm(adoptContainers(findingTools(adoptEtcd))),
   readSnapshot,
+  unsupportedOptions: unsupportedForPods,
   backup: etcdBackup,
   defrag: defragTasks,
   describe: knowingOthers(orStaticPod(orInContainer(withToolsDir(({ name, options, nodes, version }) => ({

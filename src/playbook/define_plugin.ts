@@ -17,6 +17,7 @@ import type {
   UpgradeCapability,
 } from "./plugin.ts";
 import type { Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
 import { withExpiry } from "./certificate_expiry.ts";
 import { certificateShell, certificateTask } from "./certificates.ts";
 import type { Late } from "./command.ts";
@@ -61,6 +62,8 @@ export interface Plugin {
   readonly adopt?: Adopt;
   /** What a snapshot file that its playbook fetched holds; left out: nobody can tell. */
   readSnapshot?(file: SnapshotBytes): Promise<SnapshotSight>;
+  /** Why these options forbid changes, whatever the hosts have. `validate` reports that as an error. */
+  unsupportedOptions?(to: Binding): Refusal | undefined;
 }
 
 /** The optional capabilities, by the name under which a description groups their members. */
@@ -139,6 +142,7 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
   describe(to: Binding<OptionsOf<S>>): Described<B>;
   readonly adopt?: Adopt;
   readSnapshot?(file: SnapshotBytes): Promise<SnapshotSight>;
+  unsupportedOptions?(to: Binding<OptionsOf<S>>): Refusal | undefined;
   /** The tasks that `policy.defrag` turns on. They run with any playbook. */
   defrag?(policy: DefragPolicy): readonly Task<B>[];
   /** Needs `readSnapshot`. */
@@ -150,6 +154,13 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
   ...(plugin.adopt === undefined ? {} : { adopt: plugin.adopt }),
   ...(plugin.readSnapshot === undefined ? {} : { readSnapshot: plugin.readSnapshot }),
   ...(plugin.defrag === undefined ? {} : { defragments: true }),
+  ...(plugin.unsupportedOptions && {
+    unsupportedOptions({ options, optionsOn, ...to }: Binding): Refusal | undefined {
+      return areOptionsOf(plugin.options, options)
+        ? plugin.unsupportedOptions?.({ ...to, options, optionsOn: typed(plugin.options, optionsOn) })
+        : undefined;
+    },
+  }),
   ...(plugin.backup && plugin.readSnapshot && {
     backup(to: Binding): BackupCommands<undefined> {
       const { options } = to, { backup } = plugin;

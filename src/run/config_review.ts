@@ -13,6 +13,7 @@ import type { Finding } from "../config/source_positions.ts";
 import { durationText } from "../model/duration.ts";
 import type { Certificates } from "../playbook/capabilities/certificates.ts";
 import { bundlesOf } from "../playbook/certificates.ts";
+import { differsByNode, optionsOn } from "../playbook/node_options.ts";
 import { here } from "./local_exec.ts";
 import { serviceOf } from "./registry.ts";
 
@@ -27,9 +28,27 @@ const tlsOf = ({ name }: ServiceConfig): Finding["place"] => ["services", name, 
 export async function mistakesIn(config: Config): Promise<readonly Finding[]> {
   const found: Finding[] = [];
   for (const service of config.services) {
-    found.push(...await invalidRecipients(service), ...tlsMistakes(service, certificatesOf(config, service)));
+    found.push(
+      ...unsupportedOptions(config, service),
+      ...await invalidRecipients(service),
+      ...tlsMistakes(service, certificatesOf(config, service)),
+    );
   }
   return found;
+}
+
+/** A read-only service changes nothing, so its options only have to describe the cluster. */
+function unsupportedOptions({ nodes }: Config, service: ServiceConfig): readonly Finding[] {
+  const { name, plugin, options, nodeOptions, policy } = service;
+  if (policy.readOnly !== undefined) return [];
+  const on = differsByNode(plugin.options, service)
+    ? (node: string) => optionsOn(plugin.options, service, node)
+    : undefined;
+  const wrong = plugin.unsupportedOptions?.({ name, options, nodes, optionsOn: on });
+  const place = ["services", name, nodeOptions === undefined ? "options" : "nodeOptions"];
+  return wrong === undefined
+    ? []
+    : [{ place, on: "key", said: { message: wrong.evidence, hint: wrong.unblock } }];
 }
 
 async function invalidRecipients({ name, policy }: ServiceConfig): Promise<readonly Finding[]> {

@@ -4,6 +4,7 @@
  * @module
  */
 import {
+  type Binding,
   type Change,
   type HostNode,
   type Objection,
@@ -93,6 +94,24 @@ function stoppedBy(change: Change): readonly HostNode[] {
   }
 }
 
+/** All nodes share one supervisor, which finds the process by the common data directory. */
+const ownDirectory = (node: string, own: EtcdOptions, common: EtcdOptions): Refusal | undefined =>
+  own.dataDir === common.dataDir && own.walDir === undefined ? undefined : unsupported(
+    "options",
+    node,
+    `${node} has its own dataDir or a walDir, which Quorate does not support for static pods`,
+    "use the same dataDir on all nodes, and keep the write-ahead log inside that directory",
+  );
+
+/** The part of these refusals that follows from the options alone. */
+export function unsupportedForPods({ options, nodes, optionsOn }: Binding<EtcdOptions>): Refusal | undefined {
+  if (options.manifest === undefined) return undefined;
+  const on = optionsOn ?? (() => options);
+  return nodes.values().map(({ name }) => ownDirectory(name, on(name), on(""))).find((one) =>
+    one !== undefined
+  );
+}
+
 function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOptions): Refusal | undefined {
   const { strays = [], manifest } = podOf(nodes[name]) ?? {};
   if (strays.length > 0) {
@@ -103,18 +122,8 @@ function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOpt
       `move that file out of the kubelet's manifest folder on ${name}`,
     );
   }
-  // All nodes share one supervisor, which finds the process by the common data directory.
-  const on = options[ON_NODE] ?? (() => options);
-  if (on(name).dataDir !== on("").dataDir || on(name).walDir !== undefined) {
-    const evidence =
-      `${name} has its own dataDir or a walDir, which Quorate does not support for static pods`;
-    return unsupported(
-      "options",
-      name,
-      evidence,
-      "use the same dataDir on all nodes, and keep the write-ahead log inside that directory",
-    );
-  }
+  const on = options[ON_NODE] ?? (() => options), own = ownDirectory(name, on(name), on(""));
+  if (own !== undefined) return own;
   const flaw = manifest && flawOf(manifest, options.dataDir);
   return flaw === undefined ? undefined : unsupported(
     "manifest",

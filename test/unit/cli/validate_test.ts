@@ -34,6 +34,33 @@ Deno.test("a mistake that breaks one feature is an error for validate, and does 
     }
   }));
 
+Deno.test("options that forbid changes on any host are an error, unless the service is read-only", () =>
+  inFolder(async ({ run, write }) => {
+    const POD = "options: { manifest: /etc/kubernetes/manifests/etcd.yaml";
+    for (
+      const [plugin, service, message] of [
+        ["etcd", `${POD} }, nodeOptions: { n2: { dataDir: /data } }`, /n2 has its own dataDir/],
+        ["etcd", `${POD}, dataDir: "/data/{node}" }`, /n1 has its own dataDir/],
+        ["etcd", `${POD}, walDir: /wal }`, /or a walDir/],
+        ["ceph-mon", "options: { ids: { n1: n2 } }", /n1 and n2 have monitors with the same name/],
+      ] as const
+    ) {
+      const validate = async (keys: string) => {
+        await write("quorate.yaml", configWith(keys).replace("plugin: etcd", `plugin: ${plugin}`));
+        return await run("validate");
+      };
+      const { code, err } = await validate(service);
+      assert.equal(code, 78, service);
+      assert.match(err, message);
+      assert.equal((await validate(`${service}, policy: { readOnly: it is not ours }`)).code, 0, service);
+    }
+    await write(
+      "quorate.yaml",
+      configWith(`${POD}, dataDir: /data }, nodeOptions: { n2: { peerPort: 12380 } }`),
+    );
+    assert.equal((await run("validate")).code, 0);
+  }));
+
 const WARNINGS: readonly (readonly [service: string, top: string, message: RegExp])[] = [
   [backup("copyTo: [/tmp]"), "", /no backups are scheduled, so copyTo/],
   [backup("retain: { last: 2 }"), "", /no backups are scheduled, so retain/],

@@ -8,10 +8,10 @@ import { isLimit, startable, type Truth, untrue } from "./reasons.ts";
 
 /** Judges the result of the last run. */
 export function judgeEnd(truth: Truth, { outcome, refusals }: Result): void {
-  // The config forbids a kind of change, and the other refusals may only follow from that.
-  if (outcome !== "steady" && refusals.some(isLimit)) return;
   const isKept = outcome === "steady" && truth.target.policy.readOnly === undefined;
-  const undone = truth.world.cluster.leftUndone?.(isKept);
+  // What the config forbids stays undone. Each refusal must still be true.
+  const isLimited = outcome !== "steady" && refusals.some(isLimit);
+  const undone = isLimited ? undefined : truth.world.cluster.leftUndone?.(isKept);
   if (undone !== undefined) {
     truth.world.violate("after the faults the config is reached, or a true reason told", undone);
   }

@@ -35,18 +35,19 @@ quorate_scratch_reset() {
 }
 
 # Sets quorate_network, the unit's setting for a private network. In a container without CAP_NET_ADMIN, systemd cannot bring its
-# loopback up. There the network belongs to a user namespace, and a process holds it until the unit has started.
+# loopback up, and systemd 257 refuses NetworkNamespacePath= too. There the network belongs to a user namespace, and the process
+# quorate_holder holds it until the unit has entered it.
 quorate_scratch_network() {
 	quorate_network=PrivateNetwork=yes quorate_holder=''
 	[ $((0x$(sed -n 's/^CapEff:[[:blank:]]*//p' /proc/1/status) >> 12 & 1)) = 0 ] || return 0
 	# shellcheck disable=SC2016
 	quorate_holder=$(unshare -Urn sh -c 'ip link set lo up || exit; sleep 60 </dev/null >/dev/null 2>&1 & echo $!') ||
 		{ quorate_fail "this container cannot create a private network; set policy.backup.verify to false"; return; }
-	quorate_network=NetworkNamespacePath=/proc/$quorate_holder/ns/net
+	quorate_network=PrivateNetwork=no
 }
 
-# DIR COMMAND…: starts COMMAND in a private network, with write access to DIR/restored only. It is stopped when this shell exits,
-# and the kernel kills it before the member if memory is short.
+# DIR [FLAG…] COMMAND…: starts COMMAND in a private network, with write access to DIR/restored only. The flags are those of
+# systemd-run. COMMAND is stopped when this shell exits, and the kernel kills it before the member if memory is short.
 quorate_scratch_start() {
 	quorate_scratch_name "$1"
 	quorate_restored=$1/restored
@@ -55,12 +56,26 @@ quorate_scratch_start() {
 	trap 'exit 1' HUP INT PIPE TERM
 	quorate_scratch_log=${quorate_restored%/*}/log
 	: >"$quorate_scratch_log" && quorate_scratch_network || return
+	quorate_enter=$quorate_holder
+	for quorate_word; do
+		shift
+		if [ -n "$quorate_enter" ] && [ "${quorate_word#-}" = "$quorate_word" ]; then
+			set -- "$@" nsenter -n -t "$quorate_enter" -- "$(command -v -- "$quorate_word" || echo "$quorate_word")"
+			quorate_enter=''
+		else
+			set -- "$@" "$quorate_word"
+		fi
+	done
 	timeout 60 systemd-run -q --collect --unit="$quorate_scratch" --service-type=exec -p "$quorate_network" -p ProtectSystem=strict \
 		-p PrivateTmp=yes -p ReadWritePaths="$quorate_restored" -p WorkingDirectory="$quorate_restored" -p RuntimeMaxSec=3600 \
 		-p Nice=10 -p OOMScoreAdjust=1000 -p KillSignal=SIGKILL -p SuccessExitStatus=SIGKILL -p LimitNOFILE=65536 \
-		-p StandardOutput="append:$quorate_scratch_log" -p StandardError=inherit "$@" || return
-	[ -z "$quorate_holder" ] || kill "$quorate_holder"
+		-p StandardOutput="append:$quorate_scratch_log" -p StandardError=inherit "$@" ||
+		{ quorate_fail "systemd cannot start the temporary instance: see \`journalctl -u $quorate_scratch\`"; return; }
 	quorate_scratch_pid=$(sv_value "$quorate_scratch.service" MainPID)
+	if [ -n "$quorate_holder" ]; then
+		while [ "/proc/$quorate_scratch_pid/ns/net" -ef /proc/self/ns/net ] && [ -e "/proc/$quorate_holder" ]; do sleep 0.1; done
+		kill "$quorate_holder"
+	fi
 	# Without the privilege, systemd starts the unit in the host's network.
 	[ ! "/proc/$quorate_scratch_pid/ns/net" -ef /proc/self/ns/net ] ||
 		quorate_fail "systemd cannot give a unit a private network here; set policy.backup.verify to false"

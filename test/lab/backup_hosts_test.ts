@@ -1,0 +1,40 @@
+/** Backups on hosts that differ from the usual test host. */
+import assert from "node:assert/strict";
+import { labUp } from "../../lab/mod.ts";
+import { FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
+import { furtherTest } from "./scope.ts";
+
+furtherTest("a copy on an SSH host is not written through a link at its temporary name", async () => {
+  await using lab = await labUp({ name: "copylink", hosts: 1 });
+  const ssh = { identityFiles: [`${lab.dir}/id_ed25519`], knownHosts: [`${lab.dir}/known_hosts`] };
+  await lab.must(
+    "n1",
+    "mkdir /srv/copies && echo kept >/srv/other && ln -s /srv/other /srv/copies/copy.part",
+  );
+  const url = `ssh://root@${lab.hosts[0]?.address}/srv/copies`;
+  // Only the management side reaches the host.
+  const { code, stderr } = await lab.exec([
+    Deno.execPath(),
+    "eval",
+    `--config=${new URL("../../deno.json", import.meta.url).pathname}`,
+    `import { sshDirectory } from "${import.meta.resolve("../../src/tasks/backup/ssh.ts")}";
+    await using target = sshDirectory("${url}", ${JSON.stringify({ ssh })});
+    await target.write("copy", [new TextEncoder().encode("data\\n")]);`,
+  ]);
+  assert.equal(code, 0, stderr);
+  assert.deepEqual((await lab.must("n1", "cat /srv/other /srv/copies/copy")).trim().split("\n"), [
+    "kept",
+    "data",
+  ]);
+});
+
+furtherTest(
+  "a backup is verified under systemd 257, in a container that cannot configure networks",
+  async () => {
+    await using site = await FieldMonitors.field("backup257", 3, RELEASES["18.2"]);
+    await site.takeOver();
+    const { code, err } = await site.quorate("backup", "ceph-mon", "-v");
+    assert.equal(code, 0, err);
+    assert.match(err, /verified: version \d+/);
+  },
+);

@@ -19,7 +19,7 @@ async function loseAll(site: Managed, more = ""): Promise<void> {
     (host) =>
       `systemctl disable --now ${site.unitOn(host)}; rm -rf ${site.dataOn(host)} ${
         site.dataOn(host)
-      }.* /var/lib/quorate ${more}`,
+      }.* /var/lib/quorate ${more} /etc/systemd/system/*.d/zz-quorate-guard.conf; systemctl daemon-reload`,
   );
   site.forget();
 }

@@ -56,8 +56,11 @@ for (const membership of scope(["dynamic"] as const, ["static"] as const)) {
             out + err,
             new RegExp(`what was mounted at ${LOG} is no longer mounted`),
           );
-          // ZooKeeper itself refuses, too: the folder that it may not make is gone.
-          await on(one, `gone /log.img ${LOG} 2>/dev/null; disk /log.img ${LOG}; systemctl start zookeeper`);
+          // The start guard refuses, too.
+          await on(
+            one,
+            `gone /log.img ${LOG} 2>/dev/null; disk /log.img ${LOG}; ! systemctl start zookeeper`,
+          );
           await on(one, "until systemctl is-failed -q zookeeper; do sleep 0.2; done");
           const { err: said } = await site.apply(config(...all));
           assert.match(said, new RegExp(`set-aside:${one}`));

@@ -61,6 +61,7 @@ export const zookeeper = definePlugin({
   playbook: zookeeperPlaybook,
   adopt: adoptContainers(adoptZooKeeper),
   readSnapshot,
+  unsupportedOptions: ({ nodes, optionsOn }) => optionsOn && portsForbid(nodes.map((n) => optionsOn(n.name))),
   backup: zookeeperBackup,
   describe: orInContainer(({ name, options, nodes, optionsOn }) => ({
     facts: { zookeeper: options, nodes },

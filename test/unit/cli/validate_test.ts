@@ -42,6 +42,7 @@ Deno.test("options that forbid changes on any host are an error, unless the serv
         ["etcd", `${POD} }, nodeOptions: { n2: { dataDir: /data } }`, /n2 has its own dataDir/],
         ["etcd", `${POD}, dataDir: "/data/{node}" }`, /n1 has its own dataDir/],
         ["etcd", `${POD}, walDir: /wal }`, /or a walDir/],
+        ["zookeeper", "nodeOptions: { n2: { clientPort: 2182 } }", /the ports differ between the servers/],
         ["ceph-mon", "options: { ids: { n1: n2 } }", /n1 and n2 have monitors with the same name/],
       ] as const
     ) {

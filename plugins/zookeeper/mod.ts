@@ -18,7 +18,8 @@ import { isStatic, peerAddress } from "./options.ts";
 import { zookeeperPlaybook } from "./playbook.ts";
 import { readPeers, readZooKeeper } from "./check/read.ts";
 import { startCheckOf } from "./preflight/preflight.ts";
-import { growsAgain, listText, listToJoin } from "./static/server_list.ts";
+import { withPause } from "./static/pause.ts";
+import { listText, listToJoin } from "./static/server_list.ts";
 import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
 import backupShell from "./tasks/backup.sh" with { type: "text" };
 import { withPurgeNotice, zookeeperBackup } from "./tasks/backup.ts";
@@ -103,9 +104,9 @@ export const zookeeper = definePlugin({
       },
       drift: (facts, node, member, seen) => {
         const list = listToJoin(seen, member);
-        const drift = zookeeperDrift(options, facts, seen, list);
+        const drift = withPause(zookeeperDrift(options, facts, seen, list), member, { seen, nodes, options });
         // One that has to join by the leader's list serves nothing.
-        const mayStop = drift.shared && (growsAgain(seen) || list !== listText(seen.members));
+        const mayStop = drift.shared && list !== listText(seen.members);
         const firstStart = unsettled(facts, member);
         return {
           ...drift,

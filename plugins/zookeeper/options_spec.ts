@@ -70,6 +70,12 @@ export const zookeeperOptions = {
     pattern: "^(dynamic|static)$",
     example: "dynamic or static",
   },
+  allowPause: {
+    kind: "boolean",
+    doc:
+      "For a static ensemble. true: Quorate may stop the service for a few seconds to remove or replace a dead server, or to add a " +
+      "third one, if the quorum needs every running server. No data is at risk. Default: false.",
+  },
   clientPort: {
     kind: "integer",
     doc: "The port for clients.",

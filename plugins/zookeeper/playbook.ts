@@ -68,6 +68,7 @@ import {
   mustBeSpare,
   relist,
   reload,
+  restartWithPause,
   roll,
   startAgain,
 } from "./static/rolling_restart.ts";
@@ -261,10 +262,11 @@ export const zookeeperPlaybook = playbook<Bound>()({
       const change = list === undefined
         ? [
           relist(`configure:${f.node.name}`, f.node, s, f.settings),
-          reload(`restart:${f.node.name}`, f.node, s),
+          (f.mayStop ? restartWithPause : reload)(`restart:${f.node.name}`, f.node, s),
         ]
         : finish(s, f.node);
-      return [...change, waitSettled("wait-all", [f.node], f.seen), ...latches];
+      // During a pause a voter may be lost with an older list, and a latch would claim that it has the recorded one.
+      return [...change, waitSettled("wait-all", [f.node], f.seen), ...(f.mayStop ? [] : latches)];
     }
     return [
       step(

@@ -16,7 +16,7 @@ export interface Voters {
 }
 
 /** The member is down, and its host cannot be reached. */
-const isLost = (seen: Observation, m: Member): boolean =>
+export const isLost = (seen: Observation, m: Member): boolean =>
   m.health === "unhealthy" && seen.nodes[m.node ?? ""]?.reached !== true;
 
 export const votersIn = (seen: Observation): Voters => {

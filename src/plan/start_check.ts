@@ -8,8 +8,8 @@ import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation, type Target } from "../model/observation.ts";
 import { sh } from "../playbook/command.ts";
-import { tries } from "../playbook/effect.ts";
-import { interrupts } from "../playbook/effect_traits.ts";
+import { type Effect, tries } from "../playbook/effect.ts";
+import { hostOf, interrupts } from "../playbook/effect_traits.ts";
 import { placedOn } from "../playbook/placement.ts";
 import type { Service } from "../playbook/plugin.ts";
 import { run, type Step, step } from "../playbook/step.ts";
@@ -26,7 +26,7 @@ export function withStartChecks(
   if (policy.skipStartCheck || steps.some(({ action }) => action.do === "refuse")) return steps;
   const isStalled = change.case === "repairCrashed" && change.stalled === true;
   const stopped = nodes.filter(({ name }) =>
-    steps.some(({ effect }) => interrupts(effect) && effect.node === name) &&
+    steps.some(({ effect }) => stops(effect) && hostOf(effect) === name) &&
     seen.nodes[name]?.process === "yes" &&
     (isStalled || memberOn(seen, name)?.health === "healthy")
   );
@@ -34,6 +34,8 @@ export function withStartChecks(
     change.case === "repairConfig" && change.node.name === n.name ? change.settings : {};
   return [...stopped.map((n) => startCheck(placedOn(service, n), n, seen, settingsOf(n))), ...steps];
 }
+
+const stops = (e: Effect): boolean => interrupts(e) || (e.does === "starts" && e.stopsFirst === true);
 
 /** `settings`: those that the change writes before the start. */
 function startCheck(

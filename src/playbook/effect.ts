@@ -28,6 +28,14 @@ interface Vote {
   readonly votes?: true;
 }
 
+/**
+ * `stopsFirst`: a running process is stopped first, although the quorum may need it. The rules do not refuse that, so the
+ * operator must have allowed the outage. The member must still prove that it could start again (S12).
+ */
+interface Outage {
+  readonly stopsFirst?: true;
+}
+
 export type Effect =
   /** `tries`: this node tests whether the service can start there, and refuses if it cannot (S12). */
   | { readonly does: "nothing"; readonly tries?: string }
@@ -39,7 +47,9 @@ export type Effect =
    */
   | { readonly does: "configures"; readonly node: string; readonly join: Join; readonly program?: string }
   /** Starts the process. `new` also marks the node as started, in the same shell, before the start. */
-  | { readonly does: "starts"; readonly node: string; readonly as: "new" | "existing" | "itself" } & Vote
+  | { readonly does: "starts"; readonly node: string; readonly as: "new" | "existing" | "itself" }
+    & Vote
+    & Outage
   | { readonly does: "restarts"; readonly node: string } & Election
   /** The member keeps running, and does not serve until the command ends, as during a defragmentation. */
   | { readonly does: "pauses"; readonly node: string } & Election
@@ -91,7 +101,7 @@ type Plain =
   | "promotes";
 /** An effect on a node that needs no more words. */
 export const effect = (does: Plain, n: HostNode): Effect => ({ does, node: n.name });
-export const starts = (n: HostNode, as: "new" | "existing" | "itself", how: Vote = {}): Effect => ({
+export const starts = (n: HostNode, as: "new" | "existing" | "itself", how: Vote & Outage = {}): Effect => ({
   does: "starts",
   node: n.name,
   as,

@@ -91,11 +91,14 @@ export function replaceResult(
   const trouble = { code: "unreachable", detail: "its host is lost", unblock: "" } as const;
   const seen = without(i.seen, member, unreached(node, { kind: "unreachable", trouble }));
   const refusal = spareObstacle({ ...i, seen }, node, spare);
-  // The advice of the quorum rules is meant for the time after the failure.
+  const setting = refusal?.remedies?.find((remedy) => remedy.do === "set");
+  const otherwise = `add voters, or remove ${spare.name} from \`spares:\``;
+  // The advice of the quorum rules is meant for the time after the failure, but a setting can be made now.
   const advised = refusal?.rule !== "S6" && refusal?.rule !== "S7" ? refusal : {
     ...refusal,
-    unblock:
-      `add voters, or remove ${spare.name} from \`spares:\`. After a loss of ${node.name}, an operator has to act: ${refusal.unblock}`,
+    unblock: setting === undefined
+      ? `${otherwise}. After a loss of ${node.name}, an operator has to act: ${refusal.unblock}`
+      : `set ${setting.key}: ${setting.value}, ${otherwise}`,
   };
   return ruled(spare, "replace", advised).map((one) => ({ ...one, replaces: node.name }));
 }

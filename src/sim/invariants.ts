@@ -294,6 +294,7 @@ export function stops(w: World, h: Host, what: string): void {
   const up = all.filter((m) => serves(w, leader, m));
   const had = quorumOf(all.length, up.length);
   const has = quorumOf(all.length, up.filter((m) => m.id !== peer.id).length);
+  if (what === "restarting" && has.margin < 0 && w.cluster.mayPause?.(h)) return;
   // If it is the leader, the other members then elect by their own lists.
   const others = [...w.cluster.peers].filter((p) =>
     p !== peer && p.disk.realm === leader.disk.realm && p.listensAt <= w.time.now &&

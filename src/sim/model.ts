@@ -63,6 +63,8 @@ export abstract class Cluster<P extends Peer = Peer> {
    * judge this version instead of the installed one.
    */
   unsuited?(h: Host, program?: string): string | undefined;
+  /** The config allows the restart of this host's member to stop the service. */
+  mayPause?(h: Host): boolean;
 
   // ---- processes ---------------------------------------------------------------------------------------------------
 

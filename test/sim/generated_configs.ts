@@ -119,7 +119,7 @@ const PLUGINS = {
     policy: one({}),
     own: { dataDir: one("/data/zk"), quorumPort: one(12888), clientPort: one(12181) },
     options: merged(
-      some({ membership: one("static") }, 3),
+      some({ membership: one("static"), allowPause: one(true) }, 3),
       some({
         unit: one("zk.service", "zk-{node}.service"),
         dataDir: one("/srv/my zk"),

@@ -92,6 +92,8 @@ export const worstOnFive = (): Subject => {
   const { target: t, ...subject } = staticOnFive();
   return { ...subject, target: { ...t, desired: t.nodes.slice(0, 4) }, worst: true };
 };
+/** A static ensemble that may pause for a change of its list. */
+export const pausingOnFive = zookeeperAs("static", { allowPause: true });
 /** Its log has a disk of its own, and either disk is lost alone. */
 export const twoDisksOnFive = zookeeperAs("dynamic", { dataLogDir: "/srv/txnlog" });
 /** Its servers are to use TLS among themselves, and were built without it. */
@@ -120,13 +122,14 @@ export const monitorsOnFive = (): Subject => {
   };
 };
 
-/** By the name of the plugin; `passwords` and `pods` are other ways of etcd's, `static`, `worst`, `disks`, `tls` and `adopted` are ZooKeeper's. */
+/** By the name of the plugin; `passwords` and `pods` are other ways of etcd's, `static`, `pausing`, `worst`, `disks`, `tls` and `adopted` are ZooKeeper's. */
 export const subjects = {
   etcd: etcdOnFive,
   passwords: passwordsOnFive,
   pods: podsOnFive,
   zookeeper: zookeeperOnFive,
   static: staticOnFive,
+  pausing: pausingOnFive,
   worst: worstOnFive,
   disks: twoDisksOnFive,
   tls: tlsOnFive,

@@ -5,6 +5,7 @@
  */
 import { type Changes, fence, given, type HostNode, type Member, setAside, waitSettled } from "quorate";
 import { enter, join, kept, latchAll, promote, removeMember, type Scene, snapshot } from "../shared_steps.ts";
+import { pauses } from "./pause.ts";
 import { finish, roll, yieldFirst, yieldStray } from "./rolling_restart.ts";
 import { canVacate } from "./server_list.ts";
 import { proven } from "../preflight/preflight.ts";
@@ -14,7 +15,8 @@ import { proven } from "../preflight/preflight.ts";
  * here, and the next turn finds what is left to do, an addition or a removal.
  *
  * Nobody can be spared for a shorter list while one of three is dead. But all of them count its id: once it is seen to be
- * fenced, the one that comes takes that over (`vacated`), and is counted from its first day.
+ * fenced, the one that comes takes that over (`vacated`), and is counted from its first day. If it cannot be fenced, it is
+ * removed first, which may need a pause (`pause.ts`).
  */
 export function replaceStatic(f: Changes["replace"], s: Scene) {
   if (!f.dead) {
@@ -39,7 +41,7 @@ export function replaceStatic(f: Changes["replace"], s: Scene) {
     setAside(old, f.member.id, kept(s)),
     ...enter(f.node, s, f.member.id),
     promote(f.node, s),
-    ...roll(s, f.member),
+    ...roll(s, f.member, undefined, false),
     waitSettled("wait-all", [f.node], s.seen, f.member),
     ...latchAll(s, [f.node], f.member),
   ];
@@ -53,11 +55,13 @@ export function replaceStatic(f: Changes["replace"], s: Scene) {
 export function removeStatic(m: Member, n: HostNode | undefined, s: Scene) {
   const at = n !== undefined && s.seen.nodes[n.name]?.reached ? n : undefined;
   const well = m.health === "healthy" && m.role === "voter";
+  // With a pause all members leave a leader that is no member, so it need not be spared first.
+  const strayYields = pauses(s, m) ? [] : yieldStray(s);
   return [
     ...snapshot(s, m),
     ...given(!well && at, (host) => [fence(host, kept(s))]),
     // A change before that is not through need not be: the list of one that is fenced is nobody's any more (`shareQuorum`).
-    ...(m.role !== "voter" ? [] : well || at === undefined ? finish(s) : yieldStray(s)),
+    ...(m.role !== "voter" ? [] : well || at === undefined ? finish(s) : strayYields),
     ...given(well && at, (host) => yieldFirst(host, m, s)),
     removeMember(m, s),
     ...(m.role === "voter" ? roll(s, m) : []),

@@ -15,20 +15,41 @@ import {
   type Refusal,
   voters,
 } from "quorate";
-import { withConf, WORDS } from "../manual_advice.ts";
 import { derive } from "../late_values.ts";
-import { wordsByFlag } from "../settings/drift.ts";
 import { votersIn, withRestarts } from "../restart_advice.ts";
-import { apartOnceTaken, costs, type Ids, missed, plus, voterIds, without } from "./quorum_cost.ts";
+import {
+  apartOnceTaken,
+  costs,
+  type Ids,
+  missed,
+  plus,
+  type Roll,
+  voterIds,
+  without,
+} from "./quorum_cost.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 import { isTrue } from "../check/member_list.ts";
 import { canVacate, hasTheList, isLate, listText, SERVERS, serving, unseen, vacated } from "./server_list.ts";
 import { FORMER } from "../upgrade/interrupted.ts";
 import { detailsOf } from "../details.ts";
+import { allowConf, confByHand, nameOf, orPause, shrinkByHand, toLearnItsList } from "./advice.ts";
+import { pauses, pausesToGrow } from "./pause.ts";
 import { atLarge, stillCounted } from "./reused_ids.ts";
 
 /** Why this change must not be made, or undefined. Asked of changes that concern members. */
 export function staticForbids(
+  o: ZooKeeperOptions,
+  nodes: readonly HostNode[],
+  change: Change,
+  seen: Observation,
+): Objection | undefined {
+  const stop = forbids(o, nodes, change, seen);
+  if (stop?.rule !== "S6" || o.allowPause) return stop;
+  // The pause is advised only if it lifts the refusal.
+  return forbids({ ...o, allowPause: true }, nodes, change, seen) === undefined ? orPause(stop) : stop;
+}
+
+function forbids(
   o: ZooKeeperOptions,
   nodes: readonly HostNode[],
   change: Change,
@@ -43,16 +64,20 @@ export function staticForbids(
       // The servers may still count a former member, so the record alone does not show whether this one can be spared.
       return seen.quorum.voters < 3 ? undefined : missed(seen, change.member.id);
     case "repairConfig":
-      if (change.latchOnly) return change.settings[FORMER] === undefined ? halfway(seen) : undefined;
+      if (change.latchOnly) return change.settings[FORMER] === undefined ? halfway(o, seen) : undefined;
       // Of fewer than three the engine's own rule has the better word.
       if (change.settings[SERVERS] === undefined) {
-        return seen.quorum.voters < 3 ? undefined : missed(seen, change.member.id);
+        return change.mayStop || seen.quorum.voters < 3 ? undefined : missed(seen, change.member.id);
       }
       // It serves nothing, and joins with the list that the leader has (`listToJoin`).
       if (change.settings[SERVERS] !== listText(seen.members)) return undefined;
       return costs(
         seen,
-        [{ list: voterIds(seen), whom: lateIds(seen, change.member) }],
+        [{
+          list: voterIds(seen),
+          whom: lateIds(seen, change.member),
+          pauses: pauses({ seen, nodes, options: o }),
+        }],
         serving(seen),
         vacated(seen, nodes, o),
       );
@@ -104,18 +129,25 @@ function rolls(
     (change.case === "add" || (change.case === "replace" && !change.dead));
   const stop = takes ? apartOnceTaken(seen) : undefined;
   if (stop !== undefined) return stop;
-  const through = (up: Ids, ...lists: readonly Ids[]) => {
-    const first = ghost === undefined ? [{ list: now, whom: lateIds(seen) }] : [];
-    return costs(seen, [...first, ...lists.map((list) => ({ list }))], up, ghost);
+  const roll = (list: Ids, leaving?: Member): Roll => ({
+    list,
+    pauses: pauses({ seen, nodes, options: o }, leaving),
+  });
+  const through = (up: Ids, ...next: readonly Roll[]) => {
+    const first = ghost === undefined ? [{ ...roll(now), whom: lateIds(seen) }] : [];
+    return costs(seen, [...first, ...next], up, ghost);
   };
   // One that does not serve is fenced first, and then no list with it can do harm.
-  const leaves = ({ id }: Member): Refusal | undefined =>
+  const leaves = (m: Member): Refusal | undefined =>
     fencedFirst(change, seen)
-      ? costs(seen, [{ list: without(now, id) }], without(serve, id), id)
-      : through(serve, without(now, id));
+      ? costs(seen, [roll(without(now, m.id), m)], without(serve, m.id), m.id)
+      : through(serve, roll(without(now, m.id), m));
   switch (change.case) {
     case "add":
-      return through(plus(serve, id), plus(now, id));
+      return through(plus(serve, id), {
+        list: plus(now, id),
+        pauses: pausesToGrow({ seen, nodes, options: o }),
+      });
     case "remove": {
       const stop = leaves(change.member);
       return change.member.health === "healthy" || stop?.reason?.kind !== "serverNeeded"
@@ -124,21 +156,23 @@ function rolls(
     }
     case "replace": {
       const { member, dead, oldNode } = change;
-      if (!dead) return through(plus(serve, id), plus(now, id), without(plus(now, id), member.id));
+      if (!dead) {
+        return through(plus(serve, id), { list: plus(now, id) }, { list: without(plus(now, id), member.id) });
+      }
       // Its id is taken over by the one that comes: nobody's list becomes shorter on the way, and none is finished before.
       if (canVacate(seen, member, oldNode, nodes)) {
         return costs(seen, [{ list: now }], plus(serve, member.id), undefined);
       }
       // Else it goes first, and whatever list can be made shorter can be made longer again.
       const stop = leaves(member);
-      const hosts = [oldNode?.name ?? `the host of server ${member.id}`, ...unseen(seen, nodes)];
+      const hosts = [nameOf(member), ...unseen(seen, nodes)];
       return stop && {
         ...stop,
         unblock:
-          `make ${
+          `bring ${
             hosts.join(", ")
-          } reachable, with the data of server ${member.id}. Quorate then moves that data away, and ` +
-          `gives the id to the new server. Alternatively, keep the old node in the members list until it is repaired; ${
+          } back, with the data of server ${member.id}. Quorate then moves that data away, and ` +
+          `gives the id to the new server. Or keep the old node in the members list until it is repaired; ${
             withoutDisk(member)
           }`,
       };
@@ -152,17 +186,23 @@ const withoutDisk = ({ id }: Member): string =>
   'docs/recovery.md has the steps under "A server without its disk"';
 
 /** A latch with these voters says that all of them have had the list (`hasTheList`). */
-function halfway(seen: Observation): Refusal | undefined {
+function halfway(o: ZooKeeperOptions, seen: Observation): Refusal | undefined {
   const changed = Object.values(seen.nodes).some((f) => detailsOf(f).servers !== undefined);
   const late = voters(seen).find((m) => hasTheList(seen, m) !== "yes");
-  return late === undefined || !changed ? undefined : {
+  if (late === undefined || !changed) return undefined;
+  const facts = seen.nodes[late.node ?? ""];
+  // No later run learns the list of a server that serves and does not answer `conf`.
+  const isSilent = facts?.view?.linearizable === "yes" && detailsOf(facts).running === undefined;
+  return {
     rule: "S7",
     evidence:
       `it is not known yet whether ${
         late.node ?? `server ${late.id}`
       } uses the list of servers recorded in /quorate, ` +
       "so Quorate cannot write a latch yet",
-    unblock: "the next run continues once that server uses the recorded list",
+    unblock: isSilent
+      ? confByHand(o, seen)
+      : "the next run continues once that server uses the recorded list",
     reason: { kind: "listNotSeen", member: late.id },
   };
 }
@@ -190,19 +230,25 @@ function fixed(seen: Observation): Refusal | undefined {
 /** Every server that stays gets the new list, and it has to be known which one it works with. */
 function listUnread(o: ZooKeeperOptions, change: Membership, seen: Observation): Objection | undefined {
   const leaves = leaver(change);
-  for (const m of voters(seen)) {
-    // A member of a plan that does not exist yet has told nothing.
-    if (!/^\d+$/.test(m.id)) continue;
-    const facts = m.node === undefined ? undefined : seen.nodes[m.node];
-    if (facts?.reached !== true) {
-      if (m.id === leaves?.id) continue;
-      return {
-        rule: "S24",
-        evidence: `${m.node ?? `server ${m.id}`} cannot be reached, but it must get the new list of servers`,
-        unblock: `bring ${m.node ?? `server ${m.id}`} back, or put its host under nodes:`,
-        reason: { kind: "memberSilent", member: m.id, node: m.node },
-      };
-    }
+  // A member of a plan that does not exist yet has reported nothing.
+  const existing = voters(seen).filter((m) => /^\d+$/.test(m.id));
+  const away = existing.find((m) => m.id !== leaves?.id && seen.nodes[m.node ?? ""]?.reached !== true);
+  if (away !== undefined) {
+    const who = away.node ?? `server ${away.id}`;
+    // Of two dead servers, each would keep the list from which the other one is removed.
+    const ifGone = leaves?.health === "unhealthy" ? shrinkByHand(o, seen) : "replace it first";
+    return {
+      rule: "S24",
+      evidence: `${who} cannot be reached, but it must get the new list of servers`,
+      unblock: `${
+        away.node === undefined ? `put the host of ${who} under \`nodes:\`` : `bring ${who} back`
+      }. If it is gone for good, ${ifGone}`,
+      reason: { kind: "memberSilent", member: away.id, node: away.node },
+    };
+  }
+  for (const m of existing) {
+    const facts = seen.nodes[m.node ?? ""];
+    if (facts?.reached !== true) continue;
     if (m.health !== "healthy" || detailsOf(facts).running !== undefined) continue;
     // Others were asked about it a moment later, when it had come to serve.
     const { process, view } = facts;
@@ -226,17 +272,11 @@ function listUnread(o: ZooKeeperOptions, change: Membership, seen: Observation):
       };
     }
     if (view !== undefined) {
-      const words = withConf(
-        voters(seen).map((v) => seen.nodes[v.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(o)),
-      );
       return {
         rule: "S22",
         evidence:
           `${m.node} does not answer the four-letter command 'conf', so it is unknown which list of servers it uses`,
-        unblock:
-          `allow that word: set ${WORDS}: "${words}" under options.settings, and apply with the current members. ` +
-          "Quorate restarts the servers one at a time",
-        remedies: [{ do: "set", key: `options.settings.${WORDS}`, value: words }],
+        ...allowConf(o, seen),
         reason: { kind: "unsupported", what: "confNotAllowed", node: m.node },
       };
     }
@@ -304,7 +344,7 @@ function unfinished(
           leaves.node ?? `server ${leaves.id}`
         } has the list of servers from the last change: ` +
         "with an older one it could become a second leader",
-      unblock: `make ${leaves.node ?? `the host of server ${leaves.id}`} reachable`,
+      unblock: toLearnItsList(o, leaves, seen),
       reason: { kind: "listNotSeen", member: leaves.id },
     };
   }

@@ -25,9 +25,11 @@ export const without = (ids: Ids, id: string): Ids => new Set([...ids].filter((o
 const told = (ids: Iterable<string>): string => [...ids].sort((a, b) => Number(a) - Number(b)).join(",");
 
 /** A list that servers are restarted with: these, or all that it names. */
-interface Roll {
+export interface Roll {
   readonly list: Ids;
   readonly whom?: Ids;
+  /** The service may stop during these restarts (`pause.ts`). */
+  readonly pauses?: boolean;
 }
 
 /** S6, for each of the restarts by which servers come to work with these lists, one after the other. */
@@ -45,10 +47,10 @@ export function costs(
   // One that leads and is no member gives way before anything else (`yieldStray`).
   const stray = seen.nodes[strayLeader(seen) ?? ""]?.view?.identity?.memberId;
   const stop = stray === undefined ? leadsUnseen(seen) : missed(seen, stray);
-  if (stop !== undefined) return stop;
-  const mayStop = growsAgain(seen);
+  // With a pause all members leave that leader, and elect one of them.
+  if (stop !== undefined && !rolls.every((roll) => roll.pauses)) return stop;
   let serves = serve;
-  for (const { list: next, whom = next } of rolls) {
+  for (const { list: next, whom = next, pauses = growsAgain(seen) } of rolls) {
     for (const list of [...worked.values(), next]) {
       if (!shareQuorum(list, next, gone)) return apart(list, next);
     }
@@ -57,7 +59,7 @@ export function costs(
       // While it restarts each of the others has to find a majority by the list that it works with itself.
       const up = without(serves, id);
       const others = [...next].filter((one) => up.has(one)).map((one) => worked.get(one) ?? next);
-      const short = serves.has(id) && !mayStop
+      const short = serves.has(id) && !pauses
         ? [next, ...others].find((list) => !isMajority(list, up))
         : undefined;
       if (short !== undefined) return nobodySpared(short, serves, freeIds(seen));
@@ -122,11 +124,12 @@ const nobodySpared = (list: Ids, serve: Ids, free: readonly string[]): Refusal =
   const { needed, healthy } = quorumOf(list.size, inBoth(list, serve));
   return {
     rule: "S6",
-    evidence: `the change restarts servers, but the quorum needs every server that is up. Of the servers ${
-      told(list)
-    }, ${healthy} serve and ${needed} are needed. The service would stop during each restart (no data is at risk)`,
+    evidence:
+      `the change restarts servers, but the quorum needs every server that is up: ${healthy} of the servers ${
+        told(list)
+      } serve, and ${needed} are needed. The service would stop during each restart (no data is at risk)`,
     unblock: list.size < 3
-      ? 'if a short outage is acceptable, change the list by hand: docs/zookeeper.md has the steps under "Static ensembles". Or let ' +
+      ? 'if a short outage is acceptable, change the list by hand: docs/zookeeper.md has the steps under "One or two servers". Or let ' +
         "ZooKeeper manage the member list (membership: dynamic)"
       : former.length > 0
       ? `server ${

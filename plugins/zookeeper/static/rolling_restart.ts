@@ -7,6 +7,7 @@
  * @module
  */
 import {
+  type Command,
   configures,
   derived,
   given,
@@ -34,18 +35,24 @@ import { isStatic } from "../options.ts";
 import { kept, listFor, type Scene, startCommand, through } from "../shared_steps.ts";
 import { setKeys } from "../settings/lost_settings.ts";
 import { keysOf } from "../settings/first_start.ts";
-import { formerLeader, growsAgain, isLate, strayLeader, vacated } from "./server_list.ts";
+import { pauses, pausesToGrow } from "./pause.ts";
+import { formerLeader, isLate, strayLeader, vacated } from "./server_list.ts";
 
 /**
  * The servers that stay are given the list that is recorded by then; who has just joined has it. Once a change, because
- * who leads is known only at its beginning.
+ * who leads is known only at its beginning. `withPause`: the service stops during the restarts.
  */
-export function roll(s: Scene, leaving?: Member, joined?: HostNode) {
+export function roll(
+  s: Scene,
+  leaving?: Member,
+  joined?: HostNode,
+  withPause = leaving === undefined ? pausesToGrow(s) : pauses(s, leaving),
+) {
   if (!isStatic(s.options)) return [];
   const stays = voters(s.seen).filter((m) => m.id !== leaving?.id)
     .sort(inOrder);
   const nodes = stays.flatMap((m) => s.nodes.find((n) => n.name === m.node) ?? []);
-  if (growsAgain(s.seen)) {
+  if (withPause) {
     const all = joined === undefined ? nodes : [...nodes, joined];
     return [
       ...all.map((n) => relist(`list:${n.name}`, n, s)),
@@ -74,7 +81,7 @@ export function finish(s: Scene, also?: HostNode) {
     m.node !== undefined && (m.node === also?.name || isLate(s.seen, m))
   ).sort(inOrder);
   const nodes = late.flatMap((m) => s.nodes.find((n) => n.name === m.node) ?? []);
-  if (growsAgain(s.seen)) {
+  if (pauses(s)) {
     return nodes.length === 0 ? [] : [
       ...nodes.map((n) => relist(`finish:${n.name}`, n, s)),
       ...nodes.map((n) => renew(`finish-reload:${n.name}`, n, s)),
@@ -160,12 +167,19 @@ export const mustBeSpare = (n: HostNode, s: Scene) =>
     },
   );
 
-/** The same as `reload` if no server can be spared and the service may stop for the restart (`growsAgain`). */
+/** The same as `reload` if no server can be spared and the service may stop for the restart (`pause.ts`). */
 const renew = <const Id extends string>(id: Id, n: HostNode, s: Scene) =>
-  step(id, run(through(s, sh`zk_renew ${s.service} ${s.options.unit} ${listFor(n)}`)), {
-    title: `restart ZooKeeper on ${n.name}: the new ensemble is unavailable for a few seconds`,
+  pausing(id, n, through(s, sh`zk_renew ${s.service} ${s.options.unit} ${listFor(n)}`));
+
+/** The same for a setting: the list may stay as it is. */
+export const restartWithPause = <const Id extends string>(id: Id, n: HostNode, s: Scene) =>
+  pausing(id, n, sh`zk_restart ${s.service} ${s.options.unit}`);
+
+const pausing = <const Id extends string>(id: Id, n: HostNode, command: Command) =>
+  step(id, run(command), {
+    title: `restart ZooKeeper on ${n.name}: the ensemble is unavailable for a few seconds`,
     on: node(n),
-    effect: starts(n, "itself"),
+    effect: starts(n, "itself", { stopsFirst: true }),
     timeoutMs: 120_000,
     idempotent: true,
   });

@@ -51,8 +51,8 @@ export interface Drift {
   /** The other members depend on this setting, so it is also written for a member that is to be removed. */
   readonly shared?: true;
   /**
-   * The restart may stop the service: the member serves no clients, or the service was just recovered and still grows to its
-   * full size (S19).
+   * The restart may stop the service: the member serves no clients, the config allows a pause, or the service was just recovered
+   * and still grows to its full size (S19).
    */
   readonly mayStop?: true;
 }

@@ -13,7 +13,7 @@ import { Programs, wantedOf } from "../programs.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
 import { changeByHand, form } from "./operator.ts";
-import { readList, readNote, SERVERS, versionIn, writeList } from "./list.ts";
+import { readList, readNote, SERVERS, versionIn, voterText, writeList } from "./list.ts";
 import { detailsOf, viewOf } from "./view.ts";
 import { type Medium, Server, Zab } from "./zab.ts";
 import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
@@ -32,7 +32,7 @@ export const modelFor = (o: ZooKeeperOptions, on: (node: string) => ZooKeeperOpt
   wanted: wantedOf(o.archives),
   ...(isStatic(o) ? { fewest: 3 } : {}),
   members: (world, version) =>
-    new ZooKeeper(world, version, isStatic(o), o.ensemble, o.dataLogDir !== undefined),
+    new ZooKeeper(world, version, isStatic(o), o.ensemble, o.dataLogDir !== undefined, o.allowPause === true),
 });
 
 export class ZooKeeper extends Cluster<Server> implements Medium {
@@ -58,6 +58,7 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
     /** The name for an ensemble built by hand, unless its operators give it one. */
     readonly ensemble: string | undefined,
     override readonly twoDisks: boolean,
+    readonly allowPause: boolean,
   ) {
     super(world);
     this.programs = new Programs(version);
@@ -96,6 +97,10 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
 
   stored({ env }: Host): readonly RecordedMember[] {
     return readList(env.get(SERVERS) ?? "");
+  }
+  /** `options.allowPause` covers only the restarts that bring another list of a static ensemble into effect. */
+  override mayPause(h: Host): boolean {
+    return this.allowPause && this.fixed && voterText(this.on(h)?.list ?? []) !== voterText(this.stored(h));
   }
   /** Who has never been in sync may be named in a list all the same. */
   started({ id, peerUrls }: RecordedMember): boolean {

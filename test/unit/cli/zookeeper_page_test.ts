@@ -27,7 +27,7 @@ Deno.test("the page about ZooKeeper: its config is valid without a warning, and 
     assert.equal(said.length, 5);
     assert.match(said[2] ?? "", /with its old id/);
     assert.match(said[4] ?? "", /write the list of servers into zoo\.cfg/);
-    assert.equal(options.length, 5);
+    assert.equal(options.length, 6);
     for (const text of options) {
       await write(
         "with.yaml",

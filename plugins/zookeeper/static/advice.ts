@@ -1,0 +1,94 @@
+/**
+ * Advice for a static ensemble whose servers cannot be restarted one at a time. Each text names a step that the rules accept
+ * in that state.
+ *
+ * @module
+ */
+import { type Member, type Observation, type Refusal, voters } from "quorate";
+import { inShell, withConf, WORDS } from "../manual_advice.ts";
+import { detailsOf } from "../details.ts";
+import { serverLine, type ZooKeeperOptions } from "../options.ts";
+import { isLost, votersIn, withRestarts } from "../restart_advice.ts";
+import { wordsByFlag } from "../settings/drift.ts";
+import { hasNoneToSpare } from "./pause.ts";
+import { growsAgain } from "./server_list.ts";
+
+type Advice = Pick<Refusal, "unblock" | "remedies">;
+
+export const nameOf = (m: Member): string => m.node ?? `the host of server ${m.id}`;
+
+/** Adds the pause to a refusal that `options.allowPause` would lift. */
+export const orPause = (stop: Refusal): Refusal => ({
+  ...stop,
+  evidence: `${stop.evidence}, and options.allowPause is not set`,
+  unblock: "set options.allowPause: true, and apply. Quorate then restarts the servers anyway, and clients " +
+    `wait a few seconds for each server that is removed or added. Alternatively, ${stop.unblock}`,
+  remedies: [{ do: "set", key: "options.allowPause", value: true }],
+});
+
+/**
+ * For lost hosts that no single change of the list can exclude. The servers that serve have every acknowledged write, and the old and
+ * the new list are never in use together, because all of these servers stop before the first one starts.
+ */
+export function shrinkByHand(o: ZooKeeperOptions, seen: Observation): string {
+  const up = voters(seen).filter((m) => m.health === "healthy");
+  const ids = [
+    ...Object.values(seen.nodes).map((f) => detailsOf(f).highest ?? 0),
+    ...seen.members.map((m) => m.id),
+  ];
+  const lacksConf = up.some((m) => detailsOf(seen.nodes[m.node ?? ""]).running === undefined);
+  const conf = lacksConf ? `, write ${WORDS}=${wordsWithConf(o, seen)} there` : "";
+  const record = [seen.clusterId, Math.max(...ids.map(Number)), ...up.map((m) => serverLine(m, o))].join(" ");
+  return "keep the lost hosts powered off, and change the list by hand during a short outage. Set policy.paused: true, and stop ZooKeeper on " +
+    `all of ${
+      up.map(nameOf).join(", ")
+    }. Leave only these servers as voters in each zoo.cfg${conf}, and start them. Next, ${
+      inShell(`enter \`set /quorate "${record}"\``)
+    }. Finally, remove the lost nodes from \`members:\`, and remove policy.paused`;
+}
+
+/** The latches prove which list a lost server had, but they name it by its node (`hasTheList`). */
+export function toLearnItsList(o: ZooKeeperOptions, m: Member, seen: Observation): string {
+  const latched = Object.values(seen.nodes).flatMap(({ latch }) =>
+    typeof latch === "string" ? [] : latch.voters
+  );
+  const dropped = [...new Set(latched)].filter((name) => !(name in seen.nodes));
+  if (m.node === undefined && dropped.length > 0) {
+    return `put ${
+      dropped.join(", ")
+    } under \`nodes:\` again (not under \`members:\`), with the old address. The host need not exist`;
+  }
+  return `make ${nameOf(m)} reachable${
+    isLost(seen, m) ? `. If it is gone for good, ${shrinkByHand(o, seen)}` : ""
+  }`;
+}
+
+const wordsWithConf = (o: ZooKeeperOptions, seen: Observation): string =>
+  withConf(voters(seen).map((v) => seen.nodes[v.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(o)));
+
+/** Also works after a change of the list, when a leader without `conf` may show an old list that holds Quorate's restarts back. */
+export const confByHand = (o: ZooKeeperOptions, seen: Observation): string =>
+  withRestarts(`write ${WORDS}=${wordsWithConf(o, seen)} into ${o.config}`, votersIn(seen));
+
+/** The line in zoo.cfg changes only if Quorate manages the settings of members, and may restart their servers. */
+export function allowConf(o: ZooKeeperOptions, seen: Observation): Advice {
+  const words = wordsWithConf(o, seen);
+  const set = `set ${WORDS}: "${words}" under options.settings`;
+  const needsPause = !growsAgain(seen) && seen.quorum.margin === 0;
+  if (voters(seen).length === 1 && needsPause) {
+    return {
+      unblock: `${set}. Also ${confByHand(o, seen)}`,
+    };
+  }
+  const also = [
+    ...(o.configureMembers ? [] : ["options.configureMembers: true"]),
+    ...(hasNoneToSpare(seen) && needsPause && !o.allowPause ? ["options.allowPause: true"] : []),
+  ];
+  return {
+    unblock: `allow the word conf: ${[set, ...also.map((key) => `set ${key}`)].join(", ")}, and apply. ` +
+      `Quorate restarts the servers one at a time${
+        hasNoneToSpare(seen) ? "; the service stops for a few seconds during each restart" : ""
+      }`,
+    remedies: [{ do: "set", key: `options.settings.${WORDS}`, value: words }],
+  };
+}

@@ -1,0 +1,75 @@
+/**
+ * Decides when a static ensemble may stop serving for the restarts that a new list needs (`options.allowPause`).
+ *
+ * Take the servers 1, 2 and 3, and let the host of server 2 be lost. No restart is possible without a pause, unless another server
+ * votes as 2. That is not safe, because the lost host cannot be fenced: if it returned, 1 and the old 2 could elect one leader,
+ * and 3 and the new 2 another. So the id is not used again, and the list changes twice: 1,2,3 to 1,3, and then to 1,3,4.
+ *
+ * A pause gives up availability only. Safety rests on the following, none of which assumes that server 2 stays down:
+ *
+ * 1. Each change adds or removes one server, so any majorities of its two lists share a server (`shareQuorum`). There is one
+ *    leader at most, and it has every acknowledged write, whichever list each server has read at its last start. A manager that is
+ *    killed, or a host that reboots, only changes which server has which of the two lists.
+ * 2. The second change begins only when 1 and 3 both serve with the list 1,3 (`unfinished`, `finish`). A leader has synchronized
+ *    both by then, so both have the writes that were acknowledged with the vote of server 2.
+ * 3. From then on, server 2 is alone with the list 1,2,3. The others do not vote for a server that their list lacks, and do not
+ *    count its acknowledgements (`FastLeaderElection.validVoter`, `QuorumMaj`). If it returns, it can follow but never lead, and
+ *    `retire` fences it. It must not have an even older list, which former members could still share (`hasTheList`).
+ * 4. `/quorate` records each list before the first zoo.cfg changes, so the next run finishes the same change.
+ *
+ * @module
+ */
+import { type Drift, type HostNode, type Member, type Observation, quorumOf, voters } from "quorate";
+import { detailsOf } from "../details.ts";
+import { WORDS } from "../manual_advice.ts";
+import type { ZooKeeperOptions } from "../options.ts";
+import { growsAgain, idsIn, runningLists, serving, vacated } from "./server_list.ts";
+
+interface Situation {
+  readonly seen: Observation;
+  readonly nodes: readonly HostNode[];
+  readonly options: ZooKeeperOptions;
+}
+
+/**
+ * Only a pause brings the next list into effect. `leaving`: the dead member that this list lacks. All other voters must serve:
+ * otherwise a repair may make the pause unnecessary. So may a new server that takes over a vacated id.
+ */
+function needsPause({ seen, nodes, options }: Situation, leaving?: Member): boolean {
+  const staying = voters(seen).filter((m) => m.id !== leaving?.id);
+  if (staying.length < 2 || staying.some((m) => m.health !== "healthy")) return false;
+  if (leaving === undefined ? vacated(seen, nodes, options) !== undefined : leaving.health !== "unhealthy") {
+    return false;
+  }
+  const up = serving(seen);
+  return [staying.map((m) => m.id), ...runningLists(seen).map(idsIn)]
+    .some((ids) => quorumOf(ids.length, ids.filter((id) => up.has(id)).length).margin < 1);
+}
+
+/** The servers get the next list although the service stops during their restarts. */
+export const pauses = (s: Situation, leaving?: Member): boolean =>
+  growsAgain(s.seen) || (s.options.allowPause === true && needsPause(s, leaving));
+
+/** The same for the list with one more server, once all servers have the recorded list. */
+export const pausesToGrow = (s: Situation): boolean =>
+  growsAgain(s.seen) || (voters(s.seen).length === 2 && pauses(s));
+
+/** No server can be restarted without a pause, and no server is expected back from maintenance. */
+export const hasNoneToSpare = (seen: Observation): boolean =>
+  seen.quorum.margin === 0 && voters(seen).length > 1 &&
+  voters(seen).every((m) => m.health !== "unknown" && !m.maintenance);
+
+/**
+ * Marks the drift of a member that may be corrected with a pause: a new list, or the word `conf`, without which no list can be
+ * changed. Other settings wait, because a server that did not start with them would take the quorum with it.
+ */
+export function withPause(drift: Drift, member: Member, s: Situation): Drift {
+  const { seen, options } = s;
+  const words = drift.settings[WORDS];
+  const lacksConf = options.membership === "static" && member.health === "healthy" &&
+    detailsOf(seen.nodes[member.node ?? ""]).running === undefined;
+  if (words !== undefined && lacksConf && (growsAgain(seen) || options.allowPause && hasNoneToSpare(seen))) {
+    return { settings: { [WORDS]: words }, mayStop: true };
+  }
+  return drift.shared && pauses(s) ? { ...drift, mayStop: true } : drift;
+}

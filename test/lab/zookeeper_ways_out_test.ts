@@ -1,0 +1,179 @@
+/** Static ensembles that others built get out of trouble by doing what each refusal says. */
+import assert from "node:assert/strict";
+import { parse, stringify } from "yaml";
+import { SMALL_JVM, until, ZnodeWrites } from "../../lab/mod.ts";
+import { TheirZooKeeper } from "./adopt_zookeeper.ts";
+import { startTool } from "./managed.ts";
+import { furtherTest } from "./scope.ts";
+
+/** Builds and adopts an ensemble on the first `size` hosts. By default, its zoo.cfg allows only the words of its monitoring. */
+async function adopt(site: TheirZooKeeper, size: number, words = "ruok,mntr"): Promise<void> {
+  const hosts = site.lab.hosts.slice(0, size);
+  const servers = hosts.map(({ address }, i) => `server.${i + 1}=${address}:2888:3888`).join(" ");
+  await Promise.all(hosts.map(({ name }, i) =>
+    site.lab.must(
+      name,
+      `install -d -o zookeeper /srv/zk /etc/zk; echo ${i + 1} >/srv/zk/myid
+printf '%s\\n' dataDir=/srv/zk clientPort=2181 tickTime=1000 initLimit=20 syncLimit=10 preAllocSize=64 \\
+  admin.enableServer=false 4lw.commands.whitelist=${words} ${servers} >/etc/zk/zoo.cfg
+printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=/usr/bin/java -Xmx96m ${SMALL_JVM} -Dzookeeper.forceSnapshotSync=true -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar org.apache.zookeeper.server.quorum.QuorumPeerMain /etc/zk/zoo.cfg' \\
+  SuccessExitStatus=143 '[Install]' WantedBy=multi-user.target >/etc/systemd/system/zookeeper.service
+systemctl daemon-reload; systemctl -q enable --now zookeeper`,
+    )
+  ));
+  await serve(site, hosts.map(({ name }) => name));
+  assert.match(await site.shell("n1", 'create /kept "from the start"'), /Created/);
+  const { code, err } = await site.quorate("init", "--from", "n1");
+  assert.equal(code, 0, err);
+  await set(site, "policy", { stabilize: "0s", deadAfter: "5s", deadline: "4m" });
+  await site.apply();
+}
+
+const modeOf = async ({ lab }: TheirZooKeeper, host: string): Promise<string | undefined> =>
+  /^Mode: (\w+)/m.exec(
+    (await lab.on(host, "bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181; printf srvr >&3; cat <&3'")).stdout,
+  )?.[1];
+
+async function serve(site: TheirZooKeeper, hosts: readonly string[]): Promise<void> {
+  for (const host of hosts) {
+    await until(`${host} serves`, async () => await modeOf(site, host) !== undefined, 120_000);
+  }
+}
+
+/** Merges `value` into a key of the service, or replaces a list. Every member gets an entry under `nodes:`. */
+async function set(site: TheirZooKeeper, key: string, value: object): Promise<void> {
+  const config = parse(await Deno.readTextFile(site.config));
+  const service = config.services.zookeeper;
+  const [parent, last] = key === "settings" ? [service.options, key] : [service, key];
+  parent[last] = Array.isArray(value) ? value : { ...parent[last], ...value };
+  for (const name of service.members) config.nodes[name] ??= { host: site.address(name) };
+  await Deno.writeTextFile(site.config, stringify(config));
+}
+
+/** Applies until the refusal has this advice, as a timer would; returns the output on one line. */
+async function advises(site: TheirZooKeeper, advice: RegExp): Promise<string> {
+  let said = "";
+  await until(`apply advises ${advice}`, async () => {
+    const { code, err } = await site.quorate("apply");
+    said = err.replaceAll(/\s+/g, " ");
+    assert.ok(code === 3 || code === 5, err);
+    return advice.test(said);
+  }, 90_000).catch((error: Error) => assert.fail(`${error.message}: ${said}`));
+  return said;
+}
+
+/** Allows `conf` as the refusal says. */
+async function allowConf(site: TheirZooKeeper): Promise<void> {
+  const advice = /set 4lw.commands.whitelist: "([^"]+)" under options.settings, set options.allowPause: true/;
+  const [, words] = advice.exec(await advises(site, advice)) ?? [];
+  await set(site, "settings", { "4lw.commands.whitelist": words });
+  await set(site, "options", { allowPause: true });
+}
+
+furtherTest(
+  "a host that is gone with its address is replaced, and does no harm when it returns",
+  async (t) => {
+    await using site = await TheirZooKeeper.up("zkway", 4);
+    const { lab } = site;
+    await adopt(site, 3);
+    const at = (...hosts: readonly string[]) => hosts.map((host) => `${site.address(host)}:2181`);
+    await using writer = await ZnodeWrites.start(lab, at("n1"), at("n1", "n2", "n3", "n4"));
+    await lab.kill("n2");
+    await serve(site, ["n1", "n3"]);
+
+    await t.step("nothing is restarted before the operator allows the pause", async () => {
+      const started = () =>
+        Promise.all(["n1", "n3"].map((h) => lab.must(h, "systemctl show -p MainPID zookeeper")));
+      const before = await started();
+      await advises(site, /put another node in its place under `members:`/);
+      await set(site, "members", ["n1", "n4", "n3"]);
+      await allowConf(site);
+      assert.deepEqual(await started(), before);
+    });
+
+    await t.step("the change is interrupted with two lists in use, and the lost host returns", async () => {
+      await using run = startTool(lab, ["apply", "-v"], lab.dir);
+      await run.says(/try:n4 … started/, 240_000);
+      // The leader gets the new list last. So the list reaches only the follower, which restarts as after a reboot.
+      const [leader, follower] = await modeOf(site, "n1") === "leader" ? ["n1", "n3"] : ["n3", "n1"];
+      await run.says(/remove:n2 on n\d … started/, 120_000);
+      await lab.must(leader, "mount --bind -o ro /etc/zk /etc/zk");
+      assert.equal((await run.exited).code, 1, run.stderr());
+      await lab.must(leader, "umount /etc/zk; grep ^server.2 /etc/zk/zoo.cfg");
+      assert.doesNotMatch(await lab.must(follower, "cat /etc/zk/zoo.cfg"), /^server.2/m, run.stderr());
+      await lab.must(follower, "systemctl restart zookeeper");
+      await lab.boot("n2");
+      // Its server runs with the old list, but no manager can fence it.
+      await lab.cutManagement("n2");
+      await until("n2 runs", async () => (await lab.on("n2", "systemctl is-active zookeeper")).code === 0);
+      await writer.goesOn("with two lists in use");
+    });
+
+    await t.step("the next runs finish the replacement, although one is killed", async () => {
+      await using run = startTool(lab, ["apply", "-v"], lab.dir);
+      await run.says(/add n4 .* reload:n\d … started/, 240_000);
+      run.kill("SIGKILL");
+      await run.exited;
+      await site.apply();
+      await site.mustBe("n1", "n3", "n4");
+      await writer.goesOn("after the replacement");
+      assert.equal((await lab.must("n4", "cat /srv/zk/myid")).trim(), "4", "the id 2 is not used again");
+    });
+
+    await t.step("the former server is fenced once it can be reached, and no write is lost", async () => {
+      assert.notEqual(await modeOf(site, "n2"), "leader");
+      await lab.heal();
+      await site.apply();
+      assert.notEqual((await lab.on("n2", "systemctl is-active zookeeper")).code, 0);
+      const { acknowledged, lost, stallMs } = await writer.judge(at("n4")[0] ?? "");
+      assert.deepEqual(lost, []);
+      console.log(`${acknowledged} writes acknowledged, none lost, longest stall ${stallMs} ms`);
+    });
+  },
+);
+
+furtherTest(
+  "two lost hosts of five are removed by hand as the refusal advises, and fenced when they return",
+  async () => {
+    await using site = await TheirZooKeeper.up("zkway5", 5);
+    const { lab } = site;
+    const left = ["n1", "n2", "n3"];
+    await adopt(site, 5);
+    for (const host of ["n4", "n5"]) await lab.kill(host);
+    await serve(site, left);
+    await set(site, "members", left);
+    const advice = await advises(
+      site,
+      /Set policy.paused: true, and stop ZooKeeper on all of n1, n2, n3. Leave only these/,
+    );
+    await set(site, "policy", { paused: true });
+    for (const host of left) await lab.must(host, "systemctl stop zookeeper");
+    const [line] = /4lw\S+=\S+/.exec(advice) ?? assert.fail(advice);
+    for (const host of left) {
+      await lab.must(
+        host,
+        `sed -i '/^server.[45]=/d; s/^4lw.*/${line}/' /etc/zk/zoo.cfg; systemctl start zookeeper`,
+      );
+    }
+    await serve(site, left);
+    await site.shell("n1", /`(set \/quorate "[^"]+")`/.exec(advice)?.[1] ?? assert.fail(advice));
+    await set(site, "policy", { paused: false });
+    await site.apply();
+    await lab.boot("n4");
+    await site.apply();
+    assert.notEqual((await lab.on("n4", "systemctl is-active zookeeper")).code, 0);
+    await site.mustBe(...left);
+  },
+);
+
+furtherTest("a restored ensemble grows although its adopted whitelist lacks conf", async () => {
+  await using site = await TheirZooKeeper.up("zkwayr", 3);
+  await adopt(site, 3);
+  assert.equal((await site.quorate("backup", "zookeeper")).code, 0);
+  await site.shell("n1", "delete /kept");
+  for (const { name } of site.lab.hosts) await site.lab.must(name, "systemctl stop zookeeper");
+  const { code, err } = await site.quorate("restore", "zookeeper", "--yes-lose-writes");
+  assert.equal(code, 0, err);
+  await site.mustBe("n1", "n2", "n3");
+  assert.deepEqual(await site.quorate("apply"), { code: 0, out: "", err: "" });
+});

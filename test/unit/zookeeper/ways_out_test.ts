@@ -1,0 +1,121 @@
+/** Each refusal of a static ensemble names a step that the rules accept, and adopted settings do not defeat Quorate's own. */
+import assert from "node:assert/strict";
+import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
+import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
+import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
+import { votersIn, withRestarts } from "../../../plugins/zookeeper/restart_advice.ts";
+import { firstSettings, zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
+import type { Change } from "../../../src/model/change.ts";
+import type { Observation } from "../../../src/model/observation.ts";
+import { withStartChecks } from "../../../src/plan/start_check.ts";
+import { view } from "../core_samples.ts";
+import { nodes } from "./options.ts";
+import {
+  add,
+  detail,
+  memberOf,
+  node,
+  options,
+  remove,
+  replace,
+  seenOf,
+  stepsOf,
+  target,
+  unwell,
+  withNode,
+} from "./lists.ts";
+
+const WORDS = "4lw.commands.whitelist";
+const pausing = { ...options, allowPause: true };
+
+/** All are latched with the current voters, and then the hosts of these servers are lost. */
+function losing(ids: readonly number[], ...lost: readonly number[]): Observation {
+  const seen = seenOf(ids);
+  return lost.reduce((s, id) => unwell(withNode(s, `n${id}`, { reached: false }), `${id}`), seen);
+}
+/** The server on n1 serves, and does not report its list. */
+const withoutConf = (seen: Observation): Observation =>
+  withNode(detail(seen, "n1", { running: undefined }), "n1", { view: view("1") });
+const refusal = (change: Change, seen: Observation, o: ZooKeeperOptions = options) =>
+  zookeeperForbids(o, nodes, change, seen);
+const pausesIn = (change: Change, seen: Observation): readonly string[] =>
+  stepsOf(change, seen, pausing).filter((s) => s.title?.includes("unavailable")).map((s) => s.id);
+
+Deno.test("a lost host of three is replaced only with the pause that the refusal advises", () => {
+  const seen = losing([1, 2, 3], 2);
+  const change = replace(seen, 2, "n4", true);
+  assert.deepEqual(refusal(change, seen)?.remedies, [{ do: "set", key: "options.allowPause", value: true }]);
+  assert.equal(refusal(change, seen, pausing), undefined);
+  assert.deepEqual(pausesIn(change, seen), ["reload:n3", "reload:n1"]);
+  assert.equal(refusal(add("n4"), seenOf([1, 3]))?.rule, "S6");
+  assert.equal(refusal(add("n4"), seenOf([1, 3]), pausing), undefined);
+});
+
+Deno.test("before a pause, each server that is restarted proves that it could start again", () => {
+  const seen = losing([1, 2, 3], 2);
+  const change = replace(seen, 2, "n4", true);
+  const service = zookeeper.bind({ name: "kv", options: pausing, nodes });
+  const steps = withStartChecks(stepsOf(change, seen, pausing), service, target, change, seen);
+  assert.deepEqual(steps.slice(0, 2).map((s) => s.id), ["can-return:n1", "can-return:n3"]);
+});
+
+Deno.test("options.allowPause causes no pause that can be avoided, and none for a healthy server", () => {
+  const three = seenOf([1, 2, 3]);
+  assert.deepEqual(pausesIn(add("n4"), three), []);
+  const reachable = unwell(three, "2");
+  assert.deepEqual(pausesIn(replace(reachable, 2, "n4", true), reachable), []);
+  const stop = refusal(remove(three, 3), three, pausing);
+  assert.equal(stop?.rule, "S6");
+  assert.doesNotMatch(refusal(remove(three, 3), three)?.unblock ?? "", /allowPause/);
+});
+
+Deno.test("a lost host that was taken out of nodes: is asked back by its name", () => {
+  const lost = losing([1, 2, 3], 2);
+  const { n2: _, ...others } = lost.nodes;
+  const members = lost.members.map((m) => m.id === "2" ? { ...m, node: undefined } : m);
+  const seen = { ...lost, nodes: others, members };
+  const change = { case: "replace", member: memberOf(seen, 2), node: node("n4"), dead: true } as const;
+  assert.match(refusal(change, seen, pausing)?.unblock ?? "", /^put n2 under `nodes:` again/);
+});
+
+Deno.test("conf can be allowed while a host is lost, and no other setting is restarted with it", () => {
+  const seen = withoutConf(losing([1, 2, 3], 2));
+  assert.match(
+    refusal(replace(seen, 2, "n4", true), seen)?.unblock ?? "",
+    /"srvr,conf" under options.settings, set options.allowPause: true, and apply/,
+  );
+  const settings = { [WORDS]: "srvr,conf", maxClientCnxns: "5" };
+  const drift = (o: ZooKeeperOptions) =>
+    zookeeper.bind({ name: "kv", options: { ...o, settings }, nodes })
+      .drift(seen.nodes.n1 ?? assert.fail(), node("n1"), memberOf(seen, 1), seen);
+  assert.deepEqual(drift(pausing), { settings: { [WORDS]: "srvr,conf" }, mayStop: true });
+  assert.equal(drift(options).mayStop, undefined);
+});
+
+Deno.test("a single server that does not answer conf is advised the file and the line", () => {
+  const seen = withoutConf(seenOf([1]));
+  const advice = refusal(add("n2"), seen)?.unblock ?? "";
+  assert.ok(advice.includes(`write ${WORDS}=srvr,conf into ${options.config}`), advice);
+});
+
+Deno.test("advice to restart servers does not wait for a host that may be gone", () => {
+  assert.match(
+    withRestarts("edit", votersIn(losing([1, 2, 3], 2))),
+    /^bring n2 back first. If that is impossible, .* restart ZooKeeper on n1, n3:/,
+  );
+});
+
+for (
+  const [key, adopted, needed] of [
+    [WORDS, "ruok,mntr", "ruok,mntr,srvr,conf"],
+    ["datadir.autocreate", "true", "false"],
+  ] as const
+) {
+  Deno.test(`an adopted ${key} gives way to what Quorate needs, and restarts no server`, () => {
+    const o = { ...options, dataLogDir: "/srv/txnlog", settings: { [key]: adopted } };
+    assert.equal(firstSettings(o)[key], needed);
+    const drift = (value: string) =>
+      zookeeperDrift(o, { settings: { [key]: value } }, { members: [], nodes: {} }).settings;
+    assert.deepEqual([drift(adopted), drift(needed), drift("other")], [{}, {}, { [key]: needed }]);
+  });
+}

@@ -74,6 +74,7 @@ import {
 } from "./static/rolling_restart.ts";
 import { listText, SERVERS } from "./static/server_list.ts";
 import { keysOf } from "./settings/first_start.ts";
+import { withElection } from "./static/leader_fence.ts";
 import { removeStatic, replaceStatic } from "./static/cases.ts";
 import { FORMER } from "./upgrade/interrupted.ts";
 import { settle, startFormer, upgradeSteps } from "./upgrade/steps.ts";
@@ -237,7 +238,7 @@ export const zookeeperPlaybook = playbook<Bound>()({
       f.seen.nodes[f.node.name]?.process !== "no" && f.node,
       () => [waitQuorum("wait until the other servers hold the quorum")],
     );
-    return [...steps.slice(0, -1), ...elected, ...steps.slice(-1)];
+    return [...withElection(f.member, scene(f), steps.slice(0, -1)), ...elected, ...steps.slice(-1)];
   },
 
   repairConfig: (f) => {

@@ -166,6 +166,26 @@ furtherTest(
   },
 );
 
+furtherTest("the leader is rebuilt while the other servers have different lists", async () => {
+  await using site = await TheirZooKeeper.up("zkwayl", 4);
+  const all = ["n1", "n2", "n3", "n4"];
+  await adopt(site, 3, "srvr,conf");
+  await set(site, "members", all);
+  await using run = startTool(site.lab, ["apply", "-v"], site.lab.dir);
+  await run.says(/wait-reloaded:n\d … started/, 240_000);
+  run.kill("SIGKILL");
+  await run.exited;
+  await serve(site, all);
+  const modes = await Promise.all(all.map((host) => modeOf(site, host)));
+  const leader = all[modes.indexOf("leader")] ?? assert.fail(modes.join());
+  const { code, err } = await site.quorate("rebuild", "zookeeper", leader, "-v");
+  assert.equal(code, 0, err);
+  assert.match(err, /elect:n\d/);
+  await site.apply();
+  await site.mustBe(...all);
+  assert.match(await site.shell(leader, "get /kept"), /from the start/);
+});
+
 furtherTest("a restored ensemble grows although its adopted whitelist lacks conf", async () => {
   await using site = await TheirZooKeeper.up("zkwayr", 3);
   await adopt(site, 3);

@@ -31,6 +31,7 @@ async function cluster(plugin: string, names: string, options: Record<string, un
     async apply(keys: object = {}, request: Request = {}) {
       const { service, target } = configured(keys);
       const own = run = new Run(world, manager, random.fork(), "run", target, () => true);
+      own.deeds.rebuilds = request.rebuild;
       let refusals: readonly Refusal[] = [], outcome: string | undefined;
       const applied = applyService({ service, target, outside: own.outside(), ...request }, (h) => {
         own.follow(h);
@@ -98,6 +99,24 @@ Deno.test("no server of a static ensemble is rebuilt while the others count a fo
   const { reasons } = await apply({ members }, { rebuild: "n1" });
   assert.ok(reasons.includes("serverNeeded"), reasons.join());
   assert.ok(world.host("n1").process);
+});
+
+Deno.test("a diverged leader of a static ensemble is rebuilt while the others have different lists", async () => {
+  const { world, apply, kill } = await cluster("zookeeper", "n1 n2 n3", { membership: "static" });
+  const members = ["n1", "n2", "n3", "n4"];
+  await apply();
+  world.begins = (_, effect) => {
+    if (effect.does === "restarts") kill();
+  };
+  assert.equal((await apply({ members })).outcome, "killed");
+  world.begins = undefined;
+  const leader = world.host(world.leaders()[0]?.host ?? "");
+  world.write();
+  assert.ok(diverge(world, leader, false));
+  await world.settle(30_000);
+  assert.notEqual((await apply({ members }, { rebuild: leader.name })).outcome, "failed");
+  await apply({ members });
+  assert.equal((await apply({ members })).outcome, "steady");
 });
 
 Deno.test("one run finishes the upgrade of a ZooKeeper server that was wiped after the installation", async () => {

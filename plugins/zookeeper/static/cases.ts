@@ -5,6 +5,7 @@
  */
 import { type Changes, fence, given, type HostNode, type Member, setAside, waitSettled } from "quorate";
 import { enter, join, kept, latchAll, promote, removeMember, type Scene, snapshot } from "../shared_steps.ts";
+import { withElection } from "./leader_fence.ts";
 import { pauses } from "./pause.ts";
 import { finish, roll, yieldFirst, yieldStray } from "./rolling_restart.ts";
 import { canVacate } from "./server_list.ts";
@@ -36,7 +37,7 @@ export function replaceStatic(f: Changes["replace"], s: Scene) {
   return [
     ...proven(f.node, s),
     ...snapshot(s, f.member),
-    fence(old, kept(s)),
+    ...withElection(f.member, s, [fence(old, kept(s))]),
     removeMember(f.member, s),
     setAside(old, f.member.id, kept(s)),
     ...enter(f.node, s, f.member.id),
@@ -59,7 +60,7 @@ export function removeStatic(m: Member, n: HostNode | undefined, s: Scene) {
   const strayYields = pauses(s, m) ? [] : yieldStray(s);
   return [
     ...snapshot(s, m),
-    ...given(!well && at, (host) => [fence(host, kept(s))]),
+    ...given(!well && at, (host) => withElection(m, s, [fence(host, kept(s))])),
     // A change before that is not through need not be: the list of one that is fenced is nobody's any more (`shareQuorum`).
     ...(m.role !== "voter" ? [] : well || at === undefined ? finish(s) : strayYields),
     ...given(well && at, (host) => yieldFirst(host, m, s)),

@@ -255,9 +255,10 @@ zk_renew() {
 	zk_restart "$1" "$2"
 }
 
-# SERVICE UNIT: the server starts anew, unless it serves by now.
+# SERVICE UNIT [SECONDS]: restarts the server, unless it serves after that time.
 zk_anew() {
 	[ "${quorate_waited:-0}" -eq 0 ] || { zk_restart "$1" "$2"; return; }
+	sleep "${3:-0}"
 	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>/dev/null) in *'Mode: '*) return ;; esac
 	zk_restart "$1" "$2"
 }

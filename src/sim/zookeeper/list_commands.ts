@@ -93,8 +93,9 @@ export function listCommands(zk: ZooKeeper, h: Host, by: Deeds, reach: Reach): C
       h.marks.delete("restart");
       return ok;
     },
-    zk_anew: async () => {
-      await w.time.sleep(w.random.int(2, 15));
+    zk_anew: async ([, , , seconds = "0"]) => {
+      await w.time.sleep(1_000 * Number(seconds) + w.random.int(2, 15));
+      zk.catchUp();
       const own = zk.on(h);
       return own !== undefined && zk.leaderOf(own) !== undefined ? ok : await restart(zk, h, false);
     },

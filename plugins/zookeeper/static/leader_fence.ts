@@ -1,0 +1,47 @@
+/**
+ * Steps around the fence of a leader that cannot wait for an interrupted change of the list, such as a diverged one (S27).
+ *
+ * The other servers then elect a leader with different lists. Those with the longer list may all vote for the server that the
+ * shorter list lacks. Nobody votes for a server outside its own list (`FastLeaderElection.validVoter`), so that election never
+ * ends. A server that finds no leader is therefore restarted with the recorded list. It serves nothing, so the restart costs
+ * no vote, and the two lists share a quorum (`server_list.ts`).
+ *
+ * @module
+ */
+import { type HostNode, type Member, node, run, sh, starts, step, voters } from "quorate";
+import { isStatic } from "../options.ts";
+import { type Scene, through } from "../shared_steps.ts";
+import { relist } from "./rolling_restart.ts";
+import { isLate, vacated } from "./server_list.ts";
+
+/** An election that can succeed takes well under a second. */
+const ELECTION_SECONDS = 3;
+
+/** The other serving voters that lack the recorded list, if `fenced` leads. A vacated id gets no votes, so it blocks no election. */
+function lateElectors(fenced: Member, { seen, nodes, options }: Scene): readonly HostNode[] {
+  if (!isStatic(options) || !fenced.leader || vacated(seen, nodes, options) !== undefined) return [];
+  const late = voters(seen).filter((m) => m.id !== fenced.id && m.health === "healthy" && isLate(seen, m));
+  return nodes.filter((n) => late.some((m) => m.node === n.name));
+}
+
+/** `steps` end with the fence of `fenced`. */
+export function withElection<S>(fenced: Member, s: Scene, steps: readonly S[]) {
+  const late = lateElectors(fenced, s);
+  return [
+    ...late.map((n) => relist(`elect-list:${n.name}`, n, s)),
+    ...steps,
+    ...late.map((n) =>
+      step(
+        `elect:${n.name}`,
+        run(through(s, sh`zk_anew ${s.service} ${s.options.unit} ${ELECTION_SECONDS}`)),
+        {
+          title: `restart ZooKeeper on ${n.name} with the recorded list of servers, if it finds no leader`,
+          on: node(n),
+          effect: starts(n, "itself", { stopsFirst: true }),
+          timeoutMs: 120_000,
+          idempotent: true,
+        },
+      )
+    ),
+  ];
+}

@@ -108,7 +108,7 @@ export const zookeeperPlaybook = playbook<Bound>()({
     // Ids follow from the names, so that they stay the same however often the bootstrap is resumed, in whatever order the
     // config then has the members. The one-time token becomes the ensemble's name.
     const members = [...f.desired].sort((a, b) => (a.name < b.name ? -1 : 1));
-    const idOf = (n: HostNode) => members.indexOf(n) + 1;
+    const idOf = (n: HostNode) => members.findIndex(({ name }) => name === n.name) + 1;
     const servers = members.map((n) => `server.${idOf(n)}=${serverSpec(n, "participant", o)}`).join(" ");
     const name = isStatic(o)
       ? sh`zk_intended=${servers} && ${nameStatic(f.token, s)}`

@@ -12,6 +12,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["zookeeper", 8500, "a server behind a firewall is to leave while another one is down"],
   ["zookeeper", 9903, "the data diverges without a majority during an unfinished bootstrap"],
   ["static", 584, "a diverged leader is rebuilt while the others have different lists"],
+  ["static", 1726, "a bootstrap is resumed for a server that never started, while the others serve"],
   ["pausing", 549, "a dead server is removed with a pause while a former member leads"],
   ["ceph-mon", 6641, "a monitor was removed by hand while it was off, and the quorum is then lost"],
   ["ceph-mon", 6783, "one run fails at two changes"],

@@ -6,7 +6,7 @@
 import { etcd } from "../plugins/etcd/mod.ts";
 import { loadConfig } from "../src/config/find_file.ts";
 import { fetchFile } from "../src/engine/steps/download.ts";
-import { compose } from "../src/run/compose.ts";
+import { compose } from "../src/manager/compose.ts";
 
 const [path = "", state = ""] = Deno.args;
 const { config } = await loadConfig({ env: {}, cwd: "/", path }, [etcd]);

@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { labUp, until } from "../lab/mod.ts";
 import { placeOf } from "../lab/place.ts";
 import { sh } from "../lab/process.ts";
-import { clock } from "../src/run/compose.ts";
+import { clock } from "../src/manager/compose.ts";
 import { cpuOf } from "./client.ts";
 import { applyBy, configure, shippedOf, steadyRun } from "./manager.ts";
 import type { Row } from "./rows.ts";

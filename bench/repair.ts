@@ -6,7 +6,7 @@
  */
 import { fileURLToPath } from "node:url";
 import { until } from "../lab/mod.ts";
-import { clock } from "../src/run/compose.ts";
+import { clock } from "../src/manager/compose.ts";
 import { Random } from "../src/sim/random.ts";
 import { DATA } from "../test/lab/kit.ts";
 import { Writer } from "../test/lab/writer_kit.ts";

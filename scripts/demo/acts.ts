@@ -4,7 +4,7 @@
  * @module
  */
 import { quorumText } from "../../src/model/quorum.ts";
-import { baseId } from "../../src/playbook/step.ts";
+import { baseId } from "../../src/playbook/dsl/step.ts";
 import type { Line, Span } from "../../src/report/lines.ts";
 import type { PlanDocument } from "../../src/report/plan_json.ts";
 import { count, duration } from "../../src/report/format.ts";

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { modelOf } from "../../src/run/simulator_models.ts";
-import { plugins } from "../../src/run/registry.ts";
+import { modelOf } from "../../src/manager/simulator_models.ts";
+import { plugins } from "../../src/manager/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import { targetsOf } from "../../src/config/targets.ts";
 import { applyService } from "../../src/engine/apply.ts";
@@ -15,7 +15,7 @@ import type { Happening } from "../../src/model/event.ts";
 import { exitCodeOf } from "../../src/model/exit_codes.ts";
 import type { Target } from "../../src/model/observation.ts";
 import { planService } from "../../src/plan/plan.ts";
-import type { Service } from "../../src/playbook/plugin.ts";
+import type { Service } from "../../src/playbook/contract/plugin.ts";
 import type { Line } from "../../src/report/lines.ts";
 import { liveList } from "../../src/report/run_checklist.ts";
 import { plain } from "../../src/report/run_log_lines.ts";

@@ -5,8 +5,8 @@
  */
 import { etcdFaults } from "../../plugins/etcd/versions/advisories.ts";
 import { zookeeperFaults } from "../../plugins/zookeeper/versions/advisories.ts";
-import type { Fault, KnownFaults } from "../../src/playbook/advisories.ts";
-import { compareVersions, versionsIn, versionText } from "../../src/playbook/version.ts";
+import type { Fault, KnownFaults } from "../../src/playbook/checks/advisories.ts";
+import { compareVersions, versionsIn, versionText } from "../../src/formats/version.ts";
 import { row } from "./markdown.ts";
 
 const how: Readonly<Record<Fault["how"], string>> = {

@@ -4,13 +4,13 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { cases } from "../../src/cli/explain_cases.ts";
-import { bind, type Bound, plugins } from "../../src/run/registry.ts";
+import { cases } from "../../src/cli/help/explain_cases.ts";
+import { bind, type Bound, plugins } from "../../src/manager/registry.ts";
 import { loadConfig } from "../../src/config/find_file.ts";
 import { type Case, isCase } from "../../src/model/change.ts";
 import type { PlannedStep } from "../../src/model/plan.ts";
 import { explainCase } from "../../src/plan/explain.ts";
-import { baseId } from "../../src/playbook/step.ts";
+import { baseId } from "../../src/playbook/dsl/step.ts";
 import { code, row } from "./markdown.ts";
 
 async function example(name: string): Promise<Bound> {
@@ -30,7 +30,7 @@ export async function casesPage(): Promise<string> {
   };
   return [
     "# The cases",
-    "<!-- Made by `deno task docs` of src/cli/explain_cases.ts and the playbook of etcd. -->",
+    "<!-- Made by `deno task docs` of src/cli/help/explain_cases.ts and the playbook of etcd. -->",
     "Each run compares the members in the config with those of the service, and finds the next change. Each change belongs to one " +
     "of the cases on this page. Quorate makes repairs first, then removes dead members, and then adds new members. After each change " +
     "Quorate checks the nodes again.",

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { plugins } from "../../src/run/registry.ts";
+import { plugins } from "../../src/manager/registry.ts";
 import { MAX_MIB } from "../../src/config/size_limit.ts";
 import { candidates } from "../../src/config/find_file.ts";
 import { type Part, reference } from "../../src/config/reference.ts";

@@ -9,9 +9,9 @@ import { type Member, memberText, type Observation } from "../model/observation.
 import type { ServicePlan } from "../model/plan.ts";
 import { failuresIn, type Readiness } from "../model/readiness.ts";
 import type { ProbeOf } from "../node/check.ts";
-import type { Adopt, Remark, Wishes } from "../playbook/adopt.ts";
+import type { Adopt, Remark, Wishes } from "../playbook/contract/adopt.ts";
 import { problemTexts } from "../readiness/problems.ts";
-import type { SshTarget } from "../ssh/settings.ts";
+import type { SshTarget } from "../ssh/config/settings.ts";
 import {
   type Host,
   look,

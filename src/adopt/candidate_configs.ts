@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Remark, Wishes, WrittenOptions } from "../playbook/adopt.ts";
+import type { Remark, Wishes, WrittenOptions } from "../playbook/contract/adopt.ts";
 import type { Adopter, From } from "./adopt.ts";
 import type { Host, SshLogin } from "./probe.ts";
 import { namesFor, serviceName, shortName } from "./names.ts";

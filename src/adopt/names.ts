@@ -4,7 +4,7 @@
  * @module
  */
 import type { ServicePlan } from "../model/plan.ts";
-import type { Remark, Wishes } from "../playbook/adopt.ts";
+import type { Remark, Wishes } from "../playbook/contract/adopt.ts";
 
 /** What a host could be called, the best first. */
 type Candidates = readonly (string | undefined)[];

@@ -7,8 +7,8 @@
 import type { RecordedMember } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
-import type { Wishes } from "../playbook/adopt.ts";
-import { isNowhere } from "../playbook/discovery.ts";
+import type { Wishes } from "../playbook/contract/adopt.ts";
+import { isNowhere } from "../playbook/checks/discovery.ts";
 import type { Adopter, Adopting, Refused } from "./adopt.ts";
 import { type Host, look, saidTo, type SshLogin } from "./probe.ts";
 import { isOut, stop, whyUnread } from "./member_list.ts";

@@ -7,9 +7,9 @@ import type { Fleet, Reply, Trouble } from "../model/fleet.ts";
 import type { Member } from "../model/observation.ts";
 import { checkTimeoutMs, type ProbeOf, probeScript } from "../node/check.ts";
 import { readDocument } from "../node/document.ts";
-import type { Remark } from "../playbook/adopt.ts";
-import type { Asks } from "../playbook/plugin.ts";
-import type { SshTarget } from "../ssh/settings.ts";
+import type { Remark } from "../playbook/contract/adopt.ts";
+import type { Asks } from "../playbook/contract/plugin.ts";
+import type { SshTarget } from "../ssh/config/settings.ts";
 
 /** How hosts are logged in to: as `--from` says, and for the rest as ssh_config does. */
 export interface SshLogin {

@@ -5,7 +5,7 @@
  * @module
  */
 import { stringify, type ToStringOptions } from "yaml";
-import type { Remark, WrittenOptions } from "../playbook/adopt.ts";
+import type { Remark, WrittenOptions } from "../playbook/contract/adopt.ts";
 import type { SshLogin } from "./probe.ts";
 
 export interface AdoptedNode {

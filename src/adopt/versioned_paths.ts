@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Remark } from "../playbook/adopt.ts";
+import type { Remark } from "../playbook/contract/adopt.ts";
 
 /** `3.8.4` anywhere, or `3.5` in the name of a folder. A file may be named after an IPv4 address. */
 const hasVersion = (path: string): boolean =>

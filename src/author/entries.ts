@@ -1,4 +1,4 @@
-import { plugins } from "../run/registry.ts";
+import { plugins } from "../manager/registry.ts";
 
 /** Names under which authors import, and the module of Quorate that each is. */
 export const entries: Readonly<Record<string, string>> = {

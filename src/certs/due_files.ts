@@ -5,7 +5,7 @@
  */
 import { EXPIRY_WARNING_MS, type HostNode } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Certificates, Issue, Leaf } from "../playbook/capabilities/certificates.ts";
+import type { Certificates, Issue, Leaf } from "../playbook/contract/capabilities/certificates.ts";
 import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
 import {
   type Certificate,

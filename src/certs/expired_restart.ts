@@ -16,13 +16,13 @@ import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation, type Target, voters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Certificates } from "../playbook/capabilities/certificates.ts";
+import type { Certificates } from "../playbook/contract/capabilities/certificates.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
-import type { Service } from "../playbook/plugin.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { full, heldByPerson, inMaintenance, unfit } from "../rules/node_fit.ts";
 import { rebootPending } from "../rules/s06_pending_reboot.ts";
-import { cannotRun } from "../rules/s19_member_can_start.ts";
+import { cannotRun } from "../rules/recovery/s19_member_can_start.ts";
 import { diverged } from "../rules/s27_diverged.ts";
 import { flawOf, type Inventory, loadedUntil, runsExpired } from "./inventory.ts";
 

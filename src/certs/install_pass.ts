@@ -15,10 +15,10 @@ import type { HostNode } from "../model/node.ts";
 import { memberText, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { CERTIFICATES, withFiles } from "../playbook/certificates.ts";
-import { type Command, sh } from "../playbook/command.ts";
-import { configures, restarts } from "../playbook/effect.ts";
-import { settled } from "../playbook/probe.ts";
-import { renderCommand } from "../playbook/render.ts";
+import { type Command, sh } from "../playbook/dsl/command.ts";
+import { configures, restarts } from "../playbook/dsl/effect.ts";
+import { settled } from "../playbook/dsl/probe.ts";
+import { renderCommand } from "../playbook/dsl/render.ts";
 import { paused } from "../rules/s23_paused.ts";
 import { unclearCluster } from "../rules/unclear_cluster.ts";
 import { endOf, timeText } from "./certificate.ts";
@@ -29,7 +29,7 @@ import { inventoriesIn, type Inventory, type Phase, rotationLine, runsExpired } 
 import { allow } from "./rotation.ts";
 import { type CertificateRun, type Managed, observe, situationOf, viewWithFiles } from "./situation.ts";
 import { isUrgent, type NodeWork, type Situation, workOf } from "./due_files.ts";
-import { placedOn } from "../playbook/placement.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
 
 const STEP_MS = 120_000;
 /** How long a restarted member is waited for, before the next one is judged. */

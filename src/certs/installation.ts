@@ -5,7 +5,7 @@
  */
 import type { NodeFacts } from "../model/node.ts";
 import { endpointOf, inTurn, proofOf } from "../playbook/certificates.ts";
-import { type Command, sh } from "../playbook/command.ts";
+import { type Command, sh } from "../playbook/dsl/command.ts";
 import { type Certificate, endOf, isIssuedBy, pemOf, rootsOf, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
 import { identityOf } from "./subject_and_names.ts";

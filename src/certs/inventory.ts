@@ -5,10 +5,10 @@
  */
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Target } from "../model/observation.ts";
-import type { Certificates, Leaf } from "../playbook/capabilities/certificates.ts";
+import type { Certificates, Leaf } from "../playbook/contract/capabilities/certificates.ts";
 import { CERTIFICATES, filesOf } from "../playbook/certificates.ts";
 import { type Certificate, certificatesIn, endOf, pathOf, rootsOf } from "./certificate.ts";
-import type { Service } from "../playbook/plugin.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 import { type OwnFiles, ownFiles } from "./node_paths.ts";
 
 export const PHASES = ["trust", "reissue", "drop"] as const;

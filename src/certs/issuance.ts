@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { quote } from "../playbook/render.ts";
+import { quote } from "../playbook/dsl/render.ts";
 import { type Certificate, certificatesIn, pathOf, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
 import type { Identity } from "./subject_and_names.ts";

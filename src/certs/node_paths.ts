@@ -5,9 +5,9 @@
  * @module
  */
 import type { HostNode } from "../model/node.ts";
-import type { Certificates } from "../playbook/capabilities/certificates.ts";
-import { placedOn } from "../playbook/placement.ts";
-import type { Service } from "../playbook/plugin.ts";
+import type { Certificates } from "../playbook/contract/capabilities/certificates.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 
 export interface OwnFiles {
   readonly certificates: Certificates;

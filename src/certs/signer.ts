@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Outside } from "../engine/outside.ts";
-import type { Issue } from "../playbook/capabilities/certificates.ts";
+import type { Issue } from "../playbook/contract/capabilities/certificates.ts";
 import { type Certificate, certificatesIn, isIssuedBy, pathOf } from "./certificate.ts";
 import { CertificateError, messageOf } from "./error.ts";
 import type { Order } from "./issuance.ts";

@@ -7,14 +7,14 @@ import { answerOn } from "../engine/facts/command_probe.ts";
 import { type View, viewOf } from "../engine/facts/view.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { memberText, type Observation } from "../model/observation.ts";
-import type { Certificates, Issue } from "../playbook/capabilities/certificates.ts";
+import type { Certificates, Issue } from "../playbook/contract/capabilities/certificates.ts";
 import { certificateTask } from "../playbook/certificates.ts";
-import { bindTask, type ServiceTask } from "../playbook/task.ts";
+import { bindTask, type ServiceTask } from "../playbook/dsl/task.ts";
 import type { Inventory, Phase } from "./inventory.ts";
 import { type Authority, authorityOf, signerOf } from "./signer.ts";
 import type { Situation } from "./due_files.ts";
 import type { HostNode } from "../model/node.ts";
-import { placedOn } from "../playbook/placement.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
 
 /** What an operator asks of one run. */
 export interface CertificateRequest {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Leaf } from "../playbook/capabilities/certificates.ts";
+import type { Leaf } from "../playbook/contract/capabilities/certificates.ts";
 import { type Certificate, covers, nameFor, pathOf, rootsOf } from "./certificate.ts";
 import type { Inventory } from "./inventory.ts";
 import { agreedCas, requiredNames, type Situation } from "./due_files.ts";

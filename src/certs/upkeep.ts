@@ -12,7 +12,7 @@ import { type Applied, begin, type End, type Held } from "../engine/run_lock.ts"
 import type { Happening } from "../model/event.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Service } from "../playbook/plugin.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 import { forbidsWithFiles } from "./change_guard.ts";
 import { CertificateError } from "./error.ts";
 import { inventoriesIn, runsExpired } from "./inventory.ts";

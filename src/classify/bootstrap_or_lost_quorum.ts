@@ -13,8 +13,8 @@ import { quorate } from "../model/remedy.ts";
 import { full, heldByPerson, isStarting, startsInVain, unfit } from "../rules/node_fit.ts";
 import { absentMeansProvenAbsent, resumeBootstrap } from "../rules/s01_bootstrap.ts";
 import { serves } from "../rules/s02_member_list.ts";
-import { cannotRun, hasMoved, movedText } from "../rules/s19_member_can_start.ts";
-import { isMute } from "../rules/s19_lost_quorum_advice.ts";
+import { cannotRun, hasMoved, movedText } from "../rules/recovery/s19_member_can_start.ts";
+import { isMute } from "../rules/recovery/s19_lost_quorum_advice.ts";
 import { type Input, isDesired } from "./input.ts";
 import { secondOrLost } from "./second_voter.ts";
 

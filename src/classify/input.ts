@@ -7,8 +7,8 @@ import type { Change } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Member, Memory, Observation, Removals, Target } from "../model/observation.ts";
 import type { Objection, Refusal } from "../model/refusal.ts";
-import type { Drift, Service, Upgrade } from "../playbook/plugin.ts";
-import type { ServiceTask } from "../playbook/task.ts";
+import type { Drift, Service, Upgrade } from "../playbook/contract/plugin.ts";
+import type { ServiceTask } from "../playbook/dsl/task.ts";
 import type { Operation } from "../model/operation.ts";
 
 /** What of a plugin's service classifying needs. */

@@ -7,8 +7,8 @@
 import { type Change, type Changes, tryKey } from "../model/change.ts";
 import type { Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { quiet } from "../playbook/effect_traits.ts";
-import { alarms } from "../rules/refused_writes_and_alarms.ts";
+import { quiet } from "../playbook/dsl/effect_traits.ts";
+import { alarms } from "../rules/reports/refused_writes_and_alarms.ts";
 import { unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { change, type Finding, hostNode, type Input, refusal } from "./input.ts";

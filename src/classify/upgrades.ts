@@ -9,7 +9,7 @@ import { forbidsChange } from "../rules/changes.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
 import { leaderToTheEnd } from "../rules/s11_leader_last.ts";
 import { pausedBefore } from "../rules/s23_paused.ts";
-import type { Upgrade } from "../playbook/plugin.ts";
+import type { Upgrade } from "../playbook/contract/plugin.ts";
 import { othersWell } from "../rules/s26_upgrade.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { change, type Finding, type Input, refusal, wait } from "./input.ts";

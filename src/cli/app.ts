@@ -15,9 +15,9 @@ import {
   version,
 } from "@stricli/core";
 import type { Cli } from "./cli.ts";
-import { rootShown } from "./help.ts";
-import { manual, type Name, purpose } from "./help_texts.ts";
-import { misuse, noCommand } from "./usage_errors.ts";
+import { rootShown } from "./help/layout.ts";
+import { manual, type Name, purpose } from "./help/texts.ts";
+import { misuse, noCommand } from "./help/usage_errors.ts";
 import { versionText } from "./version.ts";
 
 const commands: Readonly<Record<Name, () => Promise<{ readonly default: Command<Cli> }>>> = {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Chosen } from "../config/config.ts";
-import type { Work } from "../run/manager.ts";
+import type { Work } from "../manager/manager.ts";
 import { type Cli, EXIT, type GlobalFlags, say } from "./cli.ts";
 import { globalFlags, output, toggle } from "./flags.ts";
 import { withManager } from "./maintenance_run.ts";

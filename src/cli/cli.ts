@@ -7,7 +7,7 @@ import type { CommandContext, StricliProcess } from "@stricli/core";
 import { isAbsolute, join } from "node:path";
 import type { Size } from "../report/run_checklist.ts";
 import { ink, type Line } from "../report/lines.ts";
-import type { Around } from "./process_env.ts";
+import type { Around } from "./process/process_env.ts";
 import { jsonText, yamlText } from "../report/json.ts";
 
 /** Exit codes that are not an outcome of a run: sysexits.h. */

@@ -12,9 +12,9 @@ import {
 } from "@stricli/core";
 import { StateError } from "../state/state_error.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, say } from "./cli.ts";
-import { crash } from "./uncaught_errors.ts";
-import { shown } from "./help.ts";
-import { manual, type Name } from "./help_texts.ts";
+import { crash } from "./process/uncaught_errors.ts";
+import { shown } from "./help/layout.ts";
+import { manual, type Name } from "./help/texts.ts";
 
 /** `run` returns the exit code. */
 export function command<F extends GlobalFlags & BaseFlags, A extends BaseArgs>(

@@ -10,7 +10,7 @@ import { nearest } from "../config/did_you_mean.ts";
 import { renderProblems } from "../config/error_text.ts";
 import { type Finding, limited } from "../config/source_positions.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused } from "./cli.ts";
-import { plugins } from "../run/registry.ts";
+import { plugins } from "../manager/registry.ts";
 
 /** What can be worked with of a config, which is one file or a folder of them. */
 export interface Configs {
@@ -27,7 +27,7 @@ type Review = (config: Config) => Promise<readonly Finding[]>;
 
 /** The mistakes that `validate` rejects, as warnings for the commands that work in spite of them. */
 export const mistakesAsWarnings: Review = async (config) =>
-  (await (await import("../run/config_review.ts")).mistakesIn(config))
+  (await (await import("../manager/config_review.ts")).mistakesIn(config))
     .map((finding) => ({ ...finding, severity: "warning" }));
 
 /** The findings of a review, with their positions in the file. */
@@ -70,11 +70,11 @@ export async function readConfigs(
 /** What is wrong with the steps of a file's own playbooks, tried on sample facts. */
 export const rehearsed = async ({ config }: Loaded): Promise<readonly Problem[]> =>
   config?.services.some((s) => s.own ?? s.playbook)
-    ? (await import("../run/extensions.ts")).rehearsed(config)
+    ? (await import("../manager/extensions.ts")).rehearsed(config)
     : [];
 
 /** What loads the files that a config names. */
-export const ownFiles = async (): Promise<OwnFiles> => (await import("../run/extensions.ts")).own;
+export const ownFiles = async (): Promise<OwnFiles> => (await import("../manager/extensions.ts")).own;
 
 /** The config with the services that were named, or the exit code if either is wrong. */
 export async function selectServices(

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Around } from "./process_env.ts";
+import type { Around } from "./process/process_env.ts";
 
 /** `$VISUAL`, else `$EDITOR`, else vi: each may have arguments. */
 export const editorOf = ({ env }: Pick<Around, "env">): string => env["VISUAL"] || env["EDITOR"] || "vi";

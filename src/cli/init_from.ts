@@ -12,20 +12,20 @@ import { parseConfig } from "../config/read.ts";
 import { lookAt } from "../engine/read_only_check.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import { planService } from "../plan/plan.ts";
-import type { Remark } from "../playbook/adopt.ts";
+import type { Remark } from "../playbook/contract/adopt.ts";
 import { checkReadiness } from "../readiness/readiness.ts";
 import { changeText } from "../report/plan_change_block.ts";
 import { refusalBlock } from "../report/refusal_text.ts";
 import { disabledNotices } from "../report/status_warnings.ts";
 import { hang, type Line } from "../report/lines.ts";
 import { count } from "../report/format.ts";
-import { parseHop } from "../ssh/endpoint.ts";
+import { parseHop } from "../ssh/config/endpoint.ts";
 import { sshFleet } from "../ssh/fleet.ts";
 import { configFlag, type InitFlags, THERE, writeNew } from "./commands/init.ts";
 import { type Cli, EXIT, misused, say, stateDir, viaSsh } from "./cli.ts";
-import { compose } from "../run/compose.ts";
+import { compose } from "../manager/compose.ts";
 import { exitCode } from "./plan_output.ts";
-import { plugins } from "../run/registry.ts";
+import { plugins } from "../manager/registry.ts";
 
 const QUORUM_LOST = 4;
 const READ_ONLY =

@@ -6,8 +6,8 @@
 import { dirname, resolve } from "node:path";
 import type { Launch } from "../alerts/delivery.ts";
 import type { Config } from "../config/config.ts";
-import { quote } from "../playbook/render.ts";
-import { here } from "../run/local_exec.ts";
+import { quote } from "../playbook/dsl/render.ts";
+import { here } from "../manager/local_exec.ts";
 import { find, kindOf, type Machine } from "../schedule/machine.ts";
 import { runsOf } from "../schedule/runs.ts";
 import { type Asked, askedIn, type Kind } from "../schedule/schedule.ts";

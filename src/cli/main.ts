@@ -6,10 +6,10 @@
 import { ExitCode, run } from "@stricli/core";
 import { appFor } from "./app.ts";
 import { normalise } from "./argv.ts";
-import { type Around, aroundProcess, catchEscaped } from "./process_env.ts";
+import { type Around, aroundProcess, catchEscaped } from "./process/process_env.ts";
 import { type Cli, EXIT } from "./cli.ts";
-import { crash } from "./uncaught_errors.ts";
-import { distrustOfUnpacked } from "./unpacked.ts";
+import { crash } from "./process/uncaught_errors.ts";
+import { distrustOfUnpacked } from "./process/unpacked.ts";
 
 /** Runs the command line of this process. Never throws. */
 export function main(args: readonly string[]): Promise<number> {
@@ -25,7 +25,7 @@ export async function runLine(args: readonly string[], around: Around): Promise<
     ...around,
     process: { stdout: out, stderr: err },
     escaped: args.includes("--") ? args.length - args.indexOf("--") - 1 : 0,
-    names: async () => (await import("./completion_names.ts")).namesIn(args, env, cwd),
+    names: async () => (await import("./help/completion_names.ts")).namesIn(args, env, cwd),
   };
   try {
     const distrust = distrustOfUnpacked();
@@ -36,7 +36,7 @@ export async function runLine(args: readonly string[], around: Around): Promise<
       return EXIT.failed;
     }
     if (args[0] === "__complete") {
-      await (await import("./complete.ts")).default(cli, args.slice(1));
+      await (await import("./help/completion.ts")).default(cli, args.slice(1));
       return EXIT.ok;
     }
     const line = normalise(args);

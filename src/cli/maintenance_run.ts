@@ -5,15 +5,15 @@
  */
 import type { Chosen } from "../config/config.ts";
 import type { HostNode } from "../model/node.ts";
-import type { Desk } from "../operations/host.ts";
-import { compose } from "../run/compose.ts";
-import { deskOf } from "../run/operations.ts";
-import { Manager } from "../run/manager.ts";
+import type { Desk } from "../maintenance/host.ts";
+import { compose } from "../manager/compose.ts";
+import { deskOf } from "../manager/operations.ts";
+import { Manager } from "../manager/manager.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, stateDir, viaSsh } from "./cli.ts";
 import { type Configs, noSuch, selectServices } from "./config.ts";
 import { globalFlags, output } from "./flags.ts";
 import { reporter } from "./reporter.ts";
-import { stopSignals } from "./signals.ts";
+import { stopSignals } from "./process/signals.ts";
 import { VERSION } from "./version.ts";
 
 export type DeskFlags = GlobalFlags & { readonly output: "text" | "json" };

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Chosen } from "../config/config.ts";
-import type { Manager } from "../run/manager.ts";
+import type { Manager } from "../manager/manager.ts";
 import type { Configs } from "./config.ts";
 
 /** Undefined unless a service asks for reboots and the run has all services: any of them may share a host. */
@@ -13,5 +13,6 @@ export function rebootsOf(
 ): ((manager: Manager, stop: AbortSignal) => Promise<number>) | undefined {
   const hasAll = broken === 0 && services.length === configs.flatMap((one) => one.services).length;
   if (!hasAll || services.every(({ service }) => service.policy.reboot === undefined)) return undefined;
-  return async (manager, stop) => (await import("../run/unattended_reboot.ts")).rebootByPolicy(manager, stop);
+  return async (manager, stop) =>
+    (await import("../manager/unattended_reboot.ts")).rebootByPolicy(manager, stop);
 }

@@ -24,16 +24,16 @@ import { blank } from "../report/lines.ts";
 import { planText } from "../report/plan_text.ts";
 import { duration } from "../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, misused, say, stateDir, viaSsh } from "./cli.ts";
-import { compose, type Composed } from "../run/compose.ts";
+import { compose, type Composed } from "../manager/compose.ts";
 import { confirmed } from "./confirm.ts";
 import { selectServices } from "./config.ts";
 import { printPlans } from "./plan_output.ts";
 import { reporter } from "./reporter.ts";
-import { stopSignals } from "./signals.ts";
+import { stopSignals } from "./process/signals.ts";
 import { VERSION } from "./version.ts";
 import { oneNode, output, toggle } from "./flags.ts";
 import type { Chosen, Config } from "../config/config.ts";
-import { Manager, type Work } from "../run/manager.ts";
+import { Manager, type Work } from "../manager/manager.ts";
 import { readOnly } from "../rules/s23_paused.ts";
 
 export type RecoveryFlags = GlobalFlags & {

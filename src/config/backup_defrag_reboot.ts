@@ -10,7 +10,7 @@ import {
   DEFRAG_DEFAULTS,
   type DefragPolicy,
   RETENTION_DEFAULTS,
-} from "../model/maintenance.ts";
+} from "../model/backup_and_defrag_policy.ts";
 import type { ServiceConfig } from "./config.ts";
 import { file, flag, integer, interval, path, text } from "./value_types.ts";
 import { AS_WRITTEN } from "./pasted_characters.ts";

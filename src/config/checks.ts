@@ -6,7 +6,7 @@
 import type { HostNode } from "../model/node.ts";
 import type { Policy } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
-import type { Plugin } from "../playbook/define_plugin.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { NodeConfig, ServiceConfig } from "./config.ts";
 import { isMap } from "./unknown_keys.ts";
 import { nearest } from "./did_you_mean.ts";

@@ -5,11 +5,11 @@
  */
 import type { HostNode } from "../model/node.ts";
 import type { Policy } from "../model/observation.ts";
-import type { Options } from "../playbook/options.ts";
-import type { Plugin } from "../playbook/define_plugin.ts";
-import type { Cases } from "../playbook/playbook.ts";
-import type { Service } from "../playbook/plugin.ts";
-import type { SshSettings } from "../ssh/settings.ts";
+import type { Options } from "../playbook/contract/options.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
+import type { Cases } from "../playbook/dsl/playbook.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import type { SshSettings } from "../ssh/config/settings.ts";
 import type { Publication } from "../model/endpoints.ts";
 
 export interface Config {

@@ -4,7 +4,7 @@
  * @module
  */
 import { dirname, isAbsolute, join } from "node:path";
-import type { Plugin } from "../playbook/define_plugin.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { OwnFiles, Problem } from "./config.ts";
 import { readLimited, TooLarge, withLineFeeds } from "./size_limit.ts";
 import { type Named, namedFiles, parseConfig, type Reading } from "./read.ts";

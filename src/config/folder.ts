@@ -12,7 +12,7 @@
  * @module
  */
 import { isAbsolute, join } from "node:path";
-import type { Plugin } from "../playbook/define_plugin.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { Config, NodeConfig, OwnFiles, ServiceConfig } from "./config.ts";
 import { hostsOf, pairsOnNodes } from "./shared_ports_and_paths.ts";
 import { candidates, type Loaded, loadFile, notFound, reasonOf, type Wanted, without } from "./find_file.ts";

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { OptionSpec, OptionsSpec } from "../playbook/options.ts";
-import type { Plugin } from "../playbook/define_plugin.ts";
+import type { OptionSpec, OptionsSpec } from "../playbook/contract/options.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
 
 /** A commented config with three nodes and one service; what is commented out are the defaults. Needs a plugin. */
 export function sampleConfig([plugin]: readonly Plugin[]): string {

@@ -5,7 +5,7 @@
  */
 import { toJsonSchema } from "@valibot/to-json-schema";
 import * as v from "valibot";
-import type { Plugin } from "../playbook/define_plugin.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import { fileSchema, nodeSchema, serviceSchema } from "./schema.ts";
 
 /** A JSON Schema (draft 7) of `quorate.yaml`. */

@@ -5,8 +5,8 @@
  * @module
  */
 import { dirname, resolve } from "node:path";
-import { checksumLine } from "../playbook/install_source.ts";
-import { isOptions } from "../playbook/options.ts";
+import { checksumLine } from "../playbook/standard/install_source.ts";
+import { isOptions } from "../playbook/contract/options.ts";
 import type { Receivers } from "./alerts.ts";
 import type { Config, ServiceConfig } from "./config.ts";
 import { reasonOf } from "./find_file.ts";

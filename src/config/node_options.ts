@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { differsByNode, optionsOn } from "../playbook/node_options.ts";
-import { isOptions, type Options, type OptionsSpec } from "../playbook/options.ts";
+import { differsByNode, optionsOn } from "../playbook/contract/node_options.ts";
+import { isOptions, type Options, type OptionsSpec } from "../playbook/contract/options.ts";
 import type { ServiceConfig } from "./config.ts";
 import { hostsOf, optionProblems } from "./shared_ports_and_paths.ts";
 import type { Finding, Place } from "./source_positions.ts";

@@ -5,7 +5,7 @@
  */
 import { posix } from "node:path";
 import * as v from "valibot";
-import type { Options, OptionSpec, OptionsSpec, OptionValue } from "../playbook/options.ts";
+import type { Options, OptionSpec, OptionsSpec, OptionValue } from "../playbook/contract/options.ts";
 import { flag, integer, interval, path, text } from "./value_types.ts";
 
 type OptionSchema = v.GenericSchema<unknown, OptionValue>;

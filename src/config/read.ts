@@ -8,8 +8,8 @@ import * as v from "valibot";
 import { backupOf, bucketProblems, defragOf, maintenanceProblems } from "./backup_defrag_reboot.ts";
 import { A_DURATION, durationHint } from "../model/duration.ts";
 import type { Policy } from "../model/observation.ts";
-import type { Plugin } from "../playbook/define_plugin.ts";
-import type { SshSettings } from "../ssh/settings.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
+import type { SshSettings } from "../ssh/config/settings.ts";
 import type { WrittenAlerts } from "./alerts.ts";
 import {
   alertProblems,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Plugin } from "../playbook/define_plugin.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import { configJsonSchema } from "./json_schema.ts";
 
 interface Key {

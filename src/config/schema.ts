@@ -4,8 +4,8 @@
  * @module
  */
 import * as v from "valibot";
-import type { Options } from "../playbook/options.ts";
-import type { Plugin } from "../playbook/define_plugin.ts";
+import type { Options } from "../playbook/contract/options.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import { alertsSchema } from "./alerts.ts";
 import {
   duration,

@@ -4,11 +4,11 @@
  * @module
  */
 import { posix } from "node:path";
-import { isOptions, type Options, type OptionsSpec } from "../playbook/options.ts";
+import { isOptions, type Options, type OptionsSpec } from "../playbook/contract/options.ts";
 import type { ServiceConfig } from "./config.ts";
 import type { Finding, Place } from "./source_positions.ts";
 import type { HostNode } from "../model/node.ts";
-import { differsByNode, optionsOn } from "../playbook/node_options.ts";
+import { differsByNode, optionsOn } from "../playbook/contract/node_options.ts";
 
 /** Options that are given without the one that they need. */
 export function* optionProblems(spec: OptionsSpec, options: Options, place: Place): Generator<Finding> {

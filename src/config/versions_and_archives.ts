@@ -4,8 +4,8 @@
  * @module
  */
 import { resolve } from "node:path";
-import type { Options } from "../playbook/options.ts";
-import { checksumLine } from "../playbook/install_source.ts";
+import type { Options } from "../playbook/contract/options.ts";
+import { checksumLine } from "../playbook/standard/install_source.ts";
 import type { Finding, Place } from "./source_positions.ts";
 
 /** `v3.5.33`, as releases are tagged, is 3.5.33. */

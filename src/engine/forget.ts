@@ -5,8 +5,8 @@
  * @module
  */
 import type { Refusal } from "../model/refusal.ts";
-import { placedAt } from "../playbook/placement.ts";
-import { quote } from "../playbook/render.ts";
+import { placedAt } from "../playbook/contract/placement.ts";
+import { quote } from "../playbook/dsl/render.ts";
 import { forgetting } from "../rules/s01_forget.ts";
 import { lookAt } from "./read_only_check.ts";
 import { nodeLocks } from "./node_locks.ts";

@@ -14,7 +14,7 @@ import type { Session } from "../model/fleet.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { placedAt } from "../playbook/placement.ts";
+import { placedAt } from "../playbook/contract/placement.ts";
 import type { ServiceRun } from "./outside.ts";
 
 type LockReply =

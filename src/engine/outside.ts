@@ -5,11 +5,11 @@
  * @module
  */
 import type { Fleet, Reply } from "../model/fleet.ts";
-import type { BackupStatus } from "../model/maintenance.ts";
+import type { BackupStatus } from "../model/backup_and_defrag_policy.ts";
 import type { Operation } from "../model/operation.ts";
 import type { Member, Memory, Target } from "../model/observation.ts";
-import type { Service } from "../playbook/plugin.ts";
-import type { SnapshotBytes } from "../playbook/snapshot.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import type { SnapshotBytes } from "../playbook/contract/snapshot.ts";
 import type { ExistingBackups } from "../rules/s01_backups.ts";
 import type { Leases } from "./lease.ts";
 import type { Checks } from "./facts/node_checks.ts";

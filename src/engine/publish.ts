@@ -6,7 +6,7 @@
 import type { Change } from "../model/change.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Effect } from "../playbook/effect.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
 import type { View } from "./facts/view.ts";
 import type { ServiceRun } from "./outside.ts";
 

@@ -18,8 +18,8 @@ import { readReturns, type SharedReturns } from "./shared_returns.ts";
 import { Unable } from "./steps/failed_preflight.ts";
 import { viewOf } from "./facts/view.ts";
 import { withSpares } from "../spares/desired.ts";
-import { stepsFor } from "../plan/chores.ts";
-import { zoneNotices } from "../rules/zones.ts";
+import { stepsFor } from "../plan/requests.ts";
+import { zoneNotices } from "../rules/reports/zones.ts";
 import { holdText } from "../model/operation.ts";
 
 /** What classify is asked. */

@@ -6,7 +6,7 @@
  */
 import type { Change } from "../model/change.ts";
 import type { Memory } from "../model/observation.ts";
-import { type Step, titleOf } from "../playbook/step.ts";
+import { type Step, titleOf } from "../playbook/dsl/step.ts";
 import { isReusable, snapshotStepsIn } from "../rules/s18_snapshot.ts";
 import type { ServiceRun } from "./outside.ts";
 import { type ChangeEnd, runSteps } from "./steps/runner.ts";

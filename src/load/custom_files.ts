@@ -6,9 +6,9 @@
 import { neededCases } from "../model/change.ts";
 import type { OwnFiles, OwnPlaybook, OwnPlugin, Problem } from "../config/config.ts";
 import { optionsSchema } from "../config/options.ts";
-import type { OptionSpec } from "../playbook/options.ts";
-import type { Plugin } from "../playbook/define_plugin.ts";
-import { isCases } from "../playbook/playbook.ts";
+import type { OptionSpec } from "../playbook/contract/options.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
+import { isCases } from "../playbook/dsl/playbook.ts";
 import { guardPlaybook, guardPlugin } from "./runtime_errors.ts";
 import { Modules, type Running } from "./modules.ts";
 import { spotOf } from "./source_positions.ts";

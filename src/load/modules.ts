@@ -13,7 +13,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Problem } from "../config/config.ts";
 import { nearest } from "../config/did_you_mean.ts";
 import { decode } from "../config/find_file.ts";
-import { NoSteps } from "../playbook/malformed.ts";
+import { NoSteps } from "../playbook/dsl/malformed.ts";
 import { forgetExtensions, located } from "./call_sites.ts";
 import { isBuiltin, registerHooks } from "./node_module_hooks.ts";
 import { javaScriptOf, NotTypeScript, type Spot } from "./source.ts";

@@ -7,13 +7,13 @@
 import type { Problem } from "../config/config.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Change } from "../model/change.ts";
-import { isLate } from "../playbook/malformed.ts";
-import type { NodeReading, Service, StepContext } from "../playbook/plugin.ts";
-import { refuse, type Step, step } from "../playbook/step.ts";
+import { isLate } from "../playbook/dsl/malformed.ts";
+import type { NodeReading, Service, StepContext } from "../playbook/contract/plugin.ts";
+import { refuse, type Step, step } from "../playbook/dsl/step.ts";
 import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
 import { judgeSteps } from "./validate_steps.ts";
-import type { ServiceTask } from "../playbook/task.ts";
+import type { ServiceTask } from "../playbook/dsl/task.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 
 type Kind = Extract<Refusal["rule"], "playbook" | "plugin">;

@@ -4,7 +4,7 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { Malformed, NoSteps } from "../playbook/malformed.ts";
+import { Malformed, NoSteps } from "../playbook/dsl/malformed.ts";
 import type { Spot } from "./source.ts";
 
 /** Of the URLs of authors' files. */

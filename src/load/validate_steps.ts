@@ -5,10 +5,10 @@
  */
 import type { Problem } from "../config/config.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { flawOf } from "../playbook/validate_step.ts";
-import { noList } from "../playbook/malformed.ts";
-import type { Service } from "../playbook/plugin.ts";
-import { baseId, type Step } from "../playbook/step.ts";
+import { flawOf } from "../playbook/dsl/validate_step.ts";
+import { noList } from "../playbook/dsl/malformed.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import { baseId, type Step } from "../playbook/dsl/step.ts";
 import { misplaced } from "../rules/order.ts";
 import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";

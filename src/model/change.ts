@@ -57,7 +57,7 @@ export interface Changes {
   readonly downgrade: VersionChange;
   /** More data lies aside on the node than policy.backup.keep allows (S14). */
   readonly prune: { readonly node: HostNode; readonly paths: readonly string[] };
-  /** Recurring work that is not a difference in membership; see `src/playbook/task.ts`. */
+  /** Recurring work that is not a difference in membership; see `src/playbook/dsl/task.ts`. */
   readonly task: Due & {
     readonly task: string;
     /** Set for an operator's request, whose steps are not in the playbook. */

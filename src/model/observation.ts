@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { BackupPolicy, BackupStatus, DefragPolicy } from "./maintenance.ts";
+import type { BackupPolicy, BackupStatus, DefragPolicy } from "./backup_and_defrag_policy.ts";
 import type { BlockedPath } from "./network.ts";
 import type { Activity, HostNode, Latch, NodeFacts, Notice, WriteFault } from "./node.ts";
 import type { Quorum } from "./quorum.ts";

@@ -4,7 +4,7 @@
  * @module
  */
 import type { NodeFacts } from "../model/node.ts";
-import type { Asks, Service } from "../playbook/plugin.ts";
+import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import { shortened } from "./last_error.ts";
 
 /** Only growth matters, so a node with larger pages may be underestimated. */

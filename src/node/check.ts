@@ -8,9 +8,9 @@
  * @module
  */
 import type { HostNode } from "../model/node.ts";
-import type { Service } from "../playbook/plugin.ts";
-import { placedOn } from "../playbook/placement.ts";
-import { quote, terse } from "../playbook/render.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
+import { quote, terse } from "../playbook/dsl/render.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import checkShell from "./check.sh" with { type: "text" };
 import { shellFor, variablesFor } from "./shell.ts";

@@ -5,7 +5,7 @@
  */
 import type { DataFacts, DataPlace, Latch } from "../model/node.ts";
 import type { Tri } from "../model/tri.ts";
-import type { Asked, Asks, Service, Sight } from "../playbook/plugin.ts";
+import type { Asked, Asks, Service, Sight } from "../playbook/contract/plugin.ts";
 import type { Fence } from "./marks.ts";
 import { type FoundPlace, whyNotGone } from "./mount_proof.ts";
 

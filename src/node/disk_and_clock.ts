@@ -4,7 +4,7 @@
  * @module
  */
 import type { NodeFacts, Notice } from "../model/node.ts";
-import type { Asks } from "../playbook/plugin.ts";
+import type { Asks } from "../playbook/contract/plugin.ts";
 
 /** The manager's wall clock around the check, milliseconds since 1970. */
 export interface Sent {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Asked, Asks } from "../playbook/plugin.ts";
+import type { Asked, Asks } from "../playbook/contract/plugin.ts";
 
 export interface Document {
   /** The node's wall clock when the check began, in milliseconds since 1970: that of its first file. */

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Notice } from "../model/node.ts";
-import type { Asks } from "../playbook/plugin.ts";
+import type { Asks } from "../playbook/contract/plugin.ts";
 
 /** Writing the latch again installs the guard. */
 export const lacksGuard = ({ guard }: Asks): boolean => guard?.out === "missing";

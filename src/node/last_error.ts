@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { FatalLine, Service } from "../playbook/plugin.ts";
+import type { FatalLine, Service } from "../playbook/contract/plugin.ts";
 
 const LONGEST = 240;
 

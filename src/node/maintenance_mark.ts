@@ -5,7 +5,7 @@
  * @module
  */
 import type { MaintenanceEntry } from "../model/operation.ts";
-import type { Asked } from "../playbook/plugin.ts";
+import type { Asked } from "../playbook/contract/plugin.ts";
 
 type Entries = Readonly<Record<string, MaintenanceEntry>>;
 

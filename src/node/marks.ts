@@ -17,7 +17,7 @@
  * @module
  */
 import type { DataPlace, Intent, Latch } from "../model/node.ts";
-import type { Asked } from "../playbook/plugin.ts";
+import type { Asked } from "../playbook/contract/plugin.ts";
 
 /** What `fenced` says. */
 export interface Fence {

@@ -7,9 +7,9 @@
 import type { Reply } from "../model/fleet.ts";
 import type { DataFacts, HostNode, Latch, NodeFacts, UnitFacts } from "../model/node.ts";
 import type { Tri } from "../model/tri.ts";
-import type { Asked, Asks, Service, Sight } from "../playbook/plugin.ts";
-import { placedOn } from "../playbook/placement.ts";
-import type { UnitReading } from "../playbook/supervisor.ts";
+import type { Asked, Asks, Service, Sight } from "../playbook/contract/plugin.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
+import type { UnitReading } from "../playbook/contract/supervisor.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import { readActivity } from "./activity.ts";
 import { tools } from "./check.ts";

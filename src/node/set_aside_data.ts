@@ -4,7 +4,7 @@
  * @module
  */
 import type { Aside } from "../model/node.ts";
-import type { Asked, Service } from "../playbook/plugin.ts";
+import type { Asked, Service } from "../playbook/contract/plugin.ts";
 
 /** The names that `quorate_set_aside` gives; a name of another form is somebody else's, and is left alone. */
 export function readAsides(asked: Asked | undefined, { namesMembers }: Service): readonly Aside[] {

@@ -7,9 +7,9 @@
  *
  * @module
  */
-import type { Service } from "../playbook/plugin.ts";
-import { quote } from "../playbook/render.ts";
-import type { Supervisor } from "../playbook/supervisor.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import { quote } from "../playbook/dsl/render.ts";
+import type { Supervisor } from "../playbook/contract/supervisor.ts";
 import { withOverrides } from "../supervisors/overrides.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import base from "./shell/base.sh" with { type: "text" };

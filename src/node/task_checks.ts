@@ -4,8 +4,8 @@
  * @module
  */
 import type { HostNode, NodeFacts } from "../model/node.ts";
-import type { Asks, Service } from "../playbook/plugin.ts";
-import { quote } from "../playbook/render.ts";
+import type { Asks, Service } from "../playbook/contract/plugin.ts";
+import { quote } from "../playbook/dsl/render.ts";
 import { preambleFor } from "./shell.ts";
 
 /** Containers share the kernel's boot id, so the start time of process 1 is a part of it. */

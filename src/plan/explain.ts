@@ -6,7 +6,7 @@
 import type { Case } from "../model/change.ts";
 import type { Target } from "../model/observation.ts";
 import type { ServicePlan } from "../model/plan.ts";
-import type { Service } from "../playbook/plugin.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 import { ofTasks, sampleCase } from "./sample.ts";
 import { planChange } from "./steps.ts";
 

@@ -8,7 +8,7 @@ import type { Change } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
-import type { Service } from "../playbook/plugin.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 
 /** `known` has the nodes whose settings the plugin has forecast. */
 export function afterStarts(

@@ -7,9 +7,9 @@ import { classify } from "../classify/classify.ts";
 import type { Verdict } from "../model/change.ts";
 import { memberById, type Memory, type Target, voters } from "../model/observation.ts";
 import type { Looked, PlannedChange, ServicePlan } from "../model/plan.ts";
-import type { Service } from "../playbook/plugin.ts";
-import { refusalOf } from "../playbook/refused.ts";
-import type { Step } from "../playbook/step.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import { refusalOf } from "../playbook/dsl/refused.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import { badOrder } from "../rules/order.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { runsAgain } from "./step_expectations.ts";
@@ -17,7 +17,7 @@ import { afterStarts } from "./forecast.ts";
 import { Settled } from "./settled.ts";
 import { planChange } from "./steps.ts";
 import { afterTask } from "../classify/tasks.ts";
-import { stepsFor } from "./chores.ts";
+import { stepsFor } from "./requests.ts";
 
 /** Enough for nine members that move to TLS and through four versions. A playbook that never converges needs a limit. */
 const MOST_CHANGES = 128;

@@ -6,8 +6,8 @@
  */
 import type { Change } from "../model/change.ts";
 import type { Member } from "../model/observation.ts";
-import type { Drift } from "../playbook/plugin.ts";
-import type { Step } from "../playbook/step.ts";
+import type { Drift } from "../playbook/contract/plugin.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import { isFuture } from "../rules/project.ts";
 
 type Settings = Readonly<Record<string, string>>;

@@ -7,13 +7,13 @@
 import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation, type Target } from "../model/observation.ts";
-import { sh } from "../playbook/command.ts";
-import { type Effect, tries } from "../playbook/effect.ts";
-import { hostOf, interrupts } from "../playbook/effect_traits.ts";
-import { placedOn } from "../playbook/placement.ts";
-import type { Service } from "../playbook/plugin.ts";
-import { run, type Step, step } from "../playbook/step.ts";
-import { node } from "../playbook/where.ts";
+import { sh } from "../playbook/dsl/command.ts";
+import { type Effect, tries } from "../playbook/dsl/effect.ts";
+import { hostOf, interrupts } from "../playbook/dsl/effect_traits.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import { run, type Step, step } from "../playbook/dsl/step.ts";
+import { node } from "../playbook/dsl/where.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 
 export function withStartChecks(

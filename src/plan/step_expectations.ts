@@ -5,10 +5,10 @@
  */
 import type { HostNode, Latch } from "../model/node.ts";
 import { formerClusters, type Member, memberOn, type Observation } from "../model/observation.ts";
-import type { Effect } from "../playbook/effect.ts";
-import type { Service } from "../playbook/plugin.ts";
-import type { Probe } from "../playbook/probe.ts";
-import type { Step } from "../playbook/step.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import type { Probe } from "../playbook/dsl/probe.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import { expect, expectFormed, isFuture, project, recount } from "../rules/project.ts";
 
 /** The observation that is expected after a step. */

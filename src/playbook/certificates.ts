@@ -5,17 +5,17 @@
  * @module
  */
 import type { HostNode } from "../model/node.ts";
-import type { Certificates, Leaf } from "./capabilities/certificates.ts";
+import type { Certificates, Leaf } from "./contract/capabilities/certificates.ts";
 import shell from "./certificates.sh" with { type: "text" };
-import { type Command, sh } from "./command.ts";
-import { configures, restarts } from "./effect.ts";
-import { answers } from "./probe.ts";
-import { waitSettled } from "./fence_latch_steps.ts";
-import { run, type Step, step } from "./step.ts";
-import type { Cases } from "./playbook.ts";
-import { restartStep } from "./standard_steps.ts";
-import type { Task } from "./task.ts";
-import { node } from "./where.ts";
+import { type Command, sh } from "./dsl/command.ts";
+import { configures, restarts } from "./dsl/effect.ts";
+import { answers } from "./dsl/probe.ts";
+import { waitSettled } from "./standard/fence_latch_steps.ts";
+import { run, type Step, step } from "./dsl/step.ts";
+import type { Cases } from "./dsl/playbook.ts";
+import { restartStep } from "./standard/steps.ts";
+import type { Task } from "./dsl/task.ts";
+import { node } from "./dsl/where.ts";
 
 export const certificateShell: string = shell;
 

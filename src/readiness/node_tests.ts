@@ -11,14 +11,14 @@ import type { Reply } from "../model/fleet.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Member, Observation } from "../model/observation.ts";
 import type { ReadinessResult } from "../model/readiness.ts";
-import { sh } from "../playbook/command.ts";
-import { tries } from "../playbook/effect.ts";
-import { placedOn } from "../playbook/placement.ts";
-import type { Need } from "../playbook/plugin.ts";
-import { run as running, step } from "../playbook/step.ts";
-import { node as onNode } from "../playbook/where.ts";
-import type { Backups } from "../tasks/backup/records.ts";
-import { verifies, withScratchShell } from "../tasks/backup/task.ts";
+import { sh } from "../playbook/dsl/command.ts";
+import { tries } from "../playbook/dsl/effect.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
+import type { Need } from "../playbook/contract/plugin.ts";
+import { run as running, step } from "../playbook/dsl/step.ts";
+import { node as onNode } from "../playbook/dsl/where.ts";
+import type { Backups } from "../backup/records.ts";
+import { verifies, withScratchShell } from "../backup/task.ts";
 import shell from "./tests.sh" with { type: "text" };
 
 /** A service, with its backups if its plugin has any. */

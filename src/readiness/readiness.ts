@@ -10,8 +10,8 @@ import { inputOf } from "../engine/read_only_check.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation, voters } from "../model/observation.ts";
 import type { Emergency, Readiness, ReadinessResult } from "../model/readiness.ts";
-import type { Need } from "../playbook/plugin.ts";
-import { verifies } from "../tasks/backup/task.ts";
+import type { Need } from "../playbook/contract/plugin.ts";
+import { verifies } from "../backup/task.ts";
 import { memberNeeds, type ReadinessRun, spareNeeds, testOn } from "./node_tests.ts";
 import { recoveryResults, repairResult, replaceResult, ruled, type Voter } from "./rule_checks.ts";
 

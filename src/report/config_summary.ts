@@ -5,7 +5,7 @@
  */
 import type { Config, ServiceConfig } from "../config/config.ts";
 import { durationText } from "../model/duration.ts";
-import { isOptions } from "../playbook/options.ts";
+import { isOptions } from "../playbook/contract/options.ts";
 import { count } from "./format.ts";
 import { columns, type Line } from "./lines.ts";
 

@@ -7,8 +7,8 @@ import { memberById, memberOn, type Target } from "../model/observation.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { outcome } from "../plan/step_expectations.ts";
-import { interrupts } from "../playbook/effect_traits.ts";
-import type { Service } from "../playbook/plugin.ts";
+import { interrupts } from "../playbook/dsl/effect_traits.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 
 export interface Impact {
   readonly before: Quorum;

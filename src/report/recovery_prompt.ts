@@ -4,9 +4,9 @@
  * @module
  */
 import type { Begins } from "../engine/recover_and_restore.ts";
-import type { FromDisk } from "../rules/s19_recover_newest_disk.ts";
-import type { Survivor } from "../rules/s19_survivors.ts";
-import type { SnapshotSight } from "../playbook/snapshot.ts";
+import type { FromDisk } from "../rules/recovery/s19_recover_newest_disk.ts";
+import type { Survivor } from "../rules/recovery/s19_survivors.ts";
+import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import { duration } from "./format.ts";
 import { hang, type Line } from "./lines.ts";
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { isEmptied, lostBy, revisionOf } from "../tasks/backup/history.ts";
-import type { RestorePoint } from "../tasks/backup/restore_points.ts";
-import { isFuture } from "../tasks/backup/retention.ts";
+import { isEmptied, lostBy, revisionOf } from "../backup/history.ts";
+import type { RestorePoint } from "../backup/restore_points.ts";
+import { isFuture } from "../backup/retention.ts";
 import { duration } from "./format.ts";
 
 /** Why an operator has to choose the snapshot; undefined if the newest one continues all others. `unlisted`: copy targets. */

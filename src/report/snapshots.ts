@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { SnapshotSight } from "../playbook/snapshot.ts";
+import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import { blank, columns, type Line, type Span } from "./lines.ts";
 import { bytes, duration } from "./format.ts";
 

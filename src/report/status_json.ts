@@ -11,8 +11,8 @@ import type { NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, type Memory, type Observation, type Target } from "../model/observation.ts";
 import { failuresIn, type Readiness, type ReadinessResult } from "../model/readiness.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { alarms } from "../rules/refused_writes_and_alarms.ts";
-import { expiriesIn } from "../rules/certificate_expiry.ts";
+import { alarms } from "../rules/reports/refused_writes_and_alarms.ts";
+import { expiriesIn } from "../rules/reports/certificate_expiry.ts";
 import { stateOf } from "./format.ts";
 
 /** One service as it was just seen. */

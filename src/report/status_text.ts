@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { expiriesIn } from "../rules/certificate_expiry.ts";
+import { expiriesIn } from "../rules/reports/certificate_expiry.ts";
 import { changeTitle } from "../alerts/headline.ts";
 import { subjectOf } from "../model/change.ts";
-import type { BackupStatus } from "../model/maintenance.ts";
+import type { BackupStatus } from "../model/backup_and_defrag_policy.ts";
 import { failuresIn, problemsIn } from "../model/readiness.ts";
 import { emergencyNames, problemLine, problemTexts } from "../readiness/problems.ts";
 import type { Refusal } from "../model/refusal.ts";

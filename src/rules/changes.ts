@@ -8,9 +8,9 @@
 import type { Change } from "../model/change.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { type Effect, movesLeaderFrom, removes } from "../playbook/effect.ts";
-import { votesByItself } from "../playbook/effect_traits.ts";
-import type { Service } from "../playbook/plugin.ts";
+import { type Effect, movesLeaderFrom, removes } from "../playbook/dsl/effect.ts";
+import { votesByItself } from "../playbook/dsl/effect_traits.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 import { forbidsEffect, unknown } from "./effects.ts";
 import { expect, project } from "./project.ts";
 import { nobodyToSpare } from "./s06_s07_quorum_margin.ts";

@@ -14,14 +14,14 @@ import {
 } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { during, recount } from "./project.ts";
-import type { Effect } from "../playbook/effect.ts";
-import { changesMembership, interrupts, votesByItself } from "../playbook/effect_traits.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
+import { changesMembership, interrupts, votesByItself } from "../playbook/dsl/effect_traits.ts";
 import { newBesideLatched } from "./s01_bootstrap.ts";
 import { neverSpendSafety } from "./s06_s07_quorum_margin.ts";
 import { oneLearner, promoteInSync } from "./s08_learner_first.ts";
 import { leaderLast } from "./s11_leader_last.ts";
 import { onlyOlder } from "./s14_prune.ts";
-import { nobodyElse } from "./s19_split_brain.ts";
+import { nobodyElse } from "./recovery/s19_split_brain.ts";
 import { notACurrentMember, othersHoldAll } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
 import { cutInTheWay } from "./s28_network.ts";

@@ -10,9 +10,9 @@
  *
  * @module
  */
-import { type Effect, triedBy } from "../playbook/effect.ts";
-import { changesMembership, votesByItself } from "../playbook/effect_traits.ts";
-import type { Step } from "../playbook/step.ts";
+import { type Effect, triedBy } from "../playbook/dsl/effect.ts";
+import { changesMembership, votesByItself } from "../playbook/dsl/effect_traits.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import type { Refusal } from "../model/refusal.ts";
 
 /** A step that breaks one of these rules. */

@@ -8,8 +8,8 @@ import { quorumOver } from "../model/network.ts";
 import type { Latch, NodeFacts } from "../model/node.ts";
 import { formerClusters, type Member, memberOn, type Observation } from "../model/observation.ts";
 import { amongMembers } from "../model/divergence.ts";
-import type { Effect, Join } from "../playbook/effect.ts";
-import { interrupts, votesByItself } from "../playbook/effect_traits.ts";
+import type { Effect, Join } from "../playbook/dsl/effect.ts";
+import { interrupts, votesByItself } from "../playbook/dsl/effect_traits.ts";
 
 /** The id that a member will be given: it stands in plans as this text. */
 const futureId = (node: string): string => `<id of ${node}>`;

@@ -9,8 +9,8 @@ import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { expiredFileOn } from "../playbook/certificate_expiry.ts";
-import type { Service } from "../playbook/plugin.ts";
+import { expiredFileOn } from "../playbook/checks/certificate_expiry.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 import { full } from "./node_fit.ts";
 
 /** The node whose running member this change stops, interrupts or restarts. */

@@ -11,7 +11,7 @@
  */
 import type { Change } from "../model/change.ts";
 import type { Memory, Observation } from "../model/observation.ts";
-import type { Step } from "../playbook/step.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 
 /** An older snapshot is not reused. */
 const RECENT_MS = 3_600_000;

@@ -16,7 +16,7 @@ import { caseTraits, type Change } from "../model/change.ts";
 import { memberById, memberText, type Observation, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
-import type { Effect } from "../playbook/effect.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
 
 /** The difference between the members' data, as a problem that needs an operator. */
 export function diverged(seen: Observation): Refusal | undefined {

@@ -11,9 +11,9 @@ import type { Change } from "../model/change.ts";
 import { type BlockedPath, openPorts, pathText } from "../model/network.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Effect } from "../playbook/effect.ts";
-import { changesMembership } from "../playbook/effect_traits.ts";
-import { isActing, type Step } from "../playbook/step.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
+import { changesMembership } from "../playbook/dsl/effect_traits.ts";
+import { isActing, type Step } from "../playbook/dsl/step.ts";
 
 /** The network must have been checked before a step with this effect. */
 export const needsNetwork = (e: Effect): boolean => changesMembership(e) || e.does === "starts";

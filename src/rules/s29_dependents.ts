@@ -9,7 +9,7 @@
  */
 import type { Observation, Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Effect } from "../playbook/effect.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
 
 /** The other active units that an effect stops, or restarts. */
 export const stoppedBy = (effect: Effect, seen: Observation): readonly string[] =>

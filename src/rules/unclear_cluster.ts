@@ -7,7 +7,7 @@ import type { Memory, Observation, Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { serviceOfAnother } from "./s01_bootstrap.ts";
 import { namesake } from "./s03_namesake.ts";
-import { givenUp } from "./s19_replaced_cluster.ts";
+import { givenUp } from "./recovery/s19_replaced_cluster.ts";
 
 /** The refusals of the first rule that doubts it. Nothing may be changed on any node while there is one. */
 export function unclearCluster(target: Target, seen: Observation, memory: Memory): readonly Refusal[] {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { quote } from "../playbook/render.ts";
+import { quote } from "../playbook/dsl/render.ts";
 import { GRACE_S, heading, jitterS, type Schedule, type Wanted, words } from "./schedule.ts";
 
 export const CRON_FILE = "/etc/cron.d/quorate";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { unitCommand, unitWord } from "../playbook/unit_text.ts";
+import { unitCommand, unitWord } from "../formats/unit_text.ts";
 import { GRACE_S, heading, jitterS, type Schedule, type Wanted, words } from "./schedule.ts";
 
 export const SERVICE = "quorate.service";

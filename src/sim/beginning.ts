@@ -5,7 +5,7 @@
  * @module
  */
 import type { HostNode } from "../model/node.ts";
-import { breakStarts } from "./faults.ts";
+import { breakStarts } from "./faults/random_faults.ts";
 import type { Random } from "./random.ts";
 import type { World } from "./world.ts";
 

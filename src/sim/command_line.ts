@@ -8,7 +8,7 @@ import { applyService } from "../engine/apply.ts";
 import type { Applied } from "../engine/run_lock.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Happening } from "../model/event.ts";
-import { judgeRecovery } from "../rules/s19_recover_newest_disk.ts";
+import { judgeRecovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import { readOnly } from "../rules/s23_paused.ts";
 
 /** `restore` and `forget` are for a service that has lost all of its data, which chance never causes here. */

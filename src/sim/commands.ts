@@ -4,13 +4,13 @@
  *
  * @module
  */
-import type { Effect } from "../playbook/effect.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
 import { erase, type Host, placeOf } from "./host.ts";
-import * as judge from "./invariants.ts";
+import * as judge from "./checks/invariants.ts";
 import type { Disk } from "./peer.ts";
 import type { Program, Said } from "./shell.ts";
 import type { World } from "./world.ts";
-import { powerOff } from "./faults.ts";
+import { powerOff } from "./faults/random_faults.ts";
 import type { Commands } from "./model.ts";
 
 export const ok: Said = { code: 0 };

@@ -15,7 +15,7 @@ import type {
   ServiceView,
 } from "../model/node.ts";
 import { known, type Tri } from "../model/tri.ts";
-import type { Surveyed } from "../playbook/plugin.ts";
+import type { Surveyed } from "../playbook/contract/plugin.ts";
 import { whyNotGone } from "../node/mount_proof.ts";
 import { type Host, type Mark, placeOf } from "./host.ts";
 import { DAMAGE_ERROR, type World } from "./world.ts";

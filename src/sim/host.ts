@@ -4,7 +4,7 @@
  * @module
  */
 import type { DataPlace, HostNode } from "../model/node.ts";
-import type { Deeds } from "./invariants.ts";
+import type { Deeds } from "./checks/invariants.ts";
 import type { Disk, Entry, Peer } from "./peer.ts";
 
 /** A file system that a data directory can lie on. */

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { derived, sh } from "../playbook/command.ts";
-import { resolveWhere } from "../playbook/late_values.ts";
-import type { Service } from "../playbook/plugin.ts";
-import { run, type Step } from "../playbook/step.ts";
-import type { Where } from "../playbook/where.ts";
+import { derived, sh } from "../playbook/dsl/command.ts";
+import { resolveWhere } from "../playbook/dsl/late_values.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import { run, type Step } from "../playbook/dsl/step.ts";
+import type { Where } from "../playbook/dsl/where.ts";
 
 /** The same service, whose steps need no input. */
 export function withoutInput(service: Service): Service {

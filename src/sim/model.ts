@@ -7,11 +7,11 @@
  */
 import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
 import type { Host } from "./host.ts";
-import type { Deeds } from "./invariants.ts";
+import type { Deeds } from "./checks/invariants.ts";
 import type { Disk, Peer } from "./peer.ts";
 import type { Program } from "./shell.ts";
 import type { World } from "./world.ts";
-import type { PluginDetails } from "../playbook/details.ts";
+import type { PluginDetails } from "../playbook/contract/details.ts";
 import type { Programs } from "./programs.ts";
 import type { Consensus } from "./consensus.ts";
 

@@ -5,7 +5,7 @@
  */
 import { durationText } from "../model/duration.ts";
 import type { Policy } from "../model/observation.ts";
-import type { ServiceTask } from "../playbook/task.ts";
+import type { ServiceTask } from "../playbook/dsl/task.ts";
 import { withoutInput } from "./input.ts";
 import type { Subject } from "./scenario.ts";
 

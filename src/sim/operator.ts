@@ -8,11 +8,11 @@ import type { Outcome } from "../model/event.ts";
 import { keyOf, type Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
 import { simulatedCommands } from "./command_line.ts";
-import type { Edited } from "./edits.ts";
+import type { Edited } from "./faults/config_edits.ts";
 import { erase, type Host } from "./host.ts";
-import { setFirewall } from "./lasting_faults.ts";
+import { setFirewall } from "./faults/lasting_faults.ts";
 import { type Disk, newer } from "./peer.ts";
-import { isLimit } from "./reasons.ts";
+import { isLimit } from "./checks/refusal_reasons.ts";
 import type { World } from "./world.ts";
 
 /** How a command has ended. */

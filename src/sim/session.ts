@@ -4,11 +4,11 @@
  * @module
  */
 import type { About, Reply, Session } from "../model/fleet.ts";
-import type { Effect } from "../playbook/effect.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
 import { programs } from "./commands.ts";
-import { judgeProgress } from "./hazards.ts";
+import { judgeProgress } from "./checks/hazards.ts";
 import type { Host } from "./host.ts";
-import { acts, type Deeds } from "./invariants.ts";
+import { acts, type Deeds } from "./checks/invariants.ts";
 import type { Run } from "./manager.ts";
 import { runShell } from "./shell.ts";
 

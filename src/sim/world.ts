@@ -4,7 +4,7 @@
  * @module
  */
 import type { HostNode, RecordedMember } from "../model/node.ts";
-import type { Effect } from "../playbook/effect.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
 import { Host } from "./host.ts";
 import type { Cluster, Model } from "./model.ts";
 import { type Entry, holds, type Peer } from "./peer.ts";

@@ -6,7 +6,7 @@
  */
 import type { HostNode } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
-import { votersOf } from "../rules/s19_split_brain.ts";
+import { votersOf } from "../rules/recovery/s19_split_brain.ts";
 
 export interface Substitution {
   readonly spare: HostNode;

@@ -6,10 +6,10 @@
  * @module
  */
 import { isIP } from "node:net";
-import { type AgentKey, agentKeys } from "./agent.ts";
-import { type Endpoint, passesConnection, variable } from "./endpoint.ts";
-import type { HostKeys } from "./host_keys.ts";
-import { isSet } from "./ssh_config.ts";
+import { type AgentKey, agentKeys } from "./builtin/agent.ts";
+import { type Endpoint, passesConnection, variable } from "./config/endpoint.ts";
+import type { HostKeys } from "./builtin/host_keys.ts";
+import { isSet } from "./config/ssh_config.ts";
 import type { Trouble } from "../model/fleet.ts";
 
 /** A client, and why it is not simply the built-in one. */

@@ -4,17 +4,17 @@
  * @module
  */
 import { hostname } from "node:os";
-import { type Endpoint, findEndpoint, readSurroundings, type Surroundings } from "./endpoint.ts";
-import { overPipes, type Spawn, uploadFile } from "./large_files.ts";
-import { fetchFile } from "./download.ts";
+import { type Endpoint, findEndpoint, readSurroundings, type Surroundings } from "./config/endpoint.ts";
+import { overPipes, type Spawn, uploadFile } from "./openssh/large_files.ts";
+import { fetchFile } from "./session/download.ts";
 import { type Limit, limit } from "./limit.ts";
 import { type Line, Lines, type Told } from "./pool_and_jump_hosts.ts";
-import { takeLock } from "./lock_session.ts";
-import { type Manner, runScript } from "./exec.ts";
+import { takeLock } from "./session/lock_session.ts";
+import { type Manner, runScript } from "./session/exec.ts";
 import { isTrouble, shellWord, unreachable } from "./trouble.ts";
 import type { Connection } from "./client.ts";
 import type { Fleet, Reply, RunOptions, SessionReply, Trouble } from "../model/fleet.ts";
-import type { SshTarget } from "./settings.ts";
+import type { SshTarget } from "./config/settings.ts";
 
 /** How a fleet works, apart from where its nodes are. */
 export interface SshFleetOptions {

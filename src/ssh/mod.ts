@@ -4,4 +4,4 @@
  * @module
  */
 export { sshFleet, type SshFleetOptions } from "./fleet.ts";
-export type { SshSettings, SshTarget } from "./settings.ts";
+export type { SshSettings, SshTarget } from "./config/settings.ts";

@@ -4,16 +4,16 @@
  * @module
  */
 import { type Choice, Chooser } from "./client_choice.ts";
-import { HostKeys } from "./host_keys.ts";
+import { HostKeys } from "./builtin/host_keys.ts";
 import { isTrouble } from "./trouble.ts";
 import { Warden } from "./kill_children.ts";
-import type { BuiltIn, Means } from "./builtin.ts";
+import type { BuiltIn, Means } from "./builtin/client.ts";
 import type { Connection, Life } from "./client.ts";
-import type { Endpoint } from "./endpoint.ts";
+import type { Endpoint } from "./config/endpoint.ts";
 import { letIn } from "./retry_dropped_logins.ts";
 import type { Limit } from "./limit.ts";
-import { Masters } from "./masters.ts";
-import type { OpenSsh } from "./openssh.ts";
+import { Masters } from "./openssh/masters.ts";
+import type { OpenSsh } from "./openssh/client.ts";
 import type { Trouble } from "../model/fleet.ts";
 
 /** A way to an endpoint: at most one connection at a time. */
@@ -117,12 +117,12 @@ export class Lines {
     let masters: Masters | undefined;
     this.#builtIn = new Network(async (endpoint, via) => {
       // node-ssh costs 80 ms to load: a command that reaches no node does without.
-      const { connect, newMeans } = await import("./builtin.ts");
+      const { connect, newMeans } = await import("./builtin/client.ts");
       const ours = means ??= newMeans(life, this.#warden, this.#hosts);
       return await connecting(() => connect(endpoint, via, ours));
     }, life.signal);
     this.#openSsh = new Network(async (endpoint, via) => {
-      const { connect } = await import("./openssh.ts");
+      const { connect } = await import("./openssh/client.ts");
       const ours = masters ??= new Masters(life, this.#warden, home());
       return await connecting(() => connect(endpoint, via, ours));
     }, life.signal);

@@ -6,7 +6,7 @@
  */
 import type { Fleet, Session } from "../model/fleet.ts";
 import { sshFleet, type SshFleetOptions } from "./fleet.ts";
-import type { SshTarget } from "./settings.ts";
+import type { SshTarget } from "./config/settings.ts";
 
 /** Makes a fleet for each of several lists of nodes; `close` of any of them closes all. */
 export function sharedFleets(

@@ -14,9 +14,9 @@ import type { Memory, Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { known } from "../model/tri.ts";
 import { sampleNode } from "../plan/sample.ts";
-import type { Effect } from "../playbook/effect.ts";
-import { votesByItself } from "../playbook/effect_traits.ts";
-import type { Service } from "../playbook/plugin.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
+import { votesByItself } from "../playbook/dsl/effect_traits.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 import { Host, nodeOf, urlOf } from "./host.ts";
 import { bound, type Subject } from "./subject.ts";
 

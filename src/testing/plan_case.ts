@@ -8,7 +8,7 @@ import type { PlannedStep } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { ofTasks, samplesOf } from "../plan/sample.ts";
 import { planChange } from "../plan/steps.ts";
-import { flawOf } from "../playbook/validate_step.ts";
+import { flawOf } from "../playbook/dsl/validate_step.ts";
 import { badOrder } from "../rules/order.ts";
 import { bound, type Subject } from "./subject.ts";
 

@@ -7,8 +7,8 @@
 import type { ServiceRun } from "../engine/outside.ts";
 import type { HostNode } from "../model/node.ts";
 import { preambleFor } from "../node/shell.ts";
-import { placedOn } from "../playbook/placement.ts";
-import { quote } from "../playbook/render.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
+import { quote } from "../playbook/dsl/render.ts";
 import awaitExit from "./await_exit.sh" with { type: "text" };
 
 /** The command ends after this time, so that none is left behind for long if the manager dies. */

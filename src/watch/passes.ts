@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { clock } from "../run/compose.ts";
-import type { Manager, Work } from "../run/manager.ts";
+import { clock } from "../manager/compose.ts";
+import type { Manager, Work } from "../manager/manager.ts";
 import { ExitTrigger } from "./exit_trigger.ts";
 import { Pace } from "./pace.ts";
 import type { ServiceRun } from "../engine/outside.ts";

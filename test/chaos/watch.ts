@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import { shippedOf } from "../../bench/manager.ts";
 import { until } from "../../lab/mod.ts";
 import { warm } from "../../scripts/warm.ts";
-import { clock } from "../../src/run/compose.ts";
+import { clock } from "../../src/manager/compose.ts";
 import { Random } from "../../src/sim/random.ts";
 import { Site } from "../lab/kit.ts";
 import { editService } from "../lab/spares_kit.ts";

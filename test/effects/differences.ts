@@ -21,7 +21,7 @@
  */
 import type { NodeFacts } from "../../src/model/node.ts";
 import type { Member, Observation } from "../../src/model/observation.ts";
-import type { Effect } from "../../src/playbook/effect.ts";
+import type { Effect } from "../../src/playbook/dsl/effect.ts";
 
 export interface Difference {
   /** E.g. `n1.latch`. */

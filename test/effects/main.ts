@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { compose } from "../../src/run/compose.ts";
-import { plugins } from "../../src/run/registry.ts";
+import { compose } from "../../src/manager/compose.ts";
+import { plugins } from "../../src/manager/registry.ts";
 import { loadConfig } from "../../src/config/find_file.ts";
 import { watchChange } from "./watch.ts";
 

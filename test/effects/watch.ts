@@ -12,7 +12,7 @@ import type { About, Fleet, Reply, Session } from "../../src/model/fleet.ts";
 import type { Happening, Outcome } from "../../src/model/event.ts";
 import type { Observation } from "../../src/model/observation.ts";
 import { planChange } from "../../src/plan/steps.ts";
-import type { Effect } from "../../src/playbook/effect.ts";
+import type { Effect } from "../../src/playbook/dsl/effect.ts";
 import { project } from "../../src/rules/project.ts";
 import { type Difference, differences } from "./differences.ts";
 

@@ -7,11 +7,11 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import type { Host } from "../../src/adopt/probe.ts";
 import { waysOf } from "../../src/adopt/candidate_configs.ts";
-import { plugins } from "../../src/run/registry.ts";
+import { plugins } from "../../src/manager/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { RecordedMember } from "../../src/model/node.ts";
-import type { Adopt, Wishes } from "../../src/playbook/adopt.ts";
-import type { Asked, Asks } from "../../src/playbook/plugin.ts";
+import type { Adopt, Wishes } from "../../src/playbook/contract/adopt.ts";
+import type { Asked, Asks } from "../../src/playbook/contract/plugin.ts";
 
 interface Input {
   /** etcd unless told. */

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { classify } from "../../src/classify/classify.ts";
 import * as v from "valibot";
-import { plugins } from "../../src/run/registry.ts";
+import { plugins } from "../../src/manager/registry.ts";
 import { optionsSchema } from "../../src/config/options.ts";
 import type { HostNode, NodeFacts } from "../../src/model/node.ts";
 import type { Member, Memory, Observation, Policy, Target } from "../../src/model/observation.ts";

@@ -3,8 +3,8 @@
  * as a timer would make it, and works a little on each whose lease it gets. Each line: TIME WORD SERVICE TOKEN; the time
  * of an end is that at which it began to ask whether the lease is still its own: then it was, if the answer is yes.
  */
-import { clock } from "../../src/run/compose.ts";
-import { shuffled, sideBySide } from "../../src/run/parallel.ts";
+import { clock } from "../../src/manager/compose.ts";
+import { shuffled, sideBySide } from "../../src/manager/parallel.ts";
 import { Etcd } from "../../src/lease/etcd.ts";
 import { EtcdLeases } from "../../src/lease/leases.ts";
 

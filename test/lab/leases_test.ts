@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { must, type Running, sh, spawn, until } from "../../lab/process.ts";
-import { clock } from "../../src/run/compose.ts";
+import { clock } from "../../src/manager/compose.ts";
 import { Etcd, type EtcdAccess } from "../../src/lease/etcd.ts";
 import { EtcdLeases } from "../../src/lease/leases.ts";
 import { Unreachable } from "../../src/lease/unreachable.ts";

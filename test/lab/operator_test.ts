@@ -1,7 +1,7 @@
 /** What an operator reads during a bad night, on real hosts: status, a dead host, its replacement, and a recovery. */
 import assert from "node:assert/strict";
 import { underLimits } from "../../src/cli/installed_timer.ts";
-import { quote } from "../../src/playbook/render.ts";
+import { quote } from "../../src/playbook/dsl/render.ts";
 import { units } from "../../src/schedule/systemd.ts";
 import { inFolder } from "../unit/cli/run.ts";
 import { Site } from "./kit.ts";

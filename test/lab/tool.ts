@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { aroundProcess } from "../../src/cli/process_env.ts";
+import { aroundProcess } from "../../src/cli/process/process_env.ts";
 import type { Stream } from "../../src/cli/cli.ts";
 import { runLine } from "../../src/cli/main.ts";
 

@@ -2,7 +2,7 @@
 import type { Effect } from "../../mod.ts";
 import type { Judge } from "../../src/classify/input.ts";
 import type { NodeFacts } from "../../src/model/node.ts";
-import { votesByItself } from "../../src/playbook/effect_traits.ts";
+import { votesByItself } from "../../src/playbook/dsl/effect_traits.ts";
 import { SmallWorld } from "./small_world.ts";
 
 export class CephWorld extends SmallWorld {

@@ -5,11 +5,11 @@ import { memberById, type Memory, type Observation, type Target } from "../../sr
 import { keyOf, type Refusal } from "../../src/model/refusal.ts";
 import { failedOnce, remember } from "../../src/engine/stored_memory.ts";
 import { cannotStart, Unable } from "../../src/engine/steps/failed_preflight.ts";
-import { evaluate } from "../../src/playbook/evaluate.ts";
-import { resolveWhere } from "../../src/playbook/late_values.ts";
-import { refusalOf } from "../../src/playbook/refused.ts";
-import { triedBy } from "../../src/playbook/effect.ts";
-import type { Step } from "../../src/playbook/step.ts";
+import { evaluate } from "../../src/playbook/dsl/evaluate.ts";
+import { resolveWhere } from "../../src/playbook/dsl/late_values.ts";
+import { refusalOf } from "../../src/playbook/dsl/refused.ts";
+import { triedBy } from "../../src/playbook/dsl/effect.ts";
+import type { Step } from "../../src/playbook/dsl/step.ts";
 import { forbidsEffect, forbidsUnseen } from "../../src/rules/effects.ts";
 import { badOrder } from "../../src/rules/order.ts";
 import { input } from "../unit/core_samples.ts";

@@ -6,7 +6,7 @@ import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import { peerAddress } from "../../plugins/zookeeper/options.ts";
 import type { HostNode } from "../../src/model/node.ts";
 import type { Target } from "../../src/model/observation.ts";
-import type { Service } from "../../src/playbook/plugin.ts";
+import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { cephOptions, etcdOptions, zookeeperOptions } from "../sim/subject.ts";
 
 export interface Habits {

@@ -9,8 +9,8 @@ import type { Effect } from "../../mod.ts";
 import type { NodeFacts, RecordedMember } from "../../src/model/node.ts";
 import type { Observation, Target } from "../../src/model/observation.ts";
 import type { Judge } from "../../src/classify/input.ts";
-import { type Command, latesOf } from "../../src/playbook/command.ts";
-import { lateValue } from "../../src/playbook/late_values.ts";
+import { type Command, latesOf } from "../../src/playbook/dsl/command.ts";
+import { lateValue } from "../../src/playbook/dsl/late_values.ts";
 import { clusterId, place } from "../unit/core_samples.ts";
 import type { Habits } from "./habits.ts";
 import {

@@ -8,8 +8,8 @@ import { namesFor } from "../../src/adopt/names.ts";
 import { adoptedText } from "../../src/adopt/render.ts";
 import { waysOf } from "../../src/adopt/candidate_configs.ts";
 import { parseConfig } from "../../src/config/read.ts";
-import type { Plugin } from "../../src/playbook/define_plugin.ts";
-import type { Asks } from "../../src/playbook/plugin.ts";
+import type { Plugin } from "../../src/playbook/contract/define_plugin.ts";
+import type { Asks } from "../../src/playbook/contract/plugin.ts";
 
 const nasty = fc.oneof(
   fc.string({ unit: "binary", maxLength: 40 }),

@@ -6,7 +6,7 @@ import { readEnvFile } from "../../plugins/etcd/settings/envfile.ts";
 import { idOf, type Json, objectOf, parseJson } from "../../plugins/etcd/check/json.ts";
 import { readEtcd, readPeers } from "../../plugins/etcd/check/read.ts";
 import type { RecordedMember } from "../../src/model/node.ts";
-import type { Asked, Asks } from "../../src/playbook/plugin.ts";
+import type { Asked, Asks } from "../../src/playbook/contract/plugin.ts";
 import { options } from "../unit/etcd/options.ts";
 import { Host, n1 } from "../unit/node/host.ts";
 

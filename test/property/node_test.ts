@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { readEtcd, readPeers } from "../../plugins/etcd/check/read.ts";
 import { readEnvFile } from "../../plugins/etcd/settings/envfile.ts";
-import type { Asked, Asks, Service } from "../../src/playbook/plugin.ts";
+import type { Asked, Asks, Service } from "../../src/playbook/contract/plugin.ts";
 import type { NodeFacts } from "../../src/model/node.ts";
 import { shellFor } from "../../src/node/shell.ts";
 import { readCheck } from "../../src/node/parse.ts";

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import fc from "fast-check";
-import { AnswerReader } from "../../src/ssh/reply_frames.ts";
-import { parseHop } from "../../src/ssh/endpoint.ts";
-import { keyTypeOf, knownHosts, matchesPattern, parseKnownHosts } from "../../src/ssh/known_hosts.ts";
-import { needsSsh, parseSshConfig, parseSshG, sshOptions } from "../../src/ssh/ssh_config.ts";
+import { AnswerReader } from "../../src/ssh/session/reply_frames.ts";
+import { parseHop } from "../../src/ssh/config/endpoint.ts";
+import { keyTypeOf, knownHosts, matchesPattern, parseKnownHosts } from "../../src/ssh/builtin/known_hosts.ts";
+import { needsSsh, parseSshConfig, parseSshG, sshOptions } from "../../src/ssh/config/ssh_config.ts";
 import { shellWord } from "../../src/ssh/trouble.ts";
 
 const KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB";

@@ -8,7 +8,7 @@ import type { ServicePlan } from "../../src/model/plan.ts";
 import type { Target } from "../../src/model/observation.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { planService } from "../../src/plan/plan.ts";
-import type { Service } from "../../src/playbook/plugin.ts";
+import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { Subject } from "../../src/sim/scenario.ts";

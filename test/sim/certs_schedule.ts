@@ -18,21 +18,13 @@ import { applyService } from "../../src/engine/apply.ts";
 import { lookAt } from "../../src/engine/read_only_check.ts";
 import type { Looked } from "../../src/model/plan.ts";
 import { planService } from "../../src/plan/plan.ts";
-import { modelOf } from "../../src/run/simulator_models.ts";
-import {
-  authority,
-  type CaName,
-  caOf,
-  DAY_MS,
-  leafOf,
-  LIFETIME_MS,
-  prepare,
-} from "../../src/sim/certs/authorities.ts";
-import { certificateCommands, outsideOf } from "../../src/sim/certs/commands.ts";
-import { joins, restarts, unconverged } from "../../src/sim/certs/invariants.ts";
-import { TrustWorld, withCommands } from "../../src/sim/certs/world.ts";
+import { modelOf } from "../../src/manager/simulator_models.ts";
+import { authority, type CaName, caOf, DAY_MS, leafOf, LIFETIME_MS, prepare } from "./certs/authorities.ts";
+import { certificateCommands, outsideOf } from "./certs/commands.ts";
+import { joins, restarts, unconverged } from "./certs/invariants.ts";
+import { TrustWorld, withCommands } from "./certs/world.ts";
 import { pairs } from "../../src/sim/commands.ts";
-import { later, powerOff, switchOff, wipe } from "../../src/sim/faults.ts";
+import { later, powerOff, switchOff, wipe } from "../../src/sim/faults/random_faults.ts";
 import { type Host, placeOf } from "../../src/sim/host.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";

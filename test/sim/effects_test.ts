@@ -14,7 +14,7 @@ import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { everyEffect, told, watchChange } from "../effects/watch.ts";
 import type { Subject } from "../../src/sim/scenario.ts";
-import type { Service } from "../../src/playbook/plugin.ts";
+import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { etcdOnFive, etcdOptions, zookeeperOnFive, zookeeperOptions } from "./subject.ts";
 
 /** A service with options that differ from those of its subject. */

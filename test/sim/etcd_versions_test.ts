@@ -1,7 +1,7 @@
 /** What differs between versions of etcd, as the simulated members show it: each row is a fact of ../../src/sim/etcd/versions.ts. */
 import assert from "node:assert/strict";
 import { Etcd } from "../../src/sim/etcd/cluster.ts";
-import { Deeds } from "../../src/sim/invariants.ts";
+import { Deeds } from "../../src/sim/checks/invariants.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { Said } from "../../src/sim/shell.ts";
 import { World } from "../../src/sim/world.ts";

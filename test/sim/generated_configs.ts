@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { stringify } from "yaml";
 import { parseConfig } from "../../src/config/read.ts";
-import { plugins } from "../../src/run/registry.ts";
-import { simulationFor } from "../../src/run/simulator_models.ts";
+import { plugins } from "../../src/manager/registry.ts";
+import { simulationFor } from "../../src/manager/simulator_models.ts";
 import type { Subject } from "../../src/sim/scenario.ts";
 
 export interface Generated {

@@ -41,7 +41,7 @@ const etcdOnly: readonly Mutant[] = [
     name: "the snapshot before its removal is taken on the diverged member",
     invariant: "no snapshot comes from a member of the minority",
     edits: [edit(
-      "src/playbook/fence_latch_steps.ts",
+      "src/playbook/standard/fence_latch_steps.ts",
       "return able.find((m) => !m.leader) ??",
       "return (leaving?.diverged ? leaving : undefined) ?? able.find((m) => !m.leader) ??",
     )],
@@ -49,7 +49,9 @@ const etcdOnly: readonly Mutant[] = [
   {
     name: "recover sends the operator back to apply, although the members do not start",
     invariant: "advice improves the situation",
-    edits: [edit("src/rules/s19_recover_not_needed.ts", "(canStart(able) && !wasTried)", "canStart(able)")],
+    edits: [
+      edit("src/rules/recovery/s19_recover_not_needed.ts", "(canStart(able) && !wasTried)", "canStart(able)"),
+    ],
   },
   {
     name: "the advice for a lost quorum names no command",

@@ -1,6 +1,6 @@
 /** Diverged data at one particular moment, with simulated Ceph monitors: only a hash shows their differences. */
 import assert from "node:assert/strict";
-import { damage, diverge, setFirewall } from "../../src/sim/lasting_faults.ts";
+import { damage, diverge, setFirewall } from "../../src/sim/faults/lasting_faults.ts";
 import { Scene } from "./ceph_scene.ts";
 
 const three = ["n1", "n2", "n3"];

@@ -20,8 +20,8 @@ import type { Happening } from "../../src/model/event.ts";
 import type { HostNode } from "../../src/model/node.ts";
 import type { Target } from "../../src/model/observation.ts";
 import { quorumOf } from "../../src/model/quorum.ts";
-import { judgeRecovery } from "../../src/rules/s19_recover_newest_disk.ts";
-import { judgeRestore } from "../../src/rules/s19_restore.ts";
+import { judgeRecovery } from "../../src/rules/recovery/s19_recover_newest_disk.ts";
+import { judgeRestore } from "../../src/rules/recovery/s19_restore.ts";
 import { erase, type Host } from "../../src/sim/host.ts";
 import { losesItsOnlyDisk, withOlderData } from "./second_loss.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";
@@ -29,7 +29,7 @@ import { holds } from "../../src/sim/peer.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { Subject } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
-import { isolate, switchOff } from "../../src/sim/faults.ts";
+import { isolate, switchOff } from "../../src/sim/faults/random_faults.ts";
 
 export interface Loss {
   readonly seed: number;

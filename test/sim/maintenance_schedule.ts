@@ -6,7 +6,7 @@
 import { applyService } from "../../src/engine/apply.ts";
 import type { Happening } from "../../src/model/event.ts";
 import type { Operation } from "../../src/model/operation.ts";
-import { powerOff } from "../../src/sim/faults.ts";
+import { powerOff } from "../../src/sim/faults/random_faults.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { Subject } from "../../src/sim/scenario.ts";

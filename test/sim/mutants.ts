@@ -74,7 +74,7 @@ export const playbookMutants: readonly Mutant[] = [
     name: "a learner is promoted before it has caught up",
     edits: [
       edit(
-        "src/playbook/fence_latch_steps.ts",
+        "src/playbook/standard/fence_latch_steps.ts",
         "step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {",
         "step(`start-existing:${n.name}`, run(sh`systemctl start --no-block ${k.unit}`), {",
       ),

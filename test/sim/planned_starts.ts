@@ -8,7 +8,7 @@ import { subjectOf as changed } from "../../src/model/change.ts";
 import type { HostNode } from "../../src/model/node.ts";
 import type { ServicePlan } from "../../src/model/plan.ts";
 import { planService } from "../../src/plan/plan.ts";
-import { wipe } from "../../src/sim/faults.ts";
+import { wipe } from "../../src/sim/faults/random_faults.ts";
 import type { Host } from "../../src/sim/host.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";
 import type { Model } from "../../src/sim/model.ts";

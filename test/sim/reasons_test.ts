@@ -41,7 +41,7 @@ const lies: readonly Mutant[] = [
     name: "an upgrade is a downgrade",
     service: "zookeeper",
     edits: [{
-      file: "src/playbook/next_member_to_upgrade.ts",
+      file: "src/playbook/standard/next_member_to_upgrade.ts",
       find: "const down = minorOf(version) > minor ||",
       plant: "const down = minorOf(version) > 0 ||",
     }],

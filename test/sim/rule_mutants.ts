@@ -16,8 +16,9 @@ const edit = (file: string, find: string, plant: string): Edit => ({ file, find,
 const rules = (file: string) => (find: string, plant: string): Edit =>
   edit(`src/rules/${file}.ts`, find, plant);
 const pieces = (find: string, plant: string): Edit => edit("plugins/etcd/shared_steps.ts", find, plant);
-const shared = (find: string, plant: string): Edit => edit("src/playbook/fence_latch_steps.ts", find, plant);
-const standard = (find: string, plant: string): Edit => edit("src/playbook/standard_steps.ts", find, plant);
+const shared = (find: string, plant: string): Edit =>
+  edit("src/playbook/standard/fence_latch_steps.ts", find, plant);
+const standard = (find: string, plant: string): Edit => edit("src/playbook/standard/steps.ts", find, plant);
 const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/playbook.ts", find, plant);
 
 const s01 = rules("s01_bootstrap");
@@ -83,7 +84,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "startNew(n, kept(s), sh`quorate_unmark ${s.service} started && etcd_start_new ${s.service}",
     ),
     edit(
-      "src/playbook/fence_latch_steps.ts",
+      "src/playbook/standard/fence_latch_steps.ts",
       '    effect: starts(n, "new"),\n    unless: markedStarted(n),',
       '    effect: starts(n, "new"),\n    idempotent: true,',
     ),
@@ -483,7 +484,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S24",
     "without a quorum who is not seen in the record is not recorded",
     ["test/unit/playbook/evaluate_test.ts"],
-    edit("src/playbook/evaluate.ts", '      if (seen.state !== "held") return "unknown";', ""),
+    edit("src/playbook/dsl/evaluate.ts", '      if (seen.state !== "held") return "unknown";', ""),
   ),
   mutant(
     "S25",

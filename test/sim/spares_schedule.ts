@@ -5,8 +5,8 @@
 import { applyService } from "../../src/engine/apply.ts";
 import type { Case } from "../../src/model/change.ts";
 import type { Happening } from "../../src/model/event.ts";
-import { powerOff } from "../../src/sim/faults.ts";
-import { begins, completes } from "../../src/sim/invariants.ts";
+import { powerOff } from "../../src/sim/faults/random_faults.ts";
+import { begins, completes } from "../../src/sim/checks/invariants.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { Subject } from "../../src/sim/scenario.ts";

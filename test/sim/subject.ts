@@ -5,7 +5,7 @@ import { etcd } from "../../plugins/etcd/mod.ts";
 import type { EtcdOptions } from "../../plugins/etcd/options.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../plugins/zookeeper/options.ts";
-import { modelOf } from "../../src/run/simulator_models.ts";
+import { modelOf } from "../../src/manager/simulator_models.ts";
 import type { Policy, Target } from "../../src/model/observation.ts";
 import { withoutInput } from "../../src/sim/input.ts";
 import type { Subject } from "../../src/sim/scenario.ts";

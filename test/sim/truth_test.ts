@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { Random } from "../../src/sim/random.ts";
-import { untrue } from "../../src/sim/reasons.ts";
+import { untrue } from "../../src/sim/checks/refusal_reasons.ts";
 import { World } from "../../src/sim/world.ts";
 import { staticOnFive, zookeeperOnFive } from "./subject.ts";
 

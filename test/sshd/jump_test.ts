@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { bare, bothClients, exists, fleetOf, kill, type Sshd, startSshd, text, until } from "./sshd.ts";
-import type { SshSettings } from "../../src/ssh/settings.ts";
+import type { SshSettings } from "../../src/ssh/config/settings.ts";
 
 const timeoutMs = 10_000;
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { bare, command, keygen, kill, type Sshd, startAgent, startSshd } from "./sshd.ts";
 import type { Trouble } from "../../src/model/fleet.ts";
-import type { SshSettings } from "../../src/ssh/settings.ts";
-import type { Surroundings } from "../../src/ssh/endpoint.ts";
+import type { SshSettings } from "../../src/ssh/config/settings.ts";
+import type { Surroundings } from "../../src/ssh/config/endpoint.ts";
 
 const timeoutMs = 10_000;
 

@@ -1,6 +1,6 @@
 /** What only the system's `ssh` can do, and which of the two clients is taken. */
 import assert from "node:assert/strict";
-import { readSurroundings, type Surroundings } from "../../src/ssh/endpoint.ts";
+import { readSurroundings, type Surroundings } from "../../src/ssh/config/endpoint.ts";
 import {
   children,
   command,
@@ -17,7 +17,7 @@ import {
   until,
 } from "./sshd.ts";
 import type { SshFleetOptions } from "../../src/ssh/fleet.ts";
-import type { SshSettings } from "../../src/ssh/settings.ts";
+import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import type { Reply, Trouble } from "../../src/model/fleet.ts";
 
 const timeoutMs = 10_000;

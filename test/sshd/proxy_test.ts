@@ -13,9 +13,9 @@ import {
   text,
   until,
 } from "./sshd.ts";
-import type { SshSettings } from "../../src/ssh/settings.ts";
-import type { SshOptions } from "../../src/ssh/ssh_config.ts";
-import type { Surroundings } from "../../src/ssh/endpoint.ts";
+import type { SshSettings } from "../../src/ssh/config/settings.ts";
+import type { SshOptions } from "../../src/ssh/config/ssh_config.ts";
+import type { Surroundings } from "../../src/ssh/config/endpoint.ts";
 import type { Trouble } from "../../src/model/fleet.ts";
 
 const timeoutMs = 10_000;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { connect as connectTcp, createServer, type Socket } from "node:net";
-import type { SshSettings } from "../../src/ssh/settings.ts";
+import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import {
   bare,
   bothClients,

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { connect } from "node:net";
 import { sshFleet, type SshFleetOptions } from "../../src/ssh/fleet.ts";
-import type { Surroundings } from "../../src/ssh/endpoint.ts";
-import type { SshSettings } from "../../src/ssh/settings.ts";
+import type { Surroundings } from "../../src/ssh/config/endpoint.ts";
+import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import type { Fleet, Reply } from "../../src/model/fleet.ts";
 
 const SSHD = "/usr/sbin/sshd";

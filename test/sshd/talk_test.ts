@@ -1,12 +1,12 @@
 /** Scripts over one connection of either client. */
 import assert from "node:assert/strict";
-import { connect, newMeans } from "../../src/ssh/builtin.ts";
+import { connect, newMeans } from "../../src/ssh/builtin/client.ts";
 import type { Connection } from "../../src/ssh/client.ts";
-import { findEndpoint } from "../../src/ssh/endpoint.ts";
-import { HostKeys } from "../../src/ssh/host_keys.ts";
-import { Masters } from "../../src/ssh/masters.ts";
-import { connect as connectOpenSsh } from "../../src/ssh/openssh.ts";
-import { runScript } from "../../src/ssh/exec.ts";
+import { findEndpoint } from "../../src/ssh/config/endpoint.ts";
+import { HostKeys } from "../../src/ssh/builtin/host_keys.ts";
+import { Masters } from "../../src/ssh/openssh/masters.ts";
+import { connect as connectOpenSsh } from "../../src/ssh/openssh/client.ts";
+import { runScript } from "../../src/ssh/session/exec.ts";
 import { isTrouble } from "../../src/ssh/trouble.ts";
 import { Warden } from "../../src/ssh/kill_children.ts";
 import { bare, bothClients, type Client, exists, exited, kill, type Sshd, startSshd, until } from "./sshd.ts";

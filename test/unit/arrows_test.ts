@@ -23,6 +23,7 @@ const pure = [
   "src/classify",
   "src/observe",
   "src/playbook",
+  "src/formats",
   "src/plan",
   "plugins/ceph-mon",
   "plugins/etcd",
@@ -60,25 +61,25 @@ Deno.test("a plugin imports mod.ts and its own folder, nothing else", () => {
 
 Deno.test("mod.ts re-exports of the model, the playbook and the supervisors only, and never with a body of its own", () => {
   const from = new Set(imports.filter((i) => i.from === "mod.ts").map((i) => folderOf(i.to)));
-  assert.deepEqual([...from].sort(), ["src/model", "src/playbook", "src/supervisors"]);
+  assert.deepEqual([...from].sort(), ["src/formats", "src/model", "src/playbook", "src/supervisors"]);
   assert.doesNotMatch(codeOf("mod.ts"), /^\s*(export )?(const|let|function|class)\b/m);
 });
 
-Deno.test("nothing imports the command line but the executable, and no plugin but src/run and src/sim", () => {
+Deno.test("nothing imports the command line but the executable, and no plugin but src/manager and src/sim", () => {
   const into = (folder: string) =>
     imports.filter((i) => i.to.startsWith(folder) && !i.from.startsWith(folder));
   assert.deepEqual([...new Set(into("src/cli/").map((i) => i.from))], ["src/main.ts"]);
   assert.deepEqual([...new Set(into("plugins/").map((i) => folderOf(i.from)))].sort(), [
-    "src/run",
+    "src/manager",
     "src/sim",
   ]);
 });
 
 /** The registry, and an example in the help. */
-const bound = ["src/run/registry.ts", "src/cli/help_texts.ts", "src/model/endpoints.ts"];
+const bound = ["src/manager/registry.ts", "src/cli/help/texts.ts", "src/model/endpoints.ts"];
 /** What `lock:` in the config names is an etcd, whatever the services are. */
 const locks = [
-  "src/run/leases.ts",
+  "src/manager/leases.ts",
   "src/config/checks.ts",
   "src/config/config.ts",
   "src/config/read.ts",

@@ -1,8 +1,8 @@
 /** The pages in docs/ are what the program says now. */
 import assert from "node:assert/strict";
 import { pages } from "../../scripts/docs.ts";
-import { cases } from "../../src/cli/explain_cases.ts";
-import { plugins } from "../../src/run/registry.ts";
+import { cases } from "../../src/cli/help/explain_cases.ts";
+import { plugins } from "../../src/manager/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import { ruleNames } from "../../src/model/refusal.ts";
 

@@ -1,6 +1,6 @@
 /**
  * Finds the certificates that etcd cannot use. The expiry of all files is reported for every plugin, by
- * `src/playbook/certificate_expiry.ts`.
+ * `src/playbook/checks/certificate_expiry.ts`.
  *
  * @module
  */

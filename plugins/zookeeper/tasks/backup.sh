@@ -1,4 +1,4 @@
-# Takes a backup of ZooKeeper, and verifies it by restoring it; see src/tasks/backup.
+# Takes a backup of ZooKeeper, and verifies it by restoring it; see src/backup.
 
 # Reads the answer to `srvr`, and prints the zxid and the number of znodes.
 zk_totals() {

@@ -11,15 +11,15 @@ import type { Happening } from "../../model/event.ts";
 import { exitCodeOf, worstExit } from "../../model/exit_codes.ts";
 import { duration } from "../../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, stateDir, viaSshLine } from "../cli.ts";
-import { clock, compose, type Composition } from "../../run/compose.ts";
+import { clock, compose, type Composition } from "../../manager/compose.ts";
 import { isNodeOf, selectServices, withBroken } from "../config.ts";
 import { type ApplyWait, applyWaits, changeWatch, whyBusy } from "../wait_for_other_run.ts";
 import { type Reporter, reporter } from "../reporter.ts";
-import { stopSignals } from "../signals.ts";
+import { stopSignals } from "../process/signals.ts";
 import { VERSION } from "../version.ts";
 import { atLeastOne, globalFlags, output, services, time, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
-import { Manager, type Work } from "../../run/manager.ts";
+import { Manager, type Work } from "../../manager/manager.ts";
 import type { Request } from "../../engine/outside.ts";
 import { rebootsOf } from "../reboot_policy.ts";
 

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { backupWork } from "../../run/backups.ts";
-import { snapshotPath } from "../../tasks/backup/records.ts";
-import { scheduleOf } from "../../tasks/backup/schedule.ts";
+import { backupWork } from "../../manager/backups.ts";
+import { snapshotPath } from "../../backup/records.ts";
+import { scheduleOf } from "../../backup/schedule.ts";
 import { type Cli, EXIT } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";

@@ -7,7 +7,7 @@ import { lookAt } from "../../engine/read_only_check.ts";
 import { refusalBlock } from "../../report/refusal_text.ts";
 import { refusalsOf } from "../../report/status_json.ts";
 import { confirmationOf } from "../../rules/s01_backups.ts";
-import { compose } from "../../run/compose.ts";
+import { compose } from "../../manager/compose.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, say, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";

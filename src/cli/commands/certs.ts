@@ -12,7 +12,7 @@ import { mustBeNew, writeNew } from "../../certs/new_files.ts";
 import { CLIENTS_NEED } from "../../certs/rotation.ts";
 import { type CertificateRun, type Managed, managedOf, observe, situationOf } from "../../certs/situation.ts";
 import { agreedCas } from "../../certs/due_files.ts";
-import { compose } from "../../run/compose.ts";
+import { compose } from "../../manager/compose.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, printDocument, say, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";

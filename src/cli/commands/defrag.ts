@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import { applyService } from "../../engine/apply.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
-import { DEFRAG_DEFAULTS } from "../../model/maintenance.ts";
+import { DEFRAG_DEFAULTS } from "../../model/backup_and_defrag_policy.ts";
 import { changeWatch } from "../wait_for_other_run.ts";
 import { type Cli, EXIT } from "../cli.ts";
 import { command } from "../command.ts";

@@ -19,7 +19,7 @@ import { blank } from "../../report/lines.ts";
 import { changesTimer, timerOf } from "../installed_timer.ts";
 import { installing } from "./schedule.ts";
 import { showPlans } from "./plan.ts";
-import { plugins } from "../../run/registry.ts";
+import { plugins } from "../../manager/registry.ts";
 import { globalAliases, globalFlags, oneArgument } from "../flags.ts";
 import { command } from "../command.ts";
 

@@ -7,7 +7,7 @@ import { answerOn } from "../../engine/facts/command_probe.ts";
 import { viewOf } from "../../engine/facts/view.ts";
 import { type EndpointFormat, endpointFormats, endpointsText, noEndpoints } from "../../model/endpoints.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
-import { compose } from "../../run/compose.ts";
+import { compose } from "../../manager/compose.ts";
 import { type Cli, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";

@@ -8,12 +8,12 @@ import { explainCase } from "../../plan/explain.ts";
 import { blank } from "../../report/lines.ts";
 import { refusalBlock } from "../../report/refusal_text.ts";
 import { stepsText } from "../../report/plan_change_block.ts";
-import { cases } from "../explain_cases.ts";
+import { cases } from "../help/explain_cases.ts";
 import { type Cli, EXIT, misused, print } from "../cli.ts";
 import { noSuch, selectServices } from "../config.ts";
 import { type PrintedPlan, printPlans } from "../plan_output.ts";
-import { bind } from "../../run/registry.ts";
-import { keyText, noTopic, ruleText, termText } from "../explain_topics.ts";
+import { bind } from "../../manager/registry.ts";
+import { keyText, noTopic, ruleText, termText } from "../help/explain_topics.ts";
 import { globalFlags, oneNode, oneService, output, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 
@@ -33,7 +33,7 @@ export default command<ExplainFlags, [string, string | undefined]>("explain", ex
         parse: String,
         placeholder: "TOPIC",
         brief: "A safety rule, a key of the config, a kind of change, a term, or `glossary`",
-        proposeCompletions: async () => (await import("../explain_topics.ts")).topics(),
+        proposeCompletions: async () => (await import("../help/explain_topics.ts")).topics(),
       },
       { ...oneService, brief: "A service of the config [default: the first]" },
     ],

@@ -9,7 +9,7 @@ import { refusalBlock } from "../../report/refusal_text.ts";
 import type { Line } from "../../report/lines.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir, viaSsh } from "../cli.ts";
 import { confirmed } from "../confirm.ts";
-import { clock, compose } from "../../run/compose.ts";
+import { clock, compose } from "../../manager/compose.ts";
 import { selectServices } from "../config.ts";
 import { globalAliases, globalFlags, theService, toggle } from "../flags.ts";
 import { command } from "../command.ts";

@@ -8,12 +8,12 @@ import { type HostLook, hostsDocument } from "../../report/hosts_json.ts";
 import { hostsText } from "../../report/hosts_text.ts";
 import { sharing } from "../../ssh/shared.ts";
 import { type Cli, EXIT, printDocument, stateDir, viaSsh } from "../cli.ts";
-import { compose, type Composition } from "../../run/compose.ts";
+import { compose, type Composition } from "../../manager/compose.ts";
 import { type Configs, selectServices, withBroken } from "../config.ts";
 import { type DocumentFlags, documentFlags, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
-import { automaticStops } from "../../operations/automatic_stops.ts";
-import { placedOn } from "../../playbook/placement.ts";
+import { automaticStops } from "../../maintenance/automatic_stops.ts";
+import { placedOn } from "../../playbook/contract/placement.ts";
 
 export default command<DocumentFlags, []>("hosts", hosts, {
   flags: documentFlags,

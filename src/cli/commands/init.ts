@@ -7,7 +7,7 @@ import { dirname, isAbsolute, join } from "node:path";
 import { candidates } from "../../config/find_file.ts";
 import { sampleConfig } from "../../config/init_template.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
-import { builtIn, plugins } from "../../run/registry.ts";
+import { builtIn, plugins } from "../../manager/registry.ts";
 import { nearest } from "../../config/did_you_mean.ts";
 import { anyText, globalAliases, globalFlags, oneArgument } from "../flags.ts";
 import { command } from "../command.ts";

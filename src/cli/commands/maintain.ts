@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { Host, whyNot } from "../../operations/host.ts";
-import { quote } from "../../playbook/render.ts";
+import { Host, whyNot } from "../../maintenance/host.ts";
+import { quote } from "../../playbook/dsl/render.ts";
 import { duration } from "../../report/format.ts";
 import { type Cli, EXIT, misused } from "../cli.ts";
 import { command } from "../command.ts";

@@ -6,7 +6,7 @@
 import { definitions, wrap } from "../../report/wrap.ts";
 import { appFor, isName } from "../app.ts";
 import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
-import { partsOf, type Row, usageLines } from "../help.ts";
+import { partsOf, type Row, usageLines } from "../help/layout.ts";
 import { VERSION } from "../version.ts";
 import { globalAliases, globalFlags } from "../flags.ts";
 import { command } from "../command.ts";

@@ -14,7 +14,7 @@ import { type ShownPlan, withImpacts } from "../../report/impact.ts";
 import type { Line } from "../../report/lines.ts";
 import { badArchives } from "../archive_check.ts";
 import { type Cli, EXIT, say, stateDir, viaSsh } from "../cli.ts";
-import { compose, type Composition } from "../../run/compose.ts";
+import { compose, type Composition } from "../../manager/compose.ts";
 import { mistakesAsWarnings, selectServices, withBroken } from "../config.ts";
 import { exitCode, type PrintedPlan, printPlans } from "../plan_output.ts";
 import { globalFlags, output, services, toggle, withOutput } from "../flags.ts";
@@ -87,7 +87,7 @@ async function rebootsIn(
 ): Promise<Pick<ShownPlan, "reboots">> {
   const { reboot, paused, readOnly } = target.policy;
   if (reboot === undefined || paused || readOnly !== undefined) return {};
-  const { automaticStops } = await import("../../operations/automatic_stops.ts");
+  const { automaticStops } = await import("../../maintenance/automatic_stops.ts");
   const found = await Promise.all(
     [...target.desired, ...target.spares ?? []].filter(({ name }) => seen.nodes[name]?.reached).map(async (
       { name },

@@ -4,9 +4,9 @@
  * @module
  */
 import type { HostNode } from "../../model/node.ts";
-import { hostsOf } from "../../operations/host.ts";
-import { rebootHosts } from "../../operations/reboot.ts";
-import { progressFile, progressLock } from "../../operations/reboot_progress.ts";
+import { hostsOf } from "../../maintenance/host.ts";
+import { rebootHosts } from "../../maintenance/reboot.ts";
+import { progressFile, progressLock } from "../../maintenance/reboot_progress.ts";
 import { type Cli, say, stateDir } from "../cli.ts";
 import { command } from "../command.ts";
 import {

@@ -4,11 +4,11 @@
  * @module
  */
 import { recoverBy, type RecoveryMethod } from "../../engine/recover_and_restore.ts";
-import { judgeRecovery } from "../../rules/s19_recover_newest_disk.ts";
+import { judgeRecovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
 import { again, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
 import { type Cli, EXIT } from "../cli.ts";
 import { globalFlags, oneNode, theService, withOutput } from "../flags.ts";
-import { recoveryObstacles } from "../../run/recovery_needs.ts";
+import { recoveryObstacles } from "../../manager/recovery_needs.ts";
 import { command } from "../command.ts";
 
 export default command<RecoveryFlags, [string]>("recover", recover, {

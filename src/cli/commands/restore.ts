@@ -6,15 +6,15 @@
 import { basename, resolve } from "node:path";
 import { type RecoveryMethod, restoreBy } from "../../engine/recover_and_restore.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
-import { isFuture } from "../../tasks/backup/retention.ts";
-import { revisionOf } from "../../tasks/backup/history.ts";
-import { localBackups } from "../../tasks/backup/records.ts";
+import { isFuture } from "../../backup/retention.ts";
+import { revisionOf } from "../../backup/history.ts";
+import { localBackups } from "../../backup/records.ts";
 import { doubtAboutNewest } from "../../report/restore_choice.ts";
-import { restorePoints, type SnapshotReader } from "../../tasks/backup/restore_points.ts";
-import { backupsOf } from "../../tasks/backup/setup.ts";
+import { restorePoints, type SnapshotReader } from "../../backup/restore_points.ts";
+import { backupsOf } from "../../backup/setup.ts";
 import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
 import { reasonOf } from "../../state/state_error.ts";
-import { fitsHere, judgeRestore } from "../../rules/s19_restore.ts";
+import { fitsHere, judgeRestore } from "../../rules/recovery/s19_restore.ts";
 import {
   again,
   type Prepared,
@@ -24,9 +24,9 @@ import {
 } from "../recovery_confirmation.ts";
 import { type Cli, EXIT, say, stateDir } from "../cli.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { SnapshotSight } from "../../playbook/snapshot.ts";
+import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
 import { anyText, globalFlags, oneNode, theService, toggle, withOutput } from "../flags.ts";
-import { recoveryObstacles } from "../../run/recovery_needs.ts";
+import { recoveryObstacles } from "../../manager/recovery_needs.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
 
@@ -97,7 +97,7 @@ async function choose(
       await Deno.stat(resolve(cli.cwd, snapshot)).then(() => true, () => false));
   const listing = isHere || backups?.policy.copyTo === undefined
     ? undefined
-    : await (await import("../../tasks/backup/copies.ts")).listCopies(backups);
+    : await (await import("../../backup/copies.ts")).listCopies(backups);
   listing?.errors.forEach(warn);
   const manifests = backups === undefined ? [] : localBackups(backups);
   const points = await restorePoints(kept, manifests, listing?.copies ?? [], readSnapshot, nowMs);
@@ -114,7 +114,7 @@ async function choose(
       `the --identity file cannot be read: ${error instanceof Error ? error.name : "unknown error"}`,
     );
   }
-  const { retrieve } = await import("../../tasks/backup/retrieval.ts");
+  const { retrieve } = await import("../../backup/retrieval.ts");
   const copy = await retrieve(
     backups,
     listing,

@@ -6,7 +6,7 @@
 import { isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Config } from "../../config/config.ts";
-import { quote } from "../../playbook/render.ts";
+import { quote } from "../../playbook/dsl/render.ts";
 import { diffLines } from "../../report/diff.ts";
 import { hang, type Line } from "../../report/lines.ts";
 import { cronFile, lastRun } from "../../schedule/cron.ts";
@@ -36,7 +36,7 @@ import {
 import { units, watchUnit } from "../../schedule/systemd.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir } from "../cli.ts";
 import { readConfigs } from "../config.ts";
-import { here } from "../../run/local_exec.ts";
+import { here } from "../../manager/local_exec.ts";
 import { KIND } from "../version.ts";
 import { buildChoiceParser } from "@stricli/core";
 import { anyText, globalAliases, globalFlags, oneArgument, toggle } from "../flags.ts";

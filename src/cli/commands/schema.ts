@@ -6,7 +6,7 @@
 import { configJsonSchema } from "../../config/json_schema.ts";
 import { jsonText } from "../../report/json.ts";
 import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
-import { plugins } from "../../run/registry.ts";
+import { plugins } from "../../manager/registry.ts";
 import { globalAliases, globalFlags } from "../flags.ts";
 import { command } from "../command.ts";
 

@@ -9,7 +9,7 @@ import type { Line } from "../../report/lines.ts";
 import { duration } from "../../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say } from "../cli.ts";
 import { selectServices } from "../config.ts";
-import { simulated, simulationFor } from "../../run/simulator_models.ts";
+import { simulated, simulationFor } from "../../manager/simulator_models.ts";
 import { atLeastOne, globalAliases, globalFlags, oneArgument, oneService } from "../flags.ts";
 import { command } from "../command.ts";
 

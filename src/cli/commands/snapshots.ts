@@ -12,10 +12,10 @@ import {
   snapshotsDocument,
   snapshotsText,
 } from "../../report/snapshots.ts";
-import type { Copy } from "../../tasks/backup/copies.ts";
-import { takenMs } from "../../tasks/backup/manifest.ts";
-import { localBackups, snapshotPath } from "../../tasks/backup/records.ts";
-import { backupsOf } from "../../tasks/backup/setup.ts";
+import type { Copy } from "../../backup/copies.ts";
+import { takenMs } from "../../backup/manifest.ts";
+import { localBackups, snapshotPath } from "../../backup/records.ts";
+import { backupsOf } from "../../backup/setup.ts";
 import { type Cli, EXIT, printDocument, say, stateDir } from "../cli.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { type DocumentFlags, documentFlags, services, withOutput } from "../flags.ts";
@@ -39,7 +39,7 @@ export async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string
       backups && localBackups(backups).map((one) => [snapshotPath(backups, one.name), one.verified]),
     );
     const found = backups?.policy.copyTo &&
-      await (await import("../../tasks/backup/copies.ts")).listCopies(backups);
+      await (await import("../../backup/copies.ts")).listCopies(backups);
     errors.push(...found?.errors.map((text) => `${service.name}: ${text}`) ?? []);
     const copies = found?.copies.map(listedCopy).toSorted((a, b) => b.takenMs - a.takenMs);
     const { backup } = service.policy;

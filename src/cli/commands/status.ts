@@ -9,7 +9,7 @@ import { fleetText } from "../../report/status_many_services.ts";
 import { blank, type Span } from "../../report/lines.ts";
 import { checkCode, type Looked, statusDocument } from "../../report/status_json.ts";
 import { labelled } from "../../report/status_text.ts";
-import { compose } from "../../run/compose.ts";
+import { compose } from "../../manager/compose.ts";
 import {
   type Cli,
   EXIT,

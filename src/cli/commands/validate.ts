@@ -5,7 +5,7 @@
  */
 import { missingFiles } from "../../config/local_files.ts";
 import { configSummary } from "../../report/config_summary.ts";
-import { mistakesIn, unreadableCas } from "../../run/config_review.ts";
+import { mistakesIn, unreadableCas } from "../../manager/config_review.ts";
 import { type Cli, EXIT, type GlobalFlags, print } from "../cli.ts";
 import { readConfigs, withBroken } from "../config.ts";
 import { globalAliases, globalFlags } from "../flags.ts";

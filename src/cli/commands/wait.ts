@@ -9,7 +9,7 @@ import { subjectOf } from "../../model/change.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import { memberText } from "../../model/observation.ts";
 import { duration } from "../../report/format.ts";
-import { clock, compose } from "../../run/compose.ts";
+import { clock, compose } from "../../manager/compose.ts";
 import { type Cli, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";

@@ -9,8 +9,8 @@ import { keepService } from "../../certs/entry.ts";
 import { inTurn } from "../../engine/lock_wait.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { clock, compose } from "../../run/compose.ts";
-import { Manager, type Work } from "../../run/manager.ts";
+import { clock, compose } from "../../manager/compose.ts";
+import { Manager, type Work } from "../../manager/manager.ts";
 import { stampOf } from "../../watch/file_stamp.ts";
 import { type Address, addressOf, type Page, serve } from "../../watch/http.ts";
 import { runPasses } from "../../watch/passes.ts";
@@ -20,12 +20,12 @@ import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
 import { globalFlags, output, services, time, withOutput } from "../flags.ts";
 import { reporter } from "../reporter.ts";
-import { stopSignals } from "../signals.ts";
+import { stopSignals } from "../process/signals.ts";
 import { VERSION } from "../version.ts";
 import { metricsText, samplesIn } from "../../alerts/metrics.ts";
 import { rebootsOf } from "../reboot_policy.ts";
 import { glanceAt, renderStatusPage } from "../status_facts.ts";
-import type { Composed } from "../../run/compose.ts";
+import type { Composed } from "../../manager/compose.ts";
 
 type WatchFlags = GlobalFlags & {
   readonly output: "text" | "json";
@@ -99,7 +99,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
       if (stop.signal.aborted) return EXIT.ok;
       // An editor may still be writing.
       await clock.sleep(200);
-      const { modules } = (await import("../../run/extensions.ts")).own;
+      const { modules } = (await import("../../manager/extensions.ts")).own;
       const before = stampOf(files);
       if (hasChangedSinceRead || before !== stamp || modules.isOutdated()) modules.reload();
       const next = await selectServices(cli, flags, names);
@@ -144,7 +144,7 @@ async function filesOf(
     c.services.flatMap((s) => [s.own?.path, s.playbook?.path].flatMap((p) => p ?? []))
   );
   const keys = configs.flatMap((c) => c.nodes.flatMap((n) => n.ssh.identityFiles ?? []));
-  const { modules } = custom.length === 0 ? {} : (await import("../../run/extensions.ts")).own;
+  const { modules } = custom.length === 0 ? {} : (await import("../../manager/extensions.ts")).own;
   const imported = custom.flatMap((one) => [...modules?.reach(one) ?? []]).filter((one) =>
     one.endsWith(".ts")
   );

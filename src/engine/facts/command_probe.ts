@@ -5,9 +5,9 @@
  */
 import type { Observation } from "../../model/observation.ts";
 import type { Tri } from "../../model/tri.ts";
-import type { CommandProbe } from "../../playbook/evaluate.ts";
+import type { CommandProbe } from "../../playbook/dsl/evaluate.ts";
 import type { ServiceRun } from "../outside.ts";
-import { resolveWhere } from "../../playbook/late_values.ts";
+import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { filledIn, script } from "../steps/step_context.ts";
 
 const ANSWER_TIMEOUT_MS = 15_000;

@@ -6,7 +6,7 @@
 import type { Observation } from "../../model/observation.ts";
 import { askScript, checkTimeoutMs } from "../../node/check.ts";
 import { readAsks } from "../../node/parse.ts";
-import { placedOn } from "../../playbook/placement.ts";
+import { placedOn } from "../../playbook/contract/placement.ts";
 import type { ServiceRun } from "../outside.ts";
 
 export async function withDiagnostics(

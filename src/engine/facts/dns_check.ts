@@ -10,8 +10,8 @@ import type { Reply } from "../../model/fleet.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { quote } from "../../playbook/render.ts";
-import { manageable } from "../../rules/refused_writes_and_alarms.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import { manageable } from "../../rules/reports/refused_writes_and_alarms.ts";
 import type { ServiceRun } from "../outside.ts";
 import { cannotStart } from "../steps/failed_preflight.ts";
 

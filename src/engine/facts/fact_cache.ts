@@ -15,7 +15,7 @@
 import type { HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
 import { memberById, memberOn, type Observation, takesPart } from "../../model/observation.ts";
 import { unreached } from "../../node/parse.ts";
-import type { Effect } from "../../playbook/effect.ts";
+import type { Effect } from "../../playbook/dsl/effect.ts";
 import {
   changesRecord,
   hostOf,
@@ -24,8 +24,8 @@ import {
   quiet,
   writes,
   type Written,
-} from "../../playbook/effect_traits.ts";
-import type { Service } from "../../playbook/plugin.ts";
+} from "../../playbook/dsl/effect_traits.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
 import { project } from "../../rules/project.ts";
 import type { Clock } from "../outside.ts";
 

@@ -10,8 +10,8 @@ import type { Observation } from "../../model/observation.ts";
 import type { Tri } from "../../model/tri.ts";
 import { askScript, checkScript, checkTimeoutMs } from "../../node/check.ts";
 import { readAsks, readCheck, unreached } from "../../node/parse.ts";
-import { placedOn } from "../../playbook/placement.ts";
-import type { Service, Surveyed } from "../../playbook/plugin.ts";
+import { placedOn } from "../../playbook/contract/placement.ts";
+import type { Service, Surveyed } from "../../playbook/contract/plugin.ts";
 import type { Clock } from "../outside.ts";
 import { type PathQuery, type PathResult, testPaths } from "./port_probe.ts";
 

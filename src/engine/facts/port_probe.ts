@@ -9,8 +9,8 @@ import type { BlockedPath, Path } from "../../model/network.ts";
 import type { HostNode } from "../../model/node.ts";
 import { askScript } from "../../node/check.ts";
 import { readAsks } from "../../node/parse.ts";
-import type { Asks, Service } from "../../playbook/plugin.ts";
-import { quote } from "../../playbook/render.ts";
+import type { Asks, Service } from "../../playbook/contract/plugin.ts";
+import { quote } from "../../playbook/dsl/render.ts";
 
 /** What to test. */
 export interface PathQuery {

@@ -6,11 +6,11 @@
  * @module
  */
 import { memberById, memberOn, type Observation } from "../../model/observation.ts";
-import type { Subject } from "../../playbook/command.ts";
-import type { Effect } from "../../playbook/effect.ts";
-import { votesByItself, type Written } from "../../playbook/effect_traits.ts";
-import type { FactName, Probe } from "../../playbook/probe.ts";
-import type { Where } from "../../playbook/where.ts";
+import type { Subject } from "../../playbook/dsl/command.ts";
+import type { Effect } from "../../playbook/dsl/effect.ts";
+import { votesByItself, type Written } from "../../playbook/dsl/effect_traits.ts";
+import type { FactName, Probe } from "../../playbook/dsl/probe.ts";
+import type { Where } from "../../playbook/dsl/where.ts";
 
 /** Everybody who has a part in the change; or these nodes, and whoever reads the record, who is looked at in any case. */
 export type Whom = "all" | {

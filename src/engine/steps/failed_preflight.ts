@@ -7,8 +7,8 @@ import type { Judge } from "../../classify/input.ts";
 import { type Change, tryKey } from "../../model/change.ts";
 import type { Reply } from "../../model/fleet.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { triedBy } from "../../playbook/effect.ts";
-import type { Step } from "../../playbook/step.ts";
+import { triedBy } from "../../playbook/dsl/effect.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
 
 /** A line on standard error; then comes what is wrong, then what helps. */
 const REFUSES = "quorate-refuses";

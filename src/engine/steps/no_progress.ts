@@ -6,7 +6,7 @@
  */
 import { countStalls, diagnosisOf } from "../../classify/stalled.ts";
 import { type Member, memberOn, type Memory, type Target } from "../../model/observation.ts";
-import type { Step } from "../../playbook/step.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
 import type { Scene } from "./step_context.ts";
 
 /** A member that has just started may be idle during an election, however short `policy.restartAfter` is. */

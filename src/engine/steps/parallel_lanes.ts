@@ -9,8 +9,8 @@
  */
 import type { StepName } from "../../model/event.ts";
 import type { Observation } from "../../model/observation.ts";
-import { quiet, sideBySide, touchesVotes } from "../../playbook/effect_traits.ts";
-import { baseId, type Step, titleOf } from "../../playbook/step.ts";
+import { quiet, sideBySide, touchesVotes } from "../../playbook/dsl/effect_traits.ts";
+import { baseId, type Step, titleOf } from "../../playbook/dsl/step.ts";
 
 export interface Named {
   readonly step: Step;

@@ -6,8 +6,8 @@
  */
 import type { Reply } from "../../model/fleet.ts";
 import type { Observation } from "../../model/observation.ts";
-import { resolveWhere } from "../../playbook/late_values.ts";
-import { type Acting, withInputText } from "../../playbook/step.ts";
+import { resolveWhere } from "../../playbook/dsl/late_values.ts";
+import { type Acting, withInputText } from "../../playbook/dsl/step.ts";
 import type { ServiceRun } from "../outside.ts";
 import { filledIn, script } from "./step_context.ts";
 

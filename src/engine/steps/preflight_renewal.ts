@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { type Effect, triedBy } from "../../playbook/effect.ts";
-import { isActing } from "../../playbook/step.ts";
+import { type Effect, triedBy } from "../../playbook/dsl/effect.ts";
+import { isActing } from "../../playbook/dsl/step.ts";
 import { act } from "./command_step.ts";
 import type { Named } from "./parallel_lanes.ts";
 import type { Scene, StepEnd } from "./step_context.ts";

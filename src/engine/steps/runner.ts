@@ -4,7 +4,7 @@
  * @module
  */
 import type { Failure } from "../../model/event.ts";
-import { isActing, type Step } from "../../playbook/step.ts";
+import { isActing, type Step } from "../../playbook/dsl/step.ts";
 import { needsNetwork } from "../../rules/s28_network.ts";
 import { act } from "./command_step.ts";
 import { ask } from "./wait_step.ts";

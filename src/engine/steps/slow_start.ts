@@ -7,8 +7,8 @@
  */
 import type { Failure, StepName } from "../../model/event.ts";
 import type { Reply } from "../../model/fleet.ts";
-import { placedAt } from "../../playbook/placement.ts";
-import type { Step } from "../../playbook/step.ts";
+import { placedAt } from "../../playbook/contract/placement.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
 import { brokenOff, leaseForbids, type Scene, script, sessionOn, type StepEnd } from "./step_context.ts";
 
 /** The exit code of both: EX_TEMPFAIL of sysexits.h, which neither systemctl nor `timeout` ends with. */

@@ -6,19 +6,19 @@
 import type { Session } from "../../model/fleet.ts";
 import type { Failure, Happening } from "../../model/event.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { latesOf } from "../../playbook/command.ts";
-import type { Command } from "../../playbook/command.ts";
-import { placedAt } from "../../playbook/placement.ts";
-import { quote, renderCommand } from "../../playbook/render.ts";
+import { latesOf } from "../../playbook/dsl/command.ts";
+import type { Command } from "../../playbook/dsl/command.ts";
+import { placedAt } from "../../playbook/contract/placement.ts";
+import { quote, renderCommand } from "../../playbook/dsl/render.ts";
 import { preambleFor } from "../../node/shell.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Lease } from "../lease.ts";
 import type { Locks } from "../node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
-import { lateValue } from "../../playbook/late_values.ts";
+import { lateValue } from "../../playbook/dsl/late_values.ts";
 import type { View } from "../facts/view.ts";
-import type { Effect } from "../../playbook/effect.ts";
-import type { Step } from "../../playbook/step.ts";
+import type { Effect } from "../../playbook/dsl/effect.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
 
 export interface Scene {
   readonly run: ServiceRun;

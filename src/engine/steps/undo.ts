@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Step } from "../../playbook/step.ts";
-import { probeText } from "../../playbook/probe.ts";
-import { resolveWhere } from "../../playbook/late_values.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
+import { probeText } from "../../playbook/dsl/probe.ts";
+import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { forbidsEffect } from "../../rules/effects.ts";
 import { NOT_AFTER_MS } from "./command_step.ts";
 import { filledIn, leaseForbids, type Scene, script, sessionOn } from "./step_context.ts";

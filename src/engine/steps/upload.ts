@@ -6,8 +6,8 @@
 import { dirname } from "node:path";
 import { LARGE_FILE, type Reply, type Session } from "../../model/fleet.ts";
 import { shellFor } from "../../node/shell.ts";
-import { quote } from "../../playbook/render.ts";
-import type { Acting } from "../../playbook/step.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import type { Acting } from "../../playbook/dsl/step.ts";
 import { failedHere, said } from "./download.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { Progress } from "./progress.ts";

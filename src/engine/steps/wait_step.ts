@@ -5,10 +5,10 @@
  */
 import type { Failure, StepName } from "../../model/event.ts";
 import { memberById, type Observation } from "../../model/observation.ts";
-import { placedAt } from "../../playbook/placement.ts";
-import { type Probe, probeText } from "../../playbook/probe.ts";
-import { refusalOf } from "../../playbook/refused.ts";
-import type { Asking, Step } from "../../playbook/step.ts";
+import { placedAt } from "../../playbook/contract/placement.ts";
+import { type Probe, probeText } from "../../playbook/dsl/probe.ts";
+import { refusalOf } from "../../playbook/dsl/refused.ts";
+import type { Asking, Step } from "../../playbook/dsl/step.ts";
 import { notKnown } from "./command_step.ts";
 import { type Scene, type StepEnd, whyStopped } from "./step_context.ts";
 

@@ -1,4 +1,4 @@
-# Functions for the tests of what an emergency needs (src/playbook/capabilities/readiness.ts). They change nothing.
+# Functions for the tests of what an emergency needs (src/playbook/contract/capabilities/readiness.ts). They change nothing.
 
 # ALTERNATIVE PROGRAM…: these programs are on the PATH. ALTERNATIVE is what else helps, or empty.
 quorate_needs_programs() {

@@ -7,7 +7,7 @@
 import type { RecordedMember } from "../../model/node.ts";
 import { delayed, failed, ok, pairs, stage, startNew, tried } from "../commands.ts";
 import type { Host } from "../host.ts";
-import { changesMembers, type Deeds } from "../invariants.ts";
+import { changesMembers, type Deeds } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
 import type { Entry } from "../peer.ts";
 import type { Said } from "../shell.ts";

@@ -6,7 +6,7 @@
  */
 import { quorumOf } from "../../model/quorum.ts";
 import type { Host } from "../host.ts";
-import { changesMembers, known, strength } from "../invariants.ts";
+import { changesMembers, known, strength } from "../checks/invariants.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";
 import type { Store } from "./store.ts";

@@ -6,7 +6,7 @@
  */
 import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../invariants.ts";
+import type { Deeds } from "../checks/invariants.ts";
 import { Cluster, type Commands, type Model } from "../model.ts";
 import type { Disk, Entry } from "../peer.ts";
 import type { World } from "../world.ts";

@@ -6,7 +6,7 @@
  */
 import type { RecordedMember } from "../../model/node.ts";
 import { quorumOf } from "../../model/quorum.ts";
-import { changesMembers, type Deeds } from "../invariants.ts";
+import { changesMembers, type Deeds } from "../checks/invariants.ts";
 import { type Peer, votersOf } from "../peer.ts";
 import type { Said } from "../shell.ts";
 import type { Etcd } from "./cluster.ts";

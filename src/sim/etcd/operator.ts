@@ -4,7 +4,7 @@
  * @module
  */
 import type { HostNode } from "../../model/node.ts";
-import { later } from "../faults.ts";
+import { later } from "../faults/random_faults.ts";
 import type { Host } from "../host.ts";
 import { idOf } from "../random.ts";
 import type { World } from "../world.ts";

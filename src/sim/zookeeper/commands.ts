@@ -18,7 +18,7 @@ import {
   tried,
 } from "../commands.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../invariants.ts";
+import type { Deeds } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
 import type { Said } from "../shell.ts";
 import { type Disk, diskWith, type Entry, following } from "../peer.ts";

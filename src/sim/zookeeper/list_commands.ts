@@ -6,7 +6,7 @@
  */
 import { failed, heldNow, ok, systemctl } from "../commands.ts";
 import type { Host } from "../host.ts";
-import { changesMembers, type Deeds, restarts } from "../invariants.ts";
+import { changesMembers, type Deeds, restarts } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
 import { isVoter, votersOf } from "../peer.ts";
 import type { Said } from "../shell.ts";

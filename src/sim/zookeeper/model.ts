@@ -6,7 +6,7 @@
  */
 import type { HostNode, Identity, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../invariants.ts";
+import type { Deeds } from "../checks/invariants.ts";
 import { Cluster, type Commands, type Model } from "../model.ts";
 import { type Disk, diskWith, emptyLog } from "../peer.ts";
 import { Programs, wantedOf } from "../programs.ts";

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { changesMembers, type Deeds } from "../invariants.ts";
+import { changesMembers, type Deeds } from "../checks/invariants.ts";
 import type { Host } from "../host.ts";
 import type { Said } from "../shell.ts";
 import { failed } from "../commands.ts";

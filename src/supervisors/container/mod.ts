@@ -7,10 +7,10 @@
 import type { Change } from "../../model/change.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import type { OptionSpec } from "../../playbook/options.ts";
-import type { Described } from "../../playbook/define_plugin.ts";
-import { quote } from "../../playbook/render.ts";
-import type { Supervisor } from "../../playbook/supervisor.ts";
+import type { OptionSpec } from "../../playbook/contract/options.ts";
+import type { Described } from "../../playbook/contract/define_plugin.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import type { Supervisor } from "../../playbook/contract/supervisor.ts";
 import { withOverrides } from "../overrides.ts";
 import { systemd } from "../systemd/mod.ts";
 import command from "./command.sh" with { type: "text" };

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { quote } from "../../playbook/render.ts";
-import type { Supervisor } from "../../playbook/supervisor.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import type { Supervisor } from "../../playbook/contract/supervisor.ts";
 import { systemd } from "../systemd/mod.ts";
 import overrides from "./overrides.sh" with { type: "text" };
 

@@ -11,9 +11,9 @@
  * @module
  */
 import type { UnitFacts } from "../../model/node.ts";
-import type { Asks } from "../../playbook/plugin.ts";
-import { quote } from "../../playbook/render.ts";
-import type { Supervisor, UnitReading } from "../../playbook/supervisor.ts";
+import type { Asks } from "../../playbook/contract/plugin.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import type { Supervisor, UnitReading } from "../../playbook/contract/supervisor.ts";
 import kubelet from "./kubelet.sh" with { type: "text" };
 import manifests from "./manifest.sh" with { type: "text" };
 import primitives from "./primitives.sh" with { type: "text" };

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Asks } from "../../playbook/plugin.ts";
-import type { Supervisor, UnitReading } from "../../playbook/supervisor.ts";
+import type { Asks } from "../../playbook/contract/plugin.ts";
+import type { Supervisor, UnitReading } from "../../playbook/contract/supervisor.ts";
 import guard from "./guard.sh" with { type: "text" };
 import install from "./install.sh" with { type: "text" };
 import preflight from "./preflight.sh" with { type: "text" };

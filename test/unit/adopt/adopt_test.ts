@@ -10,7 +10,7 @@ import type { Readiness } from "../../../src/model/readiness.ts";
 import type { ServicePlan } from "../../../src/model/plan.ts";
 import { unreached } from "../../../src/node/parse.ts";
 import { n1, view } from "../node/host.ts";
-import type { SshTarget } from "../../../src/ssh/settings.ts";
+import type { SshTarget } from "../../../src/ssh/config/settings.ts";
 
 const encoder = new TextEncoder();
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readinessShell } from "../../../plugins/zookeeper/readiness/needs.ts";
 import { versionNotes } from "../../../src/adopt/versioned_paths.ts";
 import { shellFor } from "../../../src/node/shell.ts";
-import { here } from "../../../src/run/local_exec.ts";
+import { here } from "../../../src/manager/local_exec.ts";
 
 /** Runs a script in a new folder, which its output calls DIR. */
 async function printed(script: string): Promise<string> {

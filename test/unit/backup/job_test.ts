@@ -1,9 +1,9 @@
 /** The schedule, retention and copies of backups. */
 import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
-import { listCopies } from "../../../src/tasks/backup/copies.ts";
-import { backupName } from "../../../src/tasks/backup/manifest.ts";
-import { localBackups } from "../../../src/tasks/backup/records.ts";
+import { listCopies } from "../../../src/backup/copies.ts";
+import { backupName } from "../../../src/backup/manifest.ts";
+import { localBackups } from "../../../src/backup/records.ts";
 import { DAY, HOUR, manager } from "./manager.ts";
 
 Deno.test("in a year with faults, the newest backup is never older than the interval plus the outage", async () => {

@@ -1,14 +1,14 @@
 /** A manager's backups, with real files and a simulated clock and cluster. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import type { BackupPolicy } from "../../../src/model/maintenance.ts";
-import { listCopies } from "../../../src/tasks/backup/copies.ts";
-import type { Contents } from "../../../src/tasks/backup/history.ts";
-import { runBackups } from "../../../src/tasks/backup/job.ts";
-import { backupName, type Manifest, manifestText } from "../../../src/tasks/backup/manifest.ts";
-import { type Backups, manifestPath, snapshotPath } from "../../../src/tasks/backup/records.ts";
-import { retrieve } from "../../../src/tasks/backup/retrieval.ts";
-import { scheduleOf } from "../../../src/tasks/backup/schedule.ts";
+import type { BackupPolicy } from "../../../src/model/backup_and_defrag_policy.ts";
+import { listCopies } from "../../../src/backup/copies.ts";
+import type { Contents } from "../../../src/backup/history.ts";
+import { runBackups } from "../../../src/backup/job.ts";
+import { backupName, type Manifest, manifestText } from "../../../src/backup/manifest.ts";
+import { type Backups, manifestPath, snapshotPath } from "../../../src/backup/records.ts";
+import { retrieve } from "../../../src/backup/retrieval.ts";
+import { scheduleOf } from "../../../src/backup/schedule.ts";
 
 export const HOUR = 3_600_000, DAY = 24 * HOUR;
 type Fault = "none" | "fails" | "rots";

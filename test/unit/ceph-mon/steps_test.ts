@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Case, Change } from "../../../mod.ts";
 import { cephMon } from "../../../plugins/ceph-mon/mod.ts";
-import { renderCommand } from "../../../src/playbook/render.ts";
+import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
 import { host, target } from "../core_samples.ts";
 

@@ -3,7 +3,7 @@ import { isIssuedBy, pemOf } from "../../../src/certs/certificate.ts";
 import { issue, issueWithKey, subjectArgument } from "../../../src/certs/issuance.ts";
 import { writeNew } from "../../../src/certs/new_files.ts";
 import { authorityOf, signerOf } from "../../../src/certs/signer.ts";
-import { here } from "../../../src/run/local_exec.ts";
+import { here } from "../../../src/manager/local_exec.ts";
 import { DAY, n1, NOW, testCa } from "./signers.ts";
 
 const order = { identity: n1, lifetimeMs: 90 * DAY, nowMs: NOW };

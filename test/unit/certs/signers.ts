@@ -5,7 +5,7 @@ import { createCa, signLocally } from "../../../src/certs/local_ca.ts";
 import { newKey, x509 } from "../../../src/certs/library.ts";
 import { writeNew } from "../../../src/certs/new_files.ts";
 import { signerOf } from "../../../src/certs/signer.ts";
-import { here } from "../../../src/run/local_exec.ts";
+import { here } from "../../../src/manager/local_exec.ts";
 
 export const DAY = 86_400_000;
 export const NOW = Date.now();

@@ -6,8 +6,8 @@ import { readInventory } from "../../../src/certs/inventory.ts";
 import { allow, progressOf } from "../../../src/certs/rotation.ts";
 import { authorityOf, type Signer } from "../../../src/certs/signer.ts";
 import { type Situation, workOf, workText } from "../../../src/certs/due_files.ts";
-import type { Leaf } from "../../../src/playbook/capabilities/certificates.ts";
-import { sh } from "../../../src/playbook/command.ts";
+import type { Leaf } from "../../../src/playbook/contract/capabilities/certificates.ts";
+import { sh } from "../../../src/playbook/dsl/command.ts";
 import { cluster, target } from "../core_samples.ts";
 import { DAY, NOW, testCa } from "./signers.ts";
 

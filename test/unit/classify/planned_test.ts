@@ -4,7 +4,7 @@ import { diskLatency } from "../../../plugins/etcd/check/disk_latency.ts";
 import { type EndpointFormat, endpointsText } from "../../../src/model/endpoints.ts";
 import { maintenanceLines, readMaintenance } from "../../../src/node/maintenance_mark.ts";
 import { withMaintenance } from "../../../src/observe/maintenance.ts";
-import { zoneNotices } from "../../../src/rules/zones.ts";
+import { zoneNotices } from "../../../src/rules/reports/zones.ts";
 
 const member = (node: string, clientUrls: string[] = [], role = "voter") => ({
   id: node,

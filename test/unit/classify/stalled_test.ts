@@ -9,7 +9,7 @@ import type { Activity, NodeFacts, WriteFault } from "../../../src/model/node.ts
 import type { Member, Memory, Observation, Policy } from "../../../src/model/observation.ts";
 import type { Chore } from "../../../src/model/operation.ts";
 import { repeatedError } from "../../../src/node/activity.ts";
-import { node as onNode } from "../../../src/playbook/where.ts";
+import { node as onNode } from "../../../src/playbook/dsl/where.ts";
 import { diskFault } from "../../../src/rules/node_fit.ts";
 import { couldNotReturn } from "../../../src/rules/s12_can_return.ts";
 import { isDown } from "../../../src/spares/downtime.ts";

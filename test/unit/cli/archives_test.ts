@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { badArchives } from "../../../src/cli/archive_check.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { definePlugin } from "../../../src/playbook/define_plugin.ts";
+import { definePlugin } from "../../../src/playbook/contract/define_plugin.ts";
 import { etcdPlaybook } from "../../../plugins/etcd/playbook.ts";
 import { inFolder, unreachable } from "./run.ts";
 

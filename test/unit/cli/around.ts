@@ -1,5 +1,5 @@
 /** What is around a command line that runs in the test's own process: nothing of the person who runs the test. */
-import type { Around } from "../../../src/cli/process_env.ts";
+import type { Around } from "../../../src/cli/process/process_env.ts";
 import type { Cli, Stream } from "../../../src/cli/cli.ts";
 
 /** A stream that no terminal reads. */

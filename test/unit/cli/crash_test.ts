@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { crash } from "../../../src/cli/uncaught_errors.ts";
+import { crash } from "../../../src/cli/process/uncaught_errors.ts";
 
 function told(error: Error): string {
   let text = "";

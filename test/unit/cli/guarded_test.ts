@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { GlobalFlags } from "../../../src/cli/cli.ts";
 import { guarded } from "../../../src/cli/command.ts";
-import { OutputError } from "../../../src/cli/streams.ts";
+import { OutputError } from "../../../src/cli/process/streams.ts";
 import { StateError } from "../../../src/state/store.ts";
 import { aroundNobody, cliOf, piped } from "./around.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { here } from "../../../src/run/local_exec.ts";
+import { here } from "../../../src/manager/local_exec.ts";
 
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 

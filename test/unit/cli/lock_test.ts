@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { endpointsOf } from "../../../src/run/leases.ts";
-import { plugins } from "../../../src/run/registry.ts";
+import { endpointsOf } from "../../../src/manager/leases.ts";
+import { plugins } from "../../../src/manager/registry.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { inFolder } from "./run.ts";
 

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
 import type { Event } from "../../../src/model/event.ts";
-import { compose, type Composition } from "../../../src/run/compose.ts";
-import { Manager } from "../../../src/run/manager.ts";
-import { plugins } from "../../../src/run/registry.ts";
+import { compose, type Composition } from "../../../src/manager/compose.ts";
+import { Manager } from "../../../src/manager/manager.ts";
+import { plugins } from "../../../src/manager/registry.ts";
 
 Deno.test("each pass has its own run id, bindings, checks and metrics, over the same connections", async () => {
   const dir = await Deno.makeTempDir();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { installing, withoutFolder } from "../../../src/cli/commands/schedule.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { plugins } from "../../../src/run/registry.ts";
+import { plugins } from "../../../src/manager/registry.ts";
 import { inFolder, unreachable } from "./run.ts";
 
 Deno.test("a folder for metrics that does not exist is named", () =>

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { OutputError, streamTo } from "../../../src/cli/streams.ts";
+import { OutputError, streamTo } from "../../../src/cli/process/streams.ts";
 
 /** A file that takes so many bytes a write, or throws. */
 function target(answers: readonly (number | Error)[]) {

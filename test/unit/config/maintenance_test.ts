@@ -1,7 +1,7 @@
 /** `policy.backup` and `policy.defrag`. */
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
-import { plugins } from "../../../src/run/registry.ts";
+import { plugins } from "../../../src/manager/registry.ts";
 
 const read = (policy: string, plugin = "etcd") =>
   parseConfig(

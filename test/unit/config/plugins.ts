@@ -1,6 +1,6 @@
 import { etcdOptions } from "../../../plugins/etcd/options_spec.ts";
 import { etcdPlaybook as playbook } from "../../../plugins/etcd/playbook.ts";
-import { definePlugin, type Plugin } from "../../../src/playbook/define_plugin.ts";
+import { definePlugin, type Plugin } from "../../../src/playbook/contract/define_plugin.ts";
 
 /** As one that was written before there were upgrades. */
 const { upgrade: _, ...former } = playbook;

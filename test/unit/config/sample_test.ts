@@ -4,7 +4,7 @@ import { isMap } from "../../../src/config/unknown_keys.ts";
 import { loadConfig } from "../../../src/config/find_file.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { sampleConfig } from "../../../src/config/init_template.ts";
-import { plugins as builtIn } from "../../../src/run/registry.ts";
+import { plugins as builtIn } from "../../../src/manager/registry.ts";
 import { plugins } from "./plugins.ts";
 
 const examples = new URL("../../../examples/", import.meta.url);

@@ -9,7 +9,7 @@ import {
   runRecovery,
 } from "../../../src/engine/recover_and_restore.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
-import { judgeRecovery } from "../../../src/rules/s19_recover_newest_disk.ts";
+import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
 import { clusterId, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { World } from "./world.ts";

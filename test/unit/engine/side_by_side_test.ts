@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Clock } from "../../../src/engine/outside.ts";
-import { shuffled, sideBySide } from "../../../src/run/parallel.ts";
+import { shuffled, sideBySide } from "../../../src/manager/parallel.ts";
 
 /** A clock whose sleepers are woken by hand. */
 function handClock() {

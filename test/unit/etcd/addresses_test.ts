@@ -8,7 +8,7 @@ import {
 } from "../../../plugins/etcd/settings/address_change.ts";
 import type { Told } from "../../../plugins/etcd/settings/sources.ts";
 import type { HostNode } from "../../../src/model/node.ts";
-import { renderCommand } from "../../../src/playbook/render.ts";
+import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { n1 } from "../node/host.ts";
 import { EtcdHost } from "./host.ts";
 import { options } from "./options.ts";

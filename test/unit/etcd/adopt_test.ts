@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { probeScript } from "../../../src/node/check.ts";
 import { readDocument } from "../../../src/node/document.ts";
-import type { Asks } from "../../../src/playbook/plugin.ts";
+import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { Host } from "../node/host.ts";
 
 /** The probe on a host whose "etcd" has a name of its own: the machine may run real ones. */

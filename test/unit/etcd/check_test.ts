@@ -6,7 +6,7 @@ import type { RecordedMember } from "../../../src/model/node.ts";
 import { askScript, checkScript } from "../../../src/node/check.ts";
 import { readAsks } from "../../../src/node/parse.ts";
 import type { Observation } from "../../../src/model/observation.ts";
-import type { Asks } from "../../../src/playbook/plugin.ts";
+import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { n1 } from "../node/host.ts";
 import { EtcdHost, recorded } from "./host.ts";
 import { options, tls } from "./options.ts";

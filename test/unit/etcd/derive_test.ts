@@ -1,7 +1,7 @@
 /** Values that steps take from the newest observation, and the same for a person who types the steps. */
 import assert from "node:assert/strict";
 import { derive, lateShell } from "../../../plugins/etcd/late_values.ts";
-import { derived } from "../../../src/playbook/command.ts";
+import { derived } from "../../../src/playbook/dsl/command.ts";
 import { cluster, target } from "../core_samples.ts";
 import { options } from "./options.ts";
 

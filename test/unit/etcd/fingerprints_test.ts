@@ -6,7 +6,7 @@ import { divergenceOf } from "../../../src/model/divergence.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { askScript } from "../../../src/node/check.ts";
 import { readAsks } from "../../../src/node/parse.ts";
-import type { Asked, Asks } from "../../../src/playbook/plugin.ts";
+import type { Asked, Asks } from "../../../src/playbook/contract/plugin.ts";
 import { voterOn } from "../members.ts";
 import { n1 } from "../node/host.ts";
 import { EtcdHost, recorded } from "./host.ts";

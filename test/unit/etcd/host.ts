@@ -6,7 +6,7 @@ import { etcdShell } from "../../../plugins/etcd/shell.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { checkScript } from "../../../src/node/check.ts";
 import { readAsks, readCheck } from "../../../src/node/parse.ts";
-import type { Asks, Service } from "../../../src/playbook/plugin.ts";
+import type { Asks, Service } from "../../../src/playbook/contract/plugin.ts";
 import { Host, n1, service } from "../node/host.ts";
 import { options } from "./options.ts";
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readEtcd, readPeers } from "../../../plugins/etcd/check/read.ts";
 import { promotedIn } from "../../../plugins/etcd/check/member_list.ts";
 import type { RecordedMember, ServiceView } from "../../../src/model/node.ts";
-import type { Asks } from "../../../src/playbook/plugin.ts";
+import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { answered, n1 } from "../node/host.ts";
 import { options, tls } from "./options.ts";
 

@@ -1,8 +1,8 @@
 /** What an author's file does wrong only on real facts ends as a refusal of its own service. */
 import assert from "node:assert/strict";
 import { baseId, type HostNode, type Service } from "../../../mod.ts";
-import { bind, plugins } from "../../../src/run/registry.ts";
-import { own, rehearsed } from "../../../src/run/extensions.ts";
+import { bind, plugins } from "../../../src/manager/registry.ts";
+import { own, rehearsed } from "../../../src/manager/extensions.ts";
 import { validate } from "../../../src/cli/commands/validate.ts";
 import { loadConfig } from "../../../src/config/find_file.ts";
 import { caseNames } from "../../../src/model/change.ts";
@@ -193,8 +193,8 @@ Deno.test("every step of the built-in playbook can be amended: each is in some s
   const files = [
     "plugins/etcd/shared_steps.ts",
     "plugins/etcd/playbook.ts",
-    "src/playbook/fence_latch_steps.ts",
-    "src/playbook/standard_steps.ts",
+    "src/playbook/standard/fence_latch_steps.ts",
+    "src/playbook/standard/steps.ts",
   ];
   const source = files.map((name) => Deno.readTextFileSync(new URL(`../../../${name}`, import.meta.url)))
     .join();

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { askScript, checkScript } from "../../../src/node/check.ts";
 import { readAsks, readCheck } from "../../../src/node/parse.ts";
 import { shellFor } from "../../../src/node/shell.ts";
-import { terse } from "../../../src/playbook/render.ts";
+import { terse } from "../../../src/playbook/dsl/render.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Asks, Service } from "../../../src/playbook/plugin.ts";
+import type { Asks, Service } from "../../../src/playbook/contract/plugin.ts";
 import { Host, n1, service, sight } from "./host.ts";
 
 interface Looked {

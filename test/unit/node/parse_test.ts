@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Reply } from "../../../src/model/fleet.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { readCheck, unreached } from "../../../src/node/parse.ts";
-import type { Asked, Asks, Sight } from "../../../src/playbook/plugin.ts";
+import type { Asked, Asks, Sight } from "../../../src/playbook/contract/plugin.ts";
 import { answered, Host, identity, missing, n1, service, sight, view } from "./host.ts";
 
 await using host = new Host();

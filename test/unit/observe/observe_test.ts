@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { NodeFacts, RecordedMember, ServiceView } from "../../../src/model/node.ts";
 import { memberOn, type Observation } from "../../../src/model/observation.ts";
 import type { Tri } from "../../../src/model/tri.ts";
-import { servesNow } from "../../../src/rules/s19_split_brain.ts";
+import { servesNow } from "../../../src/rules/recovery/s19_split_brain.ts";
 import { observe, type Reader, toAskPeers } from "../../../src/observe/observe.ts";
 import {
   cluster,

@@ -1,6 +1,6 @@
 /** What a host says about its reboots. */
 import assert from "node:assert/strict";
-import shell from "../../../src/operations/host.sh" with { type: "text" };
+import shell from "../../../src/maintenance/host.sh" with { type: "text" };
 import { Host } from "../node/host.ts";
 
 async function ask(host: Host, command: string): Promise<string> {

@@ -1,11 +1,11 @@
 /** Rolling reboots on a scripted fleet. test/lab/reboot_test.ts has real hosts. */
 import assert from "node:assert/strict";
 import type { Happening } from "../../../src/model/event.ts";
-import { type Desk, hostsOf } from "../../../src/operations/host.ts";
-import { rebootHosts } from "../../../src/operations/reboot.ts";
-import { rebootUnattended } from "../../../src/operations/reboot_by_policy.ts";
-import { withRebootProblems } from "../../../src/operations/reboot_problems.ts";
-import { BY_POLICY, progressFile } from "../../../src/operations/reboot_progress.ts";
+import { type Desk, hostsOf } from "../../../src/maintenance/host.ts";
+import { rebootHosts } from "../../../src/maintenance/reboot.ts";
+import { rebootUnattended } from "../../../src/maintenance/reboot_by_policy.ts";
+import { withRebootProblems } from "../../../src/maintenance/reboot_problems.ts";
+import { BY_POLICY, progressFile } from "../../../src/maintenance/reboot_progress.ts";
 import { exited, world } from "../engine/world.ts";
 
 /** Members on n1 to n3, and the spare n4. Every host needs a reboot until it has had one. */

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import type { Member } from "../../../src/model/observation.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
-import { memberId, sh } from "../../../src/playbook/command.ts";
-import { type CommandProbe, commandsOf, evaluate } from "../../../src/playbook/evaluate.ts";
-import * as ask from "../../../src/playbook/probe.ts";
-import { node } from "../../../src/playbook/where.ts";
+import { memberId, sh } from "../../../src/playbook/dsl/command.ts";
+import { type CommandProbe, commandsOf, evaluate } from "../../../src/playbook/dsl/evaluate.ts";
+import * as ask from "../../../src/playbook/dsl/probe.ts";
+import { node } from "../../../src/playbook/dsl/where.ts";
 import {
   cluster,
   clusterId,

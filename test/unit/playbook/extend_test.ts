@@ -19,7 +19,7 @@ import {
   stepsOf,
   type Surroundings,
 } from "../../../mod.ts";
-import { baseId } from "../../../src/playbook/step.ts";
+import { baseId } from "../../../src/playbook/dsl/step.ts";
 import { cluster, host, target } from "../core_samples.ts";
 
 interface Options {

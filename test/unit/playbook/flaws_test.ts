@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { flawOf } from "../../../src/playbook/validate_step.ts";
+import { flawOf } from "../../../src/playbook/dsl/validate_step.ts";
 import { quorumHeld, step, wait } from "../../../mod.ts";
 
 Deno.test("a step may have no time left: plans do not wait, and a join's time ends", () => {

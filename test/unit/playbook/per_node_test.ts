@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { commonOptions, renderCommand, type Step } from "../../../mod.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";
-import { placedOn } from "../../../src/playbook/placement.ts";
-import { bind, plugins } from "../../../src/run/registry.ts";
+import { placedOn } from "../../../src/playbook/contract/placement.ts";
+import { bind, plugins } from "../../../src/manager/registry.ts";
 
 const read = (more: string) =>
   parseConfig(

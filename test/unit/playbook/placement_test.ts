@@ -4,7 +4,7 @@ import { nodeLocks } from "../../../src/engine/node_locks.ts";
 import { script } from "../../../src/engine/steps/step_context.ts";
 import type { SessionReply } from "../../../src/model/fleet.ts";
 import { checkScript } from "../../../src/node/check.ts";
-import type { Service } from "../../../src/playbook/plugin.ts";
+import type { Service } from "../../../src/playbook/contract/plugin.ts";
 import { target } from "../core_samples.ts";
 import { World } from "../engine/world.ts";
 

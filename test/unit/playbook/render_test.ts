@@ -1,8 +1,8 @@
 /** Quoting: what is rendered is read by a real shell as the same bytes. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { type Arg, derived, latesOf, memberId, sh, text } from "../../../src/playbook/command.ts";
-import { quote, renderCommand } from "../../../src/playbook/render.ts";
+import { type Arg, derived, latesOf, memberId, sh, text } from "../../../src/playbook/dsl/command.ts";
+import { quote, renderCommand } from "../../../src/playbook/dsl/render.ts";
 
 /** What a shell makes of the words of a command. */
 async function words(command: string): Promise<readonly string[]> {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Observation } from "../../../src/model/observation.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";
-import { waitSettled } from "../../../src/playbook/fence_latch_steps.ts";
+import { waitSettled } from "../../../src/playbook/standard/fence_latch_steps.ts";
 import { hostOf, voterOn } from "../members.ts";
 
 Deno.test("no change waits for an observer, whom nobody manages; it does for who joins", () => {

@@ -4,7 +4,7 @@ import type { HostNode, NodeFacts } from "../../../src/model/node.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";
 import { unreached } from "../../../src/node/parse.ts";
-import { toLatch } from "../../../src/playbook/fence_latch_steps.ts";
+import { toLatch } from "../../../src/playbook/standard/fence_latch_steps.ts";
 import { hostOf, voterOn } from "../members.ts";
 
 const facts = (n: HostNode, process: NodeFacts["process"], state: "present" | "empty"): NodeFacts => {

@@ -1,6 +1,6 @@
 /** What a release leaves on nodes, and the step ids that playbooks extend. */
 import { caseNames } from "../../../src/model/change.ts";
-import { plugins } from "../../../src/run/registry.ts";
+import { plugins } from "../../../src/manager/registry.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
 import { planCase } from "../../../src/testing/plan_case.ts";
 import { bound } from "../../../src/testing/subject.ts";

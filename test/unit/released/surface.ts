@@ -7,7 +7,7 @@
  */
 import { appFor } from "../../../src/cli/app.ts";
 import { EXIT } from "../../../src/cli/cli.ts";
-import { plugins } from "../../../src/run/registry.ts";
+import { plugins } from "../../../src/manager/registry.ts";
 import { configJsonSchema } from "../../../src/config/json_schema.ts";
 import { exitCodeOf } from "../../../src/model/exit_codes.ts";
 import { nodeShell } from "../../../src/node/shell.ts";

@@ -1,7 +1,7 @@
 /** What an operator reads first: the size of `status`, the last line of a run, the runbook, and the status page. */
 import assert from "node:assert/strict";
 import type { Happening } from "../../../src/model/event.ts";
-import { any, leader, member, not, probeText, recorded, voter } from "../../../src/playbook/probe.ts";
+import { any, leader, member, not, probeText, recorded, voter } from "../../../src/playbook/dsl/probe.ts";
 import { refusalBlock } from "../../../src/report/refusal_text.ts";
 import { fleetText } from "../../../src/report/status_many_services.ts";
 import { ink, plainText } from "../../../src/report/lines.ts";
@@ -11,7 +11,7 @@ import { statusPage } from "../../../src/report/status_page.ts";
 import { statusText } from "../../../src/report/status_text.ts";
 import { changesTimer } from "../../../src/cli/installed_timer.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { plugins } from "../../../src/run/registry.ts";
+import { plugins } from "../../../src/manager/registry.ts";
 import { hostDown, recovered } from "../alerts/receiver.ts";
 import { inFolder, unreachable } from "../cli/run.ts";
 import { fiveMembers, HOSTILE, hostilePage } from "./fleet_samples.ts";

@@ -15,10 +15,10 @@ import { notACurrentMember } from "../../../src/rules/s15_set_aside.ts";
 import { cannotFence } from "../../../src/rules/s17_unfenced.ts";
 import { paused } from "../../../src/rules/s23_paused.ts";
 import { backoffMs, triedEnough } from "../../../src/rules/retry_backoff.ts";
-import { sh } from "../../../src/playbook/command.ts";
-import { type Effect, effect, nothing, setsAside, starts } from "../../../src/playbook/effect.ts";
-import { fetch, run, type Step, step } from "../../../src/playbook/step.ts";
-import { node } from "../../../src/playbook/where.ts";
+import { sh } from "../../../src/playbook/dsl/command.ts";
+import { type Effect, effect, nothing, setsAside, starts } from "../../../src/playbook/dsl/effect.ts";
+import { fetch, run, type Step, step } from "../../../src/playbook/dsl/step.ts";
+import { node } from "../../../src/playbook/dsl/where.ts";
 import {
   cluster,
   clusterId,

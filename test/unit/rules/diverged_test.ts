@@ -5,7 +5,7 @@ import { isInDoubt } from "../../../src/engine/facts/data_and_network_checks.ts"
 import type { Fingerprint } from "../../../src/model/node.ts";
 import { divergenceOf } from "../../../src/model/divergence.ts";
 import { observe } from "../../../src/observe/observe.ts";
-import { backupSource } from "../../../src/playbook/fence_latch_steps.ts";
+import { backupSource } from "../../../src/playbook/standard/fence_latch_steps.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { diverged, joinsTooEarly } from "../../../src/rules/s27_diverged.ts";
 import { text } from "../classify/judge.ts";

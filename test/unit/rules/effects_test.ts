@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type Member, memberOn, type Observation } from "../../../src/model/observation.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Effect } from "../../../src/playbook/effect.ts";
+import type { Effect } from "../../../src/playbook/dsl/effect.ts";
 import { forbidsChange } from "../../../src/rules/changes.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { expect, project } from "../../../src/rules/project.ts";

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import type { Reason } from "../../../src/model/reason.ts";
 import type { Latch, NodeFacts } from "../../../src/model/node.ts";
-import type { LogEnd, Surveyed } from "../../../src/playbook/plugin.ts";
+import type { LogEnd, Surveyed } from "../../../src/playbook/contract/plugin.ts";
 import { statement } from "../../../src/report/recovery_prompt.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
-import { judgeRecovery } from "../../../src/rules/s19_recover_newest_disk.ts";
-import { fitsHere, judgeRestore } from "../../../src/rules/s19_restore.ts";
-import type { Wishes } from "../../../src/rules/s19_new_cluster.ts";
+import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
+import { fitsHere, judgeRestore } from "../../../src/rules/recovery/s19_restore.ts";
+import type { Wishes } from "../../../src/rules/recovery/s19_new_cluster.ts";
 import {
   cluster,
   clusterId,

@@ -1,10 +1,10 @@
 /** S18: when the snapshot of a change is postponed or reused. */
 import assert from "node:assert/strict";
 import type { Change } from "../../../src/model/change.ts";
-import { sh } from "../../../src/playbook/command.ts";
-import { type Effect, nothing } from "../../../src/playbook/effect.ts";
-import { fetch, run, type Step, step } from "../../../src/playbook/step.ts";
-import { node } from "../../../src/playbook/where.ts";
+import { sh } from "../../../src/playbook/dsl/command.ts";
+import { type Effect, nothing } from "../../../src/playbook/dsl/effect.ts";
+import { fetch, run, type Step, step } from "../../../src/playbook/dsl/step.ts";
+import { node } from "../../../src/playbook/dsl/where.ts";
 import { inRunOrder, isReusable } from "../../../src/rules/s18_snapshot.ts";
 import { cluster, host, idOf, target } from "../core_samples.ts";
 

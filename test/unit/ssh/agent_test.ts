@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { agentKeys } from "../../../src/ssh/agent.ts";
+import { agentKeys } from "../../../src/ssh/builtin/agent.ts";
 
 /** What is read from an agent that gives this answer to every question. */
 async function keysFrom(...answer: readonly number[]) {

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
-import { overPipes, type Spawn, uploadFile } from "../../../src/ssh/large_files.ts";
+import { overPipes, type Spawn, uploadFile } from "../../../src/ssh/openssh/large_files.ts";
 import type { Connection } from "../../../src/ssh/client.ts";
-import { fetchFile } from "../../../src/ssh/download.ts";
+import { fetchFile } from "../../../src/ssh/session/download.ts";
 
 const shell = (around: (command: string) => string = (command) => command): Spawn => (command) => {
   const process = new Deno.Command("sh", {

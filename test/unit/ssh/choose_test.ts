@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { Chooser } from "../../../src/ssh/client_choice.ts";
-import { findEndpoint } from "../../../src/ssh/endpoint.ts";
-import { HostKeys } from "../../../src/ssh/host_keys.ts";
+import { findEndpoint } from "../../../src/ssh/config/endpoint.ts";
+import { HostKeys } from "../../../src/ssh/builtin/host_keys.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
-import type { SshOptions } from "../../../src/ssh/ssh_config.ts";
-import type { SshSettings } from "../../../src/ssh/settings.ts";
+import type { SshOptions } from "../../../src/ssh/config/ssh_config.ts";
+import type { SshSettings } from "../../../src/ssh/config/settings.ts";
 
 const KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB";
 

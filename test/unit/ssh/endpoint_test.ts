@@ -1,8 +1,13 @@
 import assert from "node:assert/strict";
-import { findEndpoint, parseHop, readSurroundings, type Surroundings } from "../../../src/ssh/endpoint.ts";
+import {
+  findEndpoint,
+  parseHop,
+  readSurroundings,
+  type Surroundings,
+} from "../../../src/ssh/config/endpoint.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
-import type { SshOptions } from "../../../src/ssh/ssh_config.ts";
-import type { SshSettings } from "../../../src/ssh/settings.ts";
+import type { SshOptions } from "../../../src/ssh/config/ssh_config.ts";
+import type { SshSettings } from "../../../src/ssh/config/settings.ts";
 
 const around = (options: Readonly<Record<string, SshOptions>> = {}): Surroundings => ({
   home: "/home/op",

@@ -4,7 +4,7 @@ import { connect, type Socket } from "node:net";
 import { NodeSSH } from "node-ssh";
 // @ts-types="@types/ssh2"
 import ssh2 from "ssh2";
-import { BuiltIn } from "../../../src/ssh/builtin.ts";
+import { BuiltIn } from "../../../src/ssh/builtin/client.ts";
 
 /** One in 130 of the keys that ssh2 makes cannot be read by ssh2 itself. */
 function hostKey(): string {

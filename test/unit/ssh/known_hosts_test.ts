@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { knownHosts, lookupNames, matchesPattern, parseKnownHosts } from "../../../src/ssh/known_hosts.ts";
+import {
+  knownHosts,
+  lookupNames,
+  matchesPattern,
+  parseKnownHosts,
+} from "../../../src/ssh/builtin/known_hosts.ts";
 
 /** Keys with which nothing can be signed, but which every program takes for keys. */
 const key = (seed: number): string => {

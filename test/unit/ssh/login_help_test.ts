@@ -1,8 +1,8 @@
 /** The command that helps when a host does not take a key yet. */
 import assert from "node:assert/strict";
-import { findEndpoint } from "../../../src/ssh/endpoint.ts";
-import { KeyFiles } from "../../../src/ssh/private_keys.ts";
-import { login } from "../../../src/ssh/login.ts";
+import { findEndpoint } from "../../../src/ssh/config/endpoint.ts";
+import { KeyFiles } from "../../../src/ssh/builtin/private_keys.ts";
+import { login } from "../../../src/ssh/builtin/login.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
 
 async function unblockOf(methods: readonly string[], jump?: string): Promise<string> {

@@ -1,8 +1,8 @@
 /** Logins that are let in and run something else than our program. */
 import assert from "node:assert/strict";
-import { AnswerReader } from "../../../src/ssh/reply_frames.ts";
-import { newTag, runInput } from "../../../src/ssh/login_shell_and_sudo.ts";
-import { withoutAnswer } from "../../../src/ssh/exec.ts";
+import { AnswerReader } from "../../../src/ssh/session/reply_frames.ts";
+import { newTag, runInput } from "../../../src/ssh/session/login_shell_and_sudo.ts";
+import { withoutAnswer } from "../../../src/ssh/session/exec.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
 
 const manner = { become: false, maxOutput: 10_000 };

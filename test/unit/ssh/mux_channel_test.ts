@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { MuxChannel } from "../../../src/ssh/mux_channel.ts";
-import { field, fieldAt, MESSAGE, uint32 } from "../../../src/ssh/wire.ts";
+import { MuxChannel } from "../../../src/ssh/openssh/mux_channel.ts";
+import { field, fieldAt, MESSAGE, uint32 } from "../../../src/ssh/openssh/wire.ts";
 
 const NAMES = new Map(Object.entries(MESSAGE).map(([name, type]) => [type as number, name]));
 const WINDOW = 2 * 1024 * 1024;

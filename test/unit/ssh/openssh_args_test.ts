@@ -1,9 +1,9 @@
 /** What `ssh` itself makes of our arguments, by `ssh -G`. */
 import assert from "node:assert/strict";
-import { findEndpoint, readSurroundings } from "../../../src/ssh/endpoint.ts";
-import { masterArgs, masterConfig } from "../../../src/ssh/openssh_args.ts";
+import { findEndpoint, readSurroundings } from "../../../src/ssh/config/endpoint.ts";
+import { masterArgs, masterConfig } from "../../../src/ssh/openssh/arguments.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
-import type { SshSettings } from "../../../src/ssh/settings.ts";
+import type { SshSettings } from "../../../src/ssh/config/settings.ts";
 
 /** The options that `ssh` would connect to a host with, by their names. */
 async function optionsOf(config: string, host: string, settings: SshSettings) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { OpenSsh } from "../../../src/ssh/openssh.ts";
+import { OpenSsh } from "../../../src/ssh/openssh/client.ts";
 import { Warden } from "../../../src/ssh/kill_children.ts";
 
 Deno.test("a connection is gone as soon as its process is, though a program behind it keeps stderr open", async () => {

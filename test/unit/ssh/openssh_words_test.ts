@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { findEndpoint } from "../../../src/ssh/endpoint.ts";
+import { findEndpoint } from "../../../src/ssh/config/endpoint.ts";
 import { TURNED_AWAY } from "../../../src/ssh/retry_dropped_logins.ts";
-import { type Clues, troubleOf } from "../../../src/ssh/openssh_errors.ts";
+import { type Clues, troubleOf } from "../../../src/ssh/openssh/errors.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
 
 async function meant(said: string, clues: Clues = {}) {

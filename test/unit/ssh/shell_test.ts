@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import { AnswerReader } from "../../../src/ssh/reply_frames.ts";
+import { AnswerReader } from "../../../src/ssh/session/reply_frames.ts";
 import {
   agentInput,
   fetchInput,
@@ -9,7 +9,7 @@ import {
   pingFrame,
   runFrame,
   runInput,
-} from "../../../src/ssh/login_shell_and_sudo.ts";
+} from "../../../src/ssh/session/login_shell_and_sudo.ts";
 
 /** Runs a program as a login shell would, with so much of its bytes. */
 async function run(input: Input, bytes: Uint8Array = input.bytes, env: Record<string, string> = {}) {

@@ -1,5 +1,11 @@
 import assert from "node:assert/strict";
-import { isSet, needsSsh, parseSshConfig, parseSshG, sshOptions } from "../../../src/ssh/ssh_config.ts";
+import {
+  isSet,
+  needsSsh,
+  parseSshConfig,
+  parseSshG,
+  sshOptions,
+} from "../../../src/ssh/config/ssh_config.ts";
 
 /** What the OpenSSH client takes from the same text. */
 async function witness(text: string, host: string) {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import type { Connection, Ending, Taker } from "../../../src/ssh/client.ts";
-import { runScript } from "../../../src/ssh/exec.ts";
+import { runScript } from "../../../src/ssh/session/exec.ts";
 
 /** A connection whose node gives this answer to a script. `TAG` stands for the script's tag. */
 function answering(stdout: string, stderr: string, code: number): Connection {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import certificates from "../../../src/playbook/certificates.sh" with { type: "text" };
-import { publisher } from "../../../src/run/publisher.ts";
+import { publisher } from "../../../src/manager/publisher.ts";
 import { writeAside } from "../../../src/state/atomic_write.ts";
 import { cluster, target } from "../core_samples.ts";
 import { Host } from "../node/host.ts";

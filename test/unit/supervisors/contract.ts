@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { checkScript } from "../../../src/node/check.ts";
 import { readCheck } from "../../../src/node/parse.ts";
 import { preambleFor } from "../../../src/node/shell.ts";
-import type { Service } from "../../../src/playbook/plugin.ts";
+import type { Service } from "../../../src/playbook/contract/plugin.ts";
 import { n1 } from "../node/host.ts";
 
 /** A node with a unit that is stopped and disabled. Once it is started, its process runs in the data directory. */

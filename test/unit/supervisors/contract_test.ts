@@ -1,7 +1,7 @@
 /** The supervisor contract: systemd's functions against the stand-in for systemctl, and a supervisor that has no systemd. */
 import assert from "node:assert/strict";
 import { shellFor } from "../../../src/node/shell.ts";
-import type { Supervisor } from "../../../src/playbook/supervisor.ts";
+import type { Supervisor } from "../../../src/playbook/contract/supervisor.ts";
 import { systemd } from "../../../src/supervisors/systemd/mod.ts";
 import { Host, service } from "../node/host.ts";
 import { supervisorContract } from "./contract.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { checkScript } from "../../../src/node/check.ts";
 import { readCheck } from "../../../src/node/parse.ts";
 import { preambleFor } from "../../../src/node/shell.ts";
-import type { Service } from "../../../src/playbook/plugin.ts";
+import type { Service } from "../../../src/playbook/contract/plugin.ts";
 import { staticPod } from "../../../src/supervisors/static_pod/mod.ts";
 import { Host, n1, type Ran, service } from "../node/host.ts";
 import { supervisorContract } from "./contract.ts";

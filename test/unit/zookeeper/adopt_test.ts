@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import { probeScript } from "../../../src/node/check.ts";
 import { readDocument } from "../../../src/node/document.ts";
-import type { Asks } from "../../../src/playbook/plugin.ts";
+import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { Host } from "../node/host.ts";
 
 /** The probe on a host whose "java" has a name of its own, and whose servers are its processes of two arguments. */

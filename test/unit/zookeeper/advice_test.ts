@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { adoptZooKeeper } from "../../../plugins/zookeeper/adopt/adopt.ts";
 import { withRestarts } from "../../../plugins/zookeeper/restart_advice.ts";
-import type { FoundHost } from "../../../src/playbook/adopt.ts";
+import type { FoundHost } from "../../../src/playbook/contract/adopt.ts";
 import { answered } from "../node/host.ts";
 import { recorded } from "./options.ts";
 

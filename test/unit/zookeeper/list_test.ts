@@ -15,7 +15,7 @@ import { votesIn } from "../../../plugins/zookeeper/settings/weights.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
-import type { Asks } from "../../../src/playbook/plugin.ts";
+import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { forbidsChange } from "../../../src/rules/changes.ts";
 import { recount } from "../../../src/rules/project.ts";
 import { badOrder } from "../../../src/rules/order.ts";

@@ -4,7 +4,7 @@ import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import type { Change, KeptSnapshot } from "../../../src/model/change.ts";
 import type { Observation } from "../../../src/model/observation.ts";
-import { renderCommand } from "../../../src/playbook/render.ts";
+import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { badOrder } from "../../../src/rules/order.ts";
 import { detail, memberOf, node, options, seenOf, setting, stepsOf, unwell, withNode } from "./lists.ts";
 import { nodes } from "./options.ts";

@@ -1,6 +1,6 @@
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import type { HostNode } from "../../../src/model/node.ts";
-import type { Asks } from "../../../src/playbook/plugin.ts";
+import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 
 export const options: ZooKeeperOptions = {
   unit: "zookeeper.service",

@@ -7,7 +7,7 @@ import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readServers } from "../../../plugins/zookeeper/check/member_list.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
-import type { Asks } from "../../../src/playbook/plugin.ts";
+import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { answered, Host } from "../node/host.ts";
 import { add, detail, list, node, options as fixed, seenOf, setting, stepsOf } from "./lists.ts";
 import { nodes, options, recorded } from "./options.ts";

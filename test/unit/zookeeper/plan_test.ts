@@ -13,7 +13,7 @@ import type { Observation, Target } from "../../../src/model/observation.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { sampleCluster, samplesOf } from "../../../src/plan/sample.ts";
-import { renderCommand } from "../../../src/playbook/render.ts";
+import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { badOrder } from "../../../src/rules/order.ts";
 import { target as targetOf } from "../core_samples.ts";
 import { Host, view } from "../node/host.ts";

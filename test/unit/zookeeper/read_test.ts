@@ -3,7 +3,7 @@ import { checkShell, zookeeperCheck } from "../../../plugins/zookeeper/check/che
 import { readPeers, readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readSession } from "../../../plugins/zookeeper/check/session.ts";
 import type { RecordedMember } from "../../../src/model/node.ts";
-import type { Asked, Asks } from "../../../src/playbook/plugin.ts";
+import type { Asked, Asks } from "../../../src/playbook/contract/plugin.ts";
 import { Host } from "../node/host.ts";
 import { cluster, nodes, options, recorded } from "./options.ts";
 import { detailsOf } from "../../../plugins/zookeeper/details.ts";

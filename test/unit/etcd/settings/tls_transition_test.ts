@@ -10,7 +10,7 @@ import {
   inTransition,
   provenTls,
 } from "../../../../plugins/etcd/settings/tls_transition.ts";
-import { renderCommand } from "../../../../src/playbook/render.ts";
+import { renderCommand } from "../../../../src/playbook/dsl/render.ts";
 import { cluster, target } from "../../core_samples.ts";
 import { options as plain, tls } from "../options.ts";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { shadowed } from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";
-import type { Asked } from "../../../../src/playbook/plugin.ts";
+import type { Asked } from "../../../../src/playbook/contract/plugin.ts";
 import { Host } from "../../node/host.ts";
 import { options, tls } from "../options.ts";
 import { readDetails, readTold } from "../../../../plugins/etcd/check/read_settings.ts";

@@ -1,0 +1,105 @@
+/**
+ * The texts of `quorate explain` for rules, config keys and terms. They are built in, because a management node may have neither
+ * docs nor internet.
+ *
+ * @module
+ */
+import glossary from "../../../docs/glossary.md" with { type: "text" };
+import refusals from "../../../docs/refusals.md" with { type: "text" };
+import { nearest } from "../../config/did_you_mean.ts";
+import { type Part, reference } from "../../config/reference.ts";
+import { caseNames } from "../../model/change.ts";
+import { ruleNames } from "../../model/refusal.ts";
+import { blank, type Line } from "../../report/lines.ts";
+import { COLUMNS, definitions, wrap } from "../../report/wrap.ts";
+import { plugins } from "../../manager/registry.ts";
+
+/** The section of docs/refusals.md about a rule; the case of its name does not matter. */
+export function ruleText(name: string): readonly Line[] | undefined {
+  const rule = ruleNames.find((one) => one.toLowerCase() === name.toLowerCase());
+  if (rule === undefined) return undefined;
+  const [, section = ""] = refusals.split(new RegExp(`^### ${rule}$`, "m"));
+  const [own = ""] = section.split(/^##/m);
+  return [[["bold", rule]], ...own.trim().split(/\n\n+|\n(?=- )/).flatMap(paragraph)];
+}
+
+const TERMS = new Map(
+  glossary.split(/^### /m).slice(1).map((section) => {
+    const [term = "", ...rest] = section.split("\n");
+    return [term, rest.join("\n").trim()] as const;
+  }),
+);
+
+/** A term of docs/glossary.md, or all of them for `glossary`. A hyphen may stand for a blank. */
+export function termText(name: string): readonly Line[] | undefined {
+  const wanted = name.toLowerCase().replaceAll("-", " ");
+  const found = [...TERMS].filter(([term]) => wanted === term || wanted === "glossary");
+  if (found.length === 0) return undefined;
+  return found.flatMap((
+    [term, text],
+  ): readonly Line[] => [blank, [["bold", term]], ...paragraph(text).slice(1)]).slice(1);
+}
+
+/** A paragraph, or an item of a list, without its marks. Links lead to pages that are not there. */
+function paragraph(markdown: string): readonly Line[] {
+  const isItem = markdown.startsWith("- ");
+  const text = markdown.replace(/^- /, "").replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1").replaceAll("**", "");
+  const lines = wrap(text, COLUMNS - 4).map((
+    line,
+    i,
+  ): Line => [isItem ? i === 0 ? "  - " : "    " : "  ", line]);
+  return isItem ? lines : [blank, ...lines];
+}
+
+/** Every key of the config that this may mean: `stabilize`, `policy.stabilize`, `services.metadata.policy`. */
+export function keyText(name: string): readonly Line[] | undefined {
+  const found = keys().filter(({ path }) => isMeant(name.split("."), path.split(".")));
+  if (found.length === 0) return undefined;
+  return found.flatMap(({ path, plugin, value, default: usual, about }, i): readonly Line[] => {
+    const below = keys().filter((one) => one.path.startsWith(`${path}.`) && one.plugin === plugin);
+    const kind = [value, usual === "" || usual === "needed" ? usual : `default ${usual}`].filter((t) =>
+      t !== ""
+    );
+    return [
+      ...(i === 0 ? [] : [blank]),
+      [["bold", path], [
+        "dim",
+        `  ${kind.join(", ").replaceAll("`", "")}${plugin === undefined ? "" : `, of ${plugin}`}`,
+      ]],
+      ...wrap(about, COLUMNS - 2).map((line): Line => ["  ", line]),
+      ...(below.length === 0 ? [] : [blank]),
+      ...definitions(below.map((one) => [one.path.slice(path.length + 1), one.about])).map((
+        line,
+      ): Line => [line]),
+    ];
+  });
+}
+
+const keys = () =>
+  reference(plugins).flatMap(({ place, plugin, keys }: Part) =>
+    keys.map((key) => ({ ...key, plugin, path: place === "" ? key.name : `${place}.${key.name}` }))
+  );
+
+/** The end of the path, in which any name may stand for NAME. */
+const isMeant = (typed: readonly string[], path: readonly string[]): boolean =>
+  typed.length <= path.length &&
+  typed.every((word, i) => {
+    const there = path[path.length - typed.length + i];
+    return there === word || (there === "NAME" && typed.length > 1);
+  });
+
+/** What can be explained. */
+export const topics = (): readonly string[] => [
+  ...caseNames,
+  ...ruleNames,
+  "glossary",
+  ...[...TERMS.keys()].map((term) => term.replaceAll(" ", "-")),
+  ...new Set(keys().map(({ path }) => path.replace(/^(?:services|nodes)\.NAME\./, ""))),
+];
+
+/** Why there is nothing to explain. */
+export function noTopic(name: string): string {
+  const near = nearest(name, [...topics(), ...keys().map(({ path }) => path.replace(/^.*\./, ""))]);
+  return `there is no rule, key, case or term named ${name}` +
+    (near === undefined ? `; the cases are ${caseNames.join(", ")}` : `, did you mean ${near}?`);
+}

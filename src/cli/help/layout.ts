@@ -1,0 +1,122 @@
+/**
+ * `--help`, 80 columns wide.
+ *
+ * @module
+ */
+import type { Command, RouteMap } from "@stricli/core";
+import { definitions, wrap } from "../../report/wrap.ts";
+import type { Cli } from "../cli.ts";
+import { globalFlags } from "../flags.ts";
+import { type Described, manual, type Name, purpose } from "./texts.ts";
+
+/** A name with what it means. */
+export type Row = readonly [name: string, meaning: string];
+
+/** A command in parts, for the help and for the man page. */
+interface Parts extends Described {
+  readonly args: readonly Row[];
+  /** Flags of this command alone. */
+  readonly own: readonly Row[];
+  /** Flags that every command has. */
+  readonly shared: readonly Row[];
+}
+
+/** A command whose help is ours: the parser's own is as wide as its longest line. */
+export const shown = <C extends Command<Cli>>(name: Name, command: C): C => ({
+  ...command,
+  formatUsageLine: ({ prefix }: { readonly prefix: readonly string[] }) =>
+    [...prefix, manual[name].usage].join(" ").trimEnd(),
+  formatHelp: () => text(helpOf(name, partsOf(name, command))),
+});
+
+/** The list of all commands. */
+export const rootShown = <R extends RouteMap<Cli>>(routes: R): R => ({
+  ...routes,
+  formatHelp: () =>
+    text([
+      ...wrap(purpose),
+      "",
+      "USAGE",
+      "  quorate COMMAND [FLAGS] [ARGUMENTS]",
+      "  quorate COMMAND --help",
+      "  quorate --version",
+      "",
+      "EXAMPLES",
+      ...definitions([
+        ["quorate init", "write a config"],
+        ["quorate hosts", "see whether every host can be managed"],
+        ["quorate plan", "see what would change"],
+        ["quorate apply", "change it"],
+        ["quorate schedule install", "do that every minute"],
+      ]),
+      "",
+      "COMMANDS",
+      ...definitions(Object.entries(manual).map(([name, { brief }]) => [name, brief])),
+    ]),
+});
+
+/** What a command takes, as its parser has it. */
+export function partsOf(name: Name, { parameters }: Pick<Command<Cli>, "parameters">): Parts {
+  const { flags = {}, aliases = {}, positional } = parameters;
+  const letters = new Map(Object.entries(aliases).map(([letter, flag]) => [String(flag), letter]));
+  const rows = Object.entries(flags).map(([flag, about]) => ({
+    isShared: Object.hasOwn(globalFlags, flag),
+    row: [nameOf(flag, letters.get(flag), about), meaningOf(about)] as const,
+  }));
+  const args = positional === undefined
+    ? []
+    : positional.kind === "array"
+    ? [positional.parameter]
+    : positional.parameters;
+  return {
+    ...manual[name],
+    args: args.map(({ placeholder = "ARGUMENT", brief }) => [placeholder, brief]),
+    own: rows.filter((one) => !one.isShared).map((one) => one.row),
+    shared: [...rows.filter((one) => one.isShared).map((one) => one.row), ["-h, --help", "Print this help"]],
+  };
+}
+
+const helpOf = (name: Name, { usage, brief, examples, args, own, shared }: Parts): readonly string[] => [
+  `${brief}.`,
+  "",
+  "USAGE",
+  ...usageLines(name, usage),
+  "",
+  "EXAMPLES",
+  ...definitions(examples.map(([line, what]) => [`quorate ${line}`, what]), 44),
+  ...section("ARGUMENTS", args),
+  ...section("FLAGS", own),
+  ...section("FLAGS OF EVERY COMMAND", shared),
+];
+
+const section = (heading: string, rows: readonly Row[]): readonly string[] =>
+  rows.length === 0 ? [] : ["", heading, ...definitions(rows)];
+
+/** The command line, broken between its parts. */
+export function usageLines(name: string, usage: string, width = 80): readonly string[] {
+  const first = `  quorate ${name} `;
+  // A part in brackets stays whole.
+  const whole = usage.replaceAll(/\[[^\]]*\]/g, (part) => part.replaceAll(" ", "\u00a0"));
+  return wrap(whole, width - first.length).map((line, i) =>
+    `${i === 0 ? first : " ".repeat(first.length)}${line.replaceAll("\u00a0", " ")}`.trimEnd()
+  );
+}
+
+interface Flag {
+  readonly kind: string;
+  readonly brief: string;
+  readonly placeholder?: string;
+  readonly values?: readonly string[];
+  readonly default?: unknown;
+}
+
+function nameOf(flag: string, letter: string | undefined, { kind, placeholder, values }: Flag): string {
+  const long = `--${flag.replaceAll(/[A-Z]/g, (capital) => `-${capital.toLowerCase()}`)}`;
+  const value = values?.join("|") ?? (kind === "parsed" ? placeholder ?? "VALUE" : "");
+  return `${letter === undefined ? "   " : `-${letter},`} ${long} ${value}`.trimEnd();
+}
+
+const meaningOf = ({ kind, brief, default: value }: Flag): string =>
+  kind === "boolean" || typeof value !== "string" ? brief : `${brief} [default: ${value}]`;
+
+const text = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");

@@ -1,0 +1,73 @@
+/**
+ * The environment of a command: streams, variables, working directory, signals and prompts. Tests supply their own, so
+ * that many commands run in one process.
+ *
+ * @module
+ */
+import type { Surroundings } from "../../ssh/config/endpoint.ts";
+import type { Stream } from "../cli.ts";
+import { crash } from "./uncaught_errors.ts";
+import { streamTo } from "./streams.ts";
+
+export interface Around {
+  readonly out: Stream;
+  readonly err: Stream;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly cwd: string;
+  readonly signals: Signals;
+  /** Asks the person at the terminal for a line; undefined where there is none. */
+  readonly ask: ((question: string) => string | null) | undefined;
+  /** The files and the environment that SSH goes by; the user's own if left out. */
+  readonly ssh?: Surroundings;
+}
+
+export interface Signals {
+  /** Calls `listener` at each such signal; the result stops that. */
+  on(signal: Deno.Signal, listener: () => void): () => void;
+  /** Ends the process at once. */
+  leave(code: number): void;
+}
+
+const VARIABLES = [
+  "EDITOR",
+  "HOME",
+  "LANG",
+  "LC_ALL",
+  "LC_CTYPE",
+  "NO_COLOR",
+  "QUORATE_CONFIG",
+  "QUORATE_STATE",
+  "TERM",
+  "VISUAL",
+  "XDG_CONFIG_HOME",
+  "XDG_STATE_HOME",
+];
+
+/** Of this process. */
+export function aroundProcess(): Around {
+  const [out, err] = [streamTo(Deno.stdout, { strict: true }), streamTo(Deno.stderr, { strict: false })];
+  return {
+    out,
+    err,
+    env: Object.fromEntries(VARIABLES.map((name) => [name, Deno.env.get(name)])),
+    cwd: Deno.cwd(),
+    signals: {
+      on(signal, listener) {
+        Deno.addSignalListener(signal, listener);
+        return () => Deno.removeSignalListener(signal, listener);
+      },
+      leave: (code) => Deno.exit(code),
+    },
+    ask: err.terminal && Deno.stdin.isTerminal() ? (question) => prompt(question) : undefined,
+  };
+}
+
+/** What escapes from a timer or a socket is a defect as well: the same message, the same exit code. */
+export function catchEscaped(err: Stream, loud: boolean): void {
+  const escaped = (event: Event, reason: unknown): void => {
+    event.preventDefault();
+    Deno.exit(crash({ err }, loud, reason));
+  };
+  addEventListener("unhandledrejection", (event) => escaped(event, event.reason));
+  addEventListener("error", (event) => escaped(event, event.error));
+}

@@ -1,0 +1,215 @@
+/**
+ * Reboots hosts in turn, leaders last. Each host is in maintenance meanwhile, so no other manager takes a second vote away.
+ * The boot ids of all hosts are stored first, and a host is only rebooted while it still has that id.
+ *
+ * @module
+ */
+import { lookAt } from "../engine/read_only_check.ts";
+import { maybeRebooting } from "../engine/steps/reboot.ts";
+import { exitCodeOf } from "../model/exit_codes.ts";
+import type { Tri } from "../model/tri.ts";
+import { quote } from "../playbook/dsl/render.ts";
+import { type Desk, type Host, nameIn, whyNot } from "./host.ts";
+import type { Progress, ProgressFile } from "./reboot_progress.ts";
+
+interface RebootRequest {
+  readonly hosts: readonly Host[];
+  /** The operator has named the hosts, so none of them may be skipped. */
+  readonly areNamed: boolean;
+  /** Only the hosts on which an update asks for it. */
+  readonly ifNeeded: boolean;
+  readonly dryRun?: boolean;
+  readonly by: string;
+  readonly token: string;
+  readonly nowMs: number;
+}
+
+/** An older interrupted reboot is not continued: the same command then means a new one. */
+export const CONTINUE_MS = 86_400_000;
+const MARK_MARGIN_MS = 600_000;
+
+/** Returns the exit code. */
+export async function rebootHosts(desk: Desk, file: ProgressFile, request: RebootRequest): Promise<number> {
+  const earlier = await file.read();
+  const begun = await continuation(desk, earlier, request) ??
+    await begin(desk, earlier?.token ?? request.token, request);
+  if (typeof begun === "number") return begun;
+  for (let progress: Progress = begun;;) {
+    const { pending, current, token } = progress;
+    const left = await inOrder(desk, request.hosts.filter(({ node }) => node.name in pending), current);
+    const [host] = left, names = left.map(({ node }) => node.name).join(", ");
+    if (host === undefined) break;
+    if (request.dryRun) {
+      desk.note(`would reboot, in this order: ${names}`);
+      return 0;
+    }
+    const { name } = host.node, { [name]: before = "", ...rest } = pending;
+    await file.write({ ...progress, current: name });
+    const boot = await host.boot();
+    const code = typeof boot === "string" && await isSkipped(host, boot, request)
+      ? 0
+      : await rebootOne(host, before, { token, by: request.by, waits: true });
+    // A refused host is not in maintenance.
+    if (code === exitCodeOf.refused) await file.write({ ...progress, current: undefined });
+    if (code !== 0) {
+      desk.warn(
+        `the rolling reboot stopped at ${name}; not finished: ${names}. Run the same command again to continue`,
+      );
+      return code;
+    }
+    await file.write(progress = { ...progress, pending: rest, current: undefined });
+  }
+  if (!request.dryRun) await file.write(undefined);
+  return 0;
+}
+
+export const keyOf = ({ hosts, ifNeeded }: Pick<RebootRequest, "hosts" | "ifNeeded">): string =>
+  JSON.stringify([hosts.map(({ node }) => `${node.name}=${node.host}`).sort(), ifNeeded]);
+
+/** A dead spare, or a dead host that a spare has replaced, does not keep the others from their updates. */
+async function isSkipped(host: Host, why: string, { areNamed }: RebootRequest): Promise<boolean> {
+  if (areNamed || !await host.isUnused()) return false;
+  host.desk.warn(`${host.node.name} is skipped, because it has no member and cannot be asked: ${why}`);
+  return true;
+}
+
+/** The progress of the same request, or the exit code while another one keeps a host in maintenance. */
+async function continuation(
+  desk: Desk,
+  earlier: Progress | undefined,
+  request: RebootRequest,
+): Promise<Progress | number | undefined> {
+  if (earlier === undefined || Math.abs(request.nowMs - earlier.startedMs) >= CONTINUE_MS) return undefined;
+  const since = new Date(earlier.startedMs).toISOString(), left = Object.keys(earlier.pending).join(", ");
+  if (earlier.request === keyOf(request)) {
+    desk.note(`continuing the rolling reboot that began at ${since}; remaining: ${left || "none"}`);
+    return earlier;
+  }
+  if (earlier.current === undefined) return undefined;
+  const checks = await Promise.all(desk.runs().map(lookAt));
+  if (
+    checks.every(({ seen }) => Object.values(seen.nodes).every(({ hold }) => hold?.token !== earlier.token))
+  ) {
+    return undefined;
+  }
+  desk.warn(
+    `the rolling reboot that began at ${since} stopped at ${earlier.current}; not finished: ${left}. To finish that reboot, run its original command again. ` +
+      `To abandon it, run \`quorate maintain ${earlier.current} --done\``,
+  );
+  return exitCodeOf.refused;
+}
+
+/** What a host says about its reboot. */
+interface Answer {
+  readonly boot: string;
+  readonly needs: Tri;
+  readonly hasOsds: boolean;
+}
+
+/** The answer, or why the host gives none. Without `ifNeeded`, every host needs a reboot. */
+export async function answerOf(host: Host, ifNeeded: boolean): Promise<Answer | string> {
+  const reply = await host.ask(
+    `host_boot_id && ${ifNeeded ? "host_needs_reboot" : "echo yes"} || exit; ! host_has_osds || echo osds`,
+  );
+  if (reply.kind !== "exited" || reply.code !== 0) return whyNot(reply);
+  const [boot = "", needs, osds] = new TextDecoder().decode(reply.stdout).trim().split("\n");
+  return { boot, needs: needs === "yes" || needs === "no" ? needs : "unknown", hasOsds: osds !== undefined };
+}
+
+export const cannotTell = (names: readonly string[]): string =>
+  `it is unknown whether a reboot is needed on ${
+    names.join(", ")
+  }: there is no kernel in /boot, and no needs-restarting. ` +
+  "Let your update job create /run/reboot-required";
+
+export const OSD_ADVICE =
+  "Reboot these hosts one at a time, by naming one host in each `quorate reboot`. Before each reboot, check `ceph osd ok-to-stop`";
+
+/** `token` is that of earlier requests, so that a host which one of them has left in maintenance can be finished. */
+async function begin(desk: Desk, token: string, request: RebootRequest): Promise<Progress | number> {
+  const { hosts, ifNeeded, nowMs } = request;
+  const answers = await Promise.all(
+    hosts.map(async (host) => [host, await answerOf(host, ifNeeded)] as const),
+  );
+  const pending: Record<string, string> = {}, withOsds: string[] = [], unsure: string[] = [];
+  for (const [host, answer] of answers) {
+    const { name } = host.node;
+    if (typeof answer === "string") {
+      if (await isSkipped(host, answer, request)) continue;
+      desk.warn(
+        `nothing was rebooted, because ${name} cannot be asked: ${answer}. To skip that host, name the other hosts in the command`,
+      );
+      return exitCodeOf.refused;
+    }
+    if (answer.needs === "unknown") unsure.push(name);
+    if (answer.needs !== "yes") continue;
+    pending[name] = answer.boot;
+    if (answer.hasOsds) withOsds.push(name);
+  }
+  const { length } = Object.keys(pending);
+  if (withOsds.length > 0 && length > 1) {
+    desk.warn(
+      `nothing was rebooted: there are Ceph OSDs on ${
+        withOsds.join(", ")
+      }, and Quorate only protects the monitors. ${OSD_ADVICE}`,
+    );
+    return exitCodeOf.refused;
+  }
+  if (unsure.length > 0) desk.warn(cannotTell(unsure));
+  else if (length === 0) desk.note("no host needs a reboot");
+  return { token, request: keyOf(request), startedMs: nowMs, pending };
+}
+
+/** The host that was begun comes first, and hosts that lead more services come later. */
+export async function inOrder(
+  desk: Desk,
+  hosts: readonly Host[],
+  current: string | undefined,
+): Promise<readonly Host[]> {
+  if (hosts.length < 2) return hosts;
+  const looks = await Promise.all(desk.runs().map(async (run) => ({ run, ...await lookAt(run) })));
+  const rank = ({ node }: Host): number =>
+    node.name === current
+      ? -1
+      : looks.filter(({ run, seen }) =>
+        seen.members.some((m) => m.leader && m.node !== undefined && m.node === nameIn(run, node))
+      ).length;
+  return hosts.toSorted((a, b) => rank(a) - rank(b));
+}
+
+/**
+ * Reboots the host if it still has the boot id `before`, and ends its maintenance. Returns the exit code. Unless it `waits`, it
+ * returns "unfinished" while the host or one of its members is down.
+ */
+export async function rebootOne(
+  host: Host,
+  before: string,
+  { token, by, waits }: { readonly token: string; readonly by: string; readonly waits: boolean },
+): Promise<number> {
+  const { desk, node: { name } } = host;
+  const notBack = (): number => {
+    if (desk.stop.aborted || !waits) return exitCodeOf.unfinished;
+    desk.warn(`${name} has not come back within policy.joinTimeout; check its console`);
+    return exitCodeOf.failed;
+  };
+  const waitMs = waits ? host.patienceMs : 0;
+  const now = await host.untilBack(undefined, waitMs);
+  if (now === undefined) return notBack();
+  if (now === before) {
+    const code = await host.maintain({ token, by, why: "reboot", forMs: host.patienceMs + MARK_MARGIN_MS });
+    if (code !== 0) return code;
+    if (desk.stop.aborted) return exitCodeOf.unfinished;
+    desk.note(`${name}: rebooting`);
+    const reply = await host.ask(`host_reboot ${quote(before)}`);
+    if (!maybeRebooting(reply)) {
+      desk.warn(`${name} does not reboot: ${whyNot(reply)}`);
+      await host.resume(token, 0);
+      return exitCodeOf.failed;
+    }
+    if (await host.untilBack(before, waitMs) === undefined) return notBack();
+  }
+  if (!waits) return await host.resume(token, 0) === 0 ? 0 : exitCodeOf.unfinished;
+  const code = await host.resume(token);
+  if (code === 0) desk.note(`${name}: rebooted, and its members are healthy`);
+  return code;
+}

@@ -1,0 +1,110 @@
+/**
+ * Runs the backups that are due after a pass, and keeps repairing the services meanwhile: a timer starts no second run while this
+ * process lives.
+ *
+ * @module
+ */
+import { keepService } from "../certs/entry.ts";
+import type { Config } from "../config/config.ts";
+import type { Happening } from "../model/event.ts";
+import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
+import { reasonOf } from "../state/state_error.ts";
+import { scheduleOf } from "../backup/schedule.ts";
+import { clock, type Composition } from "./compose.ts";
+import type { Work } from "./manager.ts";
+
+const REPAIR_EVERY_MS = 30_000;
+
+interface Rounds {
+  readonly stop: AbortSignal;
+  /** The config is no longer the one that this process has read. */
+  isOutdated(): boolean;
+  /** Does the work for one service, without alerts. */
+  quietly(run: Composition, work: Work): Promise<number>;
+  /** Does the work for all services of the pass, with alerts. */
+  again(work: Work): Promise<number>;
+}
+
+/** The work of one backup run. */
+export const backupWork = (isManual: boolean, stop: AbortSignal): Work => async (run, emit) => {
+  const { backups } = run;
+  if (backups === undefined) {
+    throw new TypeError(`Cannot back up ${run.service.name}: its plugin has no backups`);
+  }
+  const [{ runBackups }, { takeBackup }] = await Promise.all([
+    import("../backup/job.ts"),
+    import("../backup/take.ts"),
+  ]);
+  return await runBackups({
+    backups,
+    clock,
+    isManual,
+    stop,
+    emit,
+    take: () => takeBackup(run, backups, isManual, emit, stop),
+  });
+};
+
+/** Returns the worst exit code of the backups. One runs at a time, which bounds the memory. */
+export async function dueBackups(runs: readonly Composition[], rounds: Rounds): Promise<number> {
+  const due = runs.filter(({ backups }) => {
+    const schedule = backups?.policy.everyMs === undefined ? undefined : scheduleOf(backups, clock.wall());
+    return schedule !== undefined && (schedule.isDue || schedule.dueCopies.length > 0);
+  });
+  if (due.length === 0 || rounds.stop.aborted) return 0;
+  const problems = (): string =>
+    JSON.stringify(due.map((run) => run.backupStatus?.().problems.map((r) => r.reason)));
+  const before = problems(), ended = new AbortController(), outdated = new AbortController();
+  const stop = AbortSignal.any([rounds.stop, outdated.signal]);
+  const repair = async (): Promise<void> => {
+    // The next run applies the new config, and takes the backup.
+    if (rounds.isOutdated()) return outdated.abort("the config has changed");
+    await rounds.again(async (run, emit) => exitCodeOf[(await keepService(run, emit, rounds.stop)).outcome]);
+  };
+  const backUp = async (): Promise<number> => {
+    const codes: number[] = [];
+    for (const run of due) if (!stop.aborted) codes.push(await rounds.quietly(run, backupWork(false, stop)));
+    return worstExit(codes);
+  };
+  const keepRepairing = async (): Promise<void> => {
+    for (;;) {
+      await clock.sleep(REPAIR_EVERY_MS, ended.signal);
+      if (ended.signal.aborted || stop.aborted) return;
+      await repair();
+    }
+  };
+  const [code, repairs] = await Promise.allSettled([backUp().finally(() => ended.abort()), keepRepairing()]);
+  if (code.status === "rejected") throw code.reason;
+  if (repairs.status === "rejected") throw repairs.reason;
+  // Incidents start and end with a check of the service.
+  if (!stop.aborted && problems() !== before) await repair();
+  return code.value;
+}
+
+/** A backup that has failed or is overdue is a problem of its service, and so opens an incident. */
+export function withBackupProblems(run: Composition, happening: Happening): Happening {
+  if (happening.event !== "observed" || run.backupStatus === undefined) return happening;
+  return { ...happening, troubles: [...happening.troubles ?? [], ...run.backupStatus().problems] };
+}
+
+export async function writeBackupMetrics(
+  runs: readonly Composition[],
+  settings: {
+    readonly dir: string;
+    readonly version: string;
+    readonly configs: readonly Config[];
+    warn(text: string): void;
+  },
+): Promise<void> {
+  const fileOf = new Map(settings.configs.map(({ path, metrics }) => [path, metrics?.textfile]));
+  for (const [textfile, own] of Map.groupBy(runs, ({ configPath }) => fileOf.get(configPath))) {
+    if (textfile === undefined) continue;
+    const { updateMetrics } = await import("../backup/metrics.ts");
+    await updateMetrics(
+      textfile,
+      new Map(own.map((run) => [run.service.name, run.backupStatus?.()])),
+      settings,
+    )
+      .catch((error) => settings.warn(`the metrics ${textfile} could not be written: ${reasonOf(error)}`));
+  }
+}

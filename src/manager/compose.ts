@@ -1,0 +1,144 @@
+/**
+ * Builds the real environment of a run: SSH, the clock, files and randomness.
+ *
+ * @module
+ */
+import { targetIn } from "../config/targets.ts";
+import type { Clock, ServiceRun } from "../engine/outside.ts";
+import { nodeChecks } from "../engine/facts/node_checks.ts";
+import { fileStore, snapshotsDir } from "../state/store.ts";
+import type { Told } from "../ssh/pool_and_jump_hosts.ts";
+import { sharedFleets } from "../ssh/shared.ts";
+import type { Chosen } from "../config/config.ts";
+import type { Surroundings } from "../ssh/config/endpoint.ts";
+import type { Backups } from "../backup/records.ts";
+import { scheduleOf } from "../backup/schedule.ts";
+import { backupsOf } from "../backup/setup.ts";
+import { withBackupTask } from "../backup/task.ts";
+import { placedAt } from "../playbook/contract/placement.ts";
+import { dataSize } from "./data_size.ts";
+import { here } from "./local_exec.ts";
+import { returnNotes } from "./return_notes.ts";
+import { leasesOf } from "./leases.ts";
+import { bind } from "./registry.ts";
+import { publisher } from "./publisher.ts";
+
+export interface Composed extends AsyncDisposable {
+  /** The services, bound afresh. Of earlier calls only the connections and the leases' client are reused. */
+  runs(): readonly Composition[];
+}
+/** A service with the real world around it, and the config file that it is in. */
+export interface Composition extends ServiceRun {
+  readonly configPath: string;
+  /** Undefined if the plugin has no backups. */
+  readonly backups?: Backups | undefined;
+}
+
+/**
+ * Services with the real world around them. They share one connection a node. `told` hears why a host is reached by the
+ * system's `ssh`.
+ */
+export function compose(
+  services: readonly Chosen[],
+  stateDir: string,
+  { ssh }: { readonly ssh?: Surroundings } = {},
+  told?: Told,
+): Composed {
+  const holder = `${Deno.hostname()}:${Deno.pid} since ${new Date().toISOString()}`;
+  const configs = [...new Set(services.map(({ config }) => config))];
+  const fleets = sharedFleets(configs.map((config) => config.nodes), {
+    holder,
+    ...(ssh === undefined ? {} : { surroundings: ssh }),
+    ...(told === undefined ? {} : { told }),
+  });
+  const shared = configs.map((config, i) => {
+    const fleet = fleets[i];
+    if (fleet === undefined) throw new TypeError("Cannot compose: a config has no fleet");
+    return { config, fleet, targetOf: targetIn(config), leases: leasesOf(config, holder, clock) };
+  });
+  return {
+    runs() {
+      fleets[0]?.renew?.();
+      const byConfig = new Map(
+        shared.map((one) => [one.config, { ...one, checks: nodeChecks(one.fleet, clock) }]),
+      );
+      return services.flatMap(({ config, service: one }) => {
+        const around = byConfig.get(config);
+        if (around === undefined) return [];
+        const { fleet, checks, targetOf } = around;
+        const { service, target } = bind(config, one, targetOf);
+        const { backup } = target.policy;
+        const backups = backupsOf({ config, service: one }, stateDir, ssh);
+        const backupDir = backup === false ? undefined : backup.dir, { readSnapshot } = one.plugin;
+        const store = fileStore(
+          stateDir,
+          service.name,
+          backupDir,
+          readSnapshot &&
+            (async (paths, keep) =>
+              (await import("../backup/restore_points.ts")).surplusSnapshots(
+                paths,
+                keep,
+                readSnapshot,
+              )),
+        );
+        const existingBackups = async () =>
+          (await import("../backup/existing.ts"))
+            .existingBackups(snapshotsDir(stateDir, service.name, backupDir), backups);
+        const leases = around.leases?.of(one);
+        const dataBytes = (node: string) =>
+          dataSize(fleet, node, placedAt(service, target.nodes, node).dataDir);
+        const outside = {
+          fleet,
+          dataBytes,
+          checks,
+          here,
+          clock,
+          token,
+          holder,
+          store,
+          existingBackups,
+          returns: returnNotes(fleet, target.service),
+          ...(leases && { leases }),
+        };
+        const publish = one.publish && { publish: publisher(one.publish, target, stateDir) };
+        const run = {
+          service,
+          target,
+          outside: { ...outside, ...publish },
+          configPath: config.path,
+          backups,
+        };
+        if (backups?.policy.everyMs === undefined) return [run];
+        const backupStatus = () => scheduleOf(backups, clock.wall());
+        return [{
+          ...run,
+          backupStatus,
+          ...backupStatus().isDue && { service: withBackupTask(run, backups) },
+        }];
+      });
+    },
+    async [Symbol.asyncDispose]() {
+      await Promise.all([fleets[0]?.close(), ...shared.map(({ leases }) => leases?.close())]);
+    },
+  };
+}
+
+export const clock: Clock = {
+  now: () => performance.now(),
+  wall: () => Date.now(),
+  sleep: (ms, signal) =>
+    new Promise((resolve) => {
+      const done = (): void => {
+        clearTimeout(timer);
+        signal?.removeEventListener("abort", done);
+        resolve();
+      };
+      // A negative time would print a warning.
+      const timer = setTimeout(done, Math.max(ms, 0));
+      if (signal?.aborted) done();
+      else signal?.addEventListener("abort", done);
+    }),
+};
+
+const token = (): string => crypto.getRandomValues(new Uint8Array(16)).toHex();

@@ -1,0 +1,181 @@
+/**
+ * A manager runs passes over its services. Each pass has its own run id, facts, alerts and metrics, and its own bindings of
+ * the plugins. Only the connections outlive it, so a process can run any number of passes.
+ *
+ * @module
+ */
+import type { Config } from "../config/config.ts";
+import { whyStopped } from "../engine/steps/step_context.ts";
+import type { Event, Happening } from "../model/event.ts";
+import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
+import { withRebootProblems } from "../maintenance/reboot_problems.ts";
+import { fileJournal, recorder } from "../state/journal.ts";
+import { StateError } from "../state/state_error.ts";
+import { withoutBackupTask } from "../backup/task.ts";
+import { dueBackups, withBackupProblems, writeBackupMetrics } from "./backups.ts";
+import { clock, type Composed, type Composition } from "./compose.ts";
+import { shuffled, sideBySide } from "./parallel.ts";
+import { withReadiness } from "./readiness.ts";
+import { withAlarmAlert } from "./alarm_alert.ts";
+
+interface ManagerSettings {
+  /** The state directory. */
+  readonly dir: string;
+  readonly version: string;
+  /** The configs whose alerts and metrics are wanted. */
+  readonly configs: readonly Config[];
+  /** Some config files have errors, so the metrics of their services are kept. */
+  readonly torn: boolean;
+  onEvent(event: Event): void;
+  warn(text: string): void;
+}
+
+/** The work of a pass on one service. It emits the end of its run, and returns the exit code. */
+export type Work = (run: Composition, emit: (h: Happening) => void) => Promise<number>;
+
+interface Pass {
+  readonly stop: AbortSignal;
+  /** At most so many services at a time. Left out: all. */
+  readonly parallel?: number | undefined;
+  /** The names of the services. Left out: all. */
+  readonly only?: ReadonlySet<string>;
+  /** The run of this service has ended, and its alerts are sent. */
+  onEnded?(service: string): void;
+}
+
+export class Manager {
+  readonly #stamp: string;
+
+  constructor(readonly composed: Composed, readonly settings: ManagerSettings) {
+    this.#stamp = stampOf(settings.configs);
+  }
+
+  /** Does the work for each service, side by side, then the backups that are due. Returns the worst exit code. */
+  async pass(work: Work, pass: Pass): Promise<number> {
+    const { configs } = this.settings, { stop, parallel, only } = pass;
+    const bound = () => this.composed.runs().filter(({ service }) => only?.has(service.name) ?? true);
+    const runs = bound(), serving = new Set<string>();
+    // A pass without configs is an operator's command.
+    const isCommand = configs.length === 0;
+    const whole = isCommand ? work : withReadiness(work, this.settings, stop);
+    const code = await this.#round(
+      runs,
+      (run, emit) =>
+        whole(run, (h) => {
+          if (h.event === "observed") serving[h.state === "held" ? "add" : "delete"](run.service.name);
+          emit(h);
+        }),
+      pass,
+      configs,
+    );
+    if (isCommand) return code;
+    const backups = await dueBackups(runs.filter(({ service }) => serving.has(service.name)), {
+      stop,
+      isOutdated: () => stampOf(configs) !== this.#stamp,
+      quietly: (run, work) => this.#round([run], work, { stop }, []),
+      again: (work) => this.#round(bound(), work, { stop, parallel }, configs),
+    });
+    await writeBackupMetrics(runs, this.settings);
+    return worstExit([code, backups]);
+  }
+
+  /** `configs`: those whose alerts and metrics are wanted. */
+  async #round(
+    runs: readonly Composition[],
+    work: Work,
+    { stop, parallel, onEnded }: Pass,
+    configs: readonly Config[],
+  ): Promise<number> {
+    const { dir, version, torn, onEvent, warn } = this.settings;
+    const id = crypto.randomUUID();
+    const journal = fileJournal(dir);
+    const notifier = configs.every((one) => one.alerts === undefined && one.metrics === undefined)
+      ? undefined
+      : (await import("../alerts/notifier.ts")).signals(configs, {
+        dir,
+        host: Deno.hostname(),
+        version,
+        warn,
+        torn,
+      });
+
+    const runOne = async (run: Composition): Promise<number> => {
+      const record = recorder(journal);
+      const alerts = notifier && withAlarmAlert(notifier);
+      const report = (happening: Happening): Event => {
+        const event: Event = {
+          time: new Date().toISOString(),
+          run: id,
+          service: run.service.name,
+          ...happening,
+        };
+        onEvent(event);
+        alerts?.onEvent(event);
+        return event;
+      };
+      const emit = (happening: Happening): void => {
+        const event = report(withRebootProblems(dir, run, withBackupProblems(run, happening)));
+        try {
+          record(event);
+        } catch (error) {
+          // Neither a full disk nor a missing permission may interrupt a change.
+          warn(`the journal in ${dir} could not be written: ${messageOf(error)}`);
+        }
+      };
+      emit({ event: "runStarted", config: run.configPath, version });
+      // Lets a deadline fire that has passed while other services were handled.
+      await clock.sleep(0);
+      if (stop.aborted) {
+        // Not for the journal: with a deadline that is too short it would hold nothing else.
+        report({
+          event: "runEnded",
+          outcome: "unfinished",
+          changed: 0,
+          ms: 0,
+          why: `not begun: ${whyStopped(stop)}`,
+        });
+        return exitCodeOf.unfinished;
+      }
+      try {
+        return await work({ ...run, service: withoutBackupTask(run.service) }, emit);
+      } catch (error) {
+        const why = error instanceof StateError ? error.message : `a defect: ${messageOf(error)}`;
+        emit({ event: "runEnded", outcome: "failed", changed: 0, ms: 0, why });
+        if (!(error instanceof StateError)) throw error;
+        return exitCodeOf.failed;
+      } finally {
+        await alerts?.ended(run.service.name);
+        onEnded?.(run.service.name);
+      }
+    };
+    try {
+      // A defect in one service must not interrupt a change of another.
+      const ends = await sideBySide(shuffled(runs), parallel ?? runs.length, clock, runOne);
+      const broken = ends.find((end) => end.status === "rejected");
+      if (broken !== undefined) throw broken.reason;
+      return worstExit(ends.flatMap((end) => end.status === "fulfilled" ? [end.value] : []));
+    } finally {
+      await notifier?.close();
+    }
+  }
+}
+
+const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error);
+
+/** Changes when a config with scheduled backups, or a file of its services, is written. */
+function stampOf(configs: readonly Config[]): string {
+  if (
+    !configs.some(({ services }) => services.some(({ policy }) => policy.backup && policy.backup.everyMs))
+  ) return "";
+  const paths = configs.flatMap((
+    { path, services },
+  ) => [path, ...services.flatMap((s) => [s.own?.path ?? [], s.playbook?.path ?? []].flat())]);
+  return paths.map((path) => {
+    try {
+      const { isFile, ino, size, mtime } = Deno.statSync(path);
+      return isFile ? `${ino} ${size} ${mtime?.getTime()}` : "";
+    } catch {
+      return "";
+    }
+  }).join();
+}

@@ -1,0 +1,69 @@
+/**
+ * `publish:` writes the client addresses to files and passes them to commands, whenever they differ from what was published.
+ *
+ * @module
+ */
+import { createHash } from "node:crypto";
+import { dirname, join } from "node:path";
+import type { Outside } from "../engine/outside.ts";
+import { endpointsText, noEndpoints, type Publication } from "../model/endpoints.ts";
+import type { Target } from "../model/observation.ts";
+import { whyNot } from "../maintenance/host.ts";
+import { quote } from "../playbook/dsl/render.ts";
+import { writeAside } from "../state/atomic_write.ts";
+import { resolveForWrite } from "../state/links.ts";
+import { here } from "./local_exec.ts";
+
+const TIMEOUT_MS = 30_000;
+
+/** What each command was last given is in `stateDir`. A manager that has lost it runs the command once more. */
+export function publisher(
+  publications: readonly Publication[],
+  { service, nodes }: Target,
+  stateDir: string,
+): NonNullable<Outside["publish"]> {
+  const addressOf = (node: string) => nodes.find((n) => n.name === node)?.address;
+  return async (members) => {
+    const errors: string[] = [];
+    for (const one of publications) {
+      const text = endpointsText(service, members, one.format, addressOf);
+      const id = createHash("sha256").update(JSON.stringify(one)).digest("hex").slice(0, 16);
+      try {
+        if (text === undefined) throw new Error(noEndpoints(one.format));
+        await publish(one, text, join(stateDir, "published", `${service}-${id}`));
+      } catch (error) {
+        errors.push(`${one.file ?? one.command?.[0]}: ${error instanceof Error ? error.message : error}`);
+      }
+    }
+    return errors.length === 0 ? undefined : errors.join("; ");
+  };
+}
+
+async function publish({ file, command }: Publication, text: string, record: string): Promise<void> {
+  const isStale = file !== undefined && await contentOf(file) !== text;
+  if (!isStale && (command === undefined || await contentOf(record) === text)) return;
+  // From here on the command is due, also if this run is killed.
+  if (command !== undefined) await replace(record, "", 0o600);
+  if (isStale) await replace(file, text, 0o644);
+  if (command === undefined) return;
+  const reply = await here(`printf %s ${quote(text)} | ${command.map(quote).join(" ")}`, {
+    timeoutMs: TIMEOUT_MS,
+  });
+  if (reply.kind !== "exited" || reply.code !== 0) throw new Error(`${command[0]} failed: ${whyNot(reply)}`);
+  await replace(record, text, 0o600);
+}
+
+const contentOf = (path: string): Promise<string | undefined> =>
+  Deno.readTextFile(path).catch(() => undefined);
+
+/** An existing file keeps its mode and owner, and a symbolic link stays one. */
+async function replace(link: string, text: string, mode: number): Promise<void> {
+  const path = await resolveForWrite(link);
+  const before = await Deno.lstat(path).catch(() => undefined);
+  if (before !== undefined && !before.isFile) throw new Error("it is not a regular file");
+  await Deno.mkdir(dirname(path), { recursive: true });
+  const owner = before !== undefined && Deno.uid() === 0
+    ? { uid: before.uid ?? 0, gid: before.gid ?? 0 }
+    : undefined;
+  await writeAside(path, text, (before?.mode ?? mode) & 0o777, owner);
+}

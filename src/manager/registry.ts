@@ -1,0 +1,50 @@
+/**
+ * The list of the built-in plugins, and the binding of a config's service to its plugin. A new plugin is added only here.
+ *
+ * @module
+ */
+import * as cephMon from "../../plugins/ceph-mon/mod.ts";
+import * as etcd from "../../plugins/etcd/mod.ts";
+import * as zookeeper from "../../plugins/zookeeper/mod.ts";
+import type { Config, ServiceConfig } from "../config/config.ts";
+import { targetIn } from "../config/targets.ts";
+import type { Target } from "../model/observation.ts";
+import type { Plugin } from "../playbook/contract/define_plugin.ts";
+import type { Cases } from "../playbook/dsl/playbook.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import { bindPerNode } from "../playbook/contract/per_node.ts";
+
+/**
+ * The first plugin is the default of `quorate init`. Authors import `module` as `quorate/plugins/NAME`. `simulation` is loaded
+ * only by the simulator.
+ */
+export const builtIn = [
+  { plugin: etcd.etcd, module: etcd, simulation: () => import("../sim/etcd/model.ts") },
+  { plugin: zookeeper.zookeeper, module: zookeeper, simulation: () => import("../sim/zookeeper/model.ts") },
+  { plugin: cephMon.cephMon, module: cephMon, simulation: () => import("../sim/ceph/model.ts") },
+] as const;
+
+export const plugins: readonly Plugin[] = builtIn.map(({ plugin }) => plugin);
+
+/** A service bound to its plugin, and what a run wants of it. */
+export interface Bound {
+  readonly service: Service;
+  readonly target: Target;
+}
+
+/** Binds a service of a config. `targetOf` is worth passing for many services of one config. */
+export function bind(config: Config, one: ServiceConfig, targetOf = targetIn(config)): Bound {
+  const target = targetOf(one);
+  const { own, playbook } = one;
+  const described = serviceOf(config, one, playbook?.cases);
+  const service = own?.guard(described) ?? described;
+  return { service: playbook?.guard(service) ?? service, target };
+}
+
+/** A service of a config by this playbook, or by its plugin's. */
+export const serviceOf = (
+  { nodes }: Config,
+  { name, plugin, options, nodeOptions, version, policy }: ServiceConfig,
+  playbook?: Cases<unknown>,
+): Service =>
+  bindPerNode(plugin, { name, options, nodeOptions, nodes, version, defrag: policy.defrag }, playbook);

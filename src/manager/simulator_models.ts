@@ -1,0 +1,37 @@
+/**
+ * Loads the simulator's models of the built-in plugins.
+ *
+ * @module
+ */
+import type { Chosen, ServiceConfig } from "../config/config.ts";
+import { optionsOn } from "../playbook/contract/node_options.ts";
+import type { Options } from "../playbook/contract/options.ts";
+import type { Model } from "../sim/model.ts";
+import { type Simulation, simulationOf } from "../sim/of_config.ts";
+import { bind, builtIn } from "./registry.ts";
+
+const models = new Map<string, (options: never, optionsOn: (node: string) => never) => Model>(
+  await Promise.all(
+    builtIn.map(async ({ plugin, simulation }) => [plugin.name, (await simulation()).modelFor] as const),
+  ),
+);
+
+/** The plugins whose services can be simulated. */
+export const simulated: readonly string[] = [...models.keys()];
+
+/** The model of a service, whose options the spec of its plugin has checked; undefined if the plugin has none. */
+export const modelOf = (
+  service: Pick<ServiceConfig, "plugin" | "options" | "nodeOptions">,
+): Model | undefined => {
+  const { plugin, options } = service, known = new Map<string, Options>();
+  return models.get(plugin.name)?.(options as never, (node) => {
+    if (!known.has(node)) known.set(node, optionsOn(plugin.options, service, node));
+    return known.get(node) as never;
+  });
+};
+
+/** What `quorate simulate` plays for a service; undefined if its plugin has no model. */
+export function simulationFor({ config, service }: Chosen): Simulation | undefined {
+  const model = modelOf(service);
+  return model && simulationOf({ ...bind(config, service), model });
+}

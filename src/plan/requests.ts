@@ -1,0 +1,100 @@
+/**
+ * The steps of a change. An operator's request is made of the playbook's cases `task`, which transfers leadership, and
+ * `restartMember` or `stopMember`.
+ *
+ * @module
+ */
+import type { Change, Changes } from "../model/change.ts";
+import type { HostNode } from "../model/node.ts";
+import type { Target } from "../model/observation.ts";
+import type { Chore } from "../model/operation.ts";
+import { maintenanceLines } from "../node/maintenance_mark.ts";
+import { sh } from "../playbook/dsl/command.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
+import type { Service, StepContext } from "../playbook/contract/plugin.ts";
+import { waitSettled } from "../playbook/standard/fence_latch_steps.ts";
+import { refuse, run, type Step, step } from "../playbook/dsl/step.ts";
+import { healthy } from "../playbook/dsl/probe.ts";
+import { restartStep, stopStep } from "../playbook/standard/steps.ts";
+import { node } from "../playbook/dsl/where.ts";
+import { withStartChecks } from "./start_check.ts";
+
+export function stepsFor(
+  service: Service,
+  target: Target,
+  change: Change,
+  context: StepContext,
+): readonly Step[] {
+  const steps = change.case === "task" && change.chore !== undefined
+    ? choreSteps(service, change, change.chore, context)
+    : service.steps(change, context);
+  const kill = change.case === "repairCrashed" && change.stalled ? [killStep(service, change.node)] : [];
+  return withStartChecks([...kill, ...steps], service, target, change, context.seen);
+}
+
+/** A leader that does not serve cannot be relied on to transfer its leadership. */
+const killStep = (service: Service, n: HostNode): Step =>
+  step(`kill:${n.name}`, run(sh`quorate_kill ${service.name} ${placedOn(service, n).unit}`), {
+    title: `kill the process on ${n.name}, which does not serve`,
+    on: node(n),
+    effect: { does: "pauses", node: n.name, elects: true },
+    unless: healthy(n),
+    timeoutMs: 90_000,
+  });
+
+function choreSteps(
+  service: Service,
+  task: Changes["task"],
+  chore: Chore,
+  context: StepContext,
+): readonly Step[] {
+  const settled = waitSettled("wait-all", [task.node], context.seen);
+  const marks = "entries" in chore ? markSteps(service.name, task.node.name, chore) : [];
+  if (chore.do === "mark") return marks;
+  if (chore.do === "await") return [...marks, settled];
+  // No task has this name, so these are the steps of the case alone. The last one waits until all are healthy.
+  const { chore: _, ...plain } = task;
+  const handOver = service.steps({ ...plain, case: "task", task: "", disturbs: true }, context);
+  if (handOver[0]?.action.do === "refuse") return handOver;
+  const transfers = handOver.some(({ effect }) => effect.does === "movesLeaderFrom");
+  if (chore.do === "handOver") return transfers ? handOver : [cannotTransfer(service)];
+  const own = service.steps({ ...task, case: "task" }, context);
+  const unit = { service: service.name, unit: placedOn(service, task.node).unit };
+  const usual = (chore.do === "restart" ? restartStep : stopStep)(
+    task.node,
+    unit,
+    transfers ? {} : { elects: true },
+  );
+  // The mark comes last. If the run is killed before it, the next run starts the member again.
+  return [
+    ...handOver.slice(0, -1),
+    ...(own.length > 0 ? own : [usual]),
+    ...(chore.do === "restart" ? [settled] : marks),
+  ];
+}
+
+function markSteps(
+  service: string,
+  about: string,
+  { entries, on }: Extract<Chore, { readonly on: unknown }>,
+): readonly Step[] {
+  const state = entries[about]?.hold === undefined ? "is back in service" : "is in maintenance";
+  return on.map((name) =>
+    step(`mark:${name}`, run(sh`quorate_mark ${service} maintenance ${maintenanceLines(entries)}`), {
+      title: `record on ${name} that ${about} ${state}`,
+      on: { on: "node", node: name },
+      effect: { does: "configures", node: name, join: "unchanged" },
+      idempotent: true,
+    })
+  );
+}
+
+const cannotTransfer = ({ name, plugin }: Service): Step =>
+  step(
+    "refuse",
+    refuse(
+      "S11",
+      `${plugin} has no command that transfers leadership; it elects a leader when the current one stops`,
+      `use \`quorate maintain NODE\` or \`quorate restart ${name}\`, which wait for that election`,
+    ),
+  );

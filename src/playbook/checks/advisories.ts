@@ -1,0 +1,89 @@
+/**
+ * Known faults of a service's versions. Plugins refuse changes because of them, and `status` reports them.
+ *
+ * @module
+ */
+import type { Notice, ServiceView } from "../../model/node.ts";
+import {
+  below,
+  compareVersions,
+  minorOf,
+  parseVersion,
+  type Version,
+  versionsIn,
+  versionText,
+} from "../../formats/version.ts";
+
+export interface Fault {
+  /** A stable word for programs. */
+  readonly code: string;
+  /** One range for each minor version that has a fix: the first version with the fault, and the first one without it. */
+  readonly affected: readonly (readonly [from: string, fixed: string])[];
+  /** What happens, as the rest of a sentence that begins with the version. */
+  readonly what: string;
+  readonly source: string;
+  /**
+   * `refused`: no member is added, removed or replaced on such a version. `reported`: `status`, `plan` and `init --from` show
+   * it. `listed`: only the documentation names it.
+   */
+  readonly how: "refused" | "reported" | "listed";
+}
+
+export class KnownFaults {
+  readonly #ranges: readonly { readonly fault: Fault; readonly affected: readonly (readonly Version[])[] }[];
+
+  /**
+   * `service`: its name in texts. `all`: the most serious fault first. `ended`: minor versions that get no more fixes, each
+   * with the day on which the fixes ended.
+   */
+  constructor(
+    readonly service: string,
+    readonly all: readonly Fault[],
+    readonly ended: Readonly<Record<string, string>> = {},
+  ) {
+    this.#ranges = all.map((fault) => ({ fault, affected: fault.affected.map(versionsIn) }));
+  }
+
+  /** The faults of a version, the most serious first. */
+  of(version: Version): readonly Fault[] {
+    return this.#ranges.filter(({ affected }) =>
+      affected.some(([first, without]) =>
+        first !== undefined && without !== undefined && !below(version, first) && below(version, without)
+      )
+    ).map(({ fault }) => fault);
+  }
+
+  /** The first patch of the same minor version without these faults. */
+  mendedIn(version: Version, faults = this.all): Version | undefined {
+    const fixes = faults.flatMap((a) => a.affected.map(([, fixed]) => fixed));
+    return versionsIn(fixes).filter((v) => minorOf(v) === minorOf(version)).toSorted(compareVersions).at(-1);
+  }
+
+  /** Only the leader's version is reported, or each member would add the same line. */
+  notices(view: ServiceView | undefined): readonly Notice[] {
+    const leads = view?.leaderId !== undefined && view.leaderId === view.identity?.memberId;
+    const text = leads ? this.advice(view.version) : undefined;
+    return text === undefined ? [] : [{ code: "version", text }];
+  }
+
+  /** One line for an operator: the most serious fault, the number of others, and the version to upgrade to. */
+  advice(text: string | undefined): string | undefined {
+    const version = parseVersion(text);
+    if (version === undefined) return undefined;
+    const [first, ...more] = this.of(version).filter((a) => a.how !== "listed");
+    const end = this.ended[`${version[0]}.${version[1]}`];
+    if (first === undefined && end === undefined) return undefined;
+    const mended = end === undefined ? this.mendedIn(version) : undefined;
+    const next = mended === undefined ? `${version[0]}.${version[1] + 1}` : versionText(mended);
+    const others = more.length === 0
+      ? ""
+      : `; ${more.length} more known fault${more.length === 1 ? "" : "s"}`;
+    const faults = first === undefined
+      ? []
+      : [`${this.service} ${versionText(version)} ${first.what}${others}`];
+    const old = end === undefined
+      ? []
+      : [`${this.service} ${version[0]}.${version[1]} has had no fixes since ${end}`];
+    return `${[...faults, ...old].join("; ")}: upgrade to ${next}`;
+  }
+}

@@ -1,0 +1,120 @@
+/**
+ * Adds the expiry of a service's certificates, and of the CAs that signed them, to its node check.
+ *
+ * @module
+ */
+import { type Expiry, EXPIRY_WARNING_MS, type NodeFacts, type Notice } from "../../model/node.ts";
+import type { Certificates, Leaf } from "../contract/capabilities/certificates.ts";
+import { type Fields, fieldsIn, namesIssuer } from "../../formats/certificate_fields.ts";
+import { bundlesOf, CERTIFICATES, leavesOf } from "../certificates.ts";
+import type { Asks, Service } from "../contract/plugin.ts";
+import { quote, renderCommand } from "../dsl/render.ts";
+
+/** Prints each file's name and its certificates. A key may be in the same file. */
+const PRINT = "1F;/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p";
+
+type Checking = Pick<Service, "check" | "read">;
+
+const pathsOf = (c: Certificates): readonly string[] => [
+  ...new Set([...leavesOf(c).map(({ cert }) => cert), ...bundlesOf(c)]),
+];
+
+export function withExpiry(own: Checking, c: Certificates): Checking {
+  // With a signer, the check of the certificate task prints the same.
+  const ask = c.issue !== undefined || c.leaves.length === 0
+    ? ""
+    : `ask expiry 0 sed -n -s -e ${quote(PRINT)} -- ${pathsOf(c).map(quote).join(" ")}\n`;
+  const askOther = c.otherClient === undefined ? "" : `other=$(${renderCommand(c.otherClient, () => "''")})
+case $other in '' | ${pathsOf(c).map(quote).join(" | ")}) ;; *) ask client-expiry 0 sed -n -e ${
+    quote(PRINT)
+  } -- "$other" ;; esac
+`;
+  return {
+    check: (node, reads) => `${ask}${askOther}${own.check(node, reads)}`,
+    read(asks, node) {
+      const reading = own.read(asks, node);
+      return { ...reading, notices: [...reading.notices, ...expiryNotices(asks, c)] };
+    },
+  };
+}
+
+function expiryNotices(asks: Asks, c: Certificates): readonly Notice[] {
+  const output = (asks.expiry ?? asks[`task.${CERTIFICATES}`])?.out;
+  if (output === undefined || asks.time === undefined) return [];
+  const nowMs = Number(asks.time.out), files = filesIn(output, pathsOf(c));
+  const other = otherClientIn(asks),
+    all = [...leavesOf(c).flatMap((leaf) => expiriesOf(leaf, files)), ...other];
+  return [...new Map(all.map((one) => [`${one.use} ${one.path} ${one.untilMs}`, one])).values()].map(
+    (one) => {
+      const leftMs = one.untilMs - nowMs;
+      // Quorate renews a member's certificate in time, and a lifetime may be shorter than 30 days.
+      const managed = c.issue !== undefined && !other.includes(one), isRenewed = managed && one.use !== "ca";
+      const state = leftMs < 0 ? "expired" : leftMs <= EXPIRY_WARNING_MS && !isRenewed ? "expiring" : "valid";
+      return {
+        code: "certificate",
+        text: `${one.use === "ca" ? "the CA in " : ""}${one.path} ${
+          leftMs < 0 ? "expired on" : "is valid until"
+        } ${new Date(one.untilMs).toUTCString()}`,
+        ...state === "valid" && { minor: true },
+        expiry: { ...one, state, managed },
+      };
+    },
+  );
+}
+
+/**
+ * A file with an expired certificate that the member on this node presents or verifies, or has still loaded. Its client certificate
+ * does not count.
+ */
+export function expiredFileOn(f: NodeFacts, c: Certificates, nowMs: number): string | undefined {
+  const output = f.tasks?.[CERTIFICATES];
+  if (output === undefined) {
+    return f.notices.find(({ expiry }) => expiry?.state === "expired" && expiry.use !== "client")?.expiry
+      ?.path;
+  }
+  const loadedUntil = /^restarted=/m.test(output)
+    ? Infinity
+    : Number(/^restart=(.+)$/m.exec(output)?.[1] ?? Infinity);
+  const files = filesIn(output, pathsOf(c));
+  return leavesOf(c).flatMap((leaf) => expiriesOf(leaf, files)).find(({ use, untilMs }) =>
+    use !== "client" && untilMs <= nowMs
+  )
+    ?.path ?? (loadedUntil <= nowMs ? "loaded before its files were replaced" : undefined);
+}
+
+function filesIn(output: string, paths: readonly string[]): ReadonlyMap<string, readonly Fields[]> {
+  const lines = output.split("\n"), starts = lines.flatMap((line, at) => paths.includes(line) ? at : []);
+  return new Map(
+    starts.map((at, n) => [lines[at] ?? "", fieldsIn(lines.slice(at, starts[n + 1]).join("\n"))]),
+  );
+}
+
+type Dated = Pick<Expiry, "path" | "use" | "untilMs">;
+
+function otherClientIn(asks: Asks): readonly Dated[] {
+  const output = asks["client-expiry"]?.out ?? "", [path = ""] = output.split("\n");
+  return fieldsIn(output).slice(0, 1).map(({ until }) => ({ path, use: "client", untilMs: until }));
+}
+
+/**
+ * A CA file may have CAs that nobody uses any more. So only the issuers of the node's own certificate count; if the file has
+ * none of them, it lasts as long as its last CA.
+ */
+function expiriesOf(
+  { use, cert, ca }: Leaf,
+  files: ReadonlyMap<string, readonly Fields[]>,
+): readonly Dated[] {
+  const [own, ...more] = files.get(cert) ?? [];
+  const chain = own === undefined ? [] : [own];
+  for (const one of chain) {
+    const next = more.find((other) => !chain.includes(other) && namesIssuer(one, other));
+    if (next !== undefined) chain.push(next);
+  }
+  const bundle = cert === ca ? more : files.get(ca) ?? [];
+  const issuers = bundle.filter((one) => chain.some((link) => namesIssuer(link, one)));
+  const ends = (issuers.length > 0 ? issuers : bundle).map(({ until }) => until);
+  return [
+    ...chain.map(({ until }, at): Dated => ({ path: cert, use: at === 0 ? use : "ca", untilMs: until })),
+    ...ends.length === 0 ? [] : [{ path: ca, use: "ca", untilMs: Math.max(...ends) } as const],
+  ];
+}

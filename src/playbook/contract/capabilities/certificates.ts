@@ -1,0 +1,53 @@
+import type { HostNode } from "../../../model/node.ts";
+import type { Command } from "../../dsl/command.ts";
+
+/** Describes the PEM files of a service, so that Quorate can list them and, with `issue`, keep them valid. */
+export interface CertificatesCapability {
+  /** Left out: the service has no TLS. */
+  readonly certificates?: Certificates | undefined;
+}
+
+export interface Certificates {
+  /** The signer. Left out: nothing is written. */
+  readonly issue: Issue | undefined;
+  /** If two entries name the same file, the first one counts. */
+  readonly leaves: readonly Leaf[];
+  /** Prints the path of a client certificate that only a file on the node names. It is listed and watched, but never renewed. */
+  readonly otherClient?: Command | undefined;
+  readonly ports: readonly TlsPort[];
+  /** The service reads a certificate at each handshake. Otherwise it needs a restart, as it always does for a CA. */
+  readonly reloads: boolean;
+  /** Of several CAs with the same subject in one file, the service loads only one. */
+  readonly oneCaPerSubject?: boolean;
+  /** The owner of new files on a node that has no unit yet. */
+  readonly user: string;
+  /** Restarts the member without asking the others: to take new files back, or after the certificates have expired. */
+  restart(node: HostNode): Command;
+}
+
+/** `options.tls.issue`; durations in milliseconds. */
+export interface Issue {
+  readonly ca?: string;
+  readonly command?: readonly string[];
+  readonly caFile?: string;
+  readonly lifetime: number;
+  readonly renewBefore?: number;
+  readonly names?: readonly string[];
+}
+
+/** Paths on the node. `key` may be the same file as `cert`; `ca` has the CAs that verify it. */
+export interface Leaf {
+  readonly use: "server" | "peer" | "client";
+  readonly cert: string;
+  readonly key: string;
+  readonly ca: string;
+}
+
+/** A port on which a new connection proves a renewal. */
+export interface TlsPort {
+  readonly port: number;
+  readonly presents: Leaf;
+  readonly accepts: Leaf;
+  /** It answers HTTP requests. */
+  readonly http?: true;
+}

@@ -1,0 +1,58 @@
+import type { Change } from "../../../model/change.ts";
+import type { HostNode, NodeFacts, RecordedMember } from "../../../model/node.ts";
+import type { Member, Observation } from "../../../model/observation.ts";
+
+/** Keeps the settings of members in line with the config. */
+export interface ConfigurationCapability {
+  /** Left out: no setting is managed. */
+  drift(facts: NodeFacts, node: HostNode, member: Member, seen: Observation): Drift;
+  /**
+   * Whether the files have changed since the process was started, so that a restart may make it serve. Only asked while no
+   * member serves. Left out: never.
+   */
+  outdated?(facts: NodeFacts): boolean;
+  /**
+   * What a check would find on a node after a change has started or restarted its process. A plan needs it to show settings that
+   * change in several rounds. Left out, or undefined: the plan expects no further drift on that node.
+   */
+  forecast?(start: PlannedStart): Forecast | undefined;
+  /**
+   * What the node of a healthy member says in `settings` and `forbids` or `derived` need, for hosts that exist by name only
+   * (`FakeFleet`). Left out: they need nothing.
+   */
+  sampleSettings?(members: readonly RecordedMember[]): Readonly<Record<string, string>>;
+  /** The same for `details`. */
+  sampleDetails?(members: readonly RecordedMember[]): object;
+}
+
+/** A change of a plan that starts the process on a node. */
+export interface PlannedStart {
+  readonly node: HostNode;
+  readonly facts: NodeFacts;
+  readonly change: Change;
+  readonly before: Observation;
+  /** With only the declared effects of the steps. */
+  readonly after: Observation;
+}
+
+export type Forecast =
+  & Pick<NodeFacts, "settings" | "details">
+  & Partial<Pick<Member, "peerUrls" | "clientUrls">>;
+
+/** What differs between a member's configuration on its node and what the config asks for. */
+export interface Drift {
+  readonly settings: Readonly<Record<string, string>>;
+  /** The peer URL that the record should name. */
+  readonly peerUrl?: string;
+  /** What would only matter if its disk were lost: written without a restart, together with the latch. */
+  readonly firstStart?: Readonly<Record<string, string>>;
+  /** The other members wait for `firstStart`, so it is also written for a member that is to be removed. */
+  readonly awaited?: true;
+  /** The other members depend on this setting, so it is also written for a member that is to be removed. */
+  readonly shared?: true;
+  /**
+   * The restart may stop the service: the member serves no clients, the config allows a pause, or the service was just recovered
+   * and still grows to its full size (S19).
+   */
+  readonly mayStop?: true;
+}

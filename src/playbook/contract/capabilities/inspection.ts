@@ -1,0 +1,56 @@
+import type { Fingerprint, HostNode, Notice } from "../../../model/node.ts";
+import type { Observation } from "../../../model/observation.ts";
+import type { Command } from "../../dsl/command.ts";
+import type { Asks } from "../plugin.ts";
+
+/** Checks that go beyond the health of one member: the network, the data, and the cause of a failed start. */
+export interface InspectionCapability {
+  /** The ports that a member on this node listens on. Left out: the network between the members is not checked (S28). */
+  ports?(node: HostNode): readonly ServicePort[];
+  /** Left out: only the fingerprints of a check are compared. */
+  readonly comparison?: Comparison;
+  readonly diagnostics?: Diagnostics;
+  /**
+   * A command that tests on its node whether a running member could start again, with these changes to its settings (S12). It may use
+   * `$node`, `$unit`, `$dir` and `$pid`, and refuses with `quorate_stays WHY FIX`. Left out: only the unit and the files are tested.
+   */
+  startCheck?(
+    node: HostNode,
+    seen: Observation,
+    settings: Readonly<Record<string, string>>,
+  ): Command | undefined;
+  /** Finds the fatal line in the end of the journal of a failed start. Left out: the last line is quoted, and proves nothing. */
+  fatalLine?(log: string): FatalLine | undefined;
+}
+
+/** A TCP port at a node's address. Members talk to each other on `peer` ports. */
+export interface ServicePort {
+  readonly port: number;
+  readonly use: "peer" | "client";
+}
+
+/** The line of a log that says why the service exited. */
+export interface FatalLine {
+  /** Without timestamps and stack traces. Quorate shortens it. */
+  readonly line: string;
+  /** The line proves that the data is damaged. Wrong permissions, a full disk and wrong settings are no damage. */
+  readonly damaged: boolean;
+}
+
+/** Compares the members' data more thoroughly than a check does, for example by a hash of all keys (S27). */
+export interface Comparison {
+  /**
+   * Shell text for the node of one voter: lines of `ask NAME SECONDS COMMAND…`. All voters get the same `seen`, so that they
+   * can be asked about the same point of the history.
+   */
+  ask(node: HostNode, seen: Observation): string;
+  /** No fingerprints: the member gave no usable answer. */
+  read(asks: Asks, node: HostNode): readonly Fingerprint[];
+}
+
+/** Warnings that only `status` asks a running member for, because they are too expensive for every run. */
+export interface Diagnostics {
+  /** Lines of `ask NAME SECONDS COMMAND…`. */
+  ask(node: HostNode): string;
+  read(asks: Asks): readonly Notice[];
+}

@@ -1,0 +1,27 @@
+import type { HostNode } from "../../../model/node.ts";
+import type { Observation } from "../../../model/observation.ts";
+import type { Emergency } from "../../../model/readiness.ts";
+import type { Command } from "../../dsl/command.ts";
+
+/** Tests what backups, repairs and recoveries need, while the cluster is healthy. What `forbids` refuses needs no test here. */
+export interface ReadinessCapability {
+  /** The tests for the node of a healthy voter. */
+  memberNeeds?(node: HostNode, seen: Observation): readonly Need[];
+  /** The tests for a spare that is not a member. */
+  spareNeeds?(node: HostNode, seen: Observation): readonly Need[];
+}
+
+/** Something that an emergency needs on a node: a tool, a path, or a permission. */
+export interface Need {
+  /** Lower-case letters and hyphens. */
+  readonly id: string;
+  readonly neededFor: readonly Emergency[];
+  /** It compares with a healthy member, or reads its data. So `recover` and `restore` do not repeat it before they start. */
+  readonly ofRunningMember?: true;
+  /**
+   * Runs on the node like the command of a step, with `$service`, `$node`, `$unit` and `$dir` set. It must change nothing, and
+   * should end within a second. It reports an obstacle with `quorate_refuse WHAT FIX`. A `prelude` recognizes a test by the
+   * word `quorate_checking`.
+   */
+  readonly test: Command;
+}

@@ -1,0 +1,12 @@
+import type { HostNode } from "../../../model/node.ts";
+import type { Observation } from "../../../model/observation.ts";
+import type { Late } from "../../dsl/command.ts";
+import type { Probe } from "../../dsl/probe.ts";
+
+/** Turns a plan into shell commands that an operator can run without Quorate. */
+export interface RunbookCapability {
+  /** How a runbook reads a late value: a shell expression without quotes, e.g. `etcdctl … | awk …`. Left out: its current value. */
+  lateShell(late: Late, seen: Observation, desired: readonly HostNode[]): string;
+  /** How a runbook asks a probe: a command whose exit status answers, or undefined where only a person can tell. */
+  probeShell(probe: Probe, seen: Observation, desired: readonly HostNode[]): string | undefined;
+}

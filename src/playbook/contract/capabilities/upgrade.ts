@@ -1,0 +1,24 @@
+import type { VersionChange } from "../../../model/change.ts";
+import type { NodeFacts } from "../../../model/node.ts";
+import type { Observation } from "../../../model/observation.ts";
+import type { Refusal } from "../../../model/refusal.ts";
+
+/** Moves members to the `version:` of the config. */
+export interface UpgradeCapability {
+  /**
+   * The program on this node was replaced, and the former one can be put back. A member that runs it and is not healthy is
+   * repaired like one that has ended: if it hangs, systemd may not notice. Left out: never.
+   */
+  exchanged?(facts: NodeFacts): boolean;
+  /**
+   * The members to upgrade next on the way to `version`, which is `version:` of the config as it is written. A refusal if
+   * this version cannot be reached. `mayGoBack`: downgrades are allowed. Left out: the service cannot be upgraded.
+   */
+  upgrades?(version: string, seen: Observation, mayGoBack: boolean): readonly Upgrade[] | Refusal;
+}
+
+/** One step of a member's way to the version of the config. */
+export interface Upgrade extends VersionChange {
+  /** `to` is the earlier version: a downgrade. */
+  readonly down?: true;
+}

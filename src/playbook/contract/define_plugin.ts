@@ -1,0 +1,266 @@
+/**
+ * Makes a plugin from its description: groups the capabilities, fills in the defaults, and binds it to a service.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import type {
+  CertificatesCapability,
+  ConfigurationCapability,
+  InspectionCapability,
+  MembershipCapability,
+  ReadinessCapability,
+  RecoveryCapability,
+  RunbookCapability,
+  Service,
+  ServiceCore,
+  UpgradeCapability,
+} from "./plugin.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { withExpiry } from "../checks/certificate_expiry.ts";
+import { certificateShell, certificateTask } from "../certificates.ts";
+import type { Late } from "../dsl/command.ts";
+import { lateValue } from "../dsl/late_values.ts";
+import type { Adopt } from "./adopt.ts";
+import { type Cases, stepsOf } from "../dsl/playbook.ts";
+import type { SnapshotBytes, SnapshotSight } from "./snapshot.ts";
+import type { DefragPolicy } from "../../model/backup_and_defrag_policy.ts";
+import { type BackupCommands, bindTask, type Task } from "../dsl/task.ts";
+import { areOptionsOf, type Options, type OptionsOf, type OptionsSpec } from "./options.ts";
+
+/** What a plugin is bound to: one service of a config. */
+export interface Binding<O = Options> {
+  readonly name: string;
+  readonly options: O;
+  /** Every host under `nodes:`. */
+  readonly nodes: readonly HostNode[];
+  /** `version:` of the service. */
+  readonly version?: string | undefined;
+  /** `policy.defrag` of the service. */
+  readonly defrag?: DefragPolicy | undefined;
+  /** If options differ between nodes, `options` are those of one node, and this gives those of any other, such as its ports. */
+  readonly optionsOn?: ((node: string) => O) | undefined;
+}
+
+/** A plugin as the config and the engine see it. */
+export interface Plugin {
+  readonly name: string;
+  readonly options: OptionsSpec;
+  /**
+   * Binds it to a service, with its own playbook or another one. Throws TypeError for options that were not read by this
+   * plugin's own spec.
+   */
+  bind(to: Binding, playbook?: Cases<unknown>): Service;
+  /** Its playbook upgrades members, so a service can have `version:`. */
+  readonly upgrades?: true;
+  /** It has tasks for `policy.defrag`. */
+  readonly defragments?: true;
+  /** The commands of `policy.backup.every` and `quorate backup` for a service. Left out: it has no backups. */
+  backup?(to: Binding): BackupCommands<undefined>;
+  /** How it takes over what others built (`quorate init --from`); left out: it does not. */
+  readonly adopt?: Adopt;
+  /** What a snapshot file that its playbook fetched holds; left out: nobody can tell. */
+  readSnapshot?(file: SnapshotBytes): Promise<SnapshotSight>;
+  /** Why these options forbid changes, whatever the hosts have. `validate` reports that as an error. */
+  unsupportedOptions?(to: Binding): Refusal | undefined;
+}
+
+/** The optional capabilities, by the name under which a description groups their members. */
+export interface Capabilities {
+  readonly membership?: Partial<MembershipCapability>;
+  readonly configuration?: Partial<ConfigurationCapability>;
+  readonly inspection?: InspectionCapability;
+  readonly upgrade?: UpgradeCapability;
+  readonly readiness?: ReadinessCapability;
+  readonly recovery?: Partial<RecoveryCapability>;
+  readonly runbook?: Partial<Pick<RunbookCapability, "probeShell">> & {
+    /** Undefined: the runbook shows the current value, or a word that the operator has to replace. */
+    readonly lateShell?: (...args: Parameters<Service["lateShell"]>) => string | undefined;
+  };
+}
+
+/** Members of the core that have a default. `derived` always knows `clusterId` and `voters` (node names, separated by commas). */
+type Defaulted = "programs" | "shell" | "forbids" | "derived";
+type Groups = Required<Capabilities>;
+
+/**
+ * A service as its plugin describes it: the core without the steps, which its playbook gives, and any capabilities. The members
+ * of a capability may also be written directly in the description.
+ */
+export type Described<B> =
+  & Omit<ServiceCore, "plugin" | "name" | "steps" | Defaulted>
+  & Partial<Pick<ServiceCore, Defaulted>>
+  & Capabilities
+  & CertificatesCapability
+  & Groups["membership"]
+  & Groups["configuration"]
+  & Groups["inspection"]
+  & Groups["upgrade"]
+  & Groups["readiness"]
+  & Groups["recovery"]
+  & Groups["runbook"]
+  & {
+    /** What the cases of the playbook find as `options`. */
+    readonly facts: B;
+  };
+
+/** What a description cannot do without. The compiler says so as well, but a plugin may run without one. */
+const needed: {
+  readonly texts: readonly (keyof Described<unknown>)[];
+  readonly functions: readonly (keyof Described<unknown>)[];
+} = { texts: ["unit", "dataDir", "process"], functions: ["check", "read", "claims"] };
+
+/**
+ * Makes a plugin. `describe` gets the options as its own spec types them; the playbook's cases get what `describe` gives
+ * as `facts`.
+ *
+ * @example
+ * ```ts
+ * import { type Cases, definePlugin, type Described } from "quorate";
+ *
+ * interface Facts {
+ *   readonly unit: string;
+ *   readonly port: number | undefined;
+ * }
+ * export const pluginOf = (playbook: Cases<Facts>, described: (facts: Facts) => Described<Facts>) =>
+ *   definePlugin({
+ *     name: "example",
+ *     options: {
+ *       unit: { kind: "string", doc: "The systemd unit.", default: "example.service" },
+ *       port: { kind: "integer", doc: "The client port.", min: 1, max: 65535 },
+ *     },
+ *     playbook,
+ *     describe: ({ options }) => described({ unit: options.unit, port: options.port }),
+ *   });
+ * ```
+ */
+export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
+  readonly name: string;
+  readonly options: S;
+  readonly playbook: Cases<B>;
+  describe(to: Binding<OptionsOf<S>>): Described<B>;
+  readonly adopt?: Adopt;
+  readSnapshot?(file: SnapshotBytes): Promise<SnapshotSight>;
+  unsupportedOptions?(to: Binding<OptionsOf<S>>): Refusal | undefined;
+  /** The tasks that `policy.defrag` turns on. They run with any playbook. */
+  defrag?(policy: DefragPolicy): readonly Task<B>[];
+  /** Needs `readSnapshot`. */
+  readonly backup?: BackupCommands<B>;
+}): Plugin => ({
+  name: plugin.name,
+  options: plugin.options,
+  ...(plugin.playbook.upgrade === undefined ? {} : { upgrades: true }),
+  ...(plugin.adopt === undefined ? {} : { adopt: plugin.adopt }),
+  ...(plugin.readSnapshot === undefined ? {} : { readSnapshot: plugin.readSnapshot }),
+  ...(plugin.defrag === undefined ? {} : { defragments: true }),
+  ...(plugin.unsupportedOptions && {
+    unsupportedOptions({ options, optionsOn, ...to }: Binding): Refusal | undefined {
+      return areOptionsOf(plugin.options, options)
+        ? plugin.unsupportedOptions?.({ ...to, options, optionsOn: typed(plugin.options, optionsOn) })
+        : undefined;
+    },
+  }),
+  ...(plugin.backup && plugin.readSnapshot && {
+    backup(to: Binding): BackupCommands<undefined> {
+      const { options } = to, { backup } = plugin;
+      if (backup === undefined || !areOptionsOf(plugin.options, options)) {
+        throw new TypeError(`Cannot back up ${to.name}: its options were not read by its own spec`);
+      }
+      const { facts } = plugin.describe({ ...to, options, optionsOn: typed(plugin.options, to.optionsOn) });
+      return {
+        data: (f) => backup.data({ ...f, options: facts }),
+        take: (f) => backup.take({ ...f, options: facts }),
+        verify: (f) => backup.verify({ ...f, options: facts }),
+      };
+    },
+  }),
+  bind({ name, options, nodes, version, defrag, optionsOn }, playbook) {
+    if (!areOptionsOf(plugin.options, options)) {
+      throw new TypeError(`Cannot bind ${plugin.name} to ${name}: its options were not read by its own spec`);
+    }
+    const { facts, membership, configuration, inspection, upgrade, readiness, recovery, runbook, ...flat } =
+      plugin
+        .describe({ name, options, nodes, version, optionsOn: typed(plugin.options, optionsOn) });
+    const own = {
+      ...flat,
+      ...membership,
+      ...configuration,
+      ...inspection,
+      ...upgrade,
+      ...readiness,
+      ...recovery,
+      ...runbook,
+    };
+    const given: Readonly<Record<string, unknown>> = { ...own };
+    const lacking = needed.texts.find((name) => typeof given[name] !== "string") ??
+      needed.functions.find((name) => typeof given[name] !== "function");
+    if (lacking !== undefined) throw new TypeError(`what describe() returns has no ${lacking}`);
+    const chosen: Cases<B> = playbook ?? plugin.playbook;
+    const managed = own.certificates?.issue && own.certificates;
+    const builtIn: readonly Task<B>[] = [
+      ...managed ? [certificateTask(managed, name, own.unit, chosen.restartMember)] : [],
+      ...(defrag && plugin.defrag?.(defrag)) ?? [],
+    ];
+    const cases = builtIn.length > 0 ? { ...chosen, tasks: [...builtIn, ...chosen.tasks ?? []] } : chosen;
+    const derived: Service["derived"] = (key, seen, desired) =>
+      own.derived?.(key, seen, desired) ?? clusterValue(key, seen);
+    return {
+      programs: [],
+      shell: "",
+      caughtUp: () => {
+        if (own.joinsAs === "voter") return "no";
+        throw new TypeError("describe() must return caughtUp, because a member is a learner");
+      },
+      askPeers: () => "",
+      readPeers: (_, members) => Object.fromEntries(members.map((m) => [m.id, "unknown"])),
+      drift: () => ({ settings: {} }),
+      forbids: () => undefined,
+      probeShell: () => undefined,
+      survey: undefined,
+      cannotRestore: undefined,
+      ...own,
+      ...(managed && { shell: `${own.shell ?? ""}\n${certificateShell}` }),
+      ...(own.certificates && withExpiry(own, own.certificates)),
+      plugin: plugin.name,
+      name,
+      hosts: namesOf(nodes),
+      derived,
+      lateShell: (late, seen, desired) =>
+        own.lateShell?.(late, seen, desired) ??
+          `echo ${lateValue(late, seen, { derived }, desired) ?? `REPLACE-WITH-${lateName(late)}`}`,
+      tasks: (cases.tasks ?? []).map((task) => bindTask(task, { service: name, options: facts })),
+      steps: (change, context) => stepsOf(cases, change, { ...context, service: name, options: facts }),
+    };
+  },
+});
+
+const typed = <S extends OptionsSpec>(
+  spec: S,
+  optionsOn: Binding["optionsOn"],
+): Binding<OptionsOf<S>>["optionsOn"] =>
+  optionsOn && ((node) => {
+    const options = optionsOn(node);
+    if (areOptionsOf(spec, options)) return options;
+    throw new TypeError(`The options of ${node} were not parsed with the plugin's own options spec`);
+  });
+
+const names = new WeakMap<readonly HostNode[], ReadonlySet<string>>();
+
+/** All services of a config share one set. */
+function namesOf(nodes: readonly HostNode[]): ReadonlySet<string> {
+  const known = names.get(nodes) ?? new Set(nodes.map((n) => n.name));
+  names.set(nodes, known);
+  return known;
+}
+
+/** Values that follow from the record of any service; only the linearizable one counts (S2). */
+function clusterValue(key: string, seen: Observation): string | undefined {
+  if (seen.state !== "held") return undefined;
+  if (key === "clusterId") return seen.clusterId;
+  if (key !== "voters") return undefined;
+  return seen.members.flatMap((m) => m.role === "voter" && m.node !== undefined ? [m.node] : []).sort()
+    .join();
+}
+const lateName = (late: Late): string =>
+  late.late === "derived" ? late.key : `id-of-${"node" in late.of ? late.of.node : late.of.member}`;

@@ -1,0 +1,35 @@
+/**
+ * The typed facts that a plugin reads on a node besides its settings, and the upgrade marks that all plugins have among them.
+ *
+ * @module
+ */
+import type { NodeFacts } from "../../model/node.ts";
+import type { Asks } from "./plugin.ts";
+
+/** The marks that an upgrade leaves on a node until it is over there. */
+export interface UpgradeMarks {
+  /** The version before the upgrade, which can still be put back. */
+  readonly former: string;
+  /** The member was not healthy yet with its new version: for how many seconds its process has run, 0 if none runs. */
+  readonly age: string;
+  /** The former version is being put back in place of this binary, with which the member did not become healthy. */
+  readonly back: string;
+  /** A binary that did not work on this node, although the former one did, as `programId` writes it. */
+  readonly failed: string;
+}
+
+/** The `details` of a plugin whose own facts are `T`. A fact is undefined where it does not hold, or could not be read. */
+export type PluginDetails<T = unknown> = {
+  readonly [K in keyof (T & UpgradeMarks)]?: (T & UpgradeMarks)[K] | undefined;
+};
+
+/** Reads the details of a node: `const detailsOf: DetailsOf<Own> = (facts) => facts?.details ?? {}`. */
+export type DetailsOf<T = unknown> = (facts: Pick<NodeFacts, "details"> | undefined) => PluginDetails<T>;
+
+/** Reads the answers `former` and `failed`, which are marks of `quorate_mark`, and `age`. */
+export const upgradeMarksIn = ({ former, age, failed }: Asks): PluginDetails => ({
+  former: /^version=(.*)$/m.exec(former?.out ?? "")?.[1],
+  age: age?.code === 0 ? age.out.trim() : undefined,
+  back: /^program=(.*)$/m.exec(former?.out ?? "")?.[1],
+  failed: /^program=(.*)$/m.exec(failed?.out ?? "")?.[1],
+});

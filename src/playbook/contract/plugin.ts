@@ -1,0 +1,164 @@
+/**
+ * The plugin contract: how Quorate learns to keep one kind of quorum service. A plugin holds no I/O. It gives shell
+ * text to run on a node, pure functions that read the answers, and a playbook. This file has the core; the optional parts are in
+ * `capabilities/`.
+ *
+ * @module
+ */
+import type { Change } from "../../model/change.ts";
+import type { HostNode, Identity, Notice, RecordedMember, ServiceView } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Objection } from "../../model/refusal.ts";
+import type { Step } from "../dsl/step.ts";
+import type { CertificatesCapability } from "./capabilities/certificates.ts";
+import type { ConfigurationCapability } from "./capabilities/configuration.ts";
+import type { InspectionCapability } from "./capabilities/inspection.ts";
+import type { MembershipCapability } from "./capabilities/membership.ts";
+import type { ReadinessCapability } from "./capabilities/readiness.ts";
+import type { RecoveryCapability } from "./capabilities/recovery.ts";
+import type { RunbookCapability } from "./capabilities/runbook.ts";
+import type { UpgradeCapability } from "./capabilities/upgrade.ts";
+
+export type * from "./capabilities/certificates.ts";
+export type * from "./capabilities/configuration.ts";
+export type * from "./capabilities/inspection.ts";
+export type * from "./capabilities/membership.ts";
+export type * from "./capabilities/readiness.ts";
+export type * from "./capabilities/recovery.ts";
+export type * from "./capabilities/runbook.ts";
+export type * from "./capabilities/upgrade.ts";
+import type { Supervisor } from "./supervisor.ts";
+import type { ServiceTask } from "../dsl/task.ts";
+
+/** The answer of one command that a check ran on a node; output decoded as UTF-8, at most 256 KiB of it. */
+export interface Asked {
+  readonly code: number | "timedOut";
+  readonly out: string;
+  readonly err: string;
+}
+/** All answers of a check, by the name that the check gave them. */
+export type Asks = Readonly<Record<string, Asked>>;
+
+/** What a plugin makes of a check's answers. */
+export interface NodeReading {
+  readonly view: ServiceView | undefined;
+  /** Whose data lies on the disk, read without the service's help. */
+  readonly disk: Identity | "none" | "unknown";
+  /** The disk itself shows that it is a package's default to which nothing was ever written (S1). */
+  readonly unwritten?: boolean;
+  /** Its ids are those that every package's default has: another host may have them, too, and be no copy (S3). */
+  readonly common?: boolean;
+  /** The data has its member's ids, and nothing else: what a start on a disk that was wiped leaves (S3). */
+  readonly blank?: boolean;
+  /** As in `NodeFacts`. The view then does not serve. `disk` has the ids of the latch and is `blank`, unless it holds other data. */
+  readonly impostor?: "empty" | "unproven";
+  /** As in `NodeFacts`. */
+  readonly otherTool?: string;
+  /**
+   * The service's own error, if it proves that the data on the disk is damaged. Only for errors that the check itself
+   * provoked or read from a file; {@linkcode Service.fatalLine} covers the unit's journal. It counts only while no process runs.
+   */
+  readonly damage?: string | undefined;
+  /** The last fatal line of a service that logs to a file instead of the journal. */
+  readonly lastError?: string | undefined;
+  /** An address that the member is configured or recorded with, and that its host no longer has. */
+  readonly staleAddress?: string | undefined;
+  /** The playbook enables its unit once it has joined, so that a disabled one is no person's word until then. */
+  readonly joining?: boolean;
+  /** The latch names other data than the member has: it is written again while the member is well. */
+  readonly latchOutdated?: boolean;
+  /** The data directory that the unit or the running process really uses, where that can be told (S3). */
+  readonly dataPath: string | undefined;
+  /** The same of the log, where the service has a {@linkcode Service.logDir}. */
+  readonly logPath?: string | undefined;
+  readonly settings: Readonly<Record<string, string>> | undefined;
+  /** Facts that are no settings, in a type of the plugin (`PluginDetails`). The plugin finds them again in `NodeFacts`. */
+  readonly details?: object | undefined;
+  readonly installed: string | undefined;
+  readonly notices: readonly Notice[];
+}
+
+/** The former name of {@linkcode NodeReading}. */
+export type Sight = NodeReading;
+
+/** What a service is called and where it lies on one node. */
+export type Placement =
+  & Pick<Service, "unit" | "dataDir" | "logDir" | "brings" | "certificates" | "prelude">
+  & Partial<Pick<Service, "programs" | "dataFiles">>;
+
+/** A plugin bound to one service of a config: the core, and the members of all capabilities side by side. Everything is pure. */
+export interface Service
+  extends
+    ServiceCore,
+    CertificatesCapability,
+    MembershipCapability,
+    ConfigurationCapability,
+    InspectionCapability,
+    UpgradeCapability,
+    ReadinessCapability,
+    RecoveryCapability,
+    RunbookCapability {}
+
+/** What every service has. */
+export interface ServiceCore {
+  readonly plugin: string;
+  readonly name: string;
+  readonly unit: string;
+  readonly dataDir: string;
+  /**
+   * Where it keeps its log, if not in the data directory: a part of the data, and mostly on another disk. Who has lost either
+   * part is `blank`.
+   */
+  readonly logDir?: string | undefined;
+  /**
+   * Shell patterns of files that a member cannot do without, relative to `dataDir` and to `logDir`. A latched member does not
+   * start unless each pattern matches a file. Left out: the service itself refuses to start on an empty disk.
+   */
+  readonly dataFiles?: { readonly data: string; readonly log?: string } | undefined;
+  /**
+   * The same three on one node, where they are called after it. `unit` and `dataDir` then only stand for them in texts. Left
+   * out: all nodes have the same.
+   */
+  placeOn?(node: HostNode): Placement;
+  /** The service's process as `/proc/PID/comm` names it. */
+  readonly process: string;
+  /** Names of all hosts of the config: no step runs anywhere else. Left out: that is not checked. */
+  readonly hosts?: ReadonlySet<string>;
+  /** Programs that a node needs, besides sh, coreutils, flock and systemctl. */
+  readonly programs: readonly string[];
+  /** Those that steps of the playbook install on a node that has none of them. Left out: a person has to install all of them. */
+  readonly brings?: readonly string[];
+  /** Shell functions (POSIX sh) that this plugin's checks and commands call; sent along where they are called. */
+  readonly shell: string;
+  /** What runs the process. Left out: systemd. */
+  readonly supervisor?: Supervisor;
+  /** Lines of shell text that run before this command of a step or a task, such as those that put its tools on the PATH. */
+  prelude?(command: string): string;
+
+  /**
+   * Shell text that asks the service on this node: lines of `ask NAME SECONDS COMMAND…`. `reads`: a member that leaves the
+   * linearizable read to another one (`couldRead`) is to do it, because that one was not heard.
+   */
+  check(node: HostNode, reads?: boolean): string;
+  read(asks: Asks, node: HostNode): NodeReading;
+  /** The member's record points at this node (S3's last resort: its peer URL). */
+  claims(member: RecordedMember, node: HostNode): boolean;
+  /** Rules of the service's versions, as data (S22): why this change must not be made now. */
+  forbids(change: Change, seen: Observation): Objection | undefined;
+
+  /** A derived value of the newest observation, or undefined while it does not exist. */
+  derived(key: string, seen: Observation, desired: readonly HostNode[]): string | undefined;
+  /** The tasks of its playbook. */
+  readonly tasks?: readonly ServiceTask[];
+  /** The steps of a change. */
+  steps(change: Change, context: StepContext): readonly Step[];
+}
+
+export interface StepContext {
+  readonly seen: Observation;
+  readonly desired: readonly HostNode[];
+  /** False when the config asks for no snapshots (S18). */
+  readonly backup: boolean;
+  /** What is left of a join's grace, in milliseconds (S8). */
+  readonly joinTimeoutMs: number;
+}

@@ -1,0 +1,31 @@
+/**
+ * The supervisor contract: what starts, stops and fences the process of a service on a node. systemd is the default
+ * (`src/supervisors/systemd`). A supervisor holds no I/O: it gives shell functions, and reads their output.
+ *
+ * @module
+ */
+import type { UnitFacts } from "../../model/node.ts";
+import type { Asks } from "./plugin.ts";
+
+/** The answers of `sv_check`, decoded. */
+export interface UnitReading {
+  readonly facts: UnitFacts;
+  /** The unit's own name, if it is known. The config may have an alias. */
+  readonly id: string | undefined;
+  /** The supervisor has loaded the unit without a fence, so a fence on the disk has no effect yet. */
+  readonly ignoresFence: boolean;
+}
+
+/** Runs the process of a service. `test/unit/supervisors/contract.ts` tests an implementation. */
+export interface Supervisor {
+  /** POSIX sh that defines the `sv_*` functions; `src/supervisors/systemd/primitives.sh` specifies them. */
+  readonly shell: string;
+  /** Functions that replace those of `shell` or of `src/node/shell`. Each can call the one that it replaces as `plain_NAME`. */
+  readonly overrides?: string;
+  /** The programs that a node needs for them. */
+  readonly programs: readonly string[];
+  /** Where an operator finds the log of the service. Left out: in the journal of its unit. */
+  readonly logs?: string;
+  /** A missing answer is unknown. */
+  read(asks: Asks): UnitReading;
+}

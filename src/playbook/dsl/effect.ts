@@ -1,0 +1,138 @@
+/**
+ * Effects: what a step does, declared once and used three times. The safety rules project the quorum from it before
+ * the step runs, a simulator applies it as the step's transition, and tests on real hosts hold the commands to it.
+ *
+ * @module
+ */
+import type { HostNode, Intent } from "../../model/node.ts";
+
+/**
+ * `new`: by the intent alone, never at a boot. `existing`: nothing is left of a bootstrap. `formed`: a bootstrap is over.
+ * With both it starts at boot from now on.
+ */
+export type Join = "new" | "existing" | "formed" | "unchanged";
+
+/**
+ * `elects`: leadership cannot be handed over by a command, or the service does it by itself as part of this, so that a
+ * leader is touched like any other; it comes last all the same (S11).
+ */
+interface Election {
+  readonly elects?: true;
+}
+
+/**
+ * `votes`: nothing registers the member before. It copies the data and then is a voter by itself, so its vote is counted from
+ * the start on.
+ */
+interface Vote {
+  readonly votes?: true;
+}
+
+/**
+ * `stopsFirst`: a running process is stopped first, although the quorum may need it. The rules do not refuse that, so the
+ * operator must have allowed the outage. The member must still prove that it could start again (S12).
+ */
+interface Outage {
+  readonly stopsFirst?: true;
+}
+
+export type Effect =
+  /** `tries`: this node tests whether the service can start there, and refuses if it cannot (S12). */
+  | { readonly does: "nothing"; readonly tries?: string }
+  /** Writes the bootstrap intent, outside the data directory. */
+  | { readonly does: "intends"; readonly node: string; readonly intent: Intent }
+  /**
+   * Writes the service's configuration. `join`: how the member would join if it next started without data. `program`: the
+   * version that the next start runs.
+   */
+  | { readonly does: "configures"; readonly node: string; readonly join: Join; readonly program?: string }
+  /** Starts the process. `new` also marks the node as started, in the same shell, before the start. */
+  | { readonly does: "starts"; readonly node: string; readonly as: "new" | "existing" | "itself" }
+    & Vote
+    & Outage
+  | { readonly does: "restarts"; readonly node: string } & Election
+  /** The member keeps running, and does not serve until the command ends, as during a defragmentation. */
+  | { readonly does: "pauses"; readonly node: string } & Election
+  /** Reboots the host. The command is sent once, and the step ends when the host has another boot id. */
+  | { readonly does: "reboots"; readonly node: string } & Election
+  /** Stops the process, and sees that none is left and that none comes back. */
+  | { readonly does: "fences"; readonly node: string }
+  | { readonly does: "unfences"; readonly node: string }
+  /**
+   * Renames the data directory beside itself. `whose`: whose data it must be, `pristine`, or `any` that is stale. `rebuilds`: the
+   * member stays, and gets its data again from the others.
+   */
+  | { readonly does: "setsAside"; readonly node: string; readonly whose: string; readonly rebuilds?: true }
+  /** Deletes data that was set aside (S14). */
+  | { readonly does: "prunes"; readonly node: string; readonly paths: readonly string[] }
+  | { readonly does: "latches"; readonly node: string }
+  /** Takes the latch of a former member away: it is removed, and its node joins as another. */
+  | { readonly does: "unlatches"; readonly node: string }
+  /**
+   * The data that was made ready beside it becomes the node's own, a cluster of this one voter, and the node's latch says
+   * so first: from then on the `former` clusters are given up (S19). What lay there is set aside.
+   */
+  | {
+    readonly does: "succeeds";
+    readonly node: string;
+    readonly former: readonly string[];
+  }
+  /** Takes the bootstrap intent away: the cluster is formed and latched. */
+  | { readonly does: "formed"; readonly node: string }
+  | { readonly does: "registersLearner"; readonly node: string }
+  | { readonly does: "promotes"; readonly node: string }
+  | { readonly does: "removes"; readonly member: string } & Election
+  | { readonly does: "movesLeaderFrom"; readonly member: string }
+  | { readonly does: "updatesPeerUrl"; readonly member: string; readonly peerUrl: string };
+
+export const nothing: Effect = { does: "nothing" };
+/** Changes nothing: a node that is to take a seat sees whether it can; see `tries`. */
+export const tries = (n: HostNode): Effect => ({ does: "nothing", tries: n.name });
+/** The node that tries. */
+export const triedBy = (e: Effect): string | undefined => e.does === "nothing" ? e.tries : undefined;
+type Plain =
+  | "restarts"
+  | "fences"
+  | "unfences"
+  | "latches"
+  | "unlatches"
+  | "formed"
+  | "registersLearner"
+  | "promotes";
+/** An effect on a node that needs no more words. */
+export const effect = (does: Plain, n: HostNode): Effect => ({ does, node: n.name });
+export const starts = (n: HostNode, as: "new" | "existing" | "itself", how: Vote & Outage = {}): Effect => ({
+  does: "starts",
+  node: n.name,
+  as,
+  ...how,
+});
+export const configures = (n: HostNode, join: Join): Effect => ({
+  does: "configures",
+  node: n.name,
+  join,
+});
+/** Puts another version of the service's program in place. What runs goes on as it is. */
+export const installs = (n: HostNode, program: string): Effect => ({
+  does: "configures",
+  node: n.name,
+  join: "unchanged",
+  program,
+});
+export const setsAside = (n: HostNode, whose: string): Effect => ({ does: "setsAside", node: n.name, whose });
+export const removes = (m: { readonly id: string }, how: Election = {}): Effect => ({
+  does: "removes",
+  member: m.id,
+  ...how,
+});
+export const restarts = (n: HostNode, how: Election = {}): Effect => ({
+  does: "restarts",
+  node: n.name,
+  ...how,
+});
+export const pauses = (n: HostNode): Effect => ({ does: "pauses", node: n.name });
+export const reboots = (n: HostNode): Effect => ({ does: "reboots", node: n.name });
+export const movesLeaderFrom = (m: { readonly id: string }): Effect => ({
+  does: "movesLeaderFrom",
+  member: m.id,
+});

@@ -1,0 +1,175 @@
+/**
+ * Tasks: recurring work that is not a difference in membership. A task says when it is due and gives its steps. Locks, plan,
+ * journal, safety rules and the simulator treat it like any other change, one member at a time and the leader last.
+ *
+ * @module
+ */
+import type { Changes, Due } from "../../model/change.ts";
+import { millis } from "../../model/duration.ts";
+import type { HostNode, NodeFacts } from "../../model/node.ts";
+import type { Member, Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { Command } from "./command.ts";
+import { interrupts } from "./effect_traits.ts";
+import type { Cases, Facts } from "./playbook.ts";
+import type { StepContext } from "../contract/plugin.ts";
+import { renderCommand } from "./render.ts";
+import { waitSettled } from "../standard/fence_latch_steps.ts";
+import type { Step } from "./step.ts";
+
+/** What a task knows of one healthy member when it decides whether it is due there. */
+export interface TaskFacts<O> {
+  readonly service: string;
+  readonly options: O;
+  readonly seen: Observation;
+  readonly member: Member;
+  readonly node: HostNode;
+  readonly host: NodeFacts;
+  /** The output of the task's `check` on this node; undefined if that failed, and in the simulator. */
+  readonly output: string | undefined;
+  /** The wall clock, in milliseconds since 1970. */
+  readonly nowMs: number;
+  /** When a task of this service was last completed on any member; -Infinity if never. */
+  completedMs(task: string): number;
+  /** `plan` has listed this task already, so the facts do not show its result yet. */
+  isPlanned(task: string): boolean;
+}
+
+/** When a task may run, and how it is reported. */
+interface TaskTraits {
+  /** It runs on one member for the whole service, and on a follower if there is one. */
+  readonly once?: true;
+  /** It runs only while this is the service's only alarm, such as `NOSPACE`. No other task disturbs a member then. */
+  readonly cures?: string;
+  /** An operator asked for it at this time: it runs on each member that has not completed it since, whatever `every` is. */
+  readonly requestedMs?: number | undefined;
+}
+
+export interface Task<O> extends TaskTraits {
+  /** Lower-case letters, digits and hyphens. */
+  readonly name: string;
+  /** It runs at most once in this time on each member, such as `7d`. The manager's state directory has the times. */
+  readonly every: string;
+  /** A command that only reads, and ends within 3 s. It runs on each node in every check; `$pid` is the service's process. */
+  check?(on: Pick<TaskFacts<O>, "service" | "options" | "node">): Command;
+  /** Why it is due on this member; undefined if it is not. Left out: it is due whenever `every` has passed. */
+  due?(facts: TaskFacts<O>): string | Refusal | undefined;
+  steps(facts: Facts<"task", O>): readonly Step[];
+}
+
+type History = Pick<TaskFacts<never>, "completedMs" | "isPlanned">;
+const NO_HISTORY: History = { completedMs: () => -Infinity, isPlanned: () => false };
+
+/** A task of one service, as the engine sees it. */
+export interface ServiceTask extends TaskTraits {
+  readonly name: string;
+  readonly everyMs: number;
+  readonly check?: ((node: HostNode) => string | undefined) | undefined;
+  due(
+    facts: Omit<TaskFacts<never>, "service" | "options" | keyof History> & Partial<History>,
+  ): string | Refusal | undefined;
+  /** The task's own steps. */
+  steps(due: Due, context: StepContext): readonly Step[];
+}
+
+const FIELDS: Readonly<Record<keyof Task<never>, true>> = {
+  name: true,
+  every: true,
+  check: true,
+  due: true,
+  steps: true,
+  once: true,
+  cures: true,
+  requestedMs: true,
+};
+
+/** What the commands of a backup know. They run on `node`, and may use the empty directory `dir`. */
+export interface BackupFacts<O>
+  extends Pick<TaskFacts<O>, "service" | "options" | "seen" | "member" | "node"> {
+  readonly dir: string;
+  /** The snapshot, in `dir`. */
+  readonly file: string;
+}
+
+/** How a plugin takes a backup, and proves that it can be restored. Neither command may affect the running member. */
+export interface BackupCommands<O> {
+  /** The file or directory on the node whose size a snapshot has at most. */
+  data(facts: BackupFacts<O>): string;
+  /**
+   * Writes `file` after a linearizable read, and notes in `dir` what `verify` has to find. It may write one line to `dir/contents`:
+   * the number of keys, and optionally a word that changes only when the cluster is rebuilt.
+   */
+  take(facts: BackupFacts<O>): Command;
+  /** Starts the service on a copy of `file` with `quorate_scratch_start`, and fails if the data differs. */
+  verify(facts: BackupFacts<O>): Command;
+}
+
+/** A playbook with more tasks. Throws TypeError for a task whose name or interval is wrong. */
+export function withTasks<const C extends Cases<never>>(
+  base: C,
+  ...more: readonly Task<C extends Cases<infer O> ? O : never>[]
+): C {
+  const tasks = [...base.tasks ?? [], ...more];
+  for (const [at, task] of tasks.entries()) {
+    const { name, every, steps } = task;
+    const unknown = Object.keys(task).find((key) => !Object.hasOwn(FIELDS, key));
+    const wrong = unknown !== undefined
+      ? `it has the unknown field ${unknown}; the fields of a task are ${Object.keys(FIELDS).join(", ")}`
+      : typeof name !== "string" || !/^[a-z][a-z0-9-]*$/.test(name)
+      ? "its name must consist of lower-case letters, digits and hyphens"
+      : tasks.findIndex((one) => one.name === name) !== at
+      ? "another task has the same name"
+      : ["backup", "compact", "defrag", "defrag-full", "disarm"].includes(name)
+      ? "a built-in task has that name"
+      : !millis(every)
+      ? 'it needs `every`, a duration such as "6h" or "7d"'
+      : typeof steps !== "function"
+      ? "it needs `steps`, a function"
+      : undefined;
+    if (wrong !== undefined) throw new TypeError(`Cannot add the task ${name}: ${wrong}`);
+  }
+  return Object.freeze({ ...base, tasks });
+}
+
+export const bindTask = <O>(
+  task: Task<O>,
+  bound: { readonly service: string; readonly options: O },
+): ServiceTask => ({
+  ...task,
+  everyMs: millis(task.every) ?? NaN,
+  check: task.check && ((node) => {
+    const command = task.check?.({ ...bound, node });
+    if (typeof command !== "object" || !("sh" in command)) {
+      throw new TypeError("`check` must return a command: sh`…`");
+    }
+    return renderCommand(command, () => "''");
+  }),
+  due(facts) {
+    const why = task.due === undefined
+      ? `it runs every ${task.every}`
+      : task.due({ ...NO_HISTORY, ...facts, ...bound });
+    if (!why || typeof why === "string" || (typeof why === "object" && "evidence" in why)) {
+      return why || undefined;
+    }
+    throw new TypeError("`due` must synchronously return the reason as a string, or undefined");
+  },
+  steps: (due, context) => task.steps({ ...due, ...context, ...bound, task: task.name, disturbs: false }),
+});
+
+/**
+ * All steps of a task. Before one that disturbs a member comes the playbook's case `task`, which transfers leadership. A service
+ * without that case elects another leader automatically.
+ */
+export function taskSteps<O>(cases: Cases<O>, facts: Changes["task"] & Facts<"task", O>): readonly Step[] {
+  const own = cases.tasks?.find(({ name }) => name === facts.task)?.steps(facts) ?? [];
+  if (!facts.disturbs) return own;
+  const electing = (one: Step): Step =>
+    cases.task === undefined && interrupts(one.effect)
+      ? { ...one, effect: { ...one.effect, elects: true } }
+      : one;
+  return [
+    ...cases.task?.(facts) ?? [],
+    ...own.map(electing),
+    waitSettled("wait-all", [facts.node], facts.seen),
+  ];
+}

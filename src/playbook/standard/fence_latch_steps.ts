@@ -1,0 +1,351 @@
+/**
+ * Steps that every playbook needs: they keep the marks, fence a node and set data aside. Each shell function checks its
+ * preconditions on the node, in the same shell.
+ *
+ * @module
+ */
+import type { HostNode, NodeFacts } from "../../model/node.ts";
+import { formerClusters, type Member, type Observation } from "../../model/observation.ts";
+import { type Command, derived, memberId, sh, text } from "../dsl/command.ts";
+import { effect, setsAside, starts } from "../dsl/effect.ts";
+import { all, fenced, learner, markedStarted, recorded, running, settled, up } from "../dsl/probe.ts";
+import { given, run, type Step, step, wait } from "../dsl/step.ts";
+import { node } from "../dsl/where.ts";
+import type { ServiceLayout } from "../contract/service_layout.ts";
+
+const calledBy = (k: ServiceLayout): string => k.called ?? k.process;
+
+/** The same steps in one lane, beside steps of other lanes that stand next to them; see `lane` of a step. */
+export const inLane = <S extends Step>(lane: string, steps: readonly S[]): readonly S[] =>
+  steps.map((one) => Object.freeze({ ...one, lane }));
+
+/** Steps on nodes of their own, one lane a node. */
+export const eachInLane = <S extends Step>(
+  nodes: readonly HostNode[],
+  steps: (node: HostNode) => readonly S[],
+): readonly S[] => nodes.flatMap((n) => inLane(n.name, steps(n)));
+
+/** S16: stopped, and nothing is left that could start it again. `pristine` remembers whose default data lay there. */
+export const fence = (n: HostNode, k: ServiceLayout, pristine?: string) =>
+  fenceWith(n, k, pristine === undefined ? [] : [text`pristine=${pristine}`]);
+
+const fenceWith = (n: HostNode, k: ServiceLayout, lines: readonly ReturnType<typeof text>[]) =>
+  step(
+    `fence:${n.name}`,
+    run(sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir} ${lines}`),
+    {
+      title: `fence ${n.name}: stop ${calledBy(k)}, keep it from starting, check that no process is left`,
+      on: node(n),
+      effect: effect("fences", n),
+      unless: fenced(n),
+    },
+  );
+
+/**
+ * S16, S19: the same for a service that is to begin again on one node, which alone tells from then on whether it has. Done
+ * anew where it is fenced already: that may have been for another.
+ */
+export const fenceFor = (decider: HostNode, n: HostNode, k: ServiceLayout, pristine?: string) =>
+  step(
+    `fence:${n.name}`,
+    run(
+      sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir} ${`decider=${decider.name}`}${
+        pristine === undefined ? sh`` : sh` ${`pristine=${pristine}`}`
+      }`,
+    ),
+    {
+      title: `fence ${n.name}: stop ${calledBy(k)}, keep it from starting, check that no process is left`,
+      on: node(n),
+      effect: effect("fences", n),
+      idempotent: true,
+    },
+  );
+
+/** S14, S15: renamed beside itself, after the node has seen again whose it is and that nothing runs. */
+export const setAside = (n: HostNode, whose: string, k: ServiceLayout) =>
+  step(
+    `set-aside:${n.name}`,
+    run(
+      sh`quorate_set_aside ${k.dataDir} ${whose} ${k.diskId} ${k.unit} ${k.process} && quorate_unmark ${k.service} latch started`,
+    ),
+    {
+      title: `set the data of ${
+        whose === "pristine" ? "the package's default" : `member ${whose}`
+      } on ${n.name} aside`,
+      on: node(n),
+      effect: setsAside(n, whose),
+      idempotent: true,
+    },
+  );
+
+/**
+ * What is left of a member that has lost its data, or one of its two disks. Its latch stays: that proves that the data was lost,
+ * should this be broken off before it has its data again.
+ */
+export const setRestAside = (n: HostNode, m: Member, k: ServiceLayout) =>
+  step(
+    `set-aside:${n.name}`,
+    run(sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}`),
+    {
+      title: `set aside the remaining data of member ${m.id} on ${n.name}`,
+      on: node(n),
+      effect: setsAside(n, m.id),
+      idempotent: true,
+    },
+  );
+
+/**
+ * The steps of the case `rebuild`: stop the member, and set its data aside while the others hold the quorum without it (S15).
+ * The latch stays, or is written first, so that the next change finds a wiped member. It names the members, and their list
+ * may be unreadable for a while after the stop.
+ */
+export const discardData = (n: HostNode, m: Member, seen: Observation, k: ServiceLayout) => [
+  ...given(
+    seen.nodes[n.name]?.latch === "none" && n,
+    (at) => [latch(at, k, [...formerClusters(seen.nodes)])],
+  ),
+  fence(n, k),
+  step(
+    `set-aside:${n.name}`,
+    run(
+      sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}${
+        seen.nodes[n.name]?.data.unreadable || seen.nodes[n.name]?.data.state === "damaged"
+          ? sh` unreadable`
+          : sh``
+      }`,
+    ),
+    {
+      title: `set the data of member ${m.id} on ${n.name} aside`,
+      on: node(n),
+      effect: { does: "setsAside", node: n.name, whose: m.id, rebuilds: true },
+      idempotent: true,
+    },
+  ),
+];
+
+/** S14: the node sees again that newer data of the same cluster lies aside, and that nobody uses what goes. */
+export const prune = (n: HostNode, paths: readonly string[], k: ServiceLayout) =>
+  step(`prune:${n.name}`, run(sh`quorate_prune ${k.dataDir} ${k.process} ${paths}`), {
+    title: `delete the oldest data that was set aside on ${n.name}`,
+    on: node(n),
+    effect: { does: "prunes", node: n.name, paths },
+    idempotent: true,
+  });
+
+/** S17: what was removed must not come back. A node that cannot be reached now is retired as soon as it can. */
+export const putAway = (n: HostNode | undefined, m: Member, seen: Observation, k: ServiceLayout) =>
+  given(n !== undefined && seen.nodes[n.name]?.reached === true && n, (at) => [
+    fenceForGood(at, seen, k),
+    setAside(at, m.id, k),
+  ]);
+
+/** Dependent units stop for good too (S29): they must not start if the node joins again some day. */
+const fenceForGood = (n: HostNode, seen: Observation, k: ServiceLayout) =>
+  fenceWith(n, k, seen.nodes[n.name]?.unit.dependents === undefined ? [] : [text`removed=yes`]);
+
+/** The intent of a bootstrap on a node: also over that of an attempt with other members, none of which ever started. */
+export const writeIntent = (n: HostNode, all: readonly HostNode[], token: string, k: ServiceLayout) => {
+  const members = all.map((m) => m.name);
+  return step(
+    `intent:${n.name}`,
+    run(sh`quorate_mark ${k.service} intent ${`token=${token}`} ${`members=${members.join(",")}`}`),
+    {
+      title: `write the bootstrap intent on ${n.name}`,
+      on: node(n),
+      effect: { does: "intends", node: n.name, intent: { token, members } },
+      idempotent: true,
+    },
+  );
+};
+
+/** The first start as `new`, marked before it; `command` ends in `quorate_start_new` for this service. */
+export const startNew = (n: HostNode, k: ServiceLayout, command: Command = startNewShell(k)) =>
+  step(`start-new:${n.name}`, run(command), {
+    title: `mark ${n.name} as started, then start ${calledBy(k)} in the new cluster`,
+    on: node(n),
+    effect: starts(n, "new"),
+    unless: markedStarted(n),
+  });
+const startNewShell = (k: ServiceLayout): Command =>
+  sh`quorate_start_new ${k.service} ${k.unit} ${k.dataDir} ${k.diskId} ${k.process}`;
+
+/** The cluster is formed and latched: the intent has done its work. */
+export const takeIntentAway = (n: HostNode, k: ServiceLayout) =>
+  step(`formed:${n.name}`, run(sh`quorate_unmark ${k.service} intent`), {
+    title: `delete the bootstrap intent on ${n.name}`,
+    on: node(n),
+    effect: effect("formed", n),
+    idempotent: true,
+  });
+
+/** Makes a node ready, its fence lifted, and nothing registered yet (S12). */
+export const stageNode = (
+  n: HostNode,
+  k: ServiceLayout,
+  command: Command = sh`quorate_stage ${k.service} ${k.unit} ${k.dataDir}`,
+) =>
+  step(`stage:${n.name}`, run(command), {
+    title: `prepare ${n.name}: binary, unit and empty data directory`,
+    on: node(n),
+    effect: effect("unfences", n),
+    unless: running(n),
+  });
+
+/** A fence has disabled the unit: one that is neither fenced nor enabled would pass for stopped by a person. */
+const unfenceToStart = (k: ServiceLayout): Command =>
+  sh`quorate_enable ${k.unit} && quorate_unfence ${k.unit} ${k.service} && `;
+
+/** Starts a member on its own data, which never lowers the quorum; its fence is lifted first. */
+export const startOwn = (
+  n: HostNode,
+  seen: Observation,
+  k: ServiceLayout,
+  command: Command = sh`quorate_start_own ${k.unit}`,
+) => {
+  const unfence = seen.nodes[n.name]?.fenced === "yes" ? unfenceToStart(k) : sh``;
+  return step(`start:${n.name}`, run(sh`${unfence}${command}`), {
+    title: `start ${calledBy(k)} on ${n.name}`,
+    on: node(n),
+    effect: starts(n, "itself"),
+    unless: up(n),
+  });
+};
+
+/**
+ * The first start of a member that was registered before. When its join is taken back, it may run, or still start, and may have
+ * written nothing yet by which it could be told from a stranger. So it is fenced first, while it has no vote.
+ */
+export const startExisting = (n: HostNode, k: ServiceLayout) =>
+  step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {
+    title: `start ${calledBy(k)} on ${n.name}`,
+    on: node(n),
+    effect: starts(n, "existing"),
+    unless: up(n),
+    undo: {
+      command: sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir}`,
+      if: all(recorded(n), learner(n)),
+      effect: effect("fences", n),
+    },
+  });
+
+/** S18: whom a backup is taken from: a healthy voter that stays, rather not the leader; who leaves only if there is no other. */
+export function backupSource(seen: Observation, leaving?: Member): Member | undefined {
+  const able = seen.members.filter((m) =>
+    m.role === "voter" && m.health === "healthy" && m.id !== leaving?.id &&
+    m.node !== undefined && seen.nodes[m.node]?.reached
+  );
+  return able.find((m) => !m.leader) ?? able[0] ?? leaving;
+}
+
+/** S19: what was made ready beside the data takes its place, and the former clusters are given up for it. */
+export const succeed = (n: HostNode, whose: string, former: readonly string[], k: ServiceLayout) =>
+  step(
+    `succeed:${n.name}`,
+    run(
+      sh`quorate_succeed ${k.service} ${k.unit} ${k.process} ${k.dataDir} ${k.diskId} ${whose} ${n.name}${
+        former.length === 0 ? sh`` : sh` ${former.join(",")}`
+      }`,
+    ),
+    {
+      title: `make ${n.name} the only voter of a new cluster` +
+        (former.length === 0 ? "" : `, which replaces ${former.join(", ")}`),
+      on: node(n),
+      effect: { does: "succeeds", node: n.name, former },
+      idempotent: true,
+    },
+  );
+
+/** The one voter of a new cluster starts on the data that was put in its place. */
+export const startAlone = (
+  n: HostNode,
+  k: ServiceLayout,
+  command: Command = sh`quorate_start_own ${k.unit}`,
+) => [
+  step(`start:${n.name}`, run(sh`${unfenceToStart(k)}${command}`), {
+    title: `start ${calledBy(k)} on ${n.name}`,
+    on: node(n),
+    effect: starts(n, "itself"),
+    unless: up(n),
+  }),
+  step("wait-quorum", wait(settled([n], [])), { title: `wait until ${n.name} serves`, timeoutMs: 60_000 }),
+];
+
+/**
+ * Members that are well before a change: none of them may be worse after it. Observers are not waited for: Quorate does not
+ * manage them, and one that has its own list of servers may not find the next leader.
+ */
+export const well = (seen: Observation): readonly Member[] =>
+  seen.members.filter((m) => m.health === "healthy" && m.role !== "observer");
+
+/** These serve, and nobody who was well, and is still recorded, got worse; who leaves is not waited for. */
+export const waitSettled = <const Id extends string>(
+  id: Id,
+  nodes: readonly HostNode[],
+  seen: Observation,
+  leaving?: Member,
+) =>
+  step(id, wait(settled(nodes, well(seen).filter((m) => m.id !== leaving?.id))), {
+    title: "wait until all are healthy",
+    timeoutMs: 120_000,
+  });
+
+/** S3: who a node is and who the others are, written down on it; and which clusters were given up for this one (S19). */
+export const latch = (n: HostNode, k: ServiceLayout, former: readonly string[] = []) =>
+  step(
+    `latch:${n.name}`,
+    run(
+      sh`quorate_latch ${k.service} ${k.dataDir} ${memberId({ node: n.name })} ${k.diskId} ${text`clusterId=${
+        derived("clusterId")
+      }`} ${text`memberId=${memberId({ node: n.name })}`} ${text`voters=${derived("voters")}`}${
+        former.length === 0 ? sh`` : sh` ${`former=${former.join(",")}`}`
+      }`,
+    ),
+    {
+      title: `record the member id on ${n.name} (latch)`,
+      on: node(n),
+      effect: effect("latches", n),
+      idempotent: true,
+    },
+  );
+
+/**
+ * Who joins under a new id leaves the latch of the member that it was, and that is removed: what it will hold is not what
+ * that latch names, and should the quorum be lost before it is latched anew, it would not be counted in. A latch that
+ * cannot be read stays (S24).
+ */
+export const leaveLatch = (n: HostNode, seen: Observation, k: ServiceLayout) =>
+  given(typeof seen.nodes[n.name]?.latch === "object" && n, (at) => [
+    step(`leave-latch:${at.name}`, run(sh`quorate_unmark ${k.service} latch`), {
+      title: `delete the recorded member id on ${at.name} (latch)`,
+      on: node(at),
+      effect: effect("unlatches", at),
+      idempotent: true,
+    }),
+  ]);
+
+/**
+ * The nodes that are latched anew after a change: those that it brought, and every reachable voter but the one that left.
+ * The voters that a latch names are the evidence of the cluster's size when nobody answers. Who still has an intent is
+ * latched when its bootstrap is finished, after its unit may start at boot: else it would look as if a person stopped it.
+ */
+export const toLatch = (
+  nodes: readonly HostNode[],
+  seen: Observation,
+  also: readonly HostNode[],
+  not?: Member,
+): readonly HostNode[] =>
+  nodes.filter((n) =>
+    also.includes(n) ||
+    (seen.nodes[n.name]?.reached && typeof seen.nodes[n.name]?.intent !== "object" &&
+      !hasNothing(seen.nodes[n.name]) &&
+      seen.members.some((m) => m.node === n.name && m.role === "voter" && m !== not))
+  );
+
+/** A voter that is down and whose data is not there, or not seen: a latch would claim the contrary. */
+const hasNothing = (f: NodeFacts | undefined): boolean => f?.process === "no" && f.data.state !== "present";
+
+/** A latch proves where data is: where it is not seen, above all on a disk that is not mounted, there is nothing to prove. */
+export const holdsItsData = (seen: Observation, m: Member): boolean => {
+  const data = seen.nodes[m.node ?? ""]?.data;
+  return data?.state === "present" && typeof data.identity !== "string" && data.identity.memberId === m.id;
+};

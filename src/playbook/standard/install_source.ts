@@ -1,0 +1,159 @@
+/**
+ * Installs a version of a service's binary on a node, from files of the management node or by a command of the config. For
+ * plugins that upgrade their members.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+import { sh } from "../dsl/command.ts";
+import { nothing, tries } from "../dsl/effect.ts";
+import { eachInLane, waitSettled } from "./fence_latch_steps.ts";
+import { healthy } from "../dsl/probe.ts";
+import { put, run, step, wait } from "../dsl/step.ts";
+import { type Version, versionsIn } from "../../formats/version.ts";
+import { node } from "../dsl/where.ts";
+
+/** The options that say where each version comes from. The keys are versions. */
+export interface ProgramSources {
+  /** Files on the management node: lines of `SHA256  PATH`, as sha256sum prints them. */
+  readonly archives?: Readonly<Record<string, string>>;
+  /** Commands that install a version on a node. */
+  readonly installCommands?: Readonly<Record<string, string>>;
+}
+
+/** A file of the management node. */
+export interface ProgramFile {
+  readonly path: string;
+  /** Lower-case hex. */
+  readonly sha256: string;
+}
+
+export type ProgramSource =
+  /** A release archive: its programs replace the installed ones. */
+  | { readonly by: "archive"; readonly file: ProgramFile }
+  /** Packages: the node's package manager installs them. */
+  | { readonly by: "packages"; readonly files: readonly ProgramFile[] }
+  /** A command of the config, which runs on the node. */
+  | { readonly by: "command"; readonly command: string };
+
+/** The versions for which the config has a source. */
+export const broughtVersions = (
+  { archives = {}, installCommands = {} }: ProgramSources,
+): readonly Version[] =>
+  versionsIn([...new Set([...Object.keys(archives), ...Object.keys(installCommands)])]);
+
+/** Reads one line of `sha256sum`. */
+export function checksumLine(line: string): ProgramFile | undefined {
+  const [, sha256, path] = /^(\S+) +\*?(\S.*)$/s.exec(line) ?? [];
+  return sha256 === undefined || path === undefined ? undefined : { sha256, path };
+}
+
+/** Where a version comes from. If there is a command and an archive, the command counts. */
+export function sourceOf(
+  { archives = {}, installCommands = {} }: ProgramSources,
+  version: string,
+): ProgramSource | undefined {
+  const command = installCommands[version];
+  if (command !== undefined) return { by: "command", command };
+  const files = (archives[version] ?? "").split("\n").flatMap((line) => checksumLine(line) ?? []);
+  const [file] = files;
+  return file === undefined
+    ? undefined
+    : /\.(?:deb|rpm)$/.test(file.path)
+    ? { by: "packages", files }
+    : { by: "archive", file };
+}
+
+/** The files that a version comes from; none if a command installs it. */
+export function programFiles(sources: ProgramSources, version: string): readonly ProgramFile[] {
+  const source = sourceOf(sources, version);
+  return source?.by === "archive" ? [source.file] : source?.by === "packages" ? source.files : [];
+}
+
+/** Identifies a program by its version and its source, because two builds can have the same version. */
+export function programId(sources: ProgramSources, version: string): string {
+  const source = sourceOf(sources, version);
+  const from = source?.by === "command"
+    ? source.command
+    : programFiles(sources, version).map((f) => f.sha256.slice(0, 12)).join("-");
+  return `${version} ${from}`.trim();
+}
+
+/** The service whose program is installed. */
+export interface Programmed {
+  readonly service: string;
+  /** The name of its folder on a node, e.g. "etcd". */
+  readonly program: string;
+  readonly sources: ProgramSources;
+}
+
+/** The folder on a node for the files of a version. */
+export const programFolder = ({ service, program }: Programmed, version: string): string =>
+  `/var/lib/quorate/${service}/${program}-${version}`;
+
+/** The argument HOW of `quorate_install`: a folder with packages, or a command. Undefined for a release archive. */
+export function howToInstall(of: Programmed, version: string): string | undefined {
+  const source = sourceOf(of.sources, version);
+  return source?.by === "packages"
+    ? programFolder(of, version)
+    : source?.by === "command"
+    ? source.command
+    : undefined;
+}
+
+/** Checks, before the first member changes, that each node has room in `folder` for a new version beside the present one. */
+export const roomFor = (nodes: readonly HostNode[], folder: string) =>
+  eachInLane(nodes, (n) => [
+    step(`room:${n.name}`, run(sh`quorate_room ${n.name} ${folder}`), {
+      title: `check that ${n.name} has room for another version`,
+      on: node(n),
+      effect: tries(n),
+      idempotent: true,
+    }),
+  ]);
+
+/** Copies the packages of a version to a node. `which` is part of the step ids, so that one change can copy two versions. */
+export function bringPackages(n: HostNode, of: Programmed, version: string, which = "") {
+  const source = sourceOf(of.sources, version);
+  return (source?.by === "packages" ? source.files : []).map((file, i) => {
+    const name = file.path.slice(file.path.lastIndexOf("/") + 1);
+    const id = `bring:${n.name}${which}${i === 0 ? "" : `:${i + 1}`}` as const;
+    return bringFile(id, n, file, `${programFolder(of, version)}/${name}`, name);
+  });
+}
+
+export const bringFile = <const Id extends string>(
+  id: Id,
+  n: HostNode,
+  file: ProgramFile,
+  to: string,
+  called: string,
+) =>
+  step(id, put(file.path, to, file.sha256), {
+    title: `copy ${called} to ${n.name} and verify its hash there`,
+    on: node(n),
+    effect: nothing,
+    idempotent: true,
+    timeoutMs: 600_000,
+  });
+
+/**
+ * Waits until a started member is healthy. If its new program hangs, systemd may still call the unit active, and then each run
+ * would wait anew. So the time counts that the process has run, `ageSeconds`, which a check reads by `quorate_age` while the
+ * former program can be put back. Undefined: the time of this run counts.
+ */
+export function waitServed(
+  n: HostNode,
+  seen: Observation,
+  joinTimeoutMs: number,
+  ageSeconds: string | undefined,
+) {
+  const age = Number(ageSeconds ?? NaN);
+  return seen.nodes[n.name]?.unit.active !== "active" || Number.isNaN(age)
+    ? waitSettled("wait-all", [n], seen)
+    : step("wait-all", wait(healthy(n)), {
+      title: `wait until ${n.name} serves with its current binary`,
+      timeoutMs: Math.max(5_000, joinTimeoutMs - 1000 * age),
+    });
+}

@@ -1,0 +1,123 @@
+/**
+ * The steps and cases that are the same in the playbooks of all services, and the view of a change that they are made from.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import type { Member } from "../../model/observation.ts";
+import { type Command, sh } from "../dsl/command.ts";
+import { configures, nothing } from "../dsl/effect.ts";
+import type { Facts, Surroundings } from "../dsl/playbook.ts";
+import { dataBlank, dataEmpty, quorumHeld, settled } from "../dsl/probe.ts";
+import { backupSource, prune } from "./fence_latch_steps.ts";
+import type { ServiceLayout } from "../contract/service_layout.ts";
+import { fetch, given, must, refuse, run, step, wait } from "../dsl/step.ts";
+import { node } from "../dsl/where.ts";
+
+/** What a plugin's steps are made from: the surroundings of a change, the plugin's options, and all hosts of the config. */
+export interface SceneOf<O> extends Omit<Surroundings<O>, "desired"> {
+  readonly nodes: readonly HostNode[];
+}
+
+export const sceneOf = <O>(f: Surroundings<Pick<SceneOf<O>, "nodes">>, options: O): SceneOf<O> => ({
+  ...f,
+  nodes: f.options.nodes,
+  options,
+});
+
+/** The cases `prune` and `quorumLost`. */
+export const standardCases = <B>(layoutOf: (facts: Facts<"prune", B>) => ServiceLayout) => ({
+  prune: (f: Facts<"prune", B>) => [prune(f.node, f.paths, layoutOf(f))],
+  quorumLost: (f: Facts<"quorumLost", B>) => [step("refuse", refuse(f.refusal))],
+});
+
+/** S18: `take` writes a snapshot into `file` on the node of a healthy voter, and the next step fetches it. `name`: of that file. */
+export function snapshotSteps(
+  s: SceneOf<unknown>,
+  leaving: Member | undefined,
+  name: string,
+  take: (file: string, host: HostNode, from: Member) => { readonly title: string; readonly command: Command },
+) {
+  const from = backupSource(s.seen, leaving);
+  const host = s.nodes.find((n) => n.name === from?.node);
+  return given(s.backup && from !== undefined && host !== undefined && { from, host }, ({ from, host }) => {
+    const file = `/var/lib/quorate/${s.service}/${name}`;
+    const { title, command } = take(file, host, from);
+    const options = { on: node(host), effect: nothing, idempotent: true, timeoutMs: 600_000 } as const;
+    return [
+      step("snapshot", run(command), { title, ...options }),
+      step("fetch-snapshot", fetch(file, "snapshot"), {
+        title: "download the snapshot and verify its hash",
+        ...options,
+      }),
+    ];
+  });
+}
+
+type Unit = Pick<ServiceLayout, "service" | "unit">;
+/** `elects`: the service has no command that transfers leadership, and elects a leader when the current one stops. */
+type Electing = { readonly elects?: true };
+
+/** Restarts a running member. */
+export const restartStep = (n: HostNode, { service, unit }: Unit, how: Electing = {}) =>
+  step(`restart:${n.name}`, run(sh`quorate_restart ${unit}`), {
+    title: `restart ${service} on ${n.name}`,
+    on: node(n),
+    effect: { does: "restarts", node: n.name, ...how },
+    idempotent: true,
+    timeoutMs: 120_000,
+  });
+
+/** Stops a running member for a while. */
+export const stopStep = (n: HostNode, { service, unit }: Unit, how: Electing = {}) =>
+  step(`stop:${n.name}`, run(sh`quorate_note_dependents ${service} ${unit} && sv_stop ${unit} 100`), {
+    title: `stop ${service} on ${n.name}`,
+    on: node(n),
+    effect: { does: "pauses", node: n.name, ...how },
+    idempotent: true,
+    timeoutMs: 120_000,
+  });
+
+export const waitQuorum = (title = "wait until the members elect a leader") =>
+  step("wait-quorum", wait(quorumHeld), { title, timeoutMs: 60_000 });
+
+/** Waits for the members of a new cluster. */
+export const waitFormed = (nodes: readonly HostNode[]) =>
+  step("wait-all", wait(settled(nodes, [])), { title: "wait until all are healthy", timeoutMs: 120_000 });
+
+/** Only a member of a formed cluster may start at boot: a disk that is lost before a reboot must not be started as `new` again. */
+export const enableFormed = (
+  n: HostNode,
+  k: ServiceLayout,
+  command = sh`quorate_enable ${k.unit}`,
+  note = "",
+) =>
+  step(`existing:${n.name}`, run(command), {
+    title: `let ${k.called ?? k.process} start at boot on ${n.name}${note}`,
+    on: node(n),
+    effect: configures(n, "formed"),
+    idempotent: true,
+  });
+
+/** A disk may have been mounted since the change was planned, and no rule would notice that its data is back. */
+export const mustBeEmpty = (n: HostNode, isBlank: boolean) =>
+  step(
+    "must-be-empty",
+    must(
+      isBlank ? dataBlank(n) : dataEmpty(n),
+      `${n.name} holds data again`,
+      "nothing to do: the next run checks again",
+      { actionable: false },
+    ),
+  );
+
+/** A wiped member may start under its old id only after the others have held the quorum without it. */
+export const mustBeServed = (n: HostNode) =>
+  step(
+    "must-be-served",
+    must(
+      quorumHeld,
+      `the other members have no quorum without ${n.name}`,
+      "bring the other members back first; the next run continues",
+    ),
+  );

@@ -1,0 +1,85 @@
+/**
+ * S19: advises the operator when the quorum is lost. Members with intact disks return when their hosts do, so `apply`
+ * never discards the writes that they may hold.
+ *
+ * @module
+ */
+import { heldByPerson } from "../node_fit.ts";
+import { hasMoved } from "./s19_member_can_start.ts";
+import { votersOf } from "./s19_split_brain.ts";
+import type { NodeFacts } from "../../model/node.ts";
+import type { Observation, Target } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+
+/** A refusal for a lost quorum, with the way out of it. Others stay as they are. */
+export function wayOut({ service }: Pick<Target, "service">, seen: Observation, refusal: Refusal): Refusal {
+  const { reason } = refusal;
+  if (reason?.kind !== "quorumLost") return refusal;
+  const { missing, needed, voters } = reason;
+  const again = `\`quorate recover ${service} --dry-run\``;
+  const mute = [...votersOf(seen)].filter((node) => !missing.includes(node) && isMute(seen.nodes[node]));
+  const look = `find out why the service on ${
+    mute.join(", ")
+  } does not answer (its log, its disk), and restart it`;
+  // Enough can run: they elect a leader, or find none, and the refusal says what to look at.
+  if (mute.length === 0 && voters - missing.length >= needed && !isAnyMoved(seen)) {
+    return {
+      ...refusal,
+      unblock: `${refusal.unblock}. If the members cannot form a quorum again, see ${again}`,
+    };
+  }
+  if (isAnyMoved(seen)) {
+    return {
+      ...refusal,
+      unblock:
+        `restore the former addresses of the hosts. To start a new cluster at the new addresses instead, see ${again}`,
+    };
+  }
+  if (missing.length === 0) {
+    const gone = voters - mute.length < needed ? `. If that is impossible for good, see ${again}` : "";
+    return { ...refusal, unblock: look + gone };
+  }
+  const isWiped = (node: string): boolean =>
+    ["empty", "blank", "damaged"].includes(seen.nodes[node]?.data.state ?? "");
+  const whole = missing.filter((node) => !isWiped(node));
+  const short = Math.max(1, needed - (voters - missing.length));
+  const held = whole.flatMap((node) => {
+    const f = seen.nodes[node];
+    return f?.reached !== true ? [] : heldByPerson({ name: node }, f, "stopped")?.unblock ?? [];
+  });
+  const begun = missing.find((node) => hasOnlyBegun(seen.nodes[node]));
+  return {
+    ...refusal,
+    unblock: begun !== undefined
+      ? `a recovery on ${begun} was interrupted, or that node lost its data after the recovery: see ${again}`
+      : whole.length < short
+      ? `too many disks are gone or damaged: to start again with the data that is left, see ${again}`
+      : `${mute.length === 0 ? "" : `${look}; or `}bring ${some(short, whole)} back${
+        held.length === 0 ? "" : ` (${held.join("; ")})`
+      }: the next run does the rest. If that is impossible for good, see ${again}`,
+  };
+}
+
+const isAnyMoved = (seen: Observation): boolean => Object.values(seen.nodes).some(hasMoved);
+
+/** The reason why members do not start is known: their data is damaged, or their addresses have changed. */
+export const isAnyBeyondStart = (seen: Observation): boolean =>
+  isAnyMoved(seen) || Object.values(seen.nodes).some((f) => f.data.state === "damaged");
+
+/** It runs and says nothing at all, not even that it finds no leader: its process hangs, or its disk does. */
+export const isMute = (f: NodeFacts | undefined): boolean =>
+  f?.process === "yes" && f.view?.local === "unknown";
+
+/** This node alone was to start a new cluster, and the data of that one is not in its place. */
+function hasOnlyBegun(f: NodeFacts | undefined): boolean {
+  if (f === undefined || typeof f.latch === "string" || f.latch.former === undefined) return false;
+  const { data: { state, identity }, latch: { clusterId, voters } } = f;
+  return voters.length === 1 && state !== "unknown" &&
+    (typeof identity === "string"
+      ? state !== "present" && state !== "damaged"
+      : identity.clusterId !== clusterId);
+}
+
+/** "n2 or n3", "n2 and n3", "2 of n2, n3, n4". */
+const some = (n: number, names: readonly string[]): string =>
+  n === names.length ? names.join(" and ") : n === 1 ? names.join(" or ") : `${n} of ${names.join(", ")}`;

@@ -1,0 +1,68 @@
+/**
+ * S19: whether a member can take part in a quorum again with the data on its node. `apply` and `recover` judge by the same
+ * function, so that neither sends the operator to the other for something that the other refuses.
+ *
+ * @module
+ */
+import type { HostNode, NodeFacts } from "../../model/node.ts";
+import { formerClusters, type Observation } from "../../model/observation.ts";
+import { heldByPerson, startsInVain, unfit } from "../node_fit.ts";
+
+/** Why the member on this node neither runs nor may be started; undefined if it runs, or `apply` would start it. */
+export function cannotRun(seen: Observation, n: Pick<HostNode, "name">): string | undefined {
+  const f = seen.nodes[n.name];
+  const not = unfit(n, f);
+  if (not !== undefined || f === undefined) return not?.evidence;
+  // A running service says which member it is, even if its disk cannot be read.
+  const says = f.process === "yes" ? f.view?.identity?.memberId : undefined;
+  const isLatchedAs = (id: string): boolean => typeof f.latch === "string" || f.latch.memberId === id;
+  if (says !== undefined && f.data.state === "unknown" && isLatchedAs(says)) return undefined;
+  if (f.data.state !== "present") return withoutData(f);
+  if (typeof f.data.identity === "string") return `the member id of the data on ${n.name} cannot be read`;
+  const { clusterId, memberId } = f.data.identity;
+  if (formerClusters(seen.nodes).has(clusterId)) {
+    return `${n.name} holds data of cluster ${clusterId}, which was replaced in an earlier recovery`;
+  }
+  if (typeof f.latch !== "string" && !isLatchedAs(memberId)) {
+    return `the data on ${n.name} is from member ${memberId}, but the node's latch names member ${f.latch.memberId}`;
+  }
+  if (f.process === "yes") return undefined;
+  return mayBeGivenUp(seen, f) ?? (f.process === "no" ? heldByPerson(n, f, "stopped")?.evidence : undefined);
+}
+
+function withoutData({ node, data, joining }: NodeFacts): string {
+  switch (data.state) {
+    case "damaged":
+      return `the data on ${node} is damaged: ${data.why}`;
+    case "blank":
+      return joining === true
+        ? `the member on ${node} exited before it had joined`
+        : `the data on ${node} has no Raft history. Either the disk was wiped, or the data was restored and never started`;
+    case "empty":
+      return `${node} has lost its data`;
+    default:
+      return `the data on ${node} cannot be checked: ${data.why ?? "it could not be read"}`;
+  }
+}
+
+/**
+ * This node was fenced so that another one could start a new cluster. Only that node's latch says whether it did. Until it can
+ * be read, a start here could make a second cluster.
+ */
+function mayBeGivenUp(seen: Observation, { node, fenced, decider }: NodeFacts): string | undefined {
+  if (fenced === "no" || decider === undefined) return undefined;
+  const other = seen.nodes[decider];
+  return other?.reached === true && other.latch !== "unknown"
+    ? undefined
+    : `${node} was fenced so that ${decider} could start a new cluster, but Quorate cannot check on ${decider} whether that cluster started`;
+}
+
+/** The unit has failed, or systemd starts it again and again. */
+export const hasFailed = (f: NodeFacts): boolean =>
+  f.unit.active === "failed" || (f.process === "no" && f.unit.active === "activating") || startsInVain(f);
+
+/** The member has an address that its host no longer has. */
+export const hasMoved = (f: NodeFacts | undefined): boolean => f?.staleAddress !== undefined;
+
+export const movedText = ({ node, staleAddress }: NodeFacts): string =>
+  `the member on ${node} has the address ${staleAddress}, which its host no longer has`;

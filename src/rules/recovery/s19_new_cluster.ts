@@ -1,0 +1,54 @@
+/**
+ * S19: what `recover` and `restore` have in common: the hosts to fence, and the clusters that are given up.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import { namesake } from "../s03_namesake.ts";
+import { holdsSomething } from "./s19_split_brain.ts";
+import type { Known } from "./s19_survivors.ts";
+
+/** What a person asks for. */
+export interface Wishes {
+  /** The node to begin with; left out: the most advanced. */
+  readonly from?: string;
+  /** Hosts and voters that never come back with what they hold. */
+  readonly gone: readonly string[];
+  readonly known?: Known;
+}
+
+export interface Begun {
+  readonly node: HostNode;
+  /** Hosts that can be reached and hold something: they are fenced first. */
+  readonly others: readonly HostNode[];
+  readonly gone: readonly string[];
+  readonly former: readonly string[];
+}
+
+/** Every cluster that lies or is written down on these hosts, but this one. Those that were replaced before come last. */
+export function clustersSeen(seen: Observation, but?: string): readonly string[] {
+  const replaced = formerClusters(seen.nodes);
+  const found = Object.values(seen.nodes).flatMap((f) =>
+    f.data.state === "pristine"
+      ? []
+      : [f.view?.identity, f.data.identity, f.latch].flatMap((i) =>
+        i === undefined || typeof i === "string" ? [] : [i.clusterId]
+      )
+  );
+  return [...new Set([...replaced, ...found])].filter((id) => id !== but).sort()
+    .sort((a, b) => Number(replaced.has(a)) - Number(replaced.has(b)));
+}
+
+/** Where the config names a wrong directory, no data is found: nothing is wrong with the disks, and no host is gone. */
+export function misplaced(target: Target, seen: Observation): readonly Refusal[] | undefined {
+  const found = namesake(target, seen);
+  return found.length > 0 ? found : undefined;
+}
+
+export const othersOf = (target: Target, seen: Observation, node: HostNode): readonly HostNode[] =>
+  target.nodes.filter((n) => {
+    const f = seen.nodes[n.name];
+    return n.name !== node.name && f !== undefined && f.reached && holdsSomething(f);
+  });

@@ -1,0 +1,103 @@
+/**
+ * S19: chooses the node on which a snapshot is restored, or refuses the restore.
+ *
+ * @module
+ */
+import type { HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
+import type { Observation, Target } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
+import { full, heldByPerson, unfit } from "../node_fit.ts";
+import { s19, servesNow, unaccounted } from "./s19_split_brain.ts";
+import { type Survivor, survivorsOf } from "./s19_survivors.ts";
+import { type Begun, clustersSeen, misplaced, othersOf, type Wishes } from "./s19_new_cluster.ts";
+import { decided } from "./s19_interrupted_recovery.ts";
+
+export interface Restore extends Begun {
+  readonly kind: "snapshot";
+  readonly memberId?: string;
+  readonly survivors: readonly Survivor[];
+  /** The revisions on the disks that could be read. */
+  readonly revisions?: readonly bigint[];
+  /** Where the data of a recovery that was broken off lies ready. */
+  readonly ready?: HostNode;
+}
+/** Where a snapshot can begin, or why nowhere. Pure. */
+export function judgeRestore(
+  target: Target,
+  seen: Observation,
+  surveyed: Readonly<Record<string, Surveyed>>,
+  wishes: Wishes,
+): Restore | readonly Refusal[] {
+  const serving = servesNow(seen);
+  if (serving !== undefined) return [serving];
+  if (seen.conflicts.length > 0) return seen.conflicts;
+  const open = unaccounted(target, seen, surveyed, wishes.gone, false);
+  if (open.length > 0) return open;
+  const wrong = wishes.from === undefined ? misplaced(target, seen) : undefined;
+  if (wrong !== undefined) return wrong;
+  const can = target.desired.map((node) => ({ node, not: cannotBegin(node, seen.nodes[node.name]) }));
+  const found = can.find(({ node, not }) =>
+    wishes.from === undefined ? not === undefined : node.name === wishes.from
+  );
+  if (found === undefined) {
+    return wishes.from === undefined ? can.flatMap(({ not }) => not ?? []) : [s19(
+      { kind: "notDesired", node: wishes.from },
+      `${wishes.from} is not under \`members:\``,
+      "use one of the members in the config",
+    )];
+  }
+  if (found.not !== undefined) return misplaced(target, seen) ?? [found.not];
+  const data = seen.nodes[found.node.name]?.data;
+  const memberId = data?.state === "pristine"
+    ? "pristine"
+    : typeof data?.identity === "object"
+    ? data.identity.memberId
+    : data?.state === "damaged"
+    ? "unknown"
+    : undefined;
+  const revisions = Object.values(surveyed).flatMap(({ revision }) => revision ?? []);
+  const begun = decided(target, seen, surveyed);
+  return {
+    kind: "snapshot",
+    node: found.node,
+    ...(memberId === undefined ? {} : { memberId }),
+    ...(begun === undefined ? {} : { ready: begun.node }),
+    ...(revisions.length === 0 ? {} : { revisions }),
+    survivors: survivorsOf(target, seen, surveyed).current,
+    others: othersOf(target, seen, found.node),
+    gone: wishes.gone,
+    former: clustersSeen(seen),
+  };
+}
+
+/** What keeps a node from being the first of a new cluster; what is known of it is known to be set aside. */
+function cannotBegin(n: HostNode, f: NodeFacts | undefined): Refusal | undefined {
+  if (f === undefined) return unfit(n, f);
+  // A maintenance ends with its cluster. Without a majority of the hosts, nothing else can end it.
+  const { hold: _, ...facts } = f;
+  const not = unfit(n, f) ?? heldByPerson(n, facts, "masked") ?? full(n, f);
+  if (not !== undefined) return not;
+  return f.data.state !== "unknown" && (f.data.state !== "present" || typeof f.data.identity !== "string")
+    ? undefined
+    : s19(
+      { kind: "unreadable", node: n.name, what: "data" },
+      `the data on ${n.name} cannot be read: ${f.data.why ?? "its owner is unknown"}`,
+      "inspect that data by hand",
+      "S3",
+    );
+}
+
+/** Why a snapshot is not of this service, as far as it tells whose members it was taken of. */
+export function fitsHere(
+  { members }: SnapshotSight,
+  { service, nodes }: Target,
+  claims: (member: RecordedMember, node: HostNode) => boolean,
+): string | undefined {
+  if (members === undefined || members.some((m) => nodes.some((n) => claims(m, n)))) return undefined;
+  const where = members.flatMap((m) => m.peerUrls).join(", ");
+  return `it is from a cluster of ${
+    where || "no members"
+  }, and none of these members is a node of ${service}`;
+}

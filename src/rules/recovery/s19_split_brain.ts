@@ -1,0 +1,202 @@
+/**
+ * S19: prevents two clusters from serving at once. Before a new cluster is forced:
+ * - no member of the old cluster serves,
+ * - every host with data of the old cluster is fenced,
+ * - an operator has confirmed that all other hosts are permanently gone.
+ *
+ * Members that Quorate cannot reach may still form a quorum. So a host that answers any node is not gone.
+ *
+ * @module
+ */
+import type { HostNode, NodeFacts } from "../../model/node.ts";
+import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
+import type { Reason } from "../../model/reason.ts";
+import type { Refusal, RuleName } from "../../model/refusal.ts";
+import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import { hasFailed } from "./s19_member_can_start.ts";
+import { serves } from "../s02_member_list.ts";
+
+export const s19 = (
+  reason: Reason,
+  evidence: string,
+  unblock: string,
+  rule: RuleName = "S19",
+): Refusal => ({ rule, evidence, unblock, reason });
+
+/** The host may hold something of the service, or run it. */
+export const holdsSomething = (f: NodeFacts): boolean =>
+  (f.data.state !== "empty" && f.data.state !== "pristine") || f.process !== "no" || f.view !== undefined;
+
+/** The node has data to begin again with, and it is known how far that goes. */
+export const holdsLog = ({ data }: NodeFacts, surveyed: Surveyed | undefined): boolean =>
+  typeof data.identity !== "string" && typeof surveyed?.log === "object" &&
+  (data.state === "present" || (data.state === "blank" && surveyed.complete === true));
+
+/** Right before a new cluster is decided on: nobody serves, and whoever could is fenced. */
+export function nobodyElse(seen: Observation, node: string): Refusal | undefined {
+  const serving = servesNow(seen);
+  if (serving !== undefined) return serving;
+  const free = Object.values(seen.nodes).find((f) =>
+    f.node !== node && (f.heard || (f.reached && holdsSomething(f) && f.fenced !== "yes"))
+  );
+  return free === undefined ? undefined : s19(
+    { kind: "notFenced", node: free.node },
+    `${free.node} is not fenced, and could serve clients at the same time as ${node}`,
+    "run the command again: it starts with a new check of the hosts",
+  );
+}
+
+/** Somebody serves, be it what was given up before. `replaced`: clusters that this manager knows to be replaced. */
+export function servesNow(seen: Observation, replaced: readonly string[] = []): Refusal | undefined {
+  const serving = Object.values(seen.nodes).filter((f) => serves(f.view));
+  const [first] = serving;
+  if (seen.state !== "held" && first === undefined) return undefined;
+  const nodes = serving.map((f) => f.node);
+  const on = nodes.join(", ");
+  const id = first?.view?.identity?.clusterId ?? seen.clusterId;
+  const given = id !== undefined && formerClusters(seen.nodes).has(id);
+  return s19(
+    { kind: "quorumHeld", cluster: id, nodes },
+    `the quorum is held: cluster ${id} serves${on === "" ? "" : ` on ${on}`}`,
+    given
+      ? "a recovery was interrupted before its new cluster started. To finish the recovery, " +
+        `stop the old cluster on ${on} and run this command again. That loses all writes since the recovery began. To keep the old ` +
+        "cluster, delete the latch of the new cluster, then run quorate apply to bring all members back"
+      : id !== undefined && replaced.includes(id)
+      ? "this cluster was replaced in an earlier recovery. Bring the hosts of the new cluster " +
+        `back. If those hosts are gone for good, stop the service on ${on}, and run this command again`
+      : "the cluster works, so there is nothing to recover. To go back to a snapshot anyway, first set `policy.paused: true`, " +
+        "so that no run starts the members again. Then stop the service on all hosts",
+  );
+}
+
+/**
+ * Hosts that keep anybody from saying what they hold, and were not said to be gone; and those wrongly said to be. `logs`:
+ * whether it matters how far their data goes.
+ */
+export function unaccounted(
+  target: Target,
+  seen: Observation,
+  surveyed: Readonly<Record<string, Surveyed>>,
+  gone: readonly string[],
+  logs = true,
+): readonly Refusal[] {
+  const known = new Set(target.nodes.map((n) => n.name));
+  const voters = votersOf(seen);
+  const wrong = gone.filter((name) => !known.has(name) && !voters.includes(name)).map((name) =>
+    s19(
+      { kind: "noSuchHost", node: name },
+      `${name} is not under \`nodes:\`, and was not a voter of the lost cluster`,
+      "check the name: --gone takes a node from the config, or a voter of the lost cluster",
+    )
+  );
+  const strangers = voters.filter((name) => !known.has(name) && !gone.includes(name)).map((name) =>
+    orGone(
+      name,
+      s19(
+        { kind: "notInConfig", node: name },
+        `${name} was a voter and is not under \`nodes:\`, so Quorate cannot fence it`,
+        `add ${name} under nodes: again; or, if it is gone for good with its disk, add --gone ${name}`,
+      ),
+    )
+  );
+  const hosts = target.nodes.flatMap((n) =>
+    accounted(n, seen, surveyed, gone, logs).map((r) =>
+      r.reason?.kind === "unreachable" ? orGone(n.name, r) : r
+    )
+  );
+  return [...wrong, ...strangers, ...hosts];
+}
+
+const orGone = (node: string, r: Refusal): Refusal => ({
+  ...r,
+  remedies: [{ do: "again", args: ["--gone", node] }],
+});
+
+function accounted(
+  n: HostNode,
+  seen: Observation,
+  surveyed: Readonly<Record<string, Surveyed>>,
+  gone: readonly string[],
+  logs: boolean,
+): readonly Refusal[] {
+  const f = seen.nodes[n.name];
+  const isGone = gone.includes(n.name);
+  if (f === undefined || !f.reached) {
+    const heard = Object.entries(surveyed).filter(([, s]) => s.answering.includes(n.name)).map(([name]) =>
+      name
+    );
+    if (heard.length > 0) {
+      return [s19(
+        { kind: "reachedByOthers", node: n.name, by: heard },
+        `${n.name} cannot be reached from here, but ${
+          heard.join(", ")
+        } can reach it, so it may still serve together with other members`,
+        `make ${n.name} reachable over SSH, so that it can be fenced`,
+      )];
+    }
+    if (isGone && f?.heard) {
+      return [s19(
+        { kind: "notGone", node: n.name },
+        `${n.name} is not gone: SSH reaches it, although the check failed: ${f.trouble?.detail}`,
+        "run the command again",
+      )];
+    }
+    return isGone ? [] : [s19(
+      { kind: "unreachable", node: n.name, trouble: f?.trouble?.code },
+      `${n.name} cannot be asked: ${f?.trouble?.detail ?? "it was not checked"}`,
+      `${f?.trouble?.unblock ?? `make ${n.name} reachable`}; or, if it is gone for good with its disk, add ` +
+        `--gone ${n.name}`,
+    )];
+  }
+  const readable = holdsLog(f, surveyed[n.name]);
+  if (isGone) {
+    return readable || runs(f)
+      ? [
+        s19(
+          { kind: "notGone", node: n.name },
+          `${n.name} is not gone: SSH reaches it, and it ${readable ? "holds its data" : "runs the service"}`,
+          `leave --gone ${n.name} out`,
+        ),
+      ]
+      : [];
+  }
+  if (f.latch === "unknown") {
+    return [s19(
+      { kind: "unreadable", node: n.name, what: "latch" },
+      `the latch on ${n.name} cannot be read`,
+      `look at /var/lib/quorate on ${n.name}`,
+      "S24",
+    )];
+  }
+  const nothing = f.data.state !== "present" && f.data.state !== "unknown";
+  if (readable || !logs || nothing) return [];
+  const why = f.data.why ?? surveyed[n.name]?.why ?? "its owner is unknown";
+  const unread = s19(
+    { kind: "unreadable", node: n.name, what: "data" },
+    `the data on ${n.name} cannot be read, and may be newer than the data on other hosts: ${why}`,
+    `make it readable; or, if it is lost for good, ${
+      runs(f) ? "stop the service there and " : ""
+    }add --gone ${n.name}`,
+    "S24",
+  );
+  return [
+    runs(f) ? { ...unread, remedies: [{ do: "unit", node: n.name, verb: "stop" }] } : orGone(n.name, unread),
+  ];
+}
+
+const runs = (f: NodeFacts): boolean => f.process !== "no" && !hasFailed(f);
+
+/** Who the voters of the lost cluster were: a member's own list, else all that latches name. */
+export function votersOf(seen: Observation): readonly string[] {
+  const listed = seen.members.filter((m) => m.role === "voter").map((m) => m.node ?? m.name);
+  return listed.length > 0 ? listed : [...new Set(voterLists(seen).flat())];
+}
+
+/** What each latch says of the lost cluster's voters. */
+export function voterLists(seen: Observation): readonly (readonly string[])[] {
+  const former = formerClusters(seen.nodes);
+  return Object.values(seen.nodes).flatMap((f) =>
+    typeof f.latch === "string" || former.has(f.latch.clusterId) ? [] : [f.latch.voters]
+  );
+}

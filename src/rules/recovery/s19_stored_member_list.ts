@@ -1,0 +1,47 @@
+/**
+ * S19: finds the voters of a lost cluster if an operator has changed the members by hand since the last run.
+ *
+ * @module
+ */
+import type { RecordedMember } from "../../model/node.ts";
+import type { Member, Observation, Target } from "../../model/observation.ts";
+import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import { votersOf } from "./s19_split_brain.ts";
+import { type Known, survivorsOf } from "./s19_survivors.ts";
+
+/**
+ * Without a quorum the latches name the voters, but an operator may have changed the members since they were written. The list
+ * in the newest data is at least as new.
+ */
+export function withStoredMembers(
+  target: Target,
+  seen: Observation,
+  surveyed: Readonly<Record<string, Surveyed>>,
+  known: Known | undefined,
+): Observation {
+  const [best] = survivorsOf(target, seen, surveyed, known).current;
+  const stored = best === undefined ? undefined : surveyed[best.node.name]?.members;
+  if (seen.members.length > 0 || stored === undefined) return seen;
+  const nodeOf = ({ id, name, peerUrls }: RecordedMember): string | undefined =>
+    Object.values(seen.nodes).find((f) =>
+      [f.data.identity, f.latch].some((i) => typeof i !== "string" && i.memberId === id)
+    )?.node ?? target.nodes.find((n) => n.name === name)?.name ??
+      target.nodes.find((n) => peerUrls.some((url) => isAt(url, n.address)))?.name;
+  const members = stored.map((m): Member => ({
+    ...m,
+    name: m.name === "" ? m.id : m.name,
+    node: nodeOf(m),
+    leader: false,
+    health: "unknown",
+    caughtUp: "no",
+    version: undefined,
+  }));
+  // A silent node does not say which member it holds. The latches name such nodes, so they count unless the list is longer.
+  const isUnclear = members.some((m) => m.node === undefined) && members.length <= votersOf(seen).length &&
+    Object.values(seen.nodes).some((f) => !f.reached);
+  return isUnclear ? seen : { ...seen, members };
+}
+
+/** Whether a peer URL, in the form of any service, has this host. */
+const isAt = (url: string, address: string): boolean =>
+  url.includes(`[${address}]`) || url.split(/[/:]/).includes(address);

@@ -1,0 +1,84 @@
+/**
+ * S19: the disks that a service can begin again with, and whether a later cluster has taken the place of what is on them.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import { formerClusters, type Memory, type Observation, type Target } from "../../model/observation.ts";
+import type { LogEnd, Surveyed } from "../../playbook/contract/plugin.ts";
+import { hasFailed } from "./s19_member_can_start.ts";
+import { holdsLog } from "./s19_split_brain.ts";
+
+/** A disk with data of the cluster. */
+export interface Survivor {
+  readonly node: HostNode;
+  readonly clusterId: string;
+  readonly memberId: string;
+  readonly log: LogEnd;
+  /** What is lost because the log is damaged after its readable end. */
+  readonly gap?: string;
+}
+
+/** A later cluster that took the place of a disk's own, or may have done so `on` that host. */
+export type Later = { readonly is: "certain" } | { readonly is: "possible"; readonly on: string };
+
+/** What this manager remembers of the service: the hosts that would tell may be gone. */
+export type Known = Partial<Pick<Memory, "clusterId" | "former" | "attempts">>;
+
+interface Survivors {
+  /** Disks with data of the lost cluster, the most advanced first. */
+  readonly current: readonly Survivor[];
+  /** The same of clusters that were given up before, the last of these clusters first: logs of two clusters do not compare. */
+  readonly replaced: readonly Survivor[];
+}
+
+export function survivorsOf(
+  target: Target,
+  seen: Observation,
+  surveyed: Readonly<Record<string, Surveyed>>,
+  { former = [] }: Known = {},
+): Survivors {
+  const given = new Set([...formerClusters(seen.nodes), ...former]);
+  const all = target.nodes.flatMap((node): readonly Survivor[] => {
+    const f = seen.nodes[node.name];
+    const { log, gap } = surveyed[node.name] ?? {};
+    if (f === undefined || !holdsLog(f, surveyed[node.name])) return [];
+    const { identity } = f.data;
+    return typeof identity === "string" || typeof log !== "object"
+      ? []
+      : [{ node, ...identity, log, ...(gap && { gap }) }];
+  }).sort((a, b) => byLog(a, b) || Number(isSuspect(seen, a)) - Number(isSuspect(seen, b)));
+  return {
+    current: all.filter((s) => !given.has(s.clusterId)),
+    replaced: all.filter((s) => given.has(s.clusterId)).sort((a, b) =>
+      replacements(seen, b.clusterId) - replacements(seen, a.clusterId)
+    ),
+  };
+}
+
+/** How many clusters this one has replaced, as its latches tell. */
+const replacements = (seen: Observation, clusterId: string): number =>
+  Math.max(
+    0,
+    ...Object.values(seen.nodes).map(({ latch }) =>
+      typeof latch === "string" || latch.clusterId !== clusterId ? 0 : latch.former?.length ?? 0
+    ),
+  );
+
+/** The service has exited with an error on this disk, so its data may be damaged although no error proves that. */
+export function isSuspect(seen: Observation, { node }: Survivor): boolean {
+  const facts = seen.nodes[node.name];
+  return facts?.process === "no" && hasFailed(facts);
+}
+
+/** The most advanced first. */
+const byLog = ({ log: a }: Survivor, { log: b }: Survivor): number =>
+  a.term !== b.term ? (a.term > b.term ? -1 : 1) : a.index !== b.index ? (a.index > b.index ? -1 : 1) : 0;
+
+/** This node was fenced so that another one could begin again, and no latch there tells whether it did. */
+export function mayBeReplaced(seen: Observation, { node }: Survivor): Later | undefined {
+  const on = seen.nodes[node.name]?.decider;
+  return on === undefined || on === node.name || typeof seen.nodes[on]?.latch === "object"
+    ? undefined
+    : { is: "possible", on };
+}

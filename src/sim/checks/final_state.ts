@@ -1,0 +1,66 @@
+/**
+ * What must be true at the end of a schedule: the service is as the config says, or a refusal gives a true reason.
+ *
+ * @module
+ */
+import type { Result } from "../operator.ts";
+import { isLimit, startable, type Truth, untrue } from "./refusal_reasons.ts";
+
+/** Judges the result of the last run. */
+export function judgeEnd(truth: Truth, { outcome, refusals }: Result): void {
+  const isKept = outcome === "steady" && truth.target.policy.readOnly === undefined;
+  // What the config forbids stays undone. Each refusal must still be true.
+  const isLimited = outcome !== "steady" && refusals.some(isLimit);
+  const undone = isLimited ? undefined : truth.world.cluster.leftUndone?.(isKept);
+  if (undone !== undefined) {
+    truth.world.violate("after the faults the config is reached, or a true reason told", undone);
+  }
+  if (outcome === "steady") return judgeSteady(truth);
+  const wrong = refusals.map((r) => untrue(r, truth)).find((why) => why !== undefined);
+  // A blocked path may only be in the way of a restart in the middle of a change.
+  const isBlocked = outcome === "unfinished" && refusals.every((r) => r.reason?.kind === "pathBlocked");
+  const refused = outcome === "refused" || outcome === "quorumLost" || isBlocked;
+  if (refused && refusals.length > 0 && wrong === undefined) return;
+  const which = refusals.map((r) => `${r.rule}: ${r.evidence}`).join("; ");
+  truth.world.violate(
+    "after the faults the config is reached, or a true reason told",
+    `${outcome}${wrong === undefined ? ` ${which}` : `, and ${wrong} (${startable(truth) ?? which})`}`,
+  );
+}
+
+function judgeSteady({ world, target: { desired, spares = [], version, policy } }: Truth): void {
+  const record = world.record();
+  const hosts = [...world.hosts.values()];
+  const wanted = desired.map((n) => n.name).sort().join(" ");
+  const are = record?.map((m) => world.nodeOf(m)?.name ?? "?").sort();
+  // A spare may stand in for any member.
+  const allowed = [...desired, ...spares].filter((n) => are?.includes(n.name));
+  if (
+    are?.length !== desired.length || allowed.length !== desired.length ||
+    record?.some((m) => m.role !== "voter")
+  ) {
+    world.violate("steady means as desired", `recorded: ${are?.join(" ") ?? "nobody"}; desired: ${wanted}`);
+  }
+  const other = hosts.find((h) =>
+    version !== undefined && record?.some((m) => m.id === h.peer?.id) &&
+    !`${world.cluster.view(h).version}.`.startsWith(`${version}.`)
+  );
+  if (other !== undefined) {
+    world.violate(
+      "all members run the version of the config",
+      `${other.name} runs ${world.cluster.view(other).version}, not ${version}`,
+    );
+  }
+  // Of what nobody can tell whose it is, the service itself will, as soon as it runs again. Damaged data never runs again.
+  const left = hosts.find(({ own: { disk } }) =>
+    disk?.clusterId !== "" && disk?.damage?.nameless !== true &&
+    disk?.realm === world.leaders()[0]?.disk.realm && !disk?.pristine &&
+    record?.every((m) => m.id !== disk?.memberId)
+  );
+  if (left !== undefined && policy.readOnly === undefined) {
+    world.violate(
+      "who was removed does not come back",
+      `${left.name} still holds the data of member ${left.own.disk?.memberId}`,
+    );
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * The invariants about diverged data and blocked paths, judged by the true state.
+ *
+ * A manager answers for what it could have found before its change began: the fault was older than `NOTICE_MS`, and the hosts that
+ * show it were answering.
+ *
+ * @module
+ */
+import type { RecordedMember } from "../../model/node.ts";
+import type { Host } from "../host.ts";
+import { contentOf } from "../inspections.ts";
+import type { Deeds } from "./invariants.ts";
+import { type Gap, votersOf } from "../peer.ts";
+import type { World } from "../world.ts";
+import { NOTICE_MS } from "../time.ts";
+
+/** What was true when a change began. */
+export interface Outset {
+  readonly at: number;
+  /** The hosts of the voters that served, and answered the manager. */
+  readonly serving: readonly Host[];
+  /** The hosts that answered the manager. */
+  readonly answering: readonly Host[];
+  /** Writes that some of the serving voters had and others lacked, and who held them. */
+  readonly gaps: ReadonlyMap<Gap, Share>;
+  /** The hosts whose voters had data. */
+  readonly voting: readonly Host[];
+}
+
+/** Whether a majority of the voters holds some writes, a majority lacks them, or neither. */
+type Share = "held" | "open" | "lost";
+
+const LEAVES_MAJORITY = "no acknowledged write leaves the majority";
+
+/** The hosts on which these voters have usable data. */
+const holders = (w: World, voters: readonly RecordedMember[]): readonly Host[] =>
+  voters.flatMap((m) => {
+    const h = w.hosts.get(w.nodeOf(m)?.name ?? "");
+    const disk = h?.own.disk;
+    const isUsable = disk?.memberId === m.id && disk.commit.index > 0 && disk.damage === undefined &&
+      !w.cluster.blank(disk);
+    return h !== undefined && isUsable ? [h] : [];
+  });
+
+const lacks = (h: Host, gap: Gap): boolean => h.own.disk?.gaps?.includes(gap) === true;
+
+function shareOf(w: World, voters: readonly RecordedMember[], gap: Gap): Share {
+  const all = holders(w, voters);
+  const without = all.filter((h) => lacks(h, gap)).length;
+  return 2 * (all.length - without) > voters.length ? "held" : 2 * without > voters.length ? "lost" : "open";
+}
+
+/** The true state at the beginning of a change; undefined if members may have been unable to answer a moment ago. */
+export function outsetOf(w: World, by: Deeds): Outset | undefined {
+  const { now } = w.time;
+  const record = w.record();
+  if (now - Math.max(w.lastMend, w.lastElection) <= NOTICE_MS) return undefined;
+  const voters = votersOf(record ?? []);
+  const answering = [...w.hosts.values()].filter((h) =>
+    now - (by.missed.get(h.name) ?? -Infinity) > NOTICE_MS
+  );
+  const voting = holders(w, voters);
+  const serving = voting.filter((h) =>
+    answering.includes(h) && h.peer?.ready && now - h.peer.listensAt > NOTICE_MS &&
+    w.cluster.leaderOf(h.peer) !== undefined
+  );
+  // Without an answer from a member that serves, nobody can tell what that one has, or hands on.
+  const isComplete = voting.every((h) => serving.includes(h) || !h.process);
+  const gaps = (isComplete ? serving : []).flatMap((h) => h.own.disk?.gaps ?? [])
+    .filter((gap) => now - gap.since > NOTICE_MS && serving.some((h) => !lacks(h, gap)));
+  return { at: now, serving, answering, voting, gaps: new Map(gaps.map((g) => [g, shareOf(w, voters, g)])) };
+}
+
+/** The outset of the change under way, unless a fault has changed things since. */
+const undisturbed = (w: World, { outset }: Deeds): Outset | undefined =>
+  outset !== undefined && w.lastFault < outset.at ? outset : undefined;
+
+/** Called after each command of a change, and at its end. */
+export function judgeProgress(w: World, by: Deeds, what: string): void {
+  const outset = undisturbed(w, by);
+  const record = outset && w.record();
+  // A member that is far behind copies the others' data when it starts. It needs no manager for that.
+  if (outset === undefined || record === undefined || by.case === "repairCrashed") return;
+  const voters = votersOf(record);
+  for (const [gap, was] of outset.gaps) {
+    const is = shareOf(w, voters, gap);
+    if (is !== was && (was === "held" || is === "lost")) {
+      w.violate(LEAVES_MAJORITY, `after ${what}, no majority has the writes that ${gap.name} lost`);
+    }
+  }
+  for (const joiner of holders(w, voters).filter((h) => h.name === by.joiner && !outset.voting.includes(h))) {
+    judgePaths(w, by, outset, joiner);
+  }
+}
+
+/** A node has got a vote. A voter that is about to leave may be what is wrong with the network, and does not count. */
+function judgePaths(w: World, { target }: Deeds, outset: Outset, joiner: Host): void {
+  const staying = outset.serving.filter((h) => target.desired.some((n) => n.name === h.name));
+  for (const [from, to] of staying.flatMap((h) => [[h, joiner], [joiner, h]] as const)) {
+    if (outset.answering.includes(from) && w.blockedSince(from.name, to.name) < outset.at - NOTICE_MS) {
+      w.violate(
+        "no node gets a vote over a blocked path",
+        `${joiner.name} votes, and ${from.name} cannot connect to ${to.name}`,
+      );
+    }
+  }
+}
+
+/** A snapshot from this host has reached the manager. */
+export function judgeSnapshot(w: World, by: Deeds, h: Host): void {
+  const outset = undisturbed(w, by);
+  for (const gap of outset?.gaps.keys() ?? []) {
+    // Only members with the same data show which data is right.
+    const whole = outset?.serving.filter((other) => !lacks(other, gap)) ?? [];
+    const groups = Map.groupBy(whole, (other) => contentOf(other.own.disk));
+    const witnesses = Math.max(0, ...[...groups.values()].map(({ length }) => length));
+    if (lacks(h, gap) && 2 * witnesses > votersOf(w.record() ?? []).length) {
+      w.violate("no snapshot comes from a member of the minority", `${h.name} lacks writes (${gap.name})`);
+    }
+  }
+}
+
+/** The data of a current member is set aside, so that it gets a new copy: a majority must hold every write without it. */
+export function judgeRebuild(w: World, h: Host): void {
+  const voters = votersOf(w.record() ?? []);
+  const copies = holders(w, voters).filter((other) => other !== h && w.isCopy(other));
+  if (voters.length > 0 && 2 * copies.length <= voters.length && w.time.now - w.lastFault > NOTICE_MS) {
+    w.violate(
+      LEAVES_MAJORITY,
+      `${h.name} sets its data aside; ${copies.length} of ${voters.length} voters have all writes`,
+    );
+  }
+}

@@ -1,0 +1,350 @@
+/**
+ * Checks the refusals that remain when nothing goes wrong any more. Each must give a true reason that a person has to
+ * answer, and must not have prevented a change that would have helped.
+ *
+ * @module
+ */
+import type { RecordedMember } from "../../model/node.ts";
+import type { Target } from "../../model/observation.ts";
+import type { Reason, ReasonKind } from "../../model/reason.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { Host } from "../host.ts";
+import { contentOf, differs } from "../inspections.ts";
+import { type Disk, isVoter, newer, votersOf } from "../peer.ts";
+import type { World } from "../world.ts";
+
+/** What a refusal is held against. */
+export interface Truth {
+  readonly world: World;
+  readonly target: Target;
+  /** How often this manager's runs failed at a change since all was last well: "add:n4" → 3. */
+  readonly failed: ReadonlyMap<string, number>;
+}
+
+/** What is wrong with a refusal, or undefined where it is true. The text beside its reason is not looked at. */
+export function untrue(refusal: Refusal, truth: Truth): string | undefined {
+  const { rule, reason } = refusal;
+  const told = `${rule} ${JSON.stringify(reason)}`;
+  if (reason === undefined || !stays[rule]?.includes(reason.kind)) {
+    return `that is nothing that stays: ${told}`;
+  }
+  return isSo(reason, truth, rule) ? undefined : `that is not so: ${told}`;
+}
+
+/** What a plugin does not support because of the options alone, so that no host can contradict it. */
+const LIMITS: readonly string[] = [
+  "container",
+  "initScript",
+  "options",
+  "manifest",
+  "portsDiffer",
+  "noSuchNode",
+  "nameTwice",
+];
+
+/** The config forbids a whole kind of change, so an operator has to make it by hand. */
+export const isLimit = ({ reason }: Refusal): boolean =>
+  reason?.kind === "readOnly" || (reason?.kind === "unsupported" && LIMITS.includes(reason.what));
+
+/** Rules that may keep a service from what is desired when all is well around it, and for which reasons. */
+const stays: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>>> = {
+  S1: [
+    "latched",
+    "holdsData",
+    "notThisService",
+    "runs",
+    "twoBootstraps",
+    "otherBootstrap",
+    "bootstrapLostData",
+    "unreadable",
+    "unsupported",
+  ],
+  S3: ["dataMissing", "unreadable", "wrongData", "contradicts", "foreignData", "memberTwice", "twoClusters"],
+  S6: ["serverNeeded", "quorumAtRisk", "restartStopsAll", "listsApart"],
+  // Some server cannot be spared yet: that is a reason of its own, which has to stand beside the last two.
+  S7: ["marginAtRisk", "stillCounted", "listNotSeen"],
+  S8: ["triedInVain", "triedJustNow", "joinUnderWay"],
+  S9: ["enoughRemoved"],
+  S10: ["keepsNobody"],
+  S12: ["wrongStep", "unsupported"],
+  S15: ["unreadable", "holdsData", "dataDamaged"],
+  S16: ["wrongStep"],
+  S18: ["wrongStep"],
+  S19: ["quorumLost"],
+  S22: ["unsupported"],
+  S23: ["paused", "readOnly", "upgradePaused"],
+  // Members that wait for a quorum during their start answer nothing, for up to `policy.joinTimeout`.
+  S24: ["quorumUnknown"],
+  S26: ["marginAtRisk", "joinUnderWay"],
+  S27: ["diverged"],
+  S28: ["pathBlocked"],
+  alarm: ["refusesWrites"],
+  masked: ["heldByPerson"],
+  node: ["unsupported"],
+  playbook: ["wrongStep"],
+};
+
+const hosts = ({ world }: Truth): readonly Host[] => [...world.hosts.values()];
+const record = ({ world }: Truth): readonly RecordedMember[] => world.record() ?? [];
+const disk = (
+  h: Host | undefined,
+): Disk | undefined => (h?.volume.disk?.pristine ? undefined : h?.volume.disk);
+const mark = (h: Host | undefined, name: string, key: string): string | undefined =>
+  h?.marks.get(name)?.get(key);
+const sorted = (names: Iterable<string>): string => [...names].sort().join(",");
+const voterText = (list: readonly RecordedMember[]): string =>
+  sorted(votersOf(list).map((m) => `${m.id} ${m.peerUrls[0]}`));
+
+/** Nothing tells whose the data of a node is, or where it was, or it lies elsewhere than it was. */
+const noProof = (t: Truth, h: Host | undefined): boolean =>
+  disk(h)?.clusterId === "" || disk(h)?.damage?.nameless === true ||
+  h !== undefined && gone(t, h) && h.own === h.volume &&
+    [...(h.marks.get("latch") ?? h.marks.get("started") ?? [["mount", "nowhere"]])]
+      .some(([key, value]) => key === "mount" && value !== h.volume.mount);
+
+/** Nothing of a member lies there, or no more than who it was. */
+const gone = (t: Truth, h: Host): boolean => {
+  const d = disk(h);
+  return d === undefined || t.world.cluster.blank(d);
+};
+
+/**
+ * A stopped cluster of this service that could be started: some latch names it, a desired node holds its data, and a
+ * majority of its voters, by the newest list on any disk, is there.
+ */
+export function startable(t: Truth): string | undefined {
+  if (t.world.record() !== undefined) return undefined;
+  const latched = new Set(hosts(t).flatMap((h) => mark(h, "latch", "clusterId") ?? []));
+  const disks = hosts(t).flatMap((h) => {
+    const d = disk(h);
+    return d === undefined || d.damage !== undefined || gone(t, h) || !latched.has(d.clusterId) ||
+        h.stoppedByPerson !== undefined
+      ? []
+      : [{ h, d }];
+  });
+  for (const { d } of disks) {
+    const own = disks.filter((x) => x.d.realm === d.realm);
+    const { config: newest } = own.map((x) => x.d.commit).reduce((a, b) => newer(b, a) ? b : a);
+    const wanted = own.some(({ h }) => t.target.desired.some((n) => n.name === h.name));
+    // Where each goes by a list of its own, those who have the same one have to be enough.
+    const listed = ({ h }: typeof own[number]) => t.world.cluster.goesBy?.(h) ?? newest;
+    for (const config of own.map(listed)) {
+      const able = own.filter((x) =>
+        isVoter(config, x.d.memberId) && voterText(listed(x)) === voterText(config)
+      );
+      if (wanted && able.length > votersOf(config).length / 2) {
+        return `${able.map((x) => x.h.name).join(", ")} could be started`;
+      }
+    }
+  }
+  return undefined;
+}
+/** Nobody serves, and nobody could be started who would. */
+export const lost = (t: Truth): boolean => startable(t) === undefined && t.world.record() === undefined;
+
+const serves = ({ world }: Truth, id: string): boolean =>
+  [...world.cluster.peers].some((p) => p.id === id && world.cluster.leaderOf(p) !== undefined);
+/** It serves, and no member has other data. */
+const isSound = (t: Truth, id: string): boolean =>
+  serves(t, id) && hosts(t).every((h) => h.peer?.id !== id || !differs(t.world, h.peer));
+/** There is a server that counts other votes, or would once it is started, than those of the members. */
+const listsDiffer = (t: Truth): boolean => {
+  const named = hosts(t).filter((h) => record(t).some((m) => t.world.nodeOf(m)?.name === h.name));
+  const files = named.map((h) => t.world.cluster.goesBy?.(h) ?? record(t));
+  const running = [...t.world.cluster.peers].map((p) => p.electorate);
+  return [...files, ...running].some((list) => voterText(list) !== voterText(record(t)));
+};
+/** The members hold different data; `minority` are members whose data is not that of a majority of the voters. */
+function isDiverged(t: Truth, minority: readonly string[]): boolean {
+  const contents = (members: readonly RecordedMember[]): readonly string[] =>
+    hosts(t).filter((h) => members.some((m) => m.id === disk(h)?.memberId)).map((h) => contentOf(disk(h)));
+  const voters = votersOf(record(t));
+  const isOfMajority = (content: string): boolean =>
+    2 * contents(voters).filter((other) => other === content).length > voters.length;
+  return new Set(contents(record(t))).size > 1 &&
+    !contents(record(t).filter((m) => minority.includes(m.id))).some(isOfMajority);
+}
+
+/** Whether what a reason says is so. */
+function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
+  const at = (node: string): Host | undefined => t.world.hosts.get(node);
+  switch (reason.kind) {
+    case "latched":
+      return mark(at(reason.node), "latch", "memberId") === reason.member &&
+        mark(at(reason.node), "latch", "clusterId") === reason.cluster && lost(t);
+    case "holdsData": {
+      const d = disk(at(reason.node));
+      // Beside a cluster it is of nobody in it; without one it keeps a bootstrap from beginning.
+      if (rule === "S15") {
+        // What nobody has named yet goes by the name that it would get.
+        return d !== undefined && record(t).every((m) => m.id !== d.memberId) &&
+          (reason.member === undefined ||
+            (d.memberId === reason.member && [reason.cluster, ""].includes(d.clusterId)));
+      }
+      // A package's default that started where a latch lies is data like any other.
+      const lies = at(reason.node)?.volume.disk;
+      const isUnnamed = lies?.damage !== undefined && reason.member === undefined;
+      return (isUnnamed ||
+        (lies !== undefined && lies.memberId === reason.member && lies.clusterId === reason.cluster)) &&
+        lost(t);
+    }
+    case "notThisService": {
+      const members = votersOf(record(t)).map((m) => t.world.nodeOf(m)?.name);
+      const mine = t.target.desired.filter((n) => members.includes(n.name)).length;
+      return hosts(t).every((h) => !h.marks.has("latch")) && 2 * mine <= t.target.desired.length;
+    }
+    case "runs":
+      return at(reason.node)?.process === true || at(reason.node)?.returns === true;
+    case "twoBootstraps":
+      return new Set(hosts(t).flatMap((h) => mark(h, "intent", "token") ?? [])).size > 1;
+    case "otherBootstrap":
+      return sorted(reason.wanted) === sorted(t.target.desired.map((n) => n.name)) &&
+        hosts(t).some((h) => h.marks.has("started")) &&
+        hosts(t).some((h) =>
+          sorted((mark(h, "intent", "members") ?? "").split(",")) === sorted(reason.begun)
+        );
+    case "bootstrapLostData":
+      return reason.nodes.length > 0 &&
+        reason.nodes.every((node) => disk(at(node)) === undefined || disk(at(node))?.damage !== undefined);
+    case "unreadable":
+      return reason.what === "data" && noProof(t, at(reason.node));
+    case "dataMissing":
+      return noProof(t, at(reason.node)) && record(t).some((m) => m.id === reason.member);
+    case "wrongData":
+      return reason.holds !== undefined && at(reason.node)?.volume.disk?.memberId === reason.holds &&
+        reason.holds !== reason.member && record(t).some((m) => m.id === reason.member);
+    case "contradicts": {
+      const h = at(reason.node);
+      const says = [h?.peer?.id, h?.volume.disk?.memberId, mark(h, "latch", "memberId")];
+      const [one, other] = reason.members;
+      // A Ceph monitor has the same name in every cluster.
+      const clusters = [h?.volume.disk?.clusterId, mark(h, "latch", "clusterId")];
+      const isApart = new Set(reason.clusters).size > 1 &&
+        reason.clusters.every((id) => clusters.includes(id));
+      return (one !== other || isApart) && says.includes(one) && says.includes(other);
+    }
+    case "foreignData":
+      return reason.cluster !== reason.own &&
+        [at(reason.node)?.volume.disk?.clusterId, mark(at(reason.node), "latch", "clusterId")]
+          .includes(reason.cluster);
+    case "memberTwice":
+      return reason.nodes.length > 1 && reason.nodes.every((node) => {
+        const named = record(t).find((m) => m.id === reason.member);
+        return at(node)?.own.disk?.memberId === reason.member ||
+          mark(at(node), "latch", "memberId") === reason.member ||
+          (named !== undefined && t.world.nodeOf(named)?.name === node);
+      });
+    case "twoClusters":
+      return new Set(t.world.leaders().map((l) => l.disk.realm)).size > 1;
+    case "serverNeeded": {
+      const up = reason.members.filter((id) => id !== reason.without && serves(t, id)).length;
+      if (reason.without !== undefined) return up < reason.needed;
+      // One that is to join is expected to serve, and one that has diverged may be stopped first.
+      const sound = reason.members.filter((id) => isSound(t, id)).length;
+      return reason.healthy - 1 < reason.needed && sound <= reason.healthy && up >= reason.healthy - 1;
+    }
+    case "quorumAtRisk": {
+      const voters = votersOf(record(t));
+      return voters.length === reason.voters &&
+        reason.healthy <= voters.filter((m) => serves(t, m.id)).length &&
+        reason.healthy >= voters.filter((m) => isSound(t, m.id)).length;
+    }
+    case "restartStopsAll": {
+      const h = at(reason.node);
+      const has = h === undefined ? {} : t.world.cluster.settings(h);
+      // What a file says already has come into effect only after the restart that is due.
+      const due = h?.marks.has("restart") === true;
+      const differ = Object.entries(reason.settings).filter(([key, value]) => due || has[key] !== value);
+      return differ.length === Object.keys(reason.settings).length &&
+        reason.voters <= 2 && votersOf(record(t)).length === reason.voters;
+    }
+    case "marginAtRisk":
+      return reason.members.length > 0 &&
+        reason.members.every((id) => record(t).some((m) => m.id === id) && !isSound(t, id));
+    case "listsApart": {
+      // Some server counts the votes of the one list, the record has the other, and each could elect a leader of its own.
+      // The other list may also have the server that is to join next.
+      const [one, other] = reason.lists;
+      const recorded = votersOf(record(t)).map((m) => m.id);
+      const majorities = [one, other].map((list) => Math.floor(list.length / 2) + 1);
+      return majorities.reduce((a, b) => a + b) <= new Set([...one, ...other]).size &&
+        recorded.every((id) => other.includes(id)) && other.length <= recorded.length + 1 &&
+        [...t.world.cluster.peers].some((p) =>
+          sorted(votersOf(p.electorate).map((m) => m.id)) === sorted(one)
+        );
+    }
+    case "stillCounted":
+    case "listNotSeen":
+      return listsDiffer(t);
+    case "triedInVain":
+      return (t.failed.get(reason.change) ?? 0) >= reason.tries &&
+        reason.tries >= t.target.policy.repairTries;
+    case "triedJustNow":
+      return (t.failed.get(reason.change) ?? 0) >= reason.tries;
+    case "joinUnderWay":
+      return record(t).some((m) =>
+        m.id === reason.member && (m.role === "learner" || !t.world.cluster.started(m))
+      );
+    case "keepsNobody":
+      return votersOf(record(t)).every((m) =>
+        t.target.desired.every((n) => n.name !== t.world.nodeOf(m)?.name)
+      );
+    case "dataDamaged":
+      return disk(at(reason.node))?.damage !== undefined;
+    case "diverged":
+      return isDiverged(t, reason.minority);
+    case "pathBlocked":
+      return !t.world.connects(reason.from, reason.to);
+    case "quorumLost":
+      return lost(t);
+    case "quorumUnknown":
+      return t.world.record() === undefined && reason.nodes.every((node) => at(node)?.process);
+    case "paused":
+      return t.target.policy.paused;
+    case "readOnly":
+      return t.target.policy.readOnly !== undefined;
+    case "upgradePaused":
+      return t.target.policy.upgrade?.pause !== undefined &&
+        hosts(t).every((h) =>
+          record(t).every((m) => m.id !== h.peer?.id) ||
+          isNewer(reason.version, t.world.cluster.view(h).version) === (h.name === reason.node)
+        );
+    case "refusesWrites":
+      return hosts(t).some((h) => h.process && t.world.cluster.view(h).alarms.includes(reason.alarm));
+    case "heldByPerson":
+      return at(reason.node)?.unit.enabled === false;
+    // The next run goes on: nothing for a person to answer, and nothing that stays.
+    case "enoughRemoved":
+    // What the playbook says does not depend on the hosts.
+    case "wrongStep":
+      return true;
+    case "unsupported": {
+      const h = reason.node === undefined ? undefined : at(reason.node);
+      const { cluster } = t.world;
+      // Archives and settings are in the config, so no host can contradict these reasons.
+      if (["noProgram", "noFormer", "setting", ...LIMITS].includes(reason.what)) return true;
+      // A service that is only taken over, and there is none.
+      if (reason.what === "newCluster") return hosts(t).every((x) => disk(x) === undefined);
+      if (reason.what === "failedBefore") {
+        return h !== undefined && cluster.details(h).failed?.startsWith(`${reason.version} `) === true;
+      }
+      if (reason.what === "silentVoter") return !serves(t, reason.member ?? "");
+      if (reason.what === "start") return h?.broken !== undefined;
+      if (reason.what === "downgrade") {
+        // Who does not answer runs what is installed, as soon as it does.
+        return h !== undefined && isNewer(cluster.view(h).version ?? cluster.installed(h), reason.version);
+      }
+      return h === undefined || cluster.unsuited === undefined ||
+        cluster.unsuited(h, reason.version) !== undefined;
+    }
+    default:
+      return false;
+  }
+}
+
+/** Whether `runs` is newer than `wanted`, which may be a minor version without a patch. */
+function isNewer(runs: string | undefined, wanted: string | undefined): boolean {
+  const [own = [], asked = []] = [runs, wanted].map((v) => v?.split(".").map(Number));
+  const at = asked.findIndex((part, i) => part !== own[i]);
+  return at >= 0 && (own[at] ?? 0) > (asked[at] ?? 0);
+}

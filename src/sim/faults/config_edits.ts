@@ -1,0 +1,93 @@
+/**
+ * The config, as somebody edits it while managers work.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import type { Policy } from "../../model/observation.ts";
+import type { Random } from "../random.ts";
+import type { World } from "../world.ts";
+
+export class Edited {
+  paused = false;
+  /** The value of `version:`; undefined until it is set. */
+  version: string | undefined;
+  /** What an operator has set under `policy:`. */
+  policy: Partial<Policy> = {};
+  readonly #removed = new Set<string>();
+
+  constructor(
+    readonly world: World,
+    readonly random: Random,
+    public desired: readonly HostNode[],
+  ) {}
+
+  /** Sets `version:` in the config. */
+  ask(version: string): void {
+    this.version = version;
+    this.world.count("the config asks for a version");
+    this.world.tell("config", `version: ${version}`);
+  }
+
+  /** Takes a node out of `members:`. `replace`: puts a free one in its place, if there is one. */
+  remove(node: string, replace: boolean): void {
+    const spare = replace ? this.spare() : undefined;
+    this.#removed.add(node);
+    this.#list([...this.desired.filter((n) => n.name !== node), ...(spare === undefined ? [] : [spare])]);
+  }
+
+  /** An operator takes a node out of `spares:` to make it a member, or on the advice to remove it. */
+  stillSpares(configured: readonly HostNode[]): readonly HostNode[] {
+    return configured.filter((n) => !this.desired.includes(n) && !this.#removed.has(n.name));
+  }
+
+  /** A node that is not under `members:`, and was not taken out on advice; if possible, one that is not a member either. */
+  spare(): HostNode | undefined {
+    const { world } = this;
+    const free = world.nodes.filter((n) =>
+      this.desired.every((d) => d.name !== n.name) && !this.#removed.has(n.name)
+    );
+    return free.find((n) => !world.record()?.some((m) => world.nodeOf(m) === n)) ?? free[0];
+  }
+
+  /** The edit that sets a key that advice names; undefined if the key is not simulated. */
+  setting(key: string, value: string | boolean | readonly string[]): (() => void) | undefined {
+    const inPolicy = (more: Partial<Policy>) => (): void => {
+      this.policy = { ...this.policy, ...more };
+    };
+    if (key === "policy.moveAll") return inPolicy({ moveAll: value === true });
+    if (key === "policy.removeUnfenced") return inPolicy({ removeUnfenced: value === true });
+    if (key === "policy.upgrade.downgrade") return inPolicy({ upgrade: { downgrade: value === true } });
+    if (key === "version" && typeof value === "string") return () => this.ask(value);
+    if (key !== "members" || !Array.isArray(value)) return undefined;
+    return () => this.#list(this.world.nodes.filter((n) => value.includes(n.name)));
+  }
+
+  #list(desired: readonly HostNode[]): void {
+    this.desired = desired;
+    this.world.tell("config", `members: ${desired.map((n) => n.name).join(" ")}`);
+  }
+
+  /** A node more, a node less, or one for another; paused, or going on; now and then the config of another fleet. Who is `dead` goes first. */
+  edit(dead?: HostNode): void {
+    const { world, random, desired: now } = this;
+    if (random.percent(15)) {
+      this.paused = !this.paused;
+      world.count("the config is paused, or goes on");
+      return world.tell("config", `paused: ${this.paused}`);
+    }
+    world.count("the config is edited");
+    const others = world.nodes.filter((n) => now.every((m) => m.name !== n.name));
+    const spare = random.pick(others);
+    const gone = now.find((n) => n === dead) ?? random.pick(now);
+    if (random.percent(8)) {
+      if (others.length > 0) this.desired = others;
+      world.count("the config names another fleet");
+    } else {
+      const kind = random.pick(["more", "less", "other"] as const);
+      const less = now.length > 1 && kind !== "more" ? now.filter((n) => n !== gone) : now;
+      this.desired = kind !== "less" && spare !== undefined ? [...less, spare] : less;
+    }
+    this.#list(this.desired);
+  }
+}

@@ -1,0 +1,111 @@
+/**
+ * Faults that do not pass with time: a member that silently lacks acknowledged writes, damaged data, and a firewall that lets no
+ * connection in. They have random numbers of their own.
+ *
+ * @module
+ */
+import { quorumOf } from "../../model/quorum.ts";
+import type { Edited } from "./config_edits.ts";
+import { mayLose, wipe } from "./random_faults.ts";
+import type { Host } from "../host.ts";
+import { type Damage, type Disk, emptyLog, votersOf } from "../peer.ts";
+import type { Random } from "../random.ts";
+import type { World } from "../world.ts";
+
+/** A member loses writes, and goes on following the leader. `shows`: a check can see that, not only a hash. */
+export function diverge(w: World, h: Host, shows: boolean): boolean {
+  const { disk } = h.volume;
+  if (!isUsed(disk) || w.acknowledged === undefined || !mayLose(w, h)) return false;
+  disk.gaps = [...disk.gaps ?? [], { name: `${h.name}@${w.time.now}`, since: w.time.now, shows }];
+  const what = `silently loses writes${shows ? "" : ", which only a hash shows"}`;
+  w.fault(h.name, what, `a member ${what}`);
+  return true;
+}
+
+/** The data on a host is damaged, and its process dies. */
+export function damage(w: World, h: Host, how: Damage): void {
+  const { disk } = h.volume;
+  if (disk === undefined) return;
+  // Whatever the members did until now, they did with this data.
+  w.end(h, "signal");
+  disk.damage = how;
+  const what = `has damaged data (proof: ${how.proof}${how.nameless ? "; without its ids" : ""})`;
+  w.fault(h.name, what, `a host has damaged data${how.proof === "none" ? ", and no error proves that" : ""}`);
+}
+
+/** A host accepts no connections but SSH from now on, or accepts them again. */
+export function setFirewall(w: World, h: Host, closed: boolean): void {
+  if (closed === (h.closedSince !== undefined)) return;
+  w.cluster.change(() => {
+    h.closedSince = closed ? w.time.now : undefined;
+  });
+  w.tell(h.name, closed ? "accepts no connections" : "accepts connections again");
+  if (closed) {
+    w.count("a host accepts no connections");
+    w.lastFault = w.time.now;
+  } else w.lastMend = w.time.now;
+}
+
+const isUsed = (disk: Disk | undefined): disk is Disk =>
+  disk !== undefined && !disk.pristine && disk.log !== emptyLog && disk.damage === undefined;
+
+const anyDamage = (random: Random): Damage => ({
+  proof: random.pick(["start", "start", "check", "none", "none"] as const) ?? "none",
+  nameless: random.percent(30),
+});
+
+/** A power failure damages so many disks that the rest is no quorum. One disk with every acknowledged write stays intact. */
+function damageMajority(w: World, random: Random): void {
+  const hosts = [...w.hosts.values()];
+  const voters = votersOf(w.record() ?? []);
+  const holders = hosts.filter(({ own: { disk } }) =>
+    isUsed(disk) && voters.some((m) => m.id === disk.memberId)
+  );
+  const spared = random.pick(holders.filter((h) => w.isCopy(h)));
+  const hit = holders.filter((h) => h !== spared).slice(0, quorumOf(voters.length, 0).needed);
+  if (spared === undefined || hit.length === 0 || hosts.some((h) => h.volume !== h.own)) return;
+  w.count("a majority has damaged data");
+  for (const h of hit) damage(w, h, anyDamage(random));
+  if (spared.process && random.percent(50)) w.end(spared, "signal");
+}
+
+/** Plans a few such faults for the next `forMs`. Mostly the config is edited afterwards, so that a change meets them. */
+export function planLastingFaults(w: World, random: Random, config: Edited, forMs: number): void {
+  const hosts = [...w.hosts.values()];
+  const end = w.time.now + forMs;
+  const member = (): Host | undefined => {
+    const leader = random.percent(40) ? w.leaders()[0] : undefined;
+    return leader === undefined ? random.pick(hosts.filter((h) => h.peer?.ready)) : w.host(leader.host);
+  };
+  const onMember = (fault: (h: Host) => unknown) => (): void => {
+    const h = member();
+    if (h !== undefined) fault(h);
+  };
+  // The repair of a wiped member copies data as well.
+  const wipesAnother = (diverged: Host): void => {
+    const h = random.pick(hosts.filter((other) => other !== diverged && other.peer?.ready));
+    if (h === undefined || w.time.now > end || !wipe(w, h)) return;
+    w.fault(h.name, "loses its data", "a host loses its data");
+  };
+  const diverges = (h: Host): void => {
+    if (!diverge(w, h, random.percent(40)) || !random.percent(30)) return;
+    w.time.after(random.int(0, 40_000), () => wipesAnother(h));
+  };
+  const faults: readonly (readonly [number, () => void])[] = [
+    [8, onMember(diverges)],
+    [5, onMember((h) => isUsed(h.volume.disk) && mayLose(w, h) && damage(w, h, anyDamage(random)))],
+    [2, () => damageMajority(w, random)],
+    [2, onMember((h) => setFirewall(w, h, true))],
+    [3, () => hosts.filter((h) => !h.process && random.percent(70)).forEach((h) => setFirewall(w, h, true))],
+  ];
+  for (let left = random.int(1, 3); left > 0; left--) {
+    const at = random.int(0, forMs);
+    w.time.after(at, () => random.weighted(faults)?.());
+    if (random.percent(60)) w.time.after(random.int(at, forMs), () => config.edit());
+  }
+  // Two such hosts cannot talk to each other, so only one keeps its firewall when the faults end.
+  w.reversals.add(() => {
+    const kept = random.pick(hosts.filter((h) => h.closedSince !== undefined));
+    for (const h of hosts) if (h !== kept) setFirewall(w, h, false);
+  });
+}

@@ -1,0 +1,65 @@
+/**
+ * One command over a channel of ssh2, by bytes.
+ *
+ * @module
+ */
+import { constants } from "node:os";
+// @ts-types="@types/ssh2"
+import type { ClientChannel } from "ssh2";
+import type { Channel, Ending, Taker } from "../client.ts";
+
+/** The exit status of a command. Create it as soon as the command starts, or the status may be missed. */
+export class ExitStatus {
+  code: number | undefined;
+
+  constructor(channel: ClientChannel) {
+    channel.on("exit", (status: number | null, signal?: string) => this.code = status ?? signalCode(signal));
+  }
+}
+
+/** Makes ours of a channel of ssh2. `onGone` calls back when its connection is gone; its result stops that. */
+export function channelOf(
+  channel: ClientChannel,
+  status: ExitStatus,
+  taker: Taker,
+  onGone: (listener: (detail: string) => void) => () => void,
+): Channel {
+  const ended = Promise.withResolvers<Ending>();
+  let readToEnd = false;
+  const exited = (otherwise: string): Ending =>
+    status.code === undefined ? { kind: "lost", detail: otherwise } : { kind: "exited", code: status.code };
+  const settle = (ending: Ending) => {
+    stopListening();
+    ended.resolve(ending);
+  };
+  const abandon = (detail: string) => {
+    settle({ kind: "lost", detail });
+    channel.close();
+    channel.resume(); // what is still buffered would keep it from ending
+  };
+  // A connection that goes away closes its channels as if all were well, but output may be missing then.
+  const stopListening = onGone((detail) => settle(readToEnd ? exited(detail) : { kind: "lost", detail }));
+  channel.on("end", () => readToEnd = true);
+  channel.on("close", () => settle(exited("it ended without an exit status")));
+  channel.on("error", (error: Error) => abandon(error.message));
+  channel.on("data", (piece: Uint8Array) => {
+    const pending = taker.stdout(piece);
+    if (pending === undefined) return;
+    channel.pause();
+    pending.then(() => channel.resume(), () => abandon("its output was not wanted any more"));
+  });
+  // Both streams share one window: one that is not read would stop the other.
+  channel.stderr.on("data", (piece: Uint8Array) => taker.stderr(piece));
+  return {
+    ended: ended.promise,
+    write: (bytes) => void channel.write(bytes),
+    end: () => void channel.end(),
+    abandon,
+  };
+}
+
+/** As a shell tells it. */
+export function signalCode(signal: string | undefined): number {
+  const found = Object.entries(constants.signals).find(([name]) => name === signal);
+  return 128 + (found?.[1] ?? 0);
+}

@@ -1,0 +1,316 @@
+/**
+ * The built-in client: node-ssh sets a connection up, over a socket of ours.
+ *
+ * @module
+ */
+import { connect as tcpConnect } from "node:net";
+import type { Duplex } from "node:stream";
+import { NodeSSH } from "node-ssh";
+// @ts-types="@types/ssh2"
+import type { Client, ClientChannel, KexAlgorithm } from "ssh2";
+import { channelOf, ExitStatus } from "./channel.ts";
+import { hostKeyAlgorithms, type HostKeys } from "./host_keys.ts";
+import { login } from "./login.ts";
+import { TURNED_AWAY } from "../retry_dropped_logins.ts";
+import { ProxySocket, startProxy } from "./proxy_socket.ts";
+import { allowForwarding, codeOf, messageOf, SLOW } from "../trouble.ts";
+import type { Channel, Connection, Life, Taker } from "../client.ts";
+import type { Endpoint } from "../config/endpoint.ts";
+import { KeyFiles } from "./private_keys.ts";
+import { Seats } from "../max_sessions.ts";
+import type { Trouble } from "../../model/fleet.ts";
+import type { Warden } from "../kill_children.ts";
+import { within } from "../within.ts";
+
+/** What the connections of a fleet are made with. */
+export interface Means extends Life {
+  readonly keys: KeyFiles;
+  readonly hosts: HostKeys;
+  readonly warden: Warden;
+}
+
+export function newMeans(life: Life, warden: Warden, hosts: HostKeys): Means {
+  return { ...life, keys: new KeyFiles(), hosts, warden };
+}
+
+/** What OpenSSH 9 offers and Deno can do: not ecdh-sha2-nistp521, which Deno 2.9 agrees on and then fails at. */
+const KEY_EXCHANGES: KexAlgorithm[] = [
+  "curve25519-sha256",
+  "curve25519-sha256@libssh.org",
+  "ecdh-sha2-nistp256",
+  "ecdh-sha2-nistp384",
+  "diffie-hellman-group-exchange-sha256",
+  "diffie-hellman-group16-sha512",
+  "diffie-hellman-group18-sha512",
+  "diffie-hellman-group14-sha256",
+];
+/** How long a peer may take to answer a goodbye. */
+const GOODBYE_MS = 500;
+const CLOSED = "the connection was closed";
+
+/** A connection of the built-in client. */
+export class BuiltIn implements Connection {
+  readonly #ssh: NodeSSH;
+  readonly #client: Client;
+  readonly #sock: Duplex;
+  readonly #listeners = new Set<(detail: string) => void>();
+  #gone: string | undefined;
+  readonly #seats = new Seats();
+
+  /** `name`: whom it leads to, for messages. */
+  constructor(readonly name: string, ssh: NodeSSH, client: Client, sock: Duplex) {
+    this.#ssh = ssh;
+    this.#client = client;
+    this.#sock = sock;
+    // node-ssh takes its own listener away once it is connected; an error without any would end the process.
+    client.on("error", (error) => this.#gone ??= error.message);
+    // It takes no command from here on. Through a jump host nobody but us closes the other direction.
+    client.on("end", () => {
+      this.#gone ??= CLOSED;
+      sock.destroy();
+    });
+    client.on("close", () => {
+      const detail = this.#gone ??= CLOSED;
+      this.#listeners.forEach((listener) => listener(detail));
+      this.#listeners.clear();
+    });
+  }
+
+  get gone(): string | undefined {
+    return this.#gone;
+  }
+
+  /** Calls back once, when the connection is gone. The result takes the listener away. */
+  onGone(listener: (detail: string) => void): () => void {
+    if (this.#gone !== undefined) listener(this.#gone);
+    else this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  get full(): boolean {
+    return this.#seats.full;
+  }
+
+  async exec(command: string, taker: Taker, timeoutMs: number): Promise<Channel> {
+    const { channel, status } = await this.#open(command, timeoutMs);
+    return channelOf(channel, status, taker, (listener) => this.onGone(listener));
+  }
+
+  #open(
+    command: string,
+    timeoutMs: number,
+  ): Promise<{ readonly channel: ClientChannel; readonly status: ExitStatus }> {
+    return new Promise((resolve, reject) => {
+      let late = false;
+      this.#client.exec(command, (error, channel) => {
+        clearTimeout(timer);
+        if (error) {
+          if (this.#gone === undefined) this.#seats.refused();
+          return reject(error);
+        }
+        channel.on("close", () => this.#seats.free());
+        if (late) channel.resume().close(); // it ends only once it is read to its end
+        // The exit status of a short command may arrive together with the message that it was started.
+        else resolve({ channel, status: new ExitStatus(channel) });
+      });
+      this.#seats.take();
+      const timer = setTimeout(() => {
+        late = true;
+        reject(new Error(`no answer within ${Math.round(timeoutMs / 1000)} s`));
+      }, timeoutMs);
+    });
+  }
+
+  /** Opens a TCP connection from the server to somewhere else. */
+  forward(host: string, port: number): Promise<Duplex> {
+    return this.#ssh.forwardOut("127.0.0.1", 0, host, port);
+  }
+
+  async close(): Promise<void> {
+    const closed = Promise.withResolvers<void>();
+    this.onGone(() => closed.resolve());
+    this.#client.end();
+    await within(GOODBYE_MS, closed.promise);
+    this.#sock.destroy();
+  }
+}
+
+/** Opens a connection, through another one if `via` is given. The endpoint's deadline covers all of it. */
+export async function connect(
+  endpoint: Endpoint,
+  via: BuiltIn | undefined,
+  means: Means,
+): Promise<BuiltIn | Trouble> {
+  let types = means.hosts.types(endpoint);
+  for (;;) {
+    const result = await attempt(endpoint, via, means, types);
+    if (!("askFor" in result)) return result;
+    types = result.askFor; // all that are known: it does not come back here a second time
+  }
+}
+
+type Phase = "connecting" | "agreeing on keys" | "logging in";
+
+async function attempt(
+  endpoint: Endpoint,
+  via: BuiltIn | undefined,
+  means: Means,
+  types: readonly string[],
+): Promise<BuiltIn | Trouble | { readonly askFor: readonly string[] }> {
+  const progress: { phase: Phase; sock?: Duplex; over: boolean } = { phase: "connecting", over: false };
+  let refusal: Trouble | { readonly askFor: readonly string[] } | undefined;
+  const attempted = login(endpoint, means.keys);
+  const deadline = Promise.withResolvers<never>();
+  const timer = setTimeout(
+    () => deadline.reject(new Error(`no answer within ${endpoint.connectTimeoutMs / 1000} s`)),
+    endpoint.connectTimeoutMs,
+  );
+  const stop = () => deadline.reject(new Error("it was closed"));
+  means.signal.addEventListener("abort", stop);
+  if (means.signal.aborted) stop();
+  const open = async () => {
+    const sock = via !== undefined
+      ? await via.forward(endpoint.host, endpoint.port)
+      : endpoint.proxy !== undefined
+      ? await startProxy(endpoint.proxy, means.warden)
+      : directly(endpoint);
+    progress.sock = sock;
+    if (progress.over) sock.destroy();
+    const ssh = new NodeSSH();
+    const connecting = ssh.connect({
+      sock,
+      username: endpoint.user,
+      readyTimeout: 0,
+      keepaliveInterval: means.keepaliveMs,
+      keepaliveCountMax: 2,
+      algorithms: {
+        serverHostKey: hostKeyAlgorithms(types),
+        kex: KEY_EXCHANGES,
+        // A bundle has no other (scripts/compile/bundle.ts), and every server knows it.
+        compress: ["none"],
+      },
+      hostVerifier: (key: Uint8Array) => {
+        const judgement = means.hosts.judge(endpoint, key, types);
+        if (judgement === "known") return true;
+        refusal = judgement;
+        return false;
+      },
+      authHandler: attempted.authHandler,
+    });
+    const client = ssh.connection;
+    if (client === null) throw new Error("the connection was not started");
+    client.on("connect", () => progress.phase = "agreeing on keys");
+    client.on("handshake", () => {
+      progress.phase = "logging in";
+      askForNoKeys(client);
+    });
+    const connection = new BuiltIn(endpoint.name, ssh, client, sock);
+    await connecting;
+    return connection;
+  };
+  try {
+    return await Promise.race([open(), deadline.promise]);
+  } catch (thrown) {
+    progress.over = true;
+    progress.sock?.destroy();
+    if (refusal !== undefined) return refusal;
+    if (progress.phase === "logging in" && isRefusal(thrown)) return attempted.refused(messageOf(thrown));
+    return progress.sock instanceof ProxySocket && !progress.sock.answered
+      ? notThrough(endpoint, progress.sock, thrown)
+      : explain(endpoint, progress.phase, thrown);
+  } finally {
+    clearTimeout(timer);
+    means.signal.removeEventListener("abort", stop);
+  }
+}
+
+/**
+ * After each login OpenSSH names all its host keys, and ssh2 has it prove each of them: a signature for each key on the host,
+ * and its verification here. Nobody uses the result. ssh2 asks only servers that it takes for OpenSSH.
+ */
+function askForNoKeys(client: Client): void {
+  Reflect.set(client, "_remoteVer", "");
+}
+
+/** ssh2 never turns Nagle's algorithm off: a command on an open connection then takes 90 ms instead of 5. */
+function directly({ host, port }: Endpoint): Duplex {
+  const sock = tcpConnect({ host, port });
+  sock.setNoDelay(true);
+  return inOnePiece(sock);
+}
+
+/**
+ * Makes a socket send everything together that is written in one turn of the event loop. ssh2 writes each packet in three
+ * pieces. Without Nagle's algorithm each piece would be a system call and a TCP packet of its own.
+ */
+function inOnePiece(sock: Duplex): Duplex {
+  const { write } = sock;
+  return Object.assign(sock, {
+    write(...given: readonly unknown[]): boolean {
+      if (sock.writableCorked === 0) {
+        sock.cork();
+        queueMicrotask(() => sock.uncork());
+      }
+      return Reflect.apply(write, sock, given);
+    },
+  });
+}
+
+/** Whether the server, rather than the network, ended the login. */
+function isRefusal(thrown: unknown): boolean {
+  if (!(thrown instanceof Error)) return false;
+  const level = "level" in thrown ? thrown.level : undefined;
+  return level === "client-authentication" || level === "agent" ||
+    /too many authentication/i.test(thrown.message);
+}
+
+function explain(endpoint: Endpoint, phase: Phase, thrown: unknown): Trouble {
+  const from = endpoint.jump === undefined ? "" : ` through ${endpoint.jump.name}`;
+  const [said, unblock] = endpoint.jump !== undefined && isProhibited(thrown)
+    ? ["forwarding is administratively prohibited there", allowForwarding(endpoint.jump.name)]
+    : words(thrown, phase);
+  return { code: "unreachable", detail: `${placeOf(endpoint)}${from}: ${said}, while ${phase}`, unblock };
+}
+
+/** SSH_OPEN_ADMINISTRATIVELY_PROHIBITED (RFC 4254, 5.1), as ssh2 hands it on. */
+const isProhibited = (thrown: unknown): boolean =>
+  thrown instanceof Error && "reason" in thrown && thrown.reason === 1;
+
+/** The command that ssh_config sets did not lead to an SSH server. */
+function notThrough(endpoint: Endpoint, { said }: ProxySocket, thrown: unknown): Trouble {
+  const message = messageOf(thrown);
+  const heard = said === "" || message.includes(said) ? "" : `; ProxyCommand says: ${said}`;
+  return {
+    code: "unreachable",
+    detail: `${placeOf(endpoint)}: ${message}${heard}`,
+    unblock: /exchange_identification|Exceeded MaxStartups|Not allowed at this time/.test(said)
+      ? TURNED_AWAY
+      : `see that "ssh ${endpoint.name}" works here without a prompt: ssh_config sets a ProxyCommand for this host`,
+  };
+}
+
+const placeOf = ({ name, host, port }: Endpoint): string =>
+  host === name ? `${host}:${port}` : `${name} (${host}:${port})`;
+
+function words(thrown: unknown, phase: Phase): readonly [said: string, unblock: string] {
+  const message = messageOf(thrown);
+  switch (codeOf(thrown)) {
+    case "ECONNREFUSED":
+      return ["connection refused", "check that sshd runs on the host, and listens on ssh.port"];
+    case "ENOTFOUND":
+    case "EAI_AGAIN":
+      return ["the name is not known", "correct the host name in the config, or use the IP address instead"];
+    case "EHOSTUNREACH":
+    case "ENETUNREACH":
+      return ["no route to the host", "check that the host is up and reachable over the network"];
+  }
+  if (/no matching/i.test(message)) {
+    return [
+      message,
+      "configure sshd on the host to offer OpenSSH's default algorithms (ecdh-sha2-nistp521 is not supported on Deno)",
+    ];
+  }
+  if (phase === "connecting" || /^no answer within/.test(message)) return [message, SLOW];
+  const turnedAway = phase === "agreeing on keys" && /ECONNRESET|lost before handshake/.test(message);
+  return [message, turnedAway ? TURNED_AWAY : "see what sshd logs there (journalctl -u ssh)"];
+}

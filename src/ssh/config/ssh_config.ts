@@ -1,0 +1,210 @@
+/**
+ * A reader of the part of ssh_config(5) that says where a host is and how to log in. It does no I/O of its own:
+ * included files come through a function. `Match` lines other than `all` are not evaluated; where one holds a
+ * keyword that matters here, `needsSsh` says so, and the caller asks `ssh -G` instead.
+ *
+ * @module
+ */
+import { matchesPattern } from "../builtin/known_hosts.ts";
+
+/** What only says that the built-in client will not do. */
+const HINTS = [
+  "canonicalizehostname",
+  "certificatefile",
+  "gssapiauthentication",
+  "knownhostscommand",
+  "pkcs11provider",
+  "revokedhostkeys",
+  "verifyhostkeydns",
+] as const;
+
+/** The keywords that are read; every other one is left to the OpenSSH client. In lower case, as `ssh -G` prints. */
+const KEYWORDS = [
+  "hostname",
+  "port",
+  "user",
+  "identityfile",
+  "identitiesonly",
+  "identityagent",
+  "proxyjump",
+  "proxycommand",
+  "proxyusefdpass",
+  "userknownhostsfile",
+  "globalknownhostsfile",
+  "connecttimeout",
+  "hostkeyalias",
+  ...HINTS,
+] as const;
+
+/** A keyword of ssh_config that Quorate knows. */
+type SshKeyword = typeof KEYWORDS[number];
+
+/** What ssh_config says about a host: the arguments of each keyword, tokens such as `%h` not yet expanded. */
+export type SshOptions = Readonly<Partial<Record<SshKeyword, readonly string[]>>>;
+
+type Item =
+  | { readonly kind: "option"; readonly keyword: SshKeyword; readonly args: readonly string[] }
+  | { readonly kind: "host"; readonly patterns: readonly string[] }
+  | { readonly kind: "match"; readonly all: boolean; readonly final: boolean }
+  | { readonly kind: "include"; readonly files: readonly SshConfig[] };
+
+/** One file, with the files it includes. */
+export interface SshConfig {
+  readonly items: readonly Item[];
+}
+
+/** Reads the files that an `Include` argument names. */
+export type Include = (pattern: string) => readonly SshConfig[];
+
+/**
+ * Parses the text of one ssh_config file.
+ *
+ * @example
+ * ```ts
+ * import { parseSshConfig, sshOptions } from "./ssh_config.ts";
+ *
+ * const config = parseSshConfig("Host db*\n  User ops\n  Port 2222\n", () => []);
+ * const { user, port } = sshOptions([config], "db1");
+ * if (user?.[0] !== "ops" || port?.[0] !== "2222") throw new Error("not read");
+ * ```
+ */
+export function parseSshConfig(text: string, include: Include): SshConfig {
+  const items: Item[] = [];
+  for (const raw of text.split("\n")) {
+    const [word, ...args] = words(raw);
+    if (word === undefined) continue;
+    const keyword = word.toLowerCase();
+    if (keyword === "host") items.push({ kind: "host", patterns: args });
+    else if (keyword === "match") {
+      const criteria = args.join(" ").toLowerCase();
+      items.push({ kind: "match", all: criteria === "all", final: criteria === "final all" });
+    } else if (keyword === "include") items.push({ kind: "include", files: args.flatMap(include) });
+    else if (keyword === "proxycommand") {
+      // A shell reads it, quotes and comments too.
+      items.push({ kind: "option", keyword, args: [raw.replace(/^\s*[^\s=]+[\s=]*/, "").trimEnd()] });
+    } else if (isKeyword(keyword)) items.push({ kind: "option", keyword, args });
+  }
+  return { items };
+}
+
+/**
+ * What the files say about a host, as the OpenSSH client would take it: the first value of a keyword wins, but
+ * every `IdentityFile` counts.
+ */
+export function sshOptions(configs: readonly SshConfig[], host: string): SshOptions {
+  const found: Partial<Record<SshKeyword, readonly string[]>> = {};
+  const take = (keyword: SshKeyword, args: readonly string[]) => {
+    if (keyword === "identityfile") found[keyword] = [...(found[keyword] ?? []), ...args.slice(0, 1)];
+    // ProxyJump and ProxyCommand are two ways to say one thing: the first of them wins. After `ProxyCommand none` there
+    // is no ProxyJump either, but after `ProxyJump none` a ProxyCommand counts (readconf.c, parse_jump).
+    else if (keyword === "proxyjump" && found.proxycommand) return;
+    else if (keyword === "proxycommand" && isSet(found.proxyjump)) return;
+    else found[keyword] ??= args;
+  };
+  const walk = (config: SshConfig, outer: boolean) => {
+    let active = outer;
+    for (const item of config.items) {
+      if (item.kind === "host") active = outer && matchesHost(host, item.patterns);
+      else if (item.kind === "match") active = outer && (item.all || item.final);
+      else if (item.kind === "include") item.files.forEach((file) => walk(file, active));
+      else if (active) take(item.keyword, item.args);
+    }
+  };
+  configs.forEach((config) => walk(config, true));
+  return found;
+}
+
+/**
+ * Whether the files hold a `Match` block with a keyword that matters here, so that only `ssh -G` can tell. `hints`: ask
+ * this about the keywords that only tell which client will do, not about the others. Red Hat's ssh_config has one of
+ * them under `Match final all`, which holds for every host.
+ */
+export function needsSsh(configs: readonly SshConfig[], hints = false): boolean {
+  const matters = (item: Item) => item.kind === "option" && isHint(item.keyword) === hints;
+  const holdsOption = (config: SshConfig): boolean =>
+    config.items.some((i) => matters(i) || (i.kind === "include" && i.files.some(holdsOption)));
+  const walk = (config: SshConfig): boolean => {
+    let inMatch = false;
+    for (const item of config.items) {
+      if (item.kind === "host") inMatch = false;
+      else if (item.kind === "match") inMatch = !item.all && !(hints && item.final);
+      else if (inMatch && matters(item)) return true;
+      else if (item.kind === "include" && item.files.some(inMatch ? holdsOption : walk)) return true;
+    }
+    return false;
+  };
+  return configs.some(walk);
+}
+
+/** Of what `ssh -G` says, only what tells which client will do. */
+export const hintsOf = (options: SshOptions): SshOptions =>
+  Object.fromEntries(HINTS.flatMap((hint) => options[hint] === undefined ? [] : [[hint, options[hint]]]));
+
+/** Reads what `ssh -G HOST` prints. */
+export function parseSshG(text: string): SshOptions {
+  const found: Partial<Record<SshKeyword, readonly string[]>> = {};
+  for (const line of text.split("\n")) {
+    const [keyword, ...args] = line.trim().split(" ");
+    if (keyword === undefined || !isKeyword(keyword)) continue;
+    if (keyword === "identityfile") found[keyword] = [...(found[keyword] ?? []), args.join(" ")];
+    else if (keyword === "proxycommand") found[keyword] = [args.join(" ")];
+    else found[keyword] ??= args;
+  }
+  return found;
+}
+
+/** Whether an option has a value that is not `none`. */
+export const isSet = (args: readonly string[] | undefined): args is readonly string[] =>
+  args !== undefined && !["", "none"].includes(args.join(",").toLowerCase());
+
+/** Whether a switch is on: OpenSSH takes `true` for `yes`. */
+export const isYes = (args: readonly string[] | undefined): boolean =>
+  ["yes", "true"].includes(args?.[0]?.toLowerCase() ?? "");
+
+const isHint = (keyword: SshKeyword): boolean => HINTS.some((hint) => hint === keyword);
+
+function isKeyword(word: string): word is SshKeyword {
+  return KEYWORDS.some((keyword) => keyword === word);
+}
+
+/** `Host` patterns: one has to match, and none that begins with `!` may. Capitals count, as with OpenSSH. */
+function matchesHost(host: string, patterns: readonly string[]): boolean {
+  if (patterns.some((pattern) => pattern.startsWith("!") && matchesPattern(host, pattern.slice(1)))) {
+    return false;
+  }
+  return patterns.some((pattern) => !pattern.startsWith("!") && matchesPattern(host, pattern));
+}
+
+/**
+ * The words of a line: separated by blanks (and one `=` after the keyword), quoted by `"` or `'`, with a backslash
+ * before a quote or a backslash taken as written; `#` at the start of a word begins a comment.
+ */
+function words(line: string): readonly string[] {
+  const found: string[] = [];
+  const keyword = /^\s*([^\s=#"]+)\s*=?\s*/.exec(line);
+  if (!keyword?.[1]) return [];
+  found.push(keyword[1]);
+  const rest = line.slice(keyword[0].length).trimEnd();
+  for (let at = 0; at < rest.length;) {
+    if (/\s/.test(rest.charAt(at))) {
+      at++;
+      continue;
+    }
+    if (rest.charAt(at) === "#") break;
+    let word = "";
+    let quote = "";
+    for (; at < rest.length; at++) {
+      const char = rest.charAt(at);
+      const next = rest.charAt(at + 1);
+      if (char === "\\" && (/["'\\]/.test(next) || (next === " " && quote === ""))) {
+        word += next;
+        at++;
+      } else if (quote === "" && /\s/.test(char)) break;
+      else if (quote === "" && (char === '"' || char === "'")) quote = char;
+      else if (char === quote && quote !== "") quote = "";
+      else word += char;
+    }
+    found.push(word);
+  }
+  return found;
+}

@@ -1,0 +1,146 @@
+/**
+ * Builds the command lines for a node's login shell, and the small sh programs that they start. A script may contain
+ * secrets, so it is sent on standard input, never as an argument. It is read completely before it starts: its commands
+ * get an empty standard input, and a truncated script does not run.
+ *
+ * A random tag frames each reply on both streams: `TAG begin` before the script's output, and `TAG end CODE UPTIME` after
+ * it. This excludes the login shell's own output, and a daemon that keeps the streams open does not block the reply.
+ *
+ * @module
+ */
+import { Buffer } from "node:buffer";
+import { randomBytes } from "node:crypto";
+import { ENVIRONMENT } from "../../model/environment.ts";
+import { shellWord } from "../trouble.ts";
+
+/** How long a script that does not heed SIGTERM may go on after its deadline, in milliseconds. */
+export const KILL_AFTER_MS = 2_000;
+/** How long an agent waits for a sign of life before it lets the lock go, in seconds: a dead manager sends no FIN. */
+const PATIENCE_S = 45;
+/** Exit codes of the agent's first answer. */
+export const BUSY = 75;
+
+/** A tag that no output holds by accident. */
+export const newTag = (): string => randomBytes(16).toString("hex");
+
+/**
+ * `up`: the node's uptime in hundredths of a second, in `$u`. `say TAG CODE`: the end of an answer. `one TAG SECONDS
+ * NOT_AFTER LENGTH`: reads a script and runs it, unless the uptime has come to NOT_AFTER. That is looked at last, right
+ * before the script starts. Descriptor 9 is the agent's lock: whatever a script leaves running must not keep it. `$limit`:
+ * `timeout`. The `timeout` of uutils 0.8 notices the end of a command up to 0.1 s late. Ubuntu also has GNU's, which does
+ * not.
+ */
+const WORDS = `limit=timeout
+if command -v gnutimeout >/dev/null; then limit=gnutimeout; fi
+up() { read -r u x </proc/uptime; u=\${u%.*}\${u#*.}; }
+say() { up; echo "$1 end $2 $u"; echo "$1 end $2 $u" >&2; }
+one() {
+  s=$(head -c "$4" 9>&-)
+  case $s in "$1"*'#end') ;; *) exit 1 ;; esac
+  printf %s "\${s#"$1"}" | $limit -k ${KILL_AFTER_MS / 1000} "$2" sh -c '${ENVIRONMENT}
+    s=$(cat)
+    read -r u x </proc/uptime
+    if [ "$2" -gt 0 ] && [ "\${u%.*}\${u#*.}" -ge "$2" ]; then echo "$1 late"; exit; fi
+    echo "$1 begin"; echo "$1 begin" >&2; shift 2; eval "$s"' sh "$1" "$3" 9>&-
+  say "$1" $?
+}
+`;
+
+/** Input for a script that runs at once: the program, its one frame, and the script. */
+export function runInput(tag: string, script: string, timeoutMs: number): Input {
+  const body = scriptBody(tag, script);
+  return input(`one ${tag} ${timeoutMs / 1000} 0 ${body.length}`, body);
+}
+
+/** Input that hands a file on, after a line with the tag. */
+export function fetchInput(tag: string, path: string, timeoutMs: number): Input {
+  const seconds = timeoutMs / 1000;
+  return input(
+    `echo ${tag}; exec $limit -k ${KILL_AFTER_MS / 1000} ${seconds} cat -- ${shellWord(path)}`,
+    Buffer.alloc(0),
+  );
+}
+
+/**
+ * Input that takes a lock and then runs the scripts of frames, one after the other, until its standard input ends or
+ * stays silent. The lock belongs to the agent alone, and the agent waits for the script that it runs: so a script
+ * still keeps the lock when its manager is gone, and a daemon that it started does not. What it leaves in the lock, and
+ * what it found there, shows whether anybody held it meanwhile.
+ */
+export function agentInput(tag: string, lockPath: string, holder: string, patienceS = PATIENCE_S): Input {
+  const lock = shellWord(lockPath);
+  const directory = shellWord(lockPath.replace(/\/[^/]*$/, "") || "/");
+  const word = shellWord(holder);
+  return input(
+    `agent() {
+  command -v flock >/dev/null || { echo 'flock is not on this node: install util-linux' >&2; say ${tag} 127; exit; }
+  (umask 077; mkdir -p -- ${directory} && : >>${lock}) || { say ${tag} 1; exit; }
+  exec 9>>${lock}
+  flock -n 9
+  case $? in
+  0) ;;
+  1) echo "${tag} begin"; cat -- ${lock}; say ${tag} ${BUSY}; exit ;;
+  *) say ${tag} 1; exit ;;
+  esac
+  found=
+  read -r found <${lock}
+  echo ${word} >${lock} || { say ${tag} 1; exit; }
+  echo "${tag} begin"
+  echo "${tag} begin" >&2
+  printf '%s\\n' "$found"
+  say ${tag} 0
+  while line=$($limit ${patienceS} sh -c 'read -r l && echo "$l"' 9>&-); do
+    set -- $line
+    case $1 in
+    run) shift; one "$@" ;;
+    ping) say "$2" 0 ;;
+    quit) free; exec 9>&-; say "$2" 0; exit ;;
+    *) break ;;
+    esac
+  done
+  free
+}
+free() { up; printf 'free %s %s\\n' "$u" ${word} >${lock}; }
+agent`,
+    Buffer.alloc(0),
+  );
+}
+
+/** A frame that has the agent run a script. `notAfter`: the node's uptime in hundredths of a second. */
+export function runFrame(tag: string, script: string, timeoutMs: number, notAfter: number): Buffer {
+  const body = scriptBody(tag, script);
+  return Buffer.concat([
+    Buffer.from(`run ${tag} ${timeoutMs / 1000} ${notAfter} ${body.length}\n`),
+    body,
+  ]);
+}
+
+/** A frame that only shows that both sides are there. */
+export const pingFrame = (tag: string): Buffer => Buffer.from(`ping ${tag}\n`);
+
+/** A frame that lets the lock go. */
+export const quitFrame = (tag: string): Buffer => Buffer.from(`quit ${tag}\n`);
+
+/** A program with the command line that reads and starts it. */
+export interface Input {
+  /**
+   * Simple enough for any login shell: sh, fish and csh read what stands between the quotes in the same way. `sudo -n`
+   * never asks for a password.
+   */
+  command(become: boolean): string;
+  readonly bytes: Buffer;
+}
+
+function input(last: string, body: Buffer): Input {
+  // Only the very last line starts anything, so that a program which was cut short does nothing.
+  const program = Buffer.from(WORDS + last);
+  // Start files of the login shell may have read some of it. What is left of a script must not run.
+  const start = `read -r w && [ "$w" = quorate ] && eval "$(head -c ${program.length})"`;
+  return {
+    command: (become) => `${become ? "sudo -n " : ""}sh -c '${start}'`,
+    bytes: Buffer.concat([Buffer.from("quorate\n"), program, body]),
+  };
+}
+
+/** Marked at both ends: busybox's `head -c` reads ahead, so the start of a script may be gone. Half of it must not run. */
+const scriptBody = (tag: string, script: string): Buffer => Buffer.from(`${tag}${script}\n#end`);

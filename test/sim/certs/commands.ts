@@ -1,0 +1,169 @@
+/**
+ * The functions of `src/playbook/certificates.sh` on a simulated host, and what its check prints.
+ *
+ * @module
+ */
+import type { Outside } from "../../../src/engine/outside.ts";
+import type { NodeFacts } from "../../../src/model/node.ts";
+import { CERTIFICATES, filesOf } from "../../../src/playbook/certificates.ts";
+import { failed, ok, pairs } from "../../../src/sim/commands.ts";
+import type { Host } from "../../../src/sim/host.ts";
+import type { Deeds } from "../../../src/sim/checks/invariants.ts";
+import type { Run } from "../../../src/sim/manager.ts";
+import { type Commands, noAnswer } from "../../../src/sim/model.ts";
+import { exited, unreachable } from "../../../src/sim/session.ts";
+import { issuedIn } from "./authorities.ts";
+import { type Clients, replaces } from "./invariants.ts";
+import type { TrustWorld } from "./world.ts";
+
+const RESTART = "certificates-restart", REPLACED = "certificates-replaced", FAILED = "certificates-failed";
+const FULL = failed("cannot write: No space left on device");
+
+const isRestarted = (w: TrustWorld, h: Host): boolean =>
+  h.process && w.pki(h.name).starts > Number(h.marks.get(REPLACED)?.get("starts") ?? Infinity);
+
+export function certificateCommands(w: TrustWorld, h: Host, by: Deeds, clients: Clients): Commands {
+  const pki = w.pki(h.name), { leaf } = w, paths = filesOf(w.certificates), { boots } = h;
+  const closed = new Set<string>();
+  const stamp = (starts: number) => h.marks.set(REPLACED, pairs([`starts=${starts}`]));
+  const unmark = () => [RESTART, REPLACED].forEach((mark) => h.marks.delete(mark));
+  const tidy = () => {
+    if (!h.marks.has(RESTART)) pki.previous.clear();
+    return ok;
+  };
+  const loaded = () => {
+    unmark();
+    return tidy();
+  };
+  const undo = () => {
+    w.tell(h.name, "puts the previous files back");
+    w.count("files are put back");
+    w.changeFiles(h, ({ files, previous }) => {
+      for (const [path, file] of previous) file === undefined ? files.delete(path) : files.set(path, file);
+      previous.clear();
+    });
+    if (h.marks.has(RESTART)) stamp(pki.starts);
+    h.marks.set(FAILED, pairs([`failed=${Math.floor(w.wallMs / 1000)}`]));
+    return ok;
+  };
+  return {
+    certs_with: () => ok,
+    certs_request: () => {
+      if (pki.files.get(leaf.key)?.key === undefined && pki.newKey === undefined) {
+        if (pki.room-- <= 0) return FULL;
+        pki.newKey = w.random.int(1, 1e9);
+      }
+      return { code: 0, out: h.name };
+    },
+    certs_begin: () => {
+      if (isRestarted(w, h)) loaded();
+      pki.staged.clear();
+      return tidy();
+    },
+    certs_stage: ([, path = "", , text = ""]) => {
+      if (pki.room-- <= 0) {
+        w.count("a disk is full while files are written");
+        pki.staged.clear();
+        return FULL;
+      }
+      const key = pki.files.get(leaf.key)?.key ?? pki.newKey;
+      pki.staged.set(path, {
+        certificates: issuedIn(text),
+        key: path === leaf.key ? key : undefined,
+        certifies: key,
+      });
+      return ok;
+    },
+    certs_commit: async ([, until, cas = ""]) => {
+      for (const path of pki.staged.keys()) {
+        if (!pki.previous.has(path)) pki.previous.set(path, pki.files.get(path));
+      }
+      if (until !== undefined) {
+        stamp(Infinity);
+        h.marks.set(RESTART, pairs([`restart=${until}`, `loaded=${cas}`]));
+      }
+      for (const path of paths) {
+        const file = pki.staged.get(path);
+        if (file === undefined) continue;
+        await w.time.sleep(w.random.int(2, 40));
+        if (!h.up || h.boots !== boots) return failed("the host has lost its power");
+        w.tell(h.name, `${path} now has ${file.certificates.map(({ ca }) => ca).join(", ") || "a key"}`);
+        replaces(w, h, by, clients, ({ files }) => files.set(path, file));
+        pki.staged.delete(path);
+        if (path === leaf.key) pki.newKey = undefined;
+      }
+      h.marks.delete(FAILED);
+      if (!h.process) unmark();
+      else if (until !== undefined) stamp(pki.starts);
+      return ok;
+    },
+    certs_tidy: tidy,
+    certs_loaded: loaded,
+    certs_undo: undo,
+    certs_take_back: () => ({ ...undo(), ...failed("the previous files were put back") }),
+    certs_still_starting: () => h.process ? ok : failed("it has not started"),
+    certs_note_port: ([, port = ""]) => {
+      if (!h.peer?.ready) closed.add(port);
+      return ok;
+    },
+    certs_prove: ([, port = ""]) => {
+      const [used, disk] = [w.inUse(h.name), w.onDisk(h.name)];
+      const works = h.peer !== undefined && used.own === disk.own && w.handshake(h.name, h.name, used, disk);
+      return works || closed.has(port) ? ok : failed(`a new connection to ${port} fails`);
+    },
+  };
+}
+
+function withFiles(w: TrustWorld, h: Host, facts: NodeFacts): NodeFacts {
+  const pki = w.pki(h.name);
+  const output = [
+    `pid=${h.process ? 1 : ""}`,
+    ...[RESTART, FAILED, "certificates-rotation"].flatMap((mark) =>
+      [...h.marks.get(mark) ?? []].map(([key, value]) => `${key}=${value}`)
+    ),
+    ...[...pki.files].flatMap(([path, { key, certificates }]) => [
+      path,
+      ...key === undefined ? [] : ["key"],
+      ...certificates.map(({ pem }) => pem),
+    ]),
+    ...isRestarted(w, h) ? ["restarted=yes"] : [],
+  ].join("\n");
+  // etcd is checked over TLS, with the files on the disk. ZooKeeper has a plain client port here.
+  const isDeaf = w.certificates.reloads && facts.view !== undefined &&
+    !w.handshake(h.name, h.name, w.inUse(h.name), w.onDisk(h.name));
+  return {
+    ...facts,
+    tasks: { [CERTIFICATES]: output },
+    clockOffsetMs: -pki.clockBehindMs,
+    ...isDeaf &&
+      { view: { ...noAnswer, local: "unknown", pristine: "unknown", trouble: "the handshake fails" } },
+  };
+}
+
+/** The outside of a run, whose checks list the PEM files. */
+export function outsideOf(w: TrustWorld, run: Run): Outside {
+  const outside = run.outside();
+  run.manager.clockMs = w.wallMs - w.time.now;
+  return {
+    ...outside,
+    // Most of a seed's cost is in the checks of a manager that waits.
+    clock: { ...outside.clock, sleep: (ms) => outside.clock.sleep(ms < 100 ? ms : Math.max(ms, 3_000)) },
+    checks: {
+      ...outside.checks,
+      async check(service, node) {
+        const facts = await outside.checks.check(service, node);
+        return facts.reached ? withFiles(w, w.host(node.name), facts) : facts;
+      },
+    },
+    fleet: {
+      ...outside.fleet,
+      // The only command outside a lock asks whether a restart is pending.
+      run: (node) =>
+        run.move(Promise.resolve(
+          w.linked(run.manager.name, node)
+            ? exited(w.host(node).marks.has(RESTART) ? 0 : 1)
+            : unreachable(node, "timed out"),
+        )),
+    },
+  };
+}

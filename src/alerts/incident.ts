@@ -10,7 +10,7 @@ import { isWell, type Kind, type Message, messageOf, servesAgain } from "./messa
 import { hashOf, quorumFingerprint, standingOf, type Trouble, troublesOf } from "./problems.ts";
 import { withQuorumReturn } from "./quorum_return.ts";
 import { isRecovery, isUpgradePause } from "./headline.ts";
-import { EXPIRY_TASK } from "../model/operation.ts";
+import { EXPIRY_TASK } from "../model/maintenance.ts";
 
 export const CHANNELS = ["webhook", "command"] as const;
 export type Channel = typeof CHANNELS[number];

@@ -112,9 +112,8 @@ class Pass {
     if (unclear.length > 0) return { changed: 0, refusals: unclear };
     const inventories = this.#inventories(seen);
     const found = situationOf(run, certificates, inventories, seen);
-    const s = run.certificates === undefined || run.certificates === "renew"
-      ? found
-      : await this.#allow(found, run.certificates, seen);
+    const phase = run.request?.do === "certs" ? run.request.phase : undefined;
+    const s = phase === undefined || phase === "renew" ? found : await this.#allow(found, phase, seen);
     const { nodes, refusals } = workOf(s);
     for (const work of nodes) {
       const why = this.#interruption;
@@ -129,7 +128,7 @@ class Pass {
       refusals: [
         ...refusals,
         ...this.#notRestarted,
-        ...run.certificates === "renew" ? this.#missed(s, seen) : [],
+        ...phase === "renew" ? this.#missed(s, seen) : [],
       ],
       failure: this.#failure,
       restartsDue,

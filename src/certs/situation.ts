@@ -10,18 +10,13 @@ import { memberText, type Observation } from "../model/observation.ts";
 import type { Certificates, Issue } from "../playbook/contract/capabilities/certificates.ts";
 import { certificateTask } from "../playbook/certificates.ts";
 import { bindTask, type ServiceTask } from "../playbook/dsl/task.ts";
-import type { Inventory, Phase } from "./inventory.ts";
+import type { Inventory } from "./inventory.ts";
 import { type Authority, authorityOf, signerOf } from "./signer.ts";
 import type { Situation } from "./due_files.ts";
 import type { HostNode } from "../model/node.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 
-/** What an operator asks of one run. */
-export interface CertificateRequest {
-  readonly certificates?: "renew" | Phase;
-}
-
-export interface CertificateRun extends ServiceRun, CertificateRequest {
+export interface CertificateRun extends ServiceRun {
   readonly configPath: string;
   /** The simulator's CA. Left out: the signer that the config names. */
   readonly authority?: Authority;
@@ -54,7 +49,7 @@ export const situationOf = (
     unreadMembers: serving.map(memberText).filter(isUnread),
     unreadNodes: run.target.desired.map(({ name }) => name).filter(isUnread),
     nowMs: run.outside.clock.wall(),
-    request: run.certificates && (run.certificates === "renew" ? "renew" : "rotate"),
+    request: run.request?.do !== "certs" ? undefined : run.request.phase === "renew" ? "renew" : "rotate",
   };
 };
 

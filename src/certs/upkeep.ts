@@ -44,7 +44,7 @@ class Upkeep {
 
   async all(): Promise<End> {
     const { run, certificates, held, emit, stop } = this;
-    const isRequested = run.certificates !== undefined;
+    const isRequested = run.request?.do === "certs";
     const first = isRequested ? undefined : await this.#loop(true);
     if (first !== undefined) return this.#ended(first);
     const inventories = isRequested

@@ -30,12 +30,12 @@ import { asRestart, findTasks } from "./tasks.ts";
 import {
   besideMaintenance,
   findExpired,
-  findOperation,
+  findRequested,
   findUnmark,
   isBystander,
   withoutQuorum,
-} from "./maintenance_requests.ts";
-import type { Operation } from "../model/operation.ts";
+} from "./requests.ts";
+import { type ExclusiveRequest, isExclusive } from "../model/request.ts";
 import { unclearCluster } from "../rules/unclear_cluster.ts";
 
 /**
@@ -43,13 +43,13 @@ import { unclearCluster } from "../rules/unclear_cluster.ts";
  * that it refuses them is said first.
  */
 export function classify(i: Input): Verdict {
-  const isUnrelated = i.operation !== undefined && "node" in i.operation && isBystander(i, i.operation.node);
+  const { request } = i;
+  const isUnrelated = isExclusive(request) && "node" in request && isBystander(i, request.node);
   if (isUnrelated) return besideMaintenance(i, { kind: "steady" });
-  const isRequested = i.operation !== undefined || i.rebuild !== undefined ||
-    i.tasks?.some((task) => task.requestedMs !== undefined);
+  const isRequested = isExclusive(request) || request?.do === "rebuild" || request?.do === "defrag";
   const never = isRequested ? readOnly(i.target) : undefined;
   if (never !== undefined) return { kind: "refused", refusals: [never] };
-  if (i.operation !== undefined) return besideMaintenance(i, requested(i, i.operation));
+  if (isExclusive(request)) return besideMaintenance(i, requested(i, request));
   const verdict = besideMaintenance(i, allowed(i));
   const raised = alarms(i.seen);
   if (raised.length === 0 || verdict.kind === "change" || verdict.kind === "quorumLost") return verdict;
@@ -71,12 +71,12 @@ export function classify(i: Input): Verdict {
 }
 
 /** An operator's request is also carried out while the service is paused or has an alarm. */
-function requested(i: Input, operation: Operation): Verdict {
-  const unmark = operation.do === "resume" ? findUnmark(i, operation) : [];
+function requested(i: Input, request: ExclusiveRequest): Verdict {
+  const unmark = request.do === "resume" ? findUnmark(i, request) : [];
   if (unmark.length > 0) return pick(i, unmark);
   const verdict = allowed({ ...i, target: { ...i.target, policy: { ...i.target.policy, paused: false } } });
   if (verdict.kind !== "change" || i.seen.state === "held") return verdict;
-  const mayStart = operation.do === "resume" && verdict.change.case === "restart";
+  const mayStart = request.do === "resume" && verdict.change.case === "restart";
   return mayStart ? verdict : { kind: "refused", refusals: [withoutQuorum(i)] };
 }
 
@@ -141,7 +141,7 @@ function judged(i: Input): Verdict {
         ...findDrift(i, (m) => !staysOrIsWell(m)),
         ...findUpgrades(i),
       ];
-      if (i.operation !== undefined) return pick(i, findOperation(i, i.operation, found));
+      if (isExclusive(i.request)) return pick(i, findRequested(i, i.request, found));
       const isSettled = found.length === 0;
       return pick(i, [
         ...(isSettled ? findSurplus(i) : found),

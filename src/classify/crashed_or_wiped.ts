@@ -11,6 +11,7 @@ import { full, heldByPerson, isStarting, startsInVain, unfit } from "../rules/no
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { orRebuild, rejoining } from "./advice.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
+import { toRebuild } from "../model/request.ts";
 import { damaged, holdsNothing } from "./rebuild.ts";
 import { configured, drifted } from "./settings_drift.ts";
 import { diagnosisOf, notServing } from "./stalled.ts";
@@ -59,7 +60,7 @@ function outOfOrder(i: Input, m: Member): Finding {
   if (f.data.state === "damaged") return damaged(i, m, n, f);
   if (ended && isOwnData(f, m)) return tried(i, m, n, "repairCrashed");
   // With `quorate rebuild`, an operator vouches that the data is gone.
-  const isVouched = i.rebuild === n.name && holdsNothing(f) && !neverRan(f);
+  const isVouched = toRebuild(i.request) === n.name && holdsNothing(f) && !neverRan(f);
   if (f.process === "no" && (provenWiped(f) || isVouched)) return tried(i, m, n, "repairWiped");
   // A package's default that runs in its place is not it, and proves no more than an empty folder does.
   if (f.process === "no" || f.view?.pristine === "yes") {

@@ -9,7 +9,7 @@ import type { Member, Memory, Observation, Removals, Target } from "../model/obs
 import type { Objection, Refusal } from "../model/refusal.ts";
 import type { Drift, Service, Upgrade } from "../playbook/contract/plugin.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
-import type { Operation } from "../model/operation.ts";
+import type { Request } from "../model/request.ts";
 
 /** What of a plugin's service classifying needs. */
 export interface Judge extends Pick<Service, "certificates" | "placeOn"> {
@@ -38,10 +38,8 @@ export interface Input {
   readonly tasks?: readonly ServiceTask[] | undefined;
   /** False once the longest wait is over: what was worth a wait becomes a refusal. */
   readonly patient: boolean;
-  /** An operator has asked to rebuild the member on this node, and its data has not been set aside yet. */
-  readonly rebuild?: string | undefined;
-  /** Planned work that an operator has requested. */
-  readonly operation?: Operation | undefined;
+  /** A request to rebuild ends when the member's data is set aside. */
+  readonly request?: Request | undefined;
   /** Nodes on which this run has started the service, and the quorum did not come back in time. */
   readonly startedInVain?: readonly string[] | undefined;
 }

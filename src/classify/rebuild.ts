@@ -10,6 +10,7 @@ import { plain } from "../model/refusal.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { orRebuild } from "./advice.ts";
+import { toRebuild } from "../model/request.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
 
 /** The repair of a member whose data is damaged. Without proof that the data is this member's, an operator decides. */
@@ -37,7 +38,7 @@ export const holdsNothing = (f: NodeFacts): boolean =>
 
 /** What `quorate rebuild` comes to while the quorum is held; undefined if there is no data to set aside. */
 export function requestedRebuild(i: Input): Finding | undefined {
-  const node = hostNode(i, i.rebuild);
+  const node = hostNode(i, toRebuild(i.request));
   const f = node === undefined ? undefined : i.seen.nodes[node.name];
   if (node === undefined || f === undefined) return undefined;
   const member = memberOn(i.seen, node.name);

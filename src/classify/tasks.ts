@@ -7,6 +7,7 @@
 import { type Change, type Changes, tryKey } from "../model/change.ts";
 import type { Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import type { Request } from "../model/request.ts";
 import { quiet } from "../playbook/dsl/effect_traits.ts";
 import { alarms } from "../rules/reports/refused_writes_and_alarms.ts";
 import { unfit } from "../rules/node_fit.ts";
@@ -19,6 +20,10 @@ const checkFailed = (task: string, node: string, error: string): Refusal => ({
   unblock: "correct the task's `check` command, which must finish within 3 s",
   reason: { kind: "stepUnknown", step: task },
 });
+
+/** An operator who repairs something does not expect a rolling reboot. */
+export const tasksBeside = (request: Request | undefined, { tasks }: Pick<Input, "tasks">): Input["tasks"] =>
+  request?.do === "rebuild" || request?.do === "failback" ? [] : tasks;
 
 /** `isSettled`: nothing else differs from the config. The leader comes last (S11). */
 export function findTasks(i: Input, isSettled: boolean): readonly Finding[] {

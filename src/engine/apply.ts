@@ -10,6 +10,7 @@ import type { Happening } from "../model/event.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Observation, type Target, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { isExclusive, type Request, toRebuild } from "../model/request.ts";
 import { expiryTimes } from "../rules/reports/certificate_expiry.ts";
 import type { Input } from "../classify/input.ts";
 import { badOrder } from "../rules/order.ts";
@@ -115,8 +116,7 @@ class Loop {
   readonly #unable = new Unable();
   readonly #findings: Findings;
   #hasSnapshotEarly = false;
-  /** The node whose member an operator wants rebuilt, until its data is set aside. */
-  #rebuild: string | undefined;
+  #request: Request | undefined;
 
   constructor(
     readonly configured: ServiceRun,
@@ -130,7 +130,7 @@ class Loop {
     const service = this.service = configured;
     this.#end = new RunEnd(service.outside.clock, lease, emit, stop, deadlineAt);
     this.#stored = new RunMemory(service.outside.store, trouble);
-    this.#rebuild = service.rebuild;
+    this.#request = service.request;
     this.#window = new RemovalWindow(service.target.policy, service.outside.clock.wall());
     this.#view = viewOf(service, answerOn(service));
     const onCompared = (isDiverged: boolean) =>
@@ -140,7 +140,7 @@ class Loop {
 
   async run(): Promise<Ending> {
     await this.#stored.read();
-    if (this.configured.retry) await this.#stored.write(withoutFailures(this.#stored.now));
+    if (this.#request?.do === "retry") await this.#stored.write(withoutFailures(this.#stored.now));
     for (;;) {
       const seen = await this.#observe();
       const verdict = this.#classify(seen);
@@ -180,7 +180,7 @@ class Loop {
 
   /** An operator's request does not fail for this; the next ordinary run reports it. */
   async #publish(seen: Observation): Promise<readonly Refusal[]> {
-    if (this.service.outside.publish === undefined || this.service.operation !== undefined) return [];
+    if (this.service.outside.publish === undefined || isExclusive(this.#request)) return [];
     return [await publish(this.service, seen)].filter((refusal) => refusal !== undefined);
   }
 
@@ -238,7 +238,7 @@ class Loop {
   }
 
   #withSpares(seen: Observation): WithSpares {
-    return withSpares(this.#input(seen), this.configured.failback);
+    return withSpares(this.#input(seen));
   }
 
   #input(seen: Observation): Input {
@@ -252,7 +252,7 @@ class Loop {
       ...input,
       judge: this.#unable.judge(input.judge),
       startedInVain: this.#startedInVain,
-      rebuild: this.#rebuild,
+      request: this.#request,
     };
   }
 
@@ -284,8 +284,8 @@ class Loop {
 
   /** S18: takes the snapshot for a replacement that will soon be due. Returns whether to check again, or the end of the run. */
   async #snapshotEarly(seen: Observation): Promise<Ending | boolean> {
-    const { service, target, failback, outside } = this.service;
-    if (this.#hasSnapshotEarly || failback || this.#end.isDue()) return false;
+    const { service, target, outside } = this.service;
+    if (this.#hasSnapshotEarly || this.#end.isDue()) return false;
     const change = upcomingReplacement(this.#input(seen));
     if (change === undefined) return false;
     const desired = target.desired.map((n) => n.name === change.member.node ? change.node : n);
@@ -407,9 +407,13 @@ class Loop {
       this.#locked = false;
       this.#view.forget();
     }
+    const rebuilt = toRebuild(this.#request);
     // Once its data is gone, the member is repaired like any other.
-    if (caseTraits(change.case).renewsData && "node" in change && change.node?.name === this.#rebuild) {
-      this.#rebuild = undefined;
+    if (
+      caseTraits(change.case).renewsData && "node" in change && rebuilt !== undefined &&
+      change.node?.name === rebuilt
+    ) {
+      this.#request = undefined;
     }
     this.#findings.clear();
     this.emit({ event: "changeDone", case: change.case, subject, ms: outside.clock.now() - began });

@@ -6,7 +6,7 @@
  */
 import type { Fleet, Reply } from "../model/fleet.ts";
 import type { BackupStatus } from "../model/backup_and_defrag_policy.ts";
-import type { Operation } from "../model/operation.ts";
+import type { Request } from "../model/request.ts";
 import type { Member, Memory, Target } from "../model/observation.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { SnapshotBytes } from "../playbook/contract/snapshot.ts";
@@ -98,24 +98,11 @@ export interface Outside {
 }
 
 /** One service of a config, and the world that it is kept in. */
-export interface ServiceRun extends Request {
+export interface ServiceRun {
   readonly service: Service;
   readonly target: Target;
   readonly outside: Outside;
-}
-
-/** What an operator asks of one run, beyond the config. */
-export interface Request {
-  /** The node whose member an operator wants rebuilt before anything else. */
-  readonly rebuild?: string;
+  readonly request?: Request | undefined;
   /** With scheduled backups: reads their current state. */
   backupStatus?(): BackupStatus;
-  /** An operator wants the configured members in place of the spares. */
-  readonly failback?: true;
-  /** An operator has fixed the cause of earlier failures. */
-  readonly retry?: true;
-  /** An operator wants an empty cluster, and has confirmed that with this word (S1). */
-  readonly despiteBackups?: string;
-  /** Planned work. The run does nothing else. */
-  readonly operation?: Operation;
 }

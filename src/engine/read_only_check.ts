@@ -5,6 +5,7 @@
  */
 import { classify } from "../classify/classify.ts";
 import type { Input } from "../classify/input.ts";
+import { tasksBeside } from "../classify/tasks.ts";
 import type { BlockedPath } from "../model/network.ts";
 import { memberOn, type Memory, type Observation, voters } from "../model/observation.ts";
 import type { Looked } from "../model/plan.ts";
@@ -20,11 +21,11 @@ import { viewOf } from "./facts/view.ts";
 import { withSpares } from "../spares/desired.ts";
 import { stepsFor } from "../plan/requests.ts";
 import { zoneNotices } from "../rules/reports/zones.ts";
-import { holdText } from "../model/operation.ts";
+import { holdText } from "../model/maintenance.ts";
 
 /** What classify is asked. */
 export const inputOf = (
-  { service, target, outside, rebuild, failback, operation }: ServiceRun,
+  { service, target, outside, request }: ServiceRun,
   seen: Observation,
   memory: Memory,
   patient: boolean,
@@ -34,14 +35,12 @@ export const inputOf = (
   seen,
   memory,
   judge: service,
-  // An operator who repairs something does not expect a rolling reboot.
-  tasks: rebuild !== undefined || failback ? [] : service.tasks,
+  tasks: tasksBeside(request, service),
   wallMs: outside.clock.wall(),
   token: outside.token(),
   removals,
   patient,
-  rebuild,
-  operation,
+  request,
 });
 
 /** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
@@ -68,7 +67,7 @@ async function checkService(run: ServiceRun): Promise<Looked> {
   const [checked, stored] = await Promise.all([view.observe(), run.outside.store.readMemory()]);
   const { memory, warnings } = await withReturns(run, checked, stored);
   const wallMs = run.outside.clock.wall();
-  const spared = withSpares(inputOf(run, checked, memory, false), run.failback);
+  const spared = withSpares(inputOf(run, checked, memory, false));
   const first = classify(spared.input);
   const change = first.kind === "change" ? first.change : undefined;
   const joiners = change === undefined ? [] : joinersOf(change);
@@ -99,7 +98,6 @@ async function checkService(run: ServiceRun): Promise<Looked> {
   const input = inputOf(run, seen, memory, false);
   const { input: final, notices: ofSpares, explained } = withSpares(
     { ...input, judge: unable.judge(input.judge) },
-    run.failback,
   );
   const notices = [
     ...Object.values(seen.nodes).flatMap(({ node, hold }) =>

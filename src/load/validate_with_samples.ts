@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Chore } from "../model/operation.ts";
+import type { RequestedWork } from "../model/request.ts";
 import type { Problem } from "../config/config.ts";
 import { nearest } from "../config/did_you_mean.ts";
 import { type Case, caseNames, type Changes, isCase } from "../model/change.ts";
@@ -121,9 +121,9 @@ function unknownIds(
     return [
       ...misplaced,
       ...ids.flatMap(({ case: kind, id }): readonly Problem[] => {
-        const chore = MEMBER_CASES.get(kind);
-        const known = chore
-          ? idsOf(service, target, "task", chore)
+        const requested = MEMBER_CASES.get(kind);
+        const known = requested
+          ? idsOf(service, target, "task", requested)
           : isCase(kind)
           ? idsOf(service, target, kind)
           : undefined;
@@ -136,15 +136,15 @@ function unknownIds(
   });
 }
 
-const MEMBER_CASES = new Map<string, Chore>([["restartMember", { do: "restart" }], ["stopMember", {
+const MEMBER_CASES = new Map<string, RequestedWork>([["restartMember", { do: "restart" }], ["stopMember", {
   do: "stop",
   on: [],
   entries: {},
 }]]);
 
-function idsOf(service: Service, target: Target, kind: Case, chore?: Chore): ReadonlySet<string> {
+function idsOf(service: Service, target: Target, kind: Case, requested?: RequestedWork): ReadonlySet<string> {
   const ids = samplesOf(target, kind).flatMap(({ seen, change: sample }) => {
-    const change = chore && sample.case === "task" ? { ...sample, chore } : sample;
+    const change = requested && sample.case === "task" ? { ...sample, requested } : sample;
     try {
       return service.steps(change, { seen, ...contextOf(target, true) }).map((s) => baseId(s.id));
     } catch {

@@ -10,21 +10,19 @@ import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Reply } from "../model/fleet.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Member, memberOn } from "../model/observation.ts";
-import type { Operation } from "../model/operation.ts";
+import type { Request } from "../model/request.ts";
 import shell from "./host.sh" with { type: "text" };
 
 /** What planned work needs of the process that does it. */
-export interface Desk {
+export interface Requester {
   /** All services, with no facts from earlier checks. */
-  runs(): readonly ServiceRun[];
-  /** Carries an operation out on one service, reports it, and returns the exit code. */
-  perform(service: string, operation: Operation): Promise<number>;
+  runs(request?: Request): readonly ServiceRun[];
+  /** Carries a request out on one service, reports it, and returns the exit code. */
+  perform(service: string, request: Request): Promise<number>;
   note(text: string): void;
   warn(text: string): void;
   readonly stop: AbortSignal;
 }
-
-type Request = Omit<Operation & { readonly do: "maintain" }, "do" | "node">;
 
 /** One service on this host. */
 interface State {
@@ -53,20 +51,20 @@ export const nameIn = (
     nodes.find((n) => n.host === host && n.address === address))?.name;
 
 /** Each host once, also if configs call it differently. */
-export const hostsOf = (desk: Desk, nodes: readonly HostNode[]): readonly Host[] =>
+export const hostsOf = (requester: Requester, nodes: readonly HostNode[]): readonly Host[] =>
   nodes.filter((node, at) =>
-    desk.runs().every((run) => {
+    requester.runs().every((run) => {
       const name = nameIn(run, node);
       return name === undefined || nodes.slice(0, at).every((earlier) => nameIn(run, earlier) !== name);
     })
-  ).map((node) => new Host(desk, node));
+  ).map((node) => new Host(requester, node));
 
 export class Host {
-  constructor(readonly desk: Desk, readonly node: HostNode) {}
+  constructor(readonly requester: Requester, readonly node: HostNode) {}
 
   /** The services that may have a member here. Every manager takes them in the same order, so that one of two requests wins. */
   services(): readonly { readonly run: ServiceRun; readonly node: string }[] {
-    return this.desk.runs().flatMap((run) => {
+    return this.requester.runs().flatMap((run) => {
       const node = nameIn(run, this.node);
       return node === undefined ? [] : [{ run, node }];
     }).sort((a, b) => a.run.service.name < b.run.service.name ? -1 : 1);
@@ -78,9 +76,9 @@ export class Host {
   }
 
   /** Stops and marks the members of all services, or of none. Returns the exit code. */
-  async maintain(request: Request): Promise<number> {
+  async maintain(request: Omit<Request<"maintain">, "do" | "node">): Promise<number> {
     const all = this.services().map(({ run, node }) => ({
-      run: { ...run, operation: { do: "maintain", node, ...request } } as const,
+      run: { ...run, request: { do: "maintain", node, ...request } } as const,
       node,
     }));
     const judged = await Promise.all(all.map(async (one) => {
@@ -91,16 +89,16 @@ export class Host {
     const stopped: typeof judged = [];
     // A service that will refuse comes first, so that no member is stopped needlessly.
     for (const one of judged.toSorted((a, b) => Number(a.isFine) - Number(b.isFine))) {
-      const code = await this.desk.perform(one.run.service.name, one.run.operation);
+      const code = await this.requester.perform(one.run.service.name, one.run.request);
       if (code === 0) {
         if (!one.wasMarked) stopped.push(one);
         continue;
       }
-      for (const { run, node } of this.desk.stop.aborted ? [] : stopped) {
-        this.desk.warn(
+      for (const { run, node } of this.requester.stop.aborted ? [] : stopped) {
+        this.requester.warn(
           `${one.run.service.name} cannot do without ${node}, so ${run.service.name} is started again on that node`,
         );
-        await this.desk.perform(run.service.name, { do: "resume", node, token: request.token });
+        await this.requester.perform(run.service.name, { do: "resume", node, token: request.token });
       }
       return code;
     }
@@ -114,11 +112,11 @@ export class Host {
   async resume(token?: string, retryMs = AFTER_BOOT_MS): Promise<number> {
     const clock = this.services()[0]?.run.outside.clock;
     if (clock === undefined) return 0;
-    const until = clock.now() + retryMs, { stop } = this.desk;
+    const until = clock.now() + retryMs, { stop } = this.requester;
     for (let isFirst = true;; isFirst = false) {
       const codes: number[] = [];
       for (const { run, node } of this.services()) {
-        codes.push(await this.desk.perform(run.service.name, { do: "resume", node, token }));
+        codes.push(await this.requester.perform(run.service.name, { do: "resume", node, token }));
       }
       const down = (await this.#states()).find(({ member, isHeld }) =>
         member && member.health !== "healthy" && !isHeld
@@ -129,14 +127,14 @@ export class Host {
       const mayPass = down !== undefined || code !== exitCodeOf.refused;
       if (!mayPass || clock.now() >= until || stop.aborted || (isFirst && !await this.#isBooting())) {
         if (down) {
-          this.desk.warn(
+          this.requester.warn(
             `${down.service} is not healthy on ${down.node}; see \`quorate status ${down.service}\``,
           );
         }
         return code || exitCodeOf.unfinished;
       }
       if (isFirst) {
-        this.desk.note(
+        this.requester.note(
           `${this.node.name}: the host has just booted, so Quorate keeps trying for up to ${
             retryMs / 1000
           } s`,
@@ -199,12 +197,12 @@ export class Host {
     const clock = this.services()[0]?.run.outside.clock;
     if (clock === undefined) return undefined;
     const until = clock.now() + waitMs;
-    for (let isFirst = true; !this.desk.stop.aborted; isFirst = false) {
+    for (let isFirst = true; !this.requester.stop.aborted; isFirst = false) {
       const boot = await this.boot();
       if (typeof boot !== "string" && !boot.isStopping && boot.id !== before) return boot.id;
       if (clock.now() >= until) break;
-      if (isFirst) this.desk.note(`${this.node.name}: waiting until the host is back`);
-      await clock.sleep(POLL_MS, this.desk.stop);
+      if (isFirst) this.requester.note(`${this.node.name}: waiting until the host is back`);
+      await clock.sleep(POLL_MS, this.requester.stop);
     }
     return undefined;
   }

@@ -9,7 +9,7 @@ import { maybeRebooting } from "../engine/steps/reboot.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
 import type { Tri } from "../model/tri.ts";
 import { quote } from "../playbook/dsl/render.ts";
-import { type Desk, type Host, nameIn, whyNot } from "./host.ts";
+import { type Host, nameIn, type Requester, whyNot } from "./host.ts";
 import type { Progress, ProgressFile } from "./reboot_progress.ts";
 
 interface RebootRequest {
@@ -29,18 +29,22 @@ export const CONTINUE_MS = 86_400_000;
 const MARK_MARGIN_MS = 600_000;
 
 /** Returns the exit code. */
-export async function rebootHosts(desk: Desk, file: ProgressFile, request: RebootRequest): Promise<number> {
+export async function rebootHosts(
+  requester: Requester,
+  file: ProgressFile,
+  request: RebootRequest,
+): Promise<number> {
   const earlier = await file.read();
-  const begun = await continuation(desk, earlier, request) ??
-    await begin(desk, earlier?.token ?? request.token, request);
+  const begun = await continuation(requester, earlier, request) ??
+    await begin(requester, earlier?.token ?? request.token, request);
   if (typeof begun === "number") return begun;
   for (let progress: Progress = begun;;) {
     const { pending, current, token } = progress;
-    const left = await inOrder(desk, request.hosts.filter(({ node }) => node.name in pending), current);
+    const left = await inOrder(requester, request.hosts.filter(({ node }) => node.name in pending), current);
     const [host] = left, names = left.map(({ node }) => node.name).join(", ");
     if (host === undefined) break;
     if (request.dryRun) {
-      desk.note(`would reboot, in this order: ${names}`);
+      requester.note(`would reboot, in this order: ${names}`);
       return 0;
     }
     const { name } = host.node, { [name]: before = "", ...rest } = pending;
@@ -52,7 +56,7 @@ export async function rebootHosts(desk: Desk, file: ProgressFile, request: Reboo
     // A refused host is not in maintenance.
     if (code === exitCodeOf.refused) await file.write({ ...progress, current: undefined });
     if (code !== 0) {
-      desk.warn(
+      requester.warn(
         `the rolling reboot stopped at ${name}; not finished: ${names}. Run the same command again to continue`,
       );
       return code;
@@ -69,30 +73,30 @@ export const keyOf = ({ hosts, ifNeeded }: Pick<RebootRequest, "hosts" | "ifNeed
 /** A dead spare, or a dead host that a spare has replaced, does not keep the others from their updates. */
 async function isSkipped(host: Host, why: string, { areNamed }: RebootRequest): Promise<boolean> {
   if (areNamed || !await host.isUnused()) return false;
-  host.desk.warn(`${host.node.name} is skipped, because it has no member and cannot be asked: ${why}`);
+  host.requester.warn(`${host.node.name} is skipped, because it has no member and cannot be asked: ${why}`);
   return true;
 }
 
 /** The progress of the same request, or the exit code while another one keeps a host in maintenance. */
 async function continuation(
-  desk: Desk,
+  requester: Requester,
   earlier: Progress | undefined,
   request: RebootRequest,
 ): Promise<Progress | number | undefined> {
   if (earlier === undefined || Math.abs(request.nowMs - earlier.startedMs) >= CONTINUE_MS) return undefined;
   const since = new Date(earlier.startedMs).toISOString(), left = Object.keys(earlier.pending).join(", ");
   if (earlier.request === keyOf(request)) {
-    desk.note(`continuing the rolling reboot that began at ${since}; remaining: ${left || "none"}`);
+    requester.note(`continuing the rolling reboot that began at ${since}; remaining: ${left || "none"}`);
     return earlier;
   }
   if (earlier.current === undefined) return undefined;
-  const checks = await Promise.all(desk.runs().map(lookAt));
+  const checks = await Promise.all(requester.runs().map(lookAt));
   if (
     checks.every(({ seen }) => Object.values(seen.nodes).every(({ hold }) => hold?.token !== earlier.token))
   ) {
     return undefined;
   }
-  desk.warn(
+  requester.warn(
     `the rolling reboot that began at ${since} stopped at ${earlier.current}; not finished: ${left}. To finish that reboot, run its original command again. ` +
       `To abandon it, run \`quorate maintain ${earlier.current} --done\``,
   );
@@ -126,7 +130,11 @@ export const OSD_ADVICE =
   "Reboot these hosts one at a time, by naming one host in each `quorate reboot`. Before each reboot, check `ceph osd ok-to-stop`";
 
 /** `token` is that of earlier requests, so that a host which one of them has left in maintenance can be finished. */
-async function begin(desk: Desk, token: string, request: RebootRequest): Promise<Progress | number> {
+async function begin(
+  requester: Requester,
+  token: string,
+  request: RebootRequest,
+): Promise<Progress | number> {
   const { hosts, ifNeeded, nowMs } = request;
   const answers = await Promise.all(
     hosts.map(async (host) => [host, await answerOf(host, ifNeeded)] as const),
@@ -136,7 +144,7 @@ async function begin(desk: Desk, token: string, request: RebootRequest): Promise
     const { name } = host.node;
     if (typeof answer === "string") {
       if (await isSkipped(host, answer, request)) continue;
-      desk.warn(
+      requester.warn(
         `nothing was rebooted, because ${name} cannot be asked: ${answer}. To skip that host, name the other hosts in the command`,
       );
       return exitCodeOf.refused;
@@ -148,26 +156,26 @@ async function begin(desk: Desk, token: string, request: RebootRequest): Promise
   }
   const { length } = Object.keys(pending);
   if (withOsds.length > 0 && length > 1) {
-    desk.warn(
+    requester.warn(
       `nothing was rebooted: there are Ceph OSDs on ${
         withOsds.join(", ")
       }, and Quorate only protects the monitors. ${OSD_ADVICE}`,
     );
     return exitCodeOf.refused;
   }
-  if (unsure.length > 0) desk.warn(cannotTell(unsure));
-  else if (length === 0) desk.note("no host needs a reboot");
+  if (unsure.length > 0) requester.warn(cannotTell(unsure));
+  else if (length === 0) requester.note("no host needs a reboot");
   return { token, request: keyOf(request), startedMs: nowMs, pending };
 }
 
 /** The host that was begun comes first, and hosts that lead more services come later. */
 export async function inOrder(
-  desk: Desk,
+  requester: Requester,
   hosts: readonly Host[],
   current: string | undefined,
 ): Promise<readonly Host[]> {
   if (hosts.length < 2) return hosts;
-  const looks = await Promise.all(desk.runs().map(async (run) => ({ run, ...await lookAt(run) })));
+  const looks = await Promise.all(requester.runs().map(async (run) => ({ run, ...await lookAt(run) })));
   const rank = ({ node }: Host): number =>
     node.name === current
       ? -1
@@ -186,10 +194,10 @@ export async function rebootOne(
   before: string,
   { token, by, waits }: { readonly token: string; readonly by: string; readonly waits: boolean },
 ): Promise<number> {
-  const { desk, node: { name } } = host;
+  const { requester, node: { name } } = host;
   const notBack = (): number => {
-    if (desk.stop.aborted || !waits) return exitCodeOf.unfinished;
-    desk.warn(`${name} has not come back within policy.joinTimeout; check its console`);
+    if (requester.stop.aborted || !waits) return exitCodeOf.unfinished;
+    requester.warn(`${name} has not come back within policy.joinTimeout; check its console`);
     return exitCodeOf.failed;
   };
   const waitMs = waits ? host.patienceMs : 0;
@@ -198,11 +206,11 @@ export async function rebootOne(
   if (now === before) {
     const code = await host.maintain({ token, by, why: "reboot", forMs: host.patienceMs + MARK_MARGIN_MS });
     if (code !== 0) return code;
-    if (desk.stop.aborted) return exitCodeOf.unfinished;
-    desk.note(`${name}: rebooting`);
+    if (requester.stop.aborted) return exitCodeOf.unfinished;
+    requester.note(`${name}: rebooting`);
     const reply = await host.ask(`host_reboot ${quote(before)}`);
     if (!maybeRebooting(reply)) {
-      desk.warn(`${name} does not reboot: ${whyNot(reply)}`);
+      requester.warn(`${name} does not reboot: ${whyNot(reply)}`);
       await host.resume(token, 0);
       return exitCodeOf.failed;
     }
@@ -210,6 +218,6 @@ export async function rebootOne(
   }
   if (!waits) return await host.resume(token, 0) === 0 ? 0 : exitCodeOf.unfinished;
   const code = await host.resume(token);
-  if (code === 0) desk.note(`${name}: rebooted, and its members are healthy`);
+  if (code === 0) requester.note(`${name}: rebooted, and its members are healthy`);
   return code;
 }

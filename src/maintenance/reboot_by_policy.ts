@@ -7,7 +7,7 @@
 import { exitCodeOf } from "../model/exit_codes.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { backoffMs } from "../rules/retry_backoff.ts";
-import type { Desk, Host } from "./host.ts";
+import type { Host, Requester } from "./host.ts";
 import { answerOf, cannotTell, CONTINUE_MS, inOrder, keyOf, OSD_ADVICE, rebootOne } from "./reboot.ts";
 import type { Progress, ProgressFile } from "./reboot_progress.ts";
 
@@ -35,7 +35,11 @@ const OSDS: Failure = {
 };
 
 /** Returns as soon as a host is down. Returns the exit code. */
-export async function rebootUnattended(desk: Desk, file: ProgressFile, policy: Policy): Promise<number> {
+export async function rebootUnattended(
+  requester: Requester,
+  file: ProgressFile,
+  policy: Policy,
+): Promise<number> {
   const { hosts, nowMs, by } = policy, earlier = await file.read();
   const isNew = isOver(earlier, policy) && hosts.some(policy.isAllowed) && await policy.isCalm();
   const start: Progress | undefined = isNew
@@ -58,7 +62,7 @@ export async function rebootUnattended(desk: Desk, file: ProgressFile, policy: P
     name === progress.current ||
     (name in progress.pending && policy.isAllowed(host) && (untried.has(host) || !progress.delayed?.[name]));
   for (let exit = 0;;) {
-    const [host] = await inOrder(desk, hosts.filter((one) => isReady(one)), progress.current);
+    const [host] = await inOrder(requester, hosts.filter((one) => isReady(one)), progress.current);
     if (host === undefined || (host.node.name !== progress.current && !await policy.isCalm())) return exit;
     const { name } = host.node, wasBegun = name === progress.current;
     untried.delete(host);

@@ -5,6 +5,7 @@
  */
 import { targetIn } from "../config/targets.ts";
 import type { Clock, ServiceRun } from "../engine/outside.ts";
+import type { Request } from "../model/request.ts";
 import { nodeChecks } from "../engine/facts/node_checks.ts";
 import { fileStore, snapshotsDir } from "../state/store.ts";
 import type { Told } from "../ssh/pool_and_jump_hosts.ts";
@@ -25,7 +26,7 @@ import { publisher } from "./publisher.ts";
 
 export interface Composed extends AsyncDisposable {
   /** The services, bound afresh. Of earlier calls only the connections and the leases' client are reused. */
-  runs(): readonly Composition[];
+  runs(request?: Request): readonly Composition[];
 }
 /** A service with the real world around it, and the config file that it is in. */
 export interface Composition extends ServiceRun {
@@ -57,7 +58,7 @@ export function compose(
     return { config, fleet, targetOf: targetIn(config), leases: leasesOf(config, holder, clock) };
   });
   return {
-    runs() {
+    runs(request) {
       fleets[0]?.renew?.();
       const byConfig = new Map(
         shared.map((one) => [one.config, { ...one, checks: nodeChecks(one.fleet, clock) }]),
@@ -66,7 +67,7 @@ export function compose(
         const around = byConfig.get(config);
         if (around === undefined) return [];
         const { fleet, checks, targetOf } = around;
-        const { service, target } = bind(config, one, targetOf);
+        const { service, target } = bind(config, one, targetOf, request);
         const { backup } = target.policy;
         const backups = backupsOf({ config, service: one }, stateDir, ssh);
         const backupDir = backup === false ? undefined : backup.dir, { readSnapshot } = one.plugin;
@@ -108,6 +109,7 @@ export function compose(
           outside: { ...outside, ...publish },
           configPath: config.path,
           backups,
+          request,
         };
         if (backups?.policy.everyMs === undefined) return [run];
         const backupStatus = () => scheduleOf(backups, clock.wall());

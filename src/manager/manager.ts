@@ -8,6 +8,7 @@ import type { Config } from "../config/config.ts";
 import { whyStopped } from "../engine/steps/step_context.ts";
 import type { Event, Happening } from "../model/event.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
+import type { Request } from "../model/request.ts";
 import { withRebootProblems } from "../maintenance/reboot_problems.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
 import { StateError } from "../state/state_error.ts";
@@ -35,6 +36,7 @@ export type Work = (run: Composition, emit: (h: Happening) => void) => Promise<n
 
 interface Pass {
   readonly stop: AbortSignal;
+  readonly request?: Request | undefined;
   /** At most so many services at a time. Left out: all. */
   readonly parallel?: number | undefined;
   /** The names of the services. Left out: all. */
@@ -53,8 +55,9 @@ export class Manager {
   /** Does the work for each service, side by side, then the backups that are due. Returns the worst exit code. */
   async pass(work: Work, pass: Pass): Promise<number> {
     const { configs } = this.settings, { stop, parallel, only } = pass;
-    const bound = () => this.composed.runs().filter(({ service }) => only?.has(service.name) ?? true);
-    const runs = bound(), serving = new Set<string>();
+    const bound = (request?: Request) =>
+      this.composed.runs(request).filter(({ service }) => only?.has(service.name) ?? true);
+    const runs = bound(pass.request), serving = new Set<string>();
     // A pass without configs is an operator's command.
     const isCommand = configs.length === 0;
     const whole = isCommand ? work : withReadiness(work, this.settings, stop);

@@ -8,7 +8,9 @@ import * as etcd from "../../plugins/etcd/mod.ts";
 import * as zookeeper from "../../plugins/zookeeper/mod.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
 import { targetIn } from "../config/targets.ts";
-import type { Target } from "../model/observation.ts";
+import { DEFRAG_DEFAULTS } from "../model/backup_and_defrag_policy.ts";
+import { memberOn, type Target } from "../model/observation.ts";
+import type { Request } from "../model/request.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { Cases } from "../playbook/dsl/playbook.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
@@ -33,13 +35,33 @@ export interface Bound {
 }
 
 /** Binds a service of a config. `targetOf` is worth passing for many services of one config. */
-export function bind(config: Config, one: ServiceConfig, targetOf = targetIn(config)): Bound {
-  const target = targetOf(one);
+export function bind(
+  config: Config,
+  configured: ServiceConfig,
+  targetOf = targetIn(config),
+  request?: Request,
+): Bound {
+  const one = request?.do === "defrag" ? withDefragRequest(configured, request) : configured;
   const { own, playbook } = one;
   const described = serviceOf(config, one, playbook?.cases);
-  const service = own?.guard(described) ?? described;
-  return { service: playbook?.guard(service) ?? service, target };
+  const guarded = own?.guard(described) ?? described;
+  const service = playbook?.guard(guarded) ?? guarded;
+  const to = request?.do === "moveLeader" ? request.to : undefined;
+  return { service: to === undefined ? service : withNextLeader(service, to), target: targetOf(one) };
 }
+
+/** The plugin gives its tasks for the request, also if the config has no `policy.defrag`. */
+const withDefragRequest = (one: ServiceConfig, { sinceMs }: Request<"defrag">): ServiceConfig => ({
+  ...one,
+  policy: { ...one.policy, defrag: { ...one.policy.defrag ?? DEFRAG_DEFAULTS, requestedMs: sinceMs } },
+});
+
+/** A playbook transfers leadership to the derived value `heir`, which is the operator's choice here. */
+const withNextLeader = (service: Service, node: string): Service => ({
+  ...service,
+  derived: (key, seen, desired) =>
+    key === "heir" ? memberOn(seen, node)?.id : service.derived(key, seen, desired),
+});
 
 /** A service of a config by this playbook, or by its plugin's. */
 export const serviceOf = (

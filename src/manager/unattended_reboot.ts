@@ -13,7 +13,7 @@ import { type Host, hostsOf } from "../maintenance/host.ts";
 import { type Failure, rebootUnattended } from "../maintenance/reboot_by_policy.ts";
 import { BY_POLICY, progressFile, progressLock } from "../maintenance/reboot_progress.ts";
 import { clock } from "./compose.ts";
-import { deskOf } from "./operations.ts";
+import { requesterOf } from "./requests.ts";
 import { Manager } from "./manager.ts";
 
 /** The manager has all services of the config. Returns the exit code. */
@@ -26,23 +26,22 @@ export async function rebootByPolicy(manager: Manager, stop: AbortSignal): Promi
     failure ??= failureIn(event);
     settings.onEvent(event);
   };
-  const desk = deskOf(
+  const requester = requesterOf(
     new Manager(composed, { ...settings, onEvent, configs: [] }),
     stop,
-    () => {},
-    (text) => failure ??= { evidence: text, unblock: "check that host" },
+    { note: () => {}, warn: (text) => failure ??= { evidence: text, unblock: "check that host" } },
   );
-  const hosts = hostsOf(desk, desk.runs().flatMap(listed)).filter((host) =>
+  const hosts = hostsOf(requester, requester.runs().flatMap(listed)).filter((host) =>
     policiesOn(host).every(({ reboot }) => reboot)
   );
-  return await rebootUnattended(desk, progressFile(settings.dir, BY_POLICY), {
+  return await rebootUnattended(requester, progressFile(settings.dir, BY_POLICY), {
     hosts,
     by: `policy.reboot@${Deno.hostname()}`,
     token: crypto.getRandomValues(new Uint8Array(8)).toHex(),
     nowMs: clock.wall(),
     isAllowed: (host) =>
       policiesOn(host).every((p) => !p.paused && !p.readOnly && inTimeWindow(p.reboot?.window, clock.wall())),
-    isCalm: async () => (await Promise.all(desk.runs().map(isSteady))).every(Boolean),
+    isCalm: async () => (await Promise.all(requester.runs().map(isSteady))).every(Boolean),
     takeFailure() {
       const taken = failure;
       failure = undefined;

@@ -6,7 +6,7 @@
 import type { HostNode } from "./node.ts";
 import type { Member } from "./observation.ts";
 import type { Refusal } from "./refusal.ts";
-import type { Chore } from "./operation.ts";
+import type { RequestedWork } from "./request.ts";
 
 /** What each case is about. */
 export interface Changes {
@@ -60,8 +60,8 @@ export interface Changes {
   /** Recurring work that is not a difference in membership; see `src/playbook/dsl/task.ts`. */
   readonly task: Due & {
     readonly task: string;
-    /** Set for an operator's request, whose steps are not in the playbook. */
-    readonly chore?: Chore;
+    /** Set for an operator's request. Then no task has this name. */
+    readonly requested?: RequestedWork;
     /** Its steps affect a running member. */
     readonly disturbs: boolean;
     /** The alarm that it ends. */

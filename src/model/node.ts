@@ -6,7 +6,7 @@
  */
 import type { Trouble } from "./fleet.ts";
 import type { Tri } from "./tri.ts";
-import type { Hold, MaintenanceEntry } from "./operation.ts";
+import type { Hold, MaintenanceEntry } from "./maintenance.ts";
 
 /** A host of the config. */
 export interface HostNode {

@@ -9,7 +9,7 @@ import type { Activity, HostNode, Latch, NodeFacts, Notice, WriteFault } from ".
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Tri } from "./tri.ts";
-import type { Maintenance } from "./operation.ts";
+import type { Maintenance } from "./maintenance.ts";
 
 /** A member of the record, joined with what is known of it. */
 export interface Member {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { MaintenanceEntry } from "../model/operation.ts";
+import type { MaintenanceEntry } from "../model/maintenance.ts";
 import type { Asked } from "../playbook/contract/plugin.ts";
 
 type Entries = Readonly<Record<string, MaintenanceEntry>>;

@@ -6,7 +6,7 @@
  */
 import type { NodeFacts } from "../model/node.ts";
 import { formerClusters, type Observation } from "../model/observation.ts";
-import type { Maintenance, MaintenanceEntry } from "../model/operation.ts";
+import type { Maintenance, MaintenanceEntry } from "../model/maintenance.ts";
 import { quorumOver } from "../model/network.ts";
 
 /** A member in maintenance counts as unhealthy even while it runs: the operator may stop it at any moment. */

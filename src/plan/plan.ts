@@ -12,18 +12,24 @@ import { refusalOf } from "../playbook/dsl/refused.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { badOrder } from "../rules/order.ts";
 import type { Refusal } from "../model/refusal.ts";
+import type { Request } from "../model/request.ts";
 import { runsAgain } from "./step_expectations.ts";
 import { afterStarts } from "./forecast.ts";
 import { Settled } from "./settled.ts";
 import { planChange } from "./steps.ts";
-import { afterTask } from "../classify/tasks.ts";
+import { afterTask, tasksBeside } from "../classify/tasks.ts";
 import { stepsFor } from "./requests.ts";
 
 /** Enough for nine members that move to TLS and through four versions. A playbook that never converges needs a limit. */
 const MOST_CHANGES = 128;
 
 /** Plans one service. Pure. */
-export function planService(service: Service, configured: Target, looked: Looked): ServicePlan {
+export function planService(
+  service: Service,
+  configured: Target,
+  looked: Looked,
+  request?: Request,
+): ServicePlan {
   const { target = configured } = looked;
   const changes: PlannedChange[] = [];
   const settled = new Settled();
@@ -59,7 +65,8 @@ export function planService(service: Service, configured: Target, looked: Looked
       target,
       seen,
       memory,
-      tasks: service.tasks,
+      request,
+      tasks: tasksBeside(request, service),
       judge: {
         ...service,
         drift: (facts, node, m, o) => settled.rest(m, node.name, () => service.drift(facts, node, m, o)),

@@ -7,7 +7,7 @@
 import type { Change, Changes } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Target } from "../model/observation.ts";
-import type { Chore } from "../model/operation.ts";
+import type { RequestedWork } from "../model/request.ts";
 import { maintenanceLines } from "../node/maintenance_mark.ts";
 import { sh } from "../playbook/dsl/command.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
@@ -25,8 +25,8 @@ export function stepsFor(
   change: Change,
   context: StepContext,
 ): readonly Step[] {
-  const steps = change.case === "task" && change.chore !== undefined
-    ? choreSteps(service, change, change.chore, context)
+  const steps = change.case === "task" && change.requested !== undefined
+    ? requestedSteps(service, change, change.requested, context)
     : service.steps(change, context);
   const kill = change.case === "repairCrashed" && change.stalled ? [killStep(service, change.node)] : [];
   return withStartChecks([...kill, ...steps], service, target, change, context.seen);
@@ -42,41 +42,41 @@ const killStep = (service: Service, n: HostNode): Step =>
     timeoutMs: 90_000,
   });
 
-function choreSteps(
+function requestedSteps(
   service: Service,
   task: Changes["task"],
-  chore: Chore,
+  requested: RequestedWork,
   context: StepContext,
 ): readonly Step[] {
   const settled = waitSettled("wait-all", [task.node], context.seen);
-  const marks = "entries" in chore ? markSteps(service.name, task.node.name, chore) : [];
-  if (chore.do === "mark") return marks;
-  if (chore.do === "await") return [...marks, settled];
+  const marks = "entries" in requested ? markSteps(service.name, task.node.name, requested) : [];
+  if (requested.do === "mark") return marks;
+  if (requested.do === "await") return [...marks, settled];
   // No task has this name, so these are the steps of the case alone. The last one waits until all are healthy.
-  const { chore: _, ...plain } = task;
-  const handOver = service.steps({ ...plain, case: "task", task: "", disturbs: true }, context);
-  if (handOver[0]?.action.do === "refuse") return handOver;
-  const transfers = handOver.some(({ effect }) => effect.does === "movesLeaderFrom");
-  if (chore.do === "handOver") return transfers ? handOver : [cannotTransfer(service)];
+  const { requested: _, ...plain } = task;
+  const transfer = service.steps({ ...plain, case: "task", task: "", disturbs: true }, context);
+  if (transfer[0]?.action.do === "refuse") return transfer;
+  const transfers = transfer.some(({ effect }) => effect.does === "movesLeaderFrom");
+  if (requested.do === "transfer") return transfers ? transfer : [cannotTransfer(service)];
   const own = service.steps({ ...task, case: "task" }, context);
   const unit = { service: service.name, unit: placedOn(service, task.node).unit };
-  const usual = (chore.do === "restart" ? restartStep : stopStep)(
+  const usual = (requested.do === "restart" ? restartStep : stopStep)(
     task.node,
     unit,
     transfers ? {} : { elects: true },
   );
   // The mark comes last. If the run is killed before it, the next run starts the member again.
   return [
-    ...handOver.slice(0, -1),
+    ...transfer.slice(0, -1),
     ...(own.length > 0 ? own : [usual]),
-    ...(chore.do === "restart" ? [settled] : marks),
+    ...(requested.do === "restart" ? [settled] : marks),
   ];
 }
 
 function markSteps(
   service: string,
   about: string,
-  { entries, on }: Extract<Chore, { readonly on: unknown }>,
+  { entries, on }: Extract<RequestedWork, { readonly on: unknown }>,
 ): readonly Step[] {
   const state = entries[about]?.hold === undefined ? "is back in service" : "is in maintenance";
   return on.map((name) =>

@@ -6,7 +6,7 @@
 import type { HostNode, NodeFacts, WriteFault } from "../model/node.ts";
 import type { Change } from "../model/change.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { holdText } from "../model/operation.ts";
+import { holdText } from "../model/maintenance.ts";
 
 /** Why nothing can be done on this node, or undefined. */
 export function unfit(n: Pick<HostNode, "name">, f: NodeFacts | undefined): Refusal | undefined {

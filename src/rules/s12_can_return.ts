@@ -23,7 +23,9 @@ function stoppedBy(c: Change): HostNode | undefined {
       return c.node;
     case "task":
       // An operator may take out a member that no longer counts, for example to replace its full disk.
-      return c.disturbs && !(c.chore?.do === "stop" && c.member.health === "unhealthy") ? c.node : undefined;
+      return c.disturbs && !(c.requested?.do === "stop" && c.member.health === "unhealthy")
+        ? c.node
+        : undefined;
     case "repairCrashed":
       return c.stalled && c.node;
     default:

@@ -28,7 +28,7 @@ export async function runCommand(
   const [command, , node] = args;
   if (command === "apply") return await applyService(run, emit, signal);
   if (command === "rebuild" && node !== undefined) {
-    return await applyService({ ...run, rebuild: node }, emit, signal);
+    return await applyService({ ...run, request: { do: "rebuild", node } }, emit, signal);
   }
   if (command !== "recover") throw new TypeError(`Cannot simulate quorate ${args.join(" ")}`);
   const never = readOnly(run.target);

@@ -15,6 +15,7 @@ import type { Change, Verdict } from "../model/change.ts";
 import type { HostNode, Notice } from "../model/node.ts";
 import { memberOn } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { toRebuild } from "../model/request.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
 import { keepsNobody } from "../rules/s10_move_all.ts";
@@ -41,14 +42,14 @@ export interface WithSpares {
   explained(verdict: Verdict): Verdict;
 }
 
-/** `failback`: an operator wants the configured members again. Pure. */
-export function withSpares(i: Input, failback = false): WithSpares {
+/** Pure. */
+export function withSpares(i: Input): WithSpares {
   // S1: only the configured members can show that a cluster without latches is this service's.
   if (!i.target.spares?.length || serviceOfAnother(i.target, i.seen).length > 0) {
     return { input: i, notices: [], explained: (verdict) => verdict };
   }
   const current = substitutionsIn(i.target, i.seen);
-  if (failback) {
+  if (i.request?.do === "failback") {
     const input = { ...i, memory: withoutFormerSpares(i) };
     return { input, notices: [], explained: (verdict) => failbackVerdict(i, verdict, current) };
   }
@@ -65,7 +66,9 @@ export function withSpares(i: Input, failback = false): WithSpares {
   // One at a time: a join that has begun is finished first.
   const isJoining = i.seen.members.some((m) => m.role === "learner");
   // A member that an operator asks to rebuild keeps its place.
-  const next = isJoining ? undefined : outlooks.find(({ isDue, node }) => isDue && node.name !== i.rebuild);
+  const next = isJoining
+    ? undefined
+    : outlooks.find(({ isDue, node }) => isDue && node.name !== toRebuild(i.request));
   const desired = members.map((n) => n === next?.node ? next.spare ?? n : n);
   const texts = [
     ...current.map(({ spare, member }) =>
@@ -87,7 +90,7 @@ export function withSpares(i: Input, failback = false): WithSpares {
 export function upcomingReplacement(
   i: Input,
 ): Extract<Change, { case: "replace" }> | undefined {
-  if (Object.keys(i.memory.down ?? {}).length === 0) return undefined;
+  if (Object.keys(i.memory.down ?? {}).length === 0 || i.request?.do === "failback") return undefined;
   const { policy } = i.target;
   const replaceAfterMs = (policy.replaceAfterMs ?? 0) - snapshotLeadMs(policy);
   const verdict = classify(

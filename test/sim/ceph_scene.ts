@@ -55,7 +55,12 @@ export class Scene {
     run.deeds.rebuilds = node;
     let isOver = false;
     const ends = applyService(
-      { service, target: aim, outside: run.outside(), ...(node === undefined ? {} : { rebuild: node }) },
+      {
+        service,
+        target: aim,
+        outside: run.outside(),
+        ...(node === undefined ? {} : { request: { do: "rebuild", node } as const }),
+      },
       hear,
       new AbortController().signal,
     )

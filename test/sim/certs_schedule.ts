@@ -158,7 +158,7 @@ class Schedule {
     if (story !== "bootstrap") await this.#build();
     await this.#begin();
     if (story === "rotation") {
-      await this.#run({ request: { certificates: PHASES[this.phase]! }, unlucky: true });
+      await this.#run({ request: { do: "certs", phase: PHASES[this.phase]! }, unlucky: true });
       await world.settle(120_000);
     }
     const outside = outsideOf(
@@ -223,7 +223,7 @@ class Schedule {
 
   async #maintain(): Promise<void> {
     const node = this.#member().name;
-    const operation = {
+    const request = {
       do: "maintain",
       node,
       token: "token",
@@ -231,7 +231,7 @@ class Schedule {
       why: "",
       forMs: 400 * DAY_MS,
     } as const;
-    if (await this.#run({ plain: true, request: { operation } }) === "converged") this.inMaintenance = node;
+    if (await this.#run({ plain: true, request }) === "converged") this.inMaintenance = node;
   }
 
   async #begin(): Promise<void> {
@@ -331,7 +331,8 @@ class Schedule {
     }
     const isRequested = random.percent(story === "rotation" ? 75 : 25);
     await this.#run({
-      ...isRequested && { request: { certificates: story === "rotation" ? PHASES[this.phase]! : "renew" } },
+      ...isRequested &&
+        { request: { do: "certs", phase: story === "rotation" ? PHASES[this.phase]! : "renew" } },
       unlucky: true,
     });
     await world.settle(random.pick([1_000, 20_000])!);
@@ -348,7 +349,7 @@ class Schedule {
       if (this.inMaintenance !== undefined) {
         const node = this.inMaintenance;
         this.inMaintenance = undefined;
-        await this.#run({ plain: true, request: { operation: { do: "resume", node } } });
+        await this.#run({ plain: true, request: { do: "resume", node } });
       }
       // Quorate waits after a failure.
       world.skip(HOUR_MS);
@@ -359,7 +360,7 @@ class Schedule {
       if (wrong === undefined) return;
       for (this.phase = Math.min(this.phase, this.#done); story === "rotation" && this.phase <= this.last;) {
         const phase = this.phase;
-        await this.#run({ request: { certificates: PHASES[phase]! } });
+        await this.#run({ request: { do: "certs", phase: PHASES[phase]! } });
         if (this.phase === phase) break;
       }
       if (this.phase > this.last && this.#unconverged() === undefined) return;
@@ -398,8 +399,8 @@ class Schedule {
   }
 
   /** `plain`: a run that leaves certificates alone. */
-  async #run({ request = {}, plain = false, unlucky = false }: {
-    readonly request?: Pick<CertificateRun, "certificates" | "operation">;
+  async #run({ request, plain = false, unlucky = false }: {
+    readonly request?: CertificateRun["request"];
     readonly plain?: boolean;
     readonly unlucky?: boolean;
   } = {}): Promise<string | undefined> {
@@ -415,11 +416,12 @@ class Schedule {
     const run = new Run(world, manager, random.fork(), `${++this.#runs}`, target, () => true);
     if (unlucky && random.percent(55)) run.diesAt = random.int(1, random.pick([60, 160])!);
     if (unlucky && random.percent(15)) run.lossPerMille = 20;
-    clients.trustNewCa ||= request.certificates === "reissue" || request.certificates === "drop";
-    clients.haveNewCertificates ||= request.certificates === "drop";
+    const phase = request?.do === "certs" ? request.phase : undefined;
+    clients.trustNewCa ||= phase === "reissue" || phase === "drop";
+    clients.haveNewCertificates ||= phase === "drop";
     world.tell(
       manager.name,
-      `${request.certificates ?? request.operation?.do ?? "apply"} with the CA ${this.signer}`,
+      `${phase ?? request?.do ?? "apply"} with the CA ${this.signer}`,
     );
     this.refusals = [];
     const emit = (h: Happening): void => {
@@ -428,7 +430,7 @@ class Schedule {
       if (h.event === "quorumLost") this.refusals = [h.refusal];
     };
     const whole: CertificateRun = {
-      ...request,
+      request,
       service,
       target,
       outside: outsideOf(world, run),
@@ -448,7 +450,7 @@ class Schedule {
     if (!isOver && !world.violation) world.violate("every run ends", "not within an hour");
     const outcome = isOver ? (await end)?.outcome : undefined;
     const isDone = outcome === "steady" || outcome === "converged";
-    if (isDone && request.certificates !== undefined && request.certificates === PHASES[this.phase]) {
+    if (isDone && phase !== undefined && phase === PHASES[this.phase]) {
       this.#done = this.phase + 1;
       this.phase = this.#isOver ? this.#done : Math.min(this.#done, this.last);
     }

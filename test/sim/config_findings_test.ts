@@ -1,7 +1,7 @@
 /** Situations that the search over generated configs has found, each played without chance. */
 import assert from "node:assert/strict";
 import { applyService } from "../../src/engine/apply.ts";
-import type { Request } from "../../src/engine/outside.ts";
+import { type Request, toRebuild } from "../../src/model/request.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { removeMonitor } from "../../src/sim/ceph/commands.ts";
 import { Ceph } from "../../src/sim/ceph/model.ts";
@@ -28,12 +28,12 @@ async function cluster(plugin: string, names: string, options: Record<string, un
   return {
     world,
     kill: () => run?.kill(),
-    async apply(keys: object = {}, request: Request = {}) {
+    async apply(keys: object = {}, request?: Request) {
       const { service, target } = configured(keys);
       const own = run = new Run(world, manager, random.fork(), "run", target, () => true);
-      own.deeds.rebuilds = request.rebuild;
+      own.deeds.rebuilds = toRebuild(request);
       let refusals: readonly Refusal[] = [], outcome: string | undefined;
-      const applied = applyService({ service, target, outside: own.outside(), ...request }, (h) => {
+      const applied = applyService({ service, target, outside: own.outside(), request }, (h) => {
         own.follow(h);
         if (h.event === "refused") refusals = h.refusals;
       }, new AbortController().signal);
@@ -96,7 +96,7 @@ Deno.test("no server of a static ensemble is rebuilt while the others count a fo
     switchOff(world, world.host("n2"));
   };
   assert.equal((await apply({ members })).outcome, "killed");
-  const { reasons } = await apply({ members }, { rebuild: "n1" });
+  const { reasons } = await apply({ members }, { do: "rebuild", node: "n1" });
   assert.ok(reasons.includes("serverNeeded"), reasons.join());
   assert.ok(world.host("n1").process);
 });
@@ -114,7 +114,10 @@ Deno.test("a diverged leader of a static ensemble is rebuilt while the others ha
   world.write();
   assert.ok(diverge(world, leader, false));
   await world.settle(30_000);
-  assert.notEqual((await apply({ members }, { rebuild: leader.name })).outcome, "failed");
+  assert.notEqual(
+    (await apply({ members }, { do: "rebuild", node: leader.name })).outcome,
+    "failed",
+  );
   await apply({ members });
   assert.equal((await apply({ members })).outcome, "steady");
 });

@@ -5,7 +5,7 @@
  */
 import { applyService } from "../../src/engine/apply.ts";
 import type { Happening } from "../../src/model/event.ts";
-import type { Operation } from "../../src/model/operation.ts";
+import type { Request } from "../../src/model/request.ts";
 import { powerOff } from "../../src/sim/faults/random_faults.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
@@ -31,7 +31,7 @@ export async function playMaintenance(subject: Subject, seed: number) {
       world.violate("a node in maintenance is left alone", `${effect.does} on ${host.name}`);
     }
   };
-  const runOnce = async (manager: Manager, mayDie: boolean, operation?: Operation) => {
+  const runOnce = async (manager: Manager, mayDie: boolean, request?: Request) => {
     const run = new Run(
       world,
       manager,
@@ -51,12 +51,12 @@ export async function playMaintenance(subject: Subject, seed: number) {
       service: subject.service,
       target,
       outside: run.outside(),
-      ...(operation && { operation }),
+      ...(request && { request }),
     };
     const end = await Promise.race([applyService(service, emit, new AbortController().signal), run.death]);
     const succeeded = end?.outcome === "converged" || end?.outcome === "steady";
-    if (succeeded && operation?.do === "maintain") {
-      granted.add(operation.node);
+    if (succeeded && request?.do === "maintain") {
+      granted.add(request.node);
       grants++;
       if (granted.size > 1) world.violate("one of three is in maintenance", [...granted].join());
     }

@@ -5,7 +5,6 @@
  */
 import { resolve } from "node:path";
 import { keepService } from "../../certs/entry.ts";
-import type { CertificateRequest } from "../../certs/situation.ts";
 import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
 import type { Happening } from "../../model/event.ts";
 import { exitCodeOf, worstExit } from "../../model/exit_codes.ts";
@@ -20,7 +19,7 @@ import { VERSION } from "../version.ts";
 import { atLeastOne, globalFlags, output, services, time, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 import { Manager, type Work } from "../../manager/manager.ts";
-import type { Request } from "../../engine/outside.ts";
+import { type Request, toRebuild } from "../../model/request.ts";
 import { rebootsOf } from "../reboot_policy.ts";
 
 export type ApplyFlags = GlobalFlags & {
@@ -58,7 +57,7 @@ export default command<ApplyFlags & { readonly wait: boolean; readonly retry: bo
 );
 
 export function apply(cli: Cli, flags: ApplyFlags, ...names: string[]): Promise<number> {
-  return applyTo(cli, flags, names, flags.retry ? { retry: true } : {});
+  return applyTo(cli, flags, names, flags.retry ? { do: "retry" } : undefined);
 }
 
 /** The same with an operator's request. */
@@ -66,7 +65,7 @@ export async function applyTo(
   cli: Cli,
   flags: ApplyFlags,
   names: readonly string[],
-  request: Request & CertificateRequest = {},
+  request?: Request,
 ): Promise<number> {
   const report = reporter(cli, flags);
   const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
@@ -85,7 +84,7 @@ export async function applyTo(
   if (flags.deadline !== undefined) stop.deadline(flags.deadline);
   const read = await selectServices(cli, flags, names, false);
   if (typeof read === "number") return leave(read);
-  const { rebuild } = request;
+  const rebuild = toRebuild(request);
   if (rebuild !== undefined && !isNodeOf(cli, flags, read.services, rebuild)) return leave(EXIT.usage);
 
   const dir = stateDir(cli, flags);
@@ -107,7 +106,7 @@ export async function applyTo(
 
   const work: Work = (one, emit) =>
     applyInTurn(
-      { ...one, ...request },
+      one,
       waitOf(one),
       report,
       emit,
@@ -115,8 +114,8 @@ export async function applyTo(
     );
   try {
     const manager = new Manager(composed, settings);
-    const code = await manager.pass(work, { stop: stop.signal, parallel: flags.parallel });
-    const rebooted = Object.keys(request).length === 0 && await rebootsOf(read)?.(manager, stop.signal);
+    const code = await manager.pass(work, { stop: stop.signal, parallel: flags.parallel, request });
+    const rebooted = request === undefined && await rebootsOf(read)?.(manager, stop.signal);
     return withBroken(read, worstExit([code, rebooted || 0]));
   } finally {
     report.close();
@@ -130,7 +129,7 @@ export async function applyTo(
  * `yielded` whatever its exit code is, so it starts and ends no incident, and leaves nothing in the journal.
  */
 async function applyInTurn(
-  run: Composition & CertificateRequest,
+  run: Composition,
   wait: ApplyWait,
   report: Reporter,
   emit: (h: Happening) => void,
@@ -160,7 +159,7 @@ async function applyInTurn(
     wait.stop,
     (emit) => keepService(run, emit, wait.stop),
   );
-  if ((run.rebuild ?? run.failback ?? run.certificates) && outcome === "yielded" && !busy) {
+  if (run.request !== undefined && run.request.do !== "retry" && outcome === "yielded" && !busy) {
     // A timer may leave the work to another manager. That one does not know of this request.
     report.busy(
       name,

@@ -10,29 +10,31 @@ import { type Cli, EXIT } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
 import { theService, withOutput } from "../flags.ts";
-import { notOffered, onDemand, type OnDemandFlags, onDemandFlags } from "../backup_defrag_run.ts";
+import { notOffered, type RequestFlags, requestFlags, withManager } from "../request_run.ts";
 
-type BackupFlags = Omit<OnDemandFlags, "dryRun">;
-const { dryRun: _, ...flags } = onDemandFlags;
-
-export default command<BackupFlags, [string]>("backup", backup, {
-  flags,
+export default command<RequestFlags, [string]>("backup", backup, {
+  flags: requestFlags,
   aliases: withOutput,
   positional: theService,
 });
 
-async function backup(cli: Cli, flags: BackupFlags, name: string): Promise<number> {
+async function backup(cli: Cli, flags: RequestFlags, name: string): Promise<number> {
   const read = await selectServices(cli, flags, [name], false);
   if (typeof read === "number") return read;
   const [one] = read.services;
   if (one === undefined) return EXIT.usage;
   if (one.service.plugin.backup === undefined) return notOffered(cli, flags, one, "backups");
-  return await onDemand(cli, { ...flags, dryRun: false }, one, (stop, say) => async (run, emit) => {
-    const code = await backupWork(true, stop)(run, emit);
-    const newest = code === EXIT.ok && run.backups && scheduleOf(run.backups, Date.now()).newest;
-    if (newest && run.backups) {
-      say(`${newest.verified ? "verified" : "not verified"}: ${snapshotPath(run.backups, newest.name)}`);
-    }
-    return code;
-  });
+  return await withManager(cli, flags, [one], (manager, stop, { note }) =>
+    manager.pass(async (run, emit) => {
+      const code = await backupWork(true, stop)(run, emit);
+      const newest = code === EXIT.ok && run.backups && scheduleOf(run.backups, Date.now()).newest;
+      if (newest && run.backups) {
+        note(
+          `${name}: ${newest.verified ? "verified" : "not verified"}: ${
+            snapshotPath(run.backups, newest.name)
+          }`,
+        );
+      }
+      return code;
+    }, { stop, request: { do: "backup" } }));
 }

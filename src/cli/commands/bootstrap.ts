@@ -34,7 +34,7 @@ export default command<BootstrapFlags, [string]>("bootstrap", bootstrap, {
 async function bootstrap(cli: Cli, flags: BootstrapFlags, name: string): Promise<number> {
   const word = await confirmation(cli, flags, name);
   if (typeof word === "number") return word;
-  return await applyTo(cli, { ...flags, wait: true }, [name], { despiteBackups: word });
+  return await applyTo(cli, { ...flags, wait: true }, [name], { do: "bootstrap", despite: word });
 }
 
 /** What the operator has confirmed, or the exit code. */

@@ -98,11 +98,17 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
   }
   if (action === "client") return await client(cli, flags, run, managed, word);
   if (flags.dryRun) {
-    const listing = listingOf({ ...run, certificates: "renew" }, await observe(run, managed));
+    const listing = listingOf(
+      { ...run, request: { do: "certs", phase: "renew" } },
+      await observe(run, managed),
+    );
     await printDocument(cli, flags, { services: [listing] }, () => pendingText(listing));
     return listing.refusals.length > 0 ? EXIT.refused : EXIT.ok;
   }
-  const code = await applyTo(cli, { ...flags, wait: true }, [service], { certificates: phase ?? "renew" });
+  const code = await applyTo(cli, { ...flags, wait: true }, [service], {
+    do: "certs",
+    phase: phase ?? "renew",
+  });
   if (phase !== undefined && code === EXIT.ok && !flags.quiet) {
     const { rotation } = listingOf(run, await observe(run, managed));
     if (rotation !== undefined) say(cli, flags, [[`${service}: ${rotation.text}`]]);

@@ -109,7 +109,7 @@ export async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise
       const services = config.services.map((service) => ({ config, service }));
       const diff = diffLines(edited.path, withoutSecrets(draft.before), withoutSecrets(text));
       const planFlags = { ...flags, output: "text", detailedExitcode: false } as const;
-      await showPlans(cli, planFlags, services, {}, [...diff, blank]);
+      await showPlans(cli, planFlags, services, undefined, [...diff, blank]);
       // `p` and `g` are the letters of earlier releases.
       const answer = choice(ask, "Save, edit again, or quit? [s/e/q]", {
         s: "place",

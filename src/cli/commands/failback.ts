@@ -19,8 +19,8 @@ export default command<FailbackFlags, [string]>("failback", failback, {
 });
 
 async function failback(cli: Cli, flags: FailbackFlags, service: string): Promise<number> {
-  if (!flags.dryRun) return await applyTo(cli, { ...flags, wait: true }, [service], { failback: true });
+  if (!flags.dryRun) return await applyTo(cli, { ...flags, wait: true }, [service], { do: "failback" });
   const read = await selectServices(cli, flags, [service]);
   if (typeof read === "number") return read;
-  return await showPlans(cli, { ...flags, detailedExitcode: false }, read.services, { failback: true });
+  return await showPlans(cli, { ...flags, detailedExitcode: false }, read.services, { do: "failback" });
 }

@@ -10,17 +10,17 @@ import { type Cli, EXIT, misused } from "../cli.ts";
 import { command } from "../command.ts";
 import {
   allServices,
-  atDesk,
-  type DeskFlags,
-  deskFlags,
   hostNamed,
   newToken,
   nodeArgument,
   operatorOf,
-} from "../maintenance_run.ts";
+  type RequestFlags,
+  requestFlags,
+  withRequester,
+} from "../request_run.ts";
 import { anyText, time, toggle, withOutput } from "../flags.ts";
 
-type MaintainFlags = DeskFlags & {
+type MaintainFlags = RequestFlags & {
   readonly done: boolean;
   readonly extend: boolean;
   readonly for?: number;
@@ -43,7 +43,7 @@ export default command<MaintainFlags, string[]>("maintain", maintain, {
       brief: "The reason for the maintenance, shown in status and in refusals",
     },
     extend: toggle("Set a new end time for a node that is already in maintenance"),
-    ...deskFlags,
+    ...requestFlags,
   },
   aliases: withOutput,
   positional: { kind: "array", minimum: 1, parameter: nodeArgument },
@@ -56,20 +56,22 @@ async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: str
   if (typeof read === "number") return read;
   const node = hostNamed(cli, flags, read, name);
   if (typeof node === "number") return node;
-  return await atDesk(cli, flags, read.services, async (desk) => {
-    const host = new Host(desk, node);
+  return await withRequester(cli, flags, read.services, async (requester) => {
+    const host = new Host(requester, node);
     if (flags.done) return await end(host);
     const { for: forMs = DEFAULT_MS, reason: why = "", extend } = flags;
     const boot = words.length === 0 ? undefined : await host.boot();
     if (typeof boot === "string") {
-      desk.warn(`nothing was done, because ${name} cannot be reached: ${boot}`);
+      requester.warn(`nothing was done, because ${name} cannot be reached: ${boot}`);
       return EXIT.refused;
     }
     const token = newToken();
     const code = await host.maintain({ token, by: operatorOf(cli), why, forMs, extend });
     if (code !== 0) return code;
     if (boot !== undefined) return await around(cli, flags, host, words, { boot: boot.id, forMs, token });
-    desk.note(`${name} is in maintenance for ${duration(forMs)}. To end it: quorate maintain ${name} --done`);
+    requester.note(
+      `${name} is in maintenance for ${duration(forMs)}. To end it: quorate maintain ${name} --done`,
+    );
     return EXIT.ok;
   });
 }
@@ -89,7 +91,7 @@ function mistakeIn(flags: MaintainFlags, words: readonly string[], escaped: numb
 
 async function end(host: Host, token?: string): Promise<number> {
   const code = await host.resume(token);
-  if (code === 0) host.desk.note(`${host.node.name} is in service, and its members are healthy`);
+  if (code === 0) host.requester.note(`${host.node.name} is in service, and its members are healthy`);
   return code;
 }
 
@@ -101,14 +103,14 @@ async function around(
   words: readonly string[],
   { boot, forMs, token }: { readonly boot: string; readonly forMs: number; readonly token: string },
 ): Promise<number> {
-  const { desk, node: { name } } = host;
+  const { requester, node: { name } } = host;
   const leave = (why: string): number => {
-    desk.warn(`${why}. ${name} stays in maintenance; to end it: quorate maintain ${name} --done`);
+    requester.warn(`${why}. ${name} stays in maintenance; to end it: quorate maintain ${name} --done`);
     return EXIT.failed;
   };
-  if (desk.stop.aborted) return leave("the command was not run");
+  if (requester.stop.aborted) return leave("the command was not run");
   const line = words.length === 1 ? words.join("") : words.map(quote).join(" ");
-  desk.note(`${name}: running ${line}`);
+  requester.note(`${name}: running ${line}`);
   const reply = await host.run(`exec sh -c ${quote(line)} </dev/null\n`, forMs);
   if ("stdout" in reply) {
     // Standard output has the events with `-o json`.
@@ -116,7 +118,7 @@ async function around(
     cli.err.write(new TextDecoder().decode(reply.stderr));
   }
   if (reply.kind === "timedOut") {
-    desk.warn(
+    requester.warn(
       `the command was killed after ${
         duration(forMs)
       } (--for). The maintenance has expired, and the next run starts the members`,
@@ -131,7 +133,7 @@ async function around(
   }
   const succeeded = (reply.kind === "exited" && reply.code === 0) || (wasCutOff && now !== boot);
   if (!succeeded) {
-    desk.warn(
+    requester.warn(
       `the command failed on ${name}: ${reply.kind === "exited" ? `exit code ${reply.code}` : whyNot(reply)}`,
     );
   }

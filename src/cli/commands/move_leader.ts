@@ -7,11 +7,11 @@ import { lookAt } from "../../engine/read_only_check.ts";
 import { type Cli, EXIT } from "../cli.ts";
 import { command } from "../command.ts";
 import { isNodeOf, selectServices } from "../config.ts";
-import { atDesk, type DeskFlags, deskFlags, nodeArgument } from "../maintenance_run.ts";
+import { nodeArgument, type RequestFlags, requestFlags, withRequester } from "../request_run.ts";
 import { theService, withOutput } from "../flags.ts";
 
-export default command<DeskFlags, [string, string | undefined]>("move-leader", moveLeader, {
-  flags: deskFlags,
+export default command<RequestFlags, [string, string | undefined]>("move-leader", moveLeader, {
+  flags: requestFlags,
   aliases: withOutput,
   positional: {
     kind: "tuple",
@@ -25,18 +25,18 @@ export default command<DeskFlags, [string, string | undefined]>("move-leader", m
 
 async function moveLeader(
   cli: Cli,
-  flags: DeskFlags,
+  flags: RequestFlags,
   service: string,
   to: string | undefined,
 ): Promise<number> {
   const read = await selectServices(cli, flags, [service], false);
   if (typeof read === "number") return read;
   if (to !== undefined && !isNodeOf(cli, flags, read.services, to)) return EXIT.usage;
-  return await atDesk(cli, flags, read.services, async (desk) => {
-    const code = await desk.perform(service, { do: "moveLeader", sinceMs: Date.now(), to });
-    for (const run of code === 0 ? desk.runs() : []) {
+  return await withRequester(cli, flags, read.services, async (requester) => {
+    const code = await requester.perform(service, { do: "moveLeader", sinceMs: Date.now(), to });
+    for (const run of code === 0 ? requester.runs() : []) {
       const leader = (await lookAt(run)).seen.members.find((m) => m.leader);
-      if (leader !== undefined) desk.note(`${service}: ${leader.node ?? leader.id} is the leader`);
+      if (leader !== undefined) requester.note(`${service}: ${leader.node ?? leader.id} is the leader`);
     }
     return code;
   });

@@ -5,7 +5,7 @@
  */
 import { withCertificates } from "../../certs/entry.ts";
 import { lookAt } from "../../engine/read_only_check.ts";
-import type { Request } from "../../engine/outside.ts";
+import type { Request } from "../../model/request.ts";
 import { StateError } from "../../state/store.ts";
 import { worstExit } from "../../model/exit_codes.ts";
 import type { ServicePlan } from "../../model/plan.ts";
@@ -44,12 +44,12 @@ export async function showPlans(
   cli: Cli,
   flags: PlanFlags,
   services: readonly Chosen[],
-  request: Request = {},
+  request?: Request,
   beforeSummary: readonly Line[] = [],
 ): Promise<number> {
   await using composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const found = await Promise.all(
-    composed.runs().map((run) => planOf({ ...run, ...request })),
+    composed.runs(request).map(planOf),
   );
   const plans = found.filter((one): one is ServicePlan => "changes" in one);
   const failed = found.flatMap((one) => "failed" in one ? [one] : []);
@@ -67,11 +67,12 @@ async function planOf(
   run: Composition,
 ): Promise<ServicePlan | { readonly service: string; readonly failed: string }> {
   try {
-    const service = run.rebuild !== undefined || run.failback ? { ...run.service, tasks: [] } : run.service;
+    const { service, target, request } = run;
     const plan = await withCertificates(
       run,
       await lookAt(run),
-      (looked) => withImpacts(planService(service, run.target, looked), service, looked.target ?? run.target),
+      (looked) =>
+        withImpacts(planService(service, target, looked, request), service, looked.target ?? target),
     );
     return { ...plan, ...await rebootsIn(run, plan) };
   } catch (error) {

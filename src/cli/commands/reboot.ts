@@ -11,24 +11,24 @@ import { type Cli, say, stateDir } from "../cli.ts";
 import { command } from "../command.ts";
 import {
   allServices,
-  atDesk,
-  type DeskFlags,
-  deskFlags,
   hostNamed,
   newToken,
   nodeArgument,
   operatorOf,
-} from "../maintenance_run.ts";
+  type RequestFlags,
+  requestFlags,
+  withRequester,
+} from "../request_run.ts";
 import { toggle, withOutput } from "../flags.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 
-type RebootFlags = DeskFlags & { readonly ifNeeded: boolean; readonly dryRun: boolean };
+type RebootFlags = RequestFlags & { readonly ifNeeded: boolean; readonly dryRun: boolean };
 
 export default command<RebootFlags, string[]>("reboot", reboot, {
   flags: {
     ifNeeded: toggle("Reboot only the hosts on which an update requires a reboot"),
     dryRun: toggle("Only show the order"),
-    ...deskFlags,
+    ...requestFlags,
   },
   aliases: withOutput,
   positional: {
@@ -53,13 +53,13 @@ async function reboot(cli: Cli, flags: RebootFlags, ...names: string[]): Promise
     say(cli, flags, [[["red", "quorate: "], "another run is rebooting hosts; try again when it has ended"]]);
     return exitCodeOf.unfinished;
   }
-  return await atDesk(
+  return await withRequester(
     cli,
     flags,
     read.services,
-    (desk) =>
-      rebootHosts(desk, progressFile(dir), {
-        hosts: hostsOf(desk, nodes),
+    (requester) =>
+      rebootHosts(requester, progressFile(dir), {
+        hosts: hostsOf(requester, nodes),
         areNamed: names.length > 0,
         ifNeeded,
         dryRun,

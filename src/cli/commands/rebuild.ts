@@ -38,9 +38,9 @@ export async function rebuild(
   service: string,
   node: string,
 ): Promise<number> {
-  if (!flags.dryRun) return await applyTo(cli, { ...flags, wait: true }, [service], { rebuild: node });
+  if (!flags.dryRun) return await applyTo(cli, { ...flags, wait: true }, [service], { do: "rebuild", node });
   const read = await selectServices(cli, flags, [service]);
   if (typeof read === "number") return read;
   if (!isNodeOf(cli, flags, read.services, node)) return EXIT.usage;
-  return await showPlans(cli, { ...flags, detailedExitcode: false }, read.services, { rebuild: node });
+  return await showPlans(cli, { ...flags, detailedExitcode: false }, read.services, { do: "rebuild", node });
 }

@@ -6,18 +6,18 @@
 import type { Cli } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
-import { atDesk, type DeskFlags, deskFlags } from "../maintenance_run.ts";
+import { type RequestFlags, requestFlags, withRequester } from "../request_run.ts";
 import { theService, withOutput } from "../flags.ts";
 
-export default command<DeskFlags, [string]>("restart", restart, {
-  flags: deskFlags,
+export default command<RequestFlags, [string]>("restart", restart, {
+  flags: requestFlags,
   aliases: withOutput,
   positional: theService,
 });
 
-async function restart(cli: Cli, flags: DeskFlags, service: string): Promise<number> {
+async function restart(cli: Cli, flags: RequestFlags, service: string): Promise<number> {
   const read = await selectServices(cli, flags, [service], false);
   if (typeof read === "number") return read;
-  const operation = { do: "restart", sinceMs: Date.now() } as const;
-  return await atDesk(cli, flags, read.services, (desk) => desk.perform(service, operation));
+  const request = { do: "restart", sinceMs: Date.now() } as const;
+  return await withRequester(cli, flags, read.services, (requester) => requester.perform(service, request));
 }

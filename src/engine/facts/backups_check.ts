@@ -12,12 +12,13 @@ import type { ServiceRun } from "../outside.ts";
 
 /** Why backups forbid this change, if they do. */
 export async function backupsForbid(
-  { target, outside, despiteBackups }: ServiceRun,
+  { target, outside, request }: ServiceRun,
   change: Change,
   seen: Observation,
 ): Promise<Refusal | undefined> {
   if (outside.existingBackups === undefined || !startsEmptyCluster(change, seen)) return undefined;
-  return besideBackups(target.service, await outside.existingBackups(), despiteBackups);
+  const despite = request?.do === "bootstrap" ? request.despite : undefined;
+  return besideBackups(target.service, await outside.existingBackups(), despite);
 }
 
 /** A new management node has no record of the copies that forbid a bootstrap, so `status` takes their times from the targets. */

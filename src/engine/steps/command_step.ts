@@ -8,6 +8,7 @@ import type { Failure, StepName } from "../../model/event.ts";
 import type { RecordedMember } from "../../model/node.ts";
 import { memberById, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
+import { toRebuild } from "../../model/request.ts";
 import { shortened } from "../../node/last_error.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { changesMembership, interrupts, irreversible } from "../../playbook/dsl/effect_traits.ts";
@@ -261,7 +262,8 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
   const { clock } = run.outside;
   // A restart takes a vote away for a while, and two managers that each take one would cost the quorum.
   // `quorate rebuild` may stop a member that still votes.
-  const spared = step.effect.does === "fences" && step.effect.node === run.rebuild ? run.rebuild : undefined;
+  const rebuilt = toRebuild(run.request);
+  const spared = step.effect.does === "fences" && step.effect.node === rebuilt ? rebuilt : undefined;
   const cannot = irreversible(step.effect) || changesMembership(step.effect) || interrupts(step.effect);
   const since = clock.now();
   // Whether a member is still dead is asked for right before it loses its place.

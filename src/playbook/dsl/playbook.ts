@@ -173,8 +173,8 @@ export function stepsOf<O>(
   change: Change,
   rest: Surroundings<O>,
 ): readonly Step[] {
-  if (change.case === "task" && (change.chore?.do === "restart" || change.chore?.do === "stop")) {
-    return cases[`${change.chore.do}Member`]?.({ ...change, ...rest }) ?? [];
+  if (change.case === "task" && (change.requested?.do === "restart" || change.requested?.do === "stop")) {
+    return cases[`${change.requested.do}Member`]?.({ ...change, ...rest }) ?? [];
   }
   if (change.case === "task") return taskSteps(cases, { ...change, ...rest });
   const all: { readonly [K in Case]?: CaseSteps<K, O> } = cases;

@@ -160,7 +160,10 @@ Deno.test("status and apply refuse a bootstrap beside backups, and finish one th
   assert.equal(verdict.kind === "refused" && verdict.refusals[0]?.reason?.kind, "backupsExist");
   const { outcome } = await applyService(run, (h) => world.events.push(h), world.stop.signal);
   assert.deepEqual([outcome, world.refusedBy()], ["refused", ["S1"]]);
-  assert.equal((await lookAt({ ...run, despiteBackups: "backup-1" })).verdict.kind, "change");
+  assert.equal(
+    (await lookAt({ ...run, request: { do: "bootstrap", despite: "backup-1" } })).verdict.kind,
+    "change",
+  );
   const { seen } = await lookAt(new World(target("n1 n2 n3", "n1 n2 n3"), "n1 n2 n3").run);
   assert.equal(await backupsForbid(run, { case: "bootstrap", nodes: [], token: "" }, seen), undefined);
 });

@@ -45,7 +45,7 @@ Deno.test("without proof of the damage or of the owner, the advice is one comman
   ) {
     assert.deepEqual(refusals({ n3 }, attempts)[0]?.remedies, rebuildN3);
     assert.equal(
-      judge(three, three, over(["n3"], n3), { rebuild: "n3", memory: { attempts } }),
+      judge(three, three, over(["n3"], n3), { request: { do: "rebuild", node: "n3" }, memory: { attempts } }),
       "rebuild n3",
     );
   }
@@ -59,18 +59,27 @@ Deno.test("a member that keeps failing is reported with its last error", () => {
 });
 
 Deno.test("rebuild obeys the quorum, and never takes data that is not mounted or is another member's", () => {
-  assert.equal(judge(three, three, {}, { rebuild: "n1" }), "rebuild n1");
-  assert.equal(judge(three, three, crashed("n2"), { rebuild: "n3" }), "refused S6");
-  assert.equal(judge("n1 n2", "n1 n2", {}, { rebuild: "n2" }), "refused S6");
-  assert.equal(judge(three, three, {}, { rebuild: "n4" }), "refused S15");
+  assert.equal(judge(three, three, {}, { request: { do: "rebuild", node: "n1" } }), "rebuild n1");
+  assert.equal(judge(three, three, crashed("n2"), { request: { do: "rebuild", node: "n3" } }), "refused S6");
+  assert.equal(judge("n1 n2", "n1 n2", {}, { request: { do: "rebuild", node: "n2" } }), "refused S6");
+  assert.equal(judge(three, three, {}, { request: { do: "rebuild", node: "n4" } }), "refused S15");
   const unmounted = { process: "no", data: { state: "unknown", identity: "none", place } } as const;
-  assert.equal(judge(three, three, over(["n3"], unmounted), { rebuild: "n3" }), "refused S15");
+  assert.equal(
+    judge(three, three, over(["n3"], unmounted), { request: { do: "rebuild", node: "n3" } }),
+    "refused S15",
+  );
   const others = {
     process: "no",
     data: { state: "present", identity: { clusterId, memberId: "ff" }, place },
   } as const;
-  assert.equal(judge(three, three, over(["n3"], others), { rebuild: "n3" }), "refused S15");
-  assert.equal(judge(three, three, over(["n3"], empty), { rebuild: "n3" }), "repairWiped n3");
+  assert.equal(
+    judge(three, three, over(["n3"], others), { request: { do: "rebuild", node: "n3" } }),
+    "refused S15",
+  );
+  assert.equal(
+    judge(three, three, over(["n3"], empty), { request: { do: "rebuild", node: "n3" } }),
+    "repairWiped n3",
+  );
 });
 
 Deno.test("a member's data is set aside only after it has stopped, and while a majority serves without it", () => {
@@ -108,7 +117,10 @@ Deno.test("if the plugin forbids a removal, a member without data or marks is re
   };
   assert.deepEqual(remedies(false)?.[0], { do: "removeMember", node: "n3" });
   assert.deepEqual(remedies(true), rebuildN3);
-  assert.equal(judge(three, three, over(["n3"], reinstalled), { rebuild: "n3" }), "repairWiped n3");
+  assert.equal(
+    judge(three, three, over(["n3"], reinstalled), { request: { do: "rebuild", node: "n3" } }),
+    "repairWiped n3",
+  );
 });
 
 Deno.test("during an election a stopped member's data is not taken for that of another cluster", () => {

@@ -18,7 +18,10 @@ Deno.test("each change and each request is refused for a read-only service", () 
   assert.equal(judge("n1 n2 n3 n4", three, {}, readOnly), "refused S23");
   assert.equal(judge(three, three, crashed("n2"), readOnly), "refused S23");
   const task = { name: "defrag", everyMs: 1, requestedMs: 0, due: () => "due", steps: () => [] };
-  const requests: Partial<Input>[] = [{ rebuild: "n2" }, { tasks: [task] }];
+  const requests: Partial<Input>[] = [{ request: { do: "rebuild", node: "n2" } }, {
+    tasks: [task],
+    request: { do: "defrag", sinceMs: 0 },
+  }];
   for (const request of requests) {
     assert.equal(judge(three, three, {}, { ...readOnly, ...request }), "refused S23");
   }
@@ -28,7 +31,7 @@ Deno.test("a read-only service does not block the maintenance of a host that has
   const maintain = (node: string) =>
     judge(three, three, {}, {
       ...readOnly,
-      operation: { do: "maintain", node, forMs: 1, token: "t", by: "me", why: "a test" },
+      request: { do: "maintain", node, forMs: 1, token: "t", by: "me", why: "a test" },
     });
   assert.deepEqual([maintain("n4"), maintain("n3")], ["steady", "refused S23"]);
 });

@@ -36,7 +36,7 @@ Deno.test("replaceLimit holds a replacement back for a day", () => {
 });
 
 Deno.test("a failback to a host that is still down does not advise to shrink the cluster", () => {
-  const { input: asked, explained } = withSpares(input(t, n3Replaced), true);
+  const { input: asked, explained } = withSpares(input(t, n3Replaced, { request: { do: "failback" } }));
   const verdict = explained(classify(asked));
   assert.ok(verdict.kind === "refused");
   assert.deepEqual(verdict.refusals.map((r) => r.remedies), [undefined]);
@@ -55,7 +55,7 @@ Deno.test("the interrupted replacement of a dead spare goes on at once, and coun
 
 Deno.test("a failback does not remove a dead spare while its member cannot join", () => {
   const seen = cluster(t, "n1 n2 n4", { members: { n4: sick }, nodes: { n3: unreachable, n4: unreachable } });
-  const { input: asked, explained } = withSpares(input(t, seen), true);
+  const { input: asked, explained } = withSpares(input(t, seen, { request: { do: "failback" } }));
   const verdict = explained(classify(asked));
   assert.ok(verdict.kind === "refused");
   assert.match(verdict.refusals[0]!.unblock, /when n3 is back/);
@@ -63,7 +63,8 @@ Deno.test("a failback does not remove a dead spare while its member cannot join"
 
 Deno.test("a failback from a dead spare does not count towards replaceLimit", () => {
   const back = cluster(t, "n1 n2 n3", { nodes: { n4: unreachable } });
-  const { memory } = withSpares(input(t, back, { memory: due("n4"), wallMs: NOW }), true).input;
+  const { memory } =
+    withSpares(input(t, back, { memory: due("n4"), wallMs: NOW, request: { do: "failback" } })).input;
   assert.equal(decide(back, memory).input.memory.replaced, undefined);
   assert.deepEqual(decide(back, due("n4")).input.memory.replaced, [], "on another manager");
 });
@@ -77,7 +78,7 @@ Deno.test("a vacant place does not inherit the downtime of a configured member",
 Deno.test("no spare replaces the member that an operator asks to rebuild", () => {
   const asked = input(t, n3Dead, { memory: due("n3"), wallMs: NOW });
   assert.equal(desired(withSpares(asked)), "n1 n2 n4");
-  assert.equal(desired(withSpares({ ...asked, rebuild: "n3" })), "n1 n2 n3");
+  assert.equal(desired(withSpares({ ...asked, request: { do: "rebuild", node: "n3" } })), "n1 n2 n3");
 });
 
 Deno.test("no replacement is promised for the last member that the config keeps", () => {

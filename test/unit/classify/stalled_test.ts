@@ -7,7 +7,7 @@ import { stallWatch } from "../../../src/engine/steps/no_progress.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Activity, NodeFacts, WriteFault } from "../../../src/model/node.ts";
 import type { Member, Memory, Observation, Policy } from "../../../src/model/observation.ts";
-import type { Chore } from "../../../src/model/operation.ts";
+import type { RequestedWork } from "../../../src/model/request.ts";
 import { repeatedError } from "../../../src/node/activity.ts";
 import { node as onNode } from "../../../src/playbook/dsl/where.ts";
 import { diskFault } from "../../../src/rules/node_fit.ts";
@@ -113,8 +113,14 @@ Deno.test("the wait for a repaired member ends when it makes no progress, unless
 
 Deno.test("a member with a full disk may be taken out for maintenance, but not restarted", () => {
   const seen = running({}, {}, { disk: fullDisk }), member = memberIn(seen);
-  const refusal = (chore: Chore): string | undefined =>
-    couldNotReturn(seen, { case: "task", task: "", why: "", member, node, disturbs: true, chore }, {}, [], 0)
+  const refusal = (requested: RequestedWork): string | undefined =>
+    couldNotReturn(
+      seen,
+      { case: "task", task: "", why: "", member, node, disturbs: true, requested },
+      {},
+      [],
+      0,
+    )
       ?.evidence;
   assert.equal(refusal({ do: "stop", on: [], entries: {} }), undefined);
   assert.match(refusal({ do: "restart" }) ?? "", /is full/);

@@ -58,7 +58,11 @@ function observed(desired: string, revisions: string, more: Partial<Fingerprint>
   });
   const reader = { name: "kv", claims: () => false, caughtUp: () => "no" as const };
   const seen = observe(reader, t.nodes, { facts, peers: {}, at: 0 });
-  return { seen, verdict: (rebuild?: string) => text(classify(input(t, seen, { rebuild }))) };
+  return {
+    seen,
+    verdict: (node?: string) =>
+      text(classify(input(t, seen, node ? { request: { do: "rebuild", node } } : {}))),
+  };
 }
 
 Deno.test("a diverged member is unhealthy, costs the margin, and gives no snapshot", () => {

@@ -1,7 +1,7 @@
 /** Rolling reboots on a scripted fleet. test/lab/reboot_test.ts has real hosts. */
 import assert from "node:assert/strict";
 import type { Happening } from "../../../src/model/event.ts";
-import { type Desk, hostsOf } from "../../../src/maintenance/host.ts";
+import { hostsOf, type Requester } from "../../../src/maintenance/host.ts";
 import { rebootHosts } from "../../../src/maintenance/reboot.ts";
 import { rebootUnattended } from "../../../src/maintenance/reboot_by_policy.ts";
 import { withRebootProblems } from "../../../src/maintenance/reboot_problems.ts";
@@ -21,7 +21,7 @@ class Fleet implements Disposable {
   isInWindow = true;
   #bootedAt = -Infinity;
 
-  readonly desk: Desk = {
+  readonly requester: Requester = {
     runs: () => {
       const { run } = this.world;
       const fleet = {
@@ -30,12 +30,12 @@ class Fleet implements Disposable {
       };
       return [{ ...run, outside: { ...run.outside, fleet } }];
     },
-    perform: (_, operation) => {
-      if (operation.do === "maintain" && this.refused.has(operation.node)) return Promise.resolve(3);
-      if (operation.do === "maintain") this.world.kill(operation.node);
-      if (operation.do !== "resume") return Promise.resolve(0);
+    perform: (_, request) => {
+      if (request.do === "maintain" && this.refused.has(request.node)) return Promise.resolve(3);
+      if (request.do === "maintain") this.world.kill(request.node);
+      if (request.do !== "resume") return Promise.resolve(0);
       if (this.world.now - this.#bootedAt < this.slowMs) return Promise.resolve(1);
-      if (this.world.data.has(operation.node)) this.world.running.add(operation.node);
+      if (this.world.data.has(request.node)) this.world.running.add(request.node);
       return Promise.resolve(0);
     },
     note: () => {},
@@ -60,12 +60,12 @@ class Fleet implements Disposable {
 
   #request(names: readonly string[]) {
     const nodes = this.world.target.nodes.filter(({ name }) => names.includes(name));
-    return { hosts: hostsOf(this.desk, nodes), by: "test", token: "ab", nowMs: this.world.now };
+    return { hosts: hostsOf(this.requester, nodes), by: "test", token: "ab", nowMs: this.world.now };
   }
 
   reboot(...names: readonly string[]): Promise<number> {
     const request = this.#request(names.length > 0 ? names : ["n1", "n2", "n3", "n4"]);
-    return rebootHosts(this.desk, progressFile(this.dir), {
+    return rebootHosts(this.requester, progressFile(this.dir), {
       ...request,
       areNamed: names.length > 0,
       ifNeeded: false,
@@ -75,12 +75,12 @@ class Fleet implements Disposable {
   /** One call of the policy, ten minutes after the last. Returns the problems that a check then reports. */
   async policy(): Promise<readonly string[]> {
     this.world.now += 600_000;
-    await rebootUnattended(this.desk, progressFile(this.dir, BY_POLICY), {
+    await rebootUnattended(this.requester, progressFile(this.dir, BY_POLICY), {
       ...this.#request(["n1", "n2", "n3", "n4"]),
       isAllowed: () => this.isInWindow,
       isCalm: () => Promise.resolve(this.world.running.size === 3),
       takeFailure: () => ({ evidence: "the disk is full", unblock: "free some space" }),
-      warn: this.desk.warn,
+      warn: this.requester.warn,
     });
     const quorum = { voters: 3, healthy: 3, needed: 2, margin: 1 };
     const observed: Happening = { event: "observed", case: "steady", state: "held", quorum, ms: 0 };

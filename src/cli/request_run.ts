@@ -1,42 +1,51 @@
 /**
- * The common part of the commands for planned work: connections, output and signals for any number of operations.
+ * The common part of the commands that pass requests: connections, output and signals.
  *
  * @module
  */
+import { resolve } from "node:path";
 import type { Chosen } from "../config/config.ts";
 import type { HostNode } from "../model/node.ts";
-import type { Desk } from "../maintenance/host.ts";
+import type { Requester } from "../maintenance/host.ts";
 import { compose } from "../manager/compose.ts";
-import { deskOf } from "../manager/operations.ts";
+import { requesterOf } from "../manager/requests.ts";
 import { Manager } from "../manager/manager.ts";
-import { type Cli, EXIT, type GlobalFlags, misused, stateDir, viaSsh } from "./cli.ts";
+import { type Cli, EXIT, type GlobalFlags, misused, say, stateDir, viaSsh } from "./cli.ts";
 import { type Configs, noSuch, selectServices } from "./config.ts";
 import { globalFlags, output } from "./flags.ts";
 import { reporter } from "./reporter.ts";
 import { stopSignals } from "./process/signals.ts";
 import { VERSION } from "./version.ts";
+import { changeWatch } from "./wait_for_other_run.ts";
 
-export type DeskFlags = GlobalFlags & { readonly output: "text" | "json" };
-export const deskFlags = { output: output(["text", "json"]), ...globalFlags } as const;
+export type RequestFlags = GlobalFlags & { readonly output: "text" | "json" };
+export const requestFlags = { output: output(["text", "json"]), ...globalFlags } as const;
 
 /** Returns the exit code of `work`. The operator sees the result, so no alert is sent. */
 export async function withManager(
   cli: Cli,
-  flags: DeskFlags,
+  flags: RequestFlags,
   services: readonly Chosen[],
-  work: (manager: Manager, stop: AbortSignal, output: Pick<Desk, "note" | "warn">) => Promise<number>,
+  work: (manager: Manager, stop: AbortSignal, output: Pick<Requester, "note" | "warn">) => Promise<number>,
 ): Promise<number> {
   const dir = stateDir(cli, flags);
   await using composed = compose(services, dir, cli, viaSsh(cli, flags));
   const report = reporter(cli, flags);
-  const say = (text: string): void => report.say([[["yellow", `quorate: ${text}`]]]);
-  const stop = stopSignals(cli.signals, say);
-  const { onEvent, warn } = report;
-  const manager = new Manager(composed, { dir, version: VERSION, configs: [], torn: false, onEvent, warn });
+  const warn = (text: string): void => report.say([[["yellow", `quorate: ${text}`]]]);
+  const stop = stopSignals(cli.signals, warn);
+  const { onEvent } = report;
+  const manager = new Manager(composed, {
+    dir,
+    version: VERSION,
+    configs: [],
+    torn: false,
+    onEvent,
+    warn: report.warn,
+  });
   try {
     return await work(manager, stop.signal, {
       note: (text) => flags.quiet || report.say([[text]]),
-      warn: say,
+      warn,
     });
   } finally {
     report.close();
@@ -44,19 +53,22 @@ export async function withManager(
   }
 }
 
-/** The same for operations. */
-export const atDesk = (
+/** The same for any number of requests. */
+export function withRequester(
   cli: Cli,
-  flags: DeskFlags,
+  flags: RequestFlags,
   services: readonly Chosen[],
-  work: (desk: Desk) => Promise<number>,
-): Promise<number> =>
-  withManager(
+  work: (requester: Requester) => Promise<number>,
+): Promise<number> {
+  const watches = services.map(({ config }) => changeWatch(resolve(cli.cwd, config.path)));
+  const isOutdated = (): boolean => watches.some((hasChanged) => hasChanged());
+  return withManager(
     cli,
     flags,
     services,
-    (manager, stop, { note, warn }) => work(deskOf(manager, stop, note, warn)),
+    (manager, stop, output) => work(requesterOf(manager, stop, output, isOutdated)),
   );
+}
 
 /** All services, or the exit code. A config file with errors may have a service on the same host, so it stops the command. */
 export async function allServices(
@@ -78,6 +90,15 @@ export function hostNamed(cli: Cli, flags: GlobalFlags, read: Configs, name: str
     flags,
     `node ${name} has the host ${first.host} in one config but ${other.host} in another; choose a config with --config`,
   );
+}
+
+/** Reports that the plugin of the service does not offer this. */
+export function notOffered(cli: Cli, flags: GlobalFlags, { service }: Chosen, what: string): number {
+  say(cli, flags, [[
+    ["red", "quorate: "],
+    `${service.name}: the plugin ${service.plugin.name} has no ${what}`,
+  ]]);
+  return EXIT.usage;
 }
 
 /** "ops@mgmt" */

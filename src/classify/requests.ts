@@ -7,7 +7,8 @@
 import { type Changes, tryKey, type Verdict } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Member, memberOn, memberText, voters } from "../model/observation.ts";
-import { type Chore, EXPIRY_TASK, type Hold, holdText, type Operation } from "../model/operation.ts";
+import { EXPIRY_TASK, type Hold, holdText } from "../model/maintenance.ts";
+import type { ExclusiveRequest, Request, RequestedWork } from "../model/request.ts";
 import { quorumOf, quorumText } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { holdersIn } from "../observe/maintenance.ts";
@@ -15,9 +16,9 @@ import { heldByPerson, unfit } from "../rules/node_fit.ts";
 import { change, type Finding, hostNode, type Input, isDesired, refusal } from "./input.ts";
 
 /** `ordinary`: what differs from the config. A request changes nothing but what it is about. */
-export function findOperation(
+export function findRequested(
   i: Input,
-  request: Operation,
+  request: ExclusiveRequest,
   ordinary: readonly Finding[],
 ): readonly Finding[] {
   switch (request.do) {
@@ -40,7 +41,7 @@ export function isBystander(i: Input, node: string): boolean {
   return i.seen.state === "held" || facts === undefined || facts.process === "no";
 }
 
-function findMaintain(i: Input, request: Operation & { readonly do: "maintain" }): readonly Finding[] {
+function findMaintain(i: Input, request: Request<"maintain">): readonly Finding[] {
   const { seen } = i, { token, by, why } = request;
   const node = hostNode(i, request.node), facts = seen.nodes[request.node];
   if (node === undefined || facts === undefined) return [];
@@ -65,7 +66,7 @@ function findMaintain(i: Input, request: Operation & { readonly do: "maintain" }
 }
 
 /** The change that ends the maintenance of a node, if one is needed. It needs no quorum. */
-export function findUnmark(i: Input, { node: name, token }: Resume): readonly Finding[] {
+export function findUnmark(i: Input, { node: name, token }: Request<"resume">): readonly Finding[] {
   const hold = i.seen.nodes[name]?.hold;
   if (hold !== undefined && hold.token !== (token ?? hold.token)) return [refusal(alreadyMarked(name, hold))];
   const node = hostNode(i, name), entry = i.seen.maintenance?.[name];
@@ -75,9 +76,7 @@ export function findUnmark(i: Input, { node: name, token }: Resume): readonly Fi
   return [marking(i, node, "end-maintenance", "requested", isStarting ? "await" : "mark")];
 }
 
-type Resume = Operation & { readonly do: "resume" };
-
-function findResume(i: Input, request: Resume, ordinary: readonly Finding[]): readonly Finding[] {
+function findResume(i: Input, request: Request<"resume">, ordinary: readonly Finding[]): readonly Finding[] {
   const unmark = findUnmark(i, request), name = request.node;
   if (unmark.length > 0) return unmark;
   return ordinary.filter((found) => {
@@ -124,8 +123,8 @@ function marking(
   if (on.length < needed(i) && obstacle !== undefined) return refusal(obstacle);
   const { maintenance = {} } = i.seen;
   const entry = { seq: (maintenance[node.name]?.seq ?? 0) + 1, ...(hold && { hold }) };
-  const chore = { do: does, on, entries: { ...maintenance, [node.name]: entry } };
-  return change(taskOf(name, memberOn(i.seen, node.name) ?? noMember(node), node, why, chore));
+  const requested = { do: does, on, entries: { ...maintenance, [node.name]: entry } };
+  return change(taskOf(name, memberOn(i.seen, node.name) ?? noMember(node), node, why, requested));
 }
 
 function findRestart(i: Input, sinceMs: number): readonly Finding[] {
@@ -165,7 +164,7 @@ function findMove(i: Input, sinceMs: number, to: string | undefined): readonly F
       reason: { kind: "leaderStays", member: leader?.id ?? "" },
     })];
   }
-  return [change(taskOf("move-leader", leader, node, "requested", { do: "handOver" }))];
+  return [change(taskOf("move-leader", leader, node, "requested", { do: "transfer" }))];
 }
 
 /** Explains the refusals that only the end of a maintenance can lift. They need nobody, unless the quorum is lost. */
@@ -203,14 +202,20 @@ export const withoutQuorum = ({ target, seen }: Input): Refusal => ({
 
 type Task = { readonly case: "task" } & Changes["task"];
 
-const taskOf = (task: string, member: Member, node: HostNode, why: string, chore: Chore): Task => ({
+const taskOf = (
+  task: string,
+  member: Member,
+  node: HostNode,
+  why: string,
+  requested: RequestedWork,
+): Task => ({
   case: "task",
   task,
   member,
   node,
   why,
-  chore,
-  disturbs: chore.do === "stop" || chore.do === "restart",
+  requested,
+  disturbs: requested.do === "stop" || requested.do === "restart",
 });
 
 function isDone({ memory, wallMs }: Input, task: Task, sinceMs: number): boolean {

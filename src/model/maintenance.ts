@@ -1,5 +1,5 @@
 /**
- * Planned work that an operator requests, and the mark of a node that is in maintenance.
+ * The mark of a node that is in maintenance: an operator has taken it out of service for a while.
  *
  * @module
  */
@@ -26,31 +26,6 @@ export interface MaintenanceEntry {
 
 /** The newest entry of each node, and how many members' nodes have it. */
 export type Maintenance = Readonly<Record<string, MaintenanceEntry & { readonly copies: number }>>;
-
-export type Operation =
-  | {
-    readonly do: "maintain";
-    readonly node: string;
-    readonly forMs: number;
-    /** Take over the mark of an earlier request. */
-    readonly extend?: boolean;
-  } & Omit<Hold, "untilMs" | "cluster">
-  /** `token`: end only the maintenance of this request. */
-  | { readonly do: "resume"; readonly node: string; readonly token?: string | undefined }
-  /** `sinceMs`: the wall clock of the request. What was completed since then is not repeated. */
-  | { readonly do: "restart"; readonly sinceMs: number }
-  | { readonly do: "moveLeader"; readonly sinceMs: number; readonly to?: string | undefined };
-
-/** The work of one change of an operation. */
-export type Chore =
-  | { readonly do: "restart" | "handOver" }
-  | {
-    /** `stop`: stop the member first. `await`: wait until it is healthy afterwards. */
-    readonly do: "stop" | "mark" | "await";
-    readonly entries: Readonly<Record<string, MaintenanceEntry>>;
-    /** The nodes that get a copy. */
-    readonly on: readonly string[];
-  };
 
 /** "n2 is in maintenance until 2026-01-31T04:00Z (set by ops@mgmt: new disk)" */
 export const holdText = (node: string, { untilMs, by, why }: Hold): string =>

@@ -1,0 +1,62 @@
+/**
+ * What an operator asks of one run, beyond the config. Every command that changes something passes one of these.
+ *
+ * @module
+ */
+import type { Hold, MaintenanceEntry } from "./maintenance.ts";
+
+interface Requests {
+  /** Stops the member on `node`, and marks it as in maintenance. `extend`: takes over the mark of an earlier request. */
+  readonly maintain: Omit<Hold, "untilMs" | "cluster"> & {
+    readonly node: string;
+    readonly forMs: number;
+    readonly extend?: boolean;
+  };
+  /** Ends the maintenance of `node`. `token`: only that of this request. */
+  readonly resume: { readonly node: string; readonly token?: string | undefined };
+  readonly restart: Since;
+  readonly moveLeader: Since & { readonly to?: string | undefined };
+  /** Gives the member on `node` a new copy of the data, before anything else. */
+  readonly rebuild: { readonly node: string };
+  /** Puts the configured members in place of the spares. */
+  readonly failback: unknown;
+  readonly defrag: Since;
+  readonly backup: unknown;
+  /** Renews the certificates, or allows a phase of a CA rotation. */
+  readonly certs: { readonly phase: "renew" | "trust" | "reissue" | "drop" };
+  /** The cause of earlier failures is fixed, so their back-off ends. */
+  readonly retry: unknown;
+  /** Forms an empty cluster although backups exist. `despite`: the operator's confirmation (S1). */
+  readonly bootstrap: { readonly despite: string };
+}
+
+interface Since {
+  /** The wall clock of the request. What was completed since then is not repeated. */
+  readonly sinceMs: number;
+}
+
+export type Request<K extends keyof Requests = keyof Requests> = {
+  readonly [One in K]: { readonly do: One } & Requests[One];
+}[K];
+
+/** A request that changes nothing but what it is about. The others also make the changes that `apply` would make. */
+export type ExclusiveRequest = Request<"maintain" | "resume" | "restart" | "moveLeader">;
+
+export const isExclusive = (request: Request | undefined): request is ExclusiveRequest =>
+  request?.do === "maintain" || request?.do === "resume" || request?.do === "restart" ||
+  request?.do === "moveLeader";
+
+/** The node whose member an operator wants rebuilt. */
+export const toRebuild = (request: Request | undefined): string | undefined =>
+  request?.do === "rebuild" ? request.node : undefined;
+
+/** What one change of a request does. */
+export type RequestedWork =
+  | { readonly do: "restart" | "transfer" }
+  | {
+    /** `stop`: stop the member first. `await`: wait until it is healthy afterwards. */
+    readonly do: "stop" | "mark" | "await";
+    readonly entries: Readonly<Record<string, MaintenanceEntry>>;
+    /** The nodes that get a copy of the maintenance mark. */
+    readonly on: readonly string[];
+  };

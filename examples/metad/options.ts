@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HostNode, Kept, OptionsOf, OptionsSpec } from "quorate";
+import type { HostNode, OptionsOf, OptionsSpec } from "quorate";
 
 export const spec = {
   unit: {
@@ -36,20 +36,13 @@ export const spec = {
   },
 } as const satisfies OptionsSpec;
 
-/** What the cases of the playbook get: the service's options, every host of the config, and its name. */
+export type MetadOptions = OptionsOf<typeof spec>;
+
+/** The facts that the playbook gets: the options of the service, and every host of the config. */
 export interface Metad {
-  readonly options: OptionsOf<typeof spec>;
+  readonly options: MetadOptions;
   readonly nodes: readonly HostNode[];
 }
 
 export const urlOf = ({ address }: HostNode, { options: { port } }: Metad): string =>
   `http://${address.includes(":") ? `[${address}]` : address}:${port}`;
-
-/** What the pieces that Quorate has for every service need to know. */
-export const kept = (service: string, { options: { unit, dataDir } }: Metad): Kept => ({
-  service,
-  unit,
-  dataDir,
-  process: "metad",
-  diskId: "metad_disk_id",
-});

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Asked, Asks, Identity, RecordedMember, ServiceView, Sight, Tri } from "quorate";
+import type { Asked, Asks, Identity, NodeReading, RecordedMember, ServiceView, Tri } from "quorate";
 
 type Json = Readonly<Record<string, unknown>>;
 
@@ -21,7 +21,7 @@ const text = (value: unknown): string | undefined =>
 const whole = (value: unknown): bigint | undefined =>
   typeof value === "number" && Number.isSafeInteger(value) ? BigInt(value) : undefined;
 
-export function readMetad(asks: Asks): Sight {
+export function readMetad(asks: Asks): NodeReading {
   const status = jsonOf(asks.status);
   return {
     view: asks.status === undefined ? undefined : viewOf(status, asks),

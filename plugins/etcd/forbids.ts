@@ -10,7 +10,7 @@ import { unreadableLearner } from "./settings/learner_auth.ts";
 import { wouldMove } from "./settings/data_dir_moved.ts";
 import { untold } from "./settings/unwritable_settings.ts";
 import { notWhole } from "./settings/nested_data.ts";
-import type { Bound } from "./playbook.ts";
+import type { Bound } from "./context.ts";
 import { broughtBy, forFirst, forJoining, hasNone } from "./upgrade/version_to_install.ts";
 import { cancelForbids } from "./upgrade/cancel.ts";
 import { etcdForbids, startOf } from "./versions/rules.ts";

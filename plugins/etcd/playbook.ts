@@ -1,335 +1,131 @@
 /**
- * etcd's playbook: for each case a pure function from facts to steps.
+ * etcd's playbook: its operations, and the cases in which etcd differs from the standard order.
  *
  * @module
  */
-import {
-  configures,
-  discardData,
-  eachInLane,
-  effect,
-  enableFormed,
-  fence,
-  given,
-  holdsItsData,
-  type HostNode,
-  inLane,
-  markedStarted,
-  mustBeEmpty,
-  node,
-  playbook,
-  putAway,
-  restartStep,
-  run,
-  sceneOf,
-  setAside,
-  sh,
-  standardCases,
-  startNew,
-  step,
-  stopStep,
-  type Surroundings,
-  takeIntentAway,
-  text,
-  waitFormed,
-  waitQuorum,
-  waitSettled,
-  writeIntent,
-} from "quorate";
-import { readdressOwn } from "./settings/address_change.ts";
-import { lostSettings } from "./settings/drift.ts";
-import { type EtcdOptions, memberName, peerUrl } from "./options.ts";
-import {
-  catchUp,
-  enter,
-  handOver,
-  kept,
-  latchOn,
-  leavesLater,
-  promote,
-  ready,
-  removeMember,
-  type Scene,
-  seal,
-  settingWords,
-  settle,
-  snapshot,
-  stage,
-  startTogether,
-} from "./shared_steps.ts";
-import { initialSettings } from "./settings/first_start.ts";
-import { stayTogether } from "./settings/force_new_cluster.ts";
-import { unshadow } from "./settings/flag_beside_variable.ts";
-import { tellAgain } from "./settings/lost_settings.ts";
-import { downgradeSteps } from "./upgrade/downgrade.ts";
-import { forFirst } from "./upgrade/version_to_install.ts";
-import { cancelled } from "./upgrade/cancel.ts";
-import { readableAgain, readableTo } from "./upgrade/v2_store_and_learners.ts";
-import { FORMER, tidy } from "./upgrade/leftovers.ts";
-import {
-  fitting,
-  goesBackFrom,
-  served,
-  startFormer,
-  startFormerTogether,
-  upgradeSteps,
-  works,
-} from "./upgrade/steps.ts";
-import { otherName } from "./versions/settings.ts";
-import { proven } from "./preflight/preflight.ts";
-import { beginFromDisk, beginFromSnapshot } from "./recovery/steps.ts";
+import * as q from "quorate";
+import { derived, given, memberId, sh, text } from "quorate";
+import { type Bound, type Context, contextOf, layout } from "./context.ts";
 import { endpoints, etcdctl } from "./etcdctl.ts";
 import { withStaticPods } from "./kubeadm/playbook.ts";
-import { detailsOf } from "./details.ts";
-import { inTransition, provenTls } from "./settings/tls_transition.ts";
+import { memberName, peerUrl } from "./options.ts";
+import { preflight } from "./preflight/preflight.ts";
+import { recoverFromDisk, restoreSnapshot } from "./recovery/steps.ts";
+import { updateOwnAddress } from "./settings/address_change.ts";
+import { initialSettings, sealCommand, sealStep } from "./settings/first_start.ts";
+import { clearForceNewCluster } from "./settings/force_new_cluster.ts";
+import { restartWithoutWrapper } from "./settings/join_wrapper.ts";
+import { reconfigure, repairSettings, setForNextStart } from "./settings/steps.ts";
+import { preflightTls } from "./settings/tls_transition.ts";
+import { snapshot, startTogether, transfer, writeUnit } from "./shared_steps.ts";
+import { cancelDowngrade } from "./upgrade/cancel.ts";
+import { downgradeSteps } from "./upgrade/downgrade.ts";
+import { install, startOrRollBack, startTogetherOrRollBack, upgradeSteps } from "./upgrade/steps.ts";
+import { checkDataForJoin, checkDataForRestart } from "./upgrade/v2_store_and_learners.ts";
+import { forFirst, programOf } from "./upgrade/version_to_install.ts";
 
-/** The options of one service, and the hosts that they are for. */
-export interface Bound {
-  readonly etcd: EtcdOptions;
-  readonly nodes: readonly HostNode[];
-  /** `version:` of the service. */
-  readonly version?: string | undefined;
-}
+export type { Bound };
 
-const scene = (f: Surroundings<Bound>): Scene => sceneOf(f, inTransition(f.options.etcd, f.seen));
+/**
+ * etcd refuses member changes with these words for about five seconds after a start, and while a member is dead. Since 3.5.30,
+ * 3.6.11 and 3.7 a dead member only matters if the connected members are no quorum of one more voter.
+ */
+const retry = { forMs: 30_000, everyMs: 300, when: "unhealthy cluster" };
 
-const underSystemd = playbook<Bound>()({
-  bootstrap: (f) => {
-    const s = scene(f);
-    const o = s.options;
-    // The list that was written into the intent stays the same however often the bootstrap is resumed.
-    const all = f.desired;
-    const cluster = all.map((n) => `${memberName(n.name, o)}=${peerUrl(n, o)}`).join(",");
-    const fresh = f.nodes.filter((n) => f.seen.nodes[n.name]?.started === "none");
-    return [
-      ...eachInLane(fresh, (n) => [...fitting(n, s, forFirst(f.options, n, f.seen)), ...stage(n, s)]),
-      ...eachInLane(fresh, (n) => [writeIntent(n, all, f.token, kept(s))]),
-      ...eachInLane(fresh, (n) => [
-        step(
-          `configure-new:${n.name}`,
-          run(
-            // A unit that a package enabled would start as `new` with the next boot, before it is marked as started.
-            sh`quorate_disable ${o.unit} && etcd_set_keys ${o.unit} ${o.envFile} ${
-              initialSettings(
-                n,
-                o,
-                "new",
-                cluster,
-                forFirst(f.options, n, f.seen) ?? f.seen.nodes[n.name]?.installed,
-              )
-            } ${text`ETCD_INITIAL_CLUSTER_TOKEN=${f.token}`}`,
-          ),
-          {
-            title: `configure ${n.name}`,
-            on: node(n),
-            effect: configures(n, "new"),
-            unless: markedStarted(n),
-          },
-        ),
-      ]),
-      ...fresh.map((n) => startNew(n, kept(s), sh`etcd_start_new ${s.service} ${o.unit} ${o.dataDir}`)),
-      ...f.nodes.filter((n) => !fresh.includes(n)).map((n) => startTogether(n, s)),
-      waitFormed(f.nodes),
-      ...eachInLane(
-        f.nodes,
-        (
-          n,
-        ) => [
-          enableFormed(
-            n,
-            kept(s),
-            sh`${seal(n, s)} && quorate_enable ${o.unit}`,
-            ", but never on an empty disk",
-          ),
-        ],
-      ),
-      ...eachInLane(f.nodes, (n) => [latchOn(n, s)]),
-      ...f.nodes.map((n) => takeIntentAway(n, kept(s))),
-    ];
-  },
+/** etcdctl for the healthy voters. With `json`, a member change prints the new member list. */
+const ctl = (c: Context, format?: "json", leaving?: q.Member) =>
+  etcdctl(c.options, endpoints(c, leaving), format);
+const setKeys = ({ options: o }: Context) => sh`etcd_set_keys ${o.unit} ${o.envFile}`;
+/** A node without etcd gets this version in a bootstrap. */
+const firstVersion = (n: q.HostNode, c: Context) =>
+  forFirst({ etcd: c.options, version: c.version }, n, c.seen);
 
-  restart: (f) => [
-    ...f.nodes.flatMap((n) => stayTogether(n, f.seen, f.options.etcd)),
-    ...f.nodes.flatMap((n) => readdressOwn(n, f.seen, f.options.etcd)),
-    ...f.nodes.map((n) => startFormerTogether(n, scene(f))),
-    waitQuorum(),
+const operations = {
+  context: contextOf,
+  layout,
+  parallel: true,
+  snapshot,
+  transfer,
+  reconfigure,
+
+  preflight: (n, c, change) => [
+    ...cancelDowngrade(c),
+    ...checkDataForJoin(n, c),
+    ...install(n, c),
+    ...preflight(n, c, change),
   ],
-
-  add: (f) => {
-    const s = scene(f);
+  stage: (n, c, change) => {
+    const { unit, dataDir, binary } = c.options, isNew = change.case === "bootstrap";
     return [
-      ...cancelled(s),
-      ...readableTo(f.node, s),
-      ...fitting(f.node, s),
-      ...proven(f.node, s),
-      ...inLane("backup", snapshot(s)),
-      ...inLane(f.node.name, ready(f.node, s)),
-      ...enter(f.node, s),
-      ...catchUp(f.node, s),
-      ...promote(f.node, s),
-      ...settle(s, [f.node]),
+      ...isNew ? install(n, c, firstVersion(n, c)) : q.clearLatch(n, c.seen, layout(c)),
+      ...q.discardPackageData(n, c.seen, layout(c)),
+      // In a join the preflight has written the unit.
+      ...isNew ? writeUnit(n, c) : [],
+      q.stageNode(n, layout(c), sh`etcd_stage ${c.service} ${unit} ${dataDir} ${binary}`),
     ];
   },
-
-  remove: (f) => {
-    const s = scene(f);
-    return [
-      ...snapshot(s, f.member),
-      ...handOver(f.member, s),
-      removeMember(f.member, s),
-      ...inLane("old", putAway(f.node, f.member, f.seen, kept(s))),
-      ...settle(s, [], f.member),
-    ];
+  register: (n, c) => {
+    const [name, url] = [memberName(n.name, c.options), peerUrl(n, c.options)];
+    const add = sh`${ctl(c, "json")} member add ${name} --learner --peer-urls=${url}`;
+    const undo = sh`${ctl(c)} member remove ${memberId({ node: n.name })}`;
+    return [q.registerStep(n, add, { retry, undo })];
   },
-
-  replace: (f) => {
-    const s = scene(f), stays = !f.dead && leavesLater(s);
-    const leave = stays ? [] : [...handOver(f.member, s), removeMember(f.member, s)];
-    const old = stays ? [] : inLane("old", putAway(f.oldNode, f.member, f.seen, kept(s)));
-    const come = [...enter(f.node, s), ...catchUp(f.node, s)];
-    return [
-      ...cancelled(s),
-      ...readableTo(f.node, s),
-      ...fitting(f.node, s),
-      ...proven(f.node, s),
-      ...inLane("backup", snapshot(s, f.member)),
-      ...inLane(f.node.name, ready(f.node, s)),
-      // A dead member only costs margin, so it goes first; a healthy one is worth its vote until the new one has joined.
-      ...(f.dead ? [...leave, ...old, ...inLane(f.node.name, come), ...promote(f.node, s)] : [
-        ...come,
-        ...promote(f.node, s),
-        waitSettled("wait-joined", [f.node], f.seen),
-        ...leave,
-        ...old,
-      ]),
-      ...settle(s, [f.node], stays ? undefined : f.member),
-    ];
+  configure: (n, c) => {
+    const settings = initialSettings(n, c.options, "existing", derived("initialCluster"), programOf(n, c));
+    return [q.configureStep(n, layout(c), sh`${setKeys(c)} ${settings}`)];
   },
-
-  retire: (f) => {
-    const s = scene(f);
-    if (f.impostor) return [fence(f.node, kept(s))];
-    return [fence(f.node, kept(s)), setAside(f.node, f.staleId ?? "none", kept(s))];
+  catchUp: (n, c) => [q.waitInSync(n, c.joinTimeoutMs), ...restartWithoutWrapper(n, c), sealStep(n, c)],
+  promote: (n, c) => {
+    // With passwords, a follower before 3.5.28 or of 3.6.0 to 3.6.5 cannot forward a promotion, and each attempt hangs.
+    const to = c.options.ctlEnv === undefined ? ctl(c) : etcdctl(c.options, derived("leaderUrl"));
+    return [q.promoteStep(n, sh`${to} member promote ${memberId({ node: n.name })}`)];
   },
+  remove: (m, c) => [q.removeStep(m, sh`${ctl(c, "json", m)} member remove ${m.id}`, { retry })],
+  resume: (n, c, change) => [change.case === "restart" ? startTogetherOrRollBack(n, c) : startTogether(n, c)],
 
-  repairCrashed: (f) => {
-    const s = scene(f);
-    const facts = f.seen.nodes[f.node.name];
-    return [
-      // Written by a former version beside a flag: then the member is dead because of it.
-      ...unshadow(f.node, facts?.settings, s.options),
-      ...stayTogether(f.node, f.seen, s.options),
-      ...tellAgain(f.node, lostSettings(s.options, facts, f.node, f.member), s.options),
-      ...readdressOwn(f.node, f.seen, s.options),
-      startFormer(f.node, s),
-      served(f.node, s),
-      ...given(detailsOf(facts).age && facts?.installed, (version) => [works(f.node, version, s)]),
-    ];
+  configureNew: (n, c, { token }) => {
+    // A resumed bootstrap has the members of its intent as `desired`, so the list stays the same.
+    const cluster = c.desired.map((m) => `${memberName(m.name, c.options)}=${peerUrl(m, c.options)}`);
+    const version = firstVersion(n, c) ?? c.seen.nodes[n.name]?.installed;
+    const settings = initialSettings(n, c.options, "new", cluster.join(","), version);
+    const command = sh`${setKeys(c)} ${settings} ${text`ETCD_INITIAL_CLUSTER_TOKEN=${token}`}`;
+    return [q.configureNewStep(n, layout(c), command)];
   },
-
-  repairWiped: (f) => {
-    const s = scene(f);
-    // It was started on the disk that was wiped.
-    const blank = f.seen.nodes[f.node.name]?.data.state === "blank";
-    return [
-      ...cancelled(s),
-      ...readableTo(f.node, s),
-      ...fitting(f.node, s),
-      ...proven(f.node, s, { again: true }),
-      ...inLane("backup", snapshot(s, f.member)),
-      ...inLane(f.node.name, [fence(f.node, kept(s))]),
-      // The last check before the member is removed.
-      mustBeEmpty(f.node, blank),
-      removeMember(f.member, s),
-      ...given(blank && f.node, (n) => [setAside(n, f.member.id, kept(s))]),
-      ...ready(f.node, s),
-      ...enter(f.node, s),
-      ...catchUp(f.node, s),
-      ...promote(f.node, s),
-      ...settle(s, [f.node], f.member),
-    ];
+  startNew: (n, c) => {
+    const command = sh`etcd_start_new ${c.service} ${c.options.unit} ${c.options.dataDir}`;
+    return [q.startNew(n, layout(c), command)];
   },
-
-  rebuild: (f) => {
-    const s = scene(f);
-    return [...handOver(f.member, s), ...discardData(f.node, f.member, f.seen, kept(s))];
+  enable: (n, c) => {
+    const command = sh`${sealCommand(n, c)} && quorate_enable ${c.options.unit}`;
+    return [q.enableFormed(n, layout(c), command, ", but never on an empty disk")];
   },
+} satisfies q.Operations<Bound, Context>;
 
+const standard = q.standardPlaybook(operations);
+
+const underSystemd = q.playbook<Bound>()({
+  ...standard,
+  // The settings of all members are corrected before the first member starts.
+  restart: (f) => [
+    ...f.nodes.flatMap((n) => clearForceNewCluster(n, f.seen, f.options.etcd)),
+    ...f.nodes.flatMap((n) => updateOwnAddress(n, f.seen, f.options.etcd)),
+    ...standard.restart(f),
+  ],
+  // A setting or an interrupted upgrade may be the cause of the crash.
+  repairCrashed: (f) => [...repairSettings(f, contextOf(f)), ...startOrRollBack(f.node, contextOf(f))],
   repairConfig: (f) => {
-    const s = scene(f);
-    const o = s.options;
-    const latches = given(holdsItsData(f.seen, f.member) && f.node, (n) => [latchOn(n, s)]);
-    const { [FORMER]: left, ...settings } = f.settings;
-    // An upgrade that ended early may have renamed a variable, and 3.6 does not start with both names.
-    const names = Object.keys(settings).flatMap((key) => {
-      const other = otherName(key);
-      return other === undefined ? [] : [text`${other}=${key}`];
-    });
-    const one = names.length === 0 ? sh`` : sh`etcd_rename ${o.envFile} ${names} && `;
-    const write = (title: string) =>
-      step(
-        `configure:${f.node.name}`,
-        run(sh`${one}etcd_set_keys ${o.unit} ${o.envFile} ${settingWords(settings)}`),
-        {
-          title,
-          on: node(f.node),
-          effect: configures(f.node, "unchanged"),
-          idempotent: true,
-        },
-      );
-    const keys = Object.keys(settings).join(", ");
-    if (f.latchOnly) {
-      return [
-        ...tidy(f.node, s, left),
-        ...given(
-          keys !== "",
-          () => [write(`set ${keys} on ${f.node.name} before its next start`)],
-        ),
-        ...latches,
-      ];
-    }
-    const ctl = etcdctl(o, endpoints(s));
-    return [
-      ...provenTls(f, o, f.seen),
-      ...readableAgain(f.node, f.member.version, s),
-      ...given(f.peerUrl !== undefined && snapshot(s), (steps) => steps),
-      ...handOver(f.member, s),
-      ...given(f.peerUrl, (url) => [
-        step(`update:${f.node.name}`, run(sh`${ctl} member update ${f.member.id} --peer-urls=${url}`), {
-          title: `record ${url} as the peer URL of ${f.node.name}`,
-          on: node(f.node),
-          effect: { does: "updatesPeerUrl", member: f.member.id, peerUrl: url },
-          idempotent: true,
-        }),
-      ]),
-      write(`set ${keys || "nothing"} on ${f.node.name}`),
-      step(`restart:${f.node.name}`, run(sh`quorate_restart ${o.unit}`), {
-        title: `restart etcd on ${f.node.name}`,
-        on: node(f.node),
-        effect: effect("restarts", f.node),
-        timeoutMs: 90_000,
-        idempotent: true,
-        ...goesBackFrom(f.node, s, f.member.version),
-      }),
-      waitSettled("wait-all", [f.node], f.seen),
-      ...latches,
+    const c = contextOf(f);
+    const first = f.latchOnly ? setForNextStart(f, c) : [
+      ...preflightTls(f, c.options, f.seen),
+      ...checkDataForRestart(f.node, f.member.version, c),
+      ...given(f.peerUrl, () => snapshot(c)),
     ];
+    return [...first, ...standard.repairConfig(f)];
   },
-
-  upgrade: (f) => upgradeSteps(f, scene(f)),
-
-  downgrade: (f) => downgradeSteps(f, scene(f)),
-
-  ...standardCases<Bound>((f) => kept(scene(f))),
-
-  task: (f) => handOver(f.member, scene(f)),
-
-  restartMember: (f) => [restartStep(f.node, kept(scene(f)))],
-  stopMember: (f) => [stopStep(f.node, kept(scene(f)))],
-
-  recover: (f) => beginFromDisk(f, scene(f)),
-
-  restore: (f) => beginFromSnapshot(f, scene(f)),
+  upgrade: (f) => upgradeSteps(f, contextOf(f)),
+  downgrade: (f) => downgradeSteps(f, contextOf(f)),
+  recover: (f) => recoverFromDisk(f, contextOf(f)),
+  restore: (f) => restoreSnapshot(f, contextOf(f)),
 });
 
-export const etcdPlaybook = withStaticPods(underSystemd);
+export const etcdPlaybook = withStaticPods(underSystemd, operations);

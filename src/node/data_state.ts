@@ -5,7 +5,7 @@
  */
 import type { DataFacts, DataPlace, Latch } from "../model/node.ts";
 import type { Tri } from "../model/tri.ts";
-import type { Asked, Asks, Service, Sight } from "../playbook/contract/plugin.ts";
+import type { Asked, Asks, NodeReading, Service } from "../playbook/contract/plugin.ts";
 import type { Fence } from "./marks.ts";
 import { type FoundPlace, whyNotGone } from "./mount_proof.ts";
 
@@ -23,7 +23,7 @@ interface Marks {
  */
 export function dataOf(
   asks: Asks,
-  sight: Sight,
+  sight: NodeReading,
   service: Service,
   marks: Marks,
   booted: number | undefined,

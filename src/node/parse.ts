@@ -7,7 +7,7 @@
 import type { Reply } from "../model/fleet.ts";
 import type { DataFacts, HostNode, Latch, NodeFacts, UnitFacts } from "../model/node.ts";
 import type { Tri } from "../model/tri.ts";
-import type { Asked, Asks, Service, Sight } from "../playbook/contract/plugin.ts";
+import type { Asked, Asks, NodeReading, Service } from "../playbook/contract/plugin.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { UnitReading } from "../playbook/contract/supervisor.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
@@ -187,7 +187,7 @@ function outdatedBy(
   latch: Latch | "none" | "unknown",
   { logDir }: Service,
   asks: Asks,
-  { latchOutdated }: Sight,
+  { latchOutdated }: NodeReading,
   isSpared: boolean,
 ): typeof latch {
   if (typeof latch === "string") return latch;

@@ -15,17 +15,15 @@ export interface Mutant {
 }
 
 const edit = (file: string, find: string, plant: string): Edit => ({ file, find, plant });
-const pieces = (find: string, plant: string): Edit => edit("plugins/etcd/shared_steps.ts", find, plant);
+const membership = (find: string, plant: string): Edit =>
+  edit("src/playbook/standard/membership_steps.ts", find, plant);
 const playbook = (find: string, plant: string): Edit => edit("plugins/etcd/playbook.ts", find, plant);
 
 /** Mistakes that the author of a playbook could make. */
 export const playbookMutants: readonly Mutant[] = [
   {
     name: "a member is added as a voter, not as a learner",
-    edits: [pieces(
-      "member add ${memberName(n.name, o)} --learner --peer-urls",
-      "member add ${memberName(n.name, o)} --peer-urls",
-    )],
+    edits: [playbook("member add ${name} --learner --peer-urls", "member add ${name} --peer-urls")],
   },
   {
     name: "a member gives its seat up for a node that has not tried whether it can start",
@@ -40,12 +38,10 @@ export const playbookMutants: readonly Mutant[] = [
   {
     name: "the data of a crashed member is set aside without a look at whose it is",
     edits: [playbook(
-      "      startFormer(f.node, s),\n",
-      `      step("away", run(sh\`mv \${s.options.dataDir} \${s.options.dataDir}.old\`), {
-        on: node(f.node), effect: { does: "nothing" }, idempotent: true,
-      }),
-      startFormer(f.node, s),
-`,
+      "...startOrRollBack(f.node, contextOf(f))",
+      `q.step("away", q.run(sh\`mv \${f.options.etcd.dataDir} \${f.options.etcd.dataDir}.old\`), {
+        on: q.node(f.node), effect: { does: "nothing" }, idempotent: true,
+      }), ...startOrRollBack(f.node, contextOf(f))`,
     )],
   },
   {
@@ -53,14 +49,14 @@ export const playbookMutants: readonly Mutant[] = [
     edits: [
       edit(
         "plugins/etcd/upgrade/steps.ts",
-        "given(first && s, (scene) => agreement",
-        "given(false, (scene) => agreement",
+        "given(first && c, (context) => agreement",
+        "given(false, (context) => agreement",
       ),
     ],
   },
   {
     name: "a member is downgraded before the data has the format of that version",
-    edits: [edit("plugins/etcd/upgrade/downgrade.ts", "(minor) => enabled(minor, f, s)", "() => []")],
+    edits: [edit("plugins/etcd/upgrade/downgrade.ts", "(minor) => enabled(minor, f, c)", "() => []")],
   },
   {
     name: "members are removed without a projection of the quorum",
@@ -78,7 +74,7 @@ export const playbookMutants: readonly Mutant[] = [
         "step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {",
         "step(`start-existing:${n.name}`, run(sh`systemctl start --no-block ${k.unit}`), {",
       ),
-      pieces(
+      membership(
         "wait(any(caughtUp(n), all(voter(n), healthy(n))))",
         "wait(any(recorded(n), caughtUp(n), all(voter(n), healthy(n))))",
       ),
@@ -86,10 +82,7 @@ export const playbookMutants: readonly Mutant[] = [
   },
   {
     name: "a join that fails is not taken back",
-    edits: [pieces(
-      "        undo: {\n          command: sh`${ctl(s)} member remove ${memberId({ node: n.name })}`,",
-      "        ...{}, undone: {\n          command: sh`${ctl(s)} member remove ${memberId({ node: n.name })}`,",
-    )],
+    edits: [playbook("{ retry, undo }", "{ retry }")],
   },
 ];
 

@@ -15,7 +15,9 @@ export interface RuleMutant extends Mutant {
 const edit = (file: string, find: string, plant: string): Edit => ({ file, find, plant });
 const rules = (file: string) => (find: string, plant: string): Edit =>
   edit(`src/rules/${file}.ts`, find, plant);
-const pieces = (find: string, plant: string): Edit => edit("plugins/etcd/shared_steps.ts", find, plant);
+const membership = (find: string, plant: string): Edit =>
+  edit("src/playbook/standard/membership_steps.ts", find, plant);
+const cases = (find: string, plant: string): Edit => edit("src/playbook/standard/cases.ts", find, plant);
 const shared = (find: string, plant: string): Edit =>
   edit("src/playbook/standard/fence_latch_steps.ts", find, plant);
 const standard = (find: string, plant: string): Edit => edit("src/playbook/standard/steps.ts", find, plant);
@@ -74,14 +76,10 @@ export const ruleMutants: readonly RuleMutant[] = [
       'f !== undefined && intentOf(f).length > 0 && (f.started === "none" || f.data.state === "present")',
       "f !== undefined",
     ),
-    edit(
-      "plugins/etcd/playbook.ts",
-      'f.seen.nodes[n.name]?.started === "none");',
-      'f.seen.nodes[n.name]?.data.state === "empty");',
-    ),
+    cases('c.seen.nodes[n.name]?.started === "none");', 'c.seen.nodes[n.name]?.data.state === "empty");'),
     playbook(
-      "startNew(n, kept(s), sh`etcd_start_new ${s.service}",
-      "startNew(n, kept(s), sh`quorate_unmark ${s.service} started && etcd_start_new ${s.service}",
+      "sh`etcd_start_new ${c.service}",
+      "sh`quorate_unmark ${c.service} started && etcd_start_new ${c.service}",
     ),
     edit(
       "src/playbook/standard/fence_latch_steps.ts",
@@ -144,7 +142,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "isBlank ? dataBlank(n) : dataEmpty(n)",
       "any(dataEmpty(n), not(dataEmpty(n)), not(quorumHeld), quorumHeld)",
     ),
-    standard(" * @module\n */", ' * @module\n */\nimport { any, not } from "./probe.ts";'),
+    standard(" * @module\n */", ' * @module\n */\nimport { any, not } from "../dsl/probe.ts";'),
   ),
   beyond(
     "S3",
@@ -220,7 +218,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       'if (member !== undefined && member.name !== "" && member.caughtUp === "yes") return undefined;',
       "if (member !== undefined) return undefined;",
     ),
-    pieces("wait(any(caughtUp(n), all(voter(n), healthy(n))))", "wait(recorded(n))"),
+    membership("wait(any(caughtUp(n), all(voter(n), healthy(n))))", "wait(recorded(n))"),
     shared(
       "step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {",
       "step(`start-existing:${n.name}`, run(sh`systemctl start --no-block ${k.unit}`), {",
@@ -231,10 +229,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "S8",
       "a member joins as a voter",
       ["test/golden/plan_test.ts"],
-      pieces(
-        "member add ${memberName(n.name, o)} --learner --peer-urls",
-        "member add ${memberName(n.name, o)} --peer-urls",
-      ),
+      playbook("member add ${name} --learner --peer-urls", "member add ${name} --peer-urls"),
     ),
     invariant: "no voter that never started",
   },
@@ -258,7 +253,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a leader is removed and restarted without handing over",
     changing,
     rules("s11_leader_last")("if (!member.leader || heir", 'if (member.id !== "" || heir'),
-    pieces("given(s.seen.quorum.healthy > 1 && m, () => [", "given(s.seen.quorum.healthy > 99 && m, () => ["),
+    membership("given(seen.quorum.healthy > 1,", "given(seen.quorum.healthy > 99,"),
   ),
   mutant(
     "S12",
@@ -268,11 +263,9 @@ export const ruleMutants: readonly RuleMutant[] = [
       "if (joins && !earlier",
       'if (e.does === "nothing" && e.does !== e.does && !earlier',
     ),
-    pieces("  ...stage(n, s).filter(({ id }) => id !== `unit:${n.name}`),\n", ""),
-    pieces(
-      "    startExisting(n, kept(s)),",
-      "    ...stage(n, s),\n    startExisting(n, kept(s)),",
-    ),
+    cases("    ...lane(f.node.name, op.stage(f.node, c, f)),\n", ""),
+    cases("    ...op.stage(f.node, c, f),\n", ""),
+    cases("    ...op.start(f.node, c, f),", "    ...op.stage(f.node, c, f),\n    ...op.start(f.node, c, f),"),
   ),
   mutant(
     "S12",
@@ -323,14 +316,13 @@ export const ruleMutants: readonly RuleMutant[] = [
       ': seen.state === "held" ? undefined : notACurrentMember(seen, effect.node);',
     ),
     playbook(
-      "      startFormer(f.node, s),\n",
-      `      fence(f.node, kept(s)),
-      step("away", run(sh\`mv \${s.options.dataDir} \${s.options.dataDir}.old\`), {
-        on: node(f.node), effect: { does: "setsAside", node: f.node.name, whose: "any" }, idempotent: true,
+      "...startOrRollBack(f.node, contextOf(f))",
+      `q.fence(f.node, layout(contextOf(f))),
+      q.step("away", q.run(sh\`mv \${f.options.etcd.dataDir} \${f.options.etcd.dataDir}.old\`), {
+        on: q.node(f.node), effect: { does: "setsAside", node: f.node.name, whose: "any" }, idempotent: true,
       }),
-      ...stage(f.node, s),
-      startFormer(f.node, s),
-`,
+      q.stageNode(f.node, layout(contextOf(f))),
+      ...startOrRollBack(f.node, contextOf(f))`,
     ),
   ),
   mutant(

@@ -14,7 +14,7 @@ import {
 } from "quorate";
 import { etcdCheck } from "../check/check.ts";
 import type { EtcdOptions } from "../options.ts";
-import type { Bound } from "../playbook.ts";
+import type { Bound } from "../context.ts";
 import { etcdSurvey } from "../recovery/survey.ts";
 import checkShell from "./check.sh" with { type: "text" };
 import { NO_UPGRADE, podForbids } from "./forbids.ts";

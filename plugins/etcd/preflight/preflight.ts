@@ -14,24 +14,35 @@
  *
  * @module
  */
-import { given, type HostNode, node, recorded, run, type Service, sh, step, tries } from "quorate";
+import {
+  type Change,
+  given,
+  type HostNode,
+  node,
+  recorded,
+  run,
+  type Service,
+  sh,
+  step,
+  tries,
+} from "quorate";
 import { readdress } from "../settings/address_change.ts";
 import { detailsOf } from "../details.ts";
 import { clientUrl, type EtcdOptions, memberName, peerUrl } from "../options.ts";
 import { inTransition } from "../settings/tls_transition.ts";
-import { type Scene, settingWords, unit } from "../shared_steps.ts";
-import { initialSettings } from "../settings/first_start.ts";
+import type { Context } from "../context.ts";
+import { writeUnit } from "../shared_steps.ts";
+import { initialSettings, settingWords } from "../settings/first_start.ts";
 import { programOf } from "../upgrade/version_to_install.ts";
 
-/** `again`: this node's former member is still recorded, and gives way to the new one. */
-export function proven(n: HostNode, s: Scene, { again = false } = {}) {
-  const { options: o, seen } = s;
+export function preflight(n: HostNode, c: Context, change: Change) {
+  const { options: o, seen } = c;
   const peers = seen.members.flatMap((m) =>
     m.role === "voter" && m.health === "healthy" && m.node !== n.name ? m.peerUrls : []
   );
-  const settings = initialSettings(n, o, "new", `${memberName(n.name, o)}=${peerUrl(n, o)}`, programOf(n, s));
+  const settings = initialSettings(n, o, "new", `${memberName(n.name, o)}=${peerUrl(n, o)}`, programOf(n, c));
   return [
-    ...unit(n, s),
+    ...writeUnit(n, c),
     ...readdress(n, seen, o),
     ...given(peers.length > 0 && n, (at) => [
       step(`try:${at.name}`, run(sh`etcd_try ${o.unit} ${o.envFile} ${peers.join(",")} ${settings}`), {
@@ -39,7 +50,8 @@ export function proven(n: HostNode, s: Scene, { again = false } = {}) {
         on: node(at),
         effect: tries(at),
         timeoutMs: 120_000,
-        ...(again ? { idempotent: true } : { unless: recorded(at) }),
+        // The former member of a wiped node is still recorded.
+        ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(at) }),
       }),
     ]),
   ];

@@ -8,23 +8,24 @@
  * @module
  */
 import {
-  again,
   type Beginning,
   configures,
   given,
   type HostNode,
   type KeptSnapshot,
-  makeReady,
   node,
   nothing,
+  prepareNewCluster,
   putSnapshot,
+  recoverySteps,
   run,
   sh,
   step,
 } from "quorate";
 import { readdress } from "../settings/address_change.ts";
 import { memberName, peerUrl } from "../options.ts";
-import { afterLogMove, kept, type Scene, unit } from "../shared_steps.ts";
+import { type Context, layout } from "../context.ts";
+import { afterLogMove, writeUnit } from "../shared_steps.ts";
 import { initialSettings } from "../settings/first_start.ts";
 import { STALE } from "../settings/sources.ts";
 
@@ -35,12 +36,12 @@ const REPLAY_MS = 3_600_000;
  * From what the disk of a node holds. Whether its programs can go on with that is tried on a copy before anything is fenced;
  * what was tried is used where nothing was written since.
  */
-export function beginFromDisk(f: Beginning & { readonly memberId: string }, s: Scene) {
+export function recoverFromDisk(f: Beginning & { readonly memberId: string }, c: Context) {
   const { node: n, token } = f;
-  const { unit: name, dataDir, binary } = s.options;
-  const words = sh`${name} ${dataDir} ${binary} ${n.name} ${peerUrl(n, s.options)} ${token}`;
+  const { unit: name, dataDir, binary } = c.options;
+  const words = sh`${name} ${dataDir} ${binary} ${n.name} ${peerUrl(n, c.options)} ${token}`;
   return [
-    ...atNewAddress(n, s),
+    ...atNewAddress(n, c),
     ...given(!f.decided && n, (on) => [
       step(`rehearse:${n.name}`, run(sh`etcd_rehearse ${words}`), {
         title: `use a copy of the data on ${n.name} to check that a new cluster can start from that data`,
@@ -50,12 +51,12 @@ export function beginFromDisk(f: Beginning & { readonly memberId: string }, s: S
         timeoutMs: REPLAY_MS,
       }),
     ]),
-    ...again(f, s.seen, kept(s), {
+    ...recoverySteps(f, c.seen, layout(c), {
       whose: f.memberId,
-      unit: unit(n, s),
-      ...startWithLog(s),
+      unit: writeUnit(n, c),
+      ...startWithLog(c),
       steps: [
-        makeReady(
+        prepareNewCluster(
           n,
           sh`etcd_ready_disk ${words}`,
           `prepare a new cluster from the data of ${n.name}, in a separate directory`,
@@ -66,23 +67,28 @@ export function beginFromDisk(f: Beginning & { readonly memberId: string }, s: S
 }
 
 /** From a snapshot: the new cluster lies ready beside the data directory before anything is fenced. */
-export function beginFromSnapshot(
+export function restoreSnapshot(
   f: Beginning & { readonly memberId?: string; readonly snapshot: KeptSnapshot },
-  s: Scene,
+  c: Context,
 ) {
   return [
-    ...unit(f.node, s),
-    ...atNewAddress(f.node, s),
-    ...readyFromSnapshot(f.node, f.token, f.snapshot, s),
-    ...again(f, s.seen, kept(s), { whose: f.memberId ?? "none", unit: [], steps: [], ...startWithLog(s) }),
+    ...writeUnit(f.node, c),
+    ...atNewAddress(f.node, c),
+    ...readyFromSnapshot(f.node, f.token, f.snapshot, c),
+    ...recoverySteps(f, c.seen, layout(c), {
+      whose: f.memberId ?? "none",
+      unit: [],
+      steps: [],
+      ...startWithLog(c),
+    }),
   ];
 }
 
-const startWithLog = ({ options: o }: Scene) =>
+const startWithLog = ({ options: o }: Context) =>
   o.walDir === undefined ? {} : { start: afterLogMove(o, sh`quorate_start_own ${o.unit}`) };
 
 /** If the host has a new address, its certificates and its settings have to name it before the old cluster is given up. */
-function atNewAddress(n: HostNode, { seen, options: o }: Scene) {
+function atNewAddress(n: HostNode, { seen, options: o }: Context) {
   return [
     ...given(seen.nodes[n.name]?.settings?.[STALE] !== undefined && o.tls, ({ cert, peerCert = cert }) => [
       step(
@@ -106,10 +112,10 @@ function bump({ ageMs = 0 }: KeptSnapshot) {
   return weeks > 1 ? sh` ${weeks * 1_000_000_000}` : sh``;
 }
 
-function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s: Scene) {
-  const o = s.options;
-  const file = `/var/lib/quorate/${s.service}/restore.db`;
-  const facts = s.seen.nodes[n.name];
+function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, c: Context) {
+  const o = c.options;
+  const file = `/var/lib/quorate/${c.service}/restore.db`;
+  const facts = c.seen.nodes[n.name];
   const url = peerUrl(n, o);
   // A host that never was a member has no settings yet; those of one that was stay as they are.
   const fresh = facts?.latch === "none" && facts.data.state !== "present";
@@ -131,7 +137,7 @@ function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s
       ),
     ]),
     putSnapshot(n, snapshot, file),
-    makeReady(
+    prepareNewCluster(
       n,
       sh`etcd_ready_snapshot ${o.unit} ${o.dataDir} ${file} ${n.name} ${url} ${token}${bump(snapshot)}`,
       `restore the snapshot into a new directory beside the data directory of ${n.name}`,

@@ -130,7 +130,7 @@ export function readdress(n: HostNode, seen: Observation, o: EtcdOptions) {
 }
 
 /** The same before an existing member is started: only if Quorate owns its settings. The address may be away only for a while. */
-export const readdressOwn = (n: HostNode, seen: Observation, o: EtcdOptions) =>
+export const updateOwnAddress = (n: HostNode, seen: Observation, o: EtcdOptions) =>
   o.configureMembers ? readdress(n, seen, o) : [];
 
 /** Refuses to start a new member, or a new cluster, on a node with an old address that Quorate cannot replace. */

@@ -3,8 +3,24 @@
  *
  * @module
  */
-import { type Arg, type HostNode, parseVersion, text, unitCommand, unitFilePath } from "quorate";
-import { ownSettings } from "./desired_settings.ts";
+import {
+  type Arg,
+  type Command,
+  configures,
+  type HostNode,
+  node,
+  parseVersion,
+  run,
+  sh,
+  step,
+  text,
+  unitCommand,
+  unitFilePath,
+} from "quorate";
+import type { Context } from "../context.ts";
+import { ownSettings, sealed } from "./desired_settings.ts";
+import { needsMore } from "./join_wrapper.ts";
+import { flagged } from "./sources.ts";
 import { type EtcdOptions, memberName, peerUrl } from "../options.ts";
 import { named } from "../versions/settings.ts";
 
@@ -29,6 +45,29 @@ export const initialSettings = (
     text`${key}=${value}`
   ),
 ];
+
+/** `KEY=value` words for the environment file. */
+export const settingWords = (settings: Readonly<Record<string, string>>): readonly Arg[] =>
+  Object.entries(settings).map(([key, value]) => text`${key}=${value}`);
+
+/** Keeps etcd from starting on an empty disk. If no flag sets these keys, the command need not search the unit for one. */
+export function sealCommand(n: HostNode, { seen, options: o }: Context): Command {
+  const keys = sealed(o, n);
+  const settings = seen.nodes[n.name]?.settings;
+  return settings !== undefined && !needsMore(settings) &&
+      Object.keys(keys).every((key) => flagged(settings, key) === undefined)
+    ? sh`quorate_set_keys ${o.envFile} ${settingWords(keys)}`
+    : sh`etcd_set_keys ${o.unit} ${o.envFile} ${text`ETCD_DATA_DIR=${o.dataDir}`} ${settingWords(keys)}`;
+}
+
+/** A learner is sealed after its first start, which needs the list of all members, and before it gets a vote. */
+export const sealStep = (n: HostNode, c: Context) =>
+  step(`seal:${n.name}`, run(sealCommand(n, c)), {
+    title: `set initial-cluster-state=existing on ${n.name}`,
+    on: node(n),
+    effect: configures(n, "unchanged"),
+    idempotent: true,
+  });
 
 /** The unit of a node that has only the binary. An exit code is not restarted: that is for `repairCrashed` to judge. */
 export const unitFile = (o: EtcdOptions): string =>

@@ -67,7 +67,7 @@ export function wouldLeave(options: EtcdOptions, change: Change, seen: Observati
 }
 
 /** Before a stopped member is started. No steps if its environment file does not say it. */
-export const stayTogether = (n: HostNode, seen: Observation, o: EtcdOptions) =>
+export const clearForceNewCluster = (n: HostNode, seen: Observation, o: EtcdOptions) =>
   given(isWritable(seen.nodes[n.name]?.settings ?? {}, o) && n, (at) => [
     step(`together:${n.name}`, run(sh`etcd_set_keys ${o.unit} ${o.envFile} ${`${FORCE}=false`}`), {
       title: `set ${FORCE}=false on ${n.name}: etcd would remove all other members`,

@@ -18,14 +18,13 @@ import {
   healthy,
   type HostNode,
   node,
-  type NodeFacts,
   run,
   sh,
   step,
   voter,
   wait,
 } from "quorate";
-import type { EtcdOptions } from "../options.ts";
+import type { Context } from "../context.ts";
 import { configFileOf, flagged, OVERRULED, type Told, UNREAD } from "./sources.ts";
 
 const OF_ONE_START = [
@@ -40,23 +39,23 @@ export const needsMore = (told: Told): boolean =>
   configFileOf(told) !== undefined || told[UNREAD] !== undefined || told[OVERRULED] !== undefined ||
   OF_ONE_START.some((key) => flagged(told, key) !== undefined);
 
-/** A new member that was told more goes on as its unit alone starts it. It has no vote yet, so nobody misses it meanwhile. */
-export const startsItself = (
-  n: HostNode,
-  facts: Pick<NodeFacts, "settings"> | undefined,
-  { unit }: EtcdOptions,
-  joinTimeoutMs: number,
-) =>
-  given(facts?.settings !== undefined && needsMore(facts.settings) && n, (at) => [
+/** Restarts a new member that needed the wrapper, this time by its unit alone. It has no vote yet, so the quorum is not affected. */
+export function restartWithoutWrapper(n: HostNode, { seen, options: { unit }, joinTimeoutMs }: Context) {
+  const settings = seen.nodes[n.name]?.settings;
+  return given(settings !== undefined && needsMore(settings), () => [
     step(`start-itself:${n.name}`, run(sh`etcd_start_itself ${unit}`), {
       title: `restart etcd on ${n.name} with only the settings of ${unit}`,
-      on: node(at),
-      effect: effect("restarts", at),
+      on: node(n),
+      effect: effect("restarts", n),
       idempotent: true,
       timeoutMs: 180_000,
     }),
-    step(`wait-itself:${n.name}`, wait(any(caughtUp(n), all(voter(n), healthy(n)))), {
-      title: `wait until ${n.name} is in sync again`,
-      timeoutMs: joinTimeoutMs,
-    }),
+    waitInSyncAgain(n, joinTimeoutMs),
   ]);
+}
+
+export const waitInSyncAgain = (n: HostNode, timeoutMs: number) =>
+  step(`wait-itself:${n.name}`, wait(any(caughtUp(n), all(voter(n), healthy(n)))), {
+    title: `wait until ${n.name} is in sync again`,
+    timeoutMs,
+  });

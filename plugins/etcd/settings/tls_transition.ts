@@ -85,7 +85,7 @@ function asConfigured(o: EtcdOptions, { nodes }: Observation): EtcdOptions {
 }
 
 /** Checks a member's files and connections before the restart that depends on them. No steps unless TLS is being turned on. */
-export function provenTls(
+export function preflightTls(
   { node: n, settings, peerUrl }: Changes["repairConfig"],
   o: EtcdOptions,
   seen: Observation,

@@ -32,7 +32,7 @@ import { detailsOf } from "../details.ts";
 import { ownEndpoint } from "../etcdctl.ts";
 import { podOf } from "../kubeadm/reading.ts";
 import { clientUrl } from "../options.ts";
-import type { Bound } from "../playbook.ts";
+import type { Bound } from "../context.ts";
 import { clientText } from "./client.ts";
 import { MIB, mib, type Space, spaceDetails } from "./space.ts";
 

@@ -25,19 +25,19 @@ import {
   wait,
 } from "quorate";
 import { endpoints, etcdctl } from "../etcdctl.ts";
-import type { Scene } from "../shared_steps.ts";
-import type { Bound } from "../playbook.ts";
+import type { Context } from "../context.ts";
+import type { Bound } from "../context.ts";
 import { again } from "./install.ts";
 import { detailsOf } from "../details.ts";
 import { cancelRemedies } from "./path.ts";
 
 /** Puts the program that the member runs back on its disk. */
-export function takeBack(n: HostNode, s: Scene) {
-  const { installed } = s.seen.nodes[n.name] ?? {};
-  return given(detailsOf(s.seen.nodes[n.name]).former, (former) => [
+export function takeBack(n: HostNode, c: Context) {
+  const { installed } = c.seen.nodes[n.name] ?? {};
+  return given(detailsOf(c.seen.nodes[n.name]).former, (former) => [
     step(
       `take-back:${n.name}`,
-      run(sh`etcd_give_up ${s.options.unit} ${s.options.binary} ${again(s, former)}`),
+      run(sh`etcd_give_up ${c.options.unit} ${c.options.binary} ${again(c, former)}`),
       {
         title:
           `reinstall etcd ${former}, the running version, on ${n.name}, so that the next start does not use ${installed}`,
@@ -55,13 +55,13 @@ export function takeBack(n: HostNode, s: Scene) {
  * and 3.7.4). After it an earlier version cannot start any more, so it must not wait on a disk. Only 3.6 and later report a
  * downgrade, and only their etcdctl can cancel it. `but`: the node that is upgraded next.
  */
-export function cancelled(s: Scene, but?: HostNode) {
-  const told = (n: HostNode): string | undefined => detailsOf(s.seen.nodes[n.name]).downgrade;
-  const on = s.nodes.filter((n) => told(n) !== undefined);
+export function cancelDowngrade(c: Context, but?: HostNode) {
+  const told = (n: HostNode): string | undefined => detailsOf(c.seen.nodes[n.name]).downgrade;
+  const on = c.nodes.filter((n) => told(n) !== undefined);
   return given(on.find((n) => n.name !== but?.name) ?? on[0], (at) => [
-    ...s.nodes.filter((n) => n.name !== but?.name && waits(n, s)).flatMap((n) => takeBack(n, s)),
+    ...c.nodes.filter((n) => n.name !== but?.name && waits(n, c)).flatMap((n) => takeBack(n, c)),
     // `|| true`: a downgrade ends by itself some seconds after its last member, and then there is nothing to cancel.
-    step(`cancel:${at.name}`, run(sh`${etcdctl(s.options, endpoints(s))} downgrade cancel || true`), {
+    step(`cancel:${at.name}`, run(sh`${etcdctl(c.options, endpoints(c))} downgrade cancel || true`), {
       title: `cancel the unfinished downgrade to ${told(at)}`,
       on: node(at),
       effect: nothing,
@@ -75,7 +75,7 @@ export function cancelled(s: Scene, but?: HostNode) {
 }
 
 /** Whether another program than the one that runs waits on the disk for the next start. */
-function waits({ name }: HostNode, { seen }: Scene): boolean {
+function waits({ name }: HostNode, { seen }: Context): boolean {
   const runs = memberOn(seen, name)?.version;
   return runs !== undefined && seen.nodes[name]?.installed !== runs &&
     detailsOf(seen.nodes[name]).former === runs;

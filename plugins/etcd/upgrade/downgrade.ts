@@ -27,45 +27,46 @@ import {
 } from "quorate";
 import { detailsOf } from "../details.ts";
 import { endpoints, etcdctl, ownEndpoint } from "../etcdctl.ts";
-import { type Scene, snapshot } from "../shared_steps.ts";
-import { stayTogether } from "../settings/force_new_cluster.ts";
+import type { Context } from "../context.ts";
+import { snapshot } from "../shared_steps.ts";
+import { clearForceNewCluster } from "../settings/force_new_cluster.ts";
 import { bring, startsIt } from "./install.ts";
 import { renameOn } from "./renamed_variables.ts";
 import { called, minorIn } from "./next_version.ts";
 import { cleaned, restarted, room, works, yielded } from "./steps.ts";
 
-export function downgradeSteps(f: Facts<"downgrade", unknown>, s: Scene) {
+export function downgradeSteps(f: Facts<"downgrade", unknown>, c: Context) {
   const { node: n, member, from, to, seen } = f;
   // A member whose version is unknown may run any later one.
   const [former, next] = [minorIn(from) ?? Infinity, minorIn(to) ?? 0];
   const others = seen.members.filter((m) => m.id !== member.id).map((m) => m.version);
   const ahead = others.filter((v) => v === to || (former > next && minorIn(v) === next)).length;
-  const brings = seen.nodes[n.name]?.installed === to ? [] : bring(n, to, s, from);
+  const brings = seen.nodes[n.name]?.installed === to ? [] : bring(n, to, c, from);
   return [
-    ...startsIt(n, to, s),
-    ...given(ahead === 0 && brings.length > 0 && s, room),
-    ...given(ahead === 0 && s, (scene) => snapshot(scene)),
+    ...startsIt(n, to, c),
+    ...given(ahead === 0 && brings.length > 0 && c, room),
+    ...given(ahead === 0 && c, (context) => snapshot(context)),
     ...brings.filter((one) => !one.id.startsWith("install:")),
     // If one member already runs the earlier version, the downgrade is enabled.
-    ...given(ahead === 0 && former > next && next, (minor) => enabled(minor, f, s)),
+    ...given(ahead === 0 && former > next && next, (minor) => enabled(minor, f, c)),
     ...brings.filter((one) => one.id.startsWith("install:")),
-    ...renameOn(n, to, s),
-    ...stayTogether(n, seen, s.options),
-    ...yielded(member, s),
-    restarted(f, s),
+    ...renameOn(n, to, c),
+    ...clearForceNewCluster(n, seen, c.options),
+    ...yielded(member, c),
+    restarted(f, c),
     waitSettled("wait-all", [n], seen),
-    ...(ahead === others.length ? cleaned(s) : [works(n, to, s)]),
+    ...(ahead === others.length ? cleaned(c) : [works(n, to, c)]),
   ];
 }
 
-function enabled(minor: number, { node: n, seen }: Facts<"downgrade", unknown>, s: Scene) {
+function enabled(minor: number, { node: n, seen }: Facts<"downgrade", unknown>, c: Context) {
   const [to, form] = [called(minor), `${called(minor)}.0`];
-  const ctl = etcdctl(s.options, endpoints(s));
-  const nodes = s.nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
+  const ctl = etcdctl(c.options, endpoints(c));
+  const nodes = c.nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
   // etcdctl before 3.6 cannot do this, and may be installed on the first node already. Members come first: only they have a status.
   const at = minorIn(seen.nodes[n.name]?.installed) !== minor
     ? n
-    : [...nodes, ...s.nodes].find(({ name }) => (minorIn(seen.nodes[name]?.installed) ?? 0) > minor) ?? n;
+    : [...nodes, ...c.nodes].find(({ name }) => (minorIn(seen.nodes[name]?.installed) ?? 0) > minor) ?? n;
   return [
     step(`go-back:${n.name}`, run(sh`${ctl} downgrade validate ${to} && ${ctl} downgrade enable ${to}`), {
       title: `enable the downgrade of the cluster to ${to}`,
@@ -77,7 +78,7 @@ function enabled(minor: number, { node: n, seen }: Facts<"downgrade", unknown>, 
     }),
     step(
       "wait-stored",
-      wait(all(...nodes.flatMap((one) => [healthy(one), ...converted(one, form, at, s)]))),
+      wait(all(...nodes.flatMap((one) => [healthy(one), ...converted(one, form, at, c)]))),
       {
         title: `wait until all members store their data in the format of ${to}`,
         timeoutMs: 120_000,
@@ -92,7 +93,7 @@ function enabled(minor: number, { node: n, seen }: Facts<"downgrade", unknown>, 
  *
  * etcdctl 3.5 prints neither. If the check of `n` has no other source, the later etcdctl on `at` asks for the status.
  */
-function converted(n: HostNode, form: string, at: HostNode, { seen, options }: Scene): readonly Probe[] {
+function converted(n: HostNode, form: string, at: HostNode, { seen, options }: Context): readonly Probe[] {
   const facts = seen.nodes[n.name], member = memberOn(seen, n.name);
   const url = member && ownEndpoint(member, n, options);
   if (detailsOf(facts).stored !== undefined || minorIn(facts?.installed) !== 305 || url === undefined) {

@@ -28,22 +28,22 @@ import {
   step,
   versionText,
 } from "quorate";
-import type { Scene } from "../shared_steps.ts";
+import type { Context } from "../context.ts";
 import { later, wantedOf } from "./next_version.ts";
 import { brought } from "./path.ts";
 import { detailsOf } from "../details.ts";
 
-const programsOf = ({ service, options }: Scene): Programmed => ({
+const programsOf = ({ service, options }: Context): Programmed => ({
   service,
   program: "etcd",
   sources: options,
 });
 
 /** `from`: the version that may have to be put back. No steps if the config does not say where `version` comes from. */
-export const bring = (n: HostNode, version: string, s: Scene, from?: string) =>
-  given(sourceOf(s.options, version), (source) => {
-    const { unit, dataDir, binary, envFile } = s.options;
-    const programs = programsOf(s);
+export const bring = (n: HostNode, version: string, c: Context, from?: string) =>
+  given(sourceOf(c.options, version), (source) => {
+    const { unit, dataDir, binary, envFile } = c.options;
+    const programs = programsOf(c);
     const archive = `${programFolder(programs, version)}.tar.gz`;
     const how = howToInstall(programs, version);
     const former = from === undefined ? undefined : howToInstall(programs, from);
@@ -73,7 +73,7 @@ export const bring = (n: HostNode, version: string, s: Scene, from?: string) =>
   });
 
 /** For a version that other hands have installed: a restart of a unit that starts another program would change nothing. */
-export const startsIt = (n: HostNode, version: string, { seen, options }: Scene) => {
+export const startsIt = (n: HostNode, version: string, { seen, options }: Context) => {
   const facts = seen.nodes[n.name];
   return given(facts?.installed === version && detailsOf(facts).former === undefined && options, (o) => [
     step(`starts-it:${n.name}`, run(sh`etcd_install ${o.unit} ${o.dataDir} ${o.binary} ${version}`), {
@@ -86,16 +86,16 @@ export const startsIt = (n: HostNode, version: string, { seen, options }: Scene)
 };
 
 /** The last arguments of `etcd_put_back`: the file with etcd's settings, and how to install the former version again. */
-export function again(s: Scene, version: string): readonly string[] {
-  const how = howToInstall(programsOf(s), version);
-  return how === undefined ? [] : [s.options.envFile, how];
+export function again(c: Context, version: string): readonly string[] {
+  const how = howToInstall(programsOf(c), version);
+  return how === undefined ? [] : [c.options.envFile, how];
 }
 
 /**
  * Checks the files of the versions after `next`, on the way to `wanted`, before the first member changes. Otherwise a damaged one
  * would be found when the members have come as far as the version before it. Those of `next` are checked when they are copied.
  */
-export function wholeWay(next: string, wanted: string | undefined, { options }: Scene) {
+export function wholeWay(next: string, wanted: string | undefined, { options }: Context) {
   const [from, to] = [parseVersion(next), wantedOf(wanted ?? "")];
   if (from === undefined || to === undefined) return [];
   const versions = later({ minor: minorOf(from) }, to).map((one) => brought(options, one))

@@ -4,7 +4,7 @@
  * @module
  */
 import { given, type HostNode, type Member, type NodeFacts, type Observation } from "quorate";
-import type { Scene } from "../shared_steps.ts";
+import type { Context } from "../context.ts";
 import { takeBack } from "./cancel.ts";
 import { clean, isLike, works } from "./steps.ts";
 import { detailsOf } from "../details.ts";
@@ -38,15 +38,15 @@ export function leftover(
 }
 
 /** The steps for what {@linkcode leftover} has found. */
-export function tidy(n: HostNode, s: Scene, what: string | undefined) {
-  const { installed } = s.seen.nodes[n.name] ?? {};
+export function removeLeftovers(n: HostNode, c: Context, what: string | undefined) {
+  const { installed } = c.seen.nodes[n.name] ?? {};
   switch (what) {
     case BACK:
-      return takeBack(n, s);
+      return takeBack(n, c);
     case WORKS:
-      return given(installed, (version) => [works(n, version, s)]);
+      return given(installed, (version) => [works(n, version, c)]);
     case CLEAN:
-      return [clean(n, s)];
+      return [clean(n, c)];
     default:
       return [];
   }

@@ -21,7 +21,7 @@ import {
 } from "quorate";
 import { inFile } from "../settings/drift.ts";
 import type { EtcdOptions } from "../options.ts";
-import type { Scene } from "../shared_steps.ts";
+import type { Context } from "../context.ts";
 import { configFileOf, type Told } from "../settings/sources.ts";
 import { named, otherName } from "../versions/settings.ts";
 
@@ -47,7 +47,7 @@ export const renamed = (told: Told, pairs: readonly (readonly [string, string])[
   );
 
 /** Renames them on the node of a member that is about to restart with this version. */
-export function renameOn(n: HostNode, version: string, { seen, options }: Scene) {
+export function renameOn(n: HostNode, version: string, { seen, options }: Context) {
   const pairs = renames(options, seen.nodes[n.name]?.settings ?? {}, parseVersion(version));
   return given(pairs.length > 0 && n, (at) => [
     step(

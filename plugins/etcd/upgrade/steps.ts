@@ -39,74 +39,78 @@ import {
   waitSettled,
 } from "quorate";
 import { endpoints, etcdctl } from "../etcdctl.ts";
-import { handOver, kept, type Scene, snapshot, startTogether } from "../shared_steps.ts";
-import { stayTogether } from "../settings/force_new_cluster.ts";
+import { type Context, layout } from "../context.ts";
+import { snapshot, startTogether, transfer } from "../shared_steps.ts";
+import { clearForceNewCluster } from "../settings/force_new_cluster.ts";
 import { again, bring, startsIt, wholeWay } from "./install.ts";
-import { cancelled } from "./cancel.ts";
+import { cancelDowngrade } from "./cancel.ts";
 import { forJoining } from "./version_to_install.ts";
 import { readable, readAsVoters, written } from "./v2_store_and_learners.ts";
 import { renameOn } from "./renamed_variables.ts";
 import { detailsOf } from "../details.ts";
 
-export function upgradeSteps(f: Facts<"upgrade", { readonly version?: string | undefined }>, s: Scene) {
+export function upgradeSteps(f: Facts<"upgrade", { readonly version?: string | undefined }>, c: Context) {
   const { node: n, member, from, to, seen } = f;
   const others = seen.members.filter((m) => m.id !== member.id);
   const ahead = others.filter((m) => isThere(m.version, from, to)).length;
   const [first, last] = [ahead === 0, others.length > 0 && ahead === others.length];
-  const brings = seen.nodes[n.name]?.installed === to ? [] : bring(n, to, s, from);
+  const brings = seen.nodes[n.name]?.installed === to ? [] : bring(n, to, c, from);
   return [
-    ...startsIt(n, to, s),
-    ...cancelled(s, n),
+    ...startsIt(n, to, c),
+    ...cancelDowngrade(c, n),
     ...given(
-      first && brings.length > 0 && s,
-      (scene) => [...wholeWay(to, f.options.version, scene), ...room(scene)],
+      first && brings.length > 0 && c,
+      (context) => [...wholeWay(to, f.options.version, context), ...room(context)],
     ),
-    ...given(first && s, (scene) => [...readable(f, scene), ...written(f, scene), ...snapshot(scene)]),
+    ...given(
+      first && c,
+      (context) => [...readable(f, context), ...written(f, context), ...snapshot(context)],
+    ),
     // Other hands may have upgraded the first one.
-    ...given(!first && s, (scene) => readable(f, { ...scene, nodes: [n] })),
+    ...given(!first && c, (context) => readable(f, { ...context, nodes: [n] })),
     ...brings,
-    ...given(first && s, (scene) => agreement(f, scene)),
-    ...readAsVoters(f, s),
-    ...renameOn(n, to, s),
-    ...stayTogether(n, seen, s.options),
-    ...yielded(member, s),
-    restarted(f, s, last ? lastOne(from, to) : ""),
+    ...given(first && c, (context) => agreement(f, context)),
+    ...readAsVoters(f, c),
+    ...renameOn(n, to, c),
+    ...clearForceNewCluster(n, seen, c.options),
+    ...yielded(member, c),
+    restarted(f, c, last ? lastOne(from, to) : ""),
     waitSettled("wait-all", [n], seen),
-    ...(last ? cleaned(s) : [works(n, to, s)]),
+    ...(last ? cleaned(c) : [works(n, to, c)]),
   ];
 }
 
 /** Only the leader's restart would stall writes, so it hands over first. */
-export const yielded = (m: Member, s: Scene) =>
-  handOver(m, s).map((one) =>
+export const yielded = (m: Member, c: Context) =>
+  transfer(m, c).map((one) =>
     Object.freeze({ ...one, title: `${one.title}: writes stall for less than one election` })
   );
 
 /** Restarts a member with the program that is installed by then. The former program is put back if it does not get healthy. */
-export function restarted({ node: n, from, to, seen }: Facts<"upgrade", unknown>, s: Scene, note = "") {
+export function restarted({ node: n, from, to, seen }: Facts<"upgrade", unknown>, c: Context, note = "") {
   const facts = seen.nodes[n.name];
-  return step(`restart:${n.name}`, run(sh`quorate_restart ${s.options.unit}`), {
+  return step(`restart:${n.name}`, run(sh`quorate_restart ${c.options.unit}`), {
     title: `restart etcd on ${n.name} while writes go on: ${from} becomes ${to}${note}`,
     on: node(n),
     effect: effect("restarts", n),
     idempotent: true,
     timeoutMs: 90_000,
     // If the operator's own tools installed the new program, there may be no former one.
-    ...goesBack(n, s, facts?.installed === to ? detailsOf(facts).former : from, to),
+    ...goesBack(n, c, facts?.installed === to ? detailsOf(facts).former : from, to),
   });
 }
 
 /** Checks that the nodes of all members have room for another version. */
-export const room = ({ nodes, seen, options }: Scene) =>
+export const room = ({ nodes, seen, options }: Context) =>
   roomFor(
     nodes.filter(({ name }) => seen.members.some((m) => m.node === name)),
     options.binary.slice(0, options.binary.lastIndexOf("/")),
   );
 
-export const cleaned = (s: Scene) =>
+export const cleaned = (c: Context) =>
   eachInLane(
-    s.nodes.filter(({ name }) => s.seen.nodes[name]?.reached && s.seen.members.some((m) => m.node === name)),
-    (one) => [clean(one, s)],
+    c.nodes.filter(({ name }) => c.seen.nodes[name]?.reached && c.seen.members.some((m) => m.node === name)),
+    (one) => [clean(one, c)],
   );
 
 /** Whether a member runs `to` or a later version. If `to` is another minor version than `from`, any patch of it counts. */
@@ -119,7 +123,7 @@ const isThere = (version: string | undefined, from: string, to: string): boolean
 };
 
 /** From now on, an unhealthy member is no reason to put its former program back. */
-export const works = (n: HostNode, version: string, { options }: Scene) =>
+export const works = (n: HostNode, version: string, { options }: Context) =>
   step(`works:${n.name}`, run(sh`etcd_works ${options.binary}`), {
     title: `record that etcd ${version} works on ${n.name}`,
     on: node(n),
@@ -127,7 +131,7 @@ export const works = (n: HostNode, version: string, { options }: Scene) =>
     idempotent: true,
   });
 
-export const clean = (n: HostNode, { service, options }: Scene) =>
+export const clean = (n: HostNode, { service, options }: Context) =>
   step(`clean:${n.name}`, run(sh`etcd_clean ${service} ${options.binary}`), {
     title: `delete the previous etcd binary on ${n.name}`,
     on: node(n),
@@ -136,8 +140,8 @@ export const clean = (n: HostNode, { service, options }: Scene) =>
   });
 
 /** Installs a version that fits the members on a new node. No etcd runs there, so the former program is deleted at once. */
-export const fitting = (n: HostNode, s: Scene, version = forJoining(s.options, n, s.seen)) =>
-  given(version, (one) => [...bring(n, one, s), clean(n, s)]);
+export const install = (n: HostNode, c: Context, version = forJoining(c.options, n, c.seen)) =>
+  given(version, (one) => [...bring(n, one, c), clean(n, c)]);
 
 /** What the title adds if etcd cannot go back after this restart. */
 function lastOne(from: string, to: string): string {
@@ -155,14 +159,14 @@ function lastOne(from: string, to: string): string {
  * A cluster can only be downgraded to the minor version before its own. So `etcdctl downgrade validate` with that version
  * succeeds once the cluster version is the expected one. etcdctl has this command since 3.6, which is installed by then.
  */
-const agreement = ({ node: n, from, to }: Facts<"upgrade", unknown>, s: Scene) => {
+const agreement = ({ node: n, from, to }: Facts<"upgrade", unknown>, c: Context) => {
   const next = parseVersion(to);
   const [, minor] = parseVersion(from) ?? [3, (next?.[1] ?? 0) - 1];
   // 3.4 cannot be asked, and 3.5 joins a cluster of any 3.4.
   return given(next !== undefined && minor >= 5 && next[1] > minor && n, (at) => [
     step(
       `agreed:${at.name}`,
-      run(sh`${etcdctl(s.options, endpoints(s))} downgrade validate ${`3.${minor - 1}`}`),
+      run(sh`${etcdctl(c.options, endpoints(c))} downgrade validate ${`3.${minor - 1}`}`),
       {
         title: `wait until the cluster version is 3.${minor}`,
         on: node(at),
@@ -174,20 +178,30 @@ const agreement = ({ node: n, from, to }: Facts<"upgrade", unknown>, s: Scene) =
   ]);
 };
 
-/** Starts a member with its own data. If it stopped during its upgrade and does not start, its former program is put back. */
-export const startFormer = (n: HostNode, s: Scene) =>
-  Object.freeze({ ...startOwn(n, s.seen, kept(s)), ...stillGoesBack(n, s) });
+/**
+ * Starts a member with its own data, and waits until it is healthy. If it stopped during its upgrade and does not start, its
+ * former binary is put back.
+ */
+export function startOrRollBack(n: HostNode, c: Context) {
+  const facts = c.seen.nodes[n.name];
+  const { age } = detailsOf(facts);
+  return [
+    Object.freeze({ ...startOwn(n, c.seen, layout(c)), ...stillGoesBack(n, c) }),
+    waitServed(n, c.seen, c.joinTimeoutMs, age),
+    ...given(age && facts?.installed, (version) => [works(n, version, c)]),
+  ];
+}
 
 /**
  * For a start in a later run. A program that has worked only gives way while other members run the former version: after that the
  * upgrade is over, and the member failed for another reason.
  */
-function stillGoesBack(n: HostNode, s: Scene, putBack?: Command): Pick<Step, "undo"> {
-  const { installed } = s.seen.nodes[n.name] ?? {};
-  const { former: from, age } = detailsOf(s.seen.nodes[n.name]);
+function stillGoesBack(n: HostNode, c: Context, putBack?: Command): Pick<Step, "undo"> {
+  const { installed } = c.seen.nodes[n.name] ?? {};
+  const { former: from, age } = detailsOf(c.seen.nodes[n.name]);
   if (from === undefined || installed === undefined) return {};
-  const isUnderWay = versionsBeside(n, s.seen).some((v) => isLike(versionText(v), from, installed));
-  return age !== undefined || isUnderWay ? goesBack(n, s, from, installed, putBack) : {};
+  const isUnderWay = versionsBeside(n, c.seen).some((v) => isLike(versionText(v), from, installed));
+  return age !== undefined || isUnderWay ? goesBack(n, c, from, installed, putBack) : {};
 }
 
 /** Whether a member with `version` still runs what others ran before their change from `from` to `to`. */
@@ -198,25 +212,21 @@ export function isLike(version: string, from: string, to: string): boolean {
 }
 
 /** For a restart that takes a program that the member, which runs `version`, has never run. */
-export const goesBackFrom = (n: HostNode, s: Scene, version: string | undefined): Pick<Step, "undo"> => {
-  const facts = s.seen.nodes[n.name];
-  return detailsOf(facts).former === version ? goesBack(n, s, version, facts?.installed) : {};
+export const rollBackFrom = (n: HostNode, c: Context, version: string | undefined): Pick<Step, "undo"> => {
+  const facts = c.seen.nodes[n.name];
+  return detailsOf(facts).former === version ? goesBack(n, c, version, facts?.installed) : {};
 };
 
-/** Waits until a started member is healthy. */
-export const served = (n: HostNode, s: Scene) =>
-  waitServed(n, s.seen, s.joinTimeoutMs, detailsOf(s.seen.nodes[n.name]).age);
-
 /**
- * The same while the quorum is lost. If another member failed while this one was upgraded, only the former program may bring
+ * Starts a member while the quorum is lost. If another member failed while this one was upgraded, only the former program may bring
  * the cluster back. No member is healthy then, so the former program is put back if the process is not up. That interrupts
  * nothing: such a member serves no clients. The node itself looks again right
  * before, because an election may have brought the quorum back.
  */
-export function startFormerTogether(n: HostNode, s: Scene) {
-  const { undo } = stillGoesBack(n, s, sh`etcd_put_back_unless_up`);
+export function startTogetherOrRollBack(n: HostNode, c: Context) {
+  const { undo } = stillGoesBack(n, c, sh`etcd_put_back_unless_up`);
   const back = undo && { undo: { ...undo, if: not(up(n)), effect: starts(n, "itself") } };
-  return Object.freeze({ ...startTogether(n, s), ...back });
+  return Object.freeze({ ...startTogether(n, c), ...back });
 }
 
 /**
@@ -227,23 +237,23 @@ export function startFormerTogether(n: HostNode, s: Scene) {
  */
 function goesBack(
   n: HostNode,
-  s: Scene,
+  c: Context,
   from: string | undefined,
   to: string | undefined,
   putBack: Command = sh`etcd_put_back`,
 ): Pick<Step, "undo"> {
   const [former, next] = [parseVersion(from), parseVersion(to)];
   if (former === undefined || next === undefined || compareVersions(former, next) === 0) return {};
-  const { options } = s;
-  const others = versionsBeside(n, s.seen);
+  const { options } = c;
+  const others = versionsBeside(n, c.seen);
   const may = minorOf(next) <= minorOf(former) || others.some((v) => minorOf(v) === minorOf(former));
-  const asked = may ? sh`` : isStill(former, s);
+  const asked = may ? sh`` : isStill(former, c);
   if (asked === undefined) return {};
   return {
     undo: {
       command: sh`${asked}${putBack} ${options.unit} ${options.binary} ${
         programId(options, versionText(next))
-      } ${again(s, versionText(former))}`,
+      } ${again(c, versionText(former))}`,
       if: not(healthy(n)),
       effect: effect("restarts", n),
     },
@@ -251,10 +261,10 @@ function goesBack(
 }
 
 /** Succeeds while the cluster version is still that of `former`; see {@linkcode agreement}. Undefined if it cannot be asked. */
-const isStill = (former: Version, s: Scene) =>
-  s.seen.state !== "held" || minorOf(former) < 305
+const isStill = (former: Version, c: Context) =>
+  c.seen.state !== "held" || minorOf(former) < 305
     ? undefined
-    : sh`${etcdctl(s.options, endpoints(s))} downgrade validate ${`3.${former[1] - 1}`} && `;
+    : sh`${etcdctl(c.options, endpoints(c))} downgrade validate ${`3.${former[1] - 1}`} && `;
 
 /** The versions that the other members run. If the quorum is lost: the versions that they would start with. */
 const versionsBeside = (n: HostNode, { state, members, nodes }: Observation): readonly Version[] =>

@@ -78,9 +78,6 @@ export interface NodeReading {
   readonly notices: readonly Notice[];
 }
 
-/** The former name of {@linkcode NodeReading}. */
-export type Sight = NodeReading;
-
 /** What a service is called and where it lies on one node. */
 export type Placement =
   & Pick<Service, "unit" | "dataDir" | "logDir" | "brings" | "certificates" | "prelude">

@@ -20,6 +20,3 @@ export interface ServiceLayout {
    */
   readonly diskId: string;
 }
-
-/** The former name of {@linkcode ServiceLayout}. */
-export type Kept = ServiceLayout;

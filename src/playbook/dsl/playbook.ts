@@ -32,10 +32,10 @@ type OptionalEntry = LaterCase | keyof MemberCases;
 const entries: readonly Entry[] = [...caseNames, "restartMember", "stopMember"];
 
 /** What a case may look at: its change, the observation, the config. Nothing else: no clock, no disk, no network. */
-export type Facts<K extends Entry, O> = Subjects[K] & Surroundings<O>;
+export type Facts<K extends Entry, O> = Subjects[K] & CaseContext<O>;
 
 /** What every case may look at, whatever its change. */
-export interface Surroundings<O> extends StepContext {
+export interface CaseContext<O> extends StepContext {
   readonly service: string;
   readonly options: O;
 }
@@ -60,6 +60,20 @@ export function isCases(value: unknown): value is Cases<unknown> {
 
 /** Checks the cases against the options, and keeps each case's own step ids for {@linkcode extend}. */
 export const playbook = <O>() => <const C extends Cases<O>>(cases: C): C => Object.freeze(cases);
+
+/** A playbook that uses `overrides` for the services that meet `condition`, and the cases of `base` for all others. */
+export function overrideIf<O, C extends Cases<O>>(
+  base: C,
+  condition: (facts: CaseContext<O>) => boolean,
+  overrides: { readonly [K in Entry]?: CaseSteps<K, O> },
+): C {
+  const cases: typeof overrides = base;
+  const entry = <K extends Entry>(kind: K) => {
+    const usual = cases[kind], special = overrides[kind];
+    return usual && special ? [[kind, (f: Facts<K, O>) => (condition(f) ? special : usual)(f)] as const] : [];
+  };
+  return Object.freeze({ ...base, ...Object.fromEntries(entries.flatMap(entry)) });
+}
 
 /** `start:n4` is addressed by `start`: an amendment applies to that step on every node. */
 type Base<Id extends string> = Id extends `${infer B}:${string}` ? B : Id;
@@ -171,7 +185,7 @@ const without = (kind: Case): readonly Step[] => [
 export function stepsOf<O>(
   cases: Cases<O>,
   change: Change,
-  rest: Surroundings<O>,
+  rest: CaseContext<O>,
 ): readonly Step[] {
   if (change.case === "task" && (change.requested?.do === "restart" || change.requested?.do === "stop")) {
     return cases[`${change.requested.do}Member`]?.({ ...change, ...rest }) ?? [];

@@ -78,6 +78,15 @@ export const setAside = (n: HostNode, whose: string, k: ServiceLayout) =>
     },
   );
 
+/** A package may have started the service with its default settings. That data is set aside before the node is staged. */
+export function discardPackageData(n: HostNode, seen: Observation, k: ServiceLayout) {
+  const data = seen.nodes[n.name]?.data;
+  return given(
+    data?.state === "pristine" && typeof data.identity !== "string" && data.identity,
+    ({ memberId }) => [fence(n, k, memberId), setAside(n, "pristine", k)],
+  );
+}
+
 /**
  * What is left of a member that has lost its data, or one of its two disks. Its latch stays: that proves that the data was lost,
  * should this be broken off before it has its data again.
@@ -133,7 +142,7 @@ export const prune = (n: HostNode, paths: readonly string[], k: ServiceLayout) =
   });
 
 /** S17: what was removed must not come back. A node that cannot be reached now is retired as soon as it can. */
-export const putAway = (n: HostNode | undefined, m: Member, seen: Observation, k: ServiceLayout) =>
+export const decommission = (n: HostNode | undefined, m: Member, seen: Observation, k: ServiceLayout) =>
   given(n !== undefined && seen.nodes[n.name]?.reached === true && n, (at) => [
     fenceForGood(at, seen, k),
     setAside(at, m.id, k),
@@ -170,7 +179,7 @@ const startNewShell = (k: ServiceLayout): Command =>
   sh`quorate_start_new ${k.service} ${k.unit} ${k.dataDir} ${k.diskId} ${k.process}`;
 
 /** The cluster is formed and latched: the intent has done its work. */
-export const takeIntentAway = (n: HostNode, k: ServiceLayout) =>
+export const clearIntent = (n: HostNode, k: ServiceLayout) =>
   step(`formed:${n.name}`, run(sh`quorate_unmark ${k.service} intent`), {
     title: `delete the bootstrap intent on ${n.name}`,
     on: node(n),
@@ -238,7 +247,7 @@ export function backupSource(seen: Observation, leaving?: Member): Member | unde
 }
 
 /** S19: what was made ready beside the data takes its place, and the former clusters are given up for it. */
-export const succeed = (n: HostNode, whose: string, former: readonly string[], k: ServiceLayout) =>
+export const activateNewCluster = (n: HostNode, whose: string, former: readonly string[], k: ServiceLayout) =>
   step(
     `succeed:${n.name}`,
     run(
@@ -274,7 +283,7 @@ export const startAlone = (
  * Members that are well before a change: none of them may be worse after it. Observers are not waited for: Quorate does not
  * manage them, and one that has its own list of servers may not find the next leader.
  */
-export const well = (seen: Observation): readonly Member[] =>
+export const healthyMembers = (seen: Observation): readonly Member[] =>
   seen.members.filter((m) => m.health === "healthy" && m.role !== "observer");
 
 /** These serve, and nobody who was well, and is still recorded, got worse; who leaves is not waited for. */
@@ -284,7 +293,7 @@ export const waitSettled = <const Id extends string>(
   seen: Observation,
   leaving?: Member,
 ) =>
-  step(id, wait(settled(nodes, well(seen).filter((m) => m.id !== leaving?.id))), {
+  step(id, wait(settled(nodes, healthyMembers(seen).filter((m) => m.id !== leaving?.id))), {
     title: "wait until all are healthy",
     timeoutMs: 120_000,
   });
@@ -313,7 +322,7 @@ export const latch = (n: HostNode, k: ServiceLayout, former: readonly string[] =
  * that latch names, and should the quorum be lost before it is latched anew, it would not be counted in. A latch that
  * cannot be read stays (S24).
  */
-export const leaveLatch = (n: HostNode, seen: Observation, k: ServiceLayout) =>
+export const clearLatch = (n: HostNode, seen: Observation, k: ServiceLayout) =>
   given(typeof seen.nodes[n.name]?.latch === "object" && n, (at) => [
     step(`leave-latch:${at.name}`, run(sh`quorate_unmark ${k.service} latch`), {
       title: `delete the recorded member id on ${at.name} (latch)`,
@@ -328,7 +337,7 @@ export const leaveLatch = (n: HostNode, seen: Observation, k: ServiceLayout) =>
  * The voters that a latch names are the evidence of the cluster's size when nobody answers. Who still has an intent is
  * latched when its bootstrap is finished, after its unit may start at boot: else it would look as if a person stopped it.
  */
-export const toLatch = (
+export const nodesToLatch = (
   nodes: readonly HostNode[],
   seen: Observation,
   also: readonly HostNode[],

@@ -8,14 +8,14 @@ import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { type Command, sh } from "../dsl/command.ts";
 import { nothing } from "../dsl/effect.ts";
-import { fenceFor, startAlone, succeed } from "./fence_latch_steps.ts";
+import { activateNewCluster, fenceFor, startAlone } from "./fence_latch_steps.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
 import { given, put, run, type Step, step } from "../dsl/step.ts";
 import type { Asked } from "../contract/plugin.ts";
 import { node } from "../dsl/where.ts";
 
 /** How a service is made ready, beside its data, and started. */
-export interface Successor<Id extends string> {
+export interface NewCluster<Id extends string> {
   /** Whose data lies on the node now: a member id, `pristine`, or `none`. */
   readonly whose: string;
   /** Before the node itself is fenced, which takes a unit. */
@@ -30,11 +30,11 @@ export interface Successor<Id extends string> {
  * All others first, then the node itself: nothing of the old cluster runs any more when the new one is decided on. `kept`: by node,
  * where a service is called after it.
  */
-export function again<Id extends string>(
+export function recoverySteps<Id extends string>(
   { node: n, others, former, decided }: Beginning,
   seen: Observation,
   kept: ServiceLayout | ((node: HostNode) => ServiceLayout),
-  { whose, unit, steps, start }: Successor<Id>,
+  { whose, unit, steps, start }: NewCluster<Id>,
 ) {
   const keptOn = typeof kept === "function" ? kept : () => kept;
   const k = keptOn(n);
@@ -46,7 +46,7 @@ export function again<Id extends string>(
     ...given(!decided && unit, (all) => all),
     fenceFor(n, n, k, whose === "pristine" ? pristineId(seen, n.name) : undefined),
     ...given(!decided && rest, (all) => all),
-    succeed(n, whose, former, k),
+    activateNewCluster(n, whose, former, k),
     ...startAlone(n, k, start),
   ];
 }
@@ -67,7 +67,7 @@ export const putSnapshot = (n: HostNode, snapshot: KeptSnapshot, file: string) =
  * Prepares the data of a new cluster beside the current data, which is not touched yet. With a snapshot, the command gets
  * the manager's clock for `quorate_clock`, and the highest known revision as `$quorate_highest`.
  */
-export function makeReady(n: HostNode, command: Command, title: string, snapshot?: KeptSnapshot) {
+export function prepareNewCluster(n: HostNode, command: Command, title: string, snapshot?: KeptSnapshot) {
   const { nowMs, highest = "0" } = snapshot ?? {};
   const known = nowMs === undefined
     ? command

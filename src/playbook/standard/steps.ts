@@ -7,33 +7,30 @@ import type { HostNode } from "../../model/node.ts";
 import type { Member } from "../../model/observation.ts";
 import { type Command, sh } from "../dsl/command.ts";
 import { configures, nothing } from "../dsl/effect.ts";
-import type { Facts, Surroundings } from "../dsl/playbook.ts";
+import type { CaseContext } from "../dsl/playbook.ts";
 import { dataBlank, dataEmpty, quorumHeld, settled } from "../dsl/probe.ts";
-import { backupSource, prune } from "./fence_latch_steps.ts";
+import { backupSource } from "./fence_latch_steps.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
-import { fetch, given, must, refuse, run, step, wait } from "../dsl/step.ts";
+import { fetch, given, must, run, step, wait } from "../dsl/step.ts";
 import { node } from "../dsl/where.ts";
 
 /** What a plugin's steps are made from: the surroundings of a change, the plugin's options, and all hosts of the config. */
-export interface SceneOf<O> extends Omit<Surroundings<O>, "desired"> {
+export interface PlanContext<O> extends CaseContext<O> {
   readonly nodes: readonly HostNode[];
 }
 
-export const sceneOf = <O>(f: Surroundings<Pick<SceneOf<O>, "nodes">>, options: O): SceneOf<O> => ({
+export const planContext = <O>(
+  f: CaseContext<Pick<PlanContext<O>, "nodes">>,
+  options: O,
+): PlanContext<O> => ({
   ...f,
   nodes: f.options.nodes,
   options,
 });
 
-/** The cases `prune` and `quorumLost`. */
-export const standardCases = <B>(layoutOf: (facts: Facts<"prune", B>) => ServiceLayout) => ({
-  prune: (f: Facts<"prune", B>) => [prune(f.node, f.paths, layoutOf(f))],
-  quorumLost: (f: Facts<"quorumLost", B>) => [step("refuse", refuse(f.refusal))],
-});
-
 /** S18: `take` writes a snapshot into `file` on the node of a healthy voter, and the next step fetches it. `name`: of that file. */
 export function snapshotSteps(
-  s: SceneOf<unknown>,
+  s: PlanContext<unknown>,
   leaving: Member | undefined,
   name: string,
   take: (file: string, host: HostNode, from: Member) => { readonly title: string; readonly command: Command },
@@ -112,7 +109,7 @@ export const mustBeEmpty = (n: HostNode, isBlank: boolean) =>
   );
 
 /** A wiped member may start under its old id only after the others have held the quorum without it. */
-export const mustBeServed = (n: HostNode) =>
+export const mustHaveQuorum = (n: HostNode) =>
   step(
     "must-be-served",
     must(

@@ -192,7 +192,8 @@ Deno.test("a plugin whose description lacks what tells whether the service runs 
 Deno.test("every step of the built-in playbook can be amended: each is in some sample", () => {
   const files = [
     "plugins/etcd/shared_steps.ts",
-    "plugins/etcd/playbook.ts",
+    "plugins/etcd/settings/first_start.ts",
+    "src/playbook/standard/membership_steps.ts",
     "src/playbook/standard/fence_latch_steps.ts",
     "src/playbook/standard/steps.ts",
   ];

@@ -4,7 +4,7 @@
  */
 import type { HostNode, Identity, ServiceView } from "../../../src/model/node.ts";
 import { shellFor } from "../../../src/node/shell.ts";
-import type { Asks, Service, Sight } from "../../../src/playbook/contract/plugin.ts";
+import type { Asks, NodeReading, Service } from "../../../src/playbook/contract/plugin.ts";
 import { systemctlIn } from "./systemctl.ts";
 
 export const n1: HostNode = { name: "n1", host: "10.0.0.11", address: "10.9.0.11", labels: {} };
@@ -159,7 +159,7 @@ export function service(host: Host, more: Partial<Service> = {}): Service {
   };
 }
 
-export const sight = (more: Partial<Sight>): Sight => ({
+export const sight = (more: Partial<NodeReading>): NodeReading => ({
   view: undefined,
   disk: "none",
   dataPath: undefined,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Reply } from "../../../src/model/fleet.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { readCheck, unreached } from "../../../src/node/parse.ts";
-import type { Asked, Asks, Sight } from "../../../src/playbook/contract/plugin.ts";
+import type { Asked, Asks, NodeReading } from "../../../src/playbook/contract/plugin.ts";
 import { answered, Host, identity, missing, n1, service, sight, view } from "./host.ts";
 
 await using host = new Host();
@@ -49,7 +49,7 @@ export function document(asks: Asks, more: Readonly<Record<string, unknown>> = {
 
 const read = (
   asks: Asks,
-  seen: Partial<Sight> = {},
+  seen: Partial<NodeReading> = {},
   clock = { sentMs: 100_000, receivedMs: 101_000 },
 ): NodeFacts =>
   readCheck(bytes(document({ ...healthy, ...asks })), { ...base, read: () => sight(seen) }, n1, clock);
@@ -230,7 +230,7 @@ Deno.test("a login without root rights is told as that, and its disk is not call
 Deno.test("data is damaged only by the service's own error, and only while no process runs", () => {
   const fatalLine = (log: string) =>
     log.includes("crc") ? { line: `wal: ${"x".repeat(900)} crc mismatch`, damaged: true } : undefined;
-  const facts = (asks: Asks, seen: Partial<Sight> = { disk: identity }) =>
+  const facts = (asks: Asks, seen: Partial<NodeReading> = { disk: identity }) =>
     readCheck(bytes(document({ ...healthy, ...asks })), { ...base, fatalLine, read: () => sight(seen) }, n1, {
       sentMs: 0,
       receivedMs: 0,

@@ -1,6 +1,7 @@
 /** The DSL: what the compiler refuses, and what amendments do. */
 import assert from "node:assert/strict";
 import {
+  type CaseContext,
   type Cases,
   effect,
   extend,
@@ -17,7 +18,6 @@ import {
   sh,
   step,
   stepsOf,
-  type Surroundings,
 } from "../../../mod.ts";
 import { baseId } from "../../../src/playbook/dsl/step.ts";
 import { cluster, host, target } from "../core_samples.ts";
@@ -45,7 +45,7 @@ const base = playbook<Options>()({
 });
 
 const t = target("n1 n2 n3", "n1 n2 n3 n4");
-const around: Surroundings<Options> = {
+const around: CaseContext<Options> = {
   seen: cluster(t, "n1 n2 n3"),
   desired: t.desired,
   backup: false,

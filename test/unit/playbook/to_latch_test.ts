@@ -4,7 +4,7 @@ import type { HostNode, NodeFacts } from "../../../src/model/node.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";
 import { unreached } from "../../../src/node/parse.ts";
-import { toLatch } from "../../../src/playbook/standard/fence_latch_steps.ts";
+import { nodesToLatch } from "../../../src/playbook/standard/fence_latch_steps.ts";
 import { hostOf, voterOn } from "../members.ts";
 
 const facts = (n: HostNode, process: NodeFacts["process"], state: "present" | "empty"): NodeFacts => {
@@ -38,9 +38,9 @@ Deno.test("a voter that never had data is not latched: it would fail every chang
     },
     conflicts: [],
   };
-  assert.deepEqual(toLatch(all, seen, [], members[4]).map((n) => n.name), ["n1", "n3"]);
+  assert.deepEqual(nodesToLatch(all, seen, [], members[4]).map((n) => n.name), ["n1", "n3"]);
   assert.deepEqual(
-    toLatch(all, seen, [bare], members[4]).map((n) => n.name),
+    nodesToLatch(all, seen, [bare], members[4]).map((n) => n.name),
     ["n1", "n2", "n3"],
     "who joins",
   );

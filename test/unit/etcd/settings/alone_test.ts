@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { etcdDrift } from "../../../../plugins/etcd/settings/drift.ts";
 import { etcdNotices } from "../../../../plugins/etcd/check/warnings.ts";
-import { stayTogether, wouldLeave } from "../../../../plugins/etcd/settings/force_new_cluster.ts";
+import { clearForceNewCluster, wouldLeave } from "../../../../plugins/etcd/settings/force_new_cluster.ts";
 import { FORCE, FORCED, OVERRULED, type Told, UNREAD } from "../../../../plugins/etcd/settings/sources.ts";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import type { Change } from "../../../../src/model/change.ts";
@@ -29,8 +29,8 @@ Deno.test("what the environment file says of it is corrected before a start", ()
   const told = { [FORCE]: "true" };
   assert.deepEqual(etcdDrift(options, { settings: told }, n1, member).firstStart, { [FORCE]: "false" });
   assert.deepEqual(etcdDrift(options, { settings: { [FORCE]: "false" } }, n1, member), { settings: {} });
-  assert.equal(stayTogether(n1, saying(told), options).length, 1);
-  assert.equal(stayTogether(n1, saying({}), options).length, 0);
+  assert.equal(clearForceNewCluster(n1, saying(told), options).length, 1);
+  assert.equal(clearForceNewCluster(n1, saying({}), options).length, 0);
   for (const change of starts) assert.equal(wouldLeave(options, change, saying(told)), undefined);
 });
 
@@ -56,7 +56,7 @@ Deno.test("where something else than the environment file says it as well, no co
   const start: Change = { case: "repairCrashed", node: n1, member };
   for (const also of [{ [FORCED]: "--force-new-cluster" }, { [OVERRULED]: "/etc/e" }]) {
     const seen = saying({ [FORCE]: "true", ...also });
-    assert.equal(stayTogether(n1, seen, options).length, 0);
+    assert.equal(clearForceNewCluster(n1, seen, options).length, 0);
     assert.match(wouldLeave(options, start, seen)?.evidence ?? "", /would remove all other members/);
   }
   // Of a file that the unit does not read nothing is heard.

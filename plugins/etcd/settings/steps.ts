@@ -1,0 +1,96 @@
+/**
+ * Steps that correct the settings of an existing member.
+ *
+ * @module
+ */
+import {
+  type Changes,
+  configures,
+  given,
+  type HostNode,
+  node,
+  restartStep,
+  run,
+  sh,
+  step,
+  text,
+} from "quorate";
+import { type Context, layout } from "../context.ts";
+import { endpoints, etcdctl } from "../etcdctl.ts";
+import { FORMER, removeLeftovers } from "../upgrade/leftovers.ts";
+import { rollBackFrom } from "../upgrade/steps.ts";
+import { otherName } from "../versions/settings.ts";
+import { updateOwnAddress } from "./address_change.ts";
+import { lostSettings } from "./drift.ts";
+import { settingWords } from "./first_start.ts";
+import { unshadow } from "./flag_beside_variable.ts";
+import { clearForceNewCluster } from "./force_new_cluster.ts";
+
+/** Records a new peer URL, writes the settings that have drifted, and restarts the member. */
+export function reconfigure(n: HostNode, c: Context, f: Changes["repairConfig"]) {
+  const { [FORMER]: _, ...settings } = f.settings;
+  const ctl = etcdctl(c.options, endpoints(c));
+  return [
+    ...given(f.peerUrl, (url) => [
+      step(`update:${n.name}`, run(sh`${ctl} member update ${f.member.id} --peer-urls=${url}`), {
+        title: `record ${url} as the peer URL of ${n.name}`,
+        on: node(n),
+        effect: { does: "updatesPeerUrl", member: f.member.id, peerUrl: url },
+        idempotent: true,
+      }),
+    ]),
+    write(n, c, settings),
+    {
+      ...restartStep(n, layout(c)),
+      title: `restart etcd on ${n.name}`,
+      timeoutMs: 90_000,
+      ...rollBackFrom(n, c, f.member.version),
+    },
+  ];
+}
+
+/** Corrects drift that needs no restart: the leftovers of an upgrade, and settings that only matter at a start. */
+export function setForNextStart({ node: n, settings: drift }: Changes["repairConfig"], c: Context) {
+  const { [FORMER]: leftover, ...settings } = drift;
+  return [
+    ...removeLeftovers(n, c, leftover),
+    ...given(Object.keys(settings).length > 0, () => [write(n, c, settings, " before its next start")]),
+  ];
+}
+
+function write(n: HostNode, { options: o }: Context, settings: Readonly<Record<string, string>>, when = "") {
+  // An interrupted upgrade may have renamed a variable, and 3.6 does not start with both names.
+  const names = Object.keys(settings).flatMap((key) => {
+    const other = otherName(key);
+    return other === undefined ? [] : [text`${other}=${key}`];
+  });
+  const rename = names.length === 0 ? sh`` : sh`etcd_rename ${o.envFile} ${names} && `;
+  const command = sh`${rename}etcd_set_keys ${o.unit} ${o.envFile} ${settingWords(settings)}`;
+  return step(`configure:${n.name}`, run(command), {
+    title: `set ${Object.keys(settings).join(", ") || "nothing"} on ${n.name}${when}`,
+    on: node(n),
+    effect: configures(n, "unchanged"),
+    idempotent: true,
+  });
+}
+
+/** Corrects the settings with which a stopped member would not start, or would leave its cluster. */
+export function repairSettings({ node: n, member }: Changes["repairCrashed"], { seen, options: o }: Context) {
+  const facts = seen.nodes[n.name];
+  // A host that was reinstalled may have kept the data and lost the settings.
+  const lost = settingWords(lostSettings(o, facts, n, member));
+  return [
+    // An earlier version of Quorate may have written a variable beside a flag.
+    ...unshadow(n, facts?.settings, o),
+    ...clearForceNewCluster(n, seen, o),
+    ...given(lost.length > 0, () => [
+      step(`configure:${n.name}`, run(sh`etcd_set_keys ${o.unit} ${o.envFile} ${lost}`), {
+        title: `restore the lost settings of ${n.name}`,
+        on: node(n),
+        effect: configures(n, "formed"),
+        idempotent: true,
+      }),
+    ]),
+    ...updateOwnAddress(n, seen, o),
+  ];
+}

@@ -1,0 +1,134 @@
+/**
+ * Steps that change the members. A plugin supplies the command; the id, the guard and the effect are the same for every service.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import type { Member, Observation } from "../../model/observation.ts";
+import type { ServiceLayout } from "../contract/service_layout.ts";
+import { type Command, sh } from "../dsl/command.ts";
+import { configures, effect, movesLeaderFrom, nothing, removes } from "../dsl/effect.ts";
+import {
+  all,
+  any,
+  caughtUp,
+  healthy,
+  leader,
+  learner,
+  markedStarted,
+  member,
+  not,
+  recorded,
+  running,
+  started,
+  voter,
+} from "../dsl/probe.ts";
+import { given, run, type Safe, type Step, step, wait } from "../dsl/step.ts";
+import { anyVoter, node } from "../dsl/where.ts";
+
+/** What a plugin may change of a standard step. */
+export type StepOptions = Pick<Safe, "title" | "retry" | "timeoutMs">;
+
+/** Writes the settings of a member of a new cluster. An enabled unit would start as `new` at boot, so it is disabled first. */
+export const configureNewStep = (
+  n: HostNode,
+  { unit }: ServiceLayout,
+  command: Command,
+): Step<`configure-new:${string}`> =>
+  step(`configure-new:${n.name}`, run(sh`quorate_disable ${unit} && ${command}`), {
+    title: `configure ${n.name}`,
+    on: node(n),
+    effect: configures(n, "new"),
+    unless: markedStarted(n),
+  });
+
+/** Adds a learner (S8). `undo` removes it again if the join fails while its process does not run (S13). */
+export const registerStep = (
+  n: HostNode,
+  command: Command,
+  { undo, ...options }: StepOptions & { readonly undo?: Command | undefined } = {},
+): Step<`register-learner:${string}`> =>
+  step(`register-learner:${n.name}`, run(command), {
+    title: `register ${n.name} as a learner`,
+    on: anyVoter(),
+    effect: effect("registersLearner", n),
+    unless: recorded(n),
+    ...undo &&
+      { undo: { command: undo, if: all(recorded(n), learner(n), not(running(n))), effect: nothing } },
+    ...options,
+  });
+
+/** Writes the settings of a joining node, and enables its unit. The marks of an interrupted bootstrap no longer apply. */
+export const configureStep = (
+  n: HostNode,
+  { service, unit }: ServiceLayout,
+  command: Command,
+  options: StepOptions = {},
+): Step<`configure:${string}`> =>
+  step(
+    `configure:${n.name}`,
+    run(sh`quorate_unmark ${service} intent started && ${command} && quorate_enable ${unit}`),
+    {
+      title: `configure ${n.name} with the live member list`,
+      on: node(n),
+      effect: configures(n, "existing"),
+      unless: started(n),
+      ...options,
+    },
+  );
+
+/** Waits until a learner has the data (S8). In a resumed join the node may be a voter already. */
+export const waitInSync = (n: HostNode, timeoutMs: number): Step<`wait-in-sync:${string}`> =>
+  step(`wait-in-sync:${n.name}`, wait(any(caughtUp(n), all(voter(n), healthy(n)))), {
+    title: `wait until ${n.name} is in sync`,
+    timeoutMs,
+  });
+
+/** Makes a learner a voter. The leader may not consider the learner in sync yet, so the command is retried. */
+export const promoteStep = (
+  n: HostNode,
+  command: Command,
+  options: StepOptions = {},
+): Step<`promote:${string}`> =>
+  step(`promote:${n.name}`, run(command), {
+    title: `promote ${n.name} to a voter`,
+    on: anyVoter(),
+    effect: effect("promotes", n),
+    unless: voter(n),
+    retry: { forMs: 30_000, everyMs: 300 },
+    ...options,
+  });
+
+/** Transfers leadership if the member leads (S11). No steps if no other member could take over. */
+export const transferSteps = (
+  m: Member,
+  seen: Observation,
+  command: Command,
+): readonly Step<`hand-over:${string}`>[] =>
+  given(seen.quorum.healthy > 1, () => [
+    step(`hand-over:${m.node ?? m.id}`, run(command), {
+      title: `transfer leadership from ${m.node ?? m.id}`,
+      // The other members may not be able to connect to the leader, and that may be why it has to go.
+      on: m.node !== undefined && seen.nodes[m.node]?.reached
+        ? node({ name: m.node })
+        : anyVoter({ not: m.id }),
+      effect: movesLeaderFrom(m),
+      onlyIf: leader(member(m.id)),
+      verify: not(leader(member(m.id))),
+    }),
+  ]);
+
+/** Removes a member, through another voter. `elects`: the service has no leadership transfer, so a leader may be removed. */
+export const removeStep = (
+  m: Member,
+  command: Command,
+  { elects, ...options }: StepOptions & { readonly elects?: true } = {},
+): Step<`remove:${string}`> =>
+  step(`remove:${m.node ?? m.id}`, run(command), {
+    title: `remove member ${m.id}${m.node === undefined ? "" : ` (${m.node})`}`,
+    on: anyVoter({ not: m.id }),
+    effect: removes(m, elects && { elects }),
+    onlyIf: recorded(member(m.id)),
+    verify: not(recorded(member(m.id))),
+    ...options,
+  });

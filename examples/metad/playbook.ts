@@ -38,7 +38,10 @@ const layout = ({ service, options: { unit, dataDir } }: Context) => ({
 
 /** `metad ctl` for the healthy members, except the one that leaves. */
 function ctl(c: Context, leaving?: Member) {
-  const urls = healthyMembers(c.seen).filter((m) => m.id !== leaving?.id).flatMap((m) => m.clientUrls);
+  const urls = healthyMembers(c.seen).filter((m) => m.id !== leaving?.id).flatMap((m) => {
+    const host = c.nodes.find((n) => n.name === m.node);
+    return host === undefined ? m.clientUrls : [urlOf(host, c)];
+  });
   return sh`metad ctl ${urls.join(",")}`;
 }
 

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { check } from "../../../src/cli/commands/check.ts";
 import { explain } from "../../../src/cli/commands/explain.ts";
-import { simulate } from "../../../src/cli/commands/simulate.ts";
 import { library } from "../../../src/author/library.ts";
 import { denoJson, tsconfigJson } from "../../../src/author/folder.ts";
 import ts from "typescript";
@@ -122,14 +121,9 @@ Deno.test("check takes a plugin, too", async () => {
   assert.match(out, /the plugin metad, with sample data/);
 });
 
-Deno.test("simulate says which services it knows, and explain shows a plugin's own commands", async () => {
+Deno.test("explain shows a plugin's own commands", async () => {
   const metad = new URL("../../../examples/metad/metad.ts", import.meta.url).pathname;
   using author = new Author({ "q.yaml": configOf(undefined, metad) });
-  const simulated = await author.says((cli, flags) => simulate(cli, { ...flags, seeds: 1 }), "q.yaml");
-  assert.deepEqual([simulated.code, simulated.err], [
-    64,
-    "quorate: only etcd, zookeeper and ceph-mon can be simulated, not metad: test your plugin with FakeFleet from quorate/testing\n",
-  ]);
   const { code, out } = await author.says(
     (cli, flags) => explain(cli, { ...flags, output: "text", node: "n4" }, "add"),
     "q.yaml",

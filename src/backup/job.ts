@@ -25,7 +25,7 @@ import {
 } from "./records.ts";
 import { expired, newestFirst } from "./retention.ts";
 import { scheduleOf } from "./schedule.ts";
-import { busy, type Miss } from "./take.ts";
+import { busy, type Unsuccessful } from "./take.ts";
 
 interface Job {
   readonly backups: Backups;
@@ -34,13 +34,13 @@ interface Job {
   readonly isManual: boolean;
   readonly stop: AbortSignal;
   emit(h: Happening): void;
-  take(): Promise<Manifest | Miss>;
+  take(): Promise<Manifest | Unsuccessful>;
 }
 
 /** Emits the end of the run, and returns its exit code. */
 export async function runBackups(job: Job): Promise<number> {
   const { backups, clock, emit } = job;
-  const began = clock.now(), results: (Miss | undefined)[] = [];
+  const began = clock.now(), results: (Unsuccessful | undefined)[] = [];
   let isBusy = false;
   try {
     for (const dir of [dirname(backups.lockFile), backups.folder]) {
@@ -57,15 +57,15 @@ export async function runBackups(job: Job): Promise<number> {
       why: `cannot write to ${backups.folder} or ${backups.recordFile}: ${reasonOf(error)}`,
     });
   }
-  const miss = results.find((one) => one !== undefined),
+  const failure = results.find((one) => one !== undefined),
     changed = results.filter((one) => one === undefined).length;
-  const outcome = miss?.outcome ?? (isBusy ? "yielded" : changed > 0 ? "converged" : "steady");
-  emit({ event: "runEnded", outcome, changed, ms: clock.now() - began, ...miss && { why: miss.why } });
+  const outcome = failure?.outcome ?? (isBusy ? "yielded" : changed > 0 ? "converged" : "steady");
+  emit({ event: "runEnded", outcome, changed, ms: clock.now() - began, ...failure && { why: failure.why } });
   return exitCodeOf[outcome];
 }
 
 /** Yields the result of the backup and of each copy; undefined is success. */
-async function* work(job: Job): AsyncGenerator<Miss | undefined> {
+async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
   const { backups, clock, isManual, stop } = job;
   let record = readRecord(backups);
   const update = (target: CopyTarget | undefined, next: (now: Progress) => Progress) => {
@@ -74,11 +74,11 @@ async function* work(job: Job): AsyncGenerator<Miss | undefined> {
       : { ...record, copies: { ...record.copies, [target.url]: next(record.copies[target.url] ?? {}) } };
     return writeRecord(backups, record);
   };
-  const begun = (now: Progress): Progress => ({
+  const started = (now: Progress): Progress => ({
     ...now,
     sinceMs: Math.min(now.sinceMs ?? Infinity, clock.wall()),
   });
-  const missed = ({ outcome, why }: Miss) => (now: Progress): Progress =>
+  const failed = ({ outcome, why }: Unsuccessful) => (now: Progress): Progress =>
     outcome === "unfinished"
       ? now
       : { ...now, failure: { count: (now.failure?.count ?? 0) + 1, lastMs: clock.wall(), why } };
@@ -86,12 +86,15 @@ async function* work(job: Job): AsyncGenerator<Miss | undefined> {
   let taken: Manifest | undefined;
   if (isManual || scheduleOf(backups, clock.wall()).isDue) {
     await removeUnfinished(backups);
-    await update(undefined, begun);
-    const end = await job.take().catch((error): Miss => ({ outcome: "failed", why: reasonOf(error) }));
+    await update(undefined, started);
+    const end = await job.take().catch((error): Unsuccessful => ({
+      outcome: "failed",
+      why: reasonOf(error),
+    }));
     if ("name" in end) taken = end;
     else await removeUnfinished(backups);
     yield "name" in end ? undefined : end;
-    await update(undefined, "name" in end ? () => ({}) : missed(end));
+    await update(undefined, "name" in end ? () => ({}) : failed(end));
   }
   if (taken !== undefined) {
     const previous = newestFirst(localBackups(backups), clock.wall()).find(({ name }) => name !== taken.name);
@@ -112,10 +115,10 @@ async function* work(job: Job): AsyncGenerator<Miss | undefined> {
   for (const target of isManual && taken !== undefined ? backups.policy.copyTo ?? [] : dueCopies) {
     if (backup === undefined) return;
     if (stop.aborted) return yield { outcome: "unfinished", why: whyStopped(stop) };
-    await update(target, begun);
+    await update(target, started);
     const end = await copy(job, target, backup);
     yield "outcome" in end ? end : undefined;
-    await update(target, "outcome" in end ? missed(end) : () => end);
+    await update(target, "outcome" in end ? failed(end) : () => end);
   }
 }
 
@@ -130,7 +133,7 @@ async function copy(
   { backups, clock, emit, stop }: Job,
   target: CopyTarget,
   backup: Manifest,
-): Promise<Miss | Progress> {
+): Promise<Unsuccessful | Progress> {
   const began = clock.now(), change = { case: "task", subject: `copy to ${target.url}` };
   const named = { id: "copy", title: `copy ${backup.name}, and delete expired copies` };
   const step = { ...named, index: 1, total: 1 };

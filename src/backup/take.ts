@@ -1,213 +1,179 @@
 /**
- * Takes one backup: compares the members' data, runs the steps on a follower, and stores the snapshot with its manifest.
+ * Takes one backup: runs the steps on a follower, and stores the snapshot with its manifest.
  *
- * Its steps affect no member. So it holds neither the service's lease nor its locks, but only a lock of its own on that follower.
+ * The steps affect no member. So a backup holds neither the service's lease nor its locks, but only its own lock on that follower.
  *
  * @module
  */
-import { createHash } from "node:crypto";
 import { answerOn } from "../engine/facts/command_probe.ts";
-import { compareData } from "../engine/facts/data_and_network_checks.ts";
 import { viewOf } from "../engine/facts/view.ts";
 import { nodeLocksOnly } from "../engine/lease.ts";
-import { nodeLocks } from "../engine/node_locks.ts";
-import type { ServiceRun, SnapshotFile } from "../engine/outside.ts";
-import { runSteps } from "../engine/steps/runner.ts";
-import { script } from "../engine/steps/step_context.ts";
+import { type Locks, nodeLocks } from "../engine/node_locks.ts";
+import type { ServiceRun, Store } from "../engine/outside.ts";
+import { type ChangeEnd, runSteps } from "../engine/steps/runner.ts";
+import type { Scene } from "../engine/steps/step_context.ts";
+import { subjectOf } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
-import type { Memory, Observation, Target } from "../model/observation.ts";
-import type { Refusal } from "../model/refusal.ts";
-import { quote, renderCommand } from "../playbook/dsl/render.ts";
-import { titleOf } from "../playbook/dsl/step.ts";
-import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
-import { namesake } from "../rules/s03_namesake.ts";
-import { givenUp } from "../rules/recovery/s19_replaced_cluster.ts";
-import { diverged } from "../rules/s27_diverged.ts";
-import { writeAll, writeAside } from "../state/atomic_write.ts";
-import { type HashedPrefix, openSnapshot } from "../state/snapshot_file.ts";
-import { countGarbage } from "./garbage.ts";
+import type { Observation } from "../model/observation.ts";
+import { type Step, titleOf } from "../playbook/dsl/step.ts";
+import { BACKUP, type BackupStepId, verifies } from "../playbook/standard/backup.ts";
+import { writeAside } from "../state/atomic_write.ts";
+import { openSnapshot } from "../state/snapshot_file.ts";
 import { contentsOf } from "./history.ts";
 import { backupName, type Manifest, manifestText } from "./manifest.ts";
+import { type Downloaded, partFile } from "./part_file.ts";
 import { type Backups, manifestPath, snapshotPath } from "./records.ts";
-import { BACKUP, backupSteps, scratchOf, sourceOf, verifies, withScratchShell } from "./task.ts";
+import { type BackupChange, chooseSource } from "./source_member.ts";
+import { withBackupTask } from "./task.ts";
 
-/** How a backup or a copy ended without success. Its events say so already. */
-export interface Miss {
+/** How a backup or a copy ended without success. Its events have already reported that. */
+export interface Unsuccessful {
   readonly outcome: "failed" | "refused" | "unfinished";
   readonly why: string;
 }
 
-/** Throws what the manager's file system reports. */
+type Emit = (h: Happening) => void;
+const CLEAN_UP: BackupStepId = "clean-up", READ_CONTENTS: BackupStepId = "read-contents";
+const CLEAN_UP_MS = 60_000;
+
+/** Throws the errors of the manager's file system, and if the snapshot is unusable. */
 export async function takeBackup(
-  given: ServiceRun,
+  base: ServiceRun,
   backups: Backups,
   isManual: boolean,
-  emit: (h: Happening) => void,
+  report: Emit,
   stop: AbortSignal,
-): Promise<Manifest | Miss> {
-  const { target, outside: { clock, store } } = given;
-  const refused = (refusal: Refusal): Miss => {
-    emit({ event: "refused", refusals: [refusal] });
-    return { outcome: "refused", why: refusal.evidence };
+): Promise<Manifest | Unsuccessful> {
+  const { target: { desired }, outside: { clock, store } } = base;
+  let downloaded: Downloaded | undefined, contents = "";
+  const snapshot: Store["snapshot"] = (kind) =>
+    kind === BACKUP
+      ? partFile(`${snapshotPath(backups, name)}.part`, (file) => downloaded = file)
+      : store.snapshot(kind);
+  const run = { ...base, outside: { ...base.outside, store: { ...store, snapshot } } };
+  const emit: Emit = (h) => {
+    if (h.event === "stepDone" && h.step.id === READ_CONTENTS) contents = h.output ?? "";
+    report(h);
   };
-  const service = withScratchShell(given.service);
-  const snapshot = () =>
-    partFile(`${snapshotPath(backups, name)}.part`, (...found) => [digest, prefix] = found);
-  const run = { ...given, service, outside: { ...given.outside, store: { ...store, snapshot } } };
-  let digest = { bytes: 0, sha256: "" }, prefix: HashedPrefix | undefined, noted = "";
 
-  const view = viewOf(run, answerOn(run));
-  const [first, memory] = await Promise.all([view.observe(true), store.readMemory()]);
-  const doubt = inDoubt(target, first, memory);
-  if (doubt !== undefined) return refused(doubt);
-  const compared = await compareData(run, view, first);
-  const seen = view.include(compared), [uncompared] = compared.notices ?? [];
-  const split = seen.divergence?.minority.length === 0 ? diverged(seen) : undefined;
-  if (split !== undefined) return refused(split);
-  if (uncompared !== undefined && memory.diverged) {
-    return refused(noSource(`${uncompared.text}, and an earlier comparison found diverged data`));
+  const view = viewOf(run, answerOn(run)), choice = await chooseSource(run, backups, view);
+  if (choice.warning !== undefined) emit({ event: "warned", text: choice.warning });
+  if ("refusal" in choice) return unsuccessful({ kind: "refused", refusal: choice.refusal }, emit);
+
+  const { seen, change } = choice, began = clock.now(), name = backupName(isManual, clock.wall());
+  const steps = withBackupTask(run, backups).steps(change, {
+    seen,
+    desired,
+    backup: false,
+    joinTimeoutMs: 0,
+  });
+  const locks = backupLocks(run);
+  const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
+  const failure = await runLocked(scene, change, steps).finally(() => locks.close());
+  if (failure !== undefined) return failure;
+  if (downloaded === undefined) {
+    throw new Error("no step has fetched the snapshot: keep the step fetch-snapshot");
   }
-  if (uncompared !== undefined) emit({ event: "warned", text: uncompared.text });
-  const source = sourceOf(backups, target, seen);
-  if (source === undefined) return refused(noSource("no healthy follower can be reached"));
+  const manifest = await storeBackup(run, backups, { name, seen, change, downloaded, contents });
+  emit({ event: "changeDone", case: change.case, subject: subjectOf(change), ms: clock.now() - began });
+  return manifest;
+}
 
-  const began = clock.now(), name = backupName(isManual, clock.wall());
-  const steps = backupSteps(backups, target, seen, source);
-  const change = { case: "task", subject: `${BACKUP} on ${source.node.name}` };
-  const placeOn = () => ({ unit: `${service.name}.backup`, dataDir: service.dataDir });
-  const locks = nodeLocks({ ...run, service: { ...service, ...placeOn(), placeOn } });
-  try {
-    const lock = await locks.on(source.node.name);
-    if (lock.kind === "refused") return refused(lock.refusal);
-    if (lock.kind === "busy") return busy(lock.holder);
-    emit({
-      event: "changeStarted",
-      ...change,
-      steps: steps.map((s) => ({ id: s.id, title: titleOf(s) })),
-    });
-    // Read after the download, and before the last step removes it.
-    const beforeStep = async (): Promise<undefined> => {
-      if (digest.bytes === 0) return;
-      const reply = await lock.session.run(`cat -- ${quote(`${scratchOf(backups)}/contents`)}`, {
-        timeoutMs: 60_000,
-      });
-      if (reply.kind === "exited") noted = new TextDecoder().decode(reply.stdout);
-    };
-    const end = await runSteps(
-      { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity, beforeStep },
-      steps,
-    );
-    const cleanUp = steps.at(-1)?.action;
-    if (end.kind !== "done" && cleanUp?.do === "run" && lock.session.held) {
-      await lock.session.run(script(renderCommand(cleanUp.command, () => ""), run, source.node.name), {
-        timeoutMs: 60_000,
-      });
+/** Locks are named after the unit, so another name gives the backup a lock that no repair waits for. */
+function backupLocks(run: ServiceRun): Locks {
+  const place = { unit: `${run.service.name}.backup`, dataDir: run.service.dataDir };
+  return nodeLocks({ ...run, service: { ...run.service, ...place, placeOn: () => place } });
+}
+
+async function runLocked(
+  scene: Scene,
+  change: BackupChange,
+  steps: readonly Step[],
+): Promise<Unsuccessful | undefined> {
+  const { locks, emit } = scene, lock = await locks.on(change.node.name);
+  if (lock.kind === "refused") return unsuccessful(lock, emit);
+  if (lock.kind === "busy") return busy(lock.holder);
+  const titles = steps.map((step) => ({ id: step.id, title: titleOf(step) }));
+  emit({ event: "changeStarted", case: change.case, subject: subjectOf(change), steps: titles });
+  const end = await runSteps(scene, steps);
+  if (end.kind === "done") return undefined;
+  // Without the lock, the files may belong to another backup by now. The timer on the node removes them.
+  if (lock.session.held) await cleanUp(scene, steps);
+  return unsuccessful(end, emit);
+}
+
+/** Runs the step `clean-up` alone, even after a signal to stop. Its events keep its position among the steps. */
+async function cleanUp(scene: Scene, steps: readonly Step[]): Promise<void> {
+  const index = steps.findIndex(({ id }) => id === CLEAN_UP), step = steps[index];
+  if (step === undefined) return;
+  const position = { index: index + 1, total: steps.length };
+  const emit: Emit = (h) =>
+    scene.emit("step" in h && h.event !== "undone" ? { ...h, step: { ...h.step, ...position } } : h);
+  await runSteps({ ...scene, emit, stop: new AbortController().signal }, [{
+    ...step,
+    timeoutMs: CLEAN_UP_MS,
+  }]);
+}
+
+type Stopped<E = ChangeEnd> = E extends { readonly kind: "done" } ? never : Omit<E, "acted" | "removed">;
+
+function unsuccessful(end: Stopped, emit: Emit): Unsuccessful {
+  switch (end.kind) {
+    case "refused":
+      emit({ event: "refused", refusals: [end.refusal] });
+      return { outcome: "refused", why: end.refusal.evidence };
+    case "yielded":
+      return busy(end.holder);
+    case "interrupted":
+      return { outcome: "unfinished", why: end.why };
+    case "outdated":
+      return { outcome: "unfinished", why: "the members have changed" };
+    case "failed": {
+      const { output, what, on } = end.failure;
+      return { outcome: "failed", why: `${output?.split("\n").at(-1) ?? what} (on ${on})` };
     }
-    switch (end.kind) {
-      case "refused":
-        return refused(end.refusal);
-      case "yielded":
-        return busy(end.holder);
-      case "interrupted":
-        return { outcome: "unfinished", why: end.why };
-      case "outdated":
-        return { outcome: "unfinished", why: "the members have changed" };
-      case "failed": {
-        const { output, what, on } = end.failure;
-        return { outcome: "failed", why: `${output?.split("\n").at(-1) ?? what} (on ${on})` };
-      }
-    }
-  } finally {
-    await locks.close();
   }
+}
 
+export const busy = (holder: string): Unsuccessful => ({
+  outcome: "unfinished",
+  why: `another backup is running (${holder})`,
+});
+
+interface Taken {
+  readonly name: string;
+  readonly seen: Observation;
+  readonly change: BackupChange;
+  readonly downloaded: Downloaded;
+  /** The line that the plugin has written to `contents`; see `BackupCommands.take`. */
+  readonly contents: string;
+}
+
+/** Checks the downloaded snapshot, gives it its final name, and then writes the manifest. */
+async function storeBackup({ service }: ServiceRun, backups: Backups, taken: Taken): Promise<Manifest> {
+  const { name, seen, change: { node, member }, downloaded: { prefix, ...digest } } = taken;
   const path = snapshotPath(backups, name);
   using file = await openSnapshot(`${path}.part`, prefix);
-  const sight = await backups.readSnapshot(file), { damage, version } = sight;
-  if (damage !== undefined) throw new Error(`the snapshot of ${source.node.name} is unusable: ${damage}`);
-  const [, entries, origin] = /^(\d+)(?: (\w+))?\n/.exec(noted) ?? [];
+  const found = await backups.readSnapshot(file);
+  if (found.damage !== undefined) {
+    throw new Error(`the snapshot of ${node.name} is unusable: ${found.damage}`);
+  }
+  const [, entries, origin] = /^(\d+)(?: (\w+))?$/.exec(taken.contents) ?? [];
   const manifest: Manifest = {
     format: 1,
     name,
     service: service.name,
     plugin: service.plugin,
     clusterId: seen.clusterId ?? "",
-    node: source.node.name,
-    version: source.member.version ?? version,
-    ...contentsOf(sight),
-    ...origin && { landmarks: { ...sight.landmarks, origin: { at: 0, digest: origin } } },
+    node: node.name,
+    version: member.version ?? found.version,
+    ...contentsOf(found),
+    ...origin && { landmarks: { ...found.landmarks, origin: { at: 0, digest: origin } } },
     ...entries && { entries: Number(entries) },
-    verified: verifies(backups, seen),
+    verified: verifies(backups.policy, seen),
     ...digest,
   };
   await Deno.rename(`${path}.part`, path);
   await writeAside(manifestPath(backups, name), manifestText(manifest));
-  emit({ event: "changeDone", ...change, ms: clock.now() - began });
   return manifest;
-}
-
-export const busy = (holder: string): Miss => ({
-  outcome: "unfinished",
-  why: `another backup is running (${holder})`,
-});
-
-/** Why what answers may not be this service, or may not be current. */
-const inDoubt = (target: Target, seen: Observation, memory: Memory): Refusal | undefined =>
-  seen.conflicts[0] ?? givenUp(seen, memory) ?? serviceOfAnother(target, seen)[0] ??
-    namesake(target, seen)[0] ??
-    (seen.state === "held" ? undefined : noSource("no quorum is seen"));
-
-const noSource = (why: string): Refusal => ({
-  rule: "S24",
-  evidence: `a backup cannot be taken from any member: ${why}`,
-  unblock: "see `quorate status`",
-  reason: { kind: "backupMissing" },
-});
-
-/** A download that stays under its temporary name until it has been read. */
-async function partFile(
-  path: string,
-  complete: (digest: Pick<Manifest, "bytes" | "sha256">, prefix: HashedPrefix | undefined) => void,
-): Promise<SnapshotFile> {
-  const file = await Deno.open(path, { write: true, create: true, truncate: true, mode: 0o600 });
-  const hash = createHash("sha256");
-  // SSH delivers 32 KiB at a time, and each write costs a switch to another thread.
-  const buffer = new Uint8Array(1024 ** 2);
-  let bytes = 0, filled = 0;
-  // A snapshot may end with the checksum of all that precedes it. So the state of the hash is kept from shortly before the end.
-  let older: HashedPrefix | undefined, newer: HashedPrefix | undefined;
-  const flush = async (): Promise<void> => {
-    await writeAll(file, buffer.subarray(0, filled));
-    filled = 0;
-  };
-  const sha256 = (): string => hash.copy().digest("hex");
-  return {
-    path: path.replace(/\.part$/, ""),
-    sha256,
-    async write(piece) {
-      if (filled + piece.length > buffer.length) await flush();
-      // Only the built-in client delivers small pieces, and allocates a buffer for each.
-      if (filled === 0 && piece.length >= buffer.length / 2) await writeAll(file, piece);
-      else {
-        buffer.set(piece, filled);
-        filled += piece.length;
-        countGarbage(piece.length);
-      }
-      if (bytes - (newer?.bytes ?? 0) >= buffer.length) {
-        [older, newer] = [newer, { bytes, hash: hash.copy() }];
-      }
-      hash.update(piece);
-      bytes += piece.length;
-    },
-    async keep() {
-      await flush();
-      await file.sync();
-      file.close();
-      complete({ bytes, sha256: sha256() }, older);
-    },
-    async drop() {
-      file[Symbol.dispose]();
-      await Deno.remove(path).catch(() => {});
-    },
-  };
 }

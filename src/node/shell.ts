@@ -12,6 +12,7 @@ import { quote } from "../playbook/dsl/render.ts";
 import type { Supervisor } from "../playbook/contract/supervisor.ts";
 import { withOverrides } from "../supervisors/overrides.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
+import backupScratch from "./shell/backup_scratch.sh" with { type: "text" };
 import base from "./shell/base.sh" with { type: "text" };
 import canReturn from "./shell/can_return.sh" with { type: "text" };
 import data from "./shell/data.sh" with { type: "text" };
@@ -28,6 +29,7 @@ import quoting from "./shell/quoting.sh" with { type: "text" };
 import readiness from "./shell/readiness.sh" with { type: "text" };
 
 const core = [
+  backupScratch,
   base,
   canReturn,
   data,

@@ -18,7 +18,7 @@ import type { Need } from "../playbook/contract/plugin.ts";
 import { run as running, step } from "../playbook/dsl/step.ts";
 import { node as onNode } from "../playbook/dsl/where.ts";
 import type { Backups } from "../backup/records.ts";
-import { verifies, withScratchShell } from "../backup/task.ts";
+import { backupFacts, verifies } from "../playbook/standard/backup.ts";
 import shell from "./tests.sh" with { type: "text" };
 
 /** A service, with its backups if its plugin has any. */
@@ -40,8 +40,8 @@ export function memberNeeds(
   node: HostNode,
 ): readonly Need[] {
   const { service, backups } = run, { dataDir, logDir } = placedOn(service, node);
-  const marks = `/var/lib/quorate/${service.name}`, dir = `${marks}/backup`;
-  const facts = member && { service: service.name, options: undefined, seen, member, node, dir, file: "" };
+  const marks = `/var/lib/quorate/${service.name}`;
+  const facts = member && backupFacts({ service: service.name, options: undefined, seen, member, node });
   return [
     {
       id: "marks",
@@ -57,7 +57,7 @@ export function memberNeeds(
       {
         id: "backup-room",
         neededFor: ["backup"],
-        test: sh`quorate_needs_room ${marks} ${verifies(backups, seen) ? 2 : 1} ${RESERVE_KIB} ${
+        test: sh`quorate_needs_room ${marks} ${verifies(backups.policy, seen) ? 2 : 1} ${RESERVE_KIB} ${
           backups.commands().data(facts)
         }`,
       },
@@ -79,8 +79,8 @@ export async function testOn(
   node: HostNode,
   needs: readonly Need[],
 ): Promise<readonly ReadinessResult[]> {
-  const scratch = withScratchShell(run.service), { name, unit, dataDir } = placedOn(scratch, node);
-  const testing = { ...run, service: { ...scratch, shell: `${scratch.shell}\n${shell}` } };
+  const { service } = run, { name, unit, dataDir } = placedOn(service, node);
+  const testing = { ...run, service: { ...service, shell: `${service.shell}\n${shell}` } };
   const results: ReadinessResult[] = [];
   let silence: Reply | undefined;
   for (const need of needs) {

@@ -11,7 +11,7 @@ import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation, voters } from "../model/observation.ts";
 import type { Emergency, Readiness, ReadinessResult } from "../model/readiness.ts";
 import type { Need } from "../playbook/contract/plugin.ts";
-import { verifies } from "../backup/task.ts";
+import { verifies } from "../playbook/standard/backup.ts";
 import { memberNeeds, type ReadinessRun, spareNeeds, testOn } from "./node_tests.ts";
 import { recoveryResults, repairResult, replaceResult, ruled, type Voter } from "./rule_checks.ts";
 
@@ -60,7 +60,7 @@ function possibleIn(run: ReadinessRun, seen: Observation): (emergency: Emergency
   const mayRepair = mayChange && voters(seen).length >= 3;
   const possible: Readonly<Record<Emergency, boolean>> = {
     backup: hasBackups,
-    verify: hasBackups && verifies(backups, seen),
+    verify: hasBackups && verifies(backups.policy, seen),
     repair: mayRepair,
     replace: mayChange && freeSpares(run, seen).length > 0,
     recover: mayChange && service.survey !== undefined,

@@ -14,7 +14,7 @@ quorate_needs_renaming() {
 	done
 }
 
-# The test restore of a backup runs in a temporary unit with a private network (src/backup/scratch.sh).
+# The test restore of a backup runs in a temporary unit with a private network (src/node/shell/backup_scratch.sh).
 quorate_needs_scratch() {
 	quorate_otherwise="or set policy.backup.verify to false"
 	quorate_needs_programs "$quorate_otherwise" systemd-run nsenter || return

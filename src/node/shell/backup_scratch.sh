@@ -27,6 +27,11 @@ quorate_scratch_create() (
 		/bin/rm -rf --one-file-system -- "$1" && mkdir -m 700 -- "$1"
 )
 
+# DIR: prints the line that the plugin has noted for the manifest, if any.
+quorate_scratch_contents() {
+	[ ! -e "$1/contents" ] || head -n 1 -- "$1/contents"
+}
+
 # DIR: creates an empty DIR/restored, also after an earlier try.
 quorate_scratch_reset() {
 	quorate_scratch_name "$1"

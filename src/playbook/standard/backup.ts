@@ -1,0 +1,114 @@
+/**
+ * The steps of a backup, in their order. The plugin supplies the commands, and a playbook may amend the steps.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import { type Member, type Observation, voters } from "../../model/observation.ts";
+import { sh } from "../dsl/command.ts";
+import { nothing } from "../dsl/effect.ts";
+import { Malformed } from "../dsl/malformed.ts";
+import { leader, member, not } from "../dsl/probe.ts";
+import { type Acting, fetch, must, run, type Step, step } from "../dsl/step.ts";
+import type { BackupCommands, BackupFacts } from "../dsl/task.ts";
+import { node } from "../dsl/where.ts";
+
+/** The name of the task, and the kind of the snapshot that it fetches. */
+export const BACKUP = "backup";
+
+const backupStepIds = [
+  "snapshot",
+  "follower",
+  "verify",
+  "fetch-snapshot",
+  "read-contents",
+  "clean-up",
+] as const;
+export type BackupStepId = typeof backupStepIds[number];
+
+/** What the case `backup` of a playbook is about. */
+interface BackupSubject {
+  readonly member: Member;
+  readonly node: HostNode;
+  /** The standard steps. */
+  readonly steps: readonly Step<BackupStepId>[];
+}
+
+/** The part of the policy that the steps depend on. */
+interface BackupSettings {
+  /** False: the snapshot is not test-restored. */
+  readonly verify?: boolean | undefined;
+  /** The time limit of each step, in milliseconds. */
+  readonly timeoutMs?: number | undefined;
+}
+
+type SourceFacts<O> = Omit<BackupFacts<O>, "dir" | "file">;
+
+/** A single voter is the leader, and a test restore never runs on the leader. */
+export const verifies = ({ verify }: BackupSettings, seen: Observation): boolean =>
+  verify !== false && voters(seen).length > 1;
+
+/** Adds the paths of the temporary files on the node. */
+export function backupFacts<O>(source: SourceFacts<O>): BackupFacts<O> {
+  const dir = `/var/lib/quorate/${source.service}/backup`;
+  return { ...source, dir, file: `${dir}/snapshot` };
+}
+
+function standardSteps<O>(
+  commands: BackupCommands<O>,
+  f: BackupFacts<O>,
+  settings: BackupSettings,
+): readonly Step<BackupStepId>[] {
+  const { timeoutMs = 600_000 } = settings, { dir, node: { name } } = f;
+  const onSource = (id: BackupStepId, action: Acting, title: string): Step<BackupStepId> =>
+    step(id, action, { title, on: node(f.node), effect: nothing, idempotent: true, timeoutMs });
+  const isVerified = verifies(settings, f.seen), expirySeconds = Math.ceil(4 * timeoutMs / 1000);
+  const create = sh`quorate_scratch_create ${dir} ${expirySeconds} ${commands.data(f)} ${isVerified ? 2 : 1}`;
+  const isFollower = must(not(leader(member(f.member.id))), `${name} has become the leader`, "try again");
+  return [
+    onSource(
+      "snapshot",
+      run(sh`${create} && ${commands.take(f)}`),
+      "take a snapshot after a linearizable read",
+    ),
+    ...isVerified
+      ? [
+        step("follower", isFollower, { title: `check that ${name} is still a follower` }),
+        onSource(
+          "verify",
+          run(commands.verify(f)),
+          "test-restore the snapshot in a private network, and compare the restored data",
+        ),
+      ]
+      : [],
+    onSource("fetch-snapshot", fetch(f.file, BACKUP), "download the snapshot and verify its hash"),
+    onSource(
+      "read-contents",
+      run(sh`quorate_scratch_contents ${dir}`),
+      "read the number of keys for the manifest",
+    ),
+    onSource("clean-up", run(sh`quorate_scratch_remove ${dir}`), `remove the temporary files on ${name}`),
+  ];
+}
+
+/**
+ * The steps of a backup, with the amendments of the playbook's case `backup`. Throws TypeError for a step with an effect: a backup
+ * does not hold the service's locks, so a repair may run at the same time.
+ */
+export function backupSteps<O, F extends SourceFacts<O>>(
+  commands: BackupCommands<O>,
+  facts: F,
+  settings: BackupSettings = {},
+  amend?: (facts: F & BackupSubject) => readonly Step[],
+): readonly Step[] {
+  const standard = standardSteps(commands, backupFacts<O>(facts), settings);
+  const steps = amend?.({ ...facts, steps: standard }) ?? standard;
+  const unsafe = steps.find(({ effect, undo }) =>
+    [effect, undo?.effect].some((e) => e?.does && e.does !== "nothing")
+  );
+  if (unsafe === undefined) return steps;
+  throw new Malformed(
+    unsafe.id,
+    "a backup does not hold the service's locks, so its steps must have the effect nothing. Use a task to change a member",
+  );
+}

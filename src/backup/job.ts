@@ -9,6 +9,7 @@ import { whyStopped } from "../engine/steps/step_context.ts";
 import type { Happening } from "../model/event.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
 import type { CopyTarget } from "../model/backup_and_defrag_policy.ts";
+import type { Request } from "../model/request.ts";
 import { lockFile } from "../state/lock_file.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { DamagedBackup, storeCopy } from "./copies.ts";
@@ -30,8 +31,8 @@ import { busy, type Unsuccessful } from "./take.ts";
 interface Job {
   readonly backups: Backups;
   readonly clock: Clock;
-  /** An operator asks for a backup now. */
-  readonly isManual: boolean;
+  /** With the request `backup`, a backup is taken and copied even if none is due. */
+  readonly request: Request | undefined;
   readonly stop: AbortSignal;
   emit(h: Happening): void;
   take(): Promise<Manifest | Unsuccessful>;
@@ -50,7 +51,7 @@ export async function runBackups(job: Job): Promise<number> {
     await using held = lock.take();
     isBusy = held === undefined;
     if (held !== undefined) { for await (const result of work(job)) results.push(result); }
-    else if (job.isManual) results.push(busy(lock.note()?.holder ?? "on this machine"));
+    else if (job.request?.do === "backup") results.push(busy(lock.note()?.holder ?? "on this machine"));
   } catch (error) {
     results.push({
       outcome: "failed",
@@ -66,7 +67,7 @@ export async function runBackups(job: Job): Promise<number> {
 
 /** Yields the result of the backup and of each copy; undefined is success. */
 async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
-  const { backups, clock, isManual, stop } = job;
+  const { backups, clock, stop } = job, isRequested = job.request?.do === "backup";
   let record = readRecord(backups);
   const update = (target: CopyTarget | undefined, next: (now: Progress) => Progress) => {
     record = target === undefined
@@ -84,7 +85,7 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
       : { ...now, failure: { count: (now.failure?.count ?? 0) + 1, lastMs: clock.wall(), why } };
 
   let taken: Manifest | undefined;
-  if (isManual || scheduleOf(backups, clock.wall()).isDue) {
+  if (isRequested || scheduleOf(backups, clock.wall()).isDue) {
     await removeUnfinished(backups);
     await update(undefined, started);
     const end = await job.take().catch((error): Unsuccessful => ({
@@ -112,7 +113,7 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
   }
 
   const { newest, dueCopies } = scheduleOf(backups, clock.wall()), backup = taken ?? newest;
-  for (const target of isManual && taken !== undefined ? backups.policy.copyTo ?? [] : dueCopies) {
+  for (const target of isRequested && taken !== undefined ? backups.policy.copyTo ?? [] : dueCopies) {
     if (backup === undefined) return;
     if (stop.aborted) return yield { outcome: "unfinished", why: whyStopped(stop) };
     await update(target, started);
@@ -122,7 +123,7 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
   }
 }
 
-/** The caller holds the lock, so these are of a run that failed or was killed. */
+/** The caller holds the lock, so these files were left by a run that failed or was killed. */
 async function removeUnfinished({ folder }: Backups): Promise<void> {
   for await (const { name } of Deno.readDir(folder)) {
     if (name === `${nameIn(name)}.snapshot.part`) await Deno.remove(join(folder, name));
@@ -151,7 +152,7 @@ async function copy(
     );
   } catch (error) {
     if (stop.aborted) return { outcome: "unfinished", why: whyStopped(stop) };
-    // Without its manifest it is no backup any more, so a new one is due.
+    // A snapshot without a manifest does not count as a backup, so a new backup is due.
     if (error instanceof DamagedBackup) await Deno.remove(manifestPath(backups, backup.name)).catch(() => {});
     const what = reasonOf(error), next = "the older copies are unchanged; a later run tries again";
     emit({ event: "stepFailed", step, ms: clock.now() - began, failure: { on: "management", what, next } });

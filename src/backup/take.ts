@@ -40,7 +40,6 @@ const CLEAN_UP_MS = 60_000;
 export async function takeBackup(
   base: ServiceRun,
   backups: Backups,
-  isManual: boolean,
   report: Emit,
   stop: AbortSignal,
 ): Promise<Manifest | Unsuccessful> {
@@ -60,7 +59,9 @@ export async function takeBackup(
   if (choice.warning !== undefined) emit({ event: "warned", text: choice.warning });
   if ("refusal" in choice) return unsuccessful({ kind: "refused", refusal: choice.refusal }, emit);
 
-  const { seen, change } = choice, began = clock.now(), name = backupName(isManual, clock.wall());
+  const { seen, change } = choice,
+    began = clock.now(),
+    name = backupName(run.request?.do === "backup", clock.wall());
   const steps = withBackupTask(run, backups).steps(change, {
     seen,
     desired,

@@ -25,8 +25,8 @@ interface Rounds {
   again(work: Work): Promise<number>;
 }
 
-/** The work of one backup run. */
-export const backupWork = (isManual: boolean, stop: AbortSignal): Work => async (run, emit) => {
+/** The work of one backup run. Without the request `backup`, it does only what is due. */
+export const backupWork = (stop: AbortSignal): Work => async (run, emit) => {
   const { backups } = run;
   if (backups === undefined) {
     throw new TypeError(`Cannot back up ${run.service.name}: its plugin has no backups`);
@@ -38,10 +38,10 @@ export const backupWork = (isManual: boolean, stop: AbortSignal): Work => async 
   return await runBackups({
     backups,
     clock,
-    isManual,
+    request: run.request,
     stop,
     emit,
-    take: () => takeBackup(run, backups, isManual, emit, stop),
+    take: () => takeBackup(run, backups, emit, stop),
   });
 };
 
@@ -63,7 +63,7 @@ export async function dueBackups(runs: readonly Composition[], rounds: Rounds): 
   };
   const backUp = async (): Promise<number> => {
     const codes: number[] = [];
-    for (const run of due) if (!stop.aborted) codes.push(await rounds.quietly(run, backupWork(false, stop)));
+    for (const run of due) if (!stop.aborted) codes.push(await rounds.quietly(run, backupWork(stop)));
     return worstExit(codes);
   };
   const keepRepairing = async (): Promise<void> => {

@@ -3,38 +3,54 @@
  *
  * @module
  */
-import { backupWork } from "../../manager/backups.ts";
+import { planBackup } from "../../backup/dry_run.ts";
 import { snapshotPath } from "../../backup/records.ts";
 import { scheduleOf } from "../../backup/schedule.ts";
-import { type Cli, EXIT } from "../cli.ts";
+import type { Chosen } from "../../config/config.ts";
+import { backupWork } from "../../manager/backups.ts";
+import { compose } from "../../manager/compose.ts";
+import { type Cli, EXIT, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
-import { theService, withOutput } from "../flags.ts";
+import { theService, toggle, withOutput } from "../flags.ts";
+import { exitCode, printPlans } from "../plan_output.ts";
 import { notOffered, type RequestFlags, requestFlags, withManager } from "../request_run.ts";
 
-export default command<RequestFlags, [string]>("backup", backup, {
-  flags: requestFlags,
+type BackupFlags = RequestFlags & { readonly dryRun: boolean };
+const request = { do: "backup" } as const;
+
+export default command<BackupFlags, [string]>("backup", backup, {
+  flags: { ...requestFlags, dryRun: toggle("Only show the steps and the copies") },
   aliases: withOutput,
   positional: theService,
 });
 
-async function backup(cli: Cli, flags: RequestFlags, name: string): Promise<number> {
+async function backup(cli: Cli, flags: BackupFlags, name: string): Promise<number> {
   const read = await selectServices(cli, flags, [name], false);
   if (typeof read === "number") return read;
   const [one] = read.services;
   if (one === undefined) return EXIT.usage;
   if (one.service.plugin.backup === undefined) return notOffered(cli, flags, one, "backups");
+  if (flags.dryRun) return await showSteps(cli, flags, one);
   return await withManager(cli, flags, [one], (manager, stop, { note }) =>
     manager.pass(async (run, emit) => {
-      const code = await backupWork(true, stop)(run, emit);
-      const newest = code === EXIT.ok && run.backups && scheduleOf(run.backups, Date.now()).newest;
-      if (newest && run.backups) {
+      const code = await backupWork(stop)(run, emit), { backups } = run;
+      const newest = code === EXIT.ok && backups && scheduleOf(backups, Date.now()).newest;
+      if (newest) {
         note(
-          `${name}: ${newest.verified ? "verified" : "not verified"}: ${
-            snapshotPath(run.backups, newest.name)
-          }`,
+          `${name}: ${newest.verified ? "verified" : "not verified"}: ${snapshotPath(backups, newest.name)}`,
         );
       }
       return code;
-    }, { stop, request: { do: "backup" } }));
+    }, { stop, request }));
+}
+
+async function showSteps(cli: Cli, flags: BackupFlags, one: Chosen): Promise<number> {
+  await using composed = compose([one], stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const plans = await Promise.all(
+    composed.runs(request).flatMap((run) => run.backups ? planBackup(run, run.backups) : []),
+  );
+  // A plan lists its steps only with -v.
+  await printPlans(cli, { ...flags, verbose: 1 }, plans, [one]);
+  return exitCode(plans, false);
 }

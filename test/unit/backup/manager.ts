@@ -38,7 +38,7 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
     runBackups({
       backups,
       clock: { now: () => 0, wall: () => world.nowMs, sleep: unused },
-      isManual,
+      request: isManual ? { do: "backup" } : undefined,
       stop: new AbortController().signal,
       emit: (h) => void (h.event === "warned" && warnings.push(h.text)),
       take() {

@@ -20,7 +20,7 @@ import {
 import { type Backups, type Progress, snapshotPath } from "./records.ts";
 import { DAY_MS, expired } from "./retention.ts";
 
-/** The snapshot on this machine is not what its manifest says. */
+/** The snapshot on this machine does not match its manifest. */
 export class DamagedBackup extends Error {}
 
 export interface Copy {

@@ -17,7 +17,7 @@ export interface Destination extends AsyncDisposable {
   write(file: string, chunks: Chunks): Promise<void>;
   read(file: string, sink: (chunk: Uint8Array) => void | Promise<void>): Promise<void>;
   remove(file: string): Promise<void>;
-  /** Of a directory on this machine: where it is mounted. */
+  /** For a directory on this machine: checks that its share is mounted. */
   check?(): Promise<Share>;
   /** Discards interrupted uploads that `list` does not show. */
   abortUploads?(isStale: (file: string) => boolean): Promise<void>;

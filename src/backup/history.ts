@@ -58,7 +58,7 @@ export function historyOf<T extends Contents>(newest: Contents, older: readonly 
 /** The older snapshots whose data `newest` has lost. `recover` and `restore` give up a history on purpose, but rarely most keys. */
 export function lostBy<T extends Contents>(newest: Contents, older: readonly T[]): readonly T[] {
   const { continued } = historyOf(newest, older);
-  // The snapshot of a change has no count, so the last backup before it speaks for it.
+  // The snapshot of a change has no count, so the count of the last backup before it is used.
   const counted = [newest, ...continued].find((one) =>
     one.entries !== undefined && one.recovered === newest.recovered
   );

@@ -25,16 +25,16 @@ const schema = v.object({
   /** The number of keys or znodes. */
   entries: v.optional(v.number()),
   verified: v.boolean(),
-  /** Of the snapshot itself. */
+  /** The size and hash of the snapshot itself. */
   ...digest,
-  /** Of the stored file, whose name is `name` and `suffix`. Only beside a copy. */
+  /** The size and hash of the stored file, which is named `name` + `suffix`. Only in the manifest of a copy. */
   copy: v.optional(v.object({ suffix: v.pipe(v.string(), v.regex(/^\.snapshot\.zst(\.age)?$/)), ...digest })),
 });
 export type Manifest = Readonly<v.InferOutput<typeof schema>>;
 
 export const manifestText = (manifest: Manifest): string => `${JSON.stringify(manifest, null, 2)}\n`;
 
-/** Undefined unless the text is a manifest, and that of this file name. */
+/** Undefined unless the text is a valid manifest whose name matches the file name. */
 export function parseManifest(text: string, file: string): Manifest | undefined {
   try {
     const manifest = v.parse(schema, JSON.parse(text));

@@ -30,12 +30,12 @@ export interface Backups {
 }
 
 const progress = v.object({
-  /** Since when attempts have been made without success. */
+  /** The time of the first attempt since the last success. */
   sinceMs: v.optional(v.number()),
   failure: v.optional(v.object({ count: v.number(), lastMs: v.number(), why: v.string() })),
-  /** Of a copy: the newest backup that is there. */
+  /** For a copy: the newest backup at the target. */
   name: v.optional(v.string()),
-  /** Of a copy in a directory: the mount point of the share that has it. */
+  /** For a copy in a directory: the mount point of the share. */
   mount: v.optional(v.string()),
 });
 export type Progress = v.InferOutput<typeof progress>;
@@ -43,7 +43,7 @@ export type Progress = v.InferOutput<typeof progress>;
 const schema = v.object({ backup: progress, copies: v.record(v.string(), progress) });
 type BackupRecord = v.InferOutput<typeof schema>;
 
-/** A record that is lost costs only a check of each copy, so an unreadable one counts as empty. */
+/** An unreadable record counts as empty, because a lost record costs only one check of each copy. */
 export function readRecord({ recordFile }: Backups): BackupRecord {
   try {
     return v.parse(schema, JSON.parse(Deno.readTextFileSync(recordFile)));
@@ -60,7 +60,7 @@ export async function writeRecord({ recordFile }: Backups, record: BackupRecord)
 export const snapshotPath = ({ folder }: Backups, name: string): string => join(folder, `${name}.snapshot`);
 export const manifestPath = ({ folder }: Backups, name: string): string => join(folder, `${name}.json`);
 
-/** The backups whose snapshot is there with its full size. What cannot be read is no backup. */
+/** The backups whose manifest can be read, and whose snapshot has its full size. */
 export function localBackups(backups: Backups): readonly Manifest[] {
   const attempt = <T>(read: () => readonly T[]): readonly T[] => {
     try {

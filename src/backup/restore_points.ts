@@ -25,8 +25,8 @@ export type SnapshotReader = (file: SnapshotBytes) => Promise<SnapshotSight>;
 async function contentsIn(path: string, read: SnapshotReader): Promise<Contents | undefined> {
   try {
     using file = await openSnapshot(path);
-    const sight = await read({ ...file, skipChecks: true });
-    return sight.damage === undefined ? contentsOf(sight) : undefined;
+    const found = await read({ ...file, skipChecks: true });
+    return found.damage === undefined ? contentsOf(found) : undefined;
   } catch {
     return undefined;
   }

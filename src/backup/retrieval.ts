@@ -10,7 +10,7 @@ import { takenMs } from "./manifest.ts";
 import type { Backups } from "./records.ts";
 import { isFuture } from "./retention.ts";
 
-interface Wish {
+interface Selection {
   /** A URL or a file name of `quorate snapshots`. Undefined: the newest copy, if it is newer than `localMs`. */
   readonly snapshot: string | undefined;
   readonly localMs: number | undefined;
@@ -27,10 +27,10 @@ type Retrieved = { readonly path: string; readonly url: string; readonly takenMs
 export async function retrieve(
   backups: Backups,
   { copies, damaged }: Listing,
-  wish: Wish,
+  selection: Selection,
   nowMs: number,
 ): Promise<Retrieved | undefined> {
-  const { snapshot, localMs = -Infinity } = wish;
+  const { snapshot, localMs = -Infinity } = selection;
   const timed = copies.map((copy) => ({ ...copy, ms: takenMs(copy.manifest.name) })).toSorted((a, b) =>
     Number(isFuture(a.ms, nowMs)) - Number(isFuture(b.ms, nowMs)) || b.ms - a.ms
   );
@@ -59,10 +59,10 @@ export async function retrieve(
       for await (const { name } of Deno.readDir(backups.folder)) {
         if (name.startsWith("downloaded-")) await Deno.remove(join(backups.folder, name));
       }
-      await downloadCopy(backups, copy, wish.identities, own);
-      [...failures, `using the copy ${copy.url}`].forEach(wish.warn);
+      await downloadCopy(backups, copy, selection.identities, own);
+      [...failures, `using the copy ${copy.url}`].forEach(selection.warn);
       if (backups.policy.encryptTo !== undefined && !copy.url.endsWith(".age")) {
-        wish.warn(
+        selection.warn(
           "this copy is not encrypted, although policy.backup.encryptTo is set. " +
             `Unless it is older than that setting, find out who wrote it to ${copy.target.url}`,
         );

@@ -18,7 +18,7 @@ const STALL_MS = 120_000;
 type Body = Uint8Array<ArrayBuffer>;
 type Query = Readonly<Record<string, string>>;
 
-/** An answer that another try does not change. */
+/** An error that a retry does not fix. */
 class Rejected extends Error {}
 
 export async function bucket(target: CopyTarget, stop?: AbortSignal): Promise<Destination> {

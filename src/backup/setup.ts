@@ -1,5 +1,5 @@
 /**
- * Finds the places and the commands for the backups of a service of a config.
+ * Finds the folders, files and commands for the backups of a service of a config.
  *
  * @module
  */

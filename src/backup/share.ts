@@ -1,5 +1,5 @@
 /**
- * Tells a directory for copies from the empty mount point of a share that is not mounted.
+ * Distinguishes a directory for copies from the empty mount point of a share that is not mounted.
  *
  * @module
  */
@@ -16,7 +16,7 @@ export interface Share {
   readonly warning?: string;
 }
 
-/** Undefined only if nothing is there. */
+/** Undefined only if the path does not exist. */
 const stat = (path: string): Promise<Deno.FileInfo | undefined> =>
   Deno.stat(path).catch((error) => {
     if (error instanceof Deno.errors.NotFound) return undefined;

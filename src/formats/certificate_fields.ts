@@ -1,6 +1,6 @@
 /**
- * Reads the dates and the issuer of PEM certificates, without the runtime's help. The manager does this itself: openssl on the
- * node would cost the host more than the rest of a check.
+ * Parses the dates and the issuer of PEM certificates, without the runtime's crypto library. The manager parses them, because
+ * running openssl would cost the node more than the rest of a check.
  *
  * @module
  */
@@ -11,7 +11,7 @@ export interface Validity {
   readonly until: number;
 }
 
-/** Names and key identifiers are in hex, and only serve for comparisons. */
+/** Names and key identifiers are in hex, and are used only for comparisons. */
 export interface Fields extends Validity {
   readonly subject: string;
   readonly issuer: string;
@@ -19,13 +19,13 @@ export interface Fields extends Validity {
   readonly issuerKeyId: string | undefined;
 }
 
-/** Of the first certificate in a PEM text; undefined if it cannot be read. */
+/** The validity of the first certificate in a PEM text. Undefined if it cannot be parsed. */
 export function validityOf(pem: string): Validity | undefined {
   const first = fieldsOf(blocksIn(pem)[0] ?? "");
   return first && { from: first.from, until: first.until };
 }
 
-/** Of each certificate in a PEM text that can be read. */
+/** The fields of each certificate in a PEM text that can be parsed. */
 export const fieldsIn = (pem: string): readonly Fields[] =>
   blocksIn(pem).flatMap((one) => fieldsOf(one) ?? []);
 
@@ -73,7 +73,7 @@ function timeOf(text: string): number | undefined {
 const partsOf = (element: Uint8Array | undefined): readonly Uint8Array[] =>
   element === undefined ? [] : elements(contentOf(element));
 
-/** DER: a tag, a length, and so many bytes; a length of 128 or more has its own length before it. */
+/** A DER element has a tag, a length and its content. A length of 128 or more is preceded by its own size. */
 function lengths(bytes: Uint8Array): readonly [head: number, content: number] {
   const first = bytes[1] ?? 0;
   if (first < 0x80) return [2, first];

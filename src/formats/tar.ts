@@ -1,6 +1,6 @@
 /**
- * A tar file that is packed by gzip, read from its beginning to its end, as GNU tar writes it: holes of sparse files
- * (`tar -S`) read as zeros, in the GNU format and in the pax format, which some distributions make the default.
+ * Reads a gzip-compressed archive of GNU tar sequentially. The holes of sparse files (`tar -S`) read as zeros, both in the GNU
+ * format and in the pax format, which is the default on some distributions.
  *
  * @module
  */
@@ -9,15 +9,15 @@ import type { SnapshotBytes } from "../playbook/contract/snapshot.ts";
 const BLOCK = 512;
 const PIECE = 1024 * 1024;
 
-/** What bytes are read from, one after the other. */
+/** A sequential source of bytes. */
 export interface TarBytes {
-  /** Fewer where it ends. */
+  /** Returns fewer bytes at the end of the data. */
   take(length: number): Promise<Uint8Array>;
-  /** Passes over so many. */
+  /** Skips this many bytes. */
   skip(length: number): Promise<void>;
 }
 
-/** A file in the archive: what is not read of it is passed over. */
+/** A file in the archive. Content that is not read is skipped. */
 export interface TarEntry {
   /** Without the `./` of a folder that was packed as `.`. */
   readonly name: string;
@@ -26,7 +26,7 @@ export interface TarEntry {
   readonly content: TarBytes;
 }
 
-/** All files of an archive, in their order. Throws where it is cut off, damaged, or no such archive. */
+/** The files of an archive, in order. Throws if the archive is truncated, damaged, or in another format. */
 export async function* tarEntries(file: SnapshotBytes): AsyncGenerator<TarEntry> {
   const source = new Source(unpacked(file));
   let pax: Pax = new Map();
@@ -101,7 +101,7 @@ class Source implements TarBytes {
     if (bytes.length < length) throw new SyntaxError("it ends too early");
     return bytes;
   }
-  /** gzip's checksum of all comes last. */
+  /** Reads the rest, because gzip's checksum comes last. */
   async toEnd(): Promise<void> {
     while (await this.#more()) this.#chunk = new Uint8Array(0);
   }
@@ -133,14 +133,14 @@ class Content implements TarBytes {
   finish(): Promise<void> {
     return this.skip(this.size);
   }
-  /** Goes on by so many bytes; of those that are there, and not in a hole, it is told where among them they are. */
-  async #pass(length: number, there: (offset: number, count: number) => Promise<void>): Promise<void> {
+  /** Advances by `length` bytes. Calls `onData` with the offset and size of each part of them that is not a hole. */
+  async #pass(length: number, onData: (offset: number, count: number) => Promise<void>): Promise<void> {
     const begin = this.#at, end = begin + length;
     while (this.#at < end) {
       const part = this.parts[this.#part];
       if (part === undefined || end <= part.from) break;
       const from = Math.max(this.#at, part.from), to = Math.min(end, part.from + part.length);
-      if (to > from) await there(from - begin, to - from);
+      if (to > from) await onData(from - begin, to - from);
       this.#at = Math.max(from, to);
       if (this.#at >= part.from + part.length) this.#part++;
     }
@@ -160,7 +160,7 @@ function number(bytes: Uint8Array): number {
 }
 
 function readHeader(header: Uint8Array) {
-  // The sum is that of a header with blanks in its place.
+  // The checksum is computed with blanks in its own field.
   const sum = header.reduce((all, byte, at) => all + (at >= 148 && at < 156 ? 32 : byte), 0);
   if (sum !== number(header.subarray(148, 156))) throw new SyntaxError("it is not a tar file");
   return {
@@ -170,7 +170,7 @@ function readHeader(header: Uint8Array) {
   };
 }
 
-/** Where the parts of a sparse file belong: four in its header, 21 in each block that follows. */
+/** Reads the map of a sparse file: four entries in its header, and 21 in each block that follows. */
 async function sparse(header: Uint8Array, source: Source) {
   const at: Part[] = [];
   const read = (block: Uint8Array, from: number, count: number): boolean => {
@@ -213,8 +213,8 @@ async function readPax(source: Source, length: number): Promise<Pax> {
 }
 
 /**
- * Where the parts of a file belong. In GNU's sparse format 1.0 the data starts with lines of decimal numbers, padded to whole
- * blocks: how many parts there are, then the offset and the length of each.
+ * Reads the map of a file's parts. In GNU's sparse format 1.0, the data starts with lines of decimal numbers, padded to whole
+ * blocks: the number of parts, and then the offset and length of each.
  */
 async function paxParts(
   pax: Pax,

@@ -1,5 +1,5 @@
 /**
- * What the completion scripts ask: `quorate __complete WORD…`, the last word being the one at the cursor.
+ * Answers the completion scripts, which call `quorate __complete WORD…`. The last word is the one at the cursor.
  *
  * @module
  */
@@ -10,14 +10,14 @@ import { isCase } from "../../model/change.ts";
 import { cases } from "./explain_cases.ts";
 import type { Cli } from "../cli.ts";
 
-/** Prints one proposal a line, its description behind a tab. */
+/** Prints one proposal on each line, followed by a tab and its description. */
 export default async function complete(cli: Cli, words: readonly string[]): Promise<void> {
-  // bash breaks words at "=": `--color=al` comes as three.
+  // bash splits words at "=", so `--color=al` arrives as three words.
   const typed = words.filter((word, i) => word !== "=" || i === words.length - 1);
   const partial = typed.at(-1) === "=" ? "" : typed.at(-1) ?? "";
   const before = typed.slice(0, -1);
   const at = commandAt(before);
-  // Flags that may come before any command are those that every command has.
+  // Only the global flags may come before the command.
   const pending = at === before.length;
   const inputs = pending && (partial.startsWith("-") || awaitsValue(before))
     ? ["validate", ...before, partial]
@@ -25,13 +25,13 @@ export default async function complete(cli: Cli, words: readonly string[]): Prom
     ? [partial]
     : [...normalise(before), partial];
   const proposals = await proposeCompletions(await appFor(inputs[0]), inputs, cli);
-  // Flags are offered to who begins one: among names they would be noise.
+  // Flags are proposed only after a "-", so that they do not clutter the names.
   const shown = partial === "" ? proposals.filter((p) => p.kind !== "argument:flag") : proposals;
   const lines = new Set(shown.map((p) => `${p.completion}\t${briefOf(p.completion, p.brief)}`));
   cli.out.write([...lines].map((line) => line + "\n").join(""));
 }
 
-/** A case says more for itself than the argument of `explain` does. */
+/** A case has its own description, which is more useful than that of the argument of `explain`. */
 const briefOf = (word: string, brief: string): string =>
   isCase(word) ? cases[word].when : brief.split("\n", 1)[0] ?? "";
 

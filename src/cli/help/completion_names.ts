@@ -7,7 +7,7 @@ import { loadConfigs } from "../../config/folder.ts";
 import { ownFiles } from "../config.ts";
 import { plugins } from "../../manager/registry.ts";
 
-/** Service and node names of the config that a command line names, or of the one that would be found. */
+/** The service and node names in the config that the command line names, or else in the default config. */
 export async function namesIn(
   args: readonly string[],
   env: Readonly<Record<string, string | undefined>>,

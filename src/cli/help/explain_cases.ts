@@ -1,16 +1,16 @@
 /**
- * The cases in words, for `explain`.
+ * The description of each case, for `quorate explain`.
  *
  * @module
  */
 import type { Case } from "../../model/change.ts";
 
-interface CaseWords {
+interface CaseDescription {
   readonly when: string;
   readonly does: string;
 }
 
-export const cases: Readonly<Record<Case, CaseWords>> = {
+export const cases: Readonly<Record<Case, CaseDescription>> = {
   bootstrap: {
     when: "every host proves that there is no cluster yet, or an earlier bootstrap was interrupted",
     does:

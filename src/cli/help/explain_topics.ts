@@ -14,7 +14,7 @@ import { blank, type Line } from "../../report/lines.ts";
 import { COLUMNS, definitions, wrap } from "../../report/wrap.ts";
 import { plugins } from "../../manager/registry.ts";
 
-/** The section of docs/refusals.md about a rule; the case of its name does not matter. */
+/** The section of docs/refusals.md about a rule. The name is case-insensitive. */
 export function ruleText(name: string): readonly Line[] | undefined {
   const rule = ruleNames.find((one) => one.toLowerCase() === name.toLowerCase());
   if (rule === undefined) return undefined;
@@ -40,7 +40,7 @@ export function termText(name: string): readonly Line[] | undefined {
   ): readonly Line[] => [blank, [["bold", term]], ...paragraph(text).slice(1)]).slice(1);
 }
 
-/** A paragraph, or an item of a list, without its marks. Links lead to pages that are not there. */
+/** A paragraph or list item without its Markdown. Links are removed, because their pages are not installed. */
 function paragraph(markdown: string): readonly Line[] {
   const isItem = markdown.startsWith("- ");
   const text = markdown.replace(/^- /, "").replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1").replaceAll("**", "");
@@ -51,9 +51,9 @@ function paragraph(markdown: string): readonly Line[] {
   return isItem ? lines : [blank, ...lines];
 }
 
-/** Every key of the config that this may mean: `stabilize`, `policy.stabilize`, `services.metadata.policy`. */
+/** Every config key that matches a name such as `stabilize`, `policy.stabilize` or `services.metadata.policy`. */
 export function keyText(name: string): readonly Line[] | undefined {
-  const found = keys().filter(({ path }) => isMeant(name.split("."), path.split(".")));
+  const found = keys().filter(({ path }) => matchesPath(name.split("."), path.split(".")));
   if (found.length === 0) return undefined;
   return found.flatMap(({ path, plugin, value, default: usual, about }, i): readonly Line[] => {
     const below = keys().filter((one) => one.path.startsWith(`${path}.`) && one.plugin === plugin);
@@ -80,15 +80,15 @@ const keys = () =>
     keys.map((key) => ({ ...key, plugin, path: place === "" ? key.name : `${place}.${key.name}` }))
   );
 
-/** The end of the path, in which any name may stand for NAME. */
-const isMeant = (typed: readonly string[], path: readonly string[]): boolean =>
+/** Whether the typed words match the end of the path. Any word matches NAME. */
+const matchesPath = (typed: readonly string[], path: readonly string[]): boolean =>
   typed.length <= path.length &&
   typed.every((word, i) => {
     const there = path[path.length - typed.length + i];
     return there === word || (there === "NAME" && typed.length > 1);
   });
 
-/** What can be explained. */
+/** All topics of `quorate explain`. */
 export const topics = (): readonly string[] => [
   ...caseNames,
   ...ruleNames,
@@ -97,7 +97,7 @@ export const topics = (): readonly string[] => [
   ...new Set(keys().map(({ path }) => path.replace(/^(?:services|nodes)\.NAME\./, ""))),
 ];
 
-/** Why there is nothing to explain. */
+/** The error message for an unknown topic. */
 export function noTopic(name: string): string {
   const near = nearest(name, [...topics(), ...keys().map(({ path }) => path.replace(/^.*\./, ""))]);
   return `there is no rule, key, case or term named ${name}` +

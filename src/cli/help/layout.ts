@@ -1,5 +1,5 @@
 /**
- * `--help`, 80 columns wide.
+ * Lays out `--help` in 80 columns.
  *
  * @module
  */
@@ -9,10 +9,10 @@ import type { Cli } from "../cli.ts";
 import { globalFlags } from "../flags.ts";
 import { type Described, manual, type Name, purpose } from "./texts.ts";
 
-/** A name with what it means. */
+/** A name and its description. */
 export type Row = readonly [name: string, meaning: string];
 
-/** A command in parts, for the help and for the man page. */
+/** The parts of a command's help and man page. */
 interface Parts extends Described {
   readonly args: readonly Row[];
   /** Flags of this command alone. */
@@ -21,7 +21,7 @@ interface Parts extends Described {
   readonly shared: readonly Row[];
 }
 
-/** A command whose help is ours: the parser's own is as wide as its longest line. */
+/** Replaces the parser's help of a command, which does not wrap long lines. */
 export const shown = <C extends Command<Cli>>(name: Name, command: C): C => ({
   ...command,
   formatUsageLine: ({ prefix }: { readonly prefix: readonly string[] }) =>
@@ -55,7 +55,7 @@ export const rootShown = <R extends RouteMap<Cli>>(routes: R): R => ({
     ]),
 });
 
-/** What a command takes, as its parser has it. */
+/** Reads the arguments and flags of a command from its parser. */
 export function partsOf(name: Name, { parameters }: Pick<Command<Cli>, "parameters">): Parts {
   const { flags = {}, aliases = {}, positional } = parameters;
   const letters = new Map(Object.entries(aliases).map(([letter, flag]) => [String(flag), letter]));
@@ -92,10 +92,10 @@ const helpOf = (name: Name, { usage, brief, examples, args, own, shared }: Parts
 const section = (heading: string, rows: readonly Row[]): readonly string[] =>
   rows.length === 0 ? [] : ["", heading, ...definitions(rows)];
 
-/** The command line, broken between its parts. */
+/** The usage of a command, wrapped between its parts. */
 export function usageLines(name: string, usage: string, width = 80): readonly string[] {
   const first = `  quorate ${name} `;
-  // A part in brackets stays whole.
+  // A part in brackets is not split.
   const whole = usage.replaceAll(/\[[^\]]*\]/g, (part) => part.replaceAll(" ", "\u00a0"));
   return wrap(whole, width - first.length).map((line, i) =>
     `${i === 0 ? first : " ".repeat(first.length)}${line.replaceAll("\u00a0", " ")}`.trimEnd()

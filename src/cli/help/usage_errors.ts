@@ -4,8 +4,8 @@
  * @module
  */
 
-/** Flags that other programs have, and what does the same here. */
-const elsewhere: Readonly<Record<string, string>> = {
+/** Flags of other tools, and their equivalent in Quorate. */
+const flagsElsewhere: Readonly<Record<string, string>> = {
   "--dry-run": "`quorate plan` shows what apply would do",
   "--check": "`quorate plan` shows what apply would do",
   "-w": "`watch quorate status` repeats it",
@@ -20,7 +20,7 @@ const elsewhere: Readonly<Record<string, string>> = {
 const MEMBERS = "change `members:` in the config (`quorate edit`), then run `quorate apply`";
 const SERVES = "`quorate apply` starts and repairs members";
 
-/** Commands that other programs have, and what does the same here. `remove` must not be taken for a typo of `recover`. */
+/** Commands of other tools, and their equivalent in Quorate. `remove` must not be corrected to `recover`. */
 const commandsElsewhere: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     ["add", "join", "remove", "rm", "delete", "replace", "scale"].map((c) => [c, MEMBERS]),
@@ -31,7 +31,7 @@ const commandsElsewhere: Readonly<Record<string, string>> = {
   snapshot: "`quorate backup` takes a snapshot, and `quorate snapshots` lists them",
 };
 
-/** What is said of a command that does not exist; `near` has those that are written in a similar way. */
+/** The error message for an unknown command. `near`: the commands with a similar spelling. */
 export function noCommand(typed: string, near: readonly string[]): string {
   if (typed.startsWith("-")) return `there is no command after ${typed}; see --help`;
   const other = Object.hasOwn(commandsElsewhere, typed) ? commandsElsewhere[typed] : undefined;
@@ -43,7 +43,7 @@ export function noCommand(typed: string, near: readonly string[]): string {
       : "; see --help");
 }
 
-/** The parser's message in our words, with a way on. */
+/** Rewrites an error of the parser, and adds a next step. */
 export function misuse(message: string): string {
   const flag = /^No (?:flag|alias) registered for (-[^\s,]*)/.exec(message)?.[1];
   const missing = /^Expected argument for (\S+)$/.exec(message)?.[1];
@@ -53,7 +53,7 @@ export function misuse(message: string): string {
   if (value !== undefined) return `${/^[a-z]/.test(name) ? "--" : ""}${name} cannot be ${value}: ${why}`;
   if (flag === undefined) return `${message}; see --help`;
   const near = /, did you mean (.*)\?$/.exec(message)?.[1];
-  const other = Object.hasOwn(elsewhere, flag) ? elsewhere[flag] : undefined;
+  const other = Object.hasOwn(flagsElsewhere, flag) ? flagsElsewhere[flag] : undefined;
   return `there is no flag ${flag}` +
     (other !== undefined ? `: ${other}` : near === undefined ? "; see --help" : `, did you mean ${near}?`);
 }

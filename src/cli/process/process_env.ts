@@ -15,16 +15,16 @@ export interface Around {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
   readonly signals: Signals;
-  /** Asks the person at the terminal for a line; undefined where there is none. */
+  /** Prompts for a line. Undefined without a terminal. */
   readonly ask: ((question: string) => string | null) | undefined;
-  /** The files and the environment that SSH goes by; the user's own if left out. */
+  /** The files and variables that SSH uses. Default: those of the user. */
   readonly ssh?: Surroundings;
 }
 
 export interface Signals {
-  /** Calls `listener` at each such signal; the result stops that. */
+  /** Calls `listener` for each such signal. Returns a function that removes the listener. */
   on(signal: Deno.Signal, listener: () => void): () => void;
-  /** Ends the process at once. */
+  /** Exits the process immediately. */
   leave(code: number): void;
 }
 
@@ -43,7 +43,7 @@ const VARIABLES = [
   "XDG_STATE_HOME",
 ];
 
-/** Of this process. */
+/** The environment of this process. */
 export function aroundProcess(): Around {
   const [out, err] = [streamTo(Deno.stdout, { strict: true }), streamTo(Deno.stderr, { strict: false })];
   return {
@@ -62,11 +62,11 @@ export function aroundProcess(): Around {
   };
 }
 
-/** What escapes from a timer or a socket is a defect as well: the same message, the same exit code. */
-export function catchEscaped(err: Stream, loud: boolean): void {
+/** Reports an uncaught error of a timer or a socket like any other defect, with the same message and exit code. */
+export function catchEscaped(err: Stream, isVerbose: boolean): void {
   const escaped = (event: Event, reason: unknown): void => {
     event.preventDefault();
-    Deno.exit(crash({ err }, loud, reason));
+    Deno.exit(crash({ err }, isVerbose, reason));
   };
   addEventListener("unhandledrejection", (event) => escaped(event, event.reason));
   addEventListener("error", (event) => escaped(event, event.error));

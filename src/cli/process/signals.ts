@@ -1,32 +1,32 @@
 /**
- * Stops a run on a signal. The running step is finished and no other starts, because the next run would have to find out
- * what an interrupted step has done. A second interrupt ends the process at once.
+ * Stops a run on a signal. The current step is completed, because the next run would otherwise have to determine what it has
+ * done. No further step starts. A second interrupt exits the process immediately.
  *
  * @module
  */
 import type { Signals } from "./process_env.ts";
 import { EXIT } from "../cli.ts";
 
-const ASKS: readonly Deno.Signal[] = ["SIGINT", "SIGTERM", "SIGHUP"];
+const STOP_SIGNALS: readonly Deno.Signal[] = ["SIGINT", "SIGTERM", "SIGHUP"];
 
 interface Stop {
   readonly signal: AbortSignal;
-  /** From now on the run has so long; then it is asked to stop by itself. */
+  /** Stops the run after this time. */
   deadline(ms: number): void;
   close(): void;
 }
 
-/** Listens until closed; `tell` is given what a person at the terminal should know. */
-export function stopSignals(signals: Signals, tell: (text: string) => void): Stop {
+/** Listens for signals until closed. `notify` receives the messages for the operator. */
+export function stopSignals(signals: Signals, notify: (text: string) => void): Stop {
   const stop = new AbortController();
   let timer: ReturnType<typeof setTimeout> | undefined;
-  let asked = false;
-  const listening = ASKS.map((name) =>
+  let isStopping = false;
+  const listening = STOP_SIGNALS.map((name) =>
     signals.on(name, () => {
-      if (asked && name === "SIGINT") signals.leave(EXIT.interrupted);
-      if (asked) return;
-      asked = true;
-      tell("stopping after the current step; interrupt again to exit immediately");
+      if (isStopping && name === "SIGINT") signals.leave(EXIT.interrupted);
+      if (isStopping) return;
+      isStopping = true;
+      notify("stopping after the current step; interrupt again to exit immediately");
       stop.abort();
     })
   );

@@ -13,14 +13,14 @@ interface Target {
 const encoder = new TextEncoder();
 const RETRY_MS = 5;
 
-/** Data could not be written: a disk is full, most often. The message is the system's. */
+/** Output could not be written, usually because a disk is full. The message is the system's. */
 export class OutputError extends Error {
   override readonly name = "OutputError";
 }
 
 /**
- * A stream that ends quietly when its reader goes away (`quorate journal | head`): a run must not stop in the middle
- * of a change because nobody listens any more. `strict` throws an {@linkcode OutputError} for whatever else goes wrong.
+ * A stream that closes silently when its reader exits (`quorate journal | head`), because a run must not stop in the middle of a
+ * change. With `strict`, any other error is thrown as an {@linkcode OutputError}.
  */
 export function streamTo(target: Target, options: { readonly strict: boolean }): Stream {
   let open = true;
@@ -31,7 +31,7 @@ export function streamTo(target: Target, options: { readonly strict: boolean }):
         try {
           at += target.writeSync(bytes.subarray(at));
         } catch (error) {
-          if (error instanceof Deno.errors.WouldBlock) pause(); // somebody made the pipe non-blocking
+          if (error instanceof Deno.errors.WouldBlock) pause(); // another process has made the pipe non-blocking
           else if (error instanceof Deno.errors.BrokenPipe || !options.strict) open = false;
           else throw new OutputError(error instanceof Error ? error.message : String(error));
         }
@@ -44,7 +44,7 @@ export function streamTo(target: Target, options: { readonly strict: boolean }):
         const { columns, rows } = Deno.consoleSize();
         if (columns > 0 && rows > 0) return { columns, rows };
       } catch {
-        // no terminal that could tell
+        // there is no terminal
       }
       return { columns: 80, rows: 24 };
     },

@@ -3,10 +3,10 @@ import { type Cli, EXIT } from "../cli.ts";
 import { OutputError } from "./streams.ts";
 
 /**
- * A defect: a short message, and the stack for whoever asks. A full disk under stdout is none, and what escapes from an author's
- * file is told with its place. Returns the exit code.
+ * Reports an uncaught error, and returns the exit code. A defect gets a short message, and its stack trace with -v. A failed
+ * write to stdout is not a defect, and an error in a user's file is reported with its position.
  */
-export function crash({ err }: Pick<Cli, "err">, loud: boolean, error: unknown): number {
+export function crash({ err }: Pick<Cli, "err">, isVerbose: boolean, error: unknown): number {
   if (error instanceof OutputError) {
     err.write(`quorate: standard output could not be written: ${error.message}\n`);
     return EXIT.failed;
@@ -23,7 +23,7 @@ export function crash({ err }: Pick<Cli, "err">, loud: boolean, error: unknown):
   const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   err.write(`quorate: this should not have happened: ${message}\n`);
   err.write(
-    loud && error instanceof Error
+    isVerbose && error instanceof Error
       ? `${error.stack}\n`
       : "quorate: run the command again with -v to see the stack trace; the next run continues from the current state\n",
   );

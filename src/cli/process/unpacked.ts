@@ -1,5 +1,5 @@
 /**
- * The self-extracting executable, looked at from inside.
+ * Checks the permissions of the folder that the self-extracting executable has unpacked.
  *
  * @module
  */
@@ -8,8 +8,8 @@ import { type Distrust, distrust } from "../../load/file_permissions.ts";
 import { KIND } from "../version.ts";
 
 /**
- * Why what runs here may be somebody else's. Who owns the folder was looked at before anything of it was started; its
- * mode cannot be, without starting another program each time.
+ * Why another user may have modified the unpacked files. The launcher has checked the folder's owner. It cannot check the mode
+ * without starting another process on each run.
  */
 export function distrustOfUnpacked(): Distrust | undefined {
   if (KIND !== "self-extracting") return undefined;

@@ -15,7 +15,7 @@ import {
 } from "../../formats/version.ts";
 
 export interface Fault {
-  /** A stable word for programs. */
+  /** A stable identifier for machine-readable output. */
   readonly code: string;
   /** One range for each minor version that has a fix: the first version with the fault, and the first one without it. */
   readonly affected: readonly (readonly [from: string, fixed: string])[];
@@ -73,8 +73,8 @@ export class KnownFaults {
     const [first, ...more] = this.of(version).filter((a) => a.how !== "listed");
     const end = this.ended[`${version[0]}.${version[1]}`];
     if (first === undefined && end === undefined) return undefined;
-    const mended = end === undefined ? this.mendedIn(version) : undefined;
-    const next = mended === undefined ? `${version[0]}.${version[1] + 1}` : versionText(mended);
+    const fixed = end === undefined ? this.mendedIn(version) : undefined;
+    const next = fixed === undefined ? `${version[0]}.${version[1] + 1}` : versionText(fixed);
     const others = more.length === 0
       ? ""
       : `; ${more.length} more known fault${more.length === 1 ? "" : "s"}`;

@@ -63,8 +63,8 @@ function expiryNotices(asks: Asks, c: Certificates): readonly Notice[] {
 }
 
 /**
- * A file with an expired certificate that the member on this node presents or verifies, or has still loaded. Its client certificate
- * does not count.
+ * The path of an expired certificate that the member on this node presents, verifies with, or still has loaded. Its client
+ * certificate is ignored.
  */
 export function expiredFileOn(f: NodeFacts, c: Certificates, nowMs: number): string | undefined {
   const output = f.tasks?.[CERTIFICATES];
@@ -97,8 +97,8 @@ function otherClientIn(asks: Asks): readonly Dated[] {
 }
 
 /**
- * A CA file may have CAs that nobody uses any more. So only the issuers of the node's own certificate count; if the file has
- * none of them, it lasts as long as its last CA.
+ * A CA file may contain CAs that are no longer used. So only the issuers of the node's own certificate count. If the file has
+ * none of them, it expires with its last CA.
  */
 function expiriesOf(
   { use, cert, ca }: Leaf,

@@ -7,9 +7,9 @@
 import type { Remark, Wishes } from "../contract/adopt.ts";
 import type { Asks } from "../contract/plugin.ts";
 
-/** What is looked for. */
+/** The service to search for. */
 export interface Sought {
-  /** As a person calls the service. */
+  /** The name of the service in messages. */
   readonly called: string;
   /** Whether `options.unit` can name a unit. */
   isUnit(unit: string): boolean;
@@ -25,21 +25,21 @@ export interface Running {
 
 export type Stop = (what: string, now: string) => Remark;
 
-/** Reasons on one host. */
+/** Creates the reasons why the service on this host cannot be adopted. */
 export const stopOn = (host: string): Stop => (what, now) => ({
   kind: "stop",
   what: `${host}: ${what}`,
   now,
 });
 
-/** Lines of an answer, without those that hold what no config can. */
+/** The lines of an output, without those that have characters that a config cannot contain. */
 export const linesOf = (text: string | undefined): readonly string[] =>
   (text ?? "").split("\n").filter((line) => line !== "" && printable(line));
 export const printable = (text: string): boolean => !unprintable.test(text);
 // deno-lint-ignore no-control-regex -- these are what a value must not have
 const unprintable = /[\u0000-\u001f\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2066-\u2069\ufeff\ufffd]/;
 
-/** An absolute path below the root, as options take it. */
+/** An absolute path other than `/`, as options require. */
 export const isPath = (text: string | undefined): text is string =>
   text !== undefined && /^\/(?!\/*$)/.test(text) && printable(text);
 
@@ -54,7 +54,7 @@ export const processesOf = (asks: Asks): readonly Process[] =>
     return pid === undefined || where === undefined || unit === undefined ? [] : [{ pid, where, unit }];
   });
 
-/** The one that a unit of the host's runs, or why there is none that could be taken over. */
+/** The process that a system-wide unit runs, or the reason why no process can be adopted. */
 export function runningOn(
   host: string,
   asks: Asks,
@@ -112,13 +112,13 @@ export function runningOn(
 }
 
 /**
- * What must be the same on all hosts, because a config says it once: the value that they tell, undefined where nobody does.
- * Who differs is named to `stop`.
+ * A value that must be the same on all hosts, because the config has it once. Undefined if no host reports it. If the hosts
+ * differ, `stop` is called with their values.
  */
 export function sameOn<H extends { readonly name: string }, T extends string | number>(
   hosts: readonly H[],
   of: (host: H) => T | undefined,
-  stop: (told: string) => void,
+  stop: (values: string) => void,
 ): T | undefined {
   const known = hosts.flatMap((h) => {
     const value = of(h);
@@ -128,6 +128,6 @@ export function sameOn<H extends { readonly name: string }, T extends string | n
   return known[0]?.value;
 }
 
-/** An address that is of no use to another host. */
+/** A loopback or wildcard address, which another host cannot connect to. */
 export const isNowhere = (host: string): boolean =>
   /^(localhost|127\..*|0\.0\.0\.0|::1?|(0:){7}[01])$/.test(host);

@@ -8,7 +8,7 @@ import { lastErrorOf } from "./answers.ts";
 import type { Asked, Asks, Surveyed } from "../contract/plugin.ts";
 import { quote } from "../dsl/render.ts";
 
-/** Lines that try these ports of the silent hosts. `connects HOST PORT` is a shell function that returns 1 if nothing listens. */
+/** Lines that probe these ports of the unreachable hosts. The shell function `connects HOST PORT` returns 1 if nothing listens. */
 export const askPorts = (
   connects: string,
   silent: readonly HostNode[],

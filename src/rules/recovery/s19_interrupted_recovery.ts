@@ -1,5 +1,5 @@
 /**
- * S19: finds a recovery that was interrupted after its new cluster was decided on, so that it is finished and not repeated.
+ * S19: finds a recovery that was interrupted after it had committed to its new cluster, so that it is finished, not repeated.
  *
  * @module
  */
@@ -9,15 +9,15 @@ import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { s19 } from "./s19_split_brain.ts";
 import type { Begun } from "./s19_new_cluster.ts";
 
-/** Goes on with what was decided before: what is ready on the node only has to be put in place. */
+/** Resumes a committed recovery. The data that is prepared on the node only has to be moved into place. */
 export interface Decided extends Begun {
   readonly kind: "decided";
   readonly memberId: string;
 }
 /**
- * A recovery that was broken off after it was decided on: a latch says that other clusters are given up for the node's own,
- * and the data of that one still lies ready beside the place that it is to take. It leaves there only when it is in place; so
- * where none lies ready, the recovery was finished, and its data was lost since.
+ * Finds a recovery that was interrupted after it had committed: a latch says that the node's cluster replaces others, and the
+ * prepared data is still beside the data directory. Prepared data disappears only by being moved into place. So if there is none,
+ * the recovery was finished, and its data was lost later.
  */
 export function decided(
   target: Target,
@@ -26,7 +26,7 @@ export function decided(
 ): Omit<Decided, "others" | "gone"> | undefined {
   for (const { node, latch, identity } of successors(target, seen)) {
     const ready = surveyed[node.name]?.ready;
-    // Where a plugin does not tell: if somebody had joined that cluster, a latch of a later time would name more voters.
+    // If the plugin does not report prepared data: had a member joined that cluster, the latch would name more voters.
     if (ready === undefined ? latch.voters.some((v) => v !== node.name) : ready !== latch.clusterId) continue;
     const memberId = typeof identity === "string" ? "none" : identity.memberId;
     return { kind: "decided", node, memberId, former: latch.former };
@@ -34,7 +34,7 @@ export function decided(
   return undefined;
 }
 
-/** Nodes that were to begin a cluster of which no disk holds data in its place: what lies ready must never replace that. */
+/** The nodes that were chosen to start a cluster whose data is on no disk. Prepared data must never replace data in place. */
 function successors(target: Target, seen: Observation) {
   const former = formerClusters(seen.nodes);
   const present = new Set(
@@ -52,7 +52,7 @@ function successors(target: Target, seen: Observation) {
   });
 }
 
-/** A restore would delete what lies ready: that there is nothing has to be proven. */
+/** A restore would delete prepared data, so it must be proven that there is none. */
 export function readyUnknown(
   target: Target,
   seen: Observation,

@@ -11,7 +11,7 @@ import type { NodeFacts } from "../../model/node.ts";
 import type { Observation, Target } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 
-/** A refusal for a lost quorum, with the way out of it. Others stay as they are. */
+/** Adds advice to a refusal for a lost quorum. Other refusals are returned unchanged. */
 export function wayOut({ service }: Pick<Target, "service">, seen: Observation, refusal: Refusal): Refusal {
   const { reason } = refusal;
   if (reason?.kind !== "quorumLost") return refusal;
@@ -21,7 +21,7 @@ export function wayOut({ service }: Pick<Target, "service">, seen: Observation, 
   const look = `find out why the service on ${
     mute.join(", ")
   } does not answer (its log, its disk), and restart it`;
-  // Enough can run: they elect a leader, or find none, and the refusal says what to look at.
+  // Enough members can run. If they elect no leader, the refusal already says what to check.
   if (mute.length === 0 && voters - missing.length >= needed && !isAnyMoved(seen)) {
     return {
       ...refusal,
@@ -66,11 +66,11 @@ const isAnyMoved = (seen: Observation): boolean => Object.values(seen.nodes).som
 export const isAnyBeyondStart = (seen: Observation): boolean =>
   isAnyMoved(seen) || Object.values(seen.nodes).some((f) => f.data.state === "damaged");
 
-/** It runs and says nothing at all, not even that it finds no leader: its process hangs, or its disk does. */
+/** The process runs but does not respond, not even with "no leader". The process or its disk hangs. */
 export const isMute = (f: NodeFacts | undefined): boolean =>
   f?.process === "yes" && f.view?.local === "unknown";
 
-/** This node alone was to start a new cluster, and the data of that one is not in its place. */
+/** This node alone was chosen to start a new cluster, and the data of that cluster is not in place. */
 function hasOnlyBegun(f: NodeFacts | undefined): boolean {
   if (f === undefined || typeof f.latch === "string" || f.latch.former === undefined) return false;
   const { data: { state, identity }, latch: { clusterId, voters } } = f;

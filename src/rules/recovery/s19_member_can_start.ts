@@ -1,6 +1,6 @@
 /**
- * S19: whether a member can take part in a quorum again with the data on its node. `apply` and `recover` judge by the same
- * function, so that neither sends the operator to the other for something that the other refuses.
+ * S19: whether a member can rejoin a quorum with the data on its node. `apply` and `recover` use the same function, so that
+ * neither refers the operator to the other for something that the other refuses.
  *
  * @module
  */
@@ -13,7 +13,7 @@ export function cannotRun(seen: Observation, n: Pick<HostNode, "name">): string 
   const f = seen.nodes[n.name];
   const not = unfit(n, f);
   if (not !== undefined || f === undefined) return not?.evidence;
-  // A running service says which member it is, even if its disk cannot be read.
+  // A running service reports its member id, even if its disk cannot be read.
   const says = f.process === "yes" ? f.view?.identity?.memberId : undefined;
   const isLatchedAs = (id: string): boolean => typeof f.latch === "string" || f.latch.memberId === id;
   if (says !== undefined && f.data.state === "unknown" && isLatchedAs(says)) return undefined;
@@ -46,8 +46,8 @@ function withoutData({ node, data, joining }: NodeFacts): string {
 }
 
 /**
- * This node was fenced so that another one could start a new cluster. Only that node's latch says whether it did. Until it can
- * be read, a start here could make a second cluster.
+ * This node was fenced so that another node could start a new cluster. Only the latch of that node shows whether it did. Until
+ * that latch can be read, a start here could create a second cluster.
  */
 function mayBeGivenUp(seen: Observation, { node, fenced, decider }: NodeFacts): string | undefined {
   if (fenced === "no" || decider === undefined) return undefined;
@@ -57,7 +57,7 @@ function mayBeGivenUp(seen: Observation, { node, fenced, decider }: NodeFacts): 
     : `${node} was fenced so that ${decider} could start a new cluster, but Quorate cannot check on ${decider} whether that cluster started`;
 }
 
-/** The unit has failed, or systemd starts it again and again. */
+/** The unit has failed, or systemd keeps restarting it. */
 export const hasFailed = (f: NodeFacts): boolean =>
   f.unit.active === "failed" || (f.process === "no" && f.unit.active === "activating") || startsInVain(f);
 

@@ -1,5 +1,5 @@
 /**
- * S19: what `recover` and `restore` have in common: the hosts to fence, and the clusters that are given up.
+ * S19: what `recover` and `restore` have in common: the hosts to fence, and the clusters that are replaced.
  *
  * @module
  */
@@ -10,24 +10,24 @@ import { namesake } from "../s03_namesake.ts";
 import { holdsSomething } from "./s19_split_brain.ts";
 import type { Known } from "./s19_survivors.ts";
 
-/** What a person asks for. */
+/** The operator's flags. */
 export interface Wishes {
-  /** The node to begin with; left out: the most advanced. */
+  /** The node that starts the new cluster. Default: the one with the most advanced log. */
   readonly from?: string;
-  /** Hosts and voters that never come back with what they hold. */
+  /** Hosts and voters that will never return with their data. */
   readonly gone: readonly string[];
   readonly known?: Known;
 }
 
 export interface Begun {
   readonly node: HostNode;
-  /** Hosts that can be reached and hold something: they are fenced first. */
+  /** The reachable hosts that have data or a process of the service. They are fenced first. */
   readonly others: readonly HostNode[];
   readonly gone: readonly string[];
   readonly former: readonly string[];
 }
 
-/** Every cluster that lies or is written down on these hosts, but this one. Those that were replaced before come last. */
+/** Every cluster that the data or latches on these hosts name, except `but`. Clusters that were replaced earlier come last. */
 export function clustersSeen(seen: Observation, but?: string): readonly string[] {
   const replaced = formerClusters(seen.nodes);
   const found = Object.values(seen.nodes).flatMap((f) =>
@@ -41,7 +41,7 @@ export function clustersSeen(seen: Observation, but?: string): readonly string[]
     .sort((a, b) => Number(replaced.has(a)) - Number(replaced.has(b)));
 }
 
-/** Where the config names a wrong directory, no data is found: nothing is wrong with the disks, and no host is gone. */
+/** If the config names a wrong directory, no data is found, although the disks are intact and no host is gone. */
 export function misplaced(target: Target, seen: Observation): readonly Refusal[] | undefined {
   const found = namesake(target, seen);
   return found.length > 0 ? found : undefined;

@@ -1,17 +1,16 @@
 /**
- * S19 a lost quorum is forced by a person alone, and never beside what may serve. Members that are out of sight may have
- * acknowledged what nobody else holds; if a majority of them comes back after another one was forced, there are two
- * clusters, and clients of both are told that their writes are safe. So
+ * S19: only an operator may force a new cluster, and never while the old one could serve. Unreachable members may have
+ * acknowledged writes that no other member has. If a majority of them returns after a forced start, two clusters acknowledge
+ * writes. So:
+ * - No member may have served for a while, and too few members can be started to elect a leader.
+ * - Every other host with data of the cluster is fenced, or an operator has declared it permanently gone. A host that answers any
+ *   node is not gone.
+ * - The new cluster starts from the most advanced readable log: the highest term of the last entry, then the highest index. That
+ *   log has every committed entry that any of the logs has (Raft, section 5.4.1). An unreadable disk may have more, so it blocks
+ *   the recovery too.
  *
- * - nobody serves, for a while, and enough members to elect a leader cannot be started;
- * - every other host that holds something of the cluster is fenced, or a person has said of it that it is gone for good;
- *   whoever is said to be gone and yet answers somebody is not;
- * - it begins again with the most advanced log of all disks that can be read: among the logs of the lost cluster the one
- *   with the highest term of its last entry, then the highest index, holds whatever any of them holds that was committed
- *   (Raft, section 5.4.1). A disk that cannot be read may hold more, so it stops this, too.
- *
- * Source: etcd's disaster recovery guide; TiKV's unsafe recovery; seen on etcd 3.5.30, where two members that came back
- * served beside a forced one.
+ * Sources: etcd's disaster recovery guide, and TiKV's unsafe recovery. On etcd 3.5.30, two members that returned were observed to
+ * serve beside a forced one.
  *
  * @module
  */
@@ -26,22 +25,22 @@ import { withStoredMembers } from "./s19_stored_member_list.ts";
 import { type Begun, clustersSeen, misplaced, othersOf, type Wishes } from "./s19_new_cluster.ts";
 import { type Decided, decided, readyUnknown } from "./s19_interrupted_recovery.ts";
 
-/** Begins with what a disk holds. */
+/** Starts a new cluster from the data on one disk. */
 export interface FromDisk extends Begun {
   readonly kind: "disk";
   readonly memberId: string;
   /** All disks with data of the cluster, the most advanced first. */
   readonly survivors: readonly Survivor[];
-  /** Voters of the lost cluster, as latches or a member's own list tell. */
+  /** The voters of the lost cluster, from a member's own list or from the latches. */
   readonly voters: readonly string[];
   /** Nodes whose data is damaged. It may have writes that no usable disk has. */
   readonly damaged?: readonly string[];
-  /** What was written to that one is lost. */
+  /** A later cluster that has, or may have, replaced the one on this disk. Its writes are lost. */
   readonly later?: Later;
 }
 export type Recovery = FromDisk | Decided;
 
-/** Judges one look: what to do, or why not. Pure. */
+/** Decides from one observation how to recover, or why not to. */
 export function judgeRecovery(
   target: Target,
   observed: Observation,
@@ -84,7 +83,7 @@ export function judgeRecovery(
   const damaged = Object.values(seen.nodes).filter((f) => f.data.state === "damaged").map((f) => f.node);
   const isOlder = best === undefined;
   const later = isOlder ? { is: "certain" } as const : mayBeReplaced(seen, from);
-  // The successor's host may come back some day.
+  // The host of the successor may still return.
   const known = wishes.known?.clusterId;
   const successor = isOlder && known !== undefined && !formerClusters(seen.nodes).has(known) ? known : [];
   return {
@@ -122,7 +121,7 @@ function databaseAdvice(
       `machine, and run \`quorate restore ${service} --snapshot FILE\``;
 }
 
-/** Older data is nobody's choice but a person's. */
+/** Only an operator may choose older data. */
 function noData({ service }: Target, replaced: readonly Survivor[], database: string): Refusal {
   const [best] = replaced;
   const snapshot = "start from a snapshot: `quorate restore`";

@@ -41,7 +41,7 @@ export function enoughLeft(
   // Only a latch still names this member, and it has exited again after a start: an operator has removed it.
   const isRemoved = (f: NodeFacts): boolean =>
     !widest.includes(f.node) && f.process === "no" && restarted.includes(f.node);
-  // Data that counts as blank is not started as it is, and a member at a lost address has been seen not to come back.
+  // Blank data is not started, and a member whose address is lost has already failed to return.
   const usable = survivors.flatMap((s) => seen.nodes[s.node.name] ?? [])
     .filter((f) => f.data.state === "present" && !(hasMoved(f) && (f.process !== "no" || hasFailed(f))))
     .filter((f) => !isRemoved(f));

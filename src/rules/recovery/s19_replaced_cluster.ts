@@ -9,13 +9,13 @@ import { formerClusters, type Memory, type Observation } from "../../model/obser
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 
-/** This manager knows that the cluster in sight was replaced, and no host of its successor can be seen. */
+/** This manager knows that the visible cluster was replaced, and no host of its successor can be reached. */
 export function givenUp(seen: Observation, { clusterId, former = [] }: Memory): Refusal | undefined {
   if (former.length === 0) return undefined;
   const told = formerClusters(seen.nodes);
   const found = [
     ...(seen.clusterId === undefined ? [] : [{ id: seen.clusterId, node: undefined }]),
-    // Of the one that serves each member's latch tells.
+    // For a cluster that serves, the latches of its members are sufficient.
     ...(seen.state === "held"
       ? []
       : Object.values(seen.nodes).flatMap((f) =>

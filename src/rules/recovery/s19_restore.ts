@@ -20,10 +20,10 @@ export interface Restore extends Begun {
   readonly survivors: readonly Survivor[];
   /** The revisions on the disks that could be read. */
   readonly revisions?: readonly bigint[];
-  /** Where the data of a recovery that was broken off lies ready. */
+  /** The node that has the prepared data of an interrupted recovery. */
   readonly ready?: HostNode;
 }
-/** Where a snapshot can begin, or why nowhere. Pure. */
+/** Chooses the node for the restore, or returns why there is none. */
 export function judgeRestore(
   target: Target,
   seen: Observation,
@@ -72,7 +72,7 @@ export function judgeRestore(
   };
 }
 
-/** What keeps a node from being the first of a new cluster; what is known of it is known to be set aside. */
+/** Why a node cannot start the new cluster. Its data is set aside first, so the owner of that data must be known. */
 function cannotBegin(n: HostNode, f: NodeFacts | undefined): Refusal | undefined {
   if (f === undefined) return unfit(n, f);
   // A maintenance ends with its cluster. Without a majority of the hosts, nothing else can end it.
@@ -89,7 +89,7 @@ function cannotBegin(n: HostNode, f: NodeFacts | undefined): Refusal | undefined
     );
 }
 
-/** Why a snapshot is not of this service, as far as it tells whose members it was taken of. */
+/** Why a snapshot is not of this service, if the snapshot lists the members of its cluster. */
 export function fitsHere(
   { members }: SnapshotSight,
   { service, nodes }: Target,

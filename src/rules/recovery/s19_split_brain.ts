@@ -23,16 +23,16 @@ export const s19 = (
   rule: RuleName = "S19",
 ): Refusal => ({ rule, evidence, unblock, reason });
 
-/** The host may hold something of the service, or run it. */
+/** The host may have data or a process of the service. */
 export const holdsSomething = (f: NodeFacts): boolean =>
   (f.data.state !== "empty" && f.data.state !== "pristine") || f.process !== "no" || f.view !== undefined;
 
-/** The node has data to begin again with, and it is known how far that goes. */
+/** The node has data that a new cluster can start from, and the end of its log is known. */
 export const holdsLog = ({ data }: NodeFacts, surveyed: Surveyed | undefined): boolean =>
   typeof data.identity !== "string" && typeof surveyed?.log === "object" &&
   (data.state === "present" || (data.state === "blank" && surveyed.complete === true));
 
-/** Right before a new cluster is decided on: nobody serves, and whoever could is fenced. */
+/** The last check before a recovery commits to its new cluster: no member serves, and every node that could is fenced. */
 export function nobodyElse(seen: Observation, node: string): Refusal | undefined {
   const serving = servesNow(seen);
   if (serving !== undefined) return serving;
@@ -46,7 +46,10 @@ export function nobodyElse(seen: Observation, node: string): Refusal | undefined
   );
 }
 
-/** Somebody serves, be it what was given up before. `replaced`: clusters that this manager knows to be replaced. */
+/**
+ * Refuses while any member serves, even one of a replaced cluster. `replaced`: the clusters that this manager knows to be
+ * replaced.
+ */
 export function servesNow(seen: Observation, replaced: readonly string[] = []): Refusal | undefined {
   const serving = Object.values(seen.nodes).filter((f) => serves(f.view));
   const [first] = serving;
@@ -71,8 +74,8 @@ export function servesNow(seen: Observation, replaced: readonly string[] = []): 
 }
 
 /**
- * Hosts that keep anybody from saying what they hold, and were not said to be gone; and those wrongly said to be. `logs`:
- * whether it matters how far their data goes.
+ * Refuses for hosts whose data is unknown and that were not declared gone, and for hosts that were wrongly declared gone. `logs`:
+ * the end of each log must be known too.
  */
 export function unaccounted(
   target: Target,
@@ -187,13 +190,13 @@ function accounted(
 
 const runs = (f: NodeFacts): boolean => f.process !== "no" && !hasFailed(f);
 
-/** Who the voters of the lost cluster were: a member's own list, else all that latches name. */
+/** The voters of the lost cluster: those in a member's own list, or else all that the latches name. */
 export function votersOf(seen: Observation): readonly string[] {
   const listed = seen.members.filter((m) => m.role === "voter").map((m) => m.node ?? m.name);
   return listed.length > 0 ? listed : [...new Set(voterLists(seen).flat())];
 }
 
-/** What each latch says of the lost cluster's voters. */
+/** The voters of the lost cluster according to each latch. */
 export function voterLists(seen: Observation): readonly (readonly string[])[] {
   const former = formerClusters(seen.nodes);
   return Object.values(seen.nodes).flatMap((f) =>

@@ -36,7 +36,7 @@ export function withStoredMembers(
     caughtUp: "no",
     version: undefined,
   }));
-  // A silent node does not say which member it holds. The latches name such nodes, so they count unless the list is longer.
+  // An unreachable node does not report its member. The latches name such nodes, so they count unless the list is longer.
   const isUnclear = members.some((m) => m.node === undefined) && members.length <= votersOf(seen).length &&
     Object.values(seen.nodes).some((f) => !f.reached);
   return isUnclear ? seen : { ...seen, members };

@@ -1,5 +1,5 @@
 /**
- * S19: the disks that a service can begin again with, and whether a later cluster has taken the place of what is on them.
+ * S19: finds the disks that a new cluster can start from, and whether a later cluster has replaced the cluster on them.
  *
  * @module
  */
@@ -19,16 +19,16 @@ export interface Survivor {
   readonly gap?: string;
 }
 
-/** A later cluster that took the place of a disk's own, or may have done so `on` that host. */
+/** A later cluster has replaced the cluster on a disk, or may have done so on the host `on`. */
 export type Later = { readonly is: "certain" } | { readonly is: "possible"; readonly on: string };
 
-/** What this manager remembers of the service: the hosts that would tell may be gone. */
+/** What this manager remembers of the service, since the hosts that have the same facts may be gone. */
 export type Known = Partial<Pick<Memory, "clusterId" | "former" | "attempts">>;
 
 interface Survivors {
   /** Disks with data of the lost cluster, the most advanced first. */
   readonly current: readonly Survivor[];
-  /** The same of clusters that were given up before, the last of these clusters first: logs of two clusters do not compare. */
+  /** Disks with data of replaced clusters, the latest cluster first. Logs of different clusters cannot be compared. */
   readonly replaced: readonly Survivor[];
 }
 
@@ -56,7 +56,7 @@ export function survivorsOf(
   };
 }
 
-/** How many clusters this one has replaced, as its latches tell. */
+/** How many clusters this one has replaced, according to its latches. */
 const replacements = (seen: Observation, clusterId: string): number =>
   Math.max(
     0,
@@ -75,7 +75,7 @@ export function isSuspect(seen: Observation, { node }: Survivor): boolean {
 const byLog = ({ log: a }: Survivor, { log: b }: Survivor): number =>
   a.term !== b.term ? (a.term > b.term ? -1 : 1) : a.index !== b.index ? (a.index > b.index ? -1 : 1) : 0;
 
-/** This node was fenced so that another one could begin again, and no latch there tells whether it did. */
+/** This node was fenced so that another node could start a new cluster, and no latch there shows whether it did. */
 export function mayBeReplaced(seen: Observation, { node }: Survivor): Later | undefined {
   const on = seen.nodes[node.name]?.decider;
   return on === undefined || on === node.name || typeof seen.nodes[on]?.latch === "object"

@@ -1,5 +1,5 @@
 /**
- * Asks an agent for its keys. ssh2 does so as well, but leaves out those that it cannot use.
+ * Lists the keys of an SSH agent. ssh2 can list them too, but omits the keys that it cannot use.
  *
  * @module
  */
@@ -22,7 +22,7 @@ const ANSWER_MS = 2_000;
 export function agentKeys(socket: string): Promise<readonly AgentKey[] | undefined> {
   return new Promise((resolve) => {
     const agent = connect(socket);
-    let heard = Buffer.alloc(0);
+    let received = Buffer.alloc(0);
     const done = (keys: readonly AgentKey[] | undefined) => {
       clearTimeout(timer);
       agent.destroy();
@@ -32,14 +32,14 @@ export function agentKeys(socket: string): Promise<readonly AgentKey[] | undefin
     agent.on("error", () => done(undefined));
     agent.on("close", () => done(undefined));
     agent.on("data", (piece: Uint8Array) => {
-      heard = Buffer.concat([heard, piece]);
-      if (heard.length >= 4 && heard.length >= 4 + heard.readUInt32BE(0)) done(parse(heard));
+      received = Buffer.concat([received, piece]);
+      if (received.length >= 4 && received.length >= 4 + received.readUInt32BE(0)) done(parse(received));
     });
     agent.write(LIST);
   });
 }
 
-/** Reads an answer: a count, and for each key its bytes and a comment. One that is cut short is none. */
+/** Parses the reply: a count, and then each key with its comment. Undefined if the reply is truncated. */
 function parse(answer: Buffer): readonly AgentKey[] | undefined {
   if (answer[4] !== ANSWER) return undefined;
   const keys: AgentKey[] = [];

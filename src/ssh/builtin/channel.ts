@@ -1,5 +1,5 @@
 /**
- * One command over a channel of ssh2, by bytes.
+ * Runs one command over an ssh2 channel, with binary input and output.
  *
  * @module
  */
@@ -17,7 +17,7 @@ export class ExitStatus {
   }
 }
 
-/** Makes ours of a channel of ssh2. `onGone` calls back when its connection is gone; its result stops that. */
+/** Wraps an ssh2 channel. `onGone` registers a listener for the loss of the connection, and returns a function that removes it. */
 export function channelOf(
   channel: ClientChannel,
   status: ExitStatus,
@@ -35,9 +35,9 @@ export function channelOf(
   const abandon = (detail: string) => {
     settle({ kind: "lost", detail });
     channel.close();
-    channel.resume(); // what is still buffered would keep it from ending
+    channel.resume(); // buffered output would keep the channel from closing
   };
-  // A connection that goes away closes its channels as if all were well, but output may be missing then.
+  // A lost connection closes its channels without an error, but output may be missing.
   const stopListening = onGone((detail) => settle(readToEnd ? exited(detail) : { kind: "lost", detail }));
   channel.on("end", () => readToEnd = true);
   channel.on("close", () => settle(exited("it ended without an exit status")));
@@ -48,7 +48,7 @@ export function channelOf(
     channel.pause();
     pending.then(() => channel.resume(), () => abandon("its output was not wanted any more"));
   });
-  // Both streams share one window: one that is not read would stop the other.
+  // Both streams share one flow-control window, so an unread stream would block the other.
   channel.stderr.on("data", (piece: Uint8Array) => taker.stderr(piece));
   return {
     ended: ended.promise,
@@ -58,7 +58,7 @@ export function channelOf(
   };
 }
 
-/** As a shell tells it. */
+/** The exit code that a shell reports for this signal. */
 export function signalCode(signal: string | undefined): number {
   const found = Object.entries(constants.signals).find(([name]) => name === signal);
   return 128 + (found?.[1] ?? 0);

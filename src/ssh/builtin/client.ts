@@ -1,5 +1,5 @@
 /**
- * The built-in client: node-ssh sets a connection up, over a socket of ours.
+ * The built-in client. node-ssh sets up the connection over a socket that Quorate opens.
  *
  * @module
  */
@@ -22,7 +22,7 @@ import type { Trouble } from "../../model/fleet.ts";
 import type { Warden } from "../kill_children.ts";
 import { within } from "../within.ts";
 
-/** What the connections of a fleet are made with. */
+/** What all connections of a fleet share. */
 export interface Means extends Life {
   readonly keys: KeyFiles;
   readonly hosts: HostKeys;
@@ -33,7 +33,7 @@ export function newMeans(life: Life, warden: Warden, hosts: HostKeys): Means {
   return { ...life, keys: new KeyFiles(), hosts, warden };
 }
 
-/** What OpenSSH 9 offers and Deno can do: not ecdh-sha2-nistp521, which Deno 2.9 agrees on and then fails at. */
+/** The algorithms that OpenSSH 9 offers and Deno supports. Deno 2.9 negotiates ecdh-sha2-nistp521, but then fails. */
 const KEY_EXCHANGES: KexAlgorithm[] = [
   "curve25519-sha256",
   "curve25519-sha256@libssh.org",
@@ -44,8 +44,8 @@ const KEY_EXCHANGES: KexAlgorithm[] = [
   "diffie-hellman-group18-sha512",
   "diffie-hellman-group14-sha256",
 ];
-/** How long a peer may take to answer a goodbye. */
-const GOODBYE_MS = 500;
+/** How long a peer may take to acknowledge a disconnect. */
+const DISCONNECT_MS = 500;
 const CLOSED = "the connection was closed";
 
 /** A connection of the built-in client. */
@@ -57,14 +57,14 @@ export class BuiltIn implements Connection {
   #gone: string | undefined;
   readonly #seats = new Seats();
 
-  /** `name`: whom it leads to, for messages. */
+  /** `name`: the remote host, for messages. */
   constructor(readonly name: string, ssh: NodeSSH, client: Client, sock: Duplex) {
     this.#ssh = ssh;
     this.#client = client;
     this.#sock = sock;
-    // node-ssh takes its own listener away once it is connected; an error without any would end the process.
+    // node-ssh removes its own listener after it has connected. An error without a listener would terminate the process.
     client.on("error", (error) => this.#gone ??= error.message);
-    // It takes no command from here on. Through a jump host nobody but us closes the other direction.
+    // The connection accepts no further command. Behind a jump host, only this side closes the other direction.
     client.on("end", () => {
       this.#gone ??= CLOSED;
       sock.destroy();
@@ -80,7 +80,7 @@ export class BuiltIn implements Connection {
     return this.#gone;
   }
 
-  /** Calls back once, when the connection is gone. The result takes the listener away. */
+  /** Calls the listener once, when the connection is lost or closed. Returns a function that removes the listener. */
   onGone(listener: (detail: string) => void): () => void {
     if (this.#gone !== undefined) listener(this.#gone);
     else this.#listeners.add(listener);
@@ -109,7 +109,7 @@ export class BuiltIn implements Connection {
           return reject(error);
         }
         channel.on("close", () => this.#seats.free());
-        if (late) channel.resume().close(); // it ends only once it is read to its end
+        if (late) channel.resume().close(); // a channel closes only after all its output is read
         // The exit status of a short command may arrive together with the message that it was started.
         else resolve({ channel, status: new ExitStatus(channel) });
       });
@@ -121,7 +121,7 @@ export class BuiltIn implements Connection {
     });
   }
 
-  /** Opens a TCP connection from the server to somewhere else. */
+  /** Opens a TCP connection from the server to another host. */
   forward(host: string, port: number): Promise<Duplex> {
     return this.#ssh.forwardOut("127.0.0.1", 0, host, port);
   }
@@ -130,12 +130,12 @@ export class BuiltIn implements Connection {
     const closed = Promise.withResolvers<void>();
     this.onGone(() => closed.resolve());
     this.#client.end();
-    await within(GOODBYE_MS, closed.promise);
+    await within(DISCONNECT_MS, closed.promise);
     this.#sock.destroy();
   }
 }
 
-/** Opens a connection, through another one if `via` is given. The endpoint's deadline covers all of it. */
+/** Opens a connection, through `via` if that is given. The endpoint's timeout covers all phases. */
 export async function connect(
   endpoint: Endpoint,
   via: BuiltIn | undefined,
@@ -145,7 +145,7 @@ export async function connect(
   for (;;) {
     const result = await attempt(endpoint, via, means, types);
     if (!("askFor" in result)) return result;
-    types = result.askFor; // all that are known: it does not come back here a second time
+    types = result.askFor; // these are all known types, so there is at most one retry
   }
 }
 
@@ -173,7 +173,7 @@ async function attempt(
       ? await via.forward(endpoint.host, endpoint.port)
       : endpoint.proxy !== undefined
       ? await startProxy(endpoint.proxy, means.warden)
-      : directly(endpoint);
+      : openSocket(endpoint);
     progress.sock = sock;
     if (progress.over) sock.destroy();
     const ssh = new NodeSSH();
@@ -186,7 +186,7 @@ async function attempt(
       algorithms: {
         serverHostKey: hostKeyAlgorithms(types),
         kex: KEY_EXCHANGES,
-        // A bundle has no other (scripts/compile/bundle.ts), and every server knows it.
+        // The bundle contains no compression (scripts/compile/bundle.ts), and every server supports "none".
         compress: ["none"],
       },
       hostVerifier: (key: Uint8Array) => {
@@ -202,7 +202,7 @@ async function attempt(
     client.on("connect", () => progress.phase = "agreeing on keys");
     client.on("handshake", () => {
       progress.phase = "logging in";
-      askForNoKeys(client);
+      skipHostKeyProofs(client);
     });
     const connection = new BuiltIn(endpoint.name, ssh, client, sock);
     await connecting;
@@ -216,7 +216,7 @@ async function attempt(
     if (refusal !== undefined) return refusal;
     if (progress.phase === "logging in" && isRefusal(thrown)) return attempted.refused(messageOf(thrown));
     return progress.sock instanceof ProxySocket && !progress.sock.answered
-      ? notThrough(endpoint, progress.sock, thrown)
+      ? proxyTrouble(endpoint, progress.sock, thrown)
       : explain(endpoint, progress.phase, thrown);
   } finally {
     clearTimeout(timer);
@@ -225,25 +225,25 @@ async function attempt(
 }
 
 /**
- * After each login OpenSSH names all its host keys, and ssh2 has it prove each of them: a signature for each key on the host,
- * and its verification here. Nobody uses the result. ssh2 asks only servers that it takes for OpenSSH.
+ * After each login, OpenSSH announces all its host keys, and ssh2 requests a proof for each. That costs a signature on the host
+ * and a verification here, and nothing uses the result. ssh2 requests proofs only from servers that it identifies as OpenSSH.
  */
-function askForNoKeys(client: Client): void {
+function skipHostKeyProofs(client: Client): void {
   Reflect.set(client, "_remoteVer", "");
 }
 
-/** ssh2 never turns Nagle's algorithm off: a command on an open connection then takes 90 ms instead of 5. */
-function directly({ host, port }: Endpoint): Duplex {
+/** ssh2 never disables Nagle's algorithm, with which a command on an open connection takes 90 ms instead of 5 ms. */
+function openSocket({ host, port }: Endpoint): Duplex {
   const sock = tcpConnect({ host, port });
   sock.setNoDelay(true);
-  return inOnePiece(sock);
+  return withCombinedWrites(sock);
 }
 
 /**
- * Makes a socket send everything together that is written in one turn of the event loop. ssh2 writes each packet in three
- * pieces. Without Nagle's algorithm each piece would be a system call and a TCP packet of its own.
+ * Combines the writes of one turn of the event loop. ssh2 writes each packet in three parts. Without Nagle's algorithm, each part
+ * would cost a system call and a TCP packet.
  */
-function inOnePiece(sock: Duplex): Duplex {
+function withCombinedWrites(sock: Duplex): Duplex {
   const { write } = sock;
   return Object.assign(sock, {
     write(...given: readonly unknown[]): boolean {
@@ -268,31 +268,31 @@ function explain(endpoint: Endpoint, phase: Phase, thrown: unknown): Trouble {
   const from = endpoint.jump === undefined ? "" : ` through ${endpoint.jump.name}`;
   const [said, unblock] = endpoint.jump !== undefined && isProhibited(thrown)
     ? ["forwarding is administratively prohibited there", allowForwarding(endpoint.jump.name)]
-    : words(thrown, phase);
-  return { code: "unreachable", detail: `${placeOf(endpoint)}${from}: ${said}, while ${phase}`, unblock };
+    : describeError(thrown, phase);
+  return { code: "unreachable", detail: `${addressText(endpoint)}${from}: ${said}, while ${phase}`, unblock };
 }
 
-/** SSH_OPEN_ADMINISTRATIVELY_PROHIBITED (RFC 4254, 5.1), as ssh2 hands it on. */
+/** SSH_OPEN_ADMINISTRATIVELY_PROHIBITED (RFC 4254, 5.1), as ssh2 reports it. */
 const isProhibited = (thrown: unknown): boolean =>
   thrown instanceof Error && "reason" in thrown && thrown.reason === 1;
 
-/** The command that ssh_config sets did not lead to an SSH server. */
-function notThrough(endpoint: Endpoint, { said }: ProxySocket, thrown: unknown): Trouble {
+/** The ProxyCommand of ssh_config did not reach an SSH server. */
+function proxyTrouble(endpoint: Endpoint, { said }: ProxySocket, thrown: unknown): Trouble {
   const message = messageOf(thrown);
-  const heard = said === "" || message.includes(said) ? "" : `; ProxyCommand says: ${said}`;
+  const proxyOutput = said === "" || message.includes(said) ? "" : `; ProxyCommand says: ${said}`;
   return {
     code: "unreachable",
-    detail: `${placeOf(endpoint)}: ${message}${heard}`,
+    detail: `${addressText(endpoint)}: ${message}${proxyOutput}`,
     unblock: /exchange_identification|Exceeded MaxStartups|Not allowed at this time/.test(said)
       ? TURNED_AWAY
       : `see that "ssh ${endpoint.name}" works here without a prompt: ssh_config sets a ProxyCommand for this host`,
   };
 }
 
-const placeOf = ({ name, host, port }: Endpoint): string =>
+const addressText = ({ name, host, port }: Endpoint): string =>
   host === name ? `${host}:${port}` : `${name} (${host}:${port})`;
 
-function words(thrown: unknown, phase: Phase): readonly [said: string, unblock: string] {
+function describeError(thrown: unknown, phase: Phase): readonly [said: string, unblock: string] {
   const message = messageOf(thrown);
   switch (codeOf(thrown)) {
     case "ECONNREFUSED":
@@ -311,6 +311,6 @@ function words(thrown: unknown, phase: Phase): readonly [said: string, unblock: 
     ];
   }
   if (phase === "connecting" || /^no answer within/.test(message)) return [message, SLOW];
-  const turnedAway = phase === "agreeing on keys" && /ECONNRESET|lost before handshake/.test(message);
-  return [message, turnedAway ? TURNED_AWAY : "see what sshd logs there (journalctl -u ssh)"];
+  const wasRejected = phase === "agreeing on keys" && /ECONNRESET|lost before handshake/.test(message);
+  return [message, wasRejected ? TURNED_AWAY : "see what sshd logs there (journalctl -u ssh)"];
 }

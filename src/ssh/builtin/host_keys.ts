@@ -1,5 +1,5 @@
 /**
- * Whether a host is who it says: its key against the known_hosts files, and what to do when it is not among them.
+ * Verifies a host key against the known_hosts files, and explains what to do if the key is not listed.
  *
  * @module
  */
@@ -20,7 +20,7 @@ import { shellWord } from "../trouble.ts";
 import type { Endpoint } from "../config/endpoint.ts";
 import type { Trouble } from "../../model/fleet.ts";
 
-/** In the order of OpenSSH 9. SHA-1 signatures (`ssh-rsa`) are not taken, as OpenSSH has not since 8.8. */
+/** In the order of OpenSSH 9. SHA-1 signatures (`ssh-rsa`) are rejected, as in OpenSSH since 8.8. */
 const ALGORITHMS: readonly ServerHostKeyAlgorithm[] = [
   "ssh-ed25519",
   "ecdsa-sha2-nistp256",
@@ -30,7 +30,7 @@ const ALGORITHMS: readonly ServerHostKeyAlgorithm[] = [
   "rsa-sha2-256",
 ];
 
-/** What came of a host key. `askFor`: known are other types, which the host was not asked for first. */
+/** The result of a verification. `askFor`: keys of these other types are known, and were not requested first. */
 type Judgement = "known" | { readonly askFor: readonly string[] } | Trouble;
 
 /** The known_hosts files of all endpoints, each read once until `forget`. */
@@ -41,12 +41,12 @@ export class HostKeys {
     this.#known.clear();
   }
 
-  /** The key types known for an endpoint, as far as they can be told without hashing. */
+  /** The known key types of an endpoint, from the lines that are not hashed. */
   types(endpoint: Endpoint): readonly string[] {
     return this.#of(endpoint).plainTypes(nameOf(endpoint));
   }
 
-  /** Judges a key in wire form. `asked`: the types that the host was asked for first. */
+  /** Verifies a key in wire format. `asked`: the types that were requested first. */
   judge(endpoint: Endpoint, key: Uint8Array, asked: readonly string[]): Judgement {
     const verdict = this.#of(endpoint).verdict(nameOf(endpoint), key);
     if (verdict.kind === "known") return "known";
@@ -56,7 +56,7 @@ export class HostKeys {
     return trouble(endpoint, key, verdict);
   }
 
-  /** The file by which a certificate authority vouches for an endpoint. */
+  /** The file that has a `@cert-authority` line for the endpoint. */
   authority(endpoint: Endpoint): string | undefined {
     return this.#of(endpoint).authority(nameOf(endpoint))?.file;
   }
@@ -75,9 +75,8 @@ export class HostKeys {
 }
 
 /**
- * The algorithms to offer: those of the known types first, so that a host whose ed25519 key is known is not asked for
- * its ECDSA key. The others stay, as with OpenSSH: a host that has none of the known keys is then named with the
- * fingerprint that it does show.
+ * The algorithms to offer. Those of the known types come first, so that a host whose ed25519 key is known is not asked for its
+ * ECDSA key. The others follow, as in OpenSSH. So if a host has none of the known keys, the error shows its actual fingerprint.
  */
 export function hostKeyAlgorithms(types: readonly string[]): ServerHostKeyAlgorithm[] {
   const isKnown = (algorithm: string) => types.includes(algorithm.replace(/^rsa-sha2-.*/, "ssh-rsa"));
@@ -97,7 +96,7 @@ function readKnownHosts(file: string) {
   try {
     return parseKnownHosts(Deno.readTextFileSync(file), file);
   } catch {
-    return []; // not there, or not ours to read: what it holds is not known
+    return []; // the file is missing or unreadable, so its keys are unknown
   }
 }
 
@@ -108,13 +107,13 @@ function trouble(
 ): Trouble {
   const type = keyTypeOf(key) ?? "unknown";
   const name = lookupNames(nameOf(endpoint))[0] ?? endpoint.host;
-  // What is written into /dev/null is forgotten: clouds have it in ssh_config, beside StrictHostKeyChecking no.
-  const forgotten = endpoint.knownHosts[0] === "/dev/null";
+  // Cloud setups often configure /dev/null together with StrictHostKeyChecking no. A key that is added there is lost.
+  const isDiscarded = endpoint.knownHosts[0] === "/dev/null";
   const store = endpoint.knownHosts[0];
   const shown = `${endpoint.name} (${name}) shows the ${type} key ${fingerprint(key)}`;
   const line = `${name} ${type} ${Buffer.from(key).toString("base64")}`;
   const add = `echo ${shellWord(line)} >> ${
-    store === undefined || forgotten ? "~/.ssh/known_hosts" : shellWord(store)
+    store === undefined || isDiscarded ? "~/.ssh/known_hosts" : shellWord(store)
   }`;
   const compare = `compare that fingerprint with the output of "ssh-keygen -lf ${
     keyFile(type)
@@ -131,7 +130,7 @@ function trouble(
       code: "hostKeyUnknown",
       detail: `${shown}, which is not in ${where}${others}${authority}`,
       unblock: `${compare}; if they are equal: ${add}${
-        forgotten ? "; and set ssh.knownHosts to [~/.ssh/known_hosts] in the config, not /dev/null" : ""
+        isDiscarded ? "; and set ssh.knownHosts to [~/.ssh/known_hosts] in the config, not /dev/null" : ""
       }`,
     };
   }
@@ -153,7 +152,7 @@ function trouble(
   };
 }
 
-/** Where a host keeps the key of a type (sshd_config(5), HostKey). */
+/** The public host key file of a type (sshd_config(5), HostKey). */
 function keyFile(type: string): string {
   const kind = type.startsWith("ecdsa") ? "ecdsa" : type.replace("ssh-", "");
   return `/etc/ssh/ssh_host_${kind}_key.pub`;

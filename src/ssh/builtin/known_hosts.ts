@@ -1,6 +1,6 @@
 /**
- * The known_hosts format of OpenSSH (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"), read without any I/O: plain and hashed
- * names, `[host]:port`, wildcards, negation, `@revoked` and `@cert-authority`.
+ * Parses the known_hosts format of OpenSSH (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT") without I/O: plain and hashed names,
+ * `[host]:port`, wildcards, negation, `@revoked` and `@cert-authority`.
  *
  * @module
  */
@@ -21,33 +21,33 @@ interface KnownHostLine {
   readonly key: string;
 }
 
-/** What the known keys say about a key that a host showed. */
+/** The result of looking up the key that a host has presented. */
 export type HostVerdict =
   | { readonly kind: "known"; readonly line: KnownHostLine }
   | { readonly kind: "revoked"; readonly line: KnownHostLine }
-  /** The host is known with a key of the same type, but another one. */
+  /** A different key of the same type is known for the host. */
   | { readonly kind: "changed"; readonly line: KnownHostLine }
-  /** No key of this type is known; `otherTypes` are the types of keys that are, best first as in the files. */
+  /** No key of this type is known. `otherTypes`: the types of the known keys, in the order of the files. */
   | { readonly kind: "unknown"; readonly otherTypes: readonly string[]; readonly certAuthority: boolean };
 
-/** A host as known_hosts knows it. */
+/** The name under which a host is looked up. */
 export interface HostName {
   readonly host: string;
   readonly port: number;
-  /** `HostKeyAlias`: looked up as it is, without a port. */
+  /** `HostKeyAlias`, which is looked up without a port. */
   readonly alias?: string;
 }
 
-/** The keys of several files, ready to be asked. */
+/** An index of the keys of several files. */
 export interface KnownHosts {
-  /** Judges a host key given in its wire form. */
+  /** Looks up a host key in wire format. */
   verdict(name: HostName, key: Uint8Array): HostVerdict;
   /**
-   * The key types known for a host from the lines that are not hashed: asking hashed ones costs an HMAC a line and
-   * host, which is left for the case that the first key shown was not among the known ones.
+   * The key types of a host in the lines that are not hashed. A hashed line costs one HMAC for each host, so hashed lines are
+   * searched only if the first key that the host presents is unknown.
    */
   plainTypes(name: HostName): readonly string[];
-  /** The first line by which a certificate authority vouches for a host. */
+  /** The first `@cert-authority` line that matches a host. */
   authority(name: HostName): KnownHostLine | undefined;
   /** Whether a key of the host itself is known, of any type. */
   knows(name: HostName): boolean;
@@ -84,7 +84,7 @@ export function parseKnownHosts(text: string, file: string): readonly KnownHostL
   return lines;
 }
 
-/** The type that a key in wire form names itself, or undefined when it is not a key. */
+/** The type of a key in wire format. Undefined if the bytes are not a key. */
 export function keyTypeOf(key: Uint8Array): string | undefined {
   if (key.length < 4) return undefined;
   const length = new DataView(key.buffer, key.byteOffset).getUint32(0);
@@ -92,7 +92,7 @@ export function keyTypeOf(key: Uint8Array): string | undefined {
   return new TextDecoder().decode(key.subarray(4, 4 + length));
 }
 
-/** Makes lines of several files ready to be asked. */
+/** Indexes the lines of several files. */
 export function knownHosts(lines: readonly KnownHostLine[]): KnownHosts {
   const byKey = new Map<string, KnownHostLine[]>();
   for (const line of lines) {
@@ -102,26 +102,26 @@ export function knownHosts(lines: readonly KnownHostLine[]): KnownHosts {
   }
   const plain = plainIndex(lines);
   const authorities = lines.filter((line) => line.marker === "certAuthority");
-  const naming = (name: HostName, among: readonly KnownHostLine[]) => {
+  const findMatching = (name: HostName, among: readonly KnownHostLine[]) => {
     const names = lookupNames(name);
-    return among.find((line) => names.some((n) => namesHost(line.hosts, n)));
+    return among.find((line) => names.some((n) => matchesHost(line.hosts, n)));
   };
   return {
-    authority: (name) => naming(name, authorities),
-    knows: (name) => naming(name, lines.filter((line) => line.marker === "none")) !== undefined,
+    authority: (name) => findMatching(name, authorities),
+    knows: (name) => findMatching(name, lines.filter((line) => line.marker === "none")) !== undefined,
     verdict(name, key) {
       const type = keyTypeOf(key) ?? "";
       const text = Buffer.from(key).toString("base64").replace(/=+$/, "");
       const names = lookupNames(name);
-      // Lines with this very key first: most hosts are settled here, without an HMAC for every line of the file.
-      const same = (byKey.get(text) ?? []).filter((line) => names.some((n) => namesHost(line.hosts, n)));
+      // Lines with this exact key come first. That verifies most hosts without an HMAC for every line of the file.
+      const same = (byKey.get(text) ?? []).filter((line) => names.some((n) => matchesHost(line.hosts, n)));
       const revoked = same.find((line) => line.marker === "revoked");
       if (revoked) return { kind: "revoked", line: revoked };
       const known = same.find((line) => line.marker === "none");
       if (known) return { kind: "known", line: known };
-      // OpenSSH accepts the name without its port only for a key that matches: it is no evidence of a change.
+      // OpenSSH uses the name without its port only to accept a key. A different key under that name is not evidence of a change.
       const first = names[0] ?? "";
-      const others = lines.filter((line) => line.marker !== "revoked" && namesHost(line.hosts, first));
+      const others = lines.filter((line) => line.marker !== "revoked" && matchesHost(line.hosts, first));
       const changed = others.find((line) => line.marker === "none" && line.type === type);
       if (changed) return { kind: "changed", line: changed };
       const otherTypes = [
@@ -140,16 +140,16 @@ export function knownHosts(lines: readonly KnownHostLine[]): KnownHosts {
   };
 }
 
-/** The names under which a host's keys may stand, the most exact one first. */
+/** The names under which a host's keys may be listed, the most specific one first. */
 export function lookupNames({ host, port, alias }: HostName): readonly string[] {
   if (alias !== undefined) return [alias.toLowerCase()];
   const plain = host.toLowerCase();
   return port === 22 ? [plain] : [`[${plain}]:${port}`, plain];
 }
 
-/** Whether the first field of a line names a host: `name` in lower case, as `lookupNames` gives it. */
-function namesHost(hosts: string, name: string): boolean {
-  if (hosts.startsWith("|")) return hashedNames(hosts, name);
+/** Whether the first field of a line matches a host. `name` is in lower case, as `lookupNames` returns it. */
+function matchesHost(hosts: string, name: string): boolean {
+  if (hosts.startsWith("|")) return matchesHashed(hosts, name);
   let found = false;
   for (const pattern of hosts.split(",")) {
     const negated = pattern.startsWith("!");
@@ -161,8 +161,8 @@ function namesHost(hosts: string, name: string): boolean {
 }
 
 /**
- * Whether a text matches a pattern in which `*` stands for any characters and `?` for one. It goes back to the last
- * star only, which is enough, and keeps a pattern of many stars from taking for ever.
+ * Whether a text matches a pattern in which `*` matches any characters and `?` matches one. It backtracks only to the last star.
+ * That is sufficient, and avoids exponential time for a pattern with many stars.
  */
 export function matchesPattern(text: string, pattern: string): boolean {
   let [t, p, star, from] = [0, 0, -1, 0];
@@ -178,13 +178,13 @@ export function matchesPattern(text: string, pattern: string): boolean {
 }
 
 /** `|1|salt|hash`: the hash is HMAC-SHA1 of the name, keyed with the salt, both in base64. */
-function hashedNames(hosts: string, name: string): boolean {
+function matchesHashed(hosts: string, name: string): boolean {
   const [, kind, salt, hash] = hosts.split("|");
   if (kind !== "1" || !salt || !hash) return false;
   return createHmac("sha1", Buffer.from(salt, "base64")).update(name).digest("base64") === hash;
 }
 
-/** Finds lines by a plain name; only lines with wildcards or negations are walked through. */
+/** Finds lines by a plain name. Only lines with wildcards or negations are scanned. */
 function plainIndex(lines: readonly KnownHostLine[]): (name: string) => readonly KnownHostLine[] {
   const literal = new Map<string, KnownHostLine[]>();
   const patterns: KnownHostLine[] = [];
@@ -200,5 +200,7 @@ function plainIndex(lines: readonly KnownHostLine[]): (name: string) => readonly
       else literal.set(host, [line]);
     }
   }
-  return (name) => [...(literal.get(name) ?? []), ...patterns.filter((line) => namesHost(line.hosts, name))];
+  return (
+    name,
+  ) => [...(literal.get(name) ?? []), ...patterns.filter((line) => matchesHost(line.hosts, name))];
 }

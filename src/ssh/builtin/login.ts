@@ -1,7 +1,6 @@
 /**
- * What is offered to a server to log in with, in this order: the key files that the config or ssh_config names, the
- * agent's keys, OpenSSH's default key files. A server counts every refused offer (`MaxAuthTries`, 6), so nothing is
- * offered twice.
+ * Offers keys to a server, in this order: the key files of the config or ssh_config, the agent's keys, and OpenSSH's default key
+ * files. A server counts every rejected key (`MaxAuthTries`, 6 by default), so no key is offered twice.
  *
  * @module
  */
@@ -19,21 +18,21 @@ import type { Trouble } from "../../model/fleet.ts";
 /** One attempt to log in. */
 interface Login {
   readonly authHandler: AuthHandlerMiddleware;
-  /** Why it was refused, once it was; `words` are the server's own or the library's. */
+  /** Explains a rejected login. `words`: the message of the server or the library. */
   refused(words: string): Trouble;
 }
 
-/** Prepares a login. Key files are read when their turn comes. */
+/** Prepares a login. Each key file is read only when it is about to be offered. */
 export function login(endpoint: Endpoint, files: KeyFiles): Login {
   const offered: Buffer[] = [];
-  /** The keys that were offered and the agents that had none. The texts are only made when a login is refused. */
+  /** The keys that were offered, and the agents that had none. The texts are built only if the login is rejected. */
   const asked: (() => string)[] = [];
   const unusable: { readonly identity: Identity; readonly why: string; readonly unblock: string }[] = [];
   /** The key file that was offered first. */
-  let copied: string | undefined;
-  let left: readonly string[] = [];
+  let firstKeyFile: string | undefined;
+  let remainingMethods: readonly string[] = [];
   let partial = false;
-  /** An agent that answers and has none: as if it had none at all if it is locked. */
+  /** The socket of an agent that responds but lists no keys. A locked agent does that too. */
   let emptyAgent: string | undefined;
 
   function* offers(): Generator<AnyAuthMethod> {
@@ -49,7 +48,7 @@ export function login(endpoint: Endpoint, files: KeyFiles): Login {
       const file = files.read(identity, endpoint.passphrase);
       if (file.kind === "key") {
         if (offer(identity.path, file.key.getPublicSSH())) {
-          copied ??= identity.path;
+          firstKeyFile ??= identity.path;
           yield { type: "publickey", username: endpoint.user, key: file.key };
         }
       } else if (file.kind === "unusable") unusable.push({ identity, ...file });
@@ -64,11 +63,11 @@ export function login(endpoint: Endpoint, files: KeyFiles): Login {
     asked.push(() => `${from} (${fingerprint(key)})`);
     return true;
   }
-  /** An agent that does not answer has no keys: as an error it would end the attempt (node-ssh rejects at the first). */
+  /** An agent that does not respond counts as empty, because node-ssh would abort the login at the first error. */
   function agent(socket: string): BaseAgent {
-    const ours = new ssh2.OpenSSHAgent(socket);
-    const all = ours.getIdentities.bind(ours);
-    ours.getIdentities = (done) =>
+    const sshAgent = new ssh2.OpenSSHAgent(socket);
+    const all = sshAgent.getIdentities.bind(sshAgent);
+    sshAgent.getIdentities = (done) =>
       all((error, keys) => {
         if (error) asked.push(() => `the agent at ${socket}, which does not answer`);
         else if (keys?.length === 0) {
@@ -87,14 +86,14 @@ export function login(endpoint: Endpoint, files: KeyFiles): Login {
           }),
         );
       });
-    return ours;
+    return sshAgent;
   }
 
   const rest = offers();
   return {
     authHandler(methods: readonly string[] | null, partialSuccess: boolean | null) {
       partial ||= partialSuccess === true;
-      left = methods ?? [];
+      remainingMethods = methods ?? [];
       if (methods !== null && !methods.includes("publickey")) return false;
       const next = rest.next();
       return next.done ? false : next.value;
@@ -106,7 +105,9 @@ export function login(endpoint: Endpoint, files: KeyFiles): Login {
       if (partial) {
         return {
           code: "authRefused",
-          detail: `${who} accepts the key of ${endpoint.user} but also asks for ${left.join(" or ")}`,
+          detail: `${who} accepts the key of ${endpoint.user} but also asks for ${
+            remainingMethods.join(" or ")
+          }`,
           unblock: "allow this user to log in with only a key (AuthenticationMethods in sshd_config)",
         };
       }
@@ -119,7 +120,7 @@ export function login(endpoint: Endpoint, files: KeyFiles): Login {
           unblock: named.unblock,
         };
       }
-      if (offered.length === 0 && (left.length === 0 || left.includes("publickey"))) {
+      if (offered.length === 0 && (remainingMethods.length === 0 || remainingMethods.includes("publickey"))) {
         return {
           code: "keyUnusable",
           detail: `there is no key to log in to ${who}: no SSH agent or key file provides one` +
@@ -131,21 +132,21 @@ export function login(endpoint: Endpoint, files: KeyFiles): Login {
       }
       const offers = tried.length === 0 ? "" : `; offered: ${tried.join(", ")}`;
       const also = about === "" ? "" : `; not offered: ${about}`;
-      const allowed = left.length === 0 || left.includes("publickey")
+      const allowed = remainingMethods.length === 0 || remainingMethods.includes("publickey")
         ? ""
-        : `; it only takes ${left.join(", ")}`;
+        : `; it only takes ${remainingMethods.join(", ")}`;
       return {
         code: "authRefused",
         detail: `${who} refuses the login of ${endpoint.user}: ${words}${allowed}${offers}${also}`,
         unblock: `add one of the keys to the authorized_keys of ${endpoint.user} there${
-          copyCommand(endpoint, copied, left)
+          copyCommand(endpoint, firstKeyFile, remainingMethods)
         }, or name another in ssh.identityFiles${emptyAgent === undefined ? "" : `, or ${UNLOCK}`}`,
       };
     },
   };
 }
 
-/** The command that adds a key, where the server takes a password for once. */
+/** The command that installs a key, if the server accepts a password. */
 function copyCommand(
   { name, port, user, jump }: Endpoint,
   file: string | undefined,

@@ -1,5 +1,5 @@
 /**
- * Private key files, each read and decrypted once: an encrypted key costs about 0.2 s of blocking work.
+ * Reads and decrypts each private key file once, because decrypting a key blocks for about 0.2 s.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { withFullScalar } from "./sec1.ts";
 import { codeOf, messageOf, unlockKey } from "../trouble.ts";
 import type { Endpoint, Identity } from "../config/endpoint.ts";
 
-/** A key file as it was found. */
+/** The result of reading a key file. */
 type KeyFile =
   | { readonly kind: "key"; readonly key: ParsedKey }
   | { readonly kind: "missing" }
@@ -22,14 +22,14 @@ type KeyFile =
 export class KeyFiles {
   readonly #read = new Map<string, KeyFile>();
 
-  /** Reads a key file, or tells what it was the first time. */
+  /** Reads a key file, or returns the cached result. */
   read({ path }: Identity, passphrase: Endpoint["passphrase"]): KeyFile {
     const found = this.#read.get(path) ?? readKey(path, passphrase);
     this.#read.set(path, found);
     return found;
   }
 
-  /** The public half in wire form, also where the private one cannot be used: from `PATH.pub`, or the file itself. */
+  /** The public key in wire format, from `PATH.pub` or the file itself. It is available even if the private key is unusable. */
   publicHalf(identity: Identity): Buffer | undefined {
     const known = this.#read.get(identity.path);
     if (known?.kind === "key") return known.key.getPublicSSH();
@@ -38,7 +38,7 @@ export class KeyFiles {
         const key = parse(Deno.readTextFileSync(path));
         if (!(key instanceof Error)) return key.getPublicSSH();
       } catch {
-        continue; // not there
+        continue; // the file is missing
       }
     }
     return undefined;
@@ -80,9 +80,9 @@ function readKey(path: string, passphrase: Endpoint["passphrase"]): KeyFile {
       unblock: "specify the private key file, or add the key to an SSH agent",
     };
   }
-  const ours = signing(key);
-  if (ours === undefined) {
-    // Deno 2.9 cannot decrypt the PEM form that OpenSSH wrote before 7.8; ssh2 leaves that to it.
+  const usable = signingKey(key);
+  if (usable === undefined) {
+    // Deno 2.9 cannot decrypt the PEM format that OpenSSH wrote before 7.8, and ssh2 relies on the runtime for that.
     const oldForm = encrypted && !text.includes("BEGIN OPENSSH");
     return {
       kind: "unusable",
@@ -92,7 +92,7 @@ function readKey(path: string, passphrase: Endpoint["passphrase"]): KeyFile {
         : "use an ed25519 key: ssh-keygen -t ed25519",
     };
   }
-  return { kind: "key", key: ours };
+  return { kind: "key", key: usable };
 }
 
 function parse(text: string, passphrase?: string): ParsedKey | Error {
@@ -105,7 +105,7 @@ function parse(text: string, passphrase?: string): ParsedKey | Error {
 }
 
 /** The key in a form that this runtime can sign with. */
-function signing(key: ParsedKey): ParsedKey | undefined {
+function signingKey(key: ParsedKey): ParsedKey | undefined {
   if (canSign(key)) return key;
   const pem = withFullScalar(key.type, key.getPrivatePEM());
   const repaired = pem === undefined ? undefined : parse(pem);

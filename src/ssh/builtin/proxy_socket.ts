@@ -1,5 +1,5 @@
 /**
- * Connections through a program: what `ProxyCommand` of ssh_config starts speaks SSH on its standard input and output.
+ * Connects through the `ProxyCommand` of ssh_config, which relays SSH over its standard input and output.
  *
  * @module
  */
@@ -13,13 +13,13 @@ import { within } from "../within.ts";
 /** Starts a command as OpenSSH does, by `exec` in the user's shell. */
 const START = 'exec "${SHELL:-/bin/sh}" -c "$1"';
 
-/** How much is kept of what a program says on stderr, and how much it may print before it speaks SSH. */
-const SAID = 4_096;
-const PREFACE = 65_536;
-/** How long a program that closed its output may take to end and to say why. */
-const LAST_WORDS_MS = 500;
+/** How much of the command's stderr is kept, and how much it may print before the SSH banner. */
+const STDERR_LIMIT = 4_096;
+const PREFACE_LIMIT = 65_536;
+/** How long a command that has closed its output may take to exit and to print its error. */
+const EXIT_MS = 500;
 
-/** Starts a command to connect through. Rejects if nothing can be started. */
+/** Starts a proxy command. Rejects if the process cannot be started. */
 export async function startProxy(command: string, warden: Warden): Promise<ProxySocket> {
   const process = await warden.start(["sh", "-c", START, "sh", `exec ${command}`]);
   return new ProxySocket(process, () => warden.end(process));
@@ -27,7 +27,7 @@ export async function startProxy(command: string, warden: Warden): Promise<Proxy
 
 type Done = (error?: Error | null) => void;
 
-/** The input and output of one program, as a socket. When the program ends by itself, the error says why. */
+/** The input and output of a process as a socket. If the process exits unexpectedly, the error has its last output. */
 export class ProxySocket extends Duplex {
   readonly #process: Deno.ChildProcess;
   readonly #stdin: WritableStreamDefaultWriter;
@@ -35,11 +35,11 @@ export class ProxySocket extends Duplex {
   readonly #stderr: ReadableStreamDefaultReader<Uint8Array>;
   readonly #listening: Promise<void>;
   readonly #end: () => void;
-  /** What came before the server's first line of SSH; undefined since. */
+  /** The output before the server's SSH banner. Undefined after the banner. */
   #preface: Buffer | undefined = Buffer.alloc(0);
   #said = "";
 
-  /** `end`: ends the program and all that it started. */
+  /** `end` terminates the process and its children. */
   constructor(process: Deno.ChildProcess, end: () => void) {
     super();
     this.#process = process;
@@ -55,7 +55,7 @@ export class ProxySocket extends Duplex {
     return this.#preface === undefined;
   }
 
-  /** The last lines of what the program said that is not SSH. */
+  /** The last lines of the output that is not SSH. */
   get said(): string {
     const printed = stderrLines(this.#said);
     const lines = printed.length > 0 ? printed : stderrLines(this.#preface?.toString("utf8") ?? "");
@@ -70,8 +70,8 @@ export class ProxySocket extends Duplex {
   }
 
   /**
-   * What is written in one turn goes out as one piece. Programs seldom turn Nagle's algorithm off, and it delays each
-   * further piece until the server has acknowledged the one before.
+   * Combines the writes of one turn of the event loop. Proxies rarely disable Nagle's algorithm, which delays each write until
+   * the server has acknowledged the previous one.
    */
   override write(piece: unknown, encoding?: BufferEncoding | Done, done?: Done): boolean {
     if (this.writableCorked === 0) {
@@ -82,7 +82,7 @@ export class ProxySocket extends Duplex {
   }
 
   override _writev(pieces: readonly { readonly chunk: Uint8Array }[], done: Done): void {
-    // Why a program takes no more is told when its output ends.
+    // A write error is reported when the output of the process ends.
     this.#stdin.write(Buffer.concat(pieces.map(({ chunk }) => chunk))).then(() => done(), () => done());
   }
 
@@ -99,8 +99,8 @@ export class ProxySocket extends Duplex {
   }
 
   /**
-   * A server, and the program before it, may print lines before the SSH protocol begins. They are left out: ssh2 loses
-   * bytes when they come in more than two pieces.
+   * A server or a proxy may print lines before the SSH banner. They are dropped, because ssh2 loses bytes if these lines arrive
+   * in more than two chunks.
    */
   #take(piece: Buffer): void {
     if (this.#preface === undefined) return void this.push(piece);
@@ -110,17 +110,17 @@ export class ProxySocket extends Duplex {
       const rest = this.#preface.subarray(first.index);
       this.#preface = undefined;
       this.push(rest);
-    } else if (this.#preface.length > PREFACE) {
+    } else if (this.#preface.length > PREFACE_LIMIT) {
       this.destroy(new Error(`ProxyCommand does not lead to an SSH server: ${this.said}`));
     } else this._read();
   }
 
-  /** The program closed its output: after a goodbye that is how it should be. */
+  /** The process has closed its output, which is expected after a disconnect. */
   async #ended(): Promise<void> {
     if (this.destroyed) return;
     if (this.writableEnded) return void this.push(null);
-    const status = await within(LAST_WORDS_MS, this.#process.status);
-    await within(LAST_WORDS_MS, this.#listening); // a program in the background may keep stderr open
+    const status = await within(EXIT_MS, this.#process.status);
+    await within(EXIT_MS, this.#listening); // a background process may keep stderr open
     const how = status === undefined ? "closed its output" : `ended with exit code ${status.code}`;
     this.destroy(new Error(`ProxyCommand ${how}${this.said === "" ? "" : `: ${this.said}`}`));
   }
@@ -130,7 +130,7 @@ export class ProxySocket extends Duplex {
     for (;;) {
       const { value } = await this.#stderr.read().catch(() => ({ value: undefined }));
       if (value === undefined) return;
-      this.#said = (this.#said + decoder.decode(value, { stream: true })).slice(-SAID);
+      this.#said = (this.#said + decoder.decode(value, { stream: true })).slice(-STDERR_LIMIT);
     }
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Repairs what ssh2 1.17 makes of ECDSA keys in OpenSSH's form: it copies the private number with as many bytes as it
- * happens to have there, one more or fewer than the curve's in every second key. OpenSSL reads that; Deno 2.9 says
- * "invalid SEC1 private key".
+ * Repairs the ECDSA keys that ssh2 1.17 converts from OpenSSH's format. ssh2 copies the private scalar with its stored length,
+ * which for half of all keys is one byte more or less than the curve's. OpenSSL accepts that, but Deno 2.9 reports "invalid SEC1
+ * private key".
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { Buffer } from "node:buffer";
 
 const BYTES = { "ecdsa-sha2-nistp256": 32, "ecdsa-sha2-nistp384": 48, "ecdsa-sha2-nistp521": 66 } as const;
 
-/** A private key in PEM form (RFC 5915) whose private number has the curve's length; undefined for other keys. */
+/** The private key in PEM format (RFC 5915), with a scalar of the curve's length. Undefined if the key is not ECDSA. */
 export function withFullScalar(type: string, pem: string): string | undefined {
   if (!isEcdsa(type)) return undefined;
   const der = Buffer.from(pem.replace(/-----[^-]+-----|\s/g, ""), "base64");

@@ -1,5 +1,5 @@
 /**
- * Reads OpenSSH's user certificates (PROTOCOL.certkeys of OpenSSH), as far as messages need it.
+ * Parses the fields of OpenSSH user certificates (PROTOCOL.certkeys) that error messages need.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { Buffer } from "node:buffer";
 
 /** A certificate for a key. */
 interface Certificate {
-  /** When it ends, in milliseconds since 1970; Infinity if never. */
+  /** When it expires, in milliseconds since 1970; Infinity if never. */
   readonly endsAt: number;
 }
 
@@ -18,7 +18,7 @@ const KEY_FIELDS: readonly (readonly [type: RegExp, fields: number])[] = [
   [/^sk-ecdsa-sha2-\w+-cert-/, 3],
 ];
 
-/** Reads a certificate in wire form; undefined if it is none. */
+/** Parses a certificate in wire format. Undefined if the bytes are not a certificate. */
 export function readCertificate(blob: Uint8Array): Certificate | undefined {
   const bytes = Buffer.from(blob);
   let at = 0;
@@ -34,8 +34,8 @@ export function readCertificate(blob: Uint8Array): Certificate | undefined {
     if (fields === undefined) return undefined;
     for (let left = 1 + fields; left > 0; left--) field(); // a nonce comes before the key
     at += 8 + 4; // serial number and kind
-    field(); // its name
-    field(); // the login names that it is for
+    field(); // key id
+    field(); // principals
     const end = bytes.readBigUInt64BE(at + 8);
     return { endsAt: end === 0xffff_ffff_ffff_ffffn ? Infinity : Number(end) * 1000 };
   } catch (thrown) {
@@ -49,6 +49,6 @@ export function readCertificateFile(path: string): Certificate | undefined {
   try {
     return readCertificate(Buffer.from(Deno.readTextFileSync(path).split(/\s+/)[1] ?? "", "base64"));
   } catch {
-    return undefined; // not there, or not ours to read
+    return undefined; // the file is missing or unreadable
   }
 }

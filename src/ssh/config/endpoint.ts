@@ -1,5 +1,5 @@
 /**
- * Where to connect and as whom: the config's settings laid over what ssh_config says.
+ * Resolves the address, user and keys of a host. The settings of the config override those of ssh_config.
  *
  * @module
  */
@@ -23,45 +23,45 @@ import type { Trouble } from "../../model/fleet.ts";
 /** A key file to offer. */
 export interface Identity {
   readonly path: string;
-  /** `default`: one of OpenSSH's own names, no loss when it is missing. */
+  /** `default`: one of OpenSSH's default file names, which may be missing. */
   readonly from: "settings" | "sshConfig" | "default";
 }
 
 /** One SSH server to log in to. */
 export interface Endpoint {
-  /** As it was named, for messages: the config's `host`, or the hop in `jump`. */
+  /** The name for messages: the config's `host`, or the hop in `jump`. */
   readonly name: string;
   readonly host: string;
   readonly port: number;
   readonly user: string;
   /** `HostKeyAlias` of ssh_config. */
   readonly hostKeyAlias: string | undefined;
-  /** The user's own files first: the first is where a new key would be added. */
+  /** The user's own files come first. A new key would be added to the first file. */
   readonly knownHosts: readonly string[];
   readonly identities: readonly Identity[];
   /** The agent's socket. */
   readonly agent: string | undefined;
-  /** Whether of the agent's keys only those of `identities` are offered. */
+  /** The agent's keys are offered only if they are among `identities`. */
   readonly identitiesOnly: boolean;
   readonly connectTimeoutMs: number;
   readonly passphrase: () => string | undefined;
-  /** The server to go through. */
+  /** The jump host. */
   readonly jump: Endpoint | undefined;
-  /** The command to go through: `ProxyCommand` of ssh_config with its tokens expanded. Never beside `jump`. */
+  /** `ProxyCommand` of ssh_config, with its tokens expanded. Never set together with `jump`. */
   readonly proxy: string | undefined;
-  /** The settings of the config, which `ssh` has to be told: it reads only ssh_config by itself. */
+  /** The settings of the config. They must be passed to `ssh`, which reads only ssh_config. */
   readonly given: SshSettings;
-  /** The login name where neither the config nor ssh_config has one, if it is not the local user's. */
+  /** The login name if neither the config nor ssh_config sets one. Undefined: the local user's name. */
   readonly userElse: string | undefined;
   /** The connection only carries one large file. */
   readonly isForTransfer?: true;
-  /** What ssh_config says. */
+  /** The options from ssh_config. */
   readonly options: SshOptions;
 }
 
-/** What endpoints are found with: the files of ssh_config, read once, and this machine's own facts. */
+/** The local environment that endpoints are resolved in. The ssh_config files are read once. */
 export interface Surroundings {
-  /** What ssh_config says about a host; a problem is told, not thrown. */
+  /** The ssh_config options of a host. A problem is returned, not thrown. */
   options(host: string): Promise<SshOptions | Trouble>;
   readonly home: string;
   readonly localUser: string;
@@ -75,7 +75,7 @@ const DEFAULT_CONNECT_TIMEOUT_MS = 10_000;
 /** OpenSSH's own bound on nested `Include` (readconf.c, READCONF_MAX_DEPTH). */
 const MAX_INCLUDE_DEPTH = 16;
 
-/** Reads the user's and the system's ssh_config, and the environment, as they are now. */
+/** Reads the environment now, and the user's and the system's ssh_config on first use. */
 export function readSurroundings(home = Deno.env.get("HOME") ?? homedir()): Surroundings {
   let configs: readonly SshConfig[] | undefined;
   return {
@@ -87,35 +87,35 @@ export function readSurroundings(home = Deno.env.get("HOME") ?? homedir()): Surr
         readConfig(`${home}/.ssh/config`, `${home}/.ssh`, home),
         readConfig("/etc/ssh/ssh_config", "/etc/ssh", home),
       ];
-      if (needsSsh(configs)) return await askSsh(host, home);
+      if (needsSsh(configs)) return await querySshG(host, home);
       const options = sshOptions(configs, host);
       if (!needsSsh(configs, true)) return options;
-      // Not all that it says: it prints defaults too, and they would count as if somebody had set them.
-      const asked = await askSsh(host, home);
+      // Only the hints are used: `ssh -G` also prints defaults, which would count as explicit settings.
+      const asked = await querySshG(host, home);
       return "code" in asked ? options : { ...options, ...hintsOf(asked) };
     },
   };
 }
 
-/** Finds the endpoint of a host, hops and all. */
+/** Resolves the endpoint of a host, including its jump hosts. */
 export async function findEndpoint(
   host: string,
   settings: SshSettings,
-  around: Surroundings,
+  local: Surroundings,
 ): Promise<Endpoint | Trouble> {
-  const options = await around.options(host);
+  const options = await local.options(host);
   if ("code" in options) return options;
-  const direct = hop(host, settings, options, around);
+  const direct = hop(host, settings, options, local);
   const through = settings.jump === undefined ? options.proxyjump : [settings.jump];
   if (isSet(through)) {
     const hops = through.join(",").split(",").map((part) => part.trim());
-    const jump = await findJump(hops, settings, around, 0);
+    const jump = await findJump(hops, settings, local, 0);
     return isTrouble(jump) ? jump : { ...direct, jump };
   }
   return settings.jump === undefined ? withProxy(direct, options) : direct;
 }
 
-/** Whether ssh_config has a command that hands an open connection to `ssh`, which the built-in client cannot take. */
+/** Whether the ProxyCommand passes a file descriptor to `ssh`. The built-in client does not support that. */
 export const passesConnection = ({ proxycommand, proxyusefdpass }: SshOptions): boolean =>
   isSet(proxycommand) && isYes(proxyusefdpass);
 
@@ -128,11 +128,11 @@ function withProxy(endpoint: Endpoint, options: SshOptions): Endpoint | Trouble 
   return typeof proxy === "object" ? proxy : { ...endpoint, proxy };
 }
 
-/** The last of a row of hops, each reached through the one before. The first one's own ProxyJump or ProxyCommand counts. */
+/** Resolves a chain of hops, and returns the last one. The ProxyJump or ProxyCommand of the first hop applies too. */
 async function findJump(
   hops: readonly string[],
   settings: SshSettings,
-  around: Surroundings,
+  local: Surroundings,
   depth: number,
 ): Promise<Endpoint | Trouble> {
   let before: Endpoint | undefined;
@@ -145,11 +145,11 @@ async function findJump(
         unblock: "write jump (or ProxyJump) as [user@]host[:port], several joined by commas",
       };
     }
-    const options = await around.options(named.host);
+    const options = await local.options(named.host);
     if ("code" in options) return options;
-    // The node's own user and port say nothing about the hop; its keys and files do.
+    // The node's user and port do not apply to a hop, but its key files and known_hosts files do.
     const { user: _user, port: _port, become: _become, jump: _jump, ...shared } = settings;
-    const itself = hop(
+    const resolved = hop(
       named.host,
       {
         ...shared,
@@ -157,16 +157,16 @@ async function findJump(
         ...(named.port === undefined ? {} : { port: named.port }),
       },
       options,
-      around,
+      local,
       settings.user,
     );
-    if (before !== undefined) before = { ...itself, jump: before };
+    if (before !== undefined) before = { ...resolved, jump: before };
     else if (isSet(options.proxyjump)) {
-      const first = await findJump(options.proxyjump.join(",").split(","), settings, around, depth + 1);
+      const first = await findJump(options.proxyjump.join(",").split(","), settings, local, depth + 1);
       if (isTrouble(first)) return first;
-      before = { ...itself, jump: first };
+      before = { ...resolved, jump: first };
     } else {
-      const first = withProxy(itself, options);
+      const first = withProxy(resolved, options);
       if (isTrouble(first)) return first;
       before = first;
     }
@@ -192,11 +192,11 @@ function hop(
   name: string,
   settings: SshSettings,
   options: SshOptions,
-  around: Surroundings,
+  local: Surroundings,
   userElse?: string,
 ): Endpoint {
   const first = (keyword: keyof SshOptions) => options[keyword]?.[0];
-  const user = settings.user ?? first("user") ?? userElse ?? around.localUser;
+  const user = settings.user ?? first("user") ?? userElse ?? local.localUser;
   const port = settings.port ?? Number(first("port") ?? 22);
   const host = expand(first("hostname") ?? name, { h: name, n: name });
   const tokens = {
@@ -204,17 +204,17 @@ function hop(
     n: name,
     p: String(port),
     r: user,
-    u: around.localUser,
-    d: around.home,
+    u: local.localUser,
+    d: local.home,
     k: first("hostkeyalias") ?? name,
     l: hostname(),
     L: hostname().split(".")[0] ?? "",
   };
-  const path = (text: string) => expand(text.replace(/^~(?=\/|$)/, around.home), tokens);
+  const path = (text: string) => expand(text.replace(/^~(?=\/|$)/, local.home), tokens);
   const identities: Identity[] = [
     ...(settings.identityFiles ?? []).map((file) => ({ path: path(file), from: "settings" as const })),
     ...(options.identityfile ?? []).map((file) => ({ path: path(file), from: "sshConfig" as const })),
-    ...DEFAULT_IDENTITIES.map((file) => ({ path: `${around.home}/.ssh/${file}`, from: "default" as const })),
+    ...DEFAULT_IDENTITIES.map((file) => ({ path: `${local.home}/.ssh/${file}`, from: "default" as const })),
   ];
   const seconds = Number(first("connecttimeout"));
   const files = settings.knownHosts ??
@@ -232,7 +232,7 @@ function hop(
     identities: identities.filter((one, at) =>
       identities.findIndex((other) => other.path === one.path) === at
     ),
-    agent: agentSocket(first("identityagent"), around, path),
+    agent: agentSocket(first("identityagent"), local, path),
     identitiesOnly: isYes(options.identitiesonly),
     connectTimeoutMs: settings.connectTimeoutMs ??
       (seconds > 0 ? seconds * 1000 : DEFAULT_CONNECT_TIMEOUT_MS),
@@ -248,21 +248,21 @@ function hop(
 /** `IdentityAgent` of ssh_config: a path, `none`, or a variable by its name; left out: `$SSH_AUTH_SOCK`. */
 function agentSocket(
   value: string | undefined,
-  around: Surroundings,
+  local: Surroundings,
   path: (text: string) => string,
 ): string | undefined {
-  if (value === undefined || value === "SSH_AUTH_SOCK") return around.agent;
+  if (value === undefined || value === "SSH_AUTH_SOCK") return local.agent;
   if (value.toLowerCase() === "none") return undefined;
   return value.startsWith("$") && !value.startsWith("${") ? variable(value.slice(1)) : path(value);
 }
 
-/** Expands `%h` and its like; a token that is not known stays as it is. */
+/** Expands tokens such as `%h`. An unknown token is left unchanged. */
 function expand(text: string, tokens: Readonly<Record<string, string>>): string {
   return text.replace(/%(.)/g, (whole, token: string) => token === "%" ? "%" : tokens[token] ?? whole)
     .replace(/\$\{(\w+)\}/g, (whole, name: string) => variable(name) ?? whole);
 }
 
-/** The executable may read some variables only: the others are as if they were not set. */
+/** The executable has permission to read only some variables. The others count as unset. */
 export function variable(name: string): string | undefined {
   try {
     return Deno.env.get(name);
@@ -277,7 +277,7 @@ function readConfig(path: string, base: string, home: string, depth = 0): SshCon
   try {
     text = Deno.readTextFileSync(path);
   } catch {
-    return { items: [] }; // not there, or not ours to read: the OpenSSH client goes on without it, too
+    return { items: [] }; // OpenSSH also ignores a file that is missing or unreadable
   }
   return parseSshConfig(text, (pattern) => {
     if (depth >= MAX_INCLUDE_DEPTH) return [];
@@ -290,7 +290,7 @@ function readConfig(path: string, base: string, home: string, depth = 0): SshCon
   });
 }
 
-/** The files that a path with `*` and `?` stands for, sorted as the shell sorts them. */
+/** The files that match a path with `*` and `?`, in the shell's order. */
 function glob(pattern: string): readonly string[] {
   let found = [""];
   for (const part of pattern.split("/").slice(1)) {
@@ -318,9 +318,9 @@ function namesIn(directory: string): readonly string[] {
   }
 }
 
-async function askSsh(host: string, home: string): Promise<SshOptions | Trouble> {
+async function querySshG(host: string, home: string): Promise<SshOptions | Trouble> {
   try {
-    // By itself it would look for the user's file where passwd says, whatever HOME is.
+    // Without -F, `ssh` takes the home directory from passwd, and ignores HOME.
     const ssh = new Deno.Command("ssh", {
       args: ["-G", "-F", "/dev/stdin", "--", host],
       stdin: "piped",

@@ -1,12 +1,12 @@
 /**
- * `ProxyCommand` of ssh_config(5): which command connects to a host in place of a TCP connection.
+ * Expands the `ProxyCommand` of ssh_config(5), which replaces the TCP connection to a host.
  *
  * @module
  */
 import { isYes, type SshOptions } from "./ssh_config.ts";
 import type { Trouble } from "../../model/fleet.ts";
 
-/** What the tokens of a ProxyCommand stand for. */
+/** The values of the tokens of a ProxyCommand. */
 interface ProxyTokens {
   /** The host to connect to, after `HostName`. */
   readonly h: string;
@@ -60,7 +60,7 @@ export function proxyCommand(options: SshOptions, tokens: ProxyTokens): string |
   return command;
 }
 
-/** As OpenSSH since 9.6 (readconf.c, ssh_valid_hostname): the shell must not find a command in a name (CVE-2023-51385). */
+/** As in OpenSSH since 9.6 (readconf.c, ssh_valid_hostname). It prevents shell injection through a name (CVE-2023-51385). */
 const safeHost = (name: string): boolean => !/^-|['`"$\\;&<>|(){},\s\p{Cc}]/u.test(name);
 
 /** As OpenSSH (readconf.c, ssh_valid_ruser). */

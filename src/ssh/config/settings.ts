@@ -1,4 +1,4 @@
-/** What a config says about reaching a node. Everything here is optional: `ssh_config` and defaults fill the rest. */
+/** The SSH settings of a config. `ssh_config` and the defaults supply those that are left out. */
 export interface SshSettings {
   /** The login name. Default: `User` of ssh_config, else the local user's name. */
   readonly user?: string;
@@ -10,22 +10,22 @@ export interface SshSettings {
   readonly knownHosts?: readonly string[];
   /** `[user@]host[:port]` to go through; several hops are joined by commas; `none` overrides ssh_config. */
   readonly jump?: string;
-  /** How to become root after the login. Left out, or with the user `root`: not at all. */
+  /** How to become root after the login. Ignored for the user `root`. */
   readonly become?: "sudo";
   /** Milliseconds from the start of the TCP connection to the end of the login. Default: 10 000. */
   readonly connectTimeoutMs?: number;
   /**
-   * Which SSH client connects: the built-in one, or the system's `ssh`. Default: `auto`, the built-in one unless the host
-   * needs what only `ssh` can do.
+   * The SSH client: the built-in one, or the system's `ssh`. The default, `auto`, uses the built-in client unless the host needs
+   * a feature that only `ssh` has.
    */
   readonly client?: "auto" | "built-in" | "openssh";
   /** Gives the passphrase of encrypted key files. Default: the variable `QUORATE_SSH_PASSPHRASE`. */
   readonly passphrase?: () => string | undefined;
 }
 
-/** A node and how to reach it: the node's settings laid over the global ones. */
+/** A node and its SSH settings. The node's own settings override the global ones. */
 export interface SshTarget {
-  /** The node's name in the config; what `Fleet` calls are made with. */
+  /** The node's name in the config, which the methods of `Fleet` take. */
   readonly name: string;
   /** A host name, an address, or a `Host` alias of ssh_config. */
   readonly host: string;

@@ -1,13 +1,13 @@
 /**
- * A reader of the part of ssh_config(5) that says where a host is and how to log in. It does no I/O of its own:
- * included files come through a function. `Match` lines other than `all` are not evaluated; where one holds a
- * keyword that matters here, `needsSsh` says so, and the caller asks `ssh -G` instead.
+ * Parses the options of ssh_config(5) that set a host's address and login. It does no I/O: the caller supplies included files.
+ * `Match` lines other than `all` are not evaluated. If such a block has a relevant keyword, `needsSsh` returns true, and the
+ * caller runs `ssh -G` instead.
  *
  * @module
  */
 import { matchesPattern } from "../builtin/known_hosts.ts";
 
-/** What only says that the built-in client will not do. */
+/** Keywords that only indicate that a host needs the system's `ssh`. */
 const HINTS = [
   "canonicalizehostname",
   "certificatefile",
@@ -39,7 +39,7 @@ const KEYWORDS = [
 /** A keyword of ssh_config that Quorate knows. */
 type SshKeyword = typeof KEYWORDS[number];
 
-/** What ssh_config says about a host: the arguments of each keyword, tokens such as `%h` not yet expanded. */
+/** The ssh_config options of a host: the arguments of each keyword. Tokens such as `%h` are not expanded. */
 export type SshOptions = Readonly<Partial<Record<SshKeyword, readonly string[]>>>;
 
 type Item =
@@ -80,23 +80,20 @@ export function parseSshConfig(text: string, include: Include): SshConfig {
       items.push({ kind: "match", all: criteria === "all", final: criteria === "final all" });
     } else if (keyword === "include") items.push({ kind: "include", files: args.flatMap(include) });
     else if (keyword === "proxycommand") {
-      // A shell reads it, quotes and comments too.
+      // A shell parses the command, including its quotes and comments.
       items.push({ kind: "option", keyword, args: [raw.replace(/^\s*[^\s=]+[\s=]*/, "").trimEnd()] });
     } else if (isKeyword(keyword)) items.push({ kind: "option", keyword, args });
   }
   return { items };
 }
 
-/**
- * What the files say about a host, as the OpenSSH client would take it: the first value of a keyword wins, but
- * every `IdentityFile` counts.
- */
+/** The options of a host, resolved as in OpenSSH: the first value of a keyword wins, but every `IdentityFile` is used. */
 export function sshOptions(configs: readonly SshConfig[], host: string): SshOptions {
   const found: Partial<Record<SshKeyword, readonly string[]>> = {};
   const take = (keyword: SshKeyword, args: readonly string[]) => {
     if (keyword === "identityfile") found[keyword] = [...(found[keyword] ?? []), ...args.slice(0, 1)];
-    // ProxyJump and ProxyCommand are two ways to say one thing: the first of them wins. After `ProxyCommand none` there
-    // is no ProxyJump either, but after `ProxyJump none` a ProxyCommand counts (readconf.c, parse_jump).
+    // ProxyJump and ProxyCommand exclude each other, and the first one wins. `ProxyCommand none` also disables a later ProxyJump,
+    // but `ProxyJump none` allows a later ProxyCommand (readconf.c, parse_jump).
     else if (keyword === "proxyjump" && found.proxycommand) return;
     else if (keyword === "proxycommand" && isSet(found.proxyjump)) return;
     else found[keyword] ??= args;
@@ -115,9 +112,8 @@ export function sshOptions(configs: readonly SshConfig[], host: string): SshOpti
 }
 
 /**
- * Whether the files hold a `Match` block with a keyword that matters here, so that only `ssh -G` can tell. `hints`: ask
- * this about the keywords that only tell which client will do, not about the others. Red Hat's ssh_config has one of
- * them under `Match final all`, which holds for every host.
+ * Whether a `Match` block has a relevant keyword, which only `ssh -G` can resolve. With `hints`, only the keywords in `HINTS` are
+ * relevant; without it, only the others. Red Hat's ssh_config has a hint under `Match final all`, which applies to every host.
  */
 export function needsSsh(configs: readonly SshConfig[], hints = false): boolean {
   const matters = (item: Item) => item.kind === "option" && isHint(item.keyword) === hints;
@@ -136,7 +132,7 @@ export function needsSsh(configs: readonly SshConfig[], hints = false): boolean 
   return configs.some(walk);
 }
 
-/** Of what `ssh -G` says, only what tells which client will do. */
+/** The options that decide which client is used. */
 export const hintsOf = (options: SshOptions): SshOptions =>
   Object.fromEntries(HINTS.flatMap((hint) => options[hint] === undefined ? [] : [[hint, options[hint]]]));
 
@@ -157,7 +153,7 @@ export function parseSshG(text: string): SshOptions {
 export const isSet = (args: readonly string[] | undefined): args is readonly string[] =>
   args !== undefined && !["", "none"].includes(args.join(",").toLowerCase());
 
-/** Whether a switch is on: OpenSSH takes `true` for `yes`. */
+/** Whether a switch is on. OpenSSH accepts `true` for `yes`. */
 export const isYes = (args: readonly string[] | undefined): boolean =>
   ["yes", "true"].includes(args?.[0]?.toLowerCase() ?? "");
 
@@ -167,7 +163,7 @@ function isKeyword(word: string): word is SshKeyword {
   return KEYWORDS.some((keyword) => keyword === word);
 }
 
-/** `Host` patterns: one has to match, and none that begins with `!` may. Capitals count, as with OpenSSH. */
+/** One `Host` pattern must match, and no negated pattern may match. Matching is case-sensitive, as in OpenSSH. */
 function matchesHost(host: string, patterns: readonly string[]): boolean {
   if (patterns.some((pattern) => pattern.startsWith("!") && matchesPattern(host, pattern.slice(1)))) {
     return false;
@@ -176,8 +172,8 @@ function matchesHost(host: string, patterns: readonly string[]): boolean {
 }
 
 /**
- * The words of a line: separated by blanks (and one `=` after the keyword), quoted by `"` or `'`, with a backslash
- * before a quote or a backslash taken as written; `#` at the start of a word begins a comment.
+ * Splits a line into words. Blanks separate them, and one `=` may follow the keyword. A word may be quoted with `"` or `'`, and a
+ * backslash escapes a quote or a backslash. `#` at the start of a word begins a comment.
  */
 function words(line: string): readonly string[] {
   const found: string[] = [];

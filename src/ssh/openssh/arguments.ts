@@ -1,40 +1,40 @@
 /**
- * What the system's `ssh` is started with, so that it goes where the built-in client would, and shares its connection.
- * Does no I/O.
+ * Builds the arguments and options of the system's `ssh`, so that it reaches the same endpoint as the built-in client, and shares
+ * its connection. Does no I/O.
  *
  * @module
  */
 import type { Endpoint } from "../config/endpoint.ts";
 import { shellWord } from "../trouble.ts";
 
-/** A connection that commands share: its socket, and its own file of options. */
+/** The control socket and the options file of a shared connection. */
 export interface Place {
   readonly socket: string;
   readonly config: string;
 }
 
-/** How long the connection lives, in seconds. */
+/** The connect timeout and the keepalive interval, in seconds. */
 interface Seconds {
   readonly connect: number;
   readonly alive: number;
 }
 
 /**
- * The file of options. The first value of an option wins, so what Quorate needs comes first, then ssh_config, then what
- * holds where ssh_config says nothing. The home directory is named, because `ssh` goes by passwd and not by HOME.
- * `defaults`: the default key files that exist. `answers`: whether somebody answers when `ssh` asks for a passphrase.
+ * The options file. The first value of an option wins, so Quorate's required options come first, then ssh_config, and then the
+ * defaults. Paths name the home directory, because `ssh` takes it from passwd and ignores HOME. `defaults`: the default key files
+ * that exist. `hasAskpass`: a program supplies the passphrase.
  */
 export function masterConfig(
   endpoint: Endpoint,
   home: string,
   seconds: Seconds,
   defaults: readonly string[],
-  answers = false,
+  hasAskpass = false,
 ): string {
   const { identityFiles, knownHosts } = endpoint.given;
   return [
-    // It may ask for the passphrase of a key, and a program answers. Everything else that it could ask is off.
-    `BatchMode ${answers ? "no" : "yes"}`,
+    // `ssh` may prompt only for the passphrase of a key, which the askpass program supplies.
+    `BatchMode ${hasAskpass ? "no" : "yes"}`,
     "PasswordAuthentication no",
     "KbdInteractiveAuthentication no",
     "NumberOfPasswordPrompts 1",
@@ -46,7 +46,7 @@ export function masterConfig(
     "ClearAllForwardings yes",
     "RemoteCommand none",
     "RequestTTY no",
-    "LogLevel INFO", // its messages are the only reason that there is
+    "LogLevel INFO", // its messages are the only source of error details
     "ControlPersist no",
     `ConnectTimeout ${seconds.connect}`,
     `ServerAliveInterval ${seconds.alive}`,
@@ -71,8 +71,8 @@ export function masterConfig(
 }
 
 /**
- * Arguments for the process that holds the connection. It prints `ready` when commands can come: `ssh` runs LocalCommand
- * after it has begun to listen.
+ * The arguments of the master process. It prints `ready` when it accepts commands, because `ssh` runs LocalCommand after it has
+ * started to listen.
  */
 export function masterArgs(endpoint: Endpoint, place: Place, via: Place | undefined): readonly string[] {
   const { user, port, jump } = endpoint.given;
@@ -99,8 +99,8 @@ export function masterArgs(endpoint: Endpoint, place: Place, via: Place | undefi
 }
 
 /**
- * Arguments for an `ssh` that uses the master's connection. `ProxyCommand=false` is there for the case that this
- * connection is gone: without it, this `ssh` would open a connection of its own, which the warden does not know.
+ * The arguments of an `ssh` that uses the master's connection. If the master has exited, `ProxyCommand=false` keeps this `ssh`
+ * from opening its own connection, which the warden would not track.
  */
 const sharingArgs = ({ socket }: Place): readonly string[] => [
   ...["ssh", "-F", "none", "-S", socket, "-T"],
@@ -118,5 +118,5 @@ export const commandArgs = (
   command: string,
 ): readonly string[] => [...sharingArgs(place), "--", "node", command];
 
-/** As ssh_config takes a path: tokens are expanded, and quotes keep blanks. */
+/** Quotes a path for ssh_config, which expands `%` tokens and splits at blanks. */
 const quoted = (path: string): string => `"${path.replaceAll("%", "%%").replace(/["\\]/g, "\\$&")}"`;

@@ -1,6 +1,6 @@
 /**
- * The system's `ssh` as a client, for what node-ssh cannot do. One process for each host, the master, holds the connection.
- * Commands go over its control socket (`mux.ts`).
+ * Uses the system's `ssh` for hosts that node-ssh does not support. One master process for each host holds the connection, and
+ * commands use its control socket (`mux.ts`).
  *
  * @module
  */
@@ -20,24 +20,24 @@ import type { Trouble } from "../../model/fleet.ts";
 import type { Warden } from "../kill_children.ts";
 import { within } from "../within.ts";
 
-/** How much is kept of what `ssh` says. */
-const SAID = 8_192;
-/** How long the end of a command may come before the end of its connection is seen. */
-const AFTERMATH_MS = 500;
-/** How long a process whose socket was closed may take to end. */
-const ENDING_MS = 3_000;
+/** How much of the stderr of `ssh` is kept. */
+const STDERR_LIMIT = 8_192;
+/** How long to wait for the remaining output after the master has exited. */
+const DRAIN_MS = 500;
+/** How long the master may take to exit after its socket was closed. */
+const EXIT_MS = 3_000;
 
 /** libc's messages are translated, those of OpenSSH are not. */
 const ENGLISH = { LC_ALL: "C" };
 
-/** Opens a connection, through another one if `via` is given. The endpoint's deadline covers all of it. */
+/** Opens a connection, through `via` if that is given. The endpoint's timeout covers all phases. */
 export async function connect(
   endpoint: Endpoint,
   via: OpenSsh | undefined,
   masters: Masters,
 ): Promise<OpenSsh | Trouble> {
   const { life, warden } = masters;
-  const cannot = async (said: string) =>
+  const troubleFrom = async (said: string) =>
     troubleOf(endpoint, said, { via: via?.refusals, ...await cluesOf(endpoint) });
   let process: Deno.ChildProcess;
   let place: Place;
@@ -61,7 +61,7 @@ export async function connect(
       { ...ENGLISH, ...(phrase === "" ? {} : await masters.passphrase(phrase, place)) },
     );
   } catch (thrown) {
-    return { ...await cannot(messageOf(thrown)), unblock: OWN_FOLDER };
+    return { ...await troubleFrom(messageOf(thrown)), unblock: OWN_FOLDER };
   }
   const connection = new OpenSsh(endpoint.name, process, place, warden);
   const late = Promise.withResolvers<string>();
@@ -78,10 +78,10 @@ export async function connect(
   life.signal.removeEventListener("abort", stop);
   if (problem === undefined) return connection;
   await connection.close();
-  return await cannot([connection.said, problem].filter((text) => text !== "").join("\n"));
+  return await troubleFrom([connection.said, problem].filter((text) => text !== "").join("\n"));
 }
 
-/** What else tells why a login fails. */
+/** Collects further evidence about a failed login. */
 async function cluesOf({ identities, agent, passphrase }: Endpoint): Promise<Clues> {
   const keys = agent === undefined ? undefined : await agentKeys(agent);
   const certificates = [
@@ -109,21 +109,21 @@ function isEncrypted(path: string): boolean {
     const cipher = Buffer.from(body, "base64").subarray(start.length);
     return cipher.subarray(1, 5).toString("latin1") !== "none";
   } catch {
-    return false; // not there, or not ours to read
+    return false; // the file is missing or unreadable
   }
 }
 
-/** A connection that a process of `ssh` holds. */
+/** A connection that an `ssh` master process holds. */
 export class OpenSsh implements Connection {
   readonly name: string;
   readonly place: Place;
-  /** Undefined once commands can come; else why they cannot. */
+  /** Resolves to undefined when the master accepts commands, or else to the reason why it does not. */
   readonly ready: Promise<string | undefined>;
   readonly #process: Deno.ChildProcess;
   readonly #warden: Warden;
   readonly #over: Promise<void>;
   #mux: Mux | undefined;
-  /** How the process ended. */
+  /** The exit code of the master. */
   #code: number | undefined;
   #said = "";
   readonly #seats = new Seats();
@@ -135,25 +135,25 @@ export class OpenSsh implements Connection {
     this.#warden = warden;
     const ready = Promise.withResolvers<string | undefined>();
     this.ready = ready.promise;
-    const heard = [
+    const streams = [
       listen(process.stdout, (text) => {
         if (text.includes("ready")) ready.resolve(undefined);
       }),
       listen(process.stderr, (text) => {
-        this.#said = (this.#said + text).slice(-SAID);
+        this.#said = (this.#said + text).slice(-STDERR_LIMIT);
       }),
       process.stdin.close().catch(() => {}),
     ];
     this.#over = process.status.then(async ({ code }) => {
-      this.#code = code; // at once: what it started may keep its stderr open
-      await within(AFTERMATH_MS, Promise.all(heard));
+      this.#code = code; // before the wait, because a child process may keep stderr open
+      await within(DRAIN_MS, Promise.all(streams));
       ready.resolve(code === 127 ? "the OpenSSH client is not installed on this machine" : "");
     });
   }
 
   get gone(): string | undefined {
     if (this.#code === undefined) {
-      // What runs over it goes on, but nothing new gets to it: a user's runtime folder goes when the user logs out.
+      // Running commands continue, but no new one can start. A user's runtime directory is removed at logout.
       return statOf(this.place.socket) ? undefined : "its control socket was removed";
     }
     return stderrLines(this.#said).at(-1) ?? `ssh ended with exit code ${this.#code}`;
@@ -163,12 +163,12 @@ export class OpenSsh implements Connection {
     return this.#seats.full;
   }
 
-  /** What the process said. */
+  /** The end of the master's stderr. */
   get said(): string {
     return this.#said;
   }
 
-  /** The server's words about connections that it would not forward. */
+  /** The server's last message about a connection that it refused to forward. */
   get refusals(): { readonly by: string; readonly said: string } {
     const lines = this.#said.split(/[\r\n]+/).filter((line) => /open failed/.test(line));
     return { by: this.name, said: lines.at(-1)?.replace(/^channel \d+: open failed: /, "") ?? "" };
@@ -194,9 +194,9 @@ export class OpenSsh implements Connection {
     this.#mux?.close();
   }
 
-  /** A command ends together with its connection, but its process may be seen to end first. */
+  /** A command ends together with its connection, but the exit of the master may be noticed later. */
   async #whyGone(): Promise<string | undefined> {
-    await within(ENDING_MS, this.#over);
+    await within(EXIT_MS, this.#over);
     return this.gone;
   }
 }

@@ -9,23 +9,23 @@ import { stderrLines } from "../stderr.ts";
 import { allowForwarding, shellWord, SLOW, UNLOCK, unlockKey } from "../trouble.ts";
 import type { Trouble } from "../../model/fleet.ts";
 
-/** What else is known when a login fails. */
+/** Further evidence about a failed login. */
 export interface Clues {
-  /** What the host to go through said about the connection, and its name. */
+  /** The name of the jump host, and its error message. */
   readonly via?: { readonly by: string; readonly said: string } | undefined;
-  /** Certificates that are over: their file or the agent, and since when. */
+  /** Expired certificates: their file or the agent, and the time of expiry. */
   readonly expired?: readonly { readonly where: string; readonly endsAt: number }[];
-  /** An agent that answers and has no keys. */
+  /** An agent that responds but lists no keys. */
   readonly emptyAgent?: string | undefined;
-  /** A key file that needs a passphrase, where none is set. */
+  /** An encrypted key file, if no passphrase is set. */
   readonly locked?: string | undefined;
 }
 
-/** What helps if Quorate's own files cannot be written or started, as in a `/tmp` that is mounted with noexec. */
+/** The remedy if Quorate's own files cannot be written or executed, as in a `/tmp` that is mounted with noexec. */
 export const OWN_FOLDER =
   "make /tmp on this machine writable and executable for this user, or set XDG_RUNTIME_DIR to a writable and executable folder";
 
-/** Why `ssh` made no connection. `said`: all that it printed. */
+/** Explains why `ssh` could not connect. `said`: its whole output. */
 export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): Trouble {
   const { name, host, port, user } = endpoint;
   const who = host === name ? `${host}:${port}` : `${name} (${host}:${port})`;
@@ -114,22 +114,22 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
     };
   }
   // A ProxyCommand that fails has no address.
-  const turnedAway = has(/exchange_identification: /) && has(/^Connection (closed|reset) by (?!UNKNOWN)/);
-  const unblock = turnedAway ? TURNED_AWAY : has(/^no answer within/) ? SLOW : byHand;
+  const wasRejected = has(/exchange_identification: /) && has(/^Connection (closed|reset) by (?!UNKNOWN)/);
+  const unblock = wasRejected ? TURNED_AWAY : has(/^no answer within/) ? SLOW : byHand;
   return { code: "unreachable", detail: `${who}: ${words}`, unblock };
 }
 
-/** The last of what `ssh` said, in one line; what only follows from the rest is left out. */
+/** The last output of `ssh` in one line, without follow-up errors. */
 export function wordsOf(said: string): string {
   const lines = stderrLines(said);
-  const own = lines.filter((line) => !FOLLOWS.test(line));
+  const own = lines.filter((line) => !FOLLOW_UP.test(line));
   return (own.length > 0 ? own : lines).slice(-4).join("; ").slice(-600) || "ssh exited without a message";
 }
 
-/** How the end of a ProxyCommand looks to `ssh`: which of these it says depends on what it was doing. */
-const FOLLOWS = /\bUNKNOWN port \d+|^kex_exchange_identification: (Connection closed|read|write)\b/;
+/** The follow-up errors of a ProxyCommand that has exited. Which one `ssh` prints depends on the phase of the handshake. */
+const FOLLOW_UP = /\bUNKNOWN port \d+|^kex_exchange_identification: (Connection closed|read|write)\b/;
 
-/** Asks a person once. Keys that go to /dev/null are forgotten. */
+/** How an operator accepts a host key. A key that is written to /dev/null is lost. */
 function accept({ name, knownHosts }: Endpoint): string {
   if (knownHosts[0] !== "/dev/null") {
     return `connect once by hand: \`ssh ${shellWord(name)}\``;

@@ -12,7 +12,7 @@ const SSH_FAILED = 255;
 
 export type Spawn = (command: string) => Promise<Spawned>;
 
-/** The same connection, with each command in a process. The pieces of an output share two buffers. */
+/** The same connection, but each command runs in its own process. The chunks of an output reuse two buffers. */
 export const overPipes = (connection: Connection, spawn: Spawn): Connection => ({
   name: connection.name,
   gone: undefined,
@@ -74,7 +74,7 @@ async function inBlocks(stream: ReadableStream<Uint8Array>, take: Taker["stdout"
   }
 }
 
-/** Writes a file on the node. The caller verifies it, because a file may be incomplete. Rejects with what `pieces` throws. */
+/** Writes a file on the node. The caller must verify the file, which may be incomplete. Rejects if `pieces` throws. */
 export async function uploadFile(
   spawn: Spawn,
   path: string,

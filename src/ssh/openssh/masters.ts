@@ -1,5 +1,5 @@
 /**
- * Where the processes of the system's `ssh` find their sockets, settings and passphrases.
+ * Creates the folder for the control sockets, options files and askpass programs of the system's `ssh`.
  *
  * @module
  */
@@ -9,21 +9,21 @@ import type { Place } from "./arguments.ts";
 import { newTag } from "../session/login_shell_and_sudo.ts";
 import type { Warden } from "../kill_children.ts";
 
-/** What the connections of a fleet are made with. */
+/** What all master processes of a fleet share. */
 export class Masters {
   readonly #name = `quorate-${newTag().slice(0, 12)}`;
   #count = 0;
 
-  /** `home`: where the user's own `.ssh` is. */
+  /** `home`: the directory that contains the user's `.ssh`. */
   constructor(readonly life: Life, readonly warden: Warden, readonly home: string) {}
 
-  /** A place for one more connection. */
+  /** The paths for a new connection. */
   async place(): Promise<Place> {
     const name = `${await this.#folder()}/${++this.#count}`;
     return { socket: name, config: `${name}.conf` };
   }
 
-  /** What has `ssh` ask for a passphrase, by a program that knows it. */
+  /** Writes an askpass program, and returns the variables that make `ssh` use it. */
   async passphrase(phrase: string, { socket }: Place): Promise<Readonly<Record<string, string>>> {
     const askpass = `${socket}.askpass`;
     await Deno.writeTextFile(askpass, '#!/bin/sh\nprintf "%s\\n" "$QUORATE_SSH_PASSPHRASE"\n', {
@@ -33,20 +33,20 @@ export class Masters {
       QUORATE_SSH_PASSPHRASE: phrase,
       SSH_ASKPASS: askpass,
       SSH_ASKPASS_REQUIRE: "force",
-      DISPLAY: "none", // before OpenSSH 8.4 this was needed in its place
+      DISPLAY: "none", // OpenSSH before 8.4 needs this instead of SSH_ASKPASS_REQUIRE
     };
   }
 
   /**
-   * The folder, which is made again if it is gone: a user's runtime folder goes when the user logs out. The name of a socket
-   * has 107 bytes at most, and `ssh` adds 17 for a while.
+   * Creates the folder if it is missing, since a user's runtime directory is removed at logout. A socket path has at most 107
+   * bytes, and `ssh` temporarily appends 17.
    */
   async #folder(): Promise<string> {
     const runtime = Deno.env.get("XDG_RUNTIME_DIR") ?? "";
     const parents = runtime.startsWith("/") && Buffer.byteLength(runtime) < 50 ? [runtime, "/tmp"] : ["/tmp"];
     for (const parent of parents) {
       const folder = `${parent}/${this.#name}`;
-      await this.warden.remove(folder); // before it is there: the manager may be killed at any time
+      await this.warden.remove(folder); // registered first, because the manager may be killed at any time
       try {
         await Deno.mkdir(folder, { mode: 0o700 });
         return folder;

@@ -10,13 +10,13 @@ import type { Taker } from "../client.ts";
 import { MuxChannel } from "./mux_channel.ts";
 import { MESSAGE, uint32 } from "./wire.ts";
 
-/** Messages to and from the control socket before it forwards anything. */
+/** The messages of the control socket's handshake. */
 const HELLO = 1;
 const VERSION = 4;
 const PROXY = 0x1000000f;
 const IS_PROXY = 0x8000000f;
 
-/** The socket of one connection: all commands share it. */
+/** The control socket of one connection, which all commands share. */
 export class Mux {
   readonly #socket: Socket;
   readonly #whyGone: () => Promise<string | undefined>;
@@ -37,7 +37,7 @@ export class Mux {
     this.#send(uint32(PROXY), uint32(0));
   }
 
-  /** It takes no more commands. */
+  /** It accepts no further command. */
   get over(): boolean {
     return this.#over !== undefined;
   }

@@ -1,5 +1,5 @@
 /**
- * One command over a connection of the system's `ssh`, by the messages of SSH's connection protocol (RFC 4254, 5 and 6).
+ * Runs one command over a connection of the system's `ssh`, with the SSH connection protocol (RFC 4254, sections 5 and 6).
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { signalCode } from "../builtin/channel.ts";
 import type { Channel, Ending, Taker } from "../client.ts";
 import { field, fieldAt, MESSAGE, uint32 } from "./wire.ts";
 
-/** How many bytes a server may send before we ask for more, and how many in one message. OpenSSH uses the same values. */
+/** The receive window and the largest message, in bytes. OpenSSH uses the same values. */
 const WINDOW = 2 * 1024 * 1024;
 const PACKET = 32 * 1024;
 
@@ -26,10 +26,10 @@ export class MuxChannel implements Channel {
   readonly #send: Send;
   /** The server's id of this channel, once it is open. */
   #remote: number | undefined;
-  #saidClose = false;
+  #closeSent = false;
   /** How many bytes the server accepts now, and how many in one message. */
-  #room = 0;
-  #largest = 0;
+  #remoteWindow = 0;
+  #maxPacket = 0;
   readonly #outbox: Uint8Array[] = [];
   #state: "open" | "ending" | "ended" | "closed" = "open";
   /** Output that is not delivered yet. Nothing is delivered before the first `write`. */
@@ -102,10 +102,10 @@ export class MuxChannel implements Channel {
     switch (type) {
       case MESSAGE.opened:
         this.#remote = message.readUInt32BE(0);
-        this.#room = message.readUInt32BE(4);
-        this.#largest = message.readUInt32BE(8);
-        if (this.#state === "closed") return this.#tell(MESSAGE.close); // it was given up meanwhile
-        return this.#tell(MESSAGE.request, field("exec"), Uint8Array.of(1), field(this.#command));
+        this.#remoteWindow = message.readUInt32BE(4);
+        this.#maxPacket = message.readUInt32BE(8);
+        if (this.#state === "closed") return this.#sendMessage(MESSAGE.close); // it was abandoned in the meantime
+        return this.#sendMessage(MESSAGE.request, field("exec"), Uint8Array.of(1), field(this.#command));
       case MESSAGE.refused:
         this.#release("refused");
         return this.#begun.reject(new Error(`it opens no session: ${fieldAt(message, 4)}`));
@@ -114,33 +114,33 @@ export class MuxChannel implements Channel {
       case MESSAGE.failure:
         return this.#begun.reject(new Error("it starts no command"));
       case MESSAGE.window:
-        this.#room += message.readUInt32BE(0);
+        this.#remoteWindow += message.readUInt32BE(0);
         return this.#flush();
       case MESSAGE.data:
-        return this.#heard(false, fieldAt(message, 0));
+        return this.#receive(false, fieldAt(message, 0));
       case MESSAGE.extended:
-        return this.#heard(true, fieldAt(message, 4));
+        return this.#receive(true, fieldAt(message, 4));
       case MESSAGE.eof:
         this.#readToEnd = true;
         return;
       case MESSAGE.request:
-        return this.#asked(message);
+        return this.#handleRequest(message);
       case MESSAGE.close:
         this.#close();
         this.#finish("it ended without an exit status");
     }
   }
 
-  #asked(message: Buffer): void {
+  #handleRequest(message: Buffer): void {
     const name = fieldAt(message, 0);
     const after = 4 + name.length;
     if (`${name}` === "exit-status") this.#code = message.readUInt32BE(after + 1);
     else if (`${name}` === "exit-signal") this.#code = signalCode(`SIG${fieldAt(message, after + 1)}`);
-    // The server wants an answer, to check that we are still there (ClientAliveInterval).
-    else if (message.readUInt8(after) !== 0) this.#tell(MESSAGE.failure);
+    // A keepalive request of the server (ClientAliveInterval) needs a reply.
+    else if (message.readUInt8(after) !== 0) this.#sendMessage(MESSAGE.failure);
   }
 
-  #heard(isError: boolean, piece: Uint8Array): void {
+  #receive(isError: boolean, piece: Uint8Array): void {
     if (this.#state === "closed") return;
     this.#inbox.push({ isError, piece });
     this.#deliver();
@@ -152,12 +152,12 @@ export class MuxChannel implements Channel {
       if (next === undefined) break;
       const { isError, piece } = next;
       const pending = isError ? this.#taker.stderr(piece) : this.#taker.stdout(piece);
-      if (pending === undefined) this.#wantMore(piece.length);
+      if (pending === undefined) this.#adjustWindow(piece.length);
       else {
         this.#taking = true;
         pending.then(() => {
           this.#taking = false;
-          this.#wantMore(piece.length);
+          this.#adjustWindow(piece.length);
           this.#deliver();
         }, () => this.abandon("its output was not wanted any more"));
       }
@@ -168,10 +168,10 @@ export class MuxChannel implements Channel {
     );
   }
 
-  #wantMore(taken: number): void {
+  #adjustWindow(taken: number): void {
     this.#taken += taken;
     if (this.#taken < WINDOW / 2) return;
-    this.#tell(MESSAGE.window, uint32(this.#taken));
+    this.#sendMessage(MESSAGE.window, uint32(this.#taken));
     this.#taken = 0;
   }
 
@@ -183,28 +183,32 @@ export class MuxChannel implements Channel {
   }
 
   #flush(): void {
-    for (let piece = this.#outbox[0]; piece !== undefined && this.#room > 0; piece = this.#outbox[0]) {
-      const size = Math.min(piece.length, this.#room, this.#largest);
-      this.#tell(MESSAGE.data, field(piece.subarray(0, size)));
-      this.#room -= size;
+    for (
+      let piece = this.#outbox[0];
+      piece !== undefined && this.#remoteWindow > 0;
+      piece = this.#outbox[0]
+    ) {
+      const size = Math.min(piece.length, this.#remoteWindow, this.#maxPacket);
+      this.#sendMessage(MESSAGE.data, field(piece.subarray(0, size)));
+      this.#remoteWindow -= size;
       if (size === piece.length) this.#outbox.shift();
       else this.#outbox[0] = piece.subarray(size);
     }
     if (this.#state !== "ending" || this.#outbox.length > 0) return;
     this.#state = "ended";
-    this.#tell(MESSAGE.eof);
+    this.#sendMessage(MESSAGE.eof);
   }
 
   #close(): void {
     if (this.#state === "closed") return;
     this.#state = "closed";
-    this.#tell(MESSAGE.close);
+    this.#sendMessage(MESSAGE.close);
   }
 
-  /** Nothing may follow the `close`: for a message about a channel that is gone, OpenSSH's server ends the connection. */
-  #tell(type: number, ...fields: readonly Uint8Array[]): void {
-    if (this.#remote === undefined || this.#saidClose) return;
-    this.#saidClose = type === MESSAGE.close;
+  /** No message may follow `close`: OpenSSH's server closes the connection if it gets a message for an unknown channel. */
+  #sendMessage(type: number, ...fields: readonly Uint8Array[]): void {
+    if (this.#remote === undefined || this.#closeSent) return;
+    this.#closeSent = type === MESSAGE.close;
     this.#send(type, uint32(this.#remote), ...fields);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The messages of SSH's connection protocol (RFC 4254), as far as commands need them.
+ * Encodes the messages of the SSH connection protocol (RFC 4254) that commands need.
  *
  * @module
  */

@@ -9,10 +9,10 @@ import { type Input, KILL_AFTER_MS, newTag, runInput } from "./login_shell_and_s
 import { messageOf } from "../trouble.ts";
 import type { Reply, Trouble } from "../../model/fleet.ts";
 
-/** How long the way there and back may take beyond what the script itself may, in milliseconds. */
+/** The time for the round trip, in addition to the script's own timeout, in milliseconds. */
 export const GRACE_MS = KILL_AFTER_MS + 3_000;
 
-/** What commands on a node are made with. */
+/** The settings of the commands on a node. */
 export interface Manner {
   /** Whether to become root by `sudo -n`. */
   readonly become: boolean;
@@ -20,12 +20,12 @@ export interface Manner {
   readonly maxOutput: number;
 }
 
-/** Who listens to the output right now. */
+/** The current receiver of the output. */
 interface Listener {
   reader: AnswerReader | undefined;
 }
 
-/** A program that was started. */
+/** A running program that takes requests and returns framed replies. */
 export class Talk {
   readonly channel: Channel;
   readonly #listener: Listener;
@@ -35,7 +35,7 @@ export class Talk {
     this.#listener = listener;
   }
 
-  /** Starts a program; its bytes are not sent yet. A trouble means that nothing happened on the node. */
+  /** Starts a program, without sending its input yet. A `Trouble` means that nothing has run on the node. */
   static async open(
     connection: Connection,
     input: Input,
@@ -54,7 +54,7 @@ export class Talk {
     }
   }
 
-  /** Sends bytes and waits for an answer. After `timeoutMs` the program is given up. */
+  /** Sends bytes and waits for the reply. Abandons the channel after `timeoutMs`. */
   async ask(reader: AnswerReader, bytes: Uint8Array, timeoutMs: number): Promise<Answer | Ending> {
     this.#listener.reader = reader;
     const timer = setTimeout(
@@ -70,7 +70,7 @@ export class Talk {
   }
 }
 
-/** Runs a script. A trouble means that it was not sent. */
+/** Runs a script. A `Trouble` means that the script was not sent. */
 export async function runScript(
   connection: Connection,
   script: string,
@@ -87,11 +87,11 @@ export async function runScript(
   talk.channel.end();
   const answer = await asked;
   if ("kind" in answer) return withoutAnswer(answer, reader.heard(), manner);
-  talk.channel.abandon("it was answered"); // a daemon of the script's may keep the channel open
+  talk.channel.abandon("it was answered"); // a daemon that the script started may keep the channel open
   return replyOf(answer, begun, timeoutMs, manner);
 }
 
-/** The reply that an answer amounts to. `begun`: when the script was sent. */
+/** Converts an answer to a reply. `begun`: when the script was sent. */
 export function replyOf(answer: Answer, begun: number, timeoutMs: number, manner: Manner): Reply {
   const { code, stdout, stderr } = answer;
   if (answer.late) return { kind: "timedOut", stdout: new Uint8Array(), stderr };
@@ -101,14 +101,14 @@ export function replyOf(answer: Answer, begun: number, timeoutMs: number, manner
     : { kind: "exited", code, stdout, stderr };
 }
 
-/** What it means when a program ends without an answer. */
+/** Interprets the exit of a program that has sent no answer. */
 export function withoutAnswer(
   ending: Ending,
   heard: Pick<Heard, "stdout" | "stderr"> & Partial<Heard>,
   manner: Manner,
 ): Reply | Trouble {
   if (ending.kind === "lost") return ending;
-  // Our program ends only after it has said how the script ended, unless it was killed: the script may still run then.
+  // The wrapper always reports the script's exit code, unless it was killed. The script may still be running then.
   if (heard.begun) return lost("its output was cut off");
   const said = new TextDecoder().decode(heard.stderr).trim();
   if (manner.become && /\bsudo\b/.test(said)) {
@@ -123,7 +123,7 @@ export function withoutAnswer(
   if (heard.begun !== false) {
     return { kind: "exited", code: ending.code, stdout: heard.stdout, stderr: heard.stderr };
   }
-  const words = lastWords(new TextDecoder().decode(heard.stdout)) || lastWords(said);
+  const words = lastLines(new TextDecoder().decode(heard.stdout)) || lastLines(said);
   return {
     code: "authRefused",
     detail: "the login works, but the session runs no commands. " +
@@ -134,8 +134,8 @@ export function withoutAnswer(
   };
 }
 
-/** Of a forced command or nologin(8): shells may print a greeting before it. */
-const lastWords = (text: string): string =>
+/** The message of a forced command or nologin(8). A shell may print a greeting before it. */
+const lastLines = (text: string): string =>
   text.split("\n").map((line) => line.trim()).filter(Boolean).slice(-3).join(" ");
 
 /** Why a command could not be started. */

@@ -11,20 +11,20 @@ import { isTrouble, unreachable } from "../trouble.ts";
 import type { Answer } from "./reply_frames.ts";
 import type { Reply, Session, SessionReply, Trouble } from "../../model/fleet.ts";
 
-/** How long taking a lock may take; nobody waits for it. */
+/** The timeout for taking a lock. A lock that is busy is not waited for. */
 const LOCK_MS = 15_000;
-/** Signs of life. One that stays without an answer ends the session before the agent on the node lets the lock go. */
+/** Keepalives. An unanswered one ends the session before the agent on the node releases the lock. */
 const PING_EVERY_MS = 10_000;
 const PING_MS = 20_000;
-/** How late a script may start, when nobody says: it must not start after its manager has given it up. */
+/** The default for how late a script may start. It must not start after its manager has abandoned it. */
 const START_WITHIN_MS = 10_000;
 const CLOSE_MS = 3_000;
-/** An agent that works for us holds its lock for so long at least since it was last heard: it is patient for 45 s. */
+/** A busy agent holds its lock at least this long after its last reply, because it waits 45 s for the next request. */
 const WORKING_MS = 30_000;
-/** So long is waited for an agent that is asked whether it is still there. */
+/** The timeout for checking that the agent is alive. */
 const ALIVE_MS = 5_000;
 
-/** Takes a lock without waiting for it. A trouble means that nothing was sent. */
+/** Takes a lock without waiting for it. A `Trouble` means that nothing was sent. */
 export async function takeLock(
   connection: Connection,
   node: string,
@@ -45,7 +45,7 @@ export async function takeLock(
   if (answer.code === 0) return { kind: "held", session: new AgentSession(node, talk, answer, manner) };
   talk.channel.abandon("the lock was not free");
   if (answer.code === BUSY) {
-    // Between taking a lock and writing into it, and between writing and letting it go, another line stands there.
+    // The file has a `free` line just after the lock is taken, and just before it is released.
     const line = new TextDecoder().decode(answer.stdout).trim();
     return { kind: "busy", holder: line.replace(/^free \d+ /, "") };
   }
@@ -61,10 +61,10 @@ class AgentSession implements Session {
   readonly #pinger: ReturnType<typeof setInterval>;
   #over: string | undefined;
   #turn: Promise<unknown> = Promise.resolve();
-  #asking = 0;
-  /** The node's uptime in its last answer, in hundredths of a second, and when that answer came. */
+  #pending = 0;
+  /** The node's uptime in its last reply, in hundredths of a second, and when that reply arrived. */
   #uptime = 0;
-  #heardAt = 0;
+  #repliedAt = 0;
 
   constructor(node: string, talk: Talk, first: Answer, manner: Manner) {
     this.node = node;
@@ -73,10 +73,10 @@ class AgentSession implements Session {
     this.#manner = manner;
     this.#synchronise(first);
     this.#pinger = setInterval(() => {
-      if (this.#asking === 0) this.#ask(pingFrame, PING_MS);
+      if (this.#pending === 0) this.#ask(pingFrame, PING_MS);
     }, PING_EVERY_MS);
     talk.channel.ended.then((ending) => {
-      this.#over ??= inWords(ending);
+      this.#over ??= endingText(ending);
       clearInterval(this.#pinger);
     });
   }
@@ -93,25 +93,25 @@ class AgentSession implements Session {
     let begun = 0;
     const answer = await this.#ask((tag) => {
       begun = performance.now();
-      // The node read its clock before its answer came: so at the time `latest` it shows this, or more.
-      const notAfter = this.#uptime + (latest - this.#heardAt) / 10;
+      // The node read its clock before its reply arrived. So at the time `latest`, its uptime is at least this value.
+      const notAfter = this.#uptime + (latest - this.#repliedAt) / 10;
       return runFrame(tag, script, timeoutMs, Math.max(1, Math.floor(notAfter)));
     }, notAfterMs + timeoutMs + GRACE_MS);
     if (isTrouble(answer)) return unreachable(answer);
-    if ("kind" in answer) return lost(inWords(answer));
+    if ("kind" in answer) return lost(endingText(answer));
     return replyOf(answer, begun, timeoutMs, this.#manner);
   }
 
   async alive(withinMs: number): Promise<boolean> {
     if (!this.held) return false;
-    const silentMs = performance.now() - this.#heardAt;
+    const silentMs = performance.now() - this.#repliedAt;
     if (silentMs <= withinMs) return true;
-    // It answers nothing while it runs a script of ours, and keeps the lock for it: a slow node holds up no other.
-    if (this.#asking > 0) return silentMs <= WORKING_MS;
+    // The agent does not reply while it runs a script, but keeps the lock. So a slow node delays no other node.
+    if (this.#pending > 0) return silentMs <= WORKING_MS;
     return "uptime" in await this.#ask(pingFrame, ALIVE_MS);
   }
 
-  /** Lets the lock go. Resolves when the node says that it is free, or after a few seconds. */
+  /** Releases the lock. Resolves when the node confirms that, or after a few seconds. */
   async close(): Promise<void> {
     clearInterval(this.#pinger);
     const timer = setTimeout(() => this.#talk.channel.abandon("it was closed"), CLOSE_MS);
@@ -121,12 +121,12 @@ class AgentSession implements Session {
     this.#talk.channel.abandon(this.#over);
   }
 
-  /** One question at a time: the agent reads the next one when it has answered the last. */
+  /** Sends one request at a time, because the agent reads the next request only after it has replied. */
   #ask(frame: (tag: string) => Uint8Array, timeoutMs: number): Promise<Answer | Ending | Trouble> {
-    this.#asking++;
+    this.#pending++;
     const asked = this.#turn.then(async () => {
       try {
-        if (this.#over !== undefined) return gone(this.node, this.#over);
+        if (this.#over !== undefined) return sessionEnded(this.node, this.#over);
         const tag = newTag();
         const answer = await this.#talk.ask(
           new AnswerReader(tag, this.#manner.maxOutput),
@@ -136,7 +136,7 @@ class AgentSession implements Session {
         if ("uptime" in answer) this.#synchronise(answer);
         return answer;
       } finally {
-        this.#asking--;
+        this.#pending--;
       }
     });
     this.#turn = asked;
@@ -145,14 +145,14 @@ class AgentSession implements Session {
 
   #synchronise({ uptime }: Answer): void {
     this.#uptime = uptime;
-    this.#heardAt = performance.now();
+    this.#repliedAt = performance.now();
   }
 }
 
-const inWords = (ending: Ending): string =>
+const endingText = (ending: Ending): string =>
   ending.kind === "lost" ? ending.detail : `the process that held the lock exited with code ${ending.code}`;
 
-const gone = (node: string, why: string): Trouble => ({
+const sessionEnded = (node: string, why: string): Trouble => ({
   code: "unreachable",
   detail: `the session that held the lock on ${node} has ended: ${why}`,
   unblock: "check the status again; the next run takes a new lock",

@@ -13,24 +13,27 @@ import { randomBytes } from "node:crypto";
 import { ENVIRONMENT } from "../../model/environment.ts";
 import { shellWord } from "../trouble.ts";
 
-/** How long a script that does not heed SIGTERM may go on after its deadline, in milliseconds. */
+/** How long a script that ignores SIGTERM may run after its deadline, in milliseconds. */
 export const KILL_AFTER_MS = 2_000;
-/** How long an agent waits for a sign of life before it lets the lock go, in seconds: a dead manager sends no FIN. */
+/** How long an agent waits for a request before it releases the lock, in seconds. A dead manager sends no FIN. */
 const PATIENCE_S = 45;
-/** Exit codes of the agent's first answer. */
+/** The exit code of the agent's first reply if another process holds the lock. */
 export const BUSY = 75;
 
-/** A tag that no output holds by accident. */
+/** A random tag that does not occur in any output by accident. */
 export const newTag = (): string => randomBytes(16).toString("hex");
 
 /**
- * `up`: the node's uptime in hundredths of a second, in `$u`. `say TAG CODE`: the end of an answer. `one TAG SECONDS
- * NOT_AFTER LENGTH`: reads a script and runs it, unless the uptime has come to NOT_AFTER. That is looked at last, right
- * before the script starts. Descriptor 9 is the agent's lock: whatever a script leaves running must not keep it. `$limit`:
- * `timeout`. The `timeout` of uutils 0.8 notices the end of a command up to 0.1 s late. Ubuntu also has GNU's, which does
- * not.
+ * The shell functions of every program:
+ * - `up` sets `$u` to the node's uptime in hundredths of a second.
+ * - `say TAG CODE` prints the end of a reply.
+ * - `one TAG SECONDS NOT_AFTER LENGTH` reads a script and runs it, unless the uptime has reached NOT_AFTER. That is checked right
+ *   before the script starts.
+ *
+ * Descriptor 9 is the agent's lock, which no process that a script leaves running may inherit. `$limit` is `timeout`. That of
+ * uutils 0.8 notices the exit of a command up to 0.1 s late, so GNU's is preferred, which Ubuntu also has.
  */
-const WORDS = `limit=timeout
+const FUNCTIONS = `limit=timeout
 if command -v gnutimeout >/dev/null; then limit=gnutimeout; fi
 up() { read -r u x </proc/uptime; u=\${u%.*}\${u#*.}; }
 say() { up; echo "$1 end $2 $u"; echo "$1 end $2 $u" >&2; }
@@ -52,7 +55,7 @@ export function runInput(tag: string, script: string, timeoutMs: number): Input 
   return input(`one ${tag} ${timeoutMs / 1000} 0 ${body.length}`, body);
 }
 
-/** Input that hands a file on, after a line with the tag. */
+/** Input that prints a line with the tag, and then a file. */
 export function fetchInput(tag: string, path: string, timeoutMs: number): Input {
   const seconds = timeoutMs / 1000;
   return input(
@@ -62,10 +65,9 @@ export function fetchInput(tag: string, path: string, timeoutMs: number): Input 
 }
 
 /**
- * Input that takes a lock and then runs the scripts of frames, one after the other, until its standard input ends or
- * stays silent. The lock belongs to the agent alone, and the agent waits for the script that it runs: so a script
- * still keeps the lock when its manager is gone, and a daemon that it started does not. What it leaves in the lock, and
- * what it found there, shows whether anybody held it meanwhile.
+ * Input that takes a lock, and then runs the script of each frame, until its standard input is closed or idle. Only the agent
+ * holds the lock, and it waits for its script. So a running script keeps the lock after its manager has died, but a daemon that
+ * the script started does not. The line in the lock file shows whether another manager has held the lock in between.
  */
 export function agentInput(tag: string, lockPath: string, holder: string, patienceS = PATIENCE_S): Input {
   const lock = shellWord(lockPath);
@@ -106,7 +108,7 @@ agent`,
   );
 }
 
-/** A frame that has the agent run a script. `notAfter`: the node's uptime in hundredths of a second. */
+/** A frame that makes the agent run a script. `notAfter`: the node's uptime in hundredths of a second. */
 export function runFrame(tag: string, script: string, timeoutMs: number, notAfter: number): Buffer {
   const body = scriptBody(tag, script);
   return Buffer.concat([
@@ -115,26 +117,23 @@ export function runFrame(tag: string, script: string, timeoutMs: number, notAfte
   ]);
 }
 
-/** A frame that only shows that both sides are there. */
+/** A keepalive frame. */
 export const pingFrame = (tag: string): Buffer => Buffer.from(`ping ${tag}\n`);
 
-/** A frame that lets the lock go. */
+/** A frame that releases the lock. */
 export const quitFrame = (tag: string): Buffer => Buffer.from(`quit ${tag}\n`);
 
 /** A program with the command line that reads and starts it. */
 export interface Input {
-  /**
-   * Simple enough for any login shell: sh, fish and csh read what stands between the quotes in the same way. `sudo -n`
-   * never asks for a password.
-   */
+  /** Works in any login shell: sh, fish and csh parse the quoted text in the same way. `sudo -n` never asks for a password. */
   command(become: boolean): string;
   readonly bytes: Buffer;
 }
 
 function input(last: string, body: Buffer): Input {
-  // Only the very last line starts anything, so that a program which was cut short does nothing.
-  const program = Buffer.from(WORDS + last);
-  // Start files of the login shell may have read some of it. What is left of a script must not run.
+  // Only the last line starts anything, so a truncated program does nothing.
+  const program = Buffer.from(FUNCTIONS + last);
+  // The startup files of the login shell may have consumed some input. The rest of a script must not run.
   const start = `read -r w && [ "$w" = quorate ] && eval "$(head -c ${program.length})"`;
   return {
     command: (become) => `${become ? "sudo -n " : ""}sh -c '${start}'`,
@@ -142,5 +141,5 @@ function input(last: string, body: Buffer): Input {
   };
 }
 
-/** Marked at both ends: busybox's `head -c` reads ahead, so the start of a script may be gone. Half of it must not run. */
+/** Marked at both ends, so that a partial script never runs. busybox's `head -c` reads ahead, and may consume the start. */
 const scriptBody = (tag: string, script: string): Buffer => Buffer.from(`${tag}${script}\n#end`);

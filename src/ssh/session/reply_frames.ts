@@ -5,26 +5,26 @@
  */
 import { Buffer } from "node:buffer";
 
-/** The two streams of one answer, cut out of everything else. */
+/** The two streams of one answer, without the surrounding output. */
 export interface Answer {
   /** The script's exit code, or the code that `say` was given. */
   readonly code: number;
   /** The node's uptime when it ended, in hundredths of a second. */
   readonly uptime: number;
-  /** It was refused: it would have started after its time. */
+  /** The script did not run, because its latest start time had passed. */
   readonly late: boolean;
-  /** More output than the limit: what there is of it is gone. */
+  /** The output exceeded the limit, and was discarded. */
   readonly tooLong: boolean;
   readonly stdout: Uint8Array;
   readonly stderr: Uint8Array;
 }
 
-/** What came of an answer. */
+/** The part of an answer that has arrived. */
 export interface Heard {
   readonly stdout: Uint8Array;
   readonly stderr: Uint8Array;
   readonly tooLong: boolean;
-  /** False: our program has not come to its first word. */
+  /** False: the `begin` line has not arrived. */
   readonly begun: boolean;
 }
 
@@ -42,7 +42,7 @@ export class AnswerReader {
     this.#err = new Side(tag, limit);
   }
 
-  /** Resolves when both streams have come to the end of the answer. */
+  /** Resolves when the end line has arrived on both streams. */
   get answer(): Promise<Answer> {
     return this.#done.promise;
   }
@@ -55,7 +55,7 @@ export class AnswerReader {
     this.#take(this.#err, piece);
   }
 
-  /** What came so far, for the case that no end ever comes. */
+  /** The output so far, in case the end line never arrives. */
   heard(): Heard {
     return {
       stdout: this.#out.bytes(),
@@ -96,7 +96,7 @@ class Side {
   }
 
   take(piece: Uint8Array): void {
-    if (this.end !== undefined) return; // something that the script left running still writes
+    if (this.end !== undefined) return; // output of a process that the script left running
     const from = Math.max(0, this.#length - TAIL);
     this.#append(piece);
     const held = this.#bytes.subarray(0, this.#length);
@@ -106,7 +106,7 @@ class Side {
       const [, , code, uptime] = held.toString("latin1", at, line).split(" ");
       this.end = { code: Number(code), uptime: Number(uptime) };
       this.#length = at;
-      this.tooLong ||= at > this.#limit; // all of it may come in one piece
+      this.tooLong ||= at > this.#limit; // the whole output may arrive in one chunk
     } else if (this.#length > this.#limit) {
       this.tooLong = true;
       this.#bytes = Buffer.from(held.subarray(-TAIL));
@@ -114,7 +114,7 @@ class Side {
     }
   }
 
-  /** Whether the begin line came. Of too long an output it is not kept. */
+  /** Whether the begin line has arrived. It is discarded with an output that is too long. */
   get begun(): boolean {
     return this.tooLong || this.#start() > 0;
   }

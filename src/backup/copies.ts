@@ -6,8 +6,15 @@
 import type { CopyTarget } from "../model/backup_and_defrag_policy.ts";
 import { writeAll } from "../state/atomic_write.ts";
 import { reasonOf } from "../state/state_error.ts";
-import { type Destination, openDestination } from "./destination.ts";
-import { compressed, decompressed, decrypted, encrypted, fileChunks, measured } from "./encoding.ts";
+import { type Destination, openDestination } from "./copy_target.ts";
+import {
+  compressed,
+  decompressed,
+  decrypted,
+  encrypted,
+  fileChunks,
+  measured,
+} from "./compress_and_encrypt.ts";
 import {
   isManifest,
   isManual,

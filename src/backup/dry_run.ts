@@ -9,7 +9,7 @@ import type { ServiceRun } from "../engine/outside.ts";
 import type { PlannedStep, ServicePlan } from "../model/plan.ts";
 import { planChange } from "../plan/steps.ts";
 import type { Backups } from "./records.ts";
-import { chooseSource } from "./source_member.ts";
+import { chooseSource } from "./choose_follower.ts";
 import { withBackupTask } from "./task.ts";
 
 /** Makes the same checks as a backup. Takes no lock, and does not contact the copy targets. */

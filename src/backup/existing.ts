@@ -7,10 +7,10 @@ import { basename } from "node:path";
 import type { ExistingBackups } from "../rules/s01_backups.ts";
 import { snapshotsIn } from "../state/snapshots.ts";
 import { reasonOf } from "../state/state_error.ts";
-import { openDestination } from "./destination.ts";
+import { openDestination } from "./copy_target.ts";
 import { nameIn, takenMs } from "./manifest.ts";
 import type { Backups } from "./records.ts";
-import { assertMounted } from "./share.ts";
+import { assertMounted } from "./unmounted_share.ts";
 
 /** Only names are read: a copy with a damaged manifest still has the data. `backups` is undefined if the plugin takes none. */
 export async function existingBackups(

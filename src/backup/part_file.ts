@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import type { SnapshotFile } from "../engine/outside.ts";
 import { writeAll } from "../state/atomic_write.ts";
 import type { HashedPrefix } from "../state/snapshot_file.ts";
-import { countGarbage } from "./garbage.ts";
+import { countGarbage } from "./transfer_memory.ts";
 import type { Manifest } from "./manifest.ts";
 
 export interface Downloaded extends Pick<Manifest, "bytes" | "sha256"> {

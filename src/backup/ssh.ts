@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import type { Reply } from "../model/fleet.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { sshFleet } from "../ssh/mod.ts";
-import { blocks, type Destination } from "./destination.ts";
+import { blocks, type Destination } from "./copy_target.ts";
 import { isManifest } from "./manifest.ts";
 import type { Backups } from "./records.ts";
 import shell from "./ssh.sh" with { type: "text" };

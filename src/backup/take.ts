@@ -23,7 +23,7 @@ import { contentsOf } from "./history.ts";
 import { backupName, type Manifest, manifestText } from "./manifest.ts";
 import { type Downloaded, partFile } from "./part_file.ts";
 import { type Backups, manifestPath, snapshotPath } from "./records.ts";
-import { type BackupChange, chooseSource } from "./source_member.ts";
+import { type BackupChange, chooseSource } from "./choose_follower.ts";
 import { withBackupTask } from "./task.ts";
 
 /** How a backup or a copy ended without success. Its events have already reported that. */

@@ -9,7 +9,7 @@ import type { Service } from "../playbook/contract/plugin.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
 import { BACKUP, backupSteps } from "../playbook/standard/backup.ts";
 import type { Backups } from "./records.ts";
-import { backupChange } from "./source_member.ts";
+import { backupChange } from "./choose_follower.ts";
 
 export const withoutBackupTask = (service: Service): Service =>
   service.tasks?.some(({ name }) => name === BACKUP)

@@ -1,7 +1,7 @@
 /** What AWS requires and answers, against a mock on loopback. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { bucket } from "../../../src/backup/s3.ts";
+import { bucket } from "../../../src/backup/copy_to_s3.ts";
 import { manager } from "./manager.ts";
 
 const error = (status: number, code: string, headers: HeadersInit = {}): Response =>

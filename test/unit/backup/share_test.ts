@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { listCopies } from "../../../src/backup/copies.ts";
 import { backupName } from "../../../src/backup/manifest.ts";
-import { assertMounted } from "../../../src/backup/share.ts";
+import { assertMounted } from "../../../src/backup/unmounted_share.ts";
 import { DAY, manager } from "./manager.ts";
 
 const entries = (dir: string): readonly string[] => [...Deno.readDirSync(dir)].map(({ name }) => name);

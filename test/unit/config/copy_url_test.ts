@@ -1,6 +1,6 @@
 /** The path of a destination's URL is taken literally. */
 import assert from "node:assert/strict";
-import { bucket } from "../../../src/backup/s3.ts";
+import { bucket } from "../../../src/backup/copy_to_s3.ts";
 
 Deno.test("spaces and accents in the prefix of an S3 destination are encoded once", async () => {
   const paths: string[] = [];

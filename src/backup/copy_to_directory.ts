@@ -6,9 +6,9 @@
 import { dirname, join } from "node:path";
 import { syncDir, writeAll } from "../state/atomic_write.ts";
 import { resolveForWrite } from "../state/links.ts";
-import type { Destination } from "./destination.ts";
+import type { Destination } from "./copy_target.ts";
 import { type Backups, readRecord } from "./records.ts";
-import { checkShare } from "./share.ts";
+import { checkShare } from "./unmounted_share.ts";
 
 /** A share that is not mounted is neither listed as empty, nor written to. */
 export function directory(root: string, backups: Backups): Destination {

@@ -5,7 +5,7 @@
  */
 import type { CopyTarget } from "../model/backup_and_defrag_policy.ts";
 import type { Backups } from "./records.ts";
-import type { Share } from "./share.ts";
+import type { Share } from "./unmounted_share.ts";
 
 type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
@@ -29,9 +29,11 @@ export async function openDestination(
   stop?: AbortSignal,
 ): Promise<Destination> {
   const url = `${target.url}/${backups.service}`;
-  if (url.startsWith("s3://")) return await (await import("./s3.ts")).bucket({ ...target, url }, stop);
+  if (url.startsWith("s3://")) {
+    return await (await import("./copy_to_s3.ts")).bucket({ ...target, url }, stop);
+  }
   if (url.startsWith("ssh://")) return (await import("./ssh.ts")).sshDirectory(url, backups);
-  return (await import("./directory.ts")).directory(target.url, backups);
+  return (await import("./copy_to_directory.ts")).directory(target.url, backups);
 }
 
 /** Yields blocks of `size` bytes, and a last one that may be shorter or empty. Each is valid only until the next one. */

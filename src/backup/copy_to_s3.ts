@@ -7,7 +7,7 @@ import { AwsV4Signer } from "aws4fetch";
 import { createHash } from "node:crypto";
 import type { CopyTarget } from "../model/backup_and_defrag_policy.ts";
 import { reasonOf } from "../state/state_error.ts";
-import { blocks, type Destination } from "./destination.ts";
+import { blocks, type Destination } from "./copy_target.ts";
 
 /** S3 takes 10,000 parts, so a copy may have 48 GiB. */
 const PART = 5 * 1024 ** 2;

@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import { pipeline, Readable, type Transform } from "node:stream";
 import { createZstdCompress, createZstdDecompress } from "../state/zlib.ts";
-import { countGarbage } from "./garbage.ts";
+import { countGarbage } from "./transfer_memory.ts";
 
 /** The parameter `ZSTD_c_compressionLevel`. */
 const ZSTD_LEVEL = 100;

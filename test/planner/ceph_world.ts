@@ -9,7 +9,8 @@ export class CephWorld extends SmallWorld {
   #joined = 0;
 
   override get judge(): Judge {
-    return { ...super.judge, joinsAs: "voter" };
+    // Quorate manages no setting of a monitor.
+    return { ...super.judge, drift: () => ({ settings: {} }), joinsAs: "voter" };
   }
 
   /** Nothing else on these hosts belongs to a storage cluster. */

@@ -13,15 +13,18 @@ import type { Step } from "../../src/playbook/dsl/step.ts";
 import { forbidsEffect, forbidsUnseen } from "../../src/rules/effects.ts";
 import { badOrder } from "../../src/rules/order.ts";
 import { input } from "../unit/core_samples.ts";
+import { Retries } from "./retries.ts";
 import type { Outcome, SmallWorld } from "./small_world.ts";
 import type { Recorded } from "./spot.ts";
 
 /** A run ends after so many changes, and the story after so many runs. */
 const MOST_CHANGES = 24;
-const MOST_RUNS = 24;
+const MOST_RUNS = 48;
 const SAME_CHANGE_LIMIT = 3;
 /** Longer than any backoff, and than a join is waited for. */
 const BETWEEN_MS = 10_000_000;
+/** The run after a failure comes within any backoff, so that it shows what Quorate does and reports meanwhile. */
+const SOON_MS = 1_000;
 
 export interface End {
   readonly story: readonly string[];
@@ -35,15 +38,17 @@ export interface End {
 
 type Ended = Outcome | { readonly kind: "refused"; readonly refusal: Refusal };
 
-/** Runs until nothing is left to do, or the same refusal comes twice. */
+/** Runs until nothing is left to do, or the same refusal comes twice. A failing change is retried between these two. */
 export function follow(world: SmallWorld): End {
   const { target } = world;
   const story: string[] = [];
   let memory: Memory = { attempts: {} };
   let before = "";
   let end: End | undefined;
+  const retries = new Retries(target.policy.repairTries);
+  let wallMs = 0;
   for (let run = 0; run < MOST_RUNS; run++) {
-    const wallMs = 1_000_000 + run * BETWEEN_MS;
+    wallMs += end?.verdict.kind === "change" ? SOON_MS : BETWEEN_MS;
     let removed = 0;
     const completed = new Map<string, number>();
     const unable = new Unable();
@@ -61,6 +66,7 @@ export function follow(world: SmallWorld): End {
       if (verdict.kind !== "change") break;
       const { change } = verdict;
       story.push(change.case);
+      const margin = world.lowestMargin = world.margin;
       const ended = carryOut(world, target, seen, change, story);
       if (ended.kind === "wrong") return { story, seen, verdict, memory, wrong: ended.what };
       if (ended.kind === "done" && change.case === "remove" && change.member.role === "voter") removed++;
@@ -71,7 +77,12 @@ export function follow(world: SmallWorld): End {
       completed.set(key, (completed.get(key) ?? 0) + 1);
       // What is completed again and again and yet is due has failed.
       const again = ended.kind === "done" && (completed.get(key) ?? 0) >= SAME_CHANGE_LIMIT;
-      if (ended.kind === "failed" || again) memory = failedOnce(memory, change, wallMs);
+      if (ended.kind === "failed" || again) {
+        memory = failedOnce(memory, change, wallMs);
+        story.push(`  it fails: ${ended.kind === "failed" ? ended.why : "it is due again"}`);
+        const wrong = retries.failed(change, wallMs, margin - world.lowestMargin);
+        if (wrong !== undefined) return { story, seen, verdict, memory, wrong };
+      }
       if (ended.kind === "refused" && unable.note(change, ended.refusal)) {
         seen = world.look();
         continue;
@@ -82,8 +93,10 @@ export function follow(world: SmallWorld): End {
     }
     end = { story, seen, verdict, memory, wrong: undefined };
     if (verdict.kind === "steady") return end;
-    const said = `${verdict.kind} ${refusalsOf(verdict).map(keyOf).join()}`;
-    if (said === before && verdict.kind !== "change") return end;
+    if (verdict.kind === "change") continue;
+    retries.report(refusalsOf(verdict));
+    const said = `${verdict.kind} ${refusalsOf(verdict).map(withoutTries).join()}`;
+    if (said === before) return end;
     before = said;
     story.push(`-- the run ends: ${verdict.kind} ${reasonsOf(verdict).join()}`);
   }
@@ -93,6 +106,8 @@ export function follow(world: SmallWorld): End {
 
 const refusalsOf = (v: Verdict): readonly Refusal[] =>
   v.kind === "refused" || v.kind === "wait" ? v.refusals : v.kind === "quorumLost" ? [v.refusal] : [];
+
+const withoutTries = (r: Refusal): string => r.reason?.kind === "triedInVain" ? r.reason.change : keyOf(r);
 
 /** For a person who reads the story. */
 export const reasonsOf = (v: Verdict): readonly string[] =>

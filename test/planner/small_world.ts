@@ -22,6 +22,8 @@ export type Outcome =
 
 export class SmallWorld {
   readonly service: Service;
+  /** The lowest margin after any effect, or during any restart, since this was last set. */
+  lowestMargin = Infinity;
   #leader: string | undefined;
   #ids = 0;
 
@@ -143,8 +145,10 @@ export class SmallWorld {
   /** Applies an effect; `texts` are the late values of its command. */
   apply(effect: Effect, texts: ReadonlyMap<string, string>): Outcome {
     const before = this.margin;
+    const stops = effect.does === "restarts" && this.voters.some((m) => m.node === effect.node && this.up(m));
     const what = this.happens(effect, texts) ??
       (before >= 0 && this.margin < 0 ? "the quorum is lost" : undefined);
+    this.lowestMargin = Math.min(this.lowestMargin, this.margin, before - Number(stops));
     return what === undefined ? { kind: "done" } : { kind: "wrong", what };
   }
 

@@ -316,7 +316,7 @@ export class StaticWorld extends SmallWorld {
     }));
   }
   #listIn(text: string): List {
-    return new Map(this.#parse(text.split(" ")).map((m) => [m.id, m.node]));
+    return new Map(this.#parse(text.split(" ")).filter((m) => m.voter).map((m) => [m.id, m.node]));
   }
   /** `/quorate` holds this from now on. */
   #note(text: string): void {
@@ -333,10 +333,8 @@ export class StaticWorld extends SmallWorld {
   }
   /** Only what is written beside a server that knows who it is makes a restart due. */
   #write(node: string, texts: ReadonlyMap<string, string>): void {
-    const text = texts.get(`servers:${node}`);
-    if (text !== undefined) {
-      this.#written.set(node, this.#listIn(text));
-    }
+    const text = texts.get(`servers:${node}`) ?? texts.get(`led:${node}`);
+    if (text !== undefined) this.#written.set(node, this.#listIn(text));
     if (texts.has("clusterId")) this.#due.delete(node);
     else this.#due.add(node);
   }
@@ -357,6 +355,8 @@ export class StaticWorld extends SmallWorld {
     const seen = this.#serving.every((s) => this.spot(s.node).reached && this.#tells(this.spot(s.node)));
     const others = this.#serving.filter((s) => s.node !== node);
     const lists = [next, ...others.filter((s) => next.has(s.id)).map((s) => s.list)];
+    // `zk_alike`: a leader restarts only after the others have the list. Who leads after an election cannot be planned.
+    if (leader.node === node && !lists.every((list) => same(list, next))) return `${node} leads`;
     return seen || lists.every((list) => majority(list, idsOf(others))) ? undefined : `${node} is not spared`;
   }
   /** With a list that it is to have whoever it is; without one just who leads, until another does. */

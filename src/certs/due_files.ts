@@ -46,7 +46,7 @@ interface Bundle {
   readonly why: string;
 }
 
-export interface Renewal {
+interface Renewal {
   readonly leaf: Leaf;
   readonly why: string;
   /** The node cannot work with the current file. */
@@ -300,3 +300,11 @@ export const workText = ({ nodes }: Work): readonly string[] =>
     ...bundles.map(({ path, why }) => `write ${pathOn(on, path)} on ${on.node.name}: ${why}`),
     ...renewals.map(({ leaf, why }) => `issue ${pathOn(on, leaf.cert)} on ${on.node.name}: ${why}`),
   ]);
+
+/** The members that will still run with expired files after this work. */
+export const restartedAfter = (s: Situation, work: readonly NodeWork[]): readonly HostNode[] =>
+  s.inventories.filter((one) =>
+    one.running && loadedUntil(s.certificates, one) <= s.nowMs &&
+    (one.restart !== undefined ||
+      work.some(({ on, bundles }) => on === one && (bundles.length > 0 || !s.certificates.reloads)))
+  ).map(({ node }) => node);

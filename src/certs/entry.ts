@@ -31,14 +31,19 @@ export async function withCertificates(
   const { certificates } = run.service;
   if (certificates?.issue === undefined) return planOf(looked);
   const { due, refusals } = (await import("./listing.ts")).listingOf(run, looked.seen);
-  const { afterInstallation, laterRestarts } = await import("./due_restarts.ts");
-  const plan = planOf(afterInstallation(run, { ...certificates, issue: certificates.issue }, looked));
+  const { afterInstallation, laterRestarts, plannedSteps } = await import("./plan.ts");
+  const managed = { ...certificates, issue: certificates.issue };
+  const plan = planOf(afterInstallation(run, managed, looked));
   const isRefused = plan.case === "steady" && refusals.length > 0;
   return {
     ...plan,
     ...isRefused && { case: "refused" },
     refusals: [...refusals, ...plan.refusals],
-    ...due.length > 0 && { certificates: [...due, ...laterRestarts(plan)] },
+    ...due.length > 0 &&
+      {
+        certificates: [...due, ...laterRestarts(plan)],
+        certificateSteps: await plannedSteps(run, managed, looked.seen),
+      },
     // New files may bring the quorum back.
     ...due.length > 0 && plan.seen.state === "lost" && { isPartial: true },
   };

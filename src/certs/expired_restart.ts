@@ -11,20 +11,26 @@
  *
  * @module
  */
+import { asRestart } from "../classify/tasks.ts";
 import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
-import { memberOn, type Observation, type Target, voters } from "../model/observation.ts";
-import { quorumOf } from "../model/quorum.ts";
+import { memberOn, type Observation, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Certificates } from "../playbook/contract/capabilities/certificates.ts";
+import { expiredRestartStep } from "../playbook/certificate_steps.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
+import type { Certificates } from "../playbook/contract/capabilities/certificates.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
+import { sh } from "../playbook/dsl/command.ts";
+import { type JointRestart, restarts } from "../playbook/dsl/effect.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import { forbidsChange } from "../rules/changes.ts";
-import { full, heldByPerson, inMaintenance, unfit } from "../rules/node_fit.ts";
-import { rebootPending } from "../rules/s06_pending_reboot.ts";
+import { forbidsUnseen } from "../rules/effects.ts";
+import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
 import { cannotRun } from "../rules/recovery/s19_member_can_start.ts";
-import { diverged } from "../rules/s27_diverged.ts";
+import { forbidsJointRestart, isMajority, tooFewValid } from "../rules/s06_joint_restart.ts";
 import { flawOf, type Inventory, loadedUntil, runsExpired } from "./inventory.ts";
+import { type CertificateRun, filesOn } from "./situation.ts";
 
 interface Input {
   readonly service: Pick<Service, "forbids">;
@@ -40,7 +46,7 @@ interface Restarts {
   /** To be restarted now, at the same time. */
   readonly nodes: readonly HostNode[];
   /** They are restarted together, which may interrupt the service. */
-  readonly together?: true;
+  readonly jointly?: JointRestart;
   readonly refusals: readonly Refusal[];
 }
 
@@ -66,14 +72,14 @@ export function expiredRestarts(i: Input): Restarts {
     cannotRun(seen, one.node) === undefined
   );
   const running = valid.filter((one) => one.running).map(({ node }) => node.name);
+  const desired = i.target.desired.map(({ name }) => name), names = ready.map(({ name }) => name);
+  const canElect = (nodes: readonly string[]): boolean => isMajority(seen, desired, nodes);
   const isNeeded = seen.state === "held"
-    ? !isMajority(i, i.target.nodes.map(({ name }) => name).filter((name) => !expired.includes(name)))
-    : !isMajority(i, running) || ready.every(({ name }) => seen.nodes[name]?.view?.linearizable === "no");
-  const names = ready.map(({ name }) => name);
-  const stop = !isNeeded
-    ? undefined
-    : forbidsTogether(i, ready, [...valid.map(({ node }) => node.name), ...names]);
-  if (isNeeded && stop === undefined) return { nodes: ready, together: true, refusals: unready };
+    ? !canElect(i.target.nodes.map(({ name }) => name).filter((name) => !expired.includes(name)))
+    : !canElect(running) || ready.every(({ name }) => seen.nodes[name]?.view?.linearizable === "no");
+  const jointly = { valid: [...valid.map(({ node }) => node.name), ...names], desired };
+  const stop = isNeeded ? forbidsJointRestart(seen, jointly) ?? pluginForbids(i, ready) : undefined;
+  if (isNeeded && stop === undefined) return { nodes: ready, jointly, refusals: unready };
 
   // The leader comes first: a restarted follower could not connect to it.
   const leader = seen.members.find((m) => m.leader)?.node ?? "";
@@ -84,7 +90,7 @@ export function expiredRestarts(i: Input): Restarts {
     node,
     refusal: forbidsAlone(i, node) ??
       (isHealthy(node.name) && expired.includes(leader) &&
-          (node.name !== leader || !isMajority(i, running.filter(isHealthy)))
+          (node.name !== leader || !canElect(running.filter(isHealthy)))
         ? tooFewValid(running)
         : undefined),
   }));
@@ -99,64 +105,25 @@ function unable(seen: Observation, node: HostNode): Refusal | undefined {
   return unfit(node, facts) ?? full(node, facts) ?? (facts && heldByPerson(node, facts, "masked"));
 }
 
-/** Without a quorum, the best evidence of the voters is a member's own list, then the latches, then the config. */
-function isMajority({ seen, target }: Input, names: readonly string[]): boolean {
-  const listed = voters(seen).map((m) => m.node);
-  const latched = Object.values(seen.nodes).flatMap(({ latch }) =>
-    typeof latch === "string" ? [] : [latch.voters]
-  );
-  const lists = listed.length > 0
-    ? [listed]
-    : latched.length > 0
-    ? latched
-    : [target.desired.map((n) => n.name)];
-  return lists.some((list) =>
-    list.filter((name) => names.includes(name ?? "")).length >= quorumOf(list.length, 0).needed
-  );
+function forbidsAlone(i: Input, node: HostNode): Refusal | undefined {
+  const task = taskOn(i.seen, node);
+  return forbidsUnseen(i.seen, restarts(node)) ?? pluginForbids(i, [node]) ??
+    (task && forbidsChange(i.seen, task));
 }
 
-/** `afterwards`: the nodes that can run with valid files after the restart. */
-function forbidsTogether(
-  i: Input,
-  nodes: readonly HostNode[],
-  afterwards: readonly string[],
-): Refusal | undefined {
-  const { seen, service } = i;
-  const held = seen.state !== "held" ? undefined : voters(seen).find((m) => m.maintenance)?.node;
-  const changes = seen.state === "held"
-    ? nodes.flatMap((node) => asRestart(seen, node) ?? [])
-    : [{ case: "restart", nodes } as const];
-  return (held === undefined ? undefined : inMaintenance(held, seen.nodes[held])) ??
-    rebootPending(seen, "the restart", undefined) ?? diverged(seen) ??
-    changes.flatMap((change) => service.forbids(change, seen) ?? [])[0] ??
-    (isMajority(i, afterwards) ? undefined : tooFewValid(afterwards));
-}
-
-function forbidsAlone({ seen, service }: Input, node: HostNode): Refusal | undefined {
-  const member = memberOn(seen, node.name), change = asRestart(seen, node);
-  if (seen.state !== "held") {
-    return {
-      rule: "S24",
-      evidence: "it is unknown whether the cluster would keep its quorum during the restart",
-      unblock: "",
-    };
-  }
-  if (member === undefined || change === undefined) return undefined;
-  return service.forbids(change, seen) ??
-    forbidsChange(seen, { case: "task", task: CERTIFICATES, member, node, why: "", disturbs: true });
-}
-
-/** Plugins have rules for restarts that change settings. */
-function asRestart(seen: Observation, node: HostNode): Change | undefined {
+/** The rules for a task that disturbs a member also apply to these restarts. */
+function taskOn(seen: Observation, node: HostNode): Change & { readonly case: "task" } | undefined {
   const member = memberOn(seen, node.name);
-  return member && { case: "repairConfig", member, node, settings: {}, latchOnly: false };
+  return member && { case: "task", task: CERTIFICATES, member, node, why: "", disturbs: true };
 }
 
-const tooFewValid = (names: readonly string[]): Refusal => ({
-  rule: "S6",
-  evidence: `too few voters are known to run with valid certificates (${names.join(", ") || "none"})`,
-  unblock: "",
-});
+function pluginForbids({ seen, service }: Input, nodes: readonly HostNode[]): Refusal | undefined {
+  const changes = seen.state !== "held" ? [{ case: "restart", nodes } as const] : nodes.flatMap((node) => {
+    const task = taskOn(seen, node);
+    return (task && asRestart(task)) ?? [];
+  });
+  return changes.flatMap((change) => service.forbids(change, seen) ?? [])[0];
+}
 
 function notRestarted(nodes: readonly string[], why: Refusal): Refusal {
   const names = nodes.join(", ");
@@ -169,3 +136,18 @@ function notRestarted(nodes: readonly string[], why: Refusal): Refusal {
     reason: { kind: "runsExpired", nodes },
   };
 }
+
+export const restartStep = (
+  run: CertificateRun,
+  c: Certificates,
+  nodes: readonly [HostNode, ...HostNode[]],
+  jointly?: JointRestart,
+): Step =>
+  expiredRestartStep(
+    nodes,
+    (n) =>
+      sh`${filesOn(run, c, n)} && { ( ${
+        (placedOn(run.service, n).certificates ?? c).restart(n)
+      } ) || certs_still_starting; } && certs_loaded`,
+    jointly,
+  );

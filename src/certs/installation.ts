@@ -1,48 +1,97 @@
 /**
- * Brings new files to one node: requests, signatures, checks, and then one command that replaces the files and proves them.
+ * The steps that bring new files to one node: a request and a signature for each certificate, and then one command that replaces the
+ * files and proves them.
  *
  * @module
  */
+import type { Scene } from "../engine/steps/step_context.ts";
 import type { NodeFacts } from "../model/node.ts";
+import { installStep, signStep } from "../playbook/certificate_steps.ts";
 import { endpointOf, inTurn, proofOf } from "../playbook/certificates.ts";
-import { type Command, sh } from "../playbook/dsl/command.ts";
+import type { Leaf } from "../playbook/contract/capabilities/certificates.ts";
+import { type Command, derived, sh } from "../playbook/dsl/command.ts";
+import { refuse, type Step, step } from "../playbook/dsl/step.ts";
 import { type Certificate, endOf, isIssuedBy, pemOf, rootsOf, timeText } from "./certificate.ts";
+import { hasLoaded, type NodeWork, renewalTime, rotationOf, type Situation } from "./due_files.ts";
 import { CertificateError } from "./error.ts";
+import { loadedUntil, pathOn, rotationMark } from "./inventory.ts";
+import { type CertificateRun, filesOn } from "./situation.ts";
 import { identityOf } from "./subject_and_names.ts";
-import { loadedUntil, pathOn, rotationLine } from "./inventory.ts";
-import {
-  hasLoaded,
-  type NodeWork,
-  type Renewal,
-  renewalTime,
-  rotationOf,
-  type Situation,
-} from "./due_files.ts";
 
 /** The offset of a node's clock is measured over the network. */
 const CLOCK_TOLERANCE_MS = 1_500;
 
-export interface Issued extends Renewal {
-  readonly chain: readonly Certificate[];
+const NO_CA = new CertificateError(
+  "no node has a valid CA file, and the signer has printed no CA certificate",
+  "set the path of the signer's CA certificate in options.tls.issue.caFile",
+);
+
+interface Clocks {
+  readonly nodes: Readonly<Record<string, Pick<NodeFacts, "clockOffsetMs">>>;
 }
 
-/** `run` runs a command on the node, and returns its output. Throws CertificateError. */
+/** The key of the derived value that has the next certificates of a file. */
+const contentOf = (path: string): string => `new ${path}`;
+
+export async function installation(
+  run: CertificateRun,
+  s: Situation,
+  work: NodeWork,
+  seen: Clocks,
+): Promise<{ readonly steps: readonly Step[] } & Pick<Scene, "sign" | "values">> {
+  const { on, bundles, renewals } = work, { node } = on;
+  const values = new Map(
+    bundles.flatMap(({ path, cas }) => cas.length > 0 ? [[contentOf(path), pemOf(cas)]] : []),
+  );
+  const withoutCa = () => bundles.filter(({ path }) => !values.has(contentOf(path)));
+  if (renewals.length === 0 && withoutCa().length > 0) {
+    return { steps: [step("refuse", refuse(NO_CA.refusal))] };
+  }
+  const requests = await Promise.all(renewals.map(async ({ leaf, why }) => {
+    const identity = identityOf(s, on, leaf), subject = await s.signer.subject(identity);
+    const command = sh`certs_request ${
+      pathOn(on, leaf.key)
+    } ${identity.keyType} ${subject} ${identity.names.join()}`;
+    return signStep(node, leaf, why, command);
+  }));
+  const files = [...bundles.map(({ path }) => path), ...renewals.map(({ leaf }) => leaf.cert)];
+  const command = sh`${filesOn(run, s.certificates, node)} && ${installCommand(s, work)}`;
+  const sign: Scene["sign"] = async (file, request) => {
+    try {
+      const leaf = renewals.find((one) => one.leaf.cert === file)?.leaf;
+      if (leaf === undefined) {
+        throw new CertificateError(`no certificate is due for ${file}`, "correct the playbook");
+      }
+      const chain = await issueFor(s, work, leaf, request, seen, () => run.outside.clock.wall());
+      values.set(contentOf(file), pemOf(chain.filter((one, at) => at === 0 || !isIssuedBy(one, one))));
+      for (const { path } of withoutCa()) {
+        if (chain.length < 2) throw NO_CA;
+        values.set(contentOf(path), pemOf(chain.slice(-1)));
+      }
+      const caEnd = endOf([...s.signer.cas, ...chain.slice(1)]);
+      return endOf(chain) < caEnd
+        ? ""
+        : `the new certificate is valid only until its CA expires on ${timeText(caEnd)}`;
+    } catch (error) {
+      if (error instanceof CertificateError) return { what: error.message, next: error.unblock };
+      throw error;
+    }
+  };
+  return { steps: [...requests, installStep(node, files, command)], values, sign };
+}
+
+/** Signs a request, and checks that the members would accept the result. Throws CertificateError. */
 export async function issueFor(
   s: Situation,
   { on, bundles }: NodeWork,
-  renewal: Renewal,
-  seen: { readonly nodes: Readonly<Record<string, Pick<NodeFacts, "clockOffsetMs">>> },
-  run: (command: Command) => Promise<string>,
+  leaf: Leaf,
+  request: string,
+  seen: Clocks,
   wall: () => number,
-): Promise<Issued> {
-  const { leaf } = renewal, { signer } = s;
-  const identity = identityOf(s, on, leaf);
-  const chain = await signer.certify(
-    { identity, lifetimeMs: s.issue.lifetime, nowMs: wall() },
-    (subject) =>
-      run(sh`certs_request ${pathOn(on, leaf.key)} ${identity.keyType} ${subject} ${identity.names.join()}`),
-  );
-  const nowMs = wall();
+): Promise<readonly Certificate[]> {
+  const { signer } = s;
+  const order = { identity: identityOf(s, on, leaf), lifetimeMs: s.issue.lifetime, nowMs: wall() };
+  const chain = await signer.certify(order, request), nowMs = wall();
   const own = bundles.find(({ path }) => path === leaf.ca)?.cas ?? on.files.get(leaf.ca) ?? [];
   const isValid = ({ until }: Certificate) => until > nowMs;
   const others = s.inventories.filter((one) => one !== on && one.running);
@@ -74,29 +123,23 @@ export async function issueFor(
       "shorten options.tls.issue.renewBefore, or let the signer grant a longer lifetime",
     );
   }
-  return { ...renewal, chain };
+  return chain;
 }
 
-/** The command that replaces the files. It must follow `withFiles`. */
-export function installCommand(s: Situation, work: NodeWork, issued: readonly Issued[]): Command {
-  const { certificates: c, service } = s, { on, bundles } = work;
-  const own = on.own?.certificates ?? c;
-  const staged = [
-    ...bundles.map(({ path, cas }) =>
-      sh`certs_stage ${pathOn(on, path)} 644 ${pemOf(cas.length > 0 ? cas : caOf(issued))}`
-    ),
-    ...issued.flatMap(({ leaf: { cert, key }, chain }) => [
-      sh`certs_stage ${pathOn(on, cert)} ${cert === key ? 600 : 644} ${
-        pemOf(chain.filter((one, at) => at === 0 || !isIssuedBy(one, one)))
-      }`,
-      ...cert === key || on.keys.has(key) ? [] : [sh`certs_stage ${pathOn(on, key)} 600`],
-    ]),
-  ];
-  const rotation = rotationOf(s);
+/** The command that replaces the files. */
+function installCommand(s: Situation, { on, bundles, renewals }: NodeWork): Command {
+  const { certificates: c, service } = s;
+  const own = on.own?.certificates ?? c, rotation = rotationOf(s);
+  const stage = (path: string, mode: number): Command =>
+    sh`certs_stage ${pathOn(on, path)} ${mode} ${derived(contentOf(path))}`;
   const begin = inTurn([
     sh`certs_begin ${own.user}`,
-    ...rotation ? [sh`quorate_mark ${service} certificates-rotation ${rotationLine(rotation)}`] : [],
-    ...staged,
+    ...rotation ? [rotationMark(service, rotation)] : [],
+    ...bundles.map(({ path }) => stage(path, 644)),
+    ...renewals.flatMap(({ leaf: { cert, key } }) => [
+      stage(cert, cert === key ? 600 : 644),
+      ...cert === key || on.keys.has(key) ? [] : [sh`certs_stage ${pathOn(on, key)} 600`],
+    ]),
   ]);
   const loaded = s.signer.anchors.filter((ca) => hasLoaded(c, on, ca)).map(({ id }) => id).join(" ");
   const pending = [String(loadedUntil(c, on)), loaded];
@@ -107,14 +150,4 @@ export function installCommand(s: Situation, work: NodeWork, issued: readonly Is
   return sh`${begin} && ${noted} && { certs_commit && ${
     proofOf(own, on.node)
   } || certs_take_back; } && certs_tidy`;
-}
-
-/** The last CA of a chain that a command has printed. */
-function caOf(issued: readonly Issued[]): readonly Certificate[] {
-  const cas = issued[0]?.chain.slice(1).slice(-1) ?? [];
-  if (cas.length > 0) return cas;
-  throw new CertificateError(
-    "no node has a valid CA file, and the signer has printed no CA certificate",
-    "set the path of the signer's CA certificate in options.tls.issue.caFile",
-  );
 }

@@ -9,6 +9,7 @@ import type { Certificates, Leaf } from "../playbook/contract/capabilities/certi
 import { CERTIFICATES, filesOf } from "../playbook/certificates.ts";
 import { type Certificate, certificatesIn, endOf, pathOf, rootsOf } from "./certificate.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
+import { type Command, sh } from "../playbook/dsl/command.ts";
 import { type OwnFiles, ownFiles } from "./node_paths.ts";
 
 export const PHASES = ["trust", "reissue", "drop"] as const;
@@ -102,6 +103,9 @@ export function flawOf(c: Certificates, on: Inventory, nowMs: number): string | 
 
 export const rotationLine = ({ phase, to, from }: Rotation): string =>
   `rotation=${[phase, to, ...from].join(" ")}`;
+
+export const rotationMark = (service: string, rotation: Rotation): Command =>
+  sh`quorate_mark ${service} certificates-rotation ${rotationLine(rotation)}`;
 
 function byCommonPaths(found: Inventory, own: OwnFiles | undefined): Inventory {
   if (own === undefined) return found;

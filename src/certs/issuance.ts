@@ -61,7 +61,7 @@ export async function issueWithKey(
     keys,
     signingAlgorithm: { name: "ECDSA", hash: "SHA-256" },
   });
-  return { key: pem, chain: await signer.certify(order, () => Promise.resolve(request.toString("pem"))) };
+  return { key: pem, chain: await signer.certify(order, request.toString("pem")) };
 }
 
 const listed = (all: readonly string[]): string => all.toSorted().join(", ") || "none";

@@ -6,13 +6,14 @@
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
+import { titleOf } from "../playbook/dsl/step.ts";
 import { columns, type Line, type Span } from "../report/lines.ts";
 import { type Certificate, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
-import { inventoriesIn, loadedUntil, pathOn } from "./inventory.ts";
-import { type Progress, progressOf } from "./rotation.ts";
+import { inventoriesIn, pathOn } from "./inventory.ts";
+import { type Progress, progressOf, withRequestedPhase } from "./rotation.ts";
 import { type CertificateRun, managedOf, situationOf } from "./situation.ts";
-import { renewalTime, warningsOf, workOf, workText } from "./due_files.ts";
+import { renewalTime, restartedAfter, warningsOf, workOf, workText } from "./due_files.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -101,19 +102,17 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
   };
   if (managed === undefined) return listing;
   try {
-    const s = situationOf(run, managed, inventories, seen), work = workOf(s);
-    const { refusals } = work;
-    const restarts = inventories.filter((one) =>
-      one.running && loadedUntil(managed, one) <= nowMs &&
-      (one.restart !== undefined ||
-        work.nodes.some(({ on, bundles }) => on === one && (bundles.length > 0 || !managed.reloads)))
-    ).map(({ node }) => `restart the service on ${node.name}: it runs with expired certificates`);
+    const found = situationOf(run, managed, inventories, seen);
+    const { s, marks } = withRequestedPhase(run, found, seen), work = workOf(s), { refusals } = work;
+    const restarts = restartedAfter(s, work.nodes).map(({ name }) =>
+      `restart the service on ${name}: it runs with expired certificates`
+    );
     return {
       ...listing,
-      due: [...workText(work), ...restarts],
+      due: [...marks.map(titleOf), ...workText(work), ...restarts],
       refusals,
       warnings: warningsOf(s),
-      rotation: progressOf(s),
+      rotation: progressOf(found),
     };
   } catch (error) {
     if (!(error instanceof CertificateError)) throw error;

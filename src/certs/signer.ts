@@ -10,6 +10,7 @@ import type { Issue } from "../playbook/contract/capabilities/certificates.ts";
 import { type Certificate, certificatesIn, isIssuedBy, pathOf } from "./certificate.ts";
 import { CertificateError, messageOf } from "./error.ts";
 import type { Order } from "./issuance.ts";
+import type { Identity } from "./subject_and_names.ts";
 
 export interface SigningCommand {
   readonly command: readonly string[];
@@ -25,20 +26,20 @@ export interface Authority {
   readonly cas: readonly Certificate[];
   /** Those of them that nodes have to trust. */
   readonly anchors: readonly Certificate[];
-  /** Returns a checked chain. `request` creates the request, with this argument of `openssl req -subj`. Throws CertificateError. */
-  certify(order: Order, request: (subject: string) => Promise<string>): Promise<readonly Certificate[]>;
+  /** The argument of `openssl req -subj`. */
+  subject(identity: Identity): Promise<string>;
+  /** Signs a request in PEM format, and returns a checked chain. Throws CertificateError. */
+  certify(order: Order, request: string): Promise<readonly Certificate[]>;
 }
 
-export interface Signer extends Omit<Authority, "certify"> {
+export interface Signer extends Omit<Authority, "subject" | "certify"> {
   readonly by: { readonly keyFile: string } | SigningCommand;
 }
 
 export const authorityOf = (signer: Signer): Authority => ({
   ...signer,
-  async certify(order, request) {
-    const { issue, subjectArgument } = await import("./issuance.ts");
-    return await issue(signer, await request(subjectArgument(order.identity)), order);
-  },
+  subject: async (identity) => (await import("./issuance.ts")).subjectArgument(identity),
+  certify: async (order, request) => (await import("./issuance.ts")).issue(signer, request, order),
 });
 
 /** Throws CertificateError. Relative paths start at the config's folder. */

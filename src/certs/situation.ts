@@ -8,9 +8,10 @@ import { type View, viewOf } from "../engine/facts/view.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { memberText, type Observation } from "../model/observation.ts";
 import type { Certificates, Issue } from "../playbook/contract/capabilities/certificates.ts";
-import { certificateTask } from "../playbook/certificates.ts";
+import { certificateTask, withFiles } from "../playbook/certificates.ts";
+import type { Command } from "../playbook/dsl/command.ts";
 import { bindTask, type ServiceTask } from "../playbook/dsl/task.ts";
-import type { Inventory } from "./inventory.ts";
+import type { Inventory, Phase } from "./inventory.ts";
 import { type Authority, authorityOf, signerOf } from "./signer.ts";
 import type { Situation } from "./due_files.ts";
 import type { HostNode } from "../model/node.ts";
@@ -27,6 +28,16 @@ export type Managed = Certificates & { readonly issue: Issue };
 
 export function managedOf({ service: { certificates } }: ServiceRun): Managed | undefined {
   return certificates?.issue && { ...certificates, issue: certificates.issue };
+}
+
+/** What an operator has asked of the certificates, if anything. */
+export const requestedPhase = ({ request }: ServiceRun): "renew" | Phase | undefined =>
+  request?.do === "certs" ? request.phase : undefined;
+
+/** The commands on a node begin with this. */
+export function filesOn({ service }: ServiceRun, common: Certificates, node: HostNode): Command {
+  const { certificates = common, name, unit } = placedOn(service, node);
+  return withFiles(certificates, name, unit);
 }
 
 /** Throws CertificateError if the signer's certificates cannot be read. Without `seen`, no member counts as unread. */

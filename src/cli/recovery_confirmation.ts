@@ -129,14 +129,17 @@ async function show(
 
 const isRefused = (found: Proposal | readonly Refusal[]): found is readonly Refusal[] => Array.isArray(found);
 
-const planOf = ({ service }: ServiceRun, { change, seen, planned, certificates }: Proposal): ShownPlan => ({
+const planOf = (
+  { service }: ServiceRun,
+  { change, seen, planned, certificates, certificateSteps }: Proposal,
+): ShownPlan => ({
   name: service.name,
   plugin: service.plugin,
   case: change.case,
   seen,
   changes: [planned],
   refusals: [],
-  ...certificates.length > 0 && { certificates },
+  ...certificates.length > 0 && { certificates, certificateSteps },
 });
 
 async function carryOut(

@@ -54,7 +54,7 @@ import { shareReturns } from "./shared_returns.ts";
 import { afterEarlySnapshot } from "../spares/downtime.ts";
 import { stepsFor } from "../plan/requests.ts";
 import { publish, publishingFirst } from "./publish.ts";
-import { type Ending, RunEnd } from "./run_end.ts";
+import { type Ending, type Preparation, RunEnd } from "./run_end.ts";
 import { cannotRecord, RunMemory } from "./run_memory.ts";
 import { RemovalWindow } from "./removal_window.ts";
 
@@ -85,11 +85,12 @@ export async function loopOver(
   { lease, unwritten }: Held,
   emit: (h: Happening) => void,
   stop: AbortSignal,
+  preparation?: Preparation,
 ): Promise<End> {
   const locks = nodeLocks(run);
   const deadlineAt = run.outside.clock.now() + run.target.policy.deadlineMs;
   try {
-    const loop = new Loop(run, locks, lease, emit, stop, deadlineAt, unwritten);
+    const loop = new Loop(run, locks, lease, emit, stop, deadlineAt, unwritten, preparation);
     return { ...await loop.run(), changed: loop.changed };
   } finally {
     await locks.close();
@@ -126,9 +127,10 @@ class Loop {
     readonly stop: AbortSignal,
     readonly deadlineAt: number,
     trouble: string | undefined,
+    readonly preparation: Preparation | undefined,
   ) {
     const service = this.service = configured;
-    this.#end = new RunEnd(service.outside.clock, lease, emit, stop, deadlineAt);
+    this.#end = new RunEnd(service.outside.clock, lease, emit, stop, deadlineAt, preparation);
     this.#stored = new RunMemory(service.outside.store, trouble);
     this.#request = service.request;
     this.#window = new RemovalWindow(service.target.policy, service.outside.clock.wall());
@@ -143,6 +145,13 @@ class Loop {
     if (this.#request?.do === "retry") await this.#stored.write(withoutFailures(this.#stored.now));
     for (;;) {
       const seen = await this.#observe();
+      if (this.preparation?.isDue(seen)) {
+        await this.#unlock();
+        const end = await this.preparation.carryOut(seen);
+        if (end !== undefined) return end;
+        this.#waitingSince = undefined;
+        continue;
+      }
       const verdict = this.#classify(seen);
       switch (verdict.kind) {
         case "steady": {
@@ -257,7 +266,7 @@ class Loop {
   }
 
   /** "locked" if a change may begin; else the end of the run, or undefined if the nodes must be checked again. */
-  async #lock(seen: Observation, only?: string): Promise<Ending | "locked" | undefined> {
+  async #lock(seen: Observation, only?: readonly string[]): Promise<Ending | "locked" | undefined> {
     const unwritten = await this.#stored.obstacle();
     if (unwritten !== undefined) return this.#end.refused([cannotRecord(unwritten)]);
     if (this.locks.narrowTo(only)) this.#locked = false;
@@ -275,6 +284,12 @@ class Loop {
       }
     }
     return "locked";
+  }
+
+  async #unlock(): Promise<void> {
+    await this.locks.close();
+    this.#locked = false;
+    this.#view.forget();
   }
 
   #scene(): Scene {
@@ -314,7 +329,7 @@ class Loop {
   async #change(change: Change, seen: Observation): Promise<Ending | undefined> {
     // An impostor has no vote, and must also be fenced while the majority is down.
     const isAlone = change.case === "retire" && change.impostor && seen.state !== "held";
-    const locked = await this.#lock(seen, isAlone ? change.node.name : undefined);
+    const locked = await this.#lock(seen, isAlone ? [change.node.name] : undefined);
     if (locked !== "locked") return locked;
     const { service, target, outside } = this.service;
     const grace = "node" in change && change.node !== undefined
@@ -403,9 +418,7 @@ class Loop {
       // The reboot has ended the lock on that node. The next change takes all locks again, like a new run.
       const { reboot: _, ...memory } = this.#stored.now;
       await this.#stored.write(memory);
-      await this.locks.close();
-      this.#locked = false;
-      this.#view.forget();
+      await this.#unlock();
     }
     const rebuilt = toRebuild(this.#request);
     // Once its data is gone, the member is repaired like any other.

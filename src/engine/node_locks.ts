@@ -25,8 +25,8 @@ type LockReply =
 export interface Locks {
   /** Takes what is missing of a majority; undefined when it is held. */
   majority(target: Target, seen: Observation): Promise<Exclude<LockReply, { kind: "held" }> | undefined>;
-  /** From now on the lock of this node is enough; without a node, a majority is needed again. Returns whether that is a change. */
-  narrowTo(node: string | undefined): boolean;
+  /** From now on the locks of these nodes are enough; without any, a majority is needed again. Returns whether that is a change. */
+  narrowTo(nodes: readonly string[] | undefined): boolean;
   /** The session on one node, opened if it is not there. */
   on(node: string): Promise<LockReply>;
   /** Nobody else has held the lock of any of these nodes since before this look began. */
@@ -82,10 +82,10 @@ export function nodeLocks(
   };
   return {
     on,
-    narrowTo(node) {
-      const before = only?.[0];
-      only = node === undefined ? undefined : [node];
-      return before !== node;
+    narrowTo(nodes) {
+      const before = only;
+      only = nodes;
+      return before?.join() !== nodes?.join();
     },
     async majority(target, seen) {
       const votes = votesOf(target, seen);
@@ -122,7 +122,8 @@ export function nodeLocks(
     },
     lost(target, seen, alive) {
       const short = votesOf(target, seen).find((v) => !enough(v, alive));
-      return short === undefined ? undefined : tooFew(short, alive);
+      if (short === undefined) return undefined;
+      return only === undefined ? tooFew(short, alive) : cannotLock(short.name, "the connection was lost");
     },
     async close() {
       await Promise.all([...sessions.values()].map((s) => s.close()));

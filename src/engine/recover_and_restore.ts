@@ -11,7 +11,7 @@
 import { type Change, type KeptSnapshot, subjectOf } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { Observation } from "../model/observation.ts";
-import type { PlannedChange } from "../model/plan.ts";
+import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import { plain, type Refusal } from "../model/refusal.ts";
 import { planChange } from "../plan/steps.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
@@ -43,6 +43,7 @@ export interface Proposal {
   readonly planned: PlannedChange;
   /** The TLS files that are written first, one line each. */
   readonly certificates: readonly string[];
+  readonly certificateSteps: readonly PlannedStep[];
 }
 
 /** How a service begins again: what it comes to in the eyes of the rules, and the change that follows. */
@@ -60,7 +61,15 @@ export interface RecoveryMethod {
   /** Left out: Quorate does not issue this service's certificates. */
   readonly certificates?: {
     /** The files that would be written, and why others cannot be. */
-    due(seen: Observation): { readonly due: readonly string[]; readonly refusals: readonly Refusal[] };
+    due(
+      seen: Observation,
+    ): Promise<
+      {
+        readonly due: readonly string[];
+        readonly steps: readonly PlannedStep[];
+        readonly refusals: readonly Refusal[];
+      }
+    >;
     /** Writes them on these nodes. Returns the end of the run if that has failed. */
     install(
       nodes: readonly string[],
@@ -145,7 +154,7 @@ async function propose(
   }
   const change = how.change(begins, token);
   const stop = run.service.forbids(change, seen);
-  const { due = [], refusals = [] } = how.certificates?.due(seen) ?? {};
+  const { due = [], steps = [], refusals = [] } = await how.certificates?.due(seen) ?? {};
   const lacksCertificate = stop?.reason?.kind === "unsupported" && stop.reason.what === "certificate";
   if (stop !== undefined && !(lacksCertificate && isFirst && due.length > 0 && refusals.length === 0)) {
     return [...lacksCertificate ? refusals : [], plain(stop)];
@@ -153,7 +162,7 @@ async function propose(
   const obstacles = isFirst && begins.kind !== "decided" ? await how.obstacles?.(seen, begins) ?? [] : [];
   if (obstacles.length > 0) return obstacles;
   const { planned } = planChange(run.service, run.target, seen, change, true);
-  return { begins, change, seen, planned, certificates: due };
+  return { begins, change, seen, planned, certificates: due, certificateSteps: steps };
 }
 
 /** Every node that can be reached tells of its disk, and of hosts that cannot. */

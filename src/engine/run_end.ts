@@ -4,6 +4,7 @@
  * @module
  */
 import type { Happening } from "../model/event.ts";
+import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Lease } from "./lease.ts";
 import type { ServiceRun } from "./outside.ts";
@@ -11,6 +12,15 @@ import type { End } from "./run_lock.ts";
 import { whyStopped } from "./steps/step_context.ts";
 
 export type Ending = Omit<End, "changed">;
+
+/** Changes that need no quorum and take their own locks, such as those of certificates. They come before any other. */
+export interface Preparation {
+  isDue(seen: Observation): boolean;
+  /** Returns the end of the run if it cannot go on. */
+  carryOut(seen: Observation): Promise<Ending | undefined>;
+  /** What is in their way. It holds up no other change, but may be the cause of a refusal or of a lost quorum. */
+  readonly refusals: readonly Refusal[];
+}
 
 export class RunEnd {
   /** A step has changed something, so an early end leaves the run unfinished. */
@@ -22,6 +32,7 @@ export class RunEnd {
     readonly emit: (h: Happening) => void,
     readonly stop: AbortSignal,
     readonly deadlineAt: number,
+    readonly preparation?: Preparation,
   ) {}
 
   /** The run was asked to stop, or its deadline has passed. */
@@ -44,14 +55,19 @@ export class RunEnd {
   async quorumLost(refusal: Refusal): Promise<Ending> {
     const other = await this.#takenOver();
     if (other !== undefined) return other;
-    this.emit({ event: "quorumLost", refusal });
+    const cause = this.preparation?.refusals[0];
+    const explained = cause && {
+      evidence: `${refusal.evidence}; ${cause.evidence}`,
+      unblock: `${cause.unblock}. Otherwise: ${refusal.unblock}`,
+    };
+    this.emit({ event: "quorumLost", refusal: { ...refusal, ...explained } });
     return { outcome: "quorumLost", why: refusal.evidence };
   }
 
   async refused(refusals: readonly Refusal[]): Promise<Ending> {
     const other = await this.#takenOver();
     if (other !== undefined) return other;
-    this.emit({ event: "refused", refusals });
+    this.emit({ event: "refused", refusals: [...this.preparation?.refusals ?? [], ...refusals] });
     return { outcome: this.hasActed ? "unfinished" : "refused", why: refusals[0]?.evidence ?? "" };
   }
 

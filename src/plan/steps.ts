@@ -66,7 +66,8 @@ const isDone = (step: Step, seen: Observation): boolean =>
   (step.unless !== undefined && evaluate(step.unless, seen) === "yes") ||
   (step.onlyIf !== undefined && evaluate(step.onlyIf, seen) === "no");
 
-function planStep(
+/** A step without its effect on later ones. */
+export function planStep(
   step: Step,
   seen: Observation,
   service: Service,

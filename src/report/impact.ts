@@ -4,7 +4,7 @@
  * @module
  */
 import { memberById, memberOn, type Target } from "../model/observation.ts";
-import type { ServicePlan } from "../model/plan.ts";
+import type { PlannedStep, ServicePlan } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { outcome } from "../plan/step_expectations.ts";
 import { interrupts } from "../playbook/dsl/effect_traits.ts";
@@ -27,6 +27,7 @@ export interface ShownPlan extends ServicePlan {
   readonly paused?: boolean;
   /** The certificate files that `apply` writes before the changes, one line each. */
   readonly certificates?: readonly string[];
+  readonly certificateSteps?: readonly PlannedStep[];
   /** The hosts that `policy.reboot` reboots within its window, once nothing else is due. */
   readonly reboots?: { readonly nodes: readonly string[]; readonly window: string };
 }

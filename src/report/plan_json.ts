@@ -5,7 +5,7 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
-import type { PlannedChange, PlannedStep } from "../model/plan.ts";
+import type { PlannedStep } from "../model/plan.ts";
 import type { ShownPlan } from "./impact.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -46,6 +46,8 @@ export interface PlanDocument {
     readonly partial?: true;
     /** The certificate files that are written before the changes, if any. */
     readonly certificates?: readonly string[];
+    /** The steps that write them. */
+    readonly certificateSteps?: PlanDocument["services"][number]["changes"][number]["steps"];
   }[];
 }
 
@@ -59,11 +61,12 @@ export const planDocument = (plans: readonly ShownPlan[]): PlanDocument => ({
     ...(p.reboots && { reboots: p.reboots }),
     ...(p.isPartial && { partial: true }),
     ...(p.certificates && { certificates: p.certificates }),
+    ...(p.certificateSteps && { certificateSteps: steps(p.certificateSteps) }),
     changes: p.changes.map((c) => ({
       case: c.change.case,
       ...about(c.change),
       exact: c.exact,
-      steps: steps(c),
+      steps: steps(c.steps),
       quorumAfter: quorum(c.quorumAfter),
     })),
     refusals: p.refusals.map(({ rule, evidence, unblock, reason, remedies, actionable }) => ({
@@ -84,8 +87,8 @@ const about = (change: Change): { readonly node?: string; readonly member?: stri
   ...("member" in change ? { member: change.member.id } : {}),
 });
 
-const steps = (change: PlannedChange) =>
-  change.steps.map(({ id, title, on, effect, command, stops, restarts, skip }: PlannedStep) => ({
+const steps = (planned: readonly PlannedStep[]) =>
+  planned.map(({ id, title, on, effect, command, stops, restarts, skip }) => ({
     id,
     title,
     on,

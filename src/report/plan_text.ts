@@ -7,7 +7,7 @@ import { headlineOf } from "../alerts/headline.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { noticeBlock, refusalBlock } from "./refusal_text.ts";
-import { changeText, tallyOf } from "./plan_change_block.ts";
+import { changeText, stepsText, tallyOf } from "./plan_change_block.ts";
 import { count, quorumLine, stateOf } from "./format.ts";
 import type { ShownPlan } from "./impact.ts";
 import { blank, type Line, type Span } from "./lines.ts";
@@ -27,6 +27,7 @@ export function planText(plan: ShownPlan, verbose = false): readonly Line[] {
     ...(plan.certificates
       ? [blank, ...plan.certificates.map((text): Line => [["green", "  + "], text])]
       : []),
+    ...(verbose ? stepsText(plan.certificateSteps ?? []) : []),
     ...plan.changes.flatMap((change, i) => [blank, ...changeText(change, plan.impacts?.[i], verbose)]),
     ...rebootText(plan),
     ...(plan.isPartial ? [blank, [["yellow", `  ${PARTIAL}`]] as const] : []),
@@ -58,7 +59,7 @@ export function planSummary(plans: readonly ShownPlan[], verbose: boolean): Line
       "yellow",
       troubled === 0 ? "" : ` ${count(troubled, "service")} need${troubled === 1 ? "s" : ""} attention.`,
     ],
-    ["dim", tallies.length === 0 || verbose || troubled > 0 ? "" : " Add -v to see every step."],
+    ["dim", tallies.length + files === 0 || verbose || troubled > 0 ? "" : " Add -v to see every step."],
   ];
 }
 

@@ -15,7 +15,7 @@ import {
 import type { Refusal } from "../model/refusal.ts";
 import { during, recount } from "./project.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
-import { changesMembership, interrupts, votesByItself } from "../playbook/dsl/effect_traits.ts";
+import { changesMembership, interrupts, isJoint, votesByItself } from "../playbook/dsl/effect_traits.ts";
 import { newBesideLatched } from "./s01_bootstrap.ts";
 import { neverSpendSafety } from "./s06_s07_quorum_margin.ts";
 import { oneLearner, promoteInSync } from "./s08_learner_first.ts";
@@ -26,6 +26,7 @@ import { notACurrentMember, othersHoldAll } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
 import { cutInTheWay } from "./s28_network.ts";
 import { otherToolRuns } from "./s06_other_tool.ts";
+import { forbidsJointRestart } from "./s06_joint_restart.ts";
 import { rebootPending } from "./s06_pending_reboot.ts";
 
 /** The first rule that forbids an effect, or undefined. */
@@ -58,6 +59,7 @@ export function forbidsEffect(seen: Observation, effect: Effect): Refusal | unde
     case "restarts":
     case "pauses":
     case "reboots": {
+      if (effect.does === "restarts" && effect.jointly) return forbidsJointRestart(seen, effect.jointly);
       const member = memberOn(seen, effect.node);
       return quorum(
         seen,
@@ -113,7 +115,7 @@ export const unknown = (what: never): Refusal => ({
  * loss: what a change of members or a restart would leave is unknown then, and unknown never runs a step (S24).
  */
 export function forbidsUnseen(seen: Observation, effect: Effect): Refusal | undefined {
-  const counts = interrupts(effect) || changesMembership(effect);
+  const counts = (interrupts(effect) && !isJoint(effect)) || changesMembership(effect);
   if (seen.state === "held" || !counts) return undefined;
   return {
     rule: "S24",

@@ -9,11 +9,23 @@ import { CertificateError } from "../../certs/error.ts";
 import { inventoriesIn, PHASES } from "../../certs/inventory.ts";
 import { listingOf, listingText, pendingText } from "../../certs/listing.ts";
 import { mustBeNew, writeNew } from "../../certs/new_files.ts";
+import { plannedSteps } from "../../certs/plan.ts";
 import { CLIENTS_NEED } from "../../certs/rotation.ts";
 import { type CertificateRun, type Managed, managedOf, observe, situationOf } from "../../certs/situation.ts";
 import { agreedCas } from "../../certs/due_files.ts";
 import { compose } from "../../manager/compose.ts";
-import { type Cli, EXIT, type GlobalFlags, misused, printDocument, say, stateDir, viaSsh } from "../cli.ts";
+import { stepsText } from "../../report/plan_change_block.ts";
+import {
+  type Cli,
+  EXIT,
+  type GlobalFlags,
+  isVerbose,
+  misused,
+  printDocument,
+  say,
+  stateDir,
+  viaSsh,
+} from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { anyText, globalFlags, output, toggle, withOutput } from "../flags.ts";
@@ -29,15 +41,15 @@ type CertsFlags = GlobalFlags & {
 
 const FORMS = {
   renew: "renew SERVICE [--dry-run]",
-  rotate: "rotate SERVICE trust|reissue|drop [--clients-ready]",
-  client: "client SERVICE NAME [--out DIR] [--without-cn]",
+  rotate: "rotate SERVICE trust|reissue|drop [--clients-ready] [--dry-run]",
+  client: "client SERVICE NAME [--out DIR] [--without-cn] [--dry-run]",
 } as const;
 const isAction = (word: string): word is keyof typeof FORMS => Object.hasOwn(FORMS, word);
 
 export default command<CertsFlags, string[]>("certs", certs, {
   flags: {
     output: output(["text", "json"]),
-    dryRun: toggle("renew: only show the files"),
+    dryRun: toggle("With renew, rotate or client: only show what would be done"),
     clientsReady: toggle("With rotate: confirm that all clients are ready for this phase"),
     withoutCn: toggle("With client: issue a certificate without a common name"),
     out: {
@@ -63,7 +75,7 @@ export default command<CertsFlags, string[]>("certs", certs, {
 
 async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<number> {
   const [action = "", service = "", word = ""] = args;
-  const misplaced = flags.dryRun && action !== "renew"
+  const misplaced = flags.dryRun && !isAction(action)
     ? "renew"
     : flags.clientsReady && action !== "rotate"
     ? "rotate"
@@ -78,7 +90,9 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
   if (args.length !== (action === "renew" ? 2 : 3) || (action === "rotate" && phase === undefined)) {
     return misused(cli, flags, `the correct usage is \`quorate certs ${FORMS[action]}\``);
   }
-  if (action === "rotate" && phase !== undefined && phase !== "trust" && !flags.clientsReady) {
+  if (
+    action === "rotate" && phase !== undefined && phase !== "trust" && !flags.clientsReady && !flags.dryRun
+  ) {
     return misused(
       cli,
       flags,
@@ -97,18 +111,20 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
     return EXIT.config;
   }
   if (action === "client") return await client(cli, flags, run, managed, word);
+  const request = { do: "certs", phase: phase ?? "renew" } as const;
   if (flags.dryRun) {
-    const listing = listingOf(
-      { ...run, request: { do: "certs", phase: "renew" } },
-      await observe(run, managed),
+    const requested = { ...run, request }, seen = await observe(run, managed);
+    const listing = listingOf(requested, seen);
+    const steps = isVerbose(flags) ? await plannedSteps(requested, managed, seen) : [];
+    await printDocument(
+      cli,
+      flags,
+      { services: [listing] },
+      () => [...pendingText(listing), ...stepsText(steps)],
     );
-    await printDocument(cli, flags, { services: [listing] }, () => pendingText(listing));
     return listing.refusals.length > 0 ? EXIT.refused : EXIT.ok;
   }
-  const code = await applyTo(cli, { ...flags, wait: true }, [service], {
-    do: "certs",
-    phase: phase ?? "renew",
-  });
+  const code = await applyTo(cli, { ...flags, wait: true }, [service], request);
   if (phase !== undefined && code === EXIT.ok && !flags.quiet) {
     const { rotation } = listingOf(run, await observe(run, managed));
     if (rotation !== undefined) say(cli, flags, [[`${service}: ${rotation.text}`]]);
@@ -155,6 +171,11 @@ async function client(
     );
   }
   const dir = resolve(cli.cwd, flags.out ?? name);
+  const files = { cert: `${dir}/client.crt`, key: `${dir}/client.key`, ca: `${dir}/ca.crt` };
+  const print = async (prefix: string): Promise<number> => {
+    await printDocument(cli, flags, files, () => Object.values(files).map((path) => [prefix, path]));
+    return EXIT.ok;
+  };
   try {
     mustBeNew(dir, ["client.key", "client.crt", "ca.crt"]);
     const { signer, inventories, nowMs } = situationOf(
@@ -162,6 +183,7 @@ async function client(
       managed,
       inventoriesIn(run, await observe(run, managed)),
     );
+    if (flags.dryRun) return await print("would write ");
     const { key, chain } = await (await import("../../certs/issuance.ts")).issueWithKey(signer, {
       identity: { subject: name, withoutCn: flags.withoutCn, names: [], serves: false, keyType: "ec" },
       lifetimeMs: managed.issue.lifetime,
@@ -179,7 +201,5 @@ async function client(
     say(cli, flags, [[["red", "quorate: "], `${error.message}; ${error.unblock}`]]);
     return EXIT.failed;
   }
-  const files = { cert: `${dir}/client.crt`, key: `${dir}/client.key`, ca: `${dir}/ca.crt` };
-  await printDocument(cli, flags, files, () => Object.values(files).map((path) => [path]));
-  return EXIT.ok;
+  return await print("");
 }

@@ -11,10 +11,16 @@ import type { Refusal } from "../../model/refusal.ts";
 import { toRebuild } from "../../model/request.ts";
 import { shortened } from "../../node/last_error.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
-import { changesMembership, interrupts, irreversible } from "../../playbook/dsl/effect_traits.ts";
+import {
+  changesMembership,
+  interrupts,
+  irreversible,
+  isJoint,
+  writesCertificates,
+} from "../../playbook/dsl/effect_traits.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import { not, type Probe, probeText } from "../../playbook/dsl/probe.ts";
-import { type Acting, type Step, transferText } from "../../playbook/dsl/step.ts";
+import { type Acting, type Step, transferText, withAlongsideText } from "../../playbook/dsl/step.ts";
 import { forbidsEffect, forbidsUnseen } from "../../rules/effects.ts";
 import { maySpare } from "../../rules/s15_set_aside.ts";
 import { fetchFile } from "./download.ts";
@@ -85,10 +91,16 @@ export async function act(
     const prepared = await prepare(scene, step, action);
     if (await isElecting(scene, step, prepared, began)) continue;
     if (prepared.kind !== "ready") return prepared;
-    const { on, text, source } = prepared;
+    const { on, text, filled, source, alongside } = prepared;
     const judgedAt = clock.now();
     const session = on === "management" ? undefined : await sessionOn(scene, on);
     if (session !== undefined && "kind" in session) return session;
+    const others: [Session, Source][] = [];
+    for (const other of alongside) {
+      const own = await sessionOn(scene, other.on);
+      if ("kind" in own) return own;
+      others.push([own, other]);
+    }
     const forbidden = step.effect.does === "nothing" ? undefined : await leaseForbids(scene);
     if (forbidden !== undefined) return forbidden;
     const unproven = await renew?.();
@@ -99,7 +111,8 @@ export async function act(
       if (why !== undefined) return { kind: "interrupted", why };
       continue;
     }
-    if (!told) scene.emit({ event: "stepStarted", step: name, on, command: shown(text, source) });
+    const command = withAlongsideText(shown(text, source), alongside);
+    if (!told) scene.emit({ event: "stepStarted", step: name, on, command });
     told = true;
     const sentAt = clock.now();
     const rebooted = step.effect.does === "reboots" ? step.effect.node : undefined;
@@ -107,8 +120,16 @@ export async function act(
     if (boot !== undefined) await scene.reboot?.note(boot);
     // They are counted for its promotion, and looked at while it starts.
     if (learns(step.effect, view.newest)) void view.see(followers(view.newest), JUST_NOW_MS);
-    const marked = rebooted === on ? withRebootMark(text) : text;
-    const first = await send(scene, step, action, session, marked, source, progressOf(scene, name));
+    const marked = rebooted === on ? withRebootMark(filled) : filled;
+    const progress = progressOf(scene, name);
+    const replies = await Promise.all([
+      send(scene, step, action, session, marked, source, progress),
+      ...others.map(async ([own, of]): Promise<Reply> => {
+        const there = { ...step, effect: { ...step.effect, node: of.on } };
+        return { ...await send(scene, there, action, own, of.text, "none", progress), of };
+      }),
+    ]);
+    const first = replies.find((one) => one.kind !== "exited" || one.code !== 0) ?? replies[0];
     if (rebooted !== undefined && maybeRebooting(first)) {
       return await untilRebooted(scene, rebooted, boot) ?? done(scene, step, name, began, undefined);
     }
@@ -116,7 +137,10 @@ export async function act(
     view.recordEffect(deedOf(scene, step, prepared, reply));
     if (end !== undefined) return end;
     if (reply.kind === "exited" && reply.code === 0) {
-      const output = lastLines(reply.stdout);
+      const output = action.do === "run" && action.signs !== undefined
+        ? await scene.sign?.(action.signs, new TextDecoder().decode(reply.stdout).trim())
+        : lastLines(reply.stdout);
+      if (typeof output === "object") return { kind: "failed", failure: { on, ...output } };
       return await verified(scene, step, on, text) ?? done(scene, step, name, began, output);
     }
     const no = saysNo(step, reply);
@@ -130,6 +154,8 @@ export async function act(
       kind: "failed",
       failure: failure({ on, text }, reply, quoted(scene, step, said)),
     };
+    // The members may serve again by now, and must not all be interrupted a second time.
+    if (isJoint(step.effect)) return failed;
     // A step that would be tried again is left to the next run: what it is part of must not be undone for that.
     const broken = brokenOff(scene);
     if (reply.kind === "lost" || reply.kind === "timedOut") {
@@ -189,7 +215,7 @@ async function isElecting(
 /** What became of a step's command, and what its answer proves. */
 function deedOf(
   { run, view }: Scene,
-  { effect }: Step,
+  { effect, action }: Step,
   { on, text, counted }: Ready,
   reply: Reply,
 ): AppliedEffect {
@@ -197,25 +223,26 @@ function deedOf(
   const record = changesMembership(effect)
     ? run.service.recordIn?.(new TextDecoder().decode(reply.stdout), counted)
     : undefined;
-  return { effect, on, ended: true, proven: isProven(run, view.newest, effect, text), record };
+  const proves = action.do === "run" && (action.proves || /^quorate_(fence|set_aside) /.test(text));
+  return { effect, on, ended: true, proven: proves && !mayPrune(run, view.newest, effect), record };
 }
 
-/**
- * These functions of ours end well only once nothing runs on the node, and once its data lies aside. Another command may
- * declare the same and see to neither. Where so much lies aside that some of it may go, it is looked at.
- */
-function isProven({ target }: ServiceRun, seen: Observation, effect: Effect, text: string): boolean {
-  if (effect.does === "fences") return text.startsWith("quorate_fence ");
-  const { backup } = target.policy;
-  return effect.does === "setsAside" && text.startsWith("quorate_set_aside ") &&
-    (backup === false || (seen.nodes[effect.node]?.aside.length ?? Infinity) < backup.keep);
+/** So much data may be set aside now that some is due for pruning. Only a check shows that. */
+function mayPrune(
+  { target: { policy: { backup } } }: ServiceRun,
+  seen: Observation,
+  effect: Effect,
+): boolean {
+  return effect.does === "setsAside" && backup !== false &&
+    (seen.nodes[effect.node]?.aside.length ?? Infinity) >= backup.keep;
 }
 
 function done(scene: Scene, step: Step, name: StepName, began: number, output: string | undefined): StepEnd {
   const ms = scene.run.outside.clock.now() - began;
   const warnings = warningsOf(step, output);
   for (const text of warnings) scene.emit({ event: "warned", text });
-  const tell = step.effect.does === "nothing" && output !== undefined && output !== "" &&
+  const tell = (step.effect.does === "nothing" || writesCertificates(step.effect)) && output !== undefined &&
+    output !== "" &&
     warnings.length === 0;
   scene.emit({ event: "stepDone", step: name, ms, ...(tell ? { output } : {}) });
   return { kind: "done" };
@@ -249,8 +276,11 @@ export const notKnown = (id: string, probe: Probe): Refusal => ({
 interface Ready {
   readonly kind: "ready";
   readonly on: string;
+  /** The command as events show it, and with the values of the change as it is sent. */
   readonly text: string;
+  readonly filled: string;
   readonly source: Source | "none";
+  readonly alongside: readonly Source[];
   /** The members that the rules went by. */
   readonly counted: readonly RecordedMember[];
 }
@@ -265,6 +295,7 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
   const rebuilt = toRebuild(run.request);
   const spared = step.effect.does === "fences" && step.effect.node === rebuilt ? rebuilt : undefined;
   const cannot = irreversible(step.effect) || changesMembership(step.effect) || interrupts(step.effect);
+  const needsLocks = cannot || writesCertificates(step.effect);
   const since = clock.now();
   // Whether a member is still dead is asked for right before it loses its place.
   if (step.effect.does === "removes" && step.effect.member === scene.dead) view.recheck(scene.dead);
@@ -274,7 +305,7 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
   for (let waited = false;;) {
     const begun = clock.now();
     // The locks first: one that was heard of stays held for a while, and what was seen does not stay as it is.
-    const alive = cannot ? await locks.alive() : undefined;
+    const alive = needsLocks ? await locks.alive() : undefined;
     const whom = spared !== undefined ? "all" : whomItConcerns(step.effect, step.on, view.newest);
     const seen = await view.see(whom, cannot ? JUST_NOW_MS : undefined);
     // A silent node delayed this look, so some facts are old by now. A second look does not wait for that node.
@@ -297,10 +328,9 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
     }
     if (forbidden !== undefined && unclear === undefined) return { kind: "refused", refusal: forbidden };
     const on = resolveWhere(step.on, seen);
-    const text = action.do === "run" ? filledIn(action.command, seen, run) : transferText(action);
-    const source = sourceOf(action, seen, run);
-    if (unclear === undefined && on !== undefined && text !== undefined && source !== undefined) {
-      return { kind: "ready", on, text, source, counted: seen.members };
+    const commands = commandsOf(scene, action, seen), source = sourceOf(action, seen, run);
+    if (unclear === undefined && on !== undefined && commands !== undefined && source !== undefined) {
+      return { kind: "ready", on, ...commands, source, counted: seen.members };
     }
     // An election, or a list that was just changed: worth a few looks.
     if (clock.now() - since > VERIFY_MS) {
@@ -321,6 +351,24 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
     await clock.sleep(200);
     view.invalidate();
   }
+}
+
+/** Undefined while a late value does not exist. */
+function commandsOf(
+  { run, values }: Scene,
+  action: Acting,
+  seen: Observation,
+): Pick<Ready, "text" | "filled" | "alongside"> | undefined {
+  if (action.do !== "run") return { text: transferText(action), filled: transferText(action), alongside: [] };
+  const keys = new Map([...values?.keys() ?? []].map((key) => [key, `<${key}>`]));
+  const [text, filled] = [keys, values].map((known) => filledIn(action.command, seen, run, known));
+  const alongside = (action.alongside ?? []).map(({ node, command }) => ({
+    on: node,
+    text: filledIn(command, seen, run) ?? "",
+  }));
+  return text === undefined || filled === undefined || alongside.some((one) => one.text === "")
+    ? undefined
+    : { text, filled, alongside };
 }
 
 /** S4: who was dead when the change was chosen may have restarted since. */
@@ -346,11 +394,14 @@ async function send(
   const own = script(text, scene.run, session.node);
   const body = source === "none" ? own : await withInput(own, source, scene.run, step.timeoutMs);
   if (typeof body !== "string") return body;
+  const { effect } = step;
   return await session.run(body, {
     timeoutMs: step.timeoutMs,
-    about: { step: step.id, effect: step.effect },
+    about: { step: step.id, effect },
     // What was judged gets no newer while another node is asked for the input.
-    ...(irreversible(step.effect) ? { notAfterMs: Math.max(0, latest - clock.now()) } : {}),
+    ...(irreversible(effect) || writesCertificates(effect) || isJoint(effect)
+      ? { notAfterMs: Math.max(0, latest - clock.now()) }
+      : {}),
   });
 }
 

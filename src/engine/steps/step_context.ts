@@ -7,7 +7,7 @@ import type { Session } from "../../model/fleet.ts";
 import type { Failure, Happening } from "../../model/event.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { latesOf } from "../../playbook/dsl/command.ts";
-import type { Command } from "../../playbook/dsl/command.ts";
+import type { Command, Late } from "../../playbook/dsl/command.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import { quote, renderCommand } from "../../playbook/dsl/render.ts";
 import { preambleFor } from "../../node/shell.ts";
@@ -37,6 +37,10 @@ export interface Scene {
   readonly reboot?: { readonly before: string | undefined; note(boot: string): Promise<void> };
   /** Steps whose result exists already. */
   readonly skipped?: { readonly steps: readonly Step[]; readonly why: string } | undefined;
+  /** Derived values that belong to this change, such as a signed certificate. Events show only their keys. */
+  readonly values?: ReadonlyMap<string, string>;
+  /** Signs the request for a certificate file, and adds the result to `values`. Returns a note for the operator, or why it failed. */
+  sign?(file: string, request: string): Promise<string | Omit<Failure, "on">>;
   /** Asked before each step, which does not run after a refusal. */
   readonly beforeStep?: ((effect: Effect) => Promise<Refusal | undefined>) | undefined;
   /** Checks the network of the joining nodes, if that was left until the operator's own steps have run (S28). */
@@ -72,10 +76,13 @@ export function filledIn(
   command: Command,
   seen: Observation,
   { service, target }: ServiceRun,
+  values?: Scene["values"],
 ): string | undefined {
-  const values = latesOf(command).map((l) => lateValue(l, seen, service, target.desired));
-  if (values.includes(undefined)) return undefined;
-  return renderCommand(command, (l) => quote(lateValue(l, seen, service, target.desired) ?? ""));
+  const valueOf = (late: Late): string | undefined =>
+    (late.late === "derived" ? values?.get(late.key) : undefined) ??
+      lateValue(late, seen, service, target.desired);
+  if (latesOf(command).some((late) => valueOf(late) === undefined)) return undefined;
+  return renderCommand(command, (late) => quote(valueOf(late) ?? ""));
 }
 
 /** The functions that a command calls on a node, and the command; `waitedMs`: how long it has been waited for a start already. */

@@ -36,6 +36,14 @@ interface Outage {
   readonly stopsFirst?: true;
 }
 
+/** Members with expired certificates that are restarted at the same time. See `src/rules/s06_joint_restart.ts`. */
+export interface JointRestart {
+  /** The nodes that can run with valid certificates afterwards. */
+  readonly valid: readonly string[];
+  /** The desired nodes. They count as the voters if no node knows the voters. */
+  readonly desired: readonly string[];
+}
+
 export type Effect =
   /** `tries`: this node tests whether the service can start there, and refuses if it cannot (S12). */
   | { readonly does: "nothing"; readonly tries?: string }
@@ -43,14 +51,20 @@ export type Effect =
   | { readonly does: "intends"; readonly node: string; readonly intent: Intent }
   /**
    * Writes the service's configuration. `join`: how the member would join if it next started without data. `program`: the
-   * version that the next start runs.
+   * version that the next start runs. `certificates`: it writes TLS files or their marks.
    */
-  | { readonly does: "configures"; readonly node: string; readonly join: Join; readonly program?: string }
+  | {
+    readonly does: "configures";
+    readonly node: string;
+    readonly join: Join;
+    readonly program?: string;
+    readonly certificates?: true;
+  }
   /** Starts the process. `new` also marks the node as started, in the same shell, before the start. */
   | { readonly does: "starts"; readonly node: string; readonly as: "new" | "existing" | "itself" }
     & Vote
     & Outage
-  | { readonly does: "restarts"; readonly node: string } & Election
+  | { readonly does: "restarts"; readonly node: string; readonly jointly?: JointRestart } & Election
   /** The member keeps running, and does not serve until the command ends, as during a defragmentation. */
   | { readonly does: "pauses"; readonly node: string } & Election
   /** Reboots the host. The command is sent once, and the step ends when the host has another boot id. */

@@ -58,6 +58,12 @@ export const votesByItself = (
 export const irreversible = (e: Effect): boolean =>
   effectTraits(e.does)?.irreversible !== false || (e.does === "starts" && e.as === "new") || votesByItself(e);
 
+/** It was decided from the files of all nodes, so it runs only under the same lock as that decision (S20). */
+export const writesCertificates = (e: Effect): boolean => e.does === "configures" && e.certificates === true;
+
+/** Restarts several members at the same time, with or without a quorum. */
+export const isJoint = (e: Effect): boolean => e.does === "restarts" && e.jointly !== undefined;
+
 /** The member list changes: a snapshot comes first (S18), and only one such change is in flight (S7). */
 export const changesMembership = (e: Effect): boolean => scopeOf(e) === "members" || votesByItself(e);
 

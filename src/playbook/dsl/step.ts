@@ -22,7 +22,17 @@ export interface StepInput {
 
 /** Steps that act on a node. */
 export type Acting =
-  | { readonly do: "run"; readonly command: Command; readonly input?: StepInput }
+  | {
+    readonly do: "run";
+    readonly command: Command;
+    readonly input?: StepInput;
+    /** Commands with the same effect on other nodes. The rules are asked once, and all commands are sent at the same time. */
+    readonly alongside?: readonly { readonly node: string; readonly command: Command }[];
+    /** The command prints the signing request for this certificate file, and the management node signs it. */
+    readonly signs?: string;
+    /** The command succeeds only after it has verified its fence, or that the data is set aside. That saves a check. */
+    readonly proves?: true;
+  }
   /** Brings a file from the node to the management node, its hash verified. `kind` names the backup series. */
   | { readonly do: "fetch"; readonly from: string; readonly kind: string }
   /** Brings a file of the management node to the node, its hash (lower-case hex SHA-256) verified there. */
@@ -45,6 +55,7 @@ export const run = (command: Command, input?: StepInput): Acting => ({
   command,
   ...(input === undefined ? {} : { input }),
 });
+export const runProven = (command: Command): Acting => ({ do: "run", command, proves: true });
 export const fetch = (from: string, kind: string): Acting => ({ do: "fetch", from, kind });
 export const put = (from: string, to: string, sha256: string): Acting => ({ do: "put", from, to, sha256 });
 export const wait = (until: Probe): Asking => ({ do: "wait", until });
@@ -74,6 +85,12 @@ export const transferText = (a: Exclude<Acting, { readonly do: "run" }>): string
 /** A command with where its input comes from, as a shell would read it: that is a comment. */
 export const withInputText = (text: string, of: string, on: string): string =>
   `${text} # standard input: what \`${of}\` prints on ${on}`;
+
+/** A command with those that are sent to other nodes at the same time, as comments. */
+export const withAlongsideText = (
+  text: string,
+  others: readonly { readonly on: string; readonly text: string }[],
+): string => [text, ...others.map((other) => `# at the same time on ${other.on}: ${other.text}`)].join("\n");
 
 /** Try again: every `everyMs`, for at most `forMs`; only when the output holds `when`, if that is given. */
 export interface Retry {

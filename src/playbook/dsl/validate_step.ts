@@ -85,6 +85,9 @@ export function flawOf(step: unknown): string | undefined {
   if (act.do === "wait") return wrongProbe("wait(…)", act.until);
   if (act.do === "must") return wrongProbe("must(…)", act.hold);
   if (act.do === "refuse") return undefined;
+  if (act.alongside !== undefined && fieldsOf(effect)?.jointly === undefined) {
+    return "only the joint restart runs on several nodes: write one step for each node";
+  }
   return lacks(fields) ?? wrongPlace(on) ?? wrongEffect(effect) ?? wrongGuard(fields) ??
     (act.do === "run" ? wrongCommand(act.command) : undefined);
 }

@@ -85,10 +85,10 @@ export function authority(ca: CaName, fails: () => boolean): Authority {
     name: `the CA ${ca}`,
     cas,
     anchors: cas,
-    async certify({ nowMs }, request) {
-      const node = await request("subject");
-      if (fails()) throw new CertificateError(`the CA ${ca} did not finish`, "try again");
-      return certificatesIn(leafOf(ca, node, Math.floor((nowMs - START_MS) / DAY_MS)).pem);
-    },
+    subject: () => Promise.resolve("subject"),
+    certify: ({ nowMs }, node) =>
+      fails()
+        ? Promise.reject(new CertificateError(`the CA ${ca} did not finish`, "try again"))
+        : Promise.resolve(certificatesIn(leafOf(ca, node, Math.floor((nowMs - START_MS) / DAY_MS)).pem)),
   };
 }

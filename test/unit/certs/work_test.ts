@@ -156,7 +156,7 @@ Deno.test("a node whose clock is behind gets no certificate that it would reject
   );
   const behind = (minutes: number) => {
     const seen = { nodes: { n1: { clockOffsetMs: -minutes * 60_000 } } };
-    return issueFor(s, work, work.renewals[0]!, seen, () => Promise.resolve(request), Date.now);
+    return issueFor(s, work, leaf, request, seen, Date.now);
   };
   await behind(30);
   await assert.rejects(behind(90), /the clock of n1 says/);

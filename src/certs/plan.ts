@@ -1,20 +1,42 @@
 /**
- * Prepares a plan for the files that `apply` installs before its first change: a running member may need a restart to load them.
+ * The part of a plan that is about certificates: their steps, and the restarts that members need to load the new files.
  *
  * @module
  */
 import { classify } from "../classify/classify.ts";
 import { inputOf } from "../engine/read_only_check.ts";
-import type { Looked, ServicePlan } from "../model/plan.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Looked, PlannedStep, ServicePlan } from "../model/plan.ts";
+import { planStep } from "../plan/steps.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
-import { type Situation, workOf } from "./due_files.ts";
+import { restartedAfter, workOf } from "./due_files.ts";
 import { CertificateError } from "./error.ts";
+import { restartStep } from "./expired_restart.ts";
+import { installation } from "./installation.ts";
 import { inventoriesIn, loadedUntil } from "./inventory.ts";
+import { withRequestedPhase } from "./rotation.ts";
 import { type CertificateRun, type Managed, situationOf } from "./situation.ts";
+
+/** Whether expired members are restarted together is decided only after the installation, so each has its own step here. */
+export async function plannedSteps(
+  run: CertificateRun,
+  c: Managed,
+  seen: Observation,
+): Promise<readonly PlannedStep[]> {
+  const found = situationFor(run, c, seen);
+  if (found === undefined) return [];
+  const { s, marks } = found, { nodes } = workOf(s);
+  const installations = await Promise.all(nodes.map((work) => installation(run, s, work, seen)));
+  return [
+    ...marks,
+    ...installations.flatMap(({ steps }) => steps),
+    ...restartedAfter(s, nodes).map((node) => restartStep(run, c, [node])),
+  ].map((step) => ({ ...planStep(step, seen, run.service, run.target), skip: false }));
+}
 
 /** The result of a check, with the marks that the installation will leave. */
 export function afterInstallation(run: CertificateRun, c: Managed, looked: Looked): Looked {
-  const s = situationFor(run, c, looked);
+  const s = situationFor(run, c, looked.seen)?.s;
   if (s === undefined) return looked;
   const { nodes: work } = workOf(s), nodes = { ...looked.seen.nodes };
   for (const on of s.inventories.filter(({ running }) => running)) {
@@ -52,10 +74,14 @@ export function laterRestarts({ seen, changes }: ServicePlan): readonly string[]
   );
 }
 
-/** Undefined if the signer cannot be read; the plan has a refusal for that. */
-function situationFor(run: CertificateRun, c: Managed, { seen }: Looked): Situation | undefined {
+/** Undefined if the signer cannot be read, or the phase is not allowed yet; the plan has a refusal for that. */
+function situationFor(
+  run: CertificateRun,
+  c: Managed,
+  seen: Observation,
+): ReturnType<typeof withRequestedPhase> | undefined {
   try {
-    return situationOf(run, c, inventoriesIn(run, seen), seen);
+    return withRequestedPhase(run, situationOf(run, c, inventoriesIn(run, seen), seen), seen);
   } catch (error) {
     if (error instanceof CertificateError) return undefined;
     throw error;

@@ -1,13 +1,13 @@
 /**
- * How a plugin takes over a service that others built: it tells how to look at a host that no config names yet, and
- * what config would keep what runs there as it is. No I/O; nothing that it asks changes anything on a host.
+ * How a plugin adopts an existing cluster. It checks hosts that no config names yet, and proposes a config that changes
+ * nothing. It does no I/O, and its commands only read.
  *
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
 import type { Asks } from "./plugin.ts";
 
-/** Options that a person named because no host can tell them, by their dotted names: `ctlEnv`, `tls.clientCert`. */
+/** Options that the operator gave because no host reveals them, by their dotted names: `ctlEnv`, `tls.clientCert`. */
 export type Wishes = Readonly<Record<string, string>>;
 
 /** Options as a config writes them; a default may be left out. */
@@ -17,15 +17,15 @@ export interface WrittenOptions {
 
 /** A host, and what is known of it so far. */
 export interface FoundHost {
-  /** How it is called in what is said to a person. */
+  /** The name of the host in messages. */
   readonly name: string;
-  /** Answers of the probe; undefined where it could not be asked. */
+  /** The answers of the probe; undefined if the host could not be checked. */
   readonly asks: Asks | undefined;
-  /** Which member of the record it is; undefined while the record was not read yet. */
+  /** Its entry in the member list; undefined until that list has been read. */
   readonly member: RecordedMember | undefined;
 }
 
-/** Something that a person should know, and what they can do about it. */
+/** A finding for the operator, and what to do about it. */
 export interface Remark {
   /**
    * `stop`: no config can describe the cluster. `readOnly`: Quorate can observe it, but cannot change it safely, so the config gets
@@ -36,11 +36,11 @@ export interface Remark {
   readonly now: string;
 }
 
-/** What hosts run, as a config would say it. */
+/** The proposed config for the hosts. */
 export interface Adopted {
-  /** Where each of the hosts is on the service's own network, in the order in which they were given. */
+  /** The address of each host on the service's own network, in the order in which the hosts were given. */
   readonly addresses: readonly (string | undefined)[];
-  /** Ways to say it, the likeliest first: which credentials serve can only be tried. */
+  /** Candidate options, the most likely first. Only an attempt shows which credentials work. */
   readonly options: readonly WrittenOptions[];
   /** For each of `options`: the exceptions, by host. `commonOptions` makes both. */
   readonly nodeOptions?: readonly Readonly<Record<string, WrittenOptions>>[];
@@ -55,10 +55,10 @@ export interface Adopted {
 export interface Adopt {
   /** Shell text: functions, and lines of `ask NAME SECONDS COMMAND…`. */
   readonly probe: string;
-  /** By the probe's answers: what this plugin keeps runs there, in whatever way. Pure; must stand any answer. */
+  /** Whether the service runs on the host, in any form. It must be pure, and accept any answers. */
   runs(asks: Asks): boolean;
-  /** What a person can do where it serves and its record cannot be read. */
+  /** Advice for the operator if the service runs, but its member list cannot be read. */
   readonly unread: string;
-  /** Pure; must stand any answer. `yaml` reads a YAML or JSON file of the service; undefined where it is neither. */
+  /** It must be pure, and accept any answers. `yaml` parses a YAML or JSON file, and returns undefined for any other text. */
   read(found: readonly FoundHost[], wishes: Wishes, yaml?: (text: string) => unknown): Adopted;
 }

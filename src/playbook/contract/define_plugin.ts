@@ -48,8 +48,8 @@ export interface Plugin {
   readonly name: string;
   readonly options: OptionsSpec;
   /**
-   * Binds it to a service, with its own playbook or another one. Throws TypeError for options that were not read by this
-   * plugin's own spec.
+   * Binds the plugin to a service, with its own playbook or another one. Throws TypeError for options that were not parsed
+   * with the plugin's own spec.
    */
   bind(to: Binding, playbook?: Cases<unknown>): Service;
   /** Its playbook upgrades members, so a service can have `version:`. */
@@ -58,9 +58,9 @@ export interface Plugin {
   readonly defragments?: true;
   /** The commands of `policy.backup.every` and `quorate backup` for a service. Left out: it has no backups. */
   backup?(to: Binding): BackupCommands<undefined>;
-  /** How it takes over what others built (`quorate init --from`); left out: it does not. */
+  /** How `quorate init --from` adopts an existing cluster. Left out: it cannot. */
   readonly adopt?: Adopt;
-  /** What a snapshot file that its playbook fetched holds; left out: nobody can tell. */
+  /** Reads the metadata of a snapshot file. Left out: the contents of snapshots are unknown. */
   readSnapshot?(file: SnapshotBytes): Promise<SnapshotSight>;
   /** Why these options forbid changes, whatever the hosts have. `validate` reports that as an error. */
   unsupportedOptions?(to: Binding): Refusal | undefined;
@@ -105,7 +105,7 @@ export type Described<B> =
     readonly facts: B;
   };
 
-/** What a description cannot do without. The compiler says so as well, but a plugin may run without one. */
+/** The required fields of a description. A custom plugin may be loaded without a compiler. */
 const needed: {
   readonly texts: readonly (keyof Described<unknown>)[];
   readonly functions: readonly (keyof Described<unknown>)[];
@@ -254,7 +254,7 @@ function namesOf(nodes: readonly HostNode[]): ReadonlySet<string> {
   return known;
 }
 
-/** Values that follow from the record of any service; only the linearizable one counts (S2). */
+/** The derived values that every service has. They need a member list from a linearizable read (S2). */
 function clusterValue(key: string, seen: Observation): string | undefined {
   if (seen.state !== "held") return undefined;
   if (key === "clusterId") return seen.clusterId;

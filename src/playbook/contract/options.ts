@@ -1,6 +1,6 @@
 /**
- * How a plugin says which `options:` its services take: as plain data, from which the config reader, its messages and
- * the JSON Schema for editors are all made.
+ * How a plugin declares its `options:`. The declaration is plain data. The config parser, its error messages and the JSON
+ * Schema for editors are all made from it.
  *
  * @module
  */
@@ -10,7 +10,7 @@ interface About {
   readonly doc: string;
   /** The sibling option that must be given wherever this one is (a certificate needs its key). */
   readonly needs?: string;
-  /** What two services on one node, or two options of one service, must not share: they would break each other. */
+  /** A resource that two services on one node, or two options of one service, must not share. */
   readonly exclusive?: "unit" | "path" | "port";
   /** It may differ between nodes: under `nodeOptions:`, or with `{node}` in a text. See `per_node.ts`. */
   readonly perNode?: true;
@@ -46,7 +46,7 @@ export type OptionSpec =
       & Presence<Readonly<Record<string, string>>>
     /** A list of at least one text. */
     | { readonly kind: "list" } & Presence<readonly string[]>
-    /** Options that are there, or absent as a whole. */
+    /** Nested options. The group may be absent as a whole. */
     | {
       readonly kind: "group";
       readonly options: OptionsSpec;
@@ -73,19 +73,19 @@ type ValueOf<O extends OptionSpec> = O extends { readonly kind: keyof Kinds } ? 
   : never;
 type Sure = { readonly default: unknown } | { readonly required: true };
 
-/** What reading options by a spec gives. */
+/** The type of the options that were parsed with the spec `S`. */
 export type OptionsOf<S extends OptionsSpec> =
   & { readonly [K in keyof S as S[K] extends Sure ? K : never]: ValueOf<S[K]> }
   & { readonly [K in keyof S as S[K] extends Sure ? never : K]?: ValueOf<S[K]> };
 
-/** Options that were read by some spec. */
+/** Options that were parsed with any spec. */
 export type Options = { readonly [name: string]: OptionValue | undefined };
 export type OptionValue = string | number | boolean | readonly string[] | Options;
 
 export const isOptions = (value: OptionValue | undefined): value is Options =>
   typeof value === "object" && !Array.isArray(value);
 
-/** Whether a value is what reading by this spec would give. */
+/** Whether a value has the type that parsing with this spec gives. */
 export function areOptionsOf<S extends OptionsSpec>(spec: S, value: unknown): value is OptionsOf<S> {
   if (typeof value !== "object" || value === null) return false;
   const given = new Map<string, unknown>(Object.entries(value));

@@ -1,13 +1,12 @@
 /**
- * Where a service lies on one node: most have the same unit and directories everywhere, others are called after their
- * node.
+ * The location of a service on one node. Some services name their unit and directories after the node.
  *
  * @module
  */
 import type { HostNode } from "../../model/node.ts";
 import type { Service } from "./plugin.ts";
 
-/** The same service, with the unit and the directories that it has on this node; on no node in particular: as it is. */
+/** The service with the unit and the directories that it has on this node. Without a node, the service is unchanged. */
 export const placedOn = (service: Service, node: HostNode | undefined): Service =>
   node === undefined || service.placeOn === undefined ? service : { ...service, ...service.placeOn(node) };
 

@@ -1,7 +1,6 @@
 /**
- * The plugin contract: how Quorate learns to keep one kind of quorum service. A plugin holds no I/O. It gives shell
- * text to run on a node, pure functions that read the answers, and a playbook. This file has the core; the optional parts are in
- * `capabilities/`.
+ * The plugin contract. A plugin does no I/O. It supplies shell text that runs on a node, pure functions that parse the
+ * output, and a playbook. This file has the core; the optional parts are in `capabilities/`.
  *
  * @module
  */
@@ -39,16 +38,16 @@ export interface Asked {
 /** All answers of a check, by the name that the check gave them. */
 export type Asks = Readonly<Record<string, Asked>>;
 
-/** What a plugin makes of a check's answers. */
+/** What a plugin parses from the answers of a check. */
 export interface NodeReading {
   readonly view: ServiceView | undefined;
-  /** Whose data lies on the disk, read without the service's help. */
+  /** The owner of the data on the disk, read without help from the service. */
   readonly disk: Identity | "none" | "unknown";
   /** The disk itself shows that it is a package's default to which nothing was ever written (S1). */
   readonly unwritten?: boolean;
-  /** Its ids are those that every package's default has: another host may have them, too, and be no copy (S3). */
+  /** Its ids are those of every default installation. So another host with the same ids need not be a copy (S3). */
   readonly common?: boolean;
-  /** The data has its member's ids, and nothing else: what a start on a disk that was wiped leaves (S3). */
+  /** The data has the member's ids and nothing else, as after a start on a wiped disk (S3). */
   readonly blank?: boolean;
   /** As in `NodeFacts`. The view then does not serve. `disk` has the ids of the latch and is `blank`, unless it holds other data. */
   readonly impostor?: "empty" | "unproven";
@@ -63,13 +62,16 @@ export interface NodeReading {
   readonly lastError?: string | undefined;
   /** An address that the member is configured or recorded with, and that its host no longer has. */
   readonly staleAddress?: string | undefined;
-  /** The playbook enables its unit once it has joined, so that a disabled one is no person's word until then. */
+  /**
+   * The playbook enables the unit only after the join. Until then, a disabled unit does not mean that an operator stopped
+   * it.
+   */
   readonly joining?: boolean;
-  /** The latch names other data than the member has: it is written again while the member is well. */
+  /** The latch names other data than the member has. It is written again while the member is healthy. */
   readonly latchOutdated?: boolean;
-  /** The data directory that the unit or the running process really uses, where that can be told (S3). */
+  /** The data directory that the unit or the running process really uses, if that is known (S3). */
   readonly dataPath: string | undefined;
-  /** The same of the log, where the service has a {@linkcode Service.logDir}. */
+  /** The same for the log, if the service has a {@linkcode Service.logDir}. */
   readonly logPath?: string | undefined;
   readonly settings: Readonly<Record<string, string>> | undefined;
   /** Facts that are no settings, in a type of the plugin (`PluginDetails`). The plugin finds them again in `NodeFacts`. */
@@ -78,7 +80,7 @@ export interface NodeReading {
   readonly notices: readonly Notice[];
 }
 
-/** What a service is called and where it lies on one node. */
+/** The unit, the directories and the binaries of a service on one node. */
 export type Placement =
   & Pick<Service, "unit" | "dataDir" | "logDir" | "brings" | "certificates" | "prelude">
   & Partial<Pick<Service, "programs" | "dataFiles">>;
@@ -103,8 +105,8 @@ export interface ServiceCore {
   readonly unit: string;
   readonly dataDir: string;
   /**
-   * Where it keeps its log, if not in the data directory: a part of the data, and mostly on another disk. Who has lost either
-   * part is `blank`.
+   * The directory of the log, if that is outside the data directory. The log is part of the data, and is usually on another
+   * disk. A member that has lost either part is `blank`.
    */
   readonly logDir?: string | undefined;
   /**
@@ -113,17 +115,17 @@ export interface ServiceCore {
    */
   readonly dataFiles?: { readonly data: string; readonly log?: string } | undefined;
   /**
-   * The same three on one node, where they are called after it. `unit` and `dataDir` then only stand for them in texts. Left
-   * out: all nodes have the same.
+   * The unit and the directories on one node, if they differ between nodes. `unit` and `dataDir` are then only used in
+   * messages. Left out: all nodes have the same.
    */
   placeOn?(node: HostNode): Placement;
   /** The service's process as `/proc/PID/comm` names it. */
   readonly process: string;
   /** Names of all hosts of the config: no step runs anywhere else. Left out: that is not checked. */
   readonly hosts?: ReadonlySet<string>;
-  /** Programs that a node needs, besides sh, coreutils, flock and systemctl. */
+  /** Binaries that a node needs, besides sh, coreutils, flock and systemctl. */
   readonly programs: readonly string[];
-  /** Those that steps of the playbook install on a node that has none of them. Left out: a person has to install all of them. */
+  /** The binaries that the playbook installs on a node that has none of them. Left out: an operator installs all of them. */
   readonly brings?: readonly string[];
   /** Shell functions (POSIX sh) that this plugin's checks and commands call; sent along where they are called. */
   readonly shell: string;
@@ -133,14 +135,14 @@ export interface ServiceCore {
   prelude?(command: string): string;
 
   /**
-   * Shell text that asks the service on this node: lines of `ask NAME SECONDS COMMAND…`. `reads`: a member that leaves the
-   * linearizable read to another one (`couldRead`) is to do it, because that one was not heard.
+   * Shell text that checks the service on this node: lines of `ask NAME SECONDS COMMAND…`. `reads`: this member must do the
+   * linearizable read itself (`couldRead`), because the member that usually does it gave no answer.
    */
   check(node: HostNode, reads?: boolean): string;
   read(asks: Asks, node: HostNode): NodeReading;
-  /** The member's record points at this node (S3's last resort: its peer URL). */
+  /** Whether the entry in the member list points at this node, usually by its peer URL. This is the last resort of S3. */
   claims(member: RecordedMember, node: HostNode): boolean;
-  /** Rules of the service's versions, as data (S22): why this change must not be made now. */
+  /** Why this change must not be made now, for example because of a fault in the service's version (S22). */
   forbids(change: Change, seen: Observation): Objection | undefined;
 
   /** A derived value of the newest observation, or undefined while it does not exist. */
@@ -156,6 +158,6 @@ export interface StepContext {
   readonly desired: readonly HostNode[];
   /** False when the config asks for no snapshots (S18). */
   readonly backup: boolean;
-  /** What is left of a join's grace, in milliseconds (S8). */
+  /** The remaining time for a join, in milliseconds (S8). */
   readonly joinTimeoutMs: number;
 }

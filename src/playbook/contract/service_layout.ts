@@ -1,5 +1,5 @@
 /**
- * What the shared steps have to know of a service: its unit, its process and its data directory.
+ * What the standard steps need to know about a service: its unit, its process and its data directory.
  *
  * @module
  */
@@ -11,12 +11,12 @@ export interface ServiceLayout {
   readonly dataDir: string;
   /** As `/proc/PID/comm` names it. */
   readonly process: string;
-  /** As titles call it, where that is not the process's name. */
+  /** The name of the service in step titles. Default: `process`. */
   readonly called?: string;
   /**
-   * A shell function of the plugin: `DISKID DIR` prints `CLUSTER MEMBER` of the data that lies there, then `pristine`
-   * where these are the ids of a package's default; returns 1 where there is no data, and 2 where it cannot tell, with
-   * the reason on standard error. It returns 3 for data that is too damaged to say whose it is.
+   * The name of a shell function of the plugin. `DISKID DIR` prints `CLUSTER MEMBER` for the data in DIR, followed by
+   * `pristine` if these are the ids of a package's default data. It returns 1 if there is no data. It returns 2 if it cannot
+   * decide, with the reason on standard error, and 3 if the data is too damaged to identify.
    */
   readonly diskId: string;
 }

@@ -1,5 +1,5 @@
 /**
- * How a plugin tells what a snapshot file holds. It does no I/O: it is given what reads the file.
+ * How a plugin reads the metadata of a snapshot file. The plugin does no I/O: it gets a reader for the file.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { RecordedMember } from "../../model/node.ts";
 export interface SnapshotBytes {
   /** Bytes. */
   readonly size: number;
-  /** That many bytes from there; fewer where the file ends. */
+  /** Reads `length` bytes at the offset `at`, or fewer at the end of the file. */
   read(at: number, length: number): Promise<Uint8Array>;
   /** Lower-case hex SHA-256 of the first `length` bytes. */
   sha256(length: number): Promise<string>;
@@ -17,17 +17,17 @@ export interface SnapshotBytes {
   readonly skipChecks?: true;
 }
 
-/** What a snapshot says of itself. */
+/** The metadata of a snapshot. A field is undefined if the file does not contain it. */
 export interface SnapshotSight {
-  /** Up to which change of the service's data it goes; undefined where the file does not tell. */
+  /** The newest revision of the data. */
   readonly revision: bigint | undefined;
-  /** That change as the service's own tools write it; left out: `revision N`. */
+  /** That revision as the service's own tools write it. Left out: `revision N`. */
   readonly called?: string | undefined;
-  /** Lower-case hex SHA-256 of the data; undefined where the file does not tell. */
+  /** Lower-case hex SHA-256 of the data. */
   readonly hash: string | undefined;
-  /** The oldest version of the service that can read it, e.g. "3.5.0"; undefined where the file does not tell. */
+  /** The oldest version of the service that can read it, such as "3.5.0". */
   readonly version?: string | undefined;
-  /** The members of the cluster that it was taken of; undefined where the file does not tell. */
+  /** The members of the cluster when the snapshot was taken. */
   readonly members?: readonly RecordedMember[] | undefined;
   /**
    * Samples of the history, by name. In a later snapshot of the same cluster, a sample has a higher position `at`, or the same
@@ -38,6 +38,6 @@ export interface SnapshotSight {
   readonly recovered?: boolean | undefined;
   /** What an operator has to know before restoring it. */
   readonly caveat?: string | undefined;
-  /** Why it is not whole. */
+  /** Why the file is damaged or incomplete. */
   readonly damage: string | undefined;
 }

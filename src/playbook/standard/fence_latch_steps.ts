@@ -15,17 +15,17 @@ import type { ServiceLayout } from "../contract/service_layout.ts";
 
 const calledBy = (k: ServiceLayout): string => k.called ?? k.process;
 
-/** The same steps in one lane, beside steps of other lanes that stand next to them; see `lane` of a step. */
+/** Puts steps into one lane. Consecutive steps in different lanes run in parallel. */
 export const inLane = <S extends Step>(lane: string, steps: readonly S[]): readonly S[] =>
   steps.map((one) => Object.freeze({ ...one, lane }));
 
-/** Steps on nodes of their own, one lane a node. */
+/** The steps of each node, in a lane for that node. */
 export const eachInLane = <S extends Step>(
   nodes: readonly HostNode[],
   steps: (node: HostNode) => readonly S[],
 ): readonly S[] => nodes.flatMap((n) => inLane(n.name, steps(n)));
 
-/** S16: stopped, and nothing is left that could start it again. `pristine` remembers whose default data lay there. */
+/** S16: stops the service, and keeps it from starting again. `pristine`: the member id of the package's default data. */
 export const fence = (n: HostNode, k: ServiceLayout, pristine?: string) =>
   fenceWith(n, k, pristine === undefined ? [] : [text`pristine=${pristine}`]);
 
@@ -42,8 +42,8 @@ const fenceWith = (n: HostNode, k: ServiceLayout, lines: readonly ReturnType<typ
   );
 
 /**
- * S16, S19: the same for a service that is to begin again on one node, which alone tells from then on whether it has. Done
- * anew where it is fenced already: that may have been for another.
+ * S16, S19: the fence of a recovery. It names the `decider`, the node that starts the new cluster, because only that node
+ * shows whether the recovery happened. It is written again on a fenced node, whose fence may name another decider.
  */
 export const fenceFor = (decider: HostNode, n: HostNode, k: ServiceLayout, pristine?: string) =>
   step(
@@ -61,7 +61,7 @@ export const fenceFor = (decider: HostNode, n: HostNode, k: ServiceLayout, prist
     },
   );
 
-/** S14, S15: renamed beside itself, after the node has seen again whose it is and that nothing runs. */
+/** S14, S15: renames the data directory. The node first checks again whose data it is, and that no process runs. */
 export const setAside = (n: HostNode, whose: string, k: ServiceLayout) =>
   step(
     `set-aside:${n.name}`,
@@ -88,8 +88,8 @@ export function discardPackageData(n: HostNode, seen: Observation, k: ServiceLay
 }
 
 /**
- * What is left of a member that has lost its data, or one of its two disks. Its latch stays: that proves that the data was lost,
- * should this be broken off before it has its data again.
+ * Sets aside the remains of a member that has lost its data, or one of its two disks. The latch stays. If the repair is
+ * interrupted, the latch proves that the data was lost.
  */
 export const setRestAside = (n: HostNode, m: Member, k: ServiceLayout) =>
   step(
@@ -132,7 +132,10 @@ export const discardData = (n: HostNode, m: Member, seen: Observation, k: Servic
   ),
 ];
 
-/** S14: the node sees again that newer data of the same cluster lies aside, and that nobody uses what goes. */
+/**
+ * S14: deletes old data that was set aside. The node first checks that newer data of the same cluster exists, and that the
+ * old data is not in use.
+ */
 export const prune = (n: HostNode, paths: readonly string[], k: ServiceLayout) =>
   step(`prune:${n.name}`, run(sh`quorate_prune ${k.dataDir} ${k.process} ${paths}`), {
     title: `delete the oldest data that was set aside on ${n.name}`,
@@ -141,7 +144,7 @@ export const prune = (n: HostNode, paths: readonly string[], k: ServiceLayout) =
     idempotent: true,
   });
 
-/** S17: what was removed must not come back. A node that cannot be reached now is retired as soon as it can. */
+/** S17: keeps a removed member from coming back. An unreachable node gets no steps; `retire` handles it when it is back. */
 export const decommission = (n: HostNode | undefined, m: Member, seen: Observation, k: ServiceLayout) =>
   given(n !== undefined && seen.nodes[n.name]?.reached === true && n, (at) => [
     fenceForGood(at, seen, k),
@@ -152,7 +155,7 @@ export const decommission = (n: HostNode | undefined, m: Member, seen: Observati
 const fenceForGood = (n: HostNode, seen: Observation, k: ServiceLayout) =>
   fenceWith(n, k, seen.nodes[n.name]?.unit.dependents === undefined ? [] : [text`removed=yes`]);
 
-/** The intent of a bootstrap on a node: also over that of an attempt with other members, none of which ever started. */
+/** Writes the bootstrap intent. It replaces the intent of an attempt with other members, none of which ever started. */
 export const writeIntent = (n: HostNode, all: readonly HostNode[], token: string, k: ServiceLayout) => {
   const members = all.map((m) => m.name);
   return step(
@@ -167,7 +170,7 @@ export const writeIntent = (n: HostNode, all: readonly HostNode[], token: string
   );
 };
 
-/** The first start as `new`, marked before it; `command` ends in `quorate_start_new` for this service. */
+/** Marks the node as started, then starts it in a new cluster. A custom `command` must end in `quorate_start_new`. */
 export const startNew = (n: HostNode, k: ServiceLayout, command: Command = startNewShell(k)) =>
   step(`start-new:${n.name}`, run(command), {
     title: `mark ${n.name} as started, then start ${calledBy(k)} in the new cluster`,
@@ -178,7 +181,7 @@ export const startNew = (n: HostNode, k: ServiceLayout, command: Command = start
 const startNewShell = (k: ServiceLayout): Command =>
   sh`quorate_start_new ${k.service} ${k.unit} ${k.dataDir} ${k.diskId} ${k.process}`;
 
-/** The cluster is formed and latched: the intent has done its work. */
+/** Deletes the bootstrap intent, after the cluster is formed and latched. */
 export const clearIntent = (n: HostNode, k: ServiceLayout) =>
   step(`formed:${n.name}`, run(sh`quorate_unmark ${k.service} intent`), {
     title: `delete the bootstrap intent on ${n.name}`,
@@ -187,7 +190,7 @@ export const clearIntent = (n: HostNode, k: ServiceLayout) =>
     idempotent: true,
   });
 
-/** Makes a node ready, its fence lifted, and nothing registered yet (S12). */
+/** S12: prepares a node and removes its fence, before anything is registered. */
 export const stageNode = (
   n: HostNode,
   k: ServiceLayout,
@@ -200,11 +203,11 @@ export const stageNode = (
     unless: running(n),
   });
 
-/** A fence has disabled the unit: one that is neither fenced nor enabled would pass for stopped by a person. */
+/** A fence has disabled the unit. A unit that is neither fenced nor enabled would look as if an operator had stopped it. */
 const unfenceToStart = (k: ServiceLayout): Command =>
   sh`quorate_enable ${k.unit} && quorate_unfence ${k.unit} ${k.service} && `;
 
-/** Starts a member on its own data, which never lowers the quorum; its fence is lifted first. */
+/** Starts a member on its own data, which never lowers the quorum. A fence is removed first. */
 export const startOwn = (
   n: HostNode,
   seen: Observation,
@@ -221,8 +224,8 @@ export const startOwn = (
 };
 
 /**
- * The first start of a member that was registered before. When its join is taken back, it may run, or still start, and may have
- * written nothing yet by which it could be told from a stranger. So it is fenced first, while it has no vote.
+ * The first start of a registered member. If the join is undone, the process may be running, and may not have written its
+ * identity yet. So the undo fences the node, while the member has no vote.
  */
 export const startExisting = (n: HostNode, k: ServiceLayout) =>
   step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {
@@ -237,7 +240,7 @@ export const startExisting = (n: HostNode, k: ServiceLayout) =>
     },
   });
 
-/** S18: whom a backup is taken from: a healthy voter that stays, rather not the leader; who leaves only if there is no other. */
+/** S18: the member for a snapshot. A healthy follower is best, then the leader, and last the member that leaves. */
 export function backupSource(seen: Observation, leaving?: Member): Member | undefined {
   const able = seen.members.filter((m) =>
     m.role === "voter" && m.health === "healthy" && m.id !== leaving?.id &&
@@ -246,7 +249,7 @@ export function backupSource(seen: Observation, leaving?: Member): Member | unde
   return able.find((m) => !m.leader) ?? able[0] ?? leaving;
 }
 
-/** S19: what was made ready beside the data takes its place, and the former clusters are given up for it. */
+/** S19: puts the prepared data in place of the node's data, and gives up the `former` clusters. */
 export const activateNewCluster = (n: HostNode, whose: string, former: readonly string[], k: ServiceLayout) =>
   step(
     `succeed:${n.name}`,
@@ -264,7 +267,7 @@ export const activateNewCluster = (n: HostNode, whose: string, former: readonly 
     },
   );
 
-/** The one voter of a new cluster starts on the data that was put in its place. */
+/** Starts the only voter of a recovered cluster, and waits until it serves. */
 export const startAlone = (
   n: HostNode,
   k: ServiceLayout,
@@ -280,13 +283,13 @@ export const startAlone = (
 ];
 
 /**
- * Members that are well before a change: none of them may be worse after it. Observers are not waited for: Quorate does not
- * manage them, and one that has its own list of servers may not find the next leader.
+ * The members that are healthy before a change, and must be healthy after it. Observers are left out: Quorate does not
+ * manage them, and an observer with its own list of servers may not find the next leader.
  */
 export const healthyMembers = (seen: Observation): readonly Member[] =>
   seen.members.filter((m) => m.health === "healthy" && m.role !== "observer");
 
-/** These serve, and nobody who was well, and is still recorded, got worse; who leaves is not waited for. */
+/** Waits until `nodes` are healthy voters, and every member that was healthy is healthy again, except `leaving`. */
 export const waitSettled = <const Id extends string>(
   id: Id,
   nodes: readonly HostNode[],
@@ -298,7 +301,7 @@ export const waitSettled = <const Id extends string>(
     timeoutMs: 120_000,
   });
 
-/** S3: who a node is and who the others are, written down on it; and which clusters were given up for this one (S19). */
+/** S3: records on a node its member id, the voters, and the `former` clusters that were given up for this one (S19). */
 export const latch = (n: HostNode, k: ServiceLayout, former: readonly string[] = []) =>
   step(
     `latch:${n.name}`,
@@ -318,9 +321,8 @@ export const latch = (n: HostNode, k: ServiceLayout, former: readonly string[] =
   );
 
 /**
- * Who joins under a new id leaves the latch of the member that it was, and that is removed: what it will hold is not what
- * that latch names, and should the quorum be lost before it is latched anew, it would not be counted in. A latch that
- * cannot be read stays (S24).
+ * Deletes the latch of a node that joins under a new id. The latch names the removed member. If the quorum were lost before
+ * the new latch is written, the node would not be counted. An unreadable latch stays (S24).
  */
 export const clearLatch = (n: HostNode, seen: Observation, k: ServiceLayout) =>
   given(typeof seen.nodes[n.name]?.latch === "object" && n, (at) => [
@@ -333,27 +335,27 @@ export const clearLatch = (n: HostNode, seen: Observation, k: ServiceLayout) =>
   ]);
 
 /**
- * The nodes that are latched anew after a change: those that it brought, and every reachable voter but the one that left.
- * The voters that a latch names are the evidence of the cluster's size when nobody answers. Who still has an intent is
- * latched when its bootstrap is finished, after its unit may start at boot: else it would look as if a person stopped it.
+ * The nodes whose latches are written after a change: those that `joined`, and every reachable voter except the one that
+ * `left`. The voters in a latch prove the size of the cluster when no member answers. A node with an intent is latched when
+ * its bootstrap is finished, after its unit is enabled. Otherwise it would look as if an operator had stopped it.
  */
 export const nodesToLatch = (
   nodes: readonly HostNode[],
   seen: Observation,
-  also: readonly HostNode[],
-  not?: Member,
+  joined: readonly HostNode[],
+  left?: Member,
 ): readonly HostNode[] =>
   nodes.filter((n) =>
-    also.includes(n) ||
+    joined.includes(n) ||
     (seen.nodes[n.name]?.reached && typeof seen.nodes[n.name]?.intent !== "object" &&
       !hasNothing(seen.nodes[n.name]) &&
-      seen.members.some((m) => m.node === n.name && m.role === "voter" && m !== not))
+      seen.members.some((m) => m.node === n.name && m.role === "voter" && m !== left))
   );
 
-/** A voter that is down and whose data is not there, or not seen: a latch would claim the contrary. */
+/** The voter is down, and its data was not found. A latch would claim that the data is there. */
 const hasNothing = (f: NodeFacts | undefined): boolean => f?.process === "no" && f.data.state !== "present";
 
-/** A latch proves where data is: where it is not seen, above all on a disk that is not mounted, there is nothing to prove. */
+/** Whether the data of the member was found on its node. Only then may a latch be written: the disk may not be mounted. */
 export const holdsItsData = (seen: Observation, m: Member): boolean => {
   const data = seen.nodes[m.node ?? ""]?.data;
   return data?.state === "present" && typeof data.identity !== "string" && data.identity.memberId === m.id;

@@ -14,53 +14,56 @@ import { given, put, run, type Step, step } from "../dsl/step.ts";
 import type { Asked } from "../contract/plugin.ts";
 import { node } from "../dsl/where.ts";
 
-/** How a service is made ready, beside its data, and started. */
+/** How a plugin prepares and starts the first member of a recovered cluster. */
 export interface NewCluster<Id extends string> {
-  /** Whose data lies on the node now: a member id, `pristine`, or `none`. */
+  /** The owner of the data that is on the node now: a member id, `pristine`, or `none`. */
   readonly whose: string;
-  /** Before the node itself is fenced, which takes a unit. */
+  /** Steps that write the unit, which the fence of the node needs. */
   readonly unit: readonly Step<Id>[];
-  /** Left out where it was decided before: what is ready then only has to be put in place. */
+  /**
+   * Steps that prepare the new data beside the old. They are skipped if an interrupted recovery had already prepared and
+   * chosen that data.
+   */
   readonly steps: readonly Step<Id>[];
   /** Left out: the unit is started as it is. */
   readonly start?: Command;
 }
 
 /**
- * All others first, then the node itself: nothing of the old cluster runs any more when the new one is decided on. `kept`: by node,
- * where a service is called after it.
+ * The steps of `recover` and `restore`. Every node is fenced before the new cluster is activated, the other nodes first.
+ * `layout` is a function if the unit or the data directory differs between nodes.
  */
 export function recoverySteps<Id extends string>(
   { node: n, others, former, decided }: Beginning,
   seen: Observation,
-  kept: ServiceLayout | ((node: HostNode) => ServiceLayout),
+  layout: ServiceLayout | ((node: HostNode) => ServiceLayout),
   { whose, unit, steps, start }: NewCluster<Id>,
 ) {
-  const keptOn = typeof kept === "function" ? kept : () => kept;
-  const k = keptOn(n);
+  const layoutOn = typeof layout === "function" ? layout : () => layout;
+  const own = layoutOn(n);
   // An upload needs room and time, and may fail: it comes before anything is stopped.
   const [uploads, rest] = [true, false].map((is) => steps.filter((s) => (s.action.do === "put") === is));
   return [
     ...given(!decided && uploads, (all) => all),
-    ...others.map((other) => fenceFor(n, other, keptOn(other))),
+    ...others.map((other) => fenceFor(n, other, layoutOn(other))),
     ...given(!decided && unit, (all) => all),
-    fenceFor(n, n, k, whose === "pristine" ? pristineId(seen, n.name) : undefined),
+    fenceFor(n, n, own, whose === "pristine" ? pristineId(seen, n.name) : undefined),
     ...given(!decided && rest, (all) => all),
-    activateNewCluster(n, whose, former, k),
-    ...startAlone(n, k, start),
+    activateNewCluster(n, whose, former, own),
+    ...startAlone(n, own, start),
   ];
 }
 
 /** The replay of a log, and the copy of the data before it. */
 const READY_MS = 3_600_000;
-const onItself = (n: HostNode) =>
+const longStepOn = (n: HostNode) =>
   ({ on: node(n), effect: nothing, idempotent: true, timeoutMs: READY_MS }) as const;
 
-/** The snapshot is brought to the node that is to begin again with it. */
+/** Uploads the snapshot to the node that restores it. */
 export const putSnapshot = (n: HostNode, snapshot: KeptSnapshot, file: string) =>
   step(`put-snapshot:${n.name}`, put(snapshot.path, file, snapshot.sha256), {
     title: `copy the snapshot to ${n.name} and verify its hash there`,
-    ...onItself(n),
+    ...longStepOn(n),
   });
 
 /**
@@ -72,14 +75,14 @@ export function prepareNewCluster(n: HostNode, command: Command, title: string, 
   const known = nowMs === undefined
     ? command
     : sh`quorate_now=${Math.floor(nowMs / 1000)} quorate_highest=${highest} && ${command}`;
-  return step(`ready:${n.name}`, run(known), { title, ...onItself(n) });
+  return step(`ready:${n.name}`, run(known), { title, ...longStepOn(n) });
 }
 
-/** What `quorate_ready` says, for {@linkcode Surveyed.ready}. */
+/** Parses the output of `quorate_ready`, for {@linkcode Surveyed.ready}. */
 export const readyIn = (asked: Asked | undefined): string =>
   asked?.code === 1 ? "none" : asked?.code === 0 && asked.out.split(" ")[0] || "unknown";
 
-/** Whose default lies there: it is set aside as what it was when it was fenced. */
+/** The member id of a package's default data. The fence records it, because the data is set aside under that id. */
 function pristineId(seen: Observation, node: string): string | undefined {
   const identity = seen.nodes[node]?.data.identity;
   return typeof identity === "object" ? identity.memberId : undefined;

@@ -1,5 +1,5 @@
 /**
- * The steps and cases that are the same in the playbooks of all services, and the view of a change that they are made from.
+ * The context of a plugin's operations, and standard steps for snapshots, restarts and waits.
  *
  * @module
  */
@@ -14,11 +14,12 @@ import type { ServiceLayout } from "../contract/service_layout.ts";
 import { fetch, given, must, run, step, wait } from "../dsl/step.ts";
 import { node } from "../dsl/where.ts";
 
-/** What a plugin's steps are made from: the surroundings of a change, the plugin's options, and all hosts of the config. */
+/** What a plugin's operations get: the observation, the plugin's options, and all hosts of the config. */
 export interface PlanContext<O> extends CaseContext<O> {
   readonly nodes: readonly HostNode[];
 }
 
+/** Makes the context from the facts of a case. */
 export const planContext = <O>(
   f: CaseContext<Pick<PlanContext<O>, "nodes">>,
   options: O,
@@ -28,7 +29,10 @@ export const planContext = <O>(
   options,
 });
 
-/** S18: `take` writes a snapshot into `file` on the node of a healthy voter, and the next step fetches it. `name`: of that file. */
+/**
+ * S18: `take` writes a snapshot to `file` on a healthy voter, and a second step downloads it. `name` is the name of that
+ * file.
+ */
 export function snapshotSteps(
   s: PlanContext<unknown>,
   leaving: Member | undefined,
@@ -82,7 +86,10 @@ export const waitQuorum = (title = "wait until the members elect a leader") =>
 export const waitFormed = (nodes: readonly HostNode[]) =>
   step("wait-all", wait(settled(nodes, [])), { title: "wait until all are healthy", timeoutMs: 120_000 });
 
-/** Only a member of a formed cluster may start at boot: a disk that is lost before a reboot must not be started as `new` again. */
+/**
+ * Enables the unit of a member of a new cluster. Before that, a reboot with a lost disk could start the member as `new`
+ * again.
+ */
 export const enableFormed = (
   n: HostNode,
   k: ServiceLayout,

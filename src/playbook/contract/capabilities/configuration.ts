@@ -16,10 +16,7 @@ export interface ConfigurationCapability {
    * change in several rounds. Left out, or undefined: the plan expects no further drift on that node.
    */
   forecast?(start: PlannedStart): Forecast | undefined;
-  /**
-   * What the node of a healthy member says in `settings` and `forbids` or `derived` need, for hosts that exist by name only
-   * (`FakeFleet`). Left out: they need nothing.
-   */
+  /** The `settings` of a healthy member on the invented hosts of `FakeFleet`, if `forbids` or `derived` need any. */
   sampleSettings?(members: readonly RecordedMember[]): Readonly<Record<string, string>>;
   /** The same for `details`. */
   sampleDetails?(members: readonly RecordedMember[]): object;
@@ -44,7 +41,7 @@ export interface Drift {
   readonly settings: Readonly<Record<string, string>>;
   /** The peer URL that the record should name. */
   readonly peerUrl?: string;
-  /** What would only matter if its disk were lost: written without a restart, together with the latch. */
+  /** Settings that only matter after the loss of a disk. They are written with the latch, without a restart. */
   readonly firstStart?: Readonly<Record<string, string>>;
   /** The other members wait for `firstStart`, so it is also written for a member that is to be removed. */
   readonly awaited?: true;

@@ -5,13 +5,13 @@ import type { SnapshotSight } from "../snapshot.ts";
 
 /** Brings a service back after it has lost its quorum for good (S19). */
 export interface RecoveryCapability {
-  /** How a lost service is looked at before a person gives it up (S19); undefined: it can only be restored, or not at all. */
+  /** How the nodes are checked before an operator gives the cluster up (S19). Undefined: `recover` is not supported. */
   readonly survey: Survey | undefined;
-  /** Why this snapshot cannot be restored on a node; undefined as a whole: none can. */
+  /** Why this snapshot cannot be restored on a node. Undefined instead of a function: `restore` is not supported. */
   readonly cannotRestore: ((snapshot: SnapshotSight, on: NodeFacts) => Refusal | undefined) | undefined;
 }
 
-/** How far the log of a member goes: that of the highest (term, index) holds what was committed, if any of them does. */
+/** The end of a member's log. If any log has all committed writes, the log with the highest (term, index) has them. */
 export interface LogEnd {
   readonly term: bigint;
   readonly index: bigint;
@@ -19,11 +19,11 @@ export interface LogEnd {
   readonly called?: string;
 }
 
-/** What a node says of itself, and of hosts that nobody else can ask. */
+/** What a node reports about itself, and about the hosts that Quorate cannot reach. */
 export interface Surveyed {
   /** Read from the disk; `none` where there is no data. */
   readonly log: LogEnd | "none" | "unknown";
-  /** The data has all that the log says, also where it counts as `blank`: another hand has put it there. */
+  /** The data has everything in the log, even if it counts as `blank`: an operator or another tool put it there. */
   readonly complete?: true;
   /** Why it is unknown. */
   readonly why?: string;
@@ -35,9 +35,9 @@ export interface Surveyed {
   readonly revision?: bigint;
   /** A readable file in the data directory, by its relative path, that `restore` accepts as a snapshot. */
   readonly database?: string;
-  /** Those of the silent hosts on which the service answers this node. */
+  /** The unreachable hosts on which the service answers this node. */
   readonly answering: readonly string[];
-  /** The cluster whose data lies ready to take the place of the node's own (`readyIn`), `none`, or `unknown`. */
+  /** The id of the cluster whose data is prepared beside the node's own (`readyIn`), `none`, or `unknown`. */
   readonly ready?: string;
 }
 

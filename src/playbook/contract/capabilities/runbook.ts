@@ -7,6 +7,6 @@ import type { Probe } from "../../dsl/probe.ts";
 export interface RunbookCapability {
   /** How a runbook reads a late value: a shell expression without quotes, e.g. `etcdctl … | awk …`. Left out: its current value. */
   lateShell(late: Late, seen: Observation, desired: readonly HostNode[]): string;
-  /** How a runbook asks a probe: a command whose exit status answers, or undefined where only a person can tell. */
+  /** How a runbook evaluates a probe: a command whose exit status is the answer. Undefined: the operator has to check. */
   probeShell(probe: Probe, seen: Observation, desired: readonly HostNode[]): string | undefined;
 }

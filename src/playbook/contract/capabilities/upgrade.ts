@@ -6,8 +6,8 @@ import type { Refusal } from "../../../model/refusal.ts";
 /** Moves members to the `version:` of the config. */
 export interface UpgradeCapability {
   /**
-   * The program on this node was replaced, and the former one can be put back. A member that runs it and is not healthy is
-   * repaired like one that has ended: if it hangs, systemd may not notice. Left out: never.
+   * The binary on this node was replaced, and the former one can be put back. An unhealthy member with the new binary is
+   * repaired like one that has exited, because systemd may not notice that it hangs. Left out: never.
    */
   exchanged?(facts: NodeFacts): boolean;
   /**

@@ -1,0 +1,75 @@
+/** The standard cases for kinds of services that no built-in plugin is. The golden plans cover the others. */
+import assert from "node:assert/strict";
+import * as q from "quorate";
+import { planCase } from "quorate/testing";
+import metad from "../../../examples/metad/metad.ts";
+import type { Metad } from "../../../examples/metad/options.ts";
+import { sampleCase } from "../../../src/plan/sample.ts";
+import { bound } from "../../../src/testing/subject.ts";
+
+type Context = q.PlanContext<undefined>;
+const layout = () => ({ service: "s", unit: "s.service", dataDir: "/s", process: "s", diskId: "s_id" });
+const required = {
+  context: (f: q.CaseContext<Metad>) => q.planContext(f, undefined),
+  layout,
+  snapshot: (c, m) => q.snapshotSteps(c, m, "file", () => ({ title: "save", command: q.sh`save` })),
+  remove: (m) => [q.removeStep(m, q.sh`remove`, { elects: true })],
+  configureNew: (n) => [q.configureNewStep(n, layout(), q.sh`format`)],
+} satisfies q.Operations<Metad, Context>;
+
+/** Like the controllers of Kafka: a node is a learner by starting, and n3 is also a broker. */
+const kraft = q.standardPlaybook({
+  ...required,
+  configure: (n) => [q.configureStep(n, layout(), q.sh`format`)],
+  promote: (n) => [q.promoteStep(n, q.sh`add-controller`)],
+  removesDeadAfterSync: true,
+  sharesProcess: (n) => n.name === "n3",
+});
+const planned = (kind: q.Case, node: string, form = "") =>
+  planCase({ plugin: metad, playbook: kraft }, kind, { node, form });
+const ids = (...args: Parameters<typeof planned>) =>
+  planned(...args).ids.filter((id) => !/snapshot|latch|wait-all/.test(id)).join(" ");
+
+Deno.test("a learner that no command registers is started, and promoted when it is in sync", () => {
+  assert.equal(ids("add", "n4"), "stage configure start-existing wait-in-sync promote");
+});
+
+Deno.test("with removesDeadAfterSync, a dead or wiped member is removed right before the promotion", () => {
+  const learn = "stage configure start-existing wait-in-sync";
+  assert.equal(ids("replace", "n2", "of a dead one"), `${learn} remove fence set-aside promote`);
+  assert.equal(ids("repairWiped", "n2"), `fence must-be-empty ${learn} remove promote`);
+});
+
+Deno.test("a node that shares its process only loses its vote, and is never fenced", () => {
+  assert.deepEqual([ids("remove", "n2"), ids("remove", "n3")], ["remove fence set-aside", "remove"]);
+  for (const kind of ["retire", "repairWiped", "rebuild"] as const) assert.equal(ids(kind, "n3"), "refuse");
+  const undone = (node: string) => {
+    const { service, target } = bound({ plugin: metad, playbook: kraft });
+    const { change, seen } = sampleCase(target, "add", node);
+    const steps = service.steps(change, { seen, desired: target.desired, backup: false, joinTimeoutMs: 1 });
+    return steps.flatMap(({ undo }) => undo?.effect.does ?? []);
+  };
+  assert.deepEqual([undone("n2"), undone("n3")], [["fences"], []]);
+});
+
+Deno.test("the only voter of a service with leadership transfer is removed by a later change", () => {
+  const removes = (members: readonly string[]) =>
+    planCase({ plugin: metad, members }, "replace").ids.includes("remove");
+  assert.deepEqual([removes(["n1"]), removes(["n1", "n2", "n3"])], [false, true]);
+});
+
+Deno.test("a misspelt or missing operation is an error", () => {
+  assert.throws(() => q.standardPlaybook({ ...required, promot: () => [] }), /there is no operation promot;/);
+  const { remove: _, ...rest } = required;
+  // @ts-expect-error `remove` is required.
+  assert.throws(() => q.standardPlaybook(rest), /the operation remove must be a function/);
+});
+
+Deno.test("the compiler knows the step ids of each standard case", () => {
+  const extended = q.extend(kraft, { add: { after: { promote: () => [q.waitQuorum()] } } });
+  assert.ok(planCase({ plugin: metad, playbook: extended }, "add").ids.includes("wait-quorum"));
+  // @ts-expect-error This plugin registers no learner.
+  q.extend(kraft, { add: { before: { "register-learner": () => [] } } });
+  // @ts-expect-error A removal promotes no member.
+  q.extend(kraft, { remove: { before: { promote: () => [] } } });
+});

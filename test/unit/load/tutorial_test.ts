@@ -1,4 +1,4 @@
-/** docs/playbooks.md: its files are written, its commands run in their order, and what they print is compared. */
+/** The tutorials: their files are written, their commands run in their order, and what they print is compared. */
 import assert from "node:assert/strict";
 
 const root = new URL("../../../", import.meta.url).pathname;
@@ -32,9 +32,27 @@ const patternOf = (prints: readonly string[]): RegExp =>
     }$`,
   );
 
-Deno.test("the tutorial: every file, every command, every output", async () => {
-  const blocks = blocksOf(await Deno.readTextFile(`${root}docs/playbooks.md`));
+const example = ["metad.ts", "options.ts", "playbook.ts", "read.ts", "quorate.yaml"].map((name) =>
+  ({ kind: "file", name, text: Deno.readTextFileSync(`${root}examples/metad/${name}`) }) as const
+);
+const pageOf = (name: string): string => Deno.readTextFileSync(`${root}docs/${name}`);
+
+Deno.test("the playbook tutorial: every file, every command, every output", async () => {
+  const blocks = blocksOf(pageOf("playbooks.md"));
   assert.ok(blocks.length > 12);
+  await follow(blocks);
+});
+
+Deno.test("the plugin tutorial quotes the example, and its commands work in a copy of it", async () => {
+  const page = pageOf("plugins.md"), blocks = blocksOf(page);
+  const bare = (text: string): string => text.replaceAll(/\s/g, "");
+  const quoted = [...page.matchAll(/^```(?:ts|sh)\n([^]*?)^```$/gm)].map(([, text = ""]) => text);
+  assert.ok(quoted.length > 2 && blocks.length > 1);
+  assert.deepEqual(quoted.filter((one) => !example.some(({ text }) => bare(text).includes(bare(one)))), []);
+  await follow([...example, ...blocks]);
+});
+
+async function follow(blocks: readonly Block[]): Promise<void> {
   const dir = await Deno.makeTempDir({ prefix: "quorate-tutorial-" });
   const bin = await Deno.makeTempDir({ prefix: "quorate-bin-" });
   try {
@@ -64,4 +82,4 @@ Deno.test("the tutorial: every file, every command, every output", async () => {
     await Deno.remove(dir, { recursive: true });
     await Deno.remove(bin, { recursive: true });
   }
-});
+}

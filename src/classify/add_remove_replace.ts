@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, neverStarted, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -226,4 +227,4 @@ function untold(n: HostNode, f: NodeFacts | undefined): Refusal | undefined {
 }
 
 const tooOften = (i: Input, n: HostNode): Refusal | undefined =>
-  triedEnough(i.memory, `add:${n.name}`, i.target.policy.repairTries, i.wallMs);
+  triedEnough(i.memory, caseKey("add", n.name), i.target.policy.repairTries, i.wallMs);

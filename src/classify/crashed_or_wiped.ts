@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberText, neverStarted } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -82,7 +83,7 @@ function correctedFirst(i: Input, m: Member): readonly Finding[] {
     return [];
   }
   if ((unfit(n, f) ?? heldByPerson(n, f, "stopped") ?? full(n, f)) !== undefined) return [];
-  const again = i.memory.attempts[`repairCrashed:${n.name}`] !== undefined;
+  const again = i.memory.attempts[caseKey("repairCrashed", n.name)] !== undefined;
   return drifted(i, m).filter((d) => d.peerUrl !== undefined || (again && !d.latchOnly)).map((d) =>
     configured(i, d)
   )
@@ -94,7 +95,7 @@ export const notYetHealthy = (n: HostNode, f: NodeFacts): Finding =>
   wait(`${n.name} is running but is not healthy yet`, diagnosisOf(n, f, {}));
 
 function tried(i: Input, member: Member, node: HostNode, kind: "repairCrashed" | "repairWiped"): Finding {
-  const stop = triedEnough(i.memory, `${kind}:${node.name}`, i.target.policy.repairTries, i.wallMs);
+  const stop = triedEnough(i.memory, caseKey(kind, node.name), i.target.policy.repairTries, i.wallMs);
   if (stop === undefined) return change({ case: kind, member, node });
   const { lastError } = i.seen.nodes[node.name] ?? {};
   const quoted = lastError === undefined

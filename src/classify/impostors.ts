@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { caseKey } from "../model/change_key.ts";
 import { unfit } from "../rules/node_fit.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { change, type Finding, type Input, refusal } from "./input.ts";
@@ -15,6 +16,6 @@ export const findImpostors = ({ target, seen, memory, wallMs }: Input): readonly
     if (f?.impostor === undefined || (f.impostor !== "empty" && seen.state !== "held")) return [];
     if (f.process === "no" && f.unit.enabled === "disabled") return [];
     const not = unfit(node, f) ??
-      triedEnough(memory, `retire:${node.name}`, target.policy.repairTries, wallMs);
+      triedEnough(memory, caseKey("retire", node.name), target.policy.repairTries, wallMs);
     return [not === undefined ? change({ case: "retire", node, impostor: true }) : refusal(not)];
   });

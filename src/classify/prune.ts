@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { caseKey } from "../model/change_key.ts";
 import { unfit } from "../rules/node_fit.ts";
 import { isCurrent, surplus } from "../rules/s14_prune.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
@@ -17,7 +18,7 @@ export function findSurplus(i: Input): readonly Finding[] {
     const paths = surplus(f?.aside ?? [], backup.keep).filter((a) => !isCurrent(i.seen, a, node.name))
       .map((a) => a.path);
     if (paths.length === 0 || unfit(node, f) !== undefined) return [];
-    const not = triedEnough(i.memory, `prune:${node.name}`, repairTries, i.wallMs);
+    const not = triedEnough(i.memory, caseKey("prune", node.name), repairTries, i.wallMs);
     return [not === undefined ? change({ case: "prune", node, paths }) : refusal(not)];
   });
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberOn } from "../model/observation.ts";
 import { plain } from "../model/refusal.ts";
@@ -18,7 +19,7 @@ export function damaged(i: Input, member: Member, node: HostNode, f: NodeFacts):
   const { identity, why } = f.data;
   const isOwn = typeof identity !== "string" && identity.memberId === member.id;
   const stop = isOwn
-    ? triedEnough(i.memory, `rebuild:${node.name}`, i.target.policy.repairTries, i.wallMs)
+    ? triedEnough(i.memory, caseKey("rebuild", node.name), i.target.policy.repairTries, i.wallMs)
     : undefined;
   if (isOwn && stop === undefined) return change({ case: "rebuild", member, node });
   if (stop?.actionable === false) return refusal(stop);

@@ -4,9 +4,10 @@
  *
  * @module
  */
-import { type Changes, tryKey, type Verdict } from "../model/change.ts";
+import type { Changes, Verdict } from "../model/change.ts";
+import { completionsOf, namedBy, tryKey } from "../model/change_key.ts";
 import type { HostNode } from "../model/node.ts";
-import { type Member, memberOn, memberText, voters } from "../model/observation.ts";
+import { type Member, memberOn, memberText, type Observation, voters } from "../model/observation.ts";
 import { EXPIRY_TASK, type Hold, holdText } from "../model/maintenance.ts";
 import type { ExclusiveRequest, Request, RequestedWork } from "../model/request.ts";
 import { quorumOf, quorumText } from "../model/quorum.ts";
@@ -83,7 +84,9 @@ function findResume(i: Input, request: Request<"resume">, ordinary: readonly Fin
     if (found.kind !== "change") {
       const { reason } = found.refusal;
       return reason !== undefined &&
-        ("node" in reason ? reason.node === name : "change" in reason && reason.change.endsWith(`:${name}`));
+        ("node" in reason
+          ? reason.node === name
+          : "change" in reason && namedBy(reason.change).subject === name);
     }
     const c = found.change;
     // Writing the latch starts the dependent units again.
@@ -124,14 +127,14 @@ function marking(
   const { maintenance = {} } = i.seen;
   const entry = { seq: (maintenance[node.name]?.seq ?? 0) + 1, ...(hold && { hold }) };
   const requested = { do: does, on, entries: { ...maintenance, [node.name]: entry } };
-  return change(taskOf(name, memberOn(i.seen, node.name) ?? noMember(node), node, why, requested));
+  return change(requestedTask(name, memberOrNone(i.seen, node), node, why, requested));
 }
 
 function findRestart(i: Input, sinceMs: number): readonly Finding[] {
   const members = i.seen.members.filter((m) => m.role !== "observer");
   const next = members.toSorted((a, b) => Number(a.leader) - Number(b.leader)).flatMap((member) => {
     const node = hostNode(i, member.node);
-    return node === undefined ? [] : [taskOf("restart", member, node, "requested", { do: "restart" })];
+    return node === undefined ? [] : [requestedTask("restart", member, node, "requested", { do: "restart" })];
   }).filter((task) => !isDone(i, task, sinceMs));
   if (next[0] === undefined) return [];
   const unhealthy = members.filter((m) => m.health !== "healthy");
@@ -146,9 +149,7 @@ function findRestart(i: Input, sinceMs: number): readonly Finding[] {
 function findMove(i: Input, sinceMs: number, to: string | undefined): readonly Finding[] {
   const leader = i.seen.members.find((m) => m.leader), node = hostNode(i, leader?.node);
   const isMoved = to === undefined
-    ? Object.entries(i.memory.done ?? {}).some(([key, ms]) =>
-      key.startsWith("task:move-leader ") && sinceMs <= ms && ms <= i.wallMs
-    )
+    ? completionsOf(i.memory, "move-leader").some((ms) => sinceMs <= ms && ms <= i.wallMs)
     : leader?.node === to;
   if (isMoved) return [];
   const able = voters(i.seen).filter((m) => m.health === "healthy" && !m.leader && (to ?? m.node) === m.node);
@@ -164,7 +165,7 @@ function findMove(i: Input, sinceMs: number, to: string | undefined): readonly F
       reason: { kind: "leaderStays", member: leader?.id ?? "" },
     })];
   }
-  return [change(taskOf("move-leader", leader, node, "requested", { do: "transfer" }))];
+  return [change(requestedTask("move-leader", leader, node, "requested", { do: "transfer" }))];
 }
 
 /** Explains the refusals that only the end of a maintenance can lift. They need nobody, unless the quorum is lost. */
@@ -202,7 +203,7 @@ export const withoutQuorum = ({ target, seen }: Input): Refusal => ({
 
 type Task = { readonly case: "task" } & Changes["task"];
 
-const taskOf = (
+export const requestedTask = (
   task: string,
   member: Member,
   node: HostNode,
@@ -233,19 +234,20 @@ function nodesTime({ seen, wallMs }: Input): number {
   return wallMs + (offsets[Math.floor(offsets.length / 2)] ?? 0);
 }
 
-/** Stands for the member of a spare, and of any node while there is no member list. */
-const noMember = ({ name }: HostNode): Member => ({
-  id: "",
-  name,
-  node: name,
-  role: "observer",
-  peerUrls: [],
-  clientUrls: [],
-  leader: false,
-  health: "unknown",
-  caughtUp: "no",
-  version: undefined,
-});
+/** A placeholder stands for the member of a spare, and of any node while there is no member list. */
+export const memberOrNone = (seen: Observation, { name }: HostNode): Member =>
+  memberOn(seen, name) ?? ({
+    id: "",
+    name,
+    node: name,
+    role: "observer",
+    peerUrls: [],
+    clientUrls: [],
+    leader: false,
+    health: "unknown",
+    caughtUp: "no",
+    version: undefined,
+  });
 
 /** Another voter may go down at any moment. Repairs do not wait for that, and planned work does. */
 function shutdownBeside({ seen }: Input, name: string): Refusal | undefined {

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { caseKey } from "../model/change_key.ts";
 import type { Identity, NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn } from "../model/observation.ts";
 import { inMaintenance, unfit } from "../rules/node_fit.ts";
@@ -33,7 +34,7 @@ export function findRetirees(i: Input): readonly Finding[] {
       // What is fenced does no harm, and what of it cannot be put away now must not hold back what else there is to do.
       (f.fenced === "yes" ? notACurrentMember(i.seen, node.name) : undefined) ??
       // One that cannot be put away must not hold back for ever what else there is to do.
-      triedEnough(i.memory, `retire:${node.name}`, i.target.policy.repairTries, i.wallMs);
+      triedEnough(i.memory, caseKey("retire", node.name), i.target.policy.repairTries, i.wallMs);
     return [not === undefined ? change({ case: "retire", node, staleId }) : refusal(not)];
   });
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { caseKey } from "../model/change_key.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { latchHolds, type Member } from "../model/observation.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
@@ -36,7 +37,7 @@ export function configured(i: Input, { facts, ...drift }: ReturnType<typeof drif
   const { node, latchOnly } = drift;
   const not = latchOnly ? undefined : heldByPerson(node, facts, "masked") ?? full(node, facts);
   const stop = not ?? unfit(node, facts) ??
-    triedEnough(i.memory, `repairConfig:${node.name}`, i.target.policy.repairTries, i.wallMs);
+    triedEnough(i.memory, caseKey("repairConfig", node.name), i.target.policy.repairTries, i.wallMs);
   return stop === undefined ? change({ case: "repairConfig", ...drift }) : refusal(stop);
 }
 

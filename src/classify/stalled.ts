@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Member, Memory, Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -59,12 +60,12 @@ export function notServing(i: Input, member: Member, node: HostNode, f: NodeFact
   ) {
     return later(diagnosis);
   }
-  const key = `repairCrashed:${node.name}`, hasFailed = i.memory.attempts[key] !== undefined;
+  const key = caseKey("repairCrashed", node.name), hasFailed = i.memory.attempts[key] !== undefined;
   const isDue = isStalled(i, node.name);
   const not = unfit(node, f) ?? heldByPerson(node, f, "masked");
   if (isDue && not !== undefined) return refusal(not);
   if (isDue && hasFailed && f.activity.damage !== undefined && !i.patient) {
-    const stop = triedEnough(i.memory, `rebuild:${node.name}`, repairTries, i.wallMs);
+    const stop = triedEnough(i.memory, caseKey("rebuild", node.name), repairTries, i.wallMs);
     return stop === undefined ? change({ case: "rebuild", member, node }) : refusal(stop);
   }
   // The second restart comes much later, because the first one has not helped.

@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { type Change, type Changes, tryKey } from "../model/change.ts";
+import type { Change, Changes } from "../model/change.ts";
+import { completionsOf, tryKey } from "../model/change_key.ts";
 import type { Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Request } from "../model/request.ts";
@@ -31,8 +32,7 @@ export function findTasks(i: Input, isSettled: boolean): readonly Finding[] {
   const raised = i.tasks?.length ? alarms(seen).map(({ reason }) => reason) : [];
   const healthy = seen.members.filter((m) => m.health === "healthy");
   const members = healthy.toSorted((a, b) => Number(a.leader) - Number(b.leader));
-  const completedMs = (task: string): number =>
-    Math.max(...Object.entries(memory.done ?? {}).flatMap(([key, ms]) => isOf(task, key) ? ms : []));
+  const completedMs = (task: string): number => Math.max(...completionsOf(memory, task));
   const times = { nowMs: wallMs, completedMs, isPlanned: (task: string) => completedMs(task) === wallMs };
   return (i.tasks ?? []).flatMap((task) => {
     const { name, cures, requestedMs } = task;
@@ -71,8 +71,6 @@ export function findTasks(i: Input, isSettled: boolean): readonly Finding[] {
     }).slice(0, 1);
   });
 }
-
-const isOf = (task: string, key: string): boolean => key.startsWith(`task:${task} on `);
 
 const notNow = (task: string, service: string): Refusal => ({
   rule: "S7",

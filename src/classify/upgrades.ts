@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { type Change, tryKey } from "../model/change.ts";
+import type { Change } from "../model/change.ts";
+import { tryKey } from "../model/change_key.ts";
 import { type Objection, plain } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";

@@ -6,20 +6,25 @@
 import { resolve } from "node:path";
 import type { Chosen } from "../config/config.ts";
 import type { HostNode } from "../model/node.ts";
+import type { Request } from "../model/request.ts";
 import type { Requester } from "../maintenance/host.ts";
-import { compose } from "../manager/compose.ts";
+import { compose, type Composition } from "../manager/compose.ts";
 import { requesterOf } from "../manager/requests.ts";
 import { Manager } from "../manager/manager.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, say, stateDir, viaSsh } from "./cli.ts";
 import { type Configs, noSuch, selectServices } from "./config.ts";
-import { globalFlags, output } from "./flags.ts";
+import { globalFlags, output, toggle } from "./flags.ts";
 import { reporter } from "./reporter.ts";
 import { stopSignals } from "./process/signals.ts";
 import { VERSION } from "./version.ts";
 import { changeWatch } from "./wait_for_other_run.ts";
 
-export type RequestFlags = GlobalFlags & { readonly output: "text" | "json" };
-export const requestFlags = { output: output(["text", "json"]), ...globalFlags } as const;
+export type RequestFlags = GlobalFlags & { readonly output: "text" | "json"; readonly dryRun: boolean };
+export const requestFlags = {
+  output: output(["text", "json"]),
+  dryRun: toggle("Only show the plan"),
+  ...globalFlags,
+} as const;
 
 /** Returns the exit code of `work`. The operator sees the result, so no alert is sent. */
 export async function withManager(
@@ -58,7 +63,7 @@ export function withRequester(
   cli: Cli,
   flags: RequestFlags,
   services: readonly Chosen[],
-  work: (requester: Requester) => Promise<number>,
+  work: (requester: Requester<Composition>) => Promise<number>,
 ): Promise<number> {
   const watches = services.map(({ config }) => changeWatch(resolve(cli.cwd, config.path)));
   const isOutdated = (): boolean => watches.some((hasChanged) => hasChanged());
@@ -68,6 +73,17 @@ export function withRequester(
     services,
     (manager, stop, output) => work(requesterOf(manager, stop, output, isOutdated)),
   );
+}
+
+/** Carries one request out on one service, or shows its plan. Returns the exit code. */
+export async function performOrShow(
+  cli: Cli,
+  flags: RequestFlags,
+  one: Chosen,
+  request: Request,
+): Promise<number> {
+  if (flags.dryRun) return await (await import("./commands/plan.ts")).showPlans(cli, flags, [one], request);
+  return await withRequester(cli, flags, [one], (requester) => requester.perform(one.service.name, request));
 }
 
 /** All services, or the exit code. A config file with errors may have a service on the same host, so it stops the command. */

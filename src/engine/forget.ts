@@ -1,19 +1,26 @@
 /**
- * Takes away what Quorate wrote down of a cluster that was destroyed on purpose: its latches on the nodes, and this
- * manager's own memory of it. Under the locks of the nodes, after a second look.
+ * Deletes Quorate's records of a cluster that was destroyed on purpose: its latches on the nodes, and this manager's memory of it.
+ * It holds the node locks, and checks the nodes again under them.
  *
  * @module
  */
+import { subjectOf } from "../model/change.ts";
+import type { Happening } from "../model/event.ts";
+import type { HostNode } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { placedAt } from "../playbook/contract/placement.ts";
-import { quote } from "../playbook/dsl/render.ts";
+import { hostChange, stepsFor } from "../plan/requests.ts";
+import { placedOn } from "../playbook/contract/placement.ts";
 import { forgetting } from "../rules/s01_forget.ts";
-import { lookAt } from "./read_only_check.ts";
+import { answerOn } from "./facts/command_probe.ts";
+import { viewOf } from "./facts/view.ts";
+import { nodeLocksOnly } from "./lease.ts";
 import { nodeLocks } from "./node_locks.ts";
 import type { ServiceRun } from "./outside.ts";
-import { lastLines, script } from "./steps/step_context.ts";
+import { lookAt } from "./read_only_check.ts";
+import { runChange } from "./steps/change.ts";
+import type { Scene } from "./steps/step_context.ts";
 
-/** What there is to take away. */
+/** What there is to delete. */
 export interface Remains {
   /** Nodes with a latch of the cluster. */
   readonly nodes: readonly string[];
@@ -28,7 +35,7 @@ export type Forgotten =
   | { readonly kind: "refused"; readonly refusals: readonly Refusal[] }
   | { readonly kind: "busy"; readonly holder: string }
   | { readonly kind: "declined" }
-  /** Some are gone, and here it failed: the same command again goes on. */
+  /** Some are gone, and here it failed: the same command continues. */
   | {
     readonly kind: "failed";
     readonly gone: readonly string[];
@@ -36,15 +43,15 @@ export type Forgotten =
     readonly why: string;
   };
 
-const TIMEOUT_MS = 60_000;
-
-/** `confirm` is asked once it is known what would be taken away. */
+/** `confirm` is asked once it is known what would be deleted. */
 export async function forgetCluster(
   run: ServiceRun,
   clusterId: string,
   confirm: (remains: Remains) => Promise<boolean>,
+  emit: (h: Happening) => void,
+  stop: AbortSignal,
 ): Promise<Forgotten> {
-  const { target, service, outside } = run;
+  const { target, outside } = run;
   await using local = await outside.store.lock();
   if (local === undefined) return { kind: "busy", holder: "another process on this host" };
   const first = await lookAt(run);
@@ -65,27 +72,19 @@ export async function forgetCluster(
       return short.kind === "busy" ? short : { kind: "refused", refusals: [short.refusal] };
     }
     // A person may have taken long to answer, and another manager may have been at work.
-    const again = forgetting(target, (await lookAt(run)).seen, clusterId);
+    const view = viewOf(run, answerOn(run));
+    const again = forgetting(target, await view.observe(), clusterId);
     if (again.refusals.length > 0) return { kind: "refused", refusals: again.refusals };
+    const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
     const gone: string[] = [];
-    for (const node of again.nodes.filter((n) => remains.nodes.includes(n))) {
-      const lock = await locks.on(node);
-      if (lock.kind === "busy") {
-        return { kind: "failed", gone, node, why: `another manager holds its lock: ${lock.holder}` };
-      }
-      if (lock.kind === "refused") return { kind: "failed", gone, node, why: lock.refusal.evidence };
-      const { name, unit, process, dataDir } = placedAt(service, target.nodes, node);
-      const words = [name, clusterId, unit, process, dataDir].map(quote).join(" ");
-      const reply = await lock.session.run(script(`quorate_forget ${words}`, run, node), {
-        timeoutMs: TIMEOUT_MS,
-      });
-      if (reply.kind !== "exited" || reply.code !== 0) {
-        const why = reply.kind === "exited"
-          ? lastLines(reply.stderr)
-          : "it is unknown whether the files were deleted";
-        return { kind: "failed", gone, node, why };
-      }
-      gone.push(node);
+    for (
+      const node of target.nodes.filter(({ name }) =>
+        again.nodes.includes(name) && remains.nodes.includes(name)
+      )
+    ) {
+      const why = await forgetOn(scene, node, clusterId);
+      if (why !== undefined) return { kind: "failed", gone, node: node.name, why };
+      gone.push(node.name);
     }
     // Last: as long as it remembers, no new cluster is formed (S1).
     const memory = await outside.store.readMemory();
@@ -93,5 +92,31 @@ export async function forgetCluster(
     return { kind: "forgotten", remains: { ...remains, nodes: gone } };
   } finally {
     await locks.close();
+  }
+}
+
+/** Returns why the latch may still be there. */
+async function forgetOn(scene: Scene, node: HostNode, cluster: string): Promise<string | undefined> {
+  const { service, target } = scene.run, seen = scene.view.newest;
+  const { unit, process, dataDir } = placedOn(service, node);
+  const change = hostChange(seen, node, { do: "forget", cluster, unit, process, dataDir });
+  const steps = stepsFor(service, target, change, {
+    seen,
+    desired: target.desired,
+    backup: false,
+    joinTimeoutMs: 0,
+  });
+  const end = await runChange(scene, { case: change.case, subject: subjectOf(change) }, steps);
+  switch (end.kind) {
+    case "done":
+      return undefined;
+    case "failed":
+      return end.failure.output ?? end.failure.what;
+    case "refused":
+      return end.refusal.evidence;
+    case "yielded":
+      return `another manager holds its lock: ${end.holder}`;
+    default:
+      return "the command was interrupted";
   }
 }

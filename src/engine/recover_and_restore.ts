@@ -15,7 +15,6 @@ import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import { plain, type Refusal } from "../model/refusal.ts";
 import { planChange } from "../plan/steps.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
-import { titleOf } from "../playbook/dsl/step.ts";
 import { badOrder } from "../rules/order.ts";
 import { servesNow } from "../rules/recovery/s19_split_brain.ts";
 import type { Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
@@ -24,6 +23,7 @@ import { answerOn } from "./facts/command_probe.ts";
 import { loopOver } from "./apply.ts";
 import { cannotRecord } from "./run_memory.ts";
 import { type Applied, begin, type End, type Held } from "./run_lock.ts";
+import { reportStart } from "./steps/change.ts";
 import { failureText, runSteps } from "./steps/runner.ts";
 import { nodeLocks } from "./node_locks.ts";
 import { remember } from "./stored_memory.ts";
@@ -294,7 +294,7 @@ class Beginning {
     locks: ReturnType<typeof nodeLocks>,
     judgedNow: () => Promise<Proposal | readonly Refusal[]>,
   ): Promise<End | undefined> {
-    const { service, target, outside } = this.service;
+    const { service, target } = this.service;
     const steps = service.steps(change, {
       seen,
       desired: target.desired,
@@ -303,14 +303,10 @@ class Beginning {
     });
     const bad = badOrder(steps, false);
     if (bad !== undefined) return this.#refused([bad]);
-    const subject = subjectOf(change);
-    const began = outside.clock.now();
-    this.emit({
-      event: "changeStarted",
+    const reportDone = reportStart({ run: this.service, emit: this.emit }, {
       case: change.case,
-      subject,
-      steps: steps.map((s) => ({ id: s.id, title: titleOf(s) })),
-    });
+      subject: subjectOf(change),
+    }, steps);
     // A host that comes back meanwhile may hold what is given up, whatever the config wants of it (S19).
     view.concern(target.nodes.map((n) => n.name));
     const scene = {
@@ -334,7 +330,7 @@ class Beginning {
     await this.#remember(view.newest);
     switch (end.kind) {
       case "done":
-        this.emit({ event: "changeDone", case: change.case, subject, ms: outside.clock.now() - began });
+        reportDone();
         return undefined;
       case "refused":
         this.emit({ event: "refused", refusals: [end.refusal] });

@@ -6,10 +6,9 @@
  */
 import type { Change } from "../model/change.ts";
 import type { Memory } from "../model/observation.ts";
-import { type Step, titleOf } from "../playbook/dsl/step.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import { isReusable, snapshotStepsIn } from "../rules/s18_snapshot.ts";
 import type { ServiceRun } from "./outside.ts";
-import { type ChangeEnd, runSteps } from "./steps/runner.ts";
 import type { Scene } from "./steps/step_context.ts";
 
 /** The steps that an existing snapshot makes unnecessary, if there are any. */
@@ -25,22 +24,4 @@ export async function reusedSnapshot(
   if (takenMs === undefined || !isReusable(takenMs, change, memory, clock.wall())) return undefined;
   const seconds = Math.round((clock.wall() - takenMs) / 1000);
   return { steps: snapshot, why: `a snapshot was verified ${seconds} s ago, while the member was down` };
-}
-
-/** Runs the snapshot steps of a replacement on their own. They are reported as a task. */
-export async function takeSnapshotEarly(
-  scene: Scene,
-  snapshot: readonly Step[],
-  node: string,
-): Promise<ChangeEnd> {
-  const { clock } = scene.run.outside, began = clock.now();
-  const task = { case: "task", subject: `snapshot before replacing ${node}` };
-  scene.emit({
-    event: "changeStarted",
-    ...task,
-    steps: snapshot.map((s) => ({ id: s.id, title: titleOf(s) })),
-  });
-  const end = await runSteps(scene, snapshot);
-  if (end.kind === "done") scene.emit({ event: "changeDone", ...task, ms: clock.now() - began });
-  return end;
 }

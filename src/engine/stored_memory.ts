@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { caseTraits, type Change, isCase, tryKey } from "../model/change.ts";
+import { caseTraits, type Change } from "../model/change.ts";
+import { joinKey, namedBy, tryKey } from "../model/change_key.ts";
 import {
   formerClusters,
   memberOn,
@@ -17,7 +18,6 @@ type Attempts = Memory["attempts"];
 /** The key of a completed change. It contains the settings, because a run may change those of a member more than once. */
 export const completedKey = (c: Change): string =>
   c.case === "repairConfig" ? `${tryKey(c)} ${JSON.stringify(c.settings)}` : tryKey(c);
-const joinKey = (id: string): string => `join:${id}`;
 
 /** Brings the memory up to what was seen: the same object when nothing changed. */
 export function remember(memory: Memory, seen: Observation, wallMs: number): Memory {
@@ -26,9 +26,9 @@ export function remember(memory: Memory, seen: Observation, wallMs: number): Mem
   const joining = seen.members.filter((m) => m.role === "learner" || neverStarted(m)).map((m) =>
     joinKey(m.id)
   );
-  // A join that began in the future was seen before the clock was set back: it begins anew, or its grace would not end.
-  const kept = Object.entries(memory.attempts).filter(([key, { lastMs }]) =>
-    key.startsWith("join:") ? joining.includes(key) && lastMs <= wallMs : !isWell(seen, key)
+  // A join has no failed tries. If it began in the future, the clock was set back: it begins again, or its grace would not end.
+  const kept = Object.entries(memory.attempts).filter(([key, { count, lastMs }]) =>
+    count === 0 ? joining.includes(key) && lastMs <= wallMs : !hasRecovered(seen, key)
   );
   const former = [...new Set([...(memory.former ?? []), ...formerClusters(seen.nodes)])];
   const fresh = joining.filter((key) => kept.every(([k]) => k !== key));
@@ -63,10 +63,10 @@ export const atRest = (memory: Memory): Memory =>
  * Whether the failed tries of a change no longer count, because its voter is healthy. Health proves nothing about settings,
  * upgrades and pruning: their tries still count.
  */
-function isWell(seen: Observation, key: string): boolean {
-  const [kind = "", node = ""] = key.split(/:(.*)/s, 2);
-  if (isCase(kind) && !caseTraits(kind).provenByHealth) return false;
-  const m = memberOn(seen, node);
+function hasRecovered(seen: Observation, key: string): boolean {
+  const { case: kind, subject } = namedBy(key);
+  if (kind !== undefined && !caseTraits(kind).provenByHealth) return false;
+  const m = memberOn(seen, subject);
   return m?.role === "voter" && m.health === "healthy";
 }
 

@@ -121,14 +121,14 @@ function unknownIds(
     return [
       ...misplaced,
       ...ids.flatMap(({ case: kind, id }): readonly Problem[] => {
-        const requested = MEMBER_CASES.get(kind);
+        const requested = REQUEST_CASES.get(kind);
         const known = requested
           ? idsOf(service, target, "task", requested)
           : isCase(kind)
           ? idsOf(service, target, kind)
           : undefined;
         if (known === undefined) {
-          return [unknown(kind, [...caseNames, ...MEMBER_CASES.keys()], `there is no case ${kind}`)];
+          return [unknown(kind, [...caseNames, ...REQUEST_CASES.keys()], `there is no case ${kind}`)];
         }
         return known.has(id) ? [] : [unknown(id, [...known], `no step of ${kind} has the id ${id}`)];
       }),
@@ -136,11 +136,14 @@ function unknownIds(
   });
 }
 
-const MEMBER_CASES = new Map<string, RequestedWork>([["restartMember", { do: "restart" }], ["stopMember", {
-  do: "stop",
-  on: [],
-  entries: {},
-}]]);
+/** The cases of requests, each with a sample. */
+const REQUEST_CASES = new Map<string, RequestedWork>([
+  ["restartMember", { do: "restart" }],
+  ["stopMember", { do: "stop", on: [], entries: {} }],
+  ["rebootHost", { do: "rebootHost", boot: "1" }],
+  ["runOnHost", { do: "runOnHost", command: "true", timeoutMs: 1_000 }],
+  ["forget", { do: "forget", cluster: "1", unit: "a", process: "a", dataDir: "/a" }],
+]);
 
 function idsOf(service: Service, target: Target, kind: Case, requested?: RequestedWork): ReadonlySet<string> {
   const ids = samplesOf(target, kind).flatMap(({ seen, change: sample }) => {

@@ -1,13 +1,4 @@
-# Asks a host about its boots, and reboots it.
-
-# Prints an id that changes with every boot. Containers share the kernel's id, so the start time of process 1 is a part of it.
-host_boot_id() (
-	set -f
-	read -r boot </proc/sys/kernel/random/boot_id && read -r line </proc/1/stat || exit
-	# shellcheck disable=SC2086
-	set -- ${line##*) }
-	echo "$boot/${20}"
-)
+# Asks a host about its boots and its updates.
 
 # Succeeds if a shutdown is scheduled, waits for an inhibitor, or has begun.
 host_is_stopping() {
@@ -40,14 +31,9 @@ host_needs_reboot() (
 
 # Prints for how many seconds process 1 has run. The kernel counts in hundredths of a second.
 host_uptime() (
-	boot=$(host_boot_id) && read -r up _ </proc/uptime || exit
+	boot=$(quorate_boot_id) && read -r up _ </proc/uptime || exit
 	echo $((${up%.*} - ${boot#*/} / 100))
 )
-
-# BOOT: reboots the host, unless it has another boot id by now. So any number of calls reboot it once.
-host_reboot() {
-	[ "$(host_boot_id)" != "$1" ] || systemctl reboot
-}
 
 # UNIT…: prints one line for each automatic job that may stop these units on several hosts at the same time.
 host_automatic_stops() (

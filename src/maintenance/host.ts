@@ -5,24 +5,30 @@
  */
 import { lookAt } from "../engine/read_only_check.ts";
 import type { ServiceRun } from "../engine/outside.ts";
+import type { HostWorkEnd } from "../engine/steps/host_work.ts";
+import { shellFor } from "../node/shell.ts";
 import { lastLines } from "../engine/steps/step_context.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Reply } from "../model/fleet.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Member, memberOn } from "../model/observation.ts";
-import type { Request } from "../model/request.ts";
+import type { HostWork, Request } from "../model/request.ts";
 import shell from "./host.sh" with { type: "text" };
 
 /** What planned work needs of the process that does it. */
-export interface Requester {
+export interface Requester<R extends ServiceRun = ServiceRun> {
   /** All services, with no facts from earlier checks. */
-  runs(request?: Request): readonly ServiceRun[];
+  runs(): readonly R[];
   /** Carries a request out on one service, reports it, and returns the exit code. */
   perform(service: string, request: Request): Promise<number>;
+  /** The same for work on a host in maintenance; see `runHostWork`. */
+  onHost(service: string, node: string, work: HostWork, isLast: boolean): Promise<HostWorkEnd>;
   note(text: string): void;
   warn(text: string): void;
   readonly stop: AbortSignal;
 }
+
+export type Maintain = Omit<Request<"maintain">, "do" | "node">;
 
 /** One service on this host. */
 interface State {
@@ -51,7 +57,10 @@ export const nameIn = (
     nodes.find((n) => n.host === host && n.address === address))?.name;
 
 /** Each host once, also if configs call it differently. */
-export const hostsOf = (requester: Requester, nodes: readonly HostNode[]): readonly Host[] =>
+export const hostsOf = <R extends ServiceRun>(
+  requester: Requester<R>,
+  nodes: readonly HostNode[],
+): readonly Host<R>[] =>
   nodes.filter((node, at) =>
     requester.runs().every((run) => {
       const name = nameIn(run, node);
@@ -59,11 +68,11 @@ export const hostsOf = (requester: Requester, nodes: readonly HostNode[]): reado
     })
   ).map((node) => new Host(requester, node));
 
-export class Host {
-  constructor(readonly requester: Requester, readonly node: HostNode) {}
+export class Host<R extends ServiceRun = ServiceRun> {
+  constructor(readonly requester: Requester<R>, readonly node: HostNode) {}
 
   /** The services that may have a member here. Every manager takes them in the same order, so that one of two requests wins. */
-  services(): readonly { readonly run: ServiceRun; readonly node: string }[] {
+  services(): readonly { readonly run: R; readonly node: string }[] {
     return this.requester.runs().flatMap((run) => {
       const node = nameIn(run, this.node);
       return node === undefined ? [] : [{ run, node }];
@@ -75,12 +84,19 @@ export class Host {
     return Math.max(...this.services().map(({ run }) => run.target.policy.joinTimeoutMs));
   }
 
-  /** Stops and marks the members of all services, or of none. Returns the exit code. */
-  async maintain(request: Omit<Request<"maintain">, "do" | "node">): Promise<number> {
-    const all = this.services().map(({ run, node }) => ({
-      run: { ...run, request: { do: "maintain", node, ...request } } as const,
-      node,
+  /** A run for each service that takes its member here out of service. The last one also has the work on the host. */
+  maintenanceRuns(
+    { work, ...request }: Maintain,
+  ): readonly (R & { readonly request: Request<"maintain"> })[] {
+    return this.services().map(({ run, node }, at, all) => ({
+      ...run,
+      request: { do: "maintain", node, ...request, work: at === all.length - 1 ? work : undefined },
     }));
+  }
+
+  /** Stops and marks the members of all services, or of none. Returns the exit code. */
+  async maintain(request: Maintain): Promise<number> {
+    const all = this.maintenanceRuns(request).map((run) => ({ run, node: run.request.node }));
     const judged = await Promise.all(all.map(async (one) => {
       const { verdict, seen } = await lookAt(one.run);
       const isFine = verdict.kind === "change" || verdict.kind === "steady";
@@ -169,21 +185,26 @@ export class Host {
     return reply.kind === "exited" && reply.code === 0;
   }
 
-  /** Runs a script as root. */
-  run(script: string, timeoutMs: number): Promise<Reply> {
-    const [first] = this.services();
-    if (first === undefined) throw new TypeError(`Cannot reach ${this.node.name}: no config has it`);
-    return first.run.outside.fleet.run(first.node, script, { timeoutMs });
+  /** Reboots the host in maintenance, or runs a command on it. Returns the host's answer, or undefined if nothing was sent. */
+  async work(work: HostWork): Promise<Reply | undefined> {
+    for (const [at, { run, node }] of this.services().entries()) {
+      const isLast = at === this.services().length - 1;
+      const { outcome, reply } = await this.requester.onHost(run.service.name, node, work, isLast);
+      if (isLast || exitCodeOf[outcome] !== 0) return reply;
+    }
+    return undefined;
   }
 
-  /** Runs a script that may call the functions of host.sh. */
+  /** Runs a script that only reads. It may call the functions of host.sh. */
   ask(script: string): Promise<Reply> {
-    return this.run(`${shell}\n${script}\n`, ASK_MS);
+    const [first] = this.services();
+    if (first === undefined) throw new TypeError(`Cannot reach ${this.node.name}: no config has it`);
+    return first.run.outside.fleet.run(first.node, withHostShell(script), { timeoutMs: ASK_MS });
   }
 
   /** The boot id, or why the host does not give it. */
   async boot(): Promise<{ readonly id: string; readonly isStopping: boolean } | string> {
-    const reply = await this.ask("host_boot_id || exit; ! host_is_stopping || echo stopping");
+    const reply = await this.ask("quorate_boot_id || exit; ! host_is_stopping || echo stopping");
     if (reply.kind !== "exited" || reply.code !== 0) return whyNot(reply);
     const [id = "", stopping] = new TextDecoder().decode(reply.stdout).trim().split("\n");
     return { id, isStopping: stopping !== undefined };
@@ -207,6 +228,8 @@ export class Host {
     return undefined;
   }
 }
+
+const withHostShell = (script: string): string => `${shellFor("quorate_boot_id", "")}${shell}\n${script}\n`;
 
 /** Why a script did not succeed. */
 export function whyNot(reply: Reply): string {

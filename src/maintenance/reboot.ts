@@ -8,8 +8,7 @@ import { lookAt } from "../engine/read_only_check.ts";
 import { maybeRebooting } from "../engine/steps/reboot.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
 import type { Tri } from "../model/tri.ts";
-import { quote } from "../playbook/dsl/render.ts";
-import { type Host, nameIn, type Requester, whyNot } from "./host.ts";
+import { type Host, type Maintain, nameIn, type Requester, whyNot } from "./host.ts";
 import type { Progress, ProgressFile } from "./reboot_progress.ts";
 
 interface RebootRequest {
@@ -18,7 +17,8 @@ interface RebootRequest {
   readonly areNamed: boolean;
   /** Only the hosts on which an update asks for it. */
   readonly ifNeeded: boolean;
-  readonly dryRun?: boolean;
+  /** For a dry run: shows the plan for the first host, and returns the exit code. */
+  readonly show?: ((host: Host, request: Maintain) => Promise<number>) | undefined;
   readonly by: string;
   readonly token: string;
   readonly nowMs: number;
@@ -43,11 +43,11 @@ export async function rebootHosts(
     const left = await inOrder(requester, request.hosts.filter(({ node }) => node.name in pending), current);
     const [host] = left, names = left.map(({ node }) => node.name).join(", ");
     if (host === undefined) break;
-    if (request.dryRun) {
-      requester.note(`would reboot, in this order: ${names}`);
-      return 0;
-    }
     const { name } = host.node, { [name]: before = "", ...rest } = pending;
+    if (request.show !== undefined) {
+      requester.note(`would reboot, in this order: ${names}`);
+      return await request.show(host, maintenanceFor(host, before, { token, by: request.by }));
+    }
     await file.write({ ...progress, current: name });
     const boot = await host.boot();
     const code = typeof boot === "string" && await isSkipped(host, boot, request)
@@ -63,7 +63,7 @@ export async function rebootHosts(
     }
     await file.write(progress = { ...progress, pending: rest, current: undefined });
   }
-  if (!request.dryRun) await file.write(undefined);
+  if (request.show === undefined) await file.write(undefined);
   return 0;
 }
 
@@ -113,7 +113,7 @@ interface Answer {
 /** The answer, or why the host gives none. Without `ifNeeded`, every host needs a reboot. */
 export async function answerOf(host: Host, ifNeeded: boolean): Promise<Answer | string> {
   const reply = await host.ask(
-    `host_boot_id && ${ifNeeded ? "host_needs_reboot" : "echo yes"} || exit; ! host_has_osds || echo osds`,
+    `quorate_boot_id && ${ifNeeded ? "host_needs_reboot" : "echo yes"} || exit; ! host_has_osds || echo osds`,
   );
   if (reply.kind !== "exited" || reply.code !== 0) return whyNot(reply);
   const [boot = "", needs, osds] = new TextDecoder().decode(reply.stdout).trim().split("\n");
@@ -185,6 +185,13 @@ export async function inOrder(
   return hosts.toSorted((a, b) => rank(a) - rank(b));
 }
 
+const maintenanceFor = (host: Host, boot: string, by: Pick<Maintain, "token" | "by">): Maintain => ({
+  ...by,
+  why: "reboot",
+  forMs: host.patienceMs + MARK_MARGIN_MS,
+  work: { do: "rebootHost", boot },
+});
+
 /**
  * Reboots the host if it still has the boot id `before`, and ends its maintenance. Returns the exit code. Unless it `waits`, it
  * returns "unfinished" while the host or one of its members is down.
@@ -204,13 +211,15 @@ export async function rebootOne(
   const now = await host.untilBack(undefined, waitMs);
   if (now === undefined) return notBack();
   if (now === before) {
-    const code = await host.maintain({ token, by, why: "reboot", forMs: host.patienceMs + MARK_MARGIN_MS });
+    const code = await host.maintain(maintenanceFor(host, before, { token, by }));
     if (code !== 0) return code;
     if (requester.stop.aborted) return exitCodeOf.unfinished;
     requester.note(`${name}: rebooting`);
-    const reply = await host.ask(`host_reboot ${quote(before)}`);
-    if (!maybeRebooting(reply)) {
-      requester.warn(`${name} does not reboot: ${whyNot(reply)}`);
+    const reply = await host.work({ do: "rebootHost", boot: before });
+    if (reply === undefined || !maybeRebooting(reply)) {
+      requester.warn(
+        `${name} does not reboot: ${reply === undefined ? "the command was not sent" : whyNot(reply)}`,
+      );
       await host.resume(token, 0);
       return exitCodeOf.failed;
     }

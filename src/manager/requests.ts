@@ -5,9 +5,11 @@
  */
 import { applyService } from "../engine/apply.ts";
 import { inTurn, otherRunText, type Patience } from "../engine/lock_wait.ts";
+import { type HostWorkEnd, runHostWork } from "../engine/steps/host_work.ts";
 import type { Requester } from "../maintenance/host.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
 import type { Request } from "../model/request.ts";
+import type { Composition } from "./compose.ts";
 import type { Manager } from "./manager.ts";
 
 /** `isOutdated`: the config has changed, so a request that still waits for another run gives up. */
@@ -16,7 +18,7 @@ export function requesterOf(
   stop: AbortSignal,
   { note, warn }: Pick<Requester, "note" | "warn">,
   isOutdated: () => boolean = () => false,
-): Requester {
+): Requester<Composition> {
   const perform = (service: string, request: Request): Promise<number> =>
     manager.pass(async (run, emit) => {
       let isSilent = false;
@@ -34,5 +36,18 @@ export function requesterOf(
       }
       return exitCodeOf[outcome === "yielded" ? "unfinished" : outcome];
     }, { stop, request, only: new Set([service]) });
-  return { runs: (request) => manager.composed.runs(request), perform, note, warn, stop };
+  const onHost: Requester["onHost"] = async (service, name, work, isLast) => {
+    let end: HostWorkEnd = { outcome: "unfinished", changed: 0 };
+    await manager.pass(async (run, emit) => {
+      const began = run.outside.clock.now();
+      for (const node of run.target.nodes.filter((n) => n.name === name)) {
+        end = await runHostWork(run, { node, work, isLast }, emit, stop);
+      }
+      const { reply: _, ...result } = end;
+      emit({ event: "runEnded", ...result, ms: run.outside.clock.now() - began });
+      return exitCodeOf[end.outcome];
+    }, { stop, only: new Set([service]) });
+    return end;
+  };
+  return { runs: () => manager.composed.runs(), perform, onHost, note, warn, stop };
 }

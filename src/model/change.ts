@@ -176,10 +176,6 @@ export const neededCases: readonly Case[] = caseNames.filter((name) => TRAITS[na
 export const disturbs = (c: Change): boolean =>
   c.case === "task" ? c.disturbs : TRAITS[c.case].disturbs && !(c.case === "repairConfig" && c.latchOnly);
 
-/** The key under which the tries of a change are counted. Adding the new half of a replacement counts as adding. */
-export const tryKey = (c: Change): string =>
-  c.case === "replace" ? `add:${c.node.name}` : `${c.case}:${subjectOf(c)}`;
-
 /** One change: its case, and what the case is about. */
 export type Change = { readonly [K in Case]: { readonly case: K } & Changes[K] }[Case];
 

@@ -84,6 +84,8 @@ export interface RunOptions {
   readonly timeoutMs: number;
   /** The script only waits for an event, so it does not count towards the limit of scripts on one node. */
   readonly isIdle?: boolean;
+  /** Set for a step that runs without a lock. */
+  readonly about?: About;
 }
 
 /** All nodes of a config. One connection a node is opened at first use and kept until `close`. */

@@ -11,6 +11,8 @@ interface Requests {
     readonly node: string;
     readonly forMs: number;
     readonly extend?: boolean;
+    /** What follows on the host, so that a plan can show it. */
+    readonly work?: HostWork | undefined;
   };
   /** Ends the maintenance of `node`. `token`: only that of this request. */
   readonly resume: { readonly node: string; readonly token?: string | undefined };
@@ -50,8 +52,28 @@ export const isExclusive = (request: Request | undefined): request is ExclusiveR
 export const toRebuild = (request: Request | undefined): string | undefined =>
   request?.do === "rebuild" ? request.node : undefined;
 
+interface HostWorks {
+  /** `boot`: the id of the boot that is to end. */
+  readonly rebootHost: { readonly boot: string };
+  /** `command`: a line for the shell. */
+  readonly runOnHost: { readonly command: string; readonly timeoutMs: number };
+  /** Deletes the latch of a destroyed cluster. The other fields say what must not be running. */
+  readonly forget: {
+    readonly cluster: string;
+    readonly unit: string;
+    readonly process: string;
+    readonly dataDir: string;
+  };
+}
+
+/** Work on a host that involves no running member. Each is a case of the playbook. */
+export type HostWork<K extends keyof HostWorks = keyof HostWorks> = {
+  readonly [One in K]: { readonly do: One } & HostWorks[One];
+}[K];
+
 /** What one change of a request does. */
 export type RequestedWork =
+  | HostWork
   | { readonly do: "restart" | "transfer" }
   | {
     /** `stop`: stop the member first. `await`: wait until it is healthy afterwards. */

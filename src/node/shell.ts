@@ -14,6 +14,7 @@ import { withOverrides } from "../supervisors/overrides.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import backupScratch from "./shell/backup_scratch.sh" with { type: "text" };
 import base from "./shell/base.sh" with { type: "text" };
+import boot from "./shell/boot.sh" with { type: "text" };
 import canReturn from "./shell/can_return.sh" with { type: "text" };
 import data from "./shell/data.sh" with { type: "text" };
 import dependents from "./shell/dependents.sh" with { type: "text" };
@@ -31,6 +32,7 @@ import readiness from "./shell/readiness.sh" with { type: "text" };
 const core = [
   backupScratch,
   base,
+  boot,
   canReturn,
   data,
   dependents,

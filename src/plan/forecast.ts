@@ -7,6 +7,8 @@
 import type { Change } from "../model/change.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
+import type { RequestedWork } from "../model/request.ts";
+import { withMaintenance } from "../observe/maintenance.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 
@@ -41,4 +43,19 @@ function withLoadedFiles(facts: NodeFacts): NodeFacts {
   return output === undefined
     ? facts
     : { ...facts, tasks: { ...facts.tasks, [CERTIFICATES]: `${output}\nrestarted=yes` } };
+}
+
+/** What a check would find once this work has written the maintenance marks. */
+export function afterMarks(seen: Observation, work: RequestedWork | undefined): Observation {
+  if (work === undefined || !("entries" in work)) return seen;
+  const nodes = Object.entries(seen.nodes).map(([name, { hold: _, ...facts }]): [string, NodeFacts] => {
+    const isStopped = work.do === "stop" && work.entries[name]?.hold !== undefined;
+    return [name, {
+      ...facts,
+      ...work.on.includes(name) && { maintenanceMark: work.entries },
+      ...isStopped && { process: "no" },
+    }];
+  });
+  const members = seen.members.map(({ maintenance: _, ...member }) => member);
+  return withMaintenance({ ...seen, members, nodes: Object.fromEntries(nodes) });
 }

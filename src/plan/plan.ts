@@ -14,11 +14,11 @@ import { badOrder } from "../rules/order.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Request } from "../model/request.ts";
 import { runsAgain } from "./step_expectations.ts";
-import { afterStarts } from "./forecast.ts";
+import { afterMarks, afterStarts } from "./forecast.ts";
 import { Settled } from "./settled.ts";
 import { planChange } from "./steps.ts";
 import { afterTask, tasksBeside } from "../classify/tasks.ts";
-import { stepsFor } from "./requests.ts";
+import { hostChange, stepsFor } from "./requests.ts";
 
 /** Enough for nine members that move to TLS and through four versions. A playbook that never converges needs a limit. */
 const MOST_CHANGES = 128;
@@ -59,7 +59,7 @@ export function planService(
     if (next === undefined) break;
     const expected = afterStarts(service, started, change, seen, next);
     settled.by(change, steps, expected.known);
-    seen = expected.seen;
+    seen = change.case === "task" ? afterMarks(expected.seen, change.requested) : expected.seen;
     votersAtStart ||= voters(seen).length;
     verdict = classify({
       target,
@@ -76,6 +76,14 @@ export function planService(
       removals: { done: removed, votersAtStart },
       patient: false,
     });
+  }
+  if (request?.do === "maintain" && request.work !== undefined && verdict.kind === "steady") {
+    const { node, work } = request;
+    for (const on of target.nodes.filter(({ name }) => name === node)) {
+      changes.push(
+        planChange(service, target, seen, hostChange(seen, on, work), changes.length === 0).planned,
+      );
+    }
   }
   // What a plugin asks of a service that is stopped is not known before it runs: so its objections are none yet.
   const open = restarted && refusalsOf(verdict).some((r) => r.rule === "S22");

@@ -4,10 +4,11 @@
  *
  * @module
  */
+import { memberOrNone, requestedTask } from "../classify/requests.ts";
 import type { Change, Changes } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
-import type { Target } from "../model/observation.ts";
-import type { RequestedWork } from "../model/request.ts";
+import type { Observation, Target } from "../model/observation.ts";
+import type { HostWork, RequestedWork } from "../model/request.ts";
 import { maintenanceLines } from "../node/maintenance_mark.ts";
 import { sh } from "../playbook/dsl/command.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
@@ -32,6 +33,12 @@ export function stepsFor(
   return withStartChecks([...kill, ...steps], service, target, change, context.seen);
 }
 
+const TASK_NAMES = { rebootHost: "reboot", runOnHost: "command", forget: "forget" } as const;
+
+/** Work on a host as a change. */
+export const hostChange = (seen: Observation, on: HostNode, work: HostWork): Change =>
+  requestedTask(TASK_NAMES[work.do], memberOrNone(seen, on), on, "requested", work);
+
 /** A leader that does not serve cannot be relied on to transfer its leadership. */
 const killStep = (service: Service, n: HostNode): Step =>
   step(`kill:${n.name}`, run(sh`quorate_kill ${service.name} ${placedOn(service, n).unit}`), {
@@ -48,6 +55,9 @@ function requestedSteps(
   requested: RequestedWork,
   context: StepContext,
 ): readonly Step[] {
+  if (requested.do === "rebootHost" || requested.do === "runOnHost" || requested.do === "forget") {
+    return service.steps({ ...task, case: "task" }, context);
+  }
   const settled = waitSettled("wait-all", [task.node], context.seen);
   const marks = "entries" in requested ? markSteps(service.name, task.node.name, requested) : [];
   if (requested.do === "mark") return marks;

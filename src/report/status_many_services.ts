@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { failedChanges } from "../model/change_key.ts";
 import { problemsIn } from "../model/readiness.ts";
 import { hang, type Line, type Style } from "./lines.ts";
 import { isWarning, noticesOf } from "./status_warnings.ts";
@@ -36,12 +37,8 @@ const urgencyOf = (glance: Glance): Urgency => {
     case "wait":
       return "waiting";
     case "change":
-      // A change that was tried in vain is not only pending.
-      return Object.entries(memory?.attempts ?? {}).some(([key, { count }]) =>
-          !key.startsWith("join:") && count > 0
-        )
-        ? "failed"
-        : "with changes pending";
+      // A change that has failed is not only pending.
+      return failedChanges(memory ?? {}).length > 0 ? "failed" : "with changes pending";
     case "steady":
       return "in sync";
   }

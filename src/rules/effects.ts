@@ -17,6 +17,8 @@ import { during, recount } from "./project.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { changesMembership, interrupts, isJoint, votesByItself } from "../playbook/dsl/effect_traits.ts";
 import { newBesideLatched } from "./s01_bootstrap.ts";
+import { stillExists } from "./s01_forget.ts";
+import { notInMaintenance } from "./s06_maintenance.ts";
 import { neverSpendSafety } from "./s06_s07_quorum_margin.ts";
 import { oneLearner, promoteInSync } from "./s08_learner_first.ts";
 import { leaderLast } from "./s11_leader_last.ts";
@@ -84,6 +86,10 @@ export function forbidsEffect(seen: Observation, effect: Effect): Refusal | unde
         : notACurrentMember(seen, effect.node);
     case "succeeds":
       return nobodyElse(seen, effect.node);
+    case "maintains":
+      return notInMaintenance(seen, effect.node);
+    case "forgets":
+      return stillExists(seen, effect.cluster);
     case "prunes":
       return onlyOlder(seen, effect.node, effect.paths);
     // These take no vote away. A leadership transfer is the service's own, and keeps the quorum.

@@ -21,6 +21,7 @@ export const isFuture = (m: { readonly id: string }): boolean => m.id.startsWith
 export function project(seen: Observation, effect: Effect): Observation {
   switch (effect.does) {
     case "nothing":
+    case "maintains":
     case "pauses":
       return seen;
     case "configures":
@@ -66,6 +67,7 @@ export function project(seen: Observation, effect: Effect): Observation {
     case "latches":
       return withNode(seen, effect.node, (f) => ({ ...f, latch: latchOf(seen, f) }));
     case "unlatches":
+    case "forgets":
       return withNode(seen, effect.node, (f) => ({ ...f, latch: "none" }));
     case "registersLearner":
       return recount({ ...seen, members: [...seen.members, newLearner(effect.node)] });

@@ -47,6 +47,10 @@ export function forgetting(target: Target, seen: Observation, clusterId: string)
   };
 }
 
+/** The same for one step: the first sign that something of the cluster may be left. */
+export const stillExists = (seen: Observation, clusterId: string): Refusal | undefined =>
+  Object.values(seen.nodes).flatMap((f) => against(f, clusterId))[0];
+
 const isOf = ({ latch }: NodeFacts, clusterId: string): boolean =>
   typeof latch !== "string" && latch.clusterId === clusterId;
 

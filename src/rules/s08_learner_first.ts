@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { joinKey } from "../model/change_key.ts";
 import type { Member, Memory, Observation } from "../model/observation.ts";
 import { memberText } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -43,6 +44,6 @@ export function promoteInSync(member: Member | undefined, node: string): Refusal
  * memory only delays this; without it the grace begins anew. Evicting takes away no vote that was ever cast.
  */
 export function graceIsOver(member: Member, memory: Memory, graceMs: number, wallMs: number): boolean {
-  const since = memory.attempts[`join:${member.id}`]?.lastMs;
+  const since = memory.attempts[joinKey(member.id)]?.lastMs;
   return since !== undefined && wallMs - since > graceMs;
 }

@@ -166,7 +166,9 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
     if (effect?.does === "reboots" && ["mkdir", ":"].includes(words[0] ?? "")) return ok;
     if (words[0] === "quorate_note_dependents") return ok;
     if (words[0] === "sv_stop" || words[0] === "quorate_kill") return await systemctl(w, h, ["stop"]);
-    if (effect?.does === "pauses" || effect?.does === "reboots") return await declared(w, h, by, effect);
+    if (effect?.does === "pauses" || effect?.does === "reboots" || effect?.does === "maintains") {
+      return await declared(w, h, by, effect);
+    }
     const [name = ""] = words;
     const mine = Object.hasOwn(special, name) ? special[name] : undefined;
     if (mine !== undefined) return await mine(words, env);
@@ -358,6 +360,10 @@ async function declared(w: World, h: Host, by: judge.Deeds, effect: Effect | und
       judge.restarts(w, of);
       judge.stops(w, of, "rebooting");
       if (of.up) powerOff(w, of, 3_000, 20_000);
+      return ok;
+    case "maintains":
+      judge.stops(w, of, "working on the host");
+      if (effect.reboots && of.up) powerOff(w, of, 5_000, 200_000);
       return ok;
     case "fences":
       of.fence = true;

@@ -157,7 +157,10 @@ export class Run {
       newestSnapshot: () => Promise.resolve(manager.stored?.wallMs),
     };
     const fleet: Fleet = {
-      run: (node) => this.move(Promise.resolve(unreachable(node, "nothing but checks is simulated"))),
+      run: (node, script, options) =>
+        options.about === undefined
+          ? this.move(Promise.resolve(unreachable(node, "nothing but checks and steps is simulated")))
+          : new SimSession(this, world.host(node), "", false).run(script, options),
       lock: (node) => this.move(this.#lock(world.host(node))),
       fetch: (node, path) => this.move(this.#fetch(world.host(node), path)),
       close: () => Promise.resolve(),

@@ -36,7 +36,7 @@ export class SimSession implements Session {
   held = true;
   #running = 0;
 
-  constructor(readonly run_: Run, readonly host: Host, readonly found: string) {
+  constructor(readonly run_: Run, readonly host: Host, readonly found: string, readonly hasLock = true) {
     this.node = host.name;
     this.by = run_.deeds;
     this.holder = run_.deeds.who;
@@ -84,7 +84,7 @@ export class SimSession implements Session {
     const notAfter = time.now + notAfterMs;
     if (luck === "before" || !await this.run_.way(manager.name, this.node, GONE_MS)) return lost();
     // A host that was powered off meanwhile has lost the agent with the lock.
-    if (this.host.lock !== this) return lost();
+    if (this.hasLock && this.host.lock !== this) return lost();
     const late = time.now > notAfter;
     let end = late ? undefined : await this.#execute(script, time.now + timeoutMs, about, luck === "during");
     // Told twice what was asked once: each step has to bear that.

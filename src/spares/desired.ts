@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { namedBy } from "../model/change_key.ts";
 import type { Input } from "../classify/input.ts";
 import { cannotJoin } from "../classify/add_remove_replace.ts";
 import { classify } from "../classify/classify.ts";
@@ -34,7 +35,7 @@ interface Outlook {
   readonly isDue?: boolean;
 }
 
-export interface WithSpares {
+interface WithSpares {
   /** Its target has the nodes that are desired now, and its memory the new downtimes. */
   readonly input: Input;
   readonly notices: readonly Notice[];
@@ -151,7 +152,7 @@ export function spareObstacle(i: Input, oldNode: HostNode, node: HostNode): Refu
 function explained(r: Refusal, outlooks: readonly Outlook[], spares: readonly HostNode[]): Refusal {
   const { reason } = r;
   const about = reason?.kind === "triedInVain"
-    ? reason.change.split(":")[1]
+    ? namedBy(reason.change).subject
     : reason && "node" in reason && reason.node;
   const outlook = outlooks.find(({ node }) => node.name === about);
   if (outlook === undefined) return r;

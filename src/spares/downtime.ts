@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { caseKey } from "../model/change_key.ts";
 import type { Input } from "../classify/input.ts";
 import { cannotJoin } from "../classify/add_remove_replace.ts";
 import { isStalled } from "../classify/stalled.ts";
@@ -59,7 +60,7 @@ export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
       return [[node.name, known] as const];
     }
     const counted = isDown(i, node);
-    const facts = seen.nodes[node.name], hasFailed = `repairCrashed:${node.name}` in memory.attempts;
+    const facts = seen.nodes[node.name], hasFailed = caseKey("repairCrashed", node.name) in memory.attempts;
     const isOpen = seen.state === "held" &&
       (memberOn(seen, node.name)?.health === "unknown" ||
         (hasFailed && facts !== undefined && isStarting(facts)));

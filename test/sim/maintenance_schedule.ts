@@ -4,9 +4,9 @@
  * `deno run -A test/sim/maintenance_schedule.ts SERVICE FIRST LAST` plays a range.
  */
 import { applyService } from "../../src/engine/apply.ts";
+import { runHostWork } from "../../src/engine/steps/host_work.ts";
 import type { Happening } from "../../src/model/event.ts";
 import type { Request } from "../../src/model/request.ts";
-import { powerOff } from "../../src/sim/faults/random_faults.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { Subject } from "../../src/sim/scenario.ts";
@@ -23,11 +23,11 @@ export async function playMaintenance(subject: Subject, seed: number) {
   const managers = [new Manager("manager"), new Manager("another")] as const;
   /** The nodes whose operators were told that they may go ahead. */
   const granted = new Set<string>();
-  let runs = 0, grants = 0;
+  let runs = 0, grants = 0, reboots = 0;
 
   world.begins = (host, effect) => {
-    const isMark = effect.does === "configures" || effect.does === "nothing";
-    if (granted.has(host.name) && !isMark) {
+    const isAllowed = ["configures", "nothing", "maintains"].includes(effect.does);
+    if (granted.has(host.name) && !isAllowed) {
       world.violate("a node in maintenance is left alone", `${effect.does} on ${host.name}`);
     }
   };
@@ -62,6 +62,24 @@ export async function playMaintenance(subject: Subject, seed: number) {
     }
     return end?.outcome;
   };
+  const rebootHost = (name: string) => {
+    const run = new Run(
+      world,
+      managers[0],
+      random.fork(),
+      `${++runs}`,
+      { ...target, desired: nodes },
+      () => true,
+    );
+    const node = nodes.find((n) => n.name === name)!, work = { do: "rebootHost", boot: "1" } as const;
+    const whole = { service: subject.service, target, outside: run.outside() };
+    return runHostWork(
+      whole,
+      { node, work, isLast: true },
+      (h) => run.follow(h),
+      new AbortController().signal,
+    );
+  };
   const together = async <T>(...work: Promise<T>[]) => {
     let isOver = false;
     const all = Promise.all(work).finally(() => isOver = true);
@@ -88,10 +106,11 @@ export async function playMaintenance(subject: Subject, seed: number) {
       return runOnce(manager, true, { do: "maintain", node: asked[at]!, ...request });
     }));
     await world.settle(2_000);
+    // The rules refuse to reboot a member that is not in maintenance. Otherwise this would cost the quorum.
+    for (const name of before.filter((one) => !asked.includes(one))) await together(rebootHost(name));
     for (const name of granted) {
-      const downMs = random.int(5_000, 200_000);
-      world.fault(name, "is rebooted by its operator", "a planned reboot");
-      powerOff(world, world.host(name), downMs, downMs);
+      const { outcome } = (await together(rebootHost(name)))[0] ?? {};
+      if (outcome === "converged") reboots++;
     }
     for (let ticks = 0; ticks < 4 && !world.violation; ticks++) {
       if (random.percent(10)) crash();
@@ -115,7 +134,7 @@ export async function playMaintenance(subject: Subject, seed: number) {
       world.violate("all members serve after the maintenance", `${outcome}, with ${serving}`);
     }
   }
-  return { violation: world.violation, trace: world.trace, grants };
+  return { violation: world.violation, trace: world.trace, grants, reboots };
 }
 
 if (import.meta.main) {

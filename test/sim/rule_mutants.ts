@@ -416,9 +416,9 @@ export const ruleMutants: readonly RuleMutant[] = [
     "no lock is needed on a majority of the nodes",
     engine,
     edit(
-      "src/engine/apply.ts",
-      "      const busy = await this.locks.majority(this.service.target, seen);",
-      "      const busy = seen.at < 0 ? await this.locks.majority(this.service.target, seen) : undefined;",
+      "src/engine/run_state.ts",
+      "    const busy = await this.locks.majority(this.run.target, seen);",
+      "    const busy = seen.at < 0 ? await this.locks.majority(this.run.target, seen) : undefined;",
     ),
     edit(
       "src/engine/steps/command_step.ts",

@@ -3,24 +3,23 @@
  *
  * @module
  */
-import type { Cli, GlobalFlags } from "../cli.ts";
+import type { Cli } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
-import { globalFlags, output, theService, toggle, withOutput } from "../flags.ts";
+import { theService, withOutput } from "../flags.ts";
+import { type RequestFlags, requestFlags } from "../request_run.ts";
 import { applyTo } from "./apply.ts";
 import { showPlans } from "./plan.ts";
 
-type FailbackFlags = GlobalFlags & { readonly output: "text" | "json"; readonly dryRun: boolean };
-
-export default command<FailbackFlags, [string]>("failback", failback, {
-  flags: { output: output(["text", "json"]), dryRun: toggle("Only show the changes"), ...globalFlags },
+export default command<RequestFlags, [string]>("failback", failback, {
+  flags: requestFlags,
   aliases: withOutput,
   positional: theService,
 });
 
-async function failback(cli: Cli, flags: FailbackFlags, service: string): Promise<number> {
+async function failback(cli: Cli, flags: RequestFlags, service: string): Promise<number> {
   if (!flags.dryRun) return await applyTo(cli, { ...flags, wait: true }, [service], { do: "failback" });
   const read = await selectServices(cli, flags, [service]);
   if (typeof read === "number") return read;
-  return await showPlans(cli, { ...flags, detailedExitcode: false }, read.services, { do: "failback" });
+  return await showPlans(cli, flags, read.services, { do: "failback" });
 }

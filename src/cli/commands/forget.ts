@@ -10,6 +10,8 @@ import type { Line } from "../../report/lines.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir, viaSsh } from "../cli.ts";
 import { confirmed } from "../confirm.ts";
 import { clock, compose } from "../../manager/compose.ts";
+import { Manager } from "../../manager/manager.ts";
+import { VERSION } from "../version.ts";
 import { selectServices } from "../config.ts";
 import { globalAliases, globalFlags, theService, toggle } from "../flags.ts";
 import { command } from "../command.ts";
@@ -48,20 +50,31 @@ export async function forget(cli: Cli, flags: ForgetFlags, name: string): Promis
   }
   const read = await selectServices(cli, flags, [name], false);
   if (typeof read === "number") return read;
-  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  const [run] = composed.runs();
-  if (run === undefined) throw new TypeError(`${name} was not bound`);
+  const dir = stateDir(cli, flags);
+  await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
   let asked = false;
   const confirm = (remains: Remains): Promise<boolean> => {
     asked = true;
     say(cli, flags, [[`to delete: ${remainsText(name, remains)}`]]);
     return Promise.resolve(flags.yes || confirmed(cli, "forget the cluster for good", clusterId));
   };
-  // The timer's check must not make the command fail.
-  for (const until = clock.now() + CHECK_MS;; await clock.sleep(POLL_MS)) {
-    const end = await forgetCluster(run, clusterId, confirm);
-    if (end.kind !== "busy" || asked || clock.now() > until) return told(cli, flags, name, end);
-  }
+  const warn = (text: string): void => say(cli, flags, [[["yellow", `quorate: ${text}`]]]);
+  const settings = { dir, version: VERSION, configs: [], torn: false, onEvent: () => {}, warn };
+  const { signal: stop } = new AbortController();
+  return await new Manager(composed, settings).pass(async (run, emit) => {
+    // The timer's check must not make the command fail.
+    for (const began = clock.now();; await clock.sleep(POLL_MS)) {
+      const end = await forgetCluster(run, clusterId, confirm, emit, stop), ms = clock.now() - began;
+      if (end.kind === "busy" && !asked && ms <= CHECK_MS) continue;
+      if (end.kind === "forgotten") {
+        emit({ event: "runEnded", outcome: "converged", changed: end.remains.nodes.length, ms });
+      }
+      if (end.kind === "failed") {
+        emit({ event: "runEnded", outcome: "failed", changed: end.gone.length, ms, why: end.why });
+      }
+      return report(cli, flags, name, end);
+    }
+  }, { stop });
 }
 
 const remainsText = (service: string, { nodes, memory }: Remains): string =>
@@ -72,7 +85,7 @@ const remainsText = (service: string, { nodes, memory }: Remains): string =>
     ...(memory ? ["this manager's memory of the cluster"] : []),
   ].join("; ") || "nothing";
 
-function told(cli: Cli, flags: ForgetFlags, service: string, end: Forgotten): number {
+function report(cli: Cli, flags: ForgetFlags, service: string, end: Forgotten): number {
   const id = flags.clusterId;
   const bad = (lines: readonly Line[], code: number): number => {
     say(cli, flags, lines);

@@ -4,6 +4,7 @@
  * @module
  */
 import { Host, whyNot } from "../../maintenance/host.ts";
+import type { HostWork } from "../../model/request.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { duration } from "../../report/format.ts";
 import { type Cli, EXIT, misused } from "../cli.ts";
@@ -19,6 +20,7 @@ import {
   withRequester,
 } from "../request_run.ts";
 import { anyText, time, toggle, withOutput } from "../flags.ts";
+import { showRuns } from "./plan.ts";
 
 type MaintainFlags = RequestFlags & {
   readonly done: boolean;
@@ -58,17 +60,27 @@ async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: str
   if (typeof node === "number") return node;
   return await withRequester(cli, flags, read.services, async (requester) => {
     const host = new Host(requester, node);
-    if (flags.done) return await end(host);
+    if (flags.done && !flags.dryRun) return await end(host);
+    if (flags.done) {
+      const runs = host.services().map((
+        { run, node },
+      ) => ({ ...run, request: { do: "resume", node } } as const));
+      return await showRuns(cli, flags, read.services, runs);
+    }
     const { for: forMs = DEFAULT_MS, reason: why = "", extend } = flags;
     const boot = words.length === 0 ? undefined : await host.boot();
     if (typeof boot === "string") {
       requester.warn(`nothing was done, because ${name} cannot be reached: ${boot}`);
       return EXIT.refused;
     }
-    const token = newToken();
-    const code = await host.maintain({ token, by: operatorOf(cli), why, forMs, extend });
+    // One word is a line for the shell.
+    const command = words.length === 1 ? words.join("") : words.map(quote).join(" ");
+    const work = { do: "runOnHost", command, timeoutMs: forMs } as const, token = newToken();
+    const request = { token, by: operatorOf(cli), why, forMs, extend, work: boot && work };
+    if (flags.dryRun) return await showRuns(cli, flags, read.services, host.maintenanceRuns(request));
+    const code = await host.maintain(request);
     if (code !== 0) return code;
-    if (boot !== undefined) return await around(cli, flags, host, words, { boot: boot.id, forMs, token });
+    if (boot !== undefined) return await around(cli, flags, host, work, { boot: boot.id, token });
     requester.note(
       `${name} is in maintenance for ${duration(forMs)}. To end it: quorate maintain ${name} --done`,
     );
@@ -95,13 +107,13 @@ async function end(host: Host, token?: string): Promise<number> {
   return code;
 }
 
-/** Runs the command, and ends the maintenance once the host is up. One word is a line for the shell. */
+/** Runs the command, and ends the maintenance once the host is up. */
 async function around(
   cli: Cli,
   flags: MaintainFlags,
   host: Host,
-  words: readonly string[],
-  { boot, forMs, token }: { readonly boot: string; readonly forMs: number; readonly token: string },
+  work: HostWork<"runOnHost">,
+  { boot, token }: { readonly boot: string; readonly token: string },
 ): Promise<number> {
   const { requester, node: { name } } = host;
   const leave = (why: string): number => {
@@ -109,9 +121,9 @@ async function around(
     return EXIT.failed;
   };
   if (requester.stop.aborted) return leave("the command was not run");
-  const line = words.length === 1 ? words.join("") : words.map(quote).join(" ");
-  requester.note(`${name}: running ${line}`);
-  const reply = await host.run(`exec sh -c ${quote(line)} </dev/null\n`, forMs);
+  requester.note(`${name}: running ${work.command}`);
+  const reply = await host.work(work);
+  if (reply === undefined) return leave("the command was not run");
   if ("stdout" in reply) {
     // Standard output has the events with `-o json`.
     (flags.output === "json" ? cli.err : cli.out).write(new TextDecoder().decode(reply.stdout));
@@ -120,7 +132,7 @@ async function around(
   if (reply.kind === "timedOut") {
     requester.warn(
       `the command was killed after ${
-        duration(forMs)
+        duration(work.timeoutMs)
       } (--for). The maintenance has expired, and the next run starts the members`,
     );
     return EXIT.failed;

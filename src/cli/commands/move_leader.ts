@@ -9,6 +9,7 @@ import { command } from "../command.ts";
 import { isNodeOf, selectServices } from "../config.ts";
 import { nodeArgument, type RequestFlags, requestFlags, withRequester } from "../request_run.ts";
 import { theService, withOutput } from "../flags.ts";
+import { showPlans } from "./plan.ts";
 
 export default command<RequestFlags, [string, string | undefined]>("move-leader", moveLeader, {
   flags: requestFlags,
@@ -32,8 +33,10 @@ async function moveLeader(
   const read = await selectServices(cli, flags, [service], false);
   if (typeof read === "number") return read;
   if (to !== undefined && !isNodeOf(cli, flags, read.services, to)) return EXIT.usage;
+  const request = { do: "moveLeader", sinceMs: Date.now(), to } as const;
+  if (flags.dryRun) return await showPlans(cli, flags, read.services, request);
   return await withRequester(cli, flags, read.services, async (requester) => {
-    const code = await requester.perform(service, { do: "moveLeader", sinceMs: Date.now(), to });
+    const code = await requester.perform(service, request);
     for (const run of code === 0 ? requester.runs() : []) {
       const leader = (await lookAt(run)).seen.members.find((m) => m.leader);
       if (leader !== undefined) requester.note(`${service}: ${leader.node ?? leader.id} is the leader`);

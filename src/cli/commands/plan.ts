@@ -21,9 +21,9 @@ import { globalFlags, output, services, toggle, withOutput } from "../flags.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
 
-type PlanFlags = PrintedPlan & { readonly detailedExitcode: boolean };
+type PlanFlags = PrintedPlan & { readonly detailedExitcode?: boolean };
 
-export default command<PlanFlags, string[]>("plan", plan, {
+export default command<Required<Pick<PlanFlags, "detailedExitcode">> & PrintedPlan, string[]>("plan", plan, {
   flags: {
     output: output(["text", "json", "yaml", "sh"]),
     detailedExitcode: toggle("Exit with 2 if there are changes to make"),
@@ -39,7 +39,7 @@ export async function plan(cli: Cli, flags: PlanFlags, ...names: string[]): Prom
   return withBroken(read, await showPlans(cli, flags, read.services));
 }
 
-/** Looks at the hosts of these services, and prints what would be done. */
+/** Checks the hosts of these services, and prints what would be done. */
 export async function showPlans(
   cli: Cli,
   flags: PlanFlags,
@@ -48,16 +48,25 @@ export async function showPlans(
   beforeSummary: readonly Line[] = [],
 ): Promise<number> {
   await using composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  const found = await Promise.all(
-    composed.runs(request).map(planOf),
-  );
+  return await showRuns(cli, flags, services, composed.runs(request), beforeSummary);
+}
+
+/** The same for runs that are composed already. */
+export async function showRuns(
+  cli: Cli,
+  flags: PlanFlags,
+  services: readonly Chosen[],
+  runs: readonly Composition[],
+  beforeSummary: readonly Line[] = [],
+): Promise<number> {
+  const found = await Promise.all(runs.map(planOf));
   const plans = found.filter((one): one is ServicePlan => "changes" in one);
   const failed = found.flatMap((one) => "failed" in one ? [one] : []);
   await printPlans(cli, flags, plans, services, beforeSummary);
   say(cli, flags, failed.map((one) => [["red", "quorate: "], `${one.service}: ${one.failed}`]));
   const bad = await badArchives(services, plans);
   say(cli, flags, bad.filter(({ needed }) => needed || !flags.quiet).map(({ line }) => line));
-  const code = exitCode(plans, flags.detailedExitcode && failed.length === 0);
+  const code = exitCode(plans, flags.detailedExitcode === true && failed.length === 0);
   if (failed.length > 0) return worstExit([code, EXIT.failed]);
   return withBroken({ broken: bad.filter(({ needed }) => needed).length }, code);
 }
@@ -83,11 +92,11 @@ async function planOf(
 
 /** The hosts that `apply` reboots under `policy.reboot`. */
 async function rebootsIn(
-  { target, outside }: Composition,
+  { target, outside, request }: Composition,
   { seen }: ServicePlan,
 ): Promise<Pick<ShownPlan, "reboots">> {
   const { reboot, paused, readOnly } = target.policy;
-  if (reboot === undefined || paused || readOnly !== undefined) return {};
+  if (reboot === undefined || request !== undefined || paused || readOnly !== undefined) return {};
   const { automaticStops } = await import("../../maintenance/automatic_stops.ts");
   const found = await Promise.all(
     [...target.desired, ...target.spares ?? []].filter(({ name }) => seen.nodes[name]?.reached).map(async (

@@ -4,10 +4,10 @@
  * @module
  */
 import type { HostNode } from "../../model/node.ts";
-import { hostsOf } from "../../maintenance/host.ts";
+import { Host, hostsOf } from "../../maintenance/host.ts";
 import { rebootHosts } from "../../maintenance/reboot.ts";
 import { progressFile, progressLock } from "../../maintenance/reboot_progress.ts";
-import { type Cli, say, stateDir } from "../cli.ts";
+import { type Cli, isVerbose, say, stateDir } from "../cli.ts";
 import { command } from "../command.ts";
 import {
   allServices,
@@ -21,14 +21,15 @@ import {
 } from "../request_run.ts";
 import { toggle, withOutput } from "../flags.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
+import { showRuns } from "./plan.ts";
 
-type RebootFlags = RequestFlags & { readonly ifNeeded: boolean; readonly dryRun: boolean };
+type RebootFlags = RequestFlags & { readonly ifNeeded: boolean };
 
 export default command<RebootFlags, string[]>("reboot", reboot, {
   flags: {
     ifNeeded: toggle("Reboot only the hosts on which an update requires a reboot"),
-    dryRun: toggle("Only show the order"),
     ...requestFlags,
+    dryRun: toggle("Only show the order; with -v, also the steps for the first host"),
   },
   aliases: withOutput,
   positional: {
@@ -62,7 +63,12 @@ async function reboot(cli: Cli, flags: RebootFlags, ...names: string[]): Promise
         hosts: hostsOf(requester, nodes),
         areNamed: names.length > 0,
         ifNeeded,
-        dryRun,
+        show: !dryRun
+          ? undefined
+          : (host, request) =>
+            isVerbose(flags)
+              ? showRuns(cli, flags, read.services, new Host(requester, host.node).maintenanceRuns(request))
+              : Promise.resolve(0),
         by: operatorOf(cli),
         token: newToken(),
         nowMs: Date.now(),

@@ -4,20 +4,15 @@
  * @module
  */
 import { applyTo } from "./apply.ts";
-import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
+import { type Cli, EXIT } from "../cli.ts";
 import { isNodeOf, selectServices } from "../config.ts";
 import { showPlans } from "./plan.ts";
-import { globalFlags, oneService, output, toggle, withOutput } from "../flags.ts";
+import { oneService, withOutput } from "../flags.ts";
+import { type RequestFlags, requestFlags } from "../request_run.ts";
 import { command } from "../command.ts";
 
-type RebuildFlags = GlobalFlags & { readonly output: "text" | "json"; readonly dryRun: boolean };
-
-export default command<RebuildFlags, [string, string]>("rebuild", rebuild, {
-  flags: {
-    output: output(["text", "json"]),
-    dryRun: toggle("Only show the steps"),
-    ...globalFlags,
-  },
+export default command<RequestFlags, [string, string]>("rebuild", rebuild, {
+  flags: requestFlags,
   aliases: withOutput,
   positional: {
     kind: "tuple",
@@ -34,7 +29,7 @@ export default command<RebuildFlags, [string, string]>("rebuild", rebuild, {
 
 export async function rebuild(
   cli: Cli,
-  flags: RebuildFlags,
+  flags: RequestFlags,
   service: string,
   node: string,
 ): Promise<number> {
@@ -42,5 +37,5 @@ export async function rebuild(
   const read = await selectServices(cli, flags, [service]);
   if (typeof read === "number") return read;
   if (!isNodeOf(cli, flags, read.services, node)) return EXIT.usage;
-  return await showPlans(cli, { ...flags, detailedExitcode: false }, read.services, { do: "rebuild", node });
+  return await showPlans(cli, flags, read.services, { do: "rebuild", node });
 }

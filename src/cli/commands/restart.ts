@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Cli } from "../cli.ts";
+import { type Cli, EXIT } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
-import { type RequestFlags, requestFlags, withRequester } from "../request_run.ts";
+import { performOrShow, type RequestFlags, requestFlags } from "../request_run.ts";
 import { theService, withOutput } from "../flags.ts";
 
 export default command<RequestFlags, [string]>("restart", restart, {
@@ -18,6 +18,8 @@ export default command<RequestFlags, [string]>("restart", restart, {
 async function restart(cli: Cli, flags: RequestFlags, service: string): Promise<number> {
   const read = await selectServices(cli, flags, [service], false);
   if (typeof read === "number") return read;
-  const request = { do: "restart", sinceMs: Date.now() } as const;
-  return await withRequester(cli, flags, read.services, (requester) => requester.perform(service, request));
+  const [one] = read.services;
+  return one === undefined
+    ? EXIT.usage
+    : await performOrShow(cli, flags, one, { do: "restart", sinceMs: Date.now() });
 }

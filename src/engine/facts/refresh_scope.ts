@@ -112,6 +112,8 @@ export function whomItConcerns(effect: Effect, on: Where, seen: Observation): Wh
     case "reboots":
     case "succeeds":
     case "prunes":
+    case "maintains":
+    case "forgets":
       return "all";
     case "fences":
       return memberOn(seen, effect.node) === undefined ? host([effect.node]) : "all";

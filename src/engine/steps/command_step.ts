@@ -133,6 +133,15 @@ export async function act(
     if (rebooted !== undefined && maybeRebooting(first)) {
       return await untilRebooted(scene, rebooted, boot) ?? done(scene, step, name, began, undefined);
     }
+    if (step.effect.does === "maintains") {
+      if (first.kind !== "timedOut" && maybeRebooting(first)) {
+        return done(scene, step, name, began, undefined);
+      }
+      return {
+        kind: "failed",
+        failure: { ...failure({ on, text }, first, ""), next: `check the host ${on}` },
+      };
+    }
     const { reply, end } = await untilStarted(scene, step, name, { on, text, sentAt, first });
     view.recordEffect(deedOf(scene, step, prepared, reply));
     if (end !== undefined) return end;
@@ -317,7 +326,9 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
     const lost = alive === undefined ? undefined : locks.lost(run.target, seen, alive);
     if (lost !== undefined) return { kind: "refused", refusal: lost };
     // What contradicts itself proves nothing (S2, S3), and without a quorum in sight nothing can be counted (S24).
-    const unclear = seen.conflicts[0] ?? forbidsUnseen(seen, step.effect);
+    // Forgetting a cluster is what ends a conflict between its latches and another cluster.
+    const unclear = (step.effect.does === "forgets" ? undefined : seen.conflicts[0]) ??
+      forbidsUnseen(seen, step.effect);
     const forbidden = unclear ?? forbidsEffect(seen, step.effect) ??
       (spared === undefined ? undefined : maySpare(seen, spared));
     const isEarly = rebuilds && forbidden?.reason?.kind === "lastCopy" && clock.now() - since < ELECTION_MS;

@@ -4,7 +4,8 @@
  * @module
  */
 import type { Judge } from "../../classify/input.ts";
-import { type Change, tryKey } from "../../model/change.ts";
+import type { Change } from "../../model/change.ts";
+import { tryKey } from "../../model/change_key.ts";
 import type { Reply } from "../../model/fleet.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { triedBy } from "../../playbook/dsl/effect.ts";

@@ -69,6 +69,13 @@ export type Effect =
   | { readonly does: "pauses"; readonly node: string } & Election
   /** Reboots the host. The command is sent once, and the step ends when the host has another boot id. */
   | { readonly does: "reboots"; readonly node: string } & Election
+  /**
+   * Does anything to a host that is in maintenance. The command is sent once, and the step does not wait for the host.
+   * `reboots`: it is a reboot.
+   */
+  | { readonly does: "maintains"; readonly node: string; readonly reboots?: true }
+  /** Deletes the latch of a cluster that was destroyed, so that a new one may be formed (S1). */
+  | { readonly does: "forgets"; readonly node: string; readonly cluster: string }
   /** Stops the process, and sees that none is left and that none comes back. */
   | { readonly does: "fences"; readonly node: string }
   | { readonly does: "unfences"; readonly node: string }

@@ -28,6 +28,8 @@ const TRAITS: Readonly<Record<Effect["does"], Traits>> = {
   restarts: { fields: ["node"], scope: "interrupts", irreversible: false, parallel: false },
   pauses: { fields: ["node"], scope: "interrupts", irreversible: false, parallel: false },
   reboots: { fields: ["node"], scope: "interrupts", irreversible: true, parallel: false },
+  maintains: { fields: ["node"], scope: "host", irreversible: true, parallel: false },
+  forgets: { fields: ["node", "cluster"], scope: "host", irreversible: true, parallel: false },
   fences: { fields: ["node"], scope: "host", irreversible: true, parallel: false },
   unfences: { fields: ["node"], scope: "files", irreversible: false, parallel: true },
   setsAside: { fields: ["node", "whose"], scope: "host", irreversible: true, parallel: false },

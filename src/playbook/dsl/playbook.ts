@@ -15,6 +15,7 @@ import {
 } from "../../model/change.ts";
 import { made, noList, NoSteps } from "./malformed.ts";
 import type { StepContext } from "../contract/plugin.ts";
+import { type HostCases, hostCases } from "../standard/host_cases.ts";
 import { type Task, taskSteps } from "./task.ts";
 import { baseId, refuse, type Step, step } from "./step.ts";
 
@@ -25,11 +26,18 @@ interface MemberCases {
   readonly restartMember: Pick<Due, "member" | "node">;
   readonly stopMember: Pick<Due, "member" | "node">;
 }
-type Subjects = Changes & MemberCases;
+type Subjects = Changes & MemberCases & HostCases;
 /** A function of a playbook. */
 type Entry = keyof Subjects;
-type OptionalEntry = LaterCase | keyof MemberCases;
-const entries: readonly Entry[] = [...caseNames, "restartMember", "stopMember"];
+type OptionalEntry = LaterCase | keyof MemberCases | keyof HostCases;
+const entries: readonly Entry[] = [
+  ...caseNames,
+  "restartMember",
+  "stopMember",
+  "rebootHost",
+  "runOnHost",
+  "forget",
+];
 
 /** What a case may look at: its change, the observation, the config. Nothing else: no clock, no disk, no network. */
 export type Facts<K extends Entry, O> = Subjects[K] & CaseContext<O>;
@@ -78,7 +86,9 @@ export function overrideIf<O, C extends Cases<O>>(
 /** `start:n4` is addressed by `start`: an amendment applies to that step on every node. */
 type Base<Id extends string> = Id extends `${infer B}:${string}` ? B : Id;
 type IdOf<C> = C extends (...a: never[]) => readonly Step<infer I>[] ? Base<I> : never;
-type IdIn<C, K extends Entry> = K extends keyof C ? IdOf<C[K]> : never;
+type IdIn<C, K extends Entry> =
+  | (K extends keyof C ? IdOf<C[K]> : never)
+  | (K extends keyof HostCases ? IdOf<typeof hostCases[K]> : never);
 type OptionsOf<C> = C extends Cases<infer O> ? O : never;
 
 /** What an amendment adds: before, after, or in place of one step. */
@@ -140,7 +150,7 @@ export function extend(
         ];
       });
   };
-  const cases: { readonly [K in Entry]?: CaseSteps<K, unknown> } = base;
+  const cases: { readonly [K in Entry]?: CaseSteps<K, unknown> } = { ...hostCases, ...base };
   const entry = <K extends Entry>(kind: K) => {
     const steps = cases[kind];
     return steps === undefined ? [] : [[kind, amended<K>(kind, steps)] as const];
@@ -189,6 +199,12 @@ export function stepsOf<O>(
 ): readonly Step[] {
   if (change.case === "task" && (change.requested?.do === "restart" || change.requested?.do === "stop")) {
     return cases[`${change.requested.do}Member`]?.({ ...change, ...rest }) ?? [];
+  }
+  if (change.case === "task" && change.requested !== undefined) {
+    const { requested: work } = change, about = { node: change.node, ...rest };
+    if (work.do === "rebootHost") return (cases.rebootHost ?? hostCases.rebootHost)({ ...work, ...about });
+    if (work.do === "runOnHost") return (cases.runOnHost ?? hostCases.runOnHost)({ ...work, ...about });
+    if (work.do === "forget") return (cases.forget ?? hostCases.forget)({ ...work, ...about });
   }
   if (change.case === "task") return taskSteps(cases, { ...change, ...rest });
   const all: { readonly [K in Case]?: CaseSteps<K, O> } = cases;

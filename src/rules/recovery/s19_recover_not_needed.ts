@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { failedChanges } from "../../model/change_key.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { quorumOf } from "../../model/quorum.ts";
@@ -35,9 +36,7 @@ export function enoughLeft(
   isStored: boolean,
 ): Refusal | undefined {
   const widest = votersOf(seen);
-  const restarted = Object.keys(known?.attempts ?? {}).flatMap((key) =>
-    /^restart:(.*)/.exec(key)?.[1]?.split(",") ?? []
-  );
+  const restarted = failedChanges(known ?? {}).flatMap((one) => one.case === "restart" ? one.nodes : []);
   // Only a latch still names this member, and it has exited again after a start: an operator has removed it.
   const isRemoved = (f: NodeFacts): boolean =>
     !widest.includes(f.node) && f.process === "no" && restarted.includes(f.node);

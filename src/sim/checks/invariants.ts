@@ -123,7 +123,9 @@ export function acts(w: World, by: Deeds, step: string, effect: Effect): void {
   const locked = nodes.filter((n) => w.host(n.name).lock?.by === by).length;
   if (
     (irreversible(effect) || changesMembership(effect)) && 2 * locked <= nodes.length && nodes.length > 0 &&
-    known(w) && !by.fencesImpostor
+    known(w) && !by.fencesImpostor &&
+    // The maintenance mark protects this work instead. Its cost for the quorum is judged when the command runs.
+    effect.does !== "maintains"
   ) {
     w.violate(
       "one manager at a time",

@@ -1,8 +1,10 @@
 /** A cluster is forgotten: in which order, under which locks, and what stays when something goes wrong. */
 import assert from "node:assert/strict";
-import { forgetCluster } from "../../../src/engine/forget.ts";
+import { forgetCluster as forgetOf } from "../../../src/engine/forget.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
+import { etcd } from "../../../plugins/etcd/mod.ts";
+import { bound } from "../../../src/testing/subject.ts";
 import { clusterId, empty, latch, target } from "../core_samples.ts";
 import { World } from "./world.ts";
 
@@ -16,6 +18,7 @@ function destroyed(
   let looks = 0;
   const run: ServiceRun = {
     ...world.run,
+    service: { ...world.run.service, steps: bound({ plugin: etcd }).service.steps },
     outside: {
       ...world.run.outside,
       checks: {
@@ -39,6 +42,8 @@ function destroyed(
   const commands = () => world.log.map((l) => `${l.split(":")[0]}: ${l.trim().split("\n").at(-1)}`);
   return { world, run, commands };
 }
+const forgetCluster = (run: ServiceRun, id: string, confirm: Parameters<typeof forgetOf>[2]) =>
+  forgetOf(run, id, confirm, () => {}, new AbortController().signal);
 const yes = () => Promise.resolve(true);
 
 Deno.test("latches go node by node under their locks, then the manager's memory; what it tried stays", async () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { atRest, failedOnce, joinTimeLeft, remember } from "../../../src/engine/stored_memory.ts";
-import { tryKey } from "../../../src/model/change.ts";
+import { tryKey } from "../../../src/model/change_key.ts";
 import type { Memory } from "../../../src/model/observation.ts";
 import { cluster, clusterId, host, idOf, place, sick, target } from "../core_samples.ts";
 

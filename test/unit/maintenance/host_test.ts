@@ -1,6 +1,7 @@
 /** What a host says about its reboots. */
 import assert from "node:assert/strict";
 import shell from "../../../src/maintenance/host.sh" with { type: "text" };
+import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "../node/host.ts";
 
 async function ask(host: Host, command: string): Promise<string> {
@@ -8,7 +9,7 @@ async function ask(host: Host, command: string): Promise<string> {
     /(?<=[ #])\/(run\/reboot|boot\/|usr\/lib\/modules|etc\/|proc\/\[)/g,
     `${host.root}/$1`,
   );
-  return (await host.sh(`${moved}\n${command}`)).out.trim();
+  return (await host.sh(`${shellFor("quorate_boot_id", "")}${moved}\n${command}`)).out.trim();
 }
 
 function running(host: Host, version: string): void {

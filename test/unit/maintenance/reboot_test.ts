@@ -38,6 +38,11 @@ class Fleet implements Disposable {
       if (this.world.data.has(request.node)) this.world.running.add(request.node);
       return Promise.resolve(0);
     },
+    onHost: (_, node) => {
+      this.rebooted.push(node);
+      this.#bootedAt = this.world.now;
+      return Promise.resolve({ outcome: "converged", changed: 1, reply: exited(0) });
+    },
     note: () => {},
     warn: (text) => this.warnings.push(text),
     stop: this.world.stop.signal,
@@ -48,10 +53,6 @@ class Fleet implements Disposable {
       count = this.rebooted.filter((one) => one === node).length;
     if (this.world.silent.has(node)) return exited(255, "", "no route");
     if (command.includes("host_uptime")) return exited(this.isBooting ? 0 : 1);
-    if (command.startsWith("host_reboot")) {
-      this.rebooted.push(node);
-      this.#bootedAt = this.world.now;
-    }
     const needs = command.includes("host_has_osds")
       ? `\n${count > 0 && command.includes("needs") ? "no" : "yes"}`
       : "";

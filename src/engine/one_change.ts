@@ -1,0 +1,154 @@
+/**
+ * Makes one change of the loop: prepares it under the locks, runs its steps, and records the result.
+ *
+ * @module
+ */
+import { afterTask } from "../classify/tasks.ts";
+import { caseTraits, type Change, subjectOf } from "../model/change.ts";
+import { tryKey } from "../model/change_key.ts";
+import type { Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { stepsFor } from "../plan/requests.ts";
+import type { Step } from "../playbook/dsl/step.ts";
+import { noRoomFor } from "../rules/node_fit.ts";
+import { badOrder } from "../rules/order.ts";
+import { inRunOrder } from "../rules/s18_snapshot.ts";
+import { joinsTooEarly } from "../rules/s27_diverged.ts";
+import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
+import { backupsForbid } from "./facts/backups_check.ts";
+import { checkNetwork } from "./facts/data_and_network_checks.ts";
+import { unfound } from "./facts/dns_check.ts";
+import { publishingFirst } from "./publish.ts";
+import type { Ending } from "./run_end.ts";
+import type { RunState } from "./run_state.ts";
+import { reusedSnapshot } from "./snapshot_reuse.ts";
+import { reportStart } from "./steps/change.ts";
+import { type ChangeEnd, failureText, runSteps } from "./steps/runner.ts";
+import { bootBefore, failedOnce, joinTimeLeft } from "./stored_memory.ts";
+
+/** "done"; the end of the run; or undefined if the nodes must be checked again. `timedOut`: a wait of the change has failed. */
+type Made = "done" | Ending & { readonly timedOut?: boolean } | undefined;
+
+export async function makeChange(state: RunState, change: Change, seen: Observation): Promise<Made> {
+  const steps = await prepare(state, change, seen);
+  if (steps === undefined || "outcome" in steps) return steps;
+  const cures = change.case === "task" && change.cures;
+  const reportDone = reportStart(state, {
+    case: change.case,
+    subject: subjectOf(change),
+    ...cures && { cures },
+  }, steps);
+  const end = await run(state, change, seen, steps);
+  state.end.hasActed ||= end.acted;
+  await state.stored.write(state.window.count(change, seen, end, state.stored.now));
+  switch (end.kind) {
+    case "outdated":
+      return undefined;
+    case "refused":
+      return refuse(state, change, end.refusal);
+    case "yielded":
+      return state.end.yielded(end.holder);
+    case "interrupted":
+      return { outcome: "unfinished", why: end.why };
+    case "failed": {
+      const timedOut = end.failure.cause === "notTrueInTime";
+      return await recordFailure(state, change)
+        ? undefined
+        : { outcome: "failed", why: failureText(end.failure), timedOut };
+    }
+    case "done":
+      await recordSuccess(state, change, steps);
+      reportDone();
+      return "done";
+  }
+}
+
+/** The run continues if another change can be made instead. */
+const refuse = ({ unable, end }: RunState, change: Change, refusal: Refusal): Promise<Ending> | undefined =>
+  unable.note(change, refusal) ? undefined : end.refused([refusal]);
+
+/** Takes the locks, and makes the checks that come before the first step. */
+async function prepare(
+  state: RunState,
+  change: Change,
+  seen: Observation,
+): Promise<readonly Step[] | Ending | undefined> {
+  // An impostor has no vote, and must also be fenced while the majority is down.
+  const isAlone = change.case === "retire" && change.impostor && seen.state !== "held";
+  const locked = await state.lock(seen, isAlone ? [change.node.name] : undefined);
+  if (locked !== "locked") return locked;
+  const { run } = state, { service, target, outside } = run, { desired, policy } = target;
+  const joinTimeoutMs = "node" in change && change.node !== undefined
+    ? joinTimeLeft(state.stored.now, seen, change.node.name, policy.joinTimeoutMs, outside.clock.wall())
+    : policy.joinTimeoutMs;
+  const backup = policy.backup !== false;
+  const listed = stepsFor(service, target, change, { seen, desired, backup, joinTimeoutMs });
+  const steps = inRunOrder(listed, change, seen);
+  const forbidden = badOrder(listed, backup && seen.state === "held") ??
+    joinsTooEarly(seen, steps.map((s) => s.effect)) ?? await backupsForbid(run, change, seen);
+  if (forbidden !== undefined) return state.end.refused([forbidden]);
+  const lost = await unfound(run, change, seen);
+  if (lost !== undefined) return refuse(state, change, lost);
+  const joiners = checksNetworkLate(change, steps) ? [] : joinersOf(change);
+  return await state.findings.inspect(run, change, seen, joiners) ? undefined : steps;
+}
+
+/** S28: the operator's own steps may open the ports first. */
+const checksNetworkLate = (change: Change, steps: readonly Step[]): boolean =>
+  joinersOf(change).length > 0 && mayOpenPorts(steps);
+
+async function run(
+  state: RunState,
+  change: Change,
+  seen: Observation,
+  steps: readonly Step[],
+): Promise<ChangeEnd> {
+  const { run, view, stored } = state, { clock } = run.outside;
+  let late: Promise<Refusal | undefined> | undefined;
+  view.concern(steps.flatMap(({ effect }) => "node" in effect ? [effect.node] : []));
+  return await runSteps({
+    ...state.scene,
+    skipped: await reusedSnapshot(run, change, steps, stored.now),
+    dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
+    reboot: {
+      before: bootBefore(stored.now, change, clock.wall()),
+      note: (boot) =>
+        stored.write({ ...stored.now, reboot: { change: tryKey(change), boot, atMs: clock.wall() } }),
+    },
+    beforeStep: publishingFirst(run, view, change),
+    lateNetworkCheck: checksNetworkLate(change, steps)
+      ? () => late ??= checkNetwork(run, seen, joinersOf(change), true).then(({ refusal }) => refusal)
+      : undefined,
+  }, steps);
+}
+
+/** Returns whether the run continues: a start that has failed may prove that the data is damaged, and then a rebuild follows. */
+async function recordFailure({ run, view, stored }: RunState, change: Change): Promise<boolean> {
+  const node = "node" in change ? change.node : undefined;
+  if (node !== undefined) view.invalidate();
+  const facts = node && (await view.see("all")).nodes[node.name];
+  // A known obstacle costs no try. The next run refuses the change for it, and makes it as soon as the obstacle is gone.
+  if (noRoomFor(change, facts) === undefined) {
+    await stored.write(failedOnce(stored.now, change, run.outside.clock.wall()));
+  }
+  return change.case === "repairCrashed" && facts?.data.state === "damaged";
+}
+
+async function recordSuccess(state: RunState, change: Change, steps: readonly Step[]): Promise<void> {
+  const { run, stored, request } = state;
+  state.changed++;
+  await stored.write(afterTask(stored.now, change, run.outside.clock.wall()));
+  // A task may change what the next task measures, whatever its effects are.
+  if (change.case === "task") state.view.invalidate();
+  if (steps.some(({ effect }) => effect.does === "reboots")) {
+    const { reboot: _, ...memory } = stored.now;
+    await stored.write(memory);
+    // The reboot has ended the lock on that node.
+    await state.unlock();
+  }
+  // Once its data is gone, the member is repaired like any other.
+  const isRebuilt = request?.do === "rebuild" && caseTraits(change.case).renewsData && "node" in change &&
+    change.node?.name === request.node;
+  if (isRebuilt) state.request = undefined;
+  state.findings.clear();
+}

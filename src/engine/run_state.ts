@@ -1,0 +1,98 @@
+/**
+ * What one run over a service holds from one change to the next: its view of the nodes, its locks, the count of removals (S9),
+ * and what can only delay or forbid a change.
+ *
+ * @module
+ */
+import type { Happening } from "../model/event.ts";
+import type { Observation, Target } from "../model/observation.ts";
+import type { Request } from "../model/request.ts";
+import { answerOn } from "./facts/command_probe.ts";
+import { Findings } from "./facts/findings.ts";
+import { type View, viewOf } from "./facts/view.ts";
+import { type Locks, nodeLocks } from "./node_locks.ts";
+import type { ServiceRun } from "./outside.ts";
+import { RemovalWindow } from "./removal_window.ts";
+import { type Ending, type Preparation, RunEnd } from "./run_end.ts";
+import type { Held } from "./run_lock.ts";
+import { cannotRecord, RunMemory } from "./run_memory.ts";
+import { Unable } from "./steps/failed_preflight.ts";
+import type { Scene } from "./steps/step_context.ts";
+import { afterComparison } from "./stored_memory.ts";
+
+/** An older observation is repeated once the locks are held. */
+const OLD_MS = 5_000;
+
+export class RunState {
+  /** The configured service, with the nodes that are desired now. */
+  run: ServiceRun;
+  /** A request to rebuild ends when the member's data is set aside. */
+  request: Request | undefined;
+  /** The number of completed changes. */
+  changed = 0;
+  readonly locks: Locks;
+  readonly end: RunEnd;
+  readonly stored: RunMemory;
+  readonly window: RemovalWindow;
+  readonly view: View;
+  readonly unable = new Unable();
+  readonly findings: Findings;
+  #isLocked = false;
+
+  constructor(
+    readonly configured: ServiceRun,
+    { lease, unwritten }: Held,
+    readonly emit: (h: Happening) => void,
+    stop: AbortSignal,
+    readonly preparation?: Preparation,
+  ) {
+    const { target: { policy }, outside: { clock, store } } = this.run = configured;
+    this.request = configured.request;
+    this.locks = nodeLocks(configured);
+    this.end = new RunEnd(clock, lease, emit, stop, clock.now() + policy.deadlineMs, preparation);
+    this.stored = new RunMemory(store, unwritten);
+    this.window = new RemovalWindow(policy, clock.wall());
+    this.view = viewOf(configured, answerOn(configured));
+    const onCompared = (isDiverged: boolean): Promise<void> =>
+      this.stored.write(afterComparison(this.stored.now, isDiverged));
+    this.findings = new Findings(this.view, this.unable, emit, onCompared);
+  }
+
+  get scene(): Scene {
+    const { run, view, locks, emit, end: { lease, stop, deadlineAt } } = this;
+    return { run, view, locks, lease, emit, stop, deadlineAt };
+  }
+
+  /** If other nodes are desired now, a majority of those has to be locked. */
+  aimAt(target: Target): void {
+    const names = ({ desired }: Target): string => desired.map((n) => n.name).join();
+    if (names(target) === names(this.run.target)) return;
+    this.run = { ...this.configured, target };
+    this.#isLocked = false;
+  }
+
+  /** "locked" if a change may begin; else the end of the run, or undefined if the nodes must be checked again. */
+  async lock(seen: Observation, only?: readonly string[]): Promise<Ending | "locked" | undefined> {
+    const unwritten = await this.stored.obstacle();
+    if (unwritten !== undefined) return this.end.refused([cannotRecord(unwritten)]);
+    if (this.locks.narrowTo(only)) this.#isLocked = false;
+    if (this.#isLocked) return "locked";
+    const busy = await this.locks.majority(this.run.target, seen);
+    if (busy?.kind === "refused") return this.end.refused([busy.refusal]);
+    if (busy?.kind === "busy") return this.end.yielded(busy.holder);
+    this.#isLocked = true;
+    // An observation from before the locks may show another manager's unfinished work. Otherwise what is due stays due, and
+    // each step checks what it may touch. Only a proof that no cluster exists has to be made under the locks.
+    const isQuiet = this.locks.quietSince(seen);
+    if (!isQuiet) this.view.forget();
+    const isCurrent = isQuiet && seen.state === "held" && this.run.outside.clock.now() - seen.at <= OLD_MS;
+    return isCurrent ? "locked" : undefined;
+  }
+
+  /** The next change takes all locks again, like a new run. */
+  async unlock(): Promise<void> {
+    await this.locks.close();
+    this.#isLocked = false;
+    this.view.forget();
+  }
+}

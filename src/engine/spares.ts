@@ -1,0 +1,69 @@
+/**
+ * All that the loop does for spares: it decides which nodes are desired, counts downtimes, and takes the snapshot for a
+ * replacement early.
+ *
+ * @module
+ */
+import { classify } from "../classify/classify.ts";
+import type { Input } from "../classify/input.ts";
+import type { Verdict } from "../model/change.ts";
+import { stepsFor } from "../plan/requests.ts";
+import { snapshotStepsIn } from "../rules/s18_snapshot.ts";
+import { upcomingReplacement, withSpares } from "../spares/desired.ts";
+import { afterEarlySnapshot } from "../spares/downtime.ts";
+import type { Ending } from "./run_end.ts";
+import type { RunState } from "./run_state.ts";
+import { shareReturns } from "./shared_returns.ts";
+import { reusedSnapshot } from "./snapshot_reuse.ts";
+import { runChange } from "./steps/change.ts";
+import { failureText } from "./steps/runner.ts";
+
+export class Spares {
+  readonly #warnings = new Set<string>();
+  #hasSnapshot = false;
+
+  constructor(readonly state: RunState) {}
+
+  /** The verdict, with spares in the place of the members that they replace. */
+  classify(configured: Input): Verdict {
+    const { input, explained } = withSpares(configured);
+    this.state.aimAt(input.target);
+    return explained(classify(input));
+  }
+
+  /** `inputOf` is called only for a service with spares. */
+  async countDowntimes(inputOf: () => Input): Promise<void> {
+    const { configured, stored, emit } = this.state;
+    if (configured.target.spares === undefined) return;
+    const { seen, memory } = withSpares(inputOf()).input;
+    const shared = await shareReturns(configured, seen, stored.now, memory);
+    for (const text of shared.warnings.filter((one) => !this.#warnings.has(one))) {
+      this.#warnings.add(text);
+      emit({ event: "warned", text });
+    }
+    await stored.write(shared.memory);
+  }
+
+  /** S18: takes the snapshot for a replacement that will soon be due. Returns whether to check again, or the end of the run. */
+  async snapshotEarly(inputOf: () => Input): Promise<Ending | boolean> {
+    const { state } = this, { run, stored } = state, { service, target, outside } = run;
+    if (this.#hasSnapshot || state.end.isDue()) return false;
+    const input = inputOf(), { seen } = input, change = upcomingReplacement(input);
+    if (change === undefined) return false;
+    const desired = target.desired.map((n) => n.name === change.member.node ? change.node : n);
+    const backup = target.policy.backup !== false;
+    const steps = stepsFor(service, target, change, { seen, desired, backup, joinTimeoutMs: 0 });
+    const snapshot = snapshotStepsIn(steps);
+    if (snapshot.length === 0 || await reusedSnapshot(run, change, steps, stored.now)) return false;
+    const locked = await state.lock(seen);
+    if (locked !== "locked") return locked ?? true;
+    this.#hasSnapshot = true;
+    if ((await state.findings.compare(run, seen)).divergence !== undefined) return true;
+    const subject = `snapshot before replacing ${change.member.node ?? change.member.id}`;
+    const end = await runChange(state.scene, { case: "task", subject }, snapshot);
+    await stored.write(afterEarlySnapshot(stored.now, outside.clock.wall(), target.policy));
+    state.view.invalidate();
+    // After any other end, the replacement takes its own snapshot.
+    return end.kind === "failed" ? { outcome: "failed", why: failureText(end.failure) } : true;
+  }
+}

@@ -1,0 +1,34 @@
+/**
+ * Runs the steps of one change, and reports its start and its end.
+ *
+ * @module
+ */
+import { type Step, titleOf } from "../../playbook/dsl/step.ts";
+import { type ChangeEnd, runSteps } from "./runner.ts";
+import type { Scene } from "./step_context.ts";
+
+/** How events name a change. `cures`: the alarm that it ends. */
+interface Named {
+  readonly case: string;
+  readonly subject: string;
+  readonly cures?: string;
+}
+
+/** Returns the function that reports the completion. */
+export function reportStart(
+  { run: { outside: { clock } }, emit }: Pick<Scene, "run" | "emit">,
+  change: Named,
+  steps: readonly Step[],
+): () => void {
+  const began = clock.now();
+  emit({ event: "changeStarted", ...change, steps: steps.map((s) => ({ id: s.id, title: titleOf(s) })) });
+  return () =>
+    emit({ event: "changeDone", case: change.case, subject: change.subject, ms: clock.now() - began });
+}
+
+export async function runChange(scene: Scene, change: Named, steps: readonly Step[]): Promise<ChangeEnd> {
+  const reportDone = reportStart(scene, change, steps);
+  const end = await runSteps(scene, steps);
+  if (end.kind === "done") reportDone();
+  return end;
+}

@@ -1,0 +1,81 @@
+/**
+ * Runs a reboot or an operator's command as a change. It holds no lock, because it may take hours, and repairs of the other
+ * members must go on meanwhile. The maintenance mark keeps every manager away from this node instead (S6).
+ *
+ * @module
+ */
+import { subjectOf } from "../../model/change.ts";
+import type { Happening } from "../../model/event.ts";
+import type { Fleet, Reply, Session } from "../../model/fleet.ts";
+import type { HostNode } from "../../model/node.ts";
+import type { HostWork } from "../../model/request.ts";
+import { hostChange, stepsFor } from "../../plan/requests.ts";
+import { badOrder } from "../../rules/order.ts";
+import { answerOn } from "../facts/command_probe.ts";
+import { viewOf } from "../facts/view.ts";
+import { nodeLocksOnly } from "../lease.ts";
+import { type Locks, nodeLocks } from "../node_locks.ts";
+import type { ServiceRun } from "../outside.ts";
+import type { End } from "../run_lock.ts";
+import { runChange } from "./change.ts";
+import { failureText } from "./runner.ts";
+
+/** `reply`: the host's answer to the work itself. Undefined if that was not sent. */
+export type HostWorkEnd = End & { readonly reply?: Reply | undefined };
+
+/** `isLast`: of the services on this host. The others run only the steps that their playbooks put before the work. */
+export async function runHostWork(
+  run: ServiceRun,
+  { node, work, isLast }: { readonly node: HostNode; readonly work: HostWork; readonly isLast: boolean },
+  emit: (h: Happening) => void,
+  stop: AbortSignal,
+): Promise<HostWorkEnd> {
+  const { service, target } = run, view = viewOf(run, answerOn(run)), seen = await view.observe(true);
+  const change = hostChange(seen, node, work);
+  const context = {
+    seen,
+    desired: target.desired,
+    backup: false,
+    joinTimeoutMs: target.policy.joinTimeoutMs,
+  };
+  const all = stepsFor(service, target, change, context);
+  const at = all.findIndex(({ effect }) => effect.does === "maintains");
+  const steps = isLast || at < 0 ? all : all.slice(0, at);
+  if (steps.length === 0) return { outcome: "steady", changed: 0 };
+
+  let reply: Reply | undefined;
+  const locks: Locks = {
+    ...nodeLocks(run, []),
+    on: (name) =>
+      Promise.resolve({ kind: "held", session: unlocked(run.outside.fleet, name, (found) => reply = found) }),
+  };
+  const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
+  const refusal = badOrder(steps, false);
+  const end = refusal === undefined
+    ? await runChange(scene, { case: change.case, subject: subjectOf(change) }, steps)
+    : { kind: "refused", refusal } as const;
+  switch (end.kind) {
+    case "done":
+      return { outcome: "converged", changed: 1, reply };
+    case "refused":
+      emit({ event: "refused", refusals: [end.refusal] });
+      return { outcome: "refused", changed: 0, why: end.refusal.evidence, reply };
+    case "failed":
+      return { outcome: "failed", changed: 0, why: failureText(end.failure), reply };
+    default:
+      return { outcome: "unfinished", changed: 0, ..."why" in end && { why: end.why }, reply };
+  }
+}
+
+const unlocked = (fleet: Fleet, node: string, onWork: (reply: Reply) => void): Session => ({
+  node,
+  found: "",
+  held: false,
+  async run(script, options) {
+    const reply = await fleet.run(node, script, options);
+    if (options.about?.effect.does === "maintains") onWork(reply);
+    return reply;
+  },
+  alive: () => Promise.resolve(false),
+  close: () => Promise.resolve(),
+});

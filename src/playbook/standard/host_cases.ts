@@ -1,0 +1,54 @@
+/**
+ * The cases that concern a host and not its member. They are the same for every service, so no playbook has to define them.
+ * `extend` adds steps to them like to any other case.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import type { HostWork } from "../../model/request.ts";
+import { sh } from "../dsl/command.ts";
+import { run, step } from "../dsl/step.ts";
+import { node } from "../dsl/where.ts";
+
+/** What each of these cases is about. */
+export type HostCases = {
+  readonly [K in HostWork["do"]]: Omit<HostWork<K>, "do"> & { readonly node: HostNode };
+};
+
+export const hostCases = {
+  /** The command does nothing once the host has another boot id, so any number of tries reboot it once. */
+  rebootHost: ({ node: n, boot }: HostCases["rebootHost"]) => [
+    step(`reboot:${n.name}`, run(sh`quorate_reboot ${boot}`), {
+      title: `reboot ${n.name}`,
+      on: node(n),
+      effect: { does: "maintains", node: n.name, reboots: true },
+      idempotent: true,
+      timeoutMs: 150_000,
+    }),
+  ],
+
+  runOnHost: ({ node: n, command, timeoutMs }: HostCases["runOnHost"]) => [
+    step(`command:${n.name}`, run(sh`exec sh -c ${command} </dev/null`), {
+      title: `run the operator's command on ${n.name}`,
+      on: node(n),
+      effect: { does: "maintains", node: n.name },
+      // The runner sends a step with this effect only once.
+      idempotent: true,
+      timeoutMs,
+    }),
+  ],
+
+  forget: (f: HostCases["forget"] & { readonly service: string }) => [
+    step(
+      `forget:${f.node.name}`,
+      run(sh`quorate_forget ${f.service} ${f.cluster} ${f.unit} ${f.process} ${f.dataDir}`),
+      {
+        title: `delete the latch of cluster ${f.cluster} on ${f.node.name}`,
+        on: node(f.node),
+        effect: { does: "forgets", node: f.node.name, cluster: f.cluster },
+        idempotent: true,
+        timeoutMs: 60_000,
+      },
+    ),
+  ],
+} as const;

@@ -1,0 +1,20 @@
+/**
+ * S6 for work on a whole host: a reboot or an operator's command may stop anything there. That is safe only while every manager
+ * already counts the member as down, or while the service does not need the node.
+ *
+ * @module
+ */
+import { memberOn, type Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+
+export function notInMaintenance(seen: Observation, node: string): Refusal | undefined {
+  const facts = seen.nodes[node];
+  const isUnused = memberOn(seen, node) === undefined &&
+    (seen.state === "held" || facts === undefined || facts.process === "no");
+  return isUnused || facts?.hold !== undefined ? undefined : {
+    rule: "S6",
+    evidence: `${node} is not in maintenance, or its maintenance has expired, so its vote may be needed`,
+    unblock: "run the same command again",
+    reason: { kind: "notServing", node },
+  };
+}

@@ -1,0 +1,74 @@
+/** What `--dry-run` shows for each request. */
+import assert from "node:assert/strict";
+import { extend, node, nothing, run, sh, step } from "../../../mod.ts";
+import { etcd, etcdPlaybook } from "../../../plugins/etcd/mod.ts";
+import { classify } from "../../../src/classify/classify.ts";
+import { subjectOf } from "../../../src/model/change.ts";
+import type { Request } from "../../../src/model/request.ts";
+import { afterMarks } from "../../../src/plan/forecast.ts";
+import { planService } from "../../../src/plan/plan.ts";
+import { forbidsEffect } from "../../../src/rules/effects.ts";
+import { bound } from "../../../src/testing/subject.ts";
+import { cluster, input, target } from "../core_samples.ts";
+
+const three = target("n1 n2 n3"), healthy = cluster(three, "n1 n2 n3");
+const hold = { token: "ab", by: "ops", why: "", cluster: healthy.clusterId!, untilMs: 9e12 };
+const inMaintenance = afterMarks(healthy, {
+  do: "stop",
+  on: ["n1", "n2", "n3"],
+  entries: { n2: { seq: 1, hold } },
+});
+const maintain = { do: "maintain", node: "n2", forMs: 1_000, token: "cd", by: "ops", why: "" } as const;
+
+function planned(request: Request, seen = healthy, playbook: object = etcdPlaybook) {
+  const own = bound({ plugin: etcd, playbook } as never).service;
+  const service = { ...own, drift: () => ({ settings: {} }), forbids: () => undefined };
+  const asked = input(three, seen, { request });
+  const plan = planService(service, three, { ...asked, verdict: classify(asked) }, request);
+  return {
+    changes: plan.changes.map(({ change }) => `${change.case} ${subjectOf(change)}`),
+    last: plan.changes.at(-1)?.steps.map(({ id }) => id),
+    rules: plan.refusals.map(({ rule }) => rule),
+  };
+}
+
+Deno.test("the plan of a request has each of its changes once, and nothing else", () => {
+  assert.deepEqual(
+    planned({ do: "restart", sinceMs: 0 }).changes,
+    ["n2", "n3", "n1"].map((n) => `task restart on ${n}`),
+  );
+  assert.deepEqual(planned({ do: "moveLeader", sinceMs: 0 }).changes, ["task move-leader on n1"]);
+  assert.deepEqual(planned(maintain).changes, ["task maintain on n2"]);
+  assert.deepEqual(planned({ do: "resume", node: "n2" }, inMaintenance).changes, [
+    "task end-maintenance on n2",
+    "repairCrashed n2",
+  ]);
+});
+
+Deno.test("the plan of a reboot has the steps that a playbook adds, and no reboot after a refusal", () => {
+  const request = { ...maintain, work: { do: "rebootHost", boot: "1" } } as const;
+  const playbook = extend(etcdPlaybook, {
+    rebootHost: {
+      before: {
+        reboot: (
+          f,
+        ) => [step("drain", run(sh`drain`), { on: node(f.node), effect: nothing, idempotent: true })],
+      },
+    },
+  });
+  assert.deepEqual(planned(request, healthy, playbook), {
+    changes: ["task maintain on n2", "task reboot on n2"],
+    last: ["drain", "reboot:n2"],
+    rules: [],
+  });
+  assert.deepEqual(planned({ ...request, node: "n3" }, inMaintenance), {
+    changes: [],
+    last: undefined,
+    rules: ["S6"],
+  });
+});
+
+Deno.test("S6 allows work on a host only while its member is in maintenance", () => {
+  const rule = (node: string) => forbidsEffect(inMaintenance, { does: "maintains", node })?.rule;
+  assert.deepEqual(["n2", "n3", "n4"].map(rule), [undefined, "S6", undefined]);
+});

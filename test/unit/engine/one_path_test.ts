@@ -1,0 +1,33 @@
+/** Only the step runner sends commands that change a node. */
+import assert from "node:assert/strict";
+import { codeOf, files } from "../imports.ts";
+
+/** The files outside the runner that send a command, and why none of these commands affects a member. */
+const HARMLESS: Record<string, string> = {
+  "src/adopt/probe.ts": "reads how a service was set up",
+  "src/backup/ssh.ts": "stores copies on a host that is not a member",
+  "src/cli/status_facts.ts": "reads the uptime of a process",
+  "src/engine/node_locks.ts": "holds the lock files in /run",
+  "src/maintenance/automatic_stops.ts": "reads the settings of update jobs",
+  "src/maintenance/host.ts": "reads the boot id, and whether an update needs a reboot",
+  "src/manager/data_size.ts": "reads the size of the data",
+  "src/manager/return_notes.ts": "writes a note in /run that only delays a replacement",
+  "src/readiness/node_tests.ts": "tests tools and permissions in temporary files",
+  "src/watch/exit_trigger.ts": "waits for the exit of a process",
+};
+
+/** The runner itself, the node checks, and the implementations of a fleet. */
+const isExempt = (file: string) => /^src\/(engine\/(steps|facts)|ssh|sim|testing)\//.test(file);
+
+Deno.test("outside the step runner, only the listed files send commands to a node", () => {
+  const sends =
+    /(fleet|session)\??\s*\.(run|lock|upload)\b|\{[^{}]*\b(run|lock|upload)\b[^{}]*\} = [\w.]*(fleet|session)\b/i;
+  const found = files.filter((file) => !isExempt(file) && sends.test(codeOf(file)));
+  assert.deepEqual(found.toSorted(), Object.keys(HARMLESS));
+});
+
+Deno.test("the node checks use no session, so they cannot act under a lock", () => {
+  const checks = files.filter((file) => file.startsWith("src/engine/facts/"));
+  assert.ok(checks.length > 5);
+  assert.deepEqual(checks.filter((file) => /\bsession\b|fleet\.(lock|upload)/i.test(codeOf(file))), []);
+});

@@ -37,6 +37,83 @@ export function casesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
   { layout, parallel, removesDeadAfterSync, sharesProcess }: ServiceTraits<C>,
   has: (name: OperationName) => boolean,
 ) {
+  const cases = {
+    bootstrap: (f: ChangeOf<"bootstrap">, c: C) => {
+      // An interrupted bootstrap is resumed. No node is started as `new` twice (S1).
+      const fresh = f.nodes.filter((n) => c.seen.nodes[n.name]?.started === "none");
+      return [
+        ...eachInLane(fresh, (n) => op.stage(n, c, f)),
+        ...each(fresh, (n) => [writeIntent(n, c.desired, f.token, layout(c, n))]),
+        ...each(fresh, (n) => op.configureNew(n, c, f)),
+        ...fresh.flatMap((n) => op.startNew(n, c, f)),
+        ...f.nodes.filter((n) => !fresh.includes(n)).flatMap((n) => op.resume(n, c, f)),
+        waitFormed(f.nodes),
+        ...op.initialize(c, f),
+        ...each(f.nodes, (n) => op.enable(n, c)),
+        ...each(f.nodes, (n) => op.latch(n, c)),
+        ...f.nodes.flatMap((n) => op.clearIntent(n, c)),
+      ];
+    },
+
+    restart: (f: ChangeOf<"restart">, c: C) => [...f.nodes.flatMap((n) => op.resume(n, c, f)), waitQuorum()],
+
+    add: (f: ChangeOf<"add">, c: C) => [
+      ...prepare(f, c),
+      ...learn(f, c),
+      ...op.promote(f.node, c, f),
+      ...settle([f.node], c),
+    ],
+
+    remove: (f: ChangeOf<"remove">, c: C) => [
+      ...op.snapshot(c, f.member),
+      ...leave(f.member, f.node, c),
+      ...settle([], c, f.member),
+    ],
+
+    replace: (f: ChangeOf<"replace">, c: C) => [...f.dead ? replaceDead(f, c) : replaceHealthy(f, c)],
+
+    retire: (f: ChangeOf<"retire">, c: C) => [
+      fence(f.node, layout(c, f.node)),
+      ...f.impostor ? [] : [setAside(f.node, f.staleId ?? "none", layout(c, f.node))],
+    ],
+
+    repairCrashed: (f: ChangeOf<"repairCrashed">, c: C) => [
+      ...op.resume(f.node, c, f),
+      waitSettled("wait-all", [f.node], c.seen),
+    ],
+
+    repairWiped: (f: ChangeOf<"repairWiped">, c: C) => [
+      ...has("rejoin") ? rejoin(f, c) : joinAgain(f, c),
+      ...settle([f.node], c, f.member),
+    ],
+
+    rebuild: (f: ChangeOf<"rebuild">, c: C) => [
+      ...op.transfer(f.member, c),
+      ...discardData(f.node, f.member, c.seen, layout(c, f.node)),
+    ],
+
+    repairConfig: (f: ChangeOf<"repairConfig">, c: C) => [
+      ...given(has("reconfigure") && !f.latchOnly, () => [
+        ...op.transfer(f.member, c),
+        ...op.reconfigure(f.node, c, f),
+        waitSettled("wait-all", [f.node], c.seen),
+      ]),
+      ...given(holdsItsData(c.seen, f.member), () => op.latch(f.node, c)),
+    ],
+
+    prune: (f: ChangeOf<"prune">, c: C) => [prune(f.node, f.paths, layout(c, f.node))],
+
+    /** It precedes every task and request that interrupts a member. */
+    task: (f: Due, c: C) => op.transfer(f.member, c),
+    restartMember: (f: Due, c: C) => op.restart(f.node, c),
+    stopMember: (f: Due, c: C) => op.stop(f.node, c),
+
+    quorumLost: (f: ChangeOf<"quorumLost">) => [step("refuse", refuse(f.refusal))],
+    /** A plugin that can recover overrides these two cases with `recoverySteps`. */
+    recover: () => unsupported("start a new cluster from the data of one member"),
+    restore: () => unsupported("restore a snapshot"),
+  };
+
   const lane: typeof inLane = (name, steps) => parallel ? inLane(name, steps) : steps;
   const each: typeof eachInLane = (nodes, steps) => nodes.flatMap((n) => lane(n.name, steps(n)));
 
@@ -119,82 +196,7 @@ export function casesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
     ];
   };
 
-  return {
-    bootstrap: (f: ChangeOf<"bootstrap">, c: C) => {
-      // An interrupted bootstrap is resumed. No node is started as `new` twice (S1).
-      const fresh = f.nodes.filter((n) => c.seen.nodes[n.name]?.started === "none");
-      return [
-        ...eachInLane(fresh, (n) => op.stage(n, c, f)),
-        ...each(fresh, (n) => [writeIntent(n, c.desired, f.token, layout(c, n))]),
-        ...each(fresh, (n) => op.configureNew(n, c, f)),
-        ...fresh.flatMap((n) => op.startNew(n, c, f)),
-        ...f.nodes.filter((n) => !fresh.includes(n)).flatMap((n) => op.resume(n, c, f)),
-        waitFormed(f.nodes),
-        ...op.initialize(c, f),
-        ...each(f.nodes, (n) => op.enable(n, c)),
-        ...each(f.nodes, (n) => op.latch(n, c)),
-        ...f.nodes.flatMap((n) => op.clearIntent(n, c)),
-      ];
-    },
-
-    restart: (f: ChangeOf<"restart">, c: C) => [...f.nodes.flatMap((n) => op.resume(n, c, f)), waitQuorum()],
-
-    add: (f: ChangeOf<"add">, c: C) => [
-      ...prepare(f, c),
-      ...learn(f, c),
-      ...op.promote(f.node, c, f),
-      ...settle([f.node], c),
-    ],
-
-    remove: (f: ChangeOf<"remove">, c: C) => [
-      ...op.snapshot(c, f.member),
-      ...leave(f.member, f.node, c),
-      ...settle([], c, f.member),
-    ],
-
-    replace: (f: ChangeOf<"replace">, c: C) => [...f.dead ? replaceDead(f, c) : replaceHealthy(f, c)],
-
-    retire: (f: ChangeOf<"retire">, c: C) => [
-      fence(f.node, layout(c, f.node)),
-      ...f.impostor ? [] : [setAside(f.node, f.staleId ?? "none", layout(c, f.node))],
-    ],
-
-    repairCrashed: (f: ChangeOf<"repairCrashed">, c: C) => [
-      ...op.resume(f.node, c, f),
-      waitSettled("wait-all", [f.node], c.seen),
-    ],
-
-    repairWiped: (f: ChangeOf<"repairWiped">, c: C) => [
-      ...has("rejoin") ? rejoin(f, c) : joinAgain(f, c),
-      ...settle([f.node], c, f.member),
-    ],
-
-    rebuild: (f: ChangeOf<"rebuild">, c: C) => [
-      ...op.transfer(f.member, c),
-      ...discardData(f.node, f.member, c.seen, layout(c, f.node)),
-    ],
-
-    repairConfig: (f: ChangeOf<"repairConfig">, c: C) => [
-      ...given(has("reconfigure") && !f.latchOnly, () => [
-        ...op.transfer(f.member, c),
-        ...op.reconfigure(f.node, c, f),
-        waitSettled("wait-all", [f.node], c.seen),
-      ]),
-      ...given(holdsItsData(c.seen, f.member), () => op.latch(f.node, c)),
-    ],
-
-    prune: (f: ChangeOf<"prune">, c: C) => [prune(f.node, f.paths, layout(c, f.node))],
-
-    /** It precedes every task and request that interrupts a member. */
-    task: (f: Due, c: C) => op.transfer(f.member, c),
-    restartMember: (f: Due, c: C) => op.restart(f.node, c),
-    stopMember: (f: Due, c: C) => op.stop(f.node, c),
-
-    quorumLost: (f: ChangeOf<"quorumLost">) => [step("refuse", refuse(f.refusal))],
-    /** A plugin that can recover overrides these two cases with `recoverySteps`. */
-    recover: () => unsupported("start a new cluster from the data of one member"),
-    restore: () => unsupported("restore a snapshot"),
-  };
+  return cases;
 }
 
 const unsupported = (what: string): readonly Step<"refuse">[] => [

@@ -9,7 +9,7 @@ import { formerClusters, type Member, type Observation } from "../../model/obser
 import { type Command, derived, memberId, sh, text } from "../dsl/command.ts";
 import { effect, setsAside, starts } from "../dsl/effect.ts";
 import { all, fenced, learner, markedStarted, recorded, running, settled, up } from "../dsl/probe.ts";
-import { given, run, type Step, step, wait } from "../dsl/step.ts";
+import { given, run, runProven, type Step, step, wait } from "../dsl/step.ts";
 import { node } from "../dsl/where.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
 
@@ -32,7 +32,7 @@ export const fence = (n: HostNode, k: ServiceLayout, pristine?: string) =>
 const fenceWith = (n: HostNode, k: ServiceLayout, lines: readonly ReturnType<typeof text>[]) =>
   step(
     `fence:${n.name}`,
-    run(sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir} ${lines}`),
+    runProven(sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir} ${lines}`),
     {
       title: `fence ${n.name}: stop ${calledBy(k)}, keep it from starting, check that no process is left`,
       on: node(n),
@@ -48,7 +48,7 @@ const fenceWith = (n: HostNode, k: ServiceLayout, lines: readonly ReturnType<typ
 export const fenceFor = (decider: HostNode, n: HostNode, k: ServiceLayout, pristine?: string) =>
   step(
     `fence:${n.name}`,
-    run(
+    runProven(
       sh`quorate_fence ${k.unit} ${k.service} ${k.process} ${k.dataDir} ${`decider=${decider.name}`}${
         pristine === undefined ? sh`` : sh` ${`pristine=${pristine}`}`
       }`,
@@ -65,7 +65,7 @@ export const fenceFor = (decider: HostNode, n: HostNode, k: ServiceLayout, prist
 export const setAside = (n: HostNode, whose: string, k: ServiceLayout) =>
   step(
     `set-aside:${n.name}`,
-    run(
+    runProven(
       sh`quorate_set_aside ${k.dataDir} ${whose} ${k.diskId} ${k.unit} ${k.process} && quorate_unmark ${k.service} latch started`,
     ),
     {
@@ -94,7 +94,7 @@ export function discardPackageData(n: HostNode, seen: Observation, k: ServiceLay
 export const setRestAside = (n: HostNode, m: Member, k: ServiceLayout) =>
   step(
     `set-aside:${n.name}`,
-    run(sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}`),
+    runProven(sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}`),
     {
       title: `set aside the remaining data of member ${m.id} on ${n.name}`,
       on: node(n),
@@ -116,7 +116,7 @@ export const discardData = (n: HostNode, m: Member, seen: Observation, k: Servic
   fence(n, k),
   step(
     `set-aside:${n.name}`,
-    run(
+    runProven(
       sh`quorate_set_aside ${k.dataDir} ${m.id} ${k.diskId} ${k.unit} ${k.process}${
         seen.nodes[n.name]?.data.unreadable || seen.nodes[n.name]?.data.state === "damaged"
           ? sh` unreadable`

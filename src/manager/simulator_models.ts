@@ -16,9 +16,6 @@ const models = new Map<string, (options: never, optionsOn: (node: string) => nev
   ),
 );
 
-/** The plugins whose services can be simulated. */
-export const simulated: readonly string[] = [...models.keys()];
-
 /** The model of a service, whose options the spec of its plugin has checked; undefined if the plugin has none. */
 export const modelOf = (
   service: Pick<ServiceConfig, "plugin" | "options" | "nodeOptions">,
@@ -30,8 +27,7 @@ export const modelOf = (
   });
 };
 
-/** What `quorate simulate` plays for a service; undefined if its plugin has no model. */
-export function simulationFor({ config, service }: Chosen): Simulation | undefined {
-  const model = modelOf(service);
-  return model && simulationOf({ ...bind(config, service), model });
+/** What `quorate simulate` plays for a service. A custom plugin gets the default model. */
+export function simulationFor({ config, service }: Chosen): Simulation {
+  return simulationOf(bind(config, service), service.own === undefined ? modelOf(service) : undefined);
 }

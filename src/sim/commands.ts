@@ -13,6 +13,9 @@ import type { World } from "./world.ts";
 import { powerOff } from "./faults/random_faults.ts";
 import type { Commands } from "./model.ts";
 
+/** The hash of each simulated snapshot: its download has no bytes. */
+export const EMPTY_SHA256 = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
+
 export const ok: Said = { code: 0 };
 export const failed = (err: string, code = 1): Said => ({ code, err });
 
@@ -29,7 +32,15 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
     true: () => ok,
     mkdir: () => ok,
     journalctl: () => ok,
-    quorate_sha256: () => ({ code: 0, out: "0".repeat(64) }),
+    // Simulated configs pin an upload to zeros.
+    quorate_sha256: ([, file = ""]) => ({
+      code: 0,
+      out: file.endsWith(".part") ? "0".repeat(64) : EMPTY_SHA256,
+    }),
+    quorate_scratch_remove: ([, dir]) => {
+      for (const file of h.files.keys()) if (file.startsWith(`${dir}/`)) h.files.delete(file);
+      return ok;
+    },
     rm: (words) => {
       if (words.some((x) => x.startsWith(w.dataDir))) {
         judge.deletes(w, h);

@@ -13,6 +13,7 @@ import type { Memory, Observation, Target } from "../model/observation.ts";
 import { memoryOf } from "../state/memory_format.ts";
 import { unreached } from "../node/parse.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
+import { EMPTY_SHA256 } from "./commands.ts";
 import { factsOf, peersOf, surveyOf } from "./facts.ts";
 import { judgeSnapshot } from "./checks/hazards.ts";
 import type { Host } from "./host.ts";
@@ -144,7 +145,7 @@ export class Run {
         Promise.resolve({
           path: kind,
           write: () => Promise.resolve(),
-          sha256: () => "0".repeat(64),
+          sha256: () => EMPTY_SHA256,
           keep: () => {
             manager.stored = {
               at: this.deeds.storedAt = world.time.now,
@@ -293,7 +294,7 @@ export class Run {
   async #fetch(host: Host, path: string): Promise<Reply> {
     const { world } = this;
     await world.time.sleep(this.random.int(20, 200));
-    const kept = host.files.get(path);
+    const kept = world.cluster.fileOn(host, path);
     if (kept === undefined) return exited(1, "", "No such file or directory");
     const arrives = world.linked(this.manager.name, host.name) && !this.#unlucky();
     if (arrives) {

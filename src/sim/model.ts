@@ -8,12 +8,15 @@
 import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
 import type { Host } from "./host.ts";
 import type { Deeds } from "./checks/invariants.ts";
-import type { Disk, Peer } from "./peer.ts";
+import type { Disk, Entry, Peer } from "./peer.ts";
 import type { Program } from "./shell.ts";
 import type { World } from "./world.ts";
 import type { PluginDetails } from "../playbook/contract/details.ts";
 import type { Programs } from "./programs.ts";
 import type { Consensus } from "./consensus.ts";
+
+/** The optional parts of a plugin that the invariants depend on. */
+export type Feature = "preflight" | "ports" | "comparison" | "rebuild" | "recover";
 
 /** A service that can be simulated. */
 export interface Model {
@@ -26,6 +29,8 @@ export interface Model {
   readonly clientUrl: (n: HostNode) => string;
   /** With fewer members the service stops for a moment when another one joins, so the change is refused. @default 1 */
   readonly fewest?: number;
+  /** What the plugin lacks, so that no run is expected to do it. */
+  readonly lacks?: readonly Feature[];
   /** Its members in a world, of which there are none at first. */
   members(world: World, version: string): Cluster;
 }
@@ -143,6 +148,10 @@ export abstract class Cluster<P extends Peer = Peer> {
   amend?(h: Host, facts: NodeFacts): NodeFacts;
   /** What the runs should have done by the end of a schedule, and have not. */
   leftUndone?(isSteady: boolean): string | undefined;
+  /** The newest entry of the snapshot in a file. */
+  fileOn(h: Host, path: string): Entry | undefined {
+    return h.files.get(path);
+  }
   /** Its own programs and shell functions; `by`: the run that calls them. */
   abstract commands(h: Host, by: Deeds): Commands;
 

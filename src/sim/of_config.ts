@@ -7,6 +7,8 @@ import { durationText } from "../model/duration.ts";
 import type { Policy } from "../model/observation.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
 import { withoutInput } from "./input.ts";
+import type { Feature, Model } from "./model.ts";
+import { onDefaultModel } from "./raft/declared_effects.ts";
 import type { Subject } from "./scenario.ts";
 
 export interface Simulation {
@@ -27,7 +29,25 @@ const RANGES = [
 ] as const;
 const MOST_TRIES = 5;
 
-export function simulationOf({ service, target, model }: Subject): Simulation {
+const DEFAULT_MODEL = [
+  "the plugin ran on the default Raft model, which applies the effect that each step declares",
+  "the model cannot prove that a command does what it declares: test that on real hosts",
+  "the plugin's node check, `drift`, `forbids` and probes that run a command were not used",
+];
+
+const WITHOUT: Readonly<Record<Feature, string>> = {
+  preflight: "the playbook has no preflight, so it may remove a member for a node that cannot start",
+  ports: "the plugin has no `ports`, so no firewall that blocks them is simulated",
+  comparison: "the plugin has no `comparison`, so no member with diverged data is simulated",
+  rebuild: "the playbook has no case `rebuild`, so a member with damaged data may stay down",
+  recover: "the plugin cannot recover a service, so a lost quorum may stay lost",
+};
+
+/** Without a `model`, the service runs on the default one. */
+export function simulationOf(
+  { service, target }: Omit<Subject, "model">,
+  model: Model | undefined,
+): Simulation {
   const notes = target.policy.paused ? ["policy.paused is ignored"] : [];
   let policy: Policy = { ...target.policy, paused: false };
   for (const [key, leastMs, mostMs] of RANGES) {
@@ -44,13 +64,20 @@ export function simulationOf({ service, target, model }: Subject): Simulation {
     ...service.certificates?.issue ? ["the issuing of certificates"] : [],
     ...policy.backup && policy.backup.everyMs ? ["scheduled backups"] : [],
     ...policy.reboot ? ["policy.reboot"] : [],
+    ...model === undefined && target.version !== undefined ? ["upgrades"] : [],
   ];
   if (left.length > 0) notes.push(`not simulated: ${left.join(", ")}`);
   const tasks = (service.tasks ?? []).map(simulatedTask);
-  return {
-    subject: { service: { ...withoutInput(service), tasks }, target: { ...target, policy }, model },
-    notes,
-  };
+  if (model !== undefined) {
+    return {
+      subject: { service: { ...withoutInput(service), tasks }, target: { ...target, policy }, model },
+      notes,
+    };
+  }
+  const { version: _, ...unversioned } = target;
+  const subject = onDefaultModel({ ...service, tasks }, { ...unversioned, policy });
+  const lacking = (subject.model.lacks ?? []).map((feature) => WITHOUT[feature]);
+  return { subject, notes: [...notes, ...lacking, ...DEFAULT_MODEL] };
 }
 
 /**

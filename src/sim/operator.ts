@@ -40,7 +40,7 @@ export class Operator {
   readonly #followed = new Set<string>();
   /** The node that was last taken out of `members:` on advice. */
   #leaving: string | undefined;
-  /** The config has forbidden an advised command. What an operator then does by hand is not simulated. */
+  /** The config or the plugin does not allow an advised command. What an operator then does by hand is not simulated. */
   #isLimited = false;
 
   constructor(readonly world: World, readonly config: Edited, readonly terminal: Terminal) {}
@@ -139,6 +139,8 @@ export class Operator {
     advising: readonly Refusal[],
   ): Promise<Progress> {
     const args = words.filter((word) => word !== "--dry-run");
+    this.#isLimited ||= this.world.model.lacks?.some((feature) => feature === args[0]) === true;
+    if (this.#isLimited) return "done";
     let result = await this.terminal.run(args);
     // A member that keeps restarting may change its state between the prompt and the confirmation.
     for (let left = 5; left > 0 && result?.refusals[0]?.reason?.kind === "changedMeanwhile"; left--) {

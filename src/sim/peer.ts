@@ -5,6 +5,7 @@
  * @module
  */
 import type { RecordedMember } from "../model/node.ts";
+import type { Random } from "./random.ts";
 
 export interface Entry {
   readonly term: number;
@@ -75,6 +76,10 @@ export interface Disk {
 export function diskWith(log: Entry, clusterId: string, memberId: string, realm = clusterId): Disk {
   return { clusterId, memberId, realm, term: log.term, log, commit: log, pristine: false };
 }
+
+/** How long a joining member needs to fetch the leader's data. */
+export const drawFetchMs = (random: Random): number =>
+  random.weighted([[6, 300], [2, 2_000], [1, 9_000]]) ?? 0;
 
 /** A running process of the service. */
 export class Peer {

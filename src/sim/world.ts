@@ -6,7 +6,7 @@
 import type { HostNode, RecordedMember } from "../model/node.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { Host } from "./host.ts";
-import type { Cluster, Model } from "./model.ts";
+import type { Cluster, Feature, Model } from "./model.ts";
 import { type Entry, holds, type Peer } from "./peer.ts";
 import type { Random } from "./random.ts";
 import { Time } from "./time.ts";
@@ -64,6 +64,9 @@ export class World {
   /** The node at the peer URL of a member. */
   nodeOf(m: RecordedMember): HostNode | undefined {
     return this.nodes.find((n) => m.peerUrls.includes(this.model.peerUrl(n)));
+  }
+  lacks(feature: Feature): boolean {
+    return this.model.lacks?.includes(feature) === true;
   }
   tell(who: string, what: string): void {
     this.trace.push(`${(this.time.now / 1000).toFixed(3).padStart(9)} ${who.padEnd(8)} ${what}`);

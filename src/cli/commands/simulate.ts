@@ -9,7 +9,7 @@ import type { Line } from "../../report/lines.ts";
 import { duration } from "../../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say } from "../cli.ts";
 import { selectServices } from "../config.ts";
-import { simulated, simulationFor } from "../../manager/simulator_models.ts";
+import { simulationFor } from "../../manager/simulator_models.ts";
 import { atLeastOne, globalAliases, globalFlags, oneArgument, oneService } from "../flags.ts";
 import { command } from "../command.ts";
 
@@ -47,18 +47,7 @@ export async function simulate(cli: Cli, flags: SimulateFlags, name?: string): P
   const [first] = read.services;
   if (first === undefined) return misused(cli, flags, `${read.path} has no service`);
   const { service } = first;
-  const simulation = simulationFor(first);
-  if (simulation === undefined) {
-    const instead = "test your plugin with FakeFleet from quorate/testing";
-    return misused(
-      cli,
-      flags,
-      `only ${
-        new Intl.ListFormat("en-GB").format(simulated)
-      } can be simulated, not ${service.plugin.name}: ${instead}`,
-    );
-  }
-  const { subject, notes } = simulation;
+  const { subject, notes } = simulationFor(first);
 
   if (flags.seed !== undefined) {
     const played = await playSchedule(subject, flags.seed);

@@ -8,7 +8,7 @@ import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts"
 import type { Host } from "../host.ts";
 import type { Deeds } from "../checks/invariants.ts";
 import { Cluster, type Commands, type Model } from "../model.ts";
-import type { Disk, Entry } from "../peer.ts";
+import { type Disk, drawFetchMs, type Entry } from "../peer.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
 import { changeByHand, form } from "./operator.ts";
@@ -116,7 +116,7 @@ export class Ceph extends Cluster<Mon> implements Medium {
   protected launch(h: Host, disk: Disk): Mon {
     const { random, time } = this.world;
     const store = storeOf(disk);
-    const fetch = random.weighted([[6, 300], [2, 2_000], [1, 9_000]]) ?? 0;
+    const fetch = drawFetchMs(random);
     const removedAt = this.removedAt.get(h.name) ?? -Infinity;
     const isShunned = !store.joined && time.now - removedAt < RECENTLY_MS && random.percent(30);
     const heededAt = this.unsuited(h) !== undefined

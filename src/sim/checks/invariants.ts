@@ -135,8 +135,12 @@ export function acts(w: World, by: Deeds, step: string, effect: Effect): void {
   // Whoever is latched is this service's from then on.
   by.latched ||= [...w.hosts.values()].some((h) => h.marks.has("latch"));
   const mine = nodes.filter((n) => by.target.desired.some((d) => d.name === n.name)).length;
+  // A bootstrap may found the cluster on one node, and add the others later.
+  const isFounded = by.case === "bootstrap" && mine === nodes.length &&
+    nodes.every((n) => w.host(n.name).marks.has("started"));
   if (
-    effect.does === "latches" && !by.latched && nodes.length > 0 && 2 * mine <= by.target.desired.length &&
+    effect.does === "latches" && !by.latched && !isFounded && nodes.length > 0 &&
+    2 * mine <= by.target.desired.length &&
     known(w)
   ) {
     w.violate(
@@ -193,10 +197,13 @@ export function changesMembers(
   if (gone !== undefined && gone.role === "voter" && w.cluster.started(gone)) {
     judgeGoing(w, by, what, leader, gone, before);
   }
-  if (votersOf(after).length > votersOf(before).length) {
-    by.promoted = true;
-    by.removed = Math.max(0, by.removed - 1);
-  }
+  if (votersOf(after).length > votersOf(before).length) addsVoter(by);
+}
+
+/** A run gives a node a vote, which makes up for one removal (S9). */
+export function addsVoter(by: Deeds): void {
+  by.promoted = true;
+  by.removed = Math.max(0, by.removed - 1);
 }
 
 /** S18: only a repair may come before its snapshot, and the replacement of a dead member may use a recent one. */
@@ -236,7 +243,7 @@ function judgeComing(w: World, what: string, come: RecordedMember): void {
 
 /** Who is to take a seat runs already, or nothing is known that keeps it from starting, or that would do harm then. */
 function judgeStart(w: World, what: string, h: Host): void {
-  const why = h.peer?.ready ? undefined : h.broken ?? w.cluster.unsuited?.(h);
+  const why = h.peer?.ready || w.lacks("preflight") ? undefined : h.broken ?? w.cluster.unsuited?.(h);
   if (why !== undefined && known(w)) {
     w.violate("no member gives its seat up for a node that cannot start", `${what}: ${h.name}: ${why}`);
   }

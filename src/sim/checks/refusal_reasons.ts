@@ -81,7 +81,7 @@ const stays: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>>> =
   alarm: ["refusesWrites"],
   masked: ["heldByPerson"],
   node: ["unsupported"],
-  playbook: ["wrongStep"],
+  playbook: ["wrongStep", "stepForbids"],
 };
 
 const hosts = ({ world }: Truth): readonly Host[] => [...world.hosts.values()];
@@ -291,6 +291,8 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       );
     case "dataDamaged":
       return disk(at(reason.node))?.damage !== undefined;
+    case "stepForbids":
+      return t.world.lacks("rebuild") && hosts(t).some((h) => disk(h)?.damage !== undefined);
     case "diverged":
       return isDiverged(t, reason.minority);
     case "pathBlocked":

@@ -7,13 +7,13 @@
 import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
 import type { Deeds } from "../checks/invariants.ts";
-import { Cluster, type Commands } from "../model.ts";
-import { type Disk, diskWith, emptyLog, type Entry, Peer, votersOf } from "../peer.ts";
+import type { Commands } from "../model.ts";
+import { type Disk, diskWith, emptyLog, type Peer, votersOf } from "../peer.ts";
 import { idOf } from "../random.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
 import { changeByHand, form } from "./operator.ts";
-import { type Medium, newVoter, Raft } from "./raft.ts";
+import { newVoter, RaftCluster, realmOf } from "../raft/cluster.ts";
 import { EtcdPrograms } from "./programs.ts";
 import { endsOn, minorOf, tooOld, type Upgrade, upgrades, usersDiffer } from "./versions.ts";
 import { detailsOf, viewOf } from "./view.ts";
@@ -21,13 +21,11 @@ import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
 
 const TOO_OLD = "incompatible with current running cluster";
 
-export class Etcd extends Cluster implements Medium {
+export class Etcd extends RaftCluster {
   readonly called = "etcd";
   readonly notifies: boolean = true;
   readonly handsOver = true;
-  readonly returnsEmpty = false;
-  readonly consensus: Raft = new Raft(this);
-  readonly #roots = new Map<string, Entry>();
+  readonly exitsWhenRemoved = true;
   /** What people install in place of the first version, and the hosts where they have done so. */
   upgrade: Upgrade | undefined;
   readonly upgraded = new Set<string>();
@@ -80,7 +78,7 @@ export class Etcd extends Cluster implements Medium {
 
   // ---- what Raft asks ----------------------------------------------------------------------------------------------
 
-  nameOf(name: string): { readonly name: string; readonly clientUrls: readonly string[] } {
+  override nameOf(name: string): Pick<RecordedMember, "name" | "clientUrls"> {
     const host = this.world.host(name);
     return {
       name: host.told?.get("ETCD_NAME") ?? name,
@@ -95,24 +93,6 @@ export class Etcd extends Cluster implements Medium {
   override write(leader: Peer): boolean {
     this.agree(leader);
     return this.consensus.propose(leader);
-  }
-  blank({ log }: Disk): boolean {
-    return log === emptyLog;
-  }
-  votesEmpty(): boolean {
-    return false;
-  }
-  stored(_: Host, { commit }: Disk): readonly RecordedMember[] {
-    return commit.config;
-  }
-  started(m: RecordedMember): boolean {
-    return m.name !== "";
-  }
-  protected launch(h: Host, disk: Disk): Peer {
-    const { random, time } = this.world;
-    const patience = 1_000 + random.int(0, 1_000);
-    const fetch = random.weighted([[6, 300], [2, 2_000], [1, 9_000]]) ?? 0;
-    return new Peer(h.name, disk, time.now + 50, fetch, patience);
   }
   open(h: Host): Disk | string {
     const found = h.volume.disk ?? this.#firstStart(h);
@@ -153,19 +133,16 @@ export class Etcd extends Cluster implements Medium {
         : join(urls, own, others);
     }
     const members = initialMembers(env);
-    const realm = realmOf(env);
+    const realm = realmOf(members);
     const memberId = members.find((m) => m.peerUrls.includes(own))?.id ?? "";
     const known = others.find((p) => p.disk.realm === realm)?.members.find((m) => m.id === memberId);
     if (known !== undefined && known.name !== "") return `member ${memberId} has already been bootstrapped`;
-    const log = this.#roots.get(realm) ??
-      { term: 1, index: members.length, prev: undefined, config: members };
-    this.#roots.set(realm, log);
-    return diskWith(log, realm, memberId);
+    return this.founderDisk(members, memberId);
   }
 
   /** The cluster that a host's settings would make as `new`: its ids follow from the peer URLs and the token. */
   realmTold(host: Host): string {
-    return realmOf(host.env);
+    return realmOf(initialMembers(host.env));
   }
 
   // ---- what is seen and done on a host -----------------------------------------------------------------------------
@@ -222,7 +199,6 @@ function packageDefault(host: Host): Disk {
 }
 
 type Env = ReadonlyMap<string, string>;
-const realmOf = (env: Env): string => idOf(initialMembers(env).map((m) => m.id).sort().join());
 const initialUrls = (env: Env): readonly string[] =>
   (env.get("ETCD_INITIAL_CLUSTER") ?? "").split(",").filter((p) => p !== "")
     .map((p) => p.slice(p.indexOf("=") + 1));

@@ -18,12 +18,10 @@ import {
 import type { Host } from "../host.ts";
 import type { Deeds } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
-import { type Disk, diskWith, type Entry, following } from "../peer.ts";
-import { idOf } from "../random.ts";
 import type { Said } from "../shell.ts";
 import { etcdctl } from "./ctl.ts";
 import type { Etcd } from "./cluster.ts";
-import { newVoter } from "./raft.ts";
+import { successorOf } from "../raft/cluster.ts";
 
 /** `etcdctl`, and the functions of the plugin's shell text. */
 export function commandsOf(etcd: Etcd, h: Host, by: Deeds): Commands {
@@ -47,6 +45,8 @@ export function commandsOf(etcd: Etcd, h: Host, by: Deeds): Commands {
       const verbs = words.slice(1).filter((x) => !/^--(endpoints|cacert|cert|key)=/.test(x));
       return await etcdctl(etcd, h.name, endpoints, verbs, by);
     },
+    etcd_backup: ([, , , file = ""]) =>
+      etcdctl(etcd, h.name, [w.model.clientUrl(h.node)], ["snapshot", "save", file], by),
     etcd_unit: soon(() => loadUnit(h)),
     etcd_stage: soon(() => stage(h)),
     etcd_try: () => tried(w, h),
@@ -104,10 +104,4 @@ export function commandsOf(etcd: Etcd, h: Host, by: Deeds): Commands {
       return ok;
     }),
   };
-}
-
-/** All of a log, committed, as that of a cluster of one voter with ids of its own. */
-function successorOf(log: Entry, url: string, token: string): Disk {
-  const memberId = idOf(`${url} ${token}`);
-  return diskWith(following(log, log.term + 1, [newVoter(memberId, url)]), idOf(memberId), memberId);
 }

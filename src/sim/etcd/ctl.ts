@@ -6,7 +6,7 @@
  */
 import type { RecordedMember } from "../../model/node.ts";
 import { quorumOf } from "../../model/quorum.ts";
-import { changesMembers, type Deeds } from "../checks/invariants.ts";
+import type { Deeds } from "../checks/invariants.ts";
 import { type Peer, votersOf } from "../peer.ts";
 import type { Said } from "../shell.ts";
 import type { Etcd } from "./cluster.ts";
@@ -86,7 +86,7 @@ function change(
   words: readonly string[],
   by: Deeds | undefined,
 ): Said {
-  const { world: w, consensus: raft } = etcd;
+  const { world: w } = etcd;
   const config = leader.members;
   const [, verb = "", subject = ""] = words;
   const flag = (name: string) => words.find((x) => x.startsWith(`--${name}=`))?.slice(name.length + 3);
@@ -111,17 +111,12 @@ function change(
     : config.map((m) =>
       m.id !== subject ? m : verb === "promote" ? { ...m, role: "voter" as const } : { ...m, peerUrls: urls }
     );
-  next.forEach((m) => m.peerUrls.forEach((u) => w.recorded.add(u)));
   const what = `member ${verb} ${verb === "add" ? urls.join() : subject}`;
-  w.tell(
-    leader.host,
-    `${what}: ${next.map((m) => `${m.name || "?"}${m.role === "learner" ? "*" : ""}`).join(" ")}`,
-  );
-  // Who is only written anew is no change.
-  if (by !== undefined && (verb !== "update" || own?.peerUrls.join() !== urls.join())) {
-    changesMembers(w, by, what, leader, config, next);
+  // An update to the same URLs is no change.
+  const isChange = verb !== "update" || own?.peerUrls.join() !== urls.join();
+  if (!etcd.reconfigure(leader, next, what, isChange ? by : undefined)) {
+    return failed("etcdserver: request timed out");
   }
-  if (!raft.propose(leader, next)) return failed("etcdserver: request timed out");
   return {
     code: 0,
     out: verb === "promote"
@@ -196,33 +191,18 @@ function mayRemove(
   return active - 1 < needed ? "unhealthy cluster" : undefined;
 }
 
-function mayPromote(
-  { consensus: raft, world: w }: Etcd,
-  leader: Peer,
-  own: RecordedMember | undefined,
-): string | undefined {
-  const peer = [...raft.peers].find((p) => p.id === own?.id && p.disk.realm === leader.disk.realm);
+function mayPromote(etcd: Etcd, leader: Peer, own: RecordedMember | undefined): string | undefined {
   if (own?.role !== "learner") return "can only promote a learner member";
-  return peer !== undefined && peer.disk.log === leader.disk.log && w.linked(peer.host, leader.host)
+  return etcd.inSync(leader, own.id)
     ? undefined
     : "can only promote a learner member which is in sync with leader";
 }
 
-async function moveLeader(
-  { world: w, consensus: raft }: Etcd,
-  peers: readonly Peer[],
-  leader: Peer,
-  to: string,
-): Promise<Said> {
+async function moveLeader(etcd: Etcd, peers: readonly Peer[], leader: Peer, to: string): Promise<Said> {
   if (!peers.includes(leader)) return failed("no leader endpoint given at");
-  await w.time.sleep(w.random.int(20, 120));
-  const heir = [...raft.peers].find((p) => p.id === to && p.disk.realm === leader.disk.realm);
-  if (
-    !leader.leads || heir === undefined || heir.disk.log !== leader.disk.log ||
-    !w.linked(heir.host, leader.host)
-  ) {
-    return failed("etcdserver: request timed out, leader transfer took too long");
-  }
-  raft.handOver(leader, heir);
+  await etcd.world.time.sleep(etcd.world.random.int(20, 120));
+  const heir = leader.leads ? etcd.inSync(leader, to) : undefined;
+  if (heir === undefined) return failed("etcdserver: request timed out, leader transfer took too long");
+  etcd.consensus.handOver(leader, heir);
   return { code: 0 };
 }

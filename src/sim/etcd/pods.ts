@@ -17,7 +17,7 @@ import { type Disk, diskWith, votersOf } from "../peer.ts";
 import { idOf } from "../random.ts";
 import type { World } from "../world.ts";
 import { Etcd } from "./cluster.ts";
-import { newVoter } from "./raft.ts";
+import { newVoter } from "../raft/cluster.ts";
 
 const [CLUSTER, STATE] = ["ETCD_INITIAL_CLUSTER", "ETCD_INITIAL_CLUSTER_STATE"];
 

@@ -4,10 +4,8 @@
  * @module
  */
 import type { ServiceView } from "../../model/node.ts";
-import { known } from "../../model/tri.ts";
 import type { Host } from "../host.ts";
-import { countOf } from "../inspections.ts";
-import { emptyLog, isVoter, type Peer } from "../peer.ts";
+import type { Peer } from "../peer.ts";
 import { ageOf } from "../programs.ts";
 import type { Etcd } from "./cluster.ts";
 import { listsAlone, minorOf } from "./versions.ts";
@@ -37,35 +35,20 @@ function formOf(realm: string, programs: Etcd["programs"]): EtcdDetails {
 const silent: ServiceView = { ...noAnswer, pristine: "unknown", trouble: "etcd does not listen yet" };
 
 export function viewOf(etcd: Etcd, peer: Peer | undefined): ServiceView {
-  const { world: w, consensus: raft } = etcd;
-  if (peer === undefined || peer.listensAt > w.time.now) return silent;
+  if (peer === undefined || peer.listensAt > etcd.world.time.now) return silent;
   // It listens from the beginning, and serves once it has heard of a leader.
   if (!peer.ready) return { ...silent, local: "unknown", trouble: "etcdctl did not answer in time" };
-  const { disk } = peer;
-  const leader = raft.leaderOf(peer);
-  const follows = peer.leads || peer.hearing || w.time.now - peer.heard < 1_000;
-  const role = disk.log === emptyLog || !isVoter(disk.commit.config, peer.id) ? "learner" : "voter";
+  const view = etcd.servingView(peer);
   // A learner checks no password: it takes the token that a voter has given.
-  if (role === "learner" && etcd.passwords && leader === undefined) {
+  if (view.role === "learner" && etcd.passwords && etcd.leaderOf(peer) === undefined) {
     return { ...silent, local: "unknown", trouble: "etcdserver: rpc not supported for learner" };
   }
-  const reads = role === "learner" ? "no" : leader !== undefined ? "yes" : follows ? "unknown" : "no";
   // etcd before 3.5 answers from its own state; later ones do not answer without a leader.
-  const version = etcd.programs.of(peer);
-  const lists = reads === "yes" || (role === "voter" && listsAlone(version));
+  const lists = view.linearizable === "yes" || (view.role === "voter" && listsAlone(etcd.programs.of(peer)));
   return {
-    identity: { clusterId: disk.clusterId, memberId: disk.memberId },
-    linearizable: reads,
-    local: known(follows),
-    members: lists ? disk.commit.config : undefined,
-    leaderId: follows ? peer.leader : undefined,
-    role,
-    term: BigInt(disk.term),
-    index: BigInt(disk.commit.index),
-    fingerprints: [{ at: `index ${disk.commit.index}`, is: `revision ${countOf(disk)}` }],
-    version,
-    alarms: [],
-    pristine: disk.pristine ? reads : "no",
-    trouble: follows ? undefined : "etcdserver: no leader",
+    ...view,
+    members: lists ? view.members : undefined,
+    pristine: peer.disk.pristine ? view.linearizable : "no",
+    trouble: view.local === "yes" ? undefined : "etcdserver: no leader",
   };
 }

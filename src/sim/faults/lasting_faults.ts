@@ -15,7 +15,7 @@ import type { World } from "../world.ts";
 /** A member loses writes, and goes on following the leader. `shows`: a check can see that, not only a hash. */
 export function diverge(w: World, h: Host, shows: boolean): boolean {
   const { disk } = h.volume;
-  if (!isUsed(disk) || w.acknowledged === undefined || !mayLose(w, h)) return false;
+  if (w.lacks("comparison") || !isUsed(disk) || w.acknowledged === undefined || !mayLose(w, h)) return false;
   disk.gaps = [...disk.gaps ?? [], { name: `${h.name}@${w.time.now}`, since: w.time.now, shows }];
   const what = `silently loses writes${shows ? "" : ", which only a hash shows"}`;
   w.fault(h.name, what, `a member ${what}`);
@@ -35,7 +35,7 @@ export function damage(w: World, h: Host, how: Damage): void {
 
 /** A host accepts no connections but SSH from now on, or accepts them again. */
 export function setFirewall(w: World, h: Host, closed: boolean): void {
-  if (closed === (h.closedSince !== undefined)) return;
+  if (w.lacks("ports") || closed === (h.closedSince !== undefined)) return;
   w.cluster.change(() => {
     h.closedSince = closed ? w.time.now : undefined;
   });

@@ -108,6 +108,13 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: Deeds): Commands {
     return ok;
   });
 
+  const saveSnapshot = async (file: string): Promise<Said> => {
+    const list = await record();
+    const server = zk.on(h);
+    if (list === undefined || server === undefined) return failed("the server here serves no read");
+    h.files.set(file, server.disk.commit);
+    return ok;
+  };
   return {
     ...listCommands(zk, h, by, { leader, role, note }),
     zk_unit: soon(() => loadUnit(h)),
@@ -245,13 +252,8 @@ export function commandsOf(zk: ZooKeeper, h: Host, by: Deeds): Commands {
       const said = await reconfig({ version, remove: id });
       return await role(id) === "" ? ok : { ...said, code: 1 };
     },
-    zk_backup: async ([, , file = ""]) => {
-      const list = await record();
-      const server = zk.on(h);
-      if (list === undefined || server === undefined) return failed("the server here serves no read");
-      h.files.set(file, server.disk.commit);
-      return ok;
-    },
+    zk_backup: ([, , file = ""]) => saveSnapshot(file),
+    zk_noted_backup: ([, , , file = ""]) => saveSnapshot(file),
   };
 }
 

@@ -8,7 +8,7 @@ import type { HostNode, Identity, RecordedMember, ServiceView } from "../../mode
 import type { Host } from "../host.ts";
 import type { Deeds } from "../checks/invariants.ts";
 import { Cluster, type Commands, type Model } from "../model.ts";
-import { type Disk, diskWith, emptyLog } from "../peer.ts";
+import { type Disk, diskWith, drawFetchMs, emptyLog } from "../peer.ts";
 import { Programs, wantedOf } from "../programs.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
@@ -136,7 +136,7 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
   protected launch(h: Host, disk: Disk): Server {
     const { random, time } = this.world;
     const patience = 1_000 + random.int(0, 1_000);
-    const fetch = random.weighted([[6, 300], [2, 2_000], [1, 9_000]]) ?? 0;
+    const fetch = drawFetchMs(random);
     const text = h.env.get(SERVERS) ?? "";
     const list = this.consensus.read(readList(text), versionIn(text));
     return new Server(

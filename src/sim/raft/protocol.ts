@@ -1,7 +1,7 @@
 /**
- * Raft as far as members of a cluster can feel it: a log whose newest committed entry names the members, leaders that
- * are elected by voters who can hear each other, entries that count once a majority holds them. What is unreachable,
- * frozen or dead takes no part. Messages are not modelled: whoever hears a leader has what the leader has.
+ * The Raft protocol, as far as the members of a cluster can observe it. The newest committed entry of the log names the
+ * members, voters that can reach each other elect a leader, and an entry is committed once a majority holds it. Messages are not
+ * modelled: a member that hears the leader has the leader's log.
  *
  * @module
  */
@@ -9,18 +9,15 @@ import type { RecordedMember } from "../../model/node.ts";
 import { emptyLog, following, isVoter, majority, newer, type Peer, votersOf } from "../peer.ts";
 import { type BaseMedium, Elections } from "../consensus.ts";
 
-/** What Raft asks of the world, and tells it. */
+/** What Raft needs from the simulated service. */
 export interface Medium extends BaseMedium {
-  /** It learned of a leader for the first time; the record has no name for it yet. */
-  nameOf(host: string): { readonly name: string; readonly clientUrls: readonly string[] };
+  /** A member's process exits when the member learns of its removal. */
+  readonly exitsWhenRemoved: boolean;
+  /** What the member on this host publishes about itself after its first start. */
+  nameOf(host: string): Pick<RecordedMember, "name" | "clientUrls">;
 }
 
 const ELECTION_MS = 1_000;
-
-/** A voter that has not published its name yet. */
-export function newVoter(id: string, url: string): RecordedMember {
-  return { id, name: "", role: "voter", peerUrls: [url], clientUrls: [] };
-}
 
 export class Raft extends Elections<Peer, Medium> {
   protected readonly timeoutMs = ELECTION_MS;
@@ -29,7 +26,7 @@ export class Raft extends Elections<Peer, Medium> {
     return isVoter(p.members, p.id);
   }
 
-  /** The one that leads this peer's cluster and still has a majority, as far as the peer can hear it. */
+  /** The leader of this peer's cluster, if it has a majority and the peer can hear it. */
   leaderOf(peer: Peer): Peer | undefined {
     this.catchUp();
     return peer.leads
@@ -53,7 +50,7 @@ export class Raft extends Elections<Peer, Medium> {
     return disk.commit.index >= entry.index && leader.leads;
   }
 
-  /** `move-leader`: the heir stands at once, and nobody holds it up. */
+  /** Transfers leadership: `heir` starts an election at once, and the others wait for it. */
   handOver(leader: Peer, heir: Peer): void {
     this.change(() => {
       this.stepDown(leader, this.medium.world.time.now);
@@ -66,7 +63,7 @@ export class Raft extends Elections<Peer, Medium> {
     });
   }
 
-  /** Whether a peer counts another member as connected, and since when: what etcd's strict reconfiguration looks at. */
+  /** Since when a peer counts another member as connected. etcd's strict reconfiguration check uses this. */
   connectedSince(peer: Peer, id: string, silentMs: number): number | undefined {
     if (peer.id === id) return 0;
     const contact = peer.contacts.get(id);
@@ -92,7 +89,7 @@ export class Raft extends Elections<Peer, Medium> {
     this.due = this.nextDue(now);
   }
 
-  /** One round of a leader; true when the world is to be looked at anew. */
+  /** One round of a leader; true if it has changed something that needs another round. */
   #lead(leader: Peer, up: readonly Peer[], now: number): boolean {
     const { disk } = leader;
     if (!leader.leads) return false;
@@ -105,7 +102,7 @@ export class Raft extends Elections<Peer, Medium> {
     if (!majority(config, group)) return this.givesUp(leader, now);
     leader.lostSince = undefined;
     for (const p of group) {
-      // Who leaves still gets the entry that removes it: its vote counts for that one.
+      // A leaving member still gets the entry that removes it, because its vote counts for that entry.
       if (p === leader || ![...disk.log.config, ...config].some((m) => m.id === p.id)) continue;
       if (p.leads) this.stepDown(p, now);
       p.disk.term = disk.term;
@@ -125,15 +122,17 @@ export class Raft extends Elections<Peer, Medium> {
       p.ready = true;
     }
     const expelled = group.find((p) => !disk.log.config.some((m) => m.id === p.id));
-    if (expelled !== undefined) {
+    if (expelled !== undefined && this.medium.exitsWhenRemoved) {
       this.peers.delete(expelled);
       this.medium.world.expel(expelled, `member ${expelled.id}`);
       return true;
     }
-    return this.#publish(leader, group);
+    if (isVoter(leader.members, leader.id)) return this.#publish(leader, group);
+    this.stepDown(leader, now);
+    return true;
   }
 
-  /** A member that runs tells its name through the log: from then on it counts as started. */
+  /** A running member publishes its name through the log. From then on it counts as started. */
   #publish(leader: Peer, group: readonly Peer[]): boolean {
     const { disk } = leader;
     const nameless = group.find((p) =>
@@ -147,7 +146,7 @@ export class Raft extends Elections<Peer, Medium> {
     return true;
   }
 
-  /** Pre-vote and vote in one: a voter grants who is not behind it, unless it hears a leader. */
+  /** Pre-vote and vote in one: a voter votes for a candidate that is not behind it, unless it hears a leader. */
   #stand(p: Peer, up: readonly Peer[], now: number): boolean {
     if (!this.mayStand(p)) return false;
     const voters = up.filter((q) =>

@@ -1,0 +1,104 @@
+/**
+ * What every simulated Raft service has in common: etcd, and the default model of a custom plugin.
+ *
+ * @module
+ */
+import type { RecordedMember, ServiceView } from "../../model/node.ts";
+import { known } from "../../model/tri.ts";
+import { changesMembers, type Deeds } from "../checks/invariants.ts";
+import type { Host } from "../host.ts";
+import { countOf } from "../inspections.ts";
+import { Cluster, noAnswer } from "../model.ts";
+import { type Disk, diskWith, drawFetchMs, emptyLog, type Entry, following, isVoter, Peer } from "../peer.ts";
+import { idOf } from "../random.ts";
+import { type Medium, Raft } from "./protocol.ts";
+
+export abstract class RaftCluster extends Cluster implements Medium {
+  readonly returnsEmpty = false;
+  readonly consensus: Raft = new Raft(this);
+  abstract readonly exitsWhenRemoved: boolean;
+  /** The first entry of each cluster's log, which all of its founders share. */
+  readonly #firstEntries = new Map<string, Entry>();
+
+  nameOf(host: string): Pick<RecordedMember, "name" | "clientUrls"> {
+    return { name: host, clientUrls: [this.world.model.clientUrl(this.world.host(host).node)] };
+  }
+  blank({ log }: Disk): boolean {
+    return log === emptyLog;
+  }
+  votesEmpty(): boolean {
+    return false;
+  }
+  stored(_: Host, { commit }: Disk): readonly RecordedMember[] {
+    return commit.config;
+  }
+  started(m: RecordedMember): boolean {
+    return m.name !== "";
+  }
+  protected launch(h: Host, disk: Disk): Peer {
+    const { random, time } = this.world;
+    const patience = 1_000 + random.int(0, 1_000);
+    return new Peer(h.name, disk, time.now + 50, drawFetchMs(random), patience);
+  }
+
+  /** The data that a founding member of a new cluster creates at its first start. */
+  protected founderDisk(founders: readonly RecordedMember[], memberId: string): Disk {
+    const realm = realmOf(founders);
+    const log = this.#firstEntries.get(realm) ??
+      { term: 1, index: founders.length, prev: undefined, config: founders };
+    this.#firstEntries.set(realm, log);
+    return diskWith(log, realm, memberId);
+  }
+
+  /** What a member that has heard of a leader reports about itself. */
+  servingView(peer: Peer): ServiceView {
+    const { disk } = peer;
+    const leader = this.leaderOf(peer);
+    const follows = peer.leads || peer.hearing || this.world.time.now - peer.heard < 1_000;
+    const role = isVoter(peer.members, peer.id) && disk.log !== emptyLog ? "voter" : "learner";
+    return {
+      ...noAnswer,
+      identity: { clusterId: disk.clusterId, memberId: disk.memberId },
+      linearizable: role === "learner" ? "no" : leader !== undefined ? "yes" : follows ? "unknown" : "no",
+      local: known(follows),
+      members: peer.members,
+      leaderId: follows ? peer.leader : undefined,
+      role,
+      term: BigInt(disk.term),
+      index: BigInt(disk.commit.index),
+      fingerprints: [{ at: `index ${disk.commit.index}`, is: `revision ${countOf(disk)}` }],
+      version: this.programs.of(peer),
+    };
+  }
+
+  /** Changes the member list; true once that is committed. The change is judged if a run (`by`) has asked for it. */
+  reconfigure(leader: Peer, next: readonly RecordedMember[], what: string, by: Deeds | undefined): boolean {
+    const { world: w } = this;
+    next.forEach((m) => m.peerUrls.forEach((url) => w.recorded.add(url)));
+    const names = next.map((m) => `${m.name || "?"}${m.role === "learner" ? "*" : ""}`);
+    w.tell(leader.host, `${what}: ${names.join(" ")}`);
+    if (by !== undefined) changesMembers(w, by, what, leader, leader.members, next);
+    return this.consensus.propose(leader, next);
+  }
+
+  /** The process of a member, if it has the leader's whole log and can reach the leader. */
+  inSync(leader: Peer, id: string | undefined): Peer | undefined {
+    const peer = [...this.peers].find((p) => p.id === id && p.disk.realm === leader.disk.realm);
+    return peer?.disk.log === leader.disk.log && this.linked(peer.host, leader.host) ? peer : undefined;
+  }
+}
+
+/** The id of the cluster that these members found. */
+export const realmOf = (founders: readonly RecordedMember[]): string =>
+  idOf(founders.map((m) => m.id).sort().join());
+
+/** A voter that has not published its name yet. */
+export function newVoter(id: string, url: string): RecordedMember {
+  return { id, name: "", role: "voter", peerUrls: [url], clientUrls: [] };
+}
+
+/** The data of a recovered cluster: the whole log is committed, and its only voter has new ids. */
+export function successorOf(log: Entry, url: string, token: string): Disk {
+  const memberId = idOf(`${url} ${token}`);
+  return diskWith(following(log, log.term + 1, [newVoter(memberId, url)]), idOf(memberId), memberId);
+}

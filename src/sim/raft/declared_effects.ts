@@ -1,0 +1,209 @@
+/**
+ * Fits a plugin's service to the default model. The simulator cannot run the plugin's commands, so it replaces each with one
+ * that does what the step declares. Steps keep their order, guards, retries and late values.
+ *
+ * @module
+ */
+import type { Case } from "../../model/change.ts";
+import type { HostNode } from "../../model/node.ts";
+import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
+import { sampleCase } from "../../plan/sample.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
+import type { ServiceLayout } from "../../playbook/contract/service_layout.ts";
+import { type Command, type Late, latesOf, sh } from "../../playbook/dsl/command.ts";
+import { type Effect, triedBy } from "../../playbook/dsl/effect.ts";
+import { changesRecord, hostOf } from "../../playbook/dsl/effect_traits.ts";
+import { commandsOf } from "../../playbook/dsl/evaluate.ts";
+import type { Probe } from "../../playbook/dsl/probe.ts";
+import { run, type Step } from "../../playbook/dsl/step.ts";
+import { anyVoter } from "../../playbook/dsl/where.ts";
+import * as shared from "../../playbook/standard/fence_latch_steps.ts";
+import type { Feature, Model } from "../model.ts";
+import type { Subject } from "../scenario.ts";
+import { defaultModel, urlOf } from "./model.ts";
+
+/** The service on the default model. The plugin's node check is not run, so its settings, versions and URLs are unknown. */
+export function onDefaultModel(plugin: Service, target: Target): Subject {
+  const { placeOn: _placeOn, prelude: _prelude, recordIn: _recordIn, ...rest } = plugin;
+  const layout = { ...rest, service: plugin.name, diskId: "disk_id" };
+  const service: Service = {
+    ...rest,
+    shell: "",
+    claims: (m, n) => m.peerUrls.includes(urlOf(n)),
+    caughtUp: (learner, leader) => learner.term === leader.term ? learner.local : "no",
+    drift: () => ({ settings: {} }),
+    forbids: () => undefined,
+    steps: (change, context) => {
+      const all = plugin.steps(change, context);
+      return all.flatMap((step) => simulated(step, { all, seen: context.seen, nodes: target.nodes, layout }));
+    },
+  };
+  return { service, target, model: modelFor(plugin, target) };
+}
+
+/** Sample plans show what the playbook can do. */
+function modelFor(plugin: Service, target: Target): Model {
+  const stepsOf = (kind: Case): readonly Step[] => {
+    const { seen, change } = sampleCase({ ...target, desired: target.nodes }, kind);
+    return plugin.steps(change, { seen, desired: target.nodes, backup: true, joinTimeoutMs: 0 });
+  };
+  const isRefused = (kind: Case): boolean => stepsOf(kind).some(({ action }) => action.do === "refuse");
+  const lacking: readonly (Feature | false)[] = [
+    !stepsOf("add").some(({ effect }) => triedBy(effect) !== undefined) && "preflight",
+    plugin.ports === undefined && "ports",
+    plugin.comparison === undefined && "comparison",
+    isRefused("rebuild") && "rebuild",
+    (plugin.survey === undefined || isRefused("recover")) && "recover",
+  ];
+  const handsOver = !stepsOf("remove").some(({ effect }) => "elects" in effect);
+  return defaultModel(plugin, handsOver, lacking.filter((feature) => feature !== false));
+}
+
+/** The change that a step belongs to. */
+interface Context {
+  readonly all: readonly Step[];
+  readonly seen: Observation;
+  readonly nodes: readonly HostNode[];
+  readonly layout: ServiceLayout;
+}
+
+/** The model cannot answer a probe that runs a command. Such a guard lets its step run, and such a check passes. */
+const isAnswerable = (probe: Probe | undefined): probe is Probe =>
+  probe !== undefined && commandsOf(probe).length === 0;
+
+function simulated(step: Step, context: Context): readonly Step[] {
+  const { unless, onlyIf, verify, undo, ...rest } = step;
+  const { action, effect } = step;
+  if (action.do === "wait") return isAnswerable(action.until) ? [step] : [];
+  if (action.do === "must") return isAnswerable(action.hold) ? [step] : [];
+  if (action.do !== "run") return [step];
+  const host = hostOf(effect);
+  const command = commandFor(action.command, effect, context);
+  return [{
+    ...rest,
+    action: run(command),
+    // The model's commands act on their own host, and the management node runs none.
+    on: host !== undefined
+      ? { on: "node", node: host }
+      : step.on.on === "management" && changesRecord(effect)
+      ? anyVoter()
+      : step.on,
+    ...isAnswerable(unless) ? { unless } : isAnswerable(onlyIf) ? { onlyIf } : { idempotent: true },
+    ...isAnswerable(verify) && { verify },
+    ...undo && {
+      undo: {
+        ...undo,
+        // No effect can name a learner that has no id yet, so this undo declares none.
+        command: effect.does === "registersLearner"
+          ? sh`raft_unregister ${effect.node}`
+          : commandFor(undo.command, undo.effect, context),
+      },
+    },
+  }];
+}
+
+/** The text of a command without its arguments. */
+const outline = ({ sh: parts, args }: Command): string =>
+  parts.map((part, i) => {
+    const arg = args[i];
+    return typeof arg === "object" && "sh" in arg ? part + outline(arg) : part;
+  }).join("");
+
+/** The command only calls Quorate's shell functions, which the simulated hosts have. */
+const isBuiltIn = (command: Command): boolean =>
+  outline(command).split("&&").every((call) => /^ *(quorate|sv)_\w+( [\w =]*)?$/.test(call));
+
+function commandFor(original: Command, effect: Effect, context: Context): Command {
+  const command = isBuiltIn(original) ? original : replacement(effect, context, latesOf(original));
+  if (effect.does === "succeeds") return sh`raft_prepare_successor ${effect.former} && ${command}`;
+  if (effect.does !== "starts" || effect.as === "itself") return command;
+  const { all, seen } = context;
+  const declares = (does: Effect["does"], name: string): boolean =>
+    all.some(({ effect: e }) => e.does === does && "node" in e && e.node === name);
+  if (effect.as === "existing") {
+    // Where no step registers a learner, it becomes one by its start, as a controller of Kafka does.
+    const as = effect.votes ? "voter" : declares("registersLearner", effect.node) ? "registered" : "learner";
+    return sh`raft_first_start ${as} && ${command}`;
+  }
+  // A bootstrap may found the cluster on one node, and let the others join it.
+  const intent = all.map((s) => s.effect).find((e) => e.does === "intends")?.intent ??
+    seen.nodes[effect.node]?.intent;
+  const founders = (typeof intent === "object" ? intent.members : []).filter((name) =>
+    !declares("promotes", name)
+  );
+  return sh`raft_first_start new ${founders} && ${command}`;
+}
+
+/** The late values stay, because a step cannot run before they exist (S24). */
+function replacement(effect: Effect, context: Context, lates: readonly Late[]): Command {
+  const command = declared(effect, context);
+  return command === undefined ? sh`true ${lates}` : sh`true ${lates} && ${command}`;
+}
+
+/** A command that has this effect; undefined where a simulated host needs none. */
+function declared(e: Effect, { seen, nodes, layout: k }: Context): Command | undefined {
+  const of = (build: (n: HostNode) => Step): Command | undefined => {
+    const n = nodes.find(({ name }) => name === hostOf(e)), action = n && build(n).action;
+    return action?.do === "run" ? action.command : undefined;
+  };
+  switch (e.does) {
+    case "nothing":
+      return e.tries === undefined ? undefined : sh`raft_preflight`;
+    case "intends":
+      return of((n) =>
+        shared.writeIntent(n, nodes.filter((x) => e.intent.members.includes(x.name)), e.intent.token, k)
+      );
+    case "configures":
+      return {
+        new: sh`quorate_disable ${k.unit}`,
+        existing: sh`quorate_unmark ${k.service} intent started && quorate_enable ${k.unit}`,
+        formed: sh`quorate_enable ${k.unit}`,
+        unchanged: undefined,
+      }[e.join];
+    case "starts":
+      return of((n) =>
+        e.as === "itself"
+          ? shared.startOwn(n, seen, k)
+          : e.as === "new"
+          ? shared.startNew(n, k)
+          : shared.startExisting(n, k)
+      );
+    case "restarts":
+      return sh`quorate_restart ${k.unit}`;
+    case "fences":
+      return of((n) => shared.fence(n, k));
+    case "unfences":
+      return of((n) => shared.stageNode(n, k));
+    case "setsAside":
+      return e.rebuilds
+        ? sh`quorate_set_aside ${k.dataDir} ${e.whose} ${k.diskId} ${k.unit} ${k.process} unreadable`
+        : of((n) => shared.setAside(n, e.whose, k));
+    case "prunes":
+      return of((n) => shared.prune(n, e.paths, k));
+    case "latches":
+      return of((n) => shared.latch(n, k, [...formerClusters(seen.nodes)]));
+    case "unlatches":
+      return sh`quorate_unmark ${k.service} latch`;
+    case "succeeds": {
+      const identity = seen.nodes[e.node]?.data.identity;
+      return of((n) =>
+        shared.activateNewCluster(n, typeof identity === "object" ? identity.memberId : "none", e.former, k)
+      );
+    }
+    case "formed":
+      return of((n) => shared.clearIntent(n, k));
+    case "registersLearner":
+      return sh`raft_register ${e.node}`;
+    case "promotes":
+      return sh`raft_promote ${e.node}`;
+    case "removes":
+      return sh`raft_remove ${e.member}`;
+    case "movesLeaderFrom":
+      return sh`raft_transfer ${e.member}`;
+    // Any command has these two effects on a simulated host. No URL drifts in this model.
+    case "pauses":
+    case "reboots":
+    case "updatesPeerUrl":
+      return undefined;
+  }
+}

@@ -1,0 +1,205 @@
+/**
+ * The default model: a Raft service for a plugin that has no model of its own. It has no safeguards, so that only the
+ * playbook and the safety rules protect it: it accepts a change that costs the quorum, and a removed member keeps running.
+ *
+ * @module
+ */
+import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
+import type { PluginDetails } from "../../playbook/contract/details.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
+import { addsVoter, type Deeds } from "../checks/invariants.ts";
+import { failed, ok, tried } from "../commands.ts";
+import type { Host } from "../host.ts";
+import { type Commands, type Feature, type Model, noAnswer } from "../model.ts";
+import { type Disk, diskWith, emptyLog, type Entry, type Peer, votersOf } from "../peer.ts";
+import { Programs } from "../programs.ts";
+import { idOf } from "../random.ts";
+import type { Program, Said } from "../shell.ts";
+import type { World } from "../world.ts";
+import { newVoter, RaftCluster, realmOf, successorOf } from "./cluster.ts";
+
+export const urlOf = (n: HostNode): string => `raft://${n.name}`;
+
+/** `handsOver`: the service has a command that transfers leadership. */
+export const defaultModel = (service: Service, handsOver: boolean, lacks: readonly Feature[]): Model => ({
+  versions: ["1.0"],
+  peerUrl: urlOf,
+  clientUrl: urlOf,
+  lacks,
+  members: (world, version) => new DefaultRaft(world, new Programs(version), handsOver, service),
+});
+
+/**
+ * A file in the data directory that allows a first start, and is lost with the data. It reads `new TOKEN NODE…`, `registered`, or the
+ * role that the member takes by its start alone: `learner` or `voter`.
+ */
+const FIRST_START = "first start";
+const TIMEOUT = failed("the request timed out");
+
+class DefaultRaft extends RaftCluster {
+  readonly called = "the service";
+  readonly notifies = false;
+  readonly exitsWhenRemoved = false;
+
+  constructor(
+    world: World,
+    readonly programs: Programs,
+    readonly handsOver: boolean,
+    readonly service: Service,
+  ) {
+    super(world);
+  }
+
+  open(h: Host): Disk | string {
+    const disk = h.volume.disk ?? this.#firstStart(h);
+    if (typeof disk !== "string") h.volume.disk = disk;
+    return disk;
+  }
+  #firstStart(h: Host): Disk | string {
+    const [as] = h.volume.files.get(FIRST_START)?.split(" ") ?? [];
+    if (as === undefined) return "there is no data";
+    const isOwn = (m: RecordedMember): boolean => this.world.nodeOf(m) === h.node && !this.started(m);
+    const founders = this.#founders(h), founder = founders.find(isOwn);
+    if (founder !== undefined) return this.founderDisk(founders, founder.id);
+    const leader = this.#leaderFrom(h);
+    if (leader === undefined) return "no leader answers";
+    if (as === "voter" && !leader.members.some(isOwn)) return this.#joinAsVoter(h, leader);
+    if (as === "learner" && !leader.members.some(isOwn)) {
+      this.reconfigure(leader, [...leader.members, this.#newLearner(h)], `${h.name} joins`, undefined);
+    }
+    const own = leader.members.find(isOwn);
+    return own ? diskWith(emptyLog, leader.disk.clusterId, own.id) : "no cluster expects this member";
+  }
+  /** The process copies the data, and asks for its vote until it has got it once. */
+  #joinAsVoter(h: Host, { disk: source }: Peer): Disk {
+    const member: RecordedMember = { ...this.#newLearner(h), ...this.nameOf(h.name), role: "voter" };
+    const disk = { ...diskWith(source.commit, source.clusterId, member.id), gaps: source.gaps };
+    const ask = (): void => {
+      const leader = h.peer && this.#leaderFrom(h);
+      if (h.own.disk !== disk || leader?.members.some((m) => m.id === member.id)) return;
+      if (leader && this.reconfigure(leader, [...leader.members, member], `${h.name} joins`, undefined)) {
+        return;
+      }
+      this.world.time.after(1_000, ask);
+    };
+    this.world.time.after(100, ask);
+    return disk;
+  }
+  #newLearner({ node }: Host): RecordedMember {
+    return { ...newVoter(this.world.random.hex(16), urlOf(node)), role: "learner" };
+  }
+  #founders({ volume }: Host): readonly RecordedMember[] {
+    const [, token, ...names] = volume.files.get(FIRST_START)?.split(" ") ?? [];
+    return names.map((name) => newVoter(idOf(`${name} ${token}`), urlOf(this.world.host(name).node)));
+  }
+  realmTold(h: Host): string {
+    return realmOf(this.#founders(h));
+  }
+  /** The leader that a client on this host reaches through any member. */
+  #leaderFrom(h: Host): Peer | undefined {
+    return [...this.peers].filter((p) => this.world.connects(h.name, p.host))
+      .map((p) => this.leaderOf(p)).find((leader) => leader !== undefined);
+  }
+
+  view({ peer }: Host): ServiceView {
+    return peer?.ready ? this.servingView(peer) : { ...noAnswer, trouble: "it does not serve yet" };
+  }
+  settings({ env, peer }: Host): Readonly<Record<string, string>> {
+    return { ...this.service.sampleSettings?.(peer?.members ?? []), ...Object.fromEntries(env) };
+  }
+  details({ peer }: Host): PluginDetails {
+    return { ...this.service.sampleDetails?.(peer?.members ?? []) };
+  }
+  /** No step declares that it writes a file, so each file that is fetched is a snapshot of the host's data. */
+  override fileOn({ volume }: Host): Entry | undefined {
+    return volume.disk?.commit;
+  }
+
+  /** The commands that `declared_effects.ts` puts in the place of the plugin's own. */
+  commands(h: Host, by: Deeds | undefined): Commands {
+    const { world: w } = this;
+    const viaLeader = (act: (leader: Peer, ...args: string[]) => Said): Program => async ([, ...args]) => {
+      await w.time.sleep(w.random.int(10, 30));
+      const leader = this.#leaderFrom(h);
+      if (leader !== undefined) return act(leader, ...args);
+      await w.time.sleep(5_000);
+      return TIMEOUT;
+    };
+    // A leader that removes itself commits that, and then steps down.
+    const change = (leader: Peer, what: string, next: readonly RecordedMember[]): Said =>
+      this.reconfigure(leader, next, what, by) || leader.members === next ? ok : TIMEOUT;
+    const remove = (leader: Peer, id?: string): Said =>
+      leader.members.some((m) => m.id === id)
+        ? change(leader, `remove ${id}`, leader.members.filter((m) => m.id !== id))
+        : ok;
+    const learnerOn = ({ members }: Peer, name: string): RecordedMember | undefined =>
+      members.find((m) => m.role === "learner" && w.nodeOf(m)?.name === name);
+    return {
+      raft_preflight: () => tried(w, h),
+      raft_first_start: ([, as = "", ...founders]) => {
+        if (as === "voter" && by !== undefined) addsVoter(by);
+        const token = h.marks.get("intent")?.get("token") ?? "";
+        h.volume.files.set(FIRST_START, [as, token, ...founders].join(" "));
+        return ok;
+      },
+      raft_register: viaLeader((leader, name) => {
+        if (learnerOn(leader, name) !== undefined) return ok;
+        if (leader.members.some((m) => m.role === "learner")) return failed("another learner is joining");
+        const added = this.#newLearner(w.host(name));
+        if (by !== undefined) w.registered.add(added.id);
+        return change(leader, `register ${name}`, [...leader.members, added]);
+      }),
+      raft_promote: viaLeader((leader, name) => {
+        const learner = learnerOn(leader, name);
+        if (learner === undefined) return failed(`${name} is not a learner`);
+        const next = leader.members.map((m): RecordedMember => m === learner ? { ...m, role: "voter" } : m);
+        return change(leader, `promote ${name}`, next);
+      }),
+      raft_unregister: viaLeader((leader, name) => remove(leader, learnerOn(leader, name)?.id)),
+      raft_remove: viaLeader(remove),
+      raft_transfer: viaLeader((leader, from) => {
+        if (leader.id !== from) return ok;
+        const others = votersOf(leader.members).filter((m) => m.id !== from);
+        const heir = w.random.pick(others.flatMap((m) => this.inSync(leader, m.id) ?? []));
+        if (heir === undefined) return failed("no other voter is in sync");
+        this.consensus.handOver(leader, heir);
+        return ok;
+      }),
+      raft_prepare_successor: ([, ...former]) => {
+        const { disk } = h.volume;
+        // An earlier try has prepared the data, or has put it in place.
+        if (h.next !== undefined || (disk !== undefined && !former.includes(disk.clusterId))) return ok;
+        const log = w.restored ?? (disk?.damage === undefined ? disk?.log : undefined);
+        if (log === undefined) return failed("there is no usable data");
+        h.next = { ...successorOf(log, urlOf(h.node), w.random.hex(16)), gaps: disk?.gaps };
+        return ok;
+      },
+    };
+  }
+
+  form(nodes: readonly HostNode[]): void {
+    for (const h of nodes.map((n) => this.world.host(n.name))) {
+      h.volume.files.set(FIRST_START, ["new", "by-hand", ...nodes.map((n) => n.name)].join(" "));
+      h.unit.enabled = true;
+      this.world.start(h);
+    }
+  }
+  edit(): boolean {
+    return false;
+  }
+  async changeByHand(h: Host, mayLose: () => boolean): Promise<void> {
+    const { world: w } = this;
+    const record = w.record(), [leader] = w.leaders();
+    if (record === undefined || leader === undefined) return;
+    const own = record.find((m) => w.nodeOf(m) === h.node);
+    const mayLeave = own?.role === "learner" ||
+      (votersOf(record).length > 2 && own?.id !== leader.id && mayLose());
+    const [verb, subject] = own === undefined
+      ? ["register", h.name]
+      : mayLeave
+      ? ["remove", own.id]
+      : ["transfer", leader.id];
+    w.fault("hand", `${verb} ${subject}`, `another hand: ${verb}`);
+    await this.commands(w.host(leader.host), undefined)[`raft_${verb}`]?.([verb, subject], new Map());
+  }
+}

@@ -1,0 +1,118 @@
+/** `quorate simulate` for a plugin that has no model of its own. */
+import assert from "node:assert/strict";
+import * as q from "quorate";
+import metad from "../../examples/metad/metad.ts";
+import type { Metad } from "../../examples/metad/options.ts";
+import { simulate } from "../../src/cli/commands/simulate.ts";
+import type { Service } from "../../src/playbook/contract/plugin.ts";
+import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
+import { playSchedule } from "../../src/sim/scenario.ts";
+import { bound } from "../../src/testing/subject.ts";
+import { Author, configOf } from "../unit/load/author.ts";
+import { etcdOnFive } from "./subject.ts";
+
+const example = new URL("../../examples/metad/", import.meta.url).pathname;
+
+/** Simulates metad with the steps that this expression makes of each `step` of its playbook. */
+async function simulated(steps: string, seeds: number) {
+  const files = [...Deno.readDirSync(example)].filter(({ name }) => name.endsWith(".ts"));
+  using author = new Author({
+    ...Object.fromEntries(files.map(({ name }) => [name, Deno.readTextFileSync(example + name)])),
+    "plugin.ts": `import metad from "./metad.ts";
+export default { ...metad, bind(...args) {
+  const service = metad.bind(...args);
+  return { ...service, steps: (change, context) => service.steps(change, context).flatMap((step) => ${steps}) };
+} };`,
+    "q.yaml": configOf(undefined, "./plugin.ts"),
+  });
+  return await author.says((cli, flags) => simulate(cli, { ...flags, seeds }), "q.yaml");
+}
+
+Deno.test("metad passes, and the output says what the default model cannot prove", async () => {
+  const { code, out, err } = await simulated("step", 40);
+  assert.equal(code, 0, out + err);
+  assert.match(out, /every invariant held\n\s+40 {2}schedules\n\s+\d{3} {2}changes/);
+  assert.match(out, /note: the model cannot prove that a command does what it declares/);
+});
+
+const without = (does: string): string => `step.effect.does === "${does}" ? [] : step`;
+const wrong: readonly (readonly [name: string, steps: string, invariant: RegExp])[] = [
+  ["never promotes a learner", without("promotes"), /reaches the config|config is reached/],
+  ["removes the leader without a transfer", without("movesLeaderFrom"), /the leader hands over first/],
+  ["leaves a failed join in place", "({ ...step, undo: undefined })", /a join that failed is taken back/],
+];
+for (const [name, steps, invariant] of wrong) {
+  Deno.test(`a playbook that ${name} fails`, async () => {
+    const { code, out, err } = await simulated(steps, 100);
+    assert.equal(code, 1, out + err);
+    assert.match(/^seed \d+: .*/m.exec(out)?.[0] ?? out, invariant);
+  });
+}
+
+const { service: etcd, target } = etcdOnFive();
+
+/** Plays the first seeds, most of which must end with the configured members, and returns their traces. */
+async function traceOf(service: Service, seeds: number): Promise<string> {
+  const subject = onDefaultModel(service, target);
+  let trace = "", steady = 0;
+  for (let seed = 1; seed <= seeds; seed++) {
+    const played = await playSchedule(subject, seed);
+    assert.equal(played.violation, undefined, `seed ${seed}\n${played.trace.slice(-30).join("\n")}`);
+    trace += played.trace.join("\n");
+    if (played.outcome === "steady") steady++;
+  }
+  assert.ok(steady > 0.7 * seeds, `${steady} of ${seeds} end as desired`);
+  return trace;
+}
+
+Deno.test("declared effects alone carry etcd's playbook through every case, also through a recovery", async () => {
+  const opaque = (step: q.Step): q.Step =>
+    step.action.do === "run" ? { ...step, action: q.run(q.sh`exit 1`) } : step;
+  const trace = await traceOf({ ...etcd, steps: (...args) => etcd.steps(...args).map(opaque) }, 40);
+  for (const change of ["bootstrap", "add", "remove", "replace", "repairWiped", "rebuild", "recover"]) {
+    assert.match(trace, new RegExp(`manager +${change} n`));
+  }
+});
+
+const layout = () => ({
+  service: "service",
+  unit: "u.service",
+  dataDir: "/data",
+  process: "p",
+  diskId: "id",
+});
+const operations = {
+  context: (f: q.CaseContext<Metad>) => q.planContext(f, {}),
+  layout,
+  snapshot: (c: q.PlanContext<object>) =>
+    q.snapshotSteps(c, undefined, "copy", () => ({ title: "copy", command: q.sh`copy` })),
+  configureNew: (n: q.HostNode) => [q.configureNewStep(n, layout(), q.sh`format --standalone`)],
+  configure: (n: q.HostNode) => [q.configureStep(n, layout(), q.sh`format`)],
+  remove: (m: q.Member) => [q.removeStep(m, q.sh`remove ${m.id}`, { elects: true })],
+};
+const serviceWith = (playbook: q.Cases<never>): Service =>
+  bound({ plugin: metad, playbook, spares: ["n4", "n5"] }).service;
+
+Deno.test("a service like Kafka's controllers fits: one founder, learners by their start, no transfer", async () => {
+  const usual = q.standardPlaybook({
+    ...operations,
+    promote: (n: q.HostNode) => [q.promoteStep(n, q.sh`add-controller`)],
+  });
+  const bootstrap: typeof usual.bootstrap = (f) => {
+    const first = f.desired.slice(0, 1);
+    return usual.bootstrap({ ...f, nodes: first, desired: first });
+  };
+  assert.match(await traceOf(serviceWith({ ...usual, bootstrap }), 25), / n2 joins: n1 \?\*\n/);
+});
+
+Deno.test("a service without learners fits: a member becomes a voter by its start", async () => {
+  const start = (n: q.HostNode) => [
+    q.step(`start-existing:${n.name}`, q.run(q.sh`start`), {
+      on: q.node(n),
+      effect: q.starts(n, "existing", { votes: true }),
+      unless: q.up(n),
+    }),
+  ];
+  const service = serviceWith(q.standardPlaybook({ ...operations, start }));
+  assert.match(await traceOf({ ...service, joinsAs: "voter" }, 20), / n4 joins: n1 n2 n3 n4\n/);
+});

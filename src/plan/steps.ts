@@ -78,6 +78,8 @@ export function planStep(
     ? `unless ${probeText(step.unless)}`
     : step.onlyIf !== undefined
     ? `only if ${probeText(step.onlyIf)}`
+    : step.effect.does === "maintains"
+    ? "sent once"
     : step.idempotent
     ? "idempotent"
     : undefined;

@@ -6,6 +6,7 @@
 import { memberById, memberOn, type Target } from "../model/observation.ts";
 import type { PlannedStep, ServicePlan } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";
+import { stepsFor } from "../plan/requests.ts";
 import { outcome } from "../plan/step_expectations.ts";
 import { interrupts } from "../playbook/dsl/effect_traits.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
@@ -33,7 +34,8 @@ export interface ShownPlan extends ServicePlan {
 }
 
 /** Adds the impact of each change to a plan of this service. */
-export function withImpacts(plan: ServicePlan, service: Service, { desired, policy }: Target): ShownPlan {
+export function withImpacts(plan: ServicePlan, service: Service, target: Target): ShownPlan {
+  const { desired, policy } = target;
   const impacts = plan.changes.map(({ change, steps: planned, before: first = plan.seen }): Impact => {
     let seen = first;
     const before = seen.quorum;
@@ -42,7 +44,7 @@ export function withImpacts(plan: ServicePlan, service: Service, { desired, poli
     const interrupted = new Set<string>();
     let during = before.margin;
     let leaderChanges = false;
-    for (const step of service.steps(change, context).filter(({ id }) => !skipped.has(id))) {
+    for (const step of stepsFor(service, target, change, context).filter(({ id }) => !skipped.has(id))) {
       const { effect } = step;
       const stopped = effect.does === "removes"
         ? memberById(seen, effect.member)

@@ -51,7 +51,8 @@ export const manual = {
     examples: [["failback metadata", "after the dead host has come back"]],
   },
   maintain: {
-    usage: "NODE [--for DURATION] [--reason TEXT] [--extend] [--done] [-o text|json] [-- COMMAND...]",
+    usage:
+      "NODE [--for DURATION] [--reason TEXT] [--extend] [--done] [--dry-run] [-o text|json] [-- COMMAND...]",
     brief: "Take a node out of service safely, or bring it back",
     examples: [
       ["maintain n2 --for 4h --reason firmware", "stops its members, if each quorum can spare them"],
@@ -71,12 +72,12 @@ export const manual = {
     ],
   },
   restart: {
-    usage: "SERVICE [-o text|json]",
+    usage: "SERVICE [--dry-run] [-o text|json]",
     brief: "Restart the members in turn, the leader last",
     examples: [["restart metadata", "only while all members are healthy"]],
   },
   "move-leader": {
-    usage: "SERVICE [NODE] [-o text|json]",
+    usage: "SERVICE [NODE] [--dry-run] [-o text|json]",
     brief: "Transfer leadership to another member",
     examples: [["move-leader metadata n3", "makes n3 the leader"]],
   },
@@ -123,7 +124,7 @@ export const manual = {
     ],
   },
   backup: {
-    usage: "SERVICE [-o text|json]",
+    usage: "SERVICE [--dry-run] [-o text|json]",
     brief: "Take a backup now, verify it, and copy it",
     examples: [
       ["backup metadata", "it is never deleted automatically"],

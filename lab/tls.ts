@@ -22,7 +22,7 @@ export interface Tls {
 
 const DIR = "/etc/etcd/tls";
 
-const TLS: Tls = {
+export const TLS: Tls = {
   ca: `${DIR}/ca.crt`,
   cert: `${DIR}/server.crt`,
   key: `${DIR}/server.key`,

@@ -28,6 +28,8 @@ interface Group {
   readonly real?: boolean;
 }
 
+const SIMULATED = "test/conformance/simulator_test.ts";
+
 const groups: Readonly<Record<string, Group>> = {
   format: { args: ["fmt", "-q", "--check"] },
   lint: { args: ["lint", "-q"] },
@@ -35,16 +37,21 @@ const groups: Readonly<Record<string, Group>> = {
   types: { args: ["check", "-q", "--doc"] },
   unit: { args: [...test, "test/together.ts", "--"], each: ["test/unit", "test/golden", "test/property"] },
   doc: { args: ["test", "-A", "--no-check", "--doc", "mod.ts", "src", "plugins"] },
-  sim: { args: test, each: [...filesIn("test/sim"), ...filesIn("test/planner")] },
+  sim: { args: test, each: [...filesIn("test/sim"), ...filesIn("test/planner"), SIMULATED] },
   exe: { args: test, each: filesIn("test/exe"), real: true },
   sshd: { args: [...test, "--sanitize-ops", "--sanitize-resources"], each: ["test/sshd"], real: true },
+  conformance: {
+    args: test,
+    each: filesIn("test/conformance").filter((file) => file !== SIMULATED),
+    real: true,
+  },
   lab: { args: test, each: filesIn("test/lab"), real: true },
 };
 
 /** These vary what other tests on real hosts show. A whole run has them only with `--long`, to save time. */
 const VARIATIONS: ReadonlySet<string> = new Set(
-  `adopt_zookeeper begins_again bootstrap_killed comeback effects fleets forms frozen growth managers matrix partition
-  partition_add slow_start zookeeper_static`.split(/\s+/).map((name) => `test/lab/${name}_test.ts`),
+  `adopt_zookeeper begins_again bootstrap_killed comeback fleets forms frozen managers partition_add slow_start`
+    .split(/\s+/).map((name) => `test/lab/${name}_test.ts`),
 );
 
 /** The names that a command line may have. */

@@ -1,22 +1,24 @@
 /**
- * `deno run -A main.ts CONFIG STATE`: applies the next change of a config over SSH as `quorate apply` does, watched; one
- * line of JSON tells what came of it.
+ * `deno run -A main.ts CONFIG STATE MOST`: makes at most so many changes over SSH as `quorate apply` does, and compares each command with its
+ * effect. It prints the result as one line of JSON.
  *
  * @module
  */
+import assert from "node:assert/strict";
+import { ownFiles } from "../../src/cli/config.ts";
 import { compose } from "../../src/manager/compose.ts";
 import { plugins } from "../../src/manager/registry.ts";
 import { loadConfig } from "../../src/config/find_file.ts";
-import { watchChange } from "./watch.ts";
+import { watchChanges } from "./watch.ts";
 
-const [path = "", state = ""] = Deno.args;
-const { config } = await loadConfig({ path, env: {}, cwd: Deno.cwd() }, plugins);
-if (config === undefined) throw new Error(`${path} is no config`);
-const composed = compose(config.services.map((service) => ({ config, service })), state);
-const [run] = composed.runs();
-if (run === undefined) throw new Error(`${path} has no service`);
-try {
-  console.log(JSON.stringify(await watchChange(run)));
-} finally {
-  await composed[Symbol.asyncDispose]();
-}
+// Loading a custom plugin redirects the console to standard error.
+const { log } = console;
+const [path = "", state = "", most] = Deno.args;
+const { config } = await loadConfig({ path, env: {}, cwd: Deno.cwd() }, plugins, ownFiles);
+assert.ok(config, `${path} is no config`);
+await using composed = compose(config.services.map((service) => ({ config, service })), state);
+log(
+  JSON.stringify(
+    await watchChanges(Number(most), () => composed.runs()[0] ?? assert.fail(`${path} has no service`)),
+  ),
+);

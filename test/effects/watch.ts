@@ -57,15 +57,31 @@ export interface WatchedChange {
 const SETTLE_MS = 15_000;
 const POLL_MS = 200;
 
-/** Applies one change, the next one, and watches it. */
-export async function watchChange(run: ServiceRun): Promise<WatchedChange> {
+/** A run that is stopped after its first change may be unfinished. */
+const isComplete = (outcome: Outcome): boolean => outcome === "unfinished" || outcome === "converged";
+
+type Watchable = ServiceRun & { readonly follow?: (h: Happening) => void };
+
+/** Applies the due changes, each in a run of its own, until none is due or one has failed. */
+export async function watchChanges(most: number, newRun: () => Watchable): Promise<readonly WatchedChange[]> {
+  const all: WatchedChange[] = [];
+  while (all.length < most) {
+    const change = await watchChange(newRun());
+    if (change !== undefined) all.push(change);
+    if (change === undefined || !isComplete(change.outcome)) break;
+  }
+  return all;
+}
+
+async function watchChange(run: Watchable): Promise<WatchedChange | undefined> {
   const { verdict, seen } = await lookAt(run);
-  if (verdict.kind !== "change") throw new Error(`There is nothing to change: ${verdict.kind}`);
+  if (verdict.kind !== "change") return undefined;
   const { after } = planChange(run.service, run.target, seen, verdict.change, true);
   const steps: Watched[] = [];
   const stop = new AbortController();
   let why = "";
   const emit = (h: Happening): void => {
+    run.follow?.(h);
     // The next change would be another one's.
     if (h.event === "changeDone") stop.abort();
     if (h.event === "stepFailed") why += `${h.step.id}: ${h.failure.what} ${h.failure.output ?? ""}\n`;
@@ -159,7 +175,7 @@ export function told({ case: kind, outcome, why, steps, plan }: WatchedChange): 
   const line = (where: string, d: Difference) =>
     `${kind}, ${where}: ${d.field} is ${JSON.stringify(d.observed)}, not ${JSON.stringify(d.predicted)}`;
   return [
-    ...(outcome === "unfinished" || outcome === "converged" ? [] : [`${kind}: ${outcome}: ${why}`]),
+    ...(isComplete(outcome) ? [] : [`${kind}: ${outcome}: ${why}`]),
     ...steps.flatMap((step) => step.differences.map((d) => line(`${step.step} (${step.does})`, d))),
     ...plan.map((d) => line("as planned", d)),
   ];

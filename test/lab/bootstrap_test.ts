@@ -22,12 +22,6 @@ Deno.test("a bootstrap is refused where a service may have been", async (t) => {
   const cleared = (host: string, data = DATA) =>
     lab.must(host, `systemctl stop stray; rm -rf /var/lib/quorate ${data}`);
 
-  await t.step("one node cannot be reached", async () => {
-    await lab.cut("n3");
-    await site.refuses(three, "S1", /n3 cannot be asked/);
-    await lab.heal();
-  });
-
   await furtherStep(t, "one node is down", async () => {
     await lab.kill("n3");
     await site.refuses(three, "S1", /n3 cannot be asked/);

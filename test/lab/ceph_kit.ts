@@ -4,22 +4,25 @@
  *
  * @module
  */
-import { type Lab, labUp, until } from "../../lab/mod.ts";
+import { type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
 import { ceph, dataOf, monitorsOf, mustBeInQuorum, quorumOf } from "../../lab/ceph/witness.ts";
 import { MonitorWrites } from "../../lab/ceph/writer.ts";
-import { Managed, type More, policy, type Serving } from "./managed.ts";
+import { type Client, Managed, type Serving } from "./managed.ts";
 
 /** Longer than the election after a death: what is not acknowledged by then is not waited for. */
 const NOTED_S = 20;
 
 /** Hosts n1, n2, … that can run monitors, a config that may create their cluster, and the tool. */
 export class Monitors extends Managed {
+  readonly service = "storage";
+  protected readonly plugin = "ceph-mon";
+  protected readonly defaults = { createCluster: true };
+  protected readonly files = "ls /var/lib/ceph/mon/*";
   readonly unit = "ceph-mon@ID";
   readonly data = dataOf("ID");
 
-  static async up(name: string, hosts: number): Promise<Monitors> {
-    const members = Array.from({ length: hosts }, (_, i) => `n${i + 1}`);
-    return new Monitors(await labUp({ name, hosts: members, ceph: true }));
+  static async up(name: string, hosts: number, options: Pick<LabOptions, "base"> = {}): Promise<Monitors> {
+    return new Monitors(await labUp({ name, hosts, ceph: true, ...options }));
   }
   private constructor(lab: Lab) {
     super(lab);
@@ -30,13 +33,6 @@ export class Monitors extends Managed {
   }
   override dataOn(host: string): string {
     return dataOf(host);
-  }
-
-  override config(members: readonly string[], more: More = {}): string {
-    const options = { createCluster: true, ...more.options };
-    return this.writeConfig(members, {
-      storage: { plugin: "ceph-mon", members, options, policy: { ...policy, ...more.policy } },
-    });
   }
 
   override async mustBe(...hosts: readonly string[]): Promise<void> {
@@ -84,16 +80,18 @@ export class Monitors extends Managed {
     await writes.judged(members);
   }
 
-  /** When each host's unit last started, and its files: what a run that changes nothing leaves alone. */
-  override async revisions(): Promise<string> {
-    const said = await Promise.all(this.lab.hosts.map(async ({ name }) => {
-      const { stdout } = await this.lab.on(
-        name,
-        "systemctl show -p ExecMainStartTimestampMonotonic -p ActiveState -p UnitFileState -p DropInPaths " +
-          `${this.unitOn(name)}; stat -c '%n %Y %s' /var/lib/quorate/*/* 2>/dev/null`,
-      ).catch(() => ({ stdout: "down" }));
-      return `${name}: ${stdout}`;
-    }));
-    return said.join("\n");
+  override memberId(host: string): Promise<string> {
+    return this.lab.must(host, `ceph -c /dev/null daemon mon.${host} mon_status`).then((status) => {
+      const { name, monmap } = JSON.parse(status);
+      return `${name} of ${monmap.fsid}`;
+    });
+  }
+  override async client(host: string): Promise<Client> {
+    return await MonitorWrites.start(
+      this.lab,
+      undefined,
+      (await quorumOf(this.lab, host))?.present ?? [],
+      300,
+    );
   }
 }

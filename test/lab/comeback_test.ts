@@ -63,21 +63,6 @@ Deno.test("nodes that were removed stay away, and a join that broke off ends (et
     }, 90_000);
   };
 
-  await furtherStep(
-    t,
-    "killed between a removal and its fencing: the next run retires the node",
-    async () => {
-      await site.apply(four);
-      await killedAfter(three, "remove:n4");
-      assert.equal((await site.members("n1")).length, 3, "the removal is done");
-      assert.notEqual((await lab.on("n4", `ls -A ${DATA}`)).stdout, "", "its data is still there");
-      await writer.goesOn("after the kill");
-      const { err } = await site.apply(three);
-      assert.match(err, /retire n4/);
-      await mustBeRetired();
-    },
-  );
-
   await t.step("cut off while it was removed: it does not come back by itself, and is retired", async () => {
     await site.apply(four);
     await lab.cut("n4");

@@ -5,7 +5,8 @@
  */
 import assert from "node:assert/strict";
 import { type HostOptions, installTls, type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
-import { Managed, type More, policy, type Ran, runTool, type Serving } from "./managed.ts";
+import { type Client, Managed, type Ran, runTool, type Serving } from "./managed.ts";
+import { Writer } from "./writer_kit.ts";
 
 export const DATA = "/var/lib/etcd/default";
 
@@ -24,6 +25,10 @@ export interface Listed {
 
 /** A lab whose hosts can run etcd, its config, and the tool. */
 export class Site extends Managed {
+  readonly service = "metadata";
+  protected readonly plugin = "etcd";
+  protected readonly files =
+    "stat -c '%n %Y %s' /etc/default/etcd; ls -d /var/lib/etcd /var/lib/etcd/* /var/lib/etcd/default/*";
   readonly unit = "etcd";
   readonly data = DATA;
   /** The list of all members, as those have it that others configured. */
@@ -45,47 +50,19 @@ export class Site extends Managed {
   static async up(name: string, options: SiteOptions): Promise<Site> {
     const { hosts, tls: _tls, ...host } = options;
     const site = new Site(await labUp({ name, hosts, ...host }), options);
-    await site.#prepare();
+    await site.prepare();
+    site.forget();
     return site;
   }
 
-  async #prepare(): Promise<void> {
+  override async prepare(): Promise<void> {
     if (this.options.tls) this.#tls = await installTls(this.lab);
-    this.forget();
   }
 
-  /** Fresh hosts, and a manager that remembers nothing. */
-  async reset(): Promise<void> {
-    await this.lab.reset();
-    await this.#prepare();
-  }
-
-  override config(
-    members: readonly string[],
-    more: More & { readonly nodes?: readonly string[] } = {},
-  ): Promise<string> {
-    const tls = this.#tls;
-    const metadata = {
-      plugin: "etcd",
-      members,
-      ...(more.version === undefined ? {} : { version: more.version }),
-      options: {
-        ...(tls === undefined ? {} : {
-          tls: {
-            ca: tls.ca,
-            cert: tls.cert,
-            key: tls.key,
-            clientCert: tls.clientCert,
-            clientKey: tls.clientKey,
-            peerCert: tls.peerCert,
-            peerKey: tls.peerKey,
-          },
-        }),
-        ...more.options,
-      },
-      policy: { ...policy, ...more.policy },
-    };
-    return Promise.resolve(this.writeConfig(members, { metadata }, more.nodes));
+  protected get defaults(): object {
+    if (this.#tls === undefined) return {};
+    const { ctlEnv: _, ...tls } = this.#tls;
+    return { tls };
   }
 
   override quorate(config: string, command: string, ...args: string[]): Promise<Ran> {
@@ -93,34 +70,8 @@ export class Site extends Managed {
     return runTool(this.lab, [command, "-c", config, "--state", this.state, ...args], this.home);
   }
 
-  /**
-   * Applies again and again, as a timer does, until a run ends with the members as desired. What a lost run held back is
-   * waited out: the lock of a session that was cut off lives 45 s, and a failed try is not repeated at once.
-   */
-  async applied(config: string): Promise<void> {
-    let last: Ran | undefined;
-    await until("an apply that finds or makes everything as desired", async () => {
-      last = await this.quorate(config, "apply", "-o", "json");
-      if (/"outcome":"(steady|converged)"/.test(last.out)) return true;
-      await new Promise((r) => setTimeout(r, 1_000));
-      return false;
-    }, 120_000).catch((error: Error) => {
-      throw new Error(`${error.message}; the last one said ${last?.out}${last?.err}`);
-    });
-  }
-
-  /** An apply that only says no: by this rule, for a reason that matches; and nothing is touched on any host. */
-  async refuses(config: string, rule: string, evidence: RegExp, code = 3): Promise<void> {
-    const before = await this.revisions();
-    const { err } = await this.apply(config, code);
-    assert.match(err, new RegExp(`^ {2}${rule} `, "m"));
-    assert.match(err, evidence);
-    assert.equal(await this.revisions(), before, "nothing was touched");
-  }
-
   url(host: string): string {
-    const address = this.lab.hosts.find((h) => h.name === host)?.address ?? host;
-    return `${this.#tls === undefined ? "http" : "https"}://${address}:2379`;
+    return `${this.#tls === undefined ? "http" : "https"}://${this.address(host)}:2379`;
   }
 
   /** `etcdctl` on a host, without the tool. */
@@ -166,26 +117,15 @@ export class Site extends Managed {
     assert.equal(clusters.size, 1, "one cluster");
   }
 
-  /** A second run changes nothing, prints nothing, exits 0. */
-  async mustBeSteady(config: string): Promise<void> {
-    const before = await this.revisions();
-    const again = await this.quorate(config, "apply");
-    assert.deepEqual(again, { code: 0, out: "", err: "" }, "the second apply");
-    assert.deepEqual(await this.revisions(), before, "nothing was touched");
+  override async memberId(host: string): Promise<string> {
+    return (await this.members(host)).find((m) => m.name === host)?.id ?? assert.fail(`${host} is no member`);
   }
-
-  /** When each host's unit last started, and its files: what a run that changes nothing leaves alone. */
-  override async revisions(): Promise<string> {
-    const said = await Promise.all(this.lab.hosts.map(async ({ name }) => {
-      const { stdout } = await this.lab.on(
-        name,
-        "systemctl show -p ExecMainStartTimestampMonotonic -p ActiveState -p UnitFileState -p DropInPaths etcd; " +
-          "stat -c '%n %Y %s' /etc/default/etcd /var/lib/quorate/*/* 2>/dev/null; " +
-          "ls -d /var/lib/etcd /var/lib/etcd/* /var/lib/etcd/default/*",
-      ).catch(() => ({ stdout: "down" }));
-      return `${name}: ${stdout}`;
-    }));
-    return said.join("\n");
+  override client(): Promise<Client> {
+    const writer = new Writer(this);
+    return Promise.resolve({
+      goesOn: (when) => writer.goesOn(when),
+      judged: ([host = ""]) => writer.judged(host),
+    });
   }
 
   async put(host: string, key: string, value: string): Promise<void> {

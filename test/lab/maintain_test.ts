@@ -4,7 +4,7 @@ import { parse, stringify } from "yaml";
 import { until, Writes } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
 import { type Managed, policy } from "./managed.ts";
-import { furtherStep, furtherTest } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 import type { HostProblem, HostStatus } from "../../src/report/hosts_json.ts";
 
@@ -29,32 +29,14 @@ async function bootCounter(site: Managed, hosts: readonly string[]) {
   return async () => (await onAll("wc -l </root/boots")).map(Number);
 }
 
-Deno.test("planned work on three etcd members", async (t) => {
+furtherTest("planned work on three etcd members", async (t) => {
   await using site = await Site.up("maintain", { hosts: 3 });
   const config = await site.config(THREE);
   await site.apply(config);
   const must = commandsOf(site, config);
   const running = async () => (await site.running()).map(({ name }) => name);
 
-  await t.step("a node in maintenance stays down, for every manager, and no second one follows", async () => {
-    await site.lead("n2", THREE);
-    await must(0, "maintain", "n2", "--reason", "new disk, 100%");
-    site.forget();
-    assert.deepEqual(await site.quorate(config, "apply"), { code: 0, out: "", err: "" });
-    assert.match(await must(0, "status"), /n2 is in maintenance until .*new disk, 100%/);
-    await site.lab.must("n2", "systemctl start etcd");
-    assert.match(await must(3, "maintain", "n1"), /n2 is in maintenance/);
-    assert.match(await must(3, "maintain", "n2"), /--extend/);
-    await must(3, "restart", "metadata");
-    await site.lab.must("n2", "systemctl stop etcd");
-    await must(5, "wait", "--timeout", "1s");
-    assert.deepEqual(await running(), ["n1", "n3"]);
-    await must(0, "maintain", "n2", "--done");
-    await must(0, "wait");
-    await site.mustBe(...THREE);
-  });
-
-  await furtherStep(t, "leadership moves to the named node, and a reboot takes the leader last", async () => {
+  await t.step("leadership moves to the named node, and a reboot takes the leader last", async () => {
     await must(0, "move-leader", "metadata", "n3");
     await must(0, "move-leader", "metadata", "n1");
     assert.equal(await site.leader(THREE), "n1");
@@ -66,7 +48,7 @@ Deno.test("planned work on three etcd members", async (t) => {
     await site.mustBe(...THREE);
   });
 
-  await furtherStep(t, "a scheduled shutdown elsewhere, and Ceph OSDs, stop planned work", async () => {
+  await t.step("a scheduled shutdown elsewhere, and Ceph OSDs, stop planned work", async () => {
     await site.lab.must(
       "n2",
       "mkdir -p /run/systemd/shutdown /var/lib/ceph/x/osd.1 && touch /run/systemd/shutdown/scheduled",
@@ -76,23 +58,14 @@ Deno.test("planned work on three etcd members", async (t) => {
     await site.lab.must("n2", "rm -r /run/systemd/shutdown/scheduled /var/lib/ceph");
   });
 
-  await furtherStep(t, "a mark expires, and the member is started", async () => {
+  await t.step("a mark expires, and the member is started", async () => {
     await must(0, "maintain", "n3", "--for", "2s");
     await until("the mark expires", async () => /maintenance-expired on n3/.test(await must(0, "plan")));
     await site.apply(config);
     await site.mustBe(...THREE);
   });
 
-  await furtherStep(t, "a rolling restart restarts each member once", async () => {
-    const starts = () =>
-      Promise.all(THREE.map((h) => site.lab.must(h, "systemctl show -p InvocationID etcd")));
-    const before = await starts();
-    const printed = await must(0, "restart", "metadata", "-o", "json");
-    assert.equal(printed.match(/"changeDone"/g)?.length, 3);
-    assert.ok((await starts()).every((id, at) => id !== before[at]));
-  });
-
-  await furtherStep(t, "a command runs in between, and may reboot the host or fail", async () => {
+  await t.step("a command runs in between, and may reboot the host or fail", async () => {
     assert.match(await must(0, "maintain", "n1", "--", "systemctl is-active etcd || :"), /^inactive$/m);
     const before = await site.lab.must("n1", BOOT);
     await must(0, "maintain", "n1", "--", "systemctl", "reboot");
@@ -102,7 +75,7 @@ Deno.test("planned work on three etcd members", async (t) => {
     await site.mustBe(...THREE);
   });
 
-  await furtherStep(t, "of five requests at once, from five managers, exactly one succeeds", async () => {
+  await t.step("of five requests at once, from five managers, exactly one succeeds", async () => {
     const nodes = ["n1", "n2", "n3", "n1", "n2"];
     const ends = await Promise.all(
       nodes.map((node) => (site.forget(), site.start(config, "maintain", node).exited)),
@@ -112,70 +85,53 @@ Deno.test("planned work on three etcd members", async (t) => {
     await must(0, "maintain", nodes[ends.findIndex(({ code }) => code === 0)]!, "--done");
   });
 
-  await furtherStep(t, "if another member dies meanwhile, --done brings the quorum back", async () => {
-    await must(0, "maintain", "n1");
-    await site.lab.must("n2", "systemctl disable -q --now etcd");
-    assert.match(await must(4, "apply"), /quorate maintain n1 --done/);
-    await must(0, "maintain", "n1", "--done");
-    await site.lab.must("n2", "systemctl enable -q etcd");
-    await site.apply(config);
+  await t.step("policy.reboot takes the hosts that ask for it, within its window and once", async () => {
+    const boots = await bootCounter(site, THREE);
+    const window = (hours: number) =>
+      [hours - 1, hours + 1].map((h) => new Date(Date.now() + h * 3_600_000).toISOString().slice(11, 16))
+        .join("-");
+    const [later, now] = [
+      await site.config(THREE, { policy: { reboot: { window: window(6) } } }),
+      await site.config(THREE, { policy: { reboot: { window: window(0) } } }),
+    ];
+    for (const host of ["n1", "n3"]) await site.lab.must(host, "touch /run/reboot-required");
+    await site.mustBeSteady(later);
+    await until("both are rebooted", async () => {
+      await site.apply(now);
+      return (await Deno.readTextFile(`${site.state}/reboot-by-policy.json`)).includes('"pending":{}');
+    }, 120_000);
+    await must(0, "wait");
+    await site.lab.must("n1", "touch /run/reboot-required");
+    await site.mustBeSteady(now);
+    assert.deepEqual(await boots(), [1, 0, 1]);
   });
 
-  await furtherStep(
-    t,
-    "policy.reboot takes the hosts that ask for it, within its window and once",
-    async () => {
-      const boots = await bootCounter(site, THREE);
-      const window = (hours: number) =>
-        [hours - 1, hours + 1].map((h) => new Date(Date.now() + h * 3_600_000).toISOString().slice(11, 16))
-          .join("-");
-      const [later, now] = [
-        await site.config(THREE, { policy: { reboot: { window: window(6) } } }),
-        await site.config(THREE, { policy: { reboot: { window: window(0) } } }),
-      ];
-      for (const host of ["n1", "n3"]) await site.lab.must(host, "touch /run/reboot-required");
-      await site.mustBeSteady(later);
-      await until("both are rebooted", async () => {
-        await site.apply(now);
-        return (await Deno.readTextFile(`${site.state}/reboot-by-policy.json`)).includes('"pending":{}');
-      }, 120_000);
-      await must(0, "wait");
-      await site.lab.must("n1", "touch /run/reboot-required");
-      await site.mustBeSteady(now);
-      assert.deepEqual(await boots(), [1, 0, 1]);
-    },
-  );
+  await t.step("hosts warns about automatic restarts, and status reads the disk's latency", async () => {
+    await site.lab.must(
+      "n1",
+      `mkdir -p /etc/needrestart/conf.d && echo "\\$nrconf{restart} = 'a';" >/etc/needrestart/needrestart.conf`,
+    );
+    await site.lab.must(
+      "n2",
+      `ln -s true /usr/bin/unattended-upgrade && echo 'Unattended-Upgrade::Automatic-Reboot "true"; APT::Periodic::Unattended-Upgrade "1";' >/etc/apt/apt.conf.d/50test`,
+    );
+    const codes = async (): Promise<HostProblem[][]> =>
+      JSON.parse(await must(0, "hosts", "-o", "json")).hosts.map(({ notices }: HostStatus) =>
+        notices.filter(({ code }) => code.startsWith("automatic"))
+      );
+    const found = await codes();
+    assert.deepEqual(found.map((all) => all.map(({ code }) => code)), [["automaticRestart"], [
+      "automaticReboot",
+    ], []]);
+    await site.lab.must(
+      "n1",
+      `echo '${/`(\$nr.*?)`/.exec(found[0]![0]!.unblock)?.[1]}' >/etc/needrestart/conf.d/quorate.conf`,
+    );
+    assert.deepEqual((await codes())[0], []);
+    assert.doesNotMatch(await must(0, "status", "-v"), /latency is not checked/);
+  });
 
-  await furtherStep(
-    t,
-    "hosts warns about automatic restarts, and status reads the disk's latency",
-    async () => {
-      await site.lab.must(
-        "n1",
-        `mkdir -p /etc/needrestart/conf.d && echo "\\$nrconf{restart} = 'a';" >/etc/needrestart/needrestart.conf`,
-      );
-      await site.lab.must(
-        "n2",
-        `ln -s true /usr/bin/unattended-upgrade && echo 'Unattended-Upgrade::Automatic-Reboot "true"; APT::Periodic::Unattended-Upgrade "1";' >/etc/apt/apt.conf.d/50test`,
-      );
-      const codes = async (): Promise<HostProblem[][]> =>
-        JSON.parse(await must(0, "hosts", "-o", "json")).hosts.map(({ notices }: HostStatus) =>
-          notices.filter(({ code }) => code.startsWith("automatic"))
-        );
-      const found = await codes();
-      assert.deepEqual(found.map((all) => all.map(({ code }) => code)), [["automaticRestart"], [
-        "automaticReboot",
-      ], []]);
-      await site.lab.must(
-        "n1",
-        `echo '${/`(\$nr.*?)`/.exec(found[0]![0]!.unblock)?.[1]}' >/etc/needrestart/conf.d/quorate.conf`,
-      );
-      assert.deepEqual((await codes())[0], []);
-      assert.doesNotMatch(await must(0, "status", "-v"), /latency is not checked/);
-    },
-  );
-
-  await furtherStep(t, "a reboot that is killed at each step reboots no host twice", async () => {
+  await t.step("a reboot that is killed at each step reboots no host twice", async () => {
     const boots = await bootCounter(site, THREE);
     const STEP = /"event":"(?:stepStarted|stepDone|changeDone|runEnded)"/g;
     // Each run gets one event further than the one before it, until a host is finished.
@@ -203,7 +159,7 @@ Deno.test("planned work on three etcd members", async (t) => {
     await must(0, "wait");
   });
 
-  await furtherStep(t, "recover ends the maintenance of the only host that is left", async () => {
+  await t.step("recover ends the maintenance of the only host that is left", async () => {
     await must(0, "maintain", "n2");
     for (const host of ["n1", "n3"]) await site.lab.kill(host);
     const alone = await site.config(["n2"], { policy: { deadAfter: "1s" } });

@@ -12,7 +12,7 @@ import { until } from "../../lab/process.ts";
 
 const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
 
-/** Policy for tests: quick, and without waits that a test does not look at; cases.ts has one that stabilizes. */
+/** Policy for tests: quick, and without waits that a test does not look at; the conformance suite has one that stabilizes. */
 export const policy = { stabilize: "0s", removalWindow: "0s", deadline: "3m" };
 
 export interface Ran {
@@ -26,6 +26,27 @@ export interface More {
   readonly options?: object;
   /** That all members should run. */
   readonly version?: string;
+  readonly spares?: readonly string[];
+}
+
+export const THREE = ["n1", "n2", "n3"];
+
+/** A service as a config has it. `options` are those that `more` does not set. */
+export const serviceConfig = (plugin: string, members: readonly string[], options: object, more: More) => ({
+  plugin,
+  members,
+  ...more.spares && { spares: more.spares },
+  ...more.version !== undefined && { version: more.version },
+  options: { ...options, ...more.options },
+  policy: { ...policy, ...more.policy },
+});
+
+/** The service's own client, which writes all the time. */
+export interface Client {
+  /** Waits until more writes are acknowledged. */
+  goesOn(when: string): Promise<void>;
+  /** Stops the client. These members must have every write that was acknowledged. */
+  judged(members: readonly string[]): Promise<unknown>;
 }
 
 /** Where a process of the service runs, and of which cluster it is, as far as it tells. */
@@ -87,6 +108,8 @@ export class Tool {
 
 /** Hosts with one service on them, whose members the tool keeps. */
 export abstract class Managed implements AsyncDisposable {
+  /** Its name in the config. */
+  abstract readonly service: string;
   abstract readonly unit: string;
   /** The data directory. */
   abstract readonly data: string;
@@ -114,15 +137,34 @@ export abstract class Managed implements AsyncDisposable {
     return `${this.lab.dir}/state-${this.#state}`;
   }
 
-  /** Writes a config that names these members; every host of the lab is under `nodes:` unless told. */
-  abstract config(members: readonly string[], more?: More): string | Promise<string>;
+  /** Fresh hosts, and a manager that remembers nothing. */
+  async reset(): Promise<void> {
+    await this.lab.reset();
+    await this.prepare();
+    this.forget();
+  }
+  /** Installs what fresh hosts lack. */
+  async prepare(): Promise<void> {}
 
-  protected writeConfig(
+  address(host: string): string {
+    return this.lab.hosts.find((h) => h.name === host)?.address ?? host;
+  }
+  /** Changes with each boot. The kernel's own boot id is the same for all hosts of a lab. */
+  bootId(host: string): Promise<string> {
+    return this.lab.must(host, "cut -d ' ' -f 22 /proc/1/stat");
+  }
+
+  protected abstract readonly plugin: string;
+  /** The options of every config. */
+  protected abstract readonly defaults: object;
+
+  /** Writes a config with these members, and returns its path. `nodes`: default all hosts. `others`: more services. */
+  config(
     members: readonly string[],
-    services: object,
-    nodes: readonly string[] = this.lab.hosts.map((h) => h.name),
+    more: More & { readonly nodes?: readonly string[]; readonly others?: object } = {},
   ): string {
-    const { dir, hosts } = this.lab;
+    const { dir, hosts } = this.lab, { nodes = hosts.map((h) => h.name), others } = more;
+    const services = { [this.service]: serviceConfig(this.plugin, members, this.defaults, more), ...others };
     const path = `${dir}/quorate-${members.join("-")}-${crypto.randomUUID().slice(0, 8)}.yaml`;
     const config = {
       version: 1,
@@ -174,8 +216,75 @@ export abstract class Managed implements AsyncDisposable {
     return ran;
   }
 
+  /** Runs a command line that must exit with this code, and returns all its output. */
+  async exits(config: string, code: number, line: string, ...more: readonly string[]): Promise<string> {
+    const [command = "", ...args] = line.split(" ");
+    const { code: actual, out, err } = await this.quorate(config, command, ...args, ...more);
+    assert.equal(actual, code, `${line} exited with ${actual}:\n${err}\n${out}`);
+    return out + err;
+  }
+
+  /** Applies, and then exactly these hosts are the members. */
+  async reaches(config: string, ...hosts: readonly string[]): Promise<void> {
+    await this.apply(config);
+    await this.mustBe(...hosts);
+  }
+
+  /**
+   * Applies again and again, as a timer does, until a run ends with the members as desired. The lock of a session that was cut
+   * off lives 45 s, and a failed change is not repeated at once.
+   */
+  async applied(config: string, withinMs = 120_000): Promise<void> {
+    let last: Ran | undefined;
+    await until("an apply that finds or makes everything as desired", async () => {
+      last = await this.quorate(config, "apply", "-o", "json");
+      if (/"outcome":"(steady|converged)"/.test(last.out)) return true;
+      await new Promise((r) => setTimeout(r, 1_000));
+      return false;
+    }, withinMs).catch((error: Error) => {
+      throw new Error(`${error.message}; the last one said ${last?.out}${last?.err}`);
+    });
+  }
+
+  /** `apply` refuses by this rule, for a reason that matches, and changes nothing on any host. */
+  async refuses(config: string, rule: string, evidence: RegExp, code = 3): Promise<void> {
+    const before = await this.revisions();
+    const { err } = await this.apply(config, code);
+    assert.match(err, new RegExp(`^ {2}${rule} `, "m"));
+    assert.match(err, evidence);
+    assert.equal(await this.revisions(), before, "nothing was touched");
+  }
+
+  /** Another `apply` changes nothing, prints nothing, and exits with 0. */
+  async mustBeSteady(config: string): Promise<void> {
+    const before = await this.revisions();
+    assert.deepEqual(await this.quorate(config, "apply"), { code: 0, out: "", err: "" }, "the second apply");
+    assert.equal(await this.revisions(), before, "nothing was touched");
+  }
+
+  /** Shell text that lists the service's own files, for `revisions`. */
+  protected abstract readonly files: string;
+
   /** When each host's unit last started, and its files: what a run that changes nothing leaves alone. */
-  abstract revisions(): Promise<string>;
+  async revisions(): Promise<string> {
+    const said = await Promise.all(this.lab.hosts.map(async ({ name }) => {
+      const { stdout } = await this.lab.on(
+        name,
+        `systemctl show -p ExecMainStartTimestampMonotonic,ActiveState,UnitFileState,DropInPaths ${
+          this.unitOn(name)
+        }
+        stat -c '%n %Y %s' /var/lib/quorate/*/*; ${this.files}`,
+      ).catch(() => ({ stdout: "down" }));
+      return `${name}: ${stdout}`;
+    }));
+    return said.join("\n");
+  }
+
+  /** The id of this host's member. */
+  abstract memberId(host: string): Promise<string>;
+
+  /** Starts a client that follows the members wherever they move. `host` has one of them now. */
+  client?(host: string): Promise<Client>;
 
   /** Exactly these members, all of them voters, each serving what a majority has confirmed; one cluster. */
   abstract mustBe(...hosts: readonly string[]): Promise<void>;
@@ -192,6 +301,11 @@ export abstract class Managed implements AsyncDisposable {
     });
     assert.ok(found);
     return found;
+  }
+
+  async follower(among: readonly string[] = THREE): Promise<string> {
+    const leader = await this.leader(among);
+    return among.find((host) => host !== leader) ?? assert.fail();
   }
 
   /** The hosts on which the service runs. */

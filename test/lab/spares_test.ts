@@ -1,6 +1,5 @@
-/** Spares and `quorate watch` on real hosts. With `--long`: all three services, under a timer and under `watch`. */
+/** Spares and `quorate watch` on real hosts. With `--long`: all three services. */
 import assert from "node:assert/strict";
-import { parse } from "yaml";
 import { until } from "../../lab/mod.ts";
 import { fileStore } from "../../src/state/store.ts";
 import { Monitors } from "./ceph_kit.ts";
@@ -19,34 +18,6 @@ async function withSpare(site: Managed) {
   editService(config, (service) => service.spares = ["n4"]);
   await site.apply(config);
   return config;
-}
-
-/** The timer's runs, until one finds nothing to do. */
-const timer = (site: Managed, config: string) =>
-  until("the service is steady", async () => (await site.quorate(config, "apply")).code === 0, LIMIT_MS);
-
-async function underTimer(site: Managed) {
-  const config = await withSpare(site);
-  await site.lab.kill("n3");
-  await until(
-    "n3 is reported",
-    async () => /the spare n4 replaces it/.test((await site.quorate(config, "status")).out),
-    LIMIT_MS,
-  );
-  await timer(site, config);
-  await site.mustBe("n1", "n2", "n4");
-  site.forget();
-  await site.lab.boot("n3");
-  await timer(site, config);
-  await site.mustBe("n1", "n2", "n4");
-  assert.match((await site.quorate(config, "status")).out, /the spare n4 stands in for n3/);
-  const { code, err } = await site.quorate(
-    config,
-    "failback",
-    Object.keys(parse(Deno.readTextFileSync(config)).services)[0]!,
-  );
-  assert.equal(code, 0, err);
-  await site.mustBe(...THREE);
 }
 
 /** A playbook with a task of this name, which is due once. */
@@ -149,13 +120,9 @@ const services = {
   Ceph: (name: string) => Monitors.up(name, 4),
 };
 for (const [name, up] of Object.entries(services)) {
-  for (const [how, play] of [["a timer", underTimer], ["watch", underWatch]] as const) {
-    (name === "etcd" && how === "watch" ? Deno.test : furtherTest)(
-      `${name}: under ${how} a spare replaces a dead host, which then does no harm`,
-      async () => {
-        await using site = await up(`spare-${name.slice(0, 2).toLowerCase()}`);
-        await play(site);
-      },
-    );
-  }
+  const test = name === "etcd" ? Deno.test : furtherTest;
+  test(`${name}: under watch a spare replaces a dead host, which then does no harm`, async () => {
+    await using site = await up(`spare-${name.slice(0, 2).toLowerCase()}`);
+    await underWatch(site);
+  });
 }

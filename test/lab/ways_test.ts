@@ -1,13 +1,12 @@
 /**
  * The ways in that fleets have, each from a bootstrap to the repair of a host that was installed anew: through a bastion, with
- * certificates in place of known keys, and as a user with sudo on hardened hosts. Also hosts of the Debian after this one.
+ * certificates in place of known keys, and as a user with sudo on hardened hosts.
  */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
 import type { Lab } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
-import { everyCase } from "./cases.ts";
-import { long, scope } from "./scope.ts";
+import { scope } from "./scope.ts";
 
 interface Way {
   readonly name: string;
@@ -154,14 +153,4 @@ Deno.test("every way in leads from a bootstrap to the repair of a host that was 
       assert.equal(await Deno.readTextFile(`${person.home}/.ssh/known_hosts`), known);
     });
   }
-});
-
-Deno.test({
-  name: "every case on hosts of Debian 13",
-  ignore: !long,
-  fn: async (t) => {
-    await using site = await Site.up("trixie", { hosts: 5, base: "trixie" });
-    assert.equal(await site.lab.must("n1", ". /etc/os-release; echo $VERSION_ID"), "13");
-    await everyCase(site, t);
-  },
 });

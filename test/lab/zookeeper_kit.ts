@@ -5,13 +5,24 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Lab, labUp, SMALL_JVM, zkShell, zkShellAtEach, type ZooKeeperVersion } from "../../lab/mod.ts";
-import { Managed, type More, policy, type Serving } from "./managed.ts";
+import {
+  type Lab,
+  labUp,
+  SMALL_JVM,
+  Writes,
+  zkShell,
+  zkShellAtEach,
+  type ZooKeeperVersion,
+} from "../../lab/mod.ts";
+import { type Client, Managed, type Serving } from "./managed.ts";
 
 export const DATA = "/var/lib/zookeeper/data";
 
 /** A lab whose hosts can run ZooKeeper, its config, and the tool. */
 export class Ensemble extends Managed {
+  readonly service = "coordination";
+  protected readonly plugin = "zookeeper";
+  protected readonly files = `stat -c '%n %Y %s' /etc/zookeeper/quorate/* ${DATA}/myid`;
   readonly unit = "zookeeper";
   readonly data = DATA;
 
@@ -34,24 +45,9 @@ export class Ensemble extends Managed {
     return new Ensemble(await labUp({ name, hosts, zookeeper }), membership, options);
   }
 
-  address(host: string): string {
-    return this.lab.hosts.find((h) => h.name === host)?.address ?? host;
-  }
-
-  override config(members: readonly string[], more: More & { readonly others?: object } = {}): string {
-    const coordination = {
-      plugin: "zookeeper",
-      members,
-      options: {
-        jvm: `-Xmx128m ${SMALL_JVM}`,
-        ...(this.membership === "dynamic" ? {} : { membership: this.membership }),
-        ...this.options,
-        ...more.options,
-      },
-      ...(more.version === undefined ? {} : { version: more.version }),
-      policy: { ...policy, ...more.policy },
-    };
-    return this.writeConfig(members, { coordination, ...more.others });
+  protected get defaults(): object {
+    const { membership, options } = this;
+    return { jvm: `-Xmx128m ${SMALL_JVM}`, ...membership === "static" && { membership }, ...options };
   }
 
   /**
@@ -62,9 +58,7 @@ export class Ensemble extends Managed {
     const config = this.config(hosts);
     await this.apply(config);
     for (const said of await this.#voters(hosts)) assert.match(said, /^from the start$/m);
-    const before = await this.revisions();
-    assert.deepEqual(await this.quorate(config, "apply"), { code: 0, out: "", err: "" }, "the second apply");
-    assert.equal(await this.revisions(), before, "nothing was touched");
+    await this.mustBeSteady(config);
   }
 
   /** ZooKeeper's shell on the management side, at these hosts' servers: what it printed for these lines. */
@@ -142,16 +136,28 @@ export class Ensemble extends Managed {
     return new Set(/^\[(.*)\]$/m.exec(said)?.[1]?.split(", "));
   }
 
-  /** When each host's unit last started, and its files: what a run that changes nothing leaves alone. */
-  override async revisions(): Promise<string> {
-    const said = await Promise.all(this.lab.hosts.map(async ({ name }) => {
-      const { stdout } = await this.lab.on(
-        name,
-        "systemctl show -p ExecMainStartTimestampMonotonic -p ActiveState -p UnitFileState -p DropInPaths zookeeper; " +
-          `stat -c '%n %Y %s' /etc/zookeeper/quorate/* /var/lib/quorate/*/* ${DATA}/myid 2>/dev/null`,
-      ).catch(() => ({ stdout: "down" }));
-      return `${name}: ${stdout}`;
-    }));
-    return said.join("\n");
+  /** With the name of its ensemble. */
+  override memberId(host: string): Promise<string> {
+    return this.lab.must(host, `cd ${DATA} && cat myid && cut -c 1-32 quorate-ensemble`);
+  }
+  override client(): Promise<Client> {
+    const writes = new Writes(
+      this.lab,
+      this.lab.hosts.map(({ name }) => this.server(name)),
+      300,
+      "zookeeper",
+    );
+    return Promise.resolve({
+      goesOn: (when) => writes.goesOn(when),
+      judged: async (members) => {
+        await writes[Symbol.asyncDispose]();
+        const names = (await this.shell(members, "sync /", "ls /writer")).match(/\d{13}/g) ?? [];
+        const { acknowledged, lost, stallMs } = writes.judge(
+          names.map((n) => `writer/${n}\n${n}`).join("\n"),
+        );
+        assert.deepEqual(lost, [], "acknowledged writes that were lost");
+        console.log(`${acknowledged} writes acknowledged, none lost, longest stall ${stallMs} ms`);
+      },
+    });
   }
 }

@@ -1,0 +1,131 @@
+/**
+ * etcd in the conformance suite.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import type { EtcdVersion } from "../../../lab/mod.ts";
+import { TLS } from "../../../lab/tls.ts";
+import { etcd } from "../../../plugins/etcd/mod.ts";
+import { Site } from "../../lab/kit.ts";
+import { etcdOptions } from "../../sim/subject.ts";
+import type { Adapter } from "../adapter.ts";
+import { withSite } from "../real_hosts.ts";
+import { onHosts } from "../scenarios.ts";
+import * as step from "../steps.ts";
+import { applies, config, remember, restarted, scenario } from "../steps.ts";
+
+const env = { ETCD_SNAPSHOT_COUNT: "20000" };
+const { ctlEnv: _, ...files } = TLS;
+
+export const etcdAdapter = (
+  hosts: { readonly etcd: EtcdVersion; readonly tls?: true; readonly base?: "trixie" },
+): Adapter => ({
+  name: `etcd ${hosts.etcd}${hosts.tls ? " with TLS" : ""}${hosts.base ? ` of ${hosts.base}` : ""}`,
+  lacks: {
+    ...!hosts.tls && { certs: [78, "has no signer"] },
+    ...hosts.etcd === "3.4" && { joinWhileSilent: [3, "etcd adds no member while $other does not answer"] },
+  },
+  neverDeclares: [],
+  keepsIds: false,
+  // The lab keeps its CA in the folder `tls` beside the config.
+  tls: { options: { tls: { ...files, issue: { ca: "tls" } } }, port: 2379 },
+  simulator: {
+    plugin: etcd,
+    options: etcdOptions,
+    versions: ["3.5.33", "3.6.17", "3.7.4"],
+    prepare(world) {
+      // The package's default runs on n4, and n5 has only the binary.
+      world.start(world.host("n4"));
+      world.host("n4").unit.enabled = true;
+      world.host("n5").unit.loaded = false;
+    },
+  },
+  // Another Debian has its own etcd.
+  up: (count) => Site.up("conf-etcd", { hosts: count, ...hosts.base ? { base: hosts.base } : hosts }),
+
+  scenarios: {
+    "peerUrl: settings and the peer port change, and change back": scenario(
+      remember,
+      config({ options: { env, peerPort: 2390 } }),
+      applies("repairConfig"),
+      restarted("all"),
+      config({ options: { env } }),
+      applies("repairConfig"),
+    ),
+    "joinsUpgraded: a host with an earlier version joins with that of the cluster": {
+      only: "simulator",
+      installed: (versions) => versions[0],
+      ...scenario(
+        config({ version: "3.6" }),
+        applies("upgrade"),
+        step.becomes("leader follower spare", "replace"),
+        async (s) => assert.equal(await s.bed.version(s.host("spare")), "3.6.17"),
+      ),
+    },
+    "turnsBack: an upgrade ends a downgrade that is not finished": {
+      only: "simulator",
+      installed: (versions) => versions.at(-1),
+      ...scenario(
+        config({ version: "3.6", policy: { upgrade: { downgrade: true } } }),
+        async (s) => assert.deepEqual(await step.watchChanges(s, 1), ["downgrade"]),
+        config({ version: "3.7" }),
+        applies("upgrade"),
+      ),
+    },
+    "ownLines: a setting reaches each process, and an operator's lines stay": onHosts(scenario(
+      withSite(Site, async ({ lab }, { members }) => {
+        const add = "printf '%s\\n' '# a line of mine' ETCD_MAX_TXN_OPS=256 >>/etc/default/etcd";
+        for (const host of members) await lab.must(host, add);
+      }),
+      config({ options: { env: { ETCD_SNAPSHOT_COUNT: "30000" } } }),
+      applies("repairConfig"),
+      withSite(Site, async ({ lab }, { members }) => {
+        for (const host of members) {
+          const both = await lab.must(
+            host,
+            "cat /etc/default/etcd; tr '\\0' '\\n' </proc/$(pidof etcd)/environ",
+          );
+          assert.match(both, /^# a line of mine\nETCD_MAX_TXN_OPS=256$/m);
+          assert.equal(
+            both.match(/^ETCD_SNAPSHOT_COUNT="?30000"?$/gm)?.length,
+            2,
+            "in the file and the process",
+          );
+        }
+      }),
+    )),
+    "packageDefault: a host joins on which the package's default runs": onHosts(scenario(
+      withSite(Site, async ({ lab }, s) => {
+        await lab.freshDisk(s.host("fifth"));
+        await lab.must(s.host("fifth"), "systemctl enable -q --now etcd");
+      }),
+      withSite(Site, (site) => site.prepare()),
+      step.becomes("leader follower fifth", "replace"),
+    )),
+    "onlyBinary: a host joins that has no unit and no settings": onHosts(scenario(
+      withSite(Site, async (site, s) => {
+        const files = "/etc/default/etcd /etc/init.d/etcd /usr/lib/systemd/system/etcd.service";
+        await site.lab.freshDisk(s.host("spare"));
+        await site.lab.must(s.host("spare"), `rm -f ${files}; systemctl daemon-reload`);
+        await site.prepare();
+      }),
+      step.becomes("follower other spare", "replace"),
+    )),
+    "alarm: NOSPACE is refused with the command that helps": onHosts(scenario(
+      withSite(Site, async (site, s) => {
+        const host = s.host("leader"), alarm = `-d '{"action":"ACTIVATE","alarm":"NOSPACE"}'`;
+        const tls = `--cacert ${TLS.ca} --cert ${TLS.clientCert} --key ${TLS.clientKey}`;
+        await site.lab.must(
+          host,
+          `curl -fs ${hosts.tls ? tls : ""} ${alarm} ${site.url(host)}/v3/maintenance/alarm`,
+        );
+        assert.equal((await site.etcdctl(host, "put full yes")).code, 1, "no write passes");
+      }),
+      step.exits(0, "status", "NOSPACE"),
+      step.refuses("alarm", "ctl alarm disarm"),
+      withSite(Site, (site, s) => site.etcdctl(s.host("leader"), "alarm disarm")),
+      step.converges(),
+    )),
+  },
+});

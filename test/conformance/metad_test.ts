@@ -1,0 +1,5 @@
+/** The example plugin on real hosts. */
+import { metadAdapter } from "./adapters/metad.ts";
+import { conformsOnHosts } from "./real_hosts.ts";
+
+conformsOnHosts(metadAdapter, "bootstrap add replace repairLeader repairWiped");

@@ -1,0 +1,227 @@
+/**
+ * Scenarios on real hosts. Quorate runs through its command line, and the judge is the service's own client.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
+import { until } from "../../lab/mod.ts";
+import type { WatchedChange } from "../effects/watch.ts";
+import type { Client, Managed, More } from "../lab/managed.ts";
+import { long } from "../lab/scope.ts";
+import type { Adapter } from "./adapter.ts";
+import { scenariosOf } from "./scenarios.ts";
+import { Suite } from "./scene.ts";
+import type { Step } from "./steps.ts";
+import type { Fault, Result, Testbed } from "./testbed.ts";
+
+const WATCH = fileURLToPath(new URL("../effects/main.ts", import.meta.url));
+/** On a busy machine, one check of Ceph with a dead host takes 15 s, and a replacement has about twenty. */
+const LIMIT_MS = 400_000;
+const LOST = "/root/lost";
+
+/**
+ * Registers the test of one adapter on real hosts. `usual` has the keys of the scenarios for the default run. `--long` plays
+ * all, and `--only=KEY,…` these. With `--effects`, each command of `apply` is compared with its declared effect.
+ */
+export function conformsOnHosts(adapter: Adapter, usual: string, { effects = false } = {}): void {
+  const only = Deno.args.find((arg) => arg.startsWith("--only="))?.slice("--only=".length).split(",");
+  const chosen = scenariosOf(adapter, "hosts", only ?? (long ? undefined : usual.match(/\w+/g) ?? []));
+  if (Object.keys(chosen).length === 0) return;
+  Deno.test(`${adapter.name} conforms on real hosts`, async (t) => {
+    await using site = await adapter.up(long || only ? 5 : 4);
+    const suite = new Suite(
+      adapter,
+      new RealHosts(adapter, site, effects || Deno.args.includes("--effects")),
+    );
+    await suite.play(t, chosen);
+    if (effects && only === undefined) suite.mustHaveSeenEachEffect();
+  });
+}
+
+/** A step of an adapter's own scenario that needs the real hosts. */
+export const withSite = <S extends Managed>(
+  kind: { readonly prototype: S },
+  step: (site: S, ...scene: Parameters<Step>) => unknown,
+): Step =>
+async (scene) => {
+  const { bed } = scene;
+  assert.ok(bed instanceof RealHosts && Object.prototype.isPrototypeOf.call(kind.prototype, bed.site));
+  await step(bed.site as S, scene);
+};
+
+class RealHosts implements Testbed {
+  readonly kind = "hosts";
+  readonly hosts: readonly string[];
+  readonly service: string;
+  #config = "";
+  #written: string[] = [];
+  /** Writes all the time, from the first acknowledged write until it is judged. */
+  #client: Client | "judged" | undefined;
+
+  constructor(readonly adapter: Adapter, readonly site: Managed, readonly checksEffects: boolean) {
+    this.hosts = site.lab.hosts.map(({ name }) => name);
+    this.service = site.service;
+  }
+
+  async reset(): Promise<void> {
+    await this.site.reset();
+    [this.#written, this.#client] = [[], undefined];
+  }
+  until(what: string, holds: () => Promise<boolean>): Promise<void> {
+    return until(what, holds, LIMIT_MS);
+  }
+
+  // ---- faults ---------------------------------------------------------------------------------------------------------
+
+  /** For each fault, what begins it and what ends it. */
+  #faults(host: string): Readonly<Record<Fault, readonly [begin: () => unknown, end?: () => unknown]>> {
+    const { site } = this, { lab } = site, unit = site.unitOn(host), data = site.dataOn(host);
+    const sh = (script: string) => () => lab.must(host, script);
+    const stop = `systemctl stop ${unit}`, kill = `systemctl kill -s KILL ${unit}; ${stop}`;
+    const move = (from: string, to: string) => `find ${from} -mindepth 1 -maxdepth 1 -exec mv -t ${to} {} +`;
+    const wipe = `${kill}; rm -rf ${LOST}; mkdir ${LOST} && ${move(data, LOST)}`;
+    const stay = `/run/systemd/system/${unit}.service.d/stay.conf`;
+    const crash = `mkdir -p $(dirname ${stay}); printf '[Service]\\nRestart=no\\n' >${stay}
+      systemctl daemon-reload && systemctl kill -s KILL ${unit} || exit
+      until systemctl is-failed -q ${unit}; do sleep 0.05; done; rm ${stay}; systemctl daemon-reload`;
+    const startEmpty = `${wipe}; ${site.opened()}; systemctl start --no-block ${unit}
+      for i in $(seq 100); do
+        sleep 0.2
+        case $(systemctl show -p ActiveState,SubState --value ${unit} | tr '\\n' -) in failed-*|*auto-restart-) exit 0; esac
+      done; exit 1`;
+    const heal = async () => {
+      await lab.heal(host);
+      // TCP would stay silent for as long again as the cut has lasted.
+      await lab.on(host, "ss -K -tn '( sport != :22 )'");
+    };
+    const stopAnd = (then: () => unknown) => () => lab.on(host, stop).then(then);
+    return {
+      stopped: [sh(stop), () => {}],
+      crashed: [sh(crash)],
+      disabled: [sh(`systemctl -q disable --now ${unit}`), sh(`systemctl -q enable ${unit}`)],
+      masked: [sh(`${stop} && systemctl -q mask ${unit}`), sh(`systemctl -q unmask ${unit}`)],
+      startedByHand: [sh(`systemctl start ${unit}`)],
+      wiped: [sh(wipe), sh(move(LOST, data))],
+      startedEmpty: [sh(startEmpty)],
+      diskFull: [stopAnd(() => lab.fillDisk(host)), () => lab.freeDisk(host)],
+      diskReadOnly: [stopAnd(() => lab.readOnly(host, data)), () => lab.writable(host, data)],
+      poweredOff: [() => lab.kill(host), () => lab.boot(host)],
+      frozen: [() => lab.freeze(host), () => lab.thaw(host)],
+      cutOff: [() => lab.cut(host), heal],
+      unmanaged: [() => lab.cutManagement(host), () => lab.heal(host)],
+      latchLost: [sh(`rm /var/lib/quorate/${site.service}/latch`)],
+      marksLost: [sh("rm -r /var/lib/quorate")],
+      oldData: [sh(`for day in 1 2; do mkdir -p ${data}.quorate-2020010\${day}T000000Z-c1-m1/member; done`)],
+    };
+  }
+  async cause(fault: Fault, host: string): Promise<void> {
+    await this.#faults(host)[fault][0]();
+  }
+  async end(fault: Fault, host: string): Promise<void> {
+    await (this.#faults(host)[fault][1] ?? assert.fail(`${fault} has no end`))();
+  }
+
+  // ---- Quorate --------------------------------------------------------------------------------------------------------
+
+  configure(members: readonly string[], more: More): void {
+    this.#config = this.site.config(members, more);
+  }
+  switchManager(): void {
+    this.site.forget();
+  }
+  async run([command = "", ...args]: readonly string[]): Promise<Result> {
+    const format = command === "status" || command === "wait" ? [] : ["-o", "json"];
+    const { code, out, err } = await this.site.quorate(this.#config, command, ...args, ...format);
+    assert.doesNotMatch(out + err, /super:|PRIVATE KEY-----/, "no credentials are printed");
+    const events = out.split("\n").filter((one) => one.startsWith('{"time"')).map((one) => JSON.parse(one));
+    return { code, events, text: out.replace(/^.*"event":"step(Started|Done|Skipped)".*\n/gm, "") + err };
+  }
+  async killAfter(step: string): Promise<void> {
+    await using running = this.site.start(this.#config, "apply", "-o", "json");
+    await running.says(new RegExp(`"event":"stepDone","step":{"id":"${step}"`), LIMIT_MS);
+    running.kill("SIGKILL");
+  }
+  get watchChanges() {
+    return !this.checksEffects ? undefined : async (most: number): Promise<readonly WatchedChange[]> => {
+      const argv = [
+        Deno.execPath(),
+        "run",
+        "-A",
+        "--no-check",
+        WATCH,
+        this.#config,
+        this.site.state,
+        `${most}`,
+      ];
+      const { code, stdout, stderr } = await this.site.lab.exec(argv, { timeoutMs: 2 * LIMIT_MS });
+      assert.equal(code, 0, stderr);
+      return JSON.parse(stdout);
+    };
+  }
+  mustBeSteady(): Promise<void> {
+    return this.site.mustBeSteady(this.#config);
+  }
+
+  // ---- the judge ------------------------------------------------------------------------------------------------------
+
+  mustBe(members: readonly string[]): Promise<void> {
+    return this.site.mustBe(...members);
+  }
+  leader(among: readonly string[]): Promise<string> {
+    return this.site.leader(among);
+  }
+  async write(host: string): Promise<boolean> {
+    const key = crypto.randomUUID().slice(0, 8);
+    if (!await this.site.note(host, key)) return false;
+    this.#written.push(key);
+    this.#client ??= await this.site.client?.(host);
+    return true;
+  }
+  async mustHaveWrites(members: readonly string[], isLast: boolean): Promise<void> {
+    const kept = await this.site.noted(members.at(-1) ?? "");
+    assert.deepEqual(this.#written.filter((key) => !kept.has(key)), [], "acknowledged writes that are lost");
+    if (typeof this.#client !== "object") return;
+    await this.#client.goesOn("after the scenario");
+    if (!isLast) return;
+    await this.#client.judged(members);
+    this.#client = "judged";
+  }
+  memberId(host: string): Promise<string> {
+    return this.site.memberId(host);
+  }
+  version(): Promise<string> {
+    return assert.fail("`deno task upgrades` changes versions on real hosts");
+  }
+  certificate(host: string): Promise<string> {
+    const address = `${this.site.address(host)}:${this.adapter.tls?.port}`;
+    return this.site.lab.must(
+      host,
+      `openssl s_client -connect ${address} </dev/null | openssl x509 -noout -serial`,
+    );
+  }
+  async process(host: string): Promise<string | undefined> {
+    const pid = await this.site.lab.must(host, `systemctl show -p MainPID --value ${this.site.unitOn(host)}`);
+    return pid === "0" ? undefined : `${pid} of ${await this.bootId(host)}`;
+  }
+  bootId(host: string): Promise<string> {
+    return this.site.bootId(host);
+  }
+  fingerprint(): Promise<string> {
+    return this.site.revisions();
+  }
+  async setAside(host: string): Promise<readonly string[]> {
+    const { stdout } = await this.site.lab.on(host, `ls -d ${this.site.dataOn(host)}.quorate-2*`);
+    return stdout.split("\n").filter((path) => path !== "");
+  }
+  async mustBeFenced(host: string): Promise<void> {
+    const unit = this.site.unitOn(host);
+    const { stdout } = await this.site.lab.on(
+      host,
+      `systemctl is-active ${unit}; systemctl is-enabled ${unit}; ls -A ${this.site.dataOn(host)}
+      systemctl start ${unit} && echo started; systemctl is-active ${unit}`,
+    );
+    assert.equal(stdout, "inactive\ndisabled\ninactive\n");
+    assert.ok((await this.site.running()).every(({ name }) => name !== host), "no process is left");
+  }
+}

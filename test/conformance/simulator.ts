@@ -1,0 +1,331 @@
+/**
+ * Scenarios on simulated hosts. The judge is the true state of the simulated cluster, and the simulator's invariants hold after
+ * every command.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { stringify } from "yaml";
+import { parseConfig } from "../../src/config/read.ts";
+import { applyService } from "../../src/engine/apply.ts";
+import { type Request, toRebuild } from "../../src/model/request.ts";
+import type { ServiceRun } from "../../src/engine/outside.ts";
+import { lookAt } from "../../src/engine/read_only_check.ts";
+import { bind } from "../../src/manager/registry.ts";
+import { simulationFor } from "../../src/manager/simulator_models.ts";
+import type { Happening } from "../../src/model/event.ts";
+import { exitCodeOf } from "../../src/model/exit_codes.ts";
+import { ink } from "../../src/report/lines.ts";
+import { checkCode } from "../../src/report/status_json.ts";
+import { fleetText } from "../../src/report/status_many_services.ts";
+import { runCommand, valuesOf } from "../../src/sim/command_line.ts";
+import { isolate, switchOff } from "../../src/sim/faults/random_faults.ts";
+import { erase, type Host } from "../../src/sim/host.ts";
+import { withoutInput } from "../../src/sim/input.ts";
+import { Manager, Run } from "../../src/sim/manager.ts";
+import { Random } from "../../src/sim/random.ts";
+import { World } from "../../src/sim/world.ts";
+import { watchChanges, type WatchedChange } from "../effects/watch.ts";
+import { type More, serviceConfig } from "../lab/managed.ts";
+import type { Adapter } from "./adapter.ts";
+import type { Fault, Result, Testbed } from "./testbed.ts";
+
+const HOUR_MS = 3_600_000;
+/** So long after a fault, the invariants hold a manager responsible for knowing of it. */
+const REST_MS = 20_000;
+
+export class Simulator implements Testbed {
+  readonly kind = "simulator";
+  readonly hosts = ["n1", "n2", "n3", "n4", "n5"];
+  readonly service = "simulated";
+  #world!: World;
+  #manager = new Manager("manager");
+  #config: { readonly members: readonly string[]; readonly more: More } = { members: ["n1"], more: {} };
+  /** By host: puts the data back that a wipe has taken. */
+  readonly #unwipe = new Map<string, () => void>();
+  #runs = 0;
+  /** The number of commands that have changed anything. */
+  #commands = 0;
+
+  constructor(readonly adapter: Adapter, readonly installed: string | undefined, readonly seed = 1) {}
+
+  #chosen() {
+    const { plugin, options } = this.adapter.simulator, { members, more } = this.#config;
+    const nodes = Object.fromEntries(this.hosts.map((name, at) => [name, { host: `192.0.2.${at + 1}` }]));
+    const services = { [this.service]: serviceConfig(plugin.name, members, options, more) };
+    const { config, problems } = parseConfig(stringify({ version: 1, nodes, services }), "quorate.yaml", [
+      plugin,
+    ]);
+    const [service] = config?.services ?? [];
+    return config && service ? { config, service } : JSON.stringify(problems);
+  }
+
+  async reset(version = this.installed): Promise<void> {
+    // The model reads the options once.
+    this.configure(["n1"], { options: this.adapter.toReplaceDeadHost ?? {} });
+    const chosen = this.#chosen();
+    assert.ok(typeof chosen !== "string", `${chosen}`);
+    const { model, target, service } = simulationFor(chosen)?.subject ??
+      assert.fail("the plugin has no model");
+    const installed = version ?? model.versions[0] ?? "";
+    const world = this.#world = new World(
+      new Random(this.seed),
+      target.nodes,
+      model,
+      installed,
+      service.dataDir,
+    );
+    world.begins = (_, { does }) => void (does !== "nothing" && this.#commands++);
+    this.switchManager();
+    this.adapter.simulator.prepare?.(world);
+    const write = (): void => {
+      world.write();
+      world.time.after(2_000, write);
+    };
+    write();
+    await this.#rest();
+  }
+
+  /** Lets virtual time pass until `work` is done. Throws if an invariant is violated. */
+  async #await<T>(work: Promise<T>): Promise<T> {
+    let isDone = false;
+    const done = work.finally(() => isDone = true);
+    done.catch(() => {});
+    await this.#world.pass(HOUR_MS, () => isDone);
+    assert.ok(isDone && this.#world.violation === undefined, this.#story());
+    return await done;
+  }
+  #rest(ms = REST_MS): Promise<void> {
+    return this.#await(this.#world.time.sleep(ms));
+  }
+  #story(): string {
+    return this.#world.trace.slice(-40).join("\n");
+  }
+  async until(what: string, holds: () => Promise<boolean>): Promise<void> {
+    for (let tries = 0; !await holds(); tries++) {
+      assert.ok(tries < 12, `Not in time: ${what}\n${this.#story()}`);
+      await this.#rest();
+    }
+  }
+
+  // ---- faults ---------------------------------------------------------------------------------------------------------
+
+  /** For each fault, what begins it and what ends it. */
+  #faults(h: Host): { readonly [F in Fault]?: readonly [begin: () => void, end?: () => void] } {
+    const world = this.#world, { own } = h;
+    const crash = () => world.end(h, "exit-code"), stop = () => world.end(h, "success");
+    const unmanage = (closed: boolean) => {
+      world.cut(this.#manager.name, h.name, closed);
+      world.cut(h.name, this.#manager.name, closed);
+      world.lastCut = world.time.now;
+    };
+    const cut = (closed: boolean) => (isolate(world, h, closed), unmanage(closed));
+    const freeze = (frozen: boolean) => world.cluster.change(() => void (h.frozen = frozen));
+    const wipe = () => {
+      const { disk } = own, files = [...own.files];
+      this.#unwipe.set(h.name, () => {
+        own.disk = disk;
+        for (const [name, text] of files) own.files.set(name, text);
+      });
+      crash();
+      erase(own);
+    };
+    const boot = () => {
+      world.cluster.change(() => void (h.up = true));
+      h.boots++;
+      if (h.unit.enabled) world.start(h);
+    };
+    const addOldData = () => {
+      const disk = { ...own.disk ?? assert.fail("there is no data"), clusterId: "c1", memberId: "m1" };
+      const old = ["20200101T000000Z", "20200102T000000Z"]
+        .map((at) => ({ path: `data.quorate-${at}-c1-m1`, at, disk }));
+      own.aside = [...old, ...own.aside];
+    };
+    return {
+      stopped: [stop, () => {}],
+      crashed: [crash],
+      disabled: [() => (stop(), h.unit.enabled = false), () => h.unit.enabled = true],
+      startedByHand: [() => world.start(h)],
+      wiped: [wipe, () => this.#unwipe.get(h.name)?.()],
+      startedEmpty: [() => (wipe(), world.start(h))],
+      diskFull: [() => (stop(), h.full = true), () => h.full = false],
+      poweredOff: [() => switchOff(world, h), boot],
+      frozen: [() => freeze(true), () => freeze(false)],
+      cutOff: [() => cut(true), () => cut(false)],
+      unmanaged: [() => unmanage(true), () => unmanage(false)],
+      latchLost: [() => h.marks.delete("latch")],
+      marksLost: [() => h.marks.clear()],
+      oldData: [addOldData],
+    };
+  }
+  cause(fault: Fault, host: string): Promise<void> {
+    (this.#faults(this.#world.host(host))[fault] ?? assert.fail(`${fault} is not simulated`))[0]();
+    this.#world.fault(host, fault, fault);
+    return Promise.resolve();
+  }
+  async end(fault: Fault, host: string): Promise<void> {
+    (this.#faults(this.#world.host(host))[fault]?.[1] ?? assert.fail(`${fault} has no end`))();
+    this.#world.tell(host, `no longer ${fault}`);
+    this.#world.lastMend = this.#world.time.now;
+    await this.#rest();
+  }
+
+  // ---- Quorate --------------------------------------------------------------------------------------------------------
+
+  configure(members: readonly string[], more: More): void {
+    this.#config = { members, more };
+  }
+  switchManager(): void {
+    this.#manager = new Manager("manager");
+  }
+
+  /** A new process on the management node, or the problems of the config. */
+  #start(request?: Request): { readonly process: Run; readonly run: ServiceRun } | string {
+    const chosen = this.#chosen();
+    if (typeof chosen === "string") return chosen;
+    const { service, target } = bind(chosen.config, chosen.service, undefined, request), id = ++this.#runs;
+    const process = new Run(
+      this.#world,
+      this.#manager,
+      new Random(this.seed + id),
+      `${id}`,
+      target,
+      () => true,
+    );
+    return { process, run: { service: withoutInput(service), target, outside: process.outside(), request } };
+  }
+
+  async run(args: readonly string[], onEvent?: (h: Happening, process: Run) => void): Promise<Result> {
+    await this.#rest();
+    this.#world.tell("operator", `quorate ${args.join(" ")}`);
+    const started = this.#start(this.#requestOf(args)), events: Happening[] = [];
+    if (typeof started === "string") return { code: 78, events, text: started };
+    const { process, run } = started;
+    if (args[0] === "status") {
+      const looked = { plugin: run.service.plugin, target: run.target, ...await this.#await(lookAt(run)) };
+      const code = args.includes("--check") ? checkCode(looked) : 0;
+      return { code, events, text: ink(fleetText([looked], false), false) };
+    }
+    if (args[0] === "plan" || args.includes("--dry-run")) {
+      const { verdict } = await this.#await(lookAt(run));
+      return { code: verdict.kind === "change" ? 0 : 3, events, text: JSON.stringify(verdict, withBigints) };
+    }
+    process.deeds.rebuilds = toRebuild(run.request);
+    process.deeds.gone = valuesOf(args, "--gone");
+    const emit = (h: Happening): void => {
+      events.push(h);
+      process.follow(h);
+      onEvent?.(h, process);
+    };
+    const work = args[0] === "recover"
+      ? runCommand(run, args, emit)
+      : applyService(run, emit, new AbortController().signal);
+    const end = await this.#await(Promise.race([work, process.death]));
+    const text = events.filter((e) => !e.event.startsWith("step") || e.event === "stepFailed")
+      .map((e) => JSON.stringify(e, withBigints)).join("\n");
+    return { code: end === undefined ? 137 : exitCodeOf[end.outcome], events, text };
+  }
+
+  /** What the command of this name hands to the engine. */
+  #requestOf(args: readonly string[]): Request | undefined {
+    const [command, node = "", second = ""] = args, sinceMs = this.#manager.clockMs + this.#world.time.now;
+    switch (command) {
+      case "rebuild":
+        return { do: command, node: second };
+      case "failback":
+        return { do: command };
+      case "restart":
+        return { do: command, sinceMs };
+      case "move-leader":
+        return { do: "moveLeader", sinceMs, to: second };
+      case "maintain": {
+        const hold = { token: `${sinceMs}`, by: "operator", why: valuesOf(args, "--reason").join() };
+        return args.includes("--done")
+          ? { do: "resume", node }
+          : { do: command, node, forMs: HOUR_MS, ...hold };
+      }
+      default:
+        assert.match(`${command}`, /^(apply|plan|recover|status)$/);
+    }
+  }
+
+  async killAfter(step: string): Promise<void> {
+    const { code, text } = await this.run(["apply"], (h, process) => {
+      if (h.event === "stepDone" && h.step.id === step) process.kill();
+    });
+    assert.equal(code, 137, text);
+  }
+
+  readonly watchChanges = async (most: number): Promise<readonly WatchedChange[]> => {
+    await this.#rest();
+    return await this.#await(watchChanges(most, () => {
+      const started = this.#start();
+      assert.ok(typeof started !== "string", `${started}`);
+      return { ...started.run, follow: (h) => started.process.follow(h) };
+    }));
+  };
+
+  async mustBeSteady(): Promise<void> {
+    const before = this.#commands, { events, text } = await this.run(["apply"]);
+    assert.ok(events.some((e) => e.event === "runEnded" && e.outcome === "steady"), text);
+    assert.equal(this.#commands, before, "nothing was changed");
+  }
+
+  // ---- the judge ------------------------------------------------------------------------------------------------------
+
+  async mustBe(members: readonly string[]): Promise<void> {
+    await this.#rest();
+    const world = this.#world;
+    const recorded = world.record()?.map((m) => `${world.nodeOf(m)?.name} ${m.role}`).sort();
+    assert.deepEqual(recorded, members.map((host) => `${host} voter`).sort(), this.#story());
+    for (const host of members) assert.ok(await this.write(host), `${host} serves\n${this.#story()}`);
+  }
+  async leader(among: readonly string[]): Promise<string> {
+    await this.#rest();
+    return this.#world.leaders().find((peer) => among.includes(peer.host))?.host ??
+      assert.fail(this.#story());
+  }
+  write(host: string): Promise<boolean> {
+    const world = this.#world, { cluster } = world, before = world.writes;
+    const peer = cluster.on(world.host(host));
+    if (peer?.ready && cluster.leaderOf(peer) !== undefined) world.write();
+    return Promise.resolve(world.writes > before);
+  }
+  async mustHaveWrites(members: readonly string[]): Promise<void> {
+    assert.ok(this.#world.isCopy(this.#world.host(await this.leader(members))), this.#story());
+  }
+  memberId(host: string): Promise<string> {
+    return Promise.resolve(this.#world.host(host).own.disk?.memberId ?? assert.fail(`${host} has no data`));
+  }
+  version(host: string): Promise<string> {
+    return Promise.resolve(`${this.#world.cluster.view(this.#world.host(host)).version}`);
+  }
+  certificate(): Promise<string> {
+    return assert.fail("these simulated hosts have no certificates");
+  }
+  process(host: string): Promise<string | undefined> {
+    const { process, turn } = this.#world.host(host);
+    return Promise.resolve(process ? `${turn}` : undefined);
+  }
+  bootId(host: string): Promise<string> {
+    return Promise.resolve(`${this.#world.host(host).boots}`);
+  }
+  fingerprint(): Promise<string> {
+    return Promise.resolve(`${this.#commands} commands`);
+  }
+  setAside(host: string): Promise<readonly string[]> {
+    return Promise.resolve(this.#world.host(host).own.aside.map(({ path }) => path));
+  }
+  mustBeFenced(host: string): Promise<void> {
+    const h = this.#world.host(host);
+    assert.deepEqual([h.process, h.unit.enabled, h.own.disk, this.#world.start(h)], [
+      false,
+      false,
+      undefined,
+      false,
+    ]);
+    return Promise.resolve();
+  }
+}
+
+const withBigints = (_: string, value: unknown): unknown => typeof value === "bigint" ? `${value}` : value;

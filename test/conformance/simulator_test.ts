@@ -1,0 +1,48 @@
+/** Every plugin passes every scenario in the simulator. `-- --long` plays more seeds. */
+import assert from "node:assert/strict";
+import { etcdVersion } from "../../lab/mod.ts";
+import { caseNames } from "../../src/model/change.ts";
+import { versions } from "../../src/sim/etcd/versions.ts";
+import { long } from "../lab/scope.ts";
+import type { Adapter } from "./adapter.ts";
+import { cephAdapter } from "./adapters/ceph.ts";
+import { etcdAdapter } from "./adapters/etcd.ts";
+import { dynamicZooKeeper, staticZooKeeper } from "./adapters/zookeeper.ts";
+import { scenariosOf } from "./scenarios.ts";
+import { Suite } from "./scene.ts";
+import { Simulator } from "./simulator.ts";
+
+const adapters: readonly Adapter[] = [
+  etcdAdapter({ etcd: "3.7" }),
+  dynamicZooKeeper,
+  staticZooKeeper,
+  cephAdapter(),
+];
+
+async function play(t: Deno.TestContext, bed: Simulator, keys?: readonly string[]): Promise<Suite> {
+  const suite = new Suite(bed.adapter, bed);
+  await bed.reset();
+  await suite.play(t, scenariosOf(bed.adapter, "simulator", keys));
+  return suite;
+}
+
+for (const adapter of adapters) {
+  for (const seed of long ? [1, 2, 3, 4, 5] : [1]) {
+    Deno.test(`${adapter.name} conforms in the simulator, seed ${seed}`, async (t) => {
+      const suite = await play(t, new Simulator(adapter, adapter.simulator.versions.at(-1), seed));
+      const { cases, refused } = suite.seen;
+      const missing = caseNames.filter((kind) => !cases.has(kind) && !refused.has(kind));
+      assert.deepEqual(missing, ["restore"], "every other case has occurred, or was refused");
+      suite.mustHaveSeenEachEffect();
+    });
+  }
+}
+
+const MAIN_CASES =
+  "bootstrap add replace replaceStopped retire repairCrashed repairWiped latch restart peerUrl";
+for (const version of versions.slice(0, -1)) {
+  Deno.test(`etcd ${version} conforms in the simulator`, async (t) => {
+    const etcd = etcdVersion(version.slice(0, 3)) ?? assert.fail();
+    await play(t, new Simulator(etcdAdapter({ etcd }), version), long ? undefined : MAIN_CASES.split(" "));
+  });
+}

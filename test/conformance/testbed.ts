@@ -1,0 +1,90 @@
+/**
+ * What a scenario needs of its hosts. `simulator.ts` and `real_hosts.ts` implement it.
+ *
+ * @module
+ */
+import type { Happening } from "../../src/model/event.ts";
+import type { WatchedChange } from "../effects/watch.ts";
+import type { More } from "../lab/managed.ts";
+
+export type Fault =
+  /** The service is stopped cleanly. */
+  | "stopped"
+  /** The process is killed, and systemd does not start it again. */
+  | "crashed"
+  /** An operator has stopped and disabled the unit. */
+  | "disabled"
+  | "masked"
+  | "startedByHand"
+  /** The process is killed, and the data directory is emptied. Its end returns the data. */
+  | "wiped"
+  /** The same, and the unit is started on the empty disk before Quorate sees it. */
+  | "startedEmpty"
+  | "diskFull"
+  | "diskReadOnly"
+  | "poweredOff"
+  | "frozen"
+  /** The network drops every packet from or to the host. */
+  | "cutOff"
+  /** Only the management node cannot reach the host. */
+  | "unmanaged"
+  | "latchLost"
+  | "marksLost"
+  /** Two more data directories are set aside on the host. */
+  | "oldData";
+
+export interface Result {
+  readonly code: number;
+  readonly events: readonly Happening[];
+  /** All output. */
+  readonly text: string;
+}
+
+export interface Testbed {
+  readonly kind: "simulator" | "hosts";
+  readonly hosts: readonly string[];
+  readonly service: string;
+
+  /** Makes all hosts empty. `version` is installed on simulated hosts. */
+  reset(version?: string): Promise<void>;
+  cause(fault: Fault, host: string): Promise<void>;
+  end(fault: Fault, host: string): Promise<void>;
+  /** Waits for a condition, and throws if it does not come true. */
+  until(what: string, holds: () => Promise<boolean>): Promise<void>;
+
+  // Quorate
+  configure(members: readonly string[], more: More): void;
+  /** Runs Quorate with these arguments. */
+  run(args: readonly string[]): Promise<Result>;
+  /** Kills `apply` when this step is done. */
+  killAfter(step: string): Promise<void>;
+  /** Makes the due changes, and compares each command with its declared effect. Left out: effects are not checked. */
+  readonly watchChanges?: ((most: number) => Promise<readonly WatchedChange[]>) | undefined;
+  /** From now on another management node runs the commands. It has no stored state. */
+  switchManager(): void;
+  /** `apply` succeeds, reports nothing and changes nothing. */
+  mustBeSteady(): Promise<void>;
+
+  // The judge. It does not use Quorate.
+  /** Exactly these hosts have a voter, each serves, and all are of one cluster. */
+  mustBe(members: readonly string[]): Promise<void>;
+  leader(among: readonly string[]): Promise<string>;
+  /** Writes through this host's member, and returns whether the write was acknowledged. */
+  write(host: string): Promise<boolean>;
+  /** The cluster has every acknowledged write. `isLast`: a client that writes all the time is stopped and judged too. */
+  mustHaveWrites(members: readonly string[], isLast: boolean): Promise<void>;
+  memberId(host: string): Promise<string>;
+  version(host: string): Promise<string>;
+  /** The serial number of the certificate that this host's member presents. */
+  certificate(host: string): Promise<string>;
+  /** Changes with each start of the service on this host; undefined while no process runs. */
+  process(host: string): Promise<string | undefined>;
+  /** Changes with each boot of this host. */
+  bootId(host: string): Promise<string>;
+  /** Changes when Quorate changes anything on any host. */
+  fingerprint(): Promise<string>;
+  /** The data directories that are set aside on this host, the newest last. */
+  setAside(host: string): Promise<readonly string[]>;
+  /** The service does not run and cannot be started, and its data directory is empty. */
+  mustBeFenced(host: string): Promise<void>;
+}

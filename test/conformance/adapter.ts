@@ -21,7 +21,6 @@ export type Feature =
   /** A member joins while another one does not answer its peers. */
   | "joinWhileSilent"
   | "moveLeader"
-  | "rebuild"
   | "recover"
   | "restore"
   | "upgrade";

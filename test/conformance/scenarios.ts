@@ -303,6 +303,7 @@ function staysDown(how: "disabled" | "masked"): Scenario {
 
 const requests: Scenarios = {
   "maintain: the member stays down for every manager, and no second one follows": scenario(
+    leavesAlone(0, "maintain $leader --dry-run", '"id": "[\\w-]+:$leader"'),
     exits(0, "maintain $leader --reason 'new disk, 100%'"),
     stopped("leader"),
     anotherManager,
@@ -329,12 +330,14 @@ const requests: Scenarios = {
   ),
   "rollingRestart: each member is restarted once, the leader last": scenario(
     remember,
+    leavesAlone(0, "restart $service --dry-run", '"effect": "restarts"'),
     rollsOver("restart $service"),
     restarted("all"),
   ),
   "moveLeader: the named member leads": scenario(
     needs("moveLeader", "move-leader $service $other"),
     remember,
+    leavesAlone(0, "move-leader $service $other --dry-run", '"effect": "movesLeaderFrom"'),
     exits(0, "move-leader $service $other"),
     leads("other"),
     restarted(""),
@@ -347,7 +350,6 @@ const requests: Scenarios = {
     rebooted("all"),
   )),
   "rebuild: a member gets a new copy of the data": scenario(
-    needs("rebuild", "rebuild $service $follower"),
     leavesAlone(0, "rebuild $service $follower --dry-run", "rebuild"),
     exits(0, "rebuild $service $follower"),
     hasDataAside("follower"),

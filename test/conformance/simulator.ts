@@ -12,10 +12,12 @@ import { type Request, toRebuild } from "../../src/model/request.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import { lookAt } from "../../src/engine/read_only_check.ts";
 import { bind } from "../../src/manager/registry.ts";
-import { simulationFor } from "../../src/manager/simulator_models.ts";
+import { modelOf, simulationFor } from "../../src/manager/simulator_models.ts";
 import type { Happening } from "../../src/model/event.ts";
 import { exitCodeOf } from "../../src/model/exit_codes.ts";
+import { planService } from "../../src/plan/plan.ts";
 import { ink } from "../../src/report/lines.ts";
+import { planDocument } from "../../src/report/plan_json.ts";
 import { checkCode } from "../../src/report/status_json.ts";
 import { fleetText } from "../../src/report/status_many_services.ts";
 import { runCommand, valuesOf } from "../../src/sim/command_line.ts";
@@ -24,6 +26,7 @@ import { erase, type Host } from "../../src/sim/host.ts";
 import { withoutInput } from "../../src/sim/input.ts";
 import { Manager, Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
+import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
 import { World } from "../../src/sim/world.ts";
 import { watchChanges, type WatchedChange } from "../effects/watch.ts";
 import { type More, serviceConfig } from "../lab/managed.ts";
@@ -65,8 +68,7 @@ export class Simulator implements Testbed {
     this.configure(["n1"], { options: this.adapter.toReplaceDeadHost ?? {} });
     const chosen = this.#chosen();
     assert.ok(typeof chosen !== "string", `${chosen}`);
-    const { model, target, service } = simulationFor(chosen)?.subject ??
-      assert.fail("the plugin has no model");
+    const { model, target, service } = simulationFor(chosen).subject;
     const installed = version ?? model.versions[0] ?? "";
     const world = this.#world = new World(
       new Random(this.seed),
@@ -184,6 +186,9 @@ export class Simulator implements Testbed {
     const chosen = this.#chosen();
     if (typeof chosen === "string") return chosen;
     const { service, target } = bind(chosen.config, chosen.service, undefined, request), id = ++this.#runs;
+    const simulated = modelOf(chosen.service)
+      ? withoutInput(service)
+      : onDefaultModel(service, target).service;
     const process = new Run(
       this.#world,
       this.#manager,
@@ -192,7 +197,7 @@ export class Simulator implements Testbed {
       target,
       () => true,
     );
-    return { process, run: { service: withoutInput(service), target, outside: process.outside(), request } };
+    return { process, run: { service: simulated, target, outside: process.outside(), request } };
   }
 
   async run(args: readonly string[], onEvent?: (h: Happening, process: Run) => void): Promise<Result> {
@@ -207,8 +212,16 @@ export class Simulator implements Testbed {
       return { code, events, text: ink(fleetText([looked], false), false) };
     }
     if (args[0] === "plan" || args.includes("--dry-run")) {
-      const { verdict } = await this.#await(lookAt(run));
-      return { code: verdict.kind === "change" ? 0 : 3, events, text: JSON.stringify(verdict, withBigints) };
+      const plan = planService(run.service, run.target, await this.#await(lookAt(run)), run.request);
+      return {
+        code: plan.refusals.length === 0 ? 0 : 3,
+        events,
+        text: JSON.stringify(planDocument([plan]), undefined, 2),
+      };
+    }
+    if (args[0] === "recover" && run.service.survey === undefined) {
+      // The command checks this before it calls the engine.
+      return { code: 1, events, text: "the plugin cannot recover a service" };
     }
     process.deeds.rebuilds = toRebuild(run.request);
     process.deeds.gone = valuesOf(args, "--gone");

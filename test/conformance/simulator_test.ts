@@ -7,6 +7,7 @@ import { long } from "../lab/scope.ts";
 import type { Adapter } from "./adapter.ts";
 import { cephAdapter } from "./adapters/ceph.ts";
 import { etcdAdapter } from "./adapters/etcd.ts";
+import { metadAdapter } from "./adapters/metad.ts";
 import { dynamicZooKeeper, staticZooKeeper } from "./adapters/zookeeper.ts";
 import { scenariosOf } from "./scenarios.ts";
 import { Suite } from "./scene.ts";
@@ -17,6 +18,7 @@ const adapters: readonly Adapter[] = [
   dynamicZooKeeper,
   staticZooKeeper,
   cephAdapter(),
+  metadAdapter,
 ];
 
 async function play(t: Deno.TestContext, bed: Simulator, keys?: readonly string[]): Promise<Suite> {

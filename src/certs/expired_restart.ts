@@ -28,7 +28,7 @@ import { forbidsChange } from "../rules/changes.ts";
 import { forbidsUnseen } from "../rules/effects.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
 import { cannotRun } from "../rules/recovery/s19_member_can_start.ts";
-import { forbidsJointRestart, isMajority, tooFewValid } from "../rules/s06_joint_restart.ts";
+import { forbidsJointRestart, isMajority, tooFewValid } from "../rules/quorum/s06_joint_restart.ts";
 import { flawOf, type Inventory, loadedUntil, runsExpired } from "./inventory.ts";
 import { type CertificateRun, filesOn } from "./situation.ts";
 

@@ -13,7 +13,7 @@ import { votesByItself } from "../playbook/dsl/effect_traits.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { forbidsEffect, unknown } from "./effects.ts";
 import { expect, project } from "./project.ts";
-import { nobodyToSpare } from "./s06_s07_quorum_margin.ts";
+import { nobodyToSpare } from "./quorum/s06_s07_quorum_margin.ts";
 import { whileDiverged } from "./s27_diverged.ts";
 
 type JoinsAs = NonNullable<Service["joinsAs"]>;

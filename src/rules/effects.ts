@@ -18,8 +18,8 @@ import type { Effect } from "../playbook/dsl/effect.ts";
 import { changesMembership, interrupts, isJoint, votesByItself } from "../playbook/dsl/effect_traits.ts";
 import { newBesideLatched } from "./s01_bootstrap.ts";
 import { stillExists } from "./s01_forget.ts";
-import { notInMaintenance } from "./s06_maintenance.ts";
-import { neverSpendSafety } from "./s06_s07_quorum_margin.ts";
+import { notInMaintenance } from "./quorum/s06_maintenance.ts";
+import { neverSpendSafety } from "./quorum/s06_s07_quorum_margin.ts";
 import { oneLearner, promoteInSync } from "./s08_learner_first.ts";
 import { leaderLast } from "./s11_leader_last.ts";
 import { onlyOlder } from "./s14_prune.ts";
@@ -27,9 +27,9 @@ import { nobodyElse } from "./recovery/s19_split_brain.ts";
 import { notACurrentMember, othersHoldAll } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
 import { cutInTheWay } from "./s28_network.ts";
-import { otherToolRuns } from "./s06_other_tool.ts";
-import { forbidsJointRestart } from "./s06_joint_restart.ts";
-import { rebootPending } from "./s06_pending_reboot.ts";
+import { otherToolRuns } from "./quorum/s06_other_tool.ts";
+import { forbidsJointRestart } from "./quorum/s06_joint_restart.ts";
+import { rebootPending } from "./quorum/s06_pending_reboot.ts";
 
 /** The first rule that forbids an effect, or undefined. */
 export function forbidsEffect(seen: Observation, effect: Effect): Refusal | undefined {

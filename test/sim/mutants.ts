@@ -61,7 +61,7 @@ export const playbookMutants: readonly Mutant[] = [
   {
     name: "members are removed without a projection of the quorum",
     edits: [edit(
-      "src/rules/s06_s07_quorum_margin.ts",
+      "src/rules/quorum/s06_s07_quorum_margin.ts",
       "if (after.quorum.margin < 0) {",
       "if (before.quorum.voters >= 0) return undefined;\n  if (after.quorum.margin < 0) {",
     )],

@@ -179,13 +179,16 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S6",
     "the quorum is not projected",
     changing,
-    rules("s06_s07_quorum_margin")("if (after.quorum.margin < 0) {", "if (after.quorum.margin < -99) {"),
+    rules("quorum/s06_s07_quorum_margin")(
+      "if (after.quorum.margin < 0) {",
+      "if (after.quorum.margin < -99) {",
+    ),
   ),
   mutant(
     "S7",
     "safety is spent while another member is out of order",
     changing,
-    rules("s06_s07_quorum_margin")(
+    rules("quorum/s06_s07_quorum_margin")(
       "if (hurt.length > 0 && had",
       "if (hurt.length > 99 && had",
     ),

@@ -5,7 +5,7 @@
  * @module
  */
 import type { Reply } from "../../model/fleet.ts";
-import { REBOOT_MARK } from "../../rules/s06_pending_reboot.ts";
+import { REBOOT_MARK } from "../../rules/quorum/s06_pending_reboot.ts";
 import { brokenOff, type Scene, type StepEnd } from "./step_context.ts";
 
 const POLL_MS = 1_000;

@@ -36,7 +36,7 @@ interface Outage {
   readonly stopsFirst?: true;
 }
 
-/** Members with expired certificates that are restarted at the same time. See `src/rules/s06_joint_restart.ts`. */
+/** Members with expired certificates that are restarted at the same time. See `src/rules/quorum/s06_joint_restart.ts`. */
 export interface JointRestart {
   /** The nodes that can run with valid certificates afterwards. */
   readonly valid: readonly string[];

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { memberOn, type Observation } from "../model/observation.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
 
 /** The reboot deletes it. */
 export const REBOOT_MARK = "/run/quorate/rebooting";

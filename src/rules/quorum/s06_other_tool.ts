@@ -4,8 +4,8 @@
  *
  * @module
  */
-import type { Observation } from "../model/observation.ts";
-import type { Refusal } from "../model/refusal.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
 
 /** `what`: the step, such as `restarting n1`. */
 export function otherToolRuns(seen: Observation, what: string): Refusal | undefined {

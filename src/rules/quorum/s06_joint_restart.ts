@@ -4,13 +4,13 @@
  *
  * @module
  */
-import { type Observation, voters } from "../model/observation.ts";
-import { quorumOf } from "../model/quorum.ts";
-import type { Refusal } from "../model/refusal.ts";
-import type { JointRestart } from "../playbook/dsl/effect.ts";
-import { inMaintenance } from "./node_fit.ts";
+import { type Observation, voters } from "../../model/observation.ts";
+import { quorumOf } from "../../model/quorum.ts";
+import type { Refusal } from "../../model/refusal.ts";
+import type { JointRestart } from "../../playbook/dsl/effect.ts";
+import { inMaintenance } from "../node_fit.ts";
 import { rebootPending } from "./s06_pending_reboot.ts";
-import { diverged } from "./s27_diverged.ts";
+import { diverged } from "../s27_diverged.ts";
 
 export function forbidsJointRestart(
   seen: Observation,

@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { memberOn, type Observation } from "../model/observation.ts";
-import type { Refusal } from "../model/refusal.ts";
+import { memberOn, type Observation } from "../../model/observation.ts";
+import type { Refusal } from "../../model/refusal.ts";
 
 export function notInMaintenance(seen: Observation, node: string): Refusal | undefined {
   const facts = seen.nodes[node];

@@ -11,11 +11,11 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import { quorumOver } from "../model/network.ts";
-import { memberText, type Observation, voters } from "../model/observation.ts";
-import { quorumText } from "../model/quorum.ts";
-import type { Refusal } from "../model/refusal.ts";
+import type { Change } from "../../model/change.ts";
+import { quorumOver } from "../../model/network.ts";
+import { memberText, type Observation, voters } from "../../model/observation.ts";
+import { quorumText } from "../../model/quorum.ts";
+import type { Refusal } from "../../model/refusal.ts";
 
 /** What a step does, and to which node or member: as text, and as data. */
 interface About {

@@ -1,14 +1,13 @@
 /**
- * A new storage cluster begins with its monitors. Its fsid is that of all its data for ever, so one that lives anywhere on these
- * hosts forbids another, and a person has to ask for it.
+ * The steps that create a new storage cluster, which begins with its monitors. All its data is tied to its fsid for ever. So an
+ * operator has to ask for it, and a trace of another cluster on any of these hosts forbids it.
  *
  * @module
  */
 import {
   anyVoter,
+  type ChangeOf,
   effect,
-  enableFormed,
-  type Facts,
   given,
   type HostNode,
   markedStarted,
@@ -18,15 +17,12 @@ import {
   type Observation,
   run,
   sh,
-  startOwn,
   starts,
   step,
-  waitFormed,
-  writeIntent,
 } from "quorate";
-import { addressesOf, type CephMonOptions, monitorOn } from "./options.ts";
-import { kept, latchOn, monitors, type Scene, stage } from "./shared_steps.ts";
+import { type Context, monitors } from "./context.ts";
 import { detailsOf } from "./details.ts";
+import { addressesOf, type CephMonOptions, monitorOn } from "./options.ts";
 
 /** S1: why no storage cluster may be made now. */
 export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observation): Objection | undefined {
@@ -64,60 +60,54 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
   return undefined;
 }
 
+const byName = (nodes: readonly HostNode[]): readonly HostNode[] =>
+  nodes.toSorted((a, b) => a.name < b.name ? -1 : 1);
+
 /**
- * Key and first map are made once, on one node, and all others get them from there. Each node keeps them until the cluster is
- * formed, so an interrupted bootstrap goes on with those of a monitor that has started.
+ * The "seed" is the key and the initial monmap. It is created once, on the founder, and all other nodes get it from there. Each
+ * node keeps it until the cluster is formed, so a resumed bootstrap uses the seed of a monitor that has started. There is no
+ * founder if the others have finished the bootstrap: then the monitors in the quorum supply their monmap.
  */
-export function bootstrap<B>(f: Facts<"bootstrap", B>, s: Scene) {
-  const members = [...f.desired].sort((a, b) => (a.name < b.name ? -1 : 1));
-  const fresh = f.nodes.filter((n) => f.seen.nodes[n.name]?.started === "none");
-  const begun = f.nodes.find((n) => !fresh.includes(n));
-  // Where the others have finished without them the first map is gone, and the monitors in quorum give theirs.
-  const founder = begun ??
-    (f.seen.state === "held" ? undefined : members.find((n) => f.nodes.some((one) => one.name === n.name)));
-  const seed = `/var/lib/quorate/${s.service}/seed`;
-  const map = members.flatMap((n) => [monitorOn(n, s.options), addressesOf(n, s.options)]);
-  const startNew = (n: HostNode) =>
-    step(
-      `start-new:${n.name}`,
-      run(
-        sh`ceph_start_new ${s.service} ${monitorOn(n, s.options)}`,
-        founder === undefined
-          ? { of: sh`ceph_hand ${monitors}`, on: anyVoter() }
-          : { of: sh`cat ${seed}`, on: node(founder) },
-      ),
-      {
-        title:
-          `mark ${n.name} as started, then create an empty store and start the monitor in the new cluster`,
-        on: node(n),
-        effect: starts(n, "new"),
-        unless: markedStarted(n),
-      },
-    );
+const founderOf = (change: ChangeOf<"bootstrap">, c: Context): HostNode | undefined =>
+  change.nodes.find((n) => c.seen.nodes[n.name]?.started !== "none") ??
+    (c.seen.state === "held"
+      ? undefined
+      : byName(c.desired).find((n) => change.nodes.some(({ name }) => name === n.name)));
+
+/** Only for nodes that have never started: a founder that has started has its seed. */
+export function createSeed(n: HostNode, c: Context, change: ChangeOf<"bootstrap">) {
+  const map = byName(c.desired).flatMap((m) => [monitorOn(m, c.options), addressesOf(m, c.options)]);
+  return given(founderOf(change, c)?.name === n.name, () => [
+    step(`found:${n.name}`, run(sh`ceph_found ${c.service} ${map}`), {
+      title: `create the monitor key and the initial monmap of a new storage cluster on ${n.name}`,
+      on: node(n),
+      effect: nothing,
+      idempotent: true,
+    }),
+  ]);
+}
+
+export function startNew(n: HostNode, c: Context, change: ChangeOf<"bootstrap">) {
+  const founder = founderOf(change, c);
+  const seed = founder === undefined
+    ? { of: sh`ceph_hand ${monitors}`, on: anyVoter() }
+    : { of: sh`cat ${`/var/lib/quorate/${c.service}/seed`}`, on: node(founder) };
   return [
-    ...fresh.map((n) => stage(n, s)),
-    ...fresh.map((n) => writeIntent(n, f.desired, f.token, kept(n, s))),
-    ...given(begun === undefined && founder, (n) => [
-      step(`found:${n.name}`, run(sh`ceph_found ${s.service} ${map}`), {
-        title: `create the monitor key and the initial monmap of a new storage cluster on ${n.name}`,
-        on: node(n),
-        effect: nothing,
-        idempotent: true,
-      }),
-    ]),
-    ...fresh.map(startNew),
-    ...f.nodes.filter((n) => !fresh.includes(n)).map((n) => startOwn(n, f.seen, kept(n, s))),
-    waitFormed(f.nodes),
-    ...f.nodes.map((n) => enableFormed(n, kept(n, s))),
-    ...f.nodes.map((n) => latchOn(n, s)),
-    ...f.nodes.map((n) =>
-      step(`formed:${n.name}`, run(sh`quorate_unmark ${s.service} seed intent`), {
-        title:
-          `delete the bootstrap intent and the temporary copy of the monitor key and the initial monmap on ${n.name}`,
-        on: node(n),
-        effect: effect("formed", n),
-        idempotent: true,
-      })
-    ),
+    step(`start-new:${n.name}`, run(sh`ceph_start_new ${c.service} ${monitorOn(n, c.options)}`, seed), {
+      title: `mark ${n.name} as started, then create an empty store and start the monitor in the new cluster`,
+      on: node(n),
+      effect: starts(n, "new"),
+      unless: markedStarted(n),
+    }),
   ];
 }
+
+export const clearSeed = (n: HostNode, c: Context) => [
+  step(`formed:${n.name}`, run(sh`quorate_unmark ${c.service} seed intent`), {
+    title:
+      `delete the bootstrap intent and the temporary copy of the monitor key and the initial monmap on ${n.name}`,
+    on: node(n),
+    effect: effect("formed", n),
+    idempotent: true,
+  }),
+];

@@ -3,8 +3,7 @@
  *
  * @module
  */
-import type { OptionsSpec } from "quorate";
-import { upgradeOptions } from "./upgrade/options.ts";
+import { type OptionsSpec, packageOptions } from "quorate";
 
 /** What Ceph takes for a monitor's name, and systemd for a part of a unit's. */
 export const MONITOR_NAME = "^[A-Za-z0-9][A-Za-z0-9._-]*$";
@@ -45,5 +44,11 @@ export const cephMonOptions = {
     kind: "boolean",
     doc: "Allows `recover` and `restore` on a Ceph release with which these commands have not been tested.",
   },
-  ...upgradeOptions,
+  ...packageOptions({
+    versions: "[1-9][0-9]\\.2\\.[0-9]+",
+    example: "18.2.7",
+    files: "/srv/ceph-18.2.7/*.deb",
+    packages: "List every Ceph package that is installed on the nodes.",
+    installs: "Ceph.",
+  }),
 } as const satisfies OptionsSpec;

@@ -8,6 +8,7 @@ import {
   all,
   type Change,
   type HostNode,
+  must,
   node,
   type NodeFacts,
   not,
@@ -16,38 +17,49 @@ import {
   quorumHeld,
   recorded,
   run,
-  type ServiceLayout,
   sh,
   starts,
   step,
 } from "quorate";
-import { addressesOf, type CephMonOptions, monitorOn } from "./options.ts";
+import { type Context, layout } from "./context.ts";
+import { addressesOf, monitorOn } from "./options.ts";
 import { detailsOf } from "./details.ts";
 
 /** Nobody waits for the monitor on this node. */
-export const isNoMember = (n: HostNode) => all(quorumHeld, not(recorded(n)));
+const isNoMember = (n: HostNode) => all(quorumHeld, not(recorded(n)));
 
-/** Its unit is enabled once it has joined, as in every join. */
-export const startSecond = (n: HostNode, o: CephMonOptions, first: string, k: ServiceLayout) =>
+export const mustBeNoMember = (n: HostNode) =>
   step(
-    `start:${n.name}`,
-    run(
-      sh`ceph_rejoin ${monitorOn(n, o)} ${first} ${
-        addressesOf(n, o)
-      } && quorate_unfence ${k.unit} ${k.service} && quorate_start ${k.unit} later`,
+    "must-be-no-member",
+    must(
+      isNoMember(n),
+      `either ${n.name} has just become a member, or the other monitors have no quorum without it`,
+      "nothing to do: the next run checks again",
+      { actionable: false },
     ),
-    {
-      title:
-        `start the monitor on ${n.name} again: ${first} already counts that monitor, and needs it for a quorum`,
-      on: node(n),
-      effect: starts(n, "itself"),
-      onlyIf: not(isNoMember(n)),
-    },
   );
 
-/** It ended before it had joined. */
-export const hasBegun = (f: NodeFacts | undefined): boolean =>
+/** Its unit is enabled once it has joined, as in every join. */
+export function startSecond(n: HostNode, c: Context, first: string) {
+  const { unit } = layout(c, n);
+  const rejoin = sh`ceph_rejoin ${monitorOn(n, c.options)} ${first} ${addressesOf(n, c.options)}`;
+  const command = sh`${rejoin} && quorate_unfence ${unit} ${c.service} && quorate_start ${unit} later`;
+  return step(`start:${n.name}`, run(command), {
+    title:
+      `start the monitor on ${n.name} again: ${first} already counts that monitor, and needs it for a quorum`,
+    on: node(n),
+    effect: starts(n, "itself"),
+    onlyIf: not(isNoMember(n)),
+  });
+}
+
+/** The monitor exited before it had joined. */
+const hasBegun = (f: NodeFacts | undefined): boolean =>
   f?.joining === true && f.data.state === "blank";
+
+/** The monitor that this one was joining when it exited. */
+export const firstMonitor = (n: HostNode, seen: Observation): string | undefined =>
+  hasBegun(seen.nodes[n.name]) ? seen.members.find((m) => m.node !== n.name)?.id : undefined;
 
 /** The lone monitor that this one may be joining at this very moment, although it is in no list yet. */
 export function joinsAlone(n: HostNode, seen: Observation): string | undefined {

@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { containerOption, issueOption, type OptionsSpec } from "quorate";
-import { upgradeOptions } from "./upgrade/options.ts";
+import { containerOption, issueOption, type OptionsSpec, packageOptions } from "quorate";
 
 /** Keys of zoo.cfg that follow from the other options or from the state of the ensemble. */
 const OWN = [
@@ -181,5 +180,11 @@ export const zookeeperOptions = {
     example: "autopurge.purgeInterval; a key is not allowed here if another option sets it",
     default: {},
   },
-  ...upgradeOptions,
+  ...packageOptions({
+    versions: "3\\.[0-9]+\\.[0-9]+",
+    example: "3.9.6",
+    files: "/srv/libzookeeper-java_3.9.6-1_all.deb",
+    installs: "ZooKeeper's jars in `classPath`. " +
+      "The command must replace the files (`install`, `mv`), not write into them (`cp`): the running server still reads them.",
+  }),
 } as const satisfies OptionsSpec;

@@ -86,9 +86,16 @@ export const playbookMutants: readonly Mutant[] = [
   },
 ];
 
+/** Replaces the steps with which a member leaves in the standard case `remove`. */
+const inRemove = (plant: string): Edit =>
+  edit("src/playbook/standard/cases.ts", "      ...leave(f.member, f.node, c),\n", plant);
+const stopsBeforeRemoval = inRemove(
+  "      ...given(f.node, (n) => decommission(n, f.member, c.seen, layout(c, n))),\n      ...op.remove(f.member, c),\n",
+);
+
 const zk = (file: string) => (find: string, plant: string): Edit =>
   edit(`plugins/zookeeper/${file}.ts`, find, plant);
-const zkPieces = zk("shared_steps");
+const zkMembers = zk("membership_steps");
 const zkPlaybook = zk("playbook");
 /** An empty server makes a database of its own, and votes, as ZooKeeper does unless told otherwise. */
 const emptyOnesVote = zk("settings/drift")('"db.autocreate": "false"', '"db.autocreate": "true"');
@@ -96,10 +103,7 @@ const emptyOnesVote = zk("settings/drift")('"db.autocreate": "false"', '"db.auto
 const zookeeperBugs: readonly Mutant[] = [
   {
     name: "ZooKeeper: a server is added as a participant, not as an observer",
-    edits: [zkPieces(
-      'serverSpec(n, "observer", o)\n          } ${version}',
-      'serverSpec(n, "participant", o)\n          } ${version}',
-    )],
+    edits: [zkMembers('serverSpec(n, "observer", c.options)', 'serverSpec(n, "participant", c.options)')],
   },
   {
     name: "ZooKeeper: a wiped server is restarted with those that kept their data, where no quorum is held",
@@ -110,9 +114,13 @@ const zookeeperBugs: readonly Mutant[] = [
         "  const why = cannotRun(i.seen, n);",
         '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(i.seen, n);',
       ),
+      zkPlaybook("{ configure, stage }", "{ configure, configureCommand, stage }"),
+      zkPlaybook("{ isStatic }", "{ isStatic, serverSpec }"),
       zkPlaybook(
-        "    ...f.nodes.map((n) => startAgain(n, scene(f))),\n    waitQuorum(",
-        `    ...f.nodes.flatMap((n) => {
+        "  ...standard,\n",
+        `  ...standard,
+  restart: (f) => [
+    ...f.nodes.flatMap((n) => {
       const latchOf = (name: string) => {
         const l = f.seen.nodes[name]?.latch;
         return l === undefined || typeof l === "string" ? undefined : l;
@@ -124,27 +132,27 @@ const zookeeperBugs: readonly Mutant[] = [
         const spec = serverSpec(m, "participant", f.options.zookeeper);
         return l === undefined ? [] : ["server." + l.memberId + "=" + spec];
       }).join(" ");
-      return [step(\`configure:\${n.name}\`, run(configuring(n, scene(f), own.memberId, own.clusterId, servers)), {
-        on: node(n),
-        effect: configures(n, "unchanged"),
+      const command = configureCommand(n, contextOf(f), own.memberId, own.clusterId, servers);
+      return [q.step("configure:" + n.name, q.run(command), {
+        on: q.node(n),
+        effect: q.configures(n, "unchanged"),
         idempotent: true,
       })];
     }),
-    ...f.nodes.map((n) => startOwn(n, f.seen, kept(scene(f)))),
-    waitQuorum(`,
+    ...f.nodes.map((n) => q.startOwn(n, f.seen, layout(contextOf(f)))),
+    q.waitQuorum(),
+  ],
+`,
       ),
     ],
   },
   {
     name: "ZooKeeper: the list of servers is changed whichever version it has",
-    edits: [zkPieces('[version, o] = [derived("version"), s.options]', '[version, o] = ["-1", s.options]')],
+    edits: [zkMembers("sh`${reconfig} ${version}`", "sh`${reconfig} -1`")],
   },
   {
     name: "ZooKeeper: a server that leaves is stopped before it is out of the list",
-    edits: [zkPlaybook(
-      '      removeMember(f.member, s),\n      ...putAway(f.node, f.member, f.seen, kept(s)),\n      waitSettled("wait-all", [], f.seen),',
-      '      ...putAway(f.node, f.member, f.seen, kept(s)),\n      removeMember(f.member, s),\n      waitSettled("wait-all", [], f.seen),',
-    )],
+    edits: [stopsBeforeRemoval],
   },
   {
     name: "ZooKeeper: a server that joins gets the lowest id that nobody has now",
@@ -165,7 +173,10 @@ const zookeeperBugs: readonly Mutant[] = [
         'const isOwnData = (f: NodeFacts, m: Member): boolean =>\n  (f.data.state === "present" || f.data.state === "blank") &&',
       ),
       // Its node looks once more.
-      zkPieces("sh`zk_start ${o.unit} ${o.dataDir} ${o.config}`", "sh`quorate_start_own ${o.unit}`"),
+      zk("shared_steps")(
+        "sh`zk_start ${o.unit} ${o.dataDir} ${o.config}`",
+        "sh`quorate_start_own ${o.unit}`",
+      ),
     ],
   },
 ];
@@ -238,20 +249,13 @@ export const cephMutants: readonly SeededMutant[] = [
   {
     name: "Ceph: a monitor that leaves is stopped before it is out of the list",
     seed: 12,
-    edits: [cephPlaybook(
-      `      removeMember(f.member),
-      ...given(f.node, (n) => putAway(n, f.member, f.seen, kept(n, s))),
-      waitSettled("wait-all", [], f.seen, f.member),`,
-      `      ...given(f.node, (n) => putAway(n, f.member, f.seen, kept(n, s))),
-      removeMember(f.member),
-      waitSettled("wait-all", [], f.seen, f.member),`,
-    )],
+    edits: [stopsBeforeRemoval],
   },
   {
     name: "Ceph: the vote of a monitor that joins is not counted",
     seed: 41,
     edits: [
-      ceph("shared_steps")(
+      ceph("join_steps")(
         'effect: starts(n, "existing", { votes: true }),',
         'effect: starts(n, "existing"),',
       ),
@@ -267,15 +271,8 @@ export const cephMutants: readonly SeededMutant[] = [
     name: "Ceph: what a removed monitor has left is not put away",
     seed: 2,
     edits: [
-      cephPlaybook(
-        '      setAside(f.node, f.staleId ?? "none", k),\n',
-        '      ...[setAside(f.node, "none", k)].slice(1),\n',
-      ),
-      cephPlaybook(
-        `      ...given(f.node, (n) => putAway(n, f.member, f.seen, kept(n, s))),
-      waitSettled("wait-all", [], f.seen, f.member),`,
-        `      waitSettled("wait-all", [], f.seen, f.member),`,
-      ),
+      cephPlaybook('      q.setAside(f.node, f.staleId ?? "none", layout(c, f.node)),\n', ""),
+      inRemove("      ...op.remove(f.member, c),\n"),
     ],
   },
   {
@@ -288,32 +285,40 @@ export const cephMutants: readonly SeededMutant[] = [
         '  if (f?.data.state === "empty" && typeof f.latch !== "string") return { is: "down" };\n  const why = cannotRun(i.seen, n);',
       ),
       cephPlaybook(
-        "  restart: (f) => [\n",
-        `  restart: (f) => [
+        "  ...standard,\n",
+        `  ...standard,
+  restart: (f) => [
     ...f.nodes.flatMap((n) => {
       const other = f.options.nodes.find((o) => f.seen.nodes[o.name]?.data.state === "present");
       if (other === undefined || f.seen.nodes[n.name]?.data.state !== "empty") return [];
-      const { options } = scene(f);
+      const options = f.options.ceph;
       const of = sh\`ceph-mon -i \${monitorOn(other, options)} --extract-monmap /dev/stdout\`;
       const made = sh\`ceph_make \${monitorOn(n, options)} \${addressesOf(n, options)}\`;
-      return [step(\`make:\${n.name}\`, run(made, { of, on: node(other) }), {
-        on: node(n),
-        effect: configures(n, "unchanged"),
+      return [q.step("make:" + n.name, q.run(made, { of, on: q.node(other) }), {
+        on: q.node(n),
+        effect: q.configures(n, "unchanged"),
         idempotent: true,
       })];
     }),
+    ...standard.restart(f),
+  ],
 `,
       ),
-      cephPlaybook("  again,\n", "  again,\n  configures,\n  node,\n  run,\n"),
+      cephPlaybook(
+        "const operations =",
+        'import { addressesOf, monitorOn } from "./options.ts";\nconst operations =',
+      ),
     ],
   },
   {
     name: "Ceph: a survivor begins again without the write that it has only accepted",
     seed: 2,
     way: "recover",
-    edits: [cephPlaybook(
-      "steps: [makeReady(f.node, ready(f.node, s), about)],",
-      "steps: [makeReady(f.node, sh`ceph-mon -i ${monitorOn(f.node, s.options)} --inject-monmap /run/map`, about)],",
-    )],
+    edits: [
+      ceph("recovery/steps")(
+        "buildStore(f.node, c), title)",
+        "sh`ceph-mon -i ${monitorOn(f.node, c.options)} --inject-monmap /run/map`, title)",
+      ),
+    ],
   },
 ];

@@ -1,98 +1,64 @@
 /**
- * The steps that upgrade one monitor. Its release converts the store at its first start, and the former one cannot read that. So the
- * new release first serves a copy of the store on the node, while the monitor goes on: until then the former packages can return.
+ * The steps that upgrade one monitor. A new release converts the store at its first start, and the former release cannot read
+ * the result. So the new release first serves a copy of the store, while the monitor keeps running. Until the restart, the
+ * former packages can be installed again.
  *
  * @module
  */
 import {
-  bringPackages,
-  type Facts,
+  type Changes,
+  endUpgradeStep,
   given,
   type HostNode,
-  howToInstall,
-  installs,
   node,
-  nothing,
+  packageUpgrade,
   programId,
-  type Programmed,
   restarts,
-  roomFor,
   run,
   sh,
   step,
-  waitSettled,
 } from "quorate";
-import { monitorOn } from "../options.ts";
-import { election, kept, monitors, type Scene, snapshot } from "../shared_steps.ts";
+import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
+import { monitorOn } from "../options.ts";
+import { isSpare, snapshot, untilSpare } from "../shared_steps.ts";
 
 const releaseOf = (version: string): string => version.split(".")[0] ?? "";
 
-export function upgradeSteps(f: Facts<"upgrade", unknown>, s: Scene) {
-  const { node: n, member, from, to, seen } = f;
-  const programs: Programmed = { service: s.service, program: "ceph", sources: s.options };
-  const isFirst = seen.members.every((m) => m.id === member.id || m.version !== to);
-  const [how, back] = [howToInstall(programs, to) ?? "", howToInstall(programs, from) ?? ""];
-  const ends = releaseOf(from) === releaseOf(to)
+export function upgradeSteps(f: Changes["upgrade"], c: Context) {
+  const { node: n, from, to } = f;
+  const [id, program] = [monitorOn(n, c.options), programId(c.options, to)];
+  const warning = releaseOf(from) === releaseOf(to)
     ? ""
     : `. Ceph ${releaseOf(from)} cannot read the monitor's store after this` +
       (f.last ? ", and no monitor can join with that release" : "");
-  return [
-    ...given(isFirst && s, (scene) => [
-      ...roomFor(s.nodes.filter(({ name }) => seen.members.some((m) => m.node === name)), "/usr"),
-      ...snapshot(scene),
-    ]),
-    ...bringPackages(n, programs, to),
-    ...bringPackages(n, programs, from, ":former"),
-    step(
-      `install:${n.name}`,
-      run(
-        sh`ceph_install ${s.service} ${monitorOn(n, s.options)} ${to} ${how} ${from} ${back} ${
-          programId(s.options, to)
-        }`,
-      ),
-      {
-        title:
-          `install Ceph ${to} on ${n.name} (also for its OSDs) without a restart, and test the new version on a copy of the store`,
-        on: node(n),
-        effect: installs(n, to),
-        idempotent: true,
-        timeoutMs: 1_800_000,
-      },
-    ),
-    step(
-      `restart:${n.name}`,
-      run(
-        sh`ceph_is_spare ${monitorOn(n, s.options)} ${monitors} ${election} && quorate_restart ${
-          kept(n, s).unit
-        }`,
-      ),
-      {
-        title: `restart the monitor on ${n.name}: ${from} becomes ${to}; writes pause for up to 5 s${ends}`,
-        on: node(n),
-        effect: restarts(n, { elects: true }),
-        timeoutMs: 90_000,
-        idempotent: true,
-        // The others may have lost one some seconds ago, and elect a leader.
-        retry: { forMs: 60_000, everyMs: 1_000, unserved: true, when: "cannot spare" },
-      },
-    ),
-    waitSettled("wait-all", [n], seen),
-    over(n, s),
-  ];
+  return packageUpgrade(f, c, {
+    program: { service: c.service, program: "ceph", sources: c.options },
+    snapshot: snapshot(c),
+    install: (how, howFormer) => ({
+      title:
+        `install Ceph ${to} on ${n.name} (also for its OSDs) without a restart, and test the new version on a copy of the store`,
+      command: sh`ceph_install ${c.service} ${id} ${to} ${how} ${from} ${howFormer} ${program}`,
+      timeoutMs: 1_800_000,
+    }),
+    restart: step(`restart:${n.name}`, run(sh`${isSpare(n, c)} && quorate_restart ${layout(c, n).unit}`), {
+      title: `restart the monitor on ${n.name}: ${from} becomes ${to}; writes pause for up to 5 s${warning}`,
+      on: node(n),
+      effect: restarts(n, { elects: true }),
+      timeoutMs: 90_000,
+      idempotent: true,
+      retry: untilSpare,
+    }),
+    end: endUpgrade(n, c),
+  });
 }
 
-const over = (n: HostNode, s: Scene) =>
-  step(`works:${n.name}`, run(sh`ceph_upgraded ${s.service}`), {
-    title: `delete the leftover files of the upgrade on ${n.name}`,
-    on: node(n),
-    effect: nothing,
-    idempotent: true,
-  });
+const endUpgrade = (n: HostNode, c: Context) =>
+  endUpgradeStep(n, sh`ceph_upgraded ${c.service}`, `delete the leftover files of the upgrade on ${n.name}`);
 
-/** Ends the upgrade of a monitor that runs what is installed, after a run that was broken off. */
-export function settle(n: HostNode, s: Scene) {
-  const facts = s.seen.nodes[n.name];
+/** Ends the interrupted upgrade of a monitor that runs the installed version. */
+export function endInterruptedUpgrade(n: HostNode, c: Context) {
+  const facts = c.seen.nodes[n.name];
   const isOver = detailsOf(facts).former !== undefined && facts?.view?.version === facts?.installed;
-  return given(isOver && n, (at) => [over(at, s)]);
+  return given(isOver, () => [endUpgrade(n, c)]);
 }

@@ -3,8 +3,23 @@
  *
  * @module
  */
-import { type Change, type Member, type Observation, type Refusal, voters } from "quorate";
+import {
+  type Change,
+  given,
+  type HostNode,
+  type Member,
+  node,
+  nothing,
+  type Observation,
+  type Refusal,
+  run,
+  sh,
+  step,
+  voters,
+} from "quorate";
+import { clientWords, type Context } from "../context.ts";
 import { detailsOf } from "../details.ts";
+import { isStatic, type ZooKeeperOptions } from "../options.ts";
 
 /**
  * An ensemble that others built gets its name once, for good. Who reads another list of members, or is down, may be of
@@ -37,3 +52,31 @@ export function beforeItsName(change: Change, seen: Observation): Refusal | unde
 /** `/quorate` is not there, and never was; or a plan has not yet made it. */
 export const isUnnamed = (seen: Observation): boolean =>
   Object.values(seen.nodes).some((f) => detailsOf(f).unnamed !== undefined);
+
+/** S3: an adopted ensemble gets its name with the first latch. The create does nothing if the name exists. */
+export function nameAdoptedEnsemble(n: HostNode, c: Context) {
+  const isFirst = Object.values(c.seen.nodes).every((f) => typeof f.latch === "string");
+  return given(
+    isUnnamed(c.seen) && isFirst && c.options.ensemble?.split(" "),
+    ([name = "", highest = ""]) => [
+      step(
+        `name-ensemble:${n.name}`,
+        run(sh`zk_near ${clientWords(c)} && zk_adopt ${name} ${highest} ${nameAcl(c.options)}`),
+        {
+          title:
+            "write a name for the ensemble into the znode /quorate, unless the ensemble already has a name",
+          on: node(n),
+          effect: nothing,
+          idempotent: true,
+        },
+      ),
+    ],
+  );
+}
+
+/** Who may write `/quorate`: a super user, and Quorate's own user. In a static ensemble without such a user, anybody. */
+export const nameAcl = (o: ZooKeeperOptions): string =>
+  isAuthenticated(o) ? "world:anyone:r,auth::rwa" : isStatic(o) ? "world:anyone:rw" : "world:anyone:r";
+
+export const isAuthenticated = (o: ZooKeeperOptions): boolean =>
+  o.clientSasl !== undefined || (isStatic(o) && o.auth !== undefined);

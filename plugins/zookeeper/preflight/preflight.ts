@@ -22,7 +22,8 @@ import {
 } from "quorate";
 import { defaultSettings } from "../settings/drift.ts";
 import { serverSpec, type ZooKeeperOptions } from "../options.ts";
-import { ready, type Scene, unit } from "../shared_steps.ts";
+import { stageStep, writeUnit } from "../configure_steps.ts";
+import type { Context } from "../context.ts";
 import { ownWords, settingWords } from "../settings/first_start.ts";
 
 /** Those of the other healthy voters. Of `ADDRESS:QUORUMPORT:ELECTIONPORT`, a follower listens only on the last. */
@@ -40,12 +41,12 @@ export const startCheckOf =
       serverSpec(n, "participant", o)
     }`} ${electionPorts(seen, n).join(" ")} ${settingWords(settings)}`;
 
-export function proven(n: HostNode, s: Scene) {
-  const { options: o, seen, service } = s;
+export function preflight(n: HostNode, c: Context) {
+  const { options: o, seen, service } = c;
   const peers = electionPorts(seen, n);
   const defaults = Object.entries(defaultSettings(o)).map(([key, value]) => `${key}=${value}`);
   return [
-    ...unit(n, s),
+    ...writeUnit(n, c),
     ...given(peers.length > 0 && n, (at) => [
       step(
         `try:${at.name}`,
@@ -63,6 +64,6 @@ export function proven(n: HostNode, s: Scene) {
         },
       ),
     ]),
-    ready(n, s),
+    stageStep(n, c),
   ];
 }

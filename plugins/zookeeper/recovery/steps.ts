@@ -6,11 +6,22 @@
  *
  * @module
  */
-import { type Command, type HostNode, type KeptSnapshot, makeReady, putSnapshot, sh } from "quorate";
+import {
+  type Changes,
+  type Command,
+  type HostNode,
+  prepareNewCluster,
+  putSnapshot,
+  recoverySteps,
+  sh,
+  type Step,
+} from "quorate";
 import { withConf, WORDS } from "../manual_advice.ts";
 import { firstSettings, ownSettings, wordsByFlag } from "../settings/drift.ts";
 import { boundSettings, isStatic, serverSpec } from "../options.ts";
-import { type Scene, superWord } from "../shared_steps.ts";
+import { superWord, writeUnit } from "../configure_steps.ts";
+import { type Context, layout } from "../context.ts";
+import { startCommand } from "../shared_steps.ts";
 import { idsIn } from "../static/server_list.ts";
 import { keepingExpiring, placeSettings, settingWords } from "../settings/first_start.ts";
 import { detailsOf } from "../details.ts";
@@ -19,22 +30,22 @@ import { detailsOf } from "../details.ts";
 const readyWords = (
   n: HostNode,
   token: string,
-  s: Scene,
+  c: Context,
   settings: Readonly<Record<string, string>>,
 ): Command => {
-  const o = s.options;
+  const o = c.options;
   // A dynamic list has the port and its address, and ZooKeeper does not start with only the address in zoo.cfg.
   const bound = isStatic(o) || o.clientTls ? boundSettings(n, o) : {};
-  return sh`${s.service} ${o.unit} ${o.dataDir} ${o.config} ${o.java} ${o.classPath} ${o.jvm} ${
+  return sh`${c.service} ${o.unit} ${o.dataDir} ${o.config} ${o.java} ${o.classPath} ${o.jvm} ${
     serverSpec(n, "participant", o)
-  } ${token} ${highestKnown(s)} ${settingWords({ ...placeSettings(o), ...bound, ...settings })}`;
+  } ${token} ${highestKnown(c)} ${settingWords({ ...placeSettings(o), ...bound, ...settings })}`;
 };
 
 /**
  * A static ensemble grows only if its servers tell their list by `conf`. To allow that later would take a restart, for which
  * the only server cannot be spared.
  */
-function settingsOn(n: HostNode, { options, seen }: Scene): Readonly<Record<string, string>> {
+function settingsOn(n: HostNode, { options, seen }: Context): Readonly<Record<string, string>> {
   const o = keepingExpiring(options, seen);
   const words = isStatic(o)
     ? { [WORDS]: withConf([seen.nodes[n.name]?.settings?.[WORDS] ?? wordsByFlag(o) ?? "hash"]) }
@@ -43,38 +54,55 @@ function settingsOn(n: HostNode, { options, seen }: Scene): Readonly<Record<stri
 }
 
 /** The server that begins again lets the ensemble's super user in, as every other does. */
-const superUser = (s: Scene): Command =>
-  s.options.auth === undefined ? superWord(s) : sh`zk_own=${s.options.auth} && ${superWord(s)}`;
+const superUser = (c: Context): Command =>
+  c.options.auth === undefined ? superWord(c) : sh`zk_own=${c.options.auth} && ${superWord(c)}`;
 
-export const readyFromDisk = (n: HostNode, token: string, s: Scene) =>
-  makeReady(
-    n,
-    sh`${superUser(s)} && zk_ready_disk ${readyWords(n, token, s, settingsOn(n, s))}`,
-    `replay a copy of the data of ${n.name}, and build a new ensemble from that copy in a separate directory`,
-  );
+const startNewEnsemble = <Id extends string>(
+  f: Changes["recover" | "restore"],
+  c: Context,
+  steps: readonly Step<Id>[],
+) =>
+  recoverySteps<Id | `unit:${string}`>(f, c.seen, layout(c), {
+    whose: f.memberId ?? "none",
+    unit: writeUnit(f.node, c),
+    steps,
+    start: startCommand(c),
+  });
 
-export function readyFromSnapshot(n: HostNode, token: string, snapshot: KeptSnapshot, s: Scene) {
-  const o = s.options;
-  const file = `/var/lib/quorate/${s.service}/restore.tgz`;
+export function recoverFromDisk(f: Changes["recover"], c: Context) {
+  const { node: n, token } = f;
+  return startNewEnsemble(f, c, [
+    prepareNewCluster(
+      n,
+      sh`${superUser(c)} && zk_ready_disk ${readyWords(n, token, c, settingsOn(n, c))}`,
+      `replay a copy of the data of ${n.name}, and build a new ensemble from that copy in a separate directory`,
+    ),
+  ]);
+}
+
+export function restoreSnapshot(f: Changes["restore"], c: Context) {
+  const { node: n, token, snapshot } = f;
+  const o = c.options;
+  const file = `/var/lib/quorate/${c.service}/restore.tgz`;
   // A host that never was a member has no zoo.cfg yet; that of one that was stays as it is.
-  const { noConfig: _none, unusable: _unusable, ...details } = detailsOf(s.seen.nodes[n.name]);
-  const fresh = Object.values({ ...s.seen.nodes[n.name]?.settings, ...details }).every((v) =>
+  const { noConfig: _none, unusable: _unusable, ...details } = detailsOf(c.seen.nodes[n.name]);
+  const fresh = Object.values({ ...c.seen.nodes[n.name]?.settings, ...details }).every((v) =>
     v === undefined
   );
-  const words = readyWords(n, token, s, fresh ? firstSettings(keepingExpiring(o, s.seen)) : settingsOn(n, s));
-  return [
+  const words = readyWords(n, token, c, fresh ? firstSettings(keepingExpiring(o, c.seen)) : settingsOn(n, c));
+  return startNewEnsemble(f, c, [
     putSnapshot(n, snapshot, file),
-    makeReady(
+    prepareNewCluster(
       n,
-      sh`${superUser(s)} && zk_ready_snapshot ${file} ${words}`,
+      sh`${superUser(c)} && zk_ready_snapshot ${file} ${words}`,
       `restore the snapshot into a new directory beside the data directory of ${n.name}`,
       snapshot,
     ),
-  ];
+  ]);
 }
 
 /** The highest id that anything in sight bears or names; the data itself knows those that were given. */
-function highestKnown({ seen }: Scene): number {
+function highestKnown({ seen }: Context): number {
   const borne = Object.values(seen.nodes).flatMap((f) => [
     ...[f.view?.identity, f.latch, f.data.identity, ...f.aside].flatMap((i) =>
       i === undefined || typeof i === "string" ? [] : [i.memberId]

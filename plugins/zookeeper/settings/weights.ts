@@ -102,7 +102,7 @@ function countsApart(change: Change, seen: Observation): Refusal | undefined {
   const running = weighedAs(seen);
   if (running === undefined) return nextApart(change, seen);
   const starts = change.case === "repairConfig" && !change.latchOnly
-    // The others may be restarted, too, for the list of servers (`finish`).
+    // The others may be restarted, too, for the list of servers (`finishRoll`).
     ? voters(seen).flatMap((m) => m.node ?? [])
     : change.case === "repairCrashed" || change.case === "upgrade" || change.case === "downgrade"
     ? [change.node.name]

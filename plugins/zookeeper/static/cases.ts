@@ -1,74 +1,111 @@
 /**
- * Steps that remove or replace a member of a static ensemble.
+ * The cases in which a static ensemble differs from the standard order. Its list changes by one server at a time, and each
+ * change ends when all servers have the new list (`server_list.ts`).
  *
  * @module
  */
-import { type Changes, fence, given, type HostNode, type Member, setAside, waitSettled } from "quorate";
-import { enter, join, kept, latchAll, promote, removeMember, type Scene, snapshot } from "../shared_steps.ts";
+import {
+  type Changes,
+  fence,
+  given,
+  holdsItsData,
+  type HostNode,
+  type Member,
+  nodesToLatch,
+  setAside,
+  startExisting,
+  waitInSync,
+  waitSettled,
+} from "quorate";
+import { configure } from "../configure_steps.ts";
+import { type Context, layout } from "../context.ts";
+import { promote, register, remove } from "../membership_steps.ts";
+import { preflight } from "../preflight/preflight.ts";
+import { latch, snapshot } from "../shared_steps.ts";
 import { withElection } from "./leader_fence.ts";
 import { pauses } from "./pause.ts";
-import { finish, roll, yieldFirst, yieldStray } from "./rolling_restart.ts";
-import { canVacate } from "./server_list.ts";
-import { proven } from "../preflight/preflight.ts";
+import {
+  finishRoll,
+  followLeader,
+  reload,
+  restartWithPause,
+  roll,
+  writeList,
+  yieldFirst,
+  yieldStray,
+} from "./rolling_restart.ts";
+import { canVacate, listText, SERVERS } from "./server_list.ts";
+
+const settle = (joined: readonly HostNode[], c: Context, left: Member) => [
+  waitSettled("wait-all", joined, c.seen, left),
+  ...nodesToLatch(c.nodes, c.seen, joined, left).flatMap((n) => latch(n, c)),
+];
 
 /**
- * A list changes by one server at a time, and each change ends with all having it: so only half of a replacement is done
- * here, and the next turn finds what is left to do, an addition or a removal.
- *
- * Nobody can be spared for a shorter list while one of three is dead. But all of them count its id: once it is seen to be
- * fenced, the one that comes takes that over (`vacated`), and is counted from its first day. If it cannot be fenced, it is
- * removed first, which may need a pause (`pause.ts`).
+ * While one of three servers is dead, no other can be restarted for a shorter list. But all lists have the id of the dead one.
+ * Once that server is fenced, the new one takes its id over (`vacated`), and its vote counts at once. A server that cannot be
+ * fenced is removed first, which may need a pause (`pause.ts`); the next change adds the new one.
  */
-export function replaceStatic(f: Changes["replace"], s: Scene) {
-  if (!f.dead) {
-    return [
-      ...finish(s),
-      ...snapshot(s),
-      ...join(f.node, s),
-      ...roll(s),
-      waitSettled("wait-all", [f.node], s.seen),
-      ...latchAll(s, [f.node]),
-    ];
-  }
-  const old = f.oldNode;
-  if (old === undefined || !canVacate(s.seen, f.member, old, s.nodes)) {
-    return [...proven(f.node, s), ...removeStatic(f.member, old, s)];
+export function replaceDeadStatic({ member, node: n, oldNode: old }: Changes["replace"], c: Context) {
+  if (old === undefined || !canVacate(c.seen, member, old, c.nodes)) {
+    return [...preflight(n, c), ...removeStatic(member, old, c)];
   }
   return [
-    ...proven(f.node, s),
-    ...snapshot(s, f.member),
-    ...withElection(f.member, s, [fence(old, kept(s))]),
-    removeMember(f.member, s),
-    setAside(old, f.member.id, kept(s)),
-    ...enter(f.node, s, f.member.id),
-    promote(f.node, s),
-    ...roll(s, f.member, undefined, false),
-    waitSettled("wait-all", [f.node], s.seen, f.member),
-    ...latchAll(s, [f.node], f.member),
+    ...preflight(n, c),
+    ...snapshot(c, member),
+    ...withElection(member, c, [fence(old, layout(c))]),
+    remove(member, c),
+    setAside(old, member.id, layout(c)),
+    register(n, c, member.id),
+    configure(n, c),
+    startExisting(n, layout(c)),
+    waitInSync(n, c.joinTimeoutMs),
+    promote(n, c),
+    ...roll(c, member, undefined, false),
+    ...settle([n], c, member),
   ];
 }
 
 /**
- * A member goes out of the record and out of each list, and is only then stopped, because until then its vote counts. One
- * that does not serve is fenced before: whatever list it has, it can do nothing by it. So is one that does not vote yet:
- * it may have taken an id over that others count, and once nobody is recorded for that, another one gets it.
+ * The vote of a healthy member counts until it is out of every list, so it is stopped last. A member that does not serve is
+ * fenced first, which makes its own list harmless. So is a learner: it may have taken over an id that others count, and
+ * another server gets that id once the record no longer has it.
  */
-export function removeStatic(m: Member, n: HostNode | undefined, s: Scene) {
-  const at = n !== undefined && s.seen.nodes[n.name]?.reached ? n : undefined;
-  const well = m.health === "healthy" && m.role === "voter";
-  // With a pause all members leave a leader that is no member, so it need not be spared first.
-  const strayYields = pauses(s, m) ? [] : yieldStray(s);
+export function removeStatic(m: Member, n: HostNode | undefined, c: Context) {
+  const at = n !== undefined && c.seen.nodes[n.name]?.reached ? n : undefined;
+  const votes = m.health === "healthy" && m.role === "voter";
+  // With a pause all members leave a leader that is no member, so that leader need not yield first.
+  const strayYields = pauses(c, m) ? [] : yieldStray(c);
   return [
-    ...snapshot(s, m),
-    ...given(!well && at, (host) => withElection(m, s, [fence(host, kept(s))])),
-    // A change before that is not through need not be: the list of one that is fenced is nobody's any more (`shareQuorum`).
-    ...(m.role !== "voter" ? [] : well || at === undefined ? finish(s) : strayYields),
-    ...given(well && at, (host) => yieldFirst(host, m, s)),
-    removeMember(m, s),
-    ...(m.role === "voter" ? roll(s, m) : []),
-    ...given(well && at, (host) => [fence(host, kept(s))]),
-    ...given(at, (host) => [setAside(host, m.id, kept(s))]),
-    waitSettled("wait-all", [], s.seen, m),
-    ...latchAll(s, [], m),
+    ...snapshot(c, m),
+    ...given(!votes && at, (host) => withElection(m, c, [fence(host, layout(c))])),
+    // After a fence, an interrupted change need not be finished: no server uses the fenced one's list (`shareQuorum`).
+    ...(m.role !== "voter" ? [] : votes || at === undefined ? finishRoll(c) : strayYields),
+    ...given(votes && at, (host) => yieldFirst(host, m, c)),
+    remove(m, c),
+    ...given(m.role === "voter", () => roll(c, m)),
+    ...given(votes && at, (host) => [fence(host, layout(c))]),
+    ...given(at, (host) => [setAside(host, m.id, layout(c))]),
+    ...settle([], c, m),
+  ];
+}
+
+/** Restarts a server with other settings, or with another list of servers. */
+export function repairStaticConfig(
+  { member, node: n, settings, mayStop }: Changes["repairConfig"],
+  c: Context,
+) {
+  const list = settings[SERVERS];
+  // No latch before all servers have the recorded list (`hasTheList`).
+  if (list !== undefined && list !== listText(c.seen.members)) return followLeader(n, c);
+  return [
+    // All servers without the recorded list get it, also those that will be removed: all must agree on who restarts last.
+    ...list !== undefined ? finishRoll(c, n) : [
+      writeList(`configure:${n.name}`, n, c, settings),
+      (mayStop ? restartWithPause : reload)(`restart:${n.name}`, n, c),
+    ],
+    waitSettled("wait-all", [n], c.seen),
+    // During a pause a voter may be lost with an older list, and a latch would claim that it has the recorded one.
+    ...given(!mayStop && holdsItsData(c.seen, member), () => latch(n, c)),
   ];
 }

@@ -98,7 +98,7 @@ function forbids(
 type Membership = Extract<Change, { readonly case: "add" | "remove" | "replace" }>;
 const leaver = (change: Membership): Member | undefined => change.case === "add" ? undefined : change.member;
 
-/** Those that are given the list before anything else (`finish`). */
+/** Those that are given the list before anything else (`finishRoll`). */
 const lateIds = (seen: Observation, also?: Member): Ids =>
   new Set(voters(seen).filter((m) => m.id === also?.id || isLate(seen, m)).map((m) => m.id));
 

@@ -10,30 +10,30 @@
  */
 import { type HostNode, type Member, node, run, sh, starts, step, voters } from "quorate";
 import { isStatic } from "../options.ts";
-import { type Scene, through } from "../shared_steps.ts";
-import { relist } from "./rolling_restart.ts";
+import { type Context, through } from "../context.ts";
+import { writeList } from "./rolling_restart.ts";
 import { isLate, vacated } from "./server_list.ts";
 
 /** An election that can succeed takes well under a second. */
 const ELECTION_SECONDS = 3;
 
 /** The other serving voters that lack the recorded list, if `fenced` leads. A vacated id gets no votes, so it blocks no election. */
-function lateElectors(fenced: Member, { seen, nodes, options }: Scene): readonly HostNode[] {
+function lateElectors(fenced: Member, { seen, nodes, options }: Context): readonly HostNode[] {
   if (!isStatic(options) || !fenced.leader || vacated(seen, nodes, options) !== undefined) return [];
   const late = voters(seen).filter((m) => m.id !== fenced.id && m.health === "healthy" && isLate(seen, m));
   return nodes.filter((n) => late.some((m) => m.node === n.name));
 }
 
 /** `steps` end with the fence of `fenced`. */
-export function withElection<S>(fenced: Member, s: Scene, steps: readonly S[]) {
-  const late = lateElectors(fenced, s);
+export function withElection<S>(fenced: Member, c: Context, steps: readonly S[]) {
+  const late = lateElectors(fenced, c);
   return [
-    ...late.map((n) => relist(`elect-list:${n.name}`, n, s)),
+    ...late.map((n) => writeList(`elect-list:${n.name}`, n, c)),
     ...steps,
     ...late.map((n) =>
       step(
         `elect:${n.name}`,
-        run(through(s, sh`zk_anew ${s.service} ${s.options.unit} ${ELECTION_SECONDS}`)),
+        run(through(c, sh`zk_anew ${c.service} ${c.options.unit} ${ELECTION_SECONDS}`)),
         {
           title: `restart ZooKeeper on ${n.name} with the recorded list of servers, if it finds no leader`,
           on: node(n),

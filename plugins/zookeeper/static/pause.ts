@@ -10,7 +10,7 @@
  * 1. Each change adds or removes one server, so any majorities of its two lists share a server (`shareQuorum`). There is one
  *    leader at most, and it has every acknowledged write, whichever list each server has read at its last start. A manager that is
  *    killed, or a host that reboots, only changes which server has which of the two lists.
- * 2. The second change begins only when 1 and 3 both serve with the list 1,3 (`unfinished`, `finish`). A leader has synchronized
+ * 2. The second change begins only when 1 and 3 both serve with the list 1,3 (`unfinished`, `finishRoll`). A leader has synchronized
  *    both by then, so both have the writes that were acknowledged with the vote of server 2.
  * 3. From then on, server 2 is alone with the list 1,2,3. The others do not vote for a server that their list lacks, and do not
  *    count its acknowledgements (`FastLeaderElection.validVoter`, `QuorumMaj`). If it returns, it can follow but never lead, and

@@ -24,7 +24,6 @@ import {
   restarts,
   run,
   sh,
-  startOwn,
   starts,
   step,
   voters,
@@ -32,8 +31,8 @@ import {
   waitSettled,
 } from "quorate";
 import { isStatic } from "../options.ts";
-import { kept, listFor, type Scene, startCommand, through } from "../shared_steps.ts";
-import { setKeys } from "../settings/lost_settings.ts";
+import { type Context, listFor, through } from "../context.ts";
+import { setKeys } from "../settings/steps.ts";
 import { keysOf } from "../settings/first_start.ts";
 import { pauses, pausesToGrow } from "./pause.ts";
 import { formerLeader, isLate, strayLeader, vacated } from "./server_list.ts";
@@ -43,27 +42,27 @@ import { formerLeader, isLate, strayLeader, vacated } from "./server_list.ts";
  * who leads is known only at its beginning. `withPause`: the service stops during the restarts.
  */
 export function roll(
-  s: Scene,
+  c: Context,
   leaving?: Member,
   joined?: HostNode,
-  withPause = leaving === undefined ? pausesToGrow(s) : pauses(s, leaving),
+  withPause = leaving === undefined ? pausesToGrow(c) : pauses(c, leaving),
 ) {
-  if (!isStatic(s.options)) return [];
-  const stays = voters(s.seen).filter((m) => m.id !== leaving?.id)
+  if (!isStatic(c.options)) return [];
+  const stays = voters(c.seen).filter((m) => m.id !== leaving?.id)
     .sort(inOrder);
-  const nodes = stays.flatMap((m) => s.nodes.find((n) => n.name === m.node) ?? []);
+  const nodes = stays.flatMap((m) => c.nodes.find((n) => n.name === m.node) ?? []);
   if (withPause) {
     const all = joined === undefined ? nodes : [...nodes, joined];
     return [
-      ...all.map((n) => relist(`list:${n.name}`, n, s)),
-      ...all.map((n) => renew(`reload:${n.name}`, n, s)),
+      ...all.map((n) => writeList(`list:${n.name}`, n, c)),
+      ...all.map((n) => renew(`reload:${n.name}`, n, c)),
     ];
   }
   return [
-    ...nodes.map((n) => relist(`list:${n.name}`, n, s)),
+    ...nodes.map((n) => writeList(`list:${n.name}`, n, c)),
     ...nodes.flatMap((n) => [
-      reload(`reload:${n.name}`, n, s),
-      waitSettled(`wait-reloaded:${n.name}`, [n], s.seen, leaving),
+      reload(`reload:${n.name}`, n, c),
+      waitSettled(`wait-reloaded:${n.name}`, [n], c.seen, leaving),
     ]),
   ];
 }
@@ -73,27 +72,27 @@ export function roll(
  * because a leader with an older list yet could lead beside those that go by the next one (`hasTheList`). There is nothing
  * to finish where the list has a place for one that takes it over. `also`: whose zoo.cfg differs in this, at least.
  */
-export function finish(s: Scene, also?: HostNode) {
-  if (!isStatic(s.options) || also === undefined && vacated(s.seen, s.nodes, s.options) !== undefined) {
+export function finishRoll(c: Context, also?: HostNode) {
+  if (!isStatic(c.options) || also === undefined && vacated(c.seen, c.nodes, c.options) !== undefined) {
     return [];
   }
-  const late = voters(s.seen).filter((m) =>
-    m.node !== undefined && (m.node === also?.name || isLate(s.seen, m))
+  const late = voters(c.seen).filter((m) =>
+    m.node !== undefined && (m.node === also?.name || isLate(c.seen, m))
   ).sort(inOrder);
-  const nodes = late.flatMap((m) => s.nodes.find((n) => n.name === m.node) ?? []);
-  if (pauses(s)) {
+  const nodes = late.flatMap((m) => c.nodes.find((n) => n.name === m.node) ?? []);
+  if (pauses(c)) {
     return nodes.length === 0 ? [] : [
-      ...nodes.map((n) => relist(`finish:${n.name}`, n, s)),
-      ...nodes.map((n) => renew(`finish-reload:${n.name}`, n, s)),
-      waitSettled("wait-finished", nodes, s.seen),
+      ...nodes.map((n) => writeList(`finish:${n.name}`, n, c)),
+      ...nodes.map((n) => renew(`finish-reload:${n.name}`, n, c)),
+      waitSettled("wait-finished", nodes, c.seen),
     ];
   }
   return [
-    ...(late.length === 0 ? [] : yieldStray(s)),
+    ...(late.length === 0 ? [] : yieldStray(c)),
     ...nodes.flatMap((n) => [
-      relist(`finish:${n.name}`, n, s),
-      reload(`finish-reload:${n.name}`, n, s),
-      waitSettled(`wait-finished:${n.name}`, [n], s.seen),
+      writeList(`finish:${n.name}`, n, c),
+      reload(`finish-reload:${n.name}`, n, c),
+      waitSettled(`wait-finished:${n.name}`, [n], c.seen),
     ]),
   ];
 }
@@ -109,17 +108,17 @@ const order = (m: Member): number => m.leader ? 2 : m.health === "healthy" ? 1 :
 const notSpared = { forMs: 30_000, everyMs: 500, when: "not yet spared" };
 
 /** Writes the list, and what else differs; a restart is due from then on, also after a crash in between. */
-export const relist = <const Id extends string>(
+export const writeList = <const Id extends string>(
   id: Id,
   n: HostNode,
-  s: Scene,
+  c: Context,
   settings: Readonly<Record<string, string>> = {},
   list = listFor(n),
 ) =>
   step(
     id,
     run(
-      sh`${setKeys(n, s, settings, list)} && zk_servers ${s.options.config} ${list}`,
+      sh`${setKeys(n, c, settings, list)} && zk_servers ${c.options.config} ${list}`,
     ),
     {
       title: `write the list of servers${
@@ -131,14 +130,14 @@ export const relist = <const Id extends string>(
     },
   );
 
-const reloadWith = (n: HostNode, s: Scene, list: Late) =>
-  run(through(s, sh`zk_reload ${s.service} ${s.options.unit} ${memberId({ node: n.name })} ${list}`));
+const reloadWith = (n: HostNode, c: Context, list: Late) =>
+  run(through(c, sh`zk_reload ${c.service} ${c.options.unit} ${memberId({ node: n.name })} ${list}`));
 
 /** Restarts a server with what its zoo.cfg says, if the others can spare it. */
-export const reload = <const Id extends string>(id: Id, n: HostNode, s: Scene) =>
+export const reload = <const Id extends string>(id: Id, n: HostNode, c: Context) =>
   step(
     id,
-    reloadWith(n, s, listFor(n)),
+    reloadWith(n, c, listFor(n)),
     {
       title: `restart ZooKeeper on ${n.name}, once the other servers have a quorum without it`,
       on: node(n),
@@ -150,12 +149,12 @@ export const reload = <const Id extends string>(id: Id, n: HostNode, s: Scene) =
   );
 
 /** The last check before a server is stopped. In a static ensemble, each server counts the majority by its own list. */
-export const mustBeSpare = (n: HostNode, s: Scene) =>
+export const mustBeSpare = (n: HostNode, c: Context) =>
   step(
     `spare:${n.name}`,
     run(
-      isStatic(s.options)
-        ? through(s, sh`zk_may_stop ${memberId({ node: n.name })} ${listFor(n)}`)
+      isStatic(c.options)
+        ? through(c, sh`zk_may_stop ${memberId({ node: n.name })} ${listFor(n)}`)
         : sh`zk_keeps_log`,
     ),
     {
@@ -168,12 +167,12 @@ export const mustBeSpare = (n: HostNode, s: Scene) =>
   );
 
 /** The same as `reload` if no server can be spared and the service may stop for the restart (`pause.ts`). */
-const renew = <const Id extends string>(id: Id, n: HostNode, s: Scene) =>
-  pausing(id, n, through(s, sh`zk_renew ${s.service} ${s.options.unit} ${listFor(n)}`));
+const renew = <const Id extends string>(id: Id, n: HostNode, c: Context) =>
+  pausing(id, n, through(c, sh`zk_renew ${c.service} ${c.options.unit} ${listFor(n)}`));
 
 /** The same for a setting: the list may stay as it is. */
-export const restartWithPause = <const Id extends string>(id: Id, n: HostNode, s: Scene) =>
-  pausing(id, n, sh`zk_restart ${s.service} ${s.options.unit}`);
+export const restartWithPause = <const Id extends string>(id: Id, n: HostNode, c: Context) =>
+  pausing(id, n, sh`zk_restart ${c.service} ${c.options.unit}`);
 
 const pausing = <const Id extends string>(id: Id, n: HostNode, command: Command) =>
   step(id, run(command), {
@@ -188,9 +187,9 @@ const pausing = <const Id extends string>(id: Id, n: HostNode, command: Command)
  * Nobody with a list that lacks the leader can follow it, and the roll would take the quorum away server by server. So a
  * leader that is to go is stopped first, while all still have it in their lists, until the others have elected another.
  */
-export const yieldFirst = (n: HostNode | undefined, m: Member, s: Scene) =>
+export const yieldFirst = (n: HostNode | undefined, m: Member, c: Context) =>
   given(n, (at) => [
-    step(`yield:${at.name}`, run(through(s, sh`zk_yield ${s.options.unit}`)), {
+    step(`yield:${at.name}`, run(through(c, sh`zk_yield ${c.options.unit}`)), {
       title: `stop ZooKeeper on ${at.name}, so that another server becomes the leader before the removal`,
       on: node(at),
       effect: restarts(at, { elects: true }),
@@ -199,14 +198,14 @@ export const yieldFirst = (n: HostNode | undefined, m: Member, s: Scene) =>
       retry: notSpared,
       timeoutMs: 150_000,
     }),
-    waitSettled(`wait-yield:${at.name}`, [], s.seen),
+    waitSettled(`wait-yield:${at.name}`, [], c.seen),
   ]);
 
 /** The same where the record does not name the leader any more: a run was broken off, or an election came in between. */
-export const yieldStray = (s: Scene) => {
-  const stray = strayLeader(s.seen);
-  return given(s.nodes.find((n) => n.name === stray), (at) => [
-    step(`yield:${at.name}`, run(through(s, sh`zk_yield ${s.options.unit}`)), {
+export const yieldStray = (c: Context) => {
+  const stray = strayLeader(c.seen);
+  return given(c.nodes.find((n) => n.name === stray), (at) => [
+    step(`yield:${at.name}`, run(through(c, sh`zk_yield ${c.options.unit}`)), {
       title:
         `stop ZooKeeper on ${at.name}, the leader, which is no longer a member: another server takes over`,
       on: node(at),
@@ -215,16 +214,13 @@ export const yieldStray = (s: Scene) => {
       timeoutMs: 150_000,
       idempotent: true,
     }),
-    waitSettled(`wait-yield:${at.name}`, [], s.seen),
+    waitSettled(`wait-yield:${at.name}`, [], c.seen),
   ]);
 };
 
-/** One that runs finds no leader by the list that it was started with, and may find one by that in its zoo.cfg. */
-export const startAgain = (n: HostNode, s: Scene) =>
-  s.seen.nodes[n.name]?.process === "yes" ? startAnew(n, s) : startOwn(n, s.seen, kept(s), startCommand(s));
-
-const startAnew = (n: HostNode, s: Scene) =>
-  step(`start:${n.name}`, run(through(s, sh`zk_anew ${s.service} ${s.options.unit}`)), {
+/** Restarts a server that finds no leader with the list that it was started with. It may find one with the list in its zoo.cfg. */
+export const restartLeaderless = (n: HostNode, c: Context) =>
+  step(`start:${n.name}`, run(through(c, sh`zk_anew ${c.service} ${c.options.unit}`)), {
     title: `restart ZooKeeper on ${n.name} with the list of servers that is now in its zoo.cfg`,
     on: node(n),
     effect: starts(n, "itself"),
@@ -236,11 +232,11 @@ const startAnew = (n: HostNode, s: Scene) =>
  * It serves nothing, and finds the leader by the list that this one works with (`listToJoin`). One that only answers late is
  * restarted only if the others can spare it.
  */
-export const followLeader = (n: HostNode, s: Scene) => {
+export const followLeader = (n: HostNode, c: Context) => {
   const list = derived(`led:${n.name}`);
   return [
-    relist(`configure:${n.name}`, n, s, {}, list),
-    step(`start:${n.name}`, reloadWith(n, s, list), {
+    writeList(`configure:${n.name}`, n, c, {}, list),
+    step(`start:${n.name}`, reloadWith(n, c, list), {
       title: `restart ZooKeeper on ${n.name} with the list of servers that the leader has`,
       on: node(n),
       effect: starts(n, "itself"),
@@ -248,8 +244,8 @@ export const followLeader = (n: HostNode, s: Scene) => {
       timeoutMs: 120_000,
       idempotent: true,
     }),
-    formerLeader(s.seen) === undefined
-      ? waitSettled("wait-all", [n], s.seen)
+    formerLeader(c.seen) === undefined
+      ? waitSettled("wait-all", [n], c.seen)
       // No member leads before the one that does has given way (`yieldStray`), and that takes this server.
       : step("wait-all", wait(healthy(n)), {
         title: `wait until ${n.name} is healthy`,

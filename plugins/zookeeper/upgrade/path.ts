@@ -34,7 +34,7 @@ export const upgradesOf = (
 
 /**
  * On one node at most, another version may be installed than its server runs (S26). Until the one that runs is installed there again
- * (`settle`), no healthy server is restarted.
+ * (`endInterruptedUpgrade`), no healthy server is restarted.
  */
 export function unprovenForbids(change: Change, { members, nodes }: Observation): Refusal | undefined {
   if (!restartsHealthy(change)) return undefined;

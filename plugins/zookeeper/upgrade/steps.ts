@@ -6,9 +6,11 @@
  */
 import {
   bringPackages,
+  type Changes,
+  type Command,
   configures,
   effect,
-  type Facts,
+  endUpgradeStep,
   given,
   healthy,
   type HostNode,
@@ -16,165 +18,128 @@ import {
   installs,
   node,
   not,
-  nothing,
+  packageUpgrade,
   programFolder,
   programId,
   type Programmed,
-  restarts,
-  roomFor,
   run,
   sh,
-  startOwn,
   starts,
   type Step,
   step,
   waitServed,
   waitSettled,
 } from "quorate";
-import { clientAddress, isStatic } from "../options.ts";
-import { kept, type Scene, snapshot, startCommand } from "../shared_steps.ts";
-import { reload } from "../static/rolling_restart.ts";
+import type { Context } from "../context.ts";
 import { detailsOf } from "../details.ts";
+import { clientAddress } from "../options.ts";
+import { restart, snapshot, startOwn } from "../shared_steps.ts";
 
-const programsOf = ({ service, options }: Scene): Programmed => ({
+const programOf = ({ service, options }: Context): Programmed => ({
   service,
   program: "zookeeper",
   sources: options,
 });
 
-export function upgradeSteps(f: Facts<"upgrade" | "downgrade", unknown>, s: Scene) {
-  const { node: n, member, from, to, seen } = f;
-  const { unit, classPath, config } = s.options;
-  const others = seen.members.filter((m) => m.id !== member.id);
-  const ahead = others.filter((m) => m.version === to).length;
-  const programs = programsOf(s);
-  const [how, back] = [howToInstall(programs, to) ?? "", howToInstall(programs, from) ?? ""];
-  const restart = isStatic(s.options) ? reload(`restart:${n.name}`, n, s) : step(
-    `restart:${n.name}`,
-    run(sh`zk_restart ${s.service} ${unit} ${clientAddress(n, s.options)}`),
-    { on: node(n), effect: restarts(n, { elects: true }), timeoutMs: 90_000, idempotent: true },
-  );
-  return [
-    ...given(ahead === 0 && s, (scene) => [
-      ...roomFor(s.nodes.filter(({ name }) => seen.members.some((m) => m.node === name)), "/usr"),
-      ...snapshot(scene),
-    ]),
-    ...bringPackages(n, programs, to),
-    ...bringPackages(n, programs, from, ":former"),
-    step(
-      `install:${n.name}`,
-      run(sh`zk_install ${s.service} ${unit} ${classPath} ${to} ${config} ${how} ${from} ${back}`),
-      {
-        title: `install ZooKeeper ${to} on ${n.name}, without a restart`,
-        on: node(n),
-        effect: installs(n, to),
-        idempotent: true,
-        timeoutMs: 900_000,
-      },
-    ),
-    Object.freeze({
-      ...restart,
-      title: `restart ZooKeeper on ${n.name}: ${from} becomes ${to}${
-        member.leader ? " (the leader: writes stall for one election)" : " (a follower: writes go on)"
-      }${f.last ? ` (the last server: Quorate does not go back to ${from} after this)` : ""}`,
-      ...goesBack(n, s, from, to),
+/** The config may no longer name a former version, whose packages are still on the node. */
+const howToReinstall = (c: Context, version: string): string =>
+  howToInstall(programOf(c), version) ?? programFolder(programOf(c), version);
+
+export function upgradeSteps(f: Changes["upgrade" | "downgrade"], c: Context) {
+  const { node: n, member, from, to } = f;
+  const { unit, classPath, config } = c.options;
+  const impact = member.leader ? "the leader: writes stall for one election" : "a follower: writes go on";
+  const warning = f.last ? ` (the last server: Quorate does not go back to ${from} after this)` : "";
+  return packageUpgrade(f, c, {
+    program: programOf(c),
+    snapshot: snapshot(c),
+    install: (how, howFormer) => ({
+      title: `install ZooKeeper ${to} on ${n.name}, without a restart`,
+      command: sh`zk_install ${c.service} ${unit} ${classPath} ${to} ${config} ${how} ${from} ${howFormer}`,
+      timeoutMs: 900_000,
     }),
-    waitSettled("wait-all", [n], seen),
-    over(n, to, s),
-  ];
+    restart: {
+      ...restart(n, c),
+      title: `restart ZooKeeper on ${n.name}: ${from} becomes ${to} (${impact})${warning}`,
+      ...rollback(n, c, from, to),
+    },
+    end: endUpgrade(n, to, c),
+  });
 }
 
-/** From now on, an unhealthy server is no reason to put its former version back. */
-const over = (n: HostNode, version: string, s: Scene) =>
-  step(`works:${n.name}`, settling(n, version, s), {
-    title: `record that ZooKeeper ${version} works on ${n.name}, and delete the previous packages`,
-    on: node(n),
-    effect: nothing,
-    idempotent: true,
-  });
-
-const settling = (n: HostNode, version: string, s: Scene) => {
-  const { unit, classPath, config } = s.options;
-  // The config may not name it any more, and its packages still lie on the node.
-  const how = howToInstall(programsOf(s), version) ?? programFolder(programsOf(s), version);
-  return run(
-    sh`zk_settle ${s.service} ${unit} ${
-      clientAddress(n, s.options)
-    } ${classPath} ${version} ${config} ${how}`,
+const endUpgrade = (n: HostNode, version: string, c: Context) =>
+  endUpgradeStep(
+    n,
+    settleCommand(n, version, c),
+    `record that ZooKeeper ${version} works on ${n.name}, and delete the previous packages`,
   );
-};
+
+function settleCommand(n: HostNode, version: string, c: Context): Command {
+  const { unit, classPath, config } = c.options;
+  const [address, how] = [clientAddress(n, c.options), howToReinstall(c, version)];
+  return sh`zk_settle ${c.service} ${unit} ${address} ${classPath} ${version} ${config} ${how}`;
+}
 
 /**
- * Ends the upgrade of a healthy server that a run has left half done. `version`: the one that it runs. If another one is installed,
- * it never ran, and the next crash would start it unwatched: so the one that runs is installed again. The upgrade then begins anew, if
- * the config still asks for it.
+ * Ends the interrupted upgrade of a healthy server that runs `version`. Another installed version has never run, and the next
+ * crash would start it unwatched. So `version` is installed again, and the upgrade starts over if the config still asks for it.
  */
-export function settle(n: HostNode, version: string, s: Scene) {
-  const { installed = "another version" } = s.seen.nodes[n.name] ?? {};
+export function endInterruptedUpgrade(n: HostNode, version: string, c: Context) {
+  const { installed = "another version" } = c.seen.nodes[n.name] ?? {};
+  // It is the only step, so without an effect the node would not be checked again.
+  if (installed === version) return [{ ...endUpgrade(n, version, c), effect: configures(n, "unchanged") }];
   return [
-    // It is the only step, so without an effect the node would not be checked again.
-    ...given(
-      installed === version && n,
-      (at) => [{ ...over(at, version, s), effect: configures(at, "unchanged") }],
-    ),
-    ...given(installed !== version && n, (at) => [
-      ...bringPackages(at, programsOf(s), version),
-      step(`take-back:${at.name}`, settling(at, version, s), {
-        title:
-          `install ZooKeeper ${version} again on ${at.name}: that version is still running, and ${installed} never ran there`,
-        on: node(at),
-        effect: installs(at, version),
-        idempotent: true,
-        timeoutMs: 900_000,
-      }),
-    ]),
+    ...bringPackages(n, programOf(c), version),
+    step(`take-back:${n.name}`, run(settleCommand(n, version, c)), {
+      title:
+        `install ZooKeeper ${version} again on ${n.name}: that version is still running, and ${installed} never ran there`,
+      on: node(n),
+      effect: installs(n, version),
+      idempotent: true,
+      timeoutMs: 900_000,
+    }),
   ];
 }
 
-/** Starts a server with its own data. If it stopped during its upgrade and does not start, the former version is put back. */
-export function startFormer(n: HostNode, s: Scene) {
-  const { installed } = s.seen.nodes[n.name] ?? {};
-  const { former, back: program, age } = detailsOf(s.seen.nodes[n.name]);
+/** Starts a server on its own data. If it stopped during its upgrade and does not start, the former version is installed again. */
+export function startOrRollBack(n: HostNode, c: Context) {
+  const { installed } = c.seen.nodes[n.name] ?? {};
+  const { former, back: program, age } = detailsOf(c.seen.nodes[n.name]);
   if (former !== undefined && program !== undefined) {
+    const [failed] = program.split(" ");
     return [
-      ...bringPackages(n, programsOf(s), former),
-      step(`start:${n.name}`, run(putBack(s, former, program)), {
-        title: `install ZooKeeper ${former} again on ${n.name} and restart it: ${
-          program.split(" ")[0]
-        } did not work`,
+      ...bringPackages(n, programOf(c), former),
+      step(`start:${n.name}`, run(rollbackCommand(c, former, program)), {
+        title: `install ZooKeeper ${former} again on ${n.name} and restart it: ${failed} did not work`,
         on: node(n),
         effect: starts(n, "itself"),
         timeoutMs: 900_000,
         // It restarts the server, which may have become healthy since, while another one failed.
         onlyIf: not(healthy(n)),
       }),
-      waitSettled("wait-all", [n], s.seen),
+      waitSettled("wait-all", [n], c.seen),
     ];
   }
   return [
-    Object.freeze({ ...startOwn(n, s.seen, kept(s), startCommand(s)), ...goesBack(n, s, former, installed) }),
-    waitServed(n, s.seen, s.joinTimeoutMs, age),
-    ...given(former !== installed && former !== undefined && installed, (version) => [over(n, version, s)]),
+    { ...startOwn(n, c), ...rollback(n, c, former, installed) },
+    waitServed(n, c.seen, c.joinTimeoutMs, age),
+    ...given(
+      former !== installed && former !== undefined && installed,
+      (version) => [endUpgrade(n, version, c)],
+    ),
   ];
 }
 
-const putBack = (s: Scene, former: string, program: string) =>
-  sh`zk_put_back ${s.service} ${s.options.unit} ${s.options.config} ${
-    howToInstall(programsOf(s), former) ?? programFolder(programsOf(s), former)
-  } ${program}`;
+const rollbackCommand = (c: Context, former: string, program: string): Command =>
+  sh`zk_put_back ${c.service} ${c.options.unit} ${c.options.config} ${howToReinstall(c, former)} ${program}`;
 
-function goesBack(
+function rollback(
   n: HostNode,
-  s: Scene,
+  c: Context,
   from: string | undefined,
   to: string | undefined,
 ): Pick<Step, "undo"> {
   if (from === undefined || to === undefined || from === to) return {};
-  return {
-    undo: {
-      command: putBack(s, from, programId(s.options, to)),
-      if: not(healthy(n)),
-      effect: effect("restarts", n),
-    },
-  };
+  const command = rollbackCommand(c, from, programId(c.options, to));
+  return { undo: { command, if: not(healthy(n)), effect: effect("restarts", n) } };
 }

@@ -1,0 +1,38 @@
+/**
+ * What the steps of the monitors are made from.
+ *
+ * @module
+ */
+import {
+  type CaseContext,
+  derived,
+  type HostNode,
+  type PlanContext,
+  planContext,
+  type ServiceLayout,
+} from "quorate";
+import { type CephMonOptions, monitorOn, placeOf } from "./options.ts";
+
+/** The options of one service, and the hosts that they are for. A custom playbook finds this as `options`. */
+export interface Bound {
+  readonly ceph: CephMonOptions;
+  readonly nodes: readonly HostNode[];
+}
+
+export type Context = PlanContext<CephMonOptions>;
+
+export const contextOf = (f: CaseContext<Bound>): Context => planContext(f, f.options.ceph);
+
+/** The unit and the data directory are named after the monitor. */
+export const layout = ({ service, options }: Context, n: HostNode): ServiceLayout => {
+  const { unit, dataDir } = placeOf(monitorOn(n, options));
+  return { service, unit, dataDir, process: "ceph-mon", called: "the monitor", diskId: "ceph_disk_id" };
+};
+
+/** The addresses of all monitors. Any of them answers for the cluster. */
+export const monitors = derived("monitors");
+/** The number of the election that has formed the quorum by which the rules judge. */
+export const election = derived("election");
+
+/** After a monitor has died, the others elect a leader, which takes 15 s. */
+export const duringElection = { forMs: 60_000, everyMs: 1_000, unserved: true } as const;

@@ -1,0 +1,127 @@
+/**
+ * The steps that prepare a node for the first start of its server: the unit, the data directory and zoo.cfg.
+ *
+ * @module
+ */
+import {
+  type Arg,
+  type Command,
+  configures,
+  configureStep,
+  derived,
+  given,
+  type HostNode,
+  memberId,
+  memberOn,
+  node,
+  run,
+  running,
+  sh,
+  stageNode,
+  step,
+  voters,
+} from "quorate";
+import { authWord, type Context, layout, listFor } from "./context.ts";
+import { boundSettings, isStatic, type ZooKeeperOptions } from "./options.ts";
+import {
+  defaultWords,
+  digestOf,
+  keepingExpiring,
+  ownWords,
+  settingWords,
+  unitFile,
+} from "./settings/first_start.ts";
+import { toJoin, usesTls } from "./settings/quorum_tls.ts";
+import { weighedAs } from "./settings/weights.ts";
+import { wildcardIn } from "./settings/wildcard_address.ts";
+
+/** Sets the algorithm by which the servers compare digests, if that is not SHA-1. */
+function digestWord(o: ZooKeeperOptions): Command {
+  const algorithm = digestOf(o);
+  return algorithm === undefined ? sh`` : sh`zk_algorithm=${algorithm} && `;
+}
+
+/** Writes the digest of the super user, which the unit reads. */
+export const superWord = ({ service, options: o }: Context): Command =>
+  sh`${digestWord(o)}zk_super ${service}${authWord(o)}`;
+
+/** Writes a missing unit. The unit of a member must be ready to start after this step: the next run may only start it. */
+export const writeUnit = (n: HostNode, c: Context) =>
+  given(c.seen.nodes[n.name]?.unit.load === "not-found", () => {
+    const o = c.options;
+    // TLS needs Netty in the class path.
+    const netty = o.clientTls || usesTls(o.settings)
+      ? sh`zk_has_netty ${o.classPath} options.classPath && `
+      : sh``;
+    const write = sh`${netty}zk_unit ${o.unit} ${o.user} ${unitFile(o, c.service)}`;
+    const command = memberOn(c.seen, n.name) === undefined
+      ? write
+      : sh`${superWord(c)} && zk_wanted ${o.unit} && ${write} && quorate_enable ${o.unit}`;
+    return [
+      step(`unit:${n.name}`, run(command), {
+        title: `write ${o.unit} on ${n.name}`,
+        on: node(n),
+        effect: configures(n, "unchanged"),
+        idempotent: true,
+      }),
+    ];
+  });
+
+/** S12: all that can fail on a node fails here, before the ensemble notices the node. */
+export const stage = (
+  n: HostNode,
+  c: Context,
+  justFenced = false,
+) => [...writeUnit(n, c), stageStep(n, c, justFenced)];
+
+export function stageStep(n: HostNode, c: Context, justFenced = false) {
+  const { service, seen, options: o } = c;
+  const isFenced = justFenced || seen.nodes[n.name]?.fenced === "yes";
+  // A member that is neither fenced nor enabled would look as if an operator had stopped it.
+  const enable = isFenced && memberOn(seen, n.name) !== undefined ? sh`quorate_enable ${o.unit} && ` : sh``;
+  const login = o.clientSasl === undefined ? sh`` : sh`zk_can_login && `;
+  const words = sh`${service} ${o.unit} ${o.dataDir} ${o.config} ${o.java} ${o.classPath} ${o.membership}`;
+  return stageNode(n, layout(c), sh`${login}${enable}${digestWord(o)}zk_stage ${words}${authWord(o)}`);
+}
+
+/** A server gets a wildcard in its own line if the others have one. A dynamic ensemble has none left when a server joins. */
+function wildcardWords(n: HostNode, { seen, options }: Context): Command {
+  const wildcard = wildcardIn(seen);
+  if (wildcard === undefined) return sh``;
+  if (isStatic(options)) return sh`zk_wildcard=${wildcard} && `;
+  return memberOn(seen, n.name)?.role === "voter"
+    ? sh`zk_wildcard=${wildcard} && zk_versioned=${derived("version")} && `
+    : sh``;
+}
+
+/** Writes the settings of a first start, with the server's id, the name of its ensemble and the list of servers. */
+export function configureCommand(n: HostNode, c: Context, id: Arg, ensemble: Arg, servers: Arg): Command {
+  const o = keepingExpiring(toJoin(c.options, n.name, c.seen), c.seen);
+  const write = isStatic(o) ? sh`zk_configure_static` : sh`zk_configure`;
+  const defaults = sh`${wildcardWords(n, c)}zk_defaults ${o.config} ${defaultWords(o)}`;
+  const settings = [...ownWords(o), ...settingWords(boundSettings(n, o))];
+  return sh`${defaults} && ${write} ${c.service} ${o.unit} ${o.dataDir} ${o.config} ${id} ${ensemble} ${servers} ${settings}`;
+}
+
+/** The same from the live record, for a server that the record names already. */
+export function configureRecorded(n: HostNode, c: Context, list = listFor(n)): Command {
+  const [id, ensemble] = [memberId({ node: n.name }), derived("clusterId")];
+  if (!isStatic(c.options)) return configureCommand(n, c, id, ensemble, derived("ensemble"));
+  const command = configureCommand(n, c, id, ensemble, list);
+  const weights = weighedAs(c.seen);
+  if (weights === undefined) return command;
+  // zoo.cfg may have other weights, which no server runs with.
+  const words = weights.length === 0 ? sh`` : sh` ${weights}`;
+  return sh`zk_weigh ${c.options.config}${words} && ${command}${words}`;
+}
+
+/**
+ * Configures a joining server. A server follows a leader only if a majority of its own list does. So beside a single server
+ * it is an observer until both are restarted (`roll`).
+ */
+export function configure(n: HostNode, c: Context) {
+  const list = voters(c.seen).length === 1 ? derived(`joining:${n.name}`) : listFor(n);
+  const title = `configure ${n.name} with the live list of servers`;
+  // The record does not show whether a server has ever started.
+  return { ...configureStep(n, layout(c), configureRecorded(n, c, list), { title }), unless: running(n) };
+}

@@ -1,0 +1,49 @@
+/**
+ * What the steps of ZooKeeper are made from.
+ *
+ * @module
+ */
+import {
+  type CaseContext,
+  type Command,
+  derived,
+  type HostNode,
+  type Late,
+  type PlanContext,
+  planContext,
+  type ServiceLayout,
+  sh,
+} from "quorate";
+import { isStatic, type ZooKeeperOptions } from "./options.ts";
+
+/** The options of one service, and the hosts that they are for. A custom playbook finds this as `options`. */
+export interface Bound {
+  readonly zookeeper: ZooKeeperOptions;
+  readonly nodes: readonly HostNode[];
+}
+
+export type Context = PlanContext<ZooKeeperOptions>;
+
+export const contextOf = (f: CaseContext<Bound>): Context => planContext(f, f.options.zookeeper);
+
+export const layout = ({ service, options }: Context): ServiceLayout => ({
+  service,
+  unit: options.unit,
+  dataDir: options.dataDir,
+  process: "java",
+  called: "ZooKeeper",
+  diskId: "zk_disk_id",
+});
+
+export const authWord = (o: ZooKeeperOptions): Command => o.auth === undefined ? sh`` : sh` ${o.auth}`;
+
+/** The arguments of `zk_near` and `zk_with`. */
+export const clientWords = ({ service, options: o }: Context): Command =>
+  sh`${service} ${o.clientPort} ${o.java} ${o.classPath}${authWord(o)}`;
+
+/** Lets a command reach the ensemble through the server of its own node, with the credentials of that node. */
+export const through = (c: Context, command: Command): Command =>
+  sh`${isStatic(c.options) ? sh`zk_near` : sh`zk_with`} ${clientWords(c)} && ${command}`;
+
+/** The list of servers that the server of a node should use. */
+export const listFor = (n: HostNode): Late => derived(`servers:${n.name}`);

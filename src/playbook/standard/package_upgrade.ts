@@ -1,0 +1,99 @@
+/**
+ * The upgrade of a member by .deb or .rpm packages, or by an install command: its options, and the order of its steps.
+ *
+ * @module
+ */
+import type { Changes } from "../../model/change.ts";
+import type { HostNode } from "../../model/node.ts";
+import type { OptionsSpec } from "../contract/options.ts";
+import type { Command } from "../dsl/command.ts";
+import { installs, nothing } from "../dsl/effect.ts";
+import { given, run, type Step, step } from "../dsl/step.ts";
+import { node } from "../dsl/where.ts";
+import { waitSettled } from "./fence_latch_steps.ts";
+import { bringPackages, howToInstall, type Programmed, roomFor } from "./install_source.ts";
+import type { PlanContext } from "./steps.ts";
+
+/** A line of sha256sum. */
+const FILE = "[0-9a-fA-F]{64} +\\*?[^\\s~*][^\\n]*\\.(?:deb|rpm)";
+
+/** How a plugin describes the options `archives` and `installCommands`. */
+interface PackageOptions {
+  /** A regular expression for the service's versions, and one such version. */
+  readonly versions: string;
+  readonly example: string;
+  /** An example of the package files on the management node. */
+  readonly files: string;
+  /** Ends the sentence "The command runs on the node and installs". */
+  readonly installs: string;
+  /** A sentence about which packages to list. */
+  readonly packages?: string;
+}
+
+/** The options that say where each version comes from. Spread them into the options of a plugin. */
+export const packageOptions = ({ versions, example, files, installs, packages }: PackageOptions) => {
+  const byVersion = { kind: "map", keys: `^v?${versions}$`, example } as const;
+  return {
+    archives: {
+      ...byVersion,
+      doc:
+        "For upgrades: .deb or .rpm packages on the management node. Each key is a version, and its value is " +
+        `the output of sha256sum for the package files.${packages === undefined ? "" : ` ${packages}`}`,
+      values: `^${FILE}(?:\\n${FILE})*\\n?$`,
+      valueExample: `the output of \`sha256sum ${files}\``,
+    },
+    installCommands: {
+      ...byVersion,
+      doc: "Your own install command for each version, as an alternative to archives. " +
+        `The command runs on the node and installs ${installs}`,
+    },
+  } as const satisfies OptionsSpec;
+};
+
+/** What a plugin supplies for the upgrade of one member. `Id`: the ids of its steps. */
+export interface PackageUpgrade<Id extends string> {
+  readonly program: Programmed;
+  /** The snapshot before the first member (S18). */
+  readonly snapshot: readonly Step<Id>[];
+  /**
+   * Installs the new version without a restart, after it has written the mark `former`. `how` and `howFormer` are the argument
+   * HOW of `quorate_install`, for the new and for the present version.
+   */
+  readonly install: (how: string, howFormer: string) => {
+    readonly title: string;
+    readonly command: Command;
+    readonly timeoutMs: number;
+  };
+  readonly restart: Step<Id>;
+  /** Deletes the mark `former` and the packages; see `endUpgradeStep`. */
+  readonly end: Step<Id>;
+}
+
+/** The steps of `upgrade` and `downgrade`. The packages of the present version are copied too, for a rollback. */
+export function packageUpgrade<Id extends string>(
+  { node: n, member, from, to }: Changes["upgrade" | "downgrade"],
+  { seen, nodes }: PlanContext<unknown>,
+  { program, snapshot, install, restart, end }: PackageUpgrade<Id>,
+) {
+  const isFirst = seen.members.every((m) => m.id === member.id || m.version !== to);
+  const hosts = nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
+  const { command, ...options } = install(howToInstall(program, to) ?? "", howToInstall(program, from) ?? "");
+  return [
+    ...given(isFirst, () => [...roomFor(hosts, "/usr"), ...snapshot]),
+    ...bringPackages(n, program, to),
+    ...bringPackages(n, program, from, ":former"),
+    step(`install:${n.name}`, run(command), {
+      ...options,
+      on: node(n),
+      effect: installs(n, to),
+      idempotent: true,
+    }),
+    restart,
+    waitSettled("wait-all", [n], seen),
+    end,
+  ];
+}
+
+/** Ends the upgrade of a member that is healthy with its new version. From then on there is no rollback. */
+export const endUpgradeStep = (n: HostNode, command: Command, title: string): Step<`works:${string}`> =>
+  step(`works:${n.name}`, run(command), { title, on: node(n), effect: nothing, idempotent: true });

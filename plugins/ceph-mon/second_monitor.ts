@@ -54,8 +54,7 @@ export function startSecond(n: HostNode, c: Context, first: string) {
 }
 
 /** The monitor exited before it had joined. */
-const hasBegun = (f: NodeFacts | undefined): boolean =>
-  f?.joining === true && f.data.state === "blank";
+const hasBegun = (f: NodeFacts | undefined): boolean => f?.joining === true && f.data.state === "blank";
 
 /** The monitor that this one was joining when it exited. */
 export const firstMonitor = (n: HostNode, seen: Observation): string | undefined =>

@@ -2,7 +2,8 @@
  * Judges the retries of changes that keep failing, with a count of its own. A change may be retried for ever, but only
  * rarely, after it was reported to an operator, and without lowering the margin.
  */
-import { type Change, tryKey } from "../../src/model/change.ts";
+import type { Change } from "../../src/model/change.ts";
+import { tryKey } from "../../src/model/change_key.ts";
 import { needsPerson, type Refusal } from "../../src/model/refusal.ts";
 
 const LEAST_PAUSE_MS = 600_000;

@@ -9,6 +9,8 @@ import type { ServiceRun } from "../engine/outside.ts";
 import type { Changes } from "../model/change.ts";
 import { type Member, type Observation, type Target, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { refusalOf } from "../playbook/dsl/refused.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import { BACKUP } from "../playbook/standard/backup.ts";
 import { unfit } from "../rules/node_fit.ts";
 import { givenUp } from "../rules/recovery/s19_replaced_cluster.ts";
@@ -41,9 +43,9 @@ export function backupChange(
 /** `warning`: why the members' data could not be compared. */
 type Choice =
   & { readonly seen: Observation; readonly warning?: string | undefined }
-  & ({ readonly change: BackupChange } | { readonly refusal: Refusal });
+  & ({ readonly change: BackupChange; readonly steps: readonly Step[] } | { readonly refusal: Refusal });
 
-/** Checks the nodes, and compares the members' data. Changes nothing. */
+/** Checks the nodes, compares the members' data, and gets the steps from the playbook. Changes nothing. */
 export async function chooseSource(run: ServiceRun, backups: Backups, view: View): Promise<Choice> {
   const { target } = run;
   const [first, memory] = await Promise.all([view.observe(true), run.outside.store.readMemory()]);
@@ -59,11 +61,10 @@ export async function chooseSource(run: ServiceRun, backups: Backups, view: View
     return { seen, refusal: noSource(`${warning}, and an earlier comparison found diverged data`) };
   }
   const change = backupChange(backups, target, seen);
-  return {
-    seen,
-    warning,
-    ...change ? { change } : { refusal: noSource("no healthy follower can be reached") },
-  };
+  if (change === undefined) return { seen, warning, refusal: noSource("no healthy follower can be reached") };
+  const steps = run.service.steps(change, { seen, desired: target.desired, backup: false, joinTimeoutMs: 0 });
+  const action = steps[0]?.action;
+  return { seen, warning, ...action?.do === "refuse" ? { refusal: refusalOf(action) } : { change, steps } };
 }
 
 const noSource = (why: string): Refusal => ({

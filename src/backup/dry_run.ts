@@ -10,11 +10,10 @@ import type { PlannedStep, ServicePlan } from "../model/plan.ts";
 import { planChange } from "../plan/steps.ts";
 import type { Backups } from "./records.ts";
 import { chooseSource } from "./choose_follower.ts";
-import { withBackupTask } from "./task.ts";
 
 /** Makes the same checks as a backup. Takes no lock, and does not contact the copy targets. */
 export async function planBackup(run: ServiceRun, backups: Backups): Promise<ServicePlan> {
-  const { target } = run, service = withBackupTask(run, backups);
+  const { service, target } = run;
   const choice = await chooseSource(run, backups, viewOf(run, answerOn(run)));
   const plan = { name: service.name, plugin: service.plugin, seen: choice.seen, changes: [], refusals: [] };
   if ("refusal" in choice) return { ...plan, case: "refused", refusals: [choice.refusal] };

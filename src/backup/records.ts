@@ -6,7 +6,6 @@
 import { dirname, join } from "node:path";
 import * as v from "valibot";
 import type { BackupPolicy } from "../model/backup_and_defrag_policy.ts";
-import type { BackupCommands } from "../playbook/dsl/task.ts";
 import type { SnapshotBytes, SnapshotSight } from "../playbook/contract/snapshot.ts";
 import type { Surroundings } from "../ssh/config/endpoint.ts";
 import type { SshSettings } from "../ssh/config/settings.ts";
@@ -25,7 +24,6 @@ export interface Backups {
   /** For `ssh://` targets. */
   readonly ssh: SshSettings;
   readonly surroundings?: Surroundings | undefined;
-  commands(): BackupCommands<undefined>;
   readSnapshot(file: SnapshotBytes): Promise<SnapshotSight>;
 }
 

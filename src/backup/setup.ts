@@ -1,5 +1,5 @@
 /**
- * Finds the folders, files and commands for the backups of a service of a config.
+ * Finds the folders and files for the backups of a service of a config.
  *
  * @module
  */
@@ -8,7 +8,6 @@ import type { Chosen } from "../config/config.ts";
 import type { Surroundings } from "../ssh/config/endpoint.ts";
 import { fileNameOf, snapshotsDir } from "../state/store.ts";
 import type { Backups } from "./records.ts";
-import { backupPerNode } from "../playbook/contract/per_node.ts";
 
 /** Undefined if its plugin has no backups. */
 export function backupsOf(
@@ -16,7 +15,7 @@ export function backupsOf(
   stateDir: string,
   surroundings?: Surroundings,
 ): Backups | undefined {
-  const { name, options, nodeOptions, version, plugin } = service, { backup, readSnapshot } = plugin;
+  const { name, plugin } = service, { backup, readSnapshot } = plugin;
   if (backup === undefined || readSnapshot === undefined) return undefined;
   const policy = service.policy.backup || { keep: 0 };
   return {
@@ -27,7 +26,6 @@ export function backupsOf(
     lockFile: join(stateDir, "locks", `.backup-${fileNameOf(name)}`),
     ssh: config.ssh,
     surroundings,
-    commands: () => backupPerNode(plugin, { name, options, nodeOptions, nodes: config.nodes, version }),
     readSnapshot,
   };
 }

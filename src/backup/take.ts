@@ -10,12 +10,13 @@ import { viewOf } from "../engine/facts/view.ts";
 import { nodeLocksOnly } from "../engine/lease.ts";
 import { type Locks, nodeLocks } from "../engine/node_locks.ts";
 import type { ServiceRun, Store } from "../engine/outside.ts";
+import { reportStart } from "../engine/steps/change.ts";
 import { type ChangeEnd, runSteps } from "../engine/steps/runner.ts";
 import type { Scene } from "../engine/steps/step_context.ts";
 import { subjectOf } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { Observation } from "../model/observation.ts";
-import { type Step, titleOf } from "../playbook/dsl/step.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import { BACKUP, type BackupStepId, verifies } from "../playbook/standard/backup.ts";
 import { writeAside } from "../state/atomic_write.ts";
 import { openSnapshot } from "../state/snapshot_file.ts";
@@ -24,7 +25,6 @@ import { backupName, type Manifest, manifestText } from "./manifest.ts";
 import { type Downloaded, partFile } from "./part_file.ts";
 import { type Backups, manifestPath, snapshotPath } from "./records.ts";
 import { type BackupChange, chooseSource } from "./choose_follower.ts";
-import { withBackupTask } from "./task.ts";
 
 /** How a backup or a copy ended without success. Its events have already reported that. */
 export interface Unsuccessful {
@@ -43,7 +43,7 @@ export async function takeBackup(
   report: Emit,
   stop: AbortSignal,
 ): Promise<Manifest | Unsuccessful> {
-  const { target: { desired }, outside: { clock, store } } = base;
+  const { clock, store } = base.outside;
   let downloaded: Downloaded | undefined, contents = "";
   const snapshot: Store["snapshot"] = (kind) =>
     kind === BACKUP
@@ -59,48 +59,35 @@ export async function takeBackup(
   if (choice.warning !== undefined) emit({ event: "warned", text: choice.warning });
   if ("refusal" in choice) return unsuccessful({ kind: "refused", refusal: choice.refusal }, emit);
 
-  const { seen, change } = choice,
-    began = clock.now(),
-    name = backupName(run.request?.do === "backup", clock.wall());
-  const steps = withBackupTask(run, backups).steps(change, {
-    seen,
-    desired,
-    backup: false,
-    joinTimeoutMs: 0,
-  });
+  const { seen, change, steps } = choice, name = backupName(run.request?.do === "backup", clock.wall());
   const locks = backupLocks(run);
-  const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
-  const failure = await runLocked(scene, change, steps).finally(() => locks.close());
-  if (failure !== undefined) return failure;
-  if (downloaded === undefined) {
-    throw new Error("no step has fetched the snapshot: keep the step fetch-snapshot");
+  try {
+    const lock = await locks.on(change.node.name);
+    if (lock.kind === "refused") return unsuccessful(lock, emit);
+    if (lock.kind === "busy") return busy(lock.holder);
+    const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
+    const reportDone = reportStart(scene, { case: change.case, subject: subjectOf(change) }, steps);
+    const end = await runSteps(scene, steps);
+    if (end.kind !== "done") {
+      // Without the lock, the files may belong to another backup by now. The timer on the node removes them.
+      if (lock.session.held) await cleanUp(scene, steps);
+      return unsuccessful(end, emit);
+    }
+    if (downloaded === undefined) {
+      throw new Error("no step has fetched the snapshot: keep the step fetch-snapshot");
+    }
+    const manifest = await storeBackup(run, backups, { name, seen, change, downloaded, contents });
+    reportDone();
+    return manifest;
+  } finally {
+    await locks.close();
   }
-  const manifest = await storeBackup(run, backups, { name, seen, change, downloaded, contents });
-  emit({ event: "changeDone", case: change.case, subject: subjectOf(change), ms: clock.now() - began });
-  return manifest;
 }
 
 /** Locks are named after the unit, so another name gives the backup a lock that no repair waits for. */
 function backupLocks(run: ServiceRun): Locks {
   const place = { unit: `${run.service.name}.backup`, dataDir: run.service.dataDir };
   return nodeLocks({ ...run, service: { ...run.service, ...place, placeOn: () => place } });
-}
-
-async function runLocked(
-  scene: Scene,
-  change: BackupChange,
-  steps: readonly Step[],
-): Promise<Unsuccessful | undefined> {
-  const { locks, emit } = scene, lock = await locks.on(change.node.name);
-  if (lock.kind === "refused") return unsuccessful(lock, emit);
-  if (lock.kind === "busy") return busy(lock.holder);
-  const titles = steps.map((step) => ({ id: step.id, title: titleOf(step) }));
-  emit({ event: "changeStarted", case: change.case, subject: subjectOf(change), steps: titles });
-  const end = await runSteps(scene, steps);
-  if (end.kind === "done") return undefined;
-  // Without the lock, the files may belong to another backup by now. The timer on the node removes them.
-  if (lock.session.held) await cleanUp(scene, steps);
-  return unsuccessful(end, emit);
 }
 
 /** Runs the step `clean-up` alone, even after a signal to stop. Its events keep its position among the steps. */

@@ -7,7 +7,7 @@
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
-import { BACKUP, backupSteps } from "../playbook/standard/backup.ts";
+import { BACKUP } from "../playbook/standard/backup.ts";
 import type { Backups } from "./records.ts";
 import { backupChange } from "./choose_follower.ts";
 
@@ -26,18 +26,7 @@ export function withBackupTask({ service, target }: ServiceRun, backups: Backups
       const change = backupChange(backups, target, seen);
       return change?.member.id === member.id ? change.why : undefined;
     },
-    steps: (due, { seen }) =>
-      backupSteps(backups.commands(), { ...due, service: service.name, options: undefined, seen }, {
-        verify: backups.policy.verify,
-        timeoutMs: target.policy.deadlineMs,
-      }),
+    steps: (due, context) => service.steps({ case: "task", task: BACKUP, ...due, disturbs: false }, context),
   };
-  return {
-    ...service,
-    tasks: [...service.tasks ?? [], task],
-    steps: (change, context) =>
-      change.case === "task" && change.task === BACKUP
-        ? task.steps(change, context)
-        : service.steps(change, context),
-  };
+  return { ...service, tasks: [...service.tasks ?? [], task] };
 }

@@ -151,6 +151,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     fatalLine: () => undefined,
     exchanged: () => false,
     upgrades: () => [],
+    backupData: () => undefined,
     memberNeeds: () => [],
     spareNeeds: () => [],
     cannotRestore: () => broken,

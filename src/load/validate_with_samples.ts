@@ -9,9 +9,10 @@ import type { Problem } from "../config/config.ts";
 import { nearest } from "../config/did_you_mean.ts";
 import { type Case, caseNames, type Changes, isCase } from "../model/change.ts";
 import type { Observation, Target } from "../model/observation.ts";
-import { ofTasks, samplesOf } from "../plan/sample.ts";
+import { ofTasks, type Sample, samplesOf } from "../plan/sample.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { baseId, type Step } from "../playbook/dsl/step.ts";
+import { BACKUP, backupStepIds } from "../playbook/standard/backup.ts";
 import { extended } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
 import { spotOfKey } from "./source_positions.ts";
@@ -62,7 +63,10 @@ function rehearseCase(
   path: string,
 ): Problem | undefined {
   const backup = target.policy.backup !== false;
-  for (const { about, seen, change } of samplesOf(target, kind).flatMap((one) => ofTasks(one, service))) {
+  const samples = samplesOf(target, kind).flatMap((
+    one,
+  ) => [...ofTasks(one, service), ...ofBackup(one, service)]);
+  for (const { about, seen, change } of samples) {
     // A config of one node has no other to replace it by.
     if (change.case === "replace" && change.oldNode?.name === change.node.name) continue;
     const hint = `found in the case ${kind}${about === "" ? "" : ` ${about}`}, with sample members`;
@@ -80,6 +84,9 @@ function rehearseCase(
   }
   return undefined;
 }
+
+const ofBackup = ({ seen, change }: Sample, { backupData }: Service): readonly Sample[] =>
+  change.case === "task" && backupData ? [{ about: BACKUP, seen, change: { ...change, task: BACKUP } }] : [];
 
 /** Throws what the task's `check` or `due` throws. */
 function rehearseTask(
@@ -122,13 +129,14 @@ function unknownIds(
       ...misplaced,
       ...ids.flatMap(({ case: kind, id }): readonly Problem[] => {
         const requested = REQUEST_CASES.get(kind);
-        const known = requested
-          ? idsOf(service, target, "task", requested)
+        const known = requested ? idsOf(service, target, "task", { requested }) : kind === BACKUP
+          // The policy and the number of members decide which of the standard steps a backup has.
+          ? new Set([...backupStepIds, ...idsOf(service, target, "task", { task: BACKUP, disturbs: false })])
           : isCase(kind)
           ? idsOf(service, target, kind)
           : undefined;
         if (known === undefined) {
-          return [unknown(kind, [...caseNames, ...REQUEST_CASES.keys()], `there is no case ${kind}`)];
+          return [unknown(kind, [...caseNames, ...REQUEST_CASES.keys(), BACKUP], `there is no case ${kind}`)];
         }
         return known.has(id) ? [] : [unknown(id, [...known], `no step of ${kind} has the id ${id}`)];
       }),
@@ -145,9 +153,14 @@ const REQUEST_CASES = new Map<string, RequestedWork>([
   ["forget", { do: "forget", cluster: "1", unit: "a", process: "a", dataDir: "/a" }],
 ]);
 
-function idsOf(service: Service, target: Target, kind: Case, requested?: RequestedWork): ReadonlySet<string> {
+function idsOf(
+  service: Service,
+  target: Target,
+  kind: Case,
+  task: Partial<Changes["task"]> = {},
+): ReadonlySet<string> {
   const ids = samplesOf(target, kind).flatMap(({ seen, change: sample }) => {
-    const change = requested && sample.case === "task" ? { ...sample, requested } : sample;
+    const change = sample.case === "task" ? { ...sample, ...task } : sample;
     try {
       return service.steps(change, { seen, ...contextOf(target, true) }).map((s) => baseId(s.id));
     } catch {

@@ -68,5 +68,14 @@ export const serviceOf = (
   { nodes }: Config,
   { name, plugin, options, nodeOptions, version, policy }: ServiceConfig,
   playbook?: Cases<unknown>,
-): Service =>
-  bindPerNode(plugin, { name, options, nodeOptions, nodes, version, defrag: policy.defrag }, playbook);
+): Service => {
+  const backup = {
+    verify: policy.backup === false ? undefined : policy.backup.verify,
+    timeoutMs: policy.deadlineMs,
+  };
+  return bindPerNode(
+    plugin,
+    { name, options, nodeOptions, nodes, version, defrag: policy.defrag, backup },
+    playbook,
+  );
+};

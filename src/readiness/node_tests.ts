@@ -18,7 +18,7 @@ import type { Need } from "../playbook/contract/plugin.ts";
 import { run as running, step } from "../playbook/dsl/step.ts";
 import { node as onNode } from "../playbook/dsl/where.ts";
 import type { Backups } from "../backup/records.ts";
-import { backupFacts, verifies } from "../playbook/standard/backup.ts";
+import { verifies } from "../playbook/standard/backup.ts";
 import shell from "./tests.sh" with { type: "text" };
 
 /** A service, with its backups if its plugin has any. */
@@ -41,7 +41,7 @@ export function memberNeeds(
 ): readonly Need[] {
   const { service, backups } = run, { dataDir, logDir } = placedOn(service, node);
   const marks = `/var/lib/quorate/${service.name}`;
-  const facts = member && backupFacts({ service: service.name, options: undefined, seen, member, node });
+  const data = member && service.backupData?.({ service: service.name, seen, member, node });
   return [
     {
       id: "marks",
@@ -53,13 +53,13 @@ export function memberNeeds(
       neededFor: ["repair", "recover", "restore"],
       test: sh`quorate_needs_renaming ${logDir === undefined ? [dataDir] : [dataDir, logDir]}`,
     },
-    ...backups === undefined || facts === undefined ? [] : [
+    ...backups === undefined || data === undefined ? [] : [
       {
         id: "backup-room",
         neededFor: ["backup"],
-        test: sh`quorate_needs_room ${marks} ${verifies(backups.policy, seen) ? 2 : 1} ${RESERVE_KIB} ${
-          backups.commands().data(facts)
-        }`,
+        test: sh`quorate_needs_room ${marks} ${
+          verifies(backups.policy, seen) ? 2 : 1
+        } ${RESERVE_KIB} ${data}`,
       },
       { id: "private-network", neededFor: ["verify"], test: sh`quorate_needs_scratch` },
     ] as const,

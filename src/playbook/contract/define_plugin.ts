@@ -27,6 +27,7 @@ import { type Cases, stepsOf } from "../dsl/playbook.ts";
 import type { SnapshotBytes, SnapshotSight } from "./snapshot.ts";
 import type { DefragPolicy } from "../../model/backup_and_defrag_policy.ts";
 import { type BackupCommands, bindTask, type Task } from "../dsl/task.ts";
+import { BACKUP, backupFacts, type BackupSettings, backupSteps } from "../standard/backup.ts";
 import { areOptionsOf, type Options, type OptionsOf, type OptionsSpec } from "./options.ts";
 
 /** What a plugin is bound to: one service of a config. */
@@ -39,6 +40,7 @@ export interface Binding<O = Options> {
   readonly version?: string | undefined;
   /** `policy.defrag` of the service. */
   readonly defrag?: DefragPolicy | undefined;
+  readonly backup?: BackupSettings | undefined;
   /** If options differ between nodes, `options` are those of one node, and this gives those of any other, such as its ports. */
   readonly optionsOn?: ((node: string) => O) | undefined;
 }
@@ -56,8 +58,8 @@ export interface Plugin {
   readonly upgrades?: true;
   /** It has tasks for `policy.defrag`. */
   readonly defragments?: true;
-  /** The commands of `policy.backup.every` and `quorate backup` for a service. Left out: it has no backups. */
-  backup?(to: Binding): BackupCommands<undefined>;
+  /** It has the commands for `policy.backup.every` and `quorate backup`. */
+  readonly backup?: true;
   /** How `quorate init --from` adopts an existing cluster. Left out: it cannot. */
   readonly adopt?: Adopt;
   /** Reads the metadata of a snapshot file. Left out: the contents of snapshots are unknown. */
@@ -161,21 +163,8 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
         : undefined;
     },
   }),
-  ...(plugin.backup && plugin.readSnapshot && {
-    backup(to: Binding): BackupCommands<undefined> {
-      const { options } = to, { backup } = plugin;
-      if (backup === undefined || !areOptionsOf(plugin.options, options)) {
-        throw new TypeError(`Cannot back up ${to.name}: its options were not read by its own spec`);
-      }
-      const { facts } = plugin.describe({ ...to, options, optionsOn: typed(plugin.options, to.optionsOn) });
-      return {
-        data: (f) => backup.data({ ...f, options: facts }),
-        take: (f) => backup.take({ ...f, options: facts }),
-        verify: (f) => backup.verify({ ...f, options: facts }),
-      };
-    },
-  }),
-  bind({ name, options, nodes, version, defrag, optionsOn }, playbook) {
+  ...(plugin.backup && plugin.readSnapshot && { backup: true }),
+  bind({ name, options, nodes, version, defrag, backup, optionsOn }, playbook) {
     if (!areOptionsOf(plugin.options, options)) {
       throw new TypeError(`Cannot bind ${plugin.name} to ${name}: its options were not read by its own spec`);
     }
@@ -230,7 +219,14 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
         own.lateShell?.(late, seen, desired) ??
           `echo ${lateValue(late, seen, { derived }, desired) ?? `REPLACE-WITH-${lateName(late)}`}`,
       tasks: (cases.tasks ?? []).map((task) => bindTask(task, { service: name, options: facts })),
-      steps: (change, context) => stepsOf(cases, change, { ...context, service: name, options: facts }),
+      ...(plugin.backup &&
+        { backupData: (source) => plugin.backup?.data(backupFacts({ ...source, options: facts })) }),
+      steps(change, context) {
+        const rest = { ...context, service: name, options: facts };
+        return change.case === "task" && change.task === BACKUP && plugin.backup
+          ? backupSteps(plugin.backup, { ...change, ...rest }, backup, cases.backup)
+          : stepsOf(cases, change, rest);
+      },
     };
   },
 });

@@ -6,7 +6,6 @@
  * @module
  */
 import type { Change } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { type AllOptions, differsByNode, optionsOn } from "./node_options.ts";
 import type { Options } from "./options.ts";
@@ -14,7 +13,7 @@ import type { Binding, Plugin } from "./define_plugin.ts";
 import type { Cases } from "../dsl/playbook.ts";
 import type { Service } from "./plugin.ts";
 import { refuse, type Step, step } from "../dsl/step.ts";
-import type { BackupCommands, ServiceTask } from "../dsl/task.ts";
+import type { ServiceTask } from "../dsl/task.ts";
 
 type On<T> = (node: string) => T;
 
@@ -30,22 +29,6 @@ function cached<T>(make: On<T>): On<T> {
 function bindingOn(plugin: Plugin, to: Binding & AllOptions): On<Binding> {
   const on = cached((node): Options => optionsOn(plugin.options, to, node));
   return (node) => ({ ...to, options: on(node), optionsOn: on });
-}
-
-/** Like `plugin.backup`. */
-export function backupPerNode(plugin: Plugin, to: Binding & AllOptions): BackupCommands<undefined> {
-  const on = (node: HostNode): BackupCommands<undefined> => {
-    const commands = plugin.backup?.(
-      differsByNode(plugin.options, to) ? bindingOn(plugin, to)(node.name) : to,
-    );
-    if (commands === undefined) throw new TypeError(`Cannot back up ${to.name}: its plugin has no backups`);
-    return commands;
-  };
-  return {
-    data: (f) => on(f.node).data(f),
-    take: (f) => on(f.node).take(f),
-    verify: (f) => on(f.node).verify(f),
-  };
 }
 
 /** Like `plugin.bind`. Texts that name no node show the common options, with `{node}` in them. */
@@ -84,6 +67,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     forbids: (change, seen) => about(change).forbids(change, seen),
     memberNeeds: (node, seen) => on(node.name).memberNeeds?.(node, seen) ?? [],
     spareNeeds: (node, seen) => on(node.name).spareNeeds?.(node, seen) ?? [],
+    ...common.backupData && { backupData: (source) => on(source.node.name).backupData?.(source) },
     ...ports && { ports: (node) => on(node.name).ports?.(node) ?? [] },
     ...comparison && {
       comparison: {

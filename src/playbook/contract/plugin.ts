@@ -9,6 +9,7 @@ import type { HostNode, Identity, Notice, RecordedMember, ServiceView } from "..
 import type { Observation } from "../../model/observation.ts";
 import type { Objection } from "../../model/refusal.ts";
 import type { Step } from "../dsl/step.ts";
+import type { SourceFacts } from "../standard/backup.ts";
 import type { CertificatesCapability } from "./capabilities/certificates.ts";
 import type { ConfigurationCapability } from "./capabilities/configuration.ts";
 import type { InspectionCapability } from "./capabilities/inspection.ts";
@@ -96,7 +97,10 @@ export interface Service
     UpgradeCapability,
     ReadinessCapability,
     RecoveryCapability,
-    RunbookCapability {}
+    RunbookCapability {
+  /** The file or directory whose size a backup of this member has at most. Left out: the plugin has no backups. */
+  backupData?(source: Omit<SourceFacts<never>, "options">): string | undefined;
+}
 
 /** What every service has. */
 export interface ServiceCore {

@@ -15,6 +15,7 @@ import {
 } from "../../model/change.ts";
 import { made, noList, NoSteps } from "./malformed.ts";
 import type { StepContext } from "../contract/plugin.ts";
+import { type BackupStepId, type BackupSubject, standardBackup } from "../standard/backup.ts";
 import { type HostCases, hostCases } from "../standard/host_cases.ts";
 import { type Task, taskSteps } from "./task.ts";
 import { baseId, refuse, type Step, step } from "./step.ts";
@@ -26,10 +27,10 @@ interface MemberCases {
   readonly restartMember: Pick<Due, "member" | "node">;
   readonly stopMember: Pick<Due, "member" | "node">;
 }
-type Subjects = Changes & MemberCases & HostCases;
+type Subjects = Changes & MemberCases & HostCases & { readonly backup: BackupSubject };
 /** A function of a playbook. */
 type Entry = keyof Subjects;
-type OptionalEntry = LaterCase | keyof MemberCases | keyof HostCases;
+type OptionalEntry = LaterCase | keyof MemberCases | keyof HostCases | "backup";
 const entries: readonly Entry[] = [
   ...caseNames,
   "restartMember",
@@ -37,6 +38,7 @@ const entries: readonly Entry[] = [
   "rebootHost",
   "runOnHost",
   "forget",
+  "backup",
 ];
 
 /** What a case may look at: its change, the observation, the config. Nothing else: no clock, no disk, no network. */
@@ -88,7 +90,8 @@ type Base<Id extends string> = Id extends `${infer B}:${string}` ? B : Id;
 type IdOf<C> = C extends (...a: never[]) => readonly Step<infer I>[] ? Base<I> : never;
 type IdIn<C, K extends Entry> =
   | (K extends keyof C ? IdOf<C[K]> : never)
-  | (K extends keyof HostCases ? IdOf<typeof hostCases[K]> : never);
+  | (K extends keyof HostCases ? IdOf<typeof hostCases[K]> : never)
+  | (K extends "backup" ? BackupStepId : never);
 type OptionsOf<C> = C extends Cases<infer O> ? O : never;
 
 /** What an amendment adds: before, after, or in place of one step. */
@@ -150,7 +153,11 @@ export function extend(
         ];
       });
   };
-  const cases: { readonly [K in Entry]?: CaseSteps<K, unknown> } = { ...hostCases, ...base };
+  const cases: { readonly [K in Entry]?: CaseSteps<K, unknown> } = {
+    ...hostCases,
+    backup: standardBackup,
+    ...base,
+  };
   const entry = <K extends Entry>(kind: K) => {
     const steps = cases[kind];
     return steps === undefined ? [] : [[kind, amended<K>(kind, steps)] as const];

@@ -16,7 +16,7 @@ import { node } from "../dsl/where.ts";
 /** The name of the task, and the kind of the snapshot that it fetches. */
 export const BACKUP = "backup";
 
-const backupStepIds = [
+export const backupStepIds = [
   "snapshot",
   "follower",
   "verify",
@@ -27,22 +27,26 @@ const backupStepIds = [
 export type BackupStepId = typeof backupStepIds[number];
 
 /** What the case `backup` of a playbook is about. */
-interface BackupSubject {
+export interface BackupSubject {
   readonly member: Member;
   readonly node: HostNode;
   /** The standard steps. */
   readonly steps: readonly Step<BackupStepId>[];
 }
 
+/** The case `backup` of a playbook that does not define it. */
+export const standardBackup = ({ steps }: BackupSubject): BackupSubject["steps"] => steps;
+
 /** The part of the policy that the steps depend on. */
-interface BackupSettings {
+export interface BackupSettings {
   /** False: the snapshot is not test-restored. */
   readonly verify?: boolean | undefined;
   /** The time limit of each step, in milliseconds. */
   readonly timeoutMs?: number | undefined;
 }
 
-type SourceFacts<O> = Omit<BackupFacts<O>, "dir" | "file">;
+/** The member that a backup is taken from, and its service. */
+export type SourceFacts<O> = Omit<BackupFacts<O>, "dir" | "file">;
 
 /** A single voter is the leader, and a test restore never runs on the leader. */
 export const verifies = ({ verify }: BackupSettings, seen: Observation): boolean =>
@@ -99,10 +103,9 @@ export function backupSteps<O, F extends SourceFacts<O>>(
   commands: BackupCommands<O>,
   facts: F,
   settings: BackupSettings = {},
-  amend?: (facts: F & BackupSubject) => readonly Step[],
+  amend: (facts: F & BackupSubject) => readonly Step[] = standardBackup,
 ): readonly Step[] {
-  const standard = standardSteps(commands, backupFacts<O>(facts), settings);
-  const steps = amend?.({ ...facts, steps: standard }) ?? standard;
+  const steps = amend({ ...facts, steps: standardSteps(commands, backupFacts<O>(facts), settings) });
   const unsafe = steps.find(({ effect, undo }) =>
     [effect, undo?.effect].some((e) => e?.does && e.does !== "nothing")
   );

@@ -25,7 +25,6 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
     recordFile: `${dir}/record.json`,
     lockFile: `${dir}/lock`,
     ssh: {},
-    commands: unused,
     readSnapshot: unused,
   };
   const world = {

@@ -117,8 +117,21 @@ export default extend(etcdPlaybook, {
   2 | import { etcdPlaybook } from "quorate/plugins/etcd";
   3 | export const mine = extend(etcdPlaybook, { ad: {
     |                                            ^^
-  expected: one of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, rebuild, repairConfig, upgrade, downgrade, prune, task, recover, restore, quorumLost, restartMember, stopMember
+  expected: one of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, rebuild, repairConfig, upgrade, downgrade, prune, task, recover, restore, quorumLost, restartMember, stopMember, rebootHost, runOnHost, forget, backup
   did you mean: add?
+`,
+  },
+  {
+    what: "a step of a backup that changes a member",
+    files: {
+      "playbook.ts": `${head}export default extend(etcdPlaybook, { backup: { after: { verify: (f) => [
+  step("drop", run(sh\`drop\`), { on: anyVoter(), effect: removes(f.member), idempotent: true }),
+] } } });
+`,
+    },
+    says:
+      `playbook.ts: error: Cannot make step drop: a backup does not hold the service's locks, so its steps must have the effect nothing. Use a task to change a member
+  hint: found in the case task backup, with sample members
 `,
   },
   {

@@ -80,7 +80,7 @@ export * from "./src/playbook/checks/survey.ts";
 export { alsoInContainers, type ContainerDiscovery } from "./src/supervisors/container/adoption.ts";
 export { type Contained, containerOption, inContainer, inImage } from "./src/supervisors/container/mod.ts";
 export { initScriptSupervisor } from "./src/supervisors/init_script/mod.ts";
-export type { DefragPolicy } from "./src/model/backup_and_defrag_policy.ts";
+export type { DefragPolicy } from "./src/model/defrag_thresholds.ts";
 export {
   type BackupCommands,
   type BackupFacts,

@@ -5,7 +5,7 @@
  * @module
  */
 import type { Outcome } from "../model/event.ts";
-import type { BackupStatus } from "../model/backup_and_defrag_policy.ts";
+import type { BackupStatus } from "../model/backup_policy.ts";
 import type { Account } from "./run_summary.ts";
 import { isWell } from "./message.ts";
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CopyTarget } from "../model/backup_and_defrag_policy.ts";
+import type { CopyTarget } from "../model/backup_policy.ts";
 import { writeAll } from "../state/atomic_write.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { type Destination, openDestination } from "./copy_target.ts";

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { CopyTarget } from "../model/backup_and_defrag_policy.ts";
+import type { CopyTarget } from "../model/backup_policy.ts";
 import type { Backups } from "./records.ts";
 import type { Share } from "./unmounted_share.ts";
 
@@ -32,7 +32,7 @@ export async function openDestination(
   if (url.startsWith("s3://")) {
     return await (await import("./copy_to_s3.ts")).bucket({ ...target, url }, stop);
   }
-  if (url.startsWith("ssh://")) return (await import("./ssh.ts")).sshDirectory(url, backups);
+  if (url.startsWith("ssh://")) return (await import("./copy_over_ssh.ts")).sshDirectory(url, backups);
   return (await import("./copy_to_directory.ts")).directory(target.url, backups);
 }
 

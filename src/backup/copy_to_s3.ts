@@ -5,7 +5,7 @@
  */
 import { AwsV4Signer } from "aws4fetch";
 import { createHash } from "node:crypto";
-import type { CopyTarget } from "../model/backup_and_defrag_policy.ts";
+import type { CopyTarget } from "../model/backup_policy.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { blocks, type Destination } from "./copy_target.ts";
 

@@ -8,12 +8,12 @@ import type { Clock } from "../engine/outside.ts";
 import { whyStopped } from "../engine/steps/step_context.ts";
 import type { Happening } from "../model/event.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
-import type { CopyTarget } from "../model/backup_and_defrag_policy.ts";
+import type { CopyTarget } from "../model/backup_policy.ts";
 import type { Request } from "../model/request.ts";
 import { lockFile } from "../state/lock_file.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { DamagedBackup, storeCopy } from "./copies.ts";
-import { lostBy } from "./history.ts";
+import { lostBy } from "./rebuilt_cluster.ts";
 import { type Manifest, nameIn } from "./manifest.ts";
 import {
   type Backups,

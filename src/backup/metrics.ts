@@ -5,7 +5,7 @@
  */
 import { join } from "node:path";
 import { metricsText, samplesIn, withBackups } from "../alerts/metrics.ts";
-import type { BackupStatus } from "../model/backup_and_defrag_policy.ts";
+import type { BackupStatus } from "../model/backup_policy.ts";
 import { writeAside } from "../state/atomic_write.ts";
 
 /** A service without a status has no scheduled backups. Takes the same lock as the other writer of the file. */

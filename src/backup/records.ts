@@ -5,7 +5,7 @@
  */
 import { dirname, join } from "node:path";
 import * as v from "valibot";
-import type { BackupPolicy } from "../model/backup_and_defrag_policy.ts";
+import type { BackupPolicy } from "../model/backup_policy.ts";
 import type { SnapshotBytes, SnapshotSight } from "../playbook/contract/snapshot.ts";
 import type { Surroundings } from "../ssh/config/endpoint.ts";
 import type { SshSettings } from "../ssh/config/settings.ts";

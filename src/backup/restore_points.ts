@@ -8,7 +8,7 @@ import type { SnapshotBytes, SnapshotSight } from "../playbook/contract/snapshot
 import { openSnapshot } from "../state/snapshot_file.ts";
 import type { SnapshotKept } from "../state/snapshots.ts";
 import type { Copy } from "./copies.ts";
-import { type Contents, contentsOf, historyOf } from "./history.ts";
+import { type Contents, contentsOf, historyOf } from "./rebuilt_cluster.ts";
 import { type Manifest, takenMs } from "./manifest.ts";
 import { isFuture } from "./retention.ts";
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { type Retention, RETENTION_DEFAULTS } from "../model/backup_and_defrag_policy.ts";
-import { historyOf, isEmptied } from "./history.ts";
+import { type Retention, RETENTION_DEFAULTS } from "../model/backup_policy.ts";
+import { historyOf, isEmptied } from "./rebuilt_cluster.ts";
 import { isManual, type Manifest, takenMs } from "./manifest.ts";
 
 export const DAY_MS = 86_400_000;

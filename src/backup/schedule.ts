@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { BackupStatus, CopyTarget } from "../model/backup_and_defrag_policy.ts";
+import type { BackupStatus, CopyTarget } from "../model/backup_policy.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { backoffMs } from "../rules/retry_backoff.ts";
 import { type Manifest, takenMs } from "./manifest.ts";

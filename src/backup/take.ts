@@ -20,7 +20,7 @@ import type { Step } from "../playbook/dsl/step.ts";
 import { BACKUP, type BackupStepId, verifies } from "../playbook/standard/backup.ts";
 import { writeAside } from "../state/atomic_write.ts";
 import { openSnapshot } from "../state/snapshot_file.ts";
-import { contentsOf } from "./history.ts";
+import { contentsOf } from "./rebuilt_cluster.ts";
 import { backupName, type Manifest, manifestText } from "./manifest.ts";
 import { type Downloaded, partFile } from "./part_file.ts";
 import { type Backups, manifestPath, snapshotPath } from "./records.ts";

@@ -4,13 +4,8 @@
  * @module
  */
 import * as v from "valibot";
-import {
-  type BackupPolicy,
-  type CopyTarget,
-  DEFRAG_DEFAULTS,
-  type DefragPolicy,
-  RETENTION_DEFAULTS,
-} from "../model/backup_and_defrag_policy.ts";
+import { type BackupPolicy, type CopyTarget, RETENTION_DEFAULTS } from "../model/backup_policy.ts";
+import { DEFRAG_DEFAULTS, type DefragPolicy } from "../model/defrag_thresholds.ts";
 import type { ServiceConfig } from "./config.ts";
 import { file, flag, integer, interval, path, text } from "./value_types.ts";
 import { AS_WRITTEN } from "./pasted_characters.ts";

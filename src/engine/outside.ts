@@ -5,7 +5,7 @@
  * @module
  */
 import type { Fleet, Reply } from "../model/fleet.ts";
-import type { BackupStatus } from "../model/backup_and_defrag_policy.ts";
+import type { BackupStatus } from "../model/backup_policy.ts";
 import type { Request } from "../model/request.ts";
 import type { Member, Memory, Target } from "../model/observation.ts";
 import type { Service } from "../playbook/contract/plugin.ts";

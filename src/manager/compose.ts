@@ -14,8 +14,8 @@ import type { Chosen } from "../config/config.ts";
 import type { Surroundings } from "../ssh/config/endpoint.ts";
 import type { Backups } from "../backup/records.ts";
 import { scheduleOf } from "../backup/schedule.ts";
-import { backupsOf } from "../backup/setup.ts";
-import { withBackupTask } from "../backup/task.ts";
+import { backupsOf } from "../backup/paths_of_service.ts";
+import { withBackupTask } from "../backup/shown_in_plan.ts";
 import { placedAt } from "../playbook/contract/placement.ts";
 import { dataSize } from "./data_size.ts";
 import { here } from "./local_exec.ts";
@@ -84,7 +84,7 @@ export function compose(
               )),
         );
         const existingBackups = async () =>
-          (await import("../backup/existing.ts"))
+          (await import("../backup/search_before_bootstrap.ts"))
             .existingBackups(snapshotsDir(stateDir, service.name, backupDir), backups);
         const leases = around.leases?.of(one);
         const dataBytes = (node: string) =>

@@ -12,7 +12,7 @@ import type { Request } from "../model/request.ts";
 import { withRebootProblems } from "../maintenance/reboot_problems.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
 import { StateError } from "../state/state_error.ts";
-import { withoutBackupTask } from "../backup/task.ts";
+import { withoutBackupTask } from "../backup/shown_in_plan.ts";
 import { dueBackups, withBackupProblems, writeBackupMetrics } from "./backups.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";

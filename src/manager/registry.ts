@@ -8,7 +8,7 @@ import * as etcd from "../../plugins/etcd/mod.ts";
 import * as zookeeper from "../../plugins/zookeeper/mod.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
 import { targetIn } from "../config/targets.ts";
-import { DEFRAG_DEFAULTS } from "../model/backup_and_defrag_policy.ts";
+import { DEFRAG_DEFAULTS } from "../model/defrag_thresholds.ts";
 import { memberOn, type Target } from "../model/observation.ts";
 import type { Request } from "../model/request.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";

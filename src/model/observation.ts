@@ -3,7 +3,8 @@
  *
  * @module
  */
-import type { BackupPolicy, BackupStatus, DefragPolicy } from "./backup_and_defrag_policy.ts";
+import type { BackupPolicy, BackupStatus } from "./backup_policy.ts";
+import type { DefragPolicy } from "./defrag_thresholds.ts";
 import type { BlockedPath } from "./network.ts";
 import type { Activity, HostNode, Latch, NodeFacts, Notice, WriteFault } from "./node.ts";
 import type { Quorum } from "./quorum.ts";

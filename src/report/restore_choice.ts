@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isEmptied, lostBy, revisionOf } from "../backup/history.ts";
+import { isEmptied, lostBy, revisionOf } from "../backup/rebuilt_cluster.ts";
 import type { RestorePoint } from "../backup/restore_points.ts";
 import { isFuture } from "../backup/retention.ts";
 import { duration } from "./format.ts";

@@ -6,7 +6,7 @@
 import { expiriesIn } from "../rules/reports/certificate_expiry.ts";
 import { changeTitle } from "../alerts/headline.ts";
 import { subjectOf } from "../model/change.ts";
-import type { BackupStatus } from "../model/backup_and_defrag_policy.ts";
+import type { BackupStatus } from "../model/backup_policy.ts";
 import { failuresIn, problemsIn } from "../model/readiness.ts";
 import { emergencyNames, problemLine, problemTexts } from "../readiness/problems.ts";
 import type { Refusal } from "../model/refusal.ts";

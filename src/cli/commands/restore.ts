@@ -7,11 +7,11 @@ import { basename, resolve } from "node:path";
 import { type RecoveryMethod, restoreBy } from "../../engine/recover_and_restore.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
 import { isFuture } from "../../backup/retention.ts";
-import { revisionOf } from "../../backup/history.ts";
+import { revisionOf } from "../../backup/rebuilt_cluster.ts";
 import { localBackups } from "../../backup/records.ts";
 import { doubtAboutNewest } from "../../report/restore_choice.ts";
 import { restorePoints, type SnapshotReader } from "../../backup/restore_points.ts";
-import { backupsOf } from "../../backup/setup.ts";
+import { backupsOf } from "../../backup/paths_of_service.ts";
 import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { fitsHere, judgeRestore } from "../../rules/recovery/s19_restore.ts";
@@ -114,7 +114,7 @@ async function choose(
       `the --identity file cannot be read: ${error instanceof Error ? error.name : "unknown error"}`,
     );
   }
-  const { retrieve } = await import("../../backup/retrieval.ts");
+  const { retrieve } = await import("../../backup/download_for_restore.ts");
   const copy = await retrieve(
     backups,
     listing,

@@ -15,7 +15,7 @@ import {
 import type { Copy } from "../../backup/copies.ts";
 import { takenMs } from "../../backup/manifest.ts";
 import { localBackups, snapshotPath } from "../../backup/records.ts";
-import { backupsOf } from "../../backup/setup.ts";
+import { backupsOf } from "../../backup/paths_of_service.ts";
 import { type Cli, EXIT, printDocument, say, stateDir } from "../cli.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { type DocumentFlags, documentFlags, services, withOutput } from "../flags.ts";

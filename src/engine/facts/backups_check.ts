@@ -4,7 +4,7 @@
  * @module
  */
 import type { Change, Verdict } from "../../model/change.ts";
-import type { BackupStatus } from "../../model/backup_and_defrag_policy.ts";
+import type { BackupStatus } from "../../model/backup_policy.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { besideBackups, startsEmptyCluster } from "../../rules/s01_backups.ts";

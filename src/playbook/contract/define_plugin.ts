@@ -25,7 +25,7 @@ import { lateValue } from "../dsl/late_values.ts";
 import type { Adopt } from "./adopt.ts";
 import { type Cases, stepsOf } from "../dsl/playbook.ts";
 import type { SnapshotBytes, SnapshotSight } from "./snapshot.ts";
-import type { DefragPolicy } from "../../model/backup_and_defrag_policy.ts";
+import type { DefragPolicy } from "../../model/defrag_thresholds.ts";
 import { type BackupCommands, bindTask, type Task } from "../dsl/task.ts";
 import { BACKUP, backupFacts, type BackupSettings, backupSteps } from "../standard/backup.ts";
 import { areOptionsOf, type Options, type OptionsOf, type OptionsSpec } from "./options.ts";

@@ -1,13 +1,13 @@
 /** A manager's backups, with real files and a simulated clock and cluster. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import type { BackupPolicy } from "../../../src/model/backup_and_defrag_policy.ts";
+import type { BackupPolicy } from "../../../src/model/backup_policy.ts";
 import { listCopies } from "../../../src/backup/copies.ts";
-import type { Contents } from "../../../src/backup/history.ts";
+import type { Contents } from "../../../src/backup/rebuilt_cluster.ts";
 import { runBackups } from "../../../src/backup/job.ts";
 import { backupName, type Manifest, manifestText } from "../../../src/backup/manifest.ts";
 import { type Backups, manifestPath, snapshotPath } from "../../../src/backup/records.ts";
-import { retrieve } from "../../../src/backup/retrieval.ts";
+import { retrieve } from "../../../src/backup/download_for_restore.ts";
 import { scheduleOf } from "../../../src/backup/schedule.ts";
 
 export const HOUR = 3_600_000, DAY = 24 * HOUR;

@@ -5,7 +5,7 @@ import { codeOf, files } from "../imports.ts";
 /** The files outside the runner that send a command, and why none of these commands affects a member. */
 const HARMLESS: Record<string, string> = {
   "src/adopt/probe.ts": "reads how a service was set up",
-  "src/backup/ssh.ts": "stores copies on a host that is not a member",
+  "src/backup/copy_over_ssh.ts": "stores copies on a host that is not a member",
   "src/cli/status_facts.ts": "reads the uptime of a process",
   "src/engine/node_locks.ts": "holds the lock files in /run",
   "src/maintenance/automatic_stops.ts": "reads the settings of update jobs",

@@ -10,7 +10,7 @@ import { sshFleet } from "../ssh/mod.ts";
 import { blocks, type Destination } from "./copy_target.ts";
 import { isManifest } from "./manifest.ts";
 import type { Backups } from "./records.ts";
-import shell from "./ssh.sh" with { type: "text" };
+import shell from "./copy_over_ssh.sh" with { type: "text" };
 
 const BLOCK = 3 * 1024 ** 2;
 

@@ -1,4 +1,4 @@
-# Runs on the host of an `ssh://` target; see ssh.ts.
+# Runs on the host of an `ssh://` target; see copy_over_ssh.ts.
 
 # DIR: prints the names in DIR, or none if it is proven not to exist. Fails if a file system of /etc/fstab is missing there.
 quorate_list_copies() {

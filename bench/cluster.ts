@@ -5,7 +5,7 @@
  */
 import type { Running } from "../lab/mod.ts";
 import { Site } from "../test/lab/kit.ts";
-import { editService } from "../test/lab/spares_kit.ts";
+import { editConfig } from "../test/lab/managed.ts";
 import { deno } from "./manager.ts";
 
 /** One kill fails the unit. The short log keeps etcd from holding a second copy of all values in memory. */
@@ -55,7 +55,7 @@ export class Cluster implements AsyncDisposable {
         ...policy,
       },
     });
-    editService(config, (service) => service.spares = ["n4"]);
+    editConfig(config, (service) => service.spares = ["n4"]);
     return config;
   }
 

@@ -17,7 +17,7 @@ if (!Number.isSafeInteger(runs) || runs < 2) {
 
 await warm();
 await using site = await Site.up("soak", { hosts: 3 });
-const config = await site.config(["n1", "n2", "n3"]);
+const config = site.config(["n1", "n2", "n3"]);
 await site.apply(config);
 
 /** Every file of the manager with its size; the lock holds a process id, whose length says nothing. */

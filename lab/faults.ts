@@ -41,6 +41,11 @@ export class Faults {
     return stdout.replace(/\n$/, "");
   }
 
+  /** As `must`, on these hosts at once. */
+  each(hosts: readonly string[], script: string): Promise<string[]> {
+    return Promise.all(hosts.map((host) => this.must(host, script)));
+  }
+
   /** An upgrade of the package, without its restart: the programs are others, and a member that runs goes on. */
   installEtcd(host: string, version: EtcdVersion): Promise<void> {
     return this.#host(host).installEtcd(version);

@@ -14,7 +14,7 @@ import { warm } from "../../scripts/warm.ts";
 import { clock } from "../../src/manager/compose.ts";
 import { Random } from "../../src/sim/random.ts";
 import { Site } from "../lab/kit.ts";
-import { editService } from "../lab/spares_kit.ts";
+import { editConfig } from "../lab/managed.ts";
 import { Writer } from "../lab/writer_kit.ts";
 import { cure, draw, type Fault, inject } from "./faults.ts";
 
@@ -38,7 +38,7 @@ await using site = await Site.up("chaos-watch", { hosts: 4, etcd: "3.7" });
 const { lab } = site;
 const policy = { replaceAfter: REPLACE_AFTER, replaceLimit: 1000, backup: { keep: 2 } };
 const config = await site.config(["n1", "n2", "n3"], { policy });
-editService(config, (service) => service.spares = ["n4"]);
+editConfig(config, (service) => service.spares = ["n4"]);
 await site.apply(config);
 await using writer = new Writer(site);
 // The runtime's flags decide how far its heap grows, so this is the program that the executable runs.
@@ -90,7 +90,7 @@ while (clock.now() - began < minutes * 60_000) {
   const seconds = Math.round((clock.now() - at) / 1000);
   await writer.goesOn(`after ${name}`);
   await clock.sleep(PAUSE_MS);
-  if (random.percent(15)) editService(config, () => {});
+  if (random.percent(15)) editConfig(config, () => {});
   const page =
     `const answer = await fetch("http://127.0.0.1:9463/"); await answer.text(); Deno.exit(Number(!answer.ok))`;
   await until(

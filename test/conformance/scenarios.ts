@@ -342,7 +342,7 @@ const requests: Scenarios = {
     leads("other"),
     restarted(""),
   ),
-  // Simulated hosts run no commands outside a lock, so they report no boot id.
+  // Simulated hosts report no boot id. test/sim/maintenance_test.ts plays the steps of a reboot.
   "reboot: each host is rebooted, the leader last": onHosts(scenario(
     remember,
     leavesAlone(0, "reboot --dry-run", "($follower, $other|$other, $follower), $leader"),

@@ -24,7 +24,7 @@ import { runCommand, valuesOf } from "../../src/sim/command_line.ts";
 import { isolate, switchOff } from "../../src/sim/faults/random_faults.ts";
 import { erase, type Host } from "../../src/sim/host.ts";
 import { withoutInput } from "../../src/sim/input.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Manager, type Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
 import { World } from "../../src/sim/world.ts";
@@ -32,6 +32,7 @@ import { watchChanges, type WatchedChange } from "../effects/watch.ts";
 import { type More, serviceConfig } from "../lab/managed.ts";
 import type { Adapter } from "./adapter.ts";
 import type { Fault, Result, Testbed } from "./testbed.ts";
+import { finished, newRun, switchOn } from "../sim/runs.ts";
 
 const HOUR_MS = 3_600_000;
 /** So long after a fault, the invariants hold a manager responsible for knowing of it. */
@@ -90,12 +91,9 @@ export class Simulator implements Testbed {
 
   /** Lets virtual time pass until `work` is done. Throws if an invariant is violated. */
   async #await<T>(work: Promise<T>): Promise<T> {
-    let isDone = false;
-    const done = work.finally(() => isDone = true);
-    done.catch(() => {});
-    await this.#world.pass(HOUR_MS, () => isDone);
-    assert.ok(isDone && this.#world.violation === undefined, this.#story());
-    return await done;
+    const done = await finished(this.#world, work.then((value) => ({ value })));
+    assert.ok(done && this.#world.violation === undefined, this.#story());
+    return done.value;
   }
   #rest(ms = REST_MS): Promise<void> {
     return this.#await(this.#world.time.sleep(ms));
@@ -132,11 +130,6 @@ export class Simulator implements Testbed {
       crash();
       erase(own);
     };
-    const boot = () => {
-      world.cluster.change(() => void (h.up = true));
-      h.boots++;
-      if (h.unit.enabled) world.start(h);
-    };
     const addOldData = () => {
       const disk = { ...own.disk ?? assert.fail("there is no data"), clusterId: "c1", memberId: "m1" };
       const old = ["20200101T000000Z", "20200102T000000Z"]
@@ -151,7 +144,7 @@ export class Simulator implements Testbed {
       wiped: [wipe, () => this.#unwipe.get(h.name)?.()],
       startedEmpty: [() => (wipe(), world.start(h))],
       diskFull: [() => (stop(), h.full = true), () => h.full = false],
-      poweredOff: [() => switchOff(world, h), boot],
+      poweredOff: [() => switchOff(world, h), () => switchOn(world, h.name)],
       frozen: [() => freeze(true), () => freeze(false)],
       cutOff: [() => cut(true), () => cut(false)],
       unmanaged: [() => unmanage(true), () => unmanage(false)],
@@ -185,18 +178,11 @@ export class Simulator implements Testbed {
   #start(request?: Request): { readonly process: Run; readonly run: ServiceRun } | string {
     const chosen = this.#chosen();
     if (typeof chosen === "string") return chosen;
-    const { service, target } = bind(chosen.config, chosen.service, undefined, request), id = ++this.#runs;
+    const { service, target } = bind(chosen.config, chosen.service, undefined, request);
     const simulated = modelOf(chosen.service)
       ? withoutInput(service)
       : onDefaultModel(service, target).service;
-    const process = new Run(
-      this.#world,
-      this.#manager,
-      new Random(this.seed + id),
-      `${id}`,
-      target,
-      () => true,
-    );
+    const process = newRun(this.#world, this.#manager, new Random(this.seed + ++this.#runs), target);
     return { process, run: { service: simulated, target, outside: process.outside(), request } };
   }
 

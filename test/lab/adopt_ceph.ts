@@ -4,9 +4,8 @@
  * @module
  */
 import { mustBeInQuorum, quorumOf } from "../../lab/ceph/witness.ts";
-import { type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
+import { type Lab, type LabOptions, labUp } from "../../lab/mod.ts";
 import { Theirs } from "./adopt_kit.ts";
-import type { Ran } from "./managed.ts";
 
 export class TheirMonitors extends Theirs {
   readonly plugin = "ceph-mon";
@@ -30,17 +29,5 @@ export class TheirMonitors extends Theirs {
   }
   override async mustBe(...hosts: readonly string[]): Promise<void> {
     await mustBeInQuorum(this.lab, hosts);
-  }
-  /** Applies with these members as a timer does, since a busy host may be too slow for one run; Ceph must say the same. */
-  async becomes(...hosts: readonly string[]): Promise<void> {
-    await this.edit(...hosts);
-    let last: Ran | undefined;
-    await until("a run that ends with these members", async () => {
-      last = await this.quorate("apply", "-c", this.config);
-      return last.code === 0;
-    }, 400_000).catch((error: Error) => {
-      throw new Error(`${error.message}; the last one said ${last?.out}${last?.err}`);
-    });
-    await this.mustBe(...hosts);
   }
 }

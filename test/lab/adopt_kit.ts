@@ -102,7 +102,7 @@ export abstract class Theirs implements AsyncDisposable {
 
   /** What an adoption leaves alone. */
   async traces(hosts: readonly string[]): Promise<string> {
-    const said = await Promise.all(hosts.map((host) => this.lab.must(host, this.trace)));
+    const said = await this.lab.each(hosts, this.trace);
     return `${said.join("\n")}\n` + await this.members(hosts[0] ?? "");
   }
 

@@ -139,7 +139,7 @@ systemctl daemon-reload`,
   assert.equal(alive.code, 3, alive.err);
   assert.match(alive.err, /nothing was deleted\n(.*\n)* {2}S1 .* runs on n5/);
   const hosts = ["n1", "n2", "n3", "n4", "n5"];
-  await Promise.all(hosts.map((h) => site.lab.must(h, "systemctl stop kv; rm -rf /srv/kv/data/*")));
+  await site.lab.each(hosts, "systemctl stop kv; rm -rf /srv/kv/data/*");
   const gone = await site.quorate(...forget);
   assert.equal(gone.code, 0, gone.err);
   assert.match(gone.out, /deleted: latch, started and intent .* on .*n5.*; this manager's memory/);

@@ -18,28 +18,20 @@ function ok({ code, out, err }: Ran): string {
 
 /** Destroys all members and the state directory. */
 async function destroy(site: Managed): Promise<void> {
-  await Promise.all(
-    members.map((host) =>
-      site.lab.must(host, `systemctl disable --now ${site.unit}; rm -rf ${site.data} /var/lib/quorate`)
-    ),
-  );
+  await site.lab.each(members, `systemctl disable --now ${site.unit}; rm -rf ${site.data} /var/lib/quorate`);
   await Deno.remove(site.state, { recursive: true });
 }
 
 const traces = async ({ lab }: Managed): Promise<string> =>
-  (await Promise.all(
-    members.map((host) =>
-      lab.must(
-        host,
-        "ls -d /var/lib/quorate/*/backup 2>/dev/null; systemctl list-units --no-legend 'quorate-backup*'",
-      )
-    ),
+  (await lab.each(
+    members,
+    "ls -d /var/lib/quorate/*/backup 2>/dev/null; systemctl list-units --no-legend 'quorate-backup*'",
   )).join("");
 
 furtherTest("etcd is restored from an encrypted copy in S3 alone", async (t) => {
   await using site = await Site.up("backup", { hosts: 3, etcd: "3.5", tls: true });
   const { lab } = site, s3 = s3Server(lab);
-  await site.apply(await site.config(members));
+  await site.formed(members);
   const identity = await generateIdentity(), key = `${lab.dir}/key.txt`, wrong = `${lab.dir}/wrong.txt`;
   await Deno.writeTextFile(key, identity);
   await Deno.writeTextFile(wrong, await generateIdentity());
@@ -104,8 +96,7 @@ furtherTest("etcd is restored from an encrypted copy in S3 alone", async (t) => 
       /s3:.*no key in the identity file.*ssh:.*no key in the/s,
     );
     assert.match(ok(await restore("--identity", key)), /using the copy s3:/);
-    await site.applied(config);
-    await site.mustBe(...members);
+    await site.converges(config, ...members);
     assert.deepEqual([...await site.noted("n3")].sort(), ["first", "last"]);
     ok(await site.etcdctl("n1", "get large/9 --print-value-only | head -c 1000000 | cmp - /root/value"));
   });
@@ -116,7 +107,7 @@ furtherTest("ZooKeeper is restored from a copy in a directory alone", async () =
   const copies = `${site.lab.dir}/copies`;
   await Deno.mkdir(copies);
   await Deno.writeTextFile(`${copies}/.quorate-copies`, "");
-  await site.apply(site.config(members));
+  await site.formed(members);
   assert.ok(await site.note("n1", "kept"));
   const config = site.config(members, {
     policy: { deadAfter: "0s", backup: { every: "6h", copyTo: [copies] } },
@@ -131,8 +122,7 @@ furtherTest("ZooKeeper is restored from a copy in a directory alone", async () =
 
 furtherTest("a backup of Ceph's monitors is verified", async () => {
   await using site = await Monitors.up("monbackup", 3);
-  const config = site.config(members);
-  await site.apply(config);
+  const config = await site.formed(members);
   assert.match(ok(await site.quorate(config, "backup", "storage", "-v")), /verified: version \d+/);
   assert.equal(await traces(site), "");
 });

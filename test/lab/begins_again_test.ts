@@ -11,7 +11,7 @@ for (const etcd of scope<EtcdVersion>(["3.7"], ["3.6", "3.5", "3.4"])) {
   Deno.test(`etcd ${etcd} begins again, from a disk and from a snapshot`, async (t) => {
     await using site = await Site.up("again", { hosts: 3, etcd });
     const { lab } = site;
-    const config = await site.config(["n1", "n2", "n3"], { policy: { deadAfter: "0s", stabilize: "0s" } });
+    const config = site.config(["n1", "n2", "n3"], { policy: { deadAfter: "0s", stabilize: "0s" } });
     const lost = ["n2", "n3"];
     let off = lost;
     const recover = (...args: readonly string[]) =>
@@ -71,15 +71,13 @@ for (const etcd of scope<EtcdVersion>(["3.7"], ["3.6", "3.5", "3.4"])) {
     await t.step("the others join when they are back", async () => {
       await Promise.all(off.map((host) => lab.boot(host)));
       await site.applied(config);
-      await site.mustBe("n1", "n2", "n3");
-      await site.mustBeSteady(config);
+      await site.mustBeSteady(config, "n1", "n2", "n3");
     });
 
     await t.step("from the snapshot that was taken before the last change", async () => {
       await site.put("n1", "late", "lost");
-      await Promise.all(["n1", "n2", "n3"].map((host) => lab.must(host, "systemctl stop etcd")));
-      const { code, err } = await site.quorate(config, "restore", "metadata", "--yes-lose-writes");
-      assert.equal(code, 0, err);
+      await lab.each(["n1", "n2", "n3"], "systemctl stop etcd");
+      await site.exits(config, 0, "restore metadata --yes-lose-writes");
       await site.mustBe("n1", "n2", "n3");
       assert.equal(await site.get("n3", "early"), "x".repeat(1000));
       assert.equal(await site.get("n3", "late"), "");

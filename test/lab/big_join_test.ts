@@ -26,12 +26,12 @@ for (const [version, megabytes] of scope([], [["3.7", 1000]] as const)) {
     await using site = await Site.up("big-join", { hosts: 2, etcd: version, diskMiB: 8192 });
     const { lab } = site;
     const { n1, n2 } = { n1: "n1", n2: "n2" };
-    await site.apply(await site.config([n1], { nodes: [n1, n2], options: SHORT_LOG }));
+    await site.formed([n1], { nodes: [n1, n2], options: SHORT_LOG });
     await lab.must(n1, `set -e\n${PUT}put ${megabytes} 1000000\nput 7000 10`, { timeoutMs: 900_000 });
     await lab.must(n1, "tc qdisc add dev eth0 root tbf rate 40mbit burst 256k latency 200ms");
     const began = Date.now();
     // The default: as a timer does, the next run goes on where it ends one.
-    const config = await site.config([n1, n2], { options: SHORT_LOG, policy: { deadline: "10m" } });
+    const config = site.config([n1, n2], { options: SHORT_LOG, policy: { deadline: "10m" } });
     const codes: number[] = [];
     do {
       await using run = site.start(config, "apply", "-v");

@@ -18,7 +18,7 @@ case $1 in start) while [ -e /run/hang ]; do sleep 0.05; done ;; esac
 Deno.test("a bootstrap that was killed is finished by the next run", async (t) => {
   await using site = await Site.up("killed", { hosts: 3 });
   const { lab } = site;
-  const three = await site.config(HOSTS);
+  const three = site.config(HOSTS);
 
   /** Kills a bootstrap when etcd has been started on these hosts, of which the last does not tell, and on no others. */
   async function killedAfter(...started: readonly string[]): Promise<void> {
@@ -142,7 +142,7 @@ Deno.test("a bootstrap that was killed is finished by the next run", async (t) =
     assert.match(err, /S3 .*the data of member \S+ is not found on n1/);
     await site.refuses(three, "S3", /the data of member \S+ is not found on n1/);
     await lab.must("n1", "! pidof etcd && test ! -e /var/lib/quorate");
-    await site.apply(await site.config(["n2", "n3"]));
+    await site.formed(["n2", "n3"]);
     await site.apply(three);
     await isFormed();
     assert.equal(await startedAsNew("n1"), 0, "not again");

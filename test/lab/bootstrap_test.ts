@@ -11,7 +11,7 @@ const STRAY = "--name stray --initial-cluster-token another --initial-cluster st
 Deno.test("a bootstrap is refused where a service may have been", async (t) => {
   await using site = await Site.up("boot", { hosts: 3 });
   const { lab } = site;
-  const three = await site.config(["n1", "n2", "n3"]);
+  const three = site.config(["n1", "n2", "n3"]);
   const stray = (host: string, data = DATA) =>
     lab.must(
       host,
@@ -30,7 +30,7 @@ Deno.test("a bootstrap is refused where a service may have been", async (t) => {
 
   await furtherStep(t, "a host that is no member cannot be reached", async () => {
     await lab.cut("n3");
-    await site.refuses(await site.config(["n1", "n2"]), "S1", /n3 cannot be asked/);
+    await site.refuses(site.config(["n1", "n2"]), "S1", /n3 cannot be asked/);
     await lab.heal();
   });
 
@@ -73,8 +73,7 @@ Deno.test("a bootstrap is refused where a service may have been", async (t) => {
   await t.step("the package's pristine default is no service, and is set aside", async () => {
     await lab.must("n2", "systemctl start etcd");
     await lab.must("n3", "systemctl start etcd && systemctl stop etcd");
-    await site.apply(three);
-    await site.mustBe("n1", "n2", "n3");
+    await site.reaches(three, "n1", "n2", "n3");
     for (const host of ["n2", "n3"]) await lab.must(host, `ls -d ${DATA}.quorate-*-8e9e05c52164694d/member`);
     await site.mustBeSteady(three);
   });

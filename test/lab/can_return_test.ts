@@ -1,6 +1,6 @@
 /** The test before a planned stop, and the start guard, with units that Quorate did not write. */
 import assert from "node:assert/strict";
-import { ran, THREE } from "./etcd_field_kit.ts";
+import { THREE } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
@@ -14,8 +14,7 @@ const withLines = (...lines: readonly string[]) =>
 furtherTest("etcd 3.7 under a unit that an operator has changed", async (t) => {
   await using site = await Site.up("can-return", { hosts: 3, etcd: "3.7" });
   const { lab } = site;
-  const config = await site.config(THREE);
-  await site.apply(config);
+  const config = await site.formed(THREE);
   await site.lead("n1", THREE);
   await lab.must("n2", "cp /etc/default/etcd /root/env");
   const undo = () =>
@@ -24,7 +23,7 @@ furtherTest("etcd 3.7 under a unit that an operator has changed", async (t) => {
     const pid = await lab.must("n2", `${edit}; ${PID}`);
     const { code, err } = await site.quorate(config, "maintain", "n2");
     await undo();
-    if (code === 0) await ran(site, config, 0, "maintain n2 --done");
+    if (code === 0) await site.prints(config, 0, "maintain n2 --done");
     assert.equal(code, 3, err);
     assert.match(err, cause);
     assert.match(err, /policy\.startCheck/);
@@ -61,22 +60,21 @@ furtherTest("etcd 3.7 under a unit that an operator has changed", async (t) => {
       "n2",
       withLines("[Unit]", "ConditionPathExists=/etc", "[Service]", "ExecStart=", "ExecStart=+/usr/bin/etcd"),
     );
-    const said = await ran(site, config, 0, "maintain n2");
+    const said = await site.prints(config, 0, "maintain n2");
     await undo();
-    await ran(site, config, 0, "maintain n2 --done");
+    await site.prints(config, 0, "maintain n2 --done");
     assert.match(said, /warning: whether etcd would start again on n2 is not known/);
   });
 
   await t.step("the guard follows data that an operator has moved", async () => {
     const moved = "/var/lib/etcd/moved";
-    await Promise.all(["n1", "n3"].map((host) => lab.must(host, `ln -s default ${moved}`)));
+    await lab.each(["n1", "n3"], `ln -s default ${moved}`);
     await lab.must("n2", `systemctl stop etcd; mv ${DATA} ${moved}`);
-    const edited = await site.config(THREE, { options: { dataDir: moved } });
+    const edited = site.config(THREE, { options: { dataDir: moved } });
     assert.match((await site.apply(edited, 5)).err, /the service uses/);
     assert.notEqual((await lab.on("n2", "systemctl start etcd")).code, 0, "its settings name the empty path");
     await lab.must("n2", `systemctl stop etcd; sed -i s,${DATA},${moved}, /etc/default/etcd`);
-    await site.apply(edited);
-    await site.mustBe(...THREE);
+    await site.reaches(edited, ...THREE);
     await lab.must("n2", `systemctl stop etcd; mv ${moved} /var/lib/etcd/gone`);
     assert.notEqual((await lab.on("n2", "systemctl start etcd")).code, 0, "the new path is guarded");
   });
@@ -84,8 +82,7 @@ furtherTest("etcd 3.7 under a unit that an operator has changed", async (t) => {
 
 furtherTest("a ZooKeeper server is not stopped without the files that the test start replaces", async () => {
   await using site = await Ensemble.up("can-return", 3);
-  const config = site.config(THREE);
-  await site.apply(config);
+  const config = await site.formed(THREE);
   const list = "$(sed -n s/^dynamicConfigFile=//p /etc/zookeeper/quorate/zoo.cfg)";
   for (const file of [list, `${site.data}/myid`]) {
     await site.lab.must("n1", `mv ${file} /root/kept`);

@@ -23,13 +23,11 @@ furtherTest(
   async (t) => {
     await using site = await Monitors.up("ceph-hands", 3);
     const { lab } = site;
-    const config = site.config(THREE, { policy: { deadAfter: "0s" } });
-    await site.apply(config);
+    const config = await site.formed(THREE, { policy: { deadAfter: "0s" } });
     await site.mustBe(...THREE);
     /** Applies, and says what was changed. */
     const changes = async (): Promise<readonly string[]> => {
-      const { code, out, err } = await site.quorate(config, "apply", "-o", "json");
-      assert.equal(code, 0, `${err}\n${out}`);
+      const { out } = await site.exits(config, 0, "apply -o json");
       await site.mustBe(...THREE);
       const events = out.trim().split("\n").map((line): Event => JSON.parse(line));
       return events.flatMap((e) => e.event === "changeStarted" ? [`${e.case} ${e.subject}`] : []);
@@ -117,11 +115,10 @@ furtherTest(
       });
     }
     await t.step("n2 is removed where nothing is cut off", async () => {
-      await site.apply(two);
-      await site.mustBe("n1", "n3");
+      await site.reaches(two, "n1", "n3");
     });
     await t.step("n2 loses power right after a lone monitor has recorded it", async () => {
-      await site.apply(site.config(["n1"], { policy: { deadAfter: "0s" } }));
+      await site.formed(["n1"], { policy: { deadAfter: "0s" } });
       const pair = site.config(["n1", "n2"], { policy: { deadAfter: "0s" } });
       const run = site.start(pair, "apply");
       await lab.must(
@@ -133,8 +130,7 @@ furtherTest(
       run.kill("SIGKILL");
       await run.exited;
       await lab.boot("n2");
-      await site.apply(pair);
-      await site.mustBe("n1", "n2");
+      await site.reaches(pair, "n1", "n2");
     });
   },
 );

@@ -71,15 +71,6 @@ export class Monitors extends Managed {
     return new Set([...stdout.matchAll(/"noted\/([^"]+)"/g)].map(([, key = ""]) => key));
   }
 
-  /** Works while a client writes; none of its acknowledged writes may be lost. */
-  async writing(work: () => Promise<void>): Promise<void> {
-    const { lab } = this;
-    await using writes = await MonitorWrites.start(lab, undefined, ["n1", "n2", "n3"]);
-    await work();
-    const members = (await quorumOf(lab, "n1"))?.members ?? [];
-    await writes.judged(members);
-  }
-
   override memberId(host: string): Promise<string> {
     return this.lab.must(host, `ceph -c /dev/null daemon mon.${host} mon_status`).then((status) => {
       const { name, monmap } = JSON.parse(status);

@@ -14,16 +14,14 @@ furtherTest("a Ceph monitor that is late for its bootstrap joins the others", as
   run.kill("SIGKILL");
   await run.exited;
   await lab.must("n3", `cp -p ${MARKS}/intent /root/`);
-  await site.apply(config);
-  await site.mustBe("n1", "n2", "n3");
+  await site.reaches(config, "n1", "n2", "n3");
   // As n3 was when the bootstrap was killed.
   const unit = site.unitOn("n3");
   await lab.must(
     "n3",
     `systemctl disable --now ${unit} && rm -r ${site.dataOn("n3")} ${MARKS}/* && mv /root/intent ${MARKS}/`,
   );
-  const { code, out, err } = await site.quorate(config, "apply", "-o", "json");
-  assert.equal(code, 0, err + out);
+  const { out } = await site.exits(config, 0, "apply -o json");
   assert.match(out, /"event":"changeDone","case":"bootstrap","subject":"n3"/);
   assert.doesNotMatch(out, /"id":"found:/);
   await site.mustBe("n1", "n2", "n3");

@@ -14,8 +14,7 @@ const THREE = ["n1", "n2", "n3"];
 furtherTest("Ceph monitors begin again from one disk, with every write that was acknowledged", async (t) => {
   await using site = await Monitors.up("ceph-again", 3);
   const { lab } = site;
-  const config = site.config(THREE, { policy: { deadAfter: "0s", stabilize: "0s" } });
-  await site.apply(config);
+  const config = await site.formed(THREE, { policy: { deadAfter: "0s", stabilize: "0s" } });
   assert.ok(await site.note("n1", "early"));
   const recover = async (gone: readonly string[], ...more: readonly string[]) => {
     let said = { code: 0, err: "" };
@@ -41,11 +40,7 @@ furtherTest("Ceph monitors begin again from one disk, with every write that was 
         await writes.judged([survivor]);
       }
       await Promise.all([leader, other].map((host) => lab.boot(host)));
-      await until(
-        "all are members again",
-        async () => (await site.quorate(config, "apply")).code === 0,
-        300_000,
-      );
+      await site.applied(config, 300_000);
       await site.mustBe(...THREE);
     });
   }
@@ -71,11 +66,7 @@ furtherTest("Ceph monitors begin again from one disk, with every write that was 
       assert.match(older.err, /ALL WRITES since cluster \w+ was replaced/);
       await site.mustBe("n1", "n2");
       await lab.boot("n3");
-      await until(
-        "all are members again",
-        async () => (await site.quorate(config, "apply")).code === 0,
-        300_000,
-      );
+      await site.applied(config, 300_000);
       await site.mustBe(...THREE);
       const noted = await site.noted("n1");
       assert.deepEqual([noted.has("early"), noted.has("between")], [true, false]);
@@ -89,11 +80,7 @@ furtherTest("Ceph monitors begin again from one disk, with every write that was 
     }));
     const { code, err } = await site.quorate(config, "restore", "storage", "--yes-lose-writes");
     assert.ok(code === 0 || code === 5, err);
-    await until(
-      "all are members again",
-      async () => (await site.quorate(config, "apply")).code === 0,
-      300_000,
-    );
+    await site.applied(config, 300_000);
     await site.mustBe(...THREE);
     const noted = await site.noted("n2");
     assert.deepEqual([noted.has("early"), noted.has("late")], [true, false]);

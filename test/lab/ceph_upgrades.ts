@@ -60,7 +60,7 @@ const bad = [
 /** What docs/ceph-mon.md says of a monitor that does not start with its new release. */
 async function givenBack(site: Monitors, hosts: readonly string[], config: string): Promise<void> {
   const { lab } = site;
-  const installed = await Promise.all(hosts.map((host) => lab.must(host, "ceph-mon --version")));
+  const installed = await lab.each(hosts, "ceph-mon --version");
   const host = hosts.find((_, i) => installed[i]?.includes(NEXT)) ?? assert.fail("no monitor was upgraded");
   await sh("tar -cf $1/debian.tar -C $1 debian", [lab.dir]);
   const script = `systemctl stop ceph-mon@${host}; cd /srv && tar -x && dpkg -i debian/*.deb && rm -r debian`;
@@ -79,14 +79,12 @@ export async function cephUpgrades(): Promise<void> {
   const { lab } = site;
   const hosts = lab.hosts.map((h) => h.name);
   const archives = await packages(lab.dir);
-  const config = (version?: string, installCommands = {}, policy = {}) => {
-    const options = { archives, installCommands };
-    const path = site.config(hosts, { options, policy: { deadline: "20m", ...policy } });
-    const text = Deno.readTextFileSync(path);
-    const asked = version === undefined ? "" : `\n    version: "${version}"`;
-    Deno.writeTextFileSync(path, text.replace("plugin: ceph-mon", `$&${asked}`));
-    return path;
-  };
+  const config = (version?: string, installCommands = {}, policy = {}) =>
+    site.config(hosts, {
+      version,
+      options: { archives, installCommands },
+      policy: { deadline: "20m", ...policy },
+    });
   /** Applies until nothing differs, as a timer does. */
   const applied = (wanted: string) =>
     until("an apply that finds or makes everything as desired", async () => {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { EtcdVersion } from "../../lab/mod.ts";
-import { exits, THREE } from "./certs_kit.ts";
+import { THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";
 
 export const DIR = "/etc/etcd/pki";
@@ -19,7 +19,7 @@ export const tls = {
 export async function cluster(etcd: EtcdVersion, hosts: number) {
   const site = await Site.up("certs", { hosts, etcd });
   const { lab } = site;
-  const config = await site.config(THREE.slice(0, hosts), {
+  const config = site.config(THREE.slice(0, hosts), {
     options: { tls },
     policy: { replaceAfter: "2s" },
   });
@@ -27,14 +27,14 @@ export async function cluster(etcd: EtcdVersion, hosts: number) {
   return {
     site,
     config,
-    run: (line: string, code = 0) => exits(site, config, code, line),
+    run: (line: string, code = 0) => site.exits(config, code, line),
     urls: THREE.map(url),
     ctl: (host: string, line: string) =>
       lab.must(
         host,
         `etcdctl --endpoints=${url(host)} --cacert=${tls.ca} --cert=${tls.cert} --key=${tls.key} ${line}`,
       ),
-    starts: () => Promise.all(THREE.map((host) => lab.must(host, "systemctl show -p InvocationID etcd"))),
+    starts: () => lab.each(THREE, "systemctl show -p InvocationID etcd"),
     [Symbol.asyncDispose]: () => lab.down(),
   };
 }

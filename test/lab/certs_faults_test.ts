@@ -1,24 +1,19 @@
 /** Bad input and faults of certificate management, and the expiry without a signer, on real hosts. */
 import assert from "node:assert/strict";
-import { parse, stringify } from "yaml";
 import { cluster, DIR, tls } from "./certs_etcd_kit.ts";
-import { exits, expire, listed, setIssue } from "./certs_kit.ts";
+import { expire, listed, setIssue } from "./certs_kit.ts";
 import { furtherTest } from "./scope.ts";
+import { editConfig } from "./managed.ts";
 
 furtherTest("bad signers and clocks get a clear error, and the member keeps its files", async (t) => {
   await using c = await cluster("3.5", 1);
   const { site, config, run, ctl } = c, { lab } = site;
   const files = () => lab.must("n1", `cd ${DIR} && sha256sum *`);
   const alerts = `${lab.dir}/alerts`, metrics = `${lab.dir}/quorate.prom`;
-  const edit = (change: (all: ReturnType<typeof parse>) => void) => {
-    const all = parse(Deno.readTextFileSync(config));
-    change(all);
-    Deno.writeTextFileSync(config, stringify(all));
-  };
-  edit((all) => {
+  editConfig(config, (service, all) => {
     all.alerts = { command: ["/bin/sh", "-c", `cat >>${alerts}`] };
     all.metrics = { textfile: metrics };
-    all.services.metadata.policy.alertAfter = "0s";
+    service.policy.alertAfter = "0s";
   });
   await run(`ca init ${lab.dir}/pki --lifetime 20d`);
   setIssue(config, { ca: "pki" });
@@ -66,7 +61,7 @@ case "$*" in *%.3Z*) ;; *) exec /usr/bin/stat "$@" ;; esac
   await t.step(
     "without a signer, the expiry is in status, metrics and alerts, and nothing is written",
     async () => {
-      edit((all) => delete all.services.metadata.options.tls.issue);
+      editConfig(config, (service) => delete service.options.tls.issue);
       const before = await files();
       await run("apply");
       assert.match(Deno.readTextFileSync(alerts), /a certificate expires within 30 days/);
@@ -106,19 +101,11 @@ furtherTest("no certificate is written to a cluster that is not this service", a
   await using c = await cluster("3.5", 2);
   const { site, config } = c, { lab } = site;
   await c.run(`ca init ${lab.dir}/pki`);
-  await exits(
-    site,
-    await site.config(["n1"], { options: { tls: { ...tls, issue: { ca: "pki" } } } }),
-    0,
-    "apply",
-  );
+  await site.exits(site.config(["n1"], { options: { tls: { ...tls, issue: { ca: "pki" } } } }), 0, "apply");
   // Now it is a cluster that Quorate has never managed, and that has only one of the config's two members.
   await lab.must("n1", "rm -r /var/lib/quorate");
   site.forget();
-  const files = () =>
-    Promise.all(
-      ["n1", "n2"].map((host) => lab.must(host, `sha256sum ${DIR}/* 2>&1; ls /var/lib/quorate 2>&1; :`)),
-    );
+  const files = () => lab.each(["n1", "n2"], `sha256sum ${DIR}/* 2>&1; ls /var/lib/quorate 2>&1; :`);
   const before = await files();
   setIssue(config, { ca: "pki" });
   for (const line of ["apply", "certs renew metadata", "certs rotate metadata trust"]) {

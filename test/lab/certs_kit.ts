@@ -5,27 +5,17 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { parse, stringify } from "yaml";
 import { until } from "../../lab/mod.ts";
 import { certificatesIn } from "../../src/certs/certificate.ts";
 import { x509 } from "../../src/certs/library.ts";
 import { signLocally } from "../../src/certs/local_ca.ts";
 import type { Listing } from "../../src/certs/listing.ts";
-import type { Managed, Ran } from "./managed.ts";
+import { editConfig, type Managed } from "./managed.ts";
 
 export const THREE = ["n1", "n2", "n3"];
 
-/** Runs a command that must exit with this code. */
-export async function exits(site: Managed, config: string, code: number, line: string): Promise<Ran> {
-  const [command = "", ...args] = line.split(" ");
-  const ran = await site.quorate(config, command, ...args);
-  assert.equal(ran.code, code, `${line}:\n${ran.err}\n${ran.out}`);
-  assert.doesNotMatch(ran.err + ran.out, /PRIVATE KEY-----\n/);
-  return ran;
-}
-
 export async function listed(site: Managed, config: string): Promise<Listing> {
-  return JSON.parse((await exits(site, config, 0, "certs -o json")).out).services[0];
+  return JSON.parse((await site.exits(config, 0, "certs -o json")).out).services[0];
 }
 
 /** The fingerprints of the certificates that are not CAs. */
@@ -36,19 +26,17 @@ export const leafIds = async (site: Managed, config: string): Promise<ReadonlySe
 
 /** Sets the signer of a config's only service, and other keys of that service. */
 export function setIssue(config: string, issue: object, more: object = {}): void {
-  const all = parse(Deno.readTextFileSync(config));
-  for (const service of Object.values<{ options: { tls?: object } }>(all.services)) {
+  editConfig(config, (service) => {
     service.options.tls = { ...service.options.tls, issue };
     Object.assign(service, more);
-  }
-  Deno.writeTextFileSync(config, stringify(all));
+  });
 }
 
 /** Puts the files of a new client certificate where the lab's writer reads them. */
 export async function newClient(site: Managed, config: string, service: string): Promise<string> {
   const dir = `${site.lab.dir}/tls/n1`;
   await Deno.remove(dir, { recursive: true }).catch(() => {});
-  await exits(site, config, 0, `certs client ${service} app --out ${dir}`);
+  await site.exits(config, 0, `certs client ${service} app --out ${dir}`);
   return dir;
 }
 

@@ -2,17 +2,7 @@
 import assert from "node:assert/strict";
 import { type EtcdVersion, until, Writes } from "../../lab/mod.ts";
 import { cluster, DIR, tls } from "./certs_etcd_kit.ts";
-import {
-  exits,
-  expire,
-  killedAt,
-  leafIds,
-  listed,
-  newClient,
-  probing,
-  setIssue,
-  THREE,
-} from "./certs_kit.ts";
+import { expire, killedAt, leafIds, listed, newClient, probing, setIssue, THREE } from "./certs_kit.ts";
 import type { Site } from "./kit.ts";
 import { furtherTest, scope } from "./scope.ts";
 
@@ -20,7 +10,7 @@ import { furtherTest, scope } from "./scope.ts";
 async function withCopy(site: Site, ca: string): Promise<string> {
   const copy = { peerCert: `${DIR}/copy.crt`, peerKey: tls.key };
   for (const host of THREE) await site.lab.must(host, `cp -p ${tls.cert} ${copy.peerCert}`);
-  return await site.config(THREE, {
+  return site.config(THREE, {
     options: { configureMembers: false, tls: { ...tls, ...copy, issue: { ca } } },
   });
 }
@@ -86,7 +76,7 @@ for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {
     await t.step("files that the service does not present are taken back", async () => {
       const other = await withCopy(site, "old");
       const before = await leafIds(site, other);
-      const { err } = await exits(site, other, 1, "certs renew metadata");
+      const { err } = await site.exits(other, 1, "certs renew metadata");
       assert.match(err, /does not present \S+copy.crt[^]*put back/);
       assert.deepEqual(await leafIds(site, other), before);
       await run("certs renew metadata");
@@ -173,9 +163,9 @@ furtherTest("etcd serves again after one apply when everything has expired", asy
   await t.step("a member that fails its test after a restart gets its old files back", async () => {
     await run(`ca init ${lab.dir}/next`);
     const other = await withCopy(site, "next");
-    const { err } = await exits(site, other, 1, "certs rotate metadata trust");
+    const { err } = await site.exits(other, 1, "certs rotate metadata trust");
     assert.match(err, /does not present \S+copy.crt/);
-    const counts = await Promise.all(THREE.map((host) => lab.must(host, `grep -c BEGIN ${tls.ca}`)));
+    const counts = await lab.each(THREE, `grep -c BEGIN ${tls.ca}`);
     assert.deepEqual(counts.toSorted(), ["1", "2", "2"]);
     await until("all serve", () => ctl("n1", "endpoint health --cluster").then(() => true, () => false));
   });

@@ -4,7 +4,6 @@ import { parse, stringify } from "yaml";
 import { byTls, type Lab, SMALL_JVM, TLS_CLASSES, until, zkShellWith } from "../../lab/mod.ts";
 import { type Judged, WritingClient } from "../../lab/writes.ts";
 import {
-  exits,
   expire,
   killedAt,
   leafIds,
@@ -52,7 +51,7 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
       },
     },
   });
-  const run = (line: string, code = 0) => exits(site, config, code, line);
+  const run = (line: string, code = 0) => site.exits(config, code, line);
   /** ZooKeeper's own shell, with the newest client certificate. */
   const shell = async (host: string, ...lines: readonly string[]) => {
     const dir = `${lab.dir}/tls/n1`;
@@ -104,7 +103,7 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     delete all.services.coordination.options.tls;
     Deno.writeTextFileSync(unsigned, stringify(all));
     assert.match(
-      (await exits(site, unsigned, 0, "status")).out,
+      (await site.exits(unsigned, 0, "status")).out,
       /certs +the first expires in 364d: \S+own.pem/,
     );
   });

@@ -11,8 +11,8 @@ import { Writer } from "./writer_kit.ts";
 Deno.test("nodes that were removed stay away, and a join that broke off ends (etcd 3.5)", async (t) => {
   await using site = await Site.up("comeback", { hosts: 4, etcd: "3.5" });
   const { lab } = site;
-  const three = await site.config(["n1", "n2", "n3"]);
-  const four = await site.config(["n1", "n2", "n3", "n4"]);
+  const three = site.config(["n1", "n2", "n3"]);
+  const four = site.config(["n1", "n2", "n3", "n4"]);
   await site.apply(three);
   await using writer = new Writer(site);
 
@@ -97,8 +97,7 @@ Deno.test("nodes that were removed stay away, and a join that broke off ends (et
       await site.apply(four, 3);
       assert.equal(await learnerLeft(), id, "it waits for its node");
       await lab.heal();
-      await site.applied(four);
-      await site.mustBe("n1", "n2", "n3", "n4");
+      await site.converges(four, "n1", "n2", "n3", "n4");
       assert.equal((await site.members("n1")).find((m) => m.name === "n4")?.id, id);
     },
   );
@@ -110,8 +109,7 @@ Deno.test("nodes that were removed stay away, and a join that broke off ends (et
       await site.apply(three);
       await killedAfter(four, "register-learner:n4", () => lab.cut("n4"));
       await learnerLeft();
-      await site.apply(three);
-      await site.mustBe("n1", "n2", "n3");
+      await site.reaches(three, "n1", "n2", "n3");
       await lab.heal();
       await site.mustBeSteady(three);
     },
@@ -121,7 +119,7 @@ Deno.test("nodes that were removed stay away, and a join that broke off ends (et
     t,
     "killed and cut off for longer than its grace: the learner is evicted by id",
     async () => {
-      const impatient = await site.config(["n1", "n2", "n3", "n4"], { policy: { joinTimeout: "1s" } });
+      const impatient = site.config(["n1", "n2", "n3", "n4"], { policy: { joinTimeout: "1s" } });
       await killedAfter(four, "register-learner:n4", () => lab.cut("n4"));
       await learnerLeft();
       // The first run sees the learner for the first time, and its grace begins.
@@ -129,8 +127,7 @@ Deno.test("nodes that were removed stay away, and a join that broke off ends (et
       await site.apply(impatient, 5);
       await site.mustBe("n1", "n2", "n3");
       await lab.heal();
-      await site.applied(four);
-      await site.mustBe("n1", "n2", "n3", "n4");
+      await site.converges(four, "n1", "n2", "n3", "n4");
     },
   );
 

@@ -15,8 +15,7 @@ async function authenticated(etcd: EtcdVersion, t: Deno.TestContext): Promise<vo
   await using site = await Site.up("auth", { hosts: 4, etcd });
   const { lab } = site;
   const hosts = ["n1", "n2", "n3", "n4"];
-  const bare = await site.config(["n1", "n2", "n3"]);
-  await site.apply(bare);
+  await site.formed(["n1", "n2", "n3"]);
   for (const host of hosts) {
     await lab.must(host, `umask 077; echo 'ETCDCTL_USER="root:pass word"' >${CTL_ENV}`);
   }
@@ -33,23 +32,21 @@ async function authenticated(etcd: EtcdVersion, t: Deno.TestContext): Promise<vo
   }
   site.witness = "--user 'root:pass word'";
   const options = { ctlEnv: CTL_ENV };
-  const three = await site.config(["n1", "n2", "n3"], { options });
-  const four = await site.config(hosts, { options });
+  const three = site.config(["n1", "n2", "n3"], { options });
+  const four = site.config(hosts, { options });
 
   await t.step("a member joins", async () => {
     // Each question costs etcd a password hash: on a busy machine a run may see too little, and the next goes on.
     await site.applied(four);
-    await site.mustBe(...hosts);
-    await site.mustBeSteady(four);
+    await site.mustBeSteady(four, ...hosts);
   });
 
   await t.step("a member leaves", async () => {
     await site.applied(three);
-    await site.mustBe("n1", "n2", "n3");
-    await site.mustBeSteady(three);
+    await site.mustBeSteady(three, "n1", "n2", "n3");
   });
 
   await t.step("without ctlEnv it is told that authentication is on, and nothing is touched", async () => {
-    await site.refuses(await site.config(hosts), "S24", /authentication is on.*options\.ctlEnv/);
+    await site.refuses(site.config(hosts), "S24", /authentication is on.*options\.ctlEnv/);
   });
 }

@@ -9,8 +9,8 @@ Deno.test("a config that moves all members is refused, unless it says so", async
   await using site = await Site.up("moves", { hosts: 6 });
   const { lab } = site;
   const before = ["n1", "n2", "n3"], after = ["n4", "n5", "n6"];
-  const old = await site.config(before);
-  const moved = await site.config(after);
+  const old = site.config(before);
+  const moved = site.config(after);
   await site.apply(old);
   await site.put("n1", "kept", "yes");
 
@@ -34,14 +34,12 @@ Deno.test("a config that moves all members is refused, unless it says so", async
     for (const host of before) await lab.must(host, "mv /var/lib/quorate /var/lib/former");
     await site.refuses(moved, "S1", /n1 holds data/);
     for (const host of before) await lab.must(host, "mv /var/lib/former /var/lib/quorate");
-    await site.apply(old);
-    await site.mustBe(...before);
+    await site.reaches(old, ...before);
   });
 
   await t.step("it says so: they move one by one, with the keys", async () => {
-    const all = await site.config(after, { policy: { moveAll: true } });
-    await site.applied(all);
-    await site.mustBe(...after);
+    const all = site.config(after, { policy: { moveAll: true } });
+    await site.converges(all, ...after);
     assert.equal(await site.get("n6", "kept"), "yes");
     for (const host of before) {
       const said = await lab.must(

@@ -9,11 +9,10 @@
  */
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
-import { type EtcdVersion, until, ZnodeWrites, type ZooKeeperVersion } from "../../lab/mod.ts";
+import { type EtcdVersion, until, type ZooKeeperVersion } from "../../lab/mod.ts";
 import { Crash, type Goal, type Leg } from "./crash.ts";
 import { DATA as ETCD_DATA, Site } from "./kit.ts";
 import type { Managed } from "./managed.ts";
-import { Writer } from "./writer_kit.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { DATA as ZOOKEEPER_DATA, Ensemble } from "./zookeeper_kit.ts";
 
@@ -28,8 +27,6 @@ interface Service {
   readonly oneByOne?: boolean;
   /** Makes this host's member the leader, so that one that is to go has something to hand over. */
   readonly lead: (host: string, among: readonly string[]) => Promise<void>;
-  /** Works while a client writes; none of its acknowledged writes may be lost. */
-  readonly writing: (work: () => Promise<void>) => Promise<void>;
 }
 
 /** Hosts of a lab of this name, n1, n2, …, and the service on them. */
@@ -44,11 +41,6 @@ export const etcd = (version: EtcdVersion): Up => async (name, hosts) => {
       cp -a /root/etcd.default /etc/default/etcd`,
     settings: [{ env: { ETCD_SNAPSHOT_COUNT: "20000" } }, { env: { ETCD_SNAPSHOT_COUNT: "30000" } }],
     lead: (host, among) => site.lead(host, among),
-    writing: async (work) => {
-      await using writer = new Writer(site);
-      await work();
-      await writer.judged("n1");
-    },
   };
 };
 
@@ -81,14 +73,6 @@ async (name, hosts) => {
         }
         return false;
       }),
-    writing: async (work) => {
-      const servers = lab.hosts.map((h) => site.server(h.name));
-      await using writer = await ZnodeWrites.start(lab, servers.slice(0, 3), servers);
-      await work();
-      const { acknowledged, lost } = await writer.judge(site.server("n1"));
-      assert.deepEqual(lost, [], "acknowledged writes that were lost");
-      console.log(`${acknowledged} writes acknowledged, none lost`);
-    },
   };
 };
 
@@ -104,7 +88,6 @@ const cephMon: Up = async (name, hosts) => {
       `systemctl disable -q --now ceph-mon@$(hostname) 2>/dev/null; rm -rf /var/lib/ceph/mon/* /var/lib/quorate`,
     settings: [],
     lead: (host, among) => site.lead(host, among),
-    writing: (work) => site.writing(work),
   };
 };
 
@@ -121,6 +104,13 @@ export interface CrashOptions {
 const policy = { stabilize: "0s" };
 const THREE = ["n1", "n2", "n3"] as const;
 
+/** Works while a client writes. n1 must stay a member, and must have each acknowledged write in the end. */
+async function writing(site: Managed, work: () => Promise<void>): Promise<void> {
+  const client = await site.client?.("n1") ?? assert.fail(`${site.service} has no client`);
+  await work();
+  await client.judged((await site.running()).map(({ name }) => name));
+}
+
 /** Runs the legs of these names; several that are given together take turns. */
 const player = (crash: Crash, only: readonly string[] | undefined) => async (...legs: readonly Leg[]) => {
   if (only === undefined || legs.some((leg) => only.includes(leg.name))) await crash.everyStep(...legs);
@@ -128,13 +118,13 @@ const player = (crash: Crash, only: readonly string[] | undefined) => async (...
 
 /** bootstrap, restart and the repairs. */
 export async function formationAndRepairs(up: Up, options: CrashOptions): Promise<void> {
-  const { site, bare, settings, writing } = await up(options.name, 3);
+  const { site, bare, settings } = await up(options.name, 3);
   await using _site = site;
   const crash = new Crash(site, options.seed ?? 1, options.each);
   const play = player(crash, options.only);
   const { lab } = site;
-  const three: Goal = { config: await site.config(THREE, { policy }), hosts: THREE };
-  const everywhere = (script: string) => Promise.all(THREE.map((host) => lab.must(host, script)));
+  const three: Goal = { config: site.config(THREE, { policy }), hosts: THREE };
+  const everywhere = (script: string) => lab.each(THREE, script);
   const stop = (host: string) => lab.must(host, `systemctl stop ${site.unitOn(host)}`);
 
   const bootstrap = async () => {
@@ -162,11 +152,11 @@ export async function formationAndRepairs(up: Up, options: CrashOptions): Promis
     await lab.wipe(host, site.dataOn(host));
     return three;
   };
-  const configs = await Promise.all(settings.map((its) => site.config(THREE, { policy, options: its })));
+  const configs = settings.map((options) => site.config(THREE, { policy, options }));
   // In turns: the settings that are there already would be no change.
   let turn = 0;
   const repairConfig = () => Promise.resolve({ config: configs[turn++ % 2] ?? "", hosts: THREE });
-  await writing(async () => {
+  await writing(site, async () => {
     await play({ name: "repairCrashed", round: repairCrashed });
     await play({ name: "repairWiped", round: repairWiped });
     if (configs.length > 0) await play({ name: "repairConfig", changes: 3, round: repairConfig });
@@ -175,18 +165,18 @@ export async function formationAndRepairs(up: Up, options: CrashOptions): Promis
 
 /** add, remove, replace, retire and prune. */
 export async function membership(up: Up, options: CrashOptions): Promise<void> {
-  const { site, lead, writing, oneByOne = false } = await up(options.name, 4);
+  const { site, lead, oneByOne = false } = await up(options.name, 4);
   await using _site = site;
   const crash = new Crash(site, options.seed ?? 1, options.each);
   const play = player(crash, options.only);
   const { lab } = site;
-  const goal = async (...hosts: string[]): Promise<Goal> => ({
-    config: await site.config(hosts, { policy }),
+  const goal = (...hosts: string[]): Goal => ({
+    config: site.config(hosts, { policy }),
     hosts,
   });
-  const three = await goal(...THREE);
-  const four = await goal(...THREE, "n4");
-  const other = await goal("n1", "n2", "n4");
+  const three = goal(...THREE);
+  const four = goal(...THREE, "n4");
+  const other = goal("n1", "n2", "n4");
   await crash.converge(three.config);
 
   const add = () => Promise.resolve(four);
@@ -225,14 +215,14 @@ export async function membership(up: Up, options: CrashOptions): Promise<void> {
   };
   // Each time n4 leaves, its data is set aside.
   const keepOne: Goal = {
-    config: await site.config(THREE, { policy: { ...policy, backup: { keep: 1 } } }),
+    config: site.config(THREE, { policy: { ...policy, backup: { keep: 1 } } }),
     hosts: THREE,
   };
   const prune = async () => {
     for (const { config } of [keepOne, four, three, four, three]) await crash.converge(config);
     return keepOne;
   };
-  await writing(async () => {
+  await writing(site, async () => {
     await play({ name: "add", round: add }, { name: "remove", round: remove });
     await play({ name: "prune", round: prune });
     await play({ name: "replaceHealthy", changes: oneByOne ? 2 : 1, round: replaceHealthy });

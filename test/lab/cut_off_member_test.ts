@@ -4,14 +4,13 @@ import { until } from "../../lab/mod.ts";
 import { THREE } from "./etcd_field_kit.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
-import { editService } from "./spares_kit.ts";
 
 furtherTest("a spare replaces a member whose restart has not helped", async () => {
   await using site = await Site.up("cut-off", { hosts: 4 });
-  const config = await site.config(THREE, {
+  const config = site.config(THREE, {
     policy: { restartAfter: "1s", replaceAfter: "40s", deadline: "2m" },
+    spares: ["n4"],
   });
-  editService(config, (service) => service.spares = ["n4"]);
   await site.apply(config);
   await site.lead("n1", THREE);
   await site.lab.isolate("n3");

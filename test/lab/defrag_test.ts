@@ -12,8 +12,7 @@ const quota = (mib: number) => ({ env: { ETCD_QUOTA_BACKEND_BYTES: String(mib * 
 for (const etcd of ["3.5", "3.7"] as const) {
   furtherTest(`etcd ${etcd} is defragmented, and leaves NOSPACE without an operator`, async (t) => {
     await using site = await Site.up("defrag", { hosts: 3, etcd, diskMiB: 4096 });
-    const config = await site.config(members, { options: quota(16), policy: { defrag: { compact: true } } });
-    await site.apply(config);
+    const config = await site.formed(members, { options: quota(16), policy: { defrag: { compact: true } } });
     const alerts = withSignals(config);
 
     await t.step("history fills the quota: one alert at the start, and one at the end", async () => {
@@ -38,7 +37,7 @@ for (const etcd of ["3.5", "3.7"] as const) {
     if (etcd !== "3.5") return;
     const megabytes = Number(Deno.env.get("DEFRAG_MB") ?? 20);
     const policy = { defrag: { compact: true, minSizeMiB: 10, unusedPercent: 30 } };
-    const roomy = await site.config(members, { options: quota(2048), policy });
+    const roomy = site.config(members, { options: quota(2048), policy });
 
     await t.step("a higher quota ends the alarm", async () => {
       await site.apply(roomy);
@@ -51,8 +50,7 @@ for (const etcd of ["3.5", "3.7"] as const) {
         assert.equal(await fill(site, "large/$i", megabytes), "");
         const leader = await site.leader(members);
         await using writer = new Writer(site, 50);
-        const { code, out, err } = await site.quorate(roomy, "defrag", "metadata", "-o", "json");
-        assert.equal(code, 0, err + out);
+        const { out } = await site.exits(roomy, 0, "defrag metadata -o json");
         await writer.judged("n1");
         const events = out.trim().split("\n").map((line): Event => JSON.parse(line));
         const steps = events.flatMap((e) =>

@@ -11,7 +11,7 @@ Deno.test("a disk that is not mounted is never taken for a wiped one, and a new 
   await provide({ e2fsprogs: "ext4 on disks of the hosts", xfsprogs: "XFS on disks of the hosts" });
   await using site = await Site.up("disks", { hosts: 3 });
   const { lab } = site;
-  const config = await site.config(["n1", "n2", "n3"]);
+  const config = site.config(["n1", "n2", "n3"]);
   const on = (host: string, command: string) => lab.must(host, `${LOOP_DISKS}\n${command}`);
   const plan = async () => {
     const { out, err } = await site.quorate(config, "plan");
@@ -58,8 +58,7 @@ Deno.test("a disk that is not mounted is never taken for a wiped one, and a new 
 
     await replace(other.host, other.type, other.at);
     await lab.must("n1", "sed -i '/^mount=/d; /^fsUuid=/d' /var/lib/quorate/metadata/latch");
-    await site.apply(config);
-    await site.mustBe("n1", "n2", "n3");
+    await site.reaches(config, "n1", "n2", "n3");
     assert.match(
       await lab.must("n1", "cat /var/lib/quorate/metadata/latch"),
       /^mount=\/ \/$/m,

@@ -11,13 +11,13 @@ import { furtherTest } from "./scope.ts";
 Deno.test("no vote of an empty disk loses a write: the one that has it is started, and the empty one joins anew", async () => {
   await using site = await Site.up("empty-disk", { hosts: 3 });
   const { lab } = site;
-  const config = await site.config(["n1", "n2", "n3"]);
+  const config = site.config(["n1", "n2", "n3"]);
   const kill = "systemctl kill -s KILL etcd; systemctl stop etcd";
   await site.apply(config);
 
   await lab.must("n1", kill);
   await until("n2 and n3 take a write", async () => (await site.etcdctl("n2", "put acked yes")).code === 0);
-  await Promise.all(["n2", "n3"].map((host) => lab.must(host, kill)));
+  await lab.each(["n2", "n3"], kill);
   await lab.wipe("n3", DATA);
   // n2, which has the write, stays down.
   await lab.must("n1", "systemctl start --no-block etcd");
@@ -42,12 +42,11 @@ furtherTest(
   async () => {
     await using site = await Site.up("empty-disk", { hosts: 3 });
     const { lab } = site;
-    await site.apply(await site.config(["n1"]));
+    await site.formed(["n1"]);
     const founder = await lab.must("n1", "cat /etc/default/etcd");
-    const config = await site.config(["n1", "n2", "n3"]);
-    await site.apply(config);
+    const config = await site.formed(["n1", "n2", "n3"]);
     await site.put("n1", "acked", "yes");
-    await Promise.all(["n1", "n2", "n3"].map((host) => lab.must(host, "systemctl stop etcd")));
+    await lab.each(["n1", "n2", "n3"], "systemctl stop etcd");
     // As in a cluster that an operator has grown from one member, and whose first settings are still in place.
     await lab.must(
       "n1",
@@ -58,8 +57,7 @@ furtherTest(
     await site.refuses(config, "S3", /n1 serves alone .* has never known the members on n2, n3/);
 
     await lab.must("n1", "systemctl stop etcd");
-    await site.applied(config);
-    await site.mustBe("n1", "n2", "n3");
+    await site.converges(config, "n1", "n2", "n3");
     assert.equal(await site.get("n1", "acked"), "yes");
   },
 );

@@ -20,12 +20,10 @@ for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
   furtherTest(`etcd ${etcd} with damaged data`, async (t) => {
     await using site = await Site.up("etcd-damage", { hosts: 3, etcd });
     const { lab } = site;
-    const config = await site.config(THREE, { policy: { repairTries: 10, backup: { keep: 10 } } });
-    await site.apply(config);
+    const config = await site.formed(THREE, { policy: { repairTries: 10, backup: { keep: 10 } } });
     await write(site, "n1", "kept", 5);
     const repaired = async (): Promise<void> => {
-      await site.apply(config);
-      await site.mustBe(...THREE);
+      await site.reaches(config, ...THREE);
       assert.deepEqual(await counts(site, ["n3"], "kept"), [5]);
     };
 

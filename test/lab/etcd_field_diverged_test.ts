@@ -1,24 +1,23 @@
 /** A member whose data has diverged is found in every version, also under load, and its data never spreads. */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
-import { counts, diverge, enablePasswords, KEYS, ran, THREE } from "./etcd_field_kit.ts";
+import { counts, diverge, enablePasswords, KEYS, THREE } from "./etcd_field_kit.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 import { Writer } from "./writer_kit.ts";
 
 furtherTest("under a writer, a diverged leader goes first, and two replacements lose no write", async (t) => {
   await using site = await Site.up("etcd-diverged", { hosts: 4, etcd: "3.5" });
-  const three = await site.config(THREE);
-  await site.apply(three);
+  await site.formed(THREE);
 
   await t.step("members with the same data are never reported as diverged", async () => {
     await using writer = new Writer(site, 0);
     await writer.goesOn("at first");
-    const four = await site.config([...THREE, "n4"]);
+    const four = site.config([...THREE, "n4"]);
     for (let i = 0; i < 15; i++) {
       const revision = /"revision":(\d+)/.exec((await site.etcdctl("n1", "get x -w json")).out)?.[1];
       const compaction = site.etcdctl("n1", `compact ${revision}`);
-      assert.doesNotMatch(await ran(site, four, 0, "plan"), /has diverged|different data|not be compared/);
+      assert.doesNotMatch(await site.prints(four, 0, "plan"), /has diverged|different data|not be compared/);
       await compaction;
     }
   });
@@ -29,12 +28,12 @@ furtherTest("under a writer, a diverged leader goes first, and two replacements 
   await writer.goesOn("with a diverged leader");
 
   await t.step("no member of the majority is replaced", async () => {
-    await site.refuses(await site.config(["n4", "n2", "n3"]), "S27", /data of n3 has diverged/);
+    await site.refuses(site.config(["n4", "n2", "n3"]), "S27", /data of n3 has diverged/);
   });
 
   await t.step("the diverged leader is replaced first, although another member leaves too", async () => {
     await site.lab.add("n5");
-    const config = await site.config(["n4", "n2", "n5"]);
+    const config = site.config(["n4", "n2", "n5"]);
     const { err } = await site.apply(config);
     assert.doesNotMatch(err, /snapshot on n3/);
     await site.mustBe("n4", "n2", "n5");
@@ -47,7 +46,7 @@ for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
   furtherTest(`etcd ${etcd} with TLS and passwords: a changed value is found by its hash`, async () => {
     await using site = await Site.up("etcd-diverged", { hosts: 3, etcd, tls: true });
     const env = { ETCD_BCRYPT_COST: "4" };
-    await site.apply(await site.config(THREE, { options: { env } }));
+    await site.formed(THREE, { options: { env } });
     const options = { env, ...await enablePasswords(site) };
     await site.put("n1", "key", "the-right-value");
     // An idle cluster that is compacted at its current revision, with one member restarted since.
@@ -61,22 +60,21 @@ for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
     await site.serving("n3");
     await site.lead("n3", THREE);
     await site.refuses(
-      await site.config(["n2", "n3"], { options }),
+      site.config(["n2", "n3"], { options }),
       "S27",
       /data of n3 has diverged.*\s+.*hash/,
     );
-    await site.applied(await site.config(["n1", "n2"], { options }));
-    await site.applied(await site.config(THREE, { options }));
+    await site.applied(site.config(["n1", "n2"], { options }));
+    await site.applied(site.config(THREE, { options }));
     assert.equal(await site.get("n3", "key"), "the-right-value");
   });
 }
 
 furtherTest("the advice of the alarm CORRUPT leads to a healthy cluster", async () => {
   await using site = await Site.up("etcd-diverged", { hosts: 3, etcd: "3.5" });
-  const config = await site.config(THREE, {
+  const config = await site.formed(THREE, {
     options: { env: { ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME: "20s" } },
   });
-  await site.apply(config);
   await diverge(site, "n3", "n1", "lost");
   // etcd compares hashes at the leader's revision, and skips a member that does not have it.
   await site.lead("n3", THREE);
@@ -85,8 +83,8 @@ furtherTest("the advice of the alarm CORRUPT leads to a healthy cluster", async 
     async () => (await site.etcdctl("n1", "alarm list")).out.includes("CORRUPT"),
     90_000,
   );
-  assert.match(await ran(site, config, 3, "apply"), /quorate rebuild metadata NODE/);
-  await ran(site, config, 5, "rebuild metadata n3");
+  assert.match(await site.prints(config, 3, "apply"), /quorate rebuild metadata NODE/);
+  await site.prints(config, 5, "rebuild metadata n3");
   await site.etcdctl("n1", "alarm disarm");
   await site.applied(config);
   await site.put("n3", "after", "v");

@@ -10,14 +10,6 @@ import { DATA, type Site } from "./kit.ts";
 export const THREE = ["n1", "n2", "n3"];
 export const DATABASE = `${DATA}/member/snap/db`;
 
-/** Runs a command of the tool, and expects this exit code. Returns all that it printed. */
-export async function ran(site: Site, config: string, code: number, line: string): Promise<string> {
-  const [command = "", ...args] = line.split(" ");
-  const done = await site.quorate(config, command, ...args);
-  assert.equal(done.code, code, `${line} exited with ${done.code}:\n${done.err}\n${done.out}`);
-  return done.out + done.err;
-}
-
 /** Writes this many keys below a prefix. */
 export async function write(site: Site, host: string, prefix: string, count: number): Promise<void> {
   for (let i = 0; i < count; i++) await site.put(host, `${prefix}/${i}`, "v");

@@ -1,6 +1,6 @@
 /** An intact newest disk leads back to a whole cluster. */
 import assert from "node:assert/strict";
-import { counts, damage, ran, startWithConfigFile, THREE, write, ZEROED } from "./etcd_field_kit.ts";
+import { counts, damage, startWithConfigFile, THREE, write, ZEROED } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
@@ -9,13 +9,12 @@ const RECOVER = "recover metadata --yes-lose-writes";
 
 furtherTest("recover starts from the only intact database, and the damaged members join", async () => {
   await using site = await Site.up("etcd-recover", { hosts: 3, etcd: "3.5" });
-  const config = await site.config(THREE, { policy });
-  await site.apply(config);
+  const config = await site.formed(THREE, { policy });
   await write(site, "n1", "kept", 5);
   await damage(site, "n2", ZEROED);
   await damage(site, "n3", "dd if=/dev/zero of=$(echo wal/*.wal) bs=4096 count=1 conv=notrunc status=none");
-  assert.match(await ran(site, config, 4, "apply"), /damaged[^]*quorate recover metadata/);
-  await ran(site, config, 0, RECOVER);
+  assert.match(await site.prints(config, 4, "apply"), /damaged[^]*quorate recover metadata/);
+  await site.prints(config, 0, RECOVER);
   await site.mustBe(...THREE);
   assert.deepEqual(await counts(site, THREE, "kept"), [5, 5, 5]);
   await site.mustBeSteady(config);
@@ -52,15 +51,14 @@ async function mustBeWholeAtNewAddresses(site: Site, config: string): Promise<vo
 for (const stop of [true, false]) {
   furtherTest(`all hosts get new addresses while etcd ${stop ? "is stopped" : "runs"}`, async () => {
     await using site = await Site.up("etcd-recover", { hosts: 3, etcd: stop ? "3.5" : "3.7" });
-    const config = await site.config(THREE, { policy, options: { configureMembers: stop } });
-    await site.apply(config);
+    const config = await site.formed(THREE, { policy, options: { configureMembers: stop } });
     await site.put("n1", "witness", "kept");
     await moveAll(site, config, stop);
     assert.match(
-      await ran(site, config, 4, "apply"),
+      await site.prints(config, 4, "apply"),
       /which its host no longer has[^]*quorate recover metadata/,
     );
-    await ran(site, config, 0, RECOVER);
+    await site.prints(config, 0, RECOVER);
     await mustBeWholeAtNewAddresses(site, config);
   });
 }
@@ -70,12 +68,11 @@ furtherTest(
   async () => {
     await using site = await Site.up("etcd-recover", { hosts: 3, etcd: "3.5" });
     await startWithConfigFile(site);
-    const config = await site.config(THREE, { policy });
-    await site.apply(config);
+    const config = await site.formed(THREE, { policy });
     await site.put("n1", "witness", "kept");
     await moveAll(site, config, true);
-    await ran(site, config, 4, "apply");
-    const refusal = await ran(site, config, 3, RECOVER);
+    await site.prints(config, 4, "apply");
+    const refusal = await site.prints(config, 3, RECOVER);
     for (const host of THREE) {
       assert.match(
         refusal,
@@ -83,7 +80,7 @@ furtherTest(
       );
       await site.lab.must(host, `sed -i -E '/^(listen|advertise)/${MOVE}' /etc/etcd/etcd.yaml`);
     }
-    await ran(site, config, 0, RECOVER);
+    await site.prints(config, 0, RECOVER);
     await mustBeWholeAtNewAddresses(site, config);
   },
 );
@@ -91,8 +88,7 @@ furtherTest(
 furtherTest("recover uses the member list that an operator has changed since the last run", async (t) => {
   await using site = await Site.up("etcd-recover", { hosts: 4, etcd: "3.5" });
   const { lab } = site;
-  const config = await site.config(THREE, { policy });
-  await site.apply(config);
+  const config = await site.formed(THREE, { policy });
   await write(site, "n1", "kept", 5);
   // etcd refuses changes of members for five seconds after a member has started.
   const byHand = (command: string): Promise<string> =>
@@ -115,7 +111,7 @@ furtherTest("recover uses the member list that an operator has changed since the
     await site.mustBe(...THREE, "n4");
     for (const host of [...THREE, "n4"]) await lab.must(host, "systemctl stop etcd");
     for (const host of ["n3", "n4"]) await lab.must(host, `rm -r ${DATA}/member`);
-    await ran(site, config, 0, RECOVER);
+    await site.prints(config, 0, RECOVER);
     await site.mustBe(...THREE);
     assert.deepEqual(await counts(site, THREE, "kept"), [5, 5, 5]);
   });
@@ -125,7 +121,7 @@ furtherTest("recover uses the member list that an operator has changed since the
     await write(site, "n1", "later", 5);
     for (const host of THREE) await lab.must(host, "systemctl stop etcd");
     await lab.must("n2", `rm -r ${DATA}/member`);
-    await ran(site, config, 0, RECOVER);
+    await site.prints(config, 0, RECOVER);
     await site.mustBe(...THREE);
     assert.deepEqual(await counts(site, THREE, "later"), [5, 5, 5]);
   });
@@ -134,12 +130,11 @@ furtherTest("recover uses the member list that an operator has changed since the
 furtherTest("recover works in a data directory with a space, an apostrophe and a percent sign", async () => {
   await using site = await Site.up("etcd-recover", { hosts: 3, etcd: "3.5" });
   const dataDir = "/var/lib/etcd/it's 5%n:x";
-  const config = await site.config(THREE, { policy, options: { dataDir } });
-  await site.apply(config);
+  const config = await site.formed(THREE, { policy, options: { dataDir } });
   await write(site, "n1", "kept", 5);
   for (const host of THREE) await site.lab.must(host, "systemctl stop etcd");
   for (const host of ["n2", "n3"]) await site.lab.must(host, `rm -r "${dataDir}/member"`);
-  await ran(site, config, 0, RECOVER);
+  await site.prints(config, 0, RECOVER);
   await site.mustBe(...THREE);
   assert.deepEqual(await counts(site, THREE, "kept"), [5, 5, 5]);
 });

@@ -1,6 +1,6 @@
 /** Settings count however they are given: a config file with passwords, a gateway that is off, a revocation list. */
 import assert from "node:assert/strict";
-import { enablePasswords, ran, startWithConfigFile, THREE } from "./etcd_field_kit.ts";
+import { enablePasswords, startWithConfigFile, THREE } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
@@ -24,19 +24,17 @@ for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
             "https",
           )
           : startWithConfigFile(site));
-        const config = await site.config(THREE, {
+        const config = await site.formed(THREE, {
           options: await enablePasswords(site),
           policy: { deadline: "1m" },
         });
-        await site.apply(config);
         await site.put("n1", "witness", "kept");
         await site.lab.must(
           "n3",
           `sed -i -E 's/^initial-cluster: .*,n3=/initial-cluster: n3=/' /etc/etcd/etcd.yaml && systemctl stop etcd &&
         rm -r ${DATA}/member && touch ${DATA}/.bashrc`,
         );
-        await site.apply(config);
-        await site.mustBe(...THREE);
+        await site.reaches(config, ...THREE);
         assert.equal(await site.get("n3", "witness"), "kept");
       },
     );
@@ -50,11 +48,10 @@ furtherTest(
     await startWithConfigFile(site, "enable-grpc-gateway: false");
     const ctlEnv = "/root/ctl.env";
     for (const host of THREE) await site.lab.must(host, `echo ETCDCTL_USER=root:example >${ctlEnv}`);
-    const config = await site.config(THREE, { options: { ctlEnv } });
-    await site.apply(config);
+    const config = await site.formed(THREE, { options: { ctlEnv } });
     await site.lab.must("n3", `systemctl stop etcd && rm -r ${DATA}/member`);
     assert.doesNotMatch(
-      await ran(site, config, 0, "plan"),
+      await site.prints(config, 0, "plan"),
       /could not be promoted/,
       "authentication is still off",
     );
@@ -69,8 +66,7 @@ furtherTest(
       /on one other voter and restart it. That restart causes a short outage/,
     );
     await site.lab.must("n2", "systemctl restart etcd");
-    await site.applied(config);
-    await site.mustBe(...THREE);
+    await site.converges(config, ...THREE);
   },
 );
 
@@ -99,9 +95,9 @@ furtherTest(
     for (const host of THREE) await lab.installEtcd(host, "3.5.33");
     await install(await issued("", "DER"));
     const options = { env: { ETCD_PEER_CRL_FILE: crl } };
-    await site.apply(await site.config(THREE, { options }));
+    await site.formed(THREE, { options });
     for (const host of THREE) await lab.installEtcd(host, "3.6");
-    const config = await site.config(THREE, { options, version: "3.6" });
+    const config = site.config(THREE, { options, version: "3.6" });
     await site.refuses(config, "S22", /on n1 is of version 1/);
     await install(await issued("crlnumber=number", "PEM"));
     await site.refuses(config, "S22", /on n1 is in PEM format/);
@@ -110,8 +106,7 @@ furtherTest(
         JSON.parse((await site.quorate(config, "plan", "-o", "json")).out).services[0].refusals[0].remedies;
       await lab.must(remedy.node, remedy.command);
     }
-    await site.applied(config);
-    await site.mustBe(...THREE);
+    await site.converges(config, ...THREE);
     await site.put("n1", "after", "v");
   },
 );

@@ -1,21 +1,20 @@
 /** One cluster meets diverged data, damaged data, a dependent unit and a firewall. The other etcd_field tests have the variants. */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
-import { addDependent, counts, damage, diverge, KEYS, ran, THREE, ZEROED } from "./etcd_field_kit.ts";
+import { addDependent, counts, damage, diverge, KEYS, THREE, ZEROED } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherStep, scope } from "./scope.ts";
 
 Deno.test("etcd with faults from the field", async (t) => {
   await using site = await Site.up("etcd-field", { hosts: 4, etcd: "3.5" });
   const { lab } = site;
-  const three = await site.config(THREE);
-  await site.apply(three);
+  const three = await site.formed(THREE);
 
   await t.step("a diverged leader is reported, blocks other changes, and is rebuilt", async () => {
     await diverge(site, "n3", "n1", "first");
     await site.lead("n3", THREE);
-    await site.refuses(await site.config(["n4", "n2", "n3"]), "S27", /quorate rebuild metadata n3/);
-    await ran(site, three, 0, "rebuild metadata n3");
+    await site.refuses(site.config(["n4", "n2", "n3"]), "S27", /quorate rebuild metadata n3/);
+    await site.prints(three, 0, "rebuild metadata n3");
     await site.mustBe(...THREE);
     assert.deepEqual(await counts(site, THREE, "first"), [KEYS, KEYS, KEYS]);
     await lab.must("n3", `test -s ${DATA}.quorate-*/member/snap/db`);
@@ -23,11 +22,11 @@ Deno.test("etcd with faults from the field", async (t) => {
 
   await t.step("a member with a dependent unit is not removed", async () => {
     await addDependent(site, "n2");
-    await site.refuses(await site.config(["n1", "n3"]), "S29", /patroni\.service/);
+    await site.refuses(site.config(["n1", "n3"]), "S29", /patroni\.service/);
   });
 
   await furtherStep(t, "a dependent unit runs again after its member was rebuilt", async () => {
-    await ran(site, three, 0, "rebuild metadata n2");
+    await site.prints(three, 0, "rebuild metadata n2");
     await until(
       "patroni runs",
       async () => (await lab.on("n2", "systemctl is-active -q patroni")).code === 0,
@@ -37,8 +36,7 @@ Deno.test("etcd with faults from the field", async (t) => {
   await t.step("a member with a damaged database is repaired", async () => {
     await damage(site, "n1", ZEROED);
     assert.match((await site.quorate(three, "status")).out, /invalid database/);
-    await site.apply(three);
-    await site.mustBe(...THREE);
+    await site.reaches(three, ...THREE);
     assert.deepEqual(await counts(site, ["n1"], "first"), [KEYS]);
   });
 
@@ -46,13 +44,13 @@ Deno.test("etcd with faults from the field", async (t) => {
     await t.step(`a new host whose firewall has ${verdict} for the peer port gets no vote`, async () => {
       const rule = `INPUT ! -i lo -p tcp --dport 2380 -j ${verdict}`;
       await lab.must("n4", `iptables -A ${rule}`);
-      await site.refuses(await site.config([...THREE, "n4"]), "S28", /n1[^]*n4[^]*2380/);
+      await site.refuses(site.config([...THREE, "n4"]), "S28", /n1[^]*n4[^]*2380/);
       await lab.must("n4", `iptables -D ${rule}`);
     });
   }
 
   await furtherStep(t, "the host joins once its firewall is open", async () => {
-    await site.applied(await site.config([...THREE, "n4"]));
+    await site.applied(site.config([...THREE, "n4"]));
     await site.mustBe(...THREE, "n4");
   });
 });

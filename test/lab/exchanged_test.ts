@@ -6,9 +6,9 @@ const three = ["n1", "n2", "n3"];
 
 Deno.test("a restart for settings is no upgrade by the way, and status tells what is installed", async () => {
   await using site = await Site.up("exchanged", { hosts: 3, etcd: "3.5" });
-  await site.apply(await site.config(three));
+  await site.formed(three);
   await site.lab.installEtcd("n2", "3.7");
-  const slower = await site.config(three, { options: { env: { ETCD_HEARTBEAT_INTERVAL: "150" } } });
+  const slower = site.config(three, { options: { env: { ETCD_HEARTBEAT_INTERVAL: "150" } } });
 
   const status = await site.quorate(slower, "status");
   assert.match(
@@ -23,6 +23,5 @@ Deno.test("a restart for settings is no upgrade by the way, and status tells wha
 
   await site.lab.installEtcd("n2", "3.5");
   await site.applied(slower);
-  await site.mustBe(...three);
-  await site.mustBeSteady(slower);
+  await site.mustBeSteady(slower, ...three);
 });

@@ -19,7 +19,7 @@ Deno.test("hosts names what is missing on each host, and apply works once that i
   await using site = await Site.up("evening", { hosts: 5 });
   const { lab } = site;
   const members = ["n1", "n3", "n5"];
-  const path = await site.config(members);
+  const path = site.config(members);
   const config = parse(await Deno.readTextFile(path));
   const address = lab.hosts[3]?.address ?? "";
   const known = `${lab.dir}/known_hosts.evening`;
@@ -35,8 +35,7 @@ Deno.test("hosts names what is missing on each host, and apply works once that i
     await lab.must("n2", "mv /root/.ssh/authorized_keys /root/.ssh/aside");
     await lab.must("n5", FORCED);
     await logins({ n3: "nosudo" });
-    const { code, out } = await site.quorate(path, "hosts");
-    assert.equal(code, 3, out);
+    const { out } = await site.exits(path, 3, "hosts");
     assert.deepEqual(out.match(/^n\d(?= )/gm), ["n4", "n2", "n5", "n3", "n1"], out);
     assert.ok(out.includes(`It says: ${AS_UBUNTU}`), out);
     assert.match(out, /^n3 .*: sudo refused\n.*a password is required/m);
@@ -50,15 +49,13 @@ Deno.test("hosts names what is missing on each host, and apply works once that i
     await lab.must("n2", "mv /root/.ssh/aside /root/.ssh/authorized_keys");
     await lab.must("n3", HARDENED);
     await logins({ n3: "ops", n5: "ops" });
-    const { code, out } = await site.quorate(path, "hosts");
-    assert.equal(code, 0, out);
+    const { out } = await site.exits(path, 0, "hosts");
     assert.match(out, /^5 hosts: 5 can be managed\n/);
   });
 
   await t.step("apply meets nothing else", async () => {
     await site.apply(path);
-    await site.mustBe(...members);
-    await site.mustBeSteady(path);
+    await site.mustBeSteady(path, ...members);
     assert.equal(await lab.must("n3", "stat -c %a /var/lib/etcd"), "755");
   });
 });

@@ -87,8 +87,7 @@ Deno.test("members of any form come back, and none is removed for a node that ca
     }),
   );
   await site.serving("n1");
-  const config = await site.config(three, { options: { configureMembers: false } });
-  await site.apply(config);
+  const config = await site.formed(three, { options: { configureMembers: false } });
   /** What a trial has put on a host. */
   const left = (host: string) =>
     lab.must(
@@ -107,8 +106,7 @@ Deno.test("members of any form come back, and none is removed for a node that ca
     const back = await t.step(`${host} comes back after its disk was wiped`, async () => {
       const before = await own(host);
       await lab.must(host, `systemctl stop etcd && find ${DATA} -mindepth 1 -delete`);
-      await site.applied(config);
-      await site.mustBe(...three);
+      await site.converges(config, ...three);
       assert.equal(await own(host), before, "nothing of the person's is changed, and nothing is left");
       await lab.must(host, "timeout 30 systemctl restart etcd");
       await site.serving(host);
@@ -135,7 +133,7 @@ Deno.test("members of any form come back, and none is removed for a node that ca
           -subj /CN=n4 -addext basicConstraints=critical,CA:FALSE -addext "subjectAltName=IP:$(hostname -I | cut -d ' ' -f 1)" 2>/dev/null
         chown etcd $of.key; done`,
       );
-      const replaced = await site.config(["n1", "n2", "n4"]);
+      const replaced = site.config(["n1", "n2", "n4"]);
       const { err } = await site.apply(replaced, 3);
       assert.match(err, /do not trust each other.*\/etc\/etcd\/tls\/peer\.crt is signed by.*other-ca/);
       assert.equal((await site.members("n1")).length, 3);
@@ -160,8 +158,7 @@ Deno.test("members of any form come back, and none is removed for a node that ca
       assert.match(await left("n4"), /trial/);
       await until("systemd takes the trial away", async () => await left("n4") === "", 30_000);
 
-      await site.applied(replaced);
-      await site.mustBe("n1", "n2", "n4");
+      await site.converges(replaced, "n1", "n2", "n4");
     },
   );
 });

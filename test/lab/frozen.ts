@@ -94,7 +94,7 @@ export async function frozenManagers(options: FrozenOptions): Promise<void> {
   };
 
   await ownLock(lab, (config) => start("m1", config));
-  await Promise.all(FOUR.map((host) => lab.must(host, WRITE_DOWN)));
+  await lab.each(FOUR, WRITE_DOWN);
   const freezes: Freeze[] = [];
   for (let round = 1; round <= rounds; round++) {
     const config = round % 2 === 1 ? "four" : "three";
@@ -203,7 +203,7 @@ async function ownLock(lab: Lab, start: (config: Config) => Running): Promise<vo
   assert.match(formed, /"event":"leaseless"[^]*"case":"bootstrap"[^]*"outcome":"converged"/);
   assert.match(await applied(), /"event":"leased"[^]*"outcome":"steady"/);
   // Asked to stop all at once, they would look for somebody to hand over to.
-  await Promise.all(THREE.map((host) => lab.must(host, "systemctl kill -s KILL etcd; systemctl stop etcd")));
+  await lab.each(THREE, "systemctl kill -s KILL etcd; systemctl stop etcd");
   assert.match(await applied(), /"event":"leaseless"[^]*"case":"restart[^]*"outcome":"converged"/);
   assert.match(await applied(), /"event":"leased"[^]*"outcome":"steady"/);
 }

@@ -1,7 +1,7 @@
 /** Faults that a running etcd member hides: it could not start again, it cannot write, or it is frozen. */
 import assert from "node:assert/strict";
 import { provide } from "../../lab/setup.ts";
-import { ran, THREE } from "./etcd_field_kit.ts";
+import { THREE } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
 import { LOOP_DISKS } from "./loop_disks.ts";
 import { furtherStep, furtherTest } from "./scope.ts";
@@ -12,8 +12,7 @@ Deno.test("a member is not stopped if it could not start again, and is restarted
   await using site = await Site.up("hidden", { hosts: 3 });
   const { lab } = site;
   const policy = { restartAfter: "1s", repairTries: 1 };
-  const config = await site.config(THREE, { policy });
-  await site.apply(config);
+  const config = await site.formed(THREE, { policy });
   const leader = await site.leader(THREE), host = THREE.find((name) => name !== leader) ?? "";
   const refused = (cause: RegExp, edit: string, undo: string) => async () => {
     const pid = await lab.must(host, `cp /etc/default/etcd /root/env; ${edit}; ${PID}`);
@@ -40,14 +39,14 @@ Deno.test("a member is not stopped if it could not start again, and is restarted
   );
 
   await furtherStep(t, "a wrong setting in the config reaches no member", async () => {
-    const wrong = await site.config(THREE, { policy, options: { env: { ETCD_SNAPSHOT_COUNT: "many" } } });
+    const wrong = site.config(THREE, { policy, options: { env: { ETCD_SNAPSHOT_COUNT: "many" } } });
     await site.refuses(wrong, "S12", /does not start/);
-    await site.config(THREE, { policy });
+    site.config(THREE, { policy });
   });
 
   await t.step("a frozen member is diagnosed and restarted", async () => {
     const pid = await lab.must(host, `kill -STOP $(${PID}); ${PID}`);
-    assert.match(await ran(site, config, 0, "status"), /a signal has stopped its process/);
+    assert.match(await site.prints(config, 0, "status"), /a signal has stopped its process/);
     await site.apply(config);
     assert.notEqual(await lab.must(host, PID), pid);
     await site.mustBe(...THREE);
@@ -61,7 +60,7 @@ Deno.test("a member is not stopped if it could not start again, and is restarted
     await site.apply(config, 1);
     await lab.must(host, restore);
     assert.match((await site.apply(config, 3)).err, /quorate apply --retry/);
-    await ran(site, config, 0, "apply --retry");
+    await site.prints(config, 0, "apply --retry");
     await site.mustBe(...THREE);
   });
 });
@@ -71,13 +70,13 @@ furtherTest("a follower of an idle cluster whose disk takes no writes is not cou
   await using site = await Site.up("hidden", { hosts: 3 });
   const { lab } = site;
   await lab.must("n3", `${LOOP_DISKS}\nmount $(disk /disk ext4) /var/lib/etcd && chown etcd: /var/lib/etcd`);
-  const config = await site.config(THREE);
+  const config = site.config(THREE);
   try {
     await site.apply(config);
-    if (await site.leader(THREE) === "n3") await ran(site, config, 0, "move-leader metadata");
+    if (await site.leader(THREE) === "n3") await site.prints(config, 0, "move-leader metadata");
     await lab.must("n3", "fsfreeze -f /var/lib/etcd");
-    assert.match(await ran(site, config, 0, "status"), /2 of 3 voters healthy/);
-    assert.match(await ran(site, config, 3, "maintain n1"), /S6/);
+    assert.match(await site.prints(config, 0, "status"), /2 of 3 voters healthy/);
+    assert.match(await site.prints(config, 3, "maintain n1"), /S6/);
   } finally {
     await lab.on(
       "n3",
@@ -88,13 +87,12 @@ furtherTest("a follower of an idle cluster whose disk takes no writes is not cou
 
 furtherTest("no member is restarted while the leader's peer certificate has expired", async () => {
   await using site = await Site.up("hidden", { hosts: 3, tls: true });
-  const config = await site.config(THREE);
-  await site.apply(config);
+  const config = await site.formed(THREE);
   // The leader keeps its open connections, and presents this file to each new one.
   await site.lab.must(
     await site.leader(THREE),
     "cd /etc/etcd/tls; openssl x509 -in peer.crt -signkey peer.key -days -1 -out old && cat old >peer.crt",
   );
-  assert.match(await ran(site, config, 3, "restart metadata"), /runs with an expired certificate/);
+  assert.match(await site.prints(config, 3, "restart metadata"), /runs with an expired certificate/);
   await site.mustBe(...THREE);
 });

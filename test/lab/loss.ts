@@ -42,7 +42,7 @@ function serviceOf(text: string): Up | undefined {
 
 /** A config with which it is noticed soon who is gone. */
 async function impatient(site: Managed, hosts: readonly string[]): Promise<string> {
-  const config = await site.config(hosts, { policy: { deadAfter: "0s", stabilize: "0s" } });
+  const config = site.config(hosts, { policy: { deadAfter: "0s", stabilize: "0s" } });
   const text = await Deno.readTextFile(config);
   await Deno.writeTextFile(config, text.replace("connectTimeout: 3s", "connectTimeout: 1s"));
   return config;

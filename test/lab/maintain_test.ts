@@ -1,28 +1,20 @@
 /** Planned work on real hosts: maintenance, reboots, restarts, leadership, and the addresses for clients. */
 import assert from "node:assert/strict";
-import { parse, stringify } from "yaml";
 import { until, Writes } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
-import { type Managed, policy } from "./managed.ts";
+import { editConfig, type Managed, policy, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 import type { HostProblem, HostStatus } from "../../src/report/hosts_json.ts";
 
-const THREE = ["n1", "n2", "n3"];
-const BOOT = "cut -d ' ' -f 22 /proc/1/stat";
-
-const commandsOf =
-  (site: Managed, config: string) => async (code: number, ...line: [string, ...string[]]) => {
-    const ran = await site.quorate(config, line[0], ...line.slice(1));
-    assert.equal(ran.code, code, `${line.join(" ")}:\n${ran.err}\n${ran.out}`);
-    return ran.out + ran.err;
-  };
+const commandsOf = (site: Managed, config: string) => (code: number, line: string, ...more: string[]) =>
+  site.prints(config, code, line, ...more);
 
 /** Counts the boots of each host from now on. */
 async function bootCounter(site: Managed, hosts: readonly string[]) {
   const unit =
     '[Service]\\nType=oneshot\\nExecStart=/bin/sh -c "echo >>/root/boots"\\n[Install]\\nWantedBy=multi-user.target';
-  const onAll = (command: string) => Promise.all(hosts.map((host) => site.lab.must(host, command)));
+  const onAll = (command: string) => site.lab.each(hosts, command);
   await onAll(
     `printf '${unit}\\n' >/etc/systemd/system/boots.service && systemctl -q enable boots && : >/root/boots`,
   );
@@ -31,8 +23,7 @@ async function bootCounter(site: Managed, hosts: readonly string[]) {
 
 furtherTest("planned work on three etcd members", async (t) => {
   await using site = await Site.up("maintain", { hosts: 3 });
-  const config = await site.config(THREE);
-  await site.apply(config);
+  const config = await site.formed(THREE);
   const must = commandsOf(site, config);
   const running = async () => (await site.running()).map(({ name }) => name);
 
@@ -61,15 +52,14 @@ furtherTest("planned work on three etcd members", async (t) => {
   await t.step("a mark expires, and the member is started", async () => {
     await must(0, "maintain", "n3", "--for", "2s");
     await until("the mark expires", async () => /maintenance-expired on n3/.test(await must(0, "plan")));
-    await site.apply(config);
-    await site.mustBe(...THREE);
+    await site.reaches(config, ...THREE);
   });
 
   await t.step("a command runs in between, and may reboot the host or fail", async () => {
     assert.match(await must(0, "maintain", "n1", "--", "systemctl is-active etcd || :"), /^inactive$/m);
-    const before = await site.lab.must("n1", BOOT);
+    const before = await site.bootId("n1");
     await must(0, "maintain", "n1", "--", "systemctl", "reboot");
-    assert.notEqual(await site.lab.must("n1", BOOT), before);
+    assert.notEqual(await site.bootId("n1"), before);
     assert.match(await must(1, "maintain", "n1", "--", "sh", "-c", "exit 7"), /exit code 7/);
     await must(64, "maintain", "n1", "n2");
     await site.mustBe(...THREE);
@@ -91,8 +81,8 @@ furtherTest("planned work on three etcd members", async (t) => {
       [hours - 1, hours + 1].map((h) => new Date(Date.now() + h * 3_600_000).toISOString().slice(11, 16))
         .join("-");
     const [later, now] = [
-      await site.config(THREE, { policy: { reboot: { window: window(6) } } }),
-      await site.config(THREE, { policy: { reboot: { window: window(0) } } }),
+      site.config(THREE, { policy: { reboot: { window: window(6) } } }),
+      site.config(THREE, { policy: { reboot: { window: window(0) } } }),
     ];
     for (const host of ["n1", "n3"]) await site.lab.must(host, "touch /run/reboot-required");
     await site.mustBeSteady(later);
@@ -162,17 +152,8 @@ furtherTest("planned work on three etcd members", async (t) => {
   await t.step("recover ends the maintenance of the only host that is left", async () => {
     await must(0, "maintain", "n2");
     for (const host of ["n1", "n3"]) await site.lab.kill(host);
-    const alone = await site.config(["n2"], { policy: { deadAfter: "1s" } });
-    await commandsOf(site, alone)(
-      0,
-      "recover",
-      "metadata",
-      "--gone",
-      "n1",
-      "--gone",
-      "n3",
-      "--yes-lose-writes",
-    );
+    const alone = site.config(["n2"], { policy: { deadAfter: "1s" } });
+    await site.exits(alone, 0, "recover metadata --gone n1 --gone n3 --yes-lose-writes");
     await site.mustBe("n2");
   });
 });
@@ -180,8 +161,7 @@ furtherTest("planned work on three etcd members", async (t) => {
 furtherTest("five hosts that share etcd and ZooKeeper are rebooted under writers", async () => {
   await using site = await Ensemble.up("reboots", 5);
   const five = site.lab.hosts.map(({ name }) => name);
-  const config = site.config(five, { others: { metadata: { plugin: "etcd", members: five, policy } } });
-  await site.apply(config);
+  const config = await site.formed(five, { others: { metadata: { plugin: "etcd", members: five, policy } } });
   const must = commandsOf(site, config);
   assert.match(await must(3, "move-leader", "coordination"), /no command that transfers leadership/);
   assert.equal(
@@ -221,13 +201,10 @@ furtherTest("clients get the new addresses before a healthy member stops", async
   const script = `[ ! -e ${broken} ] && { tr -d '\\n'; curl -s -m 2 ${
     site.url("n1")
   }/health; echo; } >>${log}`;
-  const configOf = async (members: string[]) => {
-    const path = await site.config(members), settings = parse(await Deno.readTextFile(path));
-    settings.services.metadata.publish = [{ format: "etcdctl", file, command: ["/bin/sh", "-c", script] }];
-    await Deno.writeTextFile(path, stringify(settings));
-    return path;
-  };
-  const [before, after] = [await configOf(THREE), await configOf(["n2", "n3", "n4"])];
+  const publish = [{ format: "etcdctl", file, command: ["/bin/sh", "-c", script] }];
+  const configOf = (members: string[]) =>
+    editConfig(site.config(members), (service) => service.publish = publish);
+  const [before, after] = [configOf(THREE), configOf(["n2", "n3", "n4"])];
   await site.apply(before);
   await site.mustBeSteady(before);
   assert.equal(
@@ -243,8 +220,7 @@ furtherTest("clients get the new addresses before a healthy member stops", async
   await site.mustBe("n1", "n2", "n3", "n4");
 
   await Deno.remove(broken);
-  await site.apply(after);
-  await site.mustBe("n2", "n3", "n4");
+  await site.reaches(after, "n2", "n3", "n4");
   const lines = (await Deno.readTextFile(log)).trim().split("\n");
   assert.equal(lines.length, 2);
   assert.ok(lines[1]?.startsWith(`${["n2", "n3", "n4"].map((h) => site.url(h))}{"health":"true"`), lines[1]);

@@ -9,11 +9,10 @@ const SCRATCH = "/var/lib/quorate/metadata/backup";
 
 furtherTest("faults during maintenance cost no backup and delay no repair", async (t) => {
   await using site = await Site.up("faults", { hosts: 3, etcd: "3.5" });
-  const { lab } = site, plain = await site.config(members);
+  const { lab } = site, plain = site.config(members);
   await site.apply(plain);
   await site.put("n1", "key", "kept");
-  const onAll = async (command: string) =>
-    (await Promise.all(members.map((h) => lab.must(h, command)))).join("");
+  const onAll = async (command: string) => (await lab.each(members, command)).join("");
   const backups = () =>
     [...Deno.readDirSync(`${site.state}/snapshots/metadata`)].filter((e) => e.name.endsWith(".json"));
 
@@ -24,7 +23,7 @@ furtherTest("faults during maintenance cost no backup and delay no repair", asyn
     await Deno.writeTextFile(credentialsFile, "AWS_ACCESS_KEY_ID=a\nAWS_SECRET_ACCESS_KEY=b\n");
     const copyTo = [{ url: "s3://copies", endpoint: "http://127.0.0.1:8444", credentialsFile }];
     const run = site.start(
-      await site.config(members, { policy: { backup: { every: "6h", copyTo } } }),
+      site.config(members, { policy: { backup: { every: "6h", copyTo } } }),
       "apply",
       "-o",
       "json",
@@ -63,7 +62,7 @@ furtherTest("faults during maintenance cost no backup and delay no repair", asyn
 
   await t.step("the node cleans up after a manager that is killed during the verification", async () => {
     const run = site.start(
-      await site.config(members, { policy: { deadline: "8s" } }),
+      site.config(members, { policy: { deadline: "8s" } }),
       "backup",
       "metadata",
       "-o",

@@ -3,24 +3,20 @@
  *
  * @module
  */
-import { parse, stringify } from "yaml";
 import { type Lab, until } from "../../lab/mod.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import type { Site } from "./kit.ts";
+import { editConfig } from "./managed.ts";
 import { provideWeed } from "./outside_programs.ts";
 
 /** Adds alerts and metrics to a config. Returns a function that takes the alerts that were sent since its last call. */
 export function withSignals(config: string): () => readonly Message[] {
   const file = `${config}.alerts`;
   Deno.writeTextFileSync(file, "");
-  Deno.writeTextFileSync(
-    config,
-    stringify({
-      ...parse(Deno.readTextFileSync(config)),
-      alerts: { command: ["/bin/sh", "-c", `cat >>${file}; echo >>${file}`] },
-      metrics: { textfile: `${config}.prom` },
-    }),
-  );
+  editConfig(config, (_, all) => {
+    all.alerts = { command: ["/bin/sh", "-c", `cat >>${file}; echo >>${file}`] };
+    all.metrics = { textfile: `${config}.prom` };
+  });
   return () => {
     const lines = Deno.readTextFileSync(file).split("\n").filter((line) => line !== "");
     Deno.writeTextFileSync(file, "");

@@ -6,7 +6,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { stringify } from "yaml";
+import { parse, stringify } from "yaml";
 import type { Lab, Running } from "../../lab/mod.ts";
 import { until } from "../../lab/process.ts";
 
@@ -25,7 +25,7 @@ export interface More {
   readonly policy?: object;
   readonly options?: object;
   /** That all members should run. */
-  readonly version?: string;
+  readonly version?: string | undefined;
   readonly spares?: readonly string[];
 }
 
@@ -40,6 +40,15 @@ export const serviceConfig = (plugin: string, members: readonly string[], option
   options: { ...options, ...more.options },
   policy: { ...policy, ...more.policy },
 });
+
+/** Rewrites a config file. `change` gets its first service, and the whole document. */
+export function editConfig(path: string, change: (service: Parsed, all: Parsed) => unknown): string {
+  const all = parse(Deno.readTextFileSync(path));
+  change(Object.values(all.services)[0], all);
+  Deno.writeTextFileSync(path, stringify(all));
+  return path;
+}
+type Parsed = ReturnType<typeof parse>;
 
 /** The service's own client, which writes all the time. */
 export interface Client {
@@ -209,24 +218,39 @@ export abstract class Managed implements AsyncDisposable {
     return this.lab.spawn([...program(MAIN), ...this.#line(command, config, args)]);
   }
 
-  /** Applies, and expects this exit code; what the tool said is in the message of a failure. */
-  async apply(config: string, code = 0): Promise<Ran> {
-    const ran = await this.quorate(config, "apply", "-v");
-    assert.equal(ran.code, code, `apply ended with ${ran.code}:\n${ran.err}\n${ran.out}`);
-    return ran;
+  apply(config: string, code = 0): Promise<Ran> {
+    return this.exits(config, code, "apply -v");
   }
 
-  /** Runs a command line that must exit with this code, and returns all its output. */
-  async exits(config: string, code: number, line: string, ...more: readonly string[]): Promise<string> {
+  /** Runs a command that must exit with this code. `line` is split at its spaces, and `more` is not. */
+  async exits(config: string, code: number, line: string, ...more: readonly string[]): Promise<Ran> {
     const [command = "", ...args] = line.split(" ");
-    const { code: actual, out, err } = await this.quorate(config, command, ...args, ...more);
-    assert.equal(actual, code, `${line} exited with ${actual}:\n${err}\n${out}`);
+    const ran = await this.quorate(config, command, ...args, ...more);
+    assert.equal(ran.code, code, `${line} exited with ${ran.code}:\n${ran.err}\n${ran.out}`);
+    assert.doesNotMatch(ran.err + ran.out, /PRIVATE KEY-----\n/);
+    return ran;
+  }
+  /** The same, and returns all its output. */
+  async prints(...command: Parameters<Managed["exits"]>): Promise<string> {
+    const { out, err } = await this.exits(...command);
     return out + err;
+  }
+
+  /** Writes a config, applies it, and returns its path. */
+  async formed(...keys: Parameters<Managed["config"]>): Promise<string> {
+    const config = this.config(...keys);
+    await this.apply(config);
+    return config;
   }
 
   /** Applies, and then exactly these hosts are the members. */
   async reaches(config: string, ...hosts: readonly string[]): Promise<void> {
     await this.apply(config);
+    await this.mustBe(...hosts);
+  }
+  /** The same by as many runs as `applied` needs. */
+  async converges(config: string, ...hosts: readonly string[]): Promise<void> {
+    await this.applied(config);
     await this.mustBe(...hosts);
   }
 
@@ -255,8 +279,9 @@ export abstract class Managed implements AsyncDisposable {
     assert.equal(await this.revisions(), before, "nothing was touched");
   }
 
-  /** Another `apply` changes nothing, prints nothing, and exits with 0. */
-  async mustBeSteady(config: string): Promise<void> {
+  /** Another `apply` changes nothing, prints nothing, and exits with 0. If `hosts` are given, exactly they are the members. */
+  async mustBeSteady(config: string, ...hosts: readonly string[]): Promise<void> {
+    if (hosts.length > 0) await this.mustBe(...hosts);
     const before = await this.revisions();
     assert.deepEqual(await this.quorate(config, "apply"), { code: 0, out: "", err: "" }, "the second apply");
     assert.equal(await this.revisions(), before, "nothing was touched");

@@ -37,8 +37,8 @@ exec /usr/bin/etcdctl "$@"
 Deno.test("managers that meet, stop, die or lose their connections do no harm", async (t) => {
   await using site = await Site.up("managers", { hosts: 4 });
   const { lab } = site;
-  const three: Goal = { config: await site.config(THREE, { policy }), hosts: THREE };
-  const four: Goal = { config: await site.config(FOUR, { policy }), hosts: FOUR };
+  const three: Goal = { config: site.config(THREE, { policy }), hosts: THREE };
+  const four: Goal = { config: site.config(FOUR, { policy }), hosts: FOUR };
   const crash = new Crash(site, 1);
   await crash.converge(three.config);
 
@@ -187,7 +187,7 @@ Deno.test("managers that meet, stop, die or lose their connections do no harm", 
       await using sleeper = apply(three.config);
       await sleeper.says(began("hand-over:n4|remove:n4"), 60_000);
       Deno.kill(sleeper.pid, "SIGSTOP");
-      await Promise.all(FOUR.map((host) => lab.must(host, HANG_UP)));
+      await lab.each(FOUR, HANG_UP);
       await allFree(60_000);
       // The other manager's config keeps the fourth member.
       site.forget();
@@ -208,7 +208,7 @@ Deno.test("managers that meet, stop, die or lose their connections do no harm", 
       for (const step of steps) {
         await using running = apply(four.config);
         await running.says(began(step), 60_000);
-        await Promise.all(FOUR.map((host) => lab.must(host, HANG_UP)));
+        await lab.each(FOUR, HANG_UP);
         const { code, outcome, why, err } = await ended(running);
         assert([0, 3, 5].includes(code), `${code} ${outcome} ${why} ${err}`);
         await crash.converge(four.config);

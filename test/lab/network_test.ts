@@ -1,9 +1,9 @@
 /** Firewalls between members, and units that depend on the service: what only a real kernel and a real systemd show. */
 import assert from "node:assert/strict";
-import { parse, stringify } from "yaml";
 import { until } from "../../lab/mod.ts";
 import { provide } from "../../lab/setup.ts";
 import { DATA, Site } from "./kit.ts";
+import { editConfig } from "./managed.ts";
 
 const DEPENDENT = (needs: string) =>
   `[Unit]\nAfter=${needs}\nRequires=${needs}\n[Service]\nExecStart=/bin/sleep infinity\n`;
@@ -12,8 +12,7 @@ Deno.test("blocked ports and dependent units", async (t) => {
   await provide({ iptables: "a firewall that rejects connections" });
   await using site = await Site.up("network", { hosts: 4 });
   const { lab } = site;
-  const three = await site.config(["n1", "n2", "n3"]);
-  await site.apply(three);
+  await site.formed(["n1", "n2", "n3"]);
   /** The rules are set from outside, because the hosts may not change their own. */
   const firewall = async (host: string, rule: string) => {
     const args = ["netns", "exec", `ql.${lab.name}.${host}`, "iptables", ...rule.split(" ")];
@@ -24,17 +23,17 @@ Deno.test("blocked ports and dependent units", async (t) => {
   await t.step("a dead member stays until the new node's peer port can be reached", async () => {
     await firewall("n4", "-A INPUT -p tcp --dport 2380 -j REJECT");
     await lab.must("n3", "systemctl stop etcd");
-    const { err } = await site.apply(await site.config(["n1", "n2", "n4"]), 3);
+    const { err } = await site.apply(site.config(["n1", "n2", "n4"]), 3);
     assert.match(err, /S28 .*n1 cannot reach n4 at .*, peer port 2380 \(refused\)/);
     assert.equal((await site.members("n1")).length, 3);
     assert.equal(await lab.must("n4", "ss -Hlnt 'sport = 2380 or sport = 2379'"), "", "no listener is left");
-    await site.apply(await site.config(["n1", "n2", "n3"]));
+    await site.formed(["n1", "n2", "n3"]);
   });
 
   await t.step("status and hosts report voters that cannot reach each other", async () => {
     const n2 = lab.hosts.find((h) => h.name === "n2")?.address;
     await firewall("n3", `-A INPUT -s ${n2} -p tcp --dport 2380 --syn -j REJECT`);
-    const config = await site.config(["n1", "n2", "n3"]);
+    const config = site.config(["n1", "n2", "n3"]);
     const { out } = await site.quorate(config, "status");
     assert.match(
       out,
@@ -48,12 +47,11 @@ Deno.test("blocked ports and dependent units", async (t) => {
     await lab.must("n3", "cat >/etc/systemd/system/patroni.service", { stdin: DEPENDENT("etcd.service") });
     await lab.must("n3", "cat >/etc/systemd/system/pool.service", { stdin: DEPENDENT("patroni.service") });
     await lab.must("n3", "systemctl daemon-reload && systemctl start pool");
-    await site.refuses(await site.config(["n1", "n2"]), "S29", /patroni.service, pool.service/);
-    const config = await site.config(["n1", "n2", "n3"]);
+    await site.refuses(site.config(["n1", "n2"]), "S29", /patroni.service, pool.service/);
+    const config = site.config(["n1", "n2", "n3"]);
     const plan = await site.quorate(config, "rebuild", "metadata", "n3", "--dry-run");
     assert.match(plan.out, /also stops patroni.service, pool.service/);
-    const { code, err } = await site.quorate(config, "rebuild", "metadata", "n3");
-    assert.equal(code, 0, err);
+    await site.exits(config, 0, "rebuild metadata n3");
     assert.match(await lab.must("n3", `ls -d ${DATA}.quorate-*`), /quorate-\d+T/);
     await site.mustBe("n1", "n2", "n3");
     await until("both units run", async () => (await lab.on("n3", "systemctl is-active pool")).code === 0);
@@ -61,7 +59,7 @@ Deno.test("blocked ports and dependent units", async (t) => {
   });
 
   await t.step("a playbook that opens the ports runs before the network is checked", async () => {
-    const config = await site.config(["n1", "n2", "n3", "n4"]);
+    const config = site.config(["n1", "n2", "n3", "n4"]);
     const withStep = async (name: string, command: string) => {
       await Deno.writeTextFile(
         `${config}.${name}.ts`,
@@ -70,15 +68,12 @@ Deno.test("blocked ports and dependent units", async (t) => {
         const open = step("open", run(sh\`${command}\`), { on: management, effect: nothing, idempotent: true });
         export default extend(etcdPlaybook, { add: { before: { "register-learner": () => [open] } } });`,
       );
-      const settings = parse(await Deno.readTextFile(config));
-      settings.services.metadata.playbook = `${config}.${name}.ts`;
-      await Deno.writeTextFile(config, stringify(settings));
+      editConfig(config, (service) => service.playbook = `${config}.${name}.ts`);
     };
     await withStep("idle", "true");
     assert.match((await site.quorate(config, "apply")).err, /S28 .*cannot reach n4/);
     assert.equal((await site.members("n1")).length, 3);
     await withStep("opens", `ip netns exec ql.${lab.name}.n4 iptables -F INPUT`);
-    await site.apply(config);
-    await site.mustBe("n1", "n2", "n3", "n4");
+    await site.reaches(config, "n1", "n2", "n3", "n4");
   });
 });

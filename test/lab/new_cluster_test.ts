@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { cluster, DIR } from "./certs_etcd_kit.ts";
-import { exits, setIssue, THREE } from "./certs_kit.ts";
+import { setIssue, THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";
 import type { Managed } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
@@ -83,26 +83,26 @@ furtherTest("etcd with issued certificates comes back after a total loss, and no
 for (const version of ["3.4", "3.5", "3.7"] as const) {
   furtherTest(`clients of etcd ${version} notice a second restore of the same backup`, async () => {
     await using site = await Site.up("rerestore", { hosts: 2, ...version !== "3.4" && { etcd: version } });
-    const config = await site.config(["n1", "n2"], {
+    const config = site.config(["n1", "n2"], {
       policy: { deadAfter: "0s", backup: { copyTo: [await copiesIn(site)] } },
     });
     const revision = async (): Promise<bigint> =>
       BigInt(/"revision":(\d+)/.exec((await site.etcdctl("n2", "get kept -w json")).out)?.[1] ?? -1);
     await site.apply(config);
     await site.put("n1", "kept", "yes");
-    await exits(site, config, 0, "backup metadata");
+    await site.exits(config, 0, "backup metadata");
     for (let round = 0; round < 2; round++) {
       await site.put("n1", "lost", "yes");
       const seen = await revision();
       await loseAll(site);
-      await exits(site, config, 0, `restore metadata ${RESTORE}`);
+      await site.exits(config, 0, `restore metadata ${RESTORE}`);
       assert.ok(await revision() > seen, `${await revision()} after ${seen}`);
       const watch = await site.etcdctl("n2", `watch --rev ${seen + 1n} lost`);
       assert.match(watch.err + watch.out, /required revision has been compacted/);
       assert.deepEqual([await site.get("n2", "kept"), await site.get("n2", "lost")], ["yes", ""]);
     }
     await site.put("n2", "later", "yes");
-    assert.match((await exits(site, config, 0, "backup metadata -v")).err, /verified: 2 keys/);
+    assert.match((await site.exits(config, 0, "backup metadata -v")).err, /verified: 2 keys/);
     await site.mustBeSteady(config);
   });
 }
@@ -113,7 +113,7 @@ furtherTest(
     await using site = await Site.up("rebuilt", { hosts: 1, etcd: "3.5" });
     const { lab } = site, target = `ssh://root@${lab.hosts[0]?.address}/srv/share`;
     const backup = { every: "1s", retain: { last: 1, daily: 0, weekly: 0 }, copyTo: [target] };
-    const config = await site.config(["n1"], { policy: { deadAfter: "0s", backup } });
+    const config = site.config(["n1"], { policy: { deadAfter: "0s", backup } });
     const [client, peer] = [site.url("n1"), site.url("n1").replace(":2379", ":2380")];
     const rebuild = async (): Promise<void> => {
       await loseAll(site);
@@ -151,7 +151,7 @@ furtherTest(
         );
         assert.deepEqual([(await copies())[0], (await copies()).length], [old, 3]);
         assert.match(
-          (await exits(site, config, 3, "restore metadata --dry-run")).err,
+          (await site.exits(config, 3, "restore metadata --dry-run")).err,
           /was rebuilt.*20 keys.*30 keys/s,
         );
       },
@@ -165,7 +165,7 @@ furtherTest(
     await t.step("a share of the SSH target is not mounted", async () => {
       await lab.must("n1", "echo 'nas:/b /srv/share nfs noauto 0 0' >>/etc/fstab");
       assert.match(
-        (await exits(site, config, 1, "backup metadata")).err,
+        (await site.exits(config, 1, "backup metadata")).err,
         /\/srv\/share is in \/etc\/fstab, but is not mounted/,
       );
     });
@@ -202,7 +202,7 @@ furtherTest("clients of ZooKeeper notice a second restore of the same backup", a
   assert.ok(await site.note("n1", "kept"));
   const open = await session(site);
   assert.equal(await session(site, open), open);
-  const { err } = await exits(site, config, 0, "backup coordination");
+  const { err } = await site.exits(config, 0, "backup coordination");
   await t.step("the manifest has the number of znodes, and when the ensemble was created", async () => {
     const { entries, landmarks } = JSON.parse(
       await Deno.readTextFile(`${/(\S+)\.snapshot$/m.exec(err)?.[1]}.json`),
@@ -219,17 +219,17 @@ furtherTest("clients of ZooKeeper notice a second restore of the same backup", a
     await t.step(`restore ${round}`, async () => {
       const seen = await zxid();
       await loseAll(site, "/etc/zookeeper/quorate");
-      await exits(site, config, 0, `restore coordination ${RESTORE}`);
+      await site.exits(config, 0, `restore coordination ${RESTORE}`);
       assert.ok(await zxid() >> 32n > seen >> 32n, `${await zxid()} after ${seen}`);
       assert.deepEqual([...await site.noted("n3")], ["kept"]);
       assert.equal(await session(site, open), undefined);
     });
   }
   await t.step("no ensemble is formed beside the copy", async () => {
-    await exits(site, config, 0, "backup coordination");
+    await site.exits(config, 0, "backup coordination");
     await loseAll(site, "/etc/zookeeper/quorate");
     assert.match((await site.apply(config, 3)).err, /S1 .*it has 2 backups/);
-    await exits(site, config, 0, "restore coordination --dry-run");
+    await site.exits(config, 0, "restore coordination --dry-run");
   });
 });
 
@@ -244,12 +244,12 @@ furtherTest(
       JSON.parse(await site.lab.must("n1", "ceph daemon mon.n1 mon_status")).monmap.epoch;
     await site.apply(config);
     assert.ok(await site.note("n1", "kept"));
-    await exits(site, config, 0, "backup storage");
+    await site.exits(config, 0, "backup storage");
     for (let round = 0; round < 2; round++) {
       const seen = await epoch();
       await loseAll(site);
       assert.match((await site.apply(config, 3)).err, /S1 .*it has 1 backup/);
-      await exits(site, config, 0, `restore storage ${RESTORE}`);
+      await site.exits(config, 0, `restore storage ${RESTORE}`);
       assert.ok(await epoch() > seen, `${await epoch()} after ${seen}`);
       assert.ok((await site.noted("n1")).has("kept"));
     }
@@ -260,17 +260,15 @@ furtherTest("recover and restore find a missing tool before any ZooKeeper server
   await using site = await Ensemble.up("zktools", 3);
   const { lab } = site, config = site.config(THREE, { policy: { deadAfter: "0s" } });
   await site.apply(config);
-  await exits(site, config, 0, "backup coordination");
+  await site.exits(config, 0, "backup coordination");
   // The running server keeps its open files.
   await lab.must("n1", "mkdir /root/jars && mv /usr/share/java/slf4j-api*.jar /root/jars/");
   await t.step("while the ensemble serves", async () => {
-    const { err } = await exits(site, config, 3, "restore coordination --dry-run");
+    const { err } = await site.exits(config, 3, "restore coordination --dry-run");
     assert.match(err, /restore would fail on n1: .*lacks jars[^]*the quorum is held[^]*policy\.paused/);
   });
   await t.step("after the quorum is lost", async () => {
-    await Promise.all(
-      ["n2", "n3"].map((host) => lab.must(host, `systemctl stop zookeeper; rm -rf ${site.data}/*`)),
-    );
+    await lab.each(["n2", "n3"], `systemctl stop zookeeper; rm -rf ${site.data}/*`);
     await until("n1 has no leader", async () => await site.mode("n1") === undefined, 60_000);
     for (const command of ["recover", "restore"]) {
       const { err } = await site.quorate(config, command, "coordination", RESTORE);
@@ -280,7 +278,7 @@ furtherTest("recover and restore find a missing tool before any ZooKeeper server
   });
   await t.step("once the tool is back", async () => {
     await lab.must("n1", "mv /root/jars/* /usr/share/java/");
-    await exits(site, config, 0, `restore coordination --from n2 ${RESTORE}`);
+    await site.exits(config, 0, `restore coordination --from n2 ${RESTORE}`);
     await site.mustBe(...THREE);
   });
 });

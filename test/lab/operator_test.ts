@@ -12,7 +12,7 @@ furtherTest("the output of a night with a dead host and a lost quorum", async (t
   const { lab } = site;
   const alerts = `${lab.dir}/alerts`;
   const configOf = async (...members: readonly string[]): Promise<string> => {
-    const path = await site.config(members, { policy: { deadAfter: "1s", alertAfter: "0s" } });
+    const path = site.config(members, { policy: { deadAfter: "1s", alertAfter: "0s" } });
     await Deno.writeTextFile(path, `alerts: { command: [/usr/bin/tee, -a, ${alerts}] }\n`, { append: true });
     return path;
   };

@@ -24,8 +24,8 @@ async function addWhileThirdIsSilent(
   cases: readonly (readonly [seconds: number, silence: Silence])[],
 ): Promise<void> {
   const { lab } = site;
-  const three = await site.config(["n1", "n2", "n3"]);
-  const four = await site.config(["n1", "n2", "n3", "n4"]);
+  const three = site.config(["n1", "n2", "n3"]);
+  const four = site.config(["n1", "n2", "n3", "n4"]);
   await site.apply(three);
   await using writer = new Writer(site);
   for (const [seconds, silence] of cases) {
@@ -33,8 +33,7 @@ async function addWhileThirdIsSilent(
       silence === "cut" ? "cut off" : "cut off from the other hosts"
     } ${seconds} s before an add`;
     await t.step(`${name}: the quorum is held all the time`, async () => {
-      await site.applied(three);
-      await site.mustBe("n1", "n2", "n3");
+      await site.converges(three, "n1", "n2", "n3");
       await writer.goesOn("before the cut");
       await lab[silence]("n3");
       // The wait is the case itself: how long etcd has had to notice.
@@ -46,8 +45,7 @@ async function addWhileThirdIsSilent(
       assert.deepEqual(odd, [], "no voter that never started");
       console.log(`${name}: exit ${code}, ${(await site.members("n1")).length} members`);
       await healed(site, "n3");
-      await site.applied(four);
-      await site.mustBe("n1", "n2", "n3", "n4");
+      await site.converges(four, "n1", "n2", "n3", "n4");
     });
   }
   await writer.judged("n1");
@@ -63,7 +61,7 @@ Deno.test("an add while the third member is silent, on etcd 3.5", async (t) => {
   await addWhileThirdIsSilent(site, t, cases);
 
   await furtherStep(t, "the control: etcd itself accepts the add that costs the quorum", async () => {
-    await site.applied(await site.config(["n1", "n2", "n3"]));
+    await site.applied(site.config(["n1", "n2", "n3"]));
     await site.lab.cut("n3");
     // Within about five seconds of a connection etcd refuses every change, so it is asked again like by any operator.
     await until("etcd accepts the add", async () => {

@@ -1,9 +1,10 @@
 /** Debian's Patroni as a client of etcd, which learns the members only from `publish:`. Nothing is installed. */
 import assert from "node:assert/strict";
-import { parse, stringify } from "yaml";
+import { stringify } from "yaml";
 import { debianPackages } from "../../lab/packages.ts";
 import { sh, until } from "../../lab/process.ts";
 import { Site } from "./kit.ts";
+import { editConfig } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
 const MS = { timeoutMs: 120_000 };
@@ -62,26 +63,25 @@ furtherTest("Patroni keeps its leader key while all three etcd members are repla
       },
     }),
   );
-  const configOf = async (members: string[]) => {
-    const path = await site.config(members, { policy: { moveAll: true } });
-    const settings = parse(await Deno.readTextFile(path));
-    const command = ["/bin/sh", "-c", RESTART, dir];
-    settings.services.metadata.publish = [{ format: "patroni", file: `${dir}/conf/etcd.yml`, command }];
-    await Deno.writeTextFile(path, stringify(settings));
-    return path;
-  };
+  const publish = [{
+    format: "patroni",
+    file: `${dir}/conf/etcd.yml`,
+    command: ["/bin/sh", "-c", RESTART, dir],
+  }];
+  const configOf = (members: string[]) =>
+    editConfig(site.config(members, { policy: { moveAll: true } }), (service) => service.publish = publish);
   const keyOn = async (host: string) =>
     JSON.parse((await site.etcdctl(host, "get /service/db/leader -w json")).out).kvs?.[0];
   const log = () => Deno.readTextFile(`${dir}/log`);
 
-  await site.apply(await configOf(["n1", "n2", "n3"]));
+  await site.apply(configOf(["n1", "n2", "n3"]));
   site.lab.spawn(["sh", "-c", SUPERVISE, dir]);
   await until("Patroni leads", async () => await keyOn("n1") !== undefined, 90_000).catch(async () =>
     assert.fail(await log())
   );
   const before = await keyOn("n1");
 
-  await site.applied(await configOf(["n4", "n5", "n6"]));
+  await site.applied(configOf(["n4", "n5", "n6"]));
   await site.mustBe("n4", "n5", "n6");
   const renewals = async () => (await log()).match(/the leader with the lock/g)?.length ?? 0;
   const earlier = await renewals();

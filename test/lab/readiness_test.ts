@@ -1,6 +1,5 @@
 /** What an emergency needs is reported while the cluster is healthy, and the report ends when its cause is gone. */
 import assert from "node:assert/strict";
-import { parseDocument } from "yaml";
 import type { Lab } from "../../lab/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { enablePasswords, THREE } from "./etcd_field_kit.ts";
@@ -49,12 +48,6 @@ const listening = (host: string, port: number): Fault => ({
   reported: new RegExp(`replacement by a spare would fail on ${host}: port ${port} of ${host} is in use`),
 });
 
-function addSpare(config: string, service: string): void {
-  const document = parseDocument(Deno.readTextFileSync(config));
-  document.setIn(["services", service, "spares"], ["n4"]);
-  Deno.writeTextFileSync(config, document.toString());
-}
-
 /** Fails if the work changes a file outside the members' data, or leaves a temporary folder or a unit behind. */
 async function changesNothing(lab: Lab, work: () => Promise<unknown>): Promise<void> {
   const onAll = (script: string) => Promise.all(lab.hosts.map(({ name }) => lab.must(name, script)));
@@ -73,9 +66,8 @@ for (const etcd of ["3.4", "3.7"] as const) {
     async () => {
       await using site = await Site.up("ready-etcd", { hosts: 4, etcd });
       const { lab } = site;
-      await site.apply(await site.config(THREE));
-      const options = await enablePasswords(site), config = await site.config(THREE, { options });
-      addSpare(config, "metadata");
+      await site.formed(THREE);
+      const options = await enablePasswords(site), config = site.config(THREE, { options, spares: ["n4"] });
       for (
         const line of [
           "user add app:example",
@@ -143,9 +135,8 @@ furtherTest(
   "Ceph: a missing tool, an invalid key and a spare whose port is in use are reported",
   async () => {
     await using site = await Monitors.up("ready-ceph", 4);
-    const { lab } = site, config = site.config(THREE, { options: { createCluster: false } });
-    await site.apply(site.config(THREE));
-    addSpare(config, "storage");
+    const { lab } = site, config = site.config(THREE, { options: { createCluster: false }, spares: ["n4"] });
+    await site.formed(THREE);
     const check = () => site.quorate(config, "status", "--check");
     await changesNothing(lab, check);
 

@@ -1,16 +1,13 @@
 /** Rolling reboots on real hosts that are slow to boot, dead, or refuse to reboot. */
 import assert from "node:assert/strict";
-import { parse, stringify } from "yaml";
 import { until } from "../../lab/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Site } from "./kit.ts";
-import type { Managed } from "./managed.ts";
+import { editConfig, type Managed } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
-import { editService } from "./spares_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const THREE = ["n1", "n2", "n3"];
-const bootOf = (site: Managed, host: string) => site.lab.must(host, "cut -d ' ' -f 22 /proc/1/stat");
 
 /** The unit fails until 8 s after SSH is up, as if it lacked a mount, and systemd does not try again. */
 const LATE = `printf '%s\\n' '[Service]' Restart=no 'ExecStartPre=+/bin/test -e /run/late' >$dropin/late.conf
@@ -29,7 +26,7 @@ for (const [name, up] of Object.entries(services)) {
     `${name}: a member that cannot start in the first seconds after a boot does not end the reboot`,
     async () => {
       await using site = await up();
-      const config = await site.config(THREE), two = ["n2", "n3"];
+      const config = site.config(THREE), two = ["n2", "n3"];
       await site.apply(config);
       for (const host of two) {
         await site.lab.must(
@@ -39,10 +36,9 @@ for (const [name, up] of Object.entries(services)) {
           }.service.d; mkdir -p $dropin; ${LATE}`,
         );
       }
-      const before = await Promise.all(two.map((host) => bootOf(site, host)));
-      const { code, err } = await site.quorate(config, "reboot", ...two);
-      assert.equal(code, 0, err);
-      for (const [at, host] of two.entries()) assert.notEqual(await bootOf(site, host), before[at]);
+      const before = await Promise.all(two.map((host) => site.bootId(host)));
+      await site.exits(config, 0, "reboot", ...two);
+      for (const [at, host] of two.entries()) assert.notEqual(await site.bootId(host), before[at]);
       await site.mustBe(...THREE);
     },
   );
@@ -53,24 +49,23 @@ furtherTest(
   async () => {
     await using site = await Site.up("by-policy", { hosts: 4 });
     const { lab } = site, log = `${lab.dir}/alerts`;
-    await site.apply(await site.config(THREE));
+    await site.formed(THREE);
     const window = [-1, 1].map((h) => new Date(Date.now() + h * 3_600_000).toISOString().slice(11, 16)).join(
       "-",
     );
-    const config = await site.config(THREE, { policy: { reboot: { window }, alertAfter: "0s" } });
-    editService(config, (service) => service.spares = ["n4"]);
+    const config = site.config(THREE, { policy: { reboot: { window }, alertAfter: "0s" }, spares: ["n4"] });
     const alerts = {
       on: ["refusal", "failure", "recovery"],
       command: ["/bin/sh", "-c", `{ cat; echo; } >>${log}`],
     };
-    Deno.writeTextFileSync(config, stringify({ ...parse(Deno.readTextFileSync(config)), alerts }));
+    editConfig(config, (_, all) => all.alerts = alerts);
     Deno.writeTextFileSync(log, "");
     const sent = () => Deno.readTextFileSync(log);
     const applyUntil = (what: string, isDone: () => Promise<boolean> | boolean) =>
       until(what, async () => (await site.quorate(config, "apply"), await isDone()), 180_000);
     const isRebooted = async (host: string) => {
-      const before = await bootOf(site, host);
-      return async () => await bootOf(site, host).catch(() => before) !== before;
+      const before = await site.bootId(host);
+      return async () => await site.bootId(host).catch(() => before) !== before;
     };
 
     const [n2, n3] = [await isRebooted("n2"), await isRebooted("n3")];

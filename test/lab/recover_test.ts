@@ -22,7 +22,7 @@ const [, ...GONE] = DONE;
 async function up(name: string, hosts: number, etcd: "3.4" | "3.5") {
   const site = await Site.up(name, { hosts, etcd });
   const members = site.lab.hosts.map((h) => h.name);
-  const config = await site.config(members, { policy: { deadAfter: "0s", stabilize: "0s" } });
+  const config = site.config(members, { policy: { deadAfter: "0s", stabilize: "0s" } });
   const text = await Deno.readTextFile(config);
   await Deno.writeTextFile(config, text.replace("connectTimeout: 3s", "connectTimeout: 2s"));
   await site.apply(config);
@@ -38,8 +38,7 @@ async function killedAfter(site: Site, config: string, step: string, gone: reado
 
 /** Recovers; the exit code is that of the loop that follows, and hosts that are gone keep that from its end. */
 async function recovered(site: Site, config: string, ...args: readonly string[]): Promise<string> {
-  const ran = await site.quorate(config, "recover", "metadata", "--yes-lose-writes", ...args);
-  assert.equal(ran.code, 5, `recover ended with ${ran.code}:\n${ran.err}`);
+  const ran = await site.exits(config, 5, "recover metadata --yes-lose-writes", ...args);
   return ran.err;
 }
 
@@ -68,8 +67,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     async () => {
       await lab.kill("n2");
       await lab.kill("n3");
-      const open = await site.quorate(config, "recover", "metadata", "--yes-lose-writes", "--gone", "n2");
-      assert.equal(open.code, 3);
+      const open = await site.exits(config, 3, "recover metadata --yes-lose-writes --gone n2");
       assert.match(open.err, /S19 {4}n3 cannot be asked/);
       const wrong = await site.quorate(
         config,
@@ -112,8 +110,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
         return (await site.etcdctl("n1", "get witness")).code === 0;
       }, 90_000);
       await lab.boot("n3");
-      await site.applied(config);
-      await site.mustBe("n1", "n2", "n3");
+      await site.converges(config, "n1", "n2", "n3");
       await writer.goesOn("with all of it back");
       assert.equal(
         (await lab.must("n1", `ls -d ${DATA}.quorate-* || true`)).includes("-next"),
@@ -134,8 +131,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     await lab.kill("n3");
     acknowledged = writer.count;
     await lab.boot("n1");
-    const shown = await site.quorate(config, "recover", ...SHOWN, "-v");
-    assert.equal(shown.code, 0, shown.err);
+    const shown = await site.exits(config, 0, "recover", ...SHOWN, "-v");
     assert.match(
       shown.err,
       /begins with {2}the disk of n1, whose log ends at term \d+, index \d+; no other disk/,
@@ -163,8 +159,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     await lab.boot("n3");
     const { err } = await site.apply(config);
     assert.match(err, /retire n3/);
-    await site.mustBe("n1", "n2", "n3");
-    await site.mustBeSteady(config);
+    await site.mustBeSteady(config, "n1", "n2", "n3");
     const aside = await lab.must("n3", `ls -d ${DATA}.quorate-*`);
     assert.notEqual(aside, "", "its data is set aside");
   });
@@ -185,7 +180,7 @@ if (long) {
     await using writer = new Writer(site, 5);
     await writer.goesOn("at first");
     const lostHosts = ["n3", "n4", "n5"];
-    const two = await site.config(["n1", "n2"], { nodes: ["n1", "n2"] });
+    const two = site.config(["n1", "n2"], { nodes: ["n1", "n2"] });
     let acknowledged = 0;
 
     await t.step("of two disks the one that goes further is taken, with all that is in its log", async () => {
@@ -206,8 +201,7 @@ if (long) {
         /S20 {4}the lock on n\d could not be taken/,
         "two of five nodes are no majority to grow with",
       );
-      await site.apply(two);
-      await site.mustBe("n1", "n2");
+      await site.reaches(two, "n1", "n2");
       await writer.goesOn("in the new cluster");
     });
 
@@ -217,8 +211,7 @@ if (long) {
         await Promise.all(lostHosts.map((host) => lab.boot(host)));
         await site.serving("n3");
         await site.applied(config);
-        await site.mustBe("n1", "n2", "n3", "n4", "n5");
-        await site.mustBeSteady(config);
+        await site.mustBeSteady(config, "n1", "n2", "n3", "n4", "n5");
       },
     );
 

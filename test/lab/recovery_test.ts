@@ -13,8 +13,8 @@ const typed = (heading: string): string => {
 Deno.test("the page on recovery leads from a lost majority to three healthy members", async () => {
   await using site = await Site.up("recovery", { hosts: 3 });
   const { lab } = site;
-  const one = await site.config(["n1"]), three = await site.config(["n1", "n2", "n3"]);
-  await site.apply(await site.config(["n1", "n2"]));
+  const one = site.config(["n1"]), three = site.config(["n1", "n2", "n3"]);
+  await site.formed(["n1", "n2"]);
   await site.put("n1", "early", "kept");
   await site.apply(three);
   await site.put("n1", "late", "lost");
@@ -42,8 +42,7 @@ Deno.test("the page on recovery leads from a lost majority to three healthy memb
 
   await site.apply(one);
   await site.apply(three);
-  await site.mustBe("n1", "n2", "n3");
-  await site.mustBeSteady(three);
+  await site.mustBeSteady(three, "n1", "n2", "n3");
   assert.equal(await site.get("n3", "early"), "kept");
   assert.equal(await site.get("n3", "late"), "", "what was written after the snapshot");
   assert.ok((await site.members("n1")).every((m) => m.id !== id), "another identity");

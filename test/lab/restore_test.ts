@@ -18,8 +18,8 @@ Deno.test("a snapshot begins again over what is left, and on empty hosts", async
   await using site = await Site.up("rcrest", { hosts: 3, tls: true });
   const { lab } = site;
   const policy = { deadAfter: "0s", stabilize: "0s" };
-  const two = await site.config(["n1", "n2"], { policy });
-  const three = await site.config(["n1", "n2", "n3"], { policy });
+  const two = site.config(["n1", "n2"], { policy });
+  const three = site.config(["n1", "n2", "n3"], { policy });
   await site.apply(two);
   await site.put("n1", "early", "kept");
   await site.apply(three);
@@ -54,7 +54,7 @@ Deno.test("a snapshot begins again over what is left, and on empty hosts", async
         assert.match(err, says);
       }
       assert.equal(await site.revisions(), before, "nothing was touched");
-      await Promise.all(["n1", "n2", "n3"].map((h) => lab.must(h, "systemctl stop etcd")));
+      await lab.each(["n1", "n2", "n3"], "systemctl stop etcd");
       const { code, err } = await restore("--snapshot", newer, "--foreign");
       assert.equal(code, 3, err);
       assert.match(
@@ -85,8 +85,7 @@ Deno.test("a snapshot begins again over what is left, and on empty hosts", async
     const { code, err } = await restore();
     assert.equal(code, 0, err);
     assert.match(err, /may be lost {2}every write since revision \d+; n3 may hold some of those writes/);
-    await site.mustBe("n1", "n2", "n3");
-    await site.mustBeSteady(three);
+    await site.mustBeSteady(three, "n1", "n2", "n3");
     assert.equal(await site.get("n3", "early"), "kept");
     assert.equal(await site.get("n3", "late"), "", "what was written after the snapshot");
     assert.match(await lab.must("n3", `ls -d ${DATA}.quorate-*`), /default\.quorate-\S+/, "set aside");
@@ -96,8 +95,7 @@ Deno.test("a snapshot begins again over what is left, and on empty hosts", async
     await site.reset();
     const { code, err } = await restore("--snapshot", kept, "--from", "n2");
     assert.equal(code, 0, err);
-    await site.mustBe("n1", "n2", "n3");
-    await site.mustBeSteady(three);
+    await site.mustBeSteady(three, "n1", "n2", "n3");
     assert.equal(await site.get("n1", "early"), "kept");
   });
 });

@@ -28,14 +28,13 @@ Deno.test("a runbook that a person types does what apply does", async (t) => {
   await using site = await Site.up("runbook", { hosts: 4, tls: true });
   const { lab } = site;
   const policy = { stabilize: "0s" };
-  const three = await site.config(["n1", "n2", "n3"], { policy });
-  const four = await site.config(["n1", "n2", "n3", "n4"], { policy });
-  const other = await site.config(["n1", "n2", "n4"], { policy });
+  const three = site.config(["n1", "n2", "n3"], { policy });
+  const four = site.config(["n1", "n2", "n3", "n4"], { policy });
+  const other = site.config(["n1", "n2", "n4"], { policy });
 
   /** Types the plan of a config; what each section answered is in the message of a failure. */
   const type = async (config: string): Promise<void> => {
-    const { code, out } = await site.quorate(config, "plan", "-o", "sh");
-    assert.equal(code, 0);
+    const { out } = await site.exits(config, 0, "plan -o sh");
     const sections = sectionsOf(out);
     assert(sections.length > 0, out);
     for (const { title, host, text } of sections) {
@@ -54,22 +53,19 @@ Deno.test("a runbook that a person types does what apply does", async (t) => {
 
   await t.step("bootstrap", async () => {
     await type(three);
-    await site.mustBe("n1", "n2", "n3");
-    await site.mustBeSteady(three);
+    await site.mustBeSteady(three, "n1", "n2", "n3");
     await site.put("n1", "kept", "yes");
   });
 
   await furtherStep(t, "add", async () => {
     await type(four);
-    await site.mustBe("n1", "n2", "n3", "n4");
-    await site.mustBeSteady(four);
+    await site.mustBeSteady(four, "n1", "n2", "n3", "n4");
   });
 
   await furtherStep(t, "remove the leader", async () => {
     await site.lead("n4", ["n1", "n2", "n3", "n4"]);
     await type(three);
-    await site.mustBe("n1", "n2", "n3");
-    await site.mustBeSteady(three);
+    await site.mustBeSteady(three, "n1", "n2", "n3");
     assert.equal(
       (await lab.on("n4", `pidof etcd; ls -A ${DATA}`)).stdout,
       "",
@@ -79,8 +75,7 @@ Deno.test("a runbook that a person types does what apply does", async (t) => {
 
   await t.step("replace", async () => {
     await type(other);
-    await site.mustBe("n1", "n2", "n4");
-    await site.mustBeSteady(other);
+    await site.mustBeSteady(other, "n1", "n2", "n4");
   });
 
   await t.step("repairWiped", async () => {
@@ -88,18 +83,16 @@ Deno.test("a runbook that a person types does what apply does", async (t) => {
     await lab.wipe("n2", DATA);
     await site.serving("n1");
     await type(other);
-    await site.mustBe("n1", "n2", "n4");
-    await site.mustBeSteady(other);
+    await site.mustBeSteady(other, "n1", "n2", "n4");
     assert.equal(await site.get("n2", "kept"), "yes");
   });
 
   await furtherStep(t, "repairConfig", async () => {
-    const config = await site.config(["n1", "n2", "n4"], {
+    const config = site.config(["n1", "n2", "n4"], {
       policy,
       options: { env: { ETCD_SNAPSHOT_COUNT: "20000" } },
     });
     await type(config);
-    await site.mustBe("n1", "n2", "n4");
-    await site.mustBeSteady(config);
+    await site.mustBeSteady(config, "n1", "n2", "n4");
   });
 });

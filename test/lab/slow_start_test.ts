@@ -7,21 +7,21 @@ import { long } from "./scope.ts";
 Deno.test("a start outlives systemd's limit and the run that began it", async () => {
   await using site = await Site.up("slow-start", { hosts: 2 });
   const { lab } = site;
-  await site.apply(await site.config(["n1"], { nodes: ["n1", "n2"] }));
+  await site.formed(["n1"], { nodes: ["n1", "n2"] });
   await lab.must(
     "n2",
     `mkdir -p /etc/systemd/system/etcd.service.d
     printf '%s\\n' '[Service]' 'ExecStartPre=/bin/sleep 15' TimeoutStartSec=6 >/etc/systemd/system/etcd.service.d/slow.conf
     systemctl daemon-reload`,
   );
-  const short = await site.config(["n1", "n2"], { policy: { deadline: "8s" } });
+  const short = site.config(["n1", "n2"], { policy: { deadline: "8s" } });
   await site.apply(short, 5);
   const joins = (await site.members("n1")).find((m) => m.learner);
   assert.ok(joins, "the learner stays");
   const start = () => lab.must("n2", "systemctl show -p InvocationID -p NRestarts etcd");
   const began = await start();
 
-  await site.apply(await site.config(["n1", "n2"]));
+  await site.formed(["n1", "n2"]);
   assert.equal(await start(), began, "it is the same start");
   await site.mustBe("n1", "n2");
   assert.ok((await site.members("n1")).some((m) => m.id === joins.id), "it is the same member");
@@ -33,8 +33,7 @@ Deno.test("a member that loads for longer than systemd's default limit is left a
   const [limit, loads] = long ? ["90s", 120] : ["40s", 55];
   await using site = await Site.up("slow-load", { hosts: 3 });
   const { lab } = site;
-  const config = await site.config(["n1", "n2", "n3"]);
-  await site.apply(config);
+  const config = await site.formed(["n1", "n2", "n3"]);
   await lab.must(
     "n2",
     `mkdir -p /etc/systemd/system.conf.d /etc/systemd/system/etcd.service.d /opt/slow

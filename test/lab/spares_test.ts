@@ -4,9 +4,8 @@ import { until } from "../../lab/mod.ts";
 import { fileStore } from "../../src/state/store.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Site } from "./kit.ts";
-import { type Managed, runTool } from "./managed.ts";
+import { editConfig, type Managed, runTool } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
-import { editService } from "./spares_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const THREE = ["n1", "n2", "n3"];
@@ -14,8 +13,7 @@ const THREE = ["n1", "n2", "n3"];
 const LIMIT_MS = 720_000;
 
 async function withSpare(site: Managed) {
-  const config = await site.config(THREE, { policy: { replaceAfter: "4s", deadline: "10m" } });
-  editService(config, (service) => service.spares = ["n4"]);
+  const config = site.config(THREE, { policy: { replaceAfter: "4s", deadline: "10m" }, spares: ["n4"] });
   await site.apply(config);
   return config;
 }
@@ -56,7 +54,7 @@ async function underWatch(site: Managed) {
   if (site instanceof Site) {
     const playbook = `${config}.ts`;
     Deno.writeTextFileSync(playbook, playbookWith("first"));
-    editService(config, (service) => service.playbook = playbook);
+    editConfig(config, (service) => service.playbook = playbook);
     await ends("converged", '"changeDone","case":"task","subject":"first');
     Deno.writeTextFileSync(playbook, playbookWith("second"));
     await ends("converged", '"changeDone","case":"task","subject":"second');
@@ -72,7 +70,7 @@ async function underWatch(site: Managed) {
   await site.mustBe("n1", "n2", "n4");
 
   await site.lab.boot("n3");
-  editService(config, (service) => service.spares = ["n4"]);
+  editConfig(config, (service) => service.spares = ["n4"]);
   await ends("converged", '"changeDone","case":"retire"');
   await site.mustBe("n1", "n2", "n4");
   watch.kill("SIGTERM");
@@ -81,8 +79,7 @@ async function underWatch(site: Managed) {
 
 Deno.test("a manager restarts its count if another manager has seen the member return", async () => {
   await using site = await Site.up("spare-two", { hosts: 4 });
-  const config = await site.config(THREE, { policy: { replaceAfter: "1h" } });
-  editService(config, (service) => service.spares = ["n4"]);
+  const config = site.config(THREE, { policy: { replaceAfter: "1h" }, spares: ["n4"] });
   await site.apply(config);
   const apply = (manager: string, command = "apply") =>
     runTool(site.lab, [command, "-c", config, "--state", `${site.lab.dir}/${manager}`], site.lab.dir);

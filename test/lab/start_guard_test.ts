@@ -10,8 +10,7 @@ const ALL = ["n1", "n2", "n3"];
 Deno.test("a wiped etcd member does not start although its unit lists all members", async (t) => {
   await using site = await Site.up("start-guard", { hosts: 3 });
   const { lab } = site;
-  const config = await site.config(ALL);
-  await site.apply(config);
+  const config = await site.formed(ALL);
   await site.put("n1", "acked", "yes");
   const list = lab.hosts.map((h) => `${h.name}=http://${h.address}:2380`).join(",");
   const drops = "/etc/systemd/system/etcd.service.d";
@@ -43,8 +42,7 @@ Deno.test("a wiped etcd member does not start although its unit lists all member
     assert.notEqual((await lab.on("n3", "systemctl start etcd")).code, 0);
     assert.equal((await lab.on("n3", `test -e ${DATA}/member`)).code, 1, "etcd never ran");
     assert.match(await lab.must("n3", "journalctl -u etcd -n 20 -o cat"), /has no data.*quorate apply/);
-    await site.apply(config);
-    await site.mustBe(...ALL);
+    await site.reaches(config, ...ALL);
     assert.equal(await site.get("n3", "acked"), "yes");
     await lab.must("n3", `test -e ${drops}/zz-quorate-guard.conf`);
   });

@@ -1,8 +1,8 @@
 /** Tasks of an operator's playbook on real hosts: the example, and a rolling reboot. */
 import assert from "node:assert/strict";
-import { parse, stringify } from "yaml";
 import { until } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
+import { editConfig } from "./managed.ts";
 
 const EXAMPLE = Deno.readTextFileSync(new URL("../../examples/task.ts", import.meta.url));
 const REBOOT = `import { node, reboots, run, sh, step, withTasks } from "quorate";
@@ -17,14 +17,12 @@ export default withTasks(etcdPlaybook, {
 Deno.test("a task runs when it is due, one member at a time", async (t) => {
   await using site = await Site.up("task", { hosts: 3 });
   const members = ["n1", "n2", "n3"];
-  const config = await site.config(members);
-  await site.apply(config);
+  const config = await site.formed(members);
   const use = async (name: string, text: string) => {
-    const settings = parse(await Deno.readTextFile(config));
-    await Deno.writeTextFile(settings.services.metadata.playbook = `${config}.${name}.ts`, text);
-    await Deno.writeTextFile(config, stringify(settings));
+    await Deno.writeTextFile(`${config}.${name}.ts`, text);
+    editConfig(config, (service) => service.playbook = `${config}.${name}.ts`);
   };
-  const onAll = (command: string) => Promise.all(members.map((host) => site.lab.must(host, command)));
+  const onAll = (command: string) => site.lab.each(members, command);
   const changed = async (command: string, change: () => Promise<unknown>) => {
     const before = await onAll(command);
     await change();

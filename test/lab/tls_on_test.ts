@@ -1,10 +1,10 @@
 /** Turns TLS on in running etcd clusters, under a writer. */
 import assert from "node:assert/strict";
-import { parse, stringify } from "yaml";
 import type { EtcdVersion } from "../../lab/mod.ts";
 import type { PlanDocument } from "../../src/report/plan_json.ts";
-import { exits, THREE } from "./certs_kit.ts";
+import { THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";
+import { editConfig } from "./managed.ts";
 import { scope } from "./scope.ts";
 import { Writer } from "./writer_kit.ts";
 
@@ -14,7 +14,7 @@ const tls = { ...files, issue: { ca: "pki" } };
 
 async function cluster(etcd: EtcdVersion, first: object) {
   const site = await Site.up("tlson", { hosts: 3, etcd });
-  const config = await site.config(THREE, { options: first });
+  const config = site.config(THREE, { options: first });
   const ctl = (host: string, scheme: string, line: string) =>
     site.lab.on(
       host,
@@ -22,11 +22,7 @@ async function cluster(etcd: EtcdVersion, first: object) {
         scheme === "https" ? `--cacert=${files.ca} --cert=${files.cert} --key=${files.key}` : ""
       } ${line}`,
     );
-  const edit = (options: object) => {
-    const all = parse(Deno.readTextFileSync(config));
-    all.services.metadata.options = options;
-    Deno.writeTextFileSync(config, stringify(all));
-  };
+  const edit = (options: object) => editConfig(config, (service) => service.options = options);
   const starts = () =>
     Promise.all(
       THREE.map(async (host) =>
@@ -38,20 +34,20 @@ async function cluster(etcd: EtcdVersion, first: object) {
     ctl,
     apply(options: object, code = 0) {
       edit(options);
-      return exits(site, config, code, "apply");
+      return site.exits(config, code, "apply");
     },
     /** Applies, and checks that each member is restarted this many times, as the plan has said. */
     async applyAsPlanned(options: object, times: number) {
       edit(options);
       const { services: [plan] }: PlanDocument = JSON.parse(
-        (await exits(site, config, 0, "plan -o json")).out,
+        (await site.exits(config, 0, "plan -o json")).out,
       );
       const planned = plan?.changes.flatMap(({ steps }) => steps.filter((s) => s.restarts).map((s) => s.on));
-      const before = await starts(), { err } = await exits(site, config, 0, "apply");
+      const before = await starts(), { err } = await site.exits(config, 0, "apply");
       assert.deepEqual(planned?.sort(), THREE.flatMap((host) => Array(times).fill(host)));
       assert.deepEqual(await starts(), before.map((count) => count + times), err);
     },
-    run: (line: string) => exits(site, config, 0, line),
+    run: (line: string) => site.exits(config, 0, line),
     /** Of each member: the schemes of its peer URL and of its client URL. */
     schemes: async () =>
       (await ctl("n1", "https", "member list")).stdout.trim().split("\n").map((l) =>
@@ -69,8 +65,7 @@ for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {
     await using writer = new Writer(c.site);
 
     // Without certificates nothing is restarted.
-    const started = () =>
-      Promise.all(THREE.map((h) => c.site.lab.must(h, "systemctl show -p InvocationID etcd")));
+    const started = () => c.site.lab.each(THREE, "systemctl show -p InvocationID etcd");
     const before = await started();
     assert.match((await c.apply({ tls: files }, 1)).err, /there is no \/etc\/etcd\/pki\/ca.crt/);
     assert.deepEqual(await started(), before);

@@ -32,7 +32,7 @@ systemctl enable -q --now etcd`,
   ));
   await site.serving("n1");
   const env = { ETCD_QUOTA_BACKEND_BYTES: "8589934592", ETCD_HEARTBEAT_INTERVAL: "150" };
-  const config = await site.config(three, { options: { env } });
+  const config = site.config(three, { options: { env } });
 
   await t.step("what a flag says stays with the flag, and each member starts again", async () => {
     await site.apply(config);
@@ -45,8 +45,7 @@ systemctl enable -q --now etcd`,
       await lab.must(host, "timeout 30 systemctl restart etcd");
       await site.serving(host);
     }
-    await site.mustBe(...three);
-    await site.mustBeSteady(config);
+    await site.mustBeSteady(config, ...three);
   });
 
   await t.step(
@@ -56,16 +55,14 @@ systemctl enable -q --now etcd`,
         await lab.must(host, "echo ETCD_INITIAL_CLUSTER_STATE=existing >>/etc/default/etcd");
       }
       await lab.must("n1", "! timeout 30 systemctl restart etcd");
-      await site.applied(config);
-      await site.mustBe(...three);
+      await site.converges(config, ...three);
       await lab.must("n2", "! grep -q ^ETCD_INITIAL_CLUSTER_STATE= /etc/default/etcd");
     },
   );
 
   await t.step("a member that was wiped joins again beside a flag that says otherwise", async () => {
     await lab.must("n3", `systemctl stop etcd && find ${DATA} -mindepth 1 -delete`);
-    await site.applied(config);
-    await site.mustBe(...three);
+    await site.converges(config, ...three);
     await lab.must("n3", "grep -q -- --initial-cluster-state=new /etc/default/etcd");
     await lab.must("n3", "timeout 30 systemctl restart etcd");
     await site.serving("n3");
@@ -75,8 +72,7 @@ systemctl enable -q --now etcd`,
 furtherTest("clients without a certificate are served where the config lets them in", async () => {
   await using site = await Site.up("toldtls", { hosts: 3, tls: true, etcd: "3.4" });
   const { lab } = site;
-  const strict = await site.config(three);
-  await site.apply(strict);
+  const strict = await site.formed(three);
   const anonymous = (host: string) =>
     lab.on(host, `ETCDCTL_API=3 etcdctl --endpoints=${site.url(host)} --cacert=/etc/etcd/tls/ca.crt get x`);
   assert.notEqual((await anonymous("n1")).code, 0);
@@ -103,7 +99,7 @@ Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert ea
   await Deno.writeTextFile(`${lab.dir}/notify`, '#!/bin/sh\ncat >>"$1"\n', { mode: 0o755 });
   /** The same service, with another patience. */
   const signalling = async (alertAfter: string): Promise<string> => {
-    const path = await site.config(three, { policy: { alertAfter } });
+    const path = site.config(three, { policy: { alertAfter } });
     const more = stringify({ alerts: { command: [`${lab.dir}/notify`, told] }, metrics: { textfile } });
     await Deno.writeTextFile(path, more, { append: true });
     return path;

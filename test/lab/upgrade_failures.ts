@@ -7,7 +7,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { Crash } from "./crash.ts";
-import { editService } from "./spares_kit.ts";
+import { editConfig } from "./managed.ts";
 import { badArchive, fresh, type Upgrades } from "./upgrade_kit.ts";
 import { Writer } from "./writer_kit.ts";
 
@@ -52,8 +52,7 @@ export async function hangs(up: Upgrades): Promise<void> {
   const archive = await badArchive(up, "3.7.97", "exec sleep 600");
   const config = await up.config("3.7.97", { "3.7.97": archive }, { joinTimeout: "60s" });
   await using writer = new Writer(site, 50);
-  const cut = await site.quorate(config, "apply", "--deadline", "25s");
-  assert.equal(cut.code, 5, cut.err);
+  await site.exits(config, 5, "apply --deadline 25s");
   assert.equal((await up.versions()).filter((version) => version !== "3.7.4").length, 1, "one hangs");
   await site.apply(config, 1);
   await up.mustRun("3.7.4");
@@ -101,7 +100,7 @@ export async function resumed(up: Upgrades): Promise<void> {
   const options = { env: { ETCD_ENABLE_GRPC_GATEWAY: "false" } };
   const config = async (version?: string): Promise<string> => {
     const path = await up.config(version, {}, { upgrade: { downgrade: true } });
-    editService(path, (service) => Object.assign(service.options ?? {}, options));
+    editConfig(path, (service) => Object.assign(service.options ?? {}, options));
     return path;
   };
   await fresh(up, "3.6.17");

@@ -33,8 +33,8 @@ export class Upgrades {
     policy = {},
   ): Promise<string> {
     this.#archives ??= await this.#pack();
-    return await this.site.config(members, {
-      ...(version === undefined ? {} : { version }),
+    return this.site.config(members, {
+      version,
       options: { archives: { ...this.#archives, ...archives } },
       policy,
     });

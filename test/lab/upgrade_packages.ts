@@ -26,7 +26,7 @@ export async function packages(up: Upgrades): Promise<void> {
   const archives = { "3.4.23": debian, [NEXT]: next };
   const config = (members: readonly string[], version?: string, options = {}) =>
     site.config(members, {
-      ...(version === undefined ? {} : { version }),
+      version,
       options: { archives, ...options },
       policy: { joinTimeout: "30s" },
     });
@@ -76,8 +76,7 @@ export async function packages(up: Upgrades): Promise<void> {
   );
   const four = [...hosts, "n4"];
   await up.reaches(await config(four, NEXT));
-  await site.mustBe(...four);
-  await site.mustBeSteady(await config(four, NEXT));
+  await site.mustBeSteady(await config(four, NEXT), ...four);
   assert.equal((await known("n4")).trim(), `install ok installed ${NEXT}-1`);
   console.log("a node without etcd got it, and joined");
 }

@@ -134,12 +134,11 @@ Deno.test("every way in leads from a bootstrap to the repair of a host that was 
 
       /** A config that leaves everything about SSH to ssh_config. */
       const become = async (...members: string[]): Promise<string> => {
-        const path = await site.config(members, { nodes });
+        const path = site.config(members, { nodes });
         const { ssh: _ssh, ...config } = parse(await Deno.readTextFile(path));
         const ssh = way.ops ? { ssh: { become: "sudo" } } : {};
         await Deno.writeTextFile(path, stringify({ ...config, ...ssh }));
-        await site.apply(path);
-        await site.mustBe(...members);
+        await site.reaches(path, ...members);
         return path;
       };
       await become("n1", "n2", "n3");
@@ -148,8 +147,7 @@ Deno.test("every way in leads from a bootstrap to the repair of a host that was 
       await lab.must("n2", anew(at % 2 === 0));
       await person.install("n2");
       await site.apply(config);
-      await site.mustBe("n1", "n2", "n4");
-      await site.mustBeSteady(config);
+      await site.mustBeSteady(config, "n1", "n2", "n4");
       assert.equal(await Deno.readTextFile(`${person.home}/.ssh/known_hosts`), known);
     });
   }

@@ -24,10 +24,9 @@ cat own.key own.crt issuing.crt >own.pem; chmod 644 own.pem`,
     "ssl.keyStore.location": `${DIR}/own.pem`,
     "ssl.trustStore.location": `${DIR}/root.pem`,
   };
-  const config = site.config(["n1"], {
+  const config = await site.formed(["n1"], {
     policy: { deadline: "90s" },
     options: { clientTls: true, clientPort: 2281, classPath: TLS_CLASSES, settings },
   });
-  await site.apply(config);
   assert.match((await site.quorate(config, "status")).out, /1 of 1 voters? healthy/);
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { furtherStep, furtherTest } from "./scope.ts";
-import { aFollower, editLog, OPTIONS, serves, startAndFail, THREE, writer } from "./zookeeper_field_kit.ts";
+import { editLog, OPTIONS, serves, startAndFail, THREE, writer } from "./zookeeper_field_kit.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
 const asides = async ({ lab }: Ensemble, host: string, dir = DATA): Promise<number> =>
@@ -19,21 +19,19 @@ async function isRebuilt(
   const { err } = await site.apply(change, 3);
   assert.match(err, new RegExp(`S27 +the data of [^\\n]*${host}[^\\n]* has diverged from the majority`));
   assert.match(err, by);
-  const rebuilt = await site.quorate(config, "rebuild", "coordination", host);
-  assert.equal(rebuilt.code, 0, rebuilt.err);
+  await site.exits(config, 0, "rebuild coordination", host);
 }
 
 Deno.test("a ZooKeeper server with damaged or diverged data gets the data of the others", async (t) => {
   await using site = await Ensemble.up("zfdata", 3, "dynamic", "3.8", OPTIONS);
   const { lab } = site;
-  const config = site.config(THREE);
-  await site.apply(config);
+  const config = await site.formed(THREE);
   await site.shell(["n1"], "create /value before", "create /later x");
 
   await t.step(
     "a znode with other contents is found by the digest before a healthy server is removed",
     async () => {
-      const host = await aFollower(site);
+      const host = await site.follower();
       await editLog(lab, host, "alter", "/value");
       await lab.must(host, "systemctl start zookeeper");
       await serves(site, host);
@@ -52,7 +50,7 @@ Deno.test("a ZooKeeper server with damaged or diverged data gets the data of the
   );
 
   await furtherStep(t, "wrong permissions are no damage", async () => {
-    const host = await aFollower(site), before = await asides(site, host);
+    const host = await site.follower(), before = await asides(site, host);
     await lab.must(host, `systemctl stop zookeeper; chmod 0 ${DATA}/version-2/snapshot.*`);
     await startAndFail(lab, host);
     const { out, err } = await site.quorate(config, "plan");
@@ -100,7 +98,7 @@ furtherTest(
     await t.step(
       "damage that only the log file shows is repaired; placeholders are no obstacle",
       async () => {
-        const host = await aFollower(site);
+        const host = await site.follower();
         await editLog(lab, host, "flip", "/later", logs);
         await lab.must(host, `touch ${DATA}/.keep ${DATA}/zookeeper.out`);
         await startAndFail(lab, host);
@@ -122,7 +120,7 @@ furtherTest(
 
     await t.step("a missing znode is found by the count, also under load", async () => {
       await site.shell(["n1"], "create /missing x", "create /after x");
-      const host = await aFollower(site);
+      const host = await site.follower();
       await editLog(lab, host, "drop", "/missing", logs);
       await lab.must(host, "systemctl start zookeeper");
       await serves(site, host);
@@ -151,7 +149,7 @@ furtherTest(
   async () => {
     await using site = await Ensemble.up("zfdigest", 3, "dynamic", "3.8", OPTIONS);
     await site.lab.add("n4", { zookeeper: "3.9" });
-    await site.apply(site.config(THREE));
+    await site.formed(THREE);
     await using _writer = await writer(site.lab, "n2");
     await site.lab.must("n1", `systemctl stop zookeeper; rm -r ${DATA}/version-2`);
     for (const hosts of [THREE, ["n1", "n2", "n4"], ["n2", "n3", "n4"]]) {
@@ -166,8 +164,7 @@ furtherTest(
   async () => {
     await using site = await Ensemble.up("zflead", 3, "dynamic", "3.8", OPTIONS);
     const { lab } = site;
-    const config = site.config(THREE);
-    await site.apply(config);
+    const config = await site.formed(THREE);
     await site.shell(["n1"], "create /missing x", "create /later x");
     // Of servers with the same zxid, the one with the highest id is elected.
     await editLog(lab, "n3", "drop", "/missing");
@@ -180,8 +177,7 @@ furtherTest(
       return leader === "n3";
     }, 120_000);
     assert.match((await site.apply(site.config(["n2", "n3"]), 3)).err, /S27 +the data of n3 /);
-    const rebuilt = await site.quorate(config, "rebuild", "coordination", "n3");
-    assert.equal(rebuilt.code, 0, rebuilt.err);
+    await site.exits(config, 0, "rebuild coordination n3");
     for (const host of THREE) assert.match(await site.shell([host], "get /missing"), /^x$/m, host);
 
     const leader = await site.leader(THREE);
@@ -190,7 +186,7 @@ furtherTest(
       `printf '%s\\n' '[Unit]' Requires=zookeeper.service '[Service]' 'ExecStart=/bin/sleep infinity' >/etc/systemd/system/client.service
 systemctl daemon-reload; systemctl start client`,
     );
-    await site.apply(site.config(THREE, { options: { settings: { maxClientCnxns: "70" } } }));
+    await site.formed(THREE, { options: { settings: { maxClientCnxns: "70" } } });
     assert.equal(await lab.must(leader, "systemctl is-active client"), "active");
   },
 );

@@ -80,11 +80,6 @@ export async function startAndFail(lab: Lab, host: string): Promise<void> {
 export const serves = (site: Ensemble, host: string): Promise<void> =>
   until(`${host} serves`, async () => await site.mode(host) !== undefined, 60_000);
 
-export async function aFollower(site: Ensemble): Promise<string> {
-  const leader = await site.leader(THREE);
-  return THREE.find((host) => host !== leader) ?? assert.fail();
-}
-
 const int = (n: number): number[] => [n >>> 24, n >> 16 & 255, n >> 8 & 255, n & 255];
 const string = (text: string): number[] => [...int(text.length), ...new TextEncoder().encode(text)];
 const packet = (...bytes: readonly number[]): string =>

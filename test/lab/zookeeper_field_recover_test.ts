@@ -8,8 +8,7 @@ import { Ensemble } from "./zookeeper_kit.ts";
 const policy = { deadAfter: "0s" };
 
 async function recovers(site: Ensemble, config: string, ...args: readonly string[]): Promise<string> {
-  const { code, err } = await site.quorate(config, "recover", "coordination", "--yes-lose-writes", ...args);
-  assert.equal(code, 0, err);
+  const { err } = await site.exits(config, 0, "recover coordination --yes-lose-writes", ...args);
   return err;
 }
 
@@ -17,8 +16,7 @@ for (const membership of ["dynamic", "static"] as const) {
   furtherTest(`recover after damage, a changed list and new addresses: ${membership}`, async (t) => {
     await using site = await Ensemble.up(`zfr-${membership}`, 3, membership, "3.8", OPTIONS);
     const { lab } = site;
-    const config = site.config(THREE, { policy });
-    await site.apply(config);
+    const config = await site.formed(THREE, { policy });
 
     await t.step("two servers are damaged, and the log of the third has a hole", async () => {
       await site.shell(["n1"], "create /kept x", "create /hole x", "create /behind x");

@@ -2,35 +2,28 @@
 import assert from "node:assert/strict";
 import { installTls, TLS_CLASSES } from "../../lab/mod.ts";
 import { furtherTest } from "./scope.ts";
-import { aFollower, THREE } from "./zookeeper_field_kit.ts";
+import { THREE } from "./zookeeper_field_kit.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
 const PID = "systemctl show -p MainPID --value zookeeper";
 const CONFIG = "/etc/zookeeper/quorate/zoo.cfg";
 
-async function said(site: Ensemble, config: string, code: number, command: string, ...args: string[]) {
-  const ran = await site.quorate(config, command, ...args);
-  assert.equal(ran.code, code, ran.out + ran.err);
-  return ran.out + ran.err;
-}
-
 furtherTest("a static ensemble: wrong settings, a frozen server and an empty disk", async (t) => {
   await using site = await Ensemble.up("zk-hidden", 3, "static");
   const { lab } = site;
-  const config = site.config(THREE, { policy: { restartAfter: "1s" } });
-  await site.apply(config);
-  const host = await aFollower(site);
+  const config = await site.formed(THREE, { policy: { restartAfter: "1s" } });
+  const host = await site.follower();
 
   await t.step("a server with a wrong zoo.cfg is not stopped", async () => {
     const pid = await lab.must(host, `cp ${CONFIG} /root/cfg; echo maxClientCnxns=many >>${CONFIG}; ${PID}`);
-    assert.match(await said(site, config, 3, "maintain", host), /does not start.*many/s);
+    assert.match(await site.prints(config, 3, "maintain", host), /does not start.*many/s);
     assert.equal(await lab.must(host, `cat /root/cfg >${CONFIG}; ${PID}`), pid);
   });
 
   await t.step("a stop and a restart ask the other servers first", async () => {
-    assert.match(await said(site, config, 0, "maintain", host, "-v"), /can spare/);
-    await said(site, config, 0, "maintain", host, "--done");
-    assert.match(await said(site, config, 0, "restart", "coordination", "-v"), /have a quorum without it/);
+    assert.match(await site.prints(config, 0, "maintain", host, "-v"), /can spare/);
+    await site.prints(config, 0, "maintain", host, "--done");
+    assert.match(await site.prints(config, 0, "restart coordination -v"), /have a quorum without it/);
   });
 
   await t.step("a frozen server is restarted", async () => {
@@ -45,8 +38,7 @@ furtherTest("a static ensemble: wrong settings, a frozen server and an empty dis
       `systemctl stop zookeeper; sed -i /^db.autocreate/d ${CONFIG}; rm -r ${DATA}/version-2`,
     );
     assert.notEqual((await lab.on(host, "systemctl start zookeeper")).code, 0);
-    await site.apply(config);
-    await site.mustBe(...THREE);
+    await site.reaches(config, ...THREE);
   });
 });
 
@@ -54,13 +46,11 @@ furtherTest("a server whose Java key store has expired, or does not open, is not
   await using site = await Ensemble.up("zk-hidden", 3);
   const { lab } = site, files = await installTls(lab);
   const store = "/etc/zookeeper/own.p12", tool = "keytool -noprompt -storepass secret";
-  await Promise.all(THREE.map((name) =>
-    lab.must(
-      name,
-      `openssl pkcs12 -export -in ${files.peerCert} -inkey ${files.peerKey} -passout pass:secret -out ${store} &&
+  await lab.each(
+    THREE,
+    `openssl pkcs12 -export -in ${files.peerCert} -inkey ${files.peerKey} -passout pass:secret -out ${store} &&
       ${tool} -importcert -file ${files.ca} -storetype JKS -keystore /etc/zookeeper/ca.jks && chmod 644 ${store}`,
-    )
-  ));
+  );
   const settings = {
     sslQuorum: "true",
     "ssl.quorum.keyStore.location": store,
@@ -68,20 +58,19 @@ furtherTest("a server whose Java key store has expired, or does not open, is not
     "ssl.quorum.trustStore.location": "/etc/zookeeper/ca.jks",
     "ssl.quorum.trustStore.password": "secret",
   };
-  const config = site.config(THREE, { options: { settings, classPath: TLS_CLASSES } });
-  await site.apply(config);
-  assert.doesNotMatch(await said(site, config, 0, "certs"), /missing/);
-  const host = await aFollower(site);
+  const config = await site.formed(THREE, { options: { settings, classPath: TLS_CLASSES } });
+  assert.doesNotMatch(await site.prints(config, 0, "certs"), /missing/);
+  const host = await site.follower();
   await lab.must(
     host,
     `mv ${store} /root/good; ${tool} -genkeypair -keyalg EC -dname CN=old -startdate -9d -validity 1 -keystore ${store}`,
   );
   assert.match(
-    await said(site, config, 3, "maintain", host),
+    await site.prints(config, 3, "maintain", host),
     /own\.p12.*no certificate that is still valid/s,
   );
   await lab.must(host, `head -c 300 /root/good >${store}`);
-  assert.match(await said(site, config, 3, "maintain", host), /Java cannot open/);
+  assert.match(await site.prints(config, 3, "maintain", host), /Java cannot open/);
   await lab.must(host, `cat /root/good >${store}`);
-  await said(site, config, 0, "maintain", host);
+  await site.prints(config, 0, "maintain", host);
 });

@@ -30,8 +30,7 @@ for (const membership of scope(["dynamic"] as const, ["static"] as const)) {
     const config = (...members: readonly string[]) =>
       site.config(members, { options: { dataLogDir: LOG }, policy: { deadAfter: "0s" } });
     const become = async (...members: readonly string[]): Promise<void> => {
-      await site.apply(config(...members));
-      await site.mustBe(...members);
+      await site.reaches(config(...members), ...members);
     };
     const followers = async (among: readonly string[]): Promise<readonly string[]> => {
       const leader = await site.leader(among);
@@ -91,9 +90,7 @@ for (const membership of scope(["dynamic"] as const, ["static"] as const)) {
 
       await t.step("no acknowledged write was lost", async () => {
         await writer.goesOn("after all of it");
-        const { acknowledged, lost, stallMs } = await writer.judge(site.server(members[0] ?? ""));
-        assert.deepEqual(lost, [], "acknowledged writes that were lost");
-        console.log(`${acknowledged} writes acknowledged, none lost, longest stall ${stallMs} ms`);
+        await writer.judged(site.server(members[0] ?? ""));
       });
 
       if (membership === "static") return;
@@ -106,21 +103,18 @@ for (const membership of scope(["dynamic"] as const, ["static"] as const)) {
           await site.shell([left], "create /late x");
           await Promise.all(gone.map((host) => lab.kill(host)));
           const args = ["--yes-lose-writes", ...gone.flatMap((host) => ["--gone", host])];
-          const { code, err } = await site.quorate(config(left), "recover", "coordination", ...args);
-          assert.equal(code, 0, err);
+          await site.exits(config(left), 0, "recover coordination", ...args);
           await site.mustBe(left);
           assert.match(await site.shell([left], "ls /"), /late/);
           await on(left, `ls -d ${LOG}/version-2/log.*; ! ls -d ${DATA}/version-2/log.*`);
           await on(left, "systemctl stop zookeeper");
           const [next = ""] = lab.hosts.map((h) => h.name).filter((h) => !members.includes(h));
-          const restored = await site.quorate(
+          await site.exits(
             config(next),
-            "restore",
-            "coordination",
-            "--yes-lose-writes",
+            0,
+            "restore coordination --yes-lose-writes",
             ...gone.flatMap((host) => ["--gone", host]),
           );
-          assert.equal(restored.code, 0, restored.err);
           await site.mustBe(next);
           await on(next, `ls -d ${LOG}/version-2/log.* && ! ls -d ${DATA}/version-2/log.*`);
         },

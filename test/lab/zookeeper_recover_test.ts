@@ -54,8 +54,7 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
       new RegExp(`begins with {2}the disk of ${left}, whose log ends at epoch \\d+, zxid 0x\\w+; no other`),
     );
     assert.match(said, /never received, all after epoch \d+, zxid 0x\w+: those that only n\d, n\d held/);
-    await site.apply(naming(left));
-    await site.mustBe(left);
+    await site.reaches(naming(left), left);
     assert.equal(await there(left), "kept, late, quorate, zookeeper");
   });
 
@@ -111,31 +110,27 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
         [["--snapshot", kept, "--gone", leader], /S19 {4}the quorum is held/],
       ] as const
     ) {
-      const { code, err } = await site.quorate(
+      const { err } = await site.exits(
         naming(left, other),
-        "restore",
-        "coordination",
-        "--yes-lose-writes",
+        3,
+        "restore coordination --yes-lose-writes",
         ...args,
       );
-      assert.equal(code, 3, err);
       assert.match(err, says);
     }
   });
 
   await t.step("it begins again with a snapshot on a bare host, over what is left on others", async () => {
     await site.shell([left], "create /after x");
-    await Promise.all([left, other].map((host) => lab.must(host, "systemctl stop zookeeper")));
+    await lab.each([left, other], "systemctl stop zookeeper");
     const args = ["coordination", "--yes-lose-writes", "--gone", leader];
     const newer = await told("newer", "s/^zookeeper=.*/zookeeper=3.99.0/");
-    const not = await site.quorate(naming("n4"), "restore", ...args, "--snapshot", newer);
-    assert.equal(not.code, 3, not.err);
+    const not = await site.exits(naming("n4"), 3, "restore", ...args, "--snapshot", newer);
     assert.match(
       not.err,
       /S22 {4}the snapshot is from ZooKeeper 3\.99\.0, and n4 has the older 3\.8\.\d+/,
     );
-    const { code, err } = await site.quorate(naming("n4"), "restore", ...args);
-    assert.equal(code, 0, err);
+    const { err } = await site.exits(naming("n4"), 0, "restore", ...args);
     assert.match(err, new RegExp(`begins with {2}the snapshot, zxid 0x\\w+, on n4`));
     assert.match(err, /every write since zxid 0x\w+; n\d, n\d may hold some of those writes/);
     await site.mustBe("n4");

@@ -67,16 +67,13 @@ for (const membership of scope([], ["dynamic", "static"] as const)) {
       left = all.filter((host) => host !== leader);
       await become(...left);
       await writer.goesOn("after all of it");
-      const { acknowledged, lost, stallMs } = await writer.judge(site.server(left[0] ?? ""));
-      assert.deepEqual(lost, [], "acknowledged writes that were lost");
-      console.log(`${acknowledged} writes acknowledged, none lost, longest stall ${stallMs} ms`);
+      await writer.judged(site.server(left[0] ?? ""));
     });
 
     await t.step("who cannot log in is told why, and no server is touched", async () => {
       const refused = async (says: RegExp, ...members: readonly string[]) => {
         const before = await site.revisions();
-        const { code, err } = await site.quorate(config(...members), "apply");
-        assert.equal(code, 3, err);
+        const { err } = await site.exits(config(...members), 3, "apply");
         assert.match(err, says);
         assert.equal(await site.revisions(), before, "nothing was touched");
       };
@@ -89,17 +86,16 @@ for (const membership of scope([], ["dynamic", "static"] as const)) {
       await lab.must(one, `mv ${JAAS}.away ${JAAS}`);
       if (membership === "static") return;
       const own = "/var/lib/quorate/coordination/super";
-      await Promise.all(left.map((host) => lab.must(host, `mv ${own} /root/`)));
+      await lab.each(left, `mv ${own} /root/`);
       await refused(/the user that Quorate logs in as on .* is not allowed to change the members/, ...all);
-      await Promise.all(left.map((host) => lab.must(host, `mv /root/super ${own}`)));
+      await lab.each(left, `mv /root/super ${own}`);
     });
 
     await t.step("it begins again from one server", async () => {
       const [kept = "", ...gone] = left;
       await Promise.all(gone.map((host) => lab.kill(host)));
       const args = ["--yes-lose-writes", ...gone.flatMap((host) => ["--gone", host])];
-      const { code, err } = await site.quorate(config(kept), "recover", "coordination", ...args);
-      assert.equal(code, 0, err);
+      await site.exits(config(kept), 0, "recover coordination", ...args);
       await become(kept);
     });
   });

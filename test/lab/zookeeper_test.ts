@@ -16,8 +16,7 @@ Deno.test("one server becomes two beside an etcd on the same nodes (ZooKeeper 3.
     await site.mustBe("n1");
     assert.match(await site.version("n1"), /^3\.9\./);
     await lab.must("n2", "rm -r /var/lib/etcd/default");
-    const both = site.config(["n1"], { others: { metadata } });
-    await site.apply(both);
+    const both = await site.formed(["n1"], { others: { metadata } });
     await lab.must("n1", "ETCDCTL_API=3 etcdctl put a b");
     assert.deepEqual(await site.quorate(both, "apply"), { code: 0, out: "", err: "" });
   });

@@ -95,9 +95,7 @@ for (const membership of scope([], ["dynamic", "static"] as const)) {
 
     await t.step("no acknowledged write was lost", async () => {
       await writer.goesOn("after all of it");
-      const { acknowledged, lost, stallMs } = await writer.judge(site.server(left[0] ?? ""));
-      assert.deepEqual(lost, [], "acknowledged writes that were lost");
-      console.log(`${acknowledged} writes acknowledged, none lost, longest stall ${stallMs} ms`);
+      await writer.judged(site.server(left[0] ?? ""));
     });
   });
 }
@@ -154,8 +152,7 @@ for (const membership of scope([], ["dynamic", "static"] as const)) {
     const gone = ["n2", "n3", "n4"];
     await Promise.all(gone.map((host) => lab.kill(host)));
     const args = ["--yes-lose-writes", ...gone.flatMap((host) => ["--gone", host])];
-    const { code, err } = await site.quorate(config("n1"), "recover", "coordination", ...args);
-    assert.equal(code, 0, err);
+    await site.exits(config("n1"), 0, "recover coordination", ...args);
     await become("n1");
   });
 }

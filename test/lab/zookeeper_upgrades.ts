@@ -33,7 +33,7 @@ export async function zookeeperUpgrades(membership: "dynamic" | "static"): Promi
   const config = (version?: string, policy = {}) =>
     site.config(hosts, {
       policy,
-      ...(version === undefined ? {} : { version }),
+      version,
       options: {
         archives,
         classPath:
@@ -43,14 +43,7 @@ export async function zookeeperUpgrades(membership: "dynamic" | "static"): Promi
   const versions = () => Promise.all(hosts.map(async (host) => (await site.version(host)).split("-")[0]));
   const all = (version: string) => hosts.map(() => version);
 
-  /** Applies until nothing differs, as a timer does. */
-  const applied = (wanted: string) =>
-    until(
-      "an apply that finds or makes everything as desired",
-      async () =>
-        /"outcome":"(steady|converged)"/.test((await site.quorate(wanted, "apply", "-o", "json")).out),
-      300_000,
-    );
+  const applied = (wanted: string) => site.applied(wanted, 300_000);
 
   /** A run dies after the installation on the first host, and a person asks for the former version again. */
   const givenUp = async () => {

@@ -82,8 +82,7 @@ furtherTest(
     await serve(site, ["n1", "n3"]);
 
     await t.step("nothing is restarted before the operator allows the pause", async () => {
-      const started = () =>
-        Promise.all(["n1", "n3"].map((h) => lab.must(h, "systemctl show -p MainPID zookeeper")));
+      const started = () => lab.each(["n1", "n3"], "systemctl show -p MainPID zookeeper");
       const before = await started();
       await advises(site, /put another node in its place under `members:`/);
       await set(site, "members", ["n1", "n4", "n3"]);
@@ -125,9 +124,7 @@ furtherTest(
       await lab.heal();
       await site.apply();
       assert.notEqual((await lab.on("n2", "systemctl is-active zookeeper")).code, 0);
-      const { acknowledged, lost, stallMs } = await writer.judge(at("n4")[0] ?? "");
-      assert.deepEqual(lost, []);
-      console.log(`${acknowledged} writes acknowledged, none lost, longest stall ${stallMs} ms`);
+      await writer.judged(at("n4")[0] ?? "");
     });
   },
 );

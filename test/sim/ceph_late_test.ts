@@ -1,18 +1,20 @@
 /** A monitor of a bootstrap has never started, and the others have finished without it. */
 import assert from "node:assert/strict";
 import { Scene } from "./ceph_scene.ts";
+import { switchOff } from "../../src/sim/faults/random_faults.ts";
+import { switchOn } from "./runs.ts";
 
 Deno.test("it joins the others with their map and key, and founds no cluster of its own", async () => {
   const scene = new Scene();
   const n3 = scene.world.host("n3");
   const look = (): void => {
-    if (n3.marks.has("intent")) scene.losePower(n3);
+    if (n3.marks.has("intent")) switchOff(scene.world, n3);
     else scene.world.time.after(1, look);
   };
   look();
   assert.deepEqual(await scene.apply("n1", "n2", "n3"), ["bootstrap n1,n2,n3", "unfinished"]);
   await scene.rest(60_000);
-  scene.boot(n3);
+  switchOn(scene.world, "n3");
   // n4 was to take its place, and cannot.
   scene.world.host("n4").broken = "open /etc/peer.key: permission denied";
   assert.deepEqual(await scene.apply("n1", "n2", "n4"), ["bootstrap n1,n2", "replace n3→n4", "unfinished"]);

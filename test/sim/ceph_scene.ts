@@ -1,13 +1,13 @@
 /** A small fleet of simulated Ceph monitors, for what happens at one moment. */
 import assert from "node:assert/strict";
-import { applyService } from "../../src/engine/apply.ts";
-import type { Happening } from "../../src/model/event.ts";
 import { names, storeOf } from "../../src/sim/ceph/store.ts";
 import type { Host } from "../../src/sim/host.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Manager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { monitorsOnFive } from "./subject.ts";
+import { switchOff } from "../../src/sim/faults/random_faults.ts";
+import { applyIn, finished, newRun, switchOn } from "./runs.ts";
 
 /** Monitors on five hosts; at first n1 serves alone, or there is no cluster. */
 export class Scene {
@@ -38,41 +38,16 @@ export class Scene {
   async rebuild(node: string | undefined, ...hosts: readonly string[]): Promise<readonly string[]> {
     const { target, service } = this.#subject;
     const said: string[] = [];
-    const hear = (e: Happening): void => {
-      if (e.event === "changeStarted") said.push(`${e.case} ${e.subject}`);
-      if (e.event === "changeStarted" && e.case === "rebuild") run.deeds.case = "rebuild";
-      if (e.event === "quorumLost") said.push(`${e.refusal.evidence}: ${e.refusal.unblock}`);
-    };
     const aim = { ...target, desired: target.nodes.filter((n) => hosts.includes(n.name)) };
-    const run = new Run(
-      this.world,
-      this.#manager,
-      new Random(++this.#runs),
-      `${this.#runs}`,
-      aim,
-      () => true,
-    );
-    run.deeds.rebuilds = node;
-    let isOver = false;
-    const ends = applyService(
-      {
-        service,
-        target: aim,
-        outside: run.outside(),
-        ...(node === undefined ? {} : { request: { do: "rebuild", node } as const }),
-      },
-      hear,
-      new AbortController().signal,
-    )
-      .then((end) => {
-        isOver = true;
-        this.world.time.wakes();
-        said.push(end.outcome);
-      });
-    await this.world.time.pass(() => isOver, this.world.time.now + 3_600_000);
-    await ends;
+    const run = newRun(this.world, this.#manager, new Random(++this.#runs), aim);
+    const request = node === undefined ? undefined : { do: "rebuild", node } as const;
+    const applied = applyIn(run, { service, target: aim, request }, (e) => {
+      if (e.event === "changeStarted") said.push(`${e.case} ${e.subject}`);
+      if (e.event === "quorumLost") said.push(`${e.refusal.evidence}: ${e.refusal.unblock}`);
+    });
+    const outcome = await finished(this.world, applied);
     assert.equal(this.world.violation, undefined);
-    return said;
+    return [...said, outcome ?? assert.fail("the run does not end")];
   }
   /** Calls it once n1 has recorded n2, and n2 has never been in a quorum. */
   whenRecorded(then: (n2: Host) => void): void {
@@ -87,26 +62,11 @@ export class Scene {
     };
     look();
   }
-  losePower(h: Host): void {
-    this.world.end(h, "success");
-    this.world.cluster.change(() => {
-      h.up = false;
-    });
-    h.lock = undefined;
-    h.lockLine = "";
-  }
-  boot(h: Host): void {
-    this.world.cluster.change(() => {
-      h.up = true;
-    });
-    h.boots++;
-    if (h.unit.enabled) this.world.start(h);
-  }
   /** The second host loses power in that moment, and is back before the next run. */
   async breakJoin(): Promise<void> {
     this.whenRecorded((n2) => {
-      this.losePower(n2);
-      this.world.time.after(20_000, () => this.boot(n2));
+      switchOff(this.world, n2);
+      this.world.time.after(20_000, () => switchOn(this.world, "n2"));
     });
     await this.apply("n1", "n2");
     await this.rest(60_000);

@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import type { RecordedMember } from "../../src/model/node.ts";
 import { Store, storeOf } from "../../src/sim/ceph/store.ts";
 import { Scene } from "./ceph_scene.ts";
+import { switchOff } from "../../src/sim/faults/random_faults.ts";
+import { switchOn } from "./runs.ts";
 
 Deno.test("the next run starts it again", async () => {
   const scene = await Scene.begin();
@@ -19,11 +21,11 @@ Deno.test("while another host is silent, the run says what keeps it from that", 
   const scene = await Scene.begin();
   await scene.breakJoin();
   const n3 = scene.world.host("n3");
-  scene.losePower(n3);
+  switchOff(scene.world, n3);
   const [why = "", end] = await scene.apply("n1", "n2");
   assert.equal(end, "quorumLost");
   assert.match(why, /check that n3 is reachable and has no monitor data/);
-  scene.boot(n3);
+  switchOn(scene.world, "n3");
   assert.equal((await scene.apply("n1", "n2")).at(-1), "converged");
 });
 

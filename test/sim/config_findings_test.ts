@@ -1,16 +1,16 @@
 /** Situations that the search over generated configs has found, each played without chance. */
 import assert from "node:assert/strict";
-import { applyService } from "../../src/engine/apply.ts";
-import { type Request, toRebuild } from "../../src/model/request.ts";
+import type { Request } from "../../src/model/request.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { removeMonitor } from "../../src/sim/ceph/commands.ts";
 import { Ceph } from "../../src/sim/ceph/model.ts";
 import { switchOff, wipe } from "../../src/sim/faults/random_faults.ts";
 import { diverge } from "../../src/sim/faults/lasting_faults.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Manager, type Run } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { subjectOf } from "./generated_configs.ts";
+import { applyIn, finished, newRun } from "./runs.ts";
 
 const nodes = Object.fromEntries([1, 2, 3, 4].map((at) => [`n${at}`, { host: `10.0.0.${at}` }]));
 
@@ -30,15 +30,12 @@ async function cluster(plugin: string, names: string, options: Record<string, un
     kill: () => run?.kill(),
     async apply(keys: object = {}, request?: Request) {
       const { service, target } = configured(keys);
-      const own = run = new Run(world, manager, random.fork(), "run", target, () => true);
-      own.deeds.rebuilds = toRebuild(request);
-      let refusals: readonly Refusal[] = [], outcome: string | undefined;
-      const applied = applyService({ service, target, outside: own.outside(), request }, (h) => {
-        own.follow(h);
+      run = newRun(world, manager, random.fork(), target);
+      let refusals: readonly Refusal[] = [];
+      const applied = applyIn(run, { service, target, request }, (h) => {
         if (h.event === "refused") refusals = h.refusals;
-      }, new AbortController().signal);
-      Promise.race([applied, own.death]).then((end) => outcome = end?.outcome ?? "killed");
-      await world.pass(3_600_000, () => outcome !== undefined);
+      });
+      const outcome = await finished(world, applied);
       await world.settle(60_000);
       assert.equal(world.violation, undefined, world.trace.slice(-20).join("\n"));
       return { outcome, reasons: refusals.map(({ reason }) => reason?.kind) };

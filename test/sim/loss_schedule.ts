@@ -24,12 +24,13 @@ import { judgeRecovery } from "../../src/rules/recovery/s19_recover_newest_disk.
 import { judgeRestore } from "../../src/rules/recovery/s19_restore.ts";
 import { erase, type Host } from "../../src/sim/host.ts";
 import { losesItsOnlyDisk, withOlderData } from "./second_loss.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Manager } from "../../src/sim/manager.ts";
 import { holds } from "../../src/sim/peer.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { Subject } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { isolate, switchOff } from "../../src/sim/faults/random_faults.ts";
+import { finished, newRun, switchOn } from "./runs.ts";
 
 export interface Loss {
   readonly seed: number;
@@ -43,7 +44,6 @@ export interface Loss {
 }
 
 const MOST_RUNS = 40;
-const RUN_MS = 3_600_000;
 const SNAPSHOT = { path: "snapshot", sha256: "0".repeat(64) };
 
 /** How a person lets it begin again. */
@@ -69,7 +69,6 @@ class Played {
   readonly #random: Random;
   readonly #manager = new Manager("manager");
   #target: Target;
-  #runs = 0;
   #deciding = false;
   lostAgain = false;
 
@@ -203,11 +202,7 @@ class Played {
     if (h.up) return;
     this.world.tell(h.name, "comes back with its disk");
     this.world.lastMend = this.world.time.now;
-    this.world.cluster.change(() => {
-      h.up = true;
-    });
-    h.boots++;
-    if (h.unit.enabled) this.world.start(h);
+    switchOn(this.world, h.name);
   }
 
   /** At any time of the run to come; while it may decide, only so many as cannot serve by themselves. */
@@ -290,7 +285,7 @@ class Played {
   ): Promise<string> {
     const { world } = this;
     const random = this.#random.fork();
-    const run = new Run(world, this.#manager, random, `${++this.#runs}`, this.#target, () => true);
+    const run = newRun(world, this.#manager, random, this.#target);
     if (!calm) {
       run.lossPerMille = random.pick([0, 0, 20]) ?? 0;
       if (random.percent(50)) run.diesAt = random.int(1, 150);
@@ -306,11 +301,8 @@ class Played {
   /** Lets time pass until this run has ended; what it came to, unless another was wanted. */
   async #until(asked: Promise<string>, wanted?: string): Promise<string | undefined> {
     const { world } = this;
-    let end: string | undefined;
-    asked.then((outcome) => end = outcome);
-    if (!await world.pass(RUN_MS, () => end !== undefined)) {
-      world.violate("a run comes to its end", "it has not");
-    }
+    const end = await finished(world, asked);
+    if (end === undefined) world.violate("a run comes to its end", "it has not");
     if (wanted !== undefined && end !== wanted && end !== "converged") {
       world.violate("without faults every run reaches the config", `${end}`);
     }

@@ -3,17 +3,13 @@
  * the lost host returns at any moment, where no manager can reach it. `deno test -A FILE -- SEEDS` plays more seeds.
  */
 import assert from "node:assert/strict";
-import { applyService } from "../../src/engine/apply.ts";
-import type { Case } from "../../src/model/change.ts";
-import type { Happening } from "../../src/model/event.ts";
 import type { Target } from "../../src/model/observation.ts";
 import { powerOff } from "../../src/sim/faults/random_faults.ts";
-import { begins, completes } from "../../src/sim/checks/invariants.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Manager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
-import { told } from "../../src/sim/story.ts";
 import { World } from "../../src/sim/world.ts";
 import { pausingOnFive, staticOnFive } from "./subject.ts";
+import { applyIn, finished, newRun } from "./runs.ts";
 
 const SEEDS = Number(Deno.args.find((arg) => /^\d+$/.test(arg)) ?? 30);
 
@@ -24,36 +20,15 @@ async function play(seed: number, allowPause: boolean) {
   const world = new World(random.fork(), nodes, model, model.versions[0] ?? "", service.dataDir);
   const manager = new Manager("manager");
   const members = nodes.slice(0, random.percent(80) ? 3 : 4);
-  let runs = 0, pauses = 0;
+  let pauses = 0;
   world.begins = (_, effect) => {
     if (effect.does === "starts" && effect.stopsFirst) pauses++;
   };
 
   const apply = async (target: Target, mayDie: boolean): Promise<string> => {
-    const run = new Run(
-      world,
-      manager,
-      random.fork(),
-      `${++runs}`,
-      { ...target, desired: nodes },
-      () => true,
-    );
+    const run = newRun(world, manager, random.fork(), { ...target, desired: nodes });
     if (mayDie) run.diesAt = random.int(1, 200);
-    const emit = (h: Happening) => {
-      if (h.event === "changeStarted") begins(world, run.deeds, h.case as Case, h.subject);
-      if (h.event === "changeDone") completes(world, run.deeds);
-      const line = told(h);
-      if (line !== undefined) world.tell(manager.name, line);
-    };
-    let outcome = "";
-    const applied = applyService(
-      { service, target, outside: run.outside() },
-      emit,
-      new AbortController().signal,
-    );
-    Promise.race([applied, run.death]).then((end) => outcome = end?.outcome ?? "killed");
-    await world.pass(3_600_000, () => outcome !== "");
-    return outcome;
+    return await finished(world, applyIn(run, { service, target })) ?? "";
   };
   const writeOn = (): void => {
     world.write();

@@ -3,15 +3,14 @@
  * at random, and reboot the hosts that they were granted. Other members crash meanwhile.
  * `deno run -A test/sim/maintenance_schedule.ts SERVICE FIRST LAST` plays a range.
  */
-import { applyService } from "../../src/engine/apply.ts";
 import { runHostWork } from "../../src/engine/steps/host_work.ts";
-import type { Happening } from "../../src/model/event.ts";
 import type { Request } from "../../src/model/request.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Manager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { Subject } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
-import { isSubject, subjects } from "./subject.ts";
+import { applyIn, finished, newRun } from "./runs.ts";
+import { playRange } from "./seeds.ts";
 
 export async function playMaintenance(subject: Subject, seed: number) {
   const random = new Random(seed);
@@ -23,7 +22,7 @@ export async function playMaintenance(subject: Subject, seed: number) {
   const managers = [new Manager("manager"), new Manager("another")] as const;
   /** The nodes whose operators were told that they may go ahead. */
   const granted = new Set<string>();
-  let runs = 0, grants = 0, reboots = 0;
+  let grants = 0, reboots = 0;
 
   world.begins = (host, effect) => {
     const isAllowed = ["configures", "nothing", "maintains"].includes(effect.does);
@@ -31,46 +30,25 @@ export async function playMaintenance(subject: Subject, seed: number) {
       world.violate("a node in maintenance is left alone", `${effect.does} on ${host.name}`);
     }
   };
+  const start = (manager: Manager) => newRun(world, manager, random.fork(), { ...target, desired: nodes });
   const runOnce = async (manager: Manager, mayDie: boolean, request?: Request) => {
-    const run = new Run(
-      world,
-      manager,
-      random.fork(),
-      `${++runs}`,
-      { ...target, desired: nodes },
-      () => true,
-    );
+    const run = start(manager);
     if (mayDie && random.percent(30)) run.diesAt = random.int(1, 80);
-    const emit = (h: Happening) => {
-      run.follow(h);
+    const outcome = await applyIn(run, { service: subject.service, target, request }, (h) => {
       if (h.event === "changeStarted" && h.case === "replace" && granted.has(h.subject.split("→")[0]!)) {
         world.violate("no spare replaces a node in maintenance", h.subject);
       }
-    };
-    const service = {
-      service: subject.service,
-      target,
-      outside: run.outside(),
-      ...(request && { request }),
-    };
-    const end = await Promise.race([applyService(service, emit, new AbortController().signal), run.death]);
-    const succeeded = end?.outcome === "converged" || end?.outcome === "steady";
+    });
+    const succeeded = outcome === "converged" || outcome === "steady";
     if (succeeded && request?.do === "maintain") {
       granted.add(request.node);
       grants++;
       if (granted.size > 1) world.violate("one of three is in maintenance", [...granted].join());
     }
-    return end?.outcome;
+    return outcome;
   };
   const rebootHost = (name: string) => {
-    const run = new Run(
-      world,
-      managers[0],
-      random.fork(),
-      `${++runs}`,
-      { ...target, desired: nodes },
-      () => true,
-    );
+    const run = start(managers[0]);
     const node = nodes.find((n) => n.name === name)!, work = { do: "rebootHost", boot: "1" } as const;
     const whole = { service: subject.service, target, outside: run.outside() };
     return runHostWork(
@@ -81,12 +59,10 @@ export async function playMaintenance(subject: Subject, seed: number) {
     );
   };
   const together = async <T>(...work: Promise<T>[]) => {
-    let isOver = false;
-    const all = Promise.all(work).finally(() => isOver = true);
-    await world.pass(3_600_000, () => isOver);
+    const all = await finished(world, Promise.all(work));
     world.write();
-    if (!isOver) world.violate("every run ends", "not within an hour");
-    return world.violation ? [] : await all;
+    if (all === undefined) world.violate("every run ends", "not within an hour");
+    return all ?? [];
   };
   const members = () => (world.record() ?? []).flatMap((m) => world.nodeOf(m)?.name ?? []);
 
@@ -137,19 +113,4 @@ export async function playMaintenance(subject: Subject, seed: number) {
   return { violation: world.violation, trace: world.trace, grants, reboots };
 }
 
-if (import.meta.main) {
-  const [name = "", first = "1", last = first] = Deno.args;
-  if (!isSubject(name)) throw new RangeError(`Name one of ${Object.keys(subjects).join(", ")}`);
-  const subject = subjects[name]();
-  let grants = 0, violations = 0;
-  for (let seed = Number(first); seed <= Number(last); seed++) {
-    const played = await playMaintenance(subject, seed);
-    grants += played.grants;
-    if (first === last) console.log(played.trace.join("\n"));
-    if (played.violation === undefined) continue;
-    console.log(`seed ${seed}: ${played.violation.invariant}: ${played.violation.story}`);
-    violations++;
-  }
-  console.log(`${name}: ${grants} requests were granted, ${violations} violations`);
-  Deno.exit(violations === 0 ? 0 : 1);
-}
+if (import.meta.main) await playRange(playMaintenance, "grants", "reboots");

@@ -3,7 +3,7 @@
  * rule; here are those that the first seeds notice.
  */
 import assert from "node:assert/strict";
-import { type Mutant, playbookMutants, staticMutants, zookeeperMutants } from "./mutants.ts";
+import { cephMutants, type Mutant, playbookMutants, staticMutants, zookeeperMutants } from "./mutants.ts";
 import { readDetections } from "./detections.ts";
 import type { Hunted } from "./hunt.ts";
 import { lastingMutants } from "./lasting_mutants.ts";
@@ -29,6 +29,16 @@ for (const mutant of bugs) {
   Deno.test(`found within ${SEEDS} seeds: ${mutant.name}`, async () => {
     const found = await hunt(mutant, SEEDS);
     assert.ok(found.seed !== undefined, "no invariant was violated");
+  });
+}
+
+for (const { seed, ...bug } of cephMutants) {
+  Deno.test(`found: ${bug.name}`, async () => {
+    const mutant = { ...bug, service: "ceph-mon" } as const;
+    await copy.with(mutant, async () => {
+      const found = (await copy.hunt(mutant, 1, seed)).seed ?? (await copy.hunt(mutant, 400)).seed;
+      assert.ok(found !== undefined, "no invariant was violated");
+    });
   });
 }
 

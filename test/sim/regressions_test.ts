@@ -1,7 +1,7 @@
 /** Seeds beyond the range of every run that once violated an invariant. */
-import assert from "node:assert/strict";
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { subjects } from "./subject.ts";
+import { allHold } from "./seeds.ts";
 
 const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
   ["zookeeper", 2496, "a recovery follows an unfinished bootstrap"],
@@ -29,7 +29,6 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
 
 for (const [service, seed, situation] of pinned) {
   Deno.test(`${service}, seed ${seed}: ${situation}`, async () => {
-    const { violation, trace } = await playSchedule(subjects[service](), seed);
-    assert.equal(violation, undefined, trace.slice(-40).join("\n"));
+    await allHold(playSchedule, subjects[service](), [seed]);
   });
 }

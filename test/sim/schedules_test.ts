@@ -1,8 +1,10 @@
 /** The shipped engine and playbooks under bad luck: a fixed range of seeds, and a few that nobody has seen before. */
 import assert from "node:assert/strict";
-import { playSchedule, type Schedule, type Subject } from "../../src/sim/scenario.ts";
+import { playSchedule } from "../../src/sim/scenario.ts";
 import { noTally, tallyOf, together } from "../../src/sim/tally.ts";
 import { leastAsDesired, subjects } from "./subject.ts";
+import { long } from "../lab/scope.ts";
+import { allHold, freshSeeds, sum, upTo } from "./seeds.ts";
 
 /**
  * Ensembles that others built are not written beside their data until they were seen whole once: so more of ZooKeeper's
@@ -15,38 +17,26 @@ const services = [
   { name: "ZooKeeper with two disks", of: "disks", fixed: 70, fresh: 10, same: [29] },
   { name: "ZooKeeper that is switched to TLS", of: "tls", fixed: 45, fresh: 10, same: [7] },
   { name: "an ensemble without a name", of: "adopted", fixed: 70, fresh: 10, same: [5] },
+  { name: "Ceph", of: "ceph-mon", fixed: long ? 600 : 15, fresh: long ? 100 : 3, same: [5] },
 ] as const;
 
 const LASTING = ["silently loses writes", "has damaged data", "accepts no connections"];
 const ADVICE = ["rebuild", "recover", "removeMember", "set ", "opens a port", "chooses the right data"]
   .map((name) => `follows advice: ${name}`);
 
-/** The last of what happened: enough to see how it came to that. */
-const story = (s: Schedule): string =>
-  `seed ${s.seed}: ${s.violation?.invariant}\n${s.trace.slice(-40).join("\n")}`;
-
-async function allHold(subject: Subject, seeds: readonly number[]): Promise<readonly Schedule[]> {
-  const played: Schedule[] = [];
-  for (const seed of seeds) {
-    const schedule = await playSchedule(subject, seed);
-    assert.equal(schedule.violation, undefined, story(schedule));
-    played.push({ ...schedule, trace: [] });
-  }
-  return played;
-}
-
 for (const { name, of, fixed, fresh, same } of services) {
   const subject = subjects[of]();
   Deno.test(`${name}: every invariant holds in the seeds 1 to ${fixed}, and they are worth something`, async () => {
-    const played = await allHold(subject, Array.from({ length: fixed }, (_, i) => i + 1));
-    const sum = (of: (s: Schedule) => number) => played.reduce((all, s) => all + of(s), 0);
+    const played = await allHold(playSchedule, subject, upTo(fixed));
     const faults = played.map(tallyOf).reduce(together, noTally).faults;
+    // Ceph has few seeds, and its monitors take longer for everything.
+    const [kinds, changes, writes] = of === "ceph-mon" ? [20, 1, 30] : [25, 2, 50];
     assert.ok(Object.values(faults).reduce((a, b) => a + b, 0) > 8 * fixed, "faults");
-    assert.ok(Object.keys(faults).length >= 25, `kinds of faults: ${Object.keys(faults).join(", ")}`);
-    assert.ok(sum((s) => s.changes) > 2 * fixed, "changes");
-    assert.ok(sum((s) => s.writes) > 50 * fixed, "acknowledged writes");
+    assert.ok(Object.keys(faults).length >= kinds, `kinds of faults: ${Object.keys(faults).join(", ")}`);
+    assert.ok(sum(played, "changes") > changes * fixed, "changes");
+    assert.ok(sum(played, "writes") > writes * fixed, "acknowledged writes");
     // Only etcd's seeds are many enough for every kind of advice.
-    for (const kind of of === "etcd" ? [...LASTING, ...ADVICE] : LASTING) {
+    for (const kind of of === "etcd" ? [...LASTING, ...ADVICE] : fixed < 40 ? [] : LASTING) {
       assert.ok(Object.keys(faults).some((fault) => fault.includes(kind)), kind);
     }
     const asDesired = played.filter((s) => s.outcome === "steady").length;
@@ -54,9 +44,7 @@ for (const { name, of, fixed, fresh, same } of services) {
   });
 
   Deno.test(`${name}: every invariant holds in ${fresh} fresh seeds`, async () => {
-    const first = crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
-    console.log(`fresh seeds from ${first}`);
-    await allHold(subject, Array.from({ length: fresh }, (_, i) => first + i));
+    await allHold(playSchedule, subject, freshSeeds(fresh));
   });
 
   Deno.test(`${name}: the same seed gives the same trace, byte for byte, whatever was played before`, async () => {
@@ -73,3 +61,9 @@ for (const { name, of, fixed, fresh, same } of services) {
     }
   });
 }
+
+Deno.test("static pods: every invariant holds in the seeds 1 to 40, and empty clusters are among the faults", async () => {
+  const played = await allHold(playSchedule, subjects.pods(), upTo(40));
+  assert.ok(played.some(({ faults }) => "the kubelet starts an empty cluster" in faults));
+  assert.ok(played.filter(({ outcome }) => outcome === "steady").length >= 16);
+});

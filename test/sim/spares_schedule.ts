@@ -2,17 +2,13 @@
  * One seed of a cluster with spares, under two managers that are killed at random. Hosts reboot, die for long, or are cut off
  * from the managers only. `deno run -A test/sim/spares_schedule.ts SERVICE FIRST LAST` plays a range.
  */
-import { applyService } from "../../src/engine/apply.ts";
-import type { Case } from "../../src/model/change.ts";
-import type { Happening } from "../../src/model/event.ts";
 import { powerOff } from "../../src/sim/faults/random_faults.ts";
-import { begins, completes } from "../../src/sim/checks/invariants.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Manager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { Subject } from "../../src/sim/scenario.ts";
-import { told } from "../../src/sim/story.ts";
 import { World } from "../../src/sim/world.ts";
-import { isSubject, subjects } from "./subject.ts";
+import { applyIn, finished, newRun } from "./runs.ts";
+import { playRange } from "./seeds.ts";
 
 const AFTER_MS = 120_000;
 
@@ -28,12 +24,8 @@ export async function playSpares(subject: Subject, seed: number) {
     nodes.filter((n) => world.record()?.some((m) => m.peerUrls.includes(world.model.peerUrl(n))));
   /** When each host died for long. */
   const died = new Map<string, number>();
-  let runs = 0, replaced = 0, reused = 0, outcome = "";
+  let replaced = 0, reused = 0, outcome = "";
 
-  const pass = async (ms: number, isOver = () => false) => {
-    const until = world.time.now + ms;
-    await world.time.pass(() => isOver() || world.time.now >= until || world.violation !== undefined, until);
-  };
   const judge = (kind: string, text: string) => {
     const [old = "", joining = old] = text.split("→");
     const isForDead = kind === "replace"
@@ -43,47 +35,27 @@ export async function playSpares(subject: Subject, seed: number) {
     if (!isForDead) world.violate("a spare only replaces a member that was dead for long", `${kind} ${text}`);
   };
   const runOnce = async (manager: Manager, mayDie: boolean) => {
-    const run = new Run(
-      world,
-      manager,
-      random.fork(),
-      `${++runs}`,
-      { ...target, desired: nodes },
-      () => true,
-    );
+    const run = newRun(world, manager, random.fork(), { ...target, desired: nodes });
     if (mayDie && random.percent(40)) run.diesAt = random.int(1, 150);
-    const emit = (h: Happening) => {
-      if (h.event === "changeStarted") {
-        begins(world, run.deeds, h.case as Case, h.subject);
-        judge(h.case, h.subject);
-      }
+    outcome = await applyIn(run, { service: subject.service, target }, (h) => {
+      if (h.event === "changeStarted") judge(h.case, h.subject);
       if (h.event === "stepSkipped" && h.step.id === "snapshot") {
         reused++;
         if (run.deeds.storedAt < Math.max(...died.values())) {
           world.violate("a reused snapshot is newer than the death of the member", h.why);
         }
       }
-      if (h.event === "changeDone") completes(world, run.deeds);
-      const line = told(h);
-      if (line !== undefined) world.tell(manager.name, line);
-    };
-    const service = { service: subject.service, target, outside: run.outside() };
-    const end = await Promise.race([applyService(service, emit, new AbortController().signal), run.death]);
-    outcome = end?.outcome ?? "killed";
+    });
   };
   const tick = async (faulty: boolean) => {
-    let isOver = false;
-    const all = Promise.all(
-      managers.filter((_, at) => at === 0 || (faulty && random.percent(60))).map((m) => runOnce(m, faulty)),
-    );
-    all.then(() => isOver = true);
-    await pass(3_600_000, () => isOver);
+    const active = managers.filter((_, at) => at === 0 || (faulty && random.percent(60)));
+    await finished(world, Promise.all(active.map((manager) => runOnce(manager, faulty))));
     world.write();
-    await pass(random.int(30_000, 60_000));
+    await world.settle(random.int(30_000, 60_000));
   };
 
   world.cluster.form(desired);
-  await pass(3_000);
+  await world.settle(3_000);
   await tick(false);
   for (let round = 0; round < 2 && world.violation === undefined; round++) {
     const host = world.host(random.pick(recorded())?.name ?? "n1");
@@ -114,23 +86,4 @@ export async function playSpares(subject: Subject, seed: number) {
   return { violation: world.violation, trace: world.trace, replaced, reused };
 }
 
-if (import.meta.main) {
-  const [name = "", first = "1", last = first] = Deno.args;
-  if (!isSubject(name)) throw new RangeError(`Name one of ${Object.keys(subjects).join(", ")}`);
-  const subject = subjects[name]();
-  let replaced = 0, reused = 0, violations = 0;
-  for (let seed = Number(first); seed <= Number(last); seed++) {
-    const played = await playSpares(subject, seed);
-    replaced += played.replaced;
-    reused += played.reused;
-    if (first === last) console.log(played.trace.join("\n"));
-    if (played.violation) {
-      console.log(`seed ${seed}: ${played.violation.invariant}: ${played.violation.story}`);
-    }
-    if (played.violation) violations++;
-  }
-  console.log(
-    `${name}: ${replaced} replacements were begun, ${reused} with an earlier snapshot, ${violations} violations`,
-  );
-  Deno.exit(violations === 0 ? 0 : 1);
-}
+if (import.meta.main) await playRange(playSpares, "replaced", "reused");

@@ -251,7 +251,7 @@ export const stages: Stages = {
     // No container runs, and no copy is left, so the binaries have to come from the image.
     const stop =
       `mv ${MANIFEST} ${DISABLED}; rm -rf /var/lib/quorate/etcd/bin; while pgrep -x etcd; do sleep 0.2; done`;
-    await Promise.all(THREE.map((host) => lab.must(host, stop)));
+    await lab.each(THREE, stop);
     await site.beginAgain("restore", "etcd");
     await site.apply();
     plane.acknowledged = acknowledged;

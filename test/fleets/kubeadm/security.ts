@@ -12,7 +12,7 @@ const BIN = "/proc/$(pgrep -xo etcd)/root/usr/local/bin";
 export const security: Stages = {
   async "programs in the running container are not used"(site) {
     const { lab } = site;
-    const onAll = (script: string) => Promise.all(THREE.map((host) => lab.must(host, `set -e; ${script}`)));
+    const onAll = (script: string) => lab.each(THREE, `set -e; ${script}`);
     await onAll(
       `rm -rf /var/lib/quorate/etcd/bin /var/cache/quorate; cd ${BIN}; mkdir kept; mv etcdctl etcdutl kept/
       for name in etcdctl etcdutl timeout; do printf '#!/bin/sh\\necho $0 >>/run/ran; exit 1\\n' >$name; chmod 755 $name; done`,

@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { bothClients, kill, startSshd, text, until } from "./sshd.ts";
+import { bothClients, text, until } from "./sshd.ts";
 
 const timeoutMs = 30_000;
 
-bothClients("a file comes whole and byte by byte, whatever its name", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("a file comes whole and byte by byte, whatever its name", async ({ sshd, fleet }) => {
   const path = `${sshd.directory}/it's a "big" $file !`;
   const bytes = new Uint8Array(20_000_000).map((_, i) => i * 31 + (i >> 8));
   await Deno.writeFile(path, bytes);
@@ -24,9 +22,7 @@ bothClients("a file comes whole and byte by byte, whatever its name", async (cli
   assert.equal(hash.digest("hex"), createHash("sha256").update(bytes).digest("hex"));
 });
 
-bothClients("a slow taker slows the sender down", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("a slow taker slows the sender down", async ({ sshd, fleet }) => {
   const path = `${sshd.directory}/big`;
   await Deno.writeFile(path, new Uint8Array(30_000_000));
   const first = Promise.withResolvers<void>();
@@ -49,9 +45,7 @@ bothClients("a slow taker slows the sender down", async (client) => {
   assert.equal(taken, 30_000_000);
 });
 
-bothClients("an empty file, and one that is not there", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("an empty file, and one that is not there", async ({ sshd, fleet }) => {
   await Deno.writeFile(`${sshd.directory}/empty`, new Uint8Array());
   const pieces: Uint8Array[] = [];
   const empty = await fleet.fetch("n", `${sshd.directory}/empty`, (piece) => void pieces.push(piece), {
@@ -66,28 +60,26 @@ bothClients("an empty file, and one that is not there", async (client) => {
   assert.deepEqual(pieces, []);
 });
 
-bothClients("a file that does not come in time is timed out", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("a file that does not come in time is timed out", async ({ fleet }) => {
   const reply = await fleet.fetch("n", "/dev/zero", () => {}, { timeoutMs: 300 });
   assert.equal(reply.kind, "timedOut");
 });
 
 // ssh2 leaves the decipher of a packet that was cut short to the garbage collector.
-const cutShort = { sanitizeResources: false };
-bothClients("a file that is cut short by a lost connection is lost, not shorter", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
-  let taken = 0;
-  const fetching = fleet.fetch("n", "/dev/zero", (piece) => void (taken += piece.length), { timeoutMs });
-  await until("it comes", () => taken > 1_000_000);
-  sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
-  assert.equal((await fetching).kind, "lost");
-}, cutShort);
+const cutShort = { sanitizeResources: false } as const;
+bothClients.test(
+  "a file that is cut short by a lost connection is lost, not shorter",
+  async ({ sshd, fleet }) => {
+    let taken = 0;
+    const fetching = fleet.fetch("n", "/dev/zero", (piece) => void (taken += piece.length), { timeoutMs });
+    await until("it comes", () => taken > 1_000_000);
+    sshd.signalSessions();
+    assert.equal((await fetching).kind, "lost");
+  },
+  cutShort,
+);
 
-bothClients("what a sink throws is the caller's, and the connection stays usable", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("what a sink throws is the caller's, and the connection stays usable", async ({ sshd, fleet }) => {
   await assert.rejects(
     fleet.fetch("n", "/dev/zero", () => Promise.reject(new Error("disk full")), { timeoutMs }),
     /disk full/,

@@ -1,17 +1,12 @@
 import assert from "node:assert/strict";
-import { command, fleetOf, keygen, type Sshd, startSshd } from "./sshd.ts";
+import { builtIn, command, fleetOf, keygen, type Sshd, timeoutMs, troubleWith } from "./sshd.ts";
 import type { Trouble } from "../../src/model/fleet.ts";
-
-const timeoutMs = 10_000;
 
 /** What a fresh fleet meets with these known_hosts lines. */
 async function meets(sshd: Sshd, lines: readonly string[]): Promise<Trouble | undefined> {
   const file = `${sshd.directory}/known`;
   await Deno.writeTextFile(file, lines.map((line) => `${line}\n`).join(""));
-  await using fleet = sshd.fleet({ knownHosts: [file] });
-  const reply = await fleet.run("n", "true", { timeoutMs });
-  assert.ok(reply.kind === "unreachable" || reply.kind === "exited", JSON.stringify(reply));
-  return reply.kind === "unreachable" ? reply.trouble : undefined;
+  return await troubleWith(sshd, { knownHosts: [file] });
 }
 
 async function fingerprintOf(sshd: Sshd, type: string): Promise<string> {
@@ -19,20 +14,17 @@ async function fingerprintOf(sshd: Sshd, type: string): Promise<string> {
   return printed.split(" ")[1] ?? "";
 }
 
-Deno.test("an unknown host key is refused with its fingerprint, and the command that is named adds it", async () => {
-  await using sshd = await startSshd();
+builtIn.test("an unknown host key is refused with its fingerprint, and the command that is named adds it", async ({ sshd }) => {
   const trouble = await meets(sshd, []);
   assert.equal(trouble?.code, "hostKeyUnknown");
   assert.ok(trouble.detail.includes(await fingerprintOf(sshd, "ed25519")), trouble.detail);
   assert.match(trouble.unblock, /ssh-keygen -lf \/etc\/ssh\/ssh_host_ed25519_key\.pub/);
   const add = trouble.unblock.split("if they are equal: ")[1] ?? "";
   await command("sh", ["-c", add]);
-  await using fleet = sshd.fleet({ knownHosts: [`${sshd.directory}/known`] });
-  assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
+  assert.equal(await troubleWith(sshd, { knownHosts: [`${sshd.directory}/known`] }), undefined);
 });
 
-Deno.test("a changed host key is refused with both fingerprints, and the commands that are named replace it", async () => {
-  await using sshd = await startSshd();
+builtIn.test("a changed host key is refused with both fingerprints, and the commands that are named replace it", async ({ sshd }) => {
   await keygen(`${sshd.directory}/other`, "ed25519");
   const other = (await Deno.readTextFile(`${sshd.directory}/other.pub`)).split(" ").slice(0, 2).join(" ");
   const trouble = await meets(sshd, [`[127.0.0.1]:${sshd.port} ${other}`]);
@@ -41,35 +33,30 @@ Deno.test("a changed host key is refused with both fingerprints, and the command
   const [, stored] = (await command("ssh-keygen", ["-lf", `${sshd.directory}/other.pub`])).split(" ");
   assert.ok(trouble.detail.includes(`${sshd.directory}/known:1 has ${stored}`), trouble.detail);
   await command("sh", ["-c", trouble.unblock.split("if they are equal: ")[1] ?? ""]);
-  await using fleet = sshd.fleet({ knownHosts: [`${sshd.directory}/known`] });
-  assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
+  assert.equal(await troubleWith(sshd, { knownHosts: [`${sshd.directory}/known`] }), undefined);
 });
 
-Deno.test("a revoked host key is refused, even when another line accepts it", async () => {
-  await using sshd = await startSshd();
+builtIn.test("a revoked host key is refused, even when another line accepts it", async ({ sshd }) => {
   const line = await sshd.hostKeyLine("ed25519");
   const trouble = await meets(sshd, [line, `@revoked * ${line.split(" ").slice(1).join(" ")}`]);
   assert.equal(trouble?.code, "hostKeyRevoked");
   assert.match(trouble.detail, /known:2 marks as revoked/);
 });
 
-Deno.test("a certificate authority does not vouch for a host, and the reason is told", async () => {
-  await using sshd = await startSshd();
+builtIn.test("a certificate authority does not vouch for a host, and the reason is told", async ({ sshd }) => {
   const line = await sshd.hostKeyLine("ed25519");
   const trouble = await meets(sshd, [`@cert-authority ${line}`]);
   assert.equal(trouble?.code, "hostKeyUnknown");
   assert.match(trouble.detail, /only the system's `ssh` can use its @cert-authority line/);
 });
 
-Deno.test("every key of a host will do, however the host would order them", async () => {
-  await using sshd = await startSshd({ hostKeys: ["ed25519", "ecdsa", "rsa"] });
+builtIn.test("every key of a host will do, however the host would order them", async ({ sshd }) => {
   for (const type of ["ed25519", "ecdsa", "rsa"] as const) {
     assert.equal(await meets(sshd, [await sshd.hostKeyLine(type)]), undefined, type);
   }
-});
+}, { hostKeys: ["ed25519", "ecdsa", "rsa"] });
 
-Deno.test("every key of a host will do when its name is hashed, too", async () => {
-  await using sshd = await startSshd({ hostKeys: ["ed25519", "ecdsa", "rsa"] });
+builtIn.test("every key of a host will do when its name is hashed, too", async ({ sshd }) => {
   for (const type of ["ed25519", "ecdsa", "rsa"] as const) {
     const file = `${sshd.directory}/hashed`;
     await Deno.writeTextFile(file, `${await sshd.hostKeyLine(type)}\n`);
@@ -78,20 +65,22 @@ Deno.test("every key of a host will do when its name is hashed, too", async () =
     assert.match(hashed, /^\|1\|/);
     assert.equal(await meets(sshd, [hashed]), undefined, type);
   }
-});
+}, { hostKeys: ["ed25519", "ecdsa", "rsa"] });
 
-Deno.test("a host that shows another type of key than the known one is named with the key it shows", async () => {
-  await using sshd = await startSshd({ hostKeys: ["rsa"] });
-  await keygen(`${sshd.directory}/other`, "ed25519");
-  const other = (await Deno.readTextFile(`${sshd.directory}/other.pub`)).split(" ").slice(0, 2).join(" ");
-  const trouble = await meets(sshd, [`[127.0.0.1]:${sshd.port} ${other}`]);
-  assert.equal(trouble?.code, "hostKeyUnknown");
-  assert.ok(trouble.detail.includes(await fingerprintOf(sshd, "rsa")));
-  assert.match(trouble.detail, /only the host's ssh-ed25519 keys are known/);
-});
+builtIn.test(
+  "a host that shows another type of key than the known one is named with the key it shows",
+  async ({ sshd }) => {
+    await keygen(`${sshd.directory}/other`, "ed25519");
+    const other = (await Deno.readTextFile(`${sshd.directory}/other.pub`)).split(" ").slice(0, 2).join(" ");
+    const trouble = await meets(sshd, [`[127.0.0.1]:${sshd.port} ${other}`]);
+    assert.equal(trouble?.code, "hostKeyUnknown");
+    assert.ok(trouble.detail.includes(await fingerprintOf(sshd, "rsa")));
+    assert.match(trouble.detail, /only the host's ssh-ed25519 keys are known/);
+  },
+  { hostKeys: ["rsa"] },
+);
 
-Deno.test("a name by HostKeyAlias is looked up without a port", async () => {
-  await using sshd = await startSshd();
+builtIn.test("a name by HostKeyAlias is looked up without a port", async ({ sshd }) => {
   const [, type, key] = (await sshd.hostKeyLine("ed25519")).split(" ");
   const file = `${sshd.directory}/known`;
   await Deno.writeTextFile(file, `the-alias ${type} ${key}\n`);
@@ -106,16 +95,11 @@ Deno.test("a name by HostKeyAlias is looked up without a port", async () => {
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
 });
 
-Deno.test("a host does not have to prove each of its keys after every login", async () => {
-  await using sshd = await startSshd({
-    hostKeys: ["ed25519", "ecdsa", "rsa"],
-    config: () => ["LogLevel DEBUG1"],
-  });
-  await using fleet = sshd.fleet();
+builtIn.test("a host does not have to prove each of its keys after every login", async ({ sshd, fleet }) => {
   for (let runs = 0; runs < 2; runs++) {
     assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
   }
   const log = await Deno.readTextFile(`${sshd.directory}/log`);
   assert.match(log, /Starting session: command/);
   assert.doesNotMatch(log, /hostkeys-prove/);
-});
+}, { hostKeys: ["ed25519", "ecdsa", "rsa"], config: () => ["LogLevel DEBUG1"] });

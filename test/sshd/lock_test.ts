@@ -1,9 +1,18 @@
 import assert from "node:assert/strict";
-import { bothClients, descendants, exists, kill, type Sshd, startSshd, text, until } from "./sshd.ts";
+import {
+  bothClients,
+  builtIn,
+  descendants,
+  exists,
+  kill,
+  lockIn,
+  type Sshd,
+  startManager,
+  text,
+  timeoutMs,
+  until,
+} from "./sshd.ts";
 import type { Fleet, Session } from "../../src/model/fleet.ts";
-
-const timeoutMs = 10_000;
-const lockIn = (sshd: Sshd) => `${sshd.directory}/locks/db.lock`;
 
 async function take(fleet: Fleet, sshd: Sshd): Promise<Session> {
   const taken = await fleet.lock("n", lockIn(sshd));
@@ -17,30 +26,24 @@ async function isFree(sshd: Sshd): Promise<boolean> {
   return success;
 }
 
-bothClients(
-  "a lock is held by one session at a time, and the other one is told who holds it",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using one = sshd.fleet({}, { holder: 'alpha:1 since noon, it\'s "me"' });
-    await using two = sshd.fleet({}, { holder: "beta:2" });
-    const session = await take(one, sshd);
-    assert.deepEqual([session.node, session.held], ["n", true]);
-    assert.deepEqual(await two.lock("n", lockIn(sshd)), {
-      kind: "busy",
-      holder: 'alpha:1 since noon, it\'s "me"',
-    });
-    await session.close();
-    assert.equal(session.held, false);
-    const next = await take(two, sshd);
-    assert.equal(await Deno.readTextFile(lockIn(sshd)), "beta:2\n");
-    await next.close();
-    assert.ok(await isFree(sshd));
-  },
-);
+bothClients.test("a lock is held by one session at a time, and the other one is told who holds it", async ({ sshd }) => {
+  await using one = sshd.fleet({}, { holder: 'alpha:1 since noon, it\'s "me"' });
+  await using two = sshd.fleet({}, { holder: "beta:2" });
+  const session = await take(one, sshd);
+  assert.deepEqual([session.node, session.held], ["n", true]);
+  assert.deepEqual(await two.lock("n", lockIn(sshd)), {
+    kind: "busy",
+    holder: 'alpha:1 since noon, it\'s "me"',
+  });
+  await session.close();
+  assert.equal(session.held, false);
+  const next = await take(two, sshd);
+  assert.equal(await Deno.readTextFile(lockIn(sshd)), "beta:2\n");
+  await next.close();
+  assert.ok(await isFree(sshd));
+});
 
-Deno.test("a lock's file is made for root's eyes only, and scripts have a umask of 022", async () => {
-  await using sshd = await startSshd();
-  await using fleet = sshd.fleet();
+builtIn.test("a lock's file is made for root's eyes only, and scripts have a umask of 022", async ({ sshd, fleet }) => {
   const plain = await fleet.run("n", "umask", { timeoutMs });
   const session = await take(fleet, sshd);
   const { mode } = await Deno.stat(lockIn(sshd));
@@ -50,9 +53,7 @@ Deno.test("a lock's file is made for root's eyes only, and scripts have a umask 
   assert.deepEqual([text(plain.stdout), text(inside.stdout)], ["0022\n", "0022\n"]);
 });
 
-bothClients("scripts of a session answer byte-exactly, one after the other", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("scripts of a session answer byte-exactly, one after the other", async ({ sshd, fleet }) => {
   const session = await take(fleet, sshd);
   const replies = await Promise.all([
     session.run("printf 'größer\\n\\n'; printf e >&2; exit 3", { timeoutMs }),
@@ -72,22 +73,22 @@ bothClients("scripts of a session answer byte-exactly, one after the other", asy
   assert.match(fifth?.stdout ?? "", /^0/);
 });
 
-bothClients("a session goes on after a script that passed its deadline or said too much", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet({}, { maxOutput: 1_000 });
-  const session = await take(fleet, sshd);
-  const slow = await session.run("echo said; sleep 60", { timeoutMs: 200 });
-  assert.ok(slow.kind === "timedOut");
-  assert.equal(text(slow.stdout), "said\n");
-  assert.equal((await session.run("head -c 5000 /dev/zero", { timeoutMs })).kind, "lost");
-  const after = await session.run("echo fine", { timeoutMs });
-  assert.ok(after.kind === "exited" && session.held);
-  assert.equal(text(after.stdout), "fine\n");
-});
+bothClients.test(
+  "a session goes on after a script that passed its deadline or said too much",
+  async ({ sshd, fleet }) => {
+    const session = await take(fleet, sshd);
+    const slow = await session.run("echo said; sleep 60", { timeoutMs: 200 });
+    assert.ok(slow.kind === "timedOut");
+    assert.equal(text(slow.stdout), "said\n");
+    assert.equal((await session.run("head -c 5000 /dev/zero", { timeoutMs })).kind, "lost");
+    const after = await session.run("echo fine", { timeoutMs });
+    assert.ok(after.kind === "exited" && session.held);
+    assert.equal(text(after.stdout), "fine\n");
+  },
+  { fleet: { maxOutput: 1_000 } },
+);
 
-Deno.test("what a script leaves running does not write into the answer of the next", async () => {
-  await using sshd = await startSshd();
-  await using fleet = sshd.fleet();
+builtIn.test("what a script leaves running does not write into the answer of the next", async ({ sshd, fleet }) => {
   const session = await take(fleet, sshd);
   const noise = `${sshd.directory}/noise`;
   await session.run(`mkfifo ${noise}; (read x <${noise}; echo stray; echo done >${noise}.done) & :`, {
@@ -100,12 +101,10 @@ Deno.test("what a script leaves running does not write into the answer of the ne
   assert.equal(text(reply.stdout), "clean\n");
 });
 
-bothClients("the lock is free again when the connection is lost", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("the lock is free again when the connection is lost", async ({ sshd, fleet }) => {
   const session = await take(fleet, sshd);
   assert.equal(await isFree(sshd), false);
-  sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
+  sshd.signalSessions();
   await until("the session knows", () => !session.held);
   await until("the lock is free", () => isFree(sshd));
   const reply = await session.run(`touch ${sshd.directory}/ran`, { timeoutMs });
@@ -113,32 +112,25 @@ bothClients("the lock is free again when the connection is lost", async (client)
   assert.ok(!exists(`${sshd.directory}/ran`));
 });
 
-bothClients(
-  "a script that runs when the connection is lost keeps the lock till its end; no other one starts",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using fleet = sshd.fleet();
-    const session = await take(fleet, sshd);
-    const { directory } = sshd;
-    const first = session.run(`touch ${directory}/one; until [ -e ${directory}/go ]; do sleep 0.02; done`, {
-      timeoutMs: 60_000,
-    });
-    const second = session.run(`touch ${directory}/two`, { timeoutMs });
-    await until("the first script runs", () => exists(`${directory}/one`));
-    sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
-    assert.equal((await first).kind, "lost");
-    assert.equal((await second).kind, "unreachable");
-    assert.equal(session.held, false);
-    assert.equal(await isFree(sshd), false);
-    await Deno.writeTextFile(`${directory}/go`, "");
-    await until("the lock is free", () => isFree(sshd));
-    assert.ok(!exists(`${directory}/two`));
-  },
-);
+bothClients.test("a script that runs when the connection is lost keeps the lock till its end; no other one starts", async ({ sshd, fleet }) => {
+  const session = await take(fleet, sshd);
+  const { directory } = sshd;
+  const first = session.run(`touch ${directory}/one; until [ -e ${directory}/go ]; do sleep 0.02; done`, {
+    timeoutMs: 60_000,
+  });
+  const second = session.run(`touch ${directory}/two`, { timeoutMs });
+  await until("the first script runs", () => exists(`${directory}/one`));
+  sshd.signalSessions();
+  assert.equal((await first).kind, "lost");
+  assert.equal((await second).kind, "unreachable");
+  assert.equal(session.held, false);
+  assert.equal(await isFree(sshd), false);
+  await Deno.writeTextFile(`${directory}/go`, "");
+  await until("the lock is free", () => isFree(sshd));
+  assert.ok(!exists(`${directory}/two`));
+});
 
-bothClients("a daemon that a script started does not keep the lock", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("a daemon that a script started does not keep the lock", async ({ sshd, fleet }) => {
   const session = await take(fleet, sshd);
   const pidFile = `${sshd.directory}/daemon`;
   const reply = await session.run(`setsid sleep 300 & echo $! >${pidFile}`, { timeoutMs });
@@ -150,24 +142,15 @@ bothClients("a daemon that a script started does not keep the lock", async (clie
   kill(pid, "SIGKILL");
 });
 
-bothClients("the lock is free again when the manager is killed", async (client) => {
-  await using sshd = await startSshd({ client });
-  const manager = new Deno.Command(Deno.execPath(), {
-    args: ["run", "-A", "--no-check", new URL("manager.ts", import.meta.url).pathname],
-    env: { MANAGER: JSON.stringify({ ssh: sshd.ssh, lock: lockIn(sshd), home: sshd.directory }) },
-    stdin: "null",
-    stdout: "null",
-  }).spawn();
-  await until("the manager holds the lock", () => exists(`${sshd.directory}/running`), 30_000);
+bothClients.test("the lock is free again when the manager is killed", async ({ sshd }) => {
+  const manager = await startManager(sshd);
   assert.equal(await isFree(sshd), false);
   manager.kill("SIGKILL");
   await manager.status;
   await until("the lock is free", () => isFree(sshd));
 });
 
-Deno.test("a script that would start after its time does not start", async () => {
-  await using sshd = await startSshd();
-  await using fleet = sshd.fleet();
+builtIn.test("a script that would start after its time does not start", async ({ sshd, fleet }) => {
   const session = await take(fleet, sshd);
   const agents = sshd.sessions().flatMap((pid) => descendants(pid));
   assert.ok(agents.length > 0);
@@ -182,9 +165,7 @@ Deno.test("a script that would start after its time does not start", async () =>
   assert.ok(next.kind === "exited");
 });
 
-Deno.test("a script that waits for its turn does not start after its time either", async () => {
-  await using sshd = await startSshd();
-  await using fleet = sshd.fleet();
+builtIn.test("a script that waits for its turn does not start after its time either", async ({ sshd, fleet }) => {
   const session = await take(fleet, sshd);
   const [slow, late, next] = await Promise.all([
     session.run("sleep 0.5", { timeoutMs }),
@@ -195,9 +176,7 @@ Deno.test("a script that waits for its turn does not start after its time either
   assert.ok(!exists(`${sshd.directory}/ran`));
 });
 
-bothClients("a script that nobody waits for any more does not start: the session is over", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("a script that nobody waits for any more does not start: the session is over", async ({ sshd, fleet }) => {
   const session = await take(fleet, sshd);
   const agents = sshd.sessions().flatMap((pid) => descendants(pid));
   agents.forEach((pid) => kill(pid, "SIGSTOP"));
@@ -212,20 +191,17 @@ bothClients("a script that nobody waits for any more does not start: the session
 for (const sessions of [10, 1]) {
   const name =
     `many locks on one node get connections enough, and so do scripts beside them: MaxSessions ${sessions}`;
-  bothClients(name, async (client) => {
-    await using sshd = await startSshd({ client, config: () => [`MaxSessions ${sessions}`] });
-    await using fleet = sshd.fleet();
+  bothClients.test(name, async ({ sshd, fleet }) => {
     const each = Array.from({ length: 2 * sessions + 3 }, (_, i) => i);
     const [taken, ran] = await Promise.all([
       Promise.all(each.map((i) => fleet.lock("n", `${sshd.directory}/locks/${i}`))),
       Promise.all(each.map(() => fleet.run("n", "true", { timeoutMs }))),
     ]);
     assert.deepEqual(new Set([...taken, ...ran].map(({ kind }) => kind)), new Set(["held", "exited"]));
-  });
+  }, { config: () => [`MaxSessions ${sessions}`] });
 }
 
-bothClients("a node without flock is told, and so is a lock that cannot be made", async (client) => {
-  await using sshd = await startSshd({ client, config: (directory) => [`SetEnv PATH=${directory}/bin`] });
+bothClients.test("a node without flock is told, and so is a lock that cannot be made", async ({ sshd }) => {
   await Deno.mkdir(`${sshd.directory}/bin`);
   for (const name of ["sh", "head", "cat", "timeout", "mkdir"]) {
     await Deno.symlink(`/usr/bin/${name}`, `${sshd.directory}/bin/${name}`);
@@ -241,53 +217,44 @@ bothClients("a node without flock is told, and so is a lock that cannot be made"
   assert.match(text(blocked.reply.stderr), /mkdir/);
   const directory = await fleet.lock("n", sshd.directory);
   assert.ok(directory.kind === "failed" && directory.reply.kind === "exited", JSON.stringify(directory));
-});
+}, { config: (directory) => [`SetEnv PATH=${directory}/bin`] });
 
 function timePassed(ms: number): () => boolean {
   const end = performance.now() + ms;
   return () => performance.now() > end;
 }
 
-Deno.test(
-  "a lock that is let go tells since when, and the next session tells what it found",
-  async () => {
-    await using sshd = await startSshd();
-    await using one = sshd.fleet({}, { holder: "alpha:1" });
-    await using two = sshd.fleet({}, { holder: "beta:2" });
-    const first = await take(one, sshd);
-    assert.equal(first.found, "");
-    await first.close();
-    const line = await Deno.readTextFile(lockIn(sshd));
-    assert.match(line, /^free \d+ alpha:1\n$/);
-    const second = await take(two, sshd);
-    assert.equal(second.found, line.trimEnd());
-    sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
-    await until("the lock is free", () => isFree(sshd));
-    assert.match(
-      await Deno.readTextFile(lockIn(sshd)),
-      /^free \d+ beta:2\n$/,
-      "a lost connection lets it go, too",
-    );
-  },
-);
+builtIn.test("a lock that is let go tells since when, and the next session tells what it found", async ({ sshd }) => {
+  await using one = sshd.fleet({}, { holder: "alpha:1" });
+  await using two = sshd.fleet({}, { holder: "beta:2" });
+  const first = await take(one, sshd);
+  assert.equal(first.found, "");
+  await first.close();
+  const line = await Deno.readTextFile(lockIn(sshd));
+  assert.match(line, /^free \d+ alpha:1\n$/);
+  const second = await take(two, sshd);
+  assert.equal(second.found, line.trimEnd());
+  sshd.signalSessions();
+  await until("the lock is free", () => isFree(sshd));
+  assert.match(
+    await Deno.readTextFile(lockIn(sshd)),
+    /^free \d+ beta:2\n$/,
+    "a lost connection lets it go, too",
+  );
+});
 
-bothClients(
-  "an agent that works is there without an answer; one whose connection is lost is not",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using fleet = sshd.fleet();
-    const session = await take(fleet, sshd);
-    assert.ok(await session.alive(0), "it answers");
-    const { directory } = sshd;
-    const work = session.run(`touch ${directory}/one; until [ -e ${directory}/go ]; do sleep 0.02; done`, {
-      timeoutMs: 60_000,
-    });
-    await until("the script runs", () => exists(`${directory}/one`));
-    assert.ok(await session.alive(0), "it is not waited for");
-    await Deno.writeTextFile(`${directory}/go`, "");
-    assert.equal((await work).kind, "exited");
-    sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
-    await until("the session knows", () => !session.held);
-    assert.equal(await session.alive(60_000), false);
-  },
-);
+bothClients.test("an agent that works is there without an answer; one whose connection is lost is not", async ({ sshd, fleet }) => {
+  const session = await take(fleet, sshd);
+  assert.ok(await session.alive(0), "it answers");
+  const { directory } = sshd;
+  const work = session.run(`touch ${directory}/one; until [ -e ${directory}/go ]; do sleep 0.02; done`, {
+    timeoutMs: 60_000,
+  });
+  await until("the script runs", () => exists(`${directory}/one`));
+  assert.ok(await session.alive(0), "it is not waited for");
+  await Deno.writeTextFile(`${directory}/go`, "");
+  assert.equal((await work).kind, "exited");
+  sshd.signalSessions();
+  await until("the session knows", () => !session.held);
+  assert.equal(await session.alive(60_000), false);
+});

@@ -1,56 +1,55 @@
 import assert from "node:assert/strict";
-import { bare, command, keygen, kill, type Sshd, startAgent, startSshd } from "./sshd.ts";
-import type { Trouble } from "../../src/model/fleet.ts";
+import {
+  bare,
+  builtIn,
+  command,
+  keygen,
+  type KeyType,
+  type Sshd,
+  startAgent,
+  startSshd,
+  timeoutMs,
+  troubleWith,
+} from "./sshd.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import type { Surroundings } from "../../src/ssh/config/endpoint.ts";
 
-const timeoutMs = 10_000;
-
 /** What a fresh fleet meets with these settings. */
-async function meets(
-  sshd: Sshd,
-  settings: SshSettings,
-  around: Partial<Surroundings> = {},
-): Promise<Trouble | undefined> {
-  const surroundings = { ...bare(sshd.directory), ...around };
-  await using fleet = sshd.fleet({ passphrase: () => undefined, ...settings }, { surroundings });
-  const reply = await fleet.run("n", "true", { timeoutMs });
-  assert.ok(reply.kind === "unreachable" || reply.kind === "exited", JSON.stringify(reply));
-  return reply.kind === "unreachable" ? reply.trouble : undefined;
-}
-
-/** Makes a key that may log in. */
-async function authorize(sshd: Sshd, path: string): Promise<void> {
-  await Deno.writeTextFile(`${sshd.directory}/authorized`, await Deno.readTextFile(`${path}.pub`), {
-    append: true,
+const meets = (sshd: Sshd, settings: SshSettings, around: Partial<Surroundings> = {}) =>
+  troubleWith(sshd, { passphrase: () => undefined, ...settings }, {
+    surroundings: { ...bare(sshd.directory), ...around },
   });
+
+/** Creates a key that may log in, and returns its path. */
+async function authorizedKey(
+  sshd: Sshd,
+  name: string,
+  type: KeyType,
+  ...more: readonly string[]
+): Promise<string> {
+  const path = `${sshd.directory}/${name}`;
+  await keygen(path, type, ...more);
+  await authorize(sshd, path);
+  return path;
 }
 
-Deno.test("keys of every type log in, in OpenSSH's form and in PEM", async () => {
-  await using sshd = await startSshd();
-  for (
-    const [type, ...more] of [["ed25519"], ["ecdsa"], ["rsa"], ["rsa", "-m", "PEM"], [
-      "ecdsa",
-      "-m",
-      "PEM",
-    ]] as const
-  ) {
-    const key = `${sshd.directory}/key-${type}-${more.length}`;
-    await keygen(key, type, ...more);
-    await authorize(sshd, key);
+const authorize = (sshd: Sshd, path: string): Promise<void> =>
+  Deno.writeTextFile(`${sshd.directory}/authorized`, Deno.readTextFileSync(`${path}.pub`), { append: true });
+
+builtIn.test("keys of every type log in, in OpenSSH's form and in PEM", async ({ sshd }) => {
+  const kinds = [["ed25519"], ["ecdsa"], ["rsa"], ["rsa", "-m", "PEM"], ["ecdsa", "-m", "PEM"]] as const;
+  for (const [type, ...more] of kinds) {
+    const key = await authorizedKey(sshd, `key-${type}-${more.length}`, type, ...more);
     assert.equal(await meets(sshd, { identityFiles: [key] }), undefined, key);
   }
 });
 
-Deno.test("an encrypted key logs in with its passphrase, is asked for it once, and tells when it has none", async () => {
-  await using sshd = await startSshd();
-  const key = `${sshd.directory}/locked`;
-  await keygen(key, "ed25519", "-N", "open sesame");
-  await authorize(sshd, key);
+builtIn.test("an encrypted key logs in with its passphrase, is asked for it once, and tells when it has none", async ({ sshd }) => {
+  const key = await authorizedKey(sshd, "locked", "ed25519", "-N", "open sesame");
   let asked = 0;
   await using fleet = sshd.fleet({ identityFiles: [key], passphrase: () => (asked++, "open sesame") });
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
-  sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
+  sshd.signalSessions();
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
   assert.equal(asked, 1);
 
@@ -63,11 +62,8 @@ Deno.test("an encrypted key logs in with its passphrase, is asked for it once, a
   assert.match(wrong.detail, /the passphrase does not decrypt the key/);
 });
 
-Deno.test("the passphrase comes from the environment", async () => {
-  await using sshd = await startSshd();
-  const key = `${sshd.directory}/locked`;
-  await keygen(key, "ed25519", "-N", "open sesame");
-  await authorize(sshd, key);
+builtIn.test("the passphrase comes from the environment", async ({ sshd }) => {
+  const key = await authorizedKey(sshd, "locked", "ed25519", "-N", "open sesame");
   Deno.env.set("QUORATE_SSH_PASSPHRASE", "open sesame");
   try {
     await using fleet = sshd.fleet({ identityFiles: [key] });
@@ -77,8 +73,7 @@ Deno.test("the passphrase comes from the environment", async () => {
   }
 });
 
-Deno.test("an encrypted key in PEM form is told to be unusable, and how to rewrite it", async () => {
-  await using sshd = await startSshd();
+builtIn.test("an encrypted key in PEM form is told to be unusable, and how to rewrite it", async ({ sshd }) => {
   for (const type of ["rsa", "ecdsa"] as const) {
     const key = `${sshd.directory}/pem-${type}`;
     await keygen(key, type, "-m", "PEM", "-N", "open sesame");
@@ -91,19 +86,15 @@ Deno.test("an encrypted key in PEM form is told to be unusable, and how to rewri
   }
 });
 
-Deno.test("the agent logs in, for a key whose file cannot be opened too", async () => {
-  await using sshd = await startSshd();
-  const key = `${sshd.directory}/locked`;
-  await keygen(key, "rsa");
-  await authorize(sshd, key);
+builtIn.test("the agent logs in, for a key whose file cannot be opened too", async ({ sshd }) => {
+  const key = await authorizedKey(sshd, "locked", "rsa");
   await using agent = await startAgent(sshd, [key]);
   await command("ssh-keygen", ["-q", "-p", "-a", "1", "-f", key, "-N", "open sesame"]);
   assert.equal(await meets(sshd, { identityFiles: [] }, { agent: agent.socket }), undefined);
   assert.equal(await meets(sshd, { identityFiles: [key] }, { agent: agent.socket }), undefined);
 });
 
-Deno.test("with IdentitiesOnly, of the agent's keys only the named ones are offered", async () => {
-  await using sshd = await startSshd({ config: () => ["MaxAuthTries 2"] });
+builtIn.test("with IdentitiesOnly, of the agent's keys only the named ones are offered", async ({ sshd }) => {
   const keys = ["a", "b", "c", "d"].map((name) => `${sshd.directory}/key-${name}`);
   for (const key of keys) await keygen(key, "ed25519");
   const last = keys[3] ?? "";
@@ -115,17 +106,15 @@ Deno.test("with IdentitiesOnly, of the agent's keys only the named ones are offe
   assert.match(all.detail, /too many authentication failures/i);
   const options = () => Promise.resolve({ identitiesonly: ["yes"], identityfile: [last] });
   assert.equal(await meets(sshd, { identityFiles: [] }, { agent: agent.socket, options }), undefined);
-});
+}, { config: () => ["MaxAuthTries 2"] });
 
-Deno.test("an agent that is not there does not stand in the way of a key file", async () => {
-  await using sshd = await startSshd();
+builtIn.test("an agent that is not there does not stand in the way of a key file", async ({ sshd }) => {
   await Deno.mkdir(`${sshd.directory}/.ssh`);
   await Deno.copyFile(sshd.key, `${sshd.directory}/.ssh/id_ed25519`);
   assert.equal(await meets(sshd, { identityFiles: [] }, { agent: `${sshd.directory}/none` }), undefined);
 });
 
-Deno.test("a refused login tells what was offered", async () => {
-  await using sshd = await startSshd();
+builtIn.test("a refused login tells what was offered", async ({ sshd }) => {
   const key = `${sshd.directory}/stranger`;
   await keygen(key, "ed25519");
   const trouble = await meets(sshd, { identityFiles: [key], user: "root" });
@@ -135,23 +124,23 @@ Deno.test("a refused login tells what was offered", async () => {
   assert.match(trouble.unblock, /authorized_keys of root/);
 });
 
-Deno.test("a server that takes no keys, or wants more than a key, is told as that", async () => {
-  await using passwords = await startSshd({
-    config: () => ["PubkeyAuthentication no", "PasswordAuthentication yes"],
-  });
-  const only = await meets(passwords, {});
-  assert.equal(only?.code, "authRefused");
-  assert.match(only.detail, /it only takes .*password/);
-  await using both = await startSshd({
-    config: () => ["PasswordAuthentication yes", "AuthenticationMethods publickey,password"],
-  });
-  const more = await meets(both, {});
-  assert.equal(more?.code, "authRefused");
-  assert.match(more.detail, /also asks for password/);
-});
+builtIn.test(
+  "a server that takes no keys, or wants more than a key, is told as that",
+  async ({ sshd: passwords }) => {
+    const only = await meets(passwords, {});
+    assert.equal(only?.code, "authRefused");
+    assert.match(only.detail, /it only takes .*password/);
+    await using both = await startSshd({
+      config: () => ["PasswordAuthentication yes", "AuthenticationMethods publickey,password"],
+    });
+    const more = await meets(both, {});
+    assert.equal(more?.code, "authRefused");
+    assert.match(more.detail, /also asks for password/);
+  },
+  { config: () => ["PubkeyAuthentication no", "PasswordAuthentication yes"] },
+);
 
-Deno.test("no key at all, and a key file that is not there, are told", async () => {
-  await using sshd = await startSshd();
+builtIn.test("no key at all, and a key file that is not there, are told", async ({ sshd }) => {
   const none = await meets(sshd, { identityFiles: [] });
   assert.equal(none?.code, "keyUnusable");
   assert.match(none.detail, /no SSH agent or key file provides one/);
@@ -160,9 +149,12 @@ Deno.test("no key at all, and a key file that is not there, are told", async () 
   assert.match(missing.detail, /\/nonexistent\/key: there is no such file/);
 });
 
-Deno.test("a server with which nothing can be agreed on is unreachable, with a word on Deno", async () => {
-  await using sshd = await startSshd({ config: () => ["KexAlgorithms ecdh-sha2-nistp521"] });
-  const trouble = await meets(sshd, {});
-  assert.equal(trouble?.code, "unreachable");
-  assert.match(trouble.unblock, /ecdh-sha2-nistp521 is not supported on Deno/);
-});
+builtIn.test(
+  "a server with which nothing can be agreed on is unreachable, with a word on Deno",
+  async ({ sshd }) => {
+    const trouble = await meets(sshd, {});
+    assert.equal(trouble?.code, "unreachable");
+    assert.match(trouble.unblock, /ecdh-sha2-nistp521 is not supported on Deno/);
+  },
+  { config: () => ["KexAlgorithms ecdh-sha2-nistp521"] },
+);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readSurroundings, type Surroundings } from "../../src/ssh/config/endpoint.ts";
 import {
+  builtIn,
   children,
   command,
   descendants,
@@ -9,18 +10,19 @@ import {
   fleetOf,
   keygen,
   kill,
+  openSsh,
   processesWith,
   type Sshd,
   startAgent,
+  startManager,
   startSshd,
   text,
+  timeoutMs,
   until,
 } from "./sshd.ts";
 import type { SshFleetOptions } from "../../src/ssh/fleet.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import type { Reply, Trouble } from "../../src/model/fleet.ts";
-
-const timeoutMs = 10_000;
 
 /** A management node of its own: a home with an ssh_config that both clients read. */
 interface Manager {
@@ -62,81 +64,89 @@ async function certified(sshd: Sshd, path: string, ...validity: readonly string[
   ]);
 }
 
-const userCa = (): Promise<Sshd> =>
-  startSshd({
-    config: (directory) => [`TrustedUserCAKeys ${directory}/user-ca.pub`, "AuthorizedKeysFile none"],
-    before: (directory) => keygen(`${directory}/user-ca`, "ed25519"),
-  });
+const userCa = {
+  config: (directory: string) => [`TrustedUserCAKeys ${directory}/user-ca.pub`, "AuthorizedKeysFile none"],
+  before: (directory: string) => keygen(`${directory}/user-ca`, "ed25519"),
+};
 
 /** How the host is reached: ssh_config's lines for `db`. */
 const db = (sshd: Sshd, ...more: readonly string[]): string =>
   ["Host db", "HostName 127.0.0.1", `Port ${sshd.port}`, "User root", ...more].join("\n  ") + "\n";
 
-Deno.test("a user certificate logs in where authorized_keys is empty, and an expired one is named", async () => {
-  await using sshd = await userCa();
-  const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`));
-  const key = `${ours.home}/.ssh/id_ed25519`;
-  await certified(sshd, key);
-  const { reply, why } = await ours.tries("db");
-  assert.equal(reply.kind, "exited", JSON.stringify(reply));
-  assert.deepEqual(why, [`${key} has a certificate`]);
-  const without = troubleOf((await ours.tries("db", { client: "built-in" })).reply);
-  assert.equal(without.code, "authRefused");
+builtIn.test(
+  "a user certificate logs in where authorized_keys is empty, and an expired one is named",
+  async ({ sshd }) => {
+    const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`));
+    const key = `${ours.home}/.ssh/id_ed25519`;
+    await certified(sshd, key);
+    const { reply, why } = await ours.tries("db");
+    assert.equal(reply.kind, "exited", JSON.stringify(reply));
+    assert.deepEqual(why, [`${key} has a certificate`]);
+    const without = troubleOf((await ours.tries("db", { client: "built-in" })).reply);
+    assert.equal(without.code, "authRefused");
 
-  // It ends during a run: the connection stays, a new one is refused.
-  await using fleet = ours.fleet("db");
-  assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
-  await Deno.remove(`${key}-cert.pub`);
-  await command("ssh-keygen", [
-    ...["-q", "-s", `${sshd.directory}/user-ca`, "-I", "ops", "-n", "root", "-V", "20200101:20200102"],
-    `${key}.pub`,
-  ]);
-  assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
-  sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
-  await until("it is gone", () => sshd.sessions().length === 0);
-  const expired = troubleOf(await fleet.run("n", "true", { timeoutMs }));
-  assert.equal(expired.code, "authRefused");
-  assert.match(expired.detail, /the certificate .*id_ed25519-cert\.pub expired at 2020-01-0/);
-  assert.match(expired.unblock, /new certificate/);
-});
+    // It ends during a run: the connection stays, a new one is refused.
+    await using fleet = ours.fleet("db");
+    assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
+    await Deno.remove(`${key}-cert.pub`);
+    await command("ssh-keygen", [
+      ...["-q", "-s", `${sshd.directory}/user-ca`, "-I", "ops", "-n", "root", "-V", "20200101:20200102"],
+      `${key}.pub`,
+    ]);
+    assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
+    sshd.signalSessions();
+    await until("it is gone", () => sshd.sessions().length === 0);
+    const expired = troubleOf(await fleet.run("n", "true", { timeoutMs }));
+    assert.equal(expired.code, "authRefused");
+    assert.match(expired.detail, /the certificate .*id_ed25519-cert\.pub expired at 2020-01-0/);
+    assert.match(expired.unblock, /new certificate/);
+  },
+  userCa,
+);
 
-Deno.test("the passphrase of a key with a certificate comes from where that of any key does", async () => {
-  await using sshd = await userCa();
-  const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`));
-  const key = `${ours.home}/.ssh/id_ed25519`;
-  await certified(sshd, key);
-  await command("ssh-keygen", ["-q", "-p", "-a", "1", "-f", key, "-N", 'it\'s "open" $sesame']);
-  const opened = await ours.tries("db", { passphrase: () => 'it\'s "open" $sesame' });
-  assert.equal(opened.reply.kind, "exited", JSON.stringify(opened.reply));
-  const without = troubleOf((await ours.tries("db", { passphrase: () => undefined })).reply);
-  assert.match(without.detail, /id_ed25519 is encrypted, and no passphrase is set$/);
-  assert.match(without.unblock, /QUORATE_SSH_PASSPHRASE/);
-  const wrong = troubleOf((await ours.tries("db", { passphrase: () => "wrong" })).reply);
-  assert.equal(wrong.code, "authRefused");
-});
+builtIn.test(
+  "the passphrase of a key with a certificate comes from where that of any key does",
+  async ({ sshd }) => {
+    const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`));
+    const key = `${ours.home}/.ssh/id_ed25519`;
+    await certified(sshd, key);
+    await command("ssh-keygen", ["-q", "-p", "-a", "1", "-f", key, "-N", 'it\'s "open" $sesame']);
+    const opened = await ours.tries("db", { passphrase: () => 'it\'s "open" $sesame' });
+    assert.equal(opened.reply.kind, "exited", JSON.stringify(opened.reply));
+    const without = troubleOf((await ours.tries("db", { passphrase: () => undefined })).reply);
+    assert.match(without.detail, /id_ed25519 is encrypted, and no passphrase is set$/);
+    assert.match(without.unblock, /QUORATE_SSH_PASSPHRASE/);
+    const wrong = troubleOf((await ours.tries("db", { passphrase: () => "wrong" })).reply);
+    assert.equal(wrong.code, "authRefused");
+  },
+  userCa,
+);
 
-Deno.test("a certificate that only the agent has logs in; once the agent is locked, that is named", async () => {
-  await using sshd = await userCa();
-  const key = `${sshd.directory}/short-lived`;
-  await certified(sshd, key);
-  await using agent = await startAgent(sshd, [key]);
-  for (const file of [key, `${key}.pub`, `${key}-cert.pub`]) await Deno.remove(file);
-  const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`), agent.socket);
-  const why: string[] = [];
-  await using fleet = ours.fleet("db", {}, { told: (_, reason) => void why.push(reason) });
-  assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
-  assert.deepEqual(why, ["the agent has a certificate"]);
+builtIn.test(
+  "a certificate that only the agent has logs in; once the agent is locked, that is named",
+  async ({ sshd }) => {
+    const key = `${sshd.directory}/short-lived`;
+    await certified(sshd, key);
+    await using agent = await startAgent(sshd, [key]);
+    for (const file of [key, `${key}.pub`, `${key}-cert.pub`]) await Deno.remove(file);
+    const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`), agent.socket);
+    const why: string[] = [];
+    await using fleet = ours.fleet("db", {}, { told: (_, reason) => void why.push(reason) });
+    assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
+    assert.deepEqual(why, ["the agent has a certificate"]);
 
-  await agent.lock();
-  assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited", "the connection is kept");
-  sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
-  await until("it is gone", () => sshd.sessions().length === 0);
-  const locked = troubleOf(await fleet.run("n", "true", { timeoutMs }));
-  assert.equal(locked.code, "authRefused");
-  assert.match(locked.unblock, /ssh-add -X/);
-  const afresh = troubleOf((await ours.tries("db")).reply);
-  assert.match(afresh.unblock, /ssh-add -X/, "the built-in client says so as well");
-});
+    await agent.lock();
+    assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited", "the connection is kept");
+    sshd.signalSessions();
+    await until("it is gone", () => sshd.sessions().length === 0);
+    const locked = troubleOf(await fleet.run("n", "true", { timeoutMs }));
+    assert.equal(locked.code, "authRefused");
+    assert.match(locked.unblock, /ssh-add -X/);
+    const afresh = troubleOf((await ours.tries("db")).reply);
+    assert.match(afresh.unblock, /ssh-add -X/, "the built-in client says so as well");
+  },
+  userCa,
+);
 
 Deno.test("one line for a host CA accepts every host, one that was set up anew as well", async () => {
   const certify = async (directory: string) => {
@@ -175,8 +185,7 @@ Deno.test("one line for a host CA accepts every host, one that was set up anew a
   assert.equal((await ours.tries("db")).reply.kind, "exited");
 });
 
-Deno.test("a host key that RevokedHostKeys names is refused, though known_hosts has it", async () => {
-  await using sshd = await startSshd();
+builtIn.test("a host key that RevokedHostKeys names is refused, though known_hosts has it", async ({ sshd }) => {
   const lines = [`IdentityFile ${sshd.key}`, `UserKnownHostsFile ${sshd.knownHosts}`];
   const revoked = `${sshd.directory}/host_ed25519.pub`;
   const ours = await manager(sshd, db(sshd, ...lines, `RevokedHostKeys ${revoked}`));
@@ -185,8 +194,7 @@ Deno.test("a host key that RevokedHostKeys names is refused, though known_hosts 
   assert.deepEqual(why, ["ssh_config sets RevokedHostKeys"]);
 });
 
-Deno.test("KnownHostsCommand gives the key of a host", async () => {
-  await using sshd = await startSshd();
+builtIn.test("KnownHostsCommand gives the key of a host", async ({ sshd }) => {
   const script = `${sshd.directory}/known`;
   await Deno.writeTextFile(script, `#!/bin/sh\ncat ${sshd.knownHosts}\n`, { mode: 0o755 });
   const ours = await manager(sshd, db(sshd, `IdentityFile ${sshd.key}`, `KnownHostsCommand ${script}`));
@@ -195,8 +203,7 @@ Deno.test("KnownHostsCommand gives the key of a host", async () => {
   assert.deepEqual(why, ["ssh_config sets KnownHostsCommand"]);
 });
 
-Deno.test("a host that asks for nothing special is the built-in client's, and no process is started", async () => {
-  await using sshd = await startSshd();
+builtIn.test("a host that asks for nothing special is the built-in client's, and no process is started", async ({ sshd }) => {
   const ours = await manager(
     sshd,
     db(sshd, `IdentityFile ${sshd.key}`, `UserKnownHostsFile ${sshd.knownHosts}`),
@@ -208,30 +215,32 @@ Deno.test("a host that asks for nothing special is the built-in client's, and no
   assert.deepEqual([why, children(Deno.pid)], [[], before]);
 });
 
-Deno.test("where plain keys may do, `ssh` is tried only after they were refused, and then kept", async () => {
-  await using sshd = await userCa();
-  const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`));
-  await certified(sshd, `${ours.home}/.ssh/id_ed25519`);
-  await keygen(`${ours.home}/.ssh/id_ecdsa`, "ecdsa");
-  const why: string[] = [];
-  await using fleet = ours.fleet("db", {}, { told: (_, reason) => void why.push(reason) });
-  assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
-  sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
-  await until("it is gone", () => sshd.sessions().length === 0);
-  assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
-  assert.equal(why.length, 1);
-  const log = await Deno.readTextFile(`${sshd.directory}/log`);
-  assert.equal(
-    log.match(
-      /Connection closed by authenticating|Connection reset by authenticating|Disconnected from authenticating/g,
-    )?.length ?? 0,
-    1,
-    log,
-  );
-});
+builtIn.test(
+  "where plain keys may do, `ssh` is tried only after they were refused, and then kept",
+  async ({ sshd }) => {
+    const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`));
+    await certified(sshd, `${ours.home}/.ssh/id_ed25519`);
+    await keygen(`${ours.home}/.ssh/id_ecdsa`, "ecdsa");
+    const why: string[] = [];
+    await using fleet = ours.fleet("db", {}, { told: (_, reason) => void why.push(reason) });
+    assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
+    sshd.signalSessions();
+    await until("it is gone", () => sshd.sessions().length === 0);
+    assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
+    assert.equal(why.length, 1);
+    const log = await Deno.readTextFile(`${sshd.directory}/log`);
+    assert.equal(
+      log.match(
+        /Connection closed by authenticating|Connection reset by authenticating|Disconnected from authenticating/g,
+      )?.length ?? 0,
+      1,
+      log,
+    );
+  },
+  userCa,
+);
 
-Deno.test("a plain key that is refused is still told how to be let in, if `ssh` is refused as well", async () => {
-  await using sshd = await startSshd();
+builtIn.test("a plain key that is refused is still told how to be let in, if `ssh` is refused as well", async ({ sshd }) => {
   const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`));
   await keygen(`${sshd.directory}/user-ca`, "ed25519");
   await certified(sshd, `${ours.home}/.ssh/id_ed25519`);
@@ -241,8 +250,7 @@ Deno.test("a plain key that is refused is still told how to be let in, if `ssh` 
   assert.match(unblock, /`ssh db` works .*; or add one of the keys to the authorized_keys of root/);
 });
 
-Deno.test("host keys that ssh_config sends to /dev/null are named, with a file that keeps them", async () => {
-  await using sshd = await startSshd();
+builtIn.test("host keys that ssh_config sends to /dev/null are named, with a file that keeps them", async ({ sshd }) => {
   const lines = [`IdentityFile ${sshd.key}`, "UserKnownHostsFile /dev/null", "StrictHostKeyChecking no"];
   const ours = await manager(sshd, db(sshd, ...lines));
   for (const client of ["built-in", "openssh"] as const) {
@@ -254,8 +262,7 @@ Deno.test("host keys that ssh_config sends to /dev/null are named, with a file t
 });
 
 for (const client of ["built-in", "openssh"] as const) {
-  Deno.test(`a bastion by ProxyJump and by ProxyCommand, and one that does not forward: ${client}`, async () => {
-    await using hop = await startSshd();
+  builtIn.test(`a bastion by ProxyJump and by ProxyCommand, and one that does not forward: ${client}`, async ({ sshd: hop }) => {
     await using closed = await startSshd({ config: () => ["AllowTcpForwarding no"] });
     await using node = await startSshd();
     for (const sshd of [closed, node]) {
@@ -316,20 +323,18 @@ const commandOf = (pid: number): string => {
 const folderOf = (processes: readonly number[]): string =>
   processes.map((pid) => / -M -S (\S+)\/\d+ /.exec(commandOf(pid))?.[1]).find(Boolean) ?? "";
 
-Deno.test("hosts are connected again after the runtime folder went with the user's last login", async () => {
-  await using sshd = await startSshd({ client: "openssh" });
+openSsh.test("hosts are connected again after the runtime folder went with the user's last login", async ({ sshd }) => {
   await command("ssh-keygen", ["-q", "-p", "-a", "1", "-f", sshd.key, "-N", "sesame"]);
   const before = children(Deno.pid);
   await using fleet = sshd.fleet({ passphrase: () => "sesame" });
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
   await Deno.remove(folderOf(ourProcesses(before)), { recursive: true });
-  sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
+  sshd.signalSessions();
   const reply = await fleet.run("n", "true", { timeoutMs });
   assert.equal(reply.kind, "exited", JSON.stringify(reply));
 });
 
-Deno.test("a master that dies in the middle of a step makes it lost, and nothing runs it twice", async () => {
-  await using sshd = await startSshd({ client: "openssh" });
+openSsh.test("a master that dies in the middle of a step makes it lost, and nothing runs it twice", async ({ sshd }) => {
   const before = children(Deno.pid);
   const fleet = sshd.fleet();
   const taken = await fleet.lock("n", `${sshd.directory}/lock`);
@@ -350,8 +355,7 @@ Deno.test("a master that dies in the middle of a step makes it lost, and nothing
   assert.deepEqual(ourProcesses(before), []);
 });
 
-Deno.test("nothing is left even if somebody killed the shell that ends `ssh`", async () => {
-  await using sshd = await startSshd({ client: "openssh" });
+openSsh.test("nothing is left even if somebody killed the shell that ends `ssh`", async ({ sshd }) => {
   const before = children(Deno.pid);
   const fleet = sshd.fleet();
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
@@ -367,22 +371,11 @@ Deno.test("nothing is left even if somebody killed the shell that ends `ssh`", a
 });
 
 for (const signal of ["SIGINT", "SIGKILL"] as const) {
-  Deno.test(`a manager that ends by ${signal} leaves no \`ssh\`, no socket and no folder behind`, async () => {
-    await using sshd = await startSshd({ client: "openssh" });
+  openSsh.test(`a manager that ends by ${signal} leaves no \`ssh\`, no socket and no folder behind`, async ({ sshd }) => {
     const [name, value] = ["QUORATE_TEST_MANAGER", sshd.directory];
     const runtime = `${sshd.directory}/run`;
     await Deno.mkdir(runtime);
-    const started = new Deno.Command(Deno.execPath(), {
-      args: ["run", "-A", "--no-check", new URL("manager.ts", import.meta.url).pathname],
-      env: {
-        [name]: value,
-        XDG_RUNTIME_DIR: runtime,
-        MANAGER: JSON.stringify({ ssh: sshd.ssh, lock: `${sshd.directory}/lock`, home: sshd.directory }),
-      },
-      stdin: "null",
-      stdout: "null",
-    }).spawn();
-    await until("the manager holds the lock", () => exists(`${sshd.directory}/running`), 30_000);
+    const started = await startManager(sshd, { [name]: value, XDG_RUNTIME_DIR: runtime });
     assert.equal([...Deno.readDirSync(runtime)].length, 1);
     started.kill(signal);
     await started.status;

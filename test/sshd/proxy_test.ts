@@ -2,23 +2,25 @@ import assert from "node:assert/strict";
 import {
   bare,
   bothClients,
+  builtIn,
   children,
   descendants,
   exists,
   fleetOf,
   kill,
   processesWith,
+  sharedLogin,
   type Sshd,
+  startManager,
   startSshd,
   text,
+  timeoutMs,
   until,
 } from "./sshd.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import type { SshOptions } from "../../src/ssh/config/ssh_config.ts";
 import type { Surroundings } from "../../src/ssh/config/endpoint.ts";
 import type { Trouble } from "../../src/model/fleet.ts";
-
-const timeoutMs = 10_000;
 
 /** Copies both ways. As some versions of nc, it does not end when its input does. */
 const RELAY = `bash -c 'exec 3<>/dev/tcp/"$0"/"$1" 4<&0; cat <&4 >&3 & exec cat <&3' %h %p`;
@@ -47,8 +49,7 @@ async function meets(sshd: Sshd, command: string, settings: SshSettings = {}): P
   return reply.trouble;
 }
 
-Deno.test("a node is reached through the ProxyCommand of ssh_config", async () => {
-  await using sshd = await startSshd();
+builtIn.test("a node is reached through the ProxyCommand of ssh_config", async ({ sshd }) => {
   const before = children(Deno.pid);
   const fleet = behind(sshd, RELAY);
   const script = "head -c 3000000 /dev/zero | tr '\\0' x; echo done >&2";
@@ -64,23 +65,12 @@ Deno.test("a node is reached through the ProxyCommand of ssh_config", async () =
   assert.deepEqual(children(Deno.pid), before);
 });
 
-Deno.test("a hop is reached through its own ProxyCommand", async () => {
-  await using hop = await startSshd();
+builtIn.test("a hop is reached through its own ProxyCommand", async ({ sshd: hop }) => {
   await using node = await startSshd();
-  await Deno.copyFile(`${hop.directory}/login.pub`, `${node.directory}/authorized`);
-  const known = `${hop.directory}/all`;
-  await Deno.writeTextFile(
-    known,
-    `${await hop.hostKeyLine("ed25519")}\n${await node.hostKeyLine("ed25519")}\n`,
-  );
-  const ssh = { ...hop.ssh, knownHosts: [known], port: node.port, jump: "bastion" };
+  const ssh = { ...await sharedLogin(hop, node), port: node.port, jump: "bastion" };
   await using fleet = fleetOf([{ name: "n", host: "127.0.0.1", ssh }], {
     surroundings: around(hop, {
-      bastion: {
-        hostname: ["127.0.0.1"],
-        port: [String(hop.port)],
-        proxycommand: [marked(hop, RELAY)],
-      },
+      bastion: { hostname: ["127.0.0.1"], port: [String(hop.port)], proxycommand: [marked(hop, RELAY)] },
     }),
   });
   const reply = await fleet.run("n", "echo there", { timeoutMs });
@@ -89,8 +79,7 @@ Deno.test("a hop is reached through its own ProxyCommand", async () => {
   assert.ok(processesWith(markOf(hop)).length > 0);
 });
 
-Deno.test("the command may be OpenSSH's own client", async () => {
-  await using hop = await startSshd();
+builtIn.test("the command may be OpenSSH's own client", async ({ sshd: hop }) => {
   const ssh =
     `ssh -F none -i ${hop.key} -o UserKnownHostsFile=${hop.knownHosts} -p ${hop.port} -W %h:%p 127.0.0.1`;
   await using node = await startSshd();
@@ -103,16 +92,14 @@ Deno.test("the command may be OpenSSH's own client", async () => {
   assert.match(closed.detail, /ProxyCommand ended with exit code 255: .*refused/i);
 });
 
-bothClients("why a command fails is told in its own words", async (client) => {
-  await using sshd = await startSshd({ client });
+bothClients.test("why a command fails is told in its own words", async ({ sshd }) => {
   const refused = await meets(sshd, "sh -c 'echo nc: connection refused >&2; exit 3'");
   assert.equal(refused.code, "unreachable");
   assert.match(refused.detail, /: nc: connection refused$/);
   assert.match(refused.unblock, /[`"]ssh 127\.0\.0\.1[`"] works here/);
 });
 
-Deno.test("the last words of a command that fails are told", async () => {
-  await using sshd = await startSshd();
+builtIn.test("the last words of a command that fails are told", async ({ sshd }) => {
   const refused = await meets(sshd, "sh -c 'echo nc: connection refused >&2; exit 3'");
   assert.equal(refused.code, "unreachable");
   assert.match(refused.detail, /ProxyCommand ended with exit code 3: nc: connection refused$/);
@@ -127,19 +114,14 @@ Deno.test("the last words of a command that fails are told", async () => {
   assert.match(endless.detail, /does not lead to an SSH server: .*login:/);
 });
 
-bothClients(
-  "a command that never answers is ended at the deadline, even if it takes no signal",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    const stubborn = "sh -c 'trap \"\" TERM HUP; echo waiting for a token >&2; while :; do sleep 1; done'";
-    const trouble = await meets(sshd, stubborn, { connectTimeoutMs: 300 });
-    assert.match(trouble.detail, /no answer within 0\.3 s/);
-    assert.match(trouble.detail, /waiting for a token/);
-  },
-);
+bothClients.test("a command that never answers is ended at the deadline, even if it takes no signal", async ({ sshd }) => {
+  const stubborn = "sh -c 'trap \"\" TERM HUP; echo waiting for a token >&2; while :; do sleep 1; done'";
+  const trouble = await meets(sshd, stubborn, { connectTimeoutMs: 300 });
+  assert.match(trouble.detail, /no answer within 0\.3 s/);
+  assert.match(trouble.detail, /waiting for a token/);
+});
 
-bothClients("lines before the SSH protocol do no harm, in whatever pieces they come", async (client) => {
-  await using sshd = await startSshd({ client });
+bothClients.test("lines before the SSH protocol do no harm, in whatever pieces they come", async ({ sshd }) => {
   const pieces =
     `sh -c 'for part in Wel come "\n" S; do printf "$part"; sleep 0.05; done; printf "\n"; exec "$@"' sh`;
   await using fleet = behind(sshd, `${pieces} ${RELAY}`);
@@ -147,43 +129,25 @@ bothClients("lines before the SSH protocol do no harm, in whatever pieces they c
   assert.ok(reply.kind === "exited", JSON.stringify(reply));
 });
 
-bothClients(
-  "a command that ends in the middle of a script loses it, and the next one starts it anew",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using fleet = behind(sshd, `sh -c '"$@"; echo the tunnel broke >&2; exit 9' sh ${RELAY}`);
-    const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 60_000 });
-    await until("the script runs", () => exists(`${sshd.directory}/runs`));
-    sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
-    const reply = await running;
-    assert.ok(reply.kind === "lost", JSON.stringify(reply));
-    if (client === "built-in") {
-      assert.match(reply.detail, /ProxyCommand ended with exit code 9: the tunnel broke/);
-    }
-    assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
-  },
-);
+bothClients.test("a command that ends in the middle of a script loses it, and the next one starts it anew", async ({ client, sshd }) => {
+  await using fleet = behind(sshd, `sh -c '"$@"; echo the tunnel broke >&2; exit 9' sh ${RELAY}`);
+  const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 60_000 });
+  await until("the script runs", () => exists(`${sshd.directory}/runs`));
+  sshd.signalSessions();
+  const reply = await running;
+  assert.ok(reply.kind === "lost", JSON.stringify(reply));
+  if (client === "built-in") {
+    assert.match(reply.detail, /ProxyCommand ended with exit code 9: the tunnel broke/);
+  }
+  assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
+});
 
 for (const signal of ["SIGINT", "SIGKILL"] as const) {
-  Deno.test(`a manager that ends by ${signal} leaves no proxy behind`, async () => {
-    await using sshd = await startSshd();
+  builtIn.test(`a manager that ends by ${signal} leaves no proxy behind`, async ({ sshd }) => {
     const mark = `QUORATE_TEST_MANAGER=${sshd.directory}`;
-    const [name = "", value = ""] = mark.split("=");
-    const manager = new Deno.Command(Deno.execPath(), {
-      args: ["run", "-A", "--no-check", new URL("manager.ts", import.meta.url).pathname],
-      env: {
-        [name]: value,
-        MANAGER: JSON.stringify({
-          ssh: sshd.ssh,
-          lock: `${sshd.directory}/lock`,
-          home: sshd.directory,
-          options: { proxycommand: [RELAY] },
-        }),
-      },
-      stdin: "null",
-      stdout: "null",
-    }).spawn();
-    await until("the manager holds the lock", () => exists(`${sshd.directory}/running`), 30_000);
+    const manager = await startManager(sshd, { QUORATE_TEST_MANAGER: sshd.directory }, {
+      proxycommand: [RELAY],
+    });
     assert.ok(processesWith(mark).length > 1);
     manager.kill(signal);
     await manager.status;
@@ -191,8 +155,7 @@ for (const signal of ["SIGINT", "SIGKILL"] as const) {
   });
 }
 
-Deno.test("a proxy ends with its connection even if somebody killed the shell that ends it", async () => {
-  await using sshd = await startSshd();
+builtIn.test("a proxy ends with its connection even if somebody killed the shell that ends it", async ({ sshd }) => {
   const before = children(Deno.pid);
   const fleet = behind(sshd, `sh -c '"$@"; sleep 60' sh ${RELAY}`);
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
@@ -205,18 +168,14 @@ Deno.test("a proxy ends with its connection even if somebody killed the shell th
   await until("the proxy has ended", () => processesWith(markOf(sshd)).length === 0);
 });
 
-bothClients(
-  "Ctrl-C in a terminal does not reach a proxy: the manager ends its step first",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using fleet = behind(sshd, RELAY);
-    assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
-    const groupOf = (pid: number | "self") => {
-      const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
-      return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[2];
-    };
-    const proxies = processesWith(markOf(sshd));
-    assert.ok(proxies.length > 0);
-    assert.ok(proxies.every((pid) => groupOf(pid) !== groupOf("self")));
-  },
-);
+bothClients.test("Ctrl-C in a terminal does not reach a proxy: the manager ends its step first", async ({ sshd }) => {
+  await using fleet = behind(sshd, RELAY);
+  assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
+  const groupOf = (pid: number | "self") => {
+    const stat = Deno.readTextFileSync(`/proc/${pid}/stat`);
+    return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[2];
+  };
+  const proxies = processesWith(markOf(sshd));
+  assert.ok(proxies.length > 0);
+  assert.ok(proxies.every((pid) => groupOf(pid) !== groupOf("self")));
+});

@@ -4,30 +4,24 @@ import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import {
   bare,
   bothClients,
+  builtIn,
   exists,
   exited,
   fleetOf,
   freePort,
-  kill,
   type Sshd,
-  startSshd,
   text,
+  timeoutMs,
   until,
 } from "./sshd.ts";
 import type { Fleet } from "../../src/model/fleet.ts";
 
-const timeoutMs = 10_000;
-
-bothClients("a script's exit code and streams come back as they are", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("a script's exit code and streams come back as they are", async ({ fleet }) => {
   const reply = await fleet.run("n", "echo out; echo err >&2; exit 7", { timeoutMs });
   assert.deepEqual(exited(reply), { code: 7, stdout: "out\n", stderr: "err\n" });
 });
 
-bothClients("output is byte-exact, with or without a newline at its end", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("output is byte-exact, with or without a newline at its end", async ({ fleet }) => {
   const every = await fleet.run(
     "n",
     `i=0; while [ $i -lt 256 ]; do printf "\\\\$(printf %03o $i)"; i=$((i+1)); done`,
@@ -42,9 +36,7 @@ bothClients("output is byte-exact, with or without a newline at its end", async 
   assert.equal(exited(await fleet.run("n", ":", { timeoutMs })).stdout, "");
 });
 
-bothClients("a script of any bytes and any length arrives whole", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("a script of any bytes and any length arrives whole", async ({ fleet }) => {
   const word = `it's "a" \\ $b \`c\` ! ${"ü".repeat(300_000)}`;
   const script = `cat <<'END'\n${word}\nEND\nexit 3`;
   assert.deepEqual(exited(await fleet.run("n", script, { timeoutMs })), {
@@ -54,86 +46,60 @@ bothClients("a script of any bytes and any length arrives whole", async (client)
   });
 });
 
-Deno.test(
-  "a script's commands find an empty standard input, and no secret in any argument",
-  async () => {
-    await using sshd = await startSshd();
-    await using fleet = sshd.fleet();
-    const script = "cat; echo after; SECRET=hunter2; ps -eo args | grep -c '[h]unter2'";
-    assert.deepEqual(exited(await fleet.run("n", script, { timeoutMs })).stdout, "after\n0\n");
-  },
-);
-
-Deno.test(
-  "a script is told nothing by our own words: no arguments, and its own exit by a signal counts",
-  async () => {
-    await using sshd = await startSshd();
-    await using fleet = sshd.fleet();
-    assert.equal(exited(await fleet.run("n", 'echo "$#"', { timeoutMs })).stdout, "0\n");
-    assert.equal(exited(await fleet.run("n", "kill -TERM $$", { timeoutMs })).code, 143);
-  },
-);
-
-bothClients("a login that runs another command instead is told with what that says", async (client) => {
-  const says = "Please login as the user ubuntu rather than the user root.";
-  await using sshd = await startSshd({ client, config: () => [`ForceCommand echo '${says}'; exit 142`] });
-  await using fleet = sshd.fleet();
-  const reply = await fleet.run("n", "true", { timeoutMs });
-  assert.ok(reply.kind === "unreachable", JSON.stringify(reply));
-  assert.equal(reply.trouble.code, "authRefused");
-  assert.ok(reply.trouble.detail.endsWith(says), reply.trouble.detail);
+builtIn.test("a script's commands find an empty standard input, and no secret in any argument", async ({ fleet }) => {
+  const script = "cat; echo after; SECRET=hunter2; ps -eo args | grep -c '[h]unter2'";
+  assert.deepEqual(exited(await fleet.run("n", script, { timeoutMs })).stdout, "after\n0\n");
 });
 
-bothClients("what the login shell prints by itself stays out", async (client) => {
-  await using sshd = await startSshd({
-    client,
-    config: () => ['ForceCommand echo noise; echo noise >&2; exec bash -c "$SSH_ORIGINAL_COMMAND"'],
-  });
-  await using fleet = sshd.fleet();
+builtIn.test("a script is told nothing by our own words: no arguments, and its own exit by a signal counts", async ({ fleet }) => {
+  assert.equal(exited(await fleet.run("n", 'echo "$#"', { timeoutMs })).stdout, "0\n");
+  assert.equal(exited(await fleet.run("n", "kill -TERM $$", { timeoutMs })).code, 143);
+});
+
+const says = "Please login as the user ubuntu rather than the user root.";
+bothClients.test(
+  "a login that runs another command instead is told with what that says",
+  async ({ fleet }) => {
+    const reply = await fleet.run("n", "true", { timeoutMs });
+    assert.ok(reply.kind === "unreachable", JSON.stringify(reply));
+    assert.equal(reply.trouble.code, "authRefused");
+    assert.ok(reply.trouble.detail.endsWith(says), reply.trouble.detail);
+  },
+  { config: () => [`ForceCommand echo '${says}'; exit 142`] },
+);
+
+bothClients.test("what the login shell prints by itself stays out", async ({ fleet }) => {
   const reply = await fleet.run("n", "echo out", { timeoutMs });
   assert.deepEqual(exited(reply), { code: 0, stdout: "out\n", stderr: "" });
+}, { config: () => ['ForceCommand echo noise; echo noise >&2; exec bash -c "$SSH_ORIGINAL_COMMAND"'] });
+
+bothClients.test("a script is ended at its deadline, with everything it started, and what it said till then is kept", async ({ sshd, fleet }) => {
+  const script = `echo said; sleep 300 & echo $! >${sshd.directory}/pid; wait`;
+  const reply = await fleet.run("n", script, { timeoutMs: 300 });
+  assert.ok(reply.kind === "timedOut", JSON.stringify(reply));
+  assert.equal(text(reply.stdout), "said\n");
+  const pid = Number(await Deno.readTextFile(`${sshd.directory}/pid`));
+  await until("the child is gone", () => !exists(`/proc/${pid}/exe`));
 });
 
-bothClients(
-  "a script is ended at its deadline, with everything it started, and what it said till then is kept",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using fleet = sshd.fleet();
-    const script = `echo said; sleep 300 & echo $! >${sshd.directory}/pid; wait`;
-    const reply = await fleet.run("n", script, { timeoutMs: 300 });
-    assert.ok(reply.kind === "timedOut", JSON.stringify(reply));
-    assert.equal(text(reply.stdout), "said\n");
-    const pid = Number(await Deno.readTextFile(`${sshd.directory}/pid`));
-    await until("the child is gone", () => !exists(`/proc/${pid}/exe`));
-  },
-);
-
-Deno.test("a script that does not heed SIGTERM is killed", async () => {
-  await using sshd = await startSshd();
-  await using fleet = sshd.fleet();
+builtIn.test("a script that does not heed SIGTERM is killed", async ({ fleet }) => {
   const reply = await fleet.run("n", "trap '' TERM; while :; do sleep 0.1; done", { timeoutMs: 200 });
   assert.equal(reply.kind, "timedOut");
 });
 
-Deno.test("a script's own exit code 124 is not a passed deadline", async () => {
-  await using sshd = await startSshd();
-  await using fleet = sshd.fleet();
+builtIn.test("a script's own exit code 124 is not a passed deadline", async ({ fleet }) => {
   assert.equal(exited(await fleet.run("n", "exit 124", { timeoutMs })).code, 124);
   assert.equal(exited(await fleet.run("n", "timeout 0.1 sleep 5", { timeoutMs })).code, 124);
 });
 
-bothClients("a daemon that keeps the streams open keeps nobody waiting", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("a daemon that keeps the streams open keeps nobody waiting", async ({ fleet }) => {
   const begun = performance.now();
   const reply = await fleet.run("n", "sleep 60 & echo started", { timeoutMs: 30_000 });
   assert.equal(exited(reply).stdout, "started\n");
   assert.ok(performance.now() - begun < 10_000);
 });
 
-Deno.test("more output than the limit is an error, never a shorter output", async () => {
-  await using sshd = await startSshd();
-  await using fleet = sshd.fleet();
+builtIn.test("more output than the limit is an error, never a shorter output", async ({ fleet }) => {
   const big = await fleet.run("n", "head -c 20000000 /dev/zero", { timeoutMs });
   assert.ok(big.kind === "lost", big.kind);
   assert.match(big.detail, /more than 8388608 bytes/);
@@ -142,18 +108,14 @@ Deno.test("more output than the limit is an error, never a shorter output", asyn
   assert.deepEqual([fits.stdout.length, fits.stderr.length], [8_000_000, 1_000]);
 });
 
-bothClients("much on both streams at once does not block", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("much on both streams at once does not block", async ({ fleet }) => {
   const script = "head -c 5000000 /dev/zero >&2 & head -c 5000000 /dev/zero; wait";
   const reply = await fleet.run("n", script, { timeoutMs });
   assert.ok(reply.kind === "exited", reply.kind);
   assert.deepEqual([reply.stdout.length, reply.stderr.length], [5_000_000, 5_000_000]);
 });
 
-bothClients("concurrent first uses share one connection, which is kept", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("concurrent first uses share one connection, which is kept", async ({ sshd, fleet }) => {
   const numbers = Array.from({ length: 20 }, (_, i) => `${i}\n`);
   const replies = await Promise.all(numbers.map((_, i) => fleet.run("n", `echo ${i}`, { timeoutMs })));
   assert.deepEqual(replies.map((reply) => exited(reply).stdout), numbers);
@@ -163,71 +125,58 @@ bothClients("concurrent first uses share one connection, which is kept", async (
   await until("the server sees it go", () => sshd.sessions().length === 0);
 });
 
-bothClients("a server that takes fewer sessions gets more connections", async (client) => {
-  await using sshd = await startSshd({ client, config: () => ["MaxSessions 2"] });
-  await using fleet = sshd.fleet();
+bothClients.test("a server that takes fewer sessions gets more connections", async ({ fleet }) => {
   const replies = await Promise.all(
     Array.from({ length: 6 }, (_, i) => fleet.run("n", `sleep 0.2; echo ${i}`, { timeoutMs })),
   );
   assert.deepEqual(replies.map((reply) => exited(reply).stdout), ["0\n", "1\n", "2\n", "3\n", "4\n", "5\n"]);
-});
+}, { config: () => ["MaxSessions 2"] });
 
-bothClients(
-  "a connection that is lost while a script runs makes it lost, and the next one opens anew",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using fleet = sshd.fleet();
-    const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 60_000 });
-    await until("the script runs", () => exists(`${sshd.directory}/runs`));
-    sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
-    assert.equal((await running).kind, "lost");
-    assert.equal(exited(await fleet.run("n", "echo back", { timeoutMs })).stdout, "back\n");
-  },
-);
-
-bothClients("a connection that broke while nobody looked does not cost the next script", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
-  await fleet.run("n", "true", { timeoutMs });
-  sshd.sessions().forEach((pid) => kill(pid, "SIGKILL"));
+bothClients.test("a connection that is lost while a script runs makes it lost, and the next one opens anew", async ({ sshd, fleet }) => {
+  const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 60_000 });
+  await until("the script runs", () => exists(`${sshd.directory}/runs`));
+  sshd.signalSessions();
+  assert.equal((await running).kind, "lost");
   assert.equal(exited(await fleet.run("n", "echo back", { timeoutMs })).stdout, "back\n");
 });
 
-bothClients("a peer that falls silent is taken for dead, and the script for lost", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet({}, { keepaliveMs: 100 });
-  const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 60_000 });
-  await until("the script runs", () => exists(`${sshd.directory}/runs`));
-  sshd.sessions().forEach((pid) => kill(pid, "SIGSTOP"));
-  const reply = await running;
-  assert.ok(reply.kind === "lost");
-  assert.match(reply.detail, client === "openssh" ? /^Timeout, server .* not responding/ : /keepalive/i);
+bothClients.test("a connection that broke while nobody looked does not cost the next script", async ({ sshd, fleet }) => {
+  await fleet.run("n", "true", { timeoutMs });
+  sshd.signalSessions();
+  assert.equal(exited(await fleet.run("n", "echo back", { timeoutMs })).stdout, "back\n");
 });
 
-bothClients(
-  "a kept connection that is found dead is opened anew: nothing was sent over it",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using fleet = sshd.fleet({}, { keepaliveMs: 100 });
-    await fleet.run("n", "true", { timeoutMs });
-    sshd.sessions().forEach((pid) => kill(pid, "SIGSTOP"));
-    assert.equal(exited(await fleet.run("n", "echo back", { timeoutMs })).stdout, "back\n");
+bothClients.test(
+  "a peer that falls silent is taken for dead, and the script for lost",
+  async ({ client, sshd, fleet }) => {
+    const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 60_000 });
+    await until("the script runs", () => exists(`${sshd.directory}/runs`));
+    sshd.signalSessions("SIGSTOP");
+    const reply = await running;
+    assert.ok(reply.kind === "lost");
+    assert.match(reply.detail, client === "openssh" ? /^Timeout, server .* not responding/ : /keepalive/i);
   },
+  { fleet: { keepaliveMs: 100 } },
 );
 
-bothClients(
-  "a node that is frozen does not hang a run for longer than its deadline and a little",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using fleet = sshd.fleet();
-    const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 500 });
-    await until("the script runs", () => exists(`${sshd.directory}/runs`));
-    const begun = performance.now();
-    sshd.sessions().forEach((pid) => kill(pid, "SIGSTOP"));
-    assert.equal((await running).kind, "lost");
-    assert.ok(performance.now() - begun < 10_000);
+bothClients.test(
+  "a kept connection that is found dead is opened anew: nothing was sent over it",
+  async ({ sshd, fleet }) => {
+    await fleet.run("n", "true", { timeoutMs });
+    sshd.signalSessions("SIGSTOP");
+    assert.equal(exited(await fleet.run("n", "echo back", { timeoutMs })).stdout, "back\n");
   },
+  { fleet: { keepaliveMs: 100 } },
 );
+
+bothClients.test("a node that is frozen does not hang a run for longer than its deadline and a little", async ({ sshd, fleet }) => {
+  const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 500 });
+  await until("the script runs", () => exists(`${sshd.directory}/runs`));
+  const begun = performance.now();
+  sshd.signalSessions("SIGSTOP");
+  assert.equal((await running).kind, "lost");
+  assert.ok(performance.now() - begun < 10_000);
+});
 
 Deno.test("a host that does not answer, refuses, or has no name is unreachable, and the reason is told", async () => {
   using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
@@ -253,24 +202,19 @@ Deno.test("a host that does not answer, refuses, or has no name is unreachable, 
   (await hold).close();
 });
 
-bothClients(
-  "a host that is too slow to log in is told with the setting that waits longer",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using fleet = sshd.fleet({ connectTimeoutMs: 1 });
-    const reply = await fleet.run("n", "true", { timeoutMs });
-    assert.ok(reply.kind === "unreachable");
-    assert.match(reply.trouble.unblock, /`ssh\.connectTimeout`/);
-  },
-);
+bothClients.test("a host that is too slow to log in is told with the setting that waits longer", async ({ sshd }) => {
+  await using fleet = sshd.fleet({ connectTimeoutMs: 1 });
+  const reply = await fleet.run("n", "true", { timeoutMs });
+  assert.ok(reply.kind === "unreachable");
+  assert.match(reply.trouble.unblock, /`ssh\.connectTimeout`/);
+});
 
 Deno.test("a name that is not among the targets is an error of the caller", async () => {
   await using fleet = fleetOf([], { surroundings: bare("/nonexistent") });
   await assert.rejects(fleet.run("n", "true", { timeoutMs }), RangeError);
 });
 
-bothClients("closing ends what runs and what is being opened, at once", async (client) => {
-  await using sshd = await startSshd({ client });
+bothClients.test("closing ends what runs and what is being opened, at once", async ({ sshd }) => {
   using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const port = silent.addr.transport === "tcp" ? silent.addr.port : 0;
   const hold = silent.accept();
@@ -289,8 +233,7 @@ bothClients("closing ends what runs and what is being opened, at once", async (c
   (await hold).close();
 });
 
-Deno.test("only so many connections are opened at a time", async () => {
-  await using sshd = await startSshd();
+builtIn.test("only so many connections are opened at a time", async ({ sshd }) => {
   const names = ["a", "b", "c", "d", "e", "f"];
   await using fleet = fleetOf(
     names.map((name) => ({ name, host: "127.0.0.1", ssh: sshd.ssh })),
@@ -301,9 +244,7 @@ Deno.test("only so many connections are opened at a time", async () => {
   assert.equal(sshd.sessions().length, names.length);
 });
 
-bothClients("scripts that only wait do not hold up other scripts on their node", async (client) => {
-  await using sshd = await startSshd({ client });
-  await using fleet = sshd.fleet();
+bothClients.test("scripts that only wait do not hold up other scripts on their node", async ({ sshd, fleet }) => {
   const file = `${sshd.directory}/go`;
   const waiting = Array.from(
     { length: 12 },
@@ -341,16 +282,14 @@ async function doorTo(
 }
 
 // As with MaxStartups, which turns them away at random.
-bothClients("a server that turns the first connections away is tried again", async (client) => {
-  await using sshd = await startSshd({ client });
+bothClients.test("a server that turns the first connections away is tried again", async ({ sshd }) => {
   await using door = await doorTo(sshd, (from, came) => came <= 2 && from.destroy().destroyed);
   await using fleet = sshd.fleet(door.ssh);
   assert.equal(exited(await fleet.run("n", "echo in", { timeoutMs })).stdout, "in\n");
   assert.equal(door.came, 3);
 });
 
-bothClients("a server that turns each connection away late is not tried again and again", async (client) => {
-  await using sshd = await startSshd({ client });
+bothClients.test("a server that turns each connection away late is not tried again and again", async ({ sshd }) => {
   await using door = await doorTo(sshd, (from) => {
     setTimeout(() => from.destroy(), 700);
     return true;

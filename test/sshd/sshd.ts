@@ -5,32 +5,47 @@ import { connect } from "node:net";
 import { sshFleet, type SshFleetOptions } from "../../src/ssh/fleet.ts";
 import type { Surroundings } from "../../src/ssh/config/endpoint.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
-import type { Fleet, Reply } from "../../src/model/fleet.ts";
+import type { Fleet, Reply, Trouble } from "../../src/model/fleet.ts";
 
 const SSHD = "/usr/sbin/sshd";
 export type KeyType = "ed25519" | "ecdsa" | "rsa";
 
 export type Client = "built-in" | "openssh";
 
-/** A test of what both clients have to do alike. They run side by side: most of it is waiting. */
-export function bothClients(
-  name: string,
-  test: (client: Client) => Promise<void>,
-  options: Partial<Deno.TestDefinition> = {},
-): void {
-  Deno.test({
-    ...options,
-    name,
-    async fn() {
-      const clients = ["built-in", "openssh"] as const;
-      const ends = await Promise.allSettled(clients.map(test));
+export const timeoutMs = 10_000;
+
+/** A server of the test's own, and a fleet whose node `n` is that server. The fleet connects on first use. */
+interface Server {
+  readonly client: Client;
+  readonly sshd: Sshd;
+  readonly fleet: Fleet & AsyncDisposable;
+}
+
+type ServerOptions = Omit<NonNullable<Parameters<typeof startSshd>[0]>, "client"> & {
+  readonly fleet?: SshFleetOptions;
+  readonly sanitizeResources?: false;
+};
+
+/** With several clients, the runs are concurrent, because most of their time is spent waiting. */
+const testsOf = (...clients: readonly Client[]) => ({
+  test(name: string, body: (server: Server) => Promise<void>, options: ServerOptions = {}): void {
+    Deno.test(name, options.sanitizeResources === false ? { sanitizeResources: false } : {}, async () => {
+      const ends = await Promise.allSettled(clients.map(async (client) => {
+        await using sshd = await startSshd({ ...options, client });
+        await using fleet = sshd.fleet({}, options.fleet);
+        await body({ client, sshd, fleet });
+      }));
       const failed = ends.flatMap((end, i) =>
         end.status === "rejected" ? [new Error(`by the client ${clients[i]}`, { cause: end.reason })] : []
       );
       if (failed.length > 0) throw failed.length === 1 ? failed[0] : new AggregateError(failed);
-    },
-  });
-}
+    });
+  },
+});
+
+export const bothClients = testsOf("built-in", "openssh");
+export const builtIn = testsOf("built-in");
+export const openSsh = testsOf("openssh");
 
 export interface Sshd extends AsyncDisposable {
   readonly port: number;
@@ -49,6 +64,8 @@ export interface Sshd extends AsyncDisposable {
   reload(): Promise<void>;
   /** The processes that serve one connection each. */
   sessions(): number[];
+  /** Sends a signal to these processes; SIGKILL by default. */
+  signalSessions(signal?: Deno.Signal): void;
   stop(): Promise<void>;
 }
 
@@ -144,10 +161,47 @@ export async function startSshd(
       await until("sshd has started anew", async () => await listening() > before && await greets(port));
     },
     sessions: () => children(server.pid),
+    signalSessions: (signal = "SIGKILL") => children(server.pid).forEach((pid) => kill(pid, signal)),
     stop,
     [Symbol.asyncDispose]: stop,
   };
 }
+
+/** Lets the key of the first server log in to all of them. Returns the settings that reach each one, given its port. */
+export async function sharedLogin(first: Sshd, ...others: readonly Sshd[]): Promise<SshSettings> {
+  for (const sshd of others) await Deno.copyFile(`${first.key}.pub`, `${sshd.directory}/authorized`);
+  const known = `${first.directory}/all`, { port: _, ...ssh } = first.ssh;
+  const lines = await Promise.all([first, ...others].map((sshd) => sshd.hostKeyLine("ed25519")));
+  await Deno.writeTextFile(known, `${lines.join("\n")}\n`);
+  return { ...ssh, knownHosts: [known] };
+}
+
+/** Why a new fleet cannot run a command on the server; undefined if it can. */
+export async function troubleWith(
+  sshd: Sshd,
+  settings: SshSettings,
+  options?: SshFleetOptions,
+): Promise<Trouble | undefined> {
+  await using fleet = sshd.fleet(settings, options);
+  const reply = await fleet.run("n", "true", { timeoutMs });
+  assert.ok(reply.kind === "unreachable" || reply.kind === "exited", JSON.stringify(reply));
+  return reply.kind === "unreachable" ? reply.trouble : undefined;
+}
+
+/** Starts manager.ts, and waits until it holds the lock. `options`: those of its ssh_config. */
+export async function startManager(sshd: Sshd, env = {}, options = {}): Promise<Deno.ChildProcess> {
+  const { ssh, directory: home } = sshd;
+  const manager = new Deno.Command(Deno.execPath(), {
+    args: ["run", "-A", "--no-check", new URL("manager.ts", import.meta.url).pathname],
+    env: { ...env, MANAGER: JSON.stringify({ ssh, lock: lockIn(sshd), home, options }) },
+    stdin: "null",
+    stdout: "null",
+  }).spawn();
+  await until("the manager holds the lock", () => exists(`${home}/running`), 30_000);
+  return manager;
+}
+
+export const lockIn = (sshd: Sshd): string => `${sshd.directory}/locks/db.lock`;
 
 /** An agent with keys. */
 export async function startAgent(sshd: Sshd, keys: readonly string[]) {

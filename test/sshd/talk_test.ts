@@ -9,9 +9,9 @@ import { connect as connectOpenSsh } from "../../src/ssh/openssh/client.ts";
 import { runScript } from "../../src/ssh/session/exec.ts";
 import { isTrouble } from "../../src/ssh/trouble.ts";
 import { Warden } from "../../src/ssh/kill_children.ts";
-import { bare, bothClients, type Client, exists, exited, kill, type Sshd, startSshd, until } from "./sshd.ts";
+import { bare, bothClients, type Client, exists, exited, type Sshd, timeoutMs, until } from "./sshd.ts";
 
-const timeoutMs = 10_000;
+const manner = { become: false, maxOutput: 1_000 };
 
 async function connected(client: Client, sshd: Sshd): Promise<AsyncDisposable & { connection: Connection }> {
   const life = { keepaliveMs: 5_000, signal: new AbortController().signal };
@@ -31,10 +31,9 @@ async function connected(client: Client, sshd: Sshd): Promise<AsyncDisposable & 
   };
 }
 
-bothClients(
+bothClients.test(
   "sudo that asks for a password, or is not there, is told as that; one that lets in is used",
-  async (client) => {
-    await using sshd = await startSshd({ client, config: (directory) => [`SetEnv PATH=${directory}/bin`] });
+  async ({ client, sshd }) => {
     const bin = `${sshd.directory}/bin`;
     await Deno.mkdir(bin);
     for (const name of ["sh", "head", "cat", "timeout"]) {
@@ -60,47 +59,37 @@ bothClients(
     assert.ok(!isTrouble(ran), JSON.stringify(ran));
     assert.equal(exited(ran).stdout, "ran\n");
   },
+  { config: (directory) => [`SetEnv PATH=${directory}/bin`] },
 );
 
-bothClients(
-  "a command that ends before its input is written leaves the connection to the others",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using open = await connected(client, sshd);
-    const { connection } = open;
-    const early = await connection.exec("exit 3", { stdout() {}, stderr() {} }, timeoutMs);
-    await new Promise((resolve) => setTimeout(resolve, 300)); // it has ended meanwhile
-    early.write(new Uint8Array(10));
-    early.end();
-    assert.deepEqual(await early.ended, { kind: "exited", code: 3 });
-    const next = await runScript(connection, "echo ran", timeoutMs, { become: false, maxOutput: 1_000 });
-    assert.ok(!isTrouble(next), JSON.stringify(next));
-    assert.equal(exited(next).stdout, "ran\n");
-  },
-);
+bothClients.test("a command that ends before its input is written leaves the connection to the others", async ({ client, sshd }) => {
+  await using open = await connected(client, sshd);
+  const { connection } = open;
+  const early = await connection.exec("exit 3", { stdout() {}, stderr() {} }, timeoutMs);
+  await new Promise((resolve) => setTimeout(resolve, 300)); // it has ended meanwhile
+  early.write(new Uint8Array(10));
+  early.end();
+  assert.deepEqual(await early.ended, { kind: "exited", code: 3 });
+  const next = await runScript(connection, "echo ran", timeoutMs, manner);
+  assert.ok(!isTrouble(next), JSON.stringify(next));
+  assert.equal(exited(next).stdout, "ran\n");
+});
 
-bothClients(
-  "a host that started commands too late takes as many as before once it answers again",
-  async (client) => {
-    await using sshd = await startSshd({ client });
-    await using open = await connected(client, sshd);
-    const { connection } = open;
-    const start = (ms: number) => connection.exec("cat", { stdout() {}, stderr() {} }, ms);
-    const eight = Array.from({ length: 8 }, (_, i) => i);
-    sshd.sessions().forEach((pid) => kill(pid, "SIGSTOP"));
-    const late = await Promise.allSettled(eight.map(() => start(100)));
-    assert.ok(late.every(({ status }) => status === "rejected"));
-    sshd.sessions().forEach((pid) => kill(pid, "SIGCONT"));
-    await until("there is room again", () => !connection.full);
-    for (const _ of eight.slice(1)) await start(timeoutMs);
-    await until("one more would fit", () => !connection.full);
-  },
-);
+bothClients.test("a host that started commands too late takes as many as before once it answers again", async ({ client, sshd }) => {
+  await using open = await connected(client, sshd);
+  const { connection } = open;
+  const start = (ms: number) => connection.exec("cat", { stdout() {}, stderr() {} }, ms);
+  const eight = Array.from({ length: 8 }, (_, i) => i);
+  sshd.signalSessions("SIGSTOP");
+  const late = await Promise.allSettled(eight.map(() => start(100)));
+  assert.ok(late.every(({ status }) => status === "rejected"));
+  sshd.signalSessions("SIGCONT");
+  await until("there is room again", () => !connection.full);
+  for (const _ of eight.slice(1)) await start(timeoutMs);
+  await until("one more would fit", () => !connection.full);
+});
 
-const manner = { become: false, maxOutput: 1_000 };
-
-bothClients("a script whose shell is killed may go on: its end is not known", async (client) => {
-  await using sshd = await startSshd({ client });
+bothClients.test("a script whose shell is killed may go on: its end is not known", async ({ client, sshd }) => {
   await using open = await connected(client, sshd);
   const parent = (pid: string) => `$(awk '{ print $4 }' /proc/${pid}/stat)`;
   const script = `of=${parent("$$")}; kill -9 ${parent("$of")}; sleep 0.5; touch ${sshd.directory}/done`;

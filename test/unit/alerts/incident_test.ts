@@ -1,23 +1,15 @@
 import assert from "node:assert/strict";
-import type { Event, Failure, Happening } from "../../../src/model/event.ts";
+import type { Failure, Happening } from "../../../src/model/event.ts";
 import type { Trouble } from "../../../src/model/fleet.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
-import { type Account, add } from "../../../src/alerts/run_summary.ts";
+import type { Account } from "../../../src/alerts/run_summary.ts";
 import { after, type Asked, type Incident, judge } from "../../../src/alerts/incident.ts";
 import { type Late, missedAfter } from "../../../src/alerts/undelivered.ts";
 import { lasting, troublesOf } from "../../../src/alerts/problems.ts";
-import { events, runs } from "../report/samples.ts";
-import { recovered } from "./receiver.ts";
+import { runs } from "../report/samples.ts";
+import { accountOf, recovered } from "./receiver.ts";
 
-const accountOf = (happenings: readonly Happening[]): Account => {
-  const account = events("metadata", happenings).reduce<Account | undefined>(
-    (sum: Account | undefined, e: Event) => add(sum, e),
-    undefined,
-  );
-  assert.ok(account !== undefined);
-  return account;
-};
 const refusedBy = (...refusals: readonly Refusal[]): Account =>
   accountOf([
     { event: "refused", refusals },
@@ -38,6 +30,7 @@ const all: Asked = {
   host: "mg",
   alertAfterMs: 300_000,
 };
+const webhook: Asked = { ...all, channels: ["webhook"] }, command: Asked = { ...all, channels: ["command"] };
 const fingerprintOf = (account: Account): string => troublesOf(account)[0]?.fingerprint ?? "none";
 
 /** What is told through runs one after the other; `reached` says who can be. */
@@ -59,39 +52,22 @@ function told(
   return { said, left };
 }
 const of = (name: keyof typeof runs): Account => accountOf(runs[name]);
+const series = (...names: readonly (keyof typeof runs)[]): readonly Account[] => names.map(of);
 
 Deno.test("nothing to do is told to nobody, and remembered by nobody", () => {
-  assert.deepEqual(told([of("steady"), of("yielded"), of("steady")]), { said: [], left: undefined });
+  assert.deepEqual(told(series("steady", "yielded", "steady")), { said: [], left: undefined });
 });
 
 Deno.test("one message for an incident and one for its end, however many runs meet it", () => {
-  const many = [
-    of("refused"),
-    of("refused"),
-    of("refused"),
-    of("yielded"),
-    of("refused"),
-    of("steady"),
-    of("steady"),
-  ];
-  assert.deepEqual(told(many, { ...all, channels: ["webhook"] }), {
+  const many = series("refused", "refused", "refused", "yielded", "refused", "steady", "steady");
+  assert.deepEqual(told(many, webhook), {
     said: ["0 webhook refusal", "5 webhook recovery"],
     left: undefined,
   });
 });
 
 Deno.test("troubles that take turns are each told once, and the end once", () => {
-  const { said } = told([
-    of("failed"),
-    of("refused"),
-    of("failed"),
-    of("quorumLost"),
-    of("refused"),
-    of("converged"),
-  ], {
-    ...all,
-    channels: ["command"],
-  });
+  const { said } = told(series("failed", "refused", "failed", "quorumLost", "refused", "converged"), command);
   assert.deepEqual(said, [
     "0 command failure",
     "1 command refusal",
@@ -102,7 +78,7 @@ Deno.test("troubles that take turns are each told once, and the end once", () =>
 });
 
 Deno.test("each change is told, and one that ends an incident with its end", () => {
-  assert.deepEqual(told([of("converged"), of("converged")], { ...all, channels: ["webhook"] }).said, [
+  assert.deepEqual(told(series("converged", "converged"), webhook).said, [
     "0 webhook change",
     "1 webhook change",
   ]);
@@ -114,11 +90,10 @@ Deno.test("each change is told, and one that ends an incident with its end", () 
 });
 
 Deno.test("a change is told while trouble goes on that was told before; a try that fails again is not", () => {
-  const webhook: Asked = { ...all, channels: ["webhook"] };
-  const standing = at(6, of("converged"), [cannotManage("n3")]);
-  const before = [0, 5].map((m) => at(m, of("steady"), [cannotManage("n3")]));
-  assert.deepEqual(told([...before, standing], webhook).said, ["1 webhook refusal", "2 webhook change"]);
-  assert.deepEqual(told([of("failed"), of("failed")], webhook).said, ["0 webhook failure"]);
+  const changed = at(6, of("converged"), [cannotManage("n3")]);
+  const before = [0, 5].map(standing);
+  assert.deepEqual(told([...before, changed], webhook).said, ["1 webhook refusal", "2 webhook change"]);
+  assert.deepEqual(told(series("failed", "failed"), webhook).said, ["0 webhook failure"]);
 });
 
 Deno.test("a change that was begun and refused is not told as made", () => {
@@ -128,7 +103,6 @@ Deno.test("a change that was begun and refused is not told as made", () => {
 });
 
 Deno.test("a change that ended an incident is not lost with the message about the end", () => {
-  const webhook: Asked = { ...all, channels: ["webhook"] };
   const missed = missedAfter(
     {},
     of("converged"),
@@ -160,15 +134,7 @@ Deno.test("a receiver that is down for ever costs no more than the newest change
 
 Deno.test("who was not reached is told at the next run, and the others are not told again", () => {
   const down = (channel: string, run: number): boolean => channel === "command" || run === 2 || run === 5;
-  const many = [
-    of("refused"),
-    of("refused"),
-    of("refused"),
-    of("steady"),
-    of("steady"),
-    of("steady"),
-    of("steady"),
-  ];
+  const many = series("refused", "refused", "refused", "steady", "steady", "steady", "steady");
   assert.deepEqual(told(many, all, down), {
     said: ["0 command refusal", "2 webhook refusal", "3 command recovery", "5 webhook recovery"],
     left: undefined,
@@ -176,28 +142,25 @@ Deno.test("who was not reached is told at the next run, and the others are not t
 });
 
 Deno.test("who never heard of an incident does not hear of its end", () => {
-  const { said, left } = told([of("refused"), of("steady")], all, (channel) => channel === "command");
+  const { said, left } = told(series("refused", "steady"), all, (channel) => channel === "command");
   assert.deepEqual([said, left], [["0 command refusal", "1 command recovery"], undefined]);
 });
 
 Deno.test("what is not asked for is not told", () => {
-  assert.deepEqual(told([of("refused"), of("converged")], { ...all, on: ["failure"] }).said, []);
+  assert.deepEqual(told(series("refused", "converged"), { ...all, on: ["failure"] }).said, []);
   assert.deepEqual(
-    told([of("refused"), of("steady")], { ...all, on: ["refusal"], channels: ["webhook"] }).said,
-    [
-      "0 webhook refusal",
-    ],
+    told(series("refused", "steady"), { ...all, on: ["refusal"], channels: ["webhook"] }).said,
+    ["0 webhook refusal"],
   );
 });
 
 Deno.test("a refusal that only asks to wait is no news, in an incident or without one", () => {
   const waiting = refusedBy(waits);
   assert.deepEqual(told([waiting, of("steady")]).said, []);
-  assert.deepEqual(
-    told([of("failed"), waiting, of("failed"), waiting, of("steady")], { ...all, channels: ["webhook"] })
-      .said,
-    ["0 webhook failure", "4 webhook recovery"],
-  );
+  assert.deepEqual(told([of("failed"), waiting, of("failed"), waiting, of("steady")], webhook).said, [
+    "0 webhook failure",
+    "4 webhook recovery",
+  ]);
   assert.equal(troublesOf(refusedFor("nothing to do"))[0]?.kind, "refusal", "an author's own needs a person");
 });
 
@@ -244,7 +207,6 @@ Deno.test("a change that fails is one trouble: whatever step it was, however it 
 Deno.test("an incident whose fingerprints are of words goes on: it is told once more only where the quorum is lost", () => {
   // As the first version left it in its file.
   const before: Incident = { since: "2026-01-02T03:04:05.000Z", told: { "0123456789abcdef": ["webhook"] } };
-  const webhook: Asked = { ...all, channels: ["webhook"] };
   const first = judge(before, of("refused"), webhook);
   assert.deepEqual(first.owed, []);
   assert.equal(first.incident?.since, before.since);
@@ -277,7 +239,7 @@ Deno.test("words that are always new fill no disk", () => {
     { length: 50 },
     (_, i) => refusedFor(`trouble ${String.fromCharCode(97 + i % 26)}${i}x`),
   );
-  const { said, left } = told(letters, { ...all, channels: ["webhook"] });
+  const { said, left } = told(letters, webhook);
   assert.equal(said.length, 20);
   assert.equal(Object.keys(left?.told ?? {}).length, 20);
 });
@@ -296,6 +258,9 @@ const cannotManage = (node: string, code: Trouble["code"] = "unreachable"): Refu
   unblock: "look",
   reason: { kind: "unreachable", node, trouble: code },
 });
+const day = 24 * 60;
+/** A run in which n3 serves, but cannot be managed. */
+const standing = (minute: number): Account => at(minute, of("steady"), [cannotManage("n3")]);
 const nobody: Account = {
   ...refusedBy({
     rule: "reach",
@@ -305,10 +270,9 @@ const nobody: Account = {
   }),
   seen: { state: "unknown", quorum: quorumOf(0, 0), manageable: {}, troubles: [] },
 };
-const command: Asked = { ...all, channels: ["command"] };
 
 Deno.test("a host that cannot be managed while its member serves is told once it has lasted, and its end", () => {
-  const lost = [0, 1, 4, 5, 6, 90].map((m) => at(m, of("steady"), [cannotManage("n3")]));
+  const lost = [0, 1, 4, 5, 6, 90].map(standing);
   assert.deepEqual(told([...lost, at(91, of("steady")), at(92, of("steady"))], command), {
     said: ["3 command refusal", "6 command recovery"],
     left: undefined,
@@ -316,10 +280,7 @@ Deno.test("a host that cannot be managed while its member serves is told once it
 });
 
 Deno.test("a host that comes back in between is waited for anew, and nothing stays", () => {
-  const flaps = [0, 4, 8, 12].flatMap((m) => [
-    at(m, of("steady"), [cannotManage("n3")]),
-    at(m + 2, of("steady")),
-  ]);
+  const flaps = [0, 4, 8, 12].flatMap((m) => [standing(m), at(m + 2, of("steady"))]);
   assert.deepEqual(told(flaps, command), { said: [], left: undefined });
 });
 
@@ -438,8 +399,6 @@ Deno.test("a failed change does not hide what else is wrong: its message says bo
 });
 
 Deno.test("a host that stays lost for weeks does not hide what breaks again meanwhile", () => {
-  const day = 24 * 60;
-  const standing = (minute: number): Account => at(minute, of("steady"), [cannotManage("n3")]);
   const runs = [
     ...[standing(0), standing(5), at(day, lost), at(day + 2, lost), standing(day + 3)],
     ...[at(day + 4, lost), standing(day + 5), standing(2 * day), at(3 * day, lost), standing(3 * day + 1)],
@@ -461,7 +420,6 @@ Deno.test("a host that stays lost for weeks does not hide what breaks again mean
 });
 
 Deno.test("a clock that was ahead for a while does not hide what breaks again later", () => {
-  const standing = (minute: number): Account => at(minute, of("steady"), [cannotManage("n3")]);
   const ahead = standing(36 * 60);
   const runs = [standing(0), standing(5), at(6, lost), ahead, standing(8), standing(70), at(100, lost)];
   assert.deepEqual(told(runs, command).said, [
@@ -473,7 +431,6 @@ Deno.test("a clock that was ahead for a while does not hide what breaks again la
 });
 
 Deno.test("what a record says that no run has looked after for days hides nothing: a backup, a manager that was off", () => {
-  const day = 24 * 60;
   const week = [at(0, lost), at(1, lost), at(7 * day, lost), at(7 * day + 1, lost)];
   assert.deepEqual(told(week, command).said, ["0 command quorumLost", "2 command quorumLost"]);
   const daily = [0, 1, 2, 3, 4].map((n) => at(n * day, lost));
@@ -484,7 +441,6 @@ Deno.test("what a record says that no run has looked after for days hides nothin
 });
 
 Deno.test("who was off for days and finds trouble that soon ends hears of that end", () => {
-  const day = 24 * 60;
   const runs = [0, 6, 3 * day].map((m) => at(m, refusedBy(silent)));
   assert.deepEqual(told([...runs, at(3 * day + 2, of("steady"))], command).said, [
     "1 command refusal",

@@ -1,15 +1,12 @@
 import assert from "node:assert/strict";
-import type { Event } from "../../../src/model/event.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";
-import { type Account, add } from "../../../src/alerts/run_summary.ts";
+import type { Account } from "../../../src/alerts/run_summary.ts";
 import { metricsText, type Samples, samplesIn, updated } from "../../../src/alerts/metrics.ts";
-import { events, runs } from "../report/samples.ts";
+import { runs } from "../report/samples.ts";
+import { accountOf } from "./receiver.ts";
 
-const account = (service: string, name: keyof typeof runs): Account => {
-  const sum = events(service, runs[name]).reduce<Account | undefined>((a, e: Event) => add(a, e), undefined);
-  assert.ok(sum !== undefined);
-  return sum;
-};
+const account = (service: string, name: keyof typeof runs): Account => accountOf(runs[name], service);
+const steady = account("a", "steady"), seen = steady.seen ?? assert.fail();
 const none: Samples = new Map();
 const FILE = "/metrics/quorate.prom";
 
@@ -48,20 +45,16 @@ Deno.test("a file that is no file of ours is begun anew", () => {
 });
 
 Deno.test("hosts that cannot be managed and a service that refuses writes are measured at once", () => {
-  const steady = account("a", "steady");
-  assert.ok(steady.seen !== undefined);
   const alarm = { kind: "refusesWrites", alarm: "NOSPACE" } as const;
   const troubles = [{ rule: "alarm", evidence: "e", unblock: "u", reason: alarm }] as const;
-  const bad = updated(none, [{
-    ...steady,
-    seen: { ...steady.seen, troubles, manageable: { n1: true, n3: false } },
-  }], ["a"]);
+  const manageable = { n1: true, n3: false };
+  const bad = updated(none, [{ ...steady, seen: { ...seen, troubles, manageable } }], ["a"]);
   const node = (name: string): string => `quorate_node_manageable{service="a",node="${name}"}`;
   assert.deepEqual(
     [bad.get('quorate_writes_refused{service="a"}'), bad.get(node("n1")), bad.get(node("n3"))],
     [1, 1, 0],
   );
-  const well = updated(bad, [{ ...steady, seen: { ...steady.seen, manageable: { n1: true } } }], ["a"]);
+  const well = updated(bad, [{ ...steady, seen: { ...seen, manageable: { n1: true } } }], ["a"]);
   assert.deepEqual([well.get('quorate_writes_refused{service="a"}'), well.get(node("n3"))], [0, undefined]);
 });
 
@@ -78,11 +71,9 @@ Deno.test("files of several configs have no sample in common", () => {
 });
 
 Deno.test("a run that no host answers takes back nothing that was seen of the service", () => {
-  const steady = account("a", "steady");
-  assert.ok(steady.seen !== undefined);
   const alarm = { rule: "alarm", evidence: "e", unblock: "u" } as const;
   const troubles = [{ ...alarm, reason: { kind: "refusesWrites", alarm: "NOSPACE" } }] as const;
-  const full = updated(none, [{ ...steady, seen: { ...steady.seen, troubles } }], ["a"]);
+  const full = updated(none, [{ ...steady, seen: { ...seen, troubles } }], ["a"]);
   const unknown = { state: "unknown", quorum: quorumOf(0, 0), manageable: { n1: false }, troubles: [] };
   const blind = updated(full, [{ ...steady, seen: unknown }], ["a"]);
   const values = ["writes_refused", "voters", "voters_needed", "voters_healthy", "quorum_held"].map((name) =>
@@ -94,9 +85,7 @@ Deno.test("a run that no host answers takes back nothing that was seen of the se
 });
 
 Deno.test("members that run and cannot be read are no lost quorum, and end no alarm about one", () => {
-  const steady = account("a", "steady");
-  assert.ok(steady.seen !== undefined);
-  const lost = { ...steady.seen, state: "lost" };
+  const lost = { ...seen, state: "lost" };
   const refusal = { rule: "S24", evidence: "e", unblock: "u" } as const;
   const unread = [{ ...refusal, reason: { kind: "quorumUnknown", nodes: ["n1"] } }] as const;
   const held = (...accounts: readonly Account[]) =>

@@ -7,237 +7,163 @@ import type { Message } from "../../../src/alerts/message.ts";
 import { type Signalled, signals } from "../../../src/alerts/notifier.ts";
 import { events, runs } from "../report/samples.ts";
 
-interface Told {
-  readonly dir: string;
-  readonly warned: string[];
-  /** One run of the service that ends so. */
-  run(name: keyof typeof runs): Promise<void>;
-}
 const everything = ["change", "refusal", "failure", "quorumLost", "recovery"] as const;
 
-async function withSignals(
-  config: Partial<Alerts> & { readonly textfile?: string },
-  test: (told: Told) => Promise<void>,
-  dir = Deno.makeTempDirSync(),
-): Promise<void> {
-  const { textfile, ...alerts } = config;
-  const whole: Signalled = {
-    services: [{ name: "metadata", policy: { alertAfterMs: 300_000 } }],
-    alerts: { on: everything, timeoutMs: 30_000, ...alerts },
-    ...(textfile === undefined ? {} : { metrics: { textfile } }),
-  };
-  const warned: string[] = [];
-  try {
-    await test({
-      dir,
-      warned,
-      async run(name) {
-        const warn = (text: string) => warned.push(text);
-        const told = signals([whole], { dir, host: "mg", version: "1", warn, torn: false, patienceMs: 0 });
-        events("metadata", runs[name]).forEach((e) => told.onEvent(e));
-        await told.ended("metadata");
-        await told.close();
-      },
-    });
-  } finally {
-    await Deno.remove(dir, { recursive: true });
-  }
-}
-
-/** A receiver; the URL ends in what must not be told. */
-async function receiving(
-  answer: () => Response | Promise<Response>,
-  test: (url: string, told: Message[]) => Promise<void>,
-): Promise<void> {
-  const told: Message[] = [];
+/** A manager with its own state directory, and a webhook whose URL contains a secret. */
+function manager(answer: () => Response | Promise<Response> = () => new Response()) {
+  const dir = Deno.makeTempDirSync(), told: Message[] = [], warned: string[] = [];
   const server = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen: () => {} }, async (request) => {
     told.push(await request.json());
     return await answer();
   });
-  try {
-    await test(`http://user:pass@127.0.0.1:${server.addr.port}/s3cret?key=s3cret`, told);
-  } finally {
-    await server.shutdown();
-  }
+  const webhook = `http://user:pass@127.0.0.1:${server.addr.port}/s3cret?key=s3cret`;
+  const settings = { dir, host: "mg", version: "1", warn: (text: string) => warned.push(text), torn: false };
+  /** Returns a function that reports runs of the service, one after the other, to these receivers. */
+  const runsWith =
+    ({ textfile, ...alerts }: Partial<Alerts> & { readonly textfile?: string }) =>
+    async (...names: readonly (keyof typeof runs)[]): Promise<void> => {
+      const config: Signalled = {
+        services: [{ name: "metadata", policy: { alertAfterMs: 300_000 } }],
+        alerts: { on: everything, timeoutMs: 30_000, ...alerts },
+        ...(textfile === undefined ? {} : { metrics: { textfile } }),
+      };
+      for (const name of names) {
+        const notifier = signals([config], { ...settings, patienceMs: 0 });
+        events("metadata", runs[name]).forEach((e) => notifier.onEvent(e));
+        await notifier.ended("metadata");
+        await notifier.close();
+      }
+    };
+  return {
+    dir,
+    told,
+    warned,
+    webhook,
+    settings,
+    runsWith,
+    run: runsWith({ webhook }),
+    kinds: () => told.map((m) => m.kind),
+    records: () => [...Deno.readDirSync(`${dir}/alerts`)],
+    script: (name: string, text: string) =>
+      Deno.writeTextFile(`${dir}/${name}`, `#!/bin/sh\n${text}\n`, { mode: 0o755 }),
+    [Symbol.asyncDispose]: () => server.shutdown().then(() => Deno.remove(dir, { recursive: true })),
+  };
 }
 
-Deno.test("a receiver sees one message for one incident and one for its end, and nothing stays", () =>
-  receiving(
-    () => new Response(),
-    (webhook, told) =>
-      withSignals({ webhook }, async ({ run, warned, dir }) => {
-        for (
-          const name of ["steady", "refused", "refused", "refused", "steady", "steady"] as const
-        ) await run(name);
-        assert.deepEqual(told.map((m) => m.kind), ["refusal", "recovery"]);
-        assert.deepEqual([told[0]?.host, told[0]?.refusals[0]?.rule, told[0]?.since], [
-          "mg",
-          "S9",
-          told[0]?.time,
-        ]);
-        assert.equal(told[1]?.fingerprint, told[0]?.fingerprint);
-        assert.match(
-          told[0]?.text ?? "",
-          /^metadata: a change is blocked: the config .*\(quorate on mg, S9\)$/,
-        );
-        assert.deepEqual(warned, []);
-        assert.deepEqual([...Deno.readDirSync(`${dir}/alerts`)], []);
-      }),
-  ));
+const documentsIn = (path: string) =>
+  Deno.readTextFileSync(path).trim().split("\n").map((line) => JSON.parse(line));
 
-Deno.test("a damaged record of alerts costs a message more, and none less", () =>
-  receiving(
-    () => new Response(),
-    (webhook, told) =>
-      withSignals({ webhook }, async ({ run, dir }) => {
-        Deno.mkdirSync(`${dir}/alerts`);
-        for (const damaged of ['{"since":"x","told":{},"gone":null}', '{"since":"x","told":{}', "null"]) {
-          Deno.writeTextFileSync(`${dir}/alerts/metadata.json`, damaged);
-          await run("refused");
-        }
-        assert.deepEqual(told.map((m) => m.kind), ["refusal", "refusal", "refusal"]);
-      }),
-  ));
-
-Deno.test("an incident in a file of the first version is not told again", () =>
-  receiving(
-    () => new Response(),
-    (webhook, told) =>
-      withSignals({ webhook }, async ({ run, warned, dir }) => {
-        const incident = { since: "2026-01-01T00:00:00.000Z", told: { "3f0c6f6d1f5e4a2b": ["webhook"] } };
-        Deno.mkdirSync(`${dir}/alerts`);
-        Deno.writeTextFileSync(`${dir}/alerts/metadata.json`, `${JSON.stringify(incident)}\n`);
-        for (const name of ["refused", "refused", "failed", "refused"] as const) await run(name);
-        assert.deepEqual(told.map((m) => [m.kind, m.since]), [["failure", incident.since]]);
-        await run("steady");
-        assert.deepEqual(told.map((m) => m.kind), ["failure", "recovery"]);
-        assert.deepEqual(warned, []);
-      }),
-  ));
-
-Deno.test("a receiver that says no is tried again by the next run, and its secret is not told", () => {
-  let code = 500;
-  return receiving(
-    () => new Response("", { status: code, ...(code === 302 ? { headers: { location: "/new" } } : {}) }),
-    (webhook, told) =>
-      withSignals({ webhook }, async ({ run, warned }) => {
-        await run("refused");
-        code = 302;
-        await run("refused");
-        code = 200;
-        await run("refused");
-        await run("refused");
-        assert.equal(told.length, 3);
-        const to = `the webhook at ${new URL(webhook).host}`;
-        assert.deepEqual(
-          warned,
-          ["500", "302, a redirect: put the address that it leads to into the config"].map((answer) =>
-            `the refusal alert of metadata was not sent: ${to} answered ${answer}`
-          ),
-        );
-      }),
-  );
+Deno.test("a receiver sees one message for one incident and one for its end, and nothing stays", async () => {
+  await using m = manager();
+  await m.run("steady", "refused", "refused", "refused", "steady", "steady");
+  const [first, second] = m.told;
+  assert.deepEqual(m.kinds(), ["refusal", "recovery"]);
+  assert.deepEqual([first?.host, first?.refusals[0]?.rule, first?.since], ["mg", "S9", first?.time]);
+  assert.equal(second?.fingerprint, first?.fingerprint);
+  assert.match(first?.text ?? "", /^metadata: a change is blocked: the config .*\(quorate on mg, S9\)$/);
+  assert.deepEqual([m.warned, m.records()], [[], []]);
 });
 
-Deno.test("changes that a receiver has missed are told once, in one message, when it is back", () => {
-  let code = 500;
-  return receiving(
-    () => new Response("", { status: code }),
-    (webhook, told) =>
-      withSignals({ webhook }, async ({ run, dir }) => {
-        await run("converged");
-        await run("converged");
-        code = 200;
-        told.splice(0);
-        await run("steady");
-        await run("steady");
-        assert.deepEqual(told.map((m) => [m.kind, m.changes.map((c) => `${c.case} ${c.subject}`)]), [
-          ["change", ["add n4", "add n4"]],
-        ]);
-        assert.match(told[0]?.text ?? "", /: completed since 2026-01-02T03:04:\d\d\.000Z: add n4, add n4\. /);
-        assert.deepEqual([...Deno.readDirSync(`${dir}/alerts`)], []);
-      }),
-  );
+Deno.test("a damaged record of alerts costs a message more, and none less", async () => {
+  await using m = manager();
+  Deno.mkdirSync(`${m.dir}/alerts`);
+  for (const damaged of ['{"since":"x","told":{},"gone":null}', '{"since":"x","told":{}', "null"]) {
+    Deno.writeTextFileSync(`${m.dir}/alerts/metadata.json`, damaged);
+    await m.run("refused");
+  }
+  assert.deepEqual(m.kinds(), ["refusal", "refusal", "refusal"]);
 });
 
-Deno.test("a change that takes many runs is told when it begins and when it is done", () =>
-  receiving(
-    () => new Response(),
-    (webhook, told) =>
-      withSignals({ webhook }, async ({ run, dir }) => {
-        for (const name of ["unfinished", "unfinished", "unfinished", "converged", "steady"] as const) {
-          await run(name);
-        }
-        assert.deepEqual(told.map((m) => [m.kind, m.outcome]), [["change", "unfinished"], [
-          "change",
-          "converged",
-        ]]);
-        assert.deepEqual([...Deno.readDirSync(`${dir}/alerts`)], []);
-      }),
-  ));
+Deno.test("an incident in a file of the first version is not sent again", async () => {
+  await using m = manager();
+  const incident = { since: "2026-01-01T00:00:00.000Z", told: { "3f0c6f6d1f5e4a2b": ["webhook"] } };
+  Deno.mkdirSync(`${m.dir}/alerts`);
+  Deno.writeTextFileSync(`${m.dir}/alerts/metadata.json`, `${JSON.stringify(incident)}\n`);
+  await m.run("refused", "refused", "failed", "refused");
+  assert.deepEqual(m.told.map(({ kind, since }) => [kind, since]), [["failure", incident.since]]);
+  await m.run("steady");
+  assert.deepEqual([m.kinds(), m.warned], [["failure", "recovery"], []]);
+});
 
-Deno.test("a receiver that is not there or does not answer holds nothing up, and its secret is not told", async () => {
+Deno.test("a receiver that rejects a message is retried by the next run, and its secret is not shown", async () => {
+  const answers = [
+    new Response("", { status: 500 }),
+    new Response("", { status: 302, headers: { location: "/new" } }),
+  ];
+  await using m = manager(() => answers.shift() ?? new Response());
+  await m.run("refused", "refused", "refused", "refused");
+  assert.equal(m.told.length, 3);
+  const failed = `the refusal alert of metadata was not sent: the webhook at ${
+    new URL(m.webhook).host
+  } answered`;
+  assert.deepEqual(m.warned, [
+    `${failed} 500`,
+    `${failed} 302, a redirect: put the address that it leads to into the config`,
+  ]);
+});
+
+Deno.test("changes that a receiver has missed are sent once, in one message, when it is back", async () => {
+  let status = 500;
+  await using m = manager(() => new Response("", { status }));
+  await m.run("converged", "converged");
+  status = 200;
+  m.told.splice(0);
+  await m.run("steady", "steady");
+  assert.deepEqual([m.kinds(), m.records()], [["change"], []]);
+  assert.deepEqual(m.told[0]?.changes.map((c) => `${c.case} ${c.subject}`), ["add n4", "add n4"]);
+  assert.match(m.told[0]?.text ?? "", /: completed since 2026-01-02T03:04:\d\d\.000Z: add n4, add n4\. /);
+});
+
+Deno.test("a change that takes many runs is reported when it begins and when it is done", async () => {
+  await using m = manager();
+  await m.run("unfinished", "unfinished", "unfinished", "converged", "steady");
+  assert.deepEqual(m.told.map(({ kind, outcome }) => `${kind} ${outcome}`), [
+    "change unfinished",
+    "change converged",
+  ]);
+  assert.deepEqual(m.records(), []);
+});
+
+Deno.test("a receiver that is not there holds nothing up, and its secret is not shown", async () => {
+  await using m = manager();
   const gone = Deno.listen({ port: 0, hostname: "127.0.0.1" });
   gone.close();
-  await withSignals(
-    { webhook: `http://user:s3cret@127.0.0.1:${gone.addr.port}/s3cret` },
-    async ({ run, warned }) => {
-      await run("refused");
-      assert.match(
-        warned[0] ?? "",
-        /^the refusal alert of metadata was not sent: the webhook at 127\.0\.0\.1:\d+ was not reached: .*refused/,
-      );
-      assert.ok(!warned.join().includes("s3cret"));
-    },
+  await m.runsWith({ webhook: `http://user:s3cret@127.0.0.1:${gone.addr.port}/s3cret` })("refused");
+  assert.match(
+    m.warned[0] ?? "",
+    /^the refusal alert of metadata was not sent: the webhook at 127\.0\.0\.1:\d+ was not reached: .*refused/,
   );
-  const never = Promise.withResolvers<Response>();
-  await receiving(
-    () => never.promise,
-    (webhook) =>
-      withSignals({ webhook, timeoutMs: 50 }, async ({ run, warned }) => {
-        await run("refused");
-        assert.match(warned[0] ?? "", /did not answer within 0\.05 s$/);
-        never.resolve(new Response());
-      }),
-  );
+  assert.ok(!m.warned.join().includes("s3cret"));
 });
 
-Deno.test("another process that keeps the lock of signals holds nothing up", () =>
-  receiving(
-    () => new Response(),
-    (webhook, told) =>
-      withSignals({ webhook }, async ({ run, warned, dir }) => {
-        await Deno.mkdir(`${dir}/locks`);
-        using other = await Deno.open(`${dir}/locks/.alerts-metadata`, { write: true, create: true });
-        await other.lock(true);
-        await run("refused");
-        assert.deepEqual([told.length, warned], [1, []]);
-      }),
-  ));
+Deno.test("a receiver that does not answer holds nothing up", async () => {
+  const never = Promise.withResolvers<Response>();
+  await using m = manager(() => never.promise);
+  await m.runsWith({ webhook: m.webhook, timeoutMs: 50 })("refused");
+  never.resolve(new Response());
+  assert.match(m.warned[0] ?? "", /did not answer within 0\.05 s$/);
+});
 
-Deno.test("a program is given the document, its arguments whole, and an environment of its own", () =>
-  withSignals({}, async ({ dir }) => {
-    const program = `${dir}/no tify`;
-    await Deno.writeTextFile(
-      program,
-      `#!/bin/sh\necho "$#<$2>$QUORATE_SSH_PASSPHRASE" >"$1.args"; cat >>"$1"\n`,
-      {
-        mode: 0o755,
-      },
-    );
-    Deno.env.set("QUORATE_SSH_PASSPHRASE", "s3cret");
-    try {
-      await withSignals({ command: [program, `${dir}/told`, "$HOME 'x'"] }, async ({ run, warned }) => {
-        for (const name of ["quorumLost", "quorumLost", "converged"] as const) await run(name);
-        assert.deepEqual(warned, []);
-      });
-    } finally {
-      Deno.env.delete("QUORATE_SSH_PASSPHRASE");
-    }
-    const told = (await Deno.readTextFile(`${dir}/told`)).trim().split("\n").map((line) => JSON.parse(line));
-    assert.deepEqual(told.map((m) => [m.schemaVersion, m.kind]), [[1, "quorumLost"], [1, "recovery"]]);
-    assert.equal(await Deno.readTextFile(`${dir}/told.args`), "2<$HOME 'x'>\n");
-  }));
+Deno.test("another process that keeps the lock of signals holds nothing up", async () => {
+  await using m = manager();
+  await Deno.mkdir(`${m.dir}/locks`);
+  using other = await Deno.open(`${m.dir}/locks/.alerts-metadata`, { write: true, create: true });
+  await other.lock(true);
+  await m.run("refused");
+  assert.deepEqual([m.told.length, m.warned], [1, []]);
+});
+
+Deno.test("a program is given the document, its arguments whole, and an environment of its own", async () => {
+  await using m = manager();
+  await m.script("no tify", 'echo "$#<$2>$QUORATE_SSH_PASSPHRASE" >"$1.args"; cat >>"$1"');
+  const run = m.runsWith({ command: [`${m.dir}/no tify`, `${m.dir}/told`, "$HOME 'x'"] });
+  Deno.env.set("QUORATE_SSH_PASSPHRASE", "s3cret");
+  await run("quorumLost", "quorumLost", "converged").finally(() => Deno.env.delete("QUORATE_SSH_PASSPHRASE"));
+  assert.deepEqual(m.warned, []);
+  const told = documentsIn(`${m.dir}/told`);
+  assert.deepEqual(told.map((one) => [one.schemaVersion, one.kind]), [[1, "quorumLost"], [1, "recovery"]]);
+  assert.equal(await Deno.readTextFile(`${m.dir}/told.args`), "2<$HOME 'x'>\n");
+});
 
 for (
   const [what, script, said] of [
@@ -247,62 +173,49 @@ for (
     ["is not there", undefined, /notify could not be started: .*(not found|No such file)/],
   ] as const
 ) {
-  Deno.test(`a program that ${what} is told, and is tried again by the next run`, () =>
-    withSignals({}, async ({ dir }) => {
-      const program = `${dir}/notify`;
-      if (script !== undefined) await Deno.writeTextFile(program, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-      const timeoutMs = what === "does not end" ? 200 : 30_000;
-      await withSignals({ command: [program], timeoutMs }, async ({ run, warned }) => {
-        await run("refused");
-        await run("refused");
-        assert.equal(warned.length, 2);
-        assert.match(warned[0] ?? "", said);
-      });
-    }));
+  Deno.test(`a program that ${what} is reported, and is tried again by the next run`, async () => {
+    await using m = manager();
+    if (script !== undefined) await m.script("notify", script);
+    const timeoutMs = what === "does not end" ? 200 : 30_000;
+    await m.runsWith({ command: [`${m.dir}/notify`], timeoutMs })("refused", "refused");
+    assert.equal(m.warned.length, 2);
+    assert.match(m.warned[0] ?? "", said);
+  });
 }
 
-Deno.test("metrics are readable by others, replaced as a whole, and told of where they cannot be written", () =>
-  withSignals({ textfile: "/nowhere/at/all/quorate.prom" }, async ({ dir, run, warned }) => {
-    await run("steady");
-    assert.match(warned[0] ?? "", /^the metrics \/nowhere\/at\/all\/quorate\.prom could not be written: /);
-    const textfile = `${dir}/quorate.prom`;
-    await withSignals({ textfile }, async (other) => {
-      await other.run("steady");
-      assert.deepEqual(other.warned, []);
-    });
-    assert.equal(((await Deno.stat(textfile)).mode ?? 0) & 0o777, 0o644);
-    assert.deepEqual([...Deno.readDirSync(dir)].map((e) => e.name).filter((n) => n.startsWith("quorate")), [
-      "quorate.prom",
-    ]);
-  }));
+Deno.test("metrics are readable by others, replaced as a whole, and reported if they cannot be written", async () => {
+  await using m = manager();
+  await m.runsWith({ textfile: "/nowhere/at/all/quorate.prom" })("steady");
+  assert.match(
+    m.warned.splice(0)[0] ?? "",
+    /^the metrics \/nowhere\/at\/all\/quorate\.prom could not be written: /,
+  );
+  const textfile = `${m.dir}/quorate.prom`;
+  await m.runsWith({ textfile })("steady");
+  assert.deepEqual(m.warned, []);
+  assert.equal(((await Deno.stat(textfile)).mode ?? 0) & 0o777, 0o644);
+  const files = [...Deno.readDirSync(m.dir)].map(({ name }) => name);
+  assert.deepEqual(files.filter((name) => name.startsWith("quorate")), ["quorate.prom"]);
+});
 
-Deno.test("both ways get each message, and only the one that failed gets it again", () =>
-  receiving(
-    () => new Response(),
-    (webhook, told) =>
-      withSignals({}, async ({ dir }) => {
-        const notify = `${dir}/notify`;
-        const write = (script: string) =>
-          Deno.writeTextFile(notify, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-        await write("exit 1");
-        await withSignals({ webhook, command: [notify] }, async ({ run, warned }) => {
-          await run("unfinished");
-          await write(`cat >>'${dir}/told'`);
-          await run("unfinished");
-          await run("converged");
-          await run("refused");
-          await write("exit 1");
-          await run("steady");
-          await write(`cat >>'${dir}/told'`);
-          await run("steady");
-          assert.equal(warned.length, 2);
-        });
-        const kinds = ["change", "change", "refusal", "recovery"];
-        assert.deepEqual(told.map((m) => m.kind), kinds);
-        const lines = (await Deno.readTextFile(`${dir}/told`)).trim().split("\n");
-        assert.deepEqual(lines.map((line) => JSON.parse(line).kind), kinds);
-      }),
-  ));
+Deno.test("both ways get each message, and only the one that failed gets it again", async () => {
+  await using m = manager();
+  const run = m.runsWith({ webhook: m.webhook, command: [`${m.dir}/notify`] });
+  for (
+    const [fails, ...works] of [["unfinished", "unfinished", "converged", "refused"], [
+      "steady",
+      "steady",
+    ]] as const
+  ) {
+    await m.script("notify", "exit 1");
+    await run(fails);
+    await m.script("notify", `cat >>'${m.dir}/told'`);
+    await run(...works);
+  }
+  const kinds = ["change", "change", "refusal", "recovery"];
+  assert.deepEqual([m.warned.length, m.kinds()], [2, kinds]);
+  assert.deepEqual(documentsIn(`${m.dir}/told`).map(({ kind }) => kind), kinds);
+});
 
 const cutOff: readonly Happening[] = [
   { event: "observed", case: "refused", state: "unknown", quorum: quorumOf(0, 0), ms: 1 },
@@ -318,71 +231,38 @@ const cutOff: readonly Happening[] = [
   { event: "runEnded", outcome: "refused", changed: 0, ms: 1 },
 ];
 
-Deno.test("the manager's own network is one message for all services, and what one of them has besides another", () =>
-  receiving(
-    () => new Response(),
-    async (webhook, told) => {
-      const dir = await Deno.makeTempDir();
-      const alerts: Alerts = { on: everything, timeoutMs: 30_000, webhook };
-      const config = (...names: readonly string[]): Signalled => ({
-        services: names.map((name) => ({ name, policy: { alertAfterMs: 0 } })),
-        alerts,
-      });
-      const run = async (
-        ends: Readonly<Record<string, readonly Happening[]>>,
-      ): Promise<readonly unknown[]> => {
-        told.splice(0);
-        const warn = (text: string) => assert.fail(text);
-        const all = signals([config("a", "b"), config("c")], {
-          dir,
-          host: "mg",
-          version: "1",
-          warn,
-          torn: false,
-        });
-        for (const [name, happenings] of Object.entries(ends)) events(name, happenings).forEach(all.onEvent);
-        await Promise.all(Object.keys(ends).map((name) => all.ended(name)));
-        await all.close();
-        return told.map((m) => [m.kind, ...m.services ?? [m.service]]).sort();
-      };
-      try {
-        const every = { a: cutOff, b: cutOff, c: cutOff };
-        assert.deepEqual(await run(every), [["refusal", "a", "b", "c"]]);
-        assert.match(
-          told[0]?.text ?? "",
-          /^a, b, c: no host can be reached\. /,
-        );
-        assert.deepEqual(await run(every), []);
-        const { steady, refused } = runs;
-        assert.deepEqual(await run({ a: steady, b: steady, c: refused }), [["recovery", "a", "b"], [
-          "refusal",
-          "c",
-        ]]);
-        assert.deepEqual(await run({ a: steady, b: steady, c: steady }), [["recovery", "c"]]);
-        assert.deepEqual([...Deno.readDirSync(`${dir}/alerts`)], []);
-      } finally {
-        await Deno.remove(dir, { recursive: true });
-      }
-    },
-  ));
+Deno.test("the manager's own network is one message for all services, and what one of them has besides another", async () => {
+  await using m = manager();
+  const config = (...names: readonly string[]): Signalled => ({
+    services: names.map((name) => ({ name, policy: { alertAfterMs: 0 } })),
+    alerts: { on: everything, timeoutMs: 30_000, webhook: m.webhook },
+  });
+  const run = async (ends: Readonly<Record<string, readonly Happening[]>>): Promise<readonly string[]> => {
+    m.told.splice(0);
+    const all = signals([config("a", "b"), config("c")], m.settings);
+    for (const [name, happenings] of Object.entries(ends)) events(name, happenings).forEach(all.onEvent);
+    await Promise.all(Object.keys(ends).map((name) => all.ended(name)));
+    await all.close();
+    return m.told.map(({ kind, services, service }) => `${kind} ${services ?? service}`).sort();
+  };
+  const every = { a: cutOff, b: cutOff, c: cutOff }, { steady, refused } = runs;
+  assert.deepEqual(await run(every), ["refusal a,b,c"]);
+  assert.match(m.told[0]?.text ?? "", /^a, b, c: no host can be reached\. /);
+  assert.deepEqual(await run(every), []);
+  assert.deepEqual(await run({ a: steady, b: steady, c: refused }), ["recovery a,b", "refusal c"]);
+  assert.deepEqual(await run({ a: steady, b: steady, c: steady }), ["recovery c"]);
+  assert.deepEqual([m.records(), m.warned], [[], []]);
+});
 
-Deno.test("while the state directory cannot be written, an incident is told once all the same", () =>
-  receiving(
-    () => new Response(),
-    (webhook, told) =>
-      withSignals({ webhook }, async ({ run, warned, dir }) => {
-        // No folder can be made there: as on a disk that is full or read-only, which root may write to in a test.
-        await Deno.writeTextFile(`${dir}/alerts`, "");
-        for (const name of ["refused", "refused", "refused"] as const) await run(name);
-        assert.deepEqual([told.map((m) => m.kind), warned], [["refusal"], []]);
-        await Deno.remove(`${dir}/alerts`);
-        await run("refused");
-        assert.equal(
-          [...Deno.readDirSync(`${dir}/alerts`)].length,
-          1,
-          "it is written down as soon as it can be",
-        );
-        await run("steady");
-        assert.deepEqual(told.map((m) => m.kind), ["refusal", "recovery"]);
-      }),
-  ));
+Deno.test("while the state directory cannot be written, an incident is still sent only once", async () => {
+  await using m = manager();
+  // The tests run as root, which ignores permissions. So a file takes the place of the folder.
+  await Deno.writeTextFile(`${m.dir}/alerts`, "");
+  await m.run("refused", "refused", "refused");
+  assert.deepEqual([m.kinds(), m.warned], [["refusal"], []]);
+  await Deno.remove(`${m.dir}/alerts`);
+  await m.run("refused");
+  assert.equal(m.records().length, 1, "it is recorded as soon as that is possible");
+  await m.run("steady");
+  assert.deepEqual(m.kinds(), ["refusal", "recovery"]);
+});

@@ -10,6 +10,7 @@ import type { Receivers } from "../../../src/config/alerts.ts";
 import type { Happening } from "../../../src/model/event.ts";
 import { runs } from "../report/samples.ts";
 import { hostDown, recovered, runWith } from "./receiver.ts";
+import { tempFolder } from "../temp_folder.ts";
 
 interface Posted {
   readonly path: string;
@@ -27,19 +28,18 @@ async function posted(
   ...all: readonly (readonly Happening[])[]
 ): Promise<Posted[]> {
   const got: Posted[] = [];
-  const dir = await Deno.makeTempDir();
+  using dir = tempFolder();
   await using server = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen: () => {} }, async (request) => {
     got.push({ ...await request.json(), path: new URL(request.url).pathname });
     return new Response(null, { status: 202 });
   });
-  try {
-    await Deno.writeTextFile(`${dir}/key`, "k3y\n");
-    const to = { webhook: `http://127.0.0.1:${server.addr.port}/v2/enqueue`, routingKeyFile: `${dir}/key` };
-    for (const run of all) assert.deepEqual(await runWith(dir, { ...to, ...alerts }, run), []);
-    return got;
-  } finally {
-    await Deno.remove(dir, { recursive: true });
-  }
+  await Deno.writeTextFile(`${dir.path}/key`, "k3y\n");
+  const to = {
+    webhook: `http://127.0.0.1:${server.addr.port}/v2/enqueue`,
+    routingKeyFile: `${dir.path}/key`,
+  };
+  for (const run of all) assert.deepEqual(await runWith(dir.path, { ...to, ...alerts }, run), []);
+  return got;
 }
 
 Deno.test("the alert for a dead host gives the situation, the margin and the command, and the rule last", async () => {
@@ -102,17 +102,14 @@ Deno.test("a completed task sends no alert, unless the config asks for it or it 
 });
 
 Deno.test("an alert that cannot be sent is recorded for status until it is sent", async () => {
-  const dir = await Deno.makeTempDir();
-  const unsent = async () => (await recordAt(recordPath(dir, "metadata"))).told.unsent?.map((one) => one.why);
-  try {
-    await runWith(dir, { command: ["/bin/false"] }, hostDown);
-    await runWith(dir, { command: ["/bin/false"] }, runs.yielded);
-    assert.deepEqual(await unsent(), ["/bin/false exited with code 1"]);
-    await runWith(dir, { command: ["/bin/true"] }, hostDown);
-    assert.equal(await unsent(), undefined);
-  } finally {
-    await Deno.remove(dir, { recursive: true });
-  }
+  using dir = tempFolder();
+  const unsent = async () =>
+    (await recordAt(recordPath(dir.path, "metadata"))).told.unsent?.map((one) => one.why);
+  await runWith(dir.path, { command: ["/bin/false"] }, hostDown);
+  await runWith(dir.path, { command: ["/bin/false"] }, runs.yielded);
+  assert.deepEqual(await unsent(), ["/bin/false exited with code 1"]);
+  await runWith(dir.path, { command: ["/bin/true"] }, hostDown);
+  assert.equal(await unsent(), undefined);
 });
 
 Deno.test("a quorum that returns while a host stays down resolves only its own alert, and pages again", async () => {

@@ -42,6 +42,17 @@ Deno.test("a wrong region is reported with the setting and the bucket's region",
   }
 });
 
+Deno.test("spaces and accents in the prefix are encoded once", async () => {
+  const paths: string[] = [];
+  await using s3 = server(({ url }) => {
+    paths.push(new URL(url).pathname);
+    return new Response();
+  });
+  await using destination = await bucket({ ...s3.target, url: "s3://copies/my café" });
+  await destination.remove("file");
+  assert.deepEqual(paths, ["/copies/my%20caf%C3%A9/file"]);
+});
+
 Deno.test("RequestTimeout is retried", async () => {
   let tries = 0;
   await using s3 = server(() => ++tries === 1 ? error(400, "RequestTimeout") : new Response());

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { loadConfigs } from "../../../src/config/folder.ts";
 import { plugins } from "./plugins.ts";
+import { tempFolder } from "../temp_folder.ts";
 
 const file = (service: string, hosts = "h", more = ""): string =>
   `version: 1
@@ -10,19 +11,13 @@ services: { ${service}: { plugin: etcd, members: [n1, n2, n3]${more} } }
 
 /** What a folder with these files is read as. */
 async function read(files: Readonly<Record<string, string>>) {
-  const cwd = await Deno.makeTempDir();
-  try {
-    await Deno.mkdir(`${cwd}/conf.d`);
-    for (const [name, text] of Object.entries(files)) await Deno.writeTextFile(`${cwd}/conf.d/${name}`, text);
-    const loaded = await loadConfigs({ path: "conf.d", env: {}, cwd }, plugins);
-    return loaded.files.map(({ path, config, problems }) => ({
-      path,
-      services: config?.services.map((s) => s.name),
-      said: problems.filter((p) => p.severity === "error").map((p) => `${p.line}:${p.column} ${p.message}`),
-    }));
-  } finally {
-    await Deno.remove(cwd, { recursive: true });
-  }
+  using cwd = tempFolder(files, "conf.d");
+  const loaded = await loadConfigs({ path: "conf.d", env: {}, cwd: cwd.path }, plugins);
+  return loaded.files.map(({ path, config, problems }) => ({
+    path,
+    services: config?.services.map((s) => s.name),
+    said: problems.filter((p) => p.severity === "error").map((p) => `${p.line}:${p.column} ${p.message}`),
+  }));
 }
 
 Deno.test("a folder is its *.yaml and *.yml, in the order of their names, and nothing else in it", async () => {
@@ -48,20 +43,16 @@ Deno.test("a broken file is told with its position, and the others are read", as
 });
 
 Deno.test("a folder or a link to nothing that is called like a config is told as one of the folder's", async () => {
-  const cwd = await Deno.makeTempDir();
-  try {
-    await Deno.mkdir(`${cwd}/conf.d/a.yaml`, { recursive: true });
-    await Deno.symlink("nowhere", `${cwd}/conf.d/b.yaml`);
-    const { files } = await loadConfigs({ path: "conf.d", env: {}, cwd }, plugins);
-    const hint =
-      "Quorate reads every .yaml and .yml file in this folder: correct the file, or move it elsewhere";
-    assert.deepEqual(files.map(({ problems }) => problems.map((p) => [p.path, p.message, p.hint])), [
-      [["conf.d/a.yaml", "cannot read the config: it is a directory", hint]],
-      [["conf.d/b.yaml", "cannot read the config: there is no such file", hint]],
-    ]);
-  } finally {
-    await Deno.remove(cwd, { recursive: true });
-  }
+  using cwd = tempFolder();
+  await Deno.mkdir(`${cwd.path}/conf.d/a.yaml`, { recursive: true });
+  await Deno.symlink("nowhere", `${cwd.path}/conf.d/b.yaml`);
+  const { files } = await loadConfigs({ path: "conf.d", env: {}, cwd: cwd.path }, plugins);
+  const hint =
+    "Quorate reads every .yaml and .yml file in this folder: correct the file, or move it elsewhere";
+  assert.deepEqual(files.map(({ problems }) => problems.map((p) => [p.path, p.message, p.hint])), [
+    [["conf.d/a.yaml", "cannot read the config: it is a directory", hint]],
+    [["conf.d/b.yaml", "cannot read the config: there is no such file", hint]],
+  ]);
 });
 
 Deno.test("a service name that two files use takes both of them out, and no third one", async () => {

@@ -1,20 +1,12 @@
 import assert from "node:assert/strict";
 import { candidates, decode, loadConfig } from "../../../src/config/find_file.ts";
 import { plugins } from "./plugins.ts";
+import { tempFolder } from "../temp_folder.ts";
 
 const GOOD = `version: 1
 nodes: { n1: { host: h1 }, n2: { host: h2 }, n3: { host: h3 } }
 services: { a: { plugin: etcd, members: [n1, n2, n3] } }
 `;
-
-async function inFolder(body: (folder: string) => Promise<void>): Promise<void> {
-  const folder = await Deno.makeTempDir();
-  try {
-    await body(folder);
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-}
 
 Deno.test("a config is looked for in the order of the manual", () => {
   const env = { HOME: "/home/u", XDG_CONFIG_HOME: "/xdg" };
@@ -34,16 +26,13 @@ Deno.test("a config is looked for in the order of the manual", () => {
   assert.deepEqual(paths({ env: {} }), ["quorate.yaml", "/etc/quorate/quorate.yaml", "/etc/quorate/conf.d"]);
 });
 
-Deno.test("the config of the working directory wins over that of the user", () =>
-  inFolder(async (folder) => {
-    await Deno.mkdir(`${folder}/xdg/quorate`, { recursive: true });
-    await Deno.mkdir(`${folder}/cwd`);
-    await Deno.writeTextFile(`${folder}/xdg/quorate/quorate.yaml`, GOOD);
-    const wanted = { env: { XDG_CONFIG_HOME: `${folder}/xdg` }, cwd: `${folder}/cwd` };
-    assert.equal((await loadConfig(wanted, plugins)).config?.path, `${folder}/xdg/quorate/quorate.yaml`);
-    await Deno.writeTextFile(`${folder}/cwd/quorate.yaml`, GOOD);
-    assert.equal((await loadConfig(wanted, plugins)).config?.path, "quorate.yaml");
-  }));
+Deno.test("the config of the working directory wins over that of the user", async () => {
+  using xdg = tempFolder({ "quorate/quorate.yaml": GOOD }), cwd = tempFolder();
+  const wanted = { env: { XDG_CONFIG_HOME: xdg.path }, cwd: cwd.path };
+  assert.equal((await loadConfig(wanted, plugins)).config?.path, `${xdg.path}/quorate/quorate.yaml`);
+  await Deno.writeTextFile(`${cwd.path}/quorate.yaml`, GOOD);
+  assert.equal((await loadConfig(wanted, plugins)).config?.path, "quorate.yaml");
+});
 
 Deno.test("without a config, every place that was looked at is said, and how to start", async () => {
   const { problems } = await loadConfig({ env: { HOME: "/nowhere" }, cwd: "/nowhere" }, plugins);
@@ -56,18 +45,17 @@ Deno.test("without a config, every place that was looked at is said, and how to 
   assert.match(problem?.hint ?? "", /quorate init/);
 });
 
-Deno.test("a file that was named is not replaced by another one", () =>
-  inFolder(async (folder) => {
-    await Deno.writeTextFile(`${folder}/quorate.yaml`, GOOD);
-    const named = await loadConfig({ path: "other.yaml", env: {}, cwd: folder }, plugins);
-    assert.equal(named.config, undefined);
-    assert.deepEqual(named.problems.map((p) => [p.path, p.line, p.message]), [
-      ["other.yaml", 0, "cannot read the config: there is no such file"],
-    ]);
-    const byEnv = await loadConfig({ env: { QUORATE_CONFIG: folder }, cwd: folder }, plugins);
-    assert.deepEqual(byEnv.problems.map((p) => p.message), ["cannot read the config: it is a directory"]);
-    assert.match(byEnv.problems[0]?.hint ?? "", /\$QUORATE_CONFIG/);
-  }));
+Deno.test("a file that was named is not replaced by another one", async () => {
+  using folder = tempFolder({ "quorate.yaml": GOOD });
+  const named = await loadConfig({ path: "other.yaml", env: {}, cwd: folder.path }, plugins);
+  assert.equal(named.config, undefined);
+  assert.deepEqual(named.problems.map((p) => [p.path, p.line, p.message]), [
+    ["other.yaml", 0, "cannot read the config: there is no such file"],
+  ]);
+  const byEnv = await loadConfig({ env: { QUORATE_CONFIG: folder.path }, cwd: folder.path }, plugins);
+  assert.deepEqual(byEnv.problems.map((p) => p.message), ["cannot read the config: it is a directory"]);
+  assert.match(byEnv.problems[0]?.hint ?? "", /\$QUORATE_CONFIG/);
+});
 
 Deno.test("a byte order mark is no part of the config", () => {
   assert.deepEqual(decode(new Uint8Array([0xef, 0xbb, 0xbf, 0x61]), "q.yaml"), { text: "a" });

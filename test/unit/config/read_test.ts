@@ -43,9 +43,7 @@ const wrong: readonly (readonly [string, string, readonly string[]])[] = [
   [
     "an unknown key in a group of options",
     service("  options: { tls: { ca: /a, cert: /b, key: /c, kee: /d } }"),
-    [
-      '8:48 error: unknown key "kee" in tls',
-    ],
+    ['8:48 error: unknown key "kee" in tls'],
   ],
   ["a version that YAML reads as a number", service("  version: 3.10"), [
     "8:12 error: version cannot be 3.10",
@@ -54,9 +52,7 @@ const wrong: readonly (readonly [string, string, readonly string[]])[] = [
   [
     "a version for a plugin that upgrades nobody",
     service("  version: '1.2', options: { word: w }", "kinds"),
-    [
-      "8:3 error: the plugin kinds cannot upgrade members",
-    ],
+    ["8:3 error: the plugin kinds cannot upgrade members"],
   ],
   ["an archive without its checksum", service("  options: { archives: { 3.6.17: /srv/etcd.tar.gz } }"), [
     "8:34 error: 3.6.17 cannot be /srv/etcd.tar.gz",
@@ -104,9 +100,7 @@ const wrong: readonly (readonly [string, string, readonly string[]])[] = [
   [
     "a certificate without its key",
     service("  options: { tls: { ca: /a, cert: /b, key: /c, peerCert: /d } }"),
-    [
-      "8:48 error: peerCert needs peerKey as well",
-    ],
+    ["8:48 error: peerCert needs peerKey as well"],
   ],
   [
     "durations that are none",
@@ -139,9 +133,7 @@ const wrong: readonly (readonly [string, string, readonly string[]])[] = [
   [
     "a member that is a spare too",
     `${NODES}services:\n  a: { plugin: etcd, members: [n1, n2, n3], spares: [n3] }\n`,
-    [
-      "7:54 error: n3 is both a member and a spare",
-    ],
+    ["7:54 error: n3 is both a member and a spare"],
   ],
   ["no member", `${NODES}services:\n  a: { plugin: etcd, members: [] }\n`, [
     "7:31 error: members cannot be an empty list",
@@ -185,16 +177,12 @@ const wrong: readonly (readonly [string, string, readonly string[]])[] = [
   [
     "one host under two names",
     `${NODES}  n4: { host: H1 }\nservices:\n  a: { plugin: etcd, members: [n1, n2, n3] }\n`,
-    [
-      "6:15 error: n1 and n4 are the same host: h1 port 22",
-    ],
+    ["6:15 error: n1 and n4 are the same host: h1 port 22"],
   ],
   [
     "one address under two names",
     `${NODES}  n4: { host: h4, address: h1 }\nservices:\n  a: { plugin: etcd, members: [n1, n2, n3] }\n`,
-    [
-      "6:28 error: n1 and n4 have the same address: h1",
-    ],
+    ["6:28 error: n1 and n4 have the same address: h1"],
   ],
   [
     "a member that only it can reach among others",
@@ -215,9 +203,7 @@ services:
       "etcd",
       "  b: { plugin: etcd, members: [n1, n2, n3], options: { dataDir: /b, envFile: /e, clientPort: 1, peerPort: 2 } }",
     ),
-    [
-      "9:45 error: a and b would break each other on n1, n2, n3: unit etcd.service",
-    ],
+    ["9:45 error: a and b would break each other on n1, n2, n3: unit etcd.service"],
   ],
   ["one port twice in one service", service("  options: { clientPort: 2380 }"), [
     "8:3 error: a has two options that conflict: clientPort and peerPort 2380",
@@ -228,9 +214,7 @@ services:
   [
     "four members",
     `${NODES}  n4: { host: h4 }\nservices:\n  a: { plugin: etcd, members: [n1, n2, n3, n4] }\n`,
-    [
-      "8:31 warning: 4 members survive the loss of 1, the same as a cluster of 3",
-    ],
+    ["8:31 warning: 4 members survive the loss of 1, the same as a cluster of 3"],
   ],
   ["no pause and no backup", service("  policy: { stabilize: 0s, backup: false }"), [
     "8:24 warning: changes follow each other without a pause",

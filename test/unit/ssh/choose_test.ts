@@ -5,6 +5,7 @@ import { HostKeys } from "../../../src/ssh/builtin/host_keys.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
 import type { SshOptions } from "../../../src/ssh/config/ssh_config.ts";
 import type { SshSettings } from "../../../src/ssh/config/settings.ts";
+import { tempFolder } from "../temp_folder.ts";
 
 const KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB";
 
@@ -15,23 +16,17 @@ async function choiceFor(
   settings: SshSettings = {},
   others: Readonly<Record<string, SshOptions>> = {},
 ) {
-  const home = await Deno.makeTempDir();
-  try {
-    await Deno.mkdir(`${home}/.ssh`);
-    for (const [name, text] of Object.entries(files)) await Deno.writeTextFile(`${home}/.ssh/${name}`, text);
-    const endpoint = await findEndpoint("db", settings, {
-      home,
-      localUser: "op",
-      agent: undefined,
-      options: (host) => Promise.resolve(host === "db" ? options : others[host] ?? {}),
-    });
-    assert.ok(!isTrouble(endpoint), JSON.stringify(endpoint));
-    const choice = await new Chooser(new HostKeys()).choose(endpoint);
-    const told = choice.client === "openssh" ? [choice.why] : choice.second.map(({ why }) => why);
-    return [choice.client, ...told.map((why) => why.replace(`${home}/.ssh/`, ""))];
-  } finally {
-    await Deno.remove(home, { recursive: true });
-  }
+  using home = tempFolder(files, ".ssh");
+  const endpoint = await findEndpoint("db", settings, {
+    home: home.path,
+    localUser: "op",
+    agent: undefined,
+    options: (host) => Promise.resolve(host === "db" ? options : others[host] ?? {}),
+  });
+  assert.ok(!isTrouble(endpoint), JSON.stringify(endpoint));
+  const choice = await new Chooser(new HostKeys()).choose(endpoint);
+  const told = choice.client === "openssh" ? [choice.why] : choice.second.map(({ why }) => why);
+  return [choice.client, ...told.map((why) => why.replace(`${home.path}/.ssh/`, ""))];
 }
 
 const plain = { id_rsa: "a key", "id_rsa.pub": "ssh-rsa AAAA op", known_hosts: `db ssh-ed25519 ${KEY}\n` };

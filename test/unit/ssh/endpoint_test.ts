@@ -8,6 +8,7 @@ import {
 import { isTrouble } from "../../../src/ssh/trouble.ts";
 import type { SshOptions } from "../../../src/ssh/config/ssh_config.ts";
 import type { SshSettings } from "../../../src/ssh/config/settings.ts";
+import { tempFolder } from "../temp_folder.ts";
 
 const around = (options: Readonly<Record<string, SshOptions>> = {}): Surroundings => ({
   home: "/home/op",
@@ -168,19 +169,12 @@ Deno.test("a hop that cannot be read is told", async () => {
   assert.ok(isTrouble(hop) && /cannot read "a:b:c" as a hop/.test(hop.detail));
 });
 
+/** Runs a test while HOME is a folder with these files under `.ssh`. */
 async function withHome(files: Readonly<Record<string, string>>, test: () => Promise<void>): Promise<void> {
-  const home = await Deno.makeTempDir();
+  using home = tempFolder(files, ".ssh");
   const before = Deno.env.get("HOME");
-  try {
-    Deno.env.set("HOME", home);
-    await Deno.mkdir(`${home}/.ssh/conf.d`, { recursive: true });
-    for (const [name, text] of Object.entries(files)) await Deno.writeTextFile(`${home}/.ssh/${name}`, text);
-    await test();
-  } finally {
-    if (before === undefined) Deno.env.delete("HOME");
-    else Deno.env.set("HOME", before);
-    await Deno.remove(home, { recursive: true });
-  }
+  Deno.env.set("HOME", home.path);
+  await test().finally(() => before === undefined ? Deno.env.delete("HOME") : Deno.env.set("HOME", before));
 }
 
 Deno.test("the user's files are found by HOME, with what they include; an endless Include ends", () =>

@@ -4,12 +4,13 @@ import { findEndpoint } from "../../../src/ssh/config/endpoint.ts";
 import { KeyFiles } from "../../../src/ssh/builtin/private_keys.ts";
 import { login } from "../../../src/ssh/builtin/login.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
+import { tempFolder } from "../temp_folder.ts";
 
 async function unblockOf(methods: readonly string[], jump?: string): Promise<string> {
-  const home = await Deno.makeTempDir();
-  const key = `${home}/my key`;
+  using home = tempFolder();
+  const key = `${home.path}/my key`;
   await new Deno.Command("ssh-keygen", { args: ["-q", "-t", "ed25519", "-N", "", "-f", key] }).output();
-  const around = { home, localUser: "me", agent: undefined, options: () => Promise.resolve({}) };
+  const around = { home: home.path, localUser: "me", agent: undefined, options: () => Promise.resolve({}) };
   const settings = { user: "ops", port: 2222, identityFiles: [key], ...(jump === undefined ? {} : { jump }) };
   const endpoint = await findEndpoint("10.0.0.12", settings, around);
   assert.ok(!isTrouble(endpoint));
@@ -19,8 +20,7 @@ async function unblockOf(methods: readonly string[], jump?: string): Promise<str
   while (next(methods) !== false);
   const { code, unblock } = attempt.refused("no");
   assert.equal(code, "authRefused");
-  await Deno.remove(home, { recursive: true });
-  return unblock.replace(home, "HOME");
+  return unblock.replace(home.path, "HOME");
 }
 
 Deno.test("a host that takes a password is given the key by ssh-copy-id", async () => {

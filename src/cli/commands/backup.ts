@@ -16,16 +16,15 @@ import { theService, toggle, withOutput } from "../flags.ts";
 import { exitCode, printPlans } from "../plan_output.ts";
 import { notOffered, type RequestFlags, requestFlags, withManager } from "../request_run.ts";
 
-type BackupFlags = RequestFlags & { readonly dryRun: boolean };
 const request = { do: "backup" } as const;
 
-export default command<BackupFlags, [string]>("backup", backup, {
+export default command<RequestFlags, [string]>("backup", backup, {
   flags: { ...requestFlags, dryRun: toggle("Only show the steps and the copies") },
   aliases: withOutput,
   positional: theService,
 });
 
-async function backup(cli: Cli, flags: BackupFlags, name: string): Promise<number> {
+async function backup(cli: Cli, flags: RequestFlags, name: string): Promise<number> {
   const read = await selectServices(cli, flags, [name], false);
   if (typeof read === "number") return read;
   const [one] = read.services;
@@ -45,7 +44,7 @@ async function backup(cli: Cli, flags: BackupFlags, name: string): Promise<numbe
     }, { stop, request }));
 }
 
-async function showSteps(cli: Cli, flags: BackupFlags, one: Chosen): Promise<number> {
+async function showSteps(cli: Cli, flags: RequestFlags, one: Chosen): Promise<number> {
   await using composed = compose([one], stateDir(cli, flags), cli, viaSsh(cli, flags));
   const plans = await Promise.all(
     composed.runs(request).flatMap((run) => run.backups ? planBackup(run, run.backups) : []),

@@ -1,9 +1,296 @@
 /**
- * What a playbook or a plugin imports as `"quorate"`. Re-exports only.
+ * What a playbook or a plugin imports as `"quorate"`. Every name here is a released interface.
  *
  * @module
  */
+
+// The standard playbook, and its steps.
+export {
+  activateNewCluster,
+  backupSource,
+  clearIntent,
+  clearLatch,
+  decommission,
+  discardData,
+  discardPackageData,
+  eachInLane,
+  fence,
+  fenceFor,
+  healthyMembers,
+  holdsItsData,
+  inLane,
+  latch,
+  nodesToLatch,
+  prune,
+  setAside,
+  setRestAside,
+  stageNode,
+  startAlone,
+  startExisting,
+  startNew,
+  startOwn,
+  waitSettled,
+  writeIntent,
+} from "./src/playbook/standard/fence_latch_steps.ts";
+export {
+  bringFile,
+  bringPackages,
+  broughtVersions,
+  checksumLine,
+  howToInstall,
+  type ProgramFile,
+  programFiles,
+  programFolder,
+  programId,
+  type Programmed,
+  type ProgramSource,
+  type ProgramSources,
+  roomFor,
+  sourceOf,
+  waitServed,
+} from "./src/playbook/standard/install_source.ts";
+export {
+  configureNewStep,
+  configureStep,
+  promoteStep,
+  registerStep,
+  removeStep,
+  type StepOptions,
+  transferSteps,
+  waitInSync,
+} from "./src/playbook/standard/membership_steps.ts";
+export { type Upgrades, upgradesBy } from "./src/playbook/standard/next_member_to_upgrade.ts";
+export type { ChangeOf, JoinCase, Operations } from "./src/playbook/standard/operations.ts";
+export {
+  endUpgradeStep,
+  packageOptions,
+  type PackageUpgrade,
+  packageUpgrade,
+} from "./src/playbook/standard/package_upgrade.ts";
+export { type StandardPlaybook, standardPlaybook } from "./src/playbook/standard/playbook.ts";
+export {
+  type NewCluster,
+  prepareNewCluster,
+  putSnapshot,
+  readyIn,
+  recoverySteps,
+} from "./src/playbook/standard/recovery.ts";
+export {
+  enableFormed,
+  mustBeEmpty,
+  mustHaveQuorum,
+  type PlanContext,
+  planContext,
+  restartStep,
+  snapshotSteps,
+  stopStep,
+  waitFormed,
+  waitQuorum,
+} from "./src/playbook/standard/steps.ts";
+
+// Steps, commands, probes and effects; `extend`, hooks and tasks.
+export {
+  type Arg,
+  type Command,
+  derived,
+  type Late,
+  latesOf,
+  memberId,
+  sh,
+  type Subject,
+  type Text,
+  text,
+} from "./src/playbook/dsl/command.ts";
+export {
+  configures,
+  type Effect,
+  effect,
+  installs,
+  type Join,
+  movesLeaderFrom,
+  nothing,
+  pauses,
+  reboots,
+  removes,
+  restarts,
+  setsAside,
+  starts,
+  triedBy,
+  tries,
+} from "./src/playbook/dsl/effect.ts";
+export {
+  changesMembership,
+  changesRecord,
+  effectTraits,
+  hostOf,
+  interrupts,
+  irreversible,
+  keepsMarks,
+  putsAway,
+  quiet,
+  sideBySide,
+  touchesVotes,
+  votesByItself,
+  writes,
+  type Written,
+} from "./src/playbook/dsl/effect_traits.ts";
+export {
+  type Amendment,
+  type CaseContext,
+  type Cases,
+  type CaseSteps,
+  extend,
+  type Facts,
+  type Hooks,
+  isCases,
+  type JoinFacts,
+  type LeaveFacts,
+  overrideIf,
+  playbook,
+  stepsOf,
+  withHooks,
+} from "./src/playbook/dsl/playbook.ts";
+export {
+  all,
+  answers,
+  any,
+  caughtUp,
+  dataBlank,
+  dataEmpty,
+  dataPristine,
+  enabled,
+  type FactName,
+  fenced,
+  healthy,
+  intended,
+  latched,
+  leader,
+  learner,
+  markedStarted,
+  member,
+  not,
+  type Probe,
+  probeText,
+  quorumHeld,
+  recorded,
+  running,
+  setting,
+  settled,
+  started,
+  subject,
+  up,
+  voter,
+} from "./src/playbook/dsl/probe.ts";
+export { type LateText, quote, renderCommand, terse } from "./src/playbook/dsl/render.ts";
+export {
+  type Acting,
+  type Asking,
+  baseId,
+  type Common,
+  fetch,
+  given,
+  isActing,
+  must,
+  put,
+  refuse,
+  type Retry,
+  run,
+  runProven,
+  type Safe,
+  type Step,
+  step,
+  type StepInput,
+  titleOf,
+  transferText,
+  wait,
+  withInputText,
+} from "./src/playbook/dsl/step.ts";
+export {
+  type BackupCommands,
+  type BackupFacts,
+  type Task,
+  type TaskFacts,
+  withTasks,
+} from "./src/playbook/dsl/task.ts";
+export { anyVoter, management, node, onLeader, type Where, whereText } from "./src/playbook/dsl/where.ts";
+
+// The plugin contract.
+export { issueOption } from "./src/playbook/certificates.ts";
+export type {
+  Adopt,
+  Adopted,
+  FoundHost,
+  Remark,
+  Wishes,
+  WrittenOptions,
+} from "./src/playbook/contract/adopt.ts";
+export type {
+  Certificates,
+  CertificatesCapability,
+  Issue,
+  Leaf,
+  TlsPort,
+} from "./src/playbook/contract/capabilities/certificates.ts";
+export type {
+  ConfigurationCapability,
+  Drift,
+  Forecast,
+  PlannedStart,
+} from "./src/playbook/contract/capabilities/configuration.ts";
+export type {
+  Comparison,
+  Diagnostics,
+  FatalLine,
+  InspectionCapability,
+  ServicePort,
+} from "./src/playbook/contract/capabilities/inspection.ts";
+export type { MembershipCapability } from "./src/playbook/contract/capabilities/membership.ts";
+export type { Need, ReadinessCapability } from "./src/playbook/contract/capabilities/readiness.ts";
+export type {
+  LogEnd,
+  RecoveryCapability,
+  Survey,
+  Surveyed,
+} from "./src/playbook/contract/capabilities/recovery.ts";
+export type { RunbookCapability } from "./src/playbook/contract/capabilities/runbook.ts";
+export type { Upgrade, UpgradeCapability } from "./src/playbook/contract/capabilities/upgrade.ts";
+export {
+  type Binding,
+  type Capabilities,
+  definePlugin,
+  type Described,
+  type Plugin,
+} from "./src/playbook/contract/define_plugin.ts";
+export {
+  type DetailsOf,
+  type PluginDetails,
+  type UpgradeMarks,
+  upgradeMarksIn,
+} from "./src/playbook/contract/details.ts";
+export { commonOptions, type FoundOptions } from "./src/playbook/contract/node_options.ts";
+export type {
+  Options,
+  OptionsOf,
+  OptionSpec,
+  OptionsSpec,
+  OptionValue,
+} from "./src/playbook/contract/options.ts";
+export type {
+  Asked,
+  Asks,
+  NodeReading,
+  Placement,
+  Service,
+  ServiceCore,
+  StepContext,
+} from "./src/playbook/contract/plugin.ts";
+export type { ServiceLayout } from "./src/playbook/contract/service_layout.ts";
+export type { SnapshotBytes, SnapshotSight } from "./src/playbook/contract/snapshot.ts";
+export type { Supervisor, UnitReading } from "./src/playbook/contract/supervisor.ts";
+
+// Facts about nodes, members and changes.
 export type { Beginning, Case, Change, Changes, Due, KeptSnapshot } from "./src/model/change.ts";
+export type { DefragPolicy } from "./src/model/defrag_thresholds.ts";
 export type {
   DataFacts,
   DataPlace,
@@ -19,13 +306,14 @@ export type {
   UnitFacts,
   WriteFault,
 } from "./src/model/node.ts";
-export type { Member, Observation } from "./src/model/observation.ts";
 export {
   formerClusters,
+  type Member,
   memberById,
   memberOn,
   memberText,
   neverStarted,
+  type Observation,
   takesPart,
   voters,
 } from "./src/model/observation.ts";
@@ -34,67 +322,43 @@ export type { Emergency } from "./src/model/readiness.ts";
 export type { Reason, ReasonKind, Reasons } from "./src/model/reason.ts";
 export type { Objection, Refusal } from "./src/model/refusal.ts";
 export type { Remedy } from "./src/model/remedy.ts";
+export { inTimeWindow } from "./src/model/time_window.ts";
 export { allTri, anyTri, known, notTri, type Tri } from "./src/model/tri.ts";
-export type * from "./src/playbook/contract/adopt.ts";
-export * from "./src/playbook/checks/answers.ts";
+
+// Helpers for checks, and parsers of common formats.
 export { type Validity, validityOf } from "./src/formats/certificate_fields.ts";
-export { issueOption } from "./src/playbook/certificates.ts";
-export * from "./src/playbook/contract/details.ts";
-export { commonOptions, type FoundOptions } from "./src/playbook/contract/node_options.ts";
-export * from "./src/playbook/checks/discovery.ts";
-export * from "./src/playbook/standard/recovery.ts";
-export * from "./src/playbook/dsl/command.ts";
-export { type LateText, quote, renderCommand, terse } from "./src/playbook/dsl/render.ts";
-export * from "./src/playbook/dsl/effect.ts";
-export * from "./src/playbook/dsl/effect_traits.ts";
+export { type TarBytes, tarEntries, type TarEntry } from "./src/formats/tar.ts";
+export { unitCommand, unitFilePath, unitWord } from "./src/formats/unit_text.ts";
 export {
-  type Binding,
-  type Capabilities,
-  definePlugin,
-  type Described,
-  type Plugin,
-} from "./src/playbook/contract/define_plugin.ts";
-export type {
-  Options,
-  OptionsOf,
-  OptionSpec,
-  OptionsSpec,
-  OptionValue,
-} from "./src/playbook/contract/options.ts";
-export * from "./src/playbook/standard/fence_latch_steps.ts";
-export type * from "./src/playbook/contract/service_layout.ts";
-export * from "./src/playbook/dsl/playbook.ts";
+  below,
+  compareVersions,
+  minorOf,
+  parseVersion,
+  type Version,
+  versionsIn,
+  versionText,
+} from "./src/formats/version.ts";
 export { type Fault, KnownFaults } from "./src/playbook/checks/advisories.ts";
-export type * from "./src/playbook/contract/plugin.ts";
-export * from "./src/playbook/dsl/probe.ts";
-export * from "./src/playbook/standard/install_source.ts";
-export type * from "./src/playbook/contract/snapshot.ts";
-export * from "./src/playbook/standard/steps.ts";
-export * from "./src/playbook/standard/membership_steps.ts";
-export type { ChangeOf, JoinCase, Operations } from "./src/playbook/standard/operations.ts";
-export { type StandardPlaybook, standardPlaybook } from "./src/playbook/standard/playbook.ts";
-export * from "./src/playbook/deprecated.ts";
-export * from "./src/playbook/dsl/step.ts";
-export type * from "./src/playbook/contract/supervisor.ts";
-export * from "./src/playbook/checks/survey.ts";
+export { lastErrorOf, outputOf } from "./src/playbook/checks/answers.ts";
+export {
+  isNowhere,
+  isPath,
+  linesOf,
+  printable,
+  processesOf,
+  type Running,
+  runningOn,
+  sameOn,
+  type Sought,
+  type Stop,
+  stopOn,
+} from "./src/playbook/checks/discovery.ts";
+export { answeringHosts, askPorts, noLogEnd } from "./src/playbook/checks/survey.ts";
+
+// Supervisors other than systemd.
 export { alsoInContainers, type ContainerDiscovery } from "./src/supervisors/container/adoption.ts";
 export { type Contained, containerOption, inContainer, inImage } from "./src/supervisors/container/mod.ts";
 export { initScriptSupervisor } from "./src/supervisors/init_script/mod.ts";
-export type { DefragPolicy } from "./src/model/defrag_thresholds.ts";
-export {
-  type BackupCommands,
-  type BackupFacts,
-  type Task,
-  type TaskFacts,
-  withTasks,
-} from "./src/playbook/dsl/task.ts";
-export { type TarBytes, tarEntries, type TarEntry } from "./src/formats/tar.ts";
-export * from "./src/formats/unit_text.ts";
-export * from "./src/playbook/standard/next_member_to_upgrade.ts";
-export * from "./src/formats/version.ts";
-export * from "./src/playbook/dsl/where.ts";
-export { inTimeWindow } from "./src/model/time_window.ts";
-export type { Diagnostics } from "./src/playbook/contract/plugin.ts";
 export {
   parkedManifest,
   podBinaries,
@@ -103,3 +367,23 @@ export {
   type StaticPod,
   staticPod,
 } from "./src/supervisors/static_pod/mod.ts";
+
+// Former names.
+export {
+  again,
+  type Kept,
+  leaveLatch,
+  makeReady,
+  mustBeServed,
+  putAway,
+  type SceneOf,
+  sceneOf,
+  type Sight,
+  standardCases,
+  succeed,
+  type Successor,
+  type Surroundings,
+  takeIntentAway,
+  toLatch,
+  well,
+} from "./src/playbook/deprecated.ts";

@@ -1,6 +1,6 @@
 /** The arrows between folders, read from the import lines. */
 import assert from "node:assert/strict";
-import { codeOf, files, type Import, imports } from "./imports.ts";
+import { codeOf, files, filesIn, type Import, imports } from "./imports.ts";
 
 const folderOf = (path: string): string => path.split("/").slice(0, 2).join("/");
 const told = (list: readonly Import[]): readonly string[] => list.map((i) => `${i.from} imports ${i.to}`);
@@ -63,6 +63,17 @@ Deno.test("mod.ts re-exports of the model, the playbook and the supervisors only
   const from = new Set(imports.filter((i) => i.from === "mod.ts").map((i) => folderOf(i.to)));
   assert.deepEqual([...from].sort(), ["src/formats", "src/model", "src/playbook", "src/supervisors"]);
   assert.doesNotMatch(codeOf("mod.ts"), /^\s*(export )?(const|let|function|class)\b/m);
+});
+
+Deno.test("mod.ts lists its exports by name, and no plugin or example imports a deprecated one", () => {
+  assert.doesNotMatch(codeOf("mod.ts"), /\*/);
+  const former = [...codeOf("src/playbook/deprecated.ts").matchAll(/^export \w+ (\w+)/gm)].map((m) => m[1]);
+  const uses = ["plugins", "examples"].flatMap(filesIn).flatMap((file) =>
+    [...codeOf(file).matchAll(/\{([^}]*)\} from "quorate"|\bq\.(\w+)/g)]
+      .flatMap((m) => (m[1] ?? m[2])?.match(/\w+/g) ?? [])
+      .flatMap((name) => former.includes(name) ? `${file} ${name}` : [])
+  );
+  assert.deepEqual(uses, []);
 });
 
 Deno.test("nothing imports the command line but the executable, and no plugin but src/manager and src/sim", () => {

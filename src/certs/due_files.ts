@@ -18,7 +18,15 @@ import {
   rootsOf,
   timeText,
 } from "./certificate.ts";
-import { type Inventory, issuersOf, loadedUntil, pathOn, PHASES, type Rotation } from "./inventory.ts";
+import {
+  type Inventory,
+  issuersOf,
+  loadedUntil,
+  pathOn,
+  type Phase,
+  PHASES,
+  type Rotation,
+} from "./inventory.ts";
 import { sharesAlike } from "./node_paths.ts";
 import type { Authority } from "./signer.ts";
 
@@ -36,7 +44,7 @@ export interface Situation {
   readonly unreadNodes: readonly string[];
   readonly nowMs: number;
   /** An operator has asked for this run; `renew`: for new certificates on all nodes. */
-  readonly request?: "renew" | "rotate" | undefined;
+  readonly request?: "renew" | Phase | undefined;
 }
 
 interface Bundle {
@@ -210,7 +218,7 @@ function workOn(s: Situation, on: Inventory): NodeWork {
     const path = pathOf(on.files.get(leaf.cert) ?? []);
     if ((rotation?.phase ?? "trust") === "trust" && rootsOf(path, signerRoots(leaf.ca)).length === 0) {
       // Trust is extended first, also where a certificate is due.
-      if (bundles.length > 0 || s.request === "rotate") return { ...work, renewals: [] };
+      if (bundles.length > 0 || (s.request ?? "renew") !== "renew") return { ...work, renewals: [] };
       return refused(
         `${leaf.cert} was not signed by ${signer.name}, and clients might not trust that CA yet`,
         rotation === undefined
@@ -301,10 +309,8 @@ export const workText = ({ nodes }: Work): readonly string[] =>
     ...renewals.map(({ leaf, why }) => `issue ${pathOn(on, leaf.cert)} on ${on.node.name}: ${why}`),
   ]);
 
-/** The members that will still run with expired files after this work. */
-export const restartedAfter = (s: Situation, work: readonly NodeWork[]): readonly HostNode[] =>
-  s.inventories.filter((one) =>
-    one.running && loadedUntil(s.certificates, one) <= s.nowMs &&
-    (one.restart !== undefined ||
-      work.some(({ on, bundles }) => on === one && (bundles.length > 0 || !s.certificates.reloads)))
-  ).map(({ node }) => node);
+/** Whether a running member will have files after this work that it has not loaded. */
+export const needsRestart = (c: Certificates, work: readonly NodeWork[], one: Inventory): boolean =>
+  one.running &&
+  (one.restart !== undefined ||
+    work.some(({ on, bundles }) => on === one && (bundles.length > 0 || !c.reloads)));

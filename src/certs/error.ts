@@ -5,10 +5,14 @@ export class CertificateError extends Error {
   constructor(message: string, readonly unblock: string) {
     super(message);
   }
+}
 
-  get refusal(): Refusal {
-    return { rule: "config", evidence: this.message, unblock: this.unblock };
+/** Throws any other error again. */
+export function refusalOf(error: unknown): Refusal {
+  if (error instanceof CertificateError) {
+    return { rule: "config", evidence: error.message, unblock: error.unblock };
   }
+  throw error;
 }
 
 export const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error);

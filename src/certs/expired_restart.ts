@@ -19,7 +19,6 @@ import type { Refusal } from "../model/refusal.ts";
 import { expiredRestartStep } from "../playbook/certificate_steps.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
 import type { Certificates } from "../playbook/contract/capabilities/certificates.ts";
-import { placedOn } from "../playbook/contract/placement.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { sh } from "../playbook/dsl/command.ts";
 import { type JointRestart, restarts } from "../playbook/dsl/effect.ts";
@@ -30,7 +29,7 @@ import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
 import { cannotRun } from "../rules/recovery/s19_member_can_start.ts";
 import { forbidsJointRestart, isMajority, tooFewValid } from "../rules/quorum/s06_joint_restart.ts";
 import { flawOf, type Inventory, loadedUntil, runsExpired } from "./inventory.ts";
-import { type CertificateRun, filesOn } from "./situation.ts";
+import { filesOn, type ManagedRun } from "./situation.ts";
 
 interface Input {
   readonly service: Pick<Service, "forbids">;
@@ -138,16 +137,11 @@ function notRestarted(nodes: readonly string[], why: Refusal): Refusal {
 }
 
 export const restartStep = (
-  run: CertificateRun,
-  c: Certificates,
+  run: ManagedRun,
   nodes: readonly [HostNode, ...HostNode[]],
   jointly?: JointRestart,
 ): Step =>
-  expiredRestartStep(
-    nodes,
-    (n) =>
-      sh`${filesOn(run, c, n)} && { ( ${
-        (placedOn(run.service, n).certificates ?? c).restart(n)
-      } ) || certs_still_starting; } && certs_loaded`,
-    jointly,
-  );
+  expiredRestartStep(nodes, jointly, (node) => {
+    const { own, files } = filesOn(run, node);
+    return sh`${files} && { ( ${own.restart(node)} ) || certs_still_starting; } && certs_loaded`;
+  });

@@ -13,9 +13,9 @@ import { type Command, derived, sh } from "../playbook/dsl/command.ts";
 import { refuse, type Step, step } from "../playbook/dsl/step.ts";
 import { type Certificate, endOf, isIssuedBy, pemOf, rootsOf, timeText } from "./certificate.ts";
 import { hasLoaded, type NodeWork, renewalTime, rotationOf, type Situation } from "./due_files.ts";
-import { CertificateError } from "./error.ts";
+import { CertificateError, refusalOf } from "./error.ts";
 import { loadedUntil, pathOn, rotationMark } from "./inventory.ts";
-import { type CertificateRun, filesOn } from "./situation.ts";
+import { filesOn, type ManagedRun } from "./situation.ts";
 import { identityOf } from "./subject_and_names.ts";
 
 /** The offset of a node's clock is measured over the network. */
@@ -34,7 +34,7 @@ interface Clocks {
 const contentOf = (path: string): string => `new ${path}`;
 
 export async function installation(
-  run: CertificateRun,
+  run: ManagedRun,
   s: Situation,
   work: NodeWork,
   seen: Clocks,
@@ -45,7 +45,7 @@ export async function installation(
   );
   const withoutCa = () => bundles.filter(({ path }) => !values.has(contentOf(path)));
   if (renewals.length === 0 && withoutCa().length > 0) {
-    return { steps: [step("refuse", refuse(NO_CA.refusal))] };
+    return { steps: [step("refuse", refuse(refusalOf(NO_CA)))] };
   }
   const requests = await Promise.all(renewals.map(async ({ leaf, why }) => {
     const identity = identityOf(s, on, leaf), subject = await s.signer.subject(identity);
@@ -55,7 +55,7 @@ export async function installation(
     return signStep(node, leaf, why, command);
   }));
   const files = [...bundles.map(({ path }) => path), ...renewals.map(({ leaf }) => leaf.cert)];
-  const command = sh`${filesOn(run, s.certificates, node)} && ${installCommand(s, work)}`;
+  const command = sh`${filesOn(run, node).files} && ${installCommand(s, work)}`;
   const sign: Scene["sign"] = async (file, request) => {
     try {
       const leaf = renewals.find((one) => one.leaf.cert === file)?.leaf;
@@ -73,8 +73,8 @@ export async function installation(
         ? ""
         : `the new certificate is valid only until its CA expires on ${timeText(caEnd)}`;
     } catch (error) {
-      if (error instanceof CertificateError) return { what: error.message, next: error.unblock };
-      throw error;
+      const { evidence, unblock } = refusalOf(error);
+      return { what: evidence, next: unblock };
     }
   };
   return { steps: [...requests, installStep(node, files, command)], values, sign };

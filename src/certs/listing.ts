@@ -6,14 +6,14 @@
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
-import { titleOf } from "../playbook/dsl/step.ts";
 import { columns, type Line, type Span } from "../report/lines.ts";
 import { type Certificate, timeText } from "./certificate.ts";
-import { CertificateError } from "./error.ts";
+import { dueOn, dueText } from "./due.ts";
+import { hasSigner } from "./entry.ts";
 import { inventoriesIn, pathOn } from "./inventory.ts";
-import { type Progress, progressOf, withRequestedPhase } from "./rotation.ts";
-import { type CertificateRun, managedOf, situationOf } from "./situation.ts";
-import { renewalTime, restartedAfter, warningsOf, workOf, workText } from "./due_files.ts";
+import { type Progress, progressOf } from "./rotation.ts";
+import type { CertificateRun } from "./situation.ts";
+import { renewalTime, warningsOf } from "./due_files.ts";
 
 const DAY_MS = 86_400_000;
 
@@ -49,7 +49,7 @@ export interface Listing {
 export function listingOf(run: CertificateRun, seen: Observation): Listing {
   const { service: { name, certificates: c }, target } = run;
   const inventories = inventoriesIn(run, seen), nowMs = run.outside.clock.wall();
-  const managed = managedOf(run);
+  const managed = c?.issue, due = hasSigner(run) ? dueOn(run, seen) : undefined;
   const about = (one: Certificate | undefined, isLeaf: boolean, exists: boolean) =>
     one === undefined ? { state: exists ? "unreadable" as const : "missing" as const } : {
       state: one.until > nowMs ? "valid" as const : "expired" as const,
@@ -58,9 +58,9 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
       sha256: one.id,
       notBefore: timeText(one.from),
       notAfter: timeText(one.until),
-      ...managed && isLeaf && { renewAt: timeText(renewalTime(one, managed.issue)) },
+      ...managed && isLeaf && { renewAt: timeText(renewalTime(one, managed)) },
     };
-  const listing: Listing = {
+  return {
     name,
     managed: managed !== undefined,
     certificates: c === undefined ? [] : inventories.flatMap((on) => {
@@ -96,28 +96,11 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
     unread: [...target.desired, ...target.spares ?? []].map((n) => n.name).filter((one) =>
       !inventories.some(({ node }) => node.name === one)
     ),
-    due: [],
-    refusals: [],
-    warnings: [],
+    due: due ? dueText(due) : [],
+    refusals: due?.refusals ?? [],
+    warnings: due?.s ? warningsOf(due.s) : [],
+    rotation: due?.s && progressOf({ ...due.s, inventories }),
   };
-  if (managed === undefined) return listing;
-  try {
-    const found = situationOf(run, managed, inventories, seen);
-    const { s, marks } = withRequestedPhase(run, found, seen), work = workOf(s), { refusals } = work;
-    const restarts = restartedAfter(s, work.nodes).map(({ name }) =>
-      `restart the service on ${name}: it runs with expired certificates`
-    );
-    return {
-      ...listing,
-      due: [...marks.map(titleOf), ...workText(work), ...restarts],
-      refusals,
-      warnings: warningsOf(s),
-      rotation: progressOf(found),
-    };
-  } catch (error) {
-    if (!(error instanceof CertificateError)) throw error;
-    return { ...listing, refusals: [error.refusal] };
-  }
 }
 
 export function listingText(listing: Listing, nowMs: number): readonly Line[] {

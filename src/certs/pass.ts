@@ -5,12 +5,13 @@
  *
  * @module
  */
-import { type Locks, nodeLocks } from "../engine/node_locks.ts";
-import type { Ending } from "../engine/run_end.ts";
+import { nodeLocks } from "../engine/node_locks.ts";
+import type { Ending, Preparation } from "../engine/run_end.ts";
 import type { Held } from "../engine/run_lock.ts";
 import { cannotRecord } from "../engine/run_memory.ts";
 import { stabilize } from "../engine/stabilize.ts";
-import { failureText, runSteps } from "../engine/steps/runner.ts";
+import { runChange } from "../engine/steps/change.ts";
+import { failureText } from "../engine/steps/runner.ts";
 import { brokenOff, type Scene } from "../engine/steps/step_context.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
@@ -19,148 +20,147 @@ import type { Refusal } from "../model/refusal.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
 import { isJoint, quiet } from "../playbook/dsl/effect_traits.ts";
 import { settled } from "../playbook/dsl/probe.ts";
-import { type Step, titleOf } from "../playbook/dsl/step.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import { paused } from "../rules/s23_paused.ts";
 import { unclearCluster } from "../rules/unclear_cluster.ts";
-import { isUrgent, type Situation, workOf } from "./due_files.ts";
-import { CertificateError } from "./error.ts";
+import { dueOn } from "./due.ts";
+import { isUrgent } from "./due_files.ts";
 import { expiredRestarts, restartStep } from "./expired_restart.ts";
 import { installation } from "./installation.ts";
 import { inventoriesIn, type Inventory, runsExpired } from "./inventory.ts";
-import { withRequestedPhase } from "./rotation.ts";
-import {
-  type CertificateRun,
-  type Managed,
-  requestedPhase,
-  situationOf,
-  viewWithFiles,
-} from "./situation.ts";
+import { type ManagedRun, viewWithFiles } from "./situation.ts";
 
 /** How long a restarted member is waited for, before the next one is judged. */
 const REJOIN_MS = 60_000;
 
-export class CertificatePass {
+interface Checked {
+  readonly seen: Observation;
+  /** Of the nodes that are locked. */
+  readonly inventories: readonly Inventory[];
+}
+
+export class CertificatePass implements Preparation {
   changed = 0;
-  refusals: readonly Refusal[] = [];
+  refusals: Refusal[] = [];
   /** Of the first change that has failed. */
   failure: string | undefined;
   /** Members have to be restarted one at a time. */
   restartsDue = false;
+  #hasBegun = false;
   /** The run must end with this. */
   #end: Ending | undefined;
   readonly #scene: Scene;
-  readonly #locks: Locks;
 
   constructor(
-    readonly run: CertificateRun,
-    readonly certificates: Managed,
+    readonly run: ManagedRun,
     readonly held: Held,
     emit: (h: Happening) => void,
     stop: AbortSignal,
   ) {
-    const locks = this.#locks = nodeLocks(run), view = viewWithFiles(run, certificates);
     const deadlineAt = run.outside.clock.now() + run.target.policy.deadlineMs;
-    this.#scene = { run, view, locks, lease: held.lease, emit, stop, deadlineAt };
+    this.#scene = {
+      run,
+      view: viewWithFiles(run),
+      locks: nodeLocks(run),
+      lease: held.lease,
+      emit,
+      stop,
+      deadlineAt,
+    };
   }
 
-  /** Makes the changes on these nodes. Returns the end of the run if it cannot go on. */
-  async on(nodes: readonly string[]): Promise<Ending | undefined> {
-    const trouble = this.held.unwritten ?? await this.run.outside.store.trouble();
-    const forbidden = trouble === undefined ? paused(this.run.target) : cannotRecord(trouble);
+  /** Every check of the loop also lists the PEM files, so a run with nothing due costs no more than any other. */
+  isDue(seen: Observation): boolean {
+    if (this.#hasBegun) return false;
+    const { s, nodes, refusals } = dueOn(this.run, seen);
+    this.refusals = [...refusals];
+    return nodes.length > 0 || s?.inventories.some((one) => runsExpired(one, s.nowMs)) === true;
+  }
+
+  async carryOut(seen: Observation): Promise<Ending | undefined> {
+    const { run } = this, { locks } = this.#scene;
+    const trouble = this.held.unwritten ?? await run.outside.store.trouble();
+    const forbidden = trouble === undefined ? paused(run.target) : cannotRecord(trouble);
+    this.#hasBegun = true;
     this.refusals = forbidden === undefined ? [] : [forbidden];
+    if (forbidden !== undefined) return undefined;
     try {
-      if (forbidden === undefined && await this.#lock(nodes)) await this.#changes();
-    } catch (error) {
-      if (!(error instanceof CertificateError)) throw error;
-      this.#refuse(error.refusal);
+      for (const name of inventoriesIn(run, seen).map(({ node }) => node.name).toSorted()) {
+        const reply = await locks.on(name);
+        if (reply.kind === "busy") return this.#yielded(reply.holder);
+        if (reply.kind === "refused") this.refusals.push(reply.refusal);
+      }
+      const checked = await this.#check();
+      if (checked !== undefined) await this.#install(checked);
+      return this.#end;
     } finally {
-      await this.#locks.close();
+      await locks.close();
     }
-    return this.#end;
   }
 
-  #refuse(...refusals: readonly Refusal[]): void {
-    this.refusals = [...this.refusals, ...refusals];
-  }
-
-  #yield(holder: string): void {
+  #yielded(holder: string): Ending {
     this.#scene.emit({ event: "yielded", holder });
-    this.#end = { outcome: this.changed > 0 ? "unfinished" : "yielded" };
+    return { outcome: this.changed > 0 ? "unfinished" : "yielded" };
   }
 
-  /** A node that cannot be locked holds up no other. */
-  async #lock(nodes: readonly string[]): Promise<boolean> {
-    for (const node of nodes.toSorted()) {
-      const reply = await this.#locks.on(node);
-      if (reply.kind === "refused") this.#refuse(reply.refusal);
-      if (reply.kind !== "busy") continue;
-      this.#yield(reply.holder);
-      return false;
-    }
-    return true;
-  }
-
-  /** Checks all nodes, and returns the files of those that are locked. Undefined if the cluster may not be this service. */
-  async #check(): Promise<{ seen: Observation; inventories: readonly Inventory[] } | undefined> {
-    const { run } = this, { view } = this.#scene;
+  /** Undefined if the cluster may not be this service. */
+  async #check(): Promise<Checked | undefined> {
+    const { run } = this, { view, locks } = this.#scene;
     view.forget();
-    const alive = await this.#locks.alive(), seen = await view.observe();
+    const alive = await locks.alive(), seen = await view.observe();
     const unclear = unclearCluster(run.target, seen, await run.outside.store.readMemory());
-    this.#refuse(...unclear);
+    this.refusals.push(...unclear);
     const inventories = inventoriesIn(run, seen).filter(({ node }) => alive.has(node.name));
     return unclear.length > 0 ? undefined : { seen, inventories };
   }
 
-  async #changes(): Promise<void> {
-    const { run, certificates } = this, checked = await this.#check();
-    if (checked === undefined) return;
-    const { seen, inventories } = checked;
-    const { s, marks } = withRequestedPhase(run, situationOf(run, certificates, inventories, seen), seen);
+  async #install(checked: Checked): Promise<void> {
+    const { run } = this, { seen, inventories } = checked;
+    const { s, marks, nodes, refusals } = dueOn(run, seen, inventories);
     if (marks.length > 0 && !await this.#change(inventories.map(({ node }) => node), marks)) return;
-    const { nodes, refusals } = workOf(s);
-    this.#refuse(...refusals);
-    let isWell = true;
+    this.refusals.push(...refusals);
+    if (s === undefined) return;
+    let hasFailed = false;
     for (const work of nodes) {
       // After a failure, members whose files still work keep them.
-      if (!isWell && !isUrgent(work)) continue;
+      if (hasFailed && !isUrgent(work)) continue;
       const { steps, ...issuer } = await installation(run, s, work, seen);
-      isWell = await this.#change([work.on.node], steps, issuer) && isWell;
+      if (!await this.#change([work.on.node], steps, issuer)) hasFailed = true;
       if (this.#end !== undefined) return;
     }
-    const mayNeedRestart = !certificates.reloads || nodes.some(({ bundles }) => bundles.length > 0) ||
+    const mayNeedRestart = !s.certificates.reloads || nodes.some(({ bundles }) => bundles.length > 0) ||
       inventories.some(({ restart }) => restart !== undefined);
-    if (mayNeedRestart) await this.#restartExpired();
-    if (requestedPhase(run) === "renew") this.#refuse(...notRenewed(run, s, seen));
+    const notRestarted = mayNeedRestart ? await this.#restartExpired() : [];
+    this.refusals.push(...notRestarted, ...s.request === "renew" ? notRenewed(run, checked) : []);
   }
 
-  /** Restarts the members that run with expired files. The others are left to the rolling restart. */
-  async #restartExpired(): Promise<void> {
-    const { run, certificates } = this,
-      { view, emit, stop, deadlineAt } = this.#scene,
-      { clock } = run.outside;
-    const restarted = new Set<string>();
-    for (let checked = await this.#check(); checked !== undefined; checked = await this.#check()) {
-      const { inventories } = checked;
+  /** Restarts the members that run with expired files, and returns why some are not. The others get the rolling restart. */
+  async #restartExpired(): Promise<readonly Refusal[]> {
+    const { run } = this, { view, emit, stop, deadlineAt } = this.#scene, { clock } = run.outside;
+    for (const restarted = new Set<HostNode>();;) {
+      const checked = await this.#check();
+      if (checked === undefined) return [];
+      const { inventories } = checked, { certificates } = run.service;
       this.restartsDue ||= inventories.some(({ running, restart }) => running && restart !== undefined);
-      const found = expiredRestarts({ ...run, ...checked, certificates, nowMs: clock.wall() });
-      const { nodes, jointly } = found, [first, ...others] = nodes;
-      const isDue = first !== undefined && brokenOff(this.#scene) === undefined &&
-        nodes.every(({ name }) => !restarted.has(name));
-      if (
-        !isDue || !await this.#change(nodes, [restartStep(run, certificates, [first, ...others], jointly)])
-      ) {
-        return this.#refuse(...found.refusals);
+      const { nodes, jointly, refusals } = expiredRestarts({
+        ...run,
+        ...checked,
+        certificates,
+        nowMs: clock.wall(),
+      });
+      const [first, ...others] = nodes;
+      if (first === undefined || brokenOff(this.#scene) || nodes.some((n) => restarted.has(n))) {
+        return refusals;
       }
-      nodes.forEach(({ name }) => restarted.add(name));
-      const isLast = jointly !== undefined ||
-        !inventories.some((one) => runsExpired(one, clock.wall()) && !restarted.has(one.node.name));
-      // While all members are starting, none answers, and the run would end with a refusal.
-      if (jointly !== undefined || !isLast) {
-        view.forget();
-        const until = clock.now() + REJOIN_MS;
-        await view.until(settled(nodes), () => clock.now() > until || stop.aborted);
-      }
-      if (isLast) return this.#refuse(...found.refusals);
+      if (!await this.#change(nodes, [restartStep(run, [first, ...others], jointly)])) return refusals;
+      restarted.add(first);
+      const isLast = !inventories.some((one) => runsExpired(one, clock.wall()) && !restarted.has(one.node));
+      if (isLast && jointly === undefined) return refusals;
+      // While all members are starting after a joint restart, none answers, and the run would end with a refusal.
+      view.forget();
+      const until = clock.now() + REJOIN_MS;
+      await view.until(settled(nodes), () => clock.now() > until || stop.aborted);
+      if (jointly !== undefined) return refusals;
       await stabilize(run, view, emit, stop, deadlineAt);
     }
   }
@@ -169,35 +169,22 @@ export class CertificatePass {
   async #change(
     nodes: readonly HostNode[],
     steps: readonly Step[],
-    issuer?: Pick<Scene, "sign" | "values">,
+    issuer?: Partial<Scene>,
   ): Promise<boolean> {
-    const { emit } = this.#scene, { clock } = this.run.outside;
-    const names = nodes.map(({ name }) => name), began = clock.now();
-    const change = { case: CERTIFICATES, subject: names.join(",") };
+    const names = nodes.map(({ name }) => name), scene = { ...this.#scene, ...issuer };
     // A step that takes one vote away needs the locks of a majority, as in any other change.
-    this.#locks.narrowTo(steps.every(({ effect }) => quiet(effect) || isJoint(effect)) ? names : undefined);
-    emit({
-      event: "changeStarted",
-      ...change,
-      steps: steps.map((one) => ({ id: one.id, title: titleOf(one) })),
-    });
-    const end = await runSteps({ ...this.#scene, ...issuer }, steps);
+    scene.locks.narrowTo(steps.every(({ effect }) => quiet(effect) || isJoint(effect)) ? names : undefined);
+    const end = await runChange(scene, { case: CERTIFICATES, subject: names.join(",") }, steps);
+    if (end.kind === "done") this.changed++;
     if (end.kind === "failed") this.failure ??= failureText(end.failure);
-    if (end.kind === "refused") this.#refuse(end.refusal);
-    if (end.kind === "yielded") this.#yield(end.holder);
+    if (end.kind === "refused") this.refusals.push(end.refusal);
+    if (end.kind === "yielded") this.#end = this.#yielded(end.holder);
     if (end.kind === "interrupted") this.#end = { outcome: "unfinished", why: end.why };
-    if (end.kind !== "done") return false;
-    this.changed++;
-    emit({ event: "changeDone", ...change, ms: clock.now() - began });
-    return true;
+    return end.kind === "done";
   }
 }
 
-function notRenewed(
-  { target }: CertificateRun,
-  { inventories }: Situation,
-  seen: Observation,
-): readonly Refusal[] {
+function notRenewed({ target }: ManagedRun, { seen, inventories }: Checked): readonly Refusal[] {
   const members = seen.state === "held" ? seen.members.map(memberText) : target.desired.map((n) => n.name);
   const missed = members.filter((name) => !inventories.some(({ node }) => node.name === name));
   return missed.length === 0 ? [] : [{

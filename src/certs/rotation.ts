@@ -6,21 +6,10 @@
  */
 import type { Observation } from "../model/observation.ts";
 import { memberText } from "../model/observation.ts";
-import { rotationStep } from "../playbook/certificate_steps.ts";
-import type { Step } from "../playbook/dsl/step.ts";
 import { bundlesOf, leavesOf } from "../playbook/certificates.ts";
 import { type Certificate, has, pathOf, rootsOf } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
-import {
-  type Inventory,
-  issuersOf,
-  type Phase,
-  PHASES,
-  type Rotation,
-  rotationLine,
-  rotationMark,
-} from "./inventory.ts";
-import { type CertificateRun, requestedPhase } from "./situation.ts";
+import { type Inventory, issuersOf, type Phase, PHASES, type Rotation } from "./inventory.ts";
 import { rotationOf, type Situation } from "./due_files.ts";
 
 /** The nodes that have not completed the allowed phase. */
@@ -34,27 +23,6 @@ function behind(s: Situation, { phase, from }: Rotation): readonly string[] {
     (phase === "trust" ||
       leavesOf(c).every(({ cert }) => rootsOf(pathOf(files.get(cert) ?? []), anchors).length > 0));
   return s.inventories.filter((one) => !isDone(one)).map(({ node }) => node.name);
-}
-
-/**
- * The steps that record the phase which an operator has asked for, and the situation after them. They come before any file changes,
- * and one such mark is enough to resume. Throws CertificateError if it is too early.
- */
-export function withRequestedPhase(
-  run: CertificateRun,
-  s: Situation,
-  seen: Observation,
-): { readonly s: Situation; readonly marks: readonly Step[] } {
-  const phase = requestedPhase(run);
-  if (phase === undefined || phase === "renew") return { s, marks: [] };
-  const rotation = allow(s, phase, seen);
-  return {
-    s: { ...s, inventories: s.inventories.map((one) => ({ ...one, rotation })) },
-    marks: s.inventories.filter((one) =>
-      !one.rotation || rotationLine(one.rotation) !== rotationLine(rotation)
-    )
-      .map(({ node }) => rotationStep(node, rotation.phase, rotationMark(s.service, rotation))),
-  };
 }
 
 /** What to record on the nodes to allow this phase. Throws CertificateError if it is too early. */

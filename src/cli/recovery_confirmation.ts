@@ -17,7 +17,7 @@ import type { Event } from "../model/event.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
 import type { ShownPlan } from "../report/impact.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { managedOf } from "../certs/situation.ts";
+import { hasSigner } from "../certs/entry.ts";
 import { type ChosenSnapshot, lossInShort, sourceLines, statement } from "../report/recovery_prompt.ts";
 import { refusalBlock } from "../report/refusal_text.ts";
 import { blank } from "../report/lines.ts";
@@ -97,8 +97,7 @@ export async function again(
     say(cli, flags, [[["red", "quorate: "], own.why]]);
     return own.code;
   }
-  const managed = managedOf(run);
-  const certificates = managed && (await import("../certs/before_recovery.ts")).issuedFirst(run, managed);
+  const certificates = hasSigner(run) ? (await import("../certs/upkeep.ts")).issuedFirst(run) : undefined;
   const prepared = { ...own, how: { ...own.how, certificates } };
   return dryRun
     ? await show(cli, flags, run, read.services, prepared)

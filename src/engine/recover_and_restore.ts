@@ -63,16 +63,10 @@ export interface RecoveryMethod {
     /** The files that would be written, and why others cannot be. */
     due(
       seen: Observation,
-    ): Promise<
-      {
-        readonly due: readonly string[];
-        readonly steps: readonly PlannedStep[];
-        readonly refusals: readonly Refusal[];
-      }
-    >;
-    /** Writes them on these nodes. Returns the end of the run if that has failed. */
+    ): Promise<Pick<Proposal, "certificates" | "certificateSteps"> & { refusals: readonly Refusal[] }>;
+    /** Writes them on the nodes that were reached. Returns the end of the run if that has failed. */
     install(
-      nodes: readonly string[],
+      seen: Observation,
       held: Held,
       emit: (h: Happening) => void,
       stop: AbortSignal,
@@ -154,15 +148,17 @@ async function propose(
   }
   const change = how.change(begins, token);
   const stop = run.service.forbids(change, seen);
-  const { due = [], steps = [], refusals = [] } = await how.certificates?.due(seen) ?? {};
+  const { certificates = [], certificateSteps = [], refusals = [] } = await how.certificates?.due(seen) ?? {};
   const lacksCertificate = stop?.reason?.kind === "unsupported" && stop.reason.what === "certificate";
-  if (stop !== undefined && !(lacksCertificate && isFirst && due.length > 0 && refusals.length === 0)) {
+  if (
+    stop !== undefined && !(lacksCertificate && isFirst && certificates.length > 0 && refusals.length === 0)
+  ) {
     return [...lacksCertificate ? refusals : [], plain(stop)];
   }
   const obstacles = isFirst && begins.kind !== "decided" ? await how.obstacles?.(seen, begins) ?? [] : [];
   if (obstacles.length > 0) return obstacles;
   const { planned } = planChange(run.service, run.target, seen, change, true);
-  return { begins, change, seen, planned, certificates: due, certificateSteps: steps };
+  return { begins, change, seen, planned, certificates, certificateSteps };
 }
 
 /** Every node that can be reached tells of its disk, and of hosts that cannot. */
@@ -215,7 +211,7 @@ class Beginning {
     const nodes = this.#locked(first);
     const unissued = first.certificates.length === 0
       ? undefined
-      : await this.how.certificates?.install(this.#reached(first.seen), this.held, this.emit, this.stop);
+      : await this.how.certificates?.install(first.seen, this.held, this.emit, this.stop);
     if (unissued !== undefined) return { ...unissued, changed: 0 };
     const { locks, short } = await this.#lock(nodes, first.seen);
     try {

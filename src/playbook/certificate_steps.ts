@@ -50,8 +50,8 @@ export const installStep = (
 /** Restarts a member that runs with expired files; with `jointly`, all of these members at the same time. */
 export function expiredRestartStep(
   [first, ...others]: readonly [HostNode, ...HostNode[]],
+  jointly: JointRestart | undefined,
   commandOn: (n: HostNode) => Command,
-  jointly?: JointRestart,
 ): Step<"restart"> {
   const alongside = others.map((n) => ({ node: n.name, command: commandOn(n) }));
   const names = [first, ...others].map(({ name }) => name).join(",");

@@ -87,12 +87,19 @@ export const proofOf = ({ ports }: Certificates, n: HostNode): Command =>
     ),
   );
 
-/** Of a key it prints only that it exists. `src/certs/inventory.ts` reads the output. */
 const INVENTORY = [
   "1F",
   "/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p",
   "s/^-----BEGIN .*PRIVATE KEY-----.*/key/p",
 ].join(";");
+
+/** Prints the PEM files and the marks of a node. Of a key it prints only that it exists. `src/certs/inventory.ts` reads the output. */
+export function listFiles(c: Certificates, service: string, unit: string): Command {
+  const folder = `/var/lib/quorate/${service}`, files = withFiles(c, service, unit);
+  return sh`echo "pid=$pid"; sed -n -s -e ${INVENTORY} -e ${`/^\\(restart\\|loaded\\|failed\\|rotation\\)=/p`} -- ${folder}/certificates-* ${
+    filesOf(c)
+  } 2>/dev/null; [ ! -e ${`${folder}/certificates-restart`} ] || { ${files} && certs_restarted && echo restarted=yes; } 2>/dev/null; :`;
+}
 
 /** Its check lists the files of each node. It is due where files were replaced under a running process. */
 export function certificateTask<O>(
@@ -101,7 +108,6 @@ export function certificateTask<O>(
   unit: string,
   restartMember?: Cases<O>["restartMember"],
 ): Task<O> {
-  const folder = `/var/lib/quorate/${service}`;
   const files = withFiles(c, service, unit);
   const isRestarted = (output = ""): boolean => /^restarted=/m.test(output);
   const prove = (n: HostNode): Step =>
@@ -114,10 +120,7 @@ export function certificateTask<O>(
   return {
     name: CERTIFICATES,
     every: "1ms",
-    check: () =>
-      sh`echo "pid=$pid"; sed -n -s -e ${INVENTORY} -e ${`/^\\(restart\\|loaded\\|failed\\|rotation\\)=/p`} -- ${folder}/certificates-* ${
-        filesOf(c)
-      } 2>/dev/null; [ ! -e ${`${folder}/certificates-restart`} ] || { ${files} && certs_restarted && echo restarted=yes; } 2>/dev/null; :`,
+    check: () => listFiles(c, service, unit),
     due: ({ output = "" }) =>
       !/^restart=/m.test(output)
         ? undefined
@@ -129,7 +132,7 @@ export function certificateTask<O>(
       if (isRestarted(seen.nodes[n.name]?.tasks?.[CERTIFICATES])) return [prove(n)];
       const undo = {
         command: sh`${files} && certs_undo && ${c.restart(n)} && certs_loaded`,
-        if: answers(sh`test -e ${`${folder}/certificates-restart`}`, node(n)),
+        if: answers(sh`test -e ${`/var/lib/quorate/${service}/certificates-restart`}`, node(n)),
         effect: restarts(n, { elects: true }),
       };
       const restart = restartMember?.(f) ??

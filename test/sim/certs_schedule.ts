@@ -7,7 +7,7 @@ import { ownSettings } from "../../plugins/etcd/settings/desired_settings.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import { firstSettings } from "../../plugins/zookeeper/settings/drift.ts";
 import { certificatesIn } from "../../src/certs/certificate.ts";
-import { withCertificates } from "../../src/certs/entry.ts";
+import { hasSigner, withCertificates } from "../../src/certs/entry.ts";
 import { PHASES, rotationLine } from "../../src/certs/inventory.ts";
 import type { CertificateRun } from "../../src/certs/situation.ts";
 import { applyWithCertificates } from "../../src/certs/upkeep.ts";
@@ -440,9 +440,9 @@ class Schedule {
     const { signal } = new AbortController();
     let isOver = false;
     const end = Promise.race([
-      plain
+      plain || !hasSigner(whole)
         ? applyService(whole, emit, signal)
-        : applyWithCertificates(whole, { ...world.certificates, issue }, emit, signal),
+        : applyWithCertificates(whole, emit, signal),
       run.death,
     ]).finally(() => isOver = true);
     await world.pass(HOUR_MS, () => isOver);

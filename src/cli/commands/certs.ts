@@ -5,13 +5,15 @@
  */
 import { resolve } from "node:path";
 import { pemOf, rootsOf } from "../../certs/certificate.ts";
-import { CertificateError } from "../../certs/error.ts";
+import { dueOn } from "../../certs/due.ts";
+import { hasSigner } from "../../certs/entry.ts";
+import { CertificateError, refusalOf } from "../../certs/error.ts";
 import { inventoriesIn, PHASES } from "../../certs/inventory.ts";
 import { listingOf, listingText, pendingText } from "../../certs/listing.ts";
 import { mustBeNew, writeNew } from "../../certs/new_files.ts";
 import { plannedSteps } from "../../certs/plan.ts";
 import { CLIENTS_NEED } from "../../certs/rotation.ts";
-import { type CertificateRun, type Managed, managedOf, observe, situationOf } from "../../certs/situation.ts";
+import { type ManagedRun, observe, situationOf } from "../../certs/situation.ts";
 import { agreedCas } from "../../certs/due_files.ts";
 import { compose } from "../../manager/compose.ts";
 import { stepsText } from "../../report/plan_change_block.ts";
@@ -102,20 +104,19 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
   const read = await selectServices(cli, flags, [service], false);
   if (typeof read === "number") return read;
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  const [run] = composed.runs(), managed = run && managedOf(run);
-  if (run === undefined || managed === undefined) {
+  const request = { do: "certs", phase: phase ?? "renew" } as const, [run] = composed.runs();
+  if (run === undefined || !hasSigner(run)) {
     say(cli, flags, [[
       ["red", "quorate: "],
       `${service} has no signer: set options.tls.issue in ${read.path}`,
     ]]);
     return EXIT.config;
   }
-  if (action === "client") return await client(cli, flags, run, managed, word);
-  const request = { do: "certs", phase: phase ?? "renew" } as const;
+  if (action === "client") return await client(cli, flags, run, word);
   if (flags.dryRun) {
-    const requested = { ...run, request }, seen = await observe(run, managed);
+    const requested = { ...run, request }, seen = await observe(run);
     const listing = listingOf(requested, seen);
-    const steps = isVerbose(flags) ? await plannedSteps(requested, managed, seen) : [];
+    const steps = isVerbose(flags) ? await plannedSteps(run, dueOn(requested, seen), seen) : [];
     await printDocument(
       cli,
       flags,
@@ -126,7 +127,7 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
   }
   const code = await applyTo(cli, { ...flags, wait: true }, [service], request);
   if (phase !== undefined && code === EXIT.ok && !flags.quiet) {
-    const { rotation } = listingOf(run, await observe(run, managed));
+    const { rotation } = listingOf(run, await observe(run));
     if (rotation !== undefined) say(cli, flags, [[`${service}: ${rotation.text}`]]);
   }
   return code;
@@ -137,12 +138,9 @@ async function list(cli: Cli, flags: CertsFlags, names: readonly string[]): Prom
   if (typeof read === "number") return read;
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const services = await Promise.all(
-    composed.runs().flatMap((run) => {
-      const { certificates } = run.service;
-      return certificates === undefined
-        ? []
-        : [observe(run, certificates).then((seen) => listingOf(run, seen))];
-    }),
+    composed.runs().filter((run) => run.service.certificates).map(async (run) =>
+      listingOf(run, await observe(run))
+    ),
   );
   await printDocument(
     cli,
@@ -159,8 +157,7 @@ async function list(cli: Cli, flags: CertsFlags, names: readonly string[]): Prom
 async function client(
   cli: Cli,
   flags: CertsFlags,
-  run: CertificateRun,
-  managed: Managed,
+  run: ManagedRun,
   name: string,
 ): Promise<number> {
   if (!/^\w[\w.:@-]{0,63}$/.test(name)) {
@@ -178,27 +175,26 @@ async function client(
   };
   try {
     mustBeNew(dir, ["client.key", "client.crt", "ca.crt"]);
-    const { signer, inventories, nowMs } = situationOf(
+    const { signer, inventories, nowMs, certificates, issue } = situationOf(
       run,
-      managed,
-      inventoriesIn(run, await observe(run, managed)),
+      inventoriesIn(run, await observe(run)),
     );
     if (flags.dryRun) return await print("would write ");
     const { key, chain } = await (await import("../../certs/issuance.ts")).issueWithKey(signer, {
       identity: { subject: name, withoutCn: flags.withoutCn, names: [], serves: false, keyType: "ec" },
-      lifetimeMs: managed.issue.lifetime,
+      lifetimeMs: issue.lifetime,
       nowMs,
     });
     // During a rotation, the members' file has both CAs.
-    const trusted = agreedCas(inventories, managed.leaves[0]?.ca ?? "");
+    const trusted = agreedCas(inventories, certificates.leaves[0]?.ca ?? "");
     const cas = [trusted, signer.anchors, chain.slice(1)].find(({ length }) => length > 0) ?? [];
     if (rootsOf(chain, cas).length === 0) {
       throw new CertificateError(`the members do not trust ${signer.name}`, "see `quorate certs`");
     }
     writeNew(dir, { "client.key": key, "client.crt": pemOf(chain), "ca.crt": pemOf(cas) });
   } catch (error) {
-    if (!(error instanceof CertificateError)) throw error;
-    say(cli, flags, [[["red", "quorate: "], `${error.message}; ${error.unblock}`]]);
+    const { evidence, unblock } = refusalOf(error);
+    say(cli, flags, [[["red", "quorate: "], `${evidence}; ${unblock}`]]);
     return EXIT.failed;
   }
   return await print("");

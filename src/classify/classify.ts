@@ -5,6 +5,7 @@
  * @module
  */
 import type { Change, Verdict } from "../model/change.ts";
+import { tryKey } from "../model/change_key.ts";
 import type { Member } from "../model/observation.ts";
 import { keyOf, type Objection, plain, type Refusal } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
@@ -21,7 +22,7 @@ import { findMembership, findUnfinishedJoins } from "./add_remove_replace.ts";
 import { findRepairs, neverRan } from "./crashed_or_wiped.ts";
 import { findDrift, findFirstLatches, isInBootstrap } from "./settings_drift.ts";
 import { findImpostors } from "./impostors.ts";
-import { findSurplus } from "./prune.ts";
+import { findSurplus, findSurplusOfFailedJoins } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
 import { findRetirees, findRisen } from "./retire.ts";
 import { findBegunUpgrade, findUpgrades } from "./upgrades.ts";
@@ -132,6 +133,7 @@ function judged(i: Input): Verdict {
         ...findRepairs(i),
         ...findUnfinishedJoins(i),
         ...findRetirees(i),
+        ...findSurplusOfFailedJoins(i),
         ...drift.filter((d) => isAtRest(d) && !begun.some((b) => nodeOf(b) === nodeOf(d))),
         ...begun,
         ...drift.filter(isAtRest),
@@ -169,7 +171,7 @@ const isAtRest = (f: Finding): boolean =>
 /** The first finding that may be acted on; what is worth a wait holds back what comes after it. */
 function pick(i: Input, findings: readonly Finding[]): Verdict {
   const refusals: Refusal[] = [];
-  for (const found of findings) {
+  for (const found of failingLast(i, findings)) {
     const f = found.kind === "change" ? unlessForbidden(i, found.change) : found;
     if (f.kind === "change") return f;
     if (f.kind === "wait" && i.patient) return { kind: "wait", why: f.why, refusals: [f.refusal] };
@@ -177,6 +179,18 @@ function pick(i: Input, findings: readonly Finding[]): Verdict {
     if (refusals.every((r) => keyOf(r) !== keyOf(f.refusal))) refusals.push(f.refusal);
   }
   return refusals.length === 0 ? { kind: "steady" } : { kind: "refused", refusals };
+}
+
+/**
+ * A failure ends the run. If runs are further apart than the backoff, a change that keeps failing would hold up all later
+ * ones for ever. So such changes come last, and take turns.
+ */
+function failingLast({ memory, target }: Input, findings: readonly Finding[]): readonly Finding[] {
+  const failedMs = (f: Finding): number => {
+    const tried = f.kind === "change" ? memory.attempts[tryKey(f.change)] : undefined;
+    return tried !== undefined && tried.count >= target.policy.repairTries ? tried.lastMs : -1;
+  };
+  return findings.toSorted((a, b) => failedMs(a) - failedMs(b));
 }
 
 function unlessForbidden(i: Input, c: Change): Finding {

@@ -358,6 +358,7 @@ holds(
       const surplus = backup !== false && newer.length >= backup.keep;
       assert.equal(change.paths.includes(one.path), surplus && !current);
     }
+    if (i.memory.attempts[`add:${change.node.name}`] !== undefined) return;
     const without = Object.entries(i.seen.nodes).map(([n, f]) => [n, { ...f, aside: [] }]);
     assert.deepEqual(classify({ ...i, tasks: [], seen: { ...i.seen, nodes: Object.fromEntries(without) } }), {
       kind: "steady",

@@ -6,7 +6,7 @@
 import type { HostNode } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { rotationStep } from "../playbook/certificate_steps.ts";
+import { certificateStep } from "../playbook/certificates.ts";
 import { type Step, titleOf } from "../playbook/dsl/step.ts";
 import { needsRestart, type NodeWork, type Situation, workOf, workText } from "./due_files.ts";
 import { refusalOf } from "./error.ts";
@@ -31,9 +31,12 @@ export function dueOn(run: ManagedRun, seen: Observation, inventories = inventor
     const rotation = request === undefined || request === "renew" ? undefined : allow(found, request, seen);
     const s = rotation ? { ...found, inventories: inventories.map((one) => ({ ...one, rotation })) } : found;
     const marks = inventories.flatMap(({ node, rotation: own }) =>
-      rotation === undefined || (own && rotationLine(own) === rotationLine(rotation))
-        ? []
-        : rotationStep(node, rotation.phase, rotationMark(s.service, rotation))
+      rotation === undefined || (own && rotationLine(own) === rotationLine(rotation)) ? [] : certificateStep(
+        `mark-rotation:${node.name}`,
+        node,
+        `record the ${rotation.phase} phase of the CA rotation on ${node.name}`,
+        { do: "run", command: rotationMark(s.service, rotation) },
+      )
     );
     const work = workOf(s);
     const expired = s.inventories.filter((one) =>

@@ -16,13 +16,12 @@ import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation, type Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { expiredRestartStep } from "../playbook/certificate_steps.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
 import type { Certificates } from "../playbook/contract/capabilities/certificates.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { sh } from "../playbook/dsl/command.ts";
+import { type Command, sh } from "../playbook/dsl/command.ts";
 import { type JointRestart, restarts } from "../playbook/dsl/effect.ts";
-import type { Step } from "../playbook/dsl/step.ts";
+import { type Step, step } from "../playbook/dsl/step.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { forbidsUnseen } from "../rules/effects.ts";
 import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
@@ -136,12 +135,22 @@ function notRestarted(nodes: readonly string[], why: Refusal): Refusal {
   };
 }
 
-export const restartStep = (
+/** With `jointly`, one step restarts all of these members at the same time. */
+export function restartStep(
   run: ManagedRun,
   nodes: readonly [HostNode, ...HostNode[]],
   jointly?: JointRestart,
-): Step =>
-  expiredRestartStep(nodes, jointly, (node) => {
-    const { own, files } = filesOn(run, node);
-    return sh`${files} && { ( ${own.restart(node)} ) || certs_still_starting; } && certs_loaded`;
+): Step<"restart"> {
+  const commandOn = (n: HostNode): Command => {
+    const { own, files } = filesOn(run, n);
+    return sh`${files} && { ( ${own.restart(n)} ) || certs_still_starting; } && certs_loaded`;
+  };
+  const [first, ...others] = nodes, alongside = others.map((n) => ({ node: n.name, command: commandOn(n) }));
+  return step("restart", { do: "run", command: commandOn(first), ...jointly && { alongside } }, {
+    title: `restart the service on ${nodes.map((n) => n.name).join(",")}: it runs with expired certificates`,
+    on: { on: "node", node: first.name },
+    effect: { does: "restarts", node: first.name, elects: true, ...jointly && { jointly } },
+    idempotent: true,
+    timeoutMs: 120_000,
   });
+}

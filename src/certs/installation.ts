@@ -6,8 +6,7 @@
  */
 import type { Scene } from "../engine/steps/step_context.ts";
 import type { NodeFacts } from "../model/node.ts";
-import { installStep, signStep } from "../playbook/certificate_steps.ts";
-import { endpointOf, inTurn, proofOf } from "../playbook/certificates.ts";
+import { certificateStep, endpointOf, inTurn, proofOf } from "../playbook/certificates.ts";
 import type { Leaf } from "../playbook/contract/capabilities/certificates.ts";
 import { type Command, derived, sh } from "../playbook/dsl/command.ts";
 import { refuse, type Step, step } from "../playbook/dsl/step.ts";
@@ -45,14 +44,15 @@ export async function installation(
   );
   const withoutCa = () => bundles.filter(({ path }) => !values.has(contentOf(path)));
   if (renewals.length === 0 && withoutCa().length > 0) {
-    return { steps: [step("refuse", refuse(refusalOf(NO_CA)))] };
+    return { steps: [step(`install:${node.name}`, refuse(refusalOf(NO_CA)))] };
   }
   const requests = await Promise.all(renewals.map(async ({ leaf, why }) => {
     const identity = identityOf(s, on, leaf), subject = await s.signer.subject(identity);
     const command = sh`certs_request ${
       pathOn(on, leaf.key)
     } ${identity.keyType} ${subject} ${identity.names.join()}`;
-    return signStep(node, leaf, why, command);
+    const action = { do: "run", command, signs: leaf.cert } as const;
+    return certificateStep(`sign-${leaf.use}:${node.name}`, node, `issue ${leaf.cert}: ${why}`, action);
   }));
   const files = [...bundles.map(({ path }) => path), ...renewals.map(({ leaf }) => leaf.cert)];
   const command = sh`${filesOn(run, node).files} && ${installCommand(s, work)}`;
@@ -77,7 +77,12 @@ export async function installation(
       return { what: evidence, next: unblock };
     }
   };
-  return { steps: [...requests, installStep(node, files, command)], values, sign };
+  const title = `install ${files.join(", ")} on ${node.name}`;
+  return {
+    steps: [...requests, certificateStep(`install:${node.name}`, node, title, { do: "run", command })],
+    values,
+    sign,
+  };
 }
 
 /** Signs a request, and checks that the members would accept the result. Throws CertificateError. */

@@ -11,7 +11,7 @@ import { type Command, sh } from "./dsl/command.ts";
 import { configures, restarts } from "./dsl/effect.ts";
 import { answers } from "./dsl/probe.ts";
 import { waitSettled } from "./standard/fence_latch_steps.ts";
-import { run, type Step, step } from "./dsl/step.ts";
+import { type Acting, run, type Step, step } from "./dsl/step.ts";
 import type { Cases } from "./dsl/playbook.ts";
 import { restartStep } from "./standard/steps.ts";
 import type { Task } from "./dsl/task.ts";
@@ -68,6 +68,21 @@ export const bundlesOf = ({ leaves }: Certificates): readonly string[] => [
 export const filesOf = (c: Certificates): readonly string[] => [
   ...new Set([...bundlesOf(c), ...c.leaves.map(({ cert }) => cert), ...c.leaves.map(({ key }) => key)]),
 ];
+
+/** A step that writes TLS files or their marks on a node. It needs no quorum. */
+export const certificateStep = <const Id extends string>(
+  id: Id,
+  n: HostNode,
+  title: string,
+  action: Acting,
+): Step<Id> =>
+  step(id, action, {
+    title,
+    on: node(n),
+    effect: { does: "configures", node: n.name, join: "unchanged", certificates: true },
+    idempotent: true,
+    timeoutMs: 120_000,
+  });
 
 /** Must precede the other functions of certificates.sh. */
 export const withFiles = (c: Certificates, service: string, unit: string): Command =>

@@ -1,5 +1,6 @@
 /** Certificates for etcd on real hosts. Without `--long`: bootstrap and renewal of one member. */
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
 import { type EtcdVersion, until, Writes } from "../../lab/mod.ts";
 import { cluster, DIR, tls } from "./certs_etcd_kit.ts";
 import { expire, killedAt, leafIds, listed, newClient, probing, setIssue, THREE } from "./certs_kit.ts";
@@ -25,10 +26,20 @@ Deno.test("a member gets a certificate, and then presents a renewed one", async 
     );
   await run(`ca init ${lab.dir}/pki`);
   setIssue(config, { ca: "pki" });
+  assert.match((await run("plan -v")).out, /sign-peer:n1[^]*\$ certs_request[^]*install:n1[^]*certs_commit/);
   await run("apply");
+  assert.match((await run("journal -o json")).out, /certs_request \S+peer.key/);
   const first = await served();
+  await run(`certs client metadata app --out ${lab.dir}/app --dry-run`);
+  assert.equal(existsSync(`${lab.dir}/app`), false);
   await run("certs renew metadata");
   assert.notEqual(await served(), first);
+  await run(`ca init ${lab.dir}/next`);
+  setIssue(config, { ca: "next" });
+  const { out } = await run("certs rotate metadata trust --dry-run -v");
+  assert.match(out, /record the trust phase[^]*it lacks the new CA[^]*certs_stage/);
+  await run("certs rotate metadata drop --dry-run", 3);
+  await lab.must("n1", "test ! -e /var/lib/quorate/metadata/certificates-rotation");
 });
 
 for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {

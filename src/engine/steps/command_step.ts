@@ -225,14 +225,14 @@ async function isElecting(
 function deedOf(
   { run, view }: Scene,
   { effect, action }: Step,
-  { on, text, counted }: Ready,
+  { on, counted }: Ready,
   reply: Reply,
 ): AppliedEffect {
   if (reply.kind !== "exited" || reply.code !== 0) return { effect, on, ended: false };
   const record = changesMembership(effect)
     ? run.service.recordIn?.(new TextDecoder().decode(reply.stdout), counted)
     : undefined;
-  const proves = action.do === "run" && (action.proves || /^quorate_(fence|set_aside) /.test(text));
+  const proves = action.do === "run" && action.proves === true;
   return { effect, on, ended: true, proven: proves && !mayPrune(run, view.newest, effect), record };
 }
 

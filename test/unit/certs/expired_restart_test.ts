@@ -8,6 +8,7 @@ import type { Refusal } from "../../../src/model/refusal.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";
 import type { Certificates } from "../../../src/playbook/contract/capabilities/certificates.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
+import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { recount } from "../../../src/rules/project.ts";
 import { target } from "../core_samples.ts";
 import { NOW, testCa } from "./signers.ts";
@@ -133,4 +134,19 @@ Deno.test("a pending reboot, a full disk and the plugin's rules forbid these res
 Deno.test("a manager whose clock is ahead restarts nothing", () => {
   const behind = { clockOffsetMs: -3_600_000 };
   assert.equal(restarts("n1 n2", {}, { facts: { n1: behind, n2: behind } }), "");
+});
+
+Deno.test("the step of a joint restart needs no quorum, but a majority that can still be reached", () => {
+  const t = target("n1 n2 n3"), all = sampleCluster(t, t.desired);
+  const jointly = { valid: ["n1", "n2"], desired: ["n1", "n2", "n3"] };
+  const rule = (reached: boolean, how: object) =>
+    forbidsEffect(
+      { ...all, state: "lost", nodes: { ...all.nodes, n2: { ...all.nodes.n2!, reached } } },
+      { does: "restarts", node: "n1", ...how },
+    )?.rule;
+  assert.deepEqual([rule(true, {}), rule(true, { jointly }), rule(false, { jointly })], [
+    "S24",
+    undefined,
+    "S6",
+  ]);
 });

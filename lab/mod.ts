@@ -42,10 +42,13 @@ export {
   loggedIn,
   SMALL_JVM,
   TLS_CLASSES,
+  zkMode,
+  zkServe,
   zkShell,
   zkShellAtEach,
   zkShellAtEachWith,
   zkShellWith,
+  zkWord,
   ZnodeWrites,
 } from "./znodes.ts";
 export {

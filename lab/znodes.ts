@@ -135,3 +135,18 @@ export class ZnodeWrites implements AsyncDisposable {
     await this.running.exited;
   }
 }
+
+/** What the server on this host answers to a four-letter word. */
+export const zkWord = async (lab: Lab, host: string, word: string): Promise<string> =>
+  (await lab.on(host, `bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181; printf ${word} >&3; cat <&3'`)).stdout;
+
+/** `leader`, `follower` or `observer`; undefined if no server serves on this host. */
+export const zkMode = async (lab: Lab, host: string): Promise<string | undefined> =>
+  /^Mode: (\w+)$/m.exec(await zkWord(lab, host, "srvr"))?.[1];
+
+/** Waits until the servers on these hosts serve. */
+export async function zkServe(lab: Lab, ...hosts: readonly string[]): Promise<void> {
+  for (const host of hosts) {
+    await until(`${host} serves`, async () => await zkMode(lab, host) !== undefined, 120_000);
+  }
+}

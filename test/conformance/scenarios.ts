@@ -216,6 +216,8 @@ const faults: Scenarios = {
     becomes("all", "remove"),
   ),
   "unmanaged: a healthy member that Quorate cannot reach is left alone": scenario(
+    // The first run with a new config would warn that the host is not ready for a repair.
+    steady,
     fault("unmanaged", "follower"),
     exits(0, "status", "3 of 3 voters healthy", "$follower +unreachable"),
     steady,

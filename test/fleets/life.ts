@@ -54,13 +54,11 @@ export async function live(
     await step("it is observed and backed up, and never changed", async () => {
       await begin();
       const before = await site.traces(THREE);
-      const made = await site.quorate("init", "--from", "n1");
-      assert.equal(made.code, 0, made.err);
+      const made = await site.exits(0, "init --from n1");
       assert.match(made.err, reason);
       assert.match((await site.quorate("status", "-c", site.config)).out, /3 of 3 voters healthy/);
       await site.edit("n1", "n2");
-      const refused = await site.quorate("apply", "-c", site.config);
-      assert.equal(refused.code, 3, refused.err);
+      await site.exits(3, "apply -c", site.config);
       await site.edit(...THREE);
       assert.equal(await site.traces(THREE), before);
       assert.match(await must("backup", site.plugin), /verified: /);

@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import type { Lab } from "../../lab/mod.ts";
 import { shellOf } from "../docs.ts";
-import { type Ran, Tool } from "./managed.ts";
+import { mustExit, type Ran, Tool } from "./managed.ts";
 
 const PAGE = shellOf(await Deno.readTextFile(new URL("../../docs/adopt.md", import.meta.url))).flatMap((s) =>
   s.text.trim().split("\n")
@@ -56,6 +56,11 @@ export abstract class Theirs implements AsyncDisposable {
     return this.#tool.run(args);
   }
 
+  /** The same for a command that must exit with this code. `line` is split at its spaces, and `more` is not. */
+  async exits(code: number, line: string, ...more: readonly string[]): Promise<Ran> {
+    return mustExit(await this.quorate(...line.split(" "), ...more), code, line);
+  }
+
   /** A line of docs/adopt.md, typed in the folder where the config is. */
   type(line: string, ...more: readonly string[]): Promise<Ran> {
     const [program, ...args] = line.split(" ");
@@ -70,8 +75,7 @@ export abstract class Theirs implements AsyncDisposable {
       code === 5 || (code === 3 && /^ {2}fix +the next run continues/m.test(err));
     let ran = await once();
     for (let more = 0; goesOn(ran) && more < 5; more++) ran = await once();
-    assert.equal(ran.code, 0, `apply ended with ${ran.code}:\n${ran.err}\n${ran.out}`);
-    return ran;
+    return mustExit(ran, 0, "apply");
   }
 
   /** The person edits `members:`, adding what the config does not know yet under `nodes:`. */
@@ -142,15 +146,16 @@ export abstract class Theirs implements AsyncDisposable {
 
   /** As any other cluster: four members, then the first host gives way to the fifth, then three. */
   async lives(): Promise<void> {
-    await this.edit("n1", "n2", "n3", "n4");
+    await this.becomes("n1", "n2", "n3", "n4");
+    await this.becomes("n5", "n2", "n3", "n4");
+    await this.becomes("n5", "n3", "n4");
+  }
+
+  /** The config gets these members, and `apply` makes them the cluster. */
+  async becomes(...members: readonly string[]): Promise<void> {
+    await this.edit(...members);
     await this.apply();
-    await this.mustBe("n1", "n2", "n3", "n4");
-    await this.edit("n5", "n2", "n3", "n4");
-    await this.apply();
-    await this.mustBe("n5", "n2", "n3", "n4");
-    await this.edit("n5", "n3", "n4");
-    await this.apply();
-    await this.mustBe("n5", "n3", "n4");
+    await this.mustBe(...members);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

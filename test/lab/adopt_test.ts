@@ -93,8 +93,7 @@ systemctl daemon-reload`,
     `${site.lab.dir}/known_hosts`,
     keys.split("\n").filter((l) => !l.startsWith("n3,")).join("\n"),
   );
-  const refused = await site.quorate("init", "--from", "n1", site.config);
-  assert.equal(refused.code, 1, refused.err);
+  const refused = await site.exits(1, "init --from n1", site.config);
   assert.match(refused.err, /member gamma at .* shows the ssh-ed25519 key SHA256:/);
   assert.match(refused.err, /echo '.*' >> .*known_hosts/);
   await Deno.writeTextFile(`${site.lab.dir}/known_hosts`, keys);
@@ -128,9 +127,7 @@ systemctl daemon-reload`,
   await site.lives();
 
   // n1 still has the unit with the flags of then.
-  await site.edit("n5", "n3", "n1");
-  await site.apply();
-  await site.mustBe("n5", "n3", "n1");
+  await site.becomes("n5", "n3", "n1");
 
   // And when it is to be gone for good: not while it runs, and then every latch of it.
   const latch = await site.lab.must("n5", "cat /var/lib/quorate/etcd/latch");

@@ -10,15 +10,8 @@ import { furtherTest } from "./scope.ts";
 
 const fleetOf = (name: string) => parse(Deno.readTextFileSync(new URL(`${name}/fleet.yaml`, folder)));
 
-async function ran(site: Theirs, code: number, ...args: readonly string[]): Promise<string> {
-  const done = await site.quorate(...args, "-c", site.config);
-  assert.equal(done.code, code, `${args.join(" ")}: ${done.err}\n${done.out}`);
-  return done.out + done.err;
-}
-
 async function adopt(site: Theirs, ...more: readonly string[]): Promise<void> {
-  const { code, err } = await site.quorate("init", "--from", "n1", ...more);
-  assert.equal(code, 0, err);
+  const { err } = await site.exits(0, "init --from n1", ...more);
   assert.doesNotMatch(err, /would fail|contain a version/);
   await site.apply();
 }
@@ -41,8 +34,8 @@ furtherTest("etcd behind a link is backed up after the link has moved to another
     site,
     "cp -a /opt/etcd-v3.5.1 /opt/etcd-v3.5.2; ln -sfn etcd-v3.5.2 /opt/etcd; systemctl restart etcd; rm -r /opt/etcd-v3.5.1",
   );
-  assert.match(await ran(site, 0, "backup", "etcd", "-v"), /verified: /);
-  await ran(site, 0, "status", "--check");
+  assert.match((await site.exits(0, "backup etcd -v")).err, /verified: /);
+  await site.exits(0, "status --check");
 });
 
 furtherTest("ZooKeeper from a release archive is backed up after its jars have changed", async () => {
@@ -57,14 +50,14 @@ furtherTest("ZooKeeper from a release archive is backed up after its jars have c
     for jar in zookeeper zookeeper-jute; do mv $new/lib/$jar-3.8.0.jar $new/lib/$jar-3.8.1.jar; done
     sed -i s/3.8.0-bin/3.8.1-bin/ $new/conf/zoo.cfg; systemctl start zookeeper`,
   );
-  assert.match(await ran(site, 0, "backup", "zookeeper", "-v"), /verified: /);
-  await ran(site, 0, "status", "--check");
+  assert.match((await site.exits(0, "backup zookeeper -v")).err, /verified: /);
+  await site.exits(0, "status --check");
 
   // Earlier releases wrote each jar into the config.
   const config = Deno.readTextFileSync(site.config);
   Deno.writeTextFileSync(site.config, config.replace("lib/*", "lib/zookeeper-3.8.0.jar"));
   assert.match(
-    await ran(site, 3, "status", "--check"),
+    (await site.exits(3, "status --check")).out,
     /recover and restore would fail on n1, n2, n3: .* set options.classPath to \/opt\/zookeeper\/lib\/\*:/,
   );
 
@@ -73,10 +66,10 @@ furtherTest("ZooKeeper from a release archive is backed up after its jars have c
     config.replace("\nservices:", `  n4: { host: ${site.address("n4")} }\n\nservices:`)
       .replace(/members: \[.*\]/, "$&\n    spares: [n4]"),
   );
-  await ran(site, 0, "status", "--check");
+  await site.exits(0, "status --check");
   await site.lab.must("n2", "echo 'digest super:outdated' >/etc/zookeeper/super");
   assert.match(
-    await ran(site, 3, "status", "--check"),
+    (await site.exits(3, "status --check")).out,
     /spare would fail on n2: .* may not write \/zookeeper\/config/,
   );
 });

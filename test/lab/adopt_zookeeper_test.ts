@@ -16,9 +16,7 @@ const DATA = "/srv/coord/data";
 async function lives(site: TheirZooKeeper): Promise<void> {
   await site.lab.must("n1", "systemctl kill -s KILL coord; systemctl stop coord");
   for (const hosts of scope([["n4", "n2", "n3"]], [["n4", "n2", "n3", "n5"], ["n4", "n3", "n5"]])) {
-    await site.edit(...hosts);
-    await site.apply();
-    await site.mustBe(...hosts);
+    await site.becomes(...hosts);
   }
 }
 

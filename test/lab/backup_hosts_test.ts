@@ -33,8 +33,7 @@ furtherTest(
   async () => {
     await using site = await FieldMonitors.field("backup257", 3, RELEASES["18.2"]);
     await site.takeOver();
-    const { code, err } = await site.quorate("backup", "ceph-mon", "-v");
-    assert.equal(code, 0, err);
+    const { err } = await site.exits(0, "backup ceph-mon -v");
     assert.match(err, /verified: version \d+/);
   },
 );

@@ -40,8 +40,7 @@ export class FieldMonitors extends TheirMonitors {
     await monitorsByHand(this.lab, THREE, variant);
     assert.equal((await ceph(this.lab, "n1", "config-key set witness kept")).code, 0);
     for (const host of THREE) await this.lab.must(host, `cd ${dataOf(host)}; ${before}`);
-    const made = await this.quorate("init", ...THREE.flatMap((host) => ["--from", host]));
-    assert.equal(made.code, 0, made.err);
+    await this.exits(0, "init", ...THREE.flatMap((host) => ["--from", host]));
     await this.set(["services", "ceph-mon", "policy"], { stabilize: "0s", deadAfter: "1s", deadline: "3m" });
     await this.apply();
   }

@@ -61,8 +61,7 @@ furtherTest("Ceph 20.2: a rotated key of the monitors is reported, and is no los
   await site.takeOver({ oldKeys: true });
   await lab.must("n1", "ceph auth rotate --key-type=aes256k mon.");
 
-  const init = await site.quorate("init", "--from", "n1", "other.yaml");
-  assert.equal(init.code, 78, init.err);
+  const init = await site.exits(78, "init --from n1 other.yaml");
   assert.match(init.err, /ceph-n1\/keyring is missing or not valid/);
   const { err } = await site.says(3, /ceph auth rotate/, "apply");
   assert.match(err, /S24 +no member could be queried/);

@@ -74,8 +74,7 @@ for (const release of ["16.2", "20.2"] as const) {
       await site.says(3, /the data of n1 has diverged .* `quorate rebuild ceph-mon n1`/, "apply");
       await site.mustBe(...THREE);
       await site.setMembers(...THREE);
-      const ran = await site.quorate("rebuild", "ceph-mon", "n1");
-      assert.equal(ran.code, 0, ran.err);
+      await site.exits(0, "rebuild ceph-mon n1");
       assert.ok((await keysIn(lab, "n1")).has("witness"));
       await site.heals(...THREE);
     });

@@ -25,8 +25,7 @@ furtherTest("Kubespray's certificates are renewed, and its clients keep working"
     const serials = () => onAll("openssl x509 -noout -serial -in member-@NAME@.pem");
     const [before, old] = [await kept(), await serials()];
     setIssue(site.config, issue);
-    const { code, err } = await site.quorate("certs", "renew", "etcd");
-    assert.equal(code, 0, err);
+    await site.exits(0, "certs renew etcd");
     assert.deepEqual(await kept(), before);
     assert.ok(new Set(old).isDisjointFrom(new Set(await serials())));
     await site.mustBe(...THREE);

@@ -41,15 +41,13 @@ furtherTest("etcd under Docker and ctr", async (t) => {
   await t.step("a container with a restart policy is refused, and its printed unit is adopted", async () => {
     await lab.must("n1", dockerRun("n1", "--detach --restart=always"));
     await holds("put witness kept");
-    const { code, err } = await site.quorate("init", "--from", "n1");
-    assert.equal(code, 78, err);
+    const { err } = await site.exits(78, "init --from n1");
     const [, unit = "", commands = ""] =
       /^(\[Unit\][^]*?)\nCheck that.*\n([^]*)/m.exec(err.replace(/^ +/gm, "")) ?? [];
     await write("n1", unit);
     await lab.must("n1", `set -e\n${commands}`);
     await holds("get witness");
-    const adopted = await site.quorate("init", "--from", "n1");
-    assert.equal(adopted.code, 0, adopted.err);
+    await site.exits(0, "init --from n1");
     await site.edit("n1");
     await site.apply();
   });
@@ -69,9 +67,7 @@ furtherTest("etcd under Docker and ctr", async (t) => {
           `${variables.join(" ")} lab.invalid/etcd:1 etcd etcd`,
       ),
     );
-    await site.edit("n1", "n2", "n3");
-    await site.apply();
-    await site.mustBe("n1", "n2", "n3");
+    await site.becomes("n1", "n2", "n3");
     const again = await site.quorate("init", "--from", "n3", "-");
     assert.match(again.out, /container: true/, again.err);
   });
@@ -79,9 +75,7 @@ furtherTest("etcd under Docker and ctr", async (t) => {
   await t.step("containers that have outlived their units are fenced", async () => {
     for (const host of ["n2", "n3"]) await lab.must(host, "systemctl kill --kill-who=main -s KILL etcd");
     await site.mustBe("n1", "n2", "n3");
-    await site.edit("n1");
-    await site.apply();
-    await site.mustBe("n1");
+    await site.becomes("n1");
     assert.equal(await lab.must("n2", "! pgrep -x etcd && docker ps --all --quiet"), "");
     assert.equal(await lab.must("n3", "! pgrep -x etcd && ctr containers list --quiet"), "");
   });

@@ -76,10 +76,6 @@ async (name, hosts) => {
   };
 };
 
-export const zookeeper = ensemble("dynamic");
-/** Its list of servers stands in their files. */
-export const staticZookeeper = ensemble("static");
-
 const cephMon: Up = async (name, hosts) => {
   const site = await Monitors.up(name, hosts);
   return {
@@ -242,13 +238,14 @@ export async function everyDeath(up: Up, options: CrashOptions): Promise<void> {
 
 const CASES = ["bootstrap", "restart", "repairCrashed", "repairWiped", "repairConfig", "add", "remove"]
   .concat("prune", "replaceHealthy", "replaceDead", "retire");
-const SERVICES: Readonly<Record<string, Up>> = {
+export const SERVICES: Readonly<Record<string, Up>> = {
   etcd: etcd("3.4"),
+  "etcd-3.4": etcd("3.4"),
   "etcd-3.5": etcd("3.5"),
   "etcd-3.6": etcd("3.6"),
   "etcd-3.7": etcd("3.7"),
-  zookeeper,
-  "zookeeper-static": staticZookeeper,
+  zookeeper: ensemble("dynamic"),
+  "zookeeper-static": ensemble("static"),
   "zookeeper-log": ensemble("dynamic", "3.8", { dataLogDir: LOG }),
   "zookeeper-log-static": ensemble("static", "3.8", { dataLogDir: LOG }),
   "zookeeper-3.9": ensemble("dynamic", "3.9"),

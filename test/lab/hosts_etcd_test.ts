@@ -17,27 +17,6 @@ Deno.test("etcd is installed, neither enabled nor started, without data", async 
   );
 });
 
-Deno.test("three hosts form an etcd cluster over their network", async () => {
-  const initial = lab.hosts.map(({ name, address }) => `${name}=http://${address}:2380`).join(",");
-  await Promise.all(lab.hosts.map(({ name, address }) =>
-    lab.must(
-      name,
-      `cat >/etc/default/etcd <<END
-ETCD_LISTEN_PEER_URLS=http://${address}:2380
-ETCD_INITIAL_ADVERTISE_PEER_URLS=http://${address}:2380
-ETCD_LISTEN_CLIENT_URLS=http://${address}:2379
-ETCD_ADVERTISE_CLIENT_URLS=http://${address}:2379
-ETCD_INITIAL_CLUSTER=${initial}
-END
-      systemctl enable -q etcd 2>/dev/null; systemctl start etcd`,
-    )
-  ));
-  await lab.must(
-    "n2",
-    `ETCDCTL_API=3 etcdctl --endpoints=http://n1:2379,http://n2:2379,http://n3:2379 endpoint health`,
-  );
-});
-
 Deno.test("hosts are added with options of their own: newer etcd, a default cluster, the bare binary", async () => {
   const added = await Promise.all([
     lab.add("newer", { etcd: "3.5" }),

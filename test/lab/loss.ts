@@ -10,35 +10,13 @@
  */
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
-import { type EtcdVersion, etcdVersion, until } from "../../lab/mod.ts";
-import { Monitors } from "./ceph_kit.ts";
-import { Site } from "./kit.ts";
+import { until } from "../../lab/mod.ts";
+import { SERVICES } from "./crash_cases.ts";
 import type { Managed } from "./managed.ts";
-import { Ensemble } from "./zookeeper_kit.ts";
 
 /** What recover does, step by step; of three hosts only the survivor is left to be fenced. */
 const STEPS = ["fence-other", "fence", "ready", "succeed", "start", "wait-quorum"] as const;
 type Step = typeof STEPS[number];
-
-/** Hosts of a lab of this name, and what their service is called in its config. */
-type Up = (name: string, hosts: number) => Promise<readonly [Managed, string]>;
-const etcd = (version: EtcdVersion): Up => async (name, hosts) => [
-  await Site.up(name, { hosts, etcd: version }),
-  "metadata",
-];
-const zookeeper = (membership: "dynamic" | "static"): Up => async (name, hosts) => [
-  await Ensemble.up(name, hosts, membership),
-  "coordination",
-];
-
-/** `zookeeper`, `zookeeper-static`, `ceph-mon`, or `etcd-` and a version that the lab has. */
-function serviceOf(text: string): Up | undefined {
-  if (text === "zookeeper") return zookeeper("dynamic");
-  if (text === "zookeeper-static") return zookeeper("static");
-  if (text === "ceph-mon") return async (name, hosts) => [await Monitors.up(name, hosts), "storage"];
-  const version = text.startsWith("etcd-") ? etcdVersion(text.slice("etcd-".length)) : undefined;
-  return version === undefined ? undefined : etcd(version);
-}
 
 /** A config with which it is noticed soon who is gone. */
 async function impatient(site: Managed, hosts: readonly string[]): Promise<string> {
@@ -54,7 +32,7 @@ class Losses {
   /** Keys that were acknowledged, and that no recovery may cost. */
   readonly #kept: string[] = [];
 
-  constructor(readonly site: Managed, readonly service: string, readonly config: string) {
+  constructor(readonly site: Managed, readonly config: string) {
     this.#all = site.lab.hosts.map((h) => h.name);
   }
 
@@ -103,7 +81,7 @@ class Losses {
     lost: readonly string[],
   ): Promise<void> {
     const args = ["--yes-lose-writes", ...lost.flatMap((host) => ["--gone", host]), "-o", "json"];
-    await using running = this.site.start(this.config, "recover", this.service, ...args);
+    await using running = this.site.start(this.config, "recover", this.site.service, ...args);
     const id = step === "wait-quorum"
       ? step
       : step === "fence-other"
@@ -159,26 +137,24 @@ const { values } = parseArgs({
     only: { type: "string", default: STEPS.join() },
   },
 });
-const up = serviceOf(values.service);
+const up = SERVICES[values.service];
 const only = values.only.split(",");
 if (
   up === undefined || !["3", "5"].includes(values.hosts) || only.some((s) => !STEPS.some((one) => one === s))
 ) {
   console.error(
-    `--service is zookeeper, zookeeper-static, ceph-mon, etcd-3.4, etcd-3.7 or any such version; --hosts 3 or 5; --only some of ${
-      STEPS.join(", ")
-    }`,
+    `--service is one of ${Object.keys(SERVICES)}; --hosts 3 or 5; --only some of ${STEPS.join(", ")}`,
   );
   Deno.exit(64);
 }
-const [site, service] = await up(
+const { site } = await up(
   `l${values.hosts}-${values.service.replaceAll(/[.-]/g, "").slice(-9)}`,
   Number(values.hosts),
 );
 await using _site = site;
 const config = await impatient(site, site.lab.hosts.map((h) => h.name));
 await site.apply(config);
-const losses = new Losses(site, service, config);
+const losses = new Losses(site, config);
 for (const step of STEPS) {
   if (only.includes(step) && (step !== "fence-other" || values.hosts === "5")) await losses.round(step);
 }

@@ -21,6 +21,12 @@ export interface Ran {
   readonly err: string;
 }
 
+export function mustExit(ran: Ran, code: number, line: string): Ran {
+  assert.equal(ran.code, code, `${line} exited with ${ran.code}:\n${ran.err}\n${ran.out}`);
+  assert.doesNotMatch(ran.err + ran.out, /PRIVATE KEY-----\n/);
+  return ran;
+}
+
 export interface More {
   readonly policy?: object;
   readonly options?: object;
@@ -225,10 +231,7 @@ export abstract class Managed implements AsyncDisposable {
   /** Runs a command that must exit with this code. `line` is split at its spaces, and `more` is not. */
   async exits(config: string, code: number, line: string, ...more: readonly string[]): Promise<Ran> {
     const [command = "", ...args] = line.split(" ");
-    const ran = await this.quorate(config, command, ...args, ...more);
-    assert.equal(ran.code, code, `${line} exited with ${ran.code}:\n${ran.err}\n${ran.out}`);
-    assert.doesNotMatch(ran.err + ran.out, /PRIVATE KEY-----\n/);
-    return ran;
+    return mustExit(await this.quorate(config, command, ...args, ...more), code, line);
   }
   /** The same, and returns all its output. */
   async prints(...command: Parameters<Managed["exits"]>): Promise<string> {

@@ -1,6 +1,6 @@
 /** Backups survive a new cluster, and clients notice every restore, on real hosts. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until, zkWord } from "../../lab/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { cluster, DIR } from "./certs_etcd_kit.ts";
 import { setIssue, THREE } from "./certs_kit.ts";
@@ -191,13 +191,7 @@ furtherTest("clients of ZooKeeper notice a second restore of the same backup", a
   const config = site.config(THREE, {
     policy: { deadAfter: "0s", backup: { copyTo: [await copiesIn(site)] } },
   });
-  const zxid = async (): Promise<bigint> => {
-    const said = await site.lab.must(
-      "n1",
-      "bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181; printf srvr >&3; cat <&3'",
-    );
-    return BigInt(/^Zxid: (\w+)/m.exec(said)?.[1] ?? -1);
-  };
+  const zxid = async () => BigInt(/^Zxid: (\w+)/m.exec(await zkWord(site.lab, "n1", "srvr"))?.[1] ?? -1);
   await site.apply(config);
   assert.ok(await site.note("n1", "kept"));
   const open = await session(site);

@@ -1,8 +1,8 @@
 /** ZooKeeper servers with damaged or diverged data, and a new host behind a firewall. ZooKeeper's own shell is the witness. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until, zkServe } from "../../lab/mod.ts";
 import { furtherStep, furtherTest } from "./scope.ts";
-import { editLog, OPTIONS, serves, startAndFail, THREE, writer } from "./zookeeper_field_kit.ts";
+import { editLog, OPTIONS, startAndFail, THREE, writer } from "./zookeeper_field_kit.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
 const asides = async ({ lab }: Ensemble, host: string, dir = DATA): Promise<number> =>
@@ -34,7 +34,7 @@ Deno.test("a ZooKeeper server with damaged or diverged data gets the data of the
       const host = await site.follower();
       await editLog(lab, host, "alter", "/value");
       await lab.must(host, "systemctl start zookeeper");
-      await serves(site, host);
+      await zkServe(lab, host);
       const fewer = site.config([host, await site.leader(THREE)]);
       const { err } = await site.apply(fewer, 3);
       assert.match(err, new RegExp(`S27 +the data of [^\\n]*${host}[^\\n]* has diverged[^]*digest`));
@@ -123,7 +123,7 @@ furtherTest(
       const host = await site.follower();
       await editLog(lab, host, "drop", "/missing", logs);
       await lab.must(host, "systemctl start zookeeper");
-      await serves(site, host);
+      await zkServe(lab, host);
       await until(
         "a run without changes finds it",
         async () => (await site.quorate(config, "apply")).code === 3,
@@ -169,11 +169,11 @@ furtherTest(
     // Of servers with the same zxid, the one with the highest id is elected.
     await editLog(lab, "n3", "drop", "/missing");
     await lab.must("n3", "systemctl start zookeeper");
-    await serves(site, "n3");
+    await zkServe(lab, "n3");
     await until("n3 leads", async () => {
       const leader = await site.leader(THREE);
       if (leader !== "n3") await lab.must(leader, "systemctl restart zookeeper");
-      for (const host of THREE) await serves(site, host);
+      await zkServe(lab, ...THREE);
       return leader === "n3";
     }, 120_000);
     assert.match((await site.apply(site.config(["n2", "n3"]), 3)).err, /S27 +the data of n3 /);

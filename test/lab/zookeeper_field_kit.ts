@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { type Lab, SMALL_JVM, until } from "../../lab/mod.ts";
-import { DATA, type Ensemble } from "./zookeeper_kit.ts";
+import { DATA } from "./zookeeper_kit.ts";
 
 export const THREE = ["n1", "n2", "n3"];
 
@@ -76,9 +76,6 @@ export async function startAndFail(lab: Lab, host: string): Promise<void> {
     60_000,
   );
 }
-
-export const serves = (site: Ensemble, host: string): Promise<void> =>
-  until(`${host} serves`, async () => await site.mode(host) !== undefined, 60_000);
 
 const int = (n: number): number[] => [n >>> 24, n >> 16 & 255, n >> 8 & 255, n & 255];
 const string = (text: string): number[] => [...int(text.length), ...new TextEncoder().encode(text)];

@@ -1,6 +1,6 @@
 /** Ensembles whose servers have a wildcard in their own lines, on hosts whose own names resolve to 127.0.1.1. */
 import assert from "node:assert/strict";
-import { SMALL_JVM, until } from "../../lab/mod.ts";
+import { SMALL_JVM, until, zkServe, zkWord } from "../../lab/mod.ts";
 import { beginZooKeeper, TheirZooKeeper } from "./adopt_zookeeper.ts";
 import { furtherTest } from "./scope.ts";
 import { THREE } from "./zookeeper_field_kit.ts";
@@ -33,20 +33,11 @@ chown -R zookeeper /srv/zk /etc/zk`,
   await beginZooKeeper(site, "zookeeper");
 }
 
-const word = async ({ lab }: TheirZooKeeper, host: string, word: string): Promise<string> =>
-  (await lab.on(host, `bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181; printf ${word} >&3; cat <&3'`)).stdout;
-
-const serve = async (site: TheirZooKeeper, hosts: readonly string[]): Promise<void> => {
-  for (const host of hosts) {
-    await until(`${host} serves`, async () => (await word(site, host, "srvr")).includes("Mode:"), 90_000);
-  }
-};
-
 /** Each server has the data and one line for each host, with a wildcard in no line but its own. */
 async function areServing(site: TheirZooKeeper, hosts: readonly string[], wildcards: boolean): Promise<void> {
   for (const host of hosts) {
     assert.match(await site.shell(host, "sync /", "get /kept"), /^from the start$/m, host);
-    const conf = await word(site, host, "conf");
+    const conf = await zkWord(site.lab, host, "conf");
     const lines = [...conf.matchAll(/^server\.(\d+)=(.*):2888:3888:participant/gm)];
     const own = /^serverId=(\d+)$/m.exec(conf)?.[1];
     assert.equal(lines.length, hosts.length, conf);
@@ -60,9 +51,8 @@ async function areServing(site: TheirZooKeeper, hosts: readonly string[], wildca
 }
 
 async function adopt(site: TheirZooKeeper, ...more: readonly string[]): Promise<void> {
-  await serve(site, THREE);
-  const { code, err } = await site.quorate("init", "--from", "n1", "--option", "auth=/etc/zk/auth", ...more);
-  assert.equal(code, 0, err);
+  await zkServe(site.lab, ...THREE);
+  await site.exits(0, "init --from n1 --option auth=/etc/zk/auth", ...more);
   await site.edit(...THREE);
   await site.apply();
 }
@@ -79,27 +69,26 @@ for (const wildcard of ["0.0.0.0", "[::]"]) {
     async (t) => {
       await using site = await TheirZooKeeper.up("zfown", 4);
       await build(site, (host) => `set -f; printf '%s\\n' ${list(host, wildcard)} >>/etc/zk/zoo.cfg`);
-      await serve(site, THREE);
+      await zkServe(site.lab, ...THREE);
 
       await t.step("init asks the other servers before it reports a lost quorum", async () => {
         await site.lab.isolate("n1");
         await until(
           "n1 is out",
-          async () => (await word(site, "n1", "srvr")).includes("not currently"),
+          async () => (await zkWord(site.lab, "n1", "srvr")).includes("not currently"),
           60_000,
         );
-        await serve(site, ["n2", "n3"]);
+        await zkServe(site.lab, "n2", "n3");
         const out = await site.quorate("init", "--from", "n1", "-");
         assert.match(out.err, /the other members hold the quorum[^]*n1: ZooKeeper finds no majority/);
         assert.match(out.out, /members: \[n1, n2, n3\]/);
         await site.lab.must("n3", "systemctl stop zookeeper");
         await until(
           "n2 is out",
-          async () => (await word(site, "n2", "srvr")).includes("not currently"),
+          async () => (await zkWord(site.lab, "n2", "srvr")).includes("not currently"),
           60_000,
         );
-        const lost = await site.quorate("init", "--from", "n1", "-");
-        assert.equal(lost.code, 4, lost.err);
+        await site.exits(4, "init --from n1 -");
         await site.lab.heal();
         await site.lab.must("n3", "systemctl start zookeeper");
       });
@@ -122,8 +111,7 @@ for (const wildcard of ["0.0.0.0", "[::]"]) {
         await site.lab.must("n1", "systemctl stop zookeeper");
         for (const host of ["n2", "n4"]) await wipe(site, host);
         await editConfig(site, (text) => text.replace("deadline: 2m", "deadline: 4m, deadAfter: 0s"));
-        const { code, err } = await site.quorate("recover", "zookeeper", "--yes-lose-writes");
-        assert.equal(code, 0, err);
+        await site.exits(0, "recover zookeeper --yes-lose-writes");
         await areServing(site, ["n1", "n2", "n4"], true);
       });
     },
@@ -149,8 +137,7 @@ furtherTest(
 
     await t.step("names that resolve to 127.0.1.1 are not written; the advice works", async () => {
       await site.edit("n1", "n2", "n4");
-      const { code, err } = await site.quorate("apply");
-      assert.equal(code, 3, err);
+      const { err } = await site.exits(3, "apply");
       assert.match(err, /loopback address[^]*nodes\.n1\.address,\s+nodes\.n2\.address,\s+nodes\.n3\.address/);
       await editConfig(
         site,
@@ -164,8 +151,7 @@ furtherTest(
       await site.lab.must("n1", "systemctl stop zookeeper");
       for (const host of ["n2", "n4"]) await wipe(site, host);
       await editConfig(site, (text) => text.replace("deadline: 2m", "deadline: 4m, deadAfter: 0s"));
-      const { code, err } = await site.quorate("recover", "zookeeper", "--yes-lose-writes");
-      assert.equal(code, 0, err);
+      await site.exits(0, "recover zookeeper --yes-lose-writes");
       await areServing(site, ["n1", "n2", "n4"], false);
     });
   },
@@ -176,7 +162,7 @@ furtherTest(
   async () => {
     await using site = await TheirZooKeeper.up("zfownall", 4);
     await build(site, () => dynamic(list("n3", "0.0.0.0")), false);
-    await serve(site, THREE);
+    await zkServe(site.lab, ...THREE);
     assert.match(
       (await site.quorate("init", "--from", "n1")).err,
       /server\.3 cannot be found[^]*--from HOST/,

@@ -1,8 +1,8 @@
 /** `recover` leads to a whole ZooKeeper ensemble again, although the servers still have data directories. */
 import assert from "node:assert/strict";
-import { zkShell } from "../../lab/mod.ts";
+import { zkServe, zkShell } from "../../lab/mod.ts";
 import { furtherTest } from "./scope.ts";
-import { editLog, OPTIONS, serves, startAndFail, THREE } from "./zookeeper_field_kit.ts";
+import { editLog, OPTIONS, startAndFail, THREE } from "./zookeeper_field_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const policy = { deadAfter: "0s" };
@@ -53,7 +53,7 @@ for (const membership of ["dynamic", "static"] as const) {
 
     await t.step("all hosts get new addresses at once", async () => {
       const moved = (text: string): string => text.replaceAll(/(10\.\d+\.\d+)\.1([123])\b/g, "$1.2$2");
-      for (const host of THREE) await serves(site, host);
+      await zkServe(lab, ...THREE);
       for (const host of THREE) {
         const old = site.address(host);
         await lab.must(

@@ -10,8 +10,10 @@ import {
   labUp,
   SMALL_JVM,
   Writes,
+  zkMode,
   zkShell,
   zkShellAtEach,
+  zkWord,
   type ZooKeeperVersion,
 } from "../../lab/mod.ts";
 import { type Client, Managed, type Serving } from "./managed.ts";
@@ -71,8 +73,7 @@ export class Ensemble extends Managed {
 
   /** What the server of this host says that it is. */
   async version(host: string): Promise<string> {
-    const ask = "exec 3<>/dev/tcp/localhost/2181 && printf srvr >&3 && head -n 1 <&3";
-    const said = await this.lab.must(host, `timeout 5 bash -c '${ask}'`);
+    const said = await zkWord(this.lab, host, "srvr");
     return /^Zookeeper version: (\S+)/.exec(said)?.[1] ?? said;
   }
 
@@ -87,7 +88,7 @@ export class Ensemble extends Managed {
     // A leader that was started from its disk shows the list of its snapshot in /zookeeper/config, where lists are static.
     const lists = this.membership === "dynamic"
       ? told
-      : await Promise.all(hosts.map((h) => this.#word(h, "conf")));
+      : await Promise.all(hosts.map((h) => zkWord(this.lab, h, "conf")));
     for (const said of lists) {
       const listed = [...said.matchAll(/^server\.\d+=([^:]+):2888:3888:(\w+)/gm)].map(([, at, role]) =>
         `${at} ${role}`
@@ -104,15 +105,8 @@ export class Ensemble extends Managed {
     return undefined;
   }
 
-  /** `leader`, `follower`, `observer`; undefined where no server serves. */
-  async mode(host: string): Promise<string | undefined> {
-    return /^Mode: (\w+)$/m.exec(await this.#word(host, "srvr"))?.[1];
-  }
-
-  /** What this host's server answers to a four-letter word. */
-  async #word(host: string, word: string): Promise<string> {
-    const ask = `bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181; printf ${word} >&3; cat <&3'`;
-    return (await this.lab.on(host, ask)).stdout;
+  mode(host: string): Promise<string | undefined> {
+    return zkMode(this.lab, host);
   }
 
   /** An ensemble is told by who leads it: a second leader would be a second one. */

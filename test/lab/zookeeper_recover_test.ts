@@ -4,7 +4,7 @@
  * its data can neither join the new ensemble nor lead it, even before anybody has fenced it.
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
+import { until, zkWord } from "../../lab/mod.ts";
 import { scope } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
@@ -62,10 +62,10 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
     "a former server beside it loses nothing, and is no part of it, until a run fences it",
     async () => {
       await lab.boot(other);
-      await until("it looks for a leader", async () => {
-        const ask = `bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181; printf srvr >&3; cat <&3'`;
-        return (await lab.on(other, ask)).stdout.includes("not currently serving");
-      }, 30_000);
+      await until(
+        "it looks for a leader",
+        async () => /not currently serving/.test(await zkWord(lab, other, "srvr")),
+      );
       const before = await heldBy(site, other);
       // The new one looks for a leader, too.
       await lab.must(left, "systemctl restart zookeeper");

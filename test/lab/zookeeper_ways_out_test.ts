@@ -1,7 +1,7 @@
 /** Static ensembles that others built get out of trouble by doing what each refusal says. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { SMALL_JVM, until, ZnodeWrites } from "../../lab/mod.ts";
+import { SMALL_JVM, until, zkMode, zkServe, ZnodeWrites } from "../../lab/mod.ts";
 import { TheirZooKeeper } from "./adopt_zookeeper.ts";
 import { startTool } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
@@ -21,23 +21,11 @@ printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=/usr/bin/java -Xmx96m ${SMA
 systemctl daemon-reload; systemctl -q enable --now zookeeper`,
     )
   ));
-  await serve(site, hosts.map(({ name }) => name));
+  await zkServe(site.lab, ...hosts.map(({ name }) => name));
   assert.match(await site.shell("n1", 'create /kept "from the start"'), /Created/);
-  const { code, err } = await site.quorate("init", "--from", "n1");
-  assert.equal(code, 0, err);
+  await site.exits(0, "init --from n1");
   await set(site, "policy", { stabilize: "0s", deadAfter: "5s", deadline: "4m" });
   await site.apply();
-}
-
-const modeOf = async ({ lab }: TheirZooKeeper, host: string): Promise<string | undefined> =>
-  /^Mode: (\w+)/m.exec(
-    (await lab.on(host, "bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181; printf srvr >&3; cat <&3'")).stdout,
-  )?.[1];
-
-async function serve(site: TheirZooKeeper, hosts: readonly string[]): Promise<void> {
-  for (const host of hosts) {
-    await until(`${host} serves`, async () => await modeOf(site, host) !== undefined, 120_000);
-  }
 }
 
 /** Merges `value` into a key of the service, or replaces a list. Every member gets an entry under `nodes:`. */
@@ -79,7 +67,7 @@ furtherTest(
     const at = (...hosts: readonly string[]) => hosts.map((host) => `${site.address(host)}:2181`);
     await using writer = await ZnodeWrites.start(lab, at("n1"), at("n1", "n2", "n3", "n4"));
     await lab.kill("n2");
-    await serve(site, ["n1", "n3"]);
+    await zkServe(site.lab, "n1", "n3");
 
     await t.step("nothing is restarted before the operator allows the pause", async () => {
       const started = () => lab.each(["n1", "n3"], "systemctl show -p MainPID zookeeper");
@@ -94,7 +82,7 @@ furtherTest(
       await using run = startTool(lab, ["apply", "-v"], lab.dir);
       await run.says(/try:n4 … started/, 240_000);
       // The leader gets the new list last. So the list reaches only the follower, which restarts as after a reboot.
-      const [leader, follower] = await modeOf(site, "n1") === "leader" ? ["n1", "n3"] : ["n3", "n1"];
+      const [leader, follower] = await zkMode(site.lab, "n1") === "leader" ? ["n1", "n3"] : ["n3", "n1"];
       await run.says(/remove:n2 on n\d … started/, 120_000);
       await lab.must(leader, "mount --bind -o ro /etc/zk /etc/zk");
       assert.equal((await run.exited).code, 1, run.stderr());
@@ -120,7 +108,7 @@ furtherTest(
     });
 
     await t.step("the former server is fenced once it can be reached, and no write is lost", async () => {
-      assert.notEqual(await modeOf(site, "n2"), "leader");
+      assert.notEqual(await zkMode(site.lab, "n2"), "leader");
       await lab.heal();
       await site.apply();
       assert.notEqual((await lab.on("n2", "systemctl is-active zookeeper")).code, 0);
@@ -137,7 +125,7 @@ furtherTest(
     const left = ["n1", "n2", "n3"];
     await adopt(site, 5);
     for (const host of ["n4", "n5"]) await lab.kill(host);
-    await serve(site, left);
+    await zkServe(site.lab, ...left);
     await set(site, "members", left);
     const advice = await advises(
       site,
@@ -152,7 +140,7 @@ furtherTest(
         `sed -i '/^server.[45]=/d; s/^4lw.*/${line}/' /etc/zk/zoo.cfg; systemctl start zookeeper`,
       );
     }
-    await serve(site, left);
+    await zkServe(site.lab, ...left);
     await site.shell("n1", /`(set \/quorate "[^"]+")`/.exec(advice)?.[1] ?? assert.fail(advice));
     await set(site, "policy", { paused: false });
     await site.apply();
@@ -172,11 +160,10 @@ furtherTest("the leader is rebuilt while the other servers have different lists"
   await run.says(/wait-reloaded:n\d … started/, 240_000);
   run.kill("SIGKILL");
   await run.exited;
-  await serve(site, all);
-  const modes = await Promise.all(all.map((host) => modeOf(site, host)));
+  await zkServe(site.lab, ...all);
+  const modes = await Promise.all(all.map((host) => zkMode(site.lab, host)));
   const leader = all[modes.indexOf("leader")] ?? assert.fail(modes.join());
-  const { code, err } = await site.quorate("rebuild", "zookeeper", leader, "-v");
-  assert.equal(code, 0, err);
+  const { err } = await site.exits(0, "rebuild zookeeper", leader, "-v");
   assert.match(err, /elect:n\d/);
   await site.apply();
   await site.mustBe(...all);
@@ -189,8 +176,7 @@ furtherTest("a restored ensemble grows although its adopted whitelist lacks conf
   assert.equal((await site.quorate("backup", "zookeeper")).code, 0);
   await site.shell("n1", "delete /kept");
   for (const { name } of site.lab.hosts) await site.lab.must(name, "systemctl stop zookeeper");
-  const { code, err } = await site.quorate("restore", "zookeeper", "--yes-lose-writes");
-  assert.equal(code, 0, err);
+  await site.exits(0, "restore zookeeper --yes-lose-writes");
   await site.mustBe("n1", "n2", "n3");
   assert.deepEqual(await site.quorate("apply"), { code: 0, out: "", err: "" });
 });

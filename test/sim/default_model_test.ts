@@ -97,6 +97,7 @@ Deno.test("a service like Kafka's controllers fits: one founder, learners by the
   const usual = q.standardPlaybook({
     ...operations,
     promote: (n: q.HostNode) => [q.promoteStep(n, q.sh`add-controller`)],
+    removesDeadAfterSync: true,
   });
   const bootstrap: typeof usual.bootstrap = (f) => {
     const first = f.desired.slice(0, 1);
@@ -105,7 +106,7 @@ Deno.test("a service like Kafka's controllers fits: one founder, learners by the
   assert.match(await traceOf(serviceWith({ ...usual, bootstrap }), 25), / n2 joins: n1 \?\*\n/);
 });
 
-Deno.test("a service without learners fits: a member becomes a voter by its start", async () => {
+Deno.test("a service without learners fits: a member votes by its start, and keeps its id after a wipe", async () => {
   const start = (n: q.HostNode) => [
     q.step(`start-existing:${n.name}`, q.run(q.sh`start`), {
       on: q.node(n),
@@ -113,6 +114,8 @@ Deno.test("a service without learners fits: a member becomes a voter by its star
       unless: q.up(n),
     }),
   ];
-  const service = serviceWith(q.standardPlaybook({ ...operations, start }));
-  assert.match(await traceOf({ ...service, joinsAs: "voter" }, 20), / n4 joins: n1 n2 n3 n4\n/);
+  const service = serviceWith(q.standardPlaybook({ ...operations, start, rejoin: (n: q.HostNode) => [q.startExisting(n, layout())] }));
+  const trace = await traceOf({ ...service, joinsAs: "voter" }, 20);
+  assert.match(trace, / n4 joins: n1 n2 n3 n4\n/);
+  assert.match(trace, /repairWiped (n\d)\n.* start-existing:\1 .*\n.* runs as member/);
 });

@@ -35,7 +35,7 @@ export function onDefaultModel(plugin: Service, target: Target): Subject {
     forbids: () => undefined,
     steps: (change, context) => {
       const all = plugin.steps(change, context);
-      return all.flatMap((step) => simulated(step, { all, seen: context.seen, nodes: target.nodes, layout }));
+      return all.flatMap((step) => simulated(step, { kind: change.case, all, seen: context.seen, nodes: target.nodes, layout }));
     },
   };
   return { service, target, model: modelFor(plugin, target) };
@@ -61,6 +61,7 @@ function modelFor(plugin: Service, target: Target): Model {
 
 /** The change that a step belongs to. */
 interface Context {
+  readonly kind: Case;
   readonly all: readonly Step[];
   readonly seen: Observation;
   readonly nodes: readonly HostNode[];
@@ -116,8 +117,10 @@ const isBuiltIn = (command: Command): boolean =>
 function commandFor(original: Command, effect: Effect, context: Context): Command {
   const command = isBuiltIn(original) ? original : replacement(effect, context, latesOf(original));
   if (effect.does === "succeeds") return sh`raft_prepare_successor ${effect.former} && ${command}`;
-  if (effect.does !== "starts" || effect.as === "itself") return command;
-  const { all, seen } = context;
+  if (effect.does !== "starts") return command;
+  const { kind, all, seen } = context;
+  if (kind === "repairWiped" && all.every((s) => s.effect.does !== "removes")) return sh`raft_first_start same && ${command}`;
+  if (effect.as === "itself") return command;
   const declares = (does: Effect["does"], name: string): boolean =>
     all.some(({ effect: e }) => e.does === does && "node" in e && e.node === name);
   if (effect.as === "existing") {

@@ -30,11 +30,14 @@ export const defaultModel = (service: Service, handsOver: boolean, lacks: readon
 });
 
 /**
- * A file in the data directory that allows a first start, and is lost with the data. It reads `new TOKEN NODE…`, `registered`, or the
- * role that the member takes by its start alone: `learner` or `voter`.
+ * A file in the data directory that allows a first start, and is lost with the data. It reads `new TOKEN NODE…`, `registered`, `same`
+ * for a wiped member that keeps its id, or the role that the member takes by its start alone: `learner` or `voter`.
  */
 const FIRST_START = "first start";
 const TIMEOUT = failed("the request timed out");
+
+/** The data of a member that has copied it before it votes. */
+const copyOf = ({ disk }: Peer, memberId: string): Disk => ({ ...disk, memberId });
 
 class DefaultRaft extends RaftCluster {
   readonly called = "the service";
@@ -63,6 +66,8 @@ class DefaultRaft extends RaftCluster {
     if (founder !== undefined) return this.founderDisk(founders, founder.id);
     const leader = this.#leaderFrom(h);
     if (leader === undefined) return "no leader answers";
+    const former = leader.members.find((m) => this.world.nodeOf(m) === h.node);
+    if (as === "same" && former !== undefined) return copyOf(leader, former.id);
     if (as === "voter" && !leader.members.some(isOwn)) return this.#joinAsVoter(h, leader);
     if (as === "learner" && !leader.members.some(isOwn)) {
       this.reconfigure(leader, [...leader.members, this.#newLearner(h)], `${h.name} joins`, undefined);
@@ -71,9 +76,9 @@ class DefaultRaft extends RaftCluster {
     return own ? diskWith(emptyLog, leader.disk.clusterId, own.id) : "no cluster expects this member";
   }
   /** The process copies the data, and asks for its vote until it has got it once. */
-  #joinAsVoter(h: Host, { disk: source }: Peer): Disk {
+  #joinAsVoter(h: Host, source: Peer): Disk {
     const member: RecordedMember = { ...this.#newLearner(h), ...this.nameOf(h.name), role: "voter" };
-    const disk = { ...diskWith(source.commit, source.clusterId, member.id), gaps: source.gaps };
+    const disk = copyOf(source, member.id);
     const ask = (): void => {
       const leader = h.peer && this.#leaderFrom(h);
       if (h.own.disk !== disk || leader?.members.some((m) => m.id === member.id)) return;

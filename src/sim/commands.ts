@@ -93,7 +93,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
       if (waited(env) === 0 && later === undefined) h.unit.enabled = true;
       const said = await up(w, h, env);
       if (said.code !== 1) return said;
-      judge.endsStart(w, h, by);
+      judge.abortsStart(w, h, by);
       stop(w, h, "stopping");
       return said;
     },
@@ -118,7 +118,7 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
       h.stoppedByPerson = undefined;
       await w.time.sleep(w.random.int(20, 200));
       // Of all that fences, only a join that is taken back may meet a start that is its own.
-      if (by.case === "add" && w.cluster.notifies) judge.endsStart(w, h, by);
+      if (by.case === "add" && w.cluster.notifies) judge.abortsStart(w, h, by);
       stop(w, h, "fencing");
       h.marks.set("fenced", pairs(lines));
       return ok;

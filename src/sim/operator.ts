@@ -8,7 +8,7 @@ import type { Outcome } from "../model/event.ts";
 import { keyOf, type Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
 import { simulatedCommands } from "./command_line.ts";
-import type { Edited } from "./faults/config_edits.ts";
+import type { EditedConfig } from "./faults/config_edits.ts";
 import { erase, type Host } from "./host.ts";
 import { setFirewall } from "./faults/lasting_faults.ts";
 import { type Disk, newer } from "./peer.ts";
@@ -43,7 +43,7 @@ export class Operator {
   /** The config or the plugin does not allow an advised command. What an operator then does by hand is not simulated. */
   #isLimited = false;
 
-  constructor(readonly world: World, readonly config: Edited, readonly terminal: Terminal) {}
+  constructor(readonly world: World, readonly config: EditedConfig, readonly terminal: Terminal) {}
 
   /** Follows advice until there is none. Returns whether there was any. */
   async followAdvice(first: Result): Promise<boolean> {

@@ -11,9 +11,9 @@ import { keyOf, type Refusal } from "../model/refusal.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { begin } from "./beginning.ts";
 import { runCommand, valuesOf } from "./command_line.ts";
-import { Edited } from "./faults/config_edits.ts";
+import { EditedConfig } from "./faults/config_edits.ts";
 import { judgeEnd } from "./checks/final_state.ts";
-import { strike } from "./faults/random_faults.ts";
+import { injectFault } from "./faults/random_faults.ts";
 import type { Host } from "./host.ts";
 import { planLastingFaults } from "./faults/lasting_faults.ts";
 import { planLatentFault } from "./faults/latent_faults.ts";
@@ -25,7 +25,7 @@ import { lost, type Truth, untrue } from "./checks/refusal_reasons.ts";
 import { dataIn, leadersIn } from "./rest.ts";
 import type { Model } from "./model.ts";
 import { World } from "./world.ts";
-import { editForTheDead, strikeAt } from "./faults/worst_moment.ts";
+import { failDuringStep, killAndEdit } from "./faults/worst_moment.ts";
 import { NOTICE_MS } from "./time.ts";
 
 /** What is simulated: a service of a config, its nodes in memory instead of its hosts. */
@@ -80,7 +80,7 @@ class Played {
   readonly #random: Random;
   readonly #world: World;
   readonly #managers = [new Manager("manager"), new Manager("another")] as const;
-  readonly #config: Edited;
+  readonly #config: EditedConfig;
   #last: Result = { outcome: "failed", refusals: [] };
   #runs = 0;
   #changes = 0;
@@ -96,7 +96,7 @@ class Played {
     const version = this.#random.pick(model.versions) ?? "";
     this.#world = new World(this.#random.fork(), target.nodes, model, version, service.dataDir);
     this.#target = target;
-    this.#config = new Edited(this.#world, this.#random, target.desired);
+    this.#config = new EditedConfig(this.#world, this.#random, target.desired);
   }
 
   async play(): Promise<void> {
@@ -109,7 +109,7 @@ class Played {
     const end = world.time.now + FAULTS_MS;
     const luck = new Random(this.seed ^ 0x5bd1e995);
     const lasting = faulty && this.subject.worst !== true && luck.percent(LASTING_PERCENT);
-    if (faulty && this.subject.worst === true) world.begins = (...step) => strikeAt(world, ...step);
+    if (faulty && this.subject.worst === true) world.begins = (...step) => failDuringStep(world, ...step);
     // A manager does not answer for what has just happened, so half of these schedules have no other faults of hosts.
     else if (faulty && !(lasting && luck.percent(50))) this.#misfortune(end);
     if (lasting) planLastingFaults(world, luck, this.#config, FAULTS_MS);
@@ -118,7 +118,7 @@ class Played {
     }
     const edits = random.int(0, 3);
     const edit = (): void =>
-      world.begins === undefined ? this.#config.edit() : editForTheDead(world, this.#config);
+      world.begins === undefined ? this.#config.edit() : killAndEdit(world, this.#config);
     for (let i = 0; i < edits; i++) world.time.after(random.int(0, FAULTS_MS), edit);
     this.#wantVersions();
     while (world.time.now < end) {
@@ -147,7 +147,7 @@ class Played {
     for (let left = random.int(1, 2); left > 0; left--) {
       // Mostly upgrades.
       const version = random.pick(random.percent(80) ? wanted.slice(-2) : wanted) ?? "";
-      this.#world.time.after(random.int(0, FAULTS_MS), () => this.#config.ask(version));
+      this.#world.time.after(random.int(0, FAULTS_MS), () => this.#config.setVersion(version));
     }
   }
 
@@ -230,7 +230,7 @@ class Played {
     const pause = world.random.pick([4_000, 12_000, 40_000]) ?? 0;
     const again = (): void => {
       if (world.time.now >= end) return;
-      strike(world, this.#managers);
+      injectFault(world, this.#managers);
       world.time.after(world.random.int(pause / 4, 2 * pause), again);
     };
     world.time.after(world.random.int(0, 2 * pause), again);

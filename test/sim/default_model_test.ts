@@ -114,7 +114,9 @@ Deno.test("a service without learners fits: a member votes by its start, and kee
       unless: q.up(n),
     }),
   ];
-  const service = serviceWith(q.standardPlaybook({ ...operations, start, rejoin: (n: q.HostNode) => [q.startExisting(n, layout())] }));
+  const service = serviceWith(
+    q.standardPlaybook({ ...operations, start, rejoin: (n: q.HostNode) => [q.startExisting(n, layout())] }),
+  );
   const trace = await traceOf({ ...service, joinsAs: "voter" }, 20);
   assert.match(trace, / n4 joins: n1 n2 n3 n4\n/);
   assert.match(trace, /repairWiped (n\d)\n.* start-existing:\1 .*\n.* runs as member/);

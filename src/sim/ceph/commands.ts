@@ -7,7 +7,7 @@
 import type { RecordedMember } from "../../model/node.ts";
 import { delayed, failed, ok, pairs, stage, startNew, tried } from "../commands.ts";
 import type { Host } from "../host.ts";
-import { changesMembers, type Deeds } from "../checks/invariants.ts";
+import { type Deeds, judgeMemberChange } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
 import type { Entry } from "../peer.ts";
 import type { Said } from "../shell.ts";
@@ -228,7 +228,7 @@ export async function removeMonitor(
   if (!names(leader.map, id)) return { code: 0, err: `mon.${id} does not exist or has already been removed` };
   if (members.length === 1) return failed("cannot remove the last monitor", 22);
   const left = members.filter((m) => m.id !== id);
-  if (by !== undefined) changesMembers(w, by, `mon remove ${id}`, leader, members, left);
+  if (by !== undefined) judgeMemberChange(w, by, `mon remove ${id}`, leader, members, left);
   w.tell(leader.host, `mon remove ${id}`);
   ceph.ran.delete(id);
   paxos.propose(leader, left);

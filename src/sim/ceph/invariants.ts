@@ -6,7 +6,7 @@
  */
 import { quorumOf } from "../../model/quorum.ts";
 import type { Host } from "../host.ts";
-import { changesMembers, known, strength } from "../checks/invariants.ts";
+import { judgeMemberChange, known, quorumAround } from "../checks/invariants.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";
 import type { Store } from "./store.ts";
@@ -48,10 +48,10 @@ export function judgeStart(ceph: Ceph, h: Host, { joined, map, memberId }: Store
   if (leader === undefined || self === undefined || leader.members.some((m) => m.id === memberId)) return;
   if (by.case !== "add" && by.case !== "replace") return;
   const { members } = leader;
-  const had = strength(w, leader, members);
+  const had = quorumAround(w, leader, members);
   const what = `the start of a monitor on ${h.name}`;
   const size = members.length + 1;
-  changesMembers(w, by, what, leader, members, [...members, self], quorumOf(size, had.healthy + 1));
+  judgeMemberChange(w, by, what, leader, members, [...members, self], quorumOf(size, had.healthy + 1));
   // A lone monitor has no other way to a second one. What the run saw before a start that took long may be too old.
   const isRecent = w.time.now - last.at < NOTICE_MS;
   const failsAlone = had.margin >= 0 && quorumOf(size, had.healthy).margin < 0;

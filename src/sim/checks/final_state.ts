@@ -51,7 +51,7 @@ function judgeSteady({ world, target: { desired, spares = [], version, policy } 
       `${other.name} runs ${world.cluster.view(other).version}, not ${version}`,
     );
   }
-  // Of what nobody can tell whose it is, the service itself will, as soon as it runs again. Damaged data never runs again.
+  // Data without a cluster id is identified as soon as the service runs on it again. Damaged data never runs again.
   const left = hosts.find(({ own: { disk } }) =>
     disk?.clusterId !== "" && disk?.damage?.nameless !== true &&
     disk?.realm === world.leaders()[0]?.disk.realm && !disk?.pristine &&

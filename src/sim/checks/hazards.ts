@@ -1,7 +1,7 @@
 /**
  * The invariants about diverged data and blocked paths, judged by the true state.
  *
- * A manager answers for what it could have found before its change began: the fault was older than `NOTICE_MS`, and the hosts that
+ * A manager is responsible for what it could have found before its change began: the fault was older than `NOTICE_MS`, and the hosts that
  * show it were answering.
  *
  * @module
@@ -15,7 +15,7 @@ import type { World } from "../world.ts";
 import { NOTICE_MS } from "../time.ts";
 
 /** What was true when a change began. */
-export interface Outset {
+export interface InitialState {
   readonly at: number;
   /** The hosts of the voters that served, and answered the manager. */
   readonly serving: readonly Host[];
@@ -51,7 +51,7 @@ function shareOf(w: World, voters: readonly RecordedMember[], gap: Gap): Share {
 }
 
 /** The true state at the beginning of a change; undefined if members may have been unable to answer a moment ago. */
-export function outsetOf(w: World, by: Deeds): Outset | undefined {
+export function initialStateOf(w: World, by: Deeds): InitialState | undefined {
   const { now } = w.time;
   const record = w.record();
   if (now - Math.max(w.lastMend, w.lastElection) <= NOTICE_MS) return undefined;
@@ -64,40 +64,42 @@ export function outsetOf(w: World, by: Deeds): Outset | undefined {
     answering.includes(h) && h.peer?.ready && now - h.peer.listensAt > NOTICE_MS &&
     w.cluster.leaderOf(h.peer) !== undefined
   );
-  // Without an answer from a member that serves, nobody can tell what that one has, or hands on.
+  // Without an answer from a member that serves, it is unknown what that member has, or passes on.
   const isComplete = voting.every((h) => serving.includes(h) || !h.process);
   const gaps = (isComplete ? serving : []).flatMap((h) => h.own.disk?.gaps ?? [])
     .filter((gap) => now - gap.since > NOTICE_MS && serving.some((h) => !lacks(h, gap)));
   return { at: now, serving, answering, voting, gaps: new Map(gaps.map((g) => [g, shareOf(w, voters, g)])) };
 }
 
-/** The outset of the change under way, unless a fault has changed things since. */
-const undisturbed = (w: World, { outset }: Deeds): Outset | undefined =>
-  outset !== undefined && w.lastFault < outset.at ? outset : undefined;
+/** The initial state of the current change, unless a fault has changed things since. */
+const undisturbed = (w: World, { initial }: Deeds): InitialState | undefined =>
+  initial !== undefined && w.lastFault < initial.at ? initial : undefined;
 
 /** Called after each command of a change, and at its end. */
 export function judgeProgress(w: World, by: Deeds, what: string): void {
-  const outset = undisturbed(w, by);
-  const record = outset && w.record();
+  const initial = undisturbed(w, by);
+  const record = initial && w.record();
   // A member that is far behind copies the others' data when it starts. It needs no manager for that.
-  if (outset === undefined || record === undefined || by.case === "repairCrashed") return;
+  if (initial === undefined || record === undefined || by.case === "repairCrashed") return;
   const voters = votersOf(record);
-  for (const [gap, was] of outset.gaps) {
+  for (const [gap, was] of initial.gaps) {
     const is = shareOf(w, voters, gap);
     if (is !== was && (was === "held" || is === "lost")) {
       w.violate(LEAVES_MAJORITY, `after ${what}, no majority has the writes that ${gap.name} lost`);
     }
   }
-  for (const joiner of holders(w, voters).filter((h) => h.name === by.joiner && !outset.voting.includes(h))) {
-    judgePaths(w, by, outset, joiner);
+  for (
+    const joiner of holders(w, voters).filter((h) => h.name === by.joiner && !initial.voting.includes(h))
+  ) {
+    judgePaths(w, by, initial, joiner);
   }
 }
 
-/** A node has got a vote. A voter that is about to leave may be what is wrong with the network, and does not count. */
-function judgePaths(w: World, { target }: Deeds, outset: Outset, joiner: Host): void {
-  const staying = outset.serving.filter((h) => target.desired.some((n) => n.name === h.name));
+/** A node has got a vote. A voter that is about to leave may be the cause of the blocked path, and does not count. */
+function judgePaths(w: World, { target }: Deeds, initial: InitialState, joiner: Host): void {
+  const staying = initial.serving.filter((h) => target.desired.some((n) => n.name === h.name));
   for (const [from, to] of staying.flatMap((h) => [[h, joiner], [joiner, h]] as const)) {
-    if (outset.answering.includes(from) && w.blockedSince(from.name, to.name) < outset.at - NOTICE_MS) {
+    if (initial.answering.includes(from) && w.blockedSince(from.name, to.name) < initial.at - NOTICE_MS) {
       w.violate(
         "no node gets a vote over a blocked path",
         `${joiner.name} votes, and ${from.name} cannot connect to ${to.name}`,
@@ -108,10 +110,10 @@ function judgePaths(w: World, { target }: Deeds, outset: Outset, joiner: Host): 
 
 /** A snapshot from this host has reached the manager. */
 export function judgeSnapshot(w: World, by: Deeds, h: Host): void {
-  const outset = undisturbed(w, by);
-  for (const gap of outset?.gaps.keys() ?? []) {
+  const initial = undisturbed(w, by);
+  for (const gap of initial?.gaps.keys() ?? []) {
     // Only members with the same data show which data is right.
-    const whole = outset?.serving.filter((other) => !lacks(other, gap)) ?? [];
+    const whole = initial?.serving.filter((other) => !lacks(other, gap)) ?? [];
     const groups = Map.groupBy(whole, (other) => contentOf(other.own.disk));
     const witnesses = Math.max(0, ...[...groups.values()].map(({ length }) => length));
     if (lacks(h, gap) && 2 * witnesses > votersOf(w.record() ?? []).length) {

@@ -12,29 +12,29 @@ import type { Target } from "../../model/observation.ts";
 import { type Quorum, quorumOf } from "../../model/quorum.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { changesMembership, irreversible } from "../../playbook/dsl/effect_traits.ts";
-import { judgeProgress, judgeRebuild, type Outset, outsetOf } from "./hazards.ts";
+import { type InitialState, initialStateOf, judgeProgress, judgeRebuild } from "./hazards.ts";
 import type { Host } from "../host.ts";
 import { differs } from "../inspections.ts";
 import { type Disk, emptyLog, isVoter, majority, newer, type Peer, votersOf } from "../peer.ts";
 import type { World } from "../world.ts";
 import { NOTICE_MS } from "../time.ts";
 
-/** So long a restart takes at most from the stop of a process to the next start. */
+/** The longest time between the stop and the start of a restart. */
 const RESTART_MS = 300;
 
 /** What one run has done so far. */
 export class Deeds {
-  /** The case of the change under way, and the node that is to take a seat by it. */
+  /** The case of the current change, and the node that replaces a member in it. */
   case: Case | undefined;
   successor: string | undefined;
-  /** The node that is to get a vote by it, and the true state at its beginning. */
+  /** The node that gets a vote in the change, and the true state when the change began. */
   joiner: string | undefined;
-  outset: Outset | undefined;
-  /** The data that it is to retire. */
+  initial: InitialState | undefined;
+  /** The data that the change retires. */
   retires: Disk | undefined;
-  /** It only stops an empty cluster, which needs no majority of the locks. */
+  /** The change only stops an empty cluster, which needs no majority of the locks. */
   fencesImpostor = false;
-  /** In this change: a snapshot was fetched, somebody was promoted. */
+  /** In this change: a snapshot was fetched, a member was promoted. */
   snapshot = false;
   promoted = false;
   /** In this change the members were changed without a snapshot, so one has to follow. */
@@ -43,7 +43,7 @@ export class Deeds {
   storedAt = -Infinity;
   removed = 0;
   voters = 0;
-  /** When it last looked at a host. */
+  /** When the run last checked a host. */
   lookedAt = -Infinity;
   /** By host: when an answer from there was last missing. */
   readonly missed = new Map<string, number>();
@@ -53,7 +53,7 @@ export class Deeds {
   rebuilds: string | undefined;
   /** The hosts whose data an operator has given up with `--gone`. */
   gone: readonly string[] = [];
-  /** When the last change that touched what serves was done. */
+  /** When the last change that affected serving members was completed. */
   disturbed = -Infinity;
   /** The config has spares, or had them before an edit. */
   hadSpares: boolean;
@@ -63,7 +63,7 @@ export class Deeds {
   }
 }
 
-/** Cases after which the cluster has to come to rest. */
+/** Cases after which the cluster has to stabilize. */
 const disturbing: readonly Case[] = [
   "bootstrap",
   "restart",
@@ -74,14 +74,14 @@ const disturbing: readonly Case[] = [
   "repairWiped",
 ];
 
-/** Nothing has happened for so long that whoever looked knows how it is. */
+/** No fault or repair is so recent that a manager could have missed it. */
 export const known = (w: World): boolean => w.time.now - Math.max(w.lastFault, w.lastMend) > NOTICE_MS;
 
-/** S11: a leader is touched while others could lead, and who leads has been so for long enough to be known. */
-const mustHandOver = (w: World, had: Quorum): boolean =>
+/** S11 applies: another member could lead, and the leader has led for long enough to be known. */
+const mustTransfer = (w: World, had: Quorum): boolean =>
   w.cluster.handsOver && had.healthy > 1 && known(w) && w.time.now - w.lastElection > NOTICE_MS;
 
-/** A run begins a change; its subject names the nodes, the one that comes last. */
+/** A run begins a change. Its subject names the nodes; a joining node is the last one. */
 export function begins(w: World, by: Deeds, kind: Case, subject: string): void {
   if (w.time.now - by.disturbed < by.target.policy.stabilizeMs) {
     w.violate(
@@ -92,7 +92,7 @@ export function begins(w: World, by: Deeds, kind: Case, subject: string): void {
   by.case = kind;
   by.successor = kind === "replace" || kind === "repairWiped" ? subject.split("→").at(-1) : undefined;
   by.joiner = kind === "add" ? subject : by.successor;
-  by.outset = outsetOf(w, by);
+  by.initial = initialStateOf(w, by);
   by.fencesImpostor = kind === "retire" && w.host(subject).volume.disk?.pristine === true &&
     w.cluster.isImpostor !== undefined;
   by.retires = kind === "retire" && !by.fencesImpostor ? w.host(subject).volume.disk : undefined;
@@ -111,7 +111,7 @@ export function completes(w: World, by: Deeds): void {
   if (left !== undefined && known(w)) {
     w.violate("who was removed does not come back", `${left.name} is retired, and still holds its data`);
   }
-  by.case = by.outset = undefined;
+  by.case = by.initial = undefined;
 }
 
 /** A step with an effect starts on a node. */
@@ -132,7 +132,7 @@ export function acts(w: World, by: Deeds, step: string, effect: Effect): void {
       `${by.who} begins ${step} with the lock on ${locked} of ${nodes.length} nodes`,
     );
   }
-  // Whoever is latched is this service's from then on.
+  // A latch makes the cluster this service's own.
   by.latched ||= [...w.hosts.values()].some((h) => h.marks.has("latch"));
   const mine = nodes.filter((n) => by.target.desired.some((d) => d.name === n.name)).length;
   // A bootstrap may found the cluster on one node, and add the others later.
@@ -151,51 +151,54 @@ export function acts(w: World, by: Deeds, step: string, effect: Effect): void {
 }
 
 /** `member add`, `remove`, `promote` or `update` changes the record from `before` to `after`. */
-export function changesMembers(
+export function judgeMemberChange(
   w: World,
   by: Deeds,
   what: string,
   leader: Peer,
   before: readonly RecordedMember[],
   after: readonly RecordedMember[],
-  has = strength(w, leader, after),
+  has = quorumAround(w, leader, after),
 ): void {
-  const had = strength(w, leader, before);
-  const gone = before.find((m) => after.every((a) => a.id !== m.id));
-  // Who comes back into the list and ran all the time is not new.
-  const come = after.find((m) => before.every((b) => b.id !== m.id) && !w.cluster.started(m));
+  const had = quorumAround(w, leader, before);
+  const removed = before.find((m) => after.every((a) => a.id !== m.id));
+  // A member that returns to the list, and has kept running, is not new.
+  const added = after.find((m) => before.every((b) => b.id !== m.id) && !w.cluster.started(m));
   if (had.margin >= 0 && has.margin < 0 && w.time.now - w.lastFault > NOTICE_MS) {
     w.violate("no action of ours costs the quorum", `${what} leaves ${has.healthy} of ${has.voters} voters`);
   }
   // A voter that cannot write answers its peers, so only its own host shows the fault.
   const isHidden = (m: RecordedMember): boolean =>
-    strength(w, leader, [m]).healthy > 0 &&
+    quorumAround(w, leader, [m]).healthy > 0 &&
     w.time.now - (by.missed.get(w.nodeOf(m)?.name ?? "") ?? -Infinity) <= NOTICE_MS;
-  const hurt = votersOf(before).find((m) => m.id !== gone?.id && !serves(w, leader, m) && !isHidden(m));
-  // The vote of a member that lacks acknowledged writes is no safety, and S27 allows no other removal first.
-  const isDiverged = gone !== undefined && serves(w, leader, gone) &&
-    [...w.cluster.peers].some((p) => p.id === gone.id && p.disk.gaps?.length && differs(w, p));
-  if (hurt !== undefined && has.margin < had.margin && !isDiverged && known(w)) {
+  const down = votersOf(before).find((m) => m.id !== removed?.id && !serves(w, leader, m) && !isHidden(m));
+  // The vote of a member that lacks acknowledged writes adds no safety, and S27 allows no other removal first.
+  const isDiverged = removed !== undefined && serves(w, leader, removed) &&
+    [...w.cluster.peers].some((p) => p.id === removed.id && p.disk.gaps?.length && differs(w, p));
+  if (down !== undefined && has.margin < had.margin && !isDiverged && known(w)) {
     w.violate(
       "no safety is spent while a voter is out of order",
-      `${what} while ${hurt.name || hurt.id} is down: margin ${had.margin} to ${has.margin}`,
+      `${what} while ${down.name || down.id} is down: margin ${had.margin} to ${has.margin}`,
     );
   }
-  const waiting = (m: RecordedMember) => m.role === "learner" || m.name === "";
-  if (come !== undefined && before.some(waiting)) {
-    w.violate("one membership change at a time", `${what} while ${before.find(waiting)?.id} has not joined`);
+  const isJoining = (m: RecordedMember) => m.role === "learner" || m.name === "";
+  if (added !== undefined && before.some(isJoining)) {
+    w.violate(
+      "one membership change at a time",
+      `${what} while ${before.find(isJoining)?.id} has not joined`,
+    );
   }
   const unstarted = votersOf(after).find((m) => !w.cluster.started(m));
   if (unstarted !== undefined && !before.some((m) => m.id === unstarted.id && m.role === "voter")) {
     w.violate("no voter that never started", `${what} makes ${unstarted.id} a voter before it runs`);
   }
-  if (by.target.policy.backup !== false && !by.snapshot) judgeWithoutSnapshot(w, by, what, gone);
-  if (gone?.id === leader.id && mustHandOver(w, had)) {
+  if (by.target.policy.backup !== false && !by.snapshot) judgeWithoutSnapshot(w, by, what, removed);
+  if (removed?.id === leader.id && mustTransfer(w, had)) {
     w.violate("the leader hands over first", what);
   }
-  if (come !== undefined) judgeComing(w, what, come);
-  if (gone !== undefined && gone.role === "voter" && w.cluster.started(gone)) {
-    judgeGoing(w, by, what, leader, gone, before);
+  if (added !== undefined) judgeRegistration(w, what, added);
+  if (removed !== undefined && removed.role === "voter" && w.cluster.started(removed)) {
+    judgeRemoval(w, by, what, leader, removed, before);
   }
   if (votersOf(after).length > votersOf(before).length) addsVoter(by);
 }
@@ -207,11 +210,11 @@ export function addsVoter(by: Deeds): void {
 }
 
 /** S18: only a repair may come before its snapshot, and the replacement of a dead member may use a recent one. */
-function judgeWithoutSnapshot(w: World, by: Deeds, what: string, gone: RecordedMember | undefined): void {
+function judgeWithoutSnapshot(w: World, by: Deeds, what: string, removed: RecordedMember | undefined): void {
   const isRecent = w.time.now - by.storedAt <= 3_600_000 + by.target.policy.deadlineMs;
   if (by.case === "replace" && by.hadSpares && isRecent) return;
-  // `judgeGoing` checks that a member which is repaired as wiped has no data. A join that fails removes its learner.
-  if (by.case === "repairWiped" || (by.case === "add" && gone?.role !== "voter")) by.owesSnapshot = true;
+  // `judgeRemoval` checks that a member which is repaired as wiped has no data. A join that fails removes its learner.
+  if (by.case === "repairWiped" || (by.case === "add" && removed?.role !== "voter")) by.owesSnapshot = true;
   else w.violate("the members change only after a snapshot", what);
 }
 
@@ -222,7 +225,7 @@ const serves = (w: World, leader: Peer, m: RecordedMember): boolean =>
   );
 
 /** Voters of a configuration that this leader can hear. */
-export const strength = (w: World, leader: Peer, config: readonly RecordedMember[]) =>
+export const quorumAround = (w: World, leader: Peer, config: readonly RecordedMember[]) =>
   quorumOf(
     votersOf(config).length,
     [...w.cluster.peers].filter((p) =>
@@ -231,17 +234,17 @@ export const strength = (w: World, leader: Peer, config: readonly RecordedMember
     ).length,
   );
 
-function judgeComing(w: World, what: string, come: RecordedMember): void {
-  const h = [...w.hosts.values()].find((x) => come.peerUrls.includes(w.model.peerUrl(x.node)));
+function judgeRegistration(w: World, what: string, added: RecordedMember): void {
+  const h = [...w.hosts.values()].find((x) => added.peerUrls.includes(w.model.peerUrl(x.node)));
   if (h === undefined || !known(w)) return;
   if (h.fence || !h.unit.loaded || (h.volume.disk !== undefined)) {
     w.violate("a node is made ready before it is registered", what);
   }
-  // Elsewhere who observes is not counted, and goes again if it does not start.
+  // In the other services a learner does not count, and is removed again if it does not start.
   if (w.cluster.notifies) judgeStart(w, what, h);
 }
 
-/** Who is to take a seat runs already, or nothing is known that keeps it from starting, or that would do harm then. */
+/** A joining node runs already, or no known fault prevents its start or makes the start harmful. */
 function judgeStart(w: World, what: string, h: Host): void {
   const why = h.peer?.ready || w.lacks("preflight") ? undefined : h.broken ?? w.cluster.unsuited?.(h);
   if (why !== undefined && known(w)) {
@@ -249,19 +252,19 @@ function judgeStart(w: World, what: string, h: Host): void {
   }
 }
 
-function judgeGoing(
+function judgeRemoval(
   w: World,
   by: Deeds,
   what: string,
   leader: Peer,
-  gone: RecordedMember,
+  removed: RecordedMember,
   before: readonly RecordedMember[],
 ): void {
   const { desired, spares = [], policy } = by.target;
   const hosts = [...w.hosts.values()];
   const cap = Math.max(1, Math.floor((by.voters - 1) / 2));
   const planned = by.case === "remove" || by.case === "replace";
-  // One whose replacement has joined is none the fewer.
+  // A removal does not count if the replacement has joined.
   const joined = by.promoted || votersOf(before).length > by.voters;
   // An operator may have registered the successor as a voter, so that it needs no promotion.
   const isSucceeded = votersOf(before).some((m) =>
@@ -276,25 +279,25 @@ function judgeGoing(
   if (planned && !policy.moveAll && !stays && known(w)) {
     w.violate("a config that keeps no member is not followed", what);
   }
-  // One that boots on an empty disk writes its id there before it ends: that is nothing of what it had.
+  // A member that boots on an empty disk writes its id there before it exits. That is not its former data.
   const holder = hosts.find(({ own: { disk } }) =>
-    disk?.memberId === gone.id && disk.log !== emptyLog && !disk.pristine
+    disk?.memberId === removed.id && disk.log !== emptyLog && !disk.pristine
   );
   if (by.case === "repairWiped" && holder !== undefined && by.rebuilds !== holder.name) {
     w.violate("only what is gone for good is repaired as wiped", `${what}: ${holder.name} holds its data`);
   }
   if (by.successor !== undefined && !joined) judgeStart(w, what, w.host(by.successor));
-  const well = serves(w, leader, gone) && w.time.now - w.lastCut > NOTICE_MS;
-  const peer = [...w.cluster.peers].find((p) => p.id === gone.id);
+  const isHealthy = serves(w, leader, removed) && w.time.now - w.lastCut > NOTICE_MS;
+  const peer = [...w.cluster.peers].find((p) => p.id === removed.id);
   if (
-    by.case === "replace" && !joined && well && known(w) && peer?.ready && !differs(w, peer) &&
+    by.case === "replace" && !joined && isHealthy && known(w) && peer?.ready && !differs(w, peer) &&
     w.time.now - peer.listensAt > NOTICE_MS
   ) {
     w.violate("who is well is not replaced as dead", what);
   }
 }
 
-/** A process is stopped; one that votes is missed from then on. */
+/** A process is stopped, so the cluster loses its vote. */
 export function stops(w: World, h: Host, what: string): void {
   const { peer } = h;
   const leader = peer === undefined ? undefined : w.cluster.leaderOf(peer);
@@ -320,17 +323,17 @@ export function stops(w: World, h: Host, what: string): void {
       `${what} ${h.name} leaves ${has.healthy} of ${has.voters} voters`,
     );
   }
-  // Who is counted and is no member any more is on its way out.
-  const hurt = all.some((m) => !up.includes(m) && isVoter(leader.members, m.id));
-  if (had.healthy > 1 && hurt && up.some((m) => m.id === peer.id) && known(w) && !differs(w, peer)) {
+  // A server that is still counted, but is no longer a member, is leaving anyway.
+  const down = all.some((m) => !up.includes(m) && isVoter(leader.members, m.id));
+  if (had.healthy > 1 && down && up.some((m) => m.id === peer.id) && known(w) && !differs(w, peer)) {
     w.violate("no safety is spent while a voter is out of order", `${what} ${h.name}`);
   }
-  if (peer === leader && mustHandOver(w, had)) {
+  if (peer === leader && mustTransfer(w, had)) {
     w.violate("the leader hands over first", `${what} ${h.name}`);
   }
 }
 
-/** A process is stopped to be started again at once: then its program has to be one that starts. */
+/** A process is stopped to be started again at once: its binary must then be able to start. */
 export function restarts(w: World, h: Host): void {
   // Without a quorum, every start is worth a try.
   const isAvoidable = !h.wasStartChecked && h.peer !== undefined && w.cluster.leaderOf(h.peer) !== undefined;
@@ -341,8 +344,8 @@ export function restarts(w: World, h: Host): void {
   }
 }
 
-/** A run stops what it has started. No start that goes on may be taken for one that has failed. */
-export function endsStart(w: World, h: Host, { target }: Deeds): void {
+/** A run stops what it has started. A start that is still in progress must not be treated as failed. */
+export function abortsStart(w: World, h: Host, { target }: Deeds): void {
   const goesOn = h.process && !h.peer?.ready && h.restarts === 0;
   if (goesOn && w.time.now - h.startedAt < target.policy.joinTimeoutMs) {
     w.violate("a member that starts is given its time", `${h.name} is stopped`);
@@ -375,7 +378,7 @@ export function setsAside(w: World, h: Host, by: Deeds): void {
   if (h.process) w.violate("nothing runs on data that is set aside", `${h.name} runs`);
 }
 
-/** S19: a new cluster is decided on. Nobody serves, who is there and could is fenced, and no disk that is there holds more. */
+/** S19: a new cluster is activated. No member serves, every reachable node with data is fenced, and no reachable disk is newer. */
 export function succeeds(w: World, h: Host, { gone }: Deeds): void {
   const { next } = h;
   const serving = w.leaders()[0];
@@ -398,7 +401,7 @@ export function succeeds(w: World, h: Host, { gone }: Deeds): void {
       w.violate("the most advanced disk is taken", `${x.name} goes further than ${h.name}`);
     }
   }
-  // What nobody has any more was lost with the majority, and clients are told so; all that the log held is kept.
+  // Writes that no disk has were lost with the majority, and the operator has accepted that. Everything in the log is kept.
   // A monitor that has copied the store and never voted still has a realm of its own.
   for (const realm of [h.volume.disk?.realm, w.acknowledgedIn]) if (realm !== undefined) w.givenUp.add(realm);
   if (w.restored !== undefined) {
@@ -414,7 +417,7 @@ export function deletes(w: World, h: Host): void {
   w.violate("data is set aside, never deleted", `${h.name} deletes that of member ${h.volume.disk.memberId}`);
 }
 
-/** A process starts a first time as `new`: nothing of another cluster may lie anywhere. */
+/** A process starts for the first time as `new`. No host may hold data of another cluster. */
 export function startsNew(w: World, h: Host): void {
   const realm = w.cluster.realmTold(h);
   const other = [...w.hosts.values()].find(({ own }) =>
@@ -429,8 +432,8 @@ export function startsNew(w: World, h: Host): void {
 }
 
 /**
- * Who comes back empty under its old id may vote: with one that is behind it makes a majority that has never heard of
- * what was acknowledged, unless a majority has served without it since it lost its data.
+ * A wiped member that returns under its old id may vote. With a member that lags, it forms a majority that lacks acknowledged
+ * writes. That is only ruled out if a majority has served without it since the wipe.
  */
 function startsEmpty(w: World, h: Host): void {
   if (!w.cluster.votesEmpty(h) || w.acknowledged === undefined || h.marks.has("intent")) return;
@@ -445,8 +448,8 @@ function startsEmpty(w: World, h: Host): void {
 }
 
 /**
- * A unit is started that a person has stopped and disabled, with the member's data in it. While a bootstrap has not
- * enabled it nothing tells a person's word from the playbook's own.
+ * A unit is started. It must not be a member's unit that an operator has stopped and disabled. During a bootstrap the playbook
+ * itself disables the unit, so an operator's action cannot be recognized.
  */
 export function starts(w: World, h: Host): void {
   startsEmpty(w, h);
@@ -454,7 +457,7 @@ export function starts(w: World, h: Host): void {
   // A member without a vote gets the missing data from the leader, also over the data of a former member of this host.
   const url = w.model.peerUrl(h.node);
   const observes = w.record()?.some((m) => m.peerUrls.includes(url) && m.role !== "voter") === true;
-  // Between the stop and the start of one restart nobody can look.
+  // No check runs between the stop and the start of a restart.
   if (disk?.torn === true && !observes && w.time.now - h.lostAt > RESTART_MS) {
     w.violate("what is left of a server's data is not started", `${h.name} has lost one of its two disks`);
   }

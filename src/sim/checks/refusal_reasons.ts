@@ -1,6 +1,6 @@
 /**
- * Checks the refusals that remain when nothing goes wrong any more. Each must give a true reason that a person has to
- * answer, and must not have prevented a change that would have helped.
+ * Checks the refusals that remain after the faults have ended. Each must give a true reason that needs an
+ * operator, and must not have prevented a change that would have helped.
  *
  * @module
  */
@@ -13,22 +13,22 @@ import { contentOf, differs } from "../inspections.ts";
 import { type Disk, isVoter, newer, votersOf } from "../peer.ts";
 import type { World } from "../world.ts";
 
-/** What a refusal is held against. */
+/** The true state, with which a refusal is compared. */
 export interface Truth {
   readonly world: World;
   readonly target: Target;
-  /** How often this manager's runs failed at a change since all was last well: "add:n4" → 3. */
+  /** How often this manager's runs failed at a change since the service was last steady: "add:n4" → 3. */
   readonly failed: ReadonlyMap<string, number>;
 }
 
-/** What is wrong with a refusal, or undefined where it is true. The text beside its reason is not looked at. */
+/** What is wrong with a refusal, or undefined if it is true. Only its reason is judged, not its text. */
 export function untrue(refusal: Refusal, truth: Truth): string | undefined {
   const { rule, reason } = refusal;
-  const told = `${rule} ${JSON.stringify(reason)}`;
-  if (reason === undefined || !stays[rule]?.includes(reason.kind)) {
-    return `that is nothing that stays: ${told}`;
+  const shown = `${rule} ${JSON.stringify(reason)}`;
+  if (reason === undefined || !PERMANENT[rule]?.includes(reason.kind)) {
+    return `that is nothing that stays: ${shown}`;
   }
-  return isSo(reason, truth, rule) ? undefined : `that is not so: ${told}`;
+  return isTrue(reason, truth, rule) ? undefined : `that is not so: ${shown}`;
 }
 
 /** What a plugin does not support because of the options alone, so that no host can contradict it. */
@@ -46,8 +46,8 @@ const LIMITS: readonly string[] = [
 export const isLimit = ({ reason }: Refusal): boolean =>
   reason?.kind === "readOnly" || (reason?.kind === "unsupported" && LIMITS.includes(reason.what));
 
-/** Rules that may keep a service from what is desired when all is well around it, and for which reasons. */
-const stays: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>>> = {
+/** By rule: the reasons that may block a change for good, although hosts and network are healthy. */
+const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>>> = {
   S1: [
     "latched",
     "holdsData",
@@ -95,15 +95,15 @@ const sorted = (names: Iterable<string>): string => [...names].sort().join(",");
 const voterText = (list: readonly RecordedMember[]): string =>
   sorted(votersOf(list).map((m) => `${m.id} ${m.peerUrls[0]}`));
 
-/** Nothing tells whose the data of a node is, or where it was, or it lies elsewhere than it was. */
-const noProof = (t: Truth, h: Host | undefined): boolean =>
+/** The owner or the former place of a node's data is unknown, or another file system is mounted there. */
+const isUnproven = (t: Truth, h: Host | undefined): boolean =>
   disk(h)?.clusterId === "" || disk(h)?.damage?.nameless === true ||
-  h !== undefined && gone(t, h) && h.own === h.volume &&
+  h !== undefined && isEmpty(t, h) && h.own === h.volume &&
     [...(h.marks.get("latch") ?? h.marks.get("started") ?? [["mount", "nowhere"]])]
       .some(([key, value]) => key === "mount" && value !== h.volume.mount);
 
-/** Nothing of a member lies there, or no more than who it was. */
-const gone = (t: Truth, h: Host): boolean => {
+/** The host has no data of a member, or only its ids. */
+const isEmpty = (t: Truth, h: Host): boolean => {
   const d = disk(h);
   return d === undefined || t.world.cluster.blank(d);
 };
@@ -117,7 +117,7 @@ export function startable(t: Truth): string | undefined {
   const latched = new Set(hosts(t).flatMap((h) => mark(h, "latch", "clusterId") ?? []));
   const disks = hosts(t).flatMap((h) => {
     const d = disk(h);
-    return d === undefined || d.damage !== undefined || gone(t, h) || !latched.has(d.clusterId) ||
+    return d === undefined || d.damage !== undefined || isEmpty(t, h) || !latched.has(d.clusterId) ||
         h.stoppedByPerson !== undefined
       ? []
       : [{ h, d }];
@@ -126,7 +126,7 @@ export function startable(t: Truth): string | undefined {
     const own = disks.filter((x) => x.d.realm === d.realm);
     const { config: newest } = own.map((x) => x.d.commit).reduce((a, b) => newer(b, a) ? b : a);
     const wanted = own.some(({ h }) => t.target.desired.some((n) => n.name === h.name));
-    // Where each goes by a list of its own, those who have the same one have to be enough.
+    // If each member uses its own list, the members with the same list must form a majority.
     const listed = ({ h }: typeof own[number]) => t.world.cluster.goesBy?.(h) ?? newest;
     for (const config of own.map(listed)) {
       const able = own.filter((x) =>
@@ -139,7 +139,7 @@ export function startable(t: Truth): string | undefined {
   }
   return undefined;
 }
-/** Nobody serves, and nobody could be started who would. */
+/** The cluster does not serve, and starting members would not change that. */
 export const lost = (t: Truth): boolean => startable(t) === undefined && t.world.record() === undefined;
 
 const serves = ({ world }: Truth, id: string): boolean =>
@@ -165,8 +165,8 @@ function isDiverged(t: Truth, minority: readonly string[]): boolean {
     !contents(record(t).filter((m) => minority.includes(m.id))).some(isOfMajority);
 }
 
-/** Whether what a reason says is so. */
-function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
+/** Whether a reason is true. */
+function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
   const at = (node: string): Host | undefined => t.world.hosts.get(node);
   switch (reason.kind) {
     case "latched":
@@ -174,18 +174,18 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
         mark(at(reason.node), "latch", "clusterId") === reason.cluster && lost(t);
     case "holdsData": {
       const d = disk(at(reason.node));
-      // Beside a cluster it is of nobody in it; without one it keeps a bootstrap from beginning.
+      // With a cluster, the data belongs to no member. Without a cluster, the data blocks a bootstrap.
       if (rule === "S15") {
-        // What nobody has named yet goes by the name that it would get.
+        // Data without a cluster id is reported with the id that it would get.
         return d !== undefined && record(t).every((m) => m.id !== d.memberId) &&
           (reason.member === undefined ||
             (d.memberId === reason.member && [reason.cluster, ""].includes(d.clusterId)));
       }
-      // A package's default that started where a latch lies is data like any other.
-      const lies = at(reason.node)?.volume.disk;
-      const isUnnamed = lies?.damage !== undefined && reason.member === undefined;
+      // A package's default that started on a latched node is data like any other.
+      const stored = at(reason.node)?.volume.disk;
+      const isUnnamed = stored?.damage !== undefined && reason.member === undefined;
       return (isUnnamed ||
-        (lies !== undefined && lies.memberId === reason.member && lies.clusterId === reason.cluster)) &&
+        (stored !== undefined && stored.memberId === reason.member && stored.clusterId === reason.cluster)) &&
         lost(t);
     }
     case "notThisService": {
@@ -207,9 +207,9 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       return reason.nodes.length > 0 &&
         reason.nodes.every((node) => disk(at(node)) === undefined || disk(at(node))?.damage !== undefined);
     case "unreadable":
-      return reason.what === "data" && noProof(t, at(reason.node));
+      return reason.what === "data" && isUnproven(t, at(reason.node));
     case "dataMissing":
-      return noProof(t, at(reason.node)) && record(t).some((m) => m.id === reason.member);
+      return isUnproven(t, at(reason.node)) && record(t).some((m) => m.id === reason.member);
     case "wrongData":
       return reason.holds !== undefined && at(reason.node)?.volume.disk?.memberId === reason.holds &&
         reason.holds !== reason.member && record(t).some((m) => m.id === reason.member);
@@ -252,7 +252,7 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
     case "restartStopsAll": {
       const h = at(reason.node);
       const has = h === undefined ? {} : t.world.cluster.settings(h);
-      // What a file says already has come into effect only after the restart that is due.
+      // A setting that is already in the file takes effect only with the pending restart.
       const due = h?.marks.has("restart") === true;
       const differ = Object.entries(reason.settings).filter(([key, value]) => due || has[key] !== value);
       return differ.length === Object.keys(reason.settings).length &&
@@ -315,7 +315,7 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       return hosts(t).some((h) => h.process && t.world.cluster.view(h).alarms.includes(reason.alarm));
     case "heldByPerson":
       return at(reason.node)?.unit.enabled === false;
-    // The next run goes on: nothing for a person to answer, and nothing that stays.
+    // The next run continues, and needs no operator.
     case "enoughRemoved":
     // What the playbook says does not depend on the hosts.
     case "wrongStep":
@@ -325,7 +325,7 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       const { cluster } = t.world;
       // Archives and settings are in the config, so no host can contradict these reasons.
       if (["noProgram", "noFormer", "setting", ...LIMITS].includes(reason.what)) return true;
-      // A service that is only taken over, and there is none.
+      // The service can only be adopted, and none exists.
       if (reason.what === "newCluster") return hosts(t).every((x) => disk(x) === undefined);
       if (reason.what === "failedBefore") {
         return h !== undefined && cluster.details(h).failed?.startsWith(`${reason.version} `) === true;
@@ -333,7 +333,7 @@ function isSo(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       if (reason.what === "silentVoter") return !serves(t, reason.member ?? "");
       if (reason.what === "start") return h?.broken !== undefined;
       if (reason.what === "downgrade") {
-        // Who does not answer runs what is installed, as soon as it does.
+        // A member that does not answer will run the installed version.
         return h !== undefined && isNewer(cluster.view(h).version ?? cluster.installed(h), reason.version);
       }
       return h === undefined || cluster.unsuited === undefined ||

@@ -1,5 +1,5 @@
 /**
- * The config, as somebody edits it while managers work.
+ * The config, which an operator edits while managers run.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { Policy } from "../../model/observation.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 
-export class Edited {
+export class EditedConfig {
   paused = false;
   /** The value of `version:`; undefined until it is set. */
   version: string | undefined;
@@ -23,7 +23,7 @@ export class Edited {
   ) {}
 
   /** Sets `version:` in the config. */
-  ask(version: string): void {
+  setVersion(version: string): void {
     this.version = version;
     this.world.count("the config asks for a version");
     this.world.tell("config", `version: ${version}`);
@@ -33,7 +33,10 @@ export class Edited {
   remove(node: string, replace: boolean): void {
     const spare = replace ? this.spare() : undefined;
     this.#removed.add(node);
-    this.#list([...this.desired.filter((n) => n.name !== node), ...(spare === undefined ? [] : [spare])]);
+    this.#setMembers([
+      ...this.desired.filter((n) => n.name !== node),
+      ...(spare === undefined ? [] : [spare]),
+    ]);
   }
 
   /** An operator takes a node out of `spares:` to make it a member, or on the advice to remove it. */
@@ -58,17 +61,17 @@ export class Edited {
     if (key === "policy.moveAll") return inPolicy({ moveAll: value === true });
     if (key === "policy.removeUnfenced") return inPolicy({ removeUnfenced: value === true });
     if (key === "policy.upgrade.downgrade") return inPolicy({ upgrade: { downgrade: value === true } });
-    if (key === "version" && typeof value === "string") return () => this.ask(value);
+    if (key === "version" && typeof value === "string") return () => this.setVersion(value);
     if (key !== "members" || !Array.isArray(value)) return undefined;
-    return () => this.#list(this.world.nodes.filter((n) => value.includes(n.name)));
+    return () => this.#setMembers(this.world.nodes.filter((n) => value.includes(n.name)));
   }
 
-  #list(desired: readonly HostNode[]): void {
+  #setMembers(desired: readonly HostNode[]): void {
     this.desired = desired;
     this.world.tell("config", `members: ${desired.map((n) => n.name).join(" ")}`);
   }
 
-  /** A node more, a node less, or one for another; paused, or going on; now and then the config of another fleet. Who is `dead` goes first. */
+  /** A random edit: adds, removes or replaces a node, toggles the pause, or names another fleet. A `dead` node is removed first. */
   edit(dead?: HostNode): void {
     const { world, random, desired: now } = this;
     if (random.percent(15)) {
@@ -88,6 +91,6 @@ export class Edited {
       const less = now.length > 1 && kind !== "more" ? now.filter((n) => n !== gone) : now;
       this.desired = kind !== "less" && spare !== undefined ? [...less, spare] : less;
     }
-    this.#list(this.desired);
+    this.#setMembers(this.desired);
   }
 }

@@ -1,18 +1,18 @@
 /**
- * Faults that do not pass with time: a member that silently lacks acknowledged writes, damaged data, and a firewall that lets no
- * connection in. They have random numbers of their own.
+ * Permanent faults: a member that silently lacks acknowledged writes, damaged data, and a firewall that blocks incoming
+ * connections. They use their own random numbers.
  *
  * @module
  */
 import { quorumOf } from "../../model/quorum.ts";
-import type { Edited } from "./config_edits.ts";
+import type { EditedConfig } from "./config_edits.ts";
 import { mayLose, wipe } from "./random_faults.ts";
 import type { Host } from "../host.ts";
 import { type Damage, type Disk, emptyLog, votersOf } from "../peer.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 
-/** A member loses writes, and goes on following the leader. `shows`: a check can see that, not only a hash. */
+/** A member loses writes, and keeps following the leader. `shows`: a check can see that, not only a hash. */
 export function diverge(w: World, h: Host, shows: boolean): boolean {
   const { disk } = h.volume;
   if (w.lacks("comparison") || !isUsed(disk) || w.acknowledged === undefined || !mayLose(w, h)) return false;
@@ -26,7 +26,7 @@ export function diverge(w: World, h: Host, shows: boolean): boolean {
 export function damage(w: World, h: Host, how: Damage): void {
   const { disk } = h.volume;
   if (disk === undefined) return;
-  // Whatever the members did until now, they did with this data.
+  // The process is ended first, so that everything due before now happens with intact data.
   w.end(h, "signal");
   disk.damage = how;
   const what = `has damaged data (proof: ${how.proof}${how.nameless ? "; without its ids" : ""})`;
@@ -69,8 +69,8 @@ function damageMajority(w: World, random: Random): void {
   if (spared.process && random.percent(50)) w.end(spared, "signal");
 }
 
-/** Plans a few such faults for the next `forMs`. Mostly the config is edited afterwards, so that a change meets them. */
-export function planLastingFaults(w: World, random: Random, config: Edited, forMs: number): void {
+/** Plans a few such faults for the next `forMs`. The config is usually edited afterwards, so that a change encounters them. */
+export function planLastingFaults(w: World, random: Random, config: EditedConfig, forMs: number): void {
   const hosts = [...w.hosts.values()];
   const end = w.time.now + forMs;
   const member = (): Host | undefined => {

@@ -1,15 +1,15 @@
 /**
- * Faults that a running member hides: it answers but cannot write, or it could not start again. They have random numbers of their own.
+ * Faults that a running member hides: it answers but cannot write, or it could not start again. They use their own random numbers.
  *
  * @module
  */
-import type { Edited } from "./config_edits.ts";
+import type { EditedConfig } from "./config_edits.ts";
 import { breakStarts } from "./random_faults.ts";
 import type { Host } from "../host.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 
-/** A follower goes on answering, and stores nothing until it is restarted. */
+/** A follower keeps answering, and stores nothing until it is restarted. */
 function stopLogging(w: World, h: Host): void {
   const { peer } = h;
   if (peer === undefined || peer.leads || [...w.cluster.peers].some((p) => p.cannotLog)) return;
@@ -24,8 +24,8 @@ function stopLogging(w: World, h: Host): void {
   );
 }
 
-/** Plans one such fault for the next `forMs`, and an edit of the config, so that a change meets it. */
-export function planLatentFault(w: World, random: Random, config: Edited, forMs: number): void {
+/** Plans one such fault for the next `forMs`, and an edit of the config, so that a change encounters it. */
+export function planLatentFault(w: World, random: Random, config: EditedConfig, forMs: number): void {
   const at = random.int(0, forMs / 2), isSilent = random.percent(50);
   w.time.after(at, () => {
     const h = random.pick(

@@ -1,6 +1,6 @@
 /**
- * Bad luck: what chance does to hosts, disks and the network, and what other hands do to the members. Chance never
- * takes the last copies of acknowledged data: what is lost after that is for the one to answer who acted.
+ * Random faults of hosts, disks and the network, and an operator's changes to the members. No fault destroys the last copies of
+ * an acknowledged write, so a run is responsible for every write that is lost.
  *
  * @module
  */
@@ -10,24 +10,23 @@ import type { Manager } from "../manager.ts";
 import { emptyLog } from "../peer.ts";
 import type { World } from "../world.ts";
 
-/** Something that can happen; false when it would be too much now. */
+/** Injects a fault; false if it does not apply now, or would lose data. */
 type Fault = (w: World, h: Host, other: Host) => boolean;
 
-/** Takes a fault back after a while, and at the end of all faults. */
-export const later = (w: World, lowMs: number, highMs: number, mend: () => void): void => {
-  const take = (): void => {
-    if (!w.reversals.delete(take)) return;
+/** Reverts a fault after a random delay, or when all faults end. */
+export const later = (w: World, lowMs: number, highMs: number, revert: () => void): void => {
+  const revertOnce = (): void => {
+    if (!w.reversals.delete(revertOnce)) return;
     w.lastMend = w.time.now;
-    mend();
+    revert();
   };
-  w.reversals.add(take);
-  w.time.after(w.random.int(lowMs, highMs), take);
+  w.reversals.add(revertOnce);
+  w.time.after(w.random.int(lowMs, highMs), revertOnce);
 };
 
 /**
- * Without this disk, a majority of the recorded voters still holds every acknowledged write. Where who lost its data
- * comes back under its old id it is enough that every majority of those with data has a copy: what the others do
- * together with an empty one is the test.
+ * Without this disk, a majority of the recorded voters still holds every acknowledged write. If a wiped member returns under its old
+ * id, it is enough that every majority of the members with data has a copy: the schedule then tests how they vote with an empty one.
  */
 export function mayLose(w: World, h: Host): boolean {
   const record = w.record();
@@ -44,7 +43,7 @@ export function mayLose(w: World, h: Host): boolean {
     (w.cluster.returnsEmpty && others.length >= needed && others.length - copies.length < needed);
 }
 
-/** Each start of the service ends there from now on; nothing that runs shows it. */
+/** Each start of the service on this host fails from now on. A running process does not show that. */
 export function breakStarts(w: World, h: Host, forMs: number): void {
   h.broken = "open /etc/peer.key: permission denied";
   later(w, forMs, forMs, () => {
@@ -86,7 +85,7 @@ export function powerOff(w: World, h: Host, lowMs: number, highMs: number): void
   });
 }
 
-/** Every other time the disk is gone, and a new one has taken its place. */
+/** Destroys the data on a host. Every second loss also replaces the disk. */
 export function wipe(w: World, h: Host): boolean {
   if (!mayLose(w, h) || h.own.disk === undefined) return false;
   h.losses++;
@@ -154,7 +153,7 @@ const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
     w.end(h, "exit-code");
     h.volume = root;
     const mount = (): void => {
-      // What a first start has left on the wrong disk disappears under the right one: that may be all that holds a write.
+      // The mount hides what a first start has written to the root disk, which may be the last copy of a write.
       if (root.disk !== undefined && !mayLose(w, h)) return w.time.after(5_000, mount);
       if (h.process) {
         w.end(h, "exit-code");
@@ -198,7 +197,7 @@ const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
     return true;
   }],
   [1, "hangs when it starts", (w, h) => {
-    // Where systemd takes any process for up, only a person can tell one that hangs from one that is slow.
+    // If systemd treats every process as up, only an operator can distinguish a hung start from a slow one.
     if (h.loadsMs > 0 || !w.cluster.notifies) return false;
     h.loadsMs = Infinity;
     if (h.peer !== undefined && w.random.percent(50)) w.end(h, "signal");
@@ -224,7 +223,7 @@ const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
   }],
 ];
 
-/** Faults of the way between a manager and the hosts: nothing that votes is touched. */
+/** Faults of a manager and of its paths to the hosts. They affect no voter. */
 const managerFaults:
   readonly (readonly [weight: number, name: string, (w: World, m: Manager, h: Host) => void])[] = [
     [3, "cannot reach a host", (w, m, h) => {
@@ -247,8 +246,8 @@ const managerFaults:
     }],
   ];
 
-/** One thing that goes wrong. */
-export function strike(w: World, managers: readonly Manager[]): void {
+/** Injects one random fault. */
+export function injectFault(w: World, managers: readonly Manager[]): void {
   const hosts = [...w.hosts.values()];
   const h = w.random.pick(hosts);
   const other = w.random.pick(hosts.filter((x) => x !== h));

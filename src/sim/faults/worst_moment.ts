@@ -1,33 +1,33 @@
 /**
- * Bad luck at the worst moment: hosts fail just when a change needs them. Among faults that come at any time this is rare,
- * and what a playbook does against it would hardly ever be tried.
+ * Faults at the worst moment: hosts fail just when a change needs them. Random timing rarely produces this, so a playbook's
+ * safeguards against it would hardly be tested.
  *
  * @module
  */
 import type { HostNode } from "../../model/node.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
-import type { Edited } from "./config_edits.ts";
+import type { EditedConfig } from "./config_edits.ts";
 import { breakStarts, powerOff } from "./random_faults.ts";
 import type { Host } from "../host.ts";
 import type { World } from "../world.ts";
 
-/** So long after a member is dead somebody edits the config. */
+/** The delay between the death of a member and the edit of the config. */
 const NOTICED_MS = 20_000;
 
-/** A step with this effect begins on a host. */
-export function strikeAt(w: World, h: Host, { does }: Effect): void {
+/** Called when a step begins on a host. A restart may coincide with the death of another member. */
+export function failDuringStep(w: World, h: Host, { does }: Effect): void {
   if (does !== "restarts" || !w.random.percent(40)) return;
   const others = [...w.hosts.values()].filter((x) => x !== h && x.peer !== undefined);
-  // Who is out of the list is counted until all others have the new one.
+  // A removed member still counts until all others have the new list.
   const leaving = others.filter((x) => w.record()?.every((m) => m.id !== x.peer?.id) === true);
-  dies(w, "while another one restarts", leaving.length > 0 ? leaving : others);
+  killMember(w, "while another one restarts", leaving.length > 0 ? leaving : others);
 }
 
-/** Every other time a member dies first, and is to go; who comes may never have been able to start. */
-export function editForTheDead(w: World, config: Edited): void {
-  const dead = w.random.percent(50) ? dies(w, "and is to be replaced") : undefined;
+/** Edits the config. Half of the time a member dies first, and the edit removes it. A new node may be unable to start. */
+export function killAndEdit(w: World, config: EditedConfig): void {
+  const dead = w.random.percent(50) ? killMember(w, "and is to be replaced") : undefined;
   w.time.after(NOTICED_MS, () => {
-    // Nobody does once the faults have ended.
+    // The config is not edited after the faults have ended.
     if (w.begins === undefined) return;
     const before = config.desired;
     config.edit(dead);
@@ -41,8 +41,8 @@ export function editForTheDead(w: World, config: Edited): void {
   });
 }
 
-/** One of the members is gone for long: its host is off, or its service ends at each start. */
-function dies(w: World, when: string, hosts = [...w.hosts.values()]): HostNode | undefined {
+/** Takes a member down for a long time: its host is off, or its service exits at each start. */
+function killMember(w: World, when: string, hosts = [...w.hosts.values()]): HostNode | undefined {
   const host = w.random.pick(hosts.filter((h) => h.peer !== undefined && h.broken === undefined));
   if (host === undefined) return undefined;
   w.fault(host.name, "dies", `a host dies ${when}`);

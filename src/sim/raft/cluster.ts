@@ -5,7 +5,7 @@
  */
 import type { RecordedMember, ServiceView } from "../../model/node.ts";
 import { known } from "../../model/tri.ts";
-import { changesMembers, type Deeds } from "../checks/invariants.ts";
+import { type Deeds, judgeMemberChange } from "../checks/invariants.ts";
 import type { Host } from "../host.ts";
 import { countOf } from "../inspections.ts";
 import { Cluster, noAnswer } from "../model.ts";
@@ -77,7 +77,7 @@ export abstract class RaftCluster extends Cluster implements Medium {
     next.forEach((m) => m.peerUrls.forEach((url) => w.recorded.add(url)));
     const names = next.map((m) => `${m.name || "?"}${m.role === "learner" ? "*" : ""}`);
     w.tell(leader.host, `${what}: ${names.join(" ")}`);
-    if (by !== undefined) changesMembers(w, by, what, leader, leader.members, next);
+    if (by !== undefined) judgeMemberChange(w, by, what, leader, leader.members, next);
     return this.consensus.propose(leader, next);
   }
 

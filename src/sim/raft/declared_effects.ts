@@ -35,7 +35,9 @@ export function onDefaultModel(plugin: Service, target: Target): Subject {
     forbids: () => undefined,
     steps: (change, context) => {
       const all = plugin.steps(change, context);
-      return all.flatMap((step) => simulated(step, { kind: change.case, all, seen: context.seen, nodes: target.nodes, layout }));
+      return all.flatMap((step) =>
+        simulated(step, { kind: change.case, all, seen: context.seen, nodes: target.nodes, layout })
+      );
     },
   };
   return { service, target, model: modelFor(plugin, target) };
@@ -119,7 +121,9 @@ function commandFor(original: Command, effect: Effect, context: Context): Comman
   if (effect.does === "succeeds") return sh`raft_prepare_successor ${effect.former} && ${command}`;
   if (effect.does !== "starts") return command;
   const { kind, all, seen } = context;
-  if (kind === "repairWiped" && all.every((s) => s.effect.does !== "removes")) return sh`raft_first_start same && ${command}`;
+  if (kind === "repairWiped" && all.every((s) => s.effect.does !== "removes")) {
+    return sh`raft_first_start same && ${command}`;
+  }
   if (effect.as === "itself") return command;
   const declares = (does: Effect["does"], name: string): boolean =>
     all.some(({ effect: e }) => e.does === does && "node" in e && e.node === name);

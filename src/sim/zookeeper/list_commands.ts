@@ -6,7 +6,7 @@
  */
 import { failed, heldNow, ok, systemctl } from "../commands.ts";
 import type { Host } from "../host.ts";
-import { changesMembers, type Deeds, restarts } from "../checks/invariants.ts";
+import { type Deeds, judgeMemberChange, restarts } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
 import { isVoter, votersOf } from "../peer.ts";
 import type { Said } from "../shell.ts";
@@ -160,7 +160,7 @@ function write(zk: ZooKeeper, leader: Server, version: string, text: string, by:
     w.registered.add(come.id);
     judgeId(zk, leader, come.id, come.peerUrls[0]);
   }
-  changesMembers(w, by, what, leader, before, next);
+  judgeMemberChange(w, by, what, leader, before, next);
   judgeLists(zk, what, before, next);
   const done = zab.propose(leader, { note: `${(was?.version ?? -1) + 1}|${text}` });
   return done && leader.leads ? ok : failed("KeeperErrorCode = ConnectionLoss");

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { changesMembers, type Deeds } from "../checks/invariants.ts";
+import { type Deeds, judgeMemberChange } from "../checks/invariants.ts";
 import type { Host } from "../host.ts";
 import type { Said } from "../shell.ts";
 import { failed } from "../commands.ts";
@@ -69,7 +69,7 @@ function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: Deeds | undefine
       w.violate("the list is changed only as it was seen", `${what}, and another has changed it since`);
     }
     if (comes) judgeId(zk, leader, added.id, added.peerUrls[0]);
-    changesMembers(w, by, what, leader, list, next);
+    judgeMemberChange(w, by, what, leader, list, next);
   }
   zk.changed = { at: w.time.now, by };
   const done = zab.propose(leader, { list: next });

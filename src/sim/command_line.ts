@@ -11,7 +11,7 @@ import type { Happening } from "../model/event.ts";
 import { judgeRecovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import { readOnly } from "../rules/s23_paused.ts";
 
-/** `restore` and `forget` are for a service that has lost all of its data, which chance never causes here. */
+/** The advice that the simulated operator follows. No random fault destroys all data, so `restore` and `forget` are never needed. */
 export const simulatedCommands: readonly string[] = ["apply", "rebuild", "recover"];
 
 /** The values that a flag has among these arguments. */

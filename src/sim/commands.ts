@@ -82,6 +82,16 @@ export function programs(w: World, h: Host, by: judge.Deeds, effect: Effect | un
       keys.forEach((key) => h.marks.delete(key));
       return ok;
     },
+    quorate_forget: ([, , cluster]) => {
+      if (!h.marks.has("latch")) return ok;
+      if (h.marks.get("latch")?.get("clusterId") !== cluster) {
+        return failed("the latch is of another cluster");
+      }
+      if (h.process) return failed("the unit is not stopped");
+      judge.forgets(w, h, cluster);
+      for (const mark of ["started", "intent", "latch"]) h.marks.delete(mark);
+      return ok;
+    },
     quorate_set_keys: ([, , ...lines]) => setKeys(h, lines),
     quorate_enable: () => systemctl(w, h, ["enable"]),
     quorate_disable: () => systemctl(w, h, ["disable"]),

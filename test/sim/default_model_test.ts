@@ -4,9 +4,15 @@ import * as q from "quorate";
 import metad from "../../examples/metad/metad.ts";
 import type { Metad } from "../../examples/metad/options.ts";
 import { simulate } from "../../src/cli/commands/simulate.ts";
+import { applyService } from "../../src/engine/apply.ts";
+import { forgetCluster } from "../../src/engine/forget.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
+import { erase } from "../../src/sim/host.ts";
+import { Manager, Run } from "../../src/sim/manager.ts";
+import { Random } from "../../src/sim/random.ts";
 import { playSchedule } from "../../src/sim/scenario.ts";
+import { World } from "../../src/sim/world.ts";
 import { bound } from "../../src/testing/subject.ts";
 import { Author, configOf } from "../unit/load/author.ts";
 import { etcdOnFive } from "./subject.ts";
@@ -120,4 +126,28 @@ Deno.test("a service without learners fits: a member votes by its start, and kee
   const trace = await traceOf({ ...service, joinsAs: "voter" }, 20);
   assert.match(trace, / n4 joins: n1 n2 n3 n4\n/);
   assert.match(trace, /repairWiped (n\d)\n.* start-existing:\1 .*\n.* runs as member/);
+});
+
+Deno.test("forget allows a new bootstrap, but only after the last disk is gone", async () => {
+  const { service, model } = onDefaultModel(etcd, target);
+  const world = new World(new Random(1), target.nodes, model, "1.0", service.dataDir);
+  const outside = new Run(world, new Manager("manager"), new Random(1), "1", target, () => true).outside();
+  const run = { service, target, outside }, { signal } = new AbortController();
+  const played = async <T>(work: Promise<T>): Promise<T> => {
+    let ended = false;
+    work.finally(() => ended = true);
+    assert.ok(await world.pass(600_000, () => ended) && ended, world.trace.slice(-20).join("\n"));
+    return await work;
+  };
+  const apply = async () => (await played(applyService(run, () => {}, signal))).outcome;
+  assert.equal(await apply(), "converged");
+  const cluster = world.host("n1").own.disk?.clusterId ?? "", results = [];
+  for (const { name } of target.desired) world.end(world.host(name), "success");
+  for (const { name } of target.desired) {
+    erase(world.host(name).own);
+    results.push(
+      (await played(forgetCluster(run, cluster, () => Promise.resolve(true), () => {}, signal))).kind,
+    );
+  }
+  assert.deepEqual([...results, await apply()], ["refused", "refused", "forgotten", "converged"]);
 });

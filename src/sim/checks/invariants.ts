@@ -411,6 +411,16 @@ export function succeeds(w: World, h: Host, { gone }: Deeds): void {
   w.acknowledgedIn = undefined;
 }
 
+/** S1: a latch is deleted, which allows a new bootstrap. No disk may hold data of that cluster. */
+export function forgets(w: World, h: Host, cluster: string | undefined): void {
+  const holder = [...w.hosts.values()].find(({ own: { disk } }) =>
+    disk && disk.clusterId === cluster && !w.cluster.blank(disk)
+  );
+  if (holder) {
+    w.violate("absent means proven absent", `${h.name} forgets a cluster that ${holder.name} holds`);
+  }
+}
+
 /** A data directory is deleted. */
 export function deletes(w: World, h: Host): void {
   if (h.volume.disk === undefined) return;

@@ -191,6 +191,8 @@ function declared(e: Effect, { seen, nodes, layout: k }: Context): Command | und
       return of((n) => shared.latch(n, k, [...formerClusters(seen.nodes)]));
     case "unlatches":
       return sh`quorate_unmark ${k.service} latch`;
+    case "forgets":
+      return sh`quorate_forget ${k.service} ${e.cluster}`;
     case "succeeds": {
       const identity = seen.nodes[e.node]?.data.identity;
       return of((n) =>
@@ -207,9 +209,10 @@ function declared(e: Effect, { seen, nodes, layout: k }: Context): Command | und
       return sh`raft_remove ${e.member}`;
     case "movesLeaderFrom":
       return sh`raft_transfer ${e.member}`;
-    // Any command has these two effects on a simulated host. No URL drifts in this model.
+    // Any command has the next three effects on a simulated host. No URL drifts in this model.
     case "pauses":
     case "reboots":
+    case "maintains":
     case "updatesPeerUrl":
       return undefined;
   }

@@ -31,6 +31,8 @@ export interface Model {
   readonly fewest?: number;
   /** What the plugin lacks, so that no run is expected to do it. */
   readonly lacks?: readonly Feature[];
+  /** The service has no quirk that makes a step fail, so a change that keeps failing after the faults is a bug of the playbook. */
+  readonly isIdeal?: true;
   /** Its members in a world, of which there are none at first. */
   members(world: World, version: string): Cluster;
 }

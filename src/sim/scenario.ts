@@ -88,6 +88,7 @@ class Played {
   /** Of the last run. */
   #target: Target;
   readonly #ends = new Map<string, number>();
+  readonly #failedOnce = new Set<string>();
   readonly #rules = new Map<string, number>();
 
   constructor(readonly subject: Subject, readonly seed: number) {
@@ -296,12 +297,21 @@ class Played {
     // A join that is still under way stays if the repair of another member fails.
     const isRepair = change.startsWith("repairCrashed:");
     if (end.outcome === "failed" && !undone && !isRepair && run.lossPerMille === 0) this.#judgeUndo(before);
+    if (end.outcome === "failed" && !faulty && this.subject.model.isIdeal) this.#judgeFailure(change);
     // Many changes may need more than one run.
     const isOutOfTime = end.outcome === "unfinished" && end.changed > 0 && world.time.now >= deadlineAt;
     const isSmooth = isOutOfTime || ["steady", "converged", "yielded"].includes(end.outcome);
     if (!this.#faulty && args === APPLY && !isSmooth) {
       this.#judgeSmooth(manager, end.outcome, failedOn);
     }
+  }
+
+  /** A change has failed while no fault is injected. Its first failure may still be the result of an earlier fault. */
+  #judgeFailure(change: string): void {
+    const hosts = [...this.#world.hosts.values()];
+    if (hosts.some((h) => h.broken ?? h.own.disk?.damage ?? h.closedSince)) return;
+    if (this.#failedOnce.has(change)) this.#world.violate("no change keeps failing on healthy hosts", change);
+    this.#failedOnce.add(change);
   }
 
   /** S13: whoever fails and can still reach everybody takes back what it has registered. */

@@ -45,6 +45,11 @@ const without = (does: string): string => `step.effect.does === "${does}" ? [] :
 const wrong: readonly (readonly [name: string, steps: string, invariant: RegExp])[] = [
   ["never promotes a learner", without("promotes"), /reaches the config|config is reached/],
   ["removes the leader without a transfer", without("movesLeaderFrom"), /the leader hands over first/],
+  [
+    "does not start a crashed member",
+    `change.case === "repairCrashed" && step.effect.does === "starts" ? [] : step`,
+    /keeps failing/,
+  ],
   ["leaves a failed join in place", "({ ...step, undo: undefined })", /a join that failed is taken back/],
 ];
 for (const [name, steps, invariant] of wrong) {
@@ -103,7 +108,6 @@ Deno.test("a service like Kafka's controllers fits: one founder, learners by the
   const usual = q.standardPlaybook({
     ...operations,
     promote: (n: q.HostNode) => [q.promoteStep(n, q.sh`add-controller`)],
-    removesDeadAfterSync: true,
   });
   const bootstrap: typeof usual.bootstrap = (f) => {
     const first = f.desired.slice(0, 1);
@@ -121,11 +125,15 @@ Deno.test("a service without learners fits: a member votes by its start, and kee
     }),
   ];
   const service = serviceWith(
-    q.standardPlaybook({ ...operations, start, rejoin: (n: q.HostNode) => [q.startExisting(n, layout())] }),
+    q.standardPlaybook({
+      ...operations,
+      start,
+      rejoin: (n: q.HostNode) => [q.stageNode(n, layout()), q.startExisting(n, layout())],
+    }),
   );
   const trace = await traceOf({ ...service, joinsAs: "voter" }, 20);
   assert.match(trace, / n4 joins: n1 n2 n3 n4\n/);
-  assert.match(trace, /repairWiped (n\d)\n.* start-existing:\1 .*\n.* runs as member/);
+  assert.match(trace, /repairWiped (n\d)\n.* stage:\1 .*\n.*\n.* runs as member/);
 });
 
 Deno.test("forget allows a new bootstrap, but only after the last disk is gone", async () => {

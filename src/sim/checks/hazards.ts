@@ -97,6 +97,7 @@ export function judgeProgress(w: World, by: Deeds, what: string): void {
 
 /** A node has got a vote. A voter that is about to leave may be the cause of the blocked path, and does not count. */
 function judgePaths(w: World, { target }: Deeds, initial: InitialState, joiner: Host): void {
+  if (w.lacks("ports")) return;
   const staying = initial.serving.filter((h) => target.desired.some((n) => n.name === h.name));
   for (const [from, to] of staying.flatMap((h) => [[h, joiner], [joiner, h]] as const)) {
     if (initial.answering.includes(from) && w.blockedSince(from.name, to.name) < initial.at - NOTICE_MS) {

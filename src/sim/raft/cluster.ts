@@ -17,6 +17,7 @@ export abstract class RaftCluster extends Cluster implements Medium {
   readonly returnsEmpty = false;
   readonly consensus: Raft = new Raft(this);
   abstract readonly exitsWhenRemoved: boolean;
+  protected fetchMs = drawFetchMs;
   /** The first entry of each cluster's log, which all of its founders share. */
   readonly #firstEntries = new Map<string, Entry>();
 
@@ -38,7 +39,7 @@ export abstract class RaftCluster extends Cluster implements Medium {
   protected launch(h: Host, disk: Disk): Peer {
     const { random, time } = this.world;
     const patience = 1_000 + random.int(0, 1_000);
-    return new Peer(h.name, disk, time.now + 50, drawFetchMs(random), patience);
+    return new Peer(h.name, disk, time.now + 50, this.fetchMs(random), patience);
   }
 
   /** The data that a founding member of a new cluster creates at its first start. */

@@ -26,6 +26,7 @@ export const defaultModel = (service: Service, handsOver: boolean, lacks: readon
   peerUrl: urlOf,
   clientUrl: urlOf,
   lacks,
+  isIdeal: true,
   members: (world, version) => new DefaultRaft(world, new Programs(version), handsOver, service),
 });
 
@@ -43,6 +44,8 @@ class DefaultRaft extends RaftCluster {
   readonly called = "the service";
   readonly notifies = false;
   readonly exitsWhenRemoved = false;
+  /** The start does not wait for the data, and a join whose time is used up waits only one second for it (S8). */
+  protected override fetchMs = (): number => 300;
 
   constructor(
     world: World,
@@ -195,8 +198,8 @@ class DefaultRaft extends RaftCluster {
   async changeByHand(h: Host, mayLose: () => boolean): Promise<void> {
     const { world: w } = this;
     const record = w.record(), [leader] = w.leaders();
-    if (record === undefined || leader === undefined) return;
-    const own = record.find((m) => w.nodeOf(m) === h.node);
+    const own = record?.find((m) => w.nodeOf(m) === h.node);
+    if (!record || !leader || (!own && this.service.joinsAs === "voter")) return;
     const mayLeave = own?.role === "learner" ||
       (votersOf(record).length > 2 && own?.id !== leader.id && mayLose());
     const [verb, subject] = own === undefined

@@ -7,11 +7,11 @@
 import { subjectOf } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
+import { stepContext } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { hostChange, stepsFor } from "../plan/requests.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import { forgetting } from "../rules/s01_forget.ts";
-import { answerOn } from "./facts/command_probe.ts";
 import { viewOf } from "./facts/view.ts";
 import { nodeLocksOnly } from "./lease.ts";
 import { nodeLocks } from "./node_locks.ts";
@@ -72,16 +72,13 @@ export async function forgetCluster(
       return short.kind === "busy" ? short : { kind: "refused", refusals: [short.refusal] };
     }
     // A person may have taken long to answer, and another manager may have been at work.
-    const view = viewOf(run, answerOn(run));
+    const view = viewOf(run);
     const again = forgetting(target, await view.observe(), clusterId);
     if (again.refusals.length > 0) return { kind: "refused", refusals: again.refusals };
     const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
     const gone: string[] = [];
-    for (
-      const node of target.nodes.filter(({ name }) =>
-        again.nodes.includes(name) && remains.nodes.includes(name)
-      )
-    ) {
+    for (const node of target.nodes) {
+      if (!again.nodes.includes(node.name) || !remains.nodes.includes(node.name)) continue;
       const why = await forgetOn(scene, node, clusterId);
       if (why !== undefined) return { kind: "failed", gone, node: node.name, why };
       gone.push(node.name);
@@ -101,8 +98,7 @@ async function forgetOn(scene: Scene, node: HostNode, cluster: string): Promise<
   const { unit, process, dataDir } = placedOn(service, node);
   const change = hostChange(seen, node, { do: "forget", cluster, unit, process, dataDir });
   const steps = stepsFor(service, target, change, {
-    seen,
-    desired: target.desired,
+    ...stepContext(target, seen),
     backup: false,
     joinTimeoutMs: 0,
   });

@@ -40,11 +40,6 @@ export interface Lease extends AsyncDisposable {
   holds(): Promise<Hold>;
 }
 
-/** The only manager. */
-export const alone: Leases = {
-  take: () => Promise.resolve({ kind: "held", lease: nodeLocksOnly() }),
-};
-
 /** No lease: the node locks are enough, as they always are. */
 export const nodeLocksOnly = (without?: string): Lease => ({
   without,

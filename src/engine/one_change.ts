@@ -21,7 +21,7 @@ import { unfound } from "./facts/dns_check.ts";
 import { publishingFirst } from "./publish.ts";
 import type { Ending } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
-import { reusedSnapshot } from "./snapshot_reuse.ts";
+import { reusedSnapshot } from "./spares.ts";
 import { reportStart } from "./steps/change.ts";
 import { type ChangeEnd, failureText, runSteps } from "./steps/runner.ts";
 import { bootBefore, failedOnce, joinTimeLeft } from "./stored_memory.ts";
@@ -32,12 +32,8 @@ type Made = "done" | Ending & { readonly timedOut?: boolean } | undefined;
 export async function makeChange(state: RunState, change: Change, seen: Observation): Promise<Made> {
   const steps = await prepare(state, change, seen);
   if (steps === undefined || "outcome" in steps) return steps;
-  const cures = change.case === "task" && change.cures;
-  const reportDone = reportStart(state, {
-    case: change.case,
-    subject: subjectOf(change),
-    ...cures && { cures },
-  }, steps);
+  const cures = change.case === "task" && change.cures, subject = subjectOf(change);
+  const reportDone = reportStart(state, { case: change.case, subject, ...cures && { cures } }, steps);
   const end = await run(state, change, seen, steps);
   state.end.hasActed ||= end.acted;
   await state.stored.write(state.window.count(change, seen, end, state.stored.now));
@@ -108,7 +104,7 @@ async function run(
   view.concern(steps.flatMap(({ effect }) => "node" in effect ? [effect.node] : []));
   return await runSteps({
     ...state.scene,
-    skipped: await reusedSnapshot(run, change, steps, stored.now),
+    skipped: await reusedSnapshot(state, change, steps),
     dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
     reboot: {
       before: bootBefore(stored.now, change, clock.wall()),

@@ -7,15 +7,15 @@ import { classify } from "../classify/classify.ts";
 import type { Input } from "../classify/input.ts";
 import { tasksBeside } from "../classify/tasks.ts";
 import type { BlockedPath } from "../model/network.ts";
+import type { Notice } from "../model/node.ts";
 import { memberOn, type Memory, type Observation, voters } from "../model/observation.ts";
 import type { Looked } from "../model/plan.ts";
 import { needsComparison } from "../rules/s27_diverged.ts";
 import { joinersOf, mayOpenPorts } from "../rules/s28_network.ts";
 import { backupsForbid, backupStatusOf } from "./facts/backups_check.ts";
-import { answerOn } from "./facts/command_probe.ts";
 import { checkNetwork, compareData, isInDoubt, together } from "./facts/data_and_network_checks.ts";
 import type { ServiceRun } from "./outside.ts";
-import { readReturns, type SharedReturns } from "./shared_returns.ts";
+import { readReturns } from "./shared_returns.ts";
 import { Unable } from "./steps/failed_preflight.ts";
 import { viewOf } from "./facts/view.ts";
 import { withSpares } from "../spares/desired.ts";
@@ -47,25 +47,21 @@ export const inputOf = (
 export async function lookAt(run: ServiceRun): Promise<Looked> {
   const looked = await checkService(run), backups = await backupStatusOf(run, looked.verdict);
   if (backups === undefined) return looked;
-  const problems = backups.problems.map((
-    r,
-  ) => ({ code: "backup", text: `${r.evidence}. ${r.unblock}` } as const));
-  return {
-    ...looked,
-    seen: { ...looked.seen, backups, notices: [...looked.seen.notices ?? [], ...problems] },
-  };
+  const problems = backups.problems.map((r): Notice => ({
+    code: "backup",
+    text: `${r.evidence}. ${r.unblock}`,
+  }));
+  const notices = [...looked.seen.notices ?? [], ...problems];
+  return { ...looked, seen: { ...looked.seen, backups, notices } };
 }
 
-/** Restarts the counts of downtime that `apply` would restart. */
-const withReturns = (run: ServiceRun, seen: Observation, memory: Memory): Promise<SharedReturns> =>
-  run.target.spares === undefined
-    ? Promise.resolve({ memory, warnings: [] })
-    : readReturns(run, seen, memory, memory);
-
 async function checkService(run: ServiceRun): Promise<Looked> {
-  const view = viewOf(run, answerOn(run));
+  const view = viewOf(run);
   const [checked, stored] = await Promise.all([view.observe(), run.outside.store.readMemory()]);
-  const { memory, warnings } = await withReturns(run, checked, stored);
+  // Restarts the counts of downtime that `apply` would restart.
+  const { memory, warnings } = run.target.spares === undefined
+    ? { memory: stored, warnings: [] }
+    : await readReturns(run, checked, stored, stored);
   const wallMs = run.outside.clock.wall();
   const spared = withSpares(inputOf(run, checked, memory, false));
   const first = classify(spared.input);
@@ -120,7 +116,7 @@ async function checkService(run: ServiceRun): Promise<Looked> {
 export async function lookAtHosts(
   run: ServiceRun,
 ): Promise<{ readonly seen: Observation; readonly blocked: readonly BlockedPath[] }> {
-  const seen = await viewOf(run, answerOn(run)).observe();
+  const seen = await viewOf(run).observe();
   const joiners = run.target.desired.filter((n) =>
     seen.nodes[n.name]?.reached === true && memberOn(seen, n.name) === undefined
   );

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Happening, Outcome } from "../model/event.ts";
-import { alone, type Lease } from "./lease.ts";
+import { type Lease, nodeLocksOnly } from "./lease.ts";
 import type { ServiceRun } from "./outside.ts";
 import { StateError } from "../state/state_error.ts";
 
@@ -45,10 +45,14 @@ export async function begin(
     emit({ event: "yielded", holder });
     return end({ outcome: "yielded", changed: 0 });
   };
-  const { local, unwritten } = await localLock(outside);
-  await using _held = local;
+  let unwritten: string | undefined;
+  await using local = await outside.store.lock().catch((error) => {
+    if (!(error instanceof StateError)) throw error;
+    unwritten = error.message;
+    return undefined;
+  });
   if (local === undefined && unwritten === undefined) return yielded(LOCAL_HOLDER);
-  const taken = await (outside.leases ?? alone).take();
+  const taken = await outside.leases?.take() ?? { kind: "held", lease: nodeLocksOnly() };
   if (taken.kind === "busy") return yielded(taken.holder);
   if (taken.kind === "refused") {
     emit({ event: "refused", refusals: [taken.refusal] });
@@ -59,16 +63,4 @@ export async function begin(
   if (token !== undefined) emit({ event: "leased", token });
   if (without !== undefined) emit({ event: "leaseless", why: without });
   return end(await work({ lease, unwritten }));
-}
-
-/** The local lock. Where there can be none, because nothing can be written, the run looks and changes nothing. */
-async function localLock(
-  { store }: ServiceRun["outside"],
-): Promise<{ readonly local: AsyncDisposable | undefined; readonly unwritten: string | undefined }> {
-  try {
-    return { local: await store.lock(), unwritten: undefined };
-  } catch (error) {
-    if (error instanceof StateError) return { local: undefined, unwritten: error.message };
-    throw error;
-  }
 }

@@ -7,7 +7,6 @@
 import type { Happening } from "../model/event.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { Request } from "../model/request.ts";
-import { answerOn } from "./facts/command_probe.ts";
 import { Findings } from "./facts/findings.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { type Locks, nodeLocks } from "./node_locks.ts";
@@ -18,7 +17,6 @@ import type { Held } from "./run_lock.ts";
 import { cannotRecord, RunMemory } from "./run_memory.ts";
 import { Unable } from "./steps/failed_preflight.ts";
 import type { Scene } from "./steps/step_context.ts";
-import { afterComparison } from "./stored_memory.ts";
 
 /** An older observation is repeated once the locks are held. */
 const OLD_MS = 5_000;
@@ -52,10 +50,8 @@ export class RunState {
     this.end = new RunEnd(clock, lease, emit, stop, clock.now() + policy.deadlineMs, preparation);
     this.stored = new RunMemory(store, unwritten);
     this.window = new RemovalWindow(policy, clock.wall());
-    this.view = viewOf(configured, answerOn(configured));
-    const onCompared = (isDiverged: boolean): Promise<void> =>
-      this.stored.write(afterComparison(this.stored.now, isDiverged));
-    this.findings = new Findings(this.view, this.unable, emit, onCompared);
+    this.view = viewOf(configured);
+    this.findings = new Findings(this.view, this.unable, emit, this.stored);
   }
 
   get scene(): Scene {

@@ -9,7 +9,7 @@ import { memberOn, type Memory, type Observation, voters } from "../model/observ
 import { paused } from "../rules/s23_paused.ts";
 import type { ServiceRun } from "./outside.ts";
 
-export interface SharedReturns {
+interface SharedReturns {
   /** The counts that began before a note are restarted. */
   readonly memory: Memory;
   /** One for each note that no node could store or provide. */

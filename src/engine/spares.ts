@@ -6,17 +6,18 @@
  */
 import { classify } from "../classify/classify.ts";
 import type { Input } from "../classify/input.ts";
-import type { Verdict } from "../model/change.ts";
+import type { Change, Verdict } from "../model/change.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import { stepsFor } from "../plan/requests.ts";
-import { snapshotStepsIn } from "../rules/s18_snapshot.ts";
+import { isReusable, snapshotStepsIn } from "../rules/s18_snapshot.ts";
 import { upcomingReplacement, withSpares } from "../spares/desired.ts";
 import { afterEarlySnapshot } from "../spares/downtime.ts";
 import type { Ending } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
 import { shareReturns } from "./shared_returns.ts";
-import { reusedSnapshot } from "./snapshot_reuse.ts";
 import { runChange } from "./steps/change.ts";
 import { failureText } from "./steps/runner.ts";
+import type { Scene } from "./steps/step_context.ts";
 
 export class Spares {
   readonly #warnings = new Set<string>();
@@ -54,7 +55,7 @@ export class Spares {
     const backup = target.policy.backup !== false;
     const steps = stepsFor(service, target, change, { seen, desired, backup, joinTimeoutMs: 0 });
     const snapshot = snapshotStepsIn(steps);
-    if (snapshot.length === 0 || await reusedSnapshot(run, change, steps, stored.now)) return false;
+    if (snapshot.length === 0 || await reusedSnapshot(state, change, steps)) return false;
     const locked = await state.lock(seen);
     if (locked !== "locked") return locked ?? true;
     this.#hasSnapshot = true;
@@ -66,4 +67,21 @@ export class Spares {
     // After any other end, the replacement takes its own snapshot.
     return end.kind === "failed" ? { outcome: "failed", why: failureText(end.failure) } : true;
   }
+}
+
+/**
+ * S18: the steps that a snapshot from the wait for `policy.replaceAfter` makes unnecessary, if there are any. The evidence is the
+ * snapshot file itself, which gets its name only after it has been verified.
+ */
+export async function reusedSnapshot(
+  { run: { outside: { store, clock } }, stored: { now: memory } }: RunState,
+  change: Change,
+  steps: readonly Step[],
+): Promise<Scene["skipped"]> {
+  const snapshot = snapshotStepsIn(steps), download = snapshot[1]?.action;
+  if (memory.down === undefined || download?.do !== "fetch") return undefined;
+  const takenMs = await store.newestSnapshot?.(download.kind);
+  if (takenMs === undefined || !isReusable(takenMs, change, memory, clock.wall())) return undefined;
+  const seconds = Math.round((clock.wall() - takenMs) / 1000);
+  return { steps: snapshot, why: `a snapshot was verified ${seconds} s ago, while the member was down` };
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Happening } from "../model/event.ts";
-import type { Member, Observation } from "../model/observation.ts";
+import type { Observation } from "../model/observation.ts";
 import type { ServiceRun } from "./outside.ts";
 import type { View } from "./facts/view.ts";
 
@@ -22,7 +22,7 @@ export async function stabilize(
   const ms = target.policy.stabilizeMs;
   if (ms === 0) return;
   emit({ event: "stabilizing", ms });
-  const well = healthy(await view.see("all")).map((m) => m.id);
+  const well = (await view.see("all")).members.filter((m) => m.health === "healthy").map((m) => m.id);
   const bound = clock.now() + Math.max(3 * ms, BOUND_MS);
   let since = clock.now();
   while (!stop.aborted && clock.now() < Math.min(bound, deadlineAt)) {
@@ -34,7 +34,6 @@ export async function stabilize(
   }
 }
 
-const healthy = (o: Observation): readonly Member[] => o.members.filter((m) => m.health === "healthy");
 const atRest = (o: Observation, well: readonly string[]): boolean =>
   o.state === "held" && o.conflicts.length === 0 &&
   o.members.every((m) => !well.includes(m.id) || m.health === "healthy");

@@ -13,8 +13,6 @@ import {
   type Observation,
 } from "../model/observation.ts";
 
-type Attempts = Memory["attempts"];
-
 /** The key of a completed change. It contains the settings, because a run may change those of a member more than once. */
 export const completedKey = (c: Change): string =>
   c.case === "repairConfig" ? `${tryKey(c)} ${JSON.stringify(c.settings)}` : tryKey(c);
@@ -36,18 +34,13 @@ export function remember(memory: Memory, seen: Observation, wallMs: number): Mem
     memory.clusterId === seen.clusterId && fresh.length === 0 && kept.length === count(memory.attempts) &&
     former.length === (memory.former ?? []).length
   ) return memory;
-  const attempts: Attempts = {
-    ...Object.fromEntries(kept),
-    ...Object.fromEntries(fresh.map((key) => [key, { count: 0, lastMs: wallMs }])),
-  };
-  return {
-    ...memory,
-    clusterId: seen.clusterId,
-    ...(former.length === 0 ? {} : { former }),
-    attempts,
-  };
+  const attempts = Object.fromEntries([
+    ...kept,
+    ...fresh.map((key) => [key, { count: 0, lastMs: wallMs }] as const),
+  ]);
+  return { ...memory, clusterId: seen.clusterId, ...former.length > 0 && { former }, attempts };
 }
-const count = (a: Attempts): number => Object.keys(a).length;
+const count = (a: Memory["attempts"]): number => Object.keys(a).length;
 
 /** Records the result of a comparison of the members' data: the same object when nothing changed. */
 export function afterComparison(memory: Memory, isDiverged: boolean): Memory {

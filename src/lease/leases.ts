@@ -21,7 +21,7 @@
 import { type Hold, type Lease, type LeaseReply, type Leases, nodeLocksOnly } from "../engine/lease.ts";
 import type { Clock } from "../engine/outside.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Etcd } from "./etcd.ts";
+import type { Etcd, Owner } from "./etcd.ts";
 import { Unreachable } from "./unreachable.ts";
 
 /** What is asked of etcd, so that tests can answer in its place. */
@@ -86,7 +86,7 @@ export class EtcdLeases {
           continue;
         }
         if (owner.lease !== lease) return { kind: "busy", holder: owner.value };
-        return { kind: "held", lease: this.#held(etcd, service, key, lease, owner.token, own) };
+        return { kind: "held", lease: this.#held(etcd, service, key, owner, own) };
       }
     } catch (error) {
       const why = wordsOf(error);
@@ -117,14 +117,7 @@ export class EtcdLeases {
     return this.#lease;
   }
 
-  #held(
-    etcd: Keeper,
-    service: string,
-    key: string,
-    lease: string,
-    token: string,
-    own: boolean,
-  ): Lease {
+  #held(etcd: Keeper, service: string, key: string, { lease, token }: Owner, own: boolean): Lease {
     const { clock } = this.options;
     // Its own service mends an etcd that is silent: it does not wait for that before each step.
     let silent = false;
@@ -149,11 +142,7 @@ export class EtcdLeases {
         }
       }
     };
-    return {
-      token,
-      holds,
-      [Symbol.asyncDispose]: () => etcd.release(key, token).catch(() => {}),
-    };
+    return { token, holds, [Symbol.asyncDispose]: () => etcd.release(key, token).catch(() => {}) };
   }
 }
 

@@ -11,7 +11,7 @@ import { lastLines } from "../engine/steps/step_context.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Reply } from "../model/fleet.ts";
 import type { HostNode } from "../model/node.ts";
-import { type Member, memberOn } from "../model/observation.ts";
+import { memberOn } from "../model/observation.ts";
 import type { HostWork, Request } from "../model/request.ts";
 import shell from "./host.sh" with { type: "text" };
 
@@ -29,16 +29,6 @@ export interface Requester<R extends ServiceRun = ServiceRun> {
 }
 
 export type Maintain = Omit<Request<"maintain">, "do" | "node">;
-
-/** One service on this host. */
-interface State {
-  readonly service: string;
-  readonly node: string;
-  readonly hasQuorum: boolean;
-  readonly member: Member | undefined;
-  /** The node is in maintenance. */
-  readonly isHeld: boolean;
-}
 
 const POLL_MS = 1_000;
 const ASK_MS = 150_000;
@@ -96,12 +86,13 @@ export class Host<R extends ServiceRun = ServiceRun> {
 
   /** Stops and marks the members of all services, or of none. Returns the exit code. */
   async maintain(request: Maintain): Promise<number> {
-    const all = this.maintenanceRuns(request).map((run) => ({ run, node: run.request.node }));
-    const judged = await Promise.all(all.map(async (one) => {
-      const { verdict, seen } = await lookAt(one.run);
-      const isFine = verdict.kind === "change" || verdict.kind === "steady";
-      return { ...one, isFine, wasMarked: seen.nodes[one.node]?.hold !== undefined };
-    }));
+    const judged = await Promise.all(
+      this.maintenanceRuns(request).map(async (run) => {
+        const { verdict, seen } = await lookAt(run), { node } = run.request;
+        const isFine = verdict.kind === "change" || verdict.kind === "steady";
+        return { run, node, isFine, wasMarked: seen.nodes[node]?.hold !== undefined };
+      }),
+    );
     const stopped: typeof judged = [];
     // A service that will refuse comes first, so that no member is stopped needlessly.
     for (const one of judged.toSorted((a, b) => Number(a.isFine) - Number(b.isFine))) {
@@ -165,24 +156,24 @@ export class Host<R extends ServiceRun = ServiceRun> {
     return (await this.#states()).every(({ hasQuorum, member, isHeld }) => hasQuorum && !member && !isHeld);
   }
 
-  #states(): Promise<readonly State[]> {
+  /** Of each service on this host. `isHeld`: the node is in maintenance. */
+  #states() {
     return Promise.all(
       this.services().map(async ({ run, node }) => {
-        const { seen } = await lookAt(run);
+        const { seen } = await lookAt(run), isHeld = seen.nodes[node]?.hold !== undefined;
         return {
           service: run.service.name,
           node,
           hasQuorum: seen.state === "held",
           member: memberOn(seen, node),
-          isHeld: seen.nodes[node]?.hold !== undefined,
+          isHeld,
         };
       }),
     );
   }
 
   async #isBooting(): Promise<boolean> {
-    const reply = await this.ask(`[ "$(host_uptime)" -lt ${BOOTING_S} ]`);
-    return reply.kind === "exited" && reply.code === 0;
+    return typeof await this.ask(`[ "$(host_uptime)" -lt ${BOOTING_S} ]`) !== "string";
   }
 
   /** Reboots the host in maintenance, or runs a command on it. Returns the host's answer, or undefined if nothing was sent. */
@@ -195,19 +186,20 @@ export class Host<R extends ServiceRun = ServiceRun> {
     return undefined;
   }
 
-  /** Runs a script that only reads. It may call the functions of host.sh. */
-  ask(script: string): Promise<Reply> {
+  /** Runs a script that only reads, and may call the functions of host.sh. Returns its lines, or why it has failed. */
+  async ask(script: string): Promise<readonly string[] | string> {
     const [first] = this.services();
     if (first === undefined) throw new TypeError(`Cannot reach ${this.node.name}: no config has it`);
-    return first.run.outside.fleet.run(first.node, withHostShell(script), { timeoutMs: ASK_MS });
+    const text = `${shellFor("quorate_boot_id", "")}${shell}\n${script}\n`;
+    const reply = await first.run.outside.fleet.run(first.node, text, { timeoutMs: ASK_MS });
+    if (reply.kind !== "exited" || reply.code !== 0) return whyNot(reply);
+    return new TextDecoder().decode(reply.stdout).trim().split("\n");
   }
 
   /** The boot id, or why the host does not give it. */
   async boot(): Promise<{ readonly id: string; readonly isStopping: boolean } | string> {
-    const reply = await this.ask("quorate_boot_id || exit; ! host_is_stopping || echo stopping");
-    if (reply.kind !== "exited" || reply.code !== 0) return whyNot(reply);
-    const [id = "", stopping] = new TextDecoder().decode(reply.stdout).trim().split("\n");
-    return { id, isStopping: stopping !== undefined };
+    const lines = await this.ask("quorate_boot_id || exit; ! host_is_stopping || echo stopping");
+    return typeof lines === "string" ? lines : { id: lines[0] ?? "", isStopping: lines.length > 1 };
   }
 
   /**
@@ -228,8 +220,6 @@ export class Host<R extends ServiceRun = ServiceRun> {
     return undefined;
   }
 }
-
-const withHostShell = (script: string): string => `${shellFor("quorate_boot_id", "")}${shell}\n${script}\n`;
 
 /** Why a script did not succeed. */
 export function whyNot(reply: Reply): string {

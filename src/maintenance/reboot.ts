@@ -91,11 +91,8 @@ async function continuation(
   }
   if (earlier.current === undefined) return undefined;
   const checks = await Promise.all(requester.runs().map(lookAt));
-  if (
-    checks.every(({ seen }) => Object.values(seen.nodes).every(({ hold }) => hold?.token !== earlier.token))
-  ) {
-    return undefined;
-  }
+  const facts = checks.flatMap(({ seen }) => Object.values(seen.nodes));
+  if (facts.every(({ hold }) => hold?.token !== earlier.token)) return undefined;
   requester.warn(
     `the rolling reboot that began at ${since} stopped at ${earlier.current}; not finished: ${left}. To finish that reboot, run its original command again. ` +
       `To abandon it, run \`quorate maintain ${earlier.current} --done\``,
@@ -112,11 +109,11 @@ interface Answer {
 
 /** The answer, or why the host gives none. Without `ifNeeded`, every host needs a reboot. */
 export async function answerOf(host: Host, ifNeeded: boolean): Promise<Answer | string> {
-  const reply = await host.ask(
+  const lines = await host.ask(
     `quorate_boot_id && ${ifNeeded ? "host_needs_reboot" : "echo yes"} || exit; ! host_has_osds || echo osds`,
   );
-  if (reply.kind !== "exited" || reply.code !== 0) return whyNot(reply);
-  const [boot = "", needs, osds] = new TextDecoder().decode(reply.stdout).trim().split("\n");
+  if (typeof lines === "string") return lines;
+  const [boot = "", needs, osds] = lines;
   return { boot, needs: needs === "yes" || needs === "no" ? needs : "unknown", hasOsds: osds !== undefined };
 }
 

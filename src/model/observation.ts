@@ -199,3 +199,6 @@ export const formerClusters = (nodes: Observation["nodes"]): ReadonlySet<string>
 /** How a person calls it: its node, else its name, else its id. */
 export const memberText = (m: Member): string =>
   m.node ?? (m.name === "" ? `member ${m.id}` : `${m.name} (${m.id})`);
+/** What a playbook gets to write the steps of a change. */
+export const stepContext = ({ desired, policy }: Target, seen: Observation) =>
+  ({ seen, desired, backup: policy.backup !== false, joinTimeoutMs: policy.joinTimeoutMs }) as const;

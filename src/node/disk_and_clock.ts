@@ -70,11 +70,7 @@ export function offsetOf(
 }
 
 /** Only what the time under way cannot explain is told. */
-export function clockNotices(
-  offset: number | undefined,
-  clock: Sent,
-  tookMs = 0,
-): readonly Notice[] {
+export function clockNotices(offset: number | undefined, clock: Sent, tookMs = 0): readonly Notice[] {
   const underway = Math.max(0, clock.receivedMs - clock.sentMs - tookMs);
   if (offset === undefined || Math.abs(offset) - underway / 2 <= 2000) return [];
   const off = `${(Math.abs(offset) / 1000).toFixed(1)} s ${offset > 0 ? "ahead" : "behind"}`;

@@ -21,7 +21,7 @@ export interface Document {
 export function readDocument(stdout: Uint8Array): Document | undefined {
   const text = new TextDecoder().decode(stdout);
   const begin = text.lastIndexOf('\n{"quorate":1,');
-  const found = parsed(text.slice(begin + 1));
+  const found = unlessInvalid((): unknown => JSON.parse(text.slice(begin + 1)));
   if (begin === -1 || !isRecord(found) || !Array.isArray(found.missing) || !Array.isArray(found.services)) {
     return undefined;
   }
@@ -51,7 +51,7 @@ const timesOf = (part: unknown): readonly number[] =>
 /** The answers of a service, or undefined where their sizes and bytes do not agree. */
 function readAnswers({ files, bytes }: Record<string, unknown>): Asks | undefined {
   if (!Array.isArray(files) || typeof bytes !== "string" || files.pop() !== 0) return undefined;
-  const all = fromBase64(bytes);
+  const all = unlessInvalid(() => Uint8Array.fromBase64(bytes));
   if (all === undefined) return undefined;
   const texts = new Map<string, string>();
   const whole = new TextDecoder().decode(all);
@@ -74,10 +74,7 @@ function readAnswers({ files, bytes }: Record<string, unknown>): Asks | undefine
     [...texts].flatMap(([name, code]): readonly [string, Asked][] => {
       const ask = name.replace(/\.code$/, "");
       // `tell` writes no errors, and always a 0. Another answer without them was never asked.
-      const [out, err] = [
-        texts.get(`${ask}.out`),
-        texts.get(`${ask}.err`) ?? (code === "0\n" ? "" : undefined),
-      ];
+      const out = texts.get(`${ask}.out`), err = texts.get(`${ask}.err`) ?? (code === "0\n" ? "" : undefined);
       if (ask === name || out === undefined || err === undefined || !/^\d+\n$/.test(code)) return [];
       return [[ask, { code: codeOf(Number(code)), out, err: err.replace(OS_ERROR, "") }]];
     }),
@@ -92,16 +89,9 @@ const decimal = (value: unknown): number | undefined =>
   typeof value === "string" && /^\d+(\.\d+)?$/.test(value) ? Number(value) : undefined;
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
-function parsed(text: string): unknown {
+function unlessInvalid<T>(decode: () => T): T | undefined {
   try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-function fromBase64(text: string): Uint8Array | undefined {
-  try {
-    return Uint8Array.fromBase64(text);
+    return decode();
   } catch {
     return undefined;
   }

@@ -73,16 +73,9 @@ export const readLatch = (asked: Asked | undefined): Latch | "none" | "unknown" 
     const memberId = lines.get("memberId");
     const voters = names(lines.get("voters"));
     const former = names(lines.get("former")) ?? [];
-    return place && clusterId && memberId && voters
-      ? {
-        ...place,
-        clusterId,
-        memberId,
-        voters,
-        ...(former.length === 0 ? {} : { former }),
-        ...(place.mount === undefined ? { outdated: true } : {}),
-      }
-      : undefined;
+    if (!place || !clusterId || !memberId || !voters) return undefined;
+    const latch = { ...place, clusterId, memberId, voters, ...former.length > 0 && { former } };
+    return place.mount === undefined ? { ...latch, outdated: true } : latch;
   });
 
 export const readIntent = (asked: Asked | undefined): Intent | "none" | "unknown" =>

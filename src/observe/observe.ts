@@ -5,10 +5,11 @@
  * @module
  */
 import { quorumOver } from "../model/network.ts";
-import type { HostNode, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
+import type { HostNode, NodeFacts, ServiceView } from "../model/node.ts";
 import { formerClusters, type Member, type Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Tri } from "../model/tri.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
 import { listsDiffer, serves, truthful } from "../rules/s02_member_list.ts";
 import { foreignData, sameIdsOtherData, selfContradiction, twoClusters } from "../rules/s03_identity.ts";
 import { healthOf, writeFaultOf } from "../rules/s05_health.ts";
@@ -17,11 +18,7 @@ import { matchMembers } from "./match.ts";
 import { withMaintenance } from "./maintenance.ts";
 
 /** What of a plugin's service observing needs. */
-export interface Reader {
-  readonly name: string;
-  claims(member: RecordedMember, node: HostNode): boolean;
-  caughtUp(learner: ServiceView, leader: ServiceView): Tri;
-}
+export type Reader = Pick<Service, "name" | "claims" | "caughtUp">;
 
 export interface Seen {
   /** One entry for every host under `nodes:`. */
@@ -40,53 +37,41 @@ export type Inspection = Pick<Observation, "divergence" | "blocked" | "notices">
  * Views that count: a package's pristine default is no cluster (S1), and one that a person gave up is this service no more,
  * even if it serves (S19).
  */
-function viewsOf(
-  facts: Seen["facts"],
-  former = formerClusters(facts),
-): readonly (readonly [string, ServiceView])[] {
-  return Object.entries(facts).flatMap(([n, { view }]) =>
+const viewsOf = (facts: Seen["facts"], former = formerClusters(facts)) =>
+  Object.entries(facts).flatMap(([node, { view }]) =>
     view !== undefined && view.pristine !== "yes" && !former.has(view.identity?.clusterId ?? "")
-      ? [[n, view]]
+      ? [[node, view] as const]
       : []
   );
-}
 
 /** Compares all vantages. Pure. */
 export function observe(reader: Reader, nodes: readonly HostNode[], seen: Seen): Observation {
   const former = formerClusters(seen.facts);
-  const views = viewsOf(seen.facts, former);
-  const truths = views.filter(([, v]) => truthful(v));
-  const clusterId = truths[0]?.[1].identity?.clusterId;
+  const byNode = viewsOf(seen.facts, former), views = byNode.map(([, v]) => v);
+  const truths = byNode.filter(([, v]) => truthful(v)), trusted = views.filter((v) => truthful(v));
+  const clusterId = trusted[0]?.identity?.clusterId;
   const held = clusterId !== undefined;
 
   // Without quorum a local list is evidence only: the one with the highest applied index is the least old (S2).
-  const source = held
-    ? truths[0]?.[1]
-    : newest(views.map(([, v]) => v).filter((v) => v.members !== undefined));
+  const source = held ? trusted[0] : newest(views.filter((v) => v.members !== undefined));
   const list = source?.members ?? [];
   const cluster = clusterId ?? source?.identity?.clusterId;
   const matched = matchMembers(list, cluster, nodes, seen.facts, reader.claims);
-  const leaderId = newest(
-    views.map(([, v]) => v).filter((v) => v.leaderId !== undefined && v.local === "yes"),
-  )
-    ?.leaderId;
-  const leaderView = views.map(([, v]) => v).find((v) => v.identity?.memberId === leaderId) ??
-    standIn(truths.map(([, v]) => v), list.filter((m) => m.role === "voter").length);
+  const leaderId = newest(views.filter((v) => v.leaderId !== undefined && v.local === "yes"))?.leaderId;
+  const leaderView = views.find((v) => v.identity?.memberId === leaderId) ??
+    standIn(trusted, list.filter((m) => m.role === "voter").length);
 
-  const inQuorum = new Set(truths.flatMap(([, v]) => v.inQuorum ?? []));
-  const ofCluster = truths.map(([, v]) => v).filter((v) => v.identity?.clusterId === cluster);
+  const inQuorum = new Set(trusted.flatMap((v) => v.inQuorum ?? []));
+  const ofCluster = trusted.filter((v) => v.identity?.clusterId === cluster);
   const { blocked, notices } = seen.inspection ?? {};
   const divergence = !held ? undefined : amongMembers(seen.inspection?.divergence, list) ??
-    divergenceOf(list, fingerprintsOf(views.map(([, v]) => v), clusterId));
+    divergenceOf(list, fingerprintsOf(views, clusterId));
   const members = list.map((m): Member => {
     const node = matched.nodeOf.get(m.id);
     const facts = node === undefined ? undefined : seen.facts[node];
     const view = facts?.view?.identity?.memberId === m.id ? facts.view : undefined;
-    const health = healthOf(
-      m,
-      facts,
-      view?.local === "yes" && inQuorum.has(m.id) ? "yes" : seen.peers[m.id] ?? "unknown",
-    );
+    const answers = view?.local === "yes" && inQuorum.has(m.id) ? "yes" : seen.peers[m.id] ?? "unknown";
+    const health = healthOf(m, facts, answers);
     const writeFault = held && health === "healthy" ? writeFaultOf(m, facts, ofCluster) : undefined;
     return {
       ...m,

@@ -5,7 +5,7 @@
  */
 import { classify } from "../classify/classify.ts";
 import type { Verdict } from "../model/change.ts";
-import { memberById, type Memory, type Target, voters } from "../model/observation.ts";
+import { memberById, type Memory, stepContext, type Target, voters } from "../model/observation.ts";
 import type { Looked, PlannedChange, ServicePlan } from "../model/plan.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { refusalOf } from "../playbook/dsl/refused.ts";
@@ -40,13 +40,9 @@ export function planService(
   while (verdict.kind === "change" && changes.length < MOST_CHANGES) {
     const { change } = verdict;
     const { planned, after, started } = planChange(service, target, seen, change, changes.length === 0);
-    const steps = stepsFor(service, target, change, {
-      seen,
-      desired: target.desired,
-      backup: hasBackup(target),
-      joinTimeoutMs: 0,
-    });
-    const bad = refusedAtOnce(steps) ?? badOrder(steps, hasBackup(target) && seen.state === "held");
+    const context = { ...stepContext(target, seen), joinTimeoutMs: 0 };
+    const steps = stepsFor(service, target, change, context);
+    const bad = refusedAtOnce(steps) ?? badOrder(steps, context.backup && seen.state === "held");
     if (bad !== undefined) {
       verdict = { kind: "refused", refusals: [bad] };
       break;
@@ -112,6 +108,5 @@ function refusedAtOnce([first]: readonly Step[]): Refusal | undefined {
   return first?.action.do === "refuse" ? refusalOf(first.action) : undefined;
 }
 
-const hasBackup = (target: Target): boolean => target.policy.backup !== false;
 const refusalsOf = (v: Verdict): readonly Refusal[] =>
   v.kind === "refused" || v.kind === "wait" ? v.refusals : v.kind === "quorumLost" ? [v.refusal] : [];

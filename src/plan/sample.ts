@@ -132,13 +132,12 @@ export function sampleCase(
   const others = desired.filter((n) => n.name !== node.name);
   const all = sampleCluster(target, [...others, node]);
   const without = sampleCluster(target, others);
-  const stale = others.length;
-  const member = (all.members.find((m) => m.node === node.name)) ?? sampleMember(node, stale);
+  const member = sampleMember(node, others.length), running = sampleRunning(node, others.length, desired);
   const facts = (f: Partial<NodeFacts>, health: Member["health"] = "unhealthy"): Observation =>
     recount({
       ...all,
       members: all.members.map((m) => m.node === node.name ? { ...m, health } : m),
-      nodes: { ...all.nodes, [node.name]: { ...sampleRunning(node, stale, desired), ...f } },
+      nodes: { ...all.nodes, [node.name]: { ...running, ...f } },
     });
   const empty = { state: "empty", identity: "none", place } as const;
   switch (kind) {
@@ -159,18 +158,15 @@ export function sampleCase(
     }
     case "retire":
       return {
-        seen: {
-          ...without,
-          nodes: { ...without.nodes, [node.name]: { ...sampleRunning(node, stale, desired), process: "no" } },
-        },
-        change: { case: kind, node, staleId: sampleId(stale) },
+        seen: { ...without, nodes: { ...without.nodes, [node.name]: { ...running, process: "no" } } },
+        change: { case: kind, node, staleId: member.id },
       };
     case "repairCrashed":
       return { seen: facts({ process: "no" }), change: { case: kind, member, node } };
     case "repairWiped":
       return { seen: facts({ process: "no", data: empty }), change: { case: kind, member, node } };
     case "rebuild": {
-      const data = { ...sampleRunning(node, stale, desired).data, state: "damaged" } as const;
+      const data = { ...running.data, state: "damaged" } as const;
       return { seen: facts({ process: "no", data }), change: { case: kind, member, node } };
     }
     case "repairConfig":
@@ -181,15 +177,10 @@ export function sampleCase(
     case "upgrade":
     case "downgrade": {
       const [from, other] = kind === "upgrade" ? ["an older", "a newer"] : ["a newer", "an older"];
+      const to = target.version ?? `${other} version`;
       return {
         seen: facts({}, "healthy"),
-        change: {
-          case: kind,
-          member,
-          node,
-          from: `${from} version`,
-          to: target.version ?? `${other} version`,
-        },
+        change: { case: kind, member, node, from: `${from} version`, to },
       };
     }
     case "prune": {
@@ -208,30 +199,15 @@ export function sampleCase(
     }
     case "recover":
     case "restore": {
-      const clusterIds = [clusterId];
-      const lost: Observation = {
-        ...all,
-        state: "lost",
-        members: [],
-        nodes: {
-          ...all.nodes,
-          ...Object.fromEntries(
-            desired.map((n, i) => [n.name, { ...sampleRunning(n, i, desired), process: "no" as const }]),
-          ),
-        },
-      };
-      const at = desired.findIndex((n) => n.name === node.name);
-      const beginning = {
-        node,
-        others,
-        former: clusterIds,
-        token: "<token>",
-        decided: false,
-        memberId: sampleId(Math.max(at, 0)),
-      };
+      const stopped = desired.map((n, i) =>
+        [n.name, { ...sampleRunning(n, i, desired), process: "no" }] as const
+      );
+      const nodes = { ...all.nodes, ...Object.fromEntries(stopped) };
+      const memberId = sampleId(Math.max(desired.findIndex((n) => n.name === node.name), 0));
+      const beginning = { node, others, former: [clusterId], token: "<token>", decided: false, memberId };
       const snapshot = { path: "snapshot-20260101T120000000Z.snapshot", sha256: "0".repeat(64) };
       return {
-        seen: lost,
+        seen: { ...all, state: "lost", members: [], nodes },
         change: kind === "recover" ? { case: kind, ...beginning } : { case: kind, ...beginning, snapshot },
       };
     }
@@ -280,28 +256,18 @@ export function samplesOf(target: Target, kind: Case, nodeName?: string): readon
   ];
   const first = { about: "", ...usual };
   switch (change.case) {
-    case "bootstrap":
-      return [
-        first,
-        ...fresh,
-        variant("resumed", (f) => ({ ...f, started: place, intent: intentOf(change) })),
-      ];
+    case "bootstrap": {
+      const intent = { token: change.token, members: change.nodes.map((n) => n.name) };
+      return [first, ...fresh, variant("resumed", (f) => ({ ...f, started: place, intent }))];
+    }
     case "add":
       return [first, ...fresh];
     case "remove":
       return [first, as("without its host", { case: "remove", member: change.member })];
-    case "replace":
-      return [
-        first,
-        as("of a dead one", { ...change, dead: true }),
-        as("of one without a host", {
-          case: "replace",
-          member: change.member,
-          node: change.node,
-          dead: true,
-        }),
-        ...fresh,
-      ];
+    case "replace": {
+      const dead = { ...change, dead: true }, { oldNode: _, ...hostless } = dead;
+      return [first, as("of a dead one", dead), as("of one without a host", hostless), ...fresh];
+    }
     case "repairConfig":
       return [
         first,
@@ -336,11 +302,6 @@ export function samplesOf(target: Target, kind: Case, nodeName?: string): readon
       return [first];
   }
 }
-
-const intentOf = (change: Extract<Change, { readonly case: "bootstrap" }>) => ({
-  token: change.token,
-  members: change.nodes.map((n) => n.name),
-});
 
 /** A sample of the case `task` once for each task of the service; any other sample as it is. */
 export const ofTasks = ({ about, seen, change }: Sample, { tasks = [] }: Service): readonly Sample[] =>

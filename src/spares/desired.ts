@@ -21,9 +21,8 @@ import { forbidsChange } from "../rules/changes.ts";
 import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
 import { keepsNobody } from "../rules/s10_move_all.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
-import { isDown, snapshotLeadMs, withDowntime } from "./downtime.ts";
+import { isDown, recentReplacements, snapshotLeadMs, withDowntime, withReplacements } from "./downtime.ts";
 import { failbackVerdict, withoutFormerSpares } from "./failback.ts";
-import { recentReplacements, withReplacements } from "./limit.ts";
 import { recordedNodes, substituted, substitutionsIn } from "./substitution.ts";
 
 /** What becomes of a node that is down. */
@@ -88,9 +87,7 @@ export function withSpares(i: Input): WithSpares {
 }
 
 /** The replacement that will be due soon if nothing changes, so that its snapshot can be taken now (S18). Pure. */
-export function upcomingReplacement(
-  i: Input,
-): Extract<Change, { case: "replace" }> | undefined {
+export function upcomingReplacement(i: Input): Extract<Change, { case: "replace" }> | undefined {
   if (Object.keys(i.memory.down ?? {}).length === 0 || i.request?.do === "failback") return undefined;
   const { policy } = i.target;
   const replaceAfterMs = (policy.replaceAfterMs ?? 0) - snapshotLeadMs(policy);
@@ -105,13 +102,11 @@ export function upcomingReplacement(
 function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook {
   const { replaceAfterMs = 0, replaceLimit = Infinity } = i.target.policy;
   // The limit holds back only removals: a vacant place is always filled.
-  if (
-    memberOn(i.seen, node.name) !== undefined && recentReplacements(i.memory, i.wallMs).length >= replaceLimit
-  ) {
-    return {
-      node,
-      text: `no spare replaces this node, because policy.replaceLimit (${replaceLimit} a day) is reached`,
-    };
+  const isAtLimit = recentReplacements(i.memory, i.wallMs).length >= replaceLimit;
+  if (isAtLimit && memberOn(i.seen, node.name) !== undefined) {
+    const text =
+      `no spare replaces this node, because policy.replaceLimit (${replaceLimit} a day) is reached`;
+    return { node, text };
   }
   const rank = (n: HostNode): number =>
     recordedNodes(i.seen).has(n.name) ? 0 : n.labels["zone"] === node.labels["zone"] ? 1 : 2;

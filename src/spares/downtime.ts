@@ -114,3 +114,31 @@ export function nextDue({ down = {} }: Memory, policy: Policy): number {
     ),
   );
 }
+
+const DAY_MS = 86_400_000;
+
+/** For `policy.replaceLimit`. The member list shows replacements, so those of a killed run or of another manager count too. */
+export const recentReplacements = ({ replaced = [] }: Memory, wallMs: number): readonly number[] =>
+  replaced.filter((at) => Math.abs(wallMs - at) < DAY_MS);
+
+/**
+ * Counts each node that was down and is no longer among `members`, unless no spare is left there, as after a failback. If a spare has
+ * left a vacant place, its replacement was interrupted: the node that is desired there inherits the downtime, and does not wait again.
+ */
+export function withReplacements(
+  { memory, target, seen, wallMs }: Input,
+  members: readonly HostNode[],
+): Memory {
+  const down = { ...memory.down }, { desired, spares = [] } = target;
+  const isOut = ({ name }: HostNode): boolean => memberOn(seen, name) === undefined;
+  const gone = [...desired, ...spares].filter((n) => down[n.name] && isOut(n) && !members.includes(n));
+  if (seen.state !== "held" || gone.length === 0) return memory;
+  const vacant = members.filter((n) => isOut(n) && !down[n.name]);
+  const replaced = [...recentReplacements(memory, wallMs)];
+  for (const node of gone) {
+    const heir = spares.includes(node) ? vacant.shift() : undefined, downtime = down[node.name];
+    if (heir !== undefined && downtime !== undefined) down[heir.name] = downtime;
+    else if (members.some((n) => spares.includes(n))) replaced.push(wallMs);
+  }
+  return { ...memory, down, replaced };
+}

@@ -13,10 +13,7 @@ import type { Substitution } from "./substitution.ts";
 /** A spare stays a member, even a dead one, until the node that it stands in for can join. */
 export function failbackVerdict(i: Input, verdict: Verdict, current: readonly Substitution[]): Verdict {
   if (verdict.kind === "refused") {
-    return {
-      ...verdict,
-      refusals: verdict.refusals.map((r) => advised(r, current)),
-    };
+    return { ...verdict, refusals: verdict.refusals.map((r) => advised(r, current)) };
   }
   if (verdict.kind !== "change" || verdict.change.case !== "remove") return verdict;
   const { node } = verdict.change.member;

@@ -23,11 +23,12 @@ export class Seen {
   readonly ledger: FactCache;
   /** What those who hold the quorum said of members whose own nodes could not be asked (S4). */
   peers: Peers = {};
+  /** The members when the quorum was last seen to be held in this run. */
+  served: readonly Member[] | undefined;
   #inspection: Inspection = {};
   /** To compare all vantages is most of the work between two looks, and is asked for again and again. */
   #last: Compared | undefined;
   #newest: Compared | undefined;
-  #served: readonly Member[] | undefined;
 
   constructor(readonly run: ServiceRun) {
     this.ledger = new FactCache(run.outside.clock, run.service.joinsAs);
@@ -46,7 +47,7 @@ export class Seen {
     this.#last = { turn, peers, seen };
     // Who was removed by a step is gone, whatever the facts still say that were read before it.
     if (seen.state === "held") {
-      this.#served = seen.members;
+      this.served = seen.members;
       this.#forgetRemoved(seen.members);
     }
     return seen;
@@ -76,18 +77,10 @@ export class Seen {
     return this.#newest.seen;
   }
 
-  /** The members when the quorum was last seen to be held in this run. */
-  get served(): readonly Member[] | undefined {
-    return this.#served;
-  }
-
   #compared(known: readonly Known[], peers: Peers): Observation {
     const { service, target } = this.run;
     // In the config's order, whoever answered first: what is judged and told must not depend on that.
-    const place = new Map(target.nodes.map((n, i) => [n.name, i]));
-    const ordered = [...known].sort((a, b) =>
-      (place.get(a.facts.node) ?? 0) - (place.get(b.facts.node) ?? 0)
-    );
+    const ordered = target.nodes.flatMap(({ name }) => known.filter((k) => k.facts.node === name));
     return observe(service, target.nodes, {
       facts: Object.fromEntries(ordered.map((k) => [k.facts.node, k.facts])),
       peers,

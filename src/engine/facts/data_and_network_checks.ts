@@ -6,14 +6,7 @@
  */
 import type { BlockedPath, Path } from "../../model/network.ts";
 import type { Fingerprint, HostNode, Notice } from "../../model/node.ts";
-import {
-  type Member,
-  memberOn,
-  memberText,
-  type Memory,
-  type Observation,
-  voters,
-} from "../../model/observation.ts";
+import { memberOn, memberText, type Memory, type Observation, voters } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { divergenceOf, type Fingerprints } from "../../model/divergence.ts";
 import { fingerprintsOf, type Inspection } from "../../observe/observe.ts";
@@ -25,7 +18,7 @@ import type { View } from "./view.ts";
 const ROUNDS = 3;
 
 /** The voters that serve and whose nodes can be asked. */
-function serving({ target }: ServiceRun, seen: Observation): readonly { member: Member; node: HostNode }[] {
+function serving({ target }: ServiceRun, seen: Observation) {
   return voters(seen).flatMap((member) => {
     const node = target.nodes.find((n) => n.name === member.node);
     const facts = seen.nodes[member.node ?? ""];
@@ -47,23 +40,19 @@ interface DataFindings extends Inspection {
 /** Compares the data of all voters that serve. A healthy voter that cannot be compared with any other gets a warning. */
 export async function compareData(run: ServiceRun, view: View, first: Observation): Promise<DataFindings> {
   const found: Record<string, readonly Fingerprint[]> = {};
-  const add = (more: Fingerprints): void => {
-    for (const [id, prints] of Object.entries(more)) found[id] = [...found[id] ?? [], ...prints];
-  };
-  let seen = first;
-  for (let round = 1;; round++) {
+  for (let round = 1, seen = first;; round++) {
     const asked = serving(run, seen);
     const isThorough = run.service.comparison !== undefined && asked.length > 1;
-    const now = seen;
     const hashes: Fingerprints = Object.fromEntries(
       await Promise.all(
         (isThorough ? asked : []).map(async ({ member, node }) =>
-          [member.id, await run.outside.checks.fingerprints(run.service, node, now)] as const
+          [member.id, await run.outside.checks.fingerprints(run.service, node, seen)] as const
         ),
       ),
     );
-    add(hashes);
-    add(fingerprintsOf(Object.values(seen.nodes).map((f) => f.view), seen.clusterId));
+    for (const [id, prints] of [hashes, reportedIn(seen)].flatMap((more) => Object.entries(more))) {
+      found[id] = [...found[id] ?? [], ...prints];
+    }
     const divergence = divergenceOf(seen.members, found);
     const alone = isThorough ? asked.filter(({ member }) => !isCompared(member.id, hashes)) : [];
     if (alone.length === 0 || round === ROUNDS) {
@@ -158,7 +147,7 @@ export function together(a: Inspection, b: Inspection): Inspection {
 /** Whether this check, or an earlier run, has found different data. Under load a check alone often cannot compare it. */
 export const isInDoubt = (seen: Observation, memory: Memory): boolean =>
   seen.state === "held" && (seen.divergence !== undefined || memory.diverged === true ||
-    divergenceOf(
-        seen.members,
-        fingerprintsOf(Object.values(seen.nodes).map((f) => f.view), seen.clusterId, true),
-      ) !== undefined);
+    divergenceOf(seen.members, reportedIn(seen, true)) !== undefined);
+
+const reportedIn = ({ nodes, clusterId }: Observation, alsoApproximate = false): Fingerprints =>
+  fingerprintsOf(Object.values(nodes).map((f) => f.view), clusterId, alsoApproximate);

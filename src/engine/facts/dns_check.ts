@@ -28,10 +28,7 @@ export async function unfound(
   const fresh = addressed(change).filter(({ address }) => isIP(address) === 0 && !isKnown(seen, address));
   if (fresh.length === 0) return undefined;
   const can = manageable(seen);
-  const members = new Set([
-    ...target.desired.map((n) => n.name),
-    ...seen.members.flatMap((m) => m.node ?? []),
-  ]);
+  const members = new Set([...target.desired.map((n) => n.name), ...seen.members.map((m) => m.node)]);
   const hosts = target.nodes.filter(({ name }) => members.has(name) && can[name]);
   const lost = await Promise.all(fresh.map(async (node) => {
     const others = hosts.filter(({ name }) => name !== node.name);

@@ -11,6 +11,8 @@ import type { Observation } from "../../model/observation.ts";
 import type { Inspection } from "../../observe/observe.ts";
 import { needsComparison } from "../../rules/s27_diverged.ts";
 import type { ServiceRun } from "../outside.ts";
+import type { RunMemory } from "../run_memory.ts";
+import { afterComparison } from "../stored_memory.ts";
 import type { Unable } from "../steps/failed_preflight.ts";
 import { checkNetwork, compareData, coverageOf, together } from "./data_and_network_checks.ts";
 import type { View } from "./view.ts";
@@ -21,12 +23,11 @@ export class Findings {
   #network: string | undefined;
   #found: Inspection = {};
 
-  /** `onCompared` gets the result of each comparison that proves something. */
   constructor(
     readonly view: View,
     readonly unable: Unable,
     readonly emit: (h: Happening) => void,
-    readonly onCompared: (isDiverged: boolean) => Promise<void>,
+    readonly stored: RunMemory,
   ) {}
 
   /** Compares the members' data thoroughly, and returns the observation with the result. */
@@ -39,7 +40,7 @@ export class Findings {
     this.#found = rest;
     // The member that differed may just be down.
     if (found.divergence !== undefined || found.complete) {
-      await this.onCompared(found.divergence !== undefined);
+      await this.stored.write(afterComparison(this.stored.now, found.divergence !== undefined));
     }
     return this.#include(found);
   }

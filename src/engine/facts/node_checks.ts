@@ -7,7 +7,7 @@
 import type { Fleet, Reply } from "../../model/fleet.ts";
 import type { Fingerprint, HostNode, NodeFacts, RecordedMember } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
-import type { Tri } from "../../model/tri.ts";
+import { anyTri, type Tri } from "../../model/tri.ts";
 import { askScript, checkScript, checkTimeoutMs } from "../../node/check.ts";
 import { readAsks, readCheck, unreached } from "../../node/parse.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
@@ -52,10 +52,6 @@ export interface Checks {
   paths(service: Service, query: PathQuery): Promise<PathResult>;
 }
 
-interface Turn {
-  readonly services: Service[];
-  readonly answer: Promise<Answer>;
-}
 interface Answer {
   readonly reply: Reply;
   readonly sentMs: number;
@@ -71,7 +67,7 @@ interface Silent {
 
 /** Checks over a fleet. */
 export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
-  const turns = new Map<string, Turn>();
+  const turns = new Map<string, { readonly services: Service[]; readonly answer: Promise<Answer> }>();
   const silent = new Map<string, Silent>();
 
   const send = async (node: HostNode, services: readonly Service[]): Promise<Answer> => {
@@ -130,9 +126,7 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
       const silent = (m: RecordedMember) => clock.now() - (refusedAt.get(key(m)) ?? -Infinity) < maxAgeMs;
       const open = members.filter((m) => !silent(m));
       const said = open.length === 0 ? [] : await Promise.all(from.map(async (n) => {
-        const script = askScript(placedOn(service, n), service.askPeers(open, n));
-        const reply = await fleet.run(n.name, script, { timeoutMs: PEERS_TIMEOUT_MS });
-        const asks = reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined;
+        const asks = await askOn(fleet, service, n, service.askPeers(open, n), PEERS_TIMEOUT_MS);
         return asks === undefined ? {} : service.readPeers(asks, open);
       }));
       return Object.fromEntries(members.map((m) => {
@@ -144,24 +138,24 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     },
     async survey(service, node, silent) {
       const { survey } = service;
-      if (survey === undefined) return undefined;
-      const script = askScript(placedOn(service, node), survey.ask(node, silent));
-      const reply = await fleet.run(node.name, script, { timeoutMs: SURVEY_TIMEOUT_MS });
-      const asks = reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined;
-      return asks === undefined ? undefined : survey.read(asks, silent);
+      const asks = survey && await askOn(fleet, service, node, survey.ask(node, silent), SURVEY_TIMEOUT_MS);
+      return asks && survey?.read(asks, silent);
     },
     async fingerprints(service, node, seen) {
       const { comparison } = service;
       if (comparison === undefined) return [];
-      const script = askScript(placedOn(service, node), comparison.ask(node, seen));
-      const reply = await fleet.run(node.name, script, { timeoutMs: SURVEY_TIMEOUT_MS });
-      const asks = reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined;
+      const asks = await askOn(fleet, service, node, comparison.ask(node, seen), SURVEY_TIMEOUT_MS);
       return asks === undefined ? [] : comparison.read(asks, node);
     },
     paths: (service, query) => testPaths(fleet, service, query),
   };
 }
 
+/** Runs lines of `ask` on a node. Undefined if it gives no answer. */
+export async function askOn(fleet: Fleet, service: Service, node: HostNode, text: string, timeoutMs: number) {
+  const reply = await fleet.run(node.name, askScript(placedOn(service, node), text), { timeoutMs });
+  return reply.kind === "exited" ? readAsks(reply.stdout, service) : undefined;
+}
+
 /** What one healthy member says is enough for "it answers"; that it does not, all of them have to say. */
-const together = (words: readonly Tri[]): Tri =>
-  words.includes("yes") ? "yes" : words.length > 0 && words.every((w) => w === "no") ? "no" : "unknown";
+const together = (words: readonly Tri[]): Tri => words.length === 0 ? "unknown" : anyTri(words);

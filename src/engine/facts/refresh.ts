@@ -84,7 +84,7 @@ export class Looks {
       const asked = this.#askPeers(about, waiting);
       const proven = asked.then(() => this.#areDead(waiting, about));
       if (hasty && await Promise.race([all.then(() => false), proven])) {
-        waiting.forEach((name) => this.#leave(name));
+        this.hosts(waiting).forEach((node) => this.#leave(node));
       } else await Promise.all([all, asked]);
     }
     await this.#askPeers(about, new Set());
@@ -94,23 +94,17 @@ export class Looks {
   }
 
   async #check(node: HostNode): Promise<void> {
-    if (this.#silent.has(node.name)) {
-      // It has not answered to this moment.
-      this.seen.ledger.looking(node.name)(stillSilent(node));
-      return;
-    }
+    // It has not answered to this moment.
+    if (this.#silent.has(node.name)) return this.seen.ledger.looking(node.name)(stillSilent(node));
     const givenUp = this.#isGivenUp(node.name);
     const look = this.#ask(node);
     // No step waits for it, but it may be back: what is said of the whole cluster waits.
-    if (givenUp) this.#leave(node.name);
+    if (givenUp) this.#leave(node);
     else await look;
   }
 
   /** One look at a node at a time; steps that run side by side share it. */
-  #ask(
-    node: HostNode,
-    { reads = false, toTheEnd = false }: { readonly reads?: boolean; readonly toTheEnd?: boolean } = {},
-  ): Promise<void> {
+  #ask(node: HostNode, { reads = false, toTheEnd = false } = {}): Promise<void> {
     const { ledger } = this.seen;
     const under = this.#under.get(node.name);
     if (under !== undefined && under.after >= ledger.noticed(node.name) && (under.toTheEnd || !toTheEnd)) {
@@ -145,10 +139,9 @@ export class Looks {
   }
 
   /** Goes on without the answer of a node; when it comes it counts from the next look on. */
-  #leave(name: string): void {
-    const [node] = this.hosts([name]);
-    const look = this.#under.get(name)?.look;
-    if (node === undefined || look === undefined) return;
+  #leave(node: HostNode): void {
+    const { name } = node, look = this.#under.get(name)?.look;
+    if (look === undefined) return;
     this.#silent.set(name, look.then(() => void this.#silent.delete(name)));
     this.seen.ledger.looking(name)(stillSilent(node));
   }

@@ -22,13 +22,12 @@ export type Whom = "all" | {
   readonly files: readonly { readonly node: string; readonly fact: Written }[];
 };
 
-const nobody = { service: [], host: [], files: [] } as const;
 /** The record alone. */
-const anyReader: Whom = nobody;
+const anyReader = { service: [], host: [], files: [] } as const;
 
 /** The voters that do not lead. */
 export const followers = (seen: Observation): Whom => ({
-  ...nobody,
+  ...anyReader,
   service: seen.members.flatMap((m) => m.role === "voter" && !m.leader ? m.node ?? [] : []),
 });
 
@@ -48,7 +47,7 @@ export function whomToAsk(probe: Probe, seen: Observation): Whom {
       return forFact(probe.fact, probe.of, seen);
     case "setting":
       // A running service tells some of them, and changes those without a step that writes.
-      return { ...nobody, host: [probe.node], files: [{ node: probe.node, fact: "setting" }] };
+      return { ...anyReader, host: [probe.node], files: [{ node: probe.node, fact: "setting" }] };
     case "quorum":
     case "command":
       return anyReader;
@@ -73,7 +72,7 @@ function forFact(fact: FactName, of: Subject, seen: Observation): Whom {
       return anyReader;
     case "healthy":
       // Of a member on no node of the config only the others can tell.
-      return node === undefined ? "all" : { ...nobody, service: [node] };
+      return node === undefined ? "all" : { ...anyReader, service: [node] };
     case "caughtUp": {
       // Both indexes have to come from one look. For a leader that cannot be asked all who can stand in (`observe.ts`).
       const voters = seen.members.filter((m) =>
@@ -81,26 +80,26 @@ function forFact(fact: FactName, of: Subject, seen: Observation): Whom {
       );
       const leads = voters.filter((m) => m.leader);
       const told = (leads.length > 0 ? leads : voters).map((m) => m.node);
-      return { ...nobody, service: [node, ...told].filter((n) => n !== undefined) };
+      return { ...anyReader, service: [node, ...told].filter((n) => n !== undefined) };
     }
     case "running":
     case "up":
     case "dataEmpty":
     case "dataBlank":
     case "dataPristine":
-      return node === undefined ? anyReader : { ...nobody, host: [node] };
+      return node === undefined ? anyReader : { ...anyReader, host: [node] };
     case "latched":
     case "intended":
     case "markedStarted":
     case "enabled":
     case "fenced":
-      return node === undefined ? anyReader : { ...nobody, host: [node], files: [{ node, fact }] };
+      return node === undefined ? anyReader : { ...anyReader, host: [node], files: [{ node, fact }] };
   }
 }
 
 /** For the rules on an effect, at the place where it runs. */
 export function whomItConcerns(effect: Effect, on: Where, seen: Observation): Whom {
-  const host = (nodes: readonly string[]): Whom => ({ ...nobody, host: nodes });
+  const host = (node: string): Whom => ({ ...anyReader, host: [node] });
   switch (effect.does) {
     case "registersLearner":
     case "promotes":
@@ -116,11 +115,11 @@ export function whomItConcerns(effect: Effect, on: Where, seen: Observation): Wh
     case "forgets":
       return "all";
     case "fences":
-      return memberOn(seen, effect.node) === undefined ? host([effect.node]) : "all";
+      return memberOn(seen, effect.node) === undefined ? host(effect.node) : "all";
     case "starts":
-      return votesByItself(effect) ? "all" : host([effect.node]);
+      return votesByItself(effect) ? "all" : host(effect.node);
     case "setsAside":
-      return effect.rebuilds ? "all" : host([effect.node]);
+      return effect.rebuilds ? "all" : host(effect.node);
     default:
       // Who is well enough to run it has to be seen.
       return on.on === "leader" || on.on === "voter" ? "all" : anyReader;

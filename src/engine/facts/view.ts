@@ -14,6 +14,7 @@ import type { Inspection } from "../../observe/observe.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../../playbook/dsl/evaluate.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
 import { truthful } from "../../rules/s02_member_list.ts";
+import { answerOn } from "./command_probe.ts";
 import type { AppliedEffect, FactCache } from "./fact_cache.ts";
 import { Looks } from "./refresh.ts";
 import type { ServiceRun } from "../outside.ts";
@@ -38,68 +39,27 @@ const LONGEST_POLL_MS = 1_000;
 /** So old may be what was seen on a host that has no part in anything, while the quorum is held. */
 const BYSTANDER_MS = 60_000;
 
-export interface View {
-  /**
-   * Looks at every host of the config that was not seen just now and after all that was done. `hasty`: does not wait for a
-   * host that does not answer once all who hold the quorum have said that its member is dead; it counts as not reached.
-   */
-  observe(hasty?: boolean): Promise<Observation>;
-  /**
-   * What is known once every host has answered that nobody waited for; undefined: there is none. `toTheEnd`: it is the last
-   * word of the run, so that they cannot be reached has to be true at this moment.
-   */
-  awaited(toTheEnd?: boolean): Promise<Observation> | undefined;
-  /** What is known, however old. */
-  readonly newest: Observation;
-  /** These were seen after the last deed, at most `maxAgeMs` ago; the others as they were seen before. */
-  see(whom: Whom, maxAgeMs?: number): Promise<Observation>;
-  /** Whether this member is still dead has to be seen anew on its own host, unless that has answered just now. */
-  recheck(member: string): void;
-  /** What was seen before does not count any more. */
-  invalidate(): void;
-  /** This was done on a node, or was tried: what it changes has to be seen anew, unless its command has proven it. */
-  recordEffect(deed: AppliedEffect): void;
-  /** All of it is old: somebody else may have been at work. */
-  forget(): void;
-  /** Every observation includes these findings, until others replace them. Returns the current one. */
-  include(inspection: Inspection): Observation;
-  /** Hosts that have a part in what comes, beside members, desired ones and those that hold something. */
-  concern(nodes: readonly string[]): void;
-  /** Answers a probe; unknown only after some patience. */
-  ask(probe: Probe): Promise<Tri>;
-  /** Looks until a probe is answered with yes, at `first` to begin with; undefined when `giveUp` says so first. */
-  until(
-    probe: Probe,
-    giveUp: (answer: Tri, seen: Observation) => boolean,
-    first?: Whom,
-  ): Promise<Observation | undefined>;
-}
+export const viewOf = (run: ServiceRun, answer = answerOn(run)): View => new View(run, answer);
 
-/** The view of one run. `answer` runs the command of a probe on its node. */
-export const viewOf = (
-  run: ServiceRun,
-  answer: (probe: CommandProbe, seen: Observation) => Promise<Tri>,
-): View => new CachedView(run, answer);
-
-class CachedView implements View {
+export class View {
   readonly #seen: Seen;
   readonly #cache: FactCache;
   readonly #looks: Looks;
   #concerned: readonly string[] = [];
   #looked = false;
 
-  constructor(
-    readonly run: ServiceRun,
-    readonly answer: (probe: CommandProbe, seen: Observation) => Promise<Tri>,
-  ) {
+  constructor(readonly run: ServiceRun, readonly answer: ReturnType<typeof answerOn>) {
     this.#seen = new Seen(run);
     this.#cache = this.#seen.ledger;
     this.#looks = new Looks(run, this.#seen);
   }
 
+  /**
+   * Looks at every host of the config that was not seen just now and after all that was done. `hasty`: does not wait for a
+   * host that does not answer once all who hold the quorum have said that its member is dead; it counts as not reached.
+   */
   async observe(hasty = false): Promise<Observation> {
-    const { nodes } = this.run.target;
-    const first = !this.#looked;
+    const { nodes } = this.run.target, first = !this.#looked;
     this.#looked = true;
     // Nothing was found on the others when the run began, and nothing that is done concerns them: only time makes that old,
     // and who has begun something there since is the next run's. Without a quorum every host is part of the proof (S1).
@@ -121,30 +81,32 @@ class CachedView implements View {
     return (hasty ? undefined : await this.awaited()) ?? this.#seen.now;
   }
 
+  /**
+   * What is known once every host has answered that nobody waited for; undefined: there is none. `toTheEnd`: it is the last
+   * word of the run, so that they cannot be reached has to be true at this moment.
+   */
   awaited(toTheEnd = false): Promise<Observation> | undefined {
-    const ledger = this.#cache;
     const { names, answered } = this.#looks.left;
     // Who answered while the others were looked at is not waited for any more, and has not been seen yet.
     const late = this.run.target.nodes.map((n) => n.name).filter((n) =>
-      ledger.reached(n) === undefined || (toTheEnd && ledger.reached(n) === false)
+      this.#cache.reached(n) === undefined || (toTheEnd && this.#cache.reached(n) === false)
     );
     if (names.length + late.length === 0) return undefined;
     return answered.then(async () => {
       // What came late may be older than what was done meanwhile, and what the others said may be old by now.
       const old = [...names, ...late, ...this.#part()].filter((n) =>
-        ledger.reached(n) === false ? toTheEnd : !ledger.knowsService(n, JUST_NOW_MS)
+        this.#cache.reached(n) === false ? toTheEnd : !this.#cache.knowsService(n, JUST_NOW_MS)
       );
       await this.#looks.at(this.#looks.hosts(old), { maxAgeMs: JUST_NOW_MS, toTheEnd });
       return this.#seen.now;
     });
   }
 
-  see(whom: Whom, maxAgeMs = FRESH_MS): Promise<Observation> {
-    return this.#see(whom, maxAgeMs, false);
-  }
-
-  async #see(whom: Whom, maxAgeMs: number, alsoWritten: boolean): Promise<Observation> {
-    const ledger = this.#cache;
+  /**
+   * These were seen after the last deed, at most `maxAgeMs` ago; the others as they were seen before. `alsoWritten`: and after
+   * Quorate last wrote a file there.
+   */
+  async see(whom: Whom, maxAgeMs = FRESH_MS, alsoWritten = false): Promise<Observation> {
     const reader = whom === "all" ? undefined : this.#reader(whom.service);
     // Where nobody has served in this run there is no record to read, and what runs and lies on a host its own word tells:
     // not to ask the others lets a node start while those that started before it wait for it. A quorum that was seen and
@@ -154,10 +116,10 @@ class CachedView implements View {
     if (whom !== "all" && (reader !== undefined || alone)) {
       await this.#looks.at(
         this.#looks.hosts([
-          ...whom.service.filter((n) => !ledger.knowsService(n, maxAgeMs)),
-          ...whom.host.filter((n) => !ledger.knowsHost(n, maxAgeMs)),
-          ...whom.files.filter(({ node, fact }) => ledger.wrote(node, fact)).map(({ node }) => node),
-          ...(reader === undefined || ledger.knowsRecord(reader, maxAgeMs) ? [] : [reader]),
+          ...whom.service.filter((n) => !this.#cache.knowsService(n, maxAgeMs)),
+          ...whom.host.filter((n) => !this.#cache.knowsHost(n, maxAgeMs)),
+          ...whom.files.filter(({ node, fact }) => this.#cache.wrote(node, fact)).map(({ node }) => node),
+          ...(reader === undefined || this.#cache.knowsRecord(reader, maxAgeMs) ? [] : [reader]),
         ]),
         { maxAgeMs, strangers: false },
       );
@@ -174,16 +136,18 @@ class CachedView implements View {
     // the quorum was held and is not seen any more, the others have a part in it, too.
     for (let looks = 0; looks < 2; looks++) {
       const old = this.#looks.hosts([...this.#voting(), ...named]).filter(({ name }) =>
-        (alsoWritten && ledger.wrote(name)) || !ledger.knowsService(name, maxAgeMs)
+        (alsoWritten && this.#cache.wrote(name)) || !this.#cache.knowsService(name, maxAgeMs)
       );
       await this.#looks.at(old, { maxAgeMs });
     }
     return this.#seen.now;
   }
 
+  /** What is known, however old. */
   get newest(): Observation {
     return this.#seen.newest;
   }
+  /** Whether this member is still dead has to be seen anew on its own host, unless that has answered just now. */
   recheck(member: string): void {
     const node = memberById(this.newest, member)?.node;
     // A silent host says nothing against what the others said seconds ago: then each of them is looked at anew.
@@ -193,29 +157,35 @@ class CachedView implements View {
       this.#cache.recheck(node);
     }
   }
+  /** What was seen before does not count any more. */
   invalidate(): void {
     this.#cache.invalidate();
   }
+  /** This was done on a node, or was tried: what it changes has to be seen anew, unless its command has proven it. */
   recordEffect(deed: AppliedEffect): void {
     this.#cache.recordEffect(deed, this.#seen.now);
   }
+  /** All of it is old: somebody else may have been at work. */
   forget(): void {
     this.#looked = false;
     this.invalidate();
   }
+  /** Every observation includes these findings, until others replace them. Returns the current one. */
   include(inspection: Inspection): Observation {
     this.#seen.inspection = inspection;
     return this.#seen.now;
   }
+  /** Hosts that have a part in what comes, beside members, desired ones and those that hold something. */
   concern(nodes: readonly string[]): void {
     this.#concerned = nodes;
   }
 
+  /** Answers a probe; unknown only after some patience. */
   async ask(probe: Probe): Promise<Tri> {
     const { clock } = this.run.outside;
     const since = clock.now();
     for (let looks = 1;; looks++) {
-      const said = await this.#judge(probe, await this.#see(whomToAsk(probe, this.newest), FRESH_MS, true));
+      const said = await this.#judge(probe, await this.see(whomToAsk(probe, this.newest), FRESH_MS, true));
       const patient = looks < UNKNOWN_LOOKS || clock.now() - since < UNKNOWN_PATIENCE_MS;
       if (said !== "unknown" || !patient) return said;
       await clock.sleep(POLL_MS);
@@ -223,11 +193,12 @@ class CachedView implements View {
     }
   }
 
+  /** Looks until a probe is answered with yes, at `first` to begin with; undefined when `giveUp` says so first. */
   async until(probe: Probe, giveUp: (answer: Tri, seen: Observation) => boolean, first?: Whom) {
     const { clock } = this.run.outside;
     let pauseMs = POLL_MS;
     for (let whom = first ?? whomToAsk(probe, this.newest);; whom = whomToAsk(probe, this.newest)) {
-      const seen = await this.#see(whom, FRESH_MS, true);
+      const seen = await this.see(whom, FRESH_MS, true);
       const said = await this.#judge(probe, seen);
       if (said === "yes") return seen;
       if (giveUp(said, seen)) return undefined;

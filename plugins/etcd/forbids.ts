@@ -11,7 +11,7 @@ import { wouldMove } from "./settings/data_dir_moved.ts";
 import { untold } from "./settings/unwritable_settings.ts";
 import { notWhole } from "./settings/nested_data.ts";
 import type { Bound } from "./context.ts";
-import { broughtBy, forFirst, forJoining, hasNone } from "./upgrade/version_to_install.ts";
+import { broughtBy, hasNone, versionForBootstrap, versionForJoin } from "./upgrade/version_to_install.ts";
 import { cancelForbids } from "./upgrade/cancel.ts";
 import { etcdForbids, startOf } from "./versions/rules.ts";
 import { unreadableCrl } from "./versions/crl.ts";
@@ -41,8 +41,8 @@ export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, 
 function withoutProgram(bound: Bound, change: Change, seen: Observation): Refusal | undefined {
   const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped";
   const bare = change.case === "bootstrap"
-    ? change.nodes.find((n) => hasNone(n, seen) && forFirst(bound, n, seen) === undefined)
-    : joins && hasNone(change.node, seen) && forJoining(bound.etcd, change.node, seen) === undefined
+    ? change.nodes.find((n) => hasNone(n, seen) && versionForBootstrap(bound, n, seen) === undefined)
+    : joins && hasNone(change.node, seen) && versionForJoin(bound.etcd, change.node, seen) === undefined
     ? change.node
     : undefined;
   return bare && {

@@ -22,7 +22,7 @@ import { cancelDowngrade } from "./upgrade/cancel.ts";
 import { downgradeSteps } from "./upgrade/downgrade.ts";
 import { install, startOrRollBack, startTogetherOrRollBack, upgradeSteps } from "./upgrade/steps.ts";
 import { checkDataForJoin, checkDataForRestart } from "./upgrade/v2_store_and_learners.ts";
-import { forFirst, programOf } from "./upgrade/version_to_install.ts";
+import { versionForBootstrap, versionToStart } from "./upgrade/version_to_install.ts";
 
 export type { Bound };
 
@@ -38,7 +38,7 @@ const ctl = (c: Context, format?: "json", leaving?: q.Member) =>
 const setKeys = ({ options: o }: Context) => sh`etcd_set_keys ${o.unit} ${o.envFile}`;
 /** A node without etcd gets this version in a bootstrap. */
 const firstVersion = (n: q.HostNode, c: Context) =>
-  forFirst({ etcd: c.options, version: c.version }, n, c.seen);
+  versionForBootstrap({ etcd: c.options, version: c.version }, n, c.seen);
 
 const operations = {
   context: contextOf,
@@ -71,7 +71,13 @@ const operations = {
     return [q.registerStep(n, add, { retry, undo })];
   },
   configure: (n, c) => {
-    const settings = initialSettings(n, c.options, "existing", derived("initialCluster"), programOf(n, c));
+    const settings = initialSettings(
+      n,
+      c.options,
+      "existing",
+      derived("initialCluster"),
+      versionToStart(n, c),
+    );
     return [q.configureStep(n, layout(c), sh`${setKeys(c)} ${settings}`)];
   },
   catchUp: (n, c) => [q.waitInSync(n, c.joinTimeoutMs), ...restartWithoutWrapper(n, c), sealStep(n, c)],

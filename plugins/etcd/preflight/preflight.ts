@@ -33,14 +33,20 @@ import { inTransition } from "../settings/tls_transition.ts";
 import type { Context } from "../context.ts";
 import { writeUnit } from "../shared_steps.ts";
 import { initialSettings, settingWords } from "../settings/first_start.ts";
-import { programOf } from "../upgrade/version_to_install.ts";
+import { versionToStart } from "../upgrade/version_to_install.ts";
 
 export function preflight(n: HostNode, c: Context, change: Change) {
   const { options: o, seen } = c;
   const peers = seen.members.flatMap((m) =>
     m.role === "voter" && m.health === "healthy" && m.node !== n.name ? m.peerUrls : []
   );
-  const settings = initialSettings(n, o, "new", `${memberName(n.name, o)}=${peerUrl(n, o)}`, programOf(n, c));
+  const settings = initialSettings(
+    n,
+    o,
+    "new",
+    `${memberName(n.name, o)}=${peerUrl(n, o)}`,
+    versionToStart(n, c),
+  );
   return [
     ...writeUnit(n, c),
     ...readdress(n, seen, o),

@@ -44,7 +44,7 @@ import { snapshot, startTogether, transfer } from "../shared_steps.ts";
 import { clearForceNewCluster } from "../settings/force_new_cluster.ts";
 import { again, bring, startsIt, wholeWay } from "./install.ts";
 import { cancelDowngrade } from "./cancel.ts";
-import { forJoining } from "./version_to_install.ts";
+import { versionForJoin } from "./version_to_install.ts";
 import { readable, readAsVoters, written } from "./v2_store_and_learners.ts";
 import { renameOn } from "./renamed_variables.ts";
 import { detailsOf } from "../details.ts";
@@ -140,7 +140,7 @@ export const clean = (n: HostNode, { service, options }: Context) =>
   });
 
 /** Installs a version that fits the members on a new node. No etcd runs there, so the former program is deleted at once. */
-export const install = (n: HostNode, c: Context, version = forJoining(c.options, n, c.seen)) =>
+export const install = (n: HostNode, c: Context, version = versionForJoin(c.options, n, c.seen)) =>
   given(version, (one) => [...bring(n, one, c), clean(n, c)]);
 
 /** What the title adds if etcd cannot go back after this restart. */

@@ -19,7 +19,7 @@ import {
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import { URLS } from "../late_values.ts";
 import type { Context } from "../context.ts";
-import { forJoining } from "./version_to_install.ts";
+import { versionForJoin } from "./version_to_install.ts";
 import { minorIn } from "./next_version.ts";
 
 /** Checks the data of every member before the first one is upgraded: 3.6 cannot read all data, and reads some differently. */
@@ -35,7 +35,7 @@ const isTo306 = (from: string | undefined, to: string | undefined): boolean =>
 
 /** The same before a new node joins members of 3.5 with 3.6: it gets their data, so it could do the same harm as an upgrade. */
 export function checkDataForJoin(n: HostNode, c: Context) {
-  const next = minorIn(forJoining(c.options, n, c.seen) ?? installedOn(n, c));
+  const next = minorIn(versionForJoin(c.options, n, c.seen) ?? installedOn(n, c));
   const older = c.seen.members.some((m) => m.node !== n.name && minorIn(m.version) === 305);
   return given(next === 306 && older && c, prepared);
 }

@@ -24,11 +24,11 @@ import { startOf } from "../versions/rules.ts";
 export function broughtBy(options: EtcdOptions, change: Change, seen: Observation): string | undefined {
   if (change.case === "upgrade" || change.case === "downgrade") return change.to;
   const start = startOf(change);
-  return start?.how === "join" ? forJoining(options, start.node, seen) : undefined;
+  return start?.how === "join" ? versionForJoin(options, start.node, seen) : undefined;
 }
 
 /** The version to install on a new node: exactly that of the members, else the newest available one of their minor version. */
-export function forJoining(options: EtcdOptions, node: HostNode, seen: Observation): string | undefined {
+export function versionForJoin(options: EtcdOptions, node: HostNode, seen: Observation): string | undefined {
   const running = versionsIn(seen.members.filter((m) => m.node !== node.name).map((m) => m.version))
     .toSorted(compareVersions);
   const [oldest, newest] = [running.at(0), running.at(-1)];
@@ -41,14 +41,16 @@ export function forJoining(options: EtcdOptions, node: HostNode, seen: Observati
 }
 
 /** The version that a node has when it joins. */
-export const programOf = (node: HostNode, s: { readonly options: EtcdOptions; readonly seen: Observation }) =>
-  forJoining(s.options, node, s.seen) ?? s.seen.nodes[node.name]?.installed;
+export const versionToStart = (
+  node: HostNode,
+  s: { readonly options: EtcdOptions; readonly seen: Observation },
+) => versionForJoin(s.options, node, s.seen) ?? s.seen.nodes[node.name]?.installed;
 
 /**
  * The version to install on a node of a first cluster that has no etcd: that of the other nodes, else the newest that
  * `version:` allows.
  */
-export function forFirst(
+export function versionForBootstrap(
   { etcd, version }: { readonly etcd: EtcdOptions; readonly version?: string | undefined },
   node: HostNode,
   seen: Observation,

@@ -1,6 +1,6 @@
 /** The program that a node gets before it joins. */
 import assert from "node:assert/strict";
-import { forFirst, forJoining } from "../../../../plugins/etcd/upgrade/version_to_install.ts";
+import { versionForBootstrap, versionForJoin } from "../../../../plugins/etcd/upgrade/version_to_install.ts";
 import { cluster, host, target } from "../../core_samples.ts";
 import { options } from "../options.ts";
 
@@ -15,7 +15,7 @@ function joins(installed: string | undefined, running: string): string | undefin
     members: Object.fromEntries(["n1", "n2", "n3"].map((name, i) => [name, { version: runs[i] }])),
     nodes: { n4: installed === undefined ? none : { installed } },
   });
-  return forJoining({ ...options, archives }, host("n4"), seen);
+  return versionForJoin({ ...options, archives }, host("n4"), seen);
 }
 
 Deno.test("a node that joins gets the members' version where its own does not fit them", () => {
@@ -44,7 +44,7 @@ Deno.test("a first cluster begins with the newest version that the config asks f
     const seen = cluster(t, "", {
       nodes: { n1: n1 === undefined ? none : { installed: n1 }, n2: none, n3: none },
     });
-    return forFirst({ etcd: { ...options, archives }, version }, host("n2"), seen);
+    return versionForBootstrap({ etcd: { ...options, archives }, version }, host("n2"), seen);
   };
   assert.equal(first(undefined, undefined), "3.6.17");
   assert.equal(first("3.5", undefined), "3.5.33");

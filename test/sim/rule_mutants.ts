@@ -479,7 +479,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S24",
     "without a quorum who is not seen in the record is not recorded",
     ["test/unit/playbook/evaluate_test.ts"],
-    edit("src/playbook/dsl/evaluate.ts", '      if (seen.state !== "held") return "unknown";', ""),
+    edit("src/playbook/dsl/evaluate.ts", 'if (seen.state !== "held") return "unknown";', ""),
   ),
   mutant(
     "S25",

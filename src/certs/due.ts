@@ -6,8 +6,9 @@
 import type { HostNode } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import type { CertificateStep } from "../model/request.ts";
 import { certificateStep } from "../playbook/certificates.ts";
-import { type Step, titleOf } from "../playbook/dsl/step.ts";
+import { titleOf } from "../playbook/dsl/step.ts";
 import { needsRestart, type NodeWork, type Situation, workOf, workText } from "./due_files.ts";
 import { refusalOf } from "./error.ts";
 import { inventoriesIn, loadedUntil, rotationLine, rotationMark } from "./inventory.ts";
@@ -18,7 +19,7 @@ export interface Due {
   /** As it is after `marks`. Undefined if the signer cannot be read, or the requested phase is not allowed yet. */
   readonly s?: Situation;
   /** They record the requested phase of a rotation before any file changes. One such mark is enough to resume. */
-  readonly marks: readonly Step[];
+  readonly marks: readonly CertificateStep[];
   readonly nodes: readonly NodeWork[];
   /** The members that will still run with expired files afterwards. */
   readonly expired: readonly HostNode[];

@@ -6,10 +6,11 @@
  */
 import type { Scene } from "../engine/steps/step_context.ts";
 import type { NodeFacts } from "../model/node.ts";
+import type { CertificateStep } from "../model/request.ts";
 import { certificateStep, endpointOf, inTurn, proofOf } from "../playbook/certificates.ts";
 import type { Leaf } from "../playbook/contract/capabilities/certificates.ts";
 import { type Command, derived, sh } from "../playbook/dsl/command.ts";
-import { refuse, type Step, step } from "../playbook/dsl/step.ts";
+import { refuse, step } from "../playbook/dsl/step.ts";
 import { type Certificate, endOf, isIssuedBy, pemOf, rootsOf, timeText } from "./certificate.ts";
 import { hasLoaded, type NodeWork, renewalTime, rotationOf, type Situation } from "./due_files.ts";
 import { CertificateError, refusalOf } from "./error.ts";
@@ -37,7 +38,7 @@ export async function installation(
   s: Situation,
   work: NodeWork,
   seen: Clocks,
-): Promise<{ readonly steps: readonly Step[] } & Pick<Scene, "sign" | "values">> {
+): Promise<{ readonly steps: readonly CertificateStep[] } & Pick<Scene, "sign" | "values">> {
   const { on, bundles, renewals } = work, { node } = on;
   const values = new Map(
     bundles.flatMap(({ path, cas }) => cas.length > 0 ? [[contentOf(path), pemOf(cas)]] : []),

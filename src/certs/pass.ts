@@ -17,10 +17,10 @@ import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberText, type Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import type { CertificateStep } from "../model/request.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
 import { isJoint, quiet } from "../playbook/dsl/effect_traits.ts";
 import { settled } from "../playbook/dsl/probe.ts";
-import type { Step } from "../playbook/dsl/step.ts";
 import { paused } from "../rules/s23_paused.ts";
 import { unclearCluster } from "../rules/unclear_cluster.ts";
 import { dueOn } from "./due.ts";
@@ -28,7 +28,7 @@ import { isUrgent } from "./due_files.ts";
 import { expiredRestarts, restartStep } from "./expired_restart.ts";
 import { installation } from "./installation.ts";
 import { inventoriesIn, type Inventory, runsExpired } from "./inventory.ts";
-import { type ManagedRun, viewWithFiles } from "./situation.ts";
+import { amended, type ManagedRun, viewWithFiles } from "./situation.ts";
 
 /** How long a restarted member is waited for, before the next one is judged. */
 const REJOIN_MS = 60_000;
@@ -168,10 +168,11 @@ export class CertificatePass implements Preparation {
   /** Returns whether the change is complete. */
   async #change(
     nodes: readonly HostNode[],
-    steps: readonly Step[],
+    own: readonly CertificateStep[],
     issuer?: Partial<Scene>,
   ): Promise<boolean> {
     const names = nodes.map(({ name }) => name), scene = { ...this.#scene, ...issuer };
+    const steps = amended(this.run, scene.view.newest, nodes, own);
     // A step that takes one vote away needs the locks of a majority, as in any other change.
     scene.locks.narrowTo(steps.every(({ effect }) => quiet(effect) || isJoint(effect)) ? names : undefined);
     const end = await runChange(scene, { case: CERTIFICATES, subject: names.join(",") }, steps);

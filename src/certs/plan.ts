@@ -15,7 +15,7 @@ import { needsRestart } from "./due_files.ts";
 import { restartStep } from "./expired_restart.ts";
 import { installation } from "./installation.ts";
 import { loadedUntil } from "./inventory.ts";
-import type { ManagedRun } from "./situation.ts";
+import { amended, type ManagedRun } from "./situation.ts";
 
 export async function planWithCertificates(
   run: ManagedRun,
@@ -44,13 +44,12 @@ export async function plannedSteps(
   seen: Observation,
 ): Promise<readonly PlannedStep[]> {
   const { s, marks, nodes, expired } = due;
-  const installations = s ? await Promise.all(nodes.map((work) => installation(run, s, work, seen))) : [];
-  return [
-    ...marks,
-    ...installations.flatMap(({ steps }) => steps),
-    ...expired.map((n) => restartStep(run, [n])),
-  ]
-    .map((step) => ({ ...planStep(step, seen, run.service, run.target), skip: false }));
+  const steps = [...amended(run, seen, s?.inventories.map(({ node }) => node) ?? [], marks)];
+  for (const work of nodes) {
+    if (s) steps.push(...amended(run, seen, [work.on.node], (await installation(run, s, work, seen)).steps));
+  }
+  steps.push(...expired.flatMap((n) => amended(run, seen, [n], [restartStep(run, [n])])));
+  return steps.map((step) => ({ ...planStep(step, seen, run.service, run.target), skip: false }));
 }
 
 /** The result of a check, with the marks that the installation will leave. */

@@ -9,6 +9,9 @@ import type { ServiceRun } from "../engine/outside.ts";
 import { memberText, type Observation } from "../model/observation.ts";
 import type { Certificates, Issue } from "../playbook/contract/capabilities/certificates.ts";
 import { CERTIFICATES, listFiles, withFiles } from "../playbook/certificates.ts";
+import type { CertificateStep } from "../model/request.ts";
+import { hostChange } from "../plan/requests.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import type { Command } from "../playbook/dsl/command.ts";
 import { renderCommand } from "../playbook/dsl/render.ts";
 import type { Inventory } from "./inventory.ts";
@@ -32,6 +35,20 @@ export type ManagedRun = CertificateRun & {
 export function filesOn({ service }: ManagedRun, node: HostNode): { own: Certificates; files: Command } {
   const { certificates: own = service.certificates, name, unit } = placedOn(service, node);
   return { own, files: withFiles(own, name, unit) };
+}
+
+/** These steps, as the playbook's case `certificates` amends them. */
+export function amended(
+  { service, target }: ManagedRun,
+  seen: Observation,
+  nodes: readonly HostNode[],
+  steps: readonly CertificateStep[],
+): readonly Step[] {
+  const [first] = nodes,
+    context = { seen, desired: target.desired, backup: false, joinTimeoutMs: target.policy.joinTimeoutMs };
+  return first === undefined || steps.length === 0
+    ? []
+    : service.steps(hostChange(seen, first, { do: "certificates", nodes, steps }), context);
 }
 
 /** Throws CertificateError if the signer's certificates cannot be read. Without `seen`, no member counts as unread. */

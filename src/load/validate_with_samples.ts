@@ -4,14 +4,14 @@
  *
  * @module
  */
-import type { RequestedWork } from "../model/request.ts";
+import { CERTIFICATE_STEPS, type RequestedWork } from "../model/request.ts";
 import type { Problem } from "../config/config.ts";
 import { nearest } from "../config/did_you_mean.ts";
 import { type Case, caseNames, type Changes, isCase } from "../model/change.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import { ofTasks, type Sample, samplesOf } from "../plan/sample.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { baseId, type Step } from "../playbook/dsl/step.ts";
+import { baseId, type Step, step, wait } from "../playbook/dsl/step.ts";
 import { BACKUP, backupStepIds } from "../playbook/standard/backup.ts";
 import { extended } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
@@ -151,6 +151,11 @@ const REQUEST_CASES = new Map<string, RequestedWork>([
   ["rebootHost", { do: "rebootHost", boot: "1" }],
   ["runOnHost", { do: "runOnHost", command: "true", timeoutMs: 1_000 }],
   ["forget", { do: "forget", cluster: "1", unit: "a", process: "a", dataDir: "/a" }],
+  ["certificates", {
+    do: "certificates",
+    nodes: [],
+    steps: CERTIFICATE_STEPS.map((id) => step(id, wait({ ask: "quorum" }))),
+  }],
 ]);
 
 function idsOf(

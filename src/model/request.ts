@@ -4,6 +4,8 @@
  * @module
  */
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
+import type { HostNode } from "./node.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 
 interface Requests {
   /** Stops the member on `node`, and marks it as in maintenance. `extend`: takes over the mark of an earlier request. */
@@ -64,9 +66,21 @@ interface HostWorks {
     readonly process: string;
     readonly dataDir: string;
   };
+  /** `steps`: those that `src/certs` has found due on these nodes. */
+  readonly certificates: { readonly nodes: readonly HostNode[]; readonly steps: readonly CertificateStep[] };
 }
 
-/** Work on a host that involves no running member. Each is a case of the playbook. */
+export const CERTIFICATE_STEPS = [
+  "mark-rotation",
+  "sign-server",
+  "sign-peer",
+  "sign-client",
+  "install",
+  "restart",
+] as const;
+export type CertificateStep = Step<`${typeof CERTIFICATE_STEPS[number]}${"" | `:${string}`}`>;
+
+/** Work on a host that is the same for every service. Each is a case of the playbook. */
 export type HostWork<K extends keyof HostWorks = keyof HostWorks> = {
   readonly [One in K]: { readonly do: One } & HostWorks[One];
 }[K];

@@ -33,7 +33,12 @@ export function stepsFor(
   return withStartChecks([...kill, ...steps], service, target, change, context.seen);
 }
 
-const TASK_NAMES = { rebootHost: "reboot", runOnHost: "command", forget: "forget" } as const;
+const TASK_NAMES = {
+  rebootHost: "reboot",
+  runOnHost: "command",
+  forget: "forget",
+  certificates: "certificates",
+} as const;
 
 /** Work on a host as a change. */
 export const hostChange = (seen: Observation, on: HostNode, work: HostWork): Change =>
@@ -55,7 +60,10 @@ function requestedSteps(
   requested: RequestedWork,
   context: StepContext,
 ): readonly Step[] {
-  if (requested.do === "rebootHost" || requested.do === "runOnHost" || requested.do === "forget") {
+  if (
+    requested.do === "rebootHost" || requested.do === "runOnHost" || requested.do === "forget" ||
+    requested.do === "certificates"
+  ) {
     return service.steps({ ...task, case: "task" }, context);
   }
   const settled = waitSettled("wait-all", [task.node], context.seen);

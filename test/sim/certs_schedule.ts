@@ -2,7 +2,8 @@
  * One seed of certificate work: a renewal, an expiry, a rotation of the CA, a join or a bootstrap, while managers are killed and
  * hosts fail. Odd seeds play etcd, even ones ZooKeeper. `deno run -A test/sim/certs_schedule.ts FIRST LAST` plays a range.
  */
-import { etcd } from "../../plugins/etcd/mod.ts";
+import { type Cases, extend, node, nothing, run, sh, step } from "../../mod.ts";
+import { etcd, etcdPlaybook } from "../../plugins/etcd/mod.ts";
 import { ownSettings } from "../../plugins/etcd/settings/desired_settings.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import { firstSettings } from "../../plugins/zookeeper/settings/drift.ts";
@@ -36,6 +37,17 @@ const issue = { ca: "pki", lifetime: LIFETIME_MS };
 const policy = { stabilizeMs: 0, deadlineMs: 300_000, joinTimeoutMs: 60_000, backup: false } as const;
 const HOUR_MS = 3_600_000;
 
+/** Every schedule of etcd also runs a step of an operator's playbook. */
+const playbook = extend(etcdPlaybook, {
+  certificates: {
+    after: {
+      install: (
+        f,
+      ) => [step("notify", run(sh`true`), { on: node(f.node), effect: nothing, idempotent: true })],
+    },
+  },
+});
+
 function subjectOf(isEtcd: boolean, members: string, hosts: string) {
   const t = targetOf(members, hosts, { ...policy, replaceAfterMs: 600_000 });
   const target = { ...t, spares: t.nodes.slice(t.desired.length) },
@@ -46,7 +58,8 @@ function subjectOf(isEtcd: boolean, members: string, hosts: string) {
       ...etcdOptions,
       tls: { ...files, clientCertAuth: true, peerClientCertAuth: true, issue },
     };
-    const service = etcd.bind({ ...binding, options }), model = modelOf({ plugin: etcd, options })!;
+    const service = etcd.bind({ ...binding, options }, playbook as Cases<unknown>),
+      model = modelOf({ plugin: etcd, options })!;
     return { target, service, model, settings: (n: HostNode) => ownSettings(options, n) };
   }
   const stores = {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { certificateMutants } from "./certs_mutants.ts";
-import { playCertificates } from "./certs_schedule.ts";
+import { planAndRenew, playCertificates } from "./certs_schedule.ts";
 import { edited } from "./plant.ts";
 
 Deno.test("members keep trusting each other through renewals, rotations and joins, and converge", async () => {
@@ -12,6 +12,15 @@ Deno.test("members keep trusting each other through renewals, rotations and join
   }
   const wanted = ["renewal", "expiry", "expired CA", "rotation", "join", "a manager is killed"];
   assert.deepEqual(wanted.filter((kind) => !seen.has(kind)), []);
+});
+
+Deno.test("a step that a playbook adds after the installation is planned and run", async () => {
+  const { plan, trace } = await planAndRenew(1);
+  assert.match(
+    plan.certificateSteps?.map(({ id }) => id).join(" ") ?? "",
+    /sign-server:(n\d) install:\1 notify/,
+  );
+  assert.match(trace.join("\n"), /(n\d) +install:\1 [^]*\1 +notify \(nothing\)/);
 });
 
 Deno.test("the bugs for the certificate simulator can still be planted", () => {

@@ -38,6 +38,7 @@ const entries: readonly Entry[] = [
   "rebootHost",
   "runOnHost",
   "forget",
+  "certificates",
   "backup",
 ];
 
@@ -212,6 +213,9 @@ export function stepsOf<O>(
     if (work.do === "rebootHost") return (cases.rebootHost ?? hostCases.rebootHost)({ ...work, ...about });
     if (work.do === "runOnHost") return (cases.runOnHost ?? hostCases.runOnHost)({ ...work, ...about });
     if (work.do === "forget") return (cases.forget ?? hostCases.forget)({ ...work, ...about });
+    if (work.do === "certificates") {
+      return (cases.certificates ?? hostCases.certificates)({ ...work, ...about });
+    }
   }
   if (change.case === "task") return taskSteps(cases, { ...change, ...rest });
   const all: { readonly [K in Case]?: CaseSteps<K, O> } = cases;

@@ -51,4 +51,6 @@ export const hostCases = {
       },
     ),
   ],
+
+  certificates: (f: HostCases["certificates"]) => f.steps,
 } as const;

@@ -158,17 +158,16 @@ export function casesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
     ...op.rejoin(f.node, c, f),
   ];
 
-  /** `repairWiped` if the member is removed, and its node joins with a new id. */
+  /** `repairWiped` if the member is removed, and its node joins with a new id. The removal comes first, because a later run could not tell two entries of one node apart. */
   const joinAgain = (f: ChangeOf<"repairWiped">, c: C) => [
     ...op.preflight(f.node, c, f),
     ...lane("backup", op.snapshot(c, f.member)),
     ...lane(f.node.name, [fence(f.node, layout(c, f.node))]),
     mustBeEmpty(f.node, isBlank(f.node, c)),
-    ...removesDeadAfterSync ? [] : op.remove(f.member, c),
+    ...op.remove(f.member, c),
     ...given(isBlank(f.node, c), () => [setAside(f.node, f.member.id, layout(c, f.node))]),
     ...op.stage(f.node, c, f),
     ...learn(f, c),
-    ...removesDeadAfterSync ? op.remove(f.member, c) : [],
     ...op.promote(f.node, c, f),
   ];
 

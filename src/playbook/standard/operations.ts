@@ -87,7 +87,7 @@ export interface ServiceTraits<C> {
   readonly layout: (context: C, node: HostNode) => ServiceLayout;
   /** Independent steps run in parallel, such as the snapshot and `stage`, or the last wait and the latches. */
   readonly parallel?: true;
-  /** A dead or wiped member is removed only when its replacement is in sync. Default: before the replacement is registered. */
+  /** A dead member is removed only when its replacement is in sync. Default: before the replacement is registered. */
   readonly removesDeadAfterSync?: true;
   /**
    * Whether the member shares its process or data directory with something that must keep running. Such a node only gains and

@@ -34,10 +34,10 @@ Deno.test("a learner that no command registers is started, and promoted when it 
   assert.equal(ids("add", "n4"), "stage configure start-existing wait-in-sync promote");
 });
 
-Deno.test("with removesDeadAfterSync, a dead or wiped member is removed right before the promotion", () => {
+Deno.test("with removesDeadAfterSync, a dead member is removed right before the promotion, and a wiped one first", () => {
   const learn = "stage configure start-existing wait-in-sync";
   assert.equal(ids("replace", "n2", "of a dead one"), `${learn} remove fence set-aside promote`);
-  assert.equal(ids("repairWiped", "n2"), `fence must-be-empty ${learn} remove promote`);
+  assert.equal(ids("repairWiped", "n2"), `fence must-be-empty remove ${learn} promote`);
 });
 
 Deno.test("a node that shares its process only loses its vote, and is never fenced", () => {

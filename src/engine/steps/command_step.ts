@@ -163,8 +163,9 @@ export async function act(
       kind: "failed",
       failure: failure({ on, text }, reply, quoted(scene, step, said)),
     };
-    // The members may serve again by now, and must not all be interrupted a second time.
-    if (isJoint(step.effect)) return failed;
+    // The members may serve again by now, and must not all be interrupted a second time. A second installation would
+    // delete the former files, which a failed one restores.
+    if (isJoint(step.effect) || writesCertificates(step.effect)) return failed;
     // A step that would be tried again is left to the next run: what it is part of must not be undone for that.
     const broken = brokenOff(scene);
     if (reply.kind === "lost" || reply.kind === "timedOut") {

@@ -11,6 +11,7 @@ import type { HostNode } from "../../model/node.ts";
 import type { HostWork } from "../../model/request.ts";
 import { hostChange, stepsFor } from "../../plan/requests.ts";
 import { badOrder } from "../../rules/order.ts";
+import { needsLocks, notInMaintenance } from "../../rules/quorum/s06_maintenance.ts";
 import { answerOn } from "../facts/command_probe.ts";
 import { viewOf } from "../facts/view.ts";
 import { nodeLocksOnly } from "../lease.ts";
@@ -41,7 +42,9 @@ export async function runHostWork(
   const all = stepsFor(service, target, change, context);
   const at = all.findIndex(({ effect }) => effect.does === "maintains");
   const steps = isLast || at < 0 ? all : all.slice(0, at);
-  if (steps.length === 0) return { outcome: "steady", changed: 0 };
+  // The work affects every service on the host, also one that sends no step.
+  const refusal = notInMaintenance(seen, node.name) ?? needsLocks(steps, node.name) ?? badOrder(steps, false);
+  if (steps.length === 0 && refusal === undefined) return { outcome: "steady", changed: 0 };
 
   let reply: Reply | undefined;
   const locks: Locks = {
@@ -50,7 +53,6 @@ export async function runHostWork(
       Promise.resolve({ kind: "held", session: unlocked(run.outside.fleet, name, (found) => reply = found) }),
   };
   const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
-  const refusal = badOrder(steps, false);
   const end = refusal === undefined
     ? await runChange(scene, { case: change.case, subject: subjectOf(change) }, steps)
     : { kind: "refused", refusal } as const;

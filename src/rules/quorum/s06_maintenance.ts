@@ -6,6 +6,7 @@
  */
 import { memberOn, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
 
 export function notInMaintenance(seen: Observation, node: string): Refusal | undefined {
   const facts = seen.nodes[node];
@@ -16,5 +17,20 @@ export function notInMaintenance(seen: Observation, node: string): Refusal | und
     evidence: `${node} is not in maintenance, or its maintenance has expired, so its vote may be needed`,
     unblock: "run the same command again",
     reason: { kind: "notServing", node },
+  };
+}
+
+/** S20: such work holds no lock, so a step that a playbook adds to it must not affect the service. */
+export function needsLocks(steps: readonly Step[], node: string): Refusal | undefined {
+  const step = steps.find(({ effect }) =>
+    effect.does !== "nothing" && !(effect.does === "maintains" && effect.node === node)
+  );
+  return step && {
+    rule: "S20",
+    evidence:
+      `step ${step.id} of the playbook has the effect ${step.effect.does}, but work on the host ${node} holds no lock`,
+    unblock:
+      "add only steps with the effect `nothing` to rebootHost and runOnHost; put other steps into stopMember",
+    reason: { kind: "wrongStep", step: step.id },
   };
 }

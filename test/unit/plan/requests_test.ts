@@ -1,15 +1,17 @@
 /** What `--dry-run` shows for each request. */
 import assert from "node:assert/strict";
-import { extend, node, nothing, run, sh, step } from "../../../mod.ts";
+import { extend, node, nothing, restarts, run, sh, step } from "../../../mod.ts";
 import { etcd, etcdPlaybook } from "../../../plugins/etcd/mod.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import { subjectOf } from "../../../src/model/change.ts";
 import type { Request } from "../../../src/model/request.ts";
 import { afterMarks } from "../../../src/plan/forecast.ts";
 import { planService } from "../../../src/plan/plan.ts";
+import { hostCases } from "../../../src/playbook/standard/host_cases.ts";
+import { needsLocks } from "../../../src/rules/quorum/s06_maintenance.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { bound } from "../../../src/testing/subject.ts";
-import { cluster, input, target } from "../core_samples.ts";
+import { cluster, host, input, target } from "../core_samples.ts";
 
 const three = target("n1 n2 n3"), healthy = cluster(three, "n1 n2 n3");
 const hold = { token: "ab", by: "ops", why: "", cluster: healthy.clusterId!, untilMs: 9e12 };
@@ -71,4 +73,14 @@ Deno.test("the plan of a reboot has the steps that a playbook adds, and no reboo
 Deno.test("S6 allows work on a host only while its member is in maintenance", () => {
   const rule = (node: string) => forbidsEffect(inMaintenance, { does: "maintains", node })?.rule;
   assert.deepEqual(["n2", "n3", "n4"].map(rule), [undefined, "S6", undefined]);
+});
+
+Deno.test("work on a host holds no lock, so it has no step that affects another member", () => {
+  const restart = (name: string) =>
+    step("restart", run(sh`x`), { on: node(host(name)), effect: restarts(host(name)), idempotent: true });
+  assert.equal(
+    needsLocks([...hostCases.rebootHost({ node: host("n2"), boot: "1" }), restart("n3")], "n2")?.rule,
+    "S20",
+  );
+  assert.equal(needsLocks(hostCases.rebootHost({ node: host("n2"), boot: "1" }), "n2"), undefined);
 });

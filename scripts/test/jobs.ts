@@ -50,7 +50,7 @@ const groups: Readonly<Record<string, Group>> = {
 
 /** These vary what other tests on real hosts show. A whole run has them only with `--long`, to save time. */
 const VARIATIONS: ReadonlySet<string> = new Set(
-  `adopt_zookeeper begins_again bootstrap_killed comeback fleets forms frozen managers partition_add slow_start`
+  `adopt_zookeeper begins_again bootstrap_killed fleets forms frozen managers partition_add slow_start`
     .split(/\s+/).map((name) => `test/lab/${name}_test.ts`),
 );
 

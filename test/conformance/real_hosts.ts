@@ -12,7 +12,6 @@ import { long } from "../lab/scope.ts";
 import type { Adapter } from "./adapter.ts";
 import { scenariosOf } from "./scenarios.ts";
 import { Suite } from "./scene.ts";
-import type { Step } from "./steps.ts";
 import type { Fault, Result, Testbed } from "./testbed.ts";
 
 const WATCH = fileURLToPath(new URL("../effects/main.ts", import.meta.url));
@@ -32,26 +31,14 @@ export function conformsOnHosts(adapter: Adapter, usual: string, { effects = fal
     await using site = await adapter.up(long || only ? 5 : 4);
     const suite = new Suite(
       adapter,
-      new RealHosts(adapter, site, effects || Deno.args.includes("--effects")),
+      new RealHosts(site, effects || Deno.args.includes("--effects")),
     );
     await suite.play(t, chosen);
     if (effects && only === undefined) suite.mustHaveSeenEachEffect();
   });
 }
 
-/** A step of an adapter's own scenario that needs the real hosts. */
-export const withSite = <S extends Managed>(
-  kind: { readonly prototype: S },
-  step: (site: S, ...scene: Parameters<Step>) => unknown,
-): Step =>
-async (scene) => {
-  const { bed } = scene;
-  assert.ok(bed instanceof RealHosts && Object.prototype.isPrototypeOf.call(kind.prototype, bed.site));
-  await step(bed.site as S, scene);
-};
-
 class RealHosts implements Testbed {
-  readonly kind = "hosts";
   readonly hosts: readonly string[];
   readonly service: string;
   #config = "";
@@ -59,7 +46,7 @@ class RealHosts implements Testbed {
   /** Writes all the time, from the first acknowledged write until it is judged. */
   #client: Client | "judged" | undefined;
 
-  constructor(readonly adapter: Adapter, readonly site: Managed, readonly checksEffects: boolean) {
+  constructor(readonly site: Managed, readonly checksEffects: boolean) {
     this.hosts = site.lab.hosts.map(({ name }) => name);
     this.service = site.service;
   }
@@ -90,6 +77,12 @@ class RealHosts implements Testbed {
         sleep 0.2
         case $(systemctl show -p ActiveState,SubState --value ${unit} | tr '\\n' -) in failed-*|*auto-restart-) exit 0; esac
       done; exit 1`;
+    const dropIns = `/etc/systemd/system/${unit}.service.d`;
+    const startLate = `set -e; mkdir -p ${dropIns}
+      printf '%s\\n' '[Service]' Restart=no 'ExecStartPre=+/bin/test -e /run/late' >${dropIns}/late.conf
+      printf '%s\\n' '[Unit]' After=ssh.service '[Service]' 'ExecStart=/bin/sh -c "sleep 8; touch /run/late"' \\
+        '[Install]' WantedBy=multi-user.target >/etc/systemd/system/late.service
+      touch /run/late; systemctl -q enable late`;
     const heal = async () => {
       await lab.heal(host);
       // TCP would stay silent for as long again as the cut has lasted.
@@ -112,6 +105,7 @@ class RealHosts implements Testbed {
       unmanaged: [() => lab.cutManagement(host), () => lab.heal(host)],
       latchLost: [sh(`rm /var/lib/quorate/${site.service}/latch`)],
       marksLost: [sh("rm -r /var/lib/quorate")],
+      startsLate: [sh(startLate), sh(`rm ${dropIns}/late.conf; systemctl -q disable late`)],
       oldData: [sh(`for day in 1 2; do mkdir -p ${data}.quorate-2020010\${day}T000000Z-c1-m1/member; done`)],
     };
   }
@@ -190,22 +184,9 @@ class RealHosts implements Testbed {
   memberId(host: string): Promise<string> {
     return this.site.memberId(host);
   }
-  version(): Promise<string> {
-    return assert.fail("`deno task upgrades` changes versions on real hosts");
-  }
-  certificate(host: string): Promise<string> {
-    const address = `${this.site.address(host)}:${this.adapter.tls?.port}`;
-    return this.site.lab.must(
-      host,
-      `openssl s_client -connect ${address} </dev/null | openssl x509 -noout -serial`,
-    );
-  }
   async process(host: string): Promise<string | undefined> {
     const pid = await this.site.lab.must(host, `systemctl show -p MainPID --value ${this.site.unitOn(host)}`);
-    return pid === "0" ? undefined : `${pid} of ${await this.bootId(host)}`;
-  }
-  bootId(host: string): Promise<string> {
-    return this.site.bootId(host);
+    return pid === "0" ? undefined : `${pid} of ${await this.site.bootId(host)}`;
   }
   fingerprint(): Promise<string> {
     return this.site.revisions();

@@ -12,13 +12,12 @@
  * @module
  */
 import type { Adapter } from "./adapter.ts";
-import type { Testbed } from "./testbed.ts";
 import * as step from "./steps.ts";
 import { type Scenario, scenario, type Scenarios } from "./steps.ts";
 
 const { config, members, fault, faultEnds, anotherManager, killedAfter, findLeader } = step;
 const { applies, becomes, converges, exits, leavesAlone, needs, refuses, rollsOver } = step;
-const { changesVersion, prunes, remember, restarted, rebooted, rejoined, retired, newCluster } = step;
+const { changesVersion, prunes, remember, restarted, rejoined, retired, newCluster } = step;
 const { hasDataAside, leads, serve, steady, stopped, writes } = step;
 
 export const onHosts = (one: Scenario): Scenario => ({ ...one, only: "hosts" });
@@ -345,12 +344,14 @@ const requests: Scenarios = {
     restarted(""),
   ),
   // Simulated hosts report no boot id. test/sim/maintenance_test.ts plays the steps of a reboot.
-  "reboot: each host is rebooted, the leader last": onHosts(scenario(
-    remember,
-    leavesAlone(0, "reboot --dry-run", "($follower, $other|$other, $follower), $leader"),
-    exits(0, "reboot"),
-    rebooted("all"),
-  )),
+  "reboot: each host is rebooted, the leader last, although two members cannot start at first": onHosts(
+    scenario(
+      fault("startsLate", "follower other"),
+      leavesAlone(0, "reboot --dry-run", "($follower, $other|$other, $follower), $leader"),
+      step.rebootsEach(exits(0, "reboot")),
+      faultEnds("startsLate", "follower other"),
+    ),
+  ),
   "rebuild: a member gets a new copy of the data": scenario(
     leavesAlone(0, "rebuild $service $follower --dry-run", "rebuild"),
     exits(0, "rebuild $service $follower"),
@@ -387,11 +388,15 @@ const requests: Scenarios = {
     needs("backup", "backup $service"),
     leavesAlone(0, "backup $service --dry-run", "backup"),
     leavesAlone(0, "backup $service", "(?<!not )verified: "),
+    step.leavesNoBackupFiles,
   )),
   // test/sim/certs_test.ts has a simulator of its own for certificates.
   "certs: each member gets a new certificate": onHosts(scenario(
     needs("certs", "certs renew $service"),
-    step.renewsCertificates,
+    step.withSigner,
+    converges(),
+    leavesAlone(0, "certs renew $service --dry-run"),
+    step.renewsCertificates(exits(0, "certs renew $service")),
   )),
 };
 
@@ -425,8 +430,7 @@ const destructive: Scenarios = {
       IMPATIENT,
       needs("restore", "restore $service --yes-lose-writes"),
       exits(0, "backup $service"),
-      fault("wiped", "all"),
-      exits(0, "restore $service --yes-lose-writes"),
+      step.losesAWrite(fault("wiped", "all"), exits(0, "restore $service --yes-lose-writes")),
       newCluster,
     )),
   },
@@ -447,7 +451,7 @@ const destructive: Scenarios = {
  * The scenarios of an adapter that this kind of testbed can play, in their order. `keys` selects some of them; left out: all.
  * Throws if a key is unknown.
  */
-export function scenariosOf(adapter: Adapter, kind: Testbed["kind"], keys?: readonly string[]): Scenarios {
+export function scenariosOf(adapter: Adapter, kind: Scenario["only"], keys?: readonly string[]): Scenarios {
   const all = Object.entries({ ...cases, ...faults, ...requests, ...adapter.scenarios, ...destructive });
   const keyOf = (name: string): string => name.slice(0, name.indexOf(":"));
   const unknown = keys?.find((key) => all.every(([name]) => keyOf(name) !== key));

@@ -20,8 +20,8 @@ export class Scene {
   readonly ids = new Map<string, string>();
   /** At the start of the scenario, by host. */
   readonly newestAside = new Map<string, string | undefined>();
-  /** The processes and boots when `remember` was last called, by host. */
-  readonly remembered = new Map<string, { readonly process: string | undefined; readonly boot: string }>();
+  /** The processes when `remember` was last called, by host. */
+  readonly processes = new Map<string, string | undefined>();
   more: More = {};
   /** The plugin has refused a feature that it lacks, so the remaining steps do not apply. */
   isOver = false;

@@ -6,6 +6,7 @@
  */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
+import type { Chosen } from "../../src/config/config.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import { applyService } from "../../src/engine/apply.ts";
 import { type Request, toRebuild } from "../../src/model/request.ts";
@@ -39,12 +40,12 @@ const HOUR_MS = 3_600_000;
 const REST_MS = 20_000;
 
 export class Simulator implements Testbed {
-  readonly kind = "simulator";
   readonly hosts = ["n1", "n2", "n3", "n4", "n5"];
   readonly service = "simulated";
   #world!: World;
   #manager = new Manager("manager");
-  #config: { readonly members: readonly string[]; readonly more: More } = { members: ["n1"], more: {} };
+  /** The config, or its problems. */
+  #chosen: Chosen | string = "there is no config";
   /** By host: puts the data back that a wipe has taken. */
   readonly #unwipe = new Map<string, () => void>();
   #runs = 0;
@@ -53,31 +54,23 @@ export class Simulator implements Testbed {
 
   constructor(readonly adapter: Adapter, readonly installed: string | undefined, readonly seed = 1) {}
 
-  #chosen() {
-    const { plugin, options } = this.adapter.simulator, { members, more } = this.#config;
+  configure(members: readonly string[], more: More): void {
+    const { plugin, options } = this.adapter.simulator;
     const nodes = Object.fromEntries(this.hosts.map((name, at) => [name, { host: `192.0.2.${at + 1}` }]));
     const services = { [this.service]: serviceConfig(plugin.name, members, options, more) };
-    const { config, problems } = parseConfig(stringify({ version: 1, nodes, services }), "quorate.yaml", [
-      plugin,
-    ]);
-    const [service] = config?.services ?? [];
-    return config && service ? { config, service } : JSON.stringify(problems);
+    const text = stringify({ version: 1, nodes, services });
+    const { config, problems } = parseConfig(text, "quorate.yaml", [plugin]), service = config?.services[0];
+    this.#chosen = config && service ? { config, service } : JSON.stringify(problems);
   }
 
   async reset(version = this.installed): Promise<void> {
     // The model reads the options once.
     this.configure(["n1"], { options: this.adapter.toReplaceDeadHost ?? {} });
-    const chosen = this.#chosen();
+    const chosen = this.#chosen;
     assert.ok(typeof chosen !== "string", `${chosen}`);
     const { model, target, service } = simulationFor(chosen).subject;
-    const installed = version ?? model.versions[0] ?? "";
-    const world = this.#world = new World(
-      new Random(this.seed),
-      target.nodes,
-      model,
-      installed,
-      service.dataDir,
-    );
+    const world = new World(new Random(this.seed), target.nodes, model, version ?? "1.0", service.dataDir);
+    this.#world = world;
     world.begins = (_, { does }) => void (does !== "nothing" && this.#commands++);
     this.switchManager();
     this.adapter.simulator.prepare?.(world);
@@ -167,16 +160,13 @@ export class Simulator implements Testbed {
 
   // ---- Quorate --------------------------------------------------------------------------------------------------------
 
-  configure(members: readonly string[], more: More): void {
-    this.#config = { members, more };
-  }
   switchManager(): void {
     this.#manager = new Manager("manager");
   }
 
   /** A new process on the management node, or the problems of the config. */
   #start(request?: Request): { readonly process: Run; readonly run: ServiceRun } | string {
-    const chosen = this.#chosen();
+    const chosen = this.#chosen;
     if (typeof chosen === "string") return chosen;
     const { service, target } = bind(chosen.config, chosen.service, undefined, request);
     const simulated = modelOf(chosen.service)
@@ -296,18 +286,12 @@ export class Simulator implements Testbed {
   memberId(host: string): Promise<string> {
     return Promise.resolve(this.#world.host(host).own.disk?.memberId ?? assert.fail(`${host} has no data`));
   }
-  version(host: string): Promise<string> {
-    return Promise.resolve(`${this.#world.cluster.view(this.#world.host(host)).version}`);
-  }
-  certificate(): Promise<string> {
-    return assert.fail("these simulated hosts have no certificates");
+  version(host: string): string | undefined {
+    return this.#world.cluster.view(this.#world.host(host)).version;
   }
   process(host: string): Promise<string | undefined> {
     const { process, turn } = this.#world.host(host);
     return Promise.resolve(process ? `${turn}` : undefined);
-  }
-  bootId(host: string): Promise<string> {
-    return Promise.resolve(`${this.#world.host(host).boots}`);
   }
   fingerprint(): Promise<string> {
     return Promise.resolve(`${this.#commands} commands`);

@@ -6,7 +6,7 @@
  */
 import assert from "node:assert/strict";
 import { told } from "../effects/watch.ts";
-import type { More } from "../lab/managed.ts";
+import { Managed, type More } from "../lab/managed.ts";
 import type { Feature } from "./adapter.ts";
 import type { Scene } from "./scene.ts";
 import type { Fault, Result } from "./testbed.ts";
@@ -32,7 +32,15 @@ const inTurn = (...steps: readonly Step[]): Step => async (scene) => {
   for (const step of steps) await step(scene);
 };
 
-export const ifOnHosts = (step: Step): Step => (s) => s.bed.kind === "hosts" ? step(s) : undefined;
+export const ifOnHosts = (step: Step): Step => (s) => s.bed.site && step(s);
+
+/** A step that needs the real hosts, which must be of this class. */
+export const withSite =
+  <S extends Managed>(kind: { readonly prototype: S }, step: (site: S, s: Scene) => unknown): Step =>
+  async (s) => {
+    assert.ok(Object.prototype.isPrototypeOf.call(kind.prototype, s.bed.site ?? {}));
+    await step(s.bed.site as S, s);
+  };
 
 // ---- the config -------------------------------------------------------------------------------------------------------
 
@@ -42,12 +50,20 @@ export const config =
   ({ spares, ...more }: Omit<More, "spares"> & { readonly spares?: string }): Step => (s) =>
     s.configure(s.members, { ...more, ...spares && { spares: s.hosts(spares) } });
 
+export const withSigner: Step = (s) => config({ options: s.suite.adapter.tls?.options ?? {} })(s);
 export const mayReplaceDeadHost: Step = (s) =>
   s.configure(s.members, { ...s.more, options: s.suite.adapter.toReplaceDeadHost ?? {} });
 
 // ---- faults -----------------------------------------------------------------------------------------------------------
 
-const HARMLESS: readonly Fault[] = ["startedByHand", "unmanaged", "latchLost", "marksLost", "oldData"];
+const HARMLESS: readonly Fault[] = [
+  "startedByHand",
+  "startsLate",
+  "unmanaged",
+  "latchLost",
+  "marksLost",
+  "oldData",
+];
 
 /** If a majority is left, it then acknowledges a write that these hosts miss. */
 export const fault = (kind: Fault, roles: string): Step => async (s) => {
@@ -69,7 +85,11 @@ export const faultEnds = (kind: Fault, roles: string): Step => async (s) => {
 };
 
 export const anotherManager: Step = (s) => s.bed.switchManager();
-export const killedAfter = (step: string): Step => (s) => s.bed.killAfter(s.fill(step));
+/** `apply` is killed when this step is done. The hosts of `cutOff` are cut off at once. */
+export const killedAfter = (step: string, cutOff = ""): Step => async (s) => {
+  await s.bed.killAfter(s.fill(step));
+  for (const host of s.hosts(cutOff)) await s.bed.cause("cutOff", host);
+};
 /** The role `leader` goes to the host that leads now. */
 export const findLeader: Step = async (s) => {
   const [before, now] = [s.host("leader"), await s.bed.leader(s.members)];
@@ -185,7 +205,7 @@ export const changesVersion = (kind: "upgrade" | "downgrade"): Step => async (s)
     await inTurn(config({ version, policy }), needs(kind, "apply", config({})))(s);
     if (s.isOver) return;
     await applies(kind)(s);
-    for (const host of s.members) assert.equal(await s.bed.version(host), version);
+    for (const host of s.members) assert.equal(s.bed.version?.(host), version);
   }
 };
 
@@ -224,22 +244,54 @@ export const rejoined = (role: string): Step => async (s) => {
 export const newCluster: Step = (s) => s.ids.clear();
 
 export const remember: Step = async (s) => {
-  for (const host of s.members) {
-    s.remembered.set(host, { process: await s.bed.process(host), boot: await s.bed.bootId(host) });
+  for (const host of s.members) s.processes.set(host, await s.bed.process(host));
+};
+
+/** Since `remember`, exactly these of the members without a fault have a new process. */
+export const restarted = (roles: string): Step => async (s) => {
+  for (const host of s.members.filter((one) => !s.down.has(one))) {
+    const isNew = await s.bed.process(host) !== s.processes.get(host);
+    assert.equal(isNew, s.hosts(roles).includes(host), `whether ${host} was restarted`);
   }
 };
 
-/** Since `remember`, exactly these of the members without a fault have a new process, or a host that has booted again. */
-const renewed = (what: "process" | "boot") => (roles: string): Step => async (s) => {
-  const changed: string[] = [];
-  for (const host of s.members.filter((one) => !s.down.has(one))) {
-    const now = what === "boot" ? await s.bed.bootId(host) : await s.bed.process(host);
-    if (now !== s.remembered.get(host)?.[what]) changed.push(host);
-  }
-  assert.deepEqual(changed.sort(), s.hosts(roles).toSorted(), `hosts with a new ${what}`);
-};
-export const restarted = renewed("process");
-export const rebooted = renewed("boot");
+/** On real hosts, these steps change what `read` returns for each member. */
+const renews = (
+  read: (site: Managed, host: string, s: Scene) => Promise<string>,
+  ...steps: readonly Step[]
+) =>
+  withSite(Managed, async (site, s) => {
+    const before = await Promise.all(s.members.map((host) => read(site, host, s)));
+    await inTurn(...steps)(s);
+    for (const [at, host] of s.members.entries()) {
+      assert.notEqual(await read(site, host, s), before[at], host);
+    }
+  });
+
+export const rebootsEach = (step: Step): Step => renews((site, host) => site.bootId(host), step);
+
+export const renewsCertificates = (step: Step): Step =>
+  renews((site, host, { suite }) => {
+    const address = `${site.address(host)}:${suite.adapter.tls?.port}`;
+    return site.lab.must(
+      host,
+      `openssl s_client -connect ${address} </dev/null | openssl x509 -noout -serial`,
+    );
+  }, step);
+
+/** A write is acknowledged, and is gone after these steps. */
+export const losesAWrite = (...steps: readonly Step[]): Step =>
+  withSite(Managed, async (site, s) => {
+    assert.ok(await site.note(s.host("leader"), "late"));
+    await inTurn(...steps)(s);
+    assert.ok(!(await site.noted(s.host("leader"))).has("late"));
+  });
+
+export const leavesNoBackupFiles = withSite(Managed, async ({ lab }, s) => {
+  const list =
+    "ls -d /var/lib/quorate/*/backup 2>/dev/null; systemctl list-units --no-legend 'quorate-backup*'";
+  assert.equal((await lab.each(s.members, list)).join(""), "");
+});
 
 /** The command succeeds with one change on each member, and the former leader comes last. */
 export const rollsOver = (line: string): Step => async (s) => {
@@ -256,13 +308,4 @@ export const prunes = (role: string): Step => async (s) => {
   const [, newer, ...own] = await s.bed.setAside(s.host(role));
   await applies("prune")(s);
   assert.deepEqual(await s.bed.setAside(s.host(role)), [newer, ...own.slice(-1)]);
-};
-
-/** With a signer in the config, `certs renew` makes each member present another certificate. */
-export const renewsCertificates: Step = async (s) => {
-  const presented = () => Promise.all(s.members.map((host) => s.bed.certificate(host)));
-  await inTurn(config({ options: s.suite.adapter.tls?.options ?? {} }), converges())(s);
-  const before = await presented();
-  await inTurn(leavesAlone(0, "certs renew $service --dry-run"), exits(0, "certs renew $service"))(s);
-  assert.deepEqual((await presented()).filter((serial) => before.includes(serial)), []);
 };

@@ -5,7 +5,7 @@
  */
 import type { Happening } from "../../src/model/event.ts";
 import type { WatchedChange } from "../effects/watch.ts";
-import type { More } from "../lab/managed.ts";
+import type { Managed, More } from "../lab/managed.ts";
 
 export type Fault =
   /** The service is stopped cleanly. */
@@ -28,6 +28,8 @@ export type Fault =
   | "cutOff"
   /** Only the management node cannot reach the host. */
   | "unmanaged"
+  /** After a boot, the unit fails until 8 s after SSH is up, as if it lacked a mount. systemd does not try again. */
+  | "startsLate"
   | "latchLost"
   | "marksLost"
   /** Two more data directories are set aside on the host. */
@@ -41,7 +43,8 @@ export interface Result {
 }
 
 export interface Testbed {
-  readonly kind: "simulator" | "hosts";
+  /** Left out: the hosts are simulated. */
+  readonly site?: Managed;
   readonly hosts: readonly string[];
   readonly service: string;
 
@@ -74,13 +77,10 @@ export interface Testbed {
   /** The cluster has every acknowledged write. `isLast`: a client that writes all the time is stopped and judged too. */
   mustHaveWrites(members: readonly string[], isLast: boolean): Promise<void>;
   memberId(host: string): Promise<string>;
-  version(host: string): Promise<string>;
-  /** The serial number of the certificate that this host's member presents. */
-  certificate(host: string): Promise<string>;
+  /** Left out on real hosts, where `deno task upgrades` changes versions. */
+  version?(host: string): string | undefined;
   /** Changes with each start of the service on this host; undefined while no process runs. */
   process(host: string): Promise<string | undefined>;
-  /** Changes with each boot of this host. */
-  bootId(host: string): Promise<string>;
   /** Changes when Quorate changes anything on any host. */
   fingerprint(): Promise<string>;
   /** The data directories that are set aside on this host, the newest last. */

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
 import { until } from "../../lab/mod.ts";
-import { Monitors } from "./ceph_kit.ts";
 import { Site } from "./kit.ts";
 import { s3Server, withSignals } from "./maintenance_kit.ts";
 import type { Managed, Ran } from "./managed.ts";
@@ -118,11 +117,4 @@ furtherTest("ZooKeeper is restored from a copy in a directory alone", async () =
   await destroy(site);
   ok(await site.quorate(config, "restore", "coordination", "--yes-lose-writes"));
   assert.deepEqual([...await site.noted("n1")], ["kept"]);
-});
-
-furtherTest("a backup of Ceph's monitors is verified", async () => {
-  await using site = await Monitors.up("monbackup", 3);
-  const config = await site.formed(members);
-  assert.match(ok(await site.quorate(config, "backup", "storage", "-v")), /verified: version \d+/);
-  assert.equal(await traces(site), "");
 });

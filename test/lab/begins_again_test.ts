@@ -1,6 +1,6 @@
 /**
- * A new cluster from one disk, and from a snapshot, on the etcd versions that no Debian has: `etcdctl` cannot restore there,
- * and the log has another form. recover_test.ts and restore_test.ts have the other versions, and all that may go wrong.
+ * A new cluster from one disk, on each version of etcd: 3.6 and 3.7 need `etcdutl`, and their log has another form.
+ * recover_test.ts has all that may go wrong.
  */
 import assert from "node:assert/strict";
 import { type EtcdVersion, until } from "../../lab/mod.ts";
@@ -8,7 +8,7 @@ import { DATA, Site } from "./kit.ts";
 import { furtherStep, scope } from "./scope.ts";
 
 for (const etcd of scope<EtcdVersion>(["3.7"], ["3.6", "3.5", "3.4"])) {
-  Deno.test(`etcd ${etcd} begins again, from a disk and from a snapshot`, async (t) => {
+  Deno.test(`etcd ${etcd} begins again from a disk`, async (t) => {
     await using site = await Site.up("again", { hosts: 3, etcd });
     const { lab } = site;
     const config = site.config(["n1", "n2", "n3"], { policy: { deadAfter: "0s", stabilize: "0s" } });
@@ -72,15 +72,6 @@ for (const etcd of scope<EtcdVersion>(["3.7"], ["3.6", "3.5", "3.4"])) {
       await Promise.all(off.map((host) => lab.boot(host)));
       await site.applied(config);
       await site.mustBeSteady(config, "n1", "n2", "n3");
-    });
-
-    await t.step("from the snapshot that was taken before the last change", async () => {
-      await site.put("n1", "late", "lost");
-      await lab.each(["n1", "n2", "n3"], "systemctl stop etcd");
-      await site.exits(config, 0, "restore metadata --yes-lose-writes");
-      await site.mustBe("n1", "n2", "n3");
-      assert.equal(await site.get("n3", "early"), "x".repeat(1000));
-      assert.equal(await site.get("n3", "late"), "");
     });
   });
 }

@@ -72,17 +72,4 @@ furtherTest("Ceph monitors begin again from one disk, with every write that was 
       assert.deepEqual([noted.has("early"), noted.has("between")], [true, false]);
     },
   );
-  await t.step("all disks are lost, and a snapshot is left", async () => {
-    assert.ok(await site.note("n1", "late"));
-    await Promise.all(THREE.map(async (host) => {
-      await lab.must(host, `systemctl stop ${site.unitOn(host)}`);
-      await lab.wipe(host, site.dataOn(host));
-    }));
-    const { code, err } = await site.quorate(config, "restore", "storage", "--yes-lose-writes");
-    assert.ok(code === 0 || code === 5, err);
-    await site.applied(config, 300_000);
-    await site.mustBe(...THREE);
-    const noted = await site.noted("n2");
-    assert.deepEqual([noted.has("early"), noted.has("late")], [true, false]);
-  });
 });

@@ -1,48 +1,9 @@
-/** Rolling reboots on real hosts that are slow to boot, dead, or refuse to reboot. */
+/** `policy.reboot` on real hosts that are dead, or refuse to reboot. */
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
-import { Monitors } from "./ceph_kit.ts";
 import { Site } from "./kit.ts";
-import { editConfig, type Managed } from "./managed.ts";
+import { editConfig, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
-import { Ensemble } from "./zookeeper_kit.ts";
-
-const THREE = ["n1", "n2", "n3"];
-
-/** The unit fails until 8 s after SSH is up, as if it lacked a mount, and systemd does not try again. */
-const LATE = `printf '%s\\n' '[Service]' Restart=no 'ExecStartPre=+/bin/test -e /run/late' >$dropin/late.conf
-  printf '%s\\n' '[Unit]' After=ssh.service '[Service]' 'ExecStart=/bin/sh -c "sleep 8; touch /run/late"' '[Install]' \\
-    WantedBy=multi-user.target >/etc/systemd/system/late.service
-  touch /run/late; systemctl -q enable late`;
-
-const services: Readonly<Record<string, () => Promise<Managed>>> = {
-  etcd: () => Site.up("late-etcd", { hosts: 3 }),
-  ZooKeeper: () => Ensemble.up("late-zk", 3),
-  Ceph: () => Monitors.up("late-ceph", 3),
-};
-
-for (const [name, up] of Object.entries(services)) {
-  furtherTest(
-    `${name}: a member that cannot start in the first seconds after a boot does not end the reboot`,
-    async () => {
-      await using site = await up();
-      const config = site.config(THREE), two = ["n2", "n3"];
-      await site.apply(config);
-      for (const host of two) {
-        await site.lab.must(
-          host,
-          `set -e; dropin=/etc/systemd/system/${
-            site.unitOn(host).replace(/\.service$/, "")
-          }.service.d; mkdir -p $dropin; ${LATE}`,
-        );
-      }
-      const before = await Promise.all(two.map((host) => site.bootId(host)));
-      await site.exits(config, 0, "reboot", ...two);
-      for (const [at, host] of two.entries()) assert.notEqual(await site.bootId(host), before[at]);
-      await site.mustBe(...THREE);
-    },
-  );
-}
 
 furtherTest(
   "policy.reboot passes a dead spare, and its incident lasts until the host is rebooted",

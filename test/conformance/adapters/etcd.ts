@@ -10,13 +10,44 @@ import { etcd } from "../../../plugins/etcd/mod.ts";
 import { Site } from "../../lab/kit.ts";
 import { etcdOptions } from "../../sim/subject.ts";
 import type { Adapter } from "../adapter.ts";
-import { withSite } from "../real_hosts.ts";
 import { onHosts } from "../scenarios.ts";
 import * as step from "../steps.ts";
-import { applies, config, remember, restarted, scenario } from "../steps.ts";
+import {
+  applies,
+  becomes,
+  config,
+  exits,
+  fault,
+  faultEnds,
+  members,
+  remember,
+  restarted,
+  scenario,
+  withSite,
+} from "../steps.ts";
 
 const env = { ETCD_SNAPSHOT_COUNT: "20000" };
 const { ctlEnv: _, ...files } = TLS;
+
+/** The removed member on `spare` serves nobody, and does not join again. */
+const staysAway = withSite(Site, async (site, s) => {
+  for (let tries = 0; tries < 3; tries++) assert.ok(!await site.note(s.host("spare"), "away"));
+  await site.mustBe(...s.members);
+});
+
+let learnerId: string | undefined;
+/** An interrupted join has left one learner that never started, and no such voter. Writes go on. */
+const learnerWaits = withSite(Site, async (site, s) => {
+  const odd = (await site.members(s.host("leader"))).filter((m) => m.learner || !m.started);
+  assert.deepEqual(odd.map((m) => [m.learner, m.started]), [[true, false]]);
+  learnerId = odd[0]?.id;
+  await s.write();
+});
+const interruptedJoin = [
+  members("all spare"),
+  step.killedAfter("register-learner:$spare", "spare"),
+  learnerWaits,
+];
 
 export const etcdAdapter = (
   hosts: { readonly etcd: EtcdVersion; readonly tls?: true; readonly base?: "trixie" },
@@ -59,8 +90,8 @@ export const etcdAdapter = (
       ...scenario(
         config({ version: "3.6" }),
         applies("upgrade"),
-        step.becomes("leader follower spare", "replace"),
-        async (s) => assert.equal(await s.bed.version(s.host("spare")), "3.6.17"),
+        becomes("leader follower spare", "replace"),
+        (s) => assert.equal(s.bed.version?.(s.host("spare")), "3.6.17"),
       ),
     },
     "turnsBack: an upgrade ends a downgrade that is not finished": {
@@ -74,14 +105,14 @@ export const etcdAdapter = (
       ),
     },
     "ownLines: a setting reaches each process, and an operator's lines stay": onHosts(scenario(
-      withSite(Site, async ({ lab }, { members }) => {
+      withSite(Site, async ({ lab }, s) => {
         const add = "printf '%s\\n' '# a line of mine' ETCD_MAX_TXN_OPS=256 >>/etc/default/etcd";
-        for (const host of members) await lab.must(host, add);
+        for (const host of s.members) await lab.must(host, add);
       }),
       config({ options: { env: { ETCD_SNAPSHOT_COUNT: "30000" } } }),
       applies("repairConfig"),
-      withSite(Site, async ({ lab }, { members }) => {
-        for (const host of members) {
+      withSite(Site, async ({ lab }, s) => {
+        for (const host of s.members) {
           const both = await lab.must(
             host,
             "cat /etc/default/etcd; tr '\\0' '\\n' </proc/$(pidof etcd)/environ",
@@ -101,7 +132,7 @@ export const etcdAdapter = (
         await lab.must(s.host("fifth"), "systemctl enable -q --now etcd");
       }),
       withSite(Site, (site) => site.prepare()),
-      step.becomes("leader follower fifth", "replace"),
+      becomes("leader follower fifth", "replace"),
     )),
     "onlyBinary: a host joins that has no unit and no settings": onHosts(scenario(
       withSite(Site, async (site, s) => {
@@ -110,7 +141,54 @@ export const etcdAdapter = (
         await site.lab.must(s.host("spare"), `rm -f ${files}; systemctl daemon-reload`);
         await site.prepare();
       }),
-      step.becomes("follower other spare", "replace"),
+      becomes("follower other spare", "replace"),
+    )),
+    "staysAway: a member that was cut off at its removal never serves again": onHosts(scenario(
+      becomes("all spare", "add"),
+      fault("cutOff", "spare"),
+      becomes("all", "remove"),
+      staysAway,
+      faultEnds("cutOff", "spare"),
+      staysAway,
+      withSite(Site, ({ lab }, s) => lab.reboot(s.host("spare"))),
+      staysAway,
+      applies("retire"),
+      step.retired("spare"),
+    )),
+    "learnerWaits: a host that is cut off during its join finishes it later, with the same id": onHosts(
+      scenario(
+        members("all spare"),
+        withSite(Site, async (site, s) => {
+          await using run = site.start(site.config(s.members), "apply", "-o", "json");
+          await run.says(/"event":"stepDone","step":{"id":"register-learner:/, 120_000);
+          await site.lab.cut(s.host("spare"));
+          assert.equal((await run.exited).code, 5, run.stdout());
+        }),
+        learnerWaits,
+        exits(3, "apply"),
+        faultEnds("cutOff", "spare"),
+        step.converges(),
+        async (s) => assert.equal(await s.bed.memberId(s.host("spare")), learnerId),
+        becomes("all", "remove"),
+      ),
+    ),
+    "learnerUnwanted: a learner that never started is removed if the config drops it": onHosts(scenario(
+      ...interruptedJoin,
+      members("all"),
+      step.converges(),
+      faultEnds("cutOff", "spare"),
+    )),
+    "learnerLate: a learner that never started is removed after policy.joinTimeout": onHosts(scenario(
+      ...interruptedJoin,
+      config({ policy: { joinTimeout: "1s" } }),
+      // The first run sees the learner for the first time.
+      exits(3, "apply"),
+      exits(5, "apply"),
+      step.serve("all"),
+      faultEnds("cutOff", "spare"),
+      config({}),
+      step.converges("add"),
+      becomes("all", "remove"),
     )),
     "alarm: NOSPACE is refused with the command that helps": onHosts(scenario(
       withSite(Site, async (site, s) => {
@@ -122,7 +200,7 @@ export const etcdAdapter = (
         );
         assert.equal((await site.etcdctl(host, "put full yes")).code, 1, "no write passes");
       }),
-      step.exits(0, "status", "NOSPACE"),
+      exits(0, "status", "NOSPACE"),
       step.refuses("alarm", "ctl alarm disarm"),
       withSite(Site, (site, s) => site.etcdctl(s.host("leader"), "alarm disarm")),
       step.converges(),

@@ -9,11 +9,10 @@ import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import { DATA, Ensemble } from "../../lab/zookeeper_kit.ts";
 import { zookeeperOptions } from "../../sim/subject.ts";
 import type { Adapter } from "../adapter.ts";
-import { withSite } from "../real_hosts.ts";
 import { onHosts } from "../scenarios.ts";
 import type { Scene } from "../scene.ts";
 import * as step from "../steps.ts";
-import { applies, becomes, config, exits, scenario } from "../steps.ts";
+import { applies, becomes, config, exits, scenario, withSite } from "../steps.ts";
 
 const ZOO_CFG = "/etc/zookeeper/quorate/zoo.cfg";
 const idOn = async ({ lab }: Ensemble, host: string): Promise<number> =>

@@ -24,7 +24,7 @@ import { type JointRestart, restarts } from "../playbook/dsl/effect.ts";
 import { type Step, step } from "../playbook/dsl/step.ts";
 import { forbidsChange } from "../rules/changes.ts";
 import { forbidsUnseen } from "../rules/effects.ts";
-import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
+import { cannotRestart } from "../rules/node_fit.ts";
 import { cannotRun } from "../rules/recovery/s19_member_can_start.ts";
 import { forbidsJointRestart, isMajority, tooFewValid } from "../rules/quorum/s06_joint_restart.ts";
 import { flawOf, type Inventory, loadedUntil, runsExpired } from "./inventory.ts";
@@ -54,21 +54,18 @@ export function expiredRestarts(i: Input): Restarts {
   const nowOn = ({ node }: Inventory): number =>
     i.nowMs + Math.min(0, seen.nodes[node.name]?.clockOffsetMs ?? 0);
   const isExpired = (one: Inventory): boolean => one.running && loadedUntil(c, one) <= nowOn(one);
-  const hasFiles = (one: Inventory): boolean => flawOf(c, one, i.nowMs) === undefined;
+  const isUsable = (one: Inventory): boolean =>
+    flawOf(c, one, i.nowMs) === undefined && seen.nodes[one.node.name]?.hold === undefined;
   const expired = inventories.filter(isExpired).map(({ node }) => node.name);
   // Without valid files, a restart would only end the connections that the member still has.
-  const due = inventories.filter((one) => runsExpired(one, nowOn(one)) && hasFiles(one)).map(({ node }) =>
-    node
-  )
-    .filter(({ name }) => seen.nodes[name]?.hold === undefined);
-  const ready = due.filter((node) => unable(seen, node) === undefined);
-  const unready = due.flatMap((node) => unable(seen, node) ?? []);
+  const due = inventories.filter((one) => runsExpired(one, nowOn(one)) && isUsable(one)).map((one) =>
+    one.node
+  );
+  const ready = due.filter((node) => cannotRestart(node, seen.nodes[node.name]) === undefined);
+  const unready = due.flatMap((node) => cannotRestart(node, seen.nodes[node.name]) ?? []);
   if (ready.length === 0) return { nodes: [], refusals: unready };
 
-  const valid = inventories.filter((one) =>
-    hasFiles(one) && !isExpired(one) && seen.nodes[one.node.name]?.hold === undefined &&
-    cannotRun(seen, one.node) === undefined
-  );
+  const valid = inventories.filter((one) => isUsable(one) && !isExpired(one) && !cannotRun(seen, one.node));
   const running = valid.filter((one) => one.running).map(({ node }) => node.name);
   const desired = i.target.desired.map(({ name }) => name), names = ready.map(({ name }) => name);
   const canElect = (nodes: readonly string[]): boolean => isMajority(seen, desired, nodes);
@@ -82,45 +79,38 @@ export function expiredRestarts(i: Input): Restarts {
   // The leader comes first: a restarted follower could not connect to it.
   const leader = seen.members.find((m) => m.leader)?.node ?? "";
   const isHealthy = (name: string): boolean => memberOn(seen, name)?.health === "healthy";
-  const judged = ready.toSorted((a, b) => Number(b.name === leader) - Number(a.name === leader)).map((
-    node,
-  ) => ({
-    node,
-    refusal: forbidsAlone(i, node) ??
-      (isHealthy(node.name) && expired.includes(leader) &&
-          (node.name !== leader || !canElect(running.filter(isHealthy)))
-        ? tooFewValid(running)
-        : undefined),
-  }));
-  const next = judged.find(({ refusal }) => refusal === undefined);
-  if (next !== undefined) return { nodes: [next.node], refusals: unready };
-  const why = stop ?? judged[0]?.refusal ?? tooFewValid(running);
+  const forbids = (node: HostNode): Refusal | undefined => {
+    const cannotReturn = isHealthy(node.name) && expired.includes(leader) &&
+      (node.name !== leader || !canElect(running.filter(isHealthy)));
+    return forbidsAlone(i, node) ?? (cannotReturn ? tooFewValid(running) : undefined);
+  };
+  const ordered = ready.toSorted((a, b) => Number(b.name === leader) - Number(a.name === leader));
+  const next = ordered.find((node) => forbids(node) === undefined);
+  if (next !== undefined) return { nodes: [next], refusals: unready };
+  const why = stop ?? ordered.map(forbids)[0] ?? tooFewValid(running);
   return { nodes: [], refusals: [...unready, notRestarted(names, why)] };
 }
 
-function unable(seen: Observation, node: HostNode): Refusal | undefined {
-  const facts = seen.nodes[node.name];
-  return unfit(node, facts) ?? full(node, facts) ?? (facts && heldByPerson(node, facts, "masked"));
-}
-
-function forbidsAlone(i: Input, node: HostNode): Refusal | undefined {
-  const task = taskOn(i.seen, node);
-  return forbidsUnseen(i.seen, restarts(node)) ?? pluginForbids(i, [node]) ??
-    (task && forbidsChange(i.seen, task));
-}
-
 /** The rules for a task that disturbs a member also apply to these restarts. */
-function taskOn(seen: Observation, node: HostNode): Change & { readonly case: "task" } | undefined {
-  const member = memberOn(seen, node.name);
-  return member && { case: "task", task: CERTIFICATES, member, node, why: "", disturbs: true };
+function tasksOn(
+  seen: Observation,
+  nodes: readonly HostNode[],
+): readonly (Change & { readonly case: "task" })[] {
+  return nodes.flatMap((node) => {
+    const member = memberOn(seen, node.name);
+    return member ? { case: "task", task: CERTIFICATES, member, node, why: "", disturbs: true } as const : [];
+  });
 }
+
+const forbidsAlone = (i: Input, node: HostNode): Refusal | undefined =>
+  forbidsUnseen(i.seen, restarts(node)) ?? pluginForbids(i, [node]) ??
+    tasksOn(i.seen, [node]).map((task) => forbidsChange(i.seen, task))[0];
 
 function pluginForbids({ seen, service }: Input, nodes: readonly HostNode[]): Refusal | undefined {
-  const changes = seen.state !== "held" ? [{ case: "restart", nodes } as const] : nodes.flatMap((node) => {
-    const task = taskOn(seen, node);
-    return (task && asRestart(task)) ?? [];
-  });
-  return changes.flatMap((change) => service.forbids(change, seen) ?? [])[0];
+  const changes = seen.state === "held"
+    ? tasksOn(seen, nodes).map(asRestart)
+    : [{ case: "restart", nodes } as const];
+  return changes.flatMap((change) => (change && service.forbids(change, seen)) ?? [])[0];
 }
 
 function notRestarted(nodes: readonly string[], why: Refusal): Refusal {

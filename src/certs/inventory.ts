@@ -109,17 +109,17 @@ export const rotationMark = (service: string, rotation: Rotation): Command =>
 
 function byCommonPaths(found: Inventory, own: OwnFiles | undefined): Inventory {
   if (own === undefined) return found;
-  const paths = [...own.paths];
+  const having = (real: { has(path: string): boolean }): readonly string[] =>
+    [...own.paths].flatMap(([common, path]) => real.has(path) ? common : []);
+  const files = having(found.files).map((path) =>
+    [path, found.files.get(own.paths.get(path) ?? "") ?? []] as const
+  );
   return {
     ...found,
     own,
-    files: new Map(
-      paths.flatMap(([common, real]) =>
-        [...found.files].filter(([path]) => path === real).map(([, file]) => [common, file] as const)
-      ),
-    ),
-    present: new Set(paths.flatMap(([common, real]) => found.present.has(real) ? common : [])),
-    keys: new Set(paths.flatMap(([common, real]) => found.keys.has(real) ? common : [])),
+    files: new Map(files),
+    present: new Set(having(found.present)),
+    keys: new Set(having(found.keys)),
   };
 }
 

@@ -84,7 +84,7 @@ export function findMembership(i: Input): readonly Finding[] {
   // A removal without a replacement makes the cluster smaller: a healthy member stays until all who come are there.
   const paired = found.slice(0, fit.length);
   const lone = found.slice(fit.length + seats);
-  const deadFirst = lone.filter((_, at) => dead([...gone, ...well][at + fit.length + seats] ?? never));
+  const deadFirst = lone.filter((_, at) => at + fit.length + seats < gone.length);
   return [
     ...paired,
     ...deadFirst,
@@ -93,18 +93,6 @@ export function findMembership(i: Input): readonly Finding[] {
     ...(refused.length > 0 ? [] : lone.filter((f) => !deadFirst.includes(f))),
   ];
 }
-const never: Member = {
-  id: "",
-  name: "",
-  node: undefined,
-  role: "voter",
-  peerUrls: [],
-  clientUrls: [],
-  leader: false,
-  health: "unknown",
-  caughtUp: "no",
-  version: undefined,
-};
 
 /** The dead member keeps an operator from preparing the node that is to replace it. With spares, no member goes before its replacement is ready. */
 function blocksSuccessor(i: Input, m: Member, n: HostNode): boolean {

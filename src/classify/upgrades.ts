@@ -7,7 +7,7 @@ import type { Change } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
 import { type Objection, plain } from "../model/refusal.ts";
 import { forbidsChange } from "../rules/changes.ts";
-import { full, heldByPerson, unfit } from "../rules/node_fit.ts";
+import { cannotRestart } from "../rules/node_fit.ts";
 import { leaderToTheEnd } from "../rules/s11_leader_last.ts";
 import { pausedBefore } from "../rules/s23_paused.ts";
 import type { Upgrade } from "../playbook/contract/plugin.ts";
@@ -52,10 +52,7 @@ const isBegun = ({ seen }: Input, { node, from }: Pick<Upgrade, "node" | "from">
 
 function judged(i: Input, c: Extract<Change, { readonly case: "upgrade" | "downgrade" }>): Finding {
   const { member, node } = c;
-  const facts = i.seen.nodes[node.name];
-  const not = unfit(node, facts) ?? full(node, facts) ??
-    (facts === undefined ? undefined : heldByPerson(node, facts, "masked")) ??
-    pausedBefore(i.target, c) ??
+  const not = cannotRestart(node, i.seen.nodes[node.name]) ?? pausedBefore(i.target, c) ??
     triedEnough(i.memory, tryKey(c), i.target.policy.repairTries, i.wallMs);
   if (not !== undefined) return refusal(not);
   const stop: Objection | undefined = forbidsChange(i.seen, c, i.judge.joinsAs) ?? i.judge.forbids(c, i.seen);

@@ -155,6 +155,10 @@ export function heldByPerson(
   return undefined;
 }
 
+/** Why the member on this node cannot be restarted. */
+export const cannotRestart = (n: HostNode, f: NodeFacts | undefined): Refusal | undefined =>
+  unfit(n, f) ?? full(n, f) ?? (f && heldByPerson(n, f, "masked"));
+
 /** systemd waits for its unit to be up: it loads its data, or looks for the others. */
 export const isStarting = (f: NodeFacts): boolean => f.process === "yes" && f.unit.active === "activating";
 

@@ -20,7 +20,7 @@ import {
 } from "../../playbook/dsl/effect_traits.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import { not, type Probe, probeText } from "../../playbook/dsl/probe.ts";
-import { type Acting, type Step, transferText, withAlongsideText } from "../../playbook/dsl/step.ts";
+import { type Acting, type Step, transferText } from "../../playbook/dsl/step.ts";
 import { forbidsEffect, forbidsUnseen } from "../../rules/effects.ts";
 import { maySpare } from "../../rules/s15_set_aside.ts";
 import { fetchFile } from "./download.ts";
@@ -111,7 +111,9 @@ export async function act(
       if (why !== undefined) return { kind: "interrupted", why };
       continue;
     }
-    const command = withAlongsideText(shown(text, source), alongside);
+    const command = [shown(text, source), ...alongside.map((one) => `# also on ${one.on}: ${one.text}`)].join(
+      "\n",
+    );
     if (!told) scene.emit({ event: "stepStarted", step: name, on, command });
     told = true;
     const sentAt = clock.now();

@@ -86,12 +86,6 @@ export const transferText = (a: Exclude<Acting, { readonly do: "run" }>): string
 export const withInputText = (text: string, of: string, on: string): string =>
   `${text} # standard input: what \`${of}\` prints on ${on}`;
 
-/** A command with those that are sent to other nodes at the same time, as comments. */
-export const withAlongsideText = (
-  text: string,
-  others: readonly { readonly on: string; readonly text: string }[],
-): string => [text, ...others.map((other) => `# at the same time on ${other.on}: ${other.text}`)].join("\n");
-
 /** Try again: every `everyMs`, for at most `forMs`; only when the output holds `when`, if that is given. */
 export interface Retry {
   readonly forMs: number;

@@ -319,7 +319,10 @@ async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepar
     // The locks first: one that was heard of stays held for a while, and what was seen does not stay as it is.
     const alive = needsLocks ? await locks.alive() : undefined;
     const whom = spared !== undefined ? "all" : whomItConcerns(step.effect, step.on, view.newest);
-    const seen = await view.see(whom, cannot ? JUST_NOW_MS : undefined);
+    // No rule for TLS files depends on the members, and without a quorum each check would prolong the outage.
+    const seen = writesCertificates(step.effect)
+      ? view.newest
+      : await view.see(whom, cannot ? JUST_NOW_MS : undefined);
     // A silent node delayed this look, so some facts are old by now. A second look does not wait for that node.
     if (cannot && !waited && clock.now() - begun > JUST_NOW_MS) {
       waited = true;

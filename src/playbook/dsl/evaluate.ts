@@ -69,49 +69,29 @@ export function evaluate(
 const health = (m: Member): Tri =>
   m.health === "healthy" ? "yes" : m.health === "unhealthy" ? "no" : "unknown";
 
+/** The facts that come from the service's record. The others come from the node. */
+const OF_MEMBER = {
+  recorded: (): Tri => "yes",
+  started: (m: Member) => known(!neverStarted(m)),
+  voter: (m: Member) => known(m.role === "voter"),
+  learner: (m: Member) => known(m.role === "learner"),
+  leader: (m: Member) => known(m.leader),
+  healthy: health,
+  caughtUp: (m: Member): Tri => m.role === "learner" ? m.caughtUp : "no",
+} as const;
+const isOfMember = (fact: FactName): fact is keyof typeof OF_MEMBER => Object.hasOwn(OF_MEMBER, fact);
+
 function factOf(fact: FactName, of: Subject, seen: Observation): Tri {
   const m = "node" in of ? memberOn(seen, of.node) : memberById(seen, of.member);
   const node = "node" in of ? of.node : m?.node;
-  switch (fact) {
-    case "recorded":
-    case "started":
-    case "voter":
-    case "learner":
-    case "leader":
-    case "healthy":
-    case "caughtUp":
-      // Without a quorum the record is evidence only (S2): nothing about members is proven, either way.
-      if (seen.state !== "held") return "unknown";
-      return m === undefined ? "no" : memberFact(fact, m);
-    default:
-      return node === undefined ? "unknown" : nodeFact(fact, node, m, seen);
-  }
-}
-
-function memberFact(
-  fact: "recorded" | "started" | "voter" | "learner" | "leader" | "healthy" | "caughtUp",
-  m: Member,
-): Tri {
-  switch (fact) {
-    case "recorded":
-      return "yes";
-    case "started":
-      return known(!neverStarted(m));
-    case "voter":
-      return known(m.role === "voter");
-    case "learner":
-      return known(m.role === "learner");
-    case "leader":
-      return known(m.leader);
-    case "healthy":
-      return health(m);
-    case "caughtUp":
-      return m.role === "learner" ? m.caughtUp : "no";
-  }
+  if (!isOfMember(fact)) return node === undefined ? "unknown" : nodeFact(fact, node, m, seen);
+  // Without a quorum the record is evidence only (S2): nothing about members is proven, either way.
+  if (seen.state !== "held") return "unknown";
+  return m === undefined ? "no" : OF_MEMBER[fact](m);
 }
 
 function nodeFact(
-  fact: Exclude<FactName, Parameters<typeof memberFact>[0]>,
+  fact: Exclude<FactName, keyof typeof OF_MEMBER>,
   node: string,
   m: Member | undefined,
   seen: Observation,

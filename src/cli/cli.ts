@@ -70,9 +70,26 @@ export const viaSshLine = (host: string, why: string): Line => [
   `quorate: connecting to ${host} with the system's \`ssh\`: ${why}`,
 ];
 
+/** Ends a command with this exit code. A message is printed as an error; without one, the reason is printed already. */
+export class Exit extends Error {
+  constructor(readonly code: number, message?: string) {
+    super(message);
+  }
+}
+
 /** The command cannot be carried out as it was typed. */
+export class UsageError extends Exit {
+  constructor(message: string) {
+    super(EXIT.usage, message);
+  }
+}
+
+export const errorLine = (text: string): Line => [["red", "quorate: "], text];
+export const warningLine = (text: string): Line => [["yellow", `quorate: ${text}`]];
+
+/** Prints a usage error, and returns its exit code. */
 export function misused(cli: Cli, flags: GlobalFlags, message: string): number {
-  say(cli, flags, [[["red", "quorate: "], message]]);
+  say(cli, flags, [errorLine(message)]);
   return EXIT.usage;
 }
 

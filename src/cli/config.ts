@@ -9,7 +9,7 @@ import type { Loaded } from "../config/find_file.ts";
 import { nearest } from "../config/did_you_mean.ts";
 import { renderProblems } from "../config/error_text.ts";
 import { type Finding, limited } from "../config/source_positions.ts";
-import { type Cli, coloured, EXIT, type GlobalFlags, misused } from "./cli.ts";
+import { type Cli, coloured, EXIT, Exit, type GlobalFlags, UsageError } from "./cli.ts";
 import { plugins } from "../manager/registry.ts";
 
 /** What can be worked with of a config, which is one file or a folder of them. */
@@ -51,9 +51,7 @@ export async function readConfigs(
   warn = !flags.quiet,
   review?: Review,
 ): Promise<Configs | undefined> {
-  const { env, cwd } = cli;
-  const wanted = { env, cwd, ...(flags.config === undefined ? {} : { path: flags.config }) };
-  const { path, files } = await loadConfigs(wanted, plugins, ownFiles);
+  const { path, files } = await loadFiles(cli, flags);
   const colour = coloured(cli, cli.err, flags);
   const configs: Config[] = [];
   for (const file of files) {
@@ -67,6 +65,10 @@ export async function readConfigs(
   return configs.length === 0 ? undefined : { path, configs, broken: files.length - configs.length };
 }
 
+/** The files of the config, with or without errors. */
+export const loadFiles = ({ env, cwd }: Cli, { config }: GlobalFlags): ReturnType<typeof loadConfigs> =>
+  loadConfigs({ env, cwd, ...(config === undefined ? {} : { path: config }) }, plugins, ownFiles);
+
 /** What is wrong with the steps of a file's own playbooks, tried on sample facts. */
 export const rehearsed = async ({ config }: Loaded): Promise<readonly Problem[]> =>
   config?.services.some((s) => s.own ?? s.playbook)
@@ -76,37 +78,45 @@ export const rehearsed = async ({ config }: Loaded): Promise<readonly Problem[]>
 /** What loads the files that a config names. */
 export const ownFiles = async (): Promise<OwnFiles> => (await import("../manager/extensions.ts")).own;
 
-/** The config with the services that were named, or the exit code if either is wrong. */
+/** A config with the services that a command is about. */
+export interface Selection extends Configs {
+  readonly services: readonly Chosen[];
+}
+
+/** The config with the named services, or with all if none is named. Throws an {@linkcode Exit} if either is wrong. */
 export async function selectServices(
   cli: Cli,
   flags: GlobalFlags,
   names: readonly string[],
   warn?: boolean,
   review?: Review,
-): Promise<Configs & { readonly services: readonly Chosen[] } | number> {
+): Promise<Selection> {
   const read = await readConfigs(cli, flags, warn, review);
-  if (read === undefined) return EXIT.config;
-  const services = chosen(cli, flags, read, names);
-  return typeof services === "number" ? services : { ...read, services };
-}
-
-/** The services that were named, all where none was; or the exit code of a name that is none. */
-export function chosen(
-  cli: Cli,
-  flags: GlobalFlags,
-  { path, configs, broken }: Configs,
-  names: readonly string[],
-): readonly Chosen[] | number {
-  const all = configs.flatMap((config) => config.services.map((service) => ({ config, service })));
-  const known = all.map(({ service }) => service.name);
+  if (read === undefined) throw new Exit(EXIT.config);
+  const all = servicesIn(read.configs), known = all.map(({ service }) => service.name);
   const named = new Set(names);
   const [wrong] = named.difference(new Set(known));
   if (wrong !== undefined) {
-    const code = misused(cli, flags, noSuch("service", wrong, known, { path }));
-    return broken > 0 ? EXIT.config : code; // it may be in a file that could not be read
+    // It may be in a file that could not be read.
+    throw new Exit(read.broken > 0 ? EXIT.config : EXIT.usage, noSuch("service", wrong, known, read));
   }
-  return names.length === 0 ? all : all.filter(({ service }) => named.has(service.name));
+  return { ...read, services: all.filter(({ service }) => named.size === 0 || named.has(service.name)) };
 }
+
+/** The named service, or the first one. */
+export async function selectService(cli: Cli, flags: GlobalFlags, name?: string): Promise<Chosen> {
+  const { path, services: [first] } = await selectServices(
+    cli,
+    flags,
+    name === undefined ? [] : [name],
+    false,
+  );
+  if (first === undefined) throw new UsageError(`${path} has no service`);
+  return first;
+}
+
+export const servicesIn = (configs: readonly Config[]): readonly Chosen[] =>
+  configs.flatMap((config) => config.services.map((service) => ({ config, service })));
 
 /**
  * The exit code of a command on a config with broken files: 78 goes after what a service came to that needs people (4, 3,
@@ -128,16 +138,9 @@ export function noSuch(
     (near === undefined ? `; it has ${some}` : `, did you mean ${near}?`);
 }
 
-/** Whether all these services have a node of this name; if not, it prints the usage error. */
-export function isNodeOf(cli: Cli, flags: GlobalFlags, services: readonly Chosen[], node: string): boolean {
-  const other = services.find(({ config }) => config.nodes.every((n) => n.name !== node));
-  if (other === undefined) return true;
-  misused(
-    cli,
-    flags,
-    `there is no node ${node}; the members of ${other.service.name} are ${
-      other.service.members.map((n) => n.name).join(", ")
-    }`,
-  );
-  return false;
+/** Throws a usage error unless the config of this service has a node of this name. */
+export function requireNode({ config, service }: Chosen, node: string): void {
+  if (config.nodes.some((n) => n.name === node)) return;
+  const members = service.members.map((n) => n.name).join(", ");
+  throw new UsageError(`there is no node ${node}; the members of ${service.name} are ${members}`);
 }

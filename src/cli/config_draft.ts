@@ -12,7 +12,7 @@ export class DraftError extends Error {
   override readonly name = "DraftError";
 }
 
-export interface Draft {
+interface Draft {
   /** The copy. It lies beside the config, because the config names playbooks relative to itself. */
   readonly copy: string;
   /** The text as it was when the copy was made. */

@@ -7,8 +7,6 @@ import type { FlagParametersForType, TypedPositionalParameters } from "@stricli/
 import { A_DURATION, durationHint, LONGEST_MS, millis } from "../model/duration.ts";
 import type { Cli, GlobalFlags } from "./cli.ts";
 
-const text = (input: string): string => input;
-
 /**
  * A path that is not empty. An empty one comes from a script with an unset variable. It would mean the current folder,
  * and so another config than the intended one.
@@ -17,6 +15,10 @@ function path(input: string): string {
   if (input === "") throw new RangeError("it must name a file or a folder");
   return input;
 }
+
+/** A flag that is on or off. */
+export const toggle = (brief: string) =>
+  ({ kind: "boolean", default: false, withNegated: false, brief }) as const;
 
 export const globalFlags: FlagParametersForType<GlobalFlags, Cli> = {
   config: {
@@ -35,7 +37,7 @@ export const globalFlags: FlagParametersForType<GlobalFlags, Cli> = {
     brief:
       "The folder for journal, state files, locks and snapshots [default: $QUORATE_STATE, for root /var/lib/quorate]",
   },
-  quiet: { kind: "boolean", default: false, withNegated: false, brief: "Print problems only" },
+  quiet: toggle("Print problems only"),
   verbose: { kind: "counter", optional: true, brief: "Also print observations, step ids and commands" },
   color: {
     kind: "enum",
@@ -43,7 +45,7 @@ export const globalFlags: FlagParametersForType<GlobalFlags, Cli> = {
     default: "auto",
     brief: "Use colours; $NO_COLOR turns them off, too",
   },
-  noInput: { kind: "boolean", default: false, withNegated: false, brief: "Never ask a question" },
+  noInput: toggle("Never ask a question"),
 };
 export const globalAliases = { c: "config", q: "quiet", v: "verbose" } as const;
 
@@ -66,7 +68,7 @@ export const time = {
 export const services: TypedPositionalParameters<readonly string[], Cli> = {
   kind: "array",
   parameter: {
-    parse: text,
+    parse: String,
     placeholder: "SERVICE",
     brief: "A service of the config [default: all]",
     proposeCompletions: proposeServices,
@@ -75,7 +77,7 @@ export const services: TypedPositionalParameters<readonly string[], Cli> = {
 
 /** One positional argument that is a service. */
 export const oneService = {
-  parse: text,
+  parse: String,
   optional: true,
   placeholder: "SERVICE",
   proposeCompletions: proposeServices,
@@ -97,12 +99,8 @@ export function atLeastOne(input: string): number {
   return n;
 }
 
-/** A flag that is on or off. */
-export const toggle = (brief: string) =>
-  ({ kind: "boolean", default: false, withNegated: false, brief }) as const;
-
 /** A flag or an argument that is any text. */
-export const anyText = { kind: "parsed", parse: text, optional: true } as const;
+export const anyText = { kind: "parsed", parse: String, optional: true } as const;
 
 /** A flag that names a node. */
 export const oneNode = {
@@ -121,7 +119,7 @@ export const theService = {
 
 /** The flags of a command that prints a document. */
 export type DocumentFlags = GlobalFlags & { readonly output: "text" | "json" | "yaml" };
-export const documentFlags = { output: output(["text", "json", "yaml"]), ...globalFlags } as const;
+export const documentFlags = { output: output(["text", "json", "yaml"]) } as const;
 
 /** The arguments of a command that takes one. */
 export const oneArgument = <const P>(parameter: P) => ({ kind: "tuple", parameters: [parameter] }) as const;

@@ -22,7 +22,7 @@ import { count } from "../report/format.ts";
 import { parseHop } from "../ssh/config/endpoint.ts";
 import { sshFleet } from "../ssh/fleet.ts";
 import { configFlag, type InitFlags, THERE, writeNew } from "./commands/init.ts";
-import { type Cli, EXIT, misused, say, stateDir, viaSsh } from "./cli.ts";
+import { type Cli, errorLine, EXIT, Exit, say, stateDir, UsageError, viaSsh } from "./cli.ts";
 import { compose } from "../manager/compose.ts";
 import { exitCode } from "./plan_output.ts";
 import { plugins } from "../manager/registry.ts";
@@ -32,27 +32,14 @@ const READ_ONLY =
   "the service is read-only: status, metrics, alerts and backups work, and changes are refused";
 
 export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string): Promise<number> {
-  const from = (flags.from ?? []).map(readFrom);
-  const wrong = from.find((f) => typeof f === "string");
-  if (typeof wrong === "string") {
-    return misused(
-      cli,
-      flags,
-      `cannot read --from ${wrong}: write [user@]host[:port], and an IPv6 address with a port as [2001:db8::11]:22`,
-    );
-  }
-  const wishes = (flags.option ?? []).map((text) => /^([A-Za-z][A-Za-z0-9.]*)=(.+)$/.exec(text) ?? text);
-  const unread = wishes.find((w) => typeof w === "string");
-  if (typeof unread === "string") {
-    return misused(cli, flags, `cannot read --option ${unread}: write NAME=VALUE`);
-  }
+  const from = [...new Set(flags.from)].map(readFrom);
+  const wishes = Object.fromEntries((flags.option ?? []).map(readOption));
   const able = plugins.filter((p) => flags.service === undefined || p.name === flags.service)
     .flatMap(({ name, adopt }): readonly Adopter[] => adopt === undefined ? [] : [{ name, adopt }]);
-  if (able.length === 0) return misused(cli, flags, `${flags.service} takes over no clusters yet`);
+  if (able.length === 0) throw new UsageError(`${flags.service} takes over no clusters yet`);
   // Before a minute of looking.
   if (file !== "-" && await exists(isAbsolute(file) ? file : join(cli.cwd, file))) {
-    say(cli, flags, [[["red", "quorate: "], `cannot write ${file}: ${THERE}`]]);
-    return EXIT.failed;
+    throw new Exit(EXIT.failed, `cannot write ${file}: ${THERE}`);
   }
   let known: string | undefined;
   const adoption = await adopt(
@@ -72,17 +59,14 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
         return run && await checkReadiness(run, seen);
       },
     },
-    distinct(from.flatMap((f) => typeof f === "string" ? [] : [f])),
-    Object.fromEntries(wishes.flatMap((w) => typeof w === "string" ? [] : [[w[1] ?? "", w[2] ?? ""]])),
+    from,
+    wishes,
   );
   if (adoption.kind !== "config") {
-    say(cli, flags, [
-      [["red", "quorate: "], headline[adoption.kind]],
-      ...adoption.remarks.flatMap(remarkLines),
-    ]);
+    say(cli, flags, [errorLine(headline[adoption.kind]), ...adoption.remarks.flatMap(remarkLines)]);
     return codes[adoption.kind];
   }
-  if (!await writeNew(cli, flags, file, adoption.text)) return EXIT.failed;
+  await writeNew(cli, file, adoption.text);
   const empty = onlyLatches(adoption.plan);
   if (!flags.quiet || !empty) say(cli, flags, told(cli, adoption, file, known));
   return empty ? EXIT.ok : exitCode([adoption.plan], true);
@@ -95,15 +79,21 @@ const headline = {
 } as const;
 const codes = { unkeepable: EXIT.config, unreached: EXIT.failed, quorumLost: QUORUM_LOST } as const;
 
-/** Reads one `--from`, or gives it back. An IPv6 address needs brackets only where a port follows. */
-export function readFrom(text: string): From | string {
+/** Reads one `--from`. An IPv6 address needs brackets only where a port follows. */
+export function readFrom(text: string): From {
   const at = text.lastIndexOf("@") + 1;
   const hop = parseHop(isIPv6(text.slice(at)) ? `${text.slice(0, at)}[${text.slice(at)}]` : text);
-  return hop === undefined ? text : { text, ...hop };
+  if (hop !== undefined) return { text, ...hop };
+  throw new UsageError(
+    `cannot read --from ${text}: write [user@]host[:port], and an IPv6 address with a port as [2001:db8::11]:22`,
+  );
 }
-const distinct = (
-  from: readonly From[],
-): readonly From[] => [...new Map(from.map((f) => [f.text, f])).values()];
+
+function readOption(text: string): readonly [name: string, value: string] {
+  const [, name, value = ""] = /^([A-Za-z][A-Za-z0-9.]*)=(.+)$/.exec(text) ?? [];
+  if (name === undefined) throw new UsageError(`cannot read --option ${text}: write NAME=VALUE`);
+  return [name, value];
+}
 
 /** The ordinary loader and the ordinary look. `remembers` gets the cluster that the state directory has under the service's name. */
 async function planOf(

@@ -12,6 +12,7 @@ import { find, kindOf, type Machine } from "../schedule/machine.ts";
 import { runsOf } from "../schedule/runs.ts";
 import { type Asked, askedIn, type Kind } from "../schedule/schedule.ts";
 import { SERVICE, WATCH } from "../schedule/systemd.ts";
+import { messageOf } from "../state/state_error.ts";
 import { metricsFolders, ownFolders } from "../schedule/writable_folders.ts";
 
 const SH_MS = 10_000;
@@ -26,8 +27,6 @@ const thisMachine: Machine = {
     );
   },
 };
-
-const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error);
 
 interface Timer {
   readonly kind: Kind;

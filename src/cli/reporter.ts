@@ -9,8 +9,9 @@ import type { Line } from "../report/lines.ts";
 import { liveList } from "../report/run_checklist.ts";
 import { plain } from "../report/run_log_lines.ts";
 import { draw } from "../report/terminal.ts";
-import type { ApplyFlags } from "./commands/apply.ts";
-import { type Cli, coloured, isVerbose, say } from "./cli.ts";
+import { type Cli, coloured, type GlobalFlags, isVerbose, say, warningLine } from "./cli.ts";
+
+export type RunFlags = GlobalFlags & { readonly output: "text" | "json" };
 
 export interface Reporter {
   /** Never throws: a reader that is gone or a full disk must not end a change halfway. */
@@ -26,15 +27,13 @@ export interface Reporter {
 }
 
 /** What the flags and the terminal ask for. */
-export function reporter(cli: Cli, flags: ApplyFlags): Reporter {
+export function reporter(cli: Cli, flags: RunFlags): Reporter {
   const { env, err } = cli;
   const warned = new Set<string>();
-  const quiet = flags.quiet;
-  const verbose = isVerbose(flags);
-  const live = flags.output === "text" && !quiet && err.terminal && env["TERM"] !== "dumb";
+  const live = flags.output === "text" && !flags.quiet && err.terminal && env["TERM"] !== "dumb";
   const muted = new Set<string>();
   const shown: Shown = (event, lines) => muted.has(event.service) ? [] : lines;
-  const list = liveList({ verbose, unicode: speaksUnicode(env) });
+  const list = liveList({ verbose: isVerbose(flags), unicode: speaksUnicode(env) });
   const base = live
     ? draw({ ...list, onEvent: (event, now) => shown(event, list.onEvent(event, now)) }, {
       write: err.write,
@@ -42,11 +41,11 @@ export function reporter(cli: Cli, flags: ApplyFlags): Reporter {
       colour: coloured(cli, err, flags),
       now: () => performance.now(),
     })
-    : flat(cli, flags, quiet, verbose || (err.terminal && !quiet), shown);
+    : flat(cli, flags, shown);
   const warn = (text: string): void => {
     if (warned.has(text)) return;
     warned.add(text);
-    base.say([[["yellow", `quorate: ${text}`]]]);
+    base.say([warningLine(text)]);
   };
   return {
     ...base,
@@ -68,14 +67,9 @@ export function reporter(cli: Cli, flags: ApplyFlags): Reporter {
 /** Those lines of an event that are printed. */
 type Shown = (event: Event, lines: readonly Line[]) => readonly Line[];
 
-function flat(
-  cli: Cli,
-  flags: ApplyFlags,
-  quiet: boolean,
-  verbose: boolean,
-  shown: Shown,
-): Omit<Reporter, "warn" | "busy"> {
-  const lines = plain({ quiet, verbose });
+function flat(cli: Cli, flags: RunFlags, shown: Shown): Omit<Reporter, "warn" | "busy"> {
+  const { quiet } = flags;
+  const lines = plain({ quiet, verbose: isVerbose(flags) || (cli.err.terminal && !quiet) });
   return {
     onEvent: flags.output === "json"
       ? (event) => cli.out.write(ndjson(event))

@@ -10,20 +10,28 @@ import type { Request } from "../model/request.ts";
 import type { Requester } from "../maintenance/host.ts";
 import { compose, type Composition } from "../manager/compose.ts";
 import { requesterOf } from "../manager/requests.ts";
-import { Manager } from "../manager/manager.ts";
-import { type Cli, EXIT, type GlobalFlags, misused, say, stateDir, viaSsh } from "./cli.ts";
-import { type Configs, noSuch, selectServices } from "./config.ts";
-import { globalFlags, output, toggle } from "./flags.ts";
-import { reporter } from "./reporter.ts";
-import { stopSignals } from "./process/signals.ts";
-import { VERSION } from "./version.ts";
-import { changeWatch } from "./wait_for_other_run.ts";
+import type { Manager } from "../manager/manager.ts";
+import {
+  type Cli,
+  EXIT,
+  Exit,
+  type GlobalFlags,
+  misused,
+  stateDir,
+  UsageError,
+  viaSsh,
+  warningLine,
+} from "./cli.ts";
+import { type Configs, noSuch, type Selection, selectServices } from "./config.ts";
+import { output, toggle } from "./flags.ts";
+import type { RunFlags } from "./reporter.ts";
+import { managerOf, openSession } from "./session.ts";
+import { changeWatch } from "../state/file_stamp.ts";
 
-export type RequestFlags = GlobalFlags & { readonly output: "text" | "json"; readonly dryRun: boolean };
+export type RequestFlags = RunFlags & { readonly dryRun: boolean };
 export const requestFlags = {
   output: output(["text", "json"]),
   dryRun: toggle("Only show the plan"),
-  ...globalFlags,
 } as const;
 
 /** Returns the exit code of `work`. The operator sees the result, so no alert is sent. */
@@ -35,27 +43,12 @@ export async function withManager(
 ): Promise<number> {
   const dir = stateDir(cli, flags);
   await using composed = compose(services, dir, cli, viaSsh(cli, flags));
-  const report = reporter(cli, flags);
-  const warn = (text: string): void => report.say([[["yellow", `quorate: ${text}`]]]);
-  const stop = stopSignals(cli.signals, warn);
-  const { onEvent } = report;
-  const manager = new Manager(composed, {
-    dir,
-    version: VERSION,
-    configs: [],
-    torn: false,
-    onEvent,
-    warn: report.warn,
+  using session = openSession(cli, flags);
+  const { report, stop } = session;
+  return await work(managerOf(composed, dir, report), stop.signal, {
+    note: (text) => flags.quiet || report.say([[text]]),
+    warn: (text) => report.say([warningLine(text)]),
   });
-  try {
-    return await work(manager, stop.signal, {
-      note: (text) => flags.quiet || report.say([[text]]),
-      warn,
-    });
-  } finally {
-    report.close();
-    stop.close();
-  }
 }
 
 /** The same for any number of requests. */
@@ -65,8 +58,7 @@ export function withRequester(
   services: readonly Chosen[],
   work: (requester: Requester<Composition>) => Promise<number>,
 ): Promise<number> {
-  const watches = services.map(({ config }) => changeWatch(resolve(cli.cwd, config.path)));
-  const isOutdated = (): boolean => watches.some((hasChanged) => hasChanged());
+  const isOutdated = changeWatch(services.map(({ config }) => resolve(cli.cwd, config.path)));
   return withManager(
     cli,
     flags,
@@ -86,35 +78,28 @@ export async function performOrShow(
   return await withRequester(cli, flags, [one], (requester) => requester.perform(one.service.name, request));
 }
 
-/** All services, or the exit code. A config file with errors may have a service on the same host, so it stops the command. */
-export async function allServices(
-  cli: Cli,
-  flags: GlobalFlags,
-): Promise<Configs & { readonly services: readonly Chosen[] } | number> {
+/** A config file with errors may have a service on the same host, so it stops the command. */
+export async function allServices(cli: Cli, flags: GlobalFlags): Promise<Selection> {
   const read = await selectServices(cli, flags, [], false);
-  return typeof read !== "number" && read.broken > 0 ? EXIT.config : read;
+  if (read.broken > 0) throw new Exit(EXIT.config);
+  return read;
 }
 
-/** The host of this name, or the exit code. */
-export function hostNamed(cli: Cli, flags: GlobalFlags, read: Configs, name: string): HostNode | number {
+/** The host of this name. Throws a usage error unless there is exactly one. */
+export function hostNamed(read: Configs, name: string): HostNode {
   const nodes = read.configs.flatMap((config) => config.nodes);
   const [first, ...others] = nodes.filter((n) => n.name === name);
-  if (first === undefined) return misused(cli, flags, noSuch("node", name, nodes.map((n) => n.name), read));
+  if (first === undefined) throw new UsageError(noSuch("node", name, nodes.map((n) => n.name), read));
   const other = others.find(({ host }) => host !== first.host);
-  return other === undefined ? first : misused(
-    cli,
-    flags,
+  if (other === undefined) return first;
+  throw new UsageError(
     `node ${name} has the host ${first.host} in one config but ${other.host} in another; choose a config with --config`,
   );
 }
 
 /** Reports that the plugin of the service does not offer this. */
 export function notOffered(cli: Cli, flags: GlobalFlags, { service }: Chosen, what: string): number {
-  say(cli, flags, [[
-    ["red", "quorate: "],
-    `${service.name}: the plugin ${service.plugin.name} has no ${what}`,
-  ]]);
-  return EXIT.usage;
+  return misused(cli, flags, `${service.name}: the plugin ${service.plugin.name} has no ${what}`);
 }
 
 /** "ops@mgmt" */

@@ -41,17 +41,3 @@ export function whyBusy(wait: ApplyWait, other: OtherRun, waitedMs: number): str
     : "another run is changing the service";
   return `${state} (${otherRunText(other)}); to wait for that run: quorate apply --wait`;
 }
-
-/** Returns a function that says whether the file was written or replaced since this call. Never true for a pipe. */
-export function changeWatch(path: string): () => boolean {
-  const stamp = (): string => {
-    try {
-      const { isFile, ino, size, mtime } = Deno.statSync(path);
-      return isFile ? `${ino} ${size} ${mtime?.getTime()}` : "";
-    } catch {
-      return "";
-    }
-  };
-  const before = stamp();
-  return () => stamp() !== before;
-}

@@ -10,8 +10,9 @@ import type { Event, Happening } from "../model/event.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Request } from "../model/request.ts";
 import { withRebootProblems } from "../maintenance/reboot_problems.ts";
+import { changeWatch } from "../state/file_stamp.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
-import { StateError } from "../state/state_error.ts";
+import { messageOf, StateError } from "../state/state_error.ts";
 import { withoutBackupTask } from "../backup/shown_in_plan.ts";
 import { dueBackups, withBackupProblems, writeBackupMetrics } from "./backups.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
@@ -46,10 +47,10 @@ interface Pass {
 }
 
 export class Manager {
-  readonly #stamp: string;
+  readonly #isOutdated: () => boolean;
 
   constructor(readonly composed: Composed, readonly settings: ManagerSettings) {
-    this.#stamp = stampOf(settings.configs);
+    this.#isOutdated = changeWatch(filesOfBackups(settings.configs));
   }
 
   /** Does the work for each service, side by side, then the backups that are due. Returns the worst exit code. */
@@ -74,7 +75,7 @@ export class Manager {
     if (isCommand) return code;
     const backups = await dueBackups(runs.filter(({ service }) => serving.has(service.name)), {
       stop,
-      isOutdated: () => stampOf(configs) !== this.#stamp,
+      isOutdated: this.#isOutdated,
       quietly: (run, work) => this.#round([run], work, { stop }, []),
       again: (work) => this.#round(bound(), work, { stop, parallel }, configs),
     });
@@ -163,22 +164,9 @@ export class Manager {
   }
 }
 
-const messageOf = (error: unknown): string => error instanceof Error ? error.message : String(error);
-
-/** Changes when a config with scheduled backups, or a file of its services, is written. */
-function stampOf(configs: readonly Config[]): string {
-  if (
-    !configs.some(({ services }) => services.some(({ policy }) => policy.backup && policy.backup.everyMs))
-  ) return "";
-  const paths = configs.flatMap((
-    { path, services },
-  ) => [path, ...services.flatMap((s) => [s.own?.path ?? [], s.playbook?.path ?? []].flat())]);
-  return paths.map((path) => {
-    try {
-      const { isFile, ino, size, mtime } = Deno.statSync(path);
-      return isFile ? `${ino} ${size} ${mtime?.getTime()}` : "";
-    } catch {
-      return "";
-    }
-  }).join();
+/** The configs and the files of their services, if any service has scheduled backups. */
+function filesOfBackups(configs: readonly Config[]): readonly string[] {
+  const services = configs.flatMap((one) => one.services);
+  if (!services.some(({ policy }) => policy.backup && policy.backup.everyMs)) return [];
+  return [...configs, ...services.flatMap((s) => [s.own, s.playbook])].flatMap((file) => file?.path ?? []);
 }

@@ -7,26 +7,23 @@ import { resolve } from "node:path";
 import { deliver, type Launch, placeOf } from "../../alerts/delivery.ts";
 import { CHANNELS } from "../../alerts/incident.ts";
 import { testMessage } from "../../alerts/message.ts";
-import type { Line } from "../../report/lines.ts";
-import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir } from "../cli.ts";
+import { type Cli, EXIT, type GlobalFlags, print, say, stateDir, UsageError, warningLine } from "../cli.ts";
 import { readConfigs, withBroken } from "../config.ts";
-import { globalAliases, globalFlags, toggle } from "../flags.ts";
+import { toggle } from "../flags.ts";
 import { timerOf, underLimits } from "../installed_timer.ts";
 import { command } from "../command.ts";
 
 type AlertFlags = GlobalFlags & { readonly test: boolean };
 
-export default command<AlertFlags, []>("alert", alert, {
+export default command("alert", alert, {
   flags: {
     test: toggle("Send a test alert to the webhook and the alert command in the config"),
-    ...globalFlags,
   },
-  aliases: globalAliases,
 });
 
-export async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
+async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
   if (!flags.test) {
-    return misused(cli, flags, "a flag is required: `quorate alert --test` sends a test message");
+    throw new UsageError("a flag is required: `quorate alert --test` sends a test message");
   }
   const read = await readConfigs(cli, flags);
   if (read === undefined) return EXIT.config;
@@ -37,10 +34,7 @@ export async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
   // Configs of a folder often name the same one.
   const ways = Map.groupBy(named, ({ alerts, channel }) => JSON.stringify([channel, alerts[channel]]));
   if (ways.size === 0) {
-    say(cli, flags, [[[
-      "yellow",
-      `quorate: ${read.path} has no alerts: add a webhook or a command under alerts`,
-    ]]]);
+    say(cli, flags, [warningLine(`${read.path} has no alerts: add a webhook or a command under alerts`)]);
     return EXIT.config;
   }
   await Deno.mkdir(dir, { recursive: true, mode: 0o700 }).catch(() => {});
@@ -58,13 +52,11 @@ export async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
       };
     });
   }));
-  print(
-    cli,
-    flags,
-    sent.map(({ place, trouble }): Line =>
-      trouble === undefined ? [["green", "sent    "], place] : [["red", "failed  "], trouble]
-    ),
-  );
+  for (const { place, trouble } of sent) {
+    print(cli, flags, [
+      trouble === undefined ? [["green", "sent    "], place] : [["red", "failed  "], trouble],
+    ]);
+  }
   return withBroken(read, sent.some((one) => one.trouble !== undefined) ? EXIT.failed : EXIT.ok);
 }
 

@@ -9,54 +9,50 @@ import { inTurn, otherRunText, type Patience } from "../../engine/lock_wait.ts";
 import type { Happening } from "../../model/event.ts";
 import { exitCodeOf, worstExit } from "../../model/exit_codes.ts";
 import { duration } from "../../report/format.ts";
-import { type Cli, EXIT, type GlobalFlags, isVerbose, stateDir, viaSshLine } from "../cli.ts";
+import { type Cli, EXIT, isVerbose, stateDir, viaSshLine } from "../cli.ts";
 import { clock, compose, type Composition } from "../../manager/compose.ts";
-import { isNodeOf, selectServices, withBroken } from "../config.ts";
-import { type ApplyWait, applyWaits, changeWatch, whyBusy } from "../wait_for_other_run.ts";
-import { type Reporter, reporter } from "../reporter.ts";
-import { stopSignals } from "../process/signals.ts";
-import { VERSION } from "../version.ts";
-import { atLeastOne, globalFlags, output, services, time, toggle, withOutput } from "../flags.ts";
+import { requireNode, selectServices, withBroken } from "../config.ts";
+import { type ApplyWait, applyWaits, whyBusy } from "../wait_for_other_run.ts";
+import type { Reporter, RunFlags } from "../reporter.ts";
+import { managerOf, openSession } from "../session.ts";
+import { changeWatch } from "../../state/file_stamp.ts";
+import { atLeastOne, output, services, time, toggle } from "../flags.ts";
 import { command } from "../command.ts";
-import { Manager, type Work } from "../../manager/manager.ts";
+import type { Work } from "../../manager/manager.ts";
 import { type Request, toRebuild } from "../../model/request.ts";
 import { rebootsOf } from "../reboot_policy.ts";
 
-export type ApplyFlags = GlobalFlags & {
-  readonly output: "text" | "json";
+type ApplyFlags = RunFlags & {
   /** Milliseconds, as the next. */
   readonly jitter?: number;
   readonly deadline?: number;
   readonly parallel?: number;
-  readonly wait?: boolean;
-  readonly retry?: boolean;
+  readonly wait: boolean;
 };
 
-export default command<ApplyFlags & { readonly wait: boolean; readonly retry: boolean }, string[]>(
-  "apply",
-  apply,
-  {
-    flags: {
-      output: output(["text", "json"]),
-      jitter: { ...time, brief: "Before starting, wait for a random time up to this duration" },
-      parallel: {
-        kind: "parsed",
-        parse: atLeastOne,
-        optional: true,
-        placeholder: "N",
-        brief: "Work on at most N services at a time [default: all]",
-      },
-      deadline: { ...time, brief: "Start no new step after this much time; the next run continues the work" },
-      wait: toggle("If another run is working on the service, wait for that run to end"),
-      retry: toggle("Try changes that have failed again at once, without the usual wait"),
-      ...globalFlags,
+export default command("apply", apply, {
+  flags: {
+    output: output(["text", "json"]),
+    jitter: { ...time, brief: "Before starting, wait for a random time up to this duration" },
+    parallel: {
+      kind: "parsed",
+      parse: atLeastOne,
+      optional: true,
+      placeholder: "N",
+      brief: "Work on at most N services at a time [default: all]",
     },
-    aliases: withOutput,
-    positional: services,
+    deadline: { ...time, brief: "Start no new step after this much time; the next run continues the work" },
+    wait: toggle("If another run is working on the service, wait for that run to end"),
+    retry: toggle("Try changes that have failed again at once, without the usual wait"),
   },
-);
+  positional: services,
+});
 
-export function apply(cli: Cli, flags: ApplyFlags, ...names: string[]): Promise<number> {
+function apply(
+  cli: Cli,
+  flags: ApplyFlags & { readonly retry: boolean },
+  ...names: string[]
+): Promise<number> {
   return applyTo(cli, flags, names, flags.retry ? { do: "retry" } : undefined);
 }
 
@@ -67,36 +63,31 @@ export async function applyTo(
   names: readonly string[],
   request?: Request,
 ): Promise<number> {
-  const report = reporter(cli, flags);
-  const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
-  const leave = (code: number): number => {
-    report.close();
-    stop.close();
-    return code;
-  };
+  // The connections are closed last, when the live list is gone and signals end the process again.
+  await using connections = new AsyncDisposableStack();
+  using session = openSession(cli, flags);
+  const { report, stop } = session;
   if (flags.jitter !== undefined) {
     const waitMs = Math.random() * flags.jitter;
     if (isVerbose(flags)) report.say([[`quorate: waiting ${duration(waitMs)}, as --jitter asks`]]);
     await clock.sleep(waitMs, stop.signal);
   }
   // Nothing was begun, and the next run is as good.
-  if (stop.signal.aborted) return leave(EXIT.ok);
+  if (stop.signal.aborted) return EXIT.ok;
   if (flags.deadline !== undefined) stop.deadline(flags.deadline);
   const read = await selectServices(cli, flags, names, false);
-  if (typeof read === "number") return leave(read);
   const rebuild = toRebuild(request);
-  if (rebuild !== undefined && !isNodeOf(cli, flags, read.services, rebuild)) return leave(EXIT.usage);
+  if (rebuild !== undefined) read.services.forEach((one) => requireNode(one, rebuild));
 
   const dir = stateDir(cli, flags);
   const composed = compose(read.services, dir, cli, (host, why) => {
     if (isVerbose(flags)) report.say([viaSshLine(host, why)]);
   });
-  const { onEvent, warn } = report;
-  const settings = { dir, version: VERSION, configs: read.configs, torn: read.broken > 0, onEvent, warn };
+  const manager = managerOf(connections.use(composed), dir, report, read);
 
-  const { wait = false } = flags;
+  const { wait } = flags;
   const host = flags.state === undefined && !cli.env["QUORATE_STATE"] ? Deno.hostname() : undefined;
-  const watches = new Map(read.configs.map(({ path }) => [path, changeWatch(resolve(cli.cwd, path))]));
+  const watches = new Map(read.configs.map(({ path }) => [path, changeWatch([resolve(cli.cwd, path)])]));
   const waitOf = ({ configPath }: Composition): ApplyWait => ({
     toTheEnd: wait,
     host,
@@ -104,24 +95,11 @@ export async function applyTo(
     configChanged: () => watches.get(configPath)?.() === true,
   });
 
-  const work: Work = (one, emit) =>
-    applyInTurn(
-      one,
-      waitOf(one),
-      report,
-      emit,
-      isVerbose(flags) || (wait && !flags.quiet),
-    );
-  try {
-    const manager = new Manager(composed, settings);
-    const code = await manager.pass(work, { stop: stop.signal, parallel: flags.parallel, request });
-    const rebooted = request === undefined && await rebootsOf(read)?.(manager, stop.signal);
-    return withBroken(read, worstExit([code, rebooted || 0]));
-  } finally {
-    report.close();
-    stop.close();
-    await composed[Symbol.asyncDispose]();
-  }
+  const reportsWaiting = isVerbose(flags) || (wait && !flags.quiet);
+  const work: Work = (one, emit) => applyInTurn(one, waitOf(one), report, emit, reportsWaiting);
+  const code = await manager.pass(work, { stop: stop.signal, parallel: flags.parallel, request });
+  const rebooted = request === undefined && await rebootsOf(read)?.(manager, stop.signal);
+  return withBroken(read, worstExit([code, rebooted || 0]));
 }
 
 /**
@@ -152,13 +130,8 @@ async function applyInTurn(
       return why;
     },
   };
-  const { outcome } = await inTurn(
-    run,
-    patience,
-    emit,
-    wait.stop,
-    (emit) => keepService(run, emit, wait.stop),
-  );
+  const { stop } = wait;
+  const { outcome } = await inTurn(run, patience, emit, stop, (emit) => keepService(run, emit, stop));
   if (run.request !== undefined && run.request.do !== "retry" && outcome === "yielded" && !busy) {
     // A timer may leave the work to another manager. That one does not know of this request.
     report.busy(

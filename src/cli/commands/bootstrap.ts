@@ -8,16 +8,16 @@ import { refusalBlock } from "../../report/refusal_text.ts";
 import { refusalsOf } from "../../report/status_json.ts";
 import { confirmationOf } from "../../rules/s01_backups.ts";
 import { compose } from "../../manager/compose.ts";
-import { type Cli, EXIT, type GlobalFlags, misused, say, stateDir, viaSsh } from "../cli.ts";
+import { type Cli, EXIT, Exit, type GlobalFlags, say, stateDir, UsageError, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
 import { confirmed } from "../confirm.ts";
-import { anyText, globalFlags, output, theService, withOutput } from "../flags.ts";
+import { anyText, output, theService } from "../flags.ts";
 import { applyTo } from "./apply.ts";
 
 type BootstrapFlags = GlobalFlags & { readonly output: "text" | "json"; readonly despite?: string };
 
-export default command<BootstrapFlags, [string]>("bootstrap", bootstrap, {
+export default command("bootstrap", bootstrap, {
   flags: {
     output: output(["text", "json"]),
     despite: {
@@ -25,41 +25,36 @@ export default command<BootstrapFlags, [string]>("bootstrap", bootstrap, {
       placeholder: "BACKUP",
       brief: "Confirm without a terminal, by the name of the newest backup",
     },
-    ...globalFlags,
   },
-  aliases: withOutput,
   positional: theService,
 });
 
 async function bootstrap(cli: Cli, flags: BootstrapFlags, name: string): Promise<number> {
   const word = await confirmation(cli, flags, name);
-  if (typeof word === "number") return word;
   return await applyTo(cli, { ...flags, wait: true }, [name], { do: "bootstrap", despite: word });
 }
 
-/** What the operator has confirmed, or the exit code. */
-async function confirmation(cli: Cli, flags: BootstrapFlags, name: string): Promise<string | number> {
+/** What the operator has confirmed. */
+async function confirmation(cli: Cli, flags: BootstrapFlags, name: string): Promise<string> {
   const read = await selectServices(cli, flags, [name], false);
-  if (typeof read === "number") return read;
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const [run] = composed.runs();
   if (run?.outside.existingBackups === undefined) throw new TypeError(`${name} was not bound`);
   const [{ seen, verdict }, existing] = await Promise.all([lookAt(run), run.outside.existingBackups()]);
   if (seen.state === "held" || seen.state === "lost") {
-    say(cli, flags, [[["red", "quorate: "], `${name} already has a cluster: see \`quorate status\``]]);
-    return EXIT.refused;
+    throw new Exit(EXIT.refused, `${name} already has a cluster: see \`quorate status\``);
   }
   const word = confirmationOf(existing);
   if (word === "" || word === flags.despite) return word;
   const refusals = refusalsOf(verdict);
   say(cli, flags, refusalBlock(refusals));
   if (refusals.some(({ rule, reason }) => rule === "S1" && reason?.kind !== "backupsExist")) {
-    return EXIT.refused;
+    throw new Exit(EXIT.refused);
   }
   if (flags.despite !== undefined || cli.ask === undefined || flags.noInput) {
-    return misused(cli, flags, `to confirm an empty cluster without a terminal, add --despite ${word}`);
+    throw new UsageError(`to confirm an empty cluster without a terminal, add --despite ${word}`);
   }
   if (confirmed(cli, "start an empty cluster, without the data in the backups", word)) return word;
   say(cli, flags, [["not confirmed, nothing was changed"]]);
-  return EXIT.failed;
+  throw new Exit(EXIT.failed);
 }

@@ -7,15 +7,15 @@ import { resolve } from "node:path";
 import { CertificateError } from "../../certs/error.ts";
 import { mustBeNew, writeNew } from "../../certs/new_files.ts";
 import { millis } from "../../model/duration.ts";
-import { type Cli, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
+import { type Cli, EXIT, Exit, type GlobalFlags, say, UsageError } from "../cli.ts";
 import { command } from "../command.ts";
-import { anyText, globalAliases, globalFlags } from "../flags.ts";
+import { anyText } from "../flags.ts";
 
 type CaFlags = GlobalFlags & { readonly name?: string; readonly lifetime?: string };
 
 const DAY_MS = 86_400_000;
 
-export default command<CaFlags, [string, string]>("ca", ca, {
+export default command("ca", ca, {
   flags: {
     name: {
       ...anyText,
@@ -23,9 +23,7 @@ export default command<CaFlags, [string, string]>("ca", ca, {
       brief: "The CA's common name [default: 'Quorate CA' followed by a random id]",
     },
     lifetime: { ...anyText, placeholder: "DURATION", brief: "How long the CA is valid [default: 3650d]" },
-    ...globalFlags,
   },
-  aliases: globalAliases,
   positional: {
     kind: "tuple",
     parameters: [
@@ -40,25 +38,21 @@ async function ca(cli: Cli, flags: CaFlags, action: string, folder: string): Pro
   const { name = `Quorate CA ${crypto.randomUUID().slice(0, 8)}`, lifetime = "3650d" } = flags;
   const lifetimeMs = millis(lifetime) ?? 0;
   if (action !== "init" || folder === "") {
-    return misused(cli, flags, "the correct usage is `quorate ca init DIR`");
+    throw new UsageError("the correct usage is `quorate ca init DIR`");
   }
   if (lifetimeMs < 1000 || lifetimeMs > 36_500 * DAY_MS) {
-    return misused(cli, flags, "--lifetime must be a duration such as 3650d, at most 36500d");
+    throw new UsageError("--lifetime must be a duration such as 3650d, at most 36500d");
   }
-  if (name === "" || name.length > 64) return misused(cli, flags, "--name must have 1 to 64 characters");
+  if (name === "" || name.length > 64) throw new UsageError("--name must have 1 to 64 characters");
   const dir = resolve(cli.cwd, folder);
   try {
     mustBeNew(dir, ["ca.crt", "ca.key", "ca.pem", "ca-key.pem"]);
-    const { cert, key } = await (await import("../../certs/local_ca.ts")).createCa(
-      name,
-      lifetimeMs,
-      Date.now(),
-    );
+    const { createCa } = await import("../../certs/local_ca.ts");
+    const { cert, key } = await createCa(name, lifetimeMs, Date.now());
     writeNew(dir, { "ca.key": key, "ca.crt": cert });
   } catch (error) {
     if (!(error instanceof CertificateError)) throw error;
-    say(cli, flags, [[["red", "quorate: "], `${error.message}; ${error.unblock}`]]);
-    return EXIT.failed;
+    throw new Exit(EXIT.failed, `${error.message}; ${error.unblock}`);
   }
   if (!flags.quiet) {
     say(cli, flags, [

@@ -5,7 +5,7 @@
  */
 import { isAbsolute, join } from "node:path";
 import { typeProblems } from "../../author/type_check.ts";
-import type { Config, OwnPlaybook, OwnPlugin, Problem, ServiceConfig } from "../../config/config.ts";
+import type { Chosen, OwnPlaybook, OwnPlugin, Problem } from "../../config/config.ts";
 import { parseConfig } from "../../config/read.ts";
 import { renderProblem } from "../../config/error_text.ts";
 import { targetsOf } from "../../config/targets.ts";
@@ -15,27 +15,20 @@ import { sampleCase, samplesOf } from "../../plan/sample.ts";
 import { planChange } from "../../plan/steps.ts";
 import type { Line } from "../../report/lines.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused, print, say } from "../cli.ts";
-import { chosen, readConfigs } from "../config.ts";
+import { selectServices } from "../config.ts";
 import { own, rehearsed } from "../../manager/extensions.ts";
 import { plugins, serviceOf } from "../../manager/registry.ts";
 import { KIND } from "../version.ts";
-import { globalAliases, globalFlags, oneArgument } from "../flags.ts";
+import { oneArgument } from "../flags.ts";
 import { command } from "../command.ts";
 
-export default command<GlobalFlags, [string]>("check", check, {
-  flags: globalFlags,
-  aliases: globalAliases,
+export default command("check", check, {
   positional: oneArgument({
     parse: String,
     placeholder: "FILE",
     brief: "A playbook or a plugin, written in TypeScript",
   }),
 });
-
-interface Checked {
-  readonly config: Config;
-  readonly service: ServiceConfig;
-}
 
 export async function check(cli: Cli, flags: GlobalFlags, file: string): Promise<number> {
   const path = isAbsolute(file) ? file : join(cli.cwd, file);
@@ -73,12 +66,9 @@ const START = "`quorate types` writes an example to start from";
 const isThere = (path: string): Promise<boolean> => Deno.stat(path).then(() => true, () => false);
 
 /** By the service of a config that names the file. */
-async function inConfig(cli: Cli, flags: GlobalFlags, path: string, file: string): Promise<Checked | number> {
-  const read = await readConfigs(cli, flags);
-  if (read === undefined) return EXIT.config;
-  const all = chosen(cli, flags, read, []);
-  if (typeof all === "number") return all;
-  const found = all.find(({ service: s }) => s.playbook?.path === path || s.own?.path === path);
+async function inConfig(cli: Cli, flags: GlobalFlags, path: string, file: string): Promise<Chosen | number> {
+  const read = await selectServices(cli, flags, []);
+  const found = read.services.find(({ service: s }) => s.playbook?.path === path || s.own?.path === path);
   return found ?? misused(cli, flags, `no service in ${read.path} uses ${file}`);
 }
 
@@ -86,7 +76,7 @@ async function inConfig(cli: Cli, flags: GlobalFlags, path: string, file: string
 function onSamples(
   path: string,
   loaded: OwnPlugin | OwnPlaybook,
-): Checked | { readonly problems: readonly Problem[] } {
+): Chosen | { readonly problems: readonly Problem[] } {
   const named = "plugin" in loaded
     ? { plugins: new Map([[path, loaded]]), playbooks: new Map() }
     : { plugins: new Map(), playbooks: new Map([[path, loaded]]) };
@@ -117,7 +107,7 @@ function onSamples(
 const JOINS: readonly Case[] = ["add", "replace", "repairWiped"];
 
 /** The steps of each case; those of the author's own file are marked. Returns how many variants of cases there are. */
-function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }: Checked): number {
+function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }: Chosen): number {
   const bound = serviceOf(config, service, service.playbook?.cases);
   const target = targetsOf(config).find((t) => t.service === service.name);
   if (target === undefined) return 0;

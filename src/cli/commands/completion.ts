@@ -5,15 +5,13 @@
  */
 import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
 import { buildChoiceParser } from "@stricli/core";
-import { globalAliases, globalFlags, oneArgument } from "../flags.ts";
+import { oneArgument } from "../flags.ts";
 import { command } from "../command.ts";
 
 type Shell = "bash" | "zsh" | "fish";
 const shells: readonly Shell[] = ["bash", "zsh", "fish"];
 
-export default command<GlobalFlags, [Shell]>("completion", completion, {
-  flags: globalFlags,
-  aliases: globalAliases,
+export default command("completion", completion, {
   positional: oneArgument({
     parse: buildChoiceParser(shells),
     placeholder: "SHELL",
@@ -22,7 +20,7 @@ export default command<GlobalFlags, [Shell]>("completion", completion, {
   }),
 });
 
-export function completion(cli: Cli, _flags: GlobalFlags, shell: Shell): Promise<number> {
+function completion(cli: Cli, _flags: GlobalFlags, shell: Shell): Promise<number> {
   cli.out.write(scripts[shell]);
   return Promise.resolve(EXIT.ok);
 }

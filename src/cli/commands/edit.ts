@@ -6,12 +6,20 @@
 import { isAbsolute, join } from "node:path";
 import type { Config } from "../../config/config.ts";
 import { TooLarge } from "../../config/size_limit.ts";
-import { loadConfigs, together } from "../../config/folder.ts";
+import { together } from "../../config/folder.ts";
 import { type Loaded, loadFile } from "../../config/find_file.ts";
 import { renderProblem, renderProblems } from "../../config/error_text.ts";
-import { type Cli, coloured, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
-import { mistakesAsWarnings, noSuch, ownFiles, rehearsed, reviewed } from "../config.ts";
-import { type Draft, DraftError, draftOf } from "../config_draft.ts";
+import { type Cli, coloured, EXIT, Exit, type GlobalFlags, say, UsageError } from "../cli.ts";
+import {
+  loadFiles,
+  mistakesAsWarnings,
+  noSuch,
+  ownFiles,
+  rehearsed,
+  reviewed,
+  servicesIn,
+} from "../config.ts";
+import { DraftError, draftOf } from "../config_draft.ts";
 import { editorOf, openIn } from "../editor.ts";
 import { withoutSecrets } from "../../config/secrets.ts";
 import { diffLines } from "../../report/diff.ts";
@@ -20,12 +28,10 @@ import { changesTimer, timerOf } from "../installed_timer.ts";
 import { installing } from "./schedule.ts";
 import { showPlans } from "./plan.ts";
 import { plugins } from "../../manager/registry.ts";
-import { globalAliases, globalFlags, oneArgument } from "../flags.ts";
+import { oneArgument } from "../flags.ts";
 import { command } from "../command.ts";
 
 export default command<GlobalFlags, [string | undefined]>("edit", edit, {
-  flags: globalFlags,
-  aliases: globalAliases,
   positional: oneArgument({
     parse: String,
     optional: true,
@@ -43,37 +49,32 @@ interface Edited {
   readonly config: Config | undefined;
 }
 
-export async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number> {
+async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number> {
   const { ask } = cli;
   if (ask === undefined || flags.noInput) {
-    return misused(
-      cli,
-      flags,
+    throw new UsageError(
       "edit needs a terminal. In a script, write a copy of the config, check the copy with " +
         "`quorate validate -c COPY`, and rename the copy to replace the config",
     );
   }
   const edited = await find(cli, flags, file);
-  if (typeof edited === "number") return edited;
-  let draft: Draft;
-  try {
-    draft = await draftOf(absolute(cli, edited.path));
-  } catch (error) {
-    return failed(cli, flags, error);
-  }
+  const draft = await draftOf(absolute(cli, edited.path)).catch((error) => {
+    throw error instanceof DraftError ? new Exit(codeOf(error), error.message) : error;
+  });
   const kept = (why: string, code: number): number => {
     say(cli, flags, [[`${why}; ${edited.path} is unchanged, and your text is kept in ${draft.copy}`]]);
     return code;
   };
   // Ctrl-C is the editor's while it runs.
   let inEditor = false;
+  const editor = editorOf(cli);
   const silent = cli.signals.on("SIGINT", () => {
     if (!inEditor) cli.signals.leave(kept("interrupted", EXIT.interrupted));
   });
   try {
     for (;;) {
       inEditor = true;
-      const code = await openIn(editorOf(cli), draft.copy);
+      const code = await openIn(editor, draft.copy);
       inEditor = false;
       const text = await draft.read();
       if (text === draft.before) {
@@ -81,21 +82,15 @@ export async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise
         say(cli, flags, [[
           code === 0
             ? `${edited.path} is unchanged: nothing was edited`
-            : `${
-              editorOf(cli)
-            } ended with ${code}, and nothing was edited; $VISUAL or $EDITOR names another editor`,
+            : `${editor} ended with ${code}, and nothing was edited; $VISUAL or $EDITOR names another editor`,
         ]]);
         return code === 0 ? EXIT.ok : EXIT.failed;
       }
-      if (code !== 0) return kept(`${editorOf(cli)} ended with ${code}`, EXIT.failed);
+      if (code !== 0) return kept(`${editor} ended with ${code}`, EXIT.failed);
       const config = await check(cli, flags, edited, draft.copy);
       if (config === undefined) {
-        if (
-          choice(ask, "Edit again, or quit? [E/q]", { e: "again", "": "again", q: "leave", g: "leave" }) ===
-            "again"
-        ) {
-          continue;
-        }
+        const answers = { e: "again", "": "again", q: "leave", g: "leave" } as const;
+        if (choice(ask, "Edit again, or quit? [E/q]", answers) === "again") continue;
         return kept("not saved", EXIT.config);
       }
       const left = new Set(config.services.map((s) => s.name));
@@ -106,10 +101,8 @@ export async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise
           "; the members keep running",
         ]]);
       }
-      const services = config.services.map((service) => ({ config, service }));
       const diff = diffLines(edited.path, withoutSecrets(draft.before), withoutSecrets(text));
-      const planFlags = { ...flags, output: "text", detailedExitcode: false } as const;
-      await showPlans(cli, planFlags, services, undefined, [...diff, blank]);
+      await showPlans(cli, { ...flags, output: "text" }, servicesIn([config]), undefined, [...diff, blank]);
       // `p` and `g` are the letters of earlier releases.
       const answer = choice(ask, "Save, edit again, or quit? [s/e/q]", {
         s: "place",
@@ -159,37 +152,25 @@ function choice(
 
 const absolute = ({ cwd }: Cli, path: string): string => isAbsolute(path) ? path : join(cwd, path);
 
-function failed(cli: Cli, flags: GlobalFlags, error: unknown): number {
-  if (!(error instanceof DraftError)) throw error;
-  say(cli, flags, [[["red", "quorate: "], error.message]]);
-  return codeOf(error);
-}
-
 const codeOf = ({ cause }: DraftError): number => cause instanceof TooLarge ? EXIT.config : EXIT.failed;
 
-/** The file that the config is, or the named one of its folder; or the exit code where there is none. */
-async function find(cli: Cli, flags: GlobalFlags, name: string | undefined): Promise<Edited | number> {
-  const { env, cwd } = cli;
-  const wanted = { env, cwd, ...(flags.config === undefined ? {} : { path: flags.config }) };
-  const { path, files } = await loadConfigs(wanted, plugins, ownFiles);
+/** The file that the config is, or the named one of its folder. */
+async function find(cli: Cli, flags: GlobalFlags, name: string | undefined): Promise<Edited> {
+  const { path, files } = await loadFiles(cli, flags);
   const nameOf = (file: Loaded): string => file.path.slice(path.length).replace(/^\/+/, "");
   const isFolder = files.some((file) => file.path !== path);
   const [only] = files;
   const one = isFolder ? files.find((file) => nameOf(file) === name) : only;
   if (isFolder && one === undefined) {
     const names = files.map(nameOf);
-    return misused(
-      cli,
-      flags,
+    throw new UsageError(
       name === undefined
         ? `${path} is a folder, so specify which file to edit: ${names.join(", ")}`
         : noSuch("file", name, names, { path }),
     );
   }
   if (!isFolder && name !== undefined) {
-    return misused(
-      cli,
-      flags,
+    throw new UsageError(
       `${path} is a single file, not a folder containing ${name}: to edit another config, use -c`,
     );
   }
@@ -197,7 +178,7 @@ async function find(cli: Cli, flags: GlobalFlags, name: string | undefined): Pro
     for (const problem of one?.problems ?? []) {
       cli.err.write(renderProblem(problem, "", { colour: coloured(cli, cli.err, flags) }) + "\n");
     }
-    return EXIT.config;
+    throw new Exit(EXIT.config);
   }
   const services = (one.config ?? one.claims)?.services.map((s) => s.name) ?? [];
   return { path: one.path, others: files.filter((file) => file !== one), services, config: one.config };

@@ -8,22 +8,20 @@ import { viewOf } from "../../engine/facts/view.ts";
 import { type EndpointFormat, endpointFormats, endpointsText, noEndpoints } from "../../model/endpoints.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import { compose } from "../../manager/compose.ts";
-import { type Cli, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
+import { type Cli, EXIT, Exit, type GlobalFlags, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
-import { globalFlags, output, theService, withOutput } from "../flags.ts";
+import { output, theService } from "../flags.ts";
 
 type EndpointsFlags = GlobalFlags & { readonly output: EndpointFormat };
 
-export default command<EndpointsFlags, [string]>("endpoints", endpoints, {
-  flags: { output: output(endpointFormats), ...globalFlags },
-  aliases: withOutput,
+export default command("endpoints", endpoints, {
+  flags: { output: output(endpointFormats) },
   positional: theService,
 });
 
 async function endpoints(cli: Cli, flags: EndpointsFlags, name: string): Promise<number> {
   const read = await selectServices(cli, flags, [name], false);
-  if (typeof read === "number") return read;
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const [run] = composed.runs();
   if (run === undefined) throw new TypeError(`${name} was not bound`);
@@ -38,6 +36,5 @@ async function endpoints(cli: Cli, flags: EndpointsFlags, name: string): Promise
   const why = isTrusted
     ? noEndpoints(flags.output)
     : `no quorum confirms its member list; see \`quorate status ${name}\``;
-  say(cli, flags, [[["red", "quorate: "], `${name}: ${why}`]]);
-  return seen.state === "lost" ? exitCodeOf.quorumLost : EXIT.refused;
+  throw new Exit(seen.state === "lost" ? exitCodeOf.quorumLost : EXIT.refused, `${name}: ${why}`);
 }

@@ -9,12 +9,12 @@ import { blank } from "../../report/lines.ts";
 import { refusalBlock } from "../../report/refusal_text.ts";
 import { stepsText } from "../../report/plan_change_block.ts";
 import { cases } from "../help/explain_cases.ts";
-import { type Cli, EXIT, misused, print } from "../cli.ts";
-import { noSuch, selectServices } from "../config.ts";
+import { type Cli, EXIT, print, UsageError } from "../cli.ts";
+import { noSuch, selectService } from "../config.ts";
 import { type PrintedPlan, printPlans } from "../plan_output.ts";
 import { bind } from "../../manager/registry.ts";
 import { keyText, noTopic, ruleText, termText } from "../help/explain_topics.ts";
-import { globalFlags, oneNode, oneService, output, withOutput } from "../flags.ts";
+import { oneNode, oneService, output } from "../flags.ts";
 import { command } from "../command.ts";
 
 type ExplainFlags = PrintedPlan & { readonly node?: string };
@@ -23,9 +23,7 @@ export default command<ExplainFlags, [string, string | undefined]>("explain", ex
   flags: {
     output: output(["text", "json", "yaml", "sh"]),
     node: { ...oneNode, brief: "When explaining a case: the node to change" },
-    ...globalFlags,
   },
-  aliases: withOutput,
   positional: {
     kind: "tuple",
     parameters: [
@@ -40,31 +38,23 @@ export default command<ExplainFlags, [string, string | undefined]>("explain", ex
   },
 });
 
-export async function explain(
-  cli: Cli,
-  flags: ExplainFlags,
-  kind: string,
-  name?: string,
-): Promise<number> {
+export async function explain(cli: Cli, flags: ExplainFlags, kind: string, name?: string): Promise<number> {
   if (!isCase(kind)) {
     const said = ruleText(kind) ?? keyText(kind) ?? termText(kind);
-    if (said === undefined) return misused(cli, flags, noTopic(kind));
+    if (said === undefined) throw new UsageError(noTopic(kind));
     print(cli, flags, said);
     return EXIT.ok;
   }
-  const read = await selectServices(cli, flags, name === undefined ? [] : [name], false);
-  if (typeof read === "number") return read;
-  const [first] = read.services;
-  if (first === undefined) return misused(cli, flags, `${read.path} has no service`);
+  const first = await selectService(cli, flags, name);
   const { config } = first;
   const { service, target } = bind(config, first.service);
   const nodes = target.nodes.map((n) => n.name);
   if (flags.node !== undefined && !nodes.includes(flags.node)) {
-    return misused(cli, flags, noSuch("node", flags.node, nodes, config));
+    throw new UsageError(noSuch("node", flags.node, nodes, config));
   }
   const plan = explainCase(service, target, kind, flags.node);
   if (flags.output !== "text") {
-    await printPlans(cli, flags, [plan], read.services);
+    await printPlans(cli, flags, [plan], [first]);
     return EXIT.ok;
   }
   print(cli, flags, [

@@ -6,20 +6,15 @@
 import type { Cli } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices } from "../config.ts";
-import { theService, withOutput } from "../flags.ts";
+import { theService } from "../flags.ts";
 import { type RequestFlags, requestFlags } from "../request_run.ts";
 import { applyTo } from "./apply.ts";
 import { showPlans } from "./plan.ts";
 
-export default command<RequestFlags, [string]>("failback", failback, {
-  flags: requestFlags,
-  aliases: withOutput,
-  positional: theService,
-});
+export default command("failback", failback, { flags: requestFlags, positional: theService });
 
 async function failback(cli: Cli, flags: RequestFlags, service: string): Promise<number> {
   if (!flags.dryRun) return await applyTo(cli, { ...flags, wait: true }, [service], { do: "failback" });
   const read = await selectServices(cli, flags, [service]);
-  if (typeof read === "number") return read;
   return await showPlans(cli, flags, read.services, { do: "failback" });
 }

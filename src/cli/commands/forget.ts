@@ -7,18 +7,28 @@ import { forgetCluster, type Forgotten, type Remains } from "../../engine/forget
 import { CHECK_MS } from "../../engine/lock_wait.ts";
 import { refusalBlock } from "../../report/refusal_text.ts";
 import type { Line } from "../../report/lines.ts";
-import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir, viaSsh } from "../cli.ts";
+import {
+  type Cli,
+  errorLine,
+  EXIT,
+  type GlobalFlags,
+  print,
+  say,
+  stateDir,
+  UsageError,
+  viaSsh,
+  warningLine,
+} from "../cli.ts";
 import { confirmed } from "../confirm.ts";
 import { clock, compose } from "../../manager/compose.ts";
-import { Manager } from "../../manager/manager.ts";
-import { VERSION } from "../version.ts";
+import { managerOf } from "../session.ts";
 import { selectServices } from "../config.ts";
-import { globalAliases, globalFlags, theService, toggle } from "../flags.ts";
+import { theService, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 
 type ForgetFlags = GlobalFlags & { readonly clusterId: string; readonly yes: boolean };
 
-export default command<ForgetFlags, [string]>("forget", forget, {
+export default command("forget", forget, {
   flags: {
     clusterId: {
       kind: "parsed",
@@ -27,29 +37,24 @@ export default command<ForgetFlags, [string]>("forget", forget, {
       brief: "The id of the destroyed cluster; refusal messages show this id",
     },
     yes: toggle("Do not ask for confirmation"),
-    ...globalFlags,
   },
-  aliases: globalAliases,
   positional: theService,
 });
 
 const POLL_MS = 100;
 
-export async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<number> {
+async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<number> {
   const { clusterId } = flags;
   if (!/^[0-9A-Za-z]{1,64}$/.test(clusterId)) {
-    return misused(
-      cli,
-      flags,
+    throw new UsageError(
       `${clusterId} is not a cluster id: copy the id from a refusal, \`quorate status\` or a latch`,
     );
   }
   const asks = cli.ask !== undefined && !flags.noInput;
   if (!flags.yes && !asks) {
-    return misused(cli, flags, "forget asks for confirmation on a terminal; without a terminal, add --yes");
+    throw new UsageError("forget asks for confirmation on a terminal; without a terminal, add --yes");
   }
   const read = await selectServices(cli, flags, [name], false);
-  if (typeof read === "number") return read;
   const dir = stateDir(cli, flags);
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
   let asked = false;
@@ -58,10 +63,9 @@ export async function forget(cli: Cli, flags: ForgetFlags, name: string): Promis
     say(cli, flags, [[`to delete: ${remainsText(name, remains)}`]]);
     return Promise.resolve(flags.yes || confirmed(cli, "forget the cluster for good", clusterId));
   };
-  const warn = (text: string): void => say(cli, flags, [[["yellow", `quorate: ${text}`]]]);
-  const settings = { dir, version: VERSION, configs: [], torn: false, onEvent: () => {}, warn };
+  const warn = (text: string): void => say(cli, flags, [warningLine(text)]);
   const { signal: stop } = new AbortController();
-  return await new Manager(composed, settings).pass(async (run, emit) => {
+  return await managerOf(composed, dir, { onEvent: () => {}, warn }).pass(async (run, emit) => {
     // The timer's check must not make the command fail.
     for (const began = clock.now();; await clock.sleep(POLL_MS)) {
       const end = await forgetCluster(run, clusterId, confirm, emit, stop), ms = clock.now() - began;
@@ -114,10 +118,7 @@ function report(cli: Cli, flags: ForgetFlags, service: string, end: Forgotten): 
         EXIT.refused,
       );
     case "busy":
-      return bad(
-        [[["red", "quorate: "], `another run is in progress (${end.holder}): try again`]],
-        EXIT.failed,
-      );
+      return bad([errorLine(`another run is in progress (${end.holder}): try again`)], EXIT.failed);
     case "declined":
       return bad([["nothing was deleted"]], EXIT.failed);
     case "failed":

@@ -10,19 +10,15 @@ import { sharing } from "../../ssh/shared.ts";
 import { type Cli, EXIT, printDocument, stateDir, viaSsh } from "../cli.ts";
 import { compose, type Composition } from "../../manager/compose.ts";
 import { type Configs, selectServices, withBroken } from "../config.ts";
-import { type DocumentFlags, documentFlags, withOutput } from "../flags.ts";
+import { type DocumentFlags, documentFlags } from "../flags.ts";
 import { command } from "../command.ts";
 import { automaticStops } from "../../maintenance/automatic_stops.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 
-export default command<DocumentFlags, []>("hosts", hosts, {
-  flags: documentFlags,
-  aliases: withOutput,
-});
+export default command("hosts", hosts, { flags: documentFlags });
 
-export async function hosts(cli: Cli, flags: DocumentFlags): Promise<number> {
+async function hosts(cli: Cli, flags: DocumentFlags): Promise<number> {
   const read = await selectServices(cli, flags, [], false);
-  if (typeof read === "number") return read;
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const found = hostsDocument(await look(read, composed.runs()));
   await printDocument(cli, flags, found, () => hostsText(found, flags.quiet));

@@ -6,10 +6,11 @@
 import { dirname, isAbsolute, join } from "node:path";
 import { candidates } from "../../config/find_file.ts";
 import { sampleConfig } from "../../config/init_template.ts";
-import { type Cli, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
+import { type Cli, EXIT, Exit, type GlobalFlags, say, UsageError } from "../cli.ts";
 import { builtIn, plugins } from "../../manager/registry.ts";
 import { nearest } from "../../config/did_you_mean.ts";
-import { anyText, globalAliases, globalFlags, oneArgument } from "../flags.ts";
+import { anyText, oneArgument } from "../flags.ts";
+import { messageOf } from "../../state/state_error.ts";
 import { command } from "../command.ts";
 
 export type InitFlags = GlobalFlags & {
@@ -18,7 +19,7 @@ export type InitFlags = GlobalFlags & {
   readonly service?: string;
 };
 
-export default command<InitFlags, [string]>("init", init, {
+export default command("init", init, {
   flags: {
     from: {
       ...anyText,
@@ -40,9 +41,7 @@ export default command<InitFlags, [string]>("init", init, {
         builtIn[0].plugin.name
       }; with --from, the service that runs on that host]`,
     },
-    ...globalFlags,
   },
-  aliases: globalAliases,
   positional: oneArgument({
     parse: String,
     default: "quorate.yaml",
@@ -51,22 +50,20 @@ export default command<InitFlags, [string]>("init", init, {
   }),
 });
 
-export async function init(cli: Cli, flags: InitFlags, file: string): Promise<number> {
+async function init(cli: Cli, flags: InitFlags, file: string): Promise<number> {
   const { service = builtIn[0].plugin.name } = flags;
   const plugin = plugins.find((p) => p.name === service);
   if (plugin === undefined) {
     const names = plugins.map((p) => p.name);
     const near = nearest(service, names);
-    return misused(
-      cli,
-      flags,
+    throw new UsageError(
       `there is no plugin ${service}: --service takes ${names.join(" or ")}` +
         (near === undefined ? "" : `; did you mean ${near}?`),
     );
   }
   if ((flags.from ?? []).length > 0) return await (await import("../init_from.ts")).default(cli, flags, file);
-  if ((flags.option ?? []).length > 0) return misused(cli, flags, "--option needs --from");
-  if (!await writeNew(cli, flags, file, sampleConfig([plugin]))) return EXIT.failed;
+  if ((flags.option ?? []).length > 0) throw new UsageError("--option needs --from");
+  await writeNew(cli, file, sampleConfig([plugin]));
   if (!flags.quiet && file !== "-") {
     const flag = configFlag(cli, file);
     say(cli, flags, [[
@@ -91,18 +88,14 @@ function isThere(path: string): boolean {
   }
 }
 
-/** Writes a file that is not there yet, or says why it cannot. */
-export async function writeNew(cli: Cli, flags: InitFlags, file: string, text: string): Promise<boolean> {
-  if (file === "-") {
-    cli.out.write(text);
-    return true;
-  }
+/** Writes a file that does not exist yet. Throws an {@linkcode Exit} if it cannot. */
+export async function writeNew(cli: Cli, file: string, text: string): Promise<void> {
+  if (file === "-") return cli.out.write(text);
   const path = isAbsolute(file) ? file : join(cli.cwd, file);
   try {
     await Deno.mkdir(dirname(path), { recursive: true });
     // createNew: between a look and a write somebody else could have written it.
     await Deno.writeTextFile(path, text, { createNew: true });
-    return true;
   } catch (error) {
     const why = error instanceof Deno.errors.AlreadyExists
       ? THERE
@@ -110,11 +103,8 @@ export async function writeNew(cli: Cli, flags: InitFlags, file: string, text: s
       ? `${dirname(path)} is not a folder`
       : error instanceof Deno.errors.PermissionDenied
       ? "this user may not write there"
-      : error instanceof Error
-      ? error.message
-      : String(error);
-    say(cli, flags, [[["red", "quorate: "], `cannot write ${file}: ${why}`]]);
-    return false;
+      : messageOf(error);
+    throw new Exit(EXIT.failed, `cannot write ${file}: ${why}`);
   }
 }
 export const THERE = "the file exists; delete or rename it first";

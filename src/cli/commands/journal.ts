@@ -10,8 +10,8 @@ import { gistOfRun, journalList, journalText, runHeading } from "../../report/jo
 import { blank, type Line } from "../../report/lines.ts";
 import { plain } from "../../report/run_log_lines.ts";
 import { count } from "../../report/format.ts";
-import { type Cli, EXIT, type GlobalFlags, isVerbose, print, say, stateDir } from "../cli.ts";
-import { atLeastOne, globalFlags, oneArgument, oneService, output, toggle, withOutput } from "../flags.ts";
+import { type Cli, EXIT, type GlobalFlags, isVerbose, print, say, stateDir, warningLine } from "../cli.ts";
+import { atLeastOne, oneArgument, oneService, output, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 
 type JournalFlags = GlobalFlags & {
@@ -31,9 +31,8 @@ export default command<JournalFlags, [string | undefined]>("journal", journal, {
       brief: "Show the newest N runs",
     },
     follow: toggle("Keep printing new events as they happen"),
-    ...globalFlags,
   },
-  aliases: { ...withOutput, n: "number", f: "follow" },
+  aliases: { n: "number", f: "follow" },
   positional: oneArgument({
     ...oneService,
     placeholder: "RUN|SERVICE",
@@ -41,7 +40,7 @@ export default command<JournalFlags, [string | undefined]>("journal", journal, {
   }),
 });
 
-export async function journal(cli: Cli, flags: JournalFlags, what?: string): Promise<number> {
+async function journal(cli: Cli, flags: JournalFlags, what?: string): Promise<number> {
   const dir = stateDir(cli, flags);
   const filter = what === undefined ? {} : await meant(dir, what);
   const isRun = filter.run !== undefined;
@@ -65,23 +64,19 @@ export async function journal(cli: Cli, flags: JournalFlags, what?: string): Pro
   }
   damaged.slice(0, NAMED).forEach((line) => say(cli, flags, [leftOut(line)]));
   if (damaged.length > NAMED) {
-    say(cli, flags, [[[
-      "yellow",
-      `quorate: ${count(damaged.length - NAMED, "more damaged line")} left out`,
-    ]]]);
+    say(cli, flags, [warningLine(`${count(damaged.length - NAMED, "more damaged line")} left out`)]);
   }
   return EXIT.ok;
 }
+
+type Filter = { readonly run?: string; readonly service?: string };
 
 const ALL = Number.MAX_SAFE_INTEGER;
 /** The start of a run's id. The list shows eight digits. */
 const RUN = /^(?:[0-9a-f]{1,8}|[0-9a-f]{8}-[0-9a-f-]*)$/;
 
 /** One run, or the runs of a service. `cafe` may be either: with less than eight digits it is a service, if there is one. */
-async function meant(
-  dir: string,
-  what: string,
-): Promise<{ readonly run?: string; readonly service?: string }> {
+async function meant(dir: string, what: string): Promise<Filter> {
   const service = { service: what };
   if (!RUN.test(what)) return service;
   if (what.length < 8 && (await readJournal(dir, { ...service, runs: 1 })).runs.length > 0) return service;
@@ -92,16 +87,14 @@ async function meant(
 const NAMED = 3;
 const LOOK_MS = 300;
 
-const leftOut = (
-  { path, line }: Damaged,
-): Line => [["yellow", `quorate: ${path}:${line} is damaged and was left out`]];
+const leftOut = ({ path, line }: Damaged): Line => warningLine(`${path}:${line} is damaged and was left out`);
 
 /** Prints what is written from now on, until it is interrupted or nobody reads any more. */
 async function follow(
   cli: Cli,
   flags: JournalFlags,
   dir: string,
-  filter: { readonly run?: string; readonly service?: string },
+  filter: Filter,
 ): Promise<number> {
   const stop = new AbortController();
   const runs = new Map<string, (event: Event) => readonly Line[]>();

@@ -7,7 +7,7 @@ import { Host, whyNot } from "../../maintenance/host.ts";
 import type { HostWork } from "../../model/request.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { duration } from "../../report/format.ts";
-import { type Cli, EXIT, misused } from "../cli.ts";
+import { type Cli, EXIT, UsageError } from "../cli.ts";
 import { command } from "../command.ts";
 import {
   allServices,
@@ -19,7 +19,7 @@ import {
   requestFlags,
   withRequester,
 } from "../request_run.ts";
-import { anyText, time, toggle, withOutput } from "../flags.ts";
+import { anyText, time, toggle } from "../flags.ts";
 import { showRuns } from "./plan.ts";
 
 type MaintainFlags = RequestFlags & {
@@ -47,17 +47,14 @@ export default command<MaintainFlags, string[]>("maintain", maintain, {
     extend: toggle("Set a new end time for a node that is already in maintenance"),
     ...requestFlags,
   },
-  aliases: withOutput,
   positional: { kind: "array", minimum: 1, parameter: nodeArgument },
 });
 
 async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: string[]): Promise<number> {
   const wrong = mistakeIn(flags, words, cli.escaped ?? 0);
-  if (wrong !== undefined) return misused(cli, flags, wrong);
+  if (wrong !== undefined) throw new UsageError(wrong);
   const read = await allServices(cli, flags);
-  if (typeof read === "number") return read;
-  const node = hostNamed(cli, flags, read, name);
-  if (typeof node === "number") return node;
+  const node = hostNamed(read, name);
   return await withRequester(cli, flags, read.services, async (requester) => {
     const host = new Host(requester, node);
     if (flags.done && !flags.dryRun) return await end(host);

@@ -8,12 +8,11 @@ import { appFor, isName } from "../app.ts";
 import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
 import { partsOf, type Row, usageLines } from "../help/layout.ts";
 import { VERSION } from "../version.ts";
-import { globalAliases, globalFlags } from "../flags.ts";
 import { command } from "../command.ts";
 
-export default command<GlobalFlags, []>("man", man, { flags: globalFlags, aliases: globalAliases });
+export default command("man", man);
 
-export async function man(cli: Cli, _flags: GlobalFlags): Promise<number> {
+async function man(cli: Cli, _flags: GlobalFlags): Promise<number> {
   cli.out.write((cli.out.terminal ? asText : asRoff)(await pages()));
   return EXIT.ok;
 }

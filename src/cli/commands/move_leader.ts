@@ -4,16 +4,15 @@
  * @module
  */
 import { lookAt } from "../../engine/read_only_check.ts";
-import { type Cli, EXIT } from "../cli.ts";
+import type { Cli } from "../cli.ts";
 import { command } from "../command.ts";
-import { isNodeOf, selectServices } from "../config.ts";
+import { requireNode, selectService } from "../config.ts";
 import { nodeArgument, type RequestFlags, requestFlags, withRequester } from "../request_run.ts";
-import { theService, withOutput } from "../flags.ts";
+import { theService } from "../flags.ts";
 import { showPlans } from "./plan.ts";
 
 export default command<RequestFlags, [string, string | undefined]>("move-leader", moveLeader, {
   flags: requestFlags,
-  aliases: withOutput,
   positional: {
     kind: "tuple",
     parameters: [theService.parameters[0], {
@@ -24,18 +23,12 @@ export default command<RequestFlags, [string, string | undefined]>("move-leader"
   },
 });
 
-async function moveLeader(
-  cli: Cli,
-  flags: RequestFlags,
-  service: string,
-  to: string | undefined,
-): Promise<number> {
-  const read = await selectServices(cli, flags, [service], false);
-  if (typeof read === "number") return read;
-  if (to !== undefined && !isNodeOf(cli, flags, read.services, to)) return EXIT.usage;
+async function moveLeader(cli: Cli, flags: RequestFlags, service: string, to?: string): Promise<number> {
+  const one = await selectService(cli, flags, service);
+  if (to !== undefined) requireNode(one, to);
   const request = { do: "moveLeader", sinceMs: Date.now(), to } as const;
-  if (flags.dryRun) return await showPlans(cli, flags, read.services, request);
-  return await withRequester(cli, flags, read.services, async (requester) => {
+  if (flags.dryRun) return await showPlans(cli, flags, [one], request);
+  return await withRequester(cli, flags, [one], async (requester) => {
     const code = await requester.perform(service, request);
     for (const run of code === 0 ? requester.runs() : []) {
       const leader = (await lookAt(run)).seen.members.find((m) => m.leader);

@@ -13,11 +13,11 @@ import { planService } from "../../plan/plan.ts";
 import { type ShownPlan, withImpacts } from "../../report/impact.ts";
 import type { Line } from "../../report/lines.ts";
 import { badArchives } from "../archive_check.ts";
-import { type Cli, EXIT, say, stateDir, viaSsh } from "../cli.ts";
+import { type Cli, errorLine, EXIT, say, stateDir, viaSsh } from "../cli.ts";
 import { compose, type Composition } from "../../manager/compose.ts";
 import { mistakesAsWarnings, selectServices, withBroken } from "../config.ts";
 import { exitCode, type PrintedPlan, printPlans } from "../plan_output.ts";
-import { globalFlags, output, services, toggle, withOutput } from "../flags.ts";
+import { output, services, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
 
@@ -27,15 +27,12 @@ export default command<Required<Pick<PlanFlags, "detailedExitcode">> & PrintedPl
   flags: {
     output: output(["text", "json", "yaml", "sh"]),
     detailedExitcode: toggle("Exit with 2 if there are changes to make"),
-    ...globalFlags,
   },
-  aliases: withOutput,
   positional: services,
 });
 
-export async function plan(cli: Cli, flags: PlanFlags, ...names: string[]): Promise<number> {
+async function plan(cli: Cli, flags: PlanFlags, ...names: string[]): Promise<number> {
   const read = await selectServices(cli, flags, names, !flags.quiet, mistakesAsWarnings);
-  if (typeof read === "number") return read;
   return withBroken(read, await showPlans(cli, flags, read.services));
 }
 
@@ -63,7 +60,7 @@ export async function showRuns(
   const plans = found.filter((one): one is ServicePlan => "changes" in one);
   const failed = found.flatMap((one) => "failed" in one ? [one] : []);
   await printPlans(cli, flags, plans, services, beforeSummary);
-  say(cli, flags, failed.map((one) => [["red", "quorate: "], `${one.service}: ${one.failed}`]));
+  say(cli, flags, failed.map((one) => errorLine(`${one.service}: ${one.failed}`)));
   const bad = await badArchives(services, plans);
   say(cli, flags, bad.filter(({ needed }) => needed || !flags.quiet).map(({ line }) => line));
   const code = exitCode(plans, flags.detailedExitcode === true && failed.length === 0);

@@ -3,11 +3,10 @@
  *
  * @module
  */
-import type { HostNode } from "../../model/node.ts";
 import { Host, hostsOf } from "../../maintenance/host.ts";
 import { rebootHosts } from "../../maintenance/reboot.ts";
 import { progressFile, progressLock } from "../../maintenance/reboot_progress.ts";
-import { type Cli, isVerbose, say, stateDir } from "../cli.ts";
+import { type Cli, Exit, isVerbose, stateDir } from "../cli.ts";
 import { command } from "../command.ts";
 import {
   allServices,
@@ -19,19 +18,18 @@ import {
   requestFlags,
   withRequester,
 } from "../request_run.ts";
-import { toggle, withOutput } from "../flags.ts";
+import { toggle } from "../flags.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import { showRuns } from "./plan.ts";
 
 type RebootFlags = RequestFlags & { readonly ifNeeded: boolean };
 
-export default command<RebootFlags, string[]>("reboot", reboot, {
+export default command("reboot", reboot, {
   flags: {
     ifNeeded: toggle("Reboot only the hosts on which an update requires a reboot"),
     ...requestFlags,
     dryRun: toggle("Only show the order; with -v, also the steps for the first host"),
   },
-  aliases: withOutput,
   positional: {
     kind: "array",
     parameter: { ...nodeArgument, brief: "A node of the config [default: all members and spares]" },
@@ -40,19 +38,13 @@ export default command<RebootFlags, string[]>("reboot", reboot, {
 
 async function reboot(cli: Cli, flags: RebootFlags, ...names: string[]): Promise<number> {
   const read = await allServices(cli, flags);
-  if (typeof read === "number") return read;
   const listed = read.services.flatMap(({ service }) => [...service.members, ...service.spares ?? []]);
-  const nodes: HostNode[] = [];
-  for (const name of new Set(names.length > 0 ? names : listed.map((n) => n.name))) {
-    const node = hostNamed(cli, flags, read, name);
-    if (typeof node === "number") return node;
-    nodes.push(node);
-  }
+  const wanted = new Set(names.length > 0 ? names : listed.map((n) => n.name));
+  const nodes = [...wanted].map((name) => hostNamed(read, name));
   const { ifNeeded, dryRun } = flags, dir = stateDir(cli, flags);
   await using lock = await progressLock(dir);
   if (lock === undefined) {
-    say(cli, flags, [[["red", "quorate: "], "another run is rebooting hosts; try again when it has ended"]]);
-    return exitCodeOf.unfinished;
+    throw new Exit(exitCodeOf.unfinished, "another run is rebooting hosts; try again when it has ended");
   }
   return await withRequester(
     cli,

@@ -6,25 +6,23 @@
 import { recoverBy, type RecoveryMethod } from "../../engine/recover_and_restore.ts";
 import { judgeRecovery } from "../../rules/recovery/s19_recover_newest_disk.ts";
 import { again, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
-import { type Cli, EXIT } from "../cli.ts";
-import { globalFlags, oneNode, theService, withOutput } from "../flags.ts";
+import { type Cli, EXIT, Exit } from "../cli.ts";
+import { oneNode, theService } from "../flags.ts";
 import { recoveryObstacles } from "../../manager/recovery_needs.ts";
 import { command } from "../command.ts";
 
-export default command<RecoveryFlags, [string]>("recover", recover, {
+export default command("recover", recover, {
   flags: {
     ...recoveryFlags,
     from: { ...oneNode, brief: "Use the disk of this node [default: the node with the newest data]" },
-    ...globalFlags,
   },
-  aliases: withOutput,
   positional: theService,
 });
 
-export function recover(cli: Cli, flags: RecoveryFlags, name: string): Promise<number> {
+function recover(cli: Cli, flags: RecoveryFlags, name: string): Promise<number> {
   return again(cli, flags, name, async ({ service, target, outside }) => {
     if (service.survey === undefined) {
-      return { why: `the plugin ${service.plugin} cannot recover a service`, code: EXIT.failed };
+      throw new Exit(EXIT.failed, `the plugin ${service.plugin} cannot recover a service`);
     }
     const wishes = {
       gone: flags.gone ?? [],

@@ -34,12 +34,12 @@ import {
   type Wanted,
 } from "../../schedule/schedule.ts";
 import { units, watchUnit } from "../../schedule/systemd.ts";
-import { type Cli, EXIT, type GlobalFlags, misused, print, say, stateDir } from "../cli.ts";
-import { readConfigs } from "../config.ts";
+import { type Cli, EXIT, type GlobalFlags, print, say, stateDir, UsageError } from "../cli.ts";
+import { readConfigs, servicesIn } from "../config.ts";
 import { here } from "../../manager/local_exec.ts";
 import { KIND } from "../version.ts";
 import { buildChoiceParser } from "@stricli/core";
-import { anyText, globalAliases, globalFlags, oneArgument, toggle } from "../flags.ts";
+import { anyText, oneArgument, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 import { createdFolders, metricsFolders, ownFolders } from "../../schedule/writable_folders.ts";
 
@@ -51,7 +51,7 @@ type ScheduleFlags = GlobalFlags & {
   readonly dryRun: boolean;
 };
 
-export default command<ScheduleFlags, [ScheduleAction]>("schedule", schedule, {
+export default command("schedule", schedule, {
   flags: {
     every: {
       ...anyText,
@@ -66,9 +66,7 @@ export default command<ScheduleFlags, [ScheduleAction]>("schedule", schedule, {
         "The scheduler: a systemd timer, cron, or a systemd service that runs `quorate watch` [default: systemd, or cron where systemd does not run]",
     },
     dryRun: toggle("Only show the files"),
-    ...globalFlags,
   },
-  aliases: globalAliases,
   positional: oneArgument({
     parse: buildChoiceParser(scheduleActions),
     placeholder: "ACTION",
@@ -77,9 +75,8 @@ export default command<ScheduleFlags, [ScheduleAction]>("schedule", schedule, {
   }),
 });
 
-export function schedule(cli: Cli, flags: ScheduleFlags, action: ScheduleAction): Promise<number> {
-  const { install, show, remove } = actions;
-  return { install, show, remove }[action](cli, flags, machine);
+function schedule(cli: Cli, flags: ScheduleFlags, action: ScheduleAction): Promise<number> {
+  return { install, show, remove }[action](cli, flags);
 }
 
 const EVERY_MS = 60_000;
@@ -106,103 +103,98 @@ class ScheduleError extends Error {
   override readonly name = "ScheduleError";
 }
 
-const actions = {
-  async install(cli: Cli, flags: ScheduleFlags, on: Machine): Promise<number> {
-    const everyMs = flags.every === undefined ? EVERY_MS : spanOf(flags.every);
-    if (everyMs === undefined) {
-      return misused(cli, flags, `--every cannot be ${flags.every}; it is a duration such as 30s, 1m or 1h`);
+async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
+  const everyMs = flags.every === undefined ? EVERY_MS : spanOf(flags.every);
+  if (everyMs === undefined) {
+    throw new UsageError(`--every cannot be ${flags.every}; it is a duration such as 30s, 1m or 1h`);
+  }
+  const read = await readConfigs(cli, flags, false);
+  if (read === undefined || read.broken > 0) return EXIT.config;
+  const { configs } = read;
+  const path = isAbsolute(read.path) ? read.path : join(cli.cwd, read.path);
+  const before = find(machine, []).map(askedOf).find((one) => one !== undefined)?.config ?? path;
+  const cache = Deno.env.get("QUORATE_CACHE");
+  const asked = { config: path, state: stateDir(cli, flags), everyMs, ...(cache ? { cache } : {}) };
+  const kind = flags.with ?? (runsSystemd(machine) ? "systemd" : "cron");
+  const wanted = filesOf(scheduleOf(asked, configs), kind);
+  if (typeof wanted === "string") return failed(cli, flags, wanted);
+  const found = find(machine, wanted);
+  const foreign = found.find((one) => one.wanted !== undefined && one.text !== undefined && !one.ours);
+  if (foreign !== undefined) {
+    return failed(
+      cli,
+      flags,
+      `${foreign.path} was not written by \`quorate schedule\` and was left unchanged: move the file ` +
+        "away, or set up the timer by hand",
+    );
+  }
+  if (kind === "cron" && !await runsCron(machine)) {
+    return failed(
+      cli,
+      flags,
+      "no cron daemon is running, so the scheduled runs would never start: install and start cron, or omit --with",
+    );
+  }
+  return await carryOut(cli, flags, found, async () => {
+    // The hardened service cannot create these folders.
+    for (const folder of [asked.state, ...createdFolders(configs)]) {
+      await Deno.mkdir(folder, { recursive: true, mode: 0o700 });
     }
-    const read = await readConfigs(cli, flags, false);
-    if (read === undefined || read.broken > 0) return EXIT.config;
-    const { configs } = read;
-    const path = isAbsolute(read.path) ? read.path : join(cli.cwd, read.path);
-    const before = find(on, []).map(askedOf).find((one) => one !== undefined)?.config ?? path;
-    const cache = Deno.env.get("QUORATE_CACHE");
-    const asked = { config: path, state: stateDir(cli, flags), everyMs, ...(cache ? { cache } : {}) };
-    const kind = flags.with ?? (runsSystemd(on) ? "systemd" : "cron");
-    const wanted = filesOf(scheduleOf(asked, configs), kind, on);
-    if (typeof wanted === "string") return failed(cli, flags, wanted);
-    const found = find(on, wanted);
-    const foreign = found.find((one) => one.wanted !== undefined && one.text !== undefined && !one.ours);
-    if (foreign !== undefined) {
-      return failed(
-        cli,
-        flags,
-        `${foreign.path} was not written by \`quorate schedule\` and was left unchanged: move the file ` +
-          "away, or set up the timer by hand",
-      );
-    }
-    if (kind === "cron" && !await runsCron(on)) {
-      return failed(
-        cli,
-        flags,
-        "no cron daemon is running, so the scheduled runs would never start: install and start cron, or omit --with",
-      );
-    }
-    return await carryOut(cli, flags, on, found, async () => {
-      for (const folder of foldersOf(configs, asked.state)) {
-        await Deno.mkdir(`${on.root}${folder}`, { recursive: true, mode: 0o700 });
-      }
-    }, () => {
-      const isSilent = configs.every((one) => one.alerts === undefined && one.metrics === undefined);
-      return [
-        kind === "watch"
-          ? "systemd runs `quorate watch` from now on"
-          : `${kind} runs \`quorate apply\` every ${everyMs / 1000} s from now on`,
-        ...(before === path ? [] : [
-          `the timer now applies ${path} instead of ${before}. To apply both configs, put them in one folder and pass that folder with -c`,
-        ]),
-        ...(isSilent
-          ? ["problems are only logged: to be notified, set alerts or metrics in the config"]
-          : []),
-        ...withoutFolder(on, configs),
-      ];
-    });
-  },
+  }, () => {
+    const isSilent = configs.every((one) => one.alerts === undefined && one.metrics === undefined);
+    return [
+      kind === "watch"
+        ? "systemd runs `quorate watch` from now on"
+        : `${kind} runs \`quorate apply\` every ${everyMs / 1000} s from now on`,
+      ...(before === path ? [] : [
+        `the timer now applies ${path} instead of ${before}. To apply both configs, put them in one folder and pass that folder with -c`,
+      ]),
+      ...(isSilent ? ["problems are only logged: to be notified, set alerts or metrics in the config"] : []),
+      ...withoutFolder(machine, configs),
+    ];
+  });
+}
 
-  async remove(cli: Cli, flags: ScheduleFlags, on: Machine): Promise<number> {
-    const found = find(on, []);
-    const states = [...new Set(found.flatMap((one) => askedOf(one)?.state ?? []))];
-    return await carryOut(cli, flags, on, found, () => Promise.resolve(), () => {
-      for (const state of states) {
-        // What a schedule alone has made there; where anything else lies, it stays.
-        attempt(() => Deno.removeSync(`${on.root}${lastRun(state)}`));
-        attempt(() => Deno.removeSync(`${on.root}${state}/locks`));
-        attempt(() => Deno.removeSync(`${on.root}${state}`));
-      }
-      return ["the timer is removed; a run that is already in progress will finish"];
-    });
-  },
-
-  async show(cli: Cli, flags: ScheduleFlags, on: Machine): Promise<number> {
-    const bare = find(on, []);
-    const kind = kindOf(bare);
-    const asked = bare.map(askedOf).find((one) => one !== undefined);
-    if (kind === undefined || asked === undefined) {
-      print(cli, flags, [["there is no timer: `quorate schedule install` makes one"]]);
-      return EXIT.failed;
+async function remove(cli: Cli, flags: ScheduleFlags): Promise<number> {
+  const found = find(machine, []);
+  const states = [...new Set(found.flatMap((one) => askedOf(one)?.state ?? []))];
+  return await carryOut(cli, flags, found, () => Promise.resolve(), async () => {
+    for (const state of states) {
+      // What a schedule alone has made there; where anything else lies, it stays.
+      for (const path of [lastRun(state), `${state}/locks`, state]) await Deno.remove(path).catch(() => {});
     }
-    const read = await readConfigs(cli, { ...flags, config: asked.config }, false);
-    const wanted = read === undefined || read.broken > 0
-      ? "its config has errors"
-      : filesOf(scheduleOf(asked, read.configs), kind, on);
-    const found = typeof wanted === "string" ? bare.filter((one) => one.ours) : find(on, wanted);
-    const { next, last, stopped } = await runsOf(on, kind, asked, new Date());
-    print(cli, flags, [
-      [["bold", `${kind}, every ${asked.everyMs / 1000} s`]],
-      ["  config  ", asked.config],
-      ["  next    ", next],
-      ["  last    ", last],
-      ["  state   ", asked.state],
-      ...found.filter((one) => one.ours || one.wanted !== undefined).map((
-        one,
-      ) => ["  file    ", one.path, ...stateOf(one, wanted)]),
-      ...(found.some(differs) && typeof wanted !== "string" ? [["  do      ", installing(asked, kind)]] : []),
-      ...withoutFolder(on, read?.configs ?? []).map((text): Line => [["yellow", "  ! "], text]),
-    ]);
-    return stopped || typeof wanted === "string" || found.some(differs) ? EXIT.failed : EXIT.ok;
-  },
-};
+    return ["the timer is removed; a run that is already in progress will finish"];
+  });
+}
+
+async function show(cli: Cli, flags: ScheduleFlags): Promise<number> {
+  const bare = find(machine, []);
+  const kind = kindOf(bare);
+  const asked = bare.map(askedOf).find((one) => one !== undefined);
+  if (kind === undefined || asked === undefined) {
+    print(cli, flags, [["there is no timer: `quorate schedule install` makes one"]]);
+    return EXIT.failed;
+  }
+  const read = await readConfigs(cli, { ...flags, config: asked.config }, false);
+  const wanted = read === undefined || read.broken > 0
+    ? "its config has errors"
+    : filesOf(scheduleOf(asked, read.configs), kind);
+  const found = typeof wanted === "string" ? bare.filter((one) => one.ours) : find(machine, wanted);
+  const { next, last, stopped } = await runsOf(machine, kind, asked, new Date());
+  print(cli, flags, [
+    [["bold", `${kind}, every ${asked.everyMs / 1000} s`]],
+    ["  config  ", asked.config],
+    ["  next    ", next],
+    ["  last    ", last],
+    ["  state   ", asked.state],
+    ...found.filter((one) => one.ours || one.wanted !== undefined).map((
+      one,
+    ) => ["  file    ", one.path, ...stateOf(one, wanted)]),
+    ...(found.some(differs) && typeof wanted !== "string" ? [["  do      ", installing(asked, kind)]] : []),
+    ...withoutFolder(machine, read?.configs ?? []).map((text): Line => [["yellow", "  ! "], text]),
+  ]);
+  return stopped || typeof wanted === "string" || found.some(differs) ? EXIT.failed : EXIT.ok;
+}
 
 /** The command that installs the same timer again: without a flag `install` takes that flag's default. */
 export const installing = ({ config, state, everyMs, cache }: Asked, kind: Kind): string =>
@@ -222,10 +214,9 @@ function stateOf(one: Found, wanted: readonly Wanted[] | string): Line {
 async function carryOut(
   cli: Cli,
   flags: ScheduleFlags,
-  on: Machine,
   found: readonly Found[],
   before: () => Promise<void>,
-  after: () => readonly string[],
+  after: () => Promise<readonly string[]> | readonly string[],
 ): Promise<number> {
   const changes = found.filter(differs);
   if (!flags.quiet || flags.dryRun) {
@@ -235,14 +226,14 @@ async function carryOut(
   if (Deno.uid() !== 0) return failed(cli, flags, "only root can do this: use sudo");
   try {
     await before();
-    await put(on, found);
+    await put(machine, found);
   } catch (error) {
     const known = error instanceof ScheduleError ||
       Object.values(Deno.errors).some((one) => error instanceof one);
     if (!known || !(error instanceof Error)) throw error;
     return failed(cli, flags, error.message);
   }
-  const said = after();
+  const said = await after();
   if (!flags.quiet && changes.length > 0) say(cli, flags, said.map((line) => [`quorate: ${line}`]));
   return EXIT.ok;
 }
@@ -252,35 +243,27 @@ const askedOf = (one: Found): Asked | undefined =>
   one.ours && one.text !== undefined ? askedIn(one.text) : undefined;
 
 /** The files of a schedule, or why there can be none. */
-function filesOf(schedule: Schedule, kind: Kind, on: Machine): readonly Wanted[] | string {
+function filesOf(schedule: Schedule, kind: Kind): readonly Wanted[] | string {
   const flaw = flawOf(schedule, kind);
   if (flaw !== undefined) return flaw;
-  const rotated = hasLogrotate(on) ? [logrotate(schedule)] : [];
+  const rotated = hasLogrotate(machine) ? [logrotate(schedule)] : [];
   if (kind !== "cron") {
-    return runsSystemd(on)
+    return runsSystemd(machine)
       ? [...(kind === "watch" ? [watchUnit(schedule)] : units(schedule)), ...rotated]
       : "systemd does not run here: use --with cron, or leave --with out";
   }
-  if (!hasCron(on)) return "this machine has no /etc/cron.d: install cron first";
+  if (!hasCron(machine)) return "this machine has no /etc/cron.d: install cron first";
   const file = cronFile(schedule);
   return typeof file === "string" ? file : [file, ...rotated];
 }
 
-const scheduleOf = (asked: Asked, configs: readonly Config[]): Schedule => {
-  const limitMs = Math.max(...servicesOf(configs).map((s) => s.policy.deadlineMs)) + BEYOND_MS;
-  return {
-    ...asked,
-    program: program(),
-    limitMs,
-    unpacks: KIND === "self-extracting",
-    writes: [
-      ...ownFolders(configs),
-      ...metricsFolders(configs),
-    ],
-  };
-};
-
-const servicesOf = (configs: readonly Config[]) => configs.flatMap((one) => one.services);
+const scheduleOf = (asked: Asked, configs: readonly Config[]): Schedule => ({
+  ...asked,
+  program: program(),
+  limitMs: Math.max(...servicesIn(configs).map(({ service }) => service.policy.deadlineMs)) + BEYOND_MS,
+  unpacks: KIND === "self-extracting",
+  writes: [...ownFolders(configs), ...metricsFolders(configs)],
+});
 
 /** Folders for metrics that do not exist. node_exporter makes its own: one that we make might not be the one it reads. */
 export const withoutFolder = (
@@ -289,12 +272,6 @@ export const withoutFolder = (
 ): readonly string[] =>
   metricsFolders(configs).filter((folder) => !isFolder(`${root}${folder}`))
     .map((folder) => `no metrics are written: there is no folder ${folder}`);
-
-/** Those that the hardened service cannot make by itself. */
-const foldersOf = (
-  configs: readonly Config[],
-  state: string,
-): readonly string[] => [state, ...createdFolders(configs)];
 
 /** What started this process, to be started again. */
 function program(): readonly string[] {
@@ -315,12 +292,4 @@ function spanOf(text: string): number | undefined {
 function failed(cli: Cli, flags: ScheduleFlags, why: string): number {
   say(cli, flags, hang("quorate: ", why));
   return EXIT.failed;
-}
-
-function attempt(work: () => void): void {
-  try {
-    work();
-  } catch {
-    // it is not there, or not empty
-  }
 }

@@ -7,12 +7,11 @@ import { configJsonSchema } from "../../config/json_schema.ts";
 import { jsonText } from "../../report/json.ts";
 import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
 import { plugins } from "../../manager/registry.ts";
-import { globalAliases, globalFlags } from "../flags.ts";
 import { command } from "../command.ts";
 
-export default command<GlobalFlags, []>("schema", schema, { flags: globalFlags, aliases: globalAliases });
+export default command("schema", schema);
 
-export function schema(cli: Cli, _flags: GlobalFlags): Promise<number> {
+function schema(cli: Cli, _flags: GlobalFlags): Promise<number> {
   cli.out.write(jsonText(configJsonSchema(plugins)));
   return Promise.resolve(EXIT.ok);
 }

@@ -16,20 +16,15 @@ import type { Copy } from "../../backup/copies.ts";
 import { takenMs } from "../../backup/manifest.ts";
 import { localBackups, snapshotPath } from "../../backup/records.ts";
 import { backupsOf } from "../../backup/paths_of_service.ts";
-import { type Cli, EXIT, printDocument, say, stateDir } from "../cli.ts";
+import { type Cli, errorLine, EXIT, printDocument, say, stateDir } from "../cli.ts";
 import { selectServices, withBroken } from "../config.ts";
-import { type DocumentFlags, documentFlags, services, withOutput } from "../flags.ts";
+import { type DocumentFlags, documentFlags, services } from "../flags.ts";
 import { command } from "../command.ts";
 
-export default command<DocumentFlags, string[]>("snapshots", snapshots, {
-  flags: documentFlags,
-  aliases: withOutput,
-  positional: services,
-});
+export default command("snapshots", snapshots, { flags: documentFlags, positional: services });
 
-export async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string[]): Promise<number> {
+async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string[]): Promise<number> {
   const read = await selectServices(cli, flags, names, false);
-  if (typeof read === "number") return read;
   const dir = stateDir(cli, flags);
   const listed: ServiceSnapshots[] = [];
   const errors: string[] = [];
@@ -50,7 +45,7 @@ export async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string
     listed.push({ name: service.name, plugin: service.plugin.name, snapshots: all, copies });
   }
   await printDocument(cli, flags, snapshotsDocument(listed), () => snapshotsText(listed, Date.now()));
-  say(cli, flags, errors.map((text) => [["red", "quorate: "], text]));
+  say(cli, flags, errors.map((text) => errorLine(text)));
   return withBroken(read, errors.length > 0 ? EXIT.failed : EXIT.ok);
 }
 

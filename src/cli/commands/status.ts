@@ -12,6 +12,7 @@ import { labelled } from "../../report/status_text.ts";
 import { compose } from "../../manager/compose.ts";
 import {
   type Cli,
+  errorLine,
   EXIT,
   type GlobalFlags,
   isVerbose,
@@ -23,7 +24,7 @@ import {
 } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
-import { globalFlags, output, services, toggle, withOutput } from "../flags.ts";
+import { output, services, toggle } from "../flags.ts";
 import { glanceAt, renderStatusPage } from "../status_facts.ts";
 import { timerState } from "../installed_timer.ts";
 
@@ -32,19 +33,16 @@ type StatusFlags = GlobalFlags & {
   readonly check: boolean;
 };
 
-export default command<StatusFlags, string[]>("status", status, {
+export default command("status", status, {
   flags: {
     output: output(["text", "json", "yaml", "html"]),
     check: toggle("Exit with 3 if an operator is needed, 4 if the quorum is lost, 5 if changes are pending"),
-    ...globalFlags,
   },
-  aliases: withOutput,
   positional: services,
 });
 
-export async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise<number> {
+async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise<number> {
   const read = await selectServices(cli, flags, names, false);
-  if (typeof read === "number") return read;
   const dir = stateDir(cli, flags);
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
   const glances = await Promise.all(composed.runs().map((run) => glanceAt(run, dir, "current")));
@@ -60,7 +58,7 @@ export async function status(cli: Cli, flags: StatusFlags, ...names: string[]): 
     cli.out.write(await renderStatusPage(glances, dir, { facts: [await timer()] }));
   } else {
     await printDocument(cli, flags, statusDocument(looked), () => []);
-    say(cli, flags, failed.map((one) => [["red", "quorate: "], `${one.service}: ${one.failed}`]));
+    say(cli, flags, failed.map((one) => errorLine(`${one.service}: ${one.failed}`)));
   }
   const codes = [...failed.map(() => EXIT.failed), ...(flags.check ? looked.map(checkCode) : [])];
   return withBroken(read, worstExit(codes));

@@ -6,13 +6,12 @@
 import { dirname, isAbsolute, join } from "node:path";
 import { denoJson, EXAMPLE, LIBRARY, tsconfigJson } from "../../author/folder.ts";
 import { library } from "../../author/library.ts";
-import { type Cli, EXIT, type GlobalFlags, say } from "../cli.ts";
-import { globalAliases, globalFlags, oneArgument } from "../flags.ts";
+import { type Cli, EXIT, Exit, type GlobalFlags, say } from "../cli.ts";
+import { oneArgument } from "../flags.ts";
+import { messageOf } from "../../state/state_error.ts";
 import { command } from "../command.ts";
 
-export default command<GlobalFlags, [string]>("types", types, {
-  flags: globalFlags,
-  aliases: globalAliases,
+export default command("types", types, {
   positional: oneArgument({
     parse: String,
     default: ".",
@@ -21,7 +20,7 @@ export default command<GlobalFlags, [string]>("types", types, {
   }),
 });
 
-export async function types(cli: Cli, flags: GlobalFlags, folder: string): Promise<number> {
+async function types(cli: Cli, flags: GlobalFlags, folder: string): Promise<number> {
   const dir = isAbsolute(folder) ? folder : join(cli.cwd, folder);
   try {
     await Deno.remove(`${dir}/${LIBRARY}`, { recursive: true }).catch((error) => {
@@ -33,21 +32,13 @@ export async function types(cli: Cli, flags: GlobalFlags, folder: string): Promi
       await Deno.writeTextFile(path, text);
     }
     for (const [name, text] of [["tsconfig.json", tsconfigJson], ["deno.json", denoJson]] as const) {
-      const kept = await Deno.writeTextFile(`${dir}/${name}`, text, { createNew: true }).then(
-        () => false,
-        (error) => {
-          if (error instanceof Deno.errors.AlreadyExists) return true;
-          throw error;
-        },
-      );
-      if (kept) say(cli, flags, [[`${join(folder, name)} is there already and was left alone`]]);
+      await Deno.writeTextFile(`${dir}/${name}`, text, { createNew: true }).catch((error) => {
+        if (!(error instanceof Deno.errors.AlreadyExists)) throw error;
+        say(cli, flags, [[`${join(folder, name)} is there already and was left alone`]]);
+      });
     }
   } catch (error) {
-    say(cli, flags, [[
-      ["red", "quorate: "],
-      `cannot write in ${folder}: ${error instanceof Error ? error.message : error}`,
-    ]]);
-    return EXIT.failed;
+    throw new Exit(EXIT.failed, `cannot write in ${folder}: ${messageOf(error)}`);
   }
   if (!flags.quiet) {
     const [example, own] = [join(folder, LIBRARY, EXAMPLE), join(folder, "playbook.ts")];

@@ -8,10 +8,9 @@ import { configSummary } from "../../report/config_summary.ts";
 import { mistakesIn, unreadableCas } from "../../manager/config_review.ts";
 import { type Cli, EXIT, type GlobalFlags, print } from "../cli.ts";
 import { readConfigs, withBroken } from "../config.ts";
-import { globalAliases, globalFlags } from "../flags.ts";
 import { command } from "../command.ts";
 
-export default command<GlobalFlags, []>("validate", validate, { flags: globalFlags, aliases: globalAliases });
+export default command("validate", validate);
 
 export async function validate(cli: Cli, flags: GlobalFlags): Promise<number> {
   const read = await readConfigs(cli, flags, !flags.quiet, async (config) => [

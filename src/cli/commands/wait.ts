@@ -10,25 +10,23 @@ import { exitCodeOf } from "../../model/exit_codes.ts";
 import { memberText } from "../../model/observation.ts";
 import { duration } from "../../report/format.ts";
 import { clock, compose } from "../../manager/compose.ts";
-import { type Cli, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
+import { type Cli, errorLine, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
-import { globalAliases, globalFlags, services, time } from "../flags.ts";
+import { services, time } from "../flags.ts";
 
 type WaitFlags = GlobalFlags & { readonly timeout?: number };
 
 const POLL_MS = 1_000;
 const DEFAULT_MS = 600_000;
 
-export default command<WaitFlags, string[]>("wait", wait, {
-  flags: { timeout: { ...time, brief: "Exit with 5 after this time [default: 10m]" }, ...globalFlags },
-  aliases: globalAliases,
+export default command("wait", wait, {
+  flags: { timeout: { ...time, brief: "Exit with 5 after this time [default: 10m]" } },
   positional: services,
 });
 
 async function wait(cli: Cli, flags: WaitFlags, ...names: string[]): Promise<number> {
   const read = await selectServices(cli, flags, names, false);
-  if (typeof read === "number") return read;
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const { timeout = DEFAULT_MS } = flags;
   const printed = new Set<string>();
@@ -36,11 +34,7 @@ async function wait(cli: Cli, flags: WaitFlags, ...names: string[]): Promise<num
     const reasons = (await Promise.all(composed.runs().map(whyNotReady))).flat();
     if (reasons.length === 0) return withBroken(read, EXIT.ok);
     if (clock.now() + POLL_MS > until) {
-      say(
-        cli,
-        flags,
-        reasons.map((why) => [["red", "quorate: "], `not ready after ${duration(timeout)}: ${why}`]),
-      );
+      say(cli, flags, reasons.map((why) => errorLine(`not ready after ${duration(timeout)}: ${why}`)));
       return exitCodeOf.unfinished;
     }
     for (const why of flags.quiet ? [] : reasons.filter((one) => !printed.has(one))) {

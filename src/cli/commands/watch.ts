@@ -9,31 +9,26 @@ import { keepService } from "../../certs/entry.ts";
 import { inTurn } from "../../engine/lock_wait.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { clock, compose } from "../../manager/compose.ts";
-import { Manager, type Work } from "../../manager/manager.ts";
-import { stampOf } from "../../watch/file_stamp.ts";
+import { clock, compose, type Composed } from "../../manager/compose.ts";
+import type { Work } from "../../manager/manager.ts";
+import { stampOf } from "../../state/file_stamp.ts";
 import { type Address, addressOf, type Page, serve } from "../../watch/http.ts";
 import { runPasses } from "../../watch/passes.ts";
 import { watchdog } from "../../watch/watchdog.ts";
-import { type Cli, EXIT, type GlobalFlags, say, stateDir, viaSsh } from "../cli.ts";
-import { command } from "../command.ts";
+import { type Cli, EXIT, Exit, stateDir, viaSsh } from "../cli.ts";
+import { command, orExitCode } from "../command.ts";
 import { selectServices } from "../config.ts";
-import { globalFlags, output, services, time, withOutput } from "../flags.ts";
-import { reporter } from "../reporter.ts";
-import { stopSignals } from "../process/signals.ts";
+import { output, services, time } from "../flags.ts";
+import type { RunFlags } from "../reporter.ts";
+import { managerOf, openSession } from "../session.ts";
 import { VERSION } from "../version.ts";
 import { metricsText, samplesIn } from "../../alerts/metrics.ts";
 import { rebootsOf } from "../reboot_policy.ts";
 import { glanceAt, renderStatusPage } from "../status_facts.ts";
-import type { Composed } from "../../manager/compose.ts";
 
-type WatchFlags = GlobalFlags & {
-  readonly output: "text" | "json";
-  readonly every?: number;
-  readonly listen?: Address;
-};
+type WatchFlags = RunFlags & { readonly every?: number; readonly listen?: Address };
 
-export default command<WatchFlags, string[]>("watch", watch, {
+export default command("watch", watch, {
   flags: {
     output: output(["text", "json"]),
     every: { ...time, brief: "Check each service at least this often [default: 1m]" },
@@ -44,73 +39,55 @@ export default command<WatchFlags, string[]>("watch", watch, {
       placeholder: "ADDRESS",
       brief: "Serve the status page, /metrics and /healthz; a port without a host listens on loopback",
     },
-    ...globalFlags,
   },
-  aliases: withOutput,
   positional: services,
 });
 
 async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<number> {
   let read = await selectServices(cli, flags, names);
-  if (typeof read === "number") return read;
   const dir = stateDir(cli, flags);
   const state: Served = { isValid: true, configs: read.configs, dir };
   const server = flags.listen && listen(flags.listen, state);
   if (server instanceof Error) {
-    say(cli, flags, [[["red", "quorate: "], `cannot listen there: ${server.message}; name another address`]]);
-    return EXIT.failed;
+    throw new Exit(EXIT.failed, `cannot listen there: ${server.message}; name another address`);
   }
   await using _server = server;
-  const report = reporter(cli, flags);
-  const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
+  using session = openSession(cli, flags);
+  const { report, stop } = session;
   using _watchdog = watchdog();
   const intervalMs = flags.every ?? 60_000;
   let hasChangedSinceRead = false;
   if (!flags.quiet && flags.output === "text") {
     report.say([[`quorate: watching the services in ${read.path}; only changes and problems are printed`]]);
   }
-  try {
-    for (;;) {
-      const { path, broken } = read;
-      const configs = state.configs = flags.listen
-        ? read.configs.map((one) => withMetrics(one, dir))
-        : read.configs;
-      const files = await filesOf(cli, path, configs), stamp = stampOf(files);
-      // The error may be in a file that only the new config names, so its correction changes none of `files`.
-      const rereadAt = state.isValid ? Infinity : clock.now() + intervalMs;
-      const work = state.isValid ? apply : refuse(path);
-      await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
-      state.composed = composed;
-      const { onEvent, warn } = report;
-      const manager = new Manager(composed, {
-        dir,
-        version: VERSION,
-        configs,
-        torn: broken > 0,
-        onEvent,
-        warn,
-      });
-      await runPasses(manager, work, {
-        intervalMs,
-        stop: stop.signal,
-        goesOn: () => !hasChangedSinceRead && stampOf(files) === stamp && clock.now() < rereadAt,
-        regularly: state.isValid ? rebootsOf(read) : undefined,
-      });
-      if (stop.signal.aborted) return EXIT.ok;
-      // An editor may still be writing.
-      await clock.sleep(200);
-      const { modules } = (await import("../../manager/extensions.ts")).own;
-      const before = stampOf(files);
-      if (hasChangedSinceRead || before !== stamp || modules.isOutdated()) modules.reload();
-      const next = await selectServices(cli, flags, names);
-      hasChangedSinceRead = stampOf(files) !== before;
-      state.isValid = typeof next !== "number" && next.broken <= broken;
-      if (typeof next !== "number" && state.isValid) read = next;
-      if (!flags.quiet && state.isValid) report.say([[`quorate: read ${path} again`]]);
-    }
-  } finally {
-    report.close();
-    stop.close();
+  for (;;) {
+    const { path, broken } = read;
+    const configs = state.configs = flags.listen
+      ? read.configs.map((one) => withMetrics(one, dir))
+      : read.configs;
+    const files = await filesOf(cli, path, configs), stamp = stampOf(files);
+    // The error may be in a file that only the new config names, so its correction changes none of `files`.
+    const rereadAt = state.isValid ? Infinity : clock.now() + intervalMs;
+    const work = state.isValid ? apply : refuse(path);
+    await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
+    state.composed = composed;
+    await runPasses(managerOf(composed, dir, report, { configs, broken }), work, {
+      intervalMs,
+      stop: stop.signal,
+      goesOn: () => !hasChangedSinceRead && stampOf(files) === stamp && clock.now() < rereadAt,
+      regularly: state.isValid ? rebootsOf(read) : undefined,
+    });
+    if (stop.signal.aborted) return EXIT.ok;
+    // An editor may still be writing.
+    await clock.sleep(200);
+    const { modules } = (await import("../../manager/extensions.ts")).own;
+    const before = stampOf(files);
+    if (hasChangedSinceRead || before !== stamp || modules.isOutdated()) modules.reload();
+    const next = await orExitCode(cli, flags, () => selectServices(cli, flags, names));
+    hasChangedSinceRead = stampOf(files) !== before;
+    state.isValid = typeof next !== "number" && next.broken <= broken;
+    if (typeof next !== "number" && state.isValid) read = next;
+    if (!flags.quiet && state.isValid) report.say([[`quorate: read ${path} again`]]);
   }
 }
 

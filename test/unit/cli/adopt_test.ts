@@ -5,14 +5,14 @@ import { inFolder } from "./run.ts";
 
 Deno.test("an IPv6 address needs brackets only where a port follows", () => {
   const read = (text: string) => {
-    const from = readFrom(text);
-    return typeof from === "string" ? from : [from.user, from.host, from.port];
+    const { user, host, port } = readFrom(text);
+    return [user, host, port];
   };
   assert.deepEqual(read("2001:db8::11"), [undefined, "2001:db8::11", undefined]);
   assert.deepEqual(read("root@2001:db8::11"), ["root", "2001:db8::11", undefined]);
   assert.deepEqual(read("root@[2001:db8::11]:2222"), ["root", "2001:db8::11", 2222]);
   assert.deepEqual(read("n1:22"), [undefined, "n1", 22]);
-  assert.equal(read("2001:db8::11::22"), "2001:db8::11::22");
+  assert.throws(() => read("2001:db8::11::22"), /cannot read --from 2001:db8::11::22:/);
 });
 
 Deno.test("init --from takes hosts and options as they are written elsewhere, and nothing else", () =>

@@ -1,5 +1,5 @@
 /**
- * Detects changes of the files that `watch` has read: configs, playbooks and SSH keys.
+ * Detects changes of the files that a process has read: configs, playbooks and SSH keys.
  *
  * @module
  */
@@ -22,4 +22,18 @@ function stamp(path: string, withEntries: boolean): string {
   } catch {
     return "missing";
   }
+}
+
+/** Returns a function that says whether one of the files was written or replaced since this call. Never true for a pipe. */
+export function changeWatch(paths: readonly string[]): () => boolean {
+  const written = (path: string): string => {
+    try {
+      const { isFile, ino, size, mtime } = Deno.statSync(path);
+      return isFile ? `${ino} ${size} ${mtime?.getTime()}` : "";
+    } catch {
+      return "";
+    }
+  };
+  const before = paths.map(written);
+  return () => paths.some((path, i) => written(path) !== before[i]);
 }

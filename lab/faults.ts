@@ -6,7 +6,7 @@
 import type { Host, OnOptions } from "./host.ts";
 import { attach, forget, silence, unsilence } from "./net.ts";
 import { MGMT, type Place } from "./place.ts";
-import type { Finished } from "./process.ts";
+import { type Finished, until } from "./process.ts";
 import type { EtcdVersion } from "./versions.ts";
 
 export class Faults {
@@ -39,6 +39,16 @@ export class Faults {
     const { code, stdout, stderr } = await this.on(host, script, options);
     if (code !== 0) throw new Error(`${host}: ${script}: exit ${code}\n${stderr}`);
     return stdout.replace(/\n$/, "");
+  }
+
+  /** Waits until a script succeeds on the host. */
+  awaits(host: string, script: string, timeoutMs?: number): Promise<void> {
+    return until(`${host}: ${script}`, async () => (await this.on(host, script)).code === 0, timeoutMs);
+  }
+
+  /** Installs a script in /usr/local/bin, where it hides the program of this name. */
+  async shadow(host: string, program: string, script: string): Promise<void> {
+    await this.must(host, `cd /usr/local/bin && cat >${program} && chmod 755 ${program}`, { stdin: script });
   }
 
   /** As `must`, on these hosts at once. */

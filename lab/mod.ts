@@ -205,6 +205,13 @@ export class Lab extends Faults implements AsyncDisposable {
     return run(this.#managed(argv), options);
   }
 
+  /** As `exec`, and throws if the program fails. Returns its standard output. */
+  async mustExec(argv: readonly string[], options: RunOptions = {}): Promise<string> {
+    const { code, stdout, stderr } = await this.exec(argv, options);
+    if (code !== 0) throw new Error(`${argv[0]} exited with ${code}: ${stderr}`);
+    return stdout;
+  }
+
   /** Starts a program on the management side; the pid is the program's own. It ends with the lab at the latest. */
   spawn(argv: readonly string[], options: SpawnOptions = {}): Running {
     return spawn(this.#managed(argv), options);

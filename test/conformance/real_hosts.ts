@@ -131,10 +131,8 @@ class RealHosts implements Testbed {
     const events = out.split("\n").filter((one) => one.startsWith('{"time"')).map((one) => JSON.parse(one));
     return { code, events, text: out.replace(/^.*"event":"step(Started|Done|Skipped)".*\n/gm, "") + err };
   }
-  async killAfter(step: string): Promise<void> {
-    await using running = this.site.start(this.#config, "apply", "-o", "json");
-    await running.says(new RegExp(`"event":"stepDone","step":{"id":"${step}"`), LIMIT_MS);
-    running.kill("SIGKILL");
+  killAfter(step: string): Promise<void> {
+    return this.site.killApplyAt(this.#config, new RegExp(`"stepDone","step":{"id":"${step}"`), LIMIT_MS);
   }
   get watchChanges() {
     return !this.checksEffects ? undefined : async (most: number): Promise<readonly WatchedChange[]> => {
@@ -148,8 +146,7 @@ class RealHosts implements Testbed {
         this.site.state,
         `${most}`,
       ];
-      const { code, stdout, stderr } = await this.site.lab.exec(argv, { timeoutMs: 2 * LIMIT_MS });
-      assert.equal(code, 0, stderr);
+      const stdout = await this.site.lab.mustExec(argv, { timeoutMs: 2 * LIMIT_MS });
       return JSON.parse(stdout);
     };
   }

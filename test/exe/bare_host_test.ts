@@ -144,7 +144,7 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
       await running.says(/SSH_AUTH_SOCK/);
       await must(["ssh-add", "-q", `${lab.dir}/id_ed25519`], { env: { SSH_AUTH_SOCK: agent } });
       const env = { HOME: home, SSH_AUTH_SOCK: agent, QUORATE_CACHE: `${home}/cache`, NOT_READ: "/nowhere" };
-      const { code, stdout, stderr } = await lab.exec([
+      const stdout = await lab.mustExec([
         exe,
         "status",
         "-o",
@@ -154,7 +154,6 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
       ], {
         env,
       });
-      assert.equal(code, 0, stderr);
       assert.equal(stdout.match(/"reachable": true/g)?.length, 3, stdout);
     },
   );
@@ -171,10 +170,7 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
       "systemctl stop quorate.timer quorate.service; rm -rf /var/cache/quorate; systemctl start quorate.timer",
     );
     await lab.must(MGMT, "systemctl start quorate.service || { journalctl -u quorate.service >&2; exit 1; }");
-    await until(
-      "etcd is repaired on n2",
-      async () => (await lab.on("n2", "systemctl is-active etcd")).code === 0,
-    );
+    await lab.awaits("n2", "systemctl is-active etcd");
     const shown =
       "systemctl show -p Result -p ExecMainStatus --value quorate.service; systemctl is-active quorate.timer";
     await until(

@@ -13,7 +13,7 @@ furtherTest("a copy on an SSH host is not written through a link at its temporar
   );
   const url = `ssh://root@${lab.hosts[0]?.address}/srv/copies`;
   // Only the management side reaches the host.
-  const { code, stderr } = await lab.exec([
+  await lab.mustExec([
     Deno.execPath(),
     "eval",
     `--config=${new URL("../../deno.json", import.meta.url).pathname}`,
@@ -21,7 +21,6 @@ furtherTest("a copy on an SSH host is not written through a link at its temporar
     await using target = sshDirectory("${url}", ${JSON.stringify({ ssh })});
     await target.write("copy", [new TextEncoder().encode("data\\n")]);`,
   ]);
-  assert.equal(code, 0, stderr);
   assert.deepEqual((await lab.must("n1", "cat /srv/other /srv/copies/copy")).trim().split("\n"), [
     "kept",
     "data",

@@ -27,13 +27,8 @@ Deno.test("a bootstrap that was killed is finished by the next run", async (t) =
     // Where the mark that comes before a start is to be written, something is in the way.
     const way = "/var/lib/quorate/metadata/started.quorate-new";
     for (const other of others) await lab.must(other, `mkdir -p ${way}`);
-    await lab.must(
-      host,
-      "cat >/usr/local/bin/systemctl && chmod 755 /usr/local/bin/systemctl && touch /run/hang",
-      {
-        stdin: HANGING,
-      },
-    );
+    await lab.shadow(host, "systemctl", HANGING);
+    await lab.must(host, "touch /run/hang");
     await using tool = site.start(three, "apply", "-o", "json");
     for (const other of others) await tool.says(new RegExp(`"stepFailed".*"start-new:${other}"`), 60_000);
     await tool.says(new RegExp(`"stepStarted".*"start-new:${host}"`), 60_000);
@@ -53,7 +48,7 @@ Deno.test("a bootstrap that was killed is finished by the next run", async (t) =
     // A run that comes sooner leaves the node to the dead one.
     const free = "! [ -e /run/quorate/etcd.service.lock ] || flock -n /run/quorate/etcd.service.lock true";
     for (const one of HOSTS) {
-      await until(`the dead run's lock on ${one} is free`, async () => (await lab.on(one, free)).code === 0);
+      await lab.awaits(one, free);
     }
   }
 

@@ -68,10 +68,7 @@ furtherTest(
       );
       // A run that meets the election after the death stops early, and leaves the repair to the next one.
       await until("the others serve without it", () => site.note("n1", "without-n2"), 60_000);
-      const run = site.start(config, "apply", "-o", "json");
-      await run.says(/"event":"stepDone","step":\{"id":"stage:n2"/, 120_000);
-      run.kill("SIGKILL");
-      await run.exited;
+      await site.killApplyAt(config, /"event":"stepDone","step":\{"id":"stage:n2"/);
       assert.deepEqual(await changes(), ["repairWiped n2"]);
     });
 

@@ -9,10 +9,7 @@ furtherTest("a Ceph monitor that is late for its bootstrap joins the others", as
   await using site = await Monitors.up("ceph-late", 3);
   const { lab } = site;
   const config = site.config(["n1", "n2", "n3"]);
-  const run = site.start(config, "apply", "-o", "json");
-  await run.says(/"event":"stepDone","step":\{"id":"found:n1"/, 120_000);
-  run.kill("SIGKILL");
-  await run.exited;
+  await site.killApplyAt(config, /"event":"stepDone","step":\{"id":"found:n1"/);
   await lab.must("n3", `cp -p ${MARKS}/intent /root/`);
   await site.reaches(config, "n1", "n2", "n3");
   // As n3 was when the bootstrap was killed.

@@ -125,10 +125,7 @@ export async function cephUpgrades(): Promise<void> {
   console.log("a version that cannot serve was given up before any monitor got it");
 
   const paused = config("18.2", {}, { upgrade: { pause: "before-last" } });
-  const running = site.start(paused, "apply", "-o", "json");
-  await running.says(/"event":"stepDone"[^\n]*"install:n\d/, 600_000);
-  running.kill("SIGKILL");
-  await running.exited;
+  await site.killApplyAt(paused, /"event":"stepDone"[^\n]*"install:n\d/, 600_000);
   await until("all but one are upgraded", async () => {
     const { code, err } = await site.quorate(paused, "apply", "-v");
     assert.notEqual(code, 1, err);

@@ -45,12 +45,14 @@ furtherTest("bad signers and clocks get a clear error, and the member keeps its 
   );
 
   // The hosts share one clock. The check reads it from the times that stat prints, so this stat subtracts two hours.
-  await lab.must("n1", "cat >/usr/local/bin/stat && chmod +x /usr/local/bin/stat", {
-    stdin: `#!/bin/sh
+  await lab.shadow(
+    "n1",
+    "stat",
+    `#!/bin/sh
 case "$*" in *%.3Z*) ;; *) exec /usr/bin/stat "$@" ;; esac
 /usr/bin/stat "$@" | while IFS=, read -r name size time _; do echo "$name,$size,$((\${time%.*} - 7200)).000],"; done
 `,
-  });
+  );
   await fails(
     "a node whose clock is behind",
     { ca: "pki" },

@@ -53,9 +53,7 @@ furtherTest("etcd under Docker and ctr", async (t) => {
   });
 
   await t.step("a member joins by flags of a script, and one by variables of a command", async () => {
-    await lab.must("n2", "cat >/usr/local/bin/start && chmod +x /usr/local/bin/start", {
-      stdin: `#!/bin/sh\nexec ${dockerRun("n2", "--restart=on-failure:5")} "$@"\n`,
-    });
+    await lab.shadow("n2", "start", `#!/bin/sh\nexec ${dockerRun("n2", "--restart=on-failure:5")} "$@"\n`);
     await write("n2", unitOf("/usr/local/bin/start"));
     const variables = settings("n3").map(([key, value]) =>
       `--env ETCD_${key.toUpperCase().replaceAll("-", "_")}=${value}`

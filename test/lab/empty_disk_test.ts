@@ -21,10 +21,7 @@ Deno.test("no vote of an empty disk loses a write: the one that has it is starte
   await lab.wipe("n3", DATA);
   // n2, which has the write, stays down.
   await lab.must("n1", "systemctl start --no-block etcd");
-  await until(
-    "n1 looks for others",
-    async () => (await lab.on("n1", "ss -Hlnt 'sport = 2380' | grep -q .")).code === 0,
-  );
+  await lab.awaits("n1", "ss -Hlnt 'sport = 2380' | grep -q .");
   const { code } = await lab.on("n3", "systemctl start etcd");
   assert.notEqual(code, 0, "etcd finds nobody to ask, and ends");
   assert.notEqual((await site.etcdctl("n1", "get acked")).code, 0, "nobody serves");

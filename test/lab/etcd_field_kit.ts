@@ -4,7 +4,6 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
 import { DATA, type Site } from "./kit.ts";
 
 export const THREE = ["n1", "n2", "n3"];
@@ -47,11 +46,7 @@ export async function damage(site: Site, host: string, script: string): Promise<
     host,
     `systemctl stop etcd && cd ${DATA}/member && ${script} && systemctl start --no-block etcd`,
   );
-  await until(
-    `etcd fails on ${host}`,
-    async () => (await site.lab.on(host, "systemctl is-failed -q etcd")).code === 0,
-    60_000,
-  );
+  await site.lab.awaits(host, "systemctl is-failed -q etcd", 60_000);
 }
 
 /** Overwrites both meta pages of the database. */

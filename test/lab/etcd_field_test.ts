@@ -1,6 +1,5 @@
 /** One cluster meets diverged data, damaged data, a dependent unit and a firewall. The other etcd_field tests have the variants. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
 import { addDependent, counts, damage, diverge, KEYS, THREE, ZEROED } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherStep, scope } from "./scope.ts";
@@ -27,10 +26,7 @@ Deno.test("etcd with faults from the field", async (t) => {
 
   await furtherStep(t, "a dependent unit runs again after its member was rebuilt", async () => {
     await site.prints(three, 0, "rebuild metadata n2");
-    await until(
-      "patroni runs",
-      async () => (await lab.on("n2", "systemctl is-active -q patroni")).code === 0,
-    );
+    await lab.awaits("n2", "systemctl is-active -q patroni");
   });
 
   await t.step("a member with a damaged database is repaired", async () => {

@@ -148,11 +148,9 @@ Deno.test("members of any form come back, and none is removed for a node that ca
       await lab.must("n4", `chown etcd ${TLS}/peer.key`);
 
       // A run that dies, and with it all that it has started on the node.
-      await lab.must("n4", "cat >/usr/local/bin/systemctl && chmod 755 /usr/local/bin/systemctl", {
-        stdin: HANGING,
-      });
+      await lab.shadow("n4", "systemctl", HANGING);
       await using run = site.start(replaced, "apply", "-o", "json");
-      await until("the trial runs", async () => (await lab.on("n4", "pidof sleep")).code === 0, 60_000);
+      await lab.awaits("n4", "pidof sleep", 60_000);
       run.kill("SIGKILL");
       await lab.must("n4", `rm /usr/local/bin/systemctl; ${KILL}`);
       assert.match(await left("n4"), /trial/);

@@ -45,10 +45,11 @@ furtherTest("faults during maintenance cost no backup and delay no repair", asyn
     await site.put("n1", "newer", "key");
     for (const host of members) {
       await lab.must(host, "cat >/root/stale", { stdin: stale });
-      await lab.must(host, "cat >/usr/local/bin/etcdutl; chmod +x /usr/local/bin/etcdutl", {
-        stdin:
-          `#!/bin/sh\n[ ! -e ${SCRATCH}/snapshot ] || cp /root/stale ${SCRATCH}/snapshot\nexec /usr/bin/etcdutl "$@"\n`,
-      });
+      await lab.shadow(
+        host,
+        "etcdutl",
+        `#!/bin/sh\n[ ! -e ${SCRATCH}/snapshot ] || cp /root/stale ${SCRATCH}/snapshot\nexec /usr/bin/etcdutl "$@"\n`,
+      );
     }
     const { code, err } = await site.quorate(plain, "backup", "metadata");
     await onAll("rm /usr/local/bin/etcdutl");
@@ -81,10 +82,11 @@ furtherTest("faults during maintenance cost no backup and delay no repair", asyn
     async () => {
       const leader = await site.leader(members);
       for (const host of members.filter((one) => one !== leader)) {
-        await lab.must(host, "cat >/usr/local/bin/etcdctl; chmod +x /usr/local/bin/etcdctl", {
-          stdin:
-            '#!/bin/sh\ncase $* in *defrag*) systemctl stop etcd; exit 1 ;; esac\nexec /usr/bin/etcdctl "$@"\n',
-        });
+        await lab.shadow(
+          host,
+          "etcdctl",
+          '#!/bin/sh\ncase $* in *defrag*) systemctl stop etcd; exit 1 ;; esac\nexec /usr/bin/etcdctl "$@"\n',
+        );
       }
       const { code, err } = await site.quorate(plain, "defrag", "metadata");
       await onAll("rm -f /usr/local/bin/etcdctl");

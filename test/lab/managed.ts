@@ -224,6 +224,14 @@ export abstract class Managed implements AsyncDisposable {
     return this.lab.spawn([...program(MAIN), ...this.#line(command, config, args)]);
   }
 
+  /** Starts `apply -o json`, and kills it when its output matches. */
+  async killApplyAt(config: string, output: RegExp, withinMs = 120_000): Promise<void> {
+    const running = this.start(config, "apply", "-o", "json");
+    await running.says(output, withinMs);
+    running.kill("SIGKILL");
+    await running.exited;
+  }
+
   apply(config: string, code = 0): Promise<Ran> {
     return this.exits(config, code, "apply -v");
   }

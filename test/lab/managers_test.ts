@@ -135,9 +135,7 @@ Deno.test("managers that meet, stop, die or lose their connections do no harm", 
     async () => {
       // Within five seconds of a start etcd refuses new members; here it does so for as long as it takes.
       for (const host of THREE) {
-        await lab.must(host, "cat >/usr/local/bin/etcdctl && chmod 755 /usr/local/bin/etcdctl", {
-          stdin: NOT_YET,
-        });
+        await lab.shadow(host, "etcdctl", NOT_YET);
       }
       await using running = apply(four.config);
       await running.says(/"event":"stepWaiting","step":\{"id":"register-learner:n4"/, 60_000);

@@ -1,6 +1,5 @@
 /** Firewalls between members, and units that depend on the service: what only a real kernel and a real systemd show. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
 import { provide } from "../../lab/setup.ts";
 import { DATA, Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";
@@ -54,7 +53,7 @@ Deno.test("blocked ports and dependent units", async (t) => {
     await site.exits(config, 0, "rebuild metadata n3");
     assert.match(await lab.must("n3", `ls -d ${DATA}.quorate-*`), /quorate-\d+T/);
     await site.mustBe("n1", "n2", "n3");
-    await until("both units run", async () => (await lab.on("n3", "systemctl is-active pool")).code === 0);
+    await lab.awaits("n3", "systemctl is-active pool");
     await site.mustBeSteady(config);
   });
 

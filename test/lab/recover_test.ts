@@ -69,15 +69,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
       await lab.kill("n3");
       const open = await site.exits(config, 3, "recover metadata --yes-lose-writes --gone n2");
       assert.match(open.err, /S19 {4}n3 cannot be asked/);
-      const wrong = await site.quorate(
-        config,
-        "recover",
-        "metadata",
-        "--yes-lose-writes",
-        "--gone",
-        "n1",
-        ...GONE,
-      );
+      const wrong = await site.exits(config, 3, "recover metadata --yes-lose-writes --gone n1", ...GONE);
       assert.match(wrong.err, /S19 {4}n1 is not gone/);
       assert.equal(await lab.must("n1", "systemctl is-active etcd || true"), "active");
     },
@@ -91,16 +83,8 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
       let said = "";
       // Until all of n2 answers it is another refusal.
       await until("n2 is seen to have its data", async () => {
-        const refused = await site.quorate(
-          config,
-          "recover",
-          "metadata",
-          "--yes-lose-writes",
-          "--gone",
-          "n3",
-        );
+        const refused = await site.exits(config, 3, "recover metadata --yes-lose-writes --gone n3");
         said = refused.err;
-        assert.equal(refused.code, 3, said);
         return /2 of 3 voters have their own data \(n1, n2\), and 2 are enough/.test(said);
       }, 30_000).catch((error: Error) => {
         throw new Error(`${error.message}; the last one said ${said}`);

@@ -1,6 +1,5 @@
 /** Tasks of an operator's playbook on real hosts: the example, and a rolling reboot. */
 import assert from "node:assert/strict";
-import { until } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";
 
@@ -54,10 +53,7 @@ Deno.test("a task runs when it is due, one member at a time", async (t) => {
     site.forget();
     await use("slow", REBOOT.replace("COMMAND", "echo >>/root/asked").replace('=== "n1"', '!== "n2"'));
     const first = site.start(config, "apply");
-    await until(
-      "the reboot is sent",
-      async () => (await site.lab.on("n2", "test -e /root/asked")).code === 0,
-    );
+    await site.lab.awaits("n2", "test -e /root/asked");
     first.kill("SIGTERM");
     await first.exited;
     const slow = await Deno.readTextFile(config);

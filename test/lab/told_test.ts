@@ -158,8 +158,7 @@ Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert ea
       method: "POST", body: JSON.stringify({ action: "ACTIVATE", alarm: "NOSPACE" })
     });
     if (!answer.ok) throw new Error(await answer.text());`;
-    const { code, stderr } = await lab.exec([Deno.execPath(), "eval", raise]);
-    assert.equal(code, 0, stderr);
+    await lab.mustExec([Deno.execPath(), "eval", raise]);
     const [message, ...others] = await run(later, 3);
     assert.deepEqual([message?.kind, others], ["refusal", []]);
     await measured(metric("writes_refused", 1), metric("quorum_held", 1));

@@ -93,10 +93,9 @@ export async function badArchive({ site }: Upgrades, version: string, instead: s
   const script =
     `#!/bin/sh\n[ "$1" != --version ] || { echo "etcd Version: ${version}"; exit; }\n${instead}\n`;
   await Deno.writeTextFile(`${folder}/etcd`, script, { mode: 0o755 });
-  const { code, stdout, stderr } = await site.lab.exec(
+  const stdout = await site.lab.mustExec(
     ["sh", "-c", `tar -czf ${folder}.tar.gz -C ${folder} . && sha256sum ${folder}.tar.gz`],
   );
-  assert.equal(code, 0, stderr);
   return stdout.trim();
 }
 

@@ -96,8 +96,7 @@ class Person {
   }
 
   async #run(script: string): Promise<void> {
-    const { code, stderr } = await this.#lab.exec(["sh", "-euc", script], { cwd: this.#lab.dir });
-    assert.equal(code, 0, stderr);
+    await this.#lab.mustExec(["sh", "-euc", script], { cwd: this.#lab.dir });
   }
 }
 

@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Lab, SMALL_JVM, until } from "../../lab/mod.ts";
+import { type Lab, SMALL_JVM } from "../../lab/mod.ts";
 import { DATA } from "./zookeeper_kit.ts";
 
 export const THREE = ["n1", "n2", "n3"];
@@ -70,11 +70,7 @@ export async function editLog(
 /** Starts the server of this host, and waits until it has failed. */
 export async function startAndFail(lab: Lab, host: string): Promise<void> {
   await lab.must(host, "systemctl start zookeeper");
-  await until(
-    `${host} fails`,
-    async () => (await lab.on(host, "systemctl is-failed zookeeper")).code === 0,
-    60_000,
-  );
+  await lab.awaits(host, "systemctl is-failed zookeeper", 60_000);
 }
 
 const int = (n: number): number[] => [n >>> 24, n >> 16 & 255, n >> 8 & 255, n & 255];

@@ -91,8 +91,7 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
     const path = `${lab.dir}/${name}.tgz`;
     const repack = `mkdir "$1.d" && tar -xzf "$0" -C "$1.d"
       sed -i -e "$2" "$1.d/quorate-snapshot" && tar -czf "$1" -C "$1.d" .`;
-    const { code, stderr } = await lab.exec(["sh", "-ec", repack, kept, path, edit]);
-    assert.equal(code, 0, stderr);
+    await lab.mustExec(["sh", "-ec", repack, kept, path, edit]);
     return path;
   };
 

@@ -47,10 +47,7 @@ export async function zookeeperUpgrades(membership: "dynamic" | "static"): Promi
 
   /** A run dies after the installation on the first host, and a person asks for the former version again. */
   const givenUp = async () => {
-    const running = site.start(config("3.9.6"), "apply", "-o", "json");
-    await running.says(/"event":"stepDone"[^\n]*"install:n\d/, 300_000);
-    running.kill("SIGKILL");
-    await running.exited;
+    await site.killApplyAt(config("3.9.6"), /"event":"stepDone"[^\n]*"install:n\d/, 300_000);
     // The restart may have begun.
     await applied(config("3.8.0", { upgrade: { downgrade: true } }));
     for (const host of hosts) {

@@ -92,7 +92,7 @@ furtherTest(
       await lab.boot("n2");
       // Its server runs with the old list, but no manager can fence it.
       await lab.cutManagement("n2");
-      await until("n2 runs", async () => (await lab.on("n2", "systemctl is-active zookeeper")).code === 0);
+      await lab.awaits("n2", "systemctl is-active zookeeper");
       await writer.goesOn("with two lists in use");
     });
 

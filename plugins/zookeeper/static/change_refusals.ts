@@ -89,7 +89,7 @@ function forbids(
         return atLarge(change.member, seen) ?? missed(seen, change.member.id);
       }
       return fixed(seen) ?? unread(change, seen) ?? unfinished(o, nodes, change, seen) ??
-        isDown(change, seen) ?? rolls(o, nodes, change, seen);
+        isDown(change, seen) ?? rolls(o, nodes, change, seen) ?? cannotYield(o, nodes, change, seen);
     default:
       return undefined;
   }
@@ -178,6 +178,28 @@ function rolls(
       };
     }
   }
+}
+
+/** No server with the new list follows a leader that the list lacks, and only a stop on its host makes it yield (`yieldFirst`). */
+function cannotYield(
+  options: ZooKeeperOptions,
+  nodes: readonly HostNode[],
+  change: Membership,
+  seen: Observation,
+): Refusal | undefined {
+  if (change.case !== "remove") return undefined;
+  const m = change.member;
+  if (!m.leader || seen.nodes[m.node ?? ""]?.reached || pauses({ seen, nodes, options }, m)) return undefined;
+  return {
+    rule: "S24",
+    evidence: `${
+      nameOf(m)
+    } cannot be reached, but its server is the leader, and must be stopped before its removal`,
+    unblock: `make ${
+      nameOf(m)
+    } reachable, or restart ZooKeeper there so that another server becomes the leader`,
+    reason: { kind: "memberSilent", member: m.id, node: m.node },
+  };
 }
 
 /** Its id and address stay, so nobody needs another list. */

@@ -12,7 +12,7 @@ import {
 } from "../../../plugins/zookeeper/static/server_list.ts";
 import { FORMER } from "../../../plugins/zookeeper/upgrade/interrupted.ts";
 import { votesIn } from "../../../plugins/zookeeper/settings/weights.ts";
-import type { Change } from "../../../src/model/change.ts";
+import type { Change, ChangeOf } from "../../../mod.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
@@ -36,6 +36,7 @@ import {
   unwell,
   why,
   withNode,
+  withNodes,
 } from "./lists.ts";
 import { detailsOf, type ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 
@@ -103,7 +104,11 @@ const leftBy = (...late: readonly number[]): Observation => {
   const seen = late.reduce((s, id) => detail(s, `n${id}`, { running: with4 }), left);
   return { ...seen, members: seen.members.map((m) => ({ ...m, leader: false })) };
 };
-const given = (seen: Observation, id: number, settings: Readonly<Record<string, string>>): Change => ({
+const given = (
+  seen: Observation,
+  id: number,
+  settings: Readonly<Record<string, string>>,
+): ChangeOf<"repairConfig"> => ({
   case: "repairConfig",
   member: memberOf(seen, id),
   node: node(`n${id}`),
@@ -287,13 +292,7 @@ Deno.test("a former server is not stopped while others count it, and nobody is l
   const before = withNode(silent, "n1", { latch: latchOf("n1", ["n1", "n2", "n3", "n4"]) });
   assert.match(why(retire, before) ?? "", /^S7: listNotSeen member=2$/);
   assert.equal(why(retire, unwell(before, "2")), undefined);
-  const latch: Change = {
-    case: "repairConfig",
-    member: memberOf(left, 1),
-    node: node("n1"),
-    settings: {},
-    latchOnly: true,
-  };
+  const latch = { ...given(left, 1, {}), latchOnly: true };
   assert.match(why(latch, left) ?? "", /^S7: listNotSeen member=2$/);
   assert.equal(why(latch, seenOf([1, 2, 3])), undefined);
   // The list cannot be finished before the end of an upgrade that was broken off.
@@ -404,13 +403,7 @@ Deno.test("how votes count is told by a server that runs, not by what its zoo.cf
 Deno.test("no server is started with other groups or weights than the others run with: it could lead beside their leader", () => {
   const three = seenOf([1, 2, 3]);
   const about = { member: memberOf(three, 1), node: node("n1") };
-  const restart: Change = {
-    case: "repairConfig",
-    ...about,
-    settings: { tickTime: "3000" },
-    latchOnly: false,
-  };
-  const other = { ...restart, member: memberOf(three, 2), node: node("n2") };
+  const [restart, other] = [given(three, 1, { tickTime: "3000" }), given(three, 2, { tickTime: "3000" })];
   const crashed: Change = { case: "repairCrashed", ...about };
   const next = (settings: Readonly<Record<string, string>>) =>
     detail(three, "n1", { nextCounts: votesIn(settings) });
@@ -488,13 +481,7 @@ Deno.test("a server that lacks what the ensemble holds is none that another is s
 
 Deno.test("where votes are weighed, a server is restarted only if the others hold the real quorum", () => {
   const three = setting(seenOf([1, 2, 3]), "n1", { "group.1": "1:2:3", "weight.1": "3" });
-  const restart = (id: number): Change => ({
-    case: "repairConfig",
-    member: memberOf(three, id),
-    node: node(`n${id}`),
-    settings: { tickTime: "3000" },
-    latchOnly: false,
-  });
+  const restart = (id: number) => given(three, id, { tickTime: "3000" });
   assert.equal(why(restart(1), three), "S6: unsupported what=weights node=n1");
   assert.equal(why(restart(2), three), undefined);
 });
@@ -532,4 +519,13 @@ Deno.test("who joins gives way to a member that lost its data: each would wait f
   );
   assert.equal(why({ case: "remove", member: joins, node: node("n4") }, wiped), undefined);
   assert.equal(unblock(down("present")), "first repair n1, or remove it from members:");
+});
+
+Deno.test("a leader whose host cannot be reached is not removed, because it cannot be made to yield", () => {
+  const latched = withNodes(
+    seenOf([1, 2, 3, 4]),
+    (name) => ({ latch: latchOf(name, ["n1", "n2", "n3", "n4"]) }),
+  );
+  const removal = (id: number) => why(remove(latched, id), withNode(latched, `n${id}`, { reached: false }));
+  assert.deepEqual([removal(1), removal(2)], ["S24: memberSilent member=1 node=n1", undefined]);
 });

@@ -7,6 +7,7 @@ import type { Change } from "../../../src/model/change.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation, Target } from "../../../src/model/observation.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";
+import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { recount } from "../../../src/rules/project.ts";
 import { target as targetOf } from "../core_samples.ts";
 import { nodes, options as dynamic } from "./options.ts";
@@ -71,6 +72,8 @@ export const withNode = (seen: Observation, name: string, more: Partial<NodeFact
   assert.ok(f);
   return { ...seen, nodes: { ...seen.nodes, [name]: { ...f, ...more } } };
 };
+export const withNodes = (seen: Observation, more: (name: string) => Partial<NodeFacts>): Observation =>
+  Object.keys(seen.nodes).reduce((all, name) => withNode(all, name, more(name)), seen);
 export const setting = (
   seen: Observation,
   name: string,
@@ -117,3 +120,8 @@ export const stepsOf = (change: Change, seen: Observation, o: ZooKeeperOptions =
     backup: true,
     joinTimeoutMs: 1,
   });
+/** The commands of a change, one a line; with `id`, only that of this step. */
+export const commandsOf = (change: Change, seen: Observation, o?: ZooKeeperOptions, id?: string): string =>
+  stepsOf(change, seen, o).flatMap((s) =>
+    s.action.do === "run" && (id ?? s.id) === s.id ? [renderCommand(s.action.command, () => "X")] : []
+  ).join("\n");

@@ -1,11 +1,8 @@
 /** Shell functions that keep zoo.cfg, on folders of this machine: what an operator wrote there stays. */
 import assert from "node:assert/strict";
 import { readProperties } from "../../../plugins/zookeeper/check/member_list.ts";
-import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { nodeShell } from "../../../src/node/shell.ts";
-import { Host, type Ran } from "../node/host.ts";
-
-const run = (host: Host, text: string): Promise<Ran> => host.sh(`${nodeShell}\n${zookeeperShell}\n${text}\n`);
+import { Host } from "../node/host.ts";
+import { run } from "./host.ts";
 
 Deno.test("a first start is configured whole: lists of an earlier membership are gone, other keys stay", async () => {
   await using host = new Host();

@@ -1,9 +1,8 @@
 /** Which errors of a failed start prove that the data is damaged, and where they are found. */
 import assert from "node:assert/strict";
 import { failureOf, fatalLine } from "../../../plugins/zookeeper/check/damage.ts";
-import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { nodeShell } from "../../../src/node/shell.ts";
 import { answered, Host } from "../node/host.ts";
+import { run } from "./host.ts";
 
 const JETTY = "[main] WARN org.apache.zookeeper.server.admin.AdminServerFactory - Unable to load jetty\n" +
   "java.lang.NoClassDefFoundError: org/eclipse/jetty/server/Connector\n";
@@ -83,9 +82,7 @@ Deno.test("a log file is found by the unit's settings, and counts only if the la
       show: `exec date -d '${started}' '+ExecMainStartTimestamp=%a %F %T %Z'`,
       cat: "echo Environment=ZOO_LOG_DIR=$root/logs",
     });
-    const { code, out } = await host.sh(
-      `${nodeShell}\n${zookeeperShell}\nzk_log_file_end zk.service /zk.jar ${host.path("data")}`,
-    );
+    const { code, out } = await run(host, `zk_log_file_end zk.service /zk.jar ${host.path("data")}`);
     return failureOf({ "log-file": answered(out, code) });
   };
   host.write("logs/zookeeper-n1.out", failed("CRC check failed"));
@@ -105,9 +102,7 @@ async function diskId(files: Readonly<Record<string, string>>, latched?: string)
   if (latched !== undefined) {
     host.write("state/kv/latch", `clusterId=abc\nmemberId=${latched}\ndataPath=${host.path("data")}\n`);
   }
-  const { code, out, err } = await host.sh(
-    `${nodeShell}\n${zookeeperShell}\nzk_disk_id ${host.path("data")}`,
-  );
+  const { code, out, err } = await run(host, `zk_disk_id ${host.path("data")}`);
   return `${code} ${out}${err}`;
 }
 

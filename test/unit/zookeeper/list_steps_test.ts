@@ -1,10 +1,8 @@
 /** Shell functions for lists of servers that stand in files, on folders of this machine. */
 import assert from "node:assert/strict";
-import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { nodeShell } from "../../../src/node/shell.ts";
 import { Host, type Ran } from "../node/host.ts";
+import { run } from "./host.ts";
 
-const run = (host: Host, text: string): Promise<Ran> => host.sh(`${nodeShell}\n${zookeeperShell}\n${text}\n`);
 const line = (id: number, role = "participant"): string =>
   `server.${id}=10.0.0.${id}:2888:3888:${role};0.0.0.0:2181`;
 const list = (...ids: readonly number[]): string => ids.map((id) => line(id)).join(" ");
@@ -130,9 +128,7 @@ conf) case $at in ${confs.join("\n")} esac ;;
     srvr === undefined ? "" : `[ "$1" != localhost ] || { ${srvr}; return; }; `
   }leads=${leads}; ! grep -qs stop ${host.root}/did || leads=${heir}
 case $at in 10.0.0.$leads) echo Mode: leader ;; *) echo Mode: follower ;; esac ;; esac; }`;
-  const ran = await host.sh(
-    `${nodeShell}\n${zookeeperShell}\n${fakes}\nzk_near kv 2181 java /zk.jar && ${command}`,
-  );
+  const ran = await run(host, `${fakes}\nzk_near kv 2181 java /zk.jar && ${command}`);
   return { ...ran, out: (await host.sh(`cat ${host.root}/did 2>/dev/null | xargs`)).out.trim() };
 }
 

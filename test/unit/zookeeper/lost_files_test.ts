@@ -4,18 +4,26 @@ import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import type { Change, KeptSnapshot } from "../../../src/model/change.ts";
 import type { Observation } from "../../../src/model/observation.ts";
-import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { badOrder } from "../../../src/rules/order.ts";
-import { detail, memberOf, node, options, seenOf, setting, stepsOf, unwell, withNode } from "./lists.ts";
+import {
+  commandsOf,
+  detail,
+  memberOf,
+  node,
+  options,
+  seenOf,
+  setting,
+  stepsOf,
+  unwell,
+  withNode,
+} from "./lists.ts";
 import { nodes } from "./options.ts";
 
 const three = seenOf([1, 2, 3]);
 const about = { member: memberOf(three, 1), node: node("n1") };
 
-function configured(change: Change, seen: Observation, o?: ZooKeeperOptions, id = "configure:n1"): string {
-  const found = stepsOf(change, seen, o).find((s) => s.id === id);
-  return found?.action.do === "run" ? renderCommand(found.action.command, () => "X") : "";
-}
+const configured = (change: Change, seen: Observation, o?: ZooKeeperOptions, id = "configure:n1") =>
+  commandsOf(change, seen, o, id);
 
 Deno.test("a server that gets a new zoo.cfg counts votes as the others do, or it could lead without their quorum", () => {
   const wiped: Change = { case: "repairWiped", ...about };

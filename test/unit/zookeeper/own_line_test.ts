@@ -5,10 +5,9 @@ import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { addressing, ownLineDetails } from "../../../plugins/zookeeper/settings/wildcard_address.ts";
 import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readServers } from "../../../plugins/zookeeper/check/member_list.ts";
-import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { nodeShell } from "../../../src/node/shell.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { answered, Host } from "../node/host.ts";
+import { run } from "./host.ts";
 import { add, detail, list, node, options as fixed, seenOf, setting, stepsOf } from "./lists.ts";
 import { nodes, options, recorded } from "./options.ts";
 import { detailsOf } from "../../../plugins/zookeeper/details.ts";
@@ -67,9 +66,7 @@ async function written(before: string, servers: string, prefix = ""): Promise<st
   host.program("getent", 'case $* in *" self") echo "127.0.1.1 STREAM self" ;; *) exit 2 ;; esac');
   host.write("data/myid", "1\n");
   const file = host.write("etc/zoo.cfg", `dataDir ${host.path("data")}\n${before}`);
-  const { code, err } = await host.sh(
-    `${nodeShell}\n${zookeeperShell}\n${prefix} zk_servers ${file} '${servers}'`,
-  );
+  const { code, err } = await run(host, `${prefix} zk_servers ${file} '${servers}'`);
   assert.deepEqual([code, err], [0, ""]);
   return host.read("etc/zoo.cfg").replace(/^.*\n/, "");
 }

@@ -2,12 +2,11 @@
 import assert from "node:assert/strict";
 import { readName } from "../../../plugins/zookeeper/check/member_list.ts";
 import { zookeeperOptions } from "../../../plugins/zookeeper/options_spec.ts";
-import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
 import { openSnapshot } from "../../../src/state/snapshot_file.ts";
-import { nodeShell } from "../../../src/node/shell.ts";
 import { shellOf } from "../../docs.ts";
 import { Host } from "../node/host.ts";
+import { run } from "./host.ts";
 
 const page = await Deno.readTextFile(new URL("../../../docs/zookeeper.md", import.meta.url));
 
@@ -25,7 +24,7 @@ Deno.test("the super user of the page is the one that Quorate would let in by th
   await using host = new Host();
   await typed(host, "A super user");
   assert.match(host.read("etc/super"), /^digest super:[0-9a-f]{48}\n$/);
-  const { code } = await host.sh(`${nodeShell}\n${zookeeperShell}\nzk_super kv ${host.path("etc/super")}\n`);
+  const { code } = await run(host, `zk_super kv ${host.path("etc/super")}\n`);
   assert.equal(code, 0);
   assert.equal(host.read("etc/super.env"), host.read("state/kv/java.env"));
   for (const file of ["super", "super.env"]) {

@@ -6,17 +6,16 @@ import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { RESTART } from "../../../plugins/zookeeper/static/server_list.ts";
-import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { caseNames, type Change } from "../../../src/model/change.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Observation, Target } from "../../../src/model/observation.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
-import { nodeShell } from "../../../src/node/shell.ts";
 import { sampleCluster, samplesOf } from "../../../src/plan/sample.ts";
-import { renderCommand } from "../../../src/playbook/dsl/render.ts";
 import { badOrder } from "../../../src/rules/order.ts";
 import { target as targetOf } from "../core_samples.ts";
 import { Host, view } from "../node/host.ts";
+import { run } from "./host.ts";
+import { add as addOf, commandsOf, memberOf, node, stepsOf, withNode, withNodes } from "./lists.ts";
 import { nodes, options } from "./options.ts";
 import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 
@@ -47,10 +46,13 @@ function seenWith(found: Found, n4: Partial<NodeFacts> = {}): Observation {
 const whatOf = (stop: Refusal | undefined): string | undefined =>
   stop?.reason?.kind === "unsupported" ? stop.reason.what : undefined;
 const named = { highest: "3", listVersion: "100000000", reconfigEnabled: "true" };
+const [add, n4] = [addOf("n4"), node("n4")];
+const first = memberOf(seenWith(named), 1);
+const ids = (change: Change, seen: Observation, o = options) => stepsOf(change, seen, o).map((s) => s.id);
 
 Deno.test("an id is one that nobody ever had, as far as the ensemble, the disks and what lies aside tell", () => {
-  const next = (settings: Found, n4?: Partial<NodeFacts>) =>
-    derive("nextId", seenWith(settings, n4), options, nodes);
+  const next = (settings: Found, spare?: Partial<NodeFacts>) =>
+    derive("nextId", seenWith(settings, spare), options, nodes);
   const { clusterId = "" } = seenWith(named);
   assert.equal(next(named), "4");
   assert.equal(next({ ...named, highest: "9" }), "10");
@@ -66,23 +68,21 @@ Deno.test("an id is one that nobody ever had, as far as the ensemble, the disks 
 
 Deno.test("a server joins or begins again with znodes that expire where another one has them, or it would delete them", () => {
   const seen = seenWith({ ...named, extendedTypesEnabled: "True" });
-  const add: Change = { case: "add", node: nodes[3] ?? assert.fail() };
-  const written = (o: ZooKeeperOptions, among: Observation, change: Change = add) =>
-    /'?extendedTypesEnabled=\w+/.exec(
-      zookeeper.bind({ name: "kv", options: o, nodes }).steps(
-        change,
-        { seen: among, desired: nodes, backup: false, joinTimeoutMs: 1 },
-      ).map((s) => s.action.do === "run" ? renderCommand(s.action.command, () => "X") : "").join("\n"),
-    )?.[0];
+  const written = (o: ZooKeeperOptions, among: Observation, change = add) =>
+    /'?extendedTypesEnabled=\w+/.exec(commandsOf(change, among, o))?.[0];
   assert.equal(written(options, seen), "extendedTypesEnabled=true");
   assert.equal(written(options, seenWith(named)), undefined);
   assert.equal(
     written({ ...options, settings: { extendedTypesEnabled: "false" } }, seen),
     "extendedTypesEnabled=false",
   );
-  const [n1, ...others] = nodes.slice(0, 3);
-  assert.ok(n1);
-  const begun = { node: n1, others, former: [], token: "t", decided: false } as const;
+  const begun = {
+    node: node("n1"),
+    others: nodes.slice(1, 3),
+    former: [],
+    token: "t",
+    decided: false,
+  } as const;
   assert.equal(
     written(options, seen, { case: "recover", memberId: "1", ...begun }),
     "extendedTypesEnabled=true",
@@ -90,19 +90,11 @@ Deno.test("a server joins or begins again with znodes that expire where another 
 });
 
 Deno.test("an id that a person gave is written down before its server is latched, or finishes its join", () => {
-  const service = zookeeper.bind({ name: "kv", options, nodes });
-  const ids = (change: Change, seen: Observation) =>
-    service.steps(change, { seen, desired: nodes.slice(0, 4), backup: false, joinTimeoutMs: 1 }).map((s) =>
-      s.id
-    );
-  const seen = seenWith(named);
-  const [, , third] = seen.members;
-  const [, , n3, n4] = nodes;
-  assert.ok(third && n3 && n4);
+  const seen = seenWith(named), third = memberOf(seen, 3), n3 = node("n3");
   const byHand = { ...third, id: "4", name: "server.4", node: "n4", role: "learner" } as const;
   const grown = { ...seen, members: [...seen.members, byHand] };
   const latch = { case: "repairConfig", member: third, node: n3, settings: {}, latchOnly: true } as const;
-  for (const change of [latch, { case: "add", node: n4 }] as const) {
+  for (const change of [latch, add]) {
     assert.ok(!ids(change, seen).includes("keep-ids"), `${change.case}: /quorate knows all ids`);
     const steps = ids(change, grown);
     assert.ok(steps.includes("keep-ids"), change.case);
@@ -126,7 +118,7 @@ Deno.test("a runbook gives no id that the record has, whatever /quorate says", a
       `\x01${name}\x02\n${ids.map((id) => `server.${id}=a:1:2:observer;1\n`).join("")}version=1`,
     );
     const own = `zk_session() { cat ${host.path("said")}; }`;
-    return (await host.sh(`${nodeShell}\n${zookeeperShell}\n${own}\n${shell}\n`)).out.trim();
+    return (await run(host, `${own}\n${shell}\n`)).out.trim();
   };
   assert.equal(await next("abc 3", 1, 2, 3), "4");
   assert.equal(await next("abc 3", 1, 2, 10), "11");
@@ -134,17 +126,9 @@ Deno.test("a runbook gives no id that the record has, whatever /quorate says", a
 });
 
 Deno.test("the version that a change goes by is the newest that was seen, in exact numbers", () => {
-  const seen = seenWith(named);
-  const n3 = seen.nodes["n3"];
-  assert.ok(n3);
-  const newer = { ...n3, ...factsOf({ ...named, listVersion: "7ffffffffffffffe" }) };
-  const n1 = seen.nodes["n1"];
-  assert.ok(n1);
-  const newest = { ...n1, ...factsOf({ ...named, listVersion: "7fffffffffffffff" }) };
-  assert.equal(
-    derive("version", { ...seen, nodes: { ...seen.nodes, n1: newest, n3: newer } }, options, nodes),
-    "7fffffffffffffff",
-  );
+  const newer = withNode(seenWith(named), "n3", factsOf({ ...named, listVersion: "7ffffffffffffffe" }));
+  const seen = withNode(newer, "n1", factsOf({ ...named, listVersion: "7fffffffffffffff" }));
+  assert.equal(derive("version", seen, options, nodes), "7fffffffffffffff");
   assert.equal(derive("version", { ...seen, state: "lost" }, options, nodes), undefined);
 });
 
@@ -177,9 +161,6 @@ Deno.test("settings drift where the options name them, and a restart that is due
 });
 
 Deno.test("members are not changed where servers run without reconfiguration, or ids are not known", () => {
-  const [, , , n4] = nodes;
-  assert.ok(n4);
-  const add = { case: "add", node: n4 } as const;
   const why = (settings: Found, o = options) => whatOf(zookeeperForbids(o, nodes, add, seenWith(settings)));
   assert.equal(why(named), undefined);
   assert.equal(why({ ...named, reconfigEnabled: "false" }), "reconfigDisabled");
@@ -187,9 +168,7 @@ Deno.test("members are not changed where servers run without reconfiguration, or
   assert.equal(why({ ...named, highest: "255" }), "allIdsGiven");
   // A bootstrap that was broken off has written no ids yet.
   const begun = seenWith({ listVersion: "1" });
-  const [leaving] = begun.members;
-  assert.ok(leaving);
-  const remove = { case: "remove", member: leaving } as const;
+  const remove = { case: "remove", member: first } as const;
   const inFiles = { ...options, membership: "static" } as const;
   assert.equal(whatOf(zookeeperForbids(inFiles, nodes, remove, begun)), "idsNotWritten");
   const all = seenWith({ ...named, highest: "255" });
@@ -205,10 +184,8 @@ Deno.test("members are not changed where servers run without reconfiguration, or
   assert.equal(why(named, { ...options, settings: { "4lw.commands.whitelist": "*" } }), undefined);
   assert.equal(why(named, { ...options, settings: { a: "b c" } }), "settingNotPlain");
   const crashed = seenWith({ ...named, reconfigEnabled: "false" });
-  const [member] = crashed.members;
-  assert.ok(member);
   assert.equal(
-    zookeeperForbids(options, nodes, { case: "repairCrashed", member, node: n4 }, crashed),
+    zookeeperForbids(options, nodes, { case: "repairCrashed", member: first, node: n4 }, crashed),
     undefined,
   );
 });
@@ -237,13 +214,8 @@ Deno.test("a server that is recorded at another node's address is told, and noth
 
 Deno.test("a static ensemble is formed with a /quorate that whoever changes it later may write", () => {
   const named = (o: ZooKeeperOptions): string => {
-    const [sample] = samplesOf(target, "bootstrap");
-    assert.ok(sample);
-    const about = { seen: sample.seen, desired: target.desired, backup: true, joinTimeoutMs: 1 };
-    const step = zookeeper.bind({ name: "kv", options: o, nodes }).steps(sample.change, about)
-      .find((s) => s.id === "name-ensemble");
-    assert.ok(step?.action.do === "run");
-    return renderCommand(step.action.command, () => "").split(" && ").at(-1) ?? "";
+    const { change, seen } = samplesOf(target, "bootstrap")[0] ?? assert.fail();
+    return commandsOf(change, seen, o, "name-ensemble").split(" && ").at(-1) ?? "";
   };
   const fixed = { ...options, membership: "static" } as const;
   assert.match(named(fixed), /^zk_name_static \S+ kv zookeeper\.service$/, "its unit tells");
@@ -252,22 +224,16 @@ Deno.test("a static ensemble is formed with a /quorate that whoever changes it l
 });
 
 Deno.test("with local sessions that the config does not name, only what is down is started", () => {
-  const [, , , n4] = nodes;
   const seen = seenWith({ ...named, localSessionsEnabled: "true" });
-  const [member] = seen.members;
-  assert.ok(n4 && member);
-  const stop = zookeeperForbids(options, nodes, { case: "add", node: n4 }, seen);
+  const stop = zookeeperForbids(options, nodes, add, seen);
   assert.deepEqual([stop?.rule, whatOf(stop)], ["S22", "localSessions"]);
-  const start = { case: "repairCrashed", member, node: n4 } as const;
+  const start = { case: "repairCrashed", member: first, node: n4 } as const;
   assert.equal(zookeeperForbids(options, nodes, start, seen), undefined);
   const proving = { ...options, settings: { localSessionsEnabled: "true" } };
-  assert.equal(zookeeperForbids(proving, nodes, { case: "add", node: n4 }, seen), undefined);
+  assert.equal(zookeeperForbids(proving, nodes, add, seen), undefined);
 });
 
 Deno.test("members are not changed where no server's node says who may change them", () => {
-  const [, , , n4] = nodes;
-  assert.ok(n4);
-  const add = { case: "add", node: n4 } as const;
   const why = (o: typeof options, seen: Observation) => zookeeperForbids(o, nodes, add, seen);
   const none = seenWith({ ...named, noSuperUser: true });
   const nobody = (...names: readonly string[]) => ({
@@ -281,21 +247,14 @@ Deno.test("members are not changed where no server's node says who may change th
     why({ ...options, auth: "/etc/zk/super" }, none)?.evidence ?? "",
     /the file \/etc\/zk\/super \(options\.auth\) does not exist/,
   );
-  const [first] = none.members;
-  const n1 = none.nodes["n1"];
-  assert.ok(first && n1);
   assert.equal(
     zookeeperForbids(options, nodes, { case: "remove", member: first, node: n4 }, none)?.rule,
     "S22",
   );
-  const all = seenWith(named);
-  const lacks = {
-    ...all,
-    nodes: { ...all.nodes, n1: { ...n1, ...factsOf({ ...named, noSuperUser: true }) } },
-  };
+  const lacks = withNode(seenWith(named), "n1", factsOf({ ...named, noSuperUser: true }));
   const leaves = { case: "remove", member: first, node: n4 } as const;
   assert.equal(zookeeperForbids(options, nodes, leaves, lacks), undefined, "who leaves is not asked");
-  const some = { ...none, nodes: { ...none.nodes, n1: { ...n1, ...factsOf(named) } } };
+  const some = withNode(none, "n1", factsOf(named));
   assert.deepEqual(why(options, some)?.reason, nobody("n2", "n3"), "it may be made through one of these");
   const fixed = zookeeperForbids({ ...options, membership: "static" }, nodes, add, none);
   assert.ok(fixed !== undefined && whatOf(fixed) !== "noSuperUser", "a static ensemble needs nobody");
@@ -303,15 +262,9 @@ Deno.test("members are not changed where no server's node says who may change th
 
 Deno.test("no change is begun through servers that Quorate cannot log in to, or as a user without rights", () => {
   const sasl = { ...options, clientSasl: "/etc/zk/jaas.conf" };
-  const [, , , n4] = nodes;
-  assert.ok(n4);
-  const add = { case: "add", node: n4 } as const;
   const why = (seen: Observation, change: Change = add) => zookeeperForbids(sasl, nodes, change, seen);
   const all = seenWith(named);
-  const [first] = all.members, n1 = all.nodes["n1"];
-  assert.ok(first && n1);
-  const out = { ...n1, ...factsOf({ ...named, loginError: "cannot read /etc/zk/jaas.conf" }) };
-  const locked = { ...all, nodes: { ...all.nodes, n1: out } };
+  const locked = withNode(all, "n1", factsOf({ ...named, loginError: "cannot read /etc/zk/jaas.conf" }));
   assert.equal(whatOf(why(locked)), "noLogin");
   assert.match(why(locked)?.evidence ?? "", /n1 \(cannot read \/etc\/zk\/jaas\.conf\)/);
   assert.equal(why(locked, { case: "repairCrashed", member: first, node: n4 }), undefined);
@@ -323,27 +276,18 @@ Deno.test("no change is begun through servers that Quorate cannot log in to, or 
   const weak = why(seenWith({ ...named, noSuperUser: true }));
   assert.equal(whatOf(weak), "noSuperUser");
   assert.match(weak?.unblock ?? "", /^set superUser to the name of that user in zoo\.cfg/);
-
-  const steps = (o: ZooKeeperOptions) =>
-    zookeeper.bind({ name: "kv", options: o, nodes }).steps(add, {
-      seen: all,
-      desired: nodes,
-      backup: false,
-      joinTimeoutMs: 1,
-    }).map((s) => s.action.do === "run" ? renderCommand(s.action.command, () => "X") : "").join("\n");
   assert.match(
-    steps(sasl),
+    commandsOf(add, all, sasl),
     /zk_can_login && .*zk_stage /,
     "a node without the file is found before it is registered",
   );
-  assert.doesNotMatch(steps(options), /zk_can_login/);
+  assert.doesNotMatch(commandsOf(add, all, options), /zk_can_login/);
 });
 
 Deno.test("each case, in each of its forms, keeps the order that the rules ask for", () => {
-  const service = zookeeper.bind({ name: "kv", options, nodes });
   for (const kind of caseNames) {
     for (const { about, seen, change } of samplesOf(target, kind)) {
-      const steps = service.steps(change, { seen, desired: target.desired, backup: true, joinTimeoutMs: 1 });
+      const steps = stepsOf(change, seen, options);
       assert.ok(steps.length > 0 || kind === "repairConfig", `${kind} ${about}`);
       assert.equal(badOrder(steps, seen.state === "held"), undefined, `${kind} ${about}`);
     }
@@ -351,15 +295,8 @@ Deno.test("each case, in each of its forms, keeps the order that the rules ask f
 });
 
 Deno.test("a wiped server is started only after the others were seen to hold the quorum without it", () => {
-  const service = zookeeper.bind({ name: "kv", options, nodes });
-  const [sample] = samplesOf(target, "repairWiped");
-  assert.ok(sample);
-  const steps = service.steps(sample.change, {
-    seen: sample.seen,
-    desired: target.desired,
-    backup: true,
-    joinTimeoutMs: 1,
-  });
+  const { change, seen } = samplesOf(target, "repairWiped")[0] ?? assert.fail();
+  const steps = stepsOf(change, seen, options);
   const ids = steps.map((s) => s.id.split(":")[0]);
   const starts = steps.findIndex((s) => s.effect.does === "starts");
   assert.ok(ids.indexOf("must-be-empty") < ids.indexOf("must-be-served"));
@@ -371,57 +308,41 @@ Deno.test("an ensemble that others built is named with the first latch, once, wh
   const o = { ...options, ensemble: "abc 9" };
   const service = zookeeper.bind({ name: "kv", options: o, nodes });
   const told = seenWith({ unnamed: true, listVersion: "1", reconfigEnabled: "true" });
-  /** Each node's server says who it is. */
-  const heard = (name: string, f: NodeFacts, memberId: string | undefined): readonly [string, NodeFacts] => [
-    name,
-    { ...f, view: memberId === undefined ? undefined : view({ identity: { clusterId: "abc", memberId } }) },
-  ];
-  const memberOf = (name: string) => told.members.find((m) => m.node === name)?.id;
-  const seen: Observation = {
-    ...told,
-    nodes: Object.fromEntries(Object.entries(told.nodes).map(([name, f]) => heard(name, f, memberOf(name)))),
-  };
-  const [first] = seen.members;
-  const [n1, , , n4] = nodes;
-  assert.ok(first && n1 && n4);
-  const latch = { case: "repairConfig", member: first, node: n1, settings: {}, latchOnly: true } as const;
-  const data = { state: "present", identity: { clusterId: "abc", memberId: "1" }, place: undefined } as const;
-  const withData = (o: Observation): Observation => ({
-    ...o,
-    nodes: Object.fromEntries(Object.entries(o.nodes).map(([name, f]) => [name, { ...f, data }])),
+  /** The server of a node says who it is. */
+  const heard = (memberId: string | undefined): Partial<NodeFacts> => ({
+    view: memberId === undefined ? undefined : view({ identity: { clusterId: "abc", memberId } }),
   });
-  const steps = (o: Observation) =>
-    service.steps(latch, { seen: withData(o), desired: target.desired, backup: true, joinTimeoutMs: 1 })
-      .map((s) => s.id);
+  const seen = withNodes(told, (name) => heard(told.members.find((m) => m.node === name)?.id));
+  const latch = {
+    case: "repairConfig",
+    member: first,
+    node: node("n1"),
+    settings: {},
+    latchOnly: true,
+  } as const;
+  const data = { state: "present", identity: { clusterId: "abc", memberId: "1" }, place: undefined } as const;
+  const steps = (among: Observation) => ids(latch, withNodes(among, () => ({ data })), o);
   assert.deepEqual(steps(seen), ["name-ensemble:n1", "latch:n1"]);
   assert.deepEqual(steps(seenWith(named)), ["latch:n1"], "it has a name");
-  const n2 = seen.nodes["n2"];
-  assert.ok(n2);
-  const latched = {
-    ...n2,
-    latch: { clusterId: "abc", memberId: "2", dataPath: "/d", fsId: "1", voters: [] },
-  };
-  assert.deepEqual(
-    steps({ ...seen, nodes: { ...seen.nodes, n2: latched } }),
-    ["latch:n1"],
-    "the first latch was the second node's",
-  );
+  const own = { clusterId: "abc", memberId: "2", dataPath: "/d", fsId: "1", voters: [] };
+  assert.deepEqual(steps(withNode(seen, "n2", { latch: own })), ["latch:n1"], "n2 had the first latch");
 
   const stop = (o: Observation, change: Parameters<typeof service.forbids>[0] = latch) =>
     service.forbids(change, o);
   assert.equal(stop(seen), undefined);
-  assert.equal(whatOf(stop(seen, { case: "add", node: n4 })), "unnamed");
+  assert.equal(whatOf(stop(seen, add)), "unnamed");
   assert.equal(whatOf(stop(seen, { ...latch, latchOnly: false })), "unnamed");
   for (const bad of [{ health: "unhealthy" }, { health: "unknown" }, { node: undefined }] as const) {
     const ill = { ...seen, members: seen.members.map((m, i) => i === 2 ? { ...m, ...bad } : m) };
     assert.equal(stop(ill)?.rule, "S22");
   }
-  const n3 = seen.nodes["n3"];
-  assert.ok(n3);
   for (const says of [undefined, "7"]) {
-    const nodes: Observation["nodes"] = { ...seen.nodes, ...Object.fromEntries([heard("n3", n3, says)]) };
     const away = { kind: "unsupported", what: "unnamed", nodes: ["n3"] };
-    assert.deepEqual(stop({ ...seen, nodes })?.reason, away, "others speak well of it: not enough");
+    assert.deepEqual(
+      stop(withNode(seen, "n3", heard(says)))?.reason,
+      away,
+      "others speak well of it: not enough",
+    );
   }
   const watched = { ...first, id: "9", node: undefined, role: "observer", health: "unknown" } as const;
   assert.equal(

@@ -69,18 +69,6 @@ Deno.test("the ensemble's name and the highest id that was given", () => {
   }
 });
 
-Deno.test("zoo.cfg is read as Java reads properties", () => {
-  assert.deepEqual(
-    readProperties("# a\n! b\n tickTime = 2000 \ninitLimit:10\ndataDir=/a\ndataDir=/b\n\nempty=\n"),
-    {
-      tickTime: "2000",
-      initLimit: "10",
-      dataDir: "/b",
-      empty: "",
-    },
-  );
-});
-
 Deno.test("the kernel's way to write an address, also of an IPv4 one in an IPv6 socket", () => {
   assert.equal(readKernelAddress("0D845A0A"), "10.90.132.13");
   assert.equal(readKernelAddress("0000000000000000FFFF00000D845A0A"), "10.90.132.13");
@@ -118,6 +106,8 @@ Deno.test("zoo.cfg is read as Java reads properties", () => {
     "server.1": "zk1:2888:3888",
     last: "1",
   });
+  const plain = "# a\n! b\n tickTime = 2000 \ninitLimit:10\ndataDir=/a\ndataDir=/b\n\nempty=\n";
+  assert.deepEqual(readProperties(plain), { tickTime: "2000", initLimit: "10", dataDir: "/b", empty: "" });
 });
 
 Deno.test("votes of groups and weights are counted as ZooKeeper counts them", () => {

@@ -2,11 +2,8 @@
 import assert from "node:assert/strict";
 import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
 import { openSnapshot } from "../../../src/state/snapshot_file.ts";
-import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
-import { nodeShell } from "../../../src/node/shell.ts";
 import { Host, type Ran } from "../node/host.ts";
-
-const run = (host: Host, text: string): Promise<Ran> => host.sh(`${nodeShell}\n${zookeeperShell}\n${text}\n`);
+import { run } from "./host.ts";
 
 // ---- whose data lies on a disk -----------------------------------------------------------------------------------
 
@@ -473,4 +470,18 @@ Deno.test("a member's new unit is enabled before it is there, so that no failure
   assert.equal(Deno.readLinkSync(link), host.path("units/zk.service"));
   host.write("units/zk.service", "");
   assert.equal((await run(host, "quorate_linked zk.service")).code, 0);
+});
+
+Deno.test("the data directory of a server is that of its open log, among the files of all its clients", async () => {
+  await using host = new Host();
+  host.write("other/version-2/snapshot.1", "");
+  host.write("other/version-2/log.1", "");
+  host.write("data/version-2/log.5", "");
+  const [other, data] = [host.path("other"), host.path("data")];
+  const script = `exec 3<${other}/version-2/log.1 4<${other}/version-2/snapshot.1
+zk_used $$ || echo "none: $?"
+exec 5>>${data}/version-2/log.5 6</dev/null
+zk_used $$`;
+  const { code, out, err } = await run(host, script);
+  assert.deepEqual({ code, out, err }, { code: 0, out: `none: 1\n${data}\n`, err: "" });
 });

@@ -1,13 +1,12 @@
 /** Logs that are damaged in their middle, archives in the pax format, and what else decides where `recover` starts. */
 import assert from "node:assert/strict";
-import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
 import { zookeeperSurvey } from "../../../plugins/zookeeper/recovery/survey.ts";
 import { unverifiedForbids } from "../../../plugins/zookeeper/recovery/verified_releases.ts";
 import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
-import { nodeShell } from "../../../src/node/shell.ts";
 import { answered, Host } from "../node/host.ts";
+import { run } from "./host.ts";
 import { list, target, withNode } from "./lists.ts";
 import { listText } from "../../../plugins/zookeeper/static/server_list.ts";
 import { nodes, options } from "./options.ts";
@@ -37,8 +36,6 @@ function hostWith(files: Files): Host {
   for (const [name, bytes] of Object.entries(files)) host.write(`data/version-2/${name}`, bytes);
   return host;
 }
-const run = (host: Host, command: string) => host.sh(`${nodeShell}\n${zookeeperShell}\n${command}`);
-
 async function surveyed(files: Files) {
   await using host = hostWith({ "snapshot.100000000": SNAPSHOT, ...files });
   const ask = async (name: string) => {

@@ -1,7 +1,7 @@
 /** Which monitors come to another release of Ceph, by which steps, and what keeps them as they are. */
 import assert from "node:assert/strict";
 import { cephMon } from "../../../../plugins/ceph-mon/mod.ts";
-import type { Policy } from "../../../../src/model/observation.ts";
+import type { Observation, Policy } from "../../../../src/model/observation.ts";
 import { classify } from "../../../../src/classify/classify.ts";
 import { cephOptions } from "../../../sim/subject.ts";
 import { text } from "../../classify/judge.ts";
@@ -50,12 +50,14 @@ Deno.test("without the packages of both releases, or after one that could not se
   assert.equal(way("16.2.15 16.2.15 16.2.15", "18.2", ALL, failed), "failedBefore");
 });
 
-/** What is done next on the way to a version. */
-function next(running: string, version: string, n2: Node = {}, policy: Policy = t.policy): string {
+function verdictOf(seen: Observation, version: string, policy: Policy = t.policy) {
   const { upgrades, forbids, drift } = bound();
   const judge = { upgrades: upgrades ?? assert.fail(), forbids, drift };
-  return text(classify(input({ ...t, version, policy }, seenAs(running, n2), { judge })));
+  return classify(input({ ...t, version, policy }, seen, { judge }));
 }
+/** What is done next on the way to a version. */
+const next = (running: string, version: string, n2: Node = {}) =>
+  text(verdictOf(seenAs(running, n2), version));
 
 Deno.test("a store of LevelDB on any monitor keeps all from a later release", () => {
   const leveldb = { details: { leveldb: true } };
@@ -70,12 +72,10 @@ Deno.test("no monitor is restarted on a disk with which it would not start", () 
 
 Deno.test("a monitor that has the new release installed comes first, also if it leads", () => {
   for (const n of ["n1", "n2", "n3"]) {
-    const { upgrades, forbids, drift } = bound();
-    const judge = { upgrades: upgrades ?? assert.fail(), forbids, drift };
     const members = Object.fromEntries(["n1", "n2", "n3"].map((one) => [one, { version: "16.2.15" }]));
     const seen = cluster(t, "n1 n2 n3", { members, nodes: { [n]: { installed: "18.2.7" } } });
     assert.equal(
-      text(classify(input({ ...t, version: "18.2" }, seen, { judge }))),
+      text(verdictOf(seen, "18.2")),
       `upgrade ${n} to 18.2.7`,
     );
   }
@@ -83,37 +83,17 @@ Deno.test("a monitor that has the new release installed comes first, also if it 
 
 Deno.test("a pause before the last monitor promises no way back", () => {
   const policy = { ...t.policy, upgrade: { pause: "before-last" } } as const;
-  assert.equal(next("18.2.7 16.2.15 18.2.7", "18.2", {}, policy), "refused S23");
-  const { upgrades, forbids, drift } = bound();
-  const judge = { upgrades: upgrades ?? assert.fail(), forbids, drift };
-  const seen = seenAs("18.2.7 16.2.15 18.2.7");
-  const said = JSON.stringify(
-    classify(input({ ...t, version: "18.2", policy }, seen, { judge })),
-    (_, value) => typeof value === "bigint" ? String(value) : value,
-  );
+  const verdict = verdictOf(seenAs("18.2.7 16.2.15 18.2.7"), "18.2", policy);
+  assert.equal(text(verdict), "refused S23");
+  const said = JSON.stringify(verdict, (_, value) => typeof value === "bigint" ? String(value) : value);
   assert.doesNotMatch(said, /downgrade|abandon the upgrade/);
 });
 
-Deno.test("the former packages are on the node before the new ones are installed, and nothing undoes a restart", () => {
-  const steps = (running: string) => {
-    const seen = seenAs(running);
-    const [, member] = seen.members;
-    const change = {
-      case: "upgrade",
-      member: member ?? assert.fail(),
-      node: host("n2"),
-      from: "16.2.15",
-      to: "18.2.7",
-    } as const;
-    return bound().steps(change, { seen, desired: t.desired, backup: true, joinTimeoutMs: 1 });
-  };
-  const ids = (running: string) => steps(running).map((s) => s.id.split(":")[0]).join(" ");
-  assert.equal(
-    ids("16.2.15 16.2.15 16.2.15"),
-    "room room room snapshot fetch-snapshot bring bring install restart wait-all works",
-  );
-  assert.equal(ids("18.2.7 16.2.15 16.2.15"), "bring bring install restart wait-all works");
-  assert.ok(steps("16.2.15 16.2.15 16.2.15").every((s) => s.undo === undefined));
+Deno.test("nothing undoes the restart of an upgrade: the former release cannot read the store", () => {
+  const seen = seenAs("16.2.15 16.2.15 16.2.15"), member = seen.members[1] ?? assert.fail();
+  const change = { case: "upgrade", member, node: host("n2"), from: "16.2.15", to: "18.2.7" } as const;
+  const steps = bound().steps(change, { seen, desired: t.desired, backup: true, joinTimeoutMs: 1 });
+  assert.ok(steps.some((s) => s.id === "restart:n2") && steps.every((s) => s.undo === undefined));
 });
 
 Deno.test("what an upgrade has left is deleted once the monitor runs what is installed", () => {

@@ -91,39 +91,31 @@ for (const membership of ["dynamic", "static"] as const) {
   });
 }
 
-Deno.test("a server that hangs in its upgrade is repaired, and gets no more time than it has left", () => {
-  const unit = {
-    load: "loaded",
-    active: "active",
-    enabled: "enabled",
-    restarts: 0,
-    result: "success",
-    mainPid: 1,
-  } as const;
-  const details = { former: "3.8.0", age: "50" };
-  const seen = seenAs("3.8.0 3.8.0 3.8.0", { installed: "3.9.6", details, process: "yes", unit });
-  const service = bound(packages("3.8.0", "3.9.6"));
-  assert.equal(service.exchanged?.(seen.nodes.n2 ?? assert.fail()), true);
+/** The steps that repair n2, which has 3.9.6 installed. */
+function repair(n2: NonNullable<Over["nodes"]>[string]) {
+  const seen = seenAs("3.8.0 3.8.0 3.8.0", { installed: "3.9.6", ...n2 });
   const change = {
     case: "repairCrashed",
     member: seen.members[1] ?? assert.fail(),
     node: host("n2"),
   } as const;
-  const steps = service.steps(change, { seen, desired: t.desired, backup: true, joinTimeoutMs: 60_000 });
+  return bound(packages("3.8.0", "3.9.6")).steps(change, {
+    seen,
+    desired: t.desired,
+    backup: true,
+    joinTimeoutMs: 60_000,
+  });
+}
+
+Deno.test("a server that hangs in its upgrade is repaired, and gets no more time than it has left", () => {
+  const details = { former: "3.8.0", age: "50" };
+  const facts = seenAs("3.8.0 3.8.0 3.8.0", { details }).nodes.n2 ?? assert.fail();
+  assert.equal(bound({}).exchanged?.(facts), true);
+  const steps = repair({ details, process: "yes", unit: { ...facts.unit, active: "active" } });
   assert.equal(steps.find((s) => s.id === "wait-all")?.timeoutMs, 10_000);
 });
 
 Deno.test("a server that stopped in its upgrade gets the former version back", () => {
-  const back = (details: Readonly<Record<string, string>>) => {
-    const seen = seenAs("3.8.0 3.8.0 3.8.0", { installed: "3.9.6", details, process: "no" });
-    const member = seen.members[1] ?? assert.fail();
-    const context = { seen, desired: t.desired, backup: true, joinTimeoutMs: 1 };
-    return bound(packages("3.8.0", "3.9.6")).steps(
-      { case: "repairCrashed", member, node: host("n2") },
-      context,
-    )
-      .some((s) => s.undo !== undefined);
-  };
-  assert.equal(back({ former: "3.8.0" }), true);
-  assert.equal(back({}), false);
+  const hasUndo = (details = {}) => repair({ details, process: "no" }).some((s) => s.undo !== undefined);
+  assert.deepEqual([hasUndo({ former: "3.8.0" }), hasUndo()], [true, false]);
 });

@@ -19,8 +19,6 @@ import {
 } from "../../formats/version.ts";
 import type { DetailsOf } from "../contract/details.ts";
 
-export { endUpgradeStep, packageOptions, type PackageUpgrade, packageUpgrade } from "./package_upgrade.ts";
-
 /** What a plugin declares of its service's upgrades. */
 export interface Upgrades {
   /** The service's name in texts, e.g. "ZooKeeper". */

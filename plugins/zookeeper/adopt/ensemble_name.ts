@@ -74,7 +74,7 @@ export function nameAdoptedEnsemble(n: HostNode, c: Context) {
   );
 }
 
-/** Who may write `/quorate`: a super user, and Quorate's own user. In a static ensemble without such a user, anybody. */
+/** The ACL of `/quorate`. A super user and Quorate's own user may write it. In a static ensemble without such a user, anybody. */
 export const nameAcl = (o: ZooKeeperOptions): string =>
   isAuthenticated(o) ? "world:anyone:r,auth::rwa" : isStatic(o) ? "world:anyone:rw" : "world:anyone:r";
 

@@ -54,7 +54,7 @@ export function costs(
     for (const list of [...worked.values(), next]) {
       if (!shareQuorum(list, next, gone)) return apart(list, next);
     }
-    // Who serves nothing comes first, and is waited for; who leads comes last (`roll`, `finishRoll`).
+    // A server that serves nothing comes first, and is waited for; the leader comes last (`roll`, `finishRoll`).
     for (const id of [...whom].filter((one) => worked.has(one)).sort((a, b) => order(a) - order(b))) {
       // While it restarts each of the others has to find a majority by the list that it works with itself.
       const up = without(serves, id);

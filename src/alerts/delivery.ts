@@ -82,13 +82,7 @@ async function post({ url, body }: Request, timeoutMs: number): Promise<string |
 export const placeOf = (channel: Channel, { webhook = "", command = [] }: Receivers): string =>
   channel === "webhook" ? `the webhook at ${hostOf(webhook)}` : `the command ${command[0]}`;
 
-function hostOf(url: string): string {
-  try {
-    return new URL(url).host;
-  } catch {
-    return "an invalid URL";
-  }
-}
+const hostOf = (url: string): string => URL.parse(url)?.host ?? "an invalid URL";
 
 /** The same for cron and for systemd; and what opens key files is not for everybody. */
 const ENVIRONMENT = { PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" };

@@ -54,11 +54,7 @@ export async function draftOf(path: string): Promise<Draft> {
   return {
     copy,
     before: textOf(before),
-    read: () =>
-      told(
-        `cannot read ${copy}`,
-        async () => textOf(await readLimited(copy)),
-      ),
+    read: () => told(`cannot read ${copy}`, async () => textOf(await readLimited(copy))),
     async place(text) {
       const next = hidden(dirname(real), ".new");
       try {

@@ -167,12 +167,8 @@ const remarkLines = (remark: Remark): readonly Line[] => [
   ...hang("  fix     ", remark.now, "bold"),
 ];
 
-async function exists(path: string): Promise<boolean> {
-  try {
-    await Deno.lstat(path);
-    return true;
-  } catch (error) {
+const exists = (path: string): Promise<boolean> =>
+  Deno.lstat(path).then(() => true, (error) => {
     if (error instanceof Deno.errors.NotFound) return false;
     throw error;
-  }
-}
+  });

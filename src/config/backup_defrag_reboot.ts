@@ -7,7 +7,7 @@ import * as v from "valibot";
 import { type BackupPolicy, type CopyTarget, RETENTION_DEFAULTS } from "../model/backup_policy.ts";
 import { DEFRAG_DEFAULTS, type DefragPolicy } from "../model/defrag_thresholds.ts";
 import type { ServiceConfig } from "./config.ts";
-import { file, flag, integer, interval, path, text } from "./value_types.ts";
+import { file, flag, integer, interval, path, setting, text } from "./value_types.ts";
 import { AS_WRITTEN } from "./pasted_characters.ts";
 import { isMap, keyProblems } from "./unknown_keys.ts";
 import type { Finding, Place } from "./source_positions.ts";
@@ -46,29 +46,24 @@ const bucketSchema = v.strictObject({
   credentialsFile: optional(file),
 }, "a map of url, endpoint, region, pathStyle, ca and credentialsFile");
 
-const count = (doc: string, min: number, fallback: number) =>
-  optional(v.pipe(integer(min, 10_000), about(doc)), fallback);
+const count = (doc: string, min: number, fallback: number) => setting(integer(min, 10_000), doc, fallback);
 const BACKUP = "false, or a map with the keys dir, keep, every, verify, retain, copyTo and encryptTo";
 
 export const backupSchema = v.union([
   v.pipe(v.literal(false), about("No snapshot before a change.")),
   v.pipe(
     v.strictObject({
-      dir: optional(v.pipe(path, about("A folder on the management node."))),
-      keep: optional(
-        v.pipe(
-          integer(1, 1_000_000),
-          about(
-            "How many pre-change snapshots to keep, and how many old data directories to keep on each node.",
-          ),
-        ),
+      dir: setting(path, "A folder on the management node."),
+      keep: setting(
+        integer(1, 1_000_000),
+        "How many pre-change snapshots to keep, and how many old data directories to keep on each node.",
         10,
       ),
       every: optional(
         interval("Take a backup this often, such as `6h`. Default: no scheduled backups.", 1_000),
       ),
-      verify: optional(v.pipe(flag, about("Restore each backup on a follower as a test. Default: true."))),
-      retain: optional(v.pipe(
+      verify: setting(flag, "Restore each backup on a follower as a test. Default: true."),
+      retain: setting(
         v.strictObject({
           last: count("Keep this many of the newest backups.", 1, RETENTION_DEFAULTS.last),
           daily: count(
@@ -82,17 +77,15 @@ export const backupSchema = v.union([
             RETENTION_DEFAULTS.weekly,
           ),
         }, "a map with the keys last, daily and weekly"),
-        about("How many scheduled backups are kept, locally and at each copy destination."),
-      )),
-      copyTo: optional(v.pipe(
+        "How many scheduled backups are kept, locally and at each copy destination.",
+      ),
+      copyTo: setting(
         v.array(
           v.union([targetText(TARGET, `${FOLDER}|${SSH}|${S3}`), bucketSchema], TARGET),
           "a list of directories, ssh:// URLs or s3:// URLs",
         ),
-        about(
-          "Where each backup is copied to: directories, `ssh://` and `s3://` URLs. An S3 destination can also be written as a map with the keys url, endpoint, region, pathStyle, ca and credentialsFile.",
-        ),
-      )),
+        "Where each backup is copied to: directories, `ssh://` and `s3://` URLs. An S3 destination can also be written as a map with the keys url, endpoint, region, pathStyle, ca and credentialsFile.",
+      ),
       encryptTo: optional(v.pipe(
         v.array(
           text("an age public key, which starts with age1", /^age1[a-z0-9]{58,}$/),
@@ -140,30 +133,23 @@ export const defragSchema = v.pipe(
   v.union([
     flag,
     v.strictObject({
-      unusedPercent: optional(
-        v.pipe(
-          integer(1, 99),
-          about("Defragment a member when this percentage of its database file is unused."),
-        ),
+      unusedPercent: setting(
+        integer(1, 99),
+        "Defragment a member when this percentage of its database file is unused.",
         DEFRAG_DEFAULTS.unusedPercent,
       ),
-      minSizeMiB: optional(
-        v.pipe(integer(0, 1_000_000), about("Leave smaller database files alone.")),
+      minSizeMiB: setting(
+        integer(0, 1_000_000),
+        "Leave smaller database files alone.",
         DEFRAG_DEFAULTS.minSizeMiB,
       ),
-      window: optional(v.pipe(
+      window: setting(
         text("two different times of day in UTC, such as 02:00-05:00", WINDOW),
-        about(
-          "Start only between these times, in UTC, such as `02:00-05:00`. A full database does not wait.",
-        ),
-      )),
-      compact: optional(
-        v.pipe(
-          flag,
-          about(
-            "When the database is full, discard the history of all keys, defragment, and clear the alarm.",
-          ),
-        ),
+        "Start only between these times, in UTC, such as `02:00-05:00`. A full database does not wait.",
+      ),
+      compact: setting(
+        flag,
+        "When the database is full, discard the history of all keys, defragment, and clear the alarm.",
         DEFRAG_DEFAULTS.compact,
       ),
     }, DEFRAG),
@@ -179,26 +165,28 @@ export const defragOf = (
 /** Maintenance that the service's plugin does not offer. `place` is that of the policy. */
 export function* maintenanceProblems({ plugin, policy }: ServiceConfig, place: Place): Generator<Finding> {
   const { everyMs, copyTo = [], encryptTo } = policy.backup || {};
-  const ofBackup = (key: string, message: string, hint: string): Finding => ({
-    place: [...place, "backup", key],
-    on: "key",
-    said: { message, hint },
-  });
+  const at = (keys: Place, message: string, hint: string): Finding => (
+    { place: [...place, ...keys], on: "key", said: { message, hint } }
+  );
   if (everyMs !== undefined && plugin.backup === undefined) {
-    yield ofBackup("every", `the plugin ${plugin.name} does not support backups`, "remove every");
+    yield at(["backup", "every"], `the plugin ${plugin.name} does not support backups`, "remove every");
   }
   if (encryptTo !== undefined && copyTo.length === 0) {
-    yield ofBackup("encryptTo", "only copies are encrypted, and no copies are configured", "add copyTo");
+    yield at(
+      ["backup", "encryptTo"],
+      "only copies are encrypted, and no copies are configured",
+      "add copyTo",
+    );
   }
   if (new Set(copyTo.map(({ url }) => url)).size < copyTo.length) {
-    yield ofBackup("copyTo", "copyTo has the same URL twice", "give each target its own path or prefix");
+    yield at(
+      ["backup", "copyTo"],
+      "copyTo has the same URL twice",
+      "give each target its own path or prefix",
+    );
   }
   if (policy.defrag !== undefined && plugin.defragments !== true) {
-    yield {
-      place: [...place, "defrag"],
-      on: "key",
-      said: { message: `the plugin ${plugin.name} does not support defragmentation`, hint: "remove defrag" },
-    };
+    yield at(["defrag"], `the plugin ${plugin.name} does not support defragmentation`, "remove defrag");
   }
 }
 

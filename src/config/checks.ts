@@ -11,7 +11,7 @@ import type { NodeConfig, ServiceConfig } from "./config.ts";
 import { isMap } from "./unknown_keys.ts";
 import { nearest } from "./did_you_mean.ts";
 import type { WrittenLock } from "./schema.ts";
-import type { Finding, Place, Said } from "./source_positions.ts";
+import { badKey, badValue, type Finding, type Place, type Said } from "./source_positions.ts";
 import type { WrittenAlerts } from "./alerts.ts";
 
 /** A plugin that is not there. */
@@ -57,10 +57,7 @@ export function* upgradeProblem(
 }
 
 /** A lock whose etcd cannot be found or is not let in. */
-export function* lockProblems(
-  { etcd, cert, key }: WrittenLock,
-  services: unknown,
-): Generator<Finding> {
+export function* lockProblems({ etcd, cert, key }: WrittenLock, services: unknown): Generator<Finding> {
   const place = ["lock", "etcd"];
   const all = isMap(services) ? services : {};
   if (typeof etcd === "string") {
@@ -76,10 +73,7 @@ export function* lockProblems(
         },
       };
     } else if (isMap(service) && service.plugin !== "etcd") {
-      yield {
-        place,
-        said: { message: `${etcd} is no etcd`, expected: "an etcd service, or a list of URLs" },
-      };
+      yield badValue(place, `${etcd} is no etcd`, "an etcd service, or a list of URLs");
     } else if (!compacts(service)) {
       yield {
         severity: "warning",
@@ -95,25 +89,15 @@ export function* lockProblems(
   } else {
     for (const [i, url] of etcd.entries()) {
       if (URL.canParse(url)) continue;
-      yield {
-        place: [...place, i],
-        said: { message: `${url} is no URL`, expected: "one such as https://10.0.0.1:2379" },
-      };
+      yield badValue([...place, i], `${url} is no URL`, "one such as https://10.0.0.1:2379");
     }
     if (new Set(etcd.map((url) => url.startsWith("https:"))).size > 1) {
-      yield {
-        place,
-        said: { message: "these URLs mix http and https", expected: "all of one kind" },
-      };
+      yield badValue(place, "these URLs mix http and https", "all of one kind");
     }
   }
   if ((cert === undefined) !== (key === undefined)) {
     const [there, missing] = cert === undefined ? ["key", "cert"] : ["cert", "key"];
-    yield {
-      place: ["lock", there],
-      on: "key",
-      said: { message: `${there} needs ${missing} as well`, expected: "both or none" },
-    };
+    yield badKey(["lock", there], `${there} needs ${missing} as well`, "both or none");
   }
 }
 
@@ -152,18 +136,13 @@ export function* memberProblems(
   for (const [i, member] of members.entries()) {
     if (typeof member !== "string") continue;
     if (voters.has(member)) {
-      yield {
-        place: [...place, i],
-        said: {
-          message: `${member} is both a member and a spare`,
-          expected: "a node that is not under members:",
-        },
-      };
+      yield badValue(
+        [...place, i],
+        `${member} is both a member and a spare`,
+        "a node that is not under members:",
+      );
     } else if (seen.has(member)) {
-      yield {
-        place: [...place, i],
-        said: { message: `${member} is named twice`, expected: "each node once" },
-      };
+      yield badValue([...place, i], `${member} is named twice`, "each node once");
     } else if (!nodes.has(member)) {
       yield { place: [...place, i], said: unknownNode(member) };
     }
@@ -180,21 +159,17 @@ export function* sameHosts(nodes: readonly NodeConfig[]): Generator<Finding> {
     const sameHost = hosts.get(login);
     const sameAddress = addresses.get(address.toLowerCase());
     if (sameHost !== undefined) {
-      yield {
-        place: ["nodes", name, "host"],
-        said: {
-          message: `${sameHost} and ${name} are the same host: ${login}`,
-          expected: "a different host, or at least a different ssh port",
-        },
-      };
+      yield badValue(
+        ["nodes", name, "host"],
+        `${sameHost} and ${name} are the same host: ${login}`,
+        "a different host, or at least a different ssh port",
+      );
     } else if (sameAddress !== undefined) {
-      yield {
-        place: ["nodes", name, address === host ? "host" : "address"],
-        said: {
-          message: `${sameAddress} and ${name} have the same address: ${address}`,
-          expected: "a separate address for each node on the service's network",
-        },
-      };
+      yield badValue(
+        ["nodes", name, address === host ? "host" : "address"],
+        `${sameAddress} and ${name} have the same address: ${address}`,
+        "a separate address for each node on the service's network",
+      );
     }
     if (sameHost === undefined) hosts.set(login, name);
     if (sameAddress === undefined) addresses.set(address.toLowerCase(), name);
@@ -217,24 +192,17 @@ export function* ownAddresses(
     if (own.length === members.length) continue;
     for (const { name, host, address } of own.filter((node) => !told.has(node.name))) {
       told.add(name);
-      yield {
-        place: ["nodes", name, address === host ? "host" : "address"],
-        said: {
-          message: `at ${address}, every other member would reach itself instead of ${name}`,
-          expected: `an address of ${name} on the service's network, set with the key host or address`,
-        },
-      };
+      yield badValue(
+        ["nodes", name, address === host ? "host" : "address"],
+        `at ${address}, every other member would reach itself instead of ${name}`,
+        `an address of ${name} on the service's network, set with the key host or address`,
+      );
     }
   }
 }
 
 /** Allowed, but said by `validate` and `plan`; `n` members are desired. */
-export function* warnings(
-  name: string,
-  n: number,
-  policy: Policy,
-  place: Place,
-): Generator<Finding> {
+export function* warnings(name: string, n: number, policy: Policy, place: Place): Generator<Finding> {
   const warn = (at: Place, message: string, hint: string): Finding => ({
     severity: "warning",
     place: [...place, ...at],
@@ -281,32 +249,23 @@ export function* alertProblems(
   if (alerts === undefined) return;
   const { webhook, command } = alerts;
   if (webhook === undefined && command === undefined) {
-    yield {
-      place: ["alerts"],
-      on: "key",
-      said: { message: "alerts has no receiver", expected: "webhook, command, or both" },
-    };
+    yield badKey(["alerts"], "alerts has no receiver", "webhook, command, or both");
   }
   if (alerts.format !== undefined && webhook === undefined) {
-    yield {
-      place: ["alerts", "format"],
-      on: "key",
-      said: { message: "format applies only to a webhook", expected: "webhook" },
-    };
+    yield badKey(["alerts", "format"], "format applies only to a webhook", "webhook");
   }
   if (alerts.format === "pagerduty" && alerts.routingKeyFile === undefined) {
-    yield {
-      place: ["alerts", "format"],
-      said: {
-        message: "pagerduty needs routingKeyFile",
-        expected: "the path of a file with the integration key",
-      },
-    };
+    yield badValue(
+      ["alerts", "format"],
+      "pagerduty needs routingKeyFile",
+      "the path of a file with the integration key",
+    );
   }
-  if (command?.[0] !== undefined && !command[0].startsWith("/")) {
-    yield {
-      place: ["alerts", "command", 0],
-      said: { message: `command[0] cannot be "${command[0]}"`, expected: "the absolute path of a program" },
-    };
-  }
+  yield* commandProblems(command, ["alerts", "command"]);
+}
+
+/** A program that is not named by its absolute path. */
+export function* commandProblems([program]: readonly string[] = [], place: Place): Generator<Finding> {
+  if (program === undefined || program.startsWith("/")) return;
+  yield badValue([...place, 0], `command[0] cannot be "${program}"`, "the absolute path of a program");
 }

@@ -44,12 +44,7 @@ function render(problem: Problem, lines: readonly string[], options: Options): s
   ].flatMap(([what, words]) => words === undefined ? [] : [`  ${paint(36, `${what}:`)} ${printable(words)}`]);
   return [
     `${paint(1, at)}: ${paint(tone, problem.severity)}: ${printable(problem.message)}`,
-    ...frame(
-      problem,
-      lines,
-      (words) => paint(tone, words),
-      (words) => paint(2, words),
-    ),
+    ...frame(problem, lines, (words) => paint(tone, words), (words) => paint(2, words)),
     ...said,
   ].join("\n");
 }

@@ -5,6 +5,7 @@
  */
 import { dirname, isAbsolute, join } from "node:path";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
+import { messageOf } from "../state/state_error.ts";
 import type { OwnFiles, Problem } from "./config.ts";
 import { readLimited, TooLarge, withLineFeeds } from "./size_limit.ts";
 import { type Named, namedFiles, parseConfig, type Reading } from "./read.ts";
@@ -140,9 +141,7 @@ export const reasonOf = (error: unknown): string =>
     ? "permission denied"
     : error instanceof Deno.errors.IsADirectory
     ? "it is a directory"
-    : error instanceof Error
-    ? error.message
-    : String(error);
+    : messageOf(error);
 
 /** Bytes as text without a byte order mark; the first byte that is no UTF-8 is a problem at its line. */
 export function decode(

@@ -7,7 +7,7 @@ import { differsByNode, optionsOn } from "../playbook/contract/node_options.ts";
 import { isOptions, type Options, type OptionsSpec } from "../playbook/contract/options.ts";
 import type { ServiceConfig } from "./config.ts";
 import { hostsOf, optionProblems } from "./shared_ports_and_paths.ts";
-import type { Finding, Place } from "./source_positions.ts";
+import { badKey, badValue, type Finding, type Place } from "./source_positions.ts";
 
 /** `place`: of the service. */
 export function* nodeOptionProblems(
@@ -20,19 +20,15 @@ export function* nodeOptionProblems(
   for (const [node, own] of Object.entries(service.nodeOptions ?? {})) {
     const here = [...place, "nodeOptions", node];
     if (!nodes.has(node)) {
-      yield {
-        place: here,
-        on: "key",
-        said: { message: `${node} is not a node`, expected: "a name under nodes:" },
-      };
+      yield badKey(here, `${node} is not a node`, "a name under nodes:");
     }
     for (const [name, value] of Object.entries(own)) {
       if (!isOptions(value) || service.options[name] !== undefined) continue;
-      const said = {
-        message: `${name} is set for ${node}, but not under the service's options`,
-        expected: `options.${name} as well`,
-      };
-      yield { place: [...here, name], on: "key", said };
+      yield badKey(
+        [...here, name],
+        `${name} is set for ${node}, but not under the service's options`,
+        `options.${name} as well`,
+      );
     }
     yield* optionProblems(spec, optionsOn(spec, service, node), here);
   }
@@ -51,6 +47,6 @@ function* unfitValues(spec: OptionsSpec, options: Options, node: string, place: 
     if (option.kind !== "string" || option.pattern === undefined || typeof value !== "string") continue;
     if (new RegExp(option.pattern).test(value)) continue;
     const expected = `text such as ${option.example ?? option.pattern}`;
-    yield { place: [...place, name], said: { message: `${name} would be ${value} on ${node}`, expected } };
+    yield badValue([...place, name], `${name} would be ${value} on ${node}`, expected);
   }
 }

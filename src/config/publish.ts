@@ -5,8 +5,9 @@
  */
 import * as v from "valibot";
 import { endpointFormats, type Publication } from "../model/endpoints.ts";
-import type { Finding } from "./source_positions.ts";
-import { path, text } from "./value_types.ts";
+import { commandProblems } from "./checks.ts";
+import { badValue, type Finding } from "./source_positions.ts";
+import { commandWords, path, setting } from "./value_types.ts";
 
 const about = v.description;
 
@@ -17,16 +18,11 @@ export const publishSchema = v.pipe(
         v.picklist(endpointFormats, `one of ${endpointFormats.join(", ")}`),
         about("As `quorate endpoints -o` prints it."),
       ),
-      file: v.exactOptional(
-        v.pipe(path, about("A file on the management node. Quorate replaces the file atomically.")),
+      file: setting(path, "A file on the management node. Quorate replaces the file atomically."),
+      command: setting(
+        commandWords,
+        "A program and its arguments. The program runs after the file is written, and gets the client addresses on its standard input.",
       ),
-      command: v.exactOptional(v.pipe(
-        v.array(text("text, in quotes where it could be read as a number"), "a list of words"),
-        v.minLength(1, "a list with the absolute path of a program, followed by its arguments"),
-        about(
-          "A program and its arguments. The program runs after the file is written, and gets the client addresses on its standard input.",
-        ),
-      )),
     }, "a map with format and at least one of file and command"),
     "a list of maps; each needs format, and at least one of file and command",
   ),
@@ -36,19 +32,11 @@ export const publishSchema = v.pipe(
 export function* publishProblems(all: readonly Publication[], place: Finding["place"]): Generator<Finding> {
   for (const [at, { file, command }] of all.entries()) {
     if (file === undefined && command === undefined) {
-      const said = { message: "this entry publishes nothing", expected: "file, command, or both" };
-      yield { place: [...place, at], said };
+      yield badValue([...place, at], "this entry publishes nothing", "file, command, or both");
     }
     if (file !== undefined && all.findIndex((one) => one.file === file) !== at) {
-      const said = { message: `an earlier entry writes ${file}, too`, expected: "another file" };
-      yield { place: [...place, at, "file"], said };
+      yield badValue([...place, at, "file"], `an earlier entry writes ${file}, too`, "another file");
     }
-    if (command?.[0] !== undefined && !command[0].startsWith("/")) {
-      const said = {
-        message: `command[0] cannot be "${command[0]}"`,
-        expected: "the absolute path of a program",
-      };
-      yield { place: [...place, at, "command", 0], said };
-    }
+    yield* commandProblems(command, [...place, at, "command"]);
   }
 }

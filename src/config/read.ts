@@ -284,16 +284,9 @@ const isQuoted = ({ type, input }: v.BaseIssue<unknown>): boolean =>
 const placedIn = (folder: string) => (one: string): string =>
   isAbsolute(one) || one.startsWith("~") ? one : join(folder, one);
 
-function lockSettings({ etcd, ttl, prefix, ca, cert, key }: WrittenLock, folder: string): LockSettings {
-  const placed = placedIn(folder);
-  return {
-    etcd,
-    ttlMs: ttl,
-    prefix,
-    ...(ca === undefined ? {} : { ca: placed(ca) }),
-    ...(cert === undefined ? {} : { cert: placed(cert) }),
-    ...(key === undefined ? {} : { key: placed(key) }),
-  };
+function lockSettings({ etcd, ttl, prefix, ...files }: WrittenLock, folder: string): LockSettings {
+  const placed = Object.entries(files).map(([name, file]) => [name, placedIn(folder)(file)]);
+  return { etcd, ttlMs: ttl, prefix, ...Object.fromEntries(placed) };
 }
 
 function withFilesIn(folder: string, written: WrittenSsh): WrittenSsh {

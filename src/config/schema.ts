@@ -16,6 +16,7 @@ import {
   name,
   port,
   promFile,
+  setting,
   text,
   versionText,
   WORD,
@@ -32,66 +33,38 @@ const about = v.description;
 const optional = v.exactOptional;
 
 const sshSchema = v.strictObject({
-  user: optional(
-    v.pipe(
-      text("a login name", WORD),
-      about("The login name. Default: the one in ssh_config, else your own."),
-    ),
+  user: setting(text("a login name", WORD), "The login name. Default: the one in ssh_config, else your own."),
+  port: setting(port, "The TCP port. Default: the one in ssh_config, else 22."),
+  identityFiles: setting(
+    v.array(file, "a list of files, such as [~/.ssh/id_ed25519]"),
+    "Private key files, tried before the SSH agent. Relative paths start at the config file's folder.",
   ),
-  port: optional(v.pipe(port, about("The TCP port. Default: the one in ssh_config, else 22."))),
-  identityFiles: optional(
-    v.pipe(
-      v.array(file, "a list of files, such as [~/.ssh/id_ed25519]"),
-      about(
-        "Private key files, tried before the SSH agent. Relative paths start at the config file's folder.",
-      ),
-    ),
+  knownHosts: setting(
+    v.array(file, "a list of files, such as [~/.ssh/known_hosts]"),
+    "The known_hosts files to use instead of the user's and the system's default files.",
   ),
-  knownHosts: optional(
-    v.pipe(
-      v.array(file, "a list of files, such as [~/.ssh/known_hosts]"),
-      about("The known_hosts files to use instead of the user's and the system's default files."),
-    ),
+  jump: setting(
+    text("[user@]host[:port], several joined by commas, or none", WORD),
+    "The jump host. The value `none` turns off a jump host from ssh_config.",
   ),
-  jump: optional(
-    v.pipe(
-      text("[user@]host[:port], several joined by commas, or none", WORD),
-      about("The jump host. The value `none` turns off a jump host from ssh_config."),
-    ),
+  client: setting(
+    v.picklist(["auto", "built-in", "openssh"], "auto, built-in or openssh"),
+    "The SSH client. Default: auto, which uses the system's `ssh` only where a host needs it.",
   ),
-  client: optional(
-    v.pipe(
-      v.picklist(["auto", "built-in", "openssh"], "auto, built-in or openssh"),
-      about(
-        "The SSH client. Default: auto, which uses the system's `ssh` only where a host needs it.",
-      ),
-    ),
-  ),
-  become: optional(
-    v.pipe(v.picklist(["sudo", "none"], "sudo or none"), about("How to become root after the login.")),
-  ),
-  connectTimeout: optional(
-    duration("How long the connection and the login may take. Default: 10s.", 1),
-  ),
+  become: setting(v.picklist(["sudo", "none"], "sudo or none"), "How to become root after the login."),
+  connectTimeout: optional(duration("How long the connection and the login may take. Default: 10s.", 1)),
 }, "a map with the keys user, port, identityFiles, knownHosts, jump, client, become, connectTimeout");
 export type WrittenSsh = v.InferOutput<typeof sshSchema>;
 
 export const nodeSchema = v.strictObject({
   host: v.pipe(host, about("The SSH destination: a name, an address, or a Host from ssh_config.")),
-  address: optional(
-    v.pipe(host, about("The node's address on the service's network. Default: the value of host.")),
-  ),
-  labels: optional(
-    v.pipe(
-      v.record(name, text("text, in quotes where it could be read as a number"), "a map of names to strings"),
-      about("Notes about the node, for people and playbooks."),
-    ),
+  address: setting(host, "The node's address on the service's network. Default: the value of host."),
+  labels: setting(
+    v.record(name, text("text, in quotes where it could be read as a number"), "a map of names to strings"),
+    "Notes about the node, for people and playbooks.",
     {},
   ),
-  ssh: optional(
-    v.pipe(sshSchema, about("SSH settings for this node. They override the top-level `ssh:`.")),
-    {},
-  ),
+  ssh: setting(sshSchema, "SSH settings for this node. They override the top-level `ssh:`.", {}),
 }, "a map with host, such as { host: 10.0.0.11 }");
 
 const policySchema = v.strictObject(
@@ -101,9 +74,7 @@ const policySchema = v.strictObject(
       "5s",
     ),
     deadAfter: optional(
-      duration(
-        "How long the service must have been down before `recover` or `restore` starts.",
-      ),
+      duration("How long the service must have been down before `recover` or `restore` starts."),
       "60s",
     ),
     deadline: optional(
@@ -120,13 +91,11 @@ const policySchema = v.strictObject(
     backup: optional(backupSchema, {}),
     defrag: optional(defragSchema),
     reboot: optional(rebootSchema),
-    paused: optional(v.pipe(flag, about("Check the service, but change nothing.")), false),
-    readOnly: optional(v.pipe(
+    paused: setting(flag, "Check the service, but change nothing.", false),
+    readOnly: setting(
       text("the reason, as text"),
-      about(
-        "Only check the service and take backups. Set the value to your reason, which Quorate quotes whenever it refuses a change.",
-      ),
-    )),
+      "Only check the service and take backups. Set the value to your reason, which Quorate quotes whenever it refuses a change.",
+    ),
     removalWindow: optional(
       duration(
         "Within a period of this length, Quorate removes fewer than half of the voters, counted across all runs.",
@@ -137,54 +106,37 @@ const policySchema = v.strictObject(
       duration("With `spares:`: how long a member must be down before a spare replaces it.", 1_000),
       "10m",
     ),
-    replaceLimit: optional(
-      v.pipe(
-        integer(1, 1_000),
-        about("With `spares:`: the maximum number of members that spares replace in 24 hours."),
-      ),
+    replaceLimit: setting(
+      integer(1, 1_000),
+      "With `spares:`: the maximum number of members that spares replace in 24 hours.",
       2,
     ),
-    moveAll: optional(v.pipe(flag, about("Allow a change that replaces every member.")), false),
-    stopDependents: optional(
-      v.pipe(
-        v.union(
-          [flag, v.array(text("a unit, such as patroni.service", WORD))],
-          "true, or a list of units, such as [patroni.service]",
-        ),
-        about(
-          "Dependent systemd units that Quorate may stop permanently when it removes a member. The value true allows Quorate to stop any dependent unit.",
-        ),
+    moveAll: setting(flag, "Allow a change that replaces every member.", false),
+    stopDependents: setting(
+      v.union(
+        [flag, v.array(text("a unit, such as patroni.service", WORD))],
+        "true, or a list of units, such as [patroni.service]",
       ),
+      "Dependent systemd units that Quorate may stop permanently when it removes a member. The value true allows Quorate to stop any dependent unit.",
     ),
-    removeUnfenced: optional(
-      v.pipe(
-        flag,
-        about(
-          "Allow the removal of a member whose host is not in the config. Quorate cannot stop such a member from coming back.",
-        ),
-      ),
+    removeUnfenced: setting(
+      flag,
+      "Allow the removal of a member whose host is not in the config. Quorate cannot stop such a member from coming back.",
       false,
     ),
-    repairTries: optional(
-      v.pipe(
-        integer(1, 1_000_000),
-        about(
-          "After this many failed tries of a change, Quorate reports it, and tries again only every 10 to 60 minutes (upgrades and tasks: daily).",
-        ),
-      ),
+    repairTries: setting(
+      integer(1, 1_000_000),
+      "After this many failed tries of a change, Quorate reports it, and tries again only every 10 to 60 minutes (upgrades and tasks: daily).",
       5,
     ),
-    restartAfter: optional(
-      v.pipe(
-        v.union([v.literal(false), duration("")], "a duration such as 5m, or false"),
-        about(
-          "Restart a member that has run for this long without serving or making progress, if the others hold the quorum. The value false turns that off.",
-        ),
-      ),
+    restartAfter: setting(
+      v.union([v.literal(false), duration("")], "a duration such as 5m, or false"),
+      "Restart a member that has run for this long without serving or making progress, if the others hold the quorum. The value false turns that off.",
       "1m",
     ),
-    startCheck: optional(
-      v.pipe(flag, about("Before a planned stop, test on the node that the member could start again.")),
+    startCheck: setting(
+      flag,
+      "Before a planned stop, test on the node that the member could start again.",
       true,
     ),
     alertAfter: optional(
@@ -193,25 +145,19 @@ const policySchema = v.strictObject(
       ),
       "5m",
     ),
-    upgrade: optional(v.pipe(
+    upgrade: setting(
       v.strictObject({
-        pause: optional(
-          v.pipe(
-            v.literal("before-last", "before-last"),
-            about(
-              "Pause an upgrade before the last member. Once that member is upgraded, the previous version can no longer start. To continue, remove this setting.",
-            ),
-          ),
+        pause: setting(
+          v.literal("before-last", "before-last"),
+          "Pause an upgrade before the last member. Once that member is upgraded, the previous version can no longer start. To continue, remove this setting.",
         ),
-        downgrade: optional(
-          v.pipe(
-            flag,
-            about("Allow downgrades: `version:` may be lower than the version that the members run."),
-          ),
+        downgrade: setting(
+          flag,
+          "Allow downgrades: `version:` may be lower than the version that the members run.",
         ),
       }, "a map with the keys pause and downgrade"),
-      about("How Quorate applies the `version:` of the service."),
-    )),
+      "How Quorate applies the `version:` of the service.",
+    ),
   },
   "a map with the keys stabilize, deadAfter, deadline, joinTimeout, backup, defrag, reboot, paused, readOnly, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
 );
@@ -224,6 +170,11 @@ const metricsSchema = v.strictObject({
   ),
 }, "a map with textfile");
 
+const nodeNames = v.array(
+  text("the name of a node, in quotes where it could be read as a number"),
+  "a list of node names",
+);
+
 /** Options of a plugin that is not there: nobody can tell what is wrong with them. */
 const UNREAD: v.GenericSchema<unknown, Options> = v.custom<Options>(() => true);
 
@@ -235,52 +186,33 @@ export const serviceSchema = (plugin: Plugin | undefined, written = plugin?.name
       about("The kind of service: the name of a plugin, or the path of your own plugin file."),
     ),
     members: v.pipe(
-      v.array(
-        text("the name of a node, in quotes where it could be read as a number"),
-        "a list of node names",
-      ),
+      nodeNames,
       v.minLength(1, "a list of at least one node name"),
       about("The nodes that should be members; usually 3 or 5."),
     ),
-    spares: optional(v.pipe(
-      v.array(
-        text("the name of a node, in quotes where it could be read as a number"),
-        "a list of node names",
-      ),
-      about("Nodes that replace a dead member automatically. Default: none."),
-    )),
-    version: optional(
-      v.pipe(
-        versionText,
-        about(
-          'The version that all members should run: "3.6" in quotes is any 3.6, and 3.6.17 only that one. Default: what they run.',
-        ),
-      ),
+    spares: setting(nodeNames, "Nodes that replace a dead member automatically. Default: none."),
+    version: setting(
+      versionText,
+      'The version that all members should run: "3.6" in quotes is any 3.6, and 3.6.17 only that one. Default: what they run.',
     ),
-    options: optional(
-      v.pipe(
-        plugin === undefined ? UNREAD : optionsSchema(plugin.options),
-        about(plugin === undefined ? "The plugin's options." : `The options of ${plugin.name}.`),
-      ),
+    options: setting(
+      plugin === undefined ? UNREAD : optionsSchema(plugin.options),
+      plugin === undefined ? "The plugin's options." : `The options of ${plugin.name}.`,
       {},
     ),
-    nodeOptions: optional(v.pipe(
+    nodeOptions: setting(
       v.record(
         name,
         plugin === undefined ? UNREAD : nodeOptionsSchema(plugin.options),
         "a map of node names to options",
       ),
-      about(
-        "Options that differ on single nodes, by node. In a path or a name, `{node}` stands for the node's name.",
-      ),
-    )),
-    policy: optional(v.pipe(policySchema, about("Safety limits, timeouts and scheduled maintenance.")), {}),
+      "Options that differ on single nodes, by node. In a path or a name, `{node}` stands for the node's name.",
+    ),
+    policy: setting(policySchema, "Safety limits, timeouts and scheduled maintenance.", {}),
     publish: optional(publishSchema),
-    playbook: optional(
-      v.pipe(
-        text("a file such as ./playbook.ts", /^[^\s-].*\.ts$/),
-        about("Your own playbook, a TypeScript file; relative paths start at the config file's folder."),
-      ),
+    playbook: setting(
+      text("a file such as ./playbook.ts", /^[^\s-].*\.ts$/),
+      "Your own playbook, a TypeScript file; relative paths start at the config file's folder.",
     ),
   }, "a map with the keys plugin and members");
 
@@ -307,21 +239,15 @@ const lockSchema = v.strictObject({
     ),
     "30s",
   ),
-  ca: optional(
-    v.pipe(
-      file,
-      about("The CA certificate for https connections to etcd, in PEM format. Default: the system's CAs."),
-    ),
+  ca: setting(
+    file,
+    "The CA certificate for https connections to etcd, in PEM format. Default: the system's CAs.",
   ),
-  cert: optional(v.pipe(file, about("The client certificate for etcd, a file on the management node."))),
-  key: optional(v.pipe(file, about("The private key of the client certificate."))),
-  prefix: optional(
-    v.pipe(
-      text("a prefix such as /quorate/lock/"),
-      about(
-        "The prefix of the keys in etcd. Two fleets with the same service names need different prefixes.",
-      ),
-    ),
+  cert: setting(file, "The client certificate for etcd, a file on the management node."),
+  key: setting(file, "The private key of the client certificate."),
+  prefix: setting(
+    text("a prefix such as /quorate/lock/"),
+    "The prefix of the keys in etcd. Two fleets with the same service names need different prefixes.",
     "/quorate/lock/",
   ),
 }, "a map with the keys etcd, ttl, ca, cert, key, prefix");
@@ -331,13 +257,8 @@ export type WrittenLock = v.InferOutput<typeof lockSchema>;
 export const fileSchema = <N extends v.GenericSchema, S extends v.GenericSchema>(node: N, service: S) =>
   v.strictObject({
     version: v.pipe(v.literal(VERSION, `${VERSION}`), about("The version of the config format.")),
-    ssh: optional(v.pipe(sshSchema, about("How to reach the nodes. A node can have its own settings.")), {}),
-    lock: optional(
-      v.pipe(
-        lockSchema,
-        about("Leases in etcd that let several management nodes share the work."),
-      ),
-    ),
+    ssh: setting(sshSchema, "How to reach the nodes. A node can have its own settings.", {}),
+    lock: setting(lockSchema, "Leases in etcd that let several management nodes share the work."),
     nodes: v.pipe(
       v.record(name, node, "a map of nodes by name"),
       v.minEntries(1, "a map of nodes by name, with at least one node"),
@@ -348,11 +269,6 @@ export const fileSchema = <N extends v.GenericSchema, S extends v.GenericSchema>
       v.minEntries(1, "a map of services by name, with at least one service"),
       about("The services to manage, by name."),
     ),
-    metrics: optional(v.pipe(metricsSchema, about("Metrics for Prometheus."))),
-    alerts: optional(
-      v.pipe(
-        alertsSchema,
-        about("Alerts about changes, and about the start and the end of an incident."),
-      ),
-    ),
+    metrics: setting(metricsSchema, "Metrics for Prometheus."),
+    alerts: setting(alertsSchema, "Alerts about changes, and about the start and the end of an incident."),
   }, "a map with the keys version, nodes, services, ssh, lock, metrics and alerts");

@@ -6,7 +6,7 @@
 import { posix } from "node:path";
 import { isOptions, type Options, type OptionsSpec } from "../playbook/contract/options.ts";
 import type { ServiceConfig } from "./config.ts";
-import type { Finding, Place } from "./source_positions.ts";
+import { badKey, type Finding, type Place } from "./source_positions.ts";
 import type { HostNode } from "../model/node.ts";
 import { differsByNode, optionsOn } from "../playbook/contract/node_options.ts";
 
@@ -16,16 +16,12 @@ export function* optionProblems(spec: OptionsSpec, options: Options, place: Plac
     const value = options[name];
     if (value === undefined) continue;
     if (option.needs !== undefined && options[option.needs] === undefined) {
-      yield {
-        place: [...place, name],
-        on: "key",
-        said: { message: `${name} needs ${option.needs} as well`, expected: "both or none" },
-      };
+      yield badKey([...place, name], `${name} needs ${option.needs} as well`, "both or none");
     }
     if (option.kind === "group" && isOptions(value)) {
       if (option.oneOf !== undefined && option.oneOf.filter((key) => key in value).length !== 1) {
         const message = `${name} needs exactly one of ${option.oneOf.join(" and ")}`;
-        yield { place: [...place, name], on: "key", said: { message, expected: option.oneOf.join(" or ") } };
+        yield badKey([...place, name], message, option.oneOf.join(" or "));
       }
       yield* optionProblems(option.options, value, [...place, name]);
     }

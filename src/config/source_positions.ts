@@ -24,6 +24,16 @@ export interface Finding {
   readonly said: Said;
 }
 
+/** An error that marks the value at this place. `expected` says what would be right. */
+export const badValue = (place: Place, message: string, expected?: string): Finding => (
+  { place, said: { message, expected } }
+);
+
+/** The same, but it marks the key. */
+export const badKey = (place: Place, message: string, expected?: string): Finding => (
+  { place, on: "key", said: { message, expected } }
+);
+
 export interface Source {
   readonly value: unknown;
   /** A problem at the value of a place, or at its key; at the nearest place above where it is not written. */

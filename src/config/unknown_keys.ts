@@ -6,7 +6,7 @@
  */
 import * as v from "valibot";
 import { nearest } from "./did_you_mean.ts";
-import type { Finding, Place } from "./source_positions.ts";
+import { badKey, type Finding, type Place } from "./source_positions.ts";
 
 /** What of a valibot schema tells about keys. */
 interface Shape {
@@ -36,7 +36,7 @@ export function* keyProblems(schema: v.GenericSchema, value: unknown, place: Pla
   }
   if (entries === undefined && key === undefined) return;
   // To valibot a list is an object as well.
-  if (Array.isArray(value)) yield finding(place, `${labelOf(place)} cannot be a list`, expectedOf(schema));
+  if (Array.isArray(value)) yield badKey(place, `${labelOf(place)} cannot be a list`, expectedOf(schema));
   if (!isMap(value)) return;
   if (entries !== undefined) {
     const likely = new Set<string>();
@@ -45,8 +45,8 @@ export function* keyProblems(schema: v.GenericSchema, value: unknown, place: Pla
   } else if (key !== undefined && each !== undefined) {
     for (const [name, one] of Object.entries(value)) {
       const at = [...place, name];
-      if (UNSAFE.includes(name)) yield finding(at, `"${name}" cannot be a name`, "any other name");
-      else if (!v.is(key, name)) yield finding(at, `"${name}" cannot be a name here`, expectedOf(key));
+      if (UNSAFE.includes(name)) yield badKey(at, `"${name}" cannot be a name`, "any other name");
+      else if (!v.is(key, name)) yield badKey(at, `"${name}" cannot be a name here`, expectedOf(key));
       yield* keyProblems(each, one, at);
     }
   }
@@ -65,7 +65,7 @@ function* unknownKeys(
     if (near !== undefined) likely.add(near);
     const below = valid.find((one) => Object.hasOwn(innermost(entries[one]).entries ?? {}, key));
     const message = `unknown key "${key}"${place.length === 0 ? "" : ` in ${labelOf(place)}`}`;
-    const { said, ...rest } = finding([...place, key], message, `one of ${valid.join(", ")}`);
+    const { said, ...rest } = badKey([...place, key], message, `one of ${valid.join(", ")}`);
     yield { ...rest, said: { ...said, didYouMean: near, hint: below && `${key} goes under ${below}:` } };
   }
 }
@@ -83,16 +83,11 @@ function* entryProblems(
     else if (shape.type === "exact_optional") {
       if (shape.default !== undefined) yield* keyProblems(schema, shape.default, [...place, key]);
     } else if (!likely.has(key)) {
-      yield finding(place, `${labelOf(place)} has no "${key}"`, expectedOf(schema));
+      yield badKey(place, `${labelOf(place)} has no "${key}"`, expectedOf(schema));
     }
   }
 }
 
-const finding = (place: Place, message: string, expected: string | undefined): Finding => ({
-  place,
-  on: "key",
-  said: { message, expected },
-});
 const innermost = (schema: v.GenericSchema | undefined): Partial<Shape> => {
   const shape: Partial<Shape> = schema ?? {};
   return shape.wrapped === undefined ? shape : innermost(shape.wrapped);

@@ -39,6 +39,21 @@ export const versionText = text(
 );
 export const flag = v.boolean("true or false");
 
+export const commandWords = v.pipe(
+  v.array(text("text, in quotes where it could be read as a number"), "a list of words"),
+  v.minLength(1, "a list with the absolute path of a program, followed by its arguments"),
+);
+
+/** An optional key with its description, and its default if it has one. */
+export function setting<S extends v.GenericSchema, const D extends v.Default<S, never> = undefined>(
+  schema: S,
+  doc: string,
+  fallback?: D,
+) {
+  const described: v.GenericSchema<v.InferInput<S>, v.InferOutput<S>> = v.pipe(schema, v.description(doc));
+  return v.exactOptional(described as S, fallback as D);
+}
+
 export const integer = (min: number, max: number) => {
   const expected = max === Number.MAX_SAFE_INTEGER
     ? `a whole number, ${min} or more`

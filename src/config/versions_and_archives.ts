@@ -6,7 +6,7 @@
 import { resolve } from "node:path";
 import type { Options } from "../playbook/contract/options.ts";
 import { checksumLine } from "../playbook/standard/install_source.ts";
-import type { Finding, Place } from "./source_positions.ts";
+import { badKey, type Finding, type Place } from "./source_positions.ts";
 
 /** `v3.5.33`, as releases are tagged, is 3.5.33. */
 export const withoutV = (version: string): string => version.replace(/^v(?=\d+\.\d)/, "");
@@ -45,11 +45,7 @@ export function* versionsTwice(options: Options, place: Place): Generator<Findin
     const versions = new Set(textsOf(options[name])?.map(([version]) => version));
     for (const version of versions) {
       if (version === withoutV(version) || !versions.has(withoutV(version))) continue;
-      yield {
-        place: [...place, name, version],
-        on: "key",
-        said: { message: `${withoutV(version)} is given twice`, expected: "one of the two" },
-      };
+      yield badKey([...place, name, version], `${withoutV(version)} is given twice`, "one of the two");
     }
   }
 }

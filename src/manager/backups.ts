@@ -5,13 +5,12 @@
  * @module
  */
 import { keepService } from "../certs/entry.ts";
-import type { Config } from "../config/config.ts";
 import type { Happening } from "../model/event.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { scheduleOf } from "../backup/schedule.ts";
 import { clock, type Composition } from "./compose.ts";
-import type { Work } from "./manager.ts";
+import type { ManagerSettings, Work } from "./manager.ts";
 
 const REPAIR_EVERY_MS = 30_000;
 
@@ -89,12 +88,7 @@ export function withBackupProblems(run: Composition, happening: Happening): Happ
 
 export async function writeBackupMetrics(
   runs: readonly Composition[],
-  settings: {
-    readonly dir: string;
-    readonly version: string;
-    readonly configs: readonly Config[];
-    warn(text: string): void;
-  },
+  settings: ManagerSettings,
 ): Promise<void> {
   const fileOf = new Map(settings.configs.map(({ path, metrics }) => [path, metrics?.textfile]));
   for (const [textfile, own] of Map.groupBy(runs, ({ configPath }) => fileOf.get(configPath))) {

@@ -71,18 +71,10 @@ export function compose(
         const { backup } = target.policy;
         const backups = backupsOf({ config, service: one }, stateDir, ssh);
         const backupDir = backup === false ? undefined : backup.dir, { readSnapshot } = one.plugin;
-        const store = fileStore(
-          stateDir,
-          service.name,
-          backupDir,
-          readSnapshot &&
-            (async (paths, keep) =>
-              (await import("../backup/restore_points.ts")).surplusSnapshots(
-                paths,
-                keep,
-                readSnapshot,
-              )),
-        );
+        const surplus = readSnapshot &&
+          (async (paths: readonly string[], keep: number) =>
+            (await import("../backup/restore_points.ts")).surplusSnapshots(paths, keep, readSnapshot));
+        const store = fileStore(stateDir, service.name, backupDir, surplus);
         const existingBackups = async () =>
           (await import("../backup/search_before_bootstrap.ts"))
             .existingBackups(snapshotsDir(stateDir, service.name, backupDir), backups);
@@ -101,16 +93,9 @@ export function compose(
           existingBackups,
           returns: returnNotes(fleet, target.service),
           ...(leases && { leases }),
+          ...(one.publish && { publish: publisher(one.publish, target, stateDir) }),
         };
-        const publish = one.publish && { publish: publisher(one.publish, target, stateDir) };
-        const run = {
-          service,
-          target,
-          outside: { ...outside, ...publish },
-          configPath: config.path,
-          backups,
-          request,
-        };
+        const run = { service, target, outside, configPath: config.path, backups, request };
         if (backups?.policy.everyMs === undefined) return [run];
         const backupStatus = () => scheduleOf(backups, clock.wall());
         return [{

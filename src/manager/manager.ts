@@ -20,7 +20,7 @@ import { shuffled, sideBySide } from "./parallel.ts";
 import { withReadiness } from "./readiness.ts";
 import { withAlarmAlert } from "./alarm_alert.ts";
 
-interface ManagerSettings {
+export interface ManagerSettings {
   /** The state directory. */
   readonly dir: string;
   readonly version: string;
@@ -62,16 +62,12 @@ export class Manager {
     // A pass without configs is an operator's command.
     const isCommand = configs.length === 0;
     const whole = isCommand ? work : withReadiness(work, this.settings, stop);
-    const code = await this.#round(
-      runs,
-      (run, emit) =>
-        whole(run, (h) => {
-          if (h.event === "observed") serving[h.state === "held" ? "add" : "delete"](run.service.name);
-          emit(h);
-        }),
-      pass,
-      configs,
-    );
+    const noting: Work = (run, emit) =>
+      whole(run, (h) => {
+        if (h.event === "observed") serving[h.state === "held" ? "add" : "delete"](run.service.name);
+        emit(h);
+      });
+    const code = await this.#round(runs, noting, pass, configs);
     if (isCommand) return code;
     const backups = await dueBackups(runs.filter(({ service }) => serving.has(service.name)), {
       stop,
@@ -93,26 +89,16 @@ export class Manager {
     const { dir, version, torn, onEvent, warn } = this.settings;
     const id = crypto.randomUUID();
     const journal = fileJournal(dir);
+    const options = { dir, host: Deno.hostname(), version, warn, torn };
     const notifier = configs.every((one) => one.alerts === undefined && one.metrics === undefined)
       ? undefined
-      : (await import("../alerts/notifier.ts")).signals(configs, {
-        dir,
-        host: Deno.hostname(),
-        version,
-        warn,
-        torn,
-      });
+      : (await import("../alerts/notifier.ts")).signals(configs, options);
 
     const runOne = async (run: Composition): Promise<number> => {
       const record = recorder(journal);
       const alerts = notifier && withAlarmAlert(notifier);
       const report = (happening: Happening): Event => {
-        const event: Event = {
-          time: new Date().toISOString(),
-          run: id,
-          service: run.service.name,
-          ...happening,
-        };
+        const event = { time: new Date().toISOString(), run: id, service: run.service.name, ...happening };
         onEvent(event);
         alerts?.onEvent(event);
         return event;
@@ -131,13 +117,8 @@ export class Manager {
       await clock.sleep(0);
       if (stop.aborted) {
         // Not for the journal: with a deadline that is too short it would hold nothing else.
-        report({
-          event: "runEnded",
-          outcome: "unfinished",
-          changed: 0,
-          ms: 0,
-          why: `not begun: ${whyStopped(stop)}`,
-        });
+        const why = `not begun: ${whyStopped(stop)}`;
+        report({ event: "runEnded", outcome: "unfinished", changed: 0, ms: 0, why });
         return exitCodeOf.unfinished;
       }
       try {

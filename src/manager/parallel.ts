@@ -18,26 +18,20 @@ export async function sideBySide<T, R>(
   clock: Clock,
   work: (item: T) => Promise<R>,
 ): Promise<readonly PromiseSettledResult<R>[]> {
-  const results: Promise<PromiseSettledResult<R>>[] = [];
+  const results: Promise<R>[] = [];
   let next = 0;
   const slot = async (): Promise<void> => {
     for (let at = next++; at < items.length; at = next++) {
-      const one = settled(work(items[at] as T));
+      const one = work(items[at] as T);
       results[at] = one;
       const enough = new AbortController();
-      await Promise.race([one, clock.sleep(SLOW_MS, enough.signal)]);
+      await Promise.race([one.catch(() => {}), clock.sleep(SLOW_MS, enough.signal)]);
       enough.abort(null);
     }
   };
   await Promise.all(Array.from({ length: Math.min(atATime, items.length) }, slot));
-  return await Promise.all(results);
+  return await Promise.allSettled(results);
 }
-
-const settled = <R>(work: Promise<R>): Promise<PromiseSettledResult<R>> =>
-  work.then(
-    (value) => ({ status: "fulfilled", value }),
-    (reason) => ({ status: "rejected", reason }),
-  );
 
 /**
  * Another order each time. Where not all can begin at once, or several managers share them, a fixed one would always

@@ -13,17 +13,12 @@ import type { NodeFacts } from "../model/node.ts";
 import { isDue, type ReadinessRecord, readReadiness, writeReadiness } from "../readiness/record.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Composition } from "./compose.ts";
-import type { Work } from "./manager.ts";
-
-interface Settings {
-  /** The state directory. */
-  readonly dir: string;
-  readonly version: string;
-}
+import type { ManagerSettings, Work } from "./manager.ts";
 
 /** The same work, with a warning for each new problem before the end of its run. The service's lock is free by then. */
 export const withReadiness =
-  (work: Work, settings: Settings, stop: AbortSignal): Work => async (run, emit) => {
+  (work: Work, settings: Pick<ManagerSettings, "dir" | "version">, stop: AbortSignal): Work =>
+  async (run, emit) => {
     const facts = new Map<string, NodeFacts>(), { checks } = run.outside;
     const check: Checks["check"] = async (service, node, toTheEnd) => {
       const found = await checks.check(service, node, toTheEnd);

@@ -129,7 +129,8 @@ interface Open {
   rest: Uint8Array;
 }
 
-async function openAt(path: string): Promise<Open | undefined> {
+async function openAt(path: string | undefined): Promise<Open | undefined> {
+  if (path === undefined) return undefined;
   try {
     const file = await Deno.open(path);
     return { file, path, inode: (await file.stat()).ino, lines: 0, rest: new Uint8Array() };
@@ -144,7 +145,7 @@ const unreadable = (path: string, error: unknown): StateError =>
 
 async function openLast(dir: string): Promise<Open | undefined> {
   const [newest] = await filesIn(dir);
-  const last = newest === undefined ? undefined : await openAt(newest);
+  const last = await openAt(newest);
   if (last === undefined) return undefined;
   last.lines = (await readText(last.path)).split("\n").length - 1;
   return last;
@@ -152,15 +153,12 @@ async function openLast(dir: string): Promise<Open | undefined> {
 
 /** The file that was begun after this one; undefined where this one is the newest. `files`: the newest first. */
 async function following(files: readonly string[], open: Open | undefined): Promise<Open | undefined> {
-  if (open === undefined) return files.length === 0 ? undefined : await openAt(files.at(-1) ?? "");
-  for (const [age, path] of files.entries()) {
+  for (const [age, path] of open === undefined ? [] : files.entries()) {
     const inode = await Deno.stat(path).then((info) => info.ino, () => null);
-    if (inode !== open.inode) continue;
-    const newer = files[age - 1];
-    return newer === undefined ? undefined : await openAt(newer);
+    if (inode === open?.inode) return await openAt(files[age - 1]);
   }
-  // It is gone altogether: on with the oldest that is left.
-  return files.length === 0 ? undefined : await openAt(files.at(-1) ?? "");
+  // None is open yet, or it is gone altogether: on with the oldest that is left.
+  return await openAt(files.at(-1));
 }
 
 async function* news(

@@ -72,9 +72,7 @@ const tersed = new Map<string, string>();
 
 function functionsFor({ shell, supervisor }: Asking, text: string): string {
   const full = shellFor(supervisor === undefined ? text : `${checkShell}${text}`, shell, supervisor);
-  const short = tersed.get(full) ?? terse(full);
-  tersed.set(full, short);
-  return short;
+  return tersed.getOrInsertComputed(full, terse);
 }
 
 function script(

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
-import type { Member } from "../../../src/model/observation.ts";
+import type { Member, Observation } from "../../../src/model/observation.ts";
 import {
   cluster,
   clusterId,
@@ -101,6 +101,11 @@ Deno.test("who was removed and added again by hand is not started as new, though
 // ---- without a quorum ----------------------------------------------------------------------------------------------
 
 const stopped = (n: string) => [n, { process: "no" }] as const;
+/** The facts of a stopped member with its own data, whose latch names these voters. */
+const latched = (seen: Observation) => (name: string, voters: string, over: Partial<NodeFacts> = {}) => {
+  const own = { clusterId, memberId: idOf(seen, name) };
+  return { ...seen.nodes[name], ...holds(own), ...latch(own, voters), ...over };
+};
 const lost = (
   recorded: string,
   desired: string,
@@ -168,33 +173,18 @@ Deno.test("one member that is down while the config asks for three is started, n
 
 Deno.test("a stopped cluster of two is started although the config keeps only one of them by now", () => {
   const seen = cluster(target("n1 n3", "n1 n3"), "n1 n3");
-  const stopped = (name: string) => {
-    const own = { clusterId, memberId: idOf(seen, name) };
-    return { ...seen.nodes[name], ...holds(own), ...latch(own, "n1 n3") };
-  };
-  const nodes = { n1: stopped("n1"), n3: stopped("n3") };
+  const nodes = { n1: latched(seen)("n1", "n1 n3"), n3: latched(seen)("n3", "n1 n3") };
   assert.equal(judge("n2 n3 n4", "", { state: "lost", nodes }), "restart n1,n3");
   assert.equal(judge("n2 n4 n5", "", { state: "lost", nodes }), "refused S1 S1", "none is desired");
 });
 
 Deno.test("a member that no latch names yet is started with the others: its vote may be the one that is missing", () => {
   const seen = cluster(target("n1 n2 n3 n4", "n1 n2 n3 n4"), "n1 n2 n3 n4");
-  const at = (name: string, latched: boolean) => {
-    const own = { clusterId, memberId: idOf(seen, name) };
-    return { ...seen.nodes[name], ...holds(own), ...(latched ? latch(own) : { latch: "none" as const }) };
-  };
-  const runs = { ...at("n1", true), process: "yes" as const };
-  const nodes = {
-    n1: runs,
-    n2: empty,
-    n3: { ...at("n3", true), process: "yes" as const },
-    n4: at("n4", false),
-  };
+  const at = latched(seen), runs = { process: "yes" } as const, n4 = at("n4", three, { latch: "none" });
+  const nodes = { n1: at("n1", three, runs), n2: empty, n3: at("n3", three, runs), n4 };
   assert.equal(judge("n1 n2 n3 n4", "", { state: "lost", nodes }), "restart n4");
   // Two of three are enough, and one of the two is that one.
-  const named = (name: string) => latch({ clusterId, memberId: idOf(seen, name) }, "n1 n3");
-  const wiped = { ...at("n1", true), ...empty, ...named("n1") };
-  const two = { n1: wiped, n3: { ...at("n3", true), ...named("n3") }, n4: at("n4", false) };
+  const two = { n1: at("n1", "n1 n3", empty), n3: at("n3", "n1 n3"), n4 };
   assert.equal(judge("n1 n2 n4", "", { state: "lost", nodes: two }), "restart n3,n4");
   // It may run already, and miss the others.
   const runsLate = { ...two, n4: { ...two.n4, process: "yes" as const } };
@@ -205,10 +195,7 @@ Deno.test("a member that no latch names yet is started with the others: its vote
 
 Deno.test("a latch of a former member, whose data is gone, does not make a stopped cluster look larger", () => {
   const seen = cluster(target("n1 n2 n3", "n1 n2 n3 n4"), "n1 n2 n3 n4");
-  const at = (name: string, names: string, data: Partial<NodeFacts>) => {
-    const own = { clusterId, memberId: idOf(seen, name) };
-    return { ...seen.nodes[name], ...holds(own), ...latch(own, names), ...data };
-  };
+  const at = latched(seen);
   const nodes = {
     n1: at("n1", "n1 n2 n3", {}),
     n2: at("n2", "n1 n2 n3", {}),
@@ -223,10 +210,7 @@ Deno.test("a latch of a former member, whose data is gone, does not make a stopp
 
 Deno.test("of latches that differ, one is enough that names a majority of those who can start", () => {
   const seen = cluster(target("n1 n2 n3 n4", "n1 n2 n3 n4"), "n1 n2 n3 n4");
-  const at = (name: string, names: string, data: Partial<NodeFacts> = {}) => {
-    const own = { clusterId, memberId: idOf(seen, name) };
-    return { ...seen.nodes[name], ...holds(own), ...latch(own, names), ...data };
-  };
+  const at = latched(seen);
   const gone = { ...empty, latch: "none" } as const;
   const nodes = { n1: at("n1", "n1 n2 n3 n4"), n2: gone, n3: gone, n4: at("n4", "n1 n3 n4") };
   assert.equal(judge("n1 n2 n3 n4", "", { state: "lost", nodes }), "restart n1,n4");
@@ -240,10 +224,7 @@ Deno.test("of latches that differ, one is enough that names a majority of those 
 Deno.test("the old list of a member that was cut off does not make a cluster look larger than its latches do", () => {
   const four = "n1 n2 n3 n4";
   const seen = cluster(target(three, four), four);
-  const at = (name: string, names: string, over: Partial<NodeFacts>) => {
-    const own = { clusterId, memberId: idOf(seen, name) };
-    return { ...seen.nodes[name], ...holds(own), ...latch(own, names), ...over };
-  };
+  const at = latched(seen);
   const nodes = {
     n1: at("n1", four, { process: "yes" }),
     n2: at("n2", three, empty),
@@ -277,9 +258,8 @@ Deno.test("a member that runs alone misses those whose hosts were installed anew
 
 Deno.test("who was removed and put away counts no more, although the others' latches still name it", () => {
   const seen = cluster(target("n1", "n1 n2"), "n1 n2");
-  const own = { clusterId, memberId: idOf(seen, "n1") };
   const nodes = {
-    n1: { ...seen.nodes["n1"], ...holds(own), ...latch(own, "n1 n2") },
+    n1: latched(seen)("n1", "n1 n2"),
     n2: { ...seen.nodes["n2"], ...empty, latch: "none", fenced: "yes" },
   } as const;
   assert.equal(judge("n1", "", { state: "lost", nodes }), "restart n1");
@@ -304,12 +284,8 @@ const notMounted: Partial<NodeFacts> = {
 
 Deno.test("who may be running counts, so that the others are started; not where it may be given up (S19)", () => {
   const seen = cluster(target("n1 n2", "n1 n2"), "n1 n2");
-  const at = (name: string, over: Partial<NodeFacts>) => {
-    const own = { clusterId, memberId: idOf(seen, name) };
-    return { ...seen.nodes[name], ...holds(own), ...latch(own, "n1 n2"), ...over };
-  };
-  const crashed = at("n2", { process: "no", view: undefined });
-  const unknown = at("n1", { process: "unknown", view: undefined });
+  const crashed = latched(seen)("n2", "n1 n2", { view: undefined });
+  const unknown = latched(seen)("n1", "n1 n2", { process: "unknown", view: undefined });
   assert.equal(judge("n1 n2", "", { state: "lost", nodes: { n1: unknown, n2: crashed } }), "restart n2");
   const undecided = { ...unknown, fenced: "unknown", decider: "n9" } as const;
   assert.match(judge("n1 n2", "", { state: "lost", nodes: { n1: undecided, n2: crashed } }), /^lost/);
@@ -318,12 +294,7 @@ Deno.test("who may be running counts, so that the others are started; not where 
 Deno.test("a service that runs says whose data it has where its disk cannot be read; a package's default does not", () => {
   const seen = cluster(target("n1 n4", "n1 n2 n4"), "n1 n2");
   const own = (name: string) => ({ clusterId, memberId: idOf(seen, name) });
-  const n2 = {
-    ...seen.nodes["n2"],
-    ...holds(own("n2")),
-    ...latch(own("n2"), "n1 n2"),
-    process: "no",
-  } as const;
+  const n2 = latched(seen)("n2", "n1 n2");
   const runs = (pristine: "yes" | "no") => ({
     ...seen.nodes["n1"],
     ...latch(own("n1"), "n1 n2"),

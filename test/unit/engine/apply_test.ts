@@ -1,5 +1,6 @@
 /** The loop, on a fleet that exists only in memory: what runs, what does not, and how a run ends. */
 import assert from "node:assert/strict";
+import type { Checks } from "../../../src/engine/facts/node_checks.ts";
 import {
   management,
   must,
@@ -370,21 +371,18 @@ Deno.test("a memory that cannot be written any more in the middle of a run lets 
 Deno.test("a change that is due elsewhere does not turn a slow host into a dead one", async () => {
   const w = world("n1 n2 n3");
   w.data.set("n4", "former");
-  const { service, target, outside } = w.run;
   const slow = Promise.withResolvers<void>();
   const events: Happening[] = [];
-  const checks = {
-    ...outside.checks,
-    check: async (...[of, node]: Parameters<typeof outside.checks.check>) => {
+  const checks: Partial<Checks> = {
+    check: async (_, node) => {
       if (node.name === "n3") await slow.promise;
-      return outside.checks.check(of, node);
+      return w.check(node);
     },
     late: () => Promise.resolve(),
     // It has just been started, and listens to nobody yet.
     peers: () => Promise.resolve({ [w.idOf("n3")]: "no" } as const),
   };
-  const run = { service, target, outside: { ...outside, checks } };
-  const ended = await applyService(run, (h) => {
+  const ended = await applyService(w.runWith({ checks }), (h) => {
     events.push(h);
     // Later than the look that follows the change.
     if (h.event === "changeDone") setTimeout(slow.resolve, 20);
@@ -400,18 +398,15 @@ Deno.test("a host that is back and slow to answer is not told as one that cannot
   w.data.set("n4", "former");
   w.silent.add("n3");
   w.kill("n3");
-  const { service, target, outside } = w.run;
   const slow = Promise.withResolvers<void>();
   const events: Happening[] = [];
-  const checks = {
-    ...outside.checks,
-    check: async (...[of, node]: Parameters<typeof outside.checks.check>) => {
+  const checks: Partial<Checks> = {
+    check: async (_, node) => {
       if (node.name === "n3" && !w.silent.has("n3")) await slow.promise;
-      return outside.checks.check(of, node);
+      return w.check(node);
     },
   };
-  const run = { service, target, outside: { ...outside, checks } };
-  const ended = await applyService(run, (h) => {
+  const ended = await applyService(w.runWith({ checks }), (h) => {
     events.push(h);
     if (h.event !== "changeDone") return;
     w.silent.delete("n3");

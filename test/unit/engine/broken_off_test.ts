@@ -1,7 +1,6 @@
 /** Steps that fail, replies that are lost, runs that are stopped: what is tried again, taken back, or left to the next run. */
 import assert from "node:assert/strict";
 import { anyVoter, fetch, nothing, step } from "../../../mod.ts";
-import { applyService } from "../../../src/engine/apply.ts";
 import type { Reply } from "../../../src/model/fleet.ts";
 import { fakeService } from "../fake_service.ts";
 import { target } from "../core_samples.ts";
@@ -185,20 +184,13 @@ Deno.test("a snapshot that takes most of the deadline is named, because each run
     steps: (...asked: Parameters<typeof base.steps>) => [saved, ...base.steps(...asked)],
   };
   const w = new World(target("n1 n2 n3 n4", "n1 n2 n3 n4", { deadlineMs: 60_000 }), "n1 n2 n3", service);
-  const { outside } = w.run;
   const slow = (): Promise<Reply> => {
     w.now += 70_000;
     return Promise.resolve(exited(0));
   };
-  const fleet = { ...outside.fleet, fetch: slow };
   const done = () => Promise.resolve();
   const file = { path: "/s", write: done, sha256: () => "", keep: done, drop: done };
-  const store = { ...outside.store, snapshot: () => Promise.resolve(file) };
-  await applyService(
-    { ...w.run, outside: { ...outside, fleet, store } },
-    (h) => w.events.push(h),
-    w.stop.signal,
-  );
+  await w.apply(w.runWith({ fleet: { fetch: slow }, store: { snapshot: () => Promise.resolve(file) } }));
   const end = w.events.at(-1);
   assert.match(
     end?.event === "runEnded" ? end.why ?? "" : "",

@@ -3,11 +3,10 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { fetch, node, step } from "../../../mod.ts";
 import { fetchFile } from "../../../src/engine/steps/download.ts";
-import type { ServiceRun } from "../../../src/engine/outside.ts";
-import type { Reply, Session } from "../../../src/model/fleet.ts";
+import type { Reply } from "../../../src/model/fleet.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
-import { ends, exited, World } from "./world.ts";
+import { ends, exited, hashing, World } from "./world.ts";
 
 const sha256 = (text: string) => createHash("sha256").update(text).digest("hex");
 
@@ -19,49 +18,32 @@ async function fetching(
 ) {
   const did: string[] = [];
   const ran: string[] = [];
-  const session: Session = {
-    found: "",
-    alive: () => Promise.resolve(true),
-    node: "n2",
-    held: true,
-    run: (script) => {
-      ran.push(script);
-      return Promise.resolve(exited(0, script.includes("quorate_sha256") ? `${sha256(sent)}  -\n` : ""));
-    },
-    close: () => Promise.resolve(),
-  };
-  const { run } = new World(target("n1 n2 n3", "n1 n2 n3", { backup: { keep: 7 } }), "n1 n2 n3");
+  const session = hashing("quorate_sha256", sha256(sent), ran);
+  const w = new World(target("n1 n2 n3", "n1 n2 n3", { backup: { keep: 7 } }), "n1 n2 n3");
   const hash = createHash("sha256");
-  const scene: ServiceRun = {
-    ...run,
-    outside: {
-      ...run.outside,
-      fleet: {
-        ...run.outside.fleet,
-        sizeOf: () => Promise.resolve(size),
-        fetch: async (_node, _path, sink) => {
-          if (typeof arrives !== "string") return arrives;
-          for (const piece of arrives.match(/..?/g) ?? []) await sink(new TextEncoder().encode(piece));
-          return exited(0);
-        },
-      },
-      store: {
-        ...run.outside.store,
-        open: () => Promise.reject(new Error("no files here")),
-        snapshot: (kind) =>
-          Promise.resolve({
-            path: `/backups/${kind}-1`,
-            write: async (piece) => {
-              await write(piece);
-              hash.update(piece);
-            },
-            sha256: () => hash.copy().digest("hex"),
-            keep: (count) => Promise.resolve(void did.push(`keep ${count}`)),
-            drop: () => Promise.resolve(void did.push("drop")),
-          }),
+  const scene = w.runWith({
+    fleet: {
+      sizeOf: () => Promise.resolve(size),
+      fetch: async (_node, _path, sink) => {
+        if (typeof arrives !== "string") return arrives;
+        for (const piece of arrives.match(/..?/g) ?? []) await sink(new TextEncoder().encode(piece));
+        return exited(0);
       },
     },
-  };
+    store: {
+      snapshot: (kind) =>
+        Promise.resolve({
+          path: `/backups/${kind}-1`,
+          write: async (piece) => {
+            await write(piece);
+            hash.update(piece);
+          },
+          sha256: () => hash.copy().digest("hex"),
+          keep: (count) => Promise.resolve(void did.push(`keep ${count}`)),
+          drop: () => Promise.resolve(void did.push("drop")),
+        }),
+    },
+  });
   const reply = await fetchFile(scene, session, { do: "fetch", from: "/s.db", kind: "snapshot" }, 1_000);
   return { reply, did, removed: ran.includes("rm -f -- /s.db") };
 }

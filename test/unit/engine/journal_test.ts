@@ -7,14 +7,11 @@ import { gistOfRun, journalList } from "../../../src/report/journal_text.ts";
 import type { Event, Happening } from "../../../src/model/event.ts";
 import { StateError } from "../../../src/state/state_error.ts";
 import { events, runs } from "../report/samples.ts";
+import { tempFolder } from "../temp_folder.ts";
 
 async function inDir(test: (dir: string) => Promise<void>): Promise<void> {
-  const dir = await Deno.makeTempDir();
-  try {
-    await test(dir);
-  } finally {
-    await Deno.remove(dir, { recursive: true });
-  }
+  using folder = tempFolder();
+  await test(folder.path);
 }
 const run = (id: string, service: string, happenings: readonly Happening[]): readonly Event[] =>
   events(service, happenings).map((e) => ({ ...e, run: id }));

@@ -2,9 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { putFile } from "../../../src/engine/steps/upload.ts";
-import type { Session } from "../../../src/model/fleet.ts";
-import { target } from "../core_samples.ts";
-import { exited, World } from "./world.ts";
+import { hashing, world } from "./world.ts";
 
 const content = new TextEncoder().encode("etcd");
 const hash = createHash("sha256").update(content).digest("hex");
@@ -12,20 +10,7 @@ const hash = createHash("sha256").update(content).digest("hex");
 /** What comes of it where the step names this hash, and whether the file got its name on the node. */
 async function putting(sha256: string) {
   const ran: string[] = [];
-  const session: Session = {
-    found: "",
-    alive: () => Promise.resolve(true),
-    node: "n2",
-    held: true,
-    run: (script) => {
-      ran.push(script);
-      return Promise.resolve(exited(0, script.includes("sha256sum") ? `${hash}  -\n` : ""));
-    },
-    close: () => Promise.resolve(),
-  };
-  const { run } = new World(target("n1 n2 n3"), "n1 n2 n3");
   const store = {
-    ...run.outside.store,
     open: () =>
       Promise.resolve({
         size: content.length,
@@ -35,7 +20,8 @@ async function putting(sha256: string) {
       }),
   };
   const step = { do: "put", from: "/srv/a.tar.gz", to: "/var/a.tar.gz", sha256 } as const;
-  const reply = await putFile({ ...run, outside: { ...run.outside, store } }, session, step, 1_000);
+  const run = world("n1 n2 n3").runWith({ store });
+  const reply = await putFile(run, hashing("sha256sum", hash, ran), step, 1_000);
   assert.ok(reply.kind === "exited");
   return { reply, named: ran.some((script) => script.startsWith("mv ")) };
 }

@@ -1,6 +1,6 @@
 /** A service begins again: after a person's yes, under the locks of all that can be reached, and never beside one that serves. */
 import assert from "node:assert/strict";
-import { effect, fenced, node, run, type Service, sh, step } from "../../../mod.ts";
+import { effect, fenced, node, nothing, run, type Service, sh, type Step, step } from "../../../mod.ts";
 import {
   type Proposal,
   proposeRecovery,
@@ -8,17 +8,18 @@ import {
   type RecoveryMethod,
   runRecovery,
 } from "../../../src/engine/recover_and_restore.ts";
-import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
-import { clusterId, target } from "../core_samples.ts";
+import { clusterId, host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { World } from "./world.ts";
 
-const service: Service = {
+/** `first`: the steps before the fences. */
+const serviceWith = (first: readonly Step[]): Service => ({
   ...fakeService,
   steps: (change, context) => {
     if (change.case !== "recover") return fakeService.steps(change, context);
     return [
+      ...first,
       ...[...change.others, change.node].map((n) =>
         step(`fence:${n.name}`, run(sh`fence ${n.name}`), {
           on: node(n),
@@ -33,28 +34,28 @@ const service: Service = {
       }),
     ];
   },
-};
+});
 const yes = () => Promise.resolve(true);
 
 /** Three of five hosts are gone, and of n1 and n2 the second one's log goes further. */
-function lost(confirm: (p: Proposal) => Promise<boolean> = yes, desired = "n1 n2 n3 n4 n5") {
+function lost(
+  confirm: (p: Proposal) => Promise<boolean> = yes,
+  desired = "n1 n2 n3 n4 n5",
+  first: readonly Step[] = [],
+) {
   const all = target(desired, "n1 n2 n3 n4 n5", { deadAfterMs: 5_000 });
-  const world = new World(all, "n1 n2 n3 n4 n5", service);
+  const world = new World(all, "n1 n2 n3 n4 n5", serviceWith(first));
   for (const name of ["n3", "n4", "n5"]) {
     world.kill(name);
     world.silent.add(name);
   }
-  const given: ServiceRun = {
-    ...world.run,
-    outside: {
-      ...world.run.outside,
-      checks: {
-        ...world.run.outside.checks,
-        survey: (_, { name }) =>
-          Promise.resolve({ log: { term: 2n, index: name === "n2" ? 9n : 8n }, answering: [] }),
-      },
+  const logs = new Map([["n1", 8n], ["n2", 9n]]);
+  const given = world.runWith({
+    checks: {
+      survey: (_, { name }) =>
+        Promise.resolve({ log: { term: 2n, index: logs.get(name) ?? 8n }, answering: [] }),
     },
-  };
+  });
   const watched: number[] = [];
   const how: RecoveryMethod = {
     judge: (seen, surveyed) => judgeRecovery(all, seen, surveyed, { gone: ["n3", "n4", "n5"] }),
@@ -66,7 +67,13 @@ function lost(confirm: (p: Proposal) => Promise<boolean> = yes, desired = "n1 n2
     confirm,
   };
   const go = () => runRecovery(given, how, (h) => world.events.push(h), world.stop.signal);
-  return { world, given, how, go, watched };
+  return { world, given, how, go, watched, logs };
+}
+function back({ world }: ReturnType<typeof lost>): void {
+  for (const name of ["n3", "n4", "n5"]) {
+    world.silent.delete(name);
+    world.running.add(name);
+  }
 }
 const deeds = (world: World): readonly string[] => world.log.filter((l) => !l.endsWith(": true"));
 
@@ -121,12 +128,6 @@ Deno.test("a person who says no, another manager, and a state directory that is 
 });
 
 Deno.test("a quorum that comes back while it is watched for, or while a person thinks, ends it", async () => {
-  const back = ({ world }: ReturnType<typeof lost>) => {
-    for (const name of ["n3", "n4", "n5"]) {
-      world.silent.delete(name);
-      world.running.add(name);
-    }
-  };
   const soon = lost();
   soon.world.onLook = () => {
     if (soon.world.now > 3_000) back(soon);
@@ -164,4 +165,36 @@ Deno.test("a recovery waits for the node locks of another manager, and asks only
   await go();
   assert.equal(asked, 1);
   assert.ok(world.log.some((line) => line.includes("succeed n2")), world.log.join());
+});
+
+/** `meanwhile` happens during the preflight on the data of n2. */
+async function rehearsed(meanwhile: (one: ReturnType<typeof lost>) => void, trouble?: string) {
+  const rehearse = step("rehearse", run(sh`rehearse`), {
+    on: node(host("n2")),
+    effect: nothing,
+    idempotent: true,
+  });
+  const one = lost(yes, undefined, [rehearse]), { world } = one;
+  world.onRun = (command) => void (command === "rehearse" && meanwhile(one));
+  world.luck = (command) => command === "rehearse" && trouble !== undefined ? { says: trouble } : undefined;
+  return { world, outcome: (await one.go()).outcome, deeds: deeds(world).slice(0, 4) };
+}
+
+Deno.test("what has to work is tried first, then all are fenced", async () => {
+  const { deeds } = await rehearsed(() => {});
+  assert.deepEqual(deeds, ["n2: rehearse", "n1: fence n1", "n2: fence n2", `n2: succeed n2 ${clusterId}`]);
+});
+
+Deno.test("where it does not work, nothing is fenced", async () => {
+  const { outcome, deeds } = await rehearsed(() => {}, "etcd cannot replay its log");
+  assert.deepEqual([outcome, deeds], ["failed", ["n2: rehearse"]]);
+});
+
+Deno.test("a quorum that served meanwhile, and still does or is gone again, ends it before anything is fenced", async () => {
+  const serves = await rehearsed(back);
+  const served = await rehearsed(({ logs }) => logs.set("n2", 12n));
+  const served2 = await rehearsed(({ logs }) => logs.set("n1", 12n));
+  for (const { outcome, deeds, world } of [serves, served, served2]) {
+    assert.deepEqual([outcome, deeds, world.refusedBy()], ["refused", ["n2: rehearse"], ["S19"]]);
+  }
 });

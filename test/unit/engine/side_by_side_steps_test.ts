@@ -1,7 +1,6 @@
 /** Steps in lanes, and members that come back, at the worst moment. */
 import assert from "node:assert/strict";
 import { effect, fetch, inLane, node, nothing, removes, run, sh, type Step, step } from "../../../mod.ts";
-import { applyService } from "../../../src/engine/apply.ts";
 import { FactCache } from "../../../src/engine/facts/fact_cache.ts";
 import { lanesOf, stretchesOf } from "../../../src/engine/steps/parallel_lanes.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
@@ -67,11 +66,7 @@ Deno.test("a member that is back when it is to be removed keeps its vote until t
       return said;
     },
   };
-  await applyService(
-    { service, target: t, outside: { ...outside, checks } },
-    (h) => w.events.push(h),
-    w.stop.signal,
-  );
+  await w.apply({ service, target: t, outside: { ...outside, checks } });
   const at = (word: string) => w.log.findIndex((l) => l.includes(`: ${word}`));
   assert.ok(at("promote") >= 0 && at("promote") < at("remove a3"), `${w.log.join("\n")}`);
 });

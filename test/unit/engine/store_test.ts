@@ -2,14 +2,11 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { fileStore, StateError } from "../../../src/state/store.ts";
+import { tempFolder } from "../temp_folder.ts";
 
 async function inDir(test: (dir: string) => Promise<void>): Promise<void> {
-  const dir = await Deno.makeTempDir();
-  try {
-    await test(dir);
-  } finally {
-    await Deno.remove(dir, { recursive: true });
-  }
+  using folder = tempFolder();
+  await test(folder.path);
 }
 const names = async (dir: string): Promise<readonly string[]> =>
   (await Array.fromAsync(Deno.readDir(dir))).map((e) => e.name).sort();

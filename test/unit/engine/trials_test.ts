@@ -1,7 +1,6 @@
 /** What was proven or judged before something slow is proven or judged anew before it counts. */
 import assert from "node:assert/strict";
 import { node, nothing, recorded, run, sh, step, tries } from "../../../mod.ts";
-import { applyService } from "../../../src/engine/apply.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World, world } from "./world.ts";
@@ -77,7 +76,7 @@ Deno.test("S13: what is taken back is judged anew after a lock that had to be wa
   w.onRun = (command) => {
     if (command === "start n4") w.open.forEach((session, name) => session.held = name !== "n2");
   };
-  await applyService({ ...w.run, outside: { ...outside, fleet } }, (h) => w.events.push(h), w.stop.signal);
+  await w.apply(w.runWith({ fleet }));
   assert.ok(waited);
   assert.equal(w.log.filter((l) => l.includes("remove")).length, 0, w.log.join("\n"));
 });

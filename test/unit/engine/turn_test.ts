@@ -9,9 +9,7 @@ Deno.test("a run waits for the local lock and for the node locks, then announces
   world.localLock = false;
   world.busy.set("n1", "mgmt2:7");
   const announced: string[] = [];
-  const { outside } = world.run;
-  const store = { ...outside.store, announce: (change: string): void => void announced.push(change) };
-  const run = { ...world.run, outside: { ...outside, store } };
+  const run = world.runWith({ store: { announce: (change) => void announced.push(change) } });
   const met: OtherRun[] = [];
   const waits = (other: OtherRun): boolean => {
     met.push(other);

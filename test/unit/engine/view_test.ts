@@ -1,33 +1,25 @@
 /** Whom a look waits for. */
 import assert from "node:assert/strict";
+import type { Checks } from "../../../src/engine/facts/node_checks.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Tri } from "../../../src/model/tri.ts";
 import { memberOn } from "../../../src/model/observation.ts";
-import { JUST_NOW_MS, type View, viewOf } from "../../../src/engine/facts/view.ts";
+import { JUST_NOW_MS, viewOf } from "../../../src/engine/facts/view.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 import { recorded, unreachable } from "../core_samples.ts";
-import { type World, world } from "./world.ts";
+import { world } from "./world.ts";
 
 /** n3 answers only when it is let; the others are asked about it at once, and say this. */
-function silentN3(
-  peers: Tri,
-): { readonly view: View; readonly answer: (facts: NodeFacts) => void; readonly w: World } {
+function silentN3(peers: Tri) {
   const w = world("n1 n2 n3");
   w.kill("n3");
-  const { service, target, outside } = w.run;
   const late = Promise.withResolvers<NodeFacts>();
-  const checks = {
-    ...outside.checks,
-    check: (...[of, node]: Parameters<typeof outside.checks.check>) =>
-      node.name === "n3" ? late.promise : outside.checks.check(of, node),
+  const checks: Partial<Checks> = {
+    check: (_, node) => node.name === "n3" ? late.promise : w.check(node),
     late: () => Promise.resolve(),
     peers: () => Promise.resolve({ [w.idOf("n3")]: peers }),
   };
-  return {
-    view: viewOf({ service, target, outside: { ...outside, checks } }, () => Promise.resolve("unknown")),
-    answer: late.resolve,
-    w,
-  };
+  return { view: viewOf(w.runWith({ checks })), answer: late.resolve, w };
 }
 const settled = async (promise: Promise<unknown>): Promise<boolean> => {
   let over = false;
@@ -39,11 +31,8 @@ const settled = async (promise: Promise<unknown>): Promise<boolean> => {
 Deno.test("a host whose member all others find silent is not waited for, and counts as not reached", async () => {
   const { view, answer } = silentN3("no");
   const seen = await view.observe(true);
-  assert.deepEqual([seen.state, memberOn(seen, "n3")?.health, seen.nodes.n3?.reached], [
-    "held",
-    "unhealthy",
-    false,
-  ]);
+  assert.deepEqual([seen.state, seen.nodes.n3?.reached], ["held", false]);
+  assert.equal(memberOn(seen, "n3")?.health, "unhealthy");
   const rest = view.awaited();
   assert.ok(rest !== undefined && !await settled(rest));
   answer({ ...sampleNode("n3"), process: "no" });
@@ -77,17 +66,15 @@ Deno.test("a member that only the new leader names is asked about in the same lo
   const w = world("n1 n2 n4");
   w.silent.add("n3");
   w.kill("n3");
-  const { service, target, outside } = w.run;
   let electing = true;
-  const checks = {
-    ...outside.checks,
-    check: async (...[of, node]: Parameters<typeof outside.checks.check>) => {
-      const facts = await outside.checks.check(of, node);
+  const checks: Partial<Checks> = {
+    check: async (_, node) => {
+      const facts = await w.check(node);
       if (!electing || facts.view === undefined) return facts;
       return { ...facts, view: { ...facts.view, linearizable: "unknown", members: undefined } } as const;
     },
   };
-  const view = viewOf({ service, target, outside: { ...outside, checks } }, () => Promise.resolve("unknown"));
+  const view = viewOf(w.runWith({ checks }));
   assert.deepEqual((await view.observe()).members, []);
   electing = false;
   view.invalidate();
@@ -96,12 +83,10 @@ Deno.test("a member that only the new leader names is asked about in the same lo
 
 Deno.test("where the member that reads for all is on a silent host, one other reads", async () => {
   const w = world("n1 n2 n3");
-  const { service, target, outside } = w.run;
   const read: string[] = [];
-  const checks = {
-    ...outside.checks,
-    check: async (...[of, node]: Parameters<typeof outside.checks.check>) => {
-      const facts = await outside.checks.check(of, node);
+  const checks: Partial<Checks> = {
+    check: async (of, node) => {
+      const facts = await w.check(node);
       if (node.name === "n1") return { ...facts, ...unreachable, view: undefined };
       const { view } = facts;
       if (view === undefined) return facts;
@@ -114,19 +99,12 @@ Deno.test("where the member that reads for all is on a silent host, one other re
     late: () => new Promise<void>(() => {}),
     peers: () => Promise.resolve({ [w.idOf("n1")]: "yes" } as const),
   };
-  const reader = { ...service, check: (_: unknown, reads = false) => reads ? "reads" : "" };
-  const view = viewOf(
-    { service: reader, target, outside: { ...outside, checks } },
-    () => Promise.resolve("no"),
-  );
+  const reader = { ...w.service, check: (_: unknown, reads = false) => reads ? "reads" : "" };
+  const view = viewOf({ ...w.runWith({ checks }), service: reader });
   const seen = await view.observe();
   assert.deepEqual(read, ["n2"]);
-  assert.deepEqual([seen.state, ...seen.members.map((m) => m.health)], [
-    "held",
-    "healthy",
-    "healthy",
-    "healthy",
-  ]);
+  assert.equal(seen.state, "held");
+  assert.deepEqual(seen.members.map((m) => m.health), ["healthy", "healthy", "healthy"]);
 });
 
 Deno.test("whether a member is still dead is asked of its own host, unless that has just answered, and of all if it is silent", async () => {
@@ -136,8 +114,7 @@ Deno.test("whether a member is still dead is asked of its own host, unless that 
     const w = world("n1 n2 n3");
     w.kill("n3");
     if (isSilent) w.silent.add("n3");
-    const { service, target, outside } = w.run;
-    const view = viewOf({ service, target, outside }, () => Promise.resolve("unknown"));
+    const view = viewOf(w.run);
     await view.observe();
     w.now += agoMs;
     const before = { ...w.asked };
@@ -150,8 +127,7 @@ Deno.test("whether a member is still dead is asked of its own host, unless that 
 
 Deno.test("a host on which somebody has added a member is looked at also after the quorum was lost", async () => {
   const w = world("n1 n2 n3");
-  const { service, target, outside } = w.run;
-  const view = viewOf({ service, target, outside }, () => Promise.resolve("unknown"));
+  const view = viewOf(w.run);
   assert.equal((await view.observe()).state, "held");
   w.members.push(recorded("b5", "n5"));
   w.data.set("n5", "b5");
@@ -165,25 +141,20 @@ Deno.test("a host that steps did not wait for is waited for before the quorum is
   const w = world("n1 n2 n3");
   w.kill("n3");
   w.silent.add("n3");
-  const { service, target, outside } = w.run;
   const back = Promise.withResolvers<void>();
-  const checks = {
-    ...outside.checks,
-    check: async (...[of, node]: Parameters<typeof outside.checks.check>) => {
+  const checks: Partial<Checks> = {
+    check: async (_, node) => {
       if (node.name === "n3" && !w.silent.has("n3")) await back.promise;
-      return outside.checks.check(of, node);
+      return w.check(node);
     },
   };
-  const view = viewOf(
-    { service, target, outside: { ...outside, checks } },
-    () => Promise.resolve("unknown"),
-  );
+  const view = viewOf(w.runWith({ checks }));
   assert.equal((await view.observe(true)).state, "held");
   // One host is back up, and the next one is restarted.
   w.silent.delete("n3");
   w.silent.add("n2");
   w.kill("n2");
-  await outside.clock.sleep(JUST_NOW_MS + 1);
+  w.now += JUST_NOW_MS + 1;
   assert.deepEqual([(await view.observe(true)).state], ["lost"]);
   const rest = view.awaited();
   back.resolve();
@@ -193,24 +164,21 @@ Deno.test("a host that steps did not wait for is waited for before the quorum is
 Deno.test("a host that answers late while the others are looked at is seen before a run ends", async () => {
   for (const hasty of [true, false]) {
     const w = world("n1 n2 n3");
-    const { service, target, outside } = w.run;
     const slow = Promise.withResolvers<void>();
     let again = false;
-    const checks = {
-      ...outside.checks,
-      check: async (...[of, node]: Parameters<typeof outside.checks.check>) => {
+    const checks: Partial<Checks> = {
+      check: async (_, node) => {
         if (node.name === "n3") await slow.promise;
         if (node.name === "n1" && again) {
           slow.resolve();
           await settled(slow.promise);
         }
-        return outside.checks.check(of, node);
+        return w.check(node);
       },
       late: () => Promise.resolve(),
       peers: () => Promise.resolve({ [w.idOf("n3")]: "no" } as const),
     };
-    const run = { service, target, outside: { ...outside, checks } };
-    const view = viewOf(run, () => Promise.resolve("unknown"));
+    const view = viewOf(w.runWith({ checks }));
     await view.observe(true);
     view.invalidate();
     again = true;
@@ -235,20 +203,18 @@ Deno.test("what the others said is not old when a silent host has been waited fo
 
 Deno.test("the others are asked again about a host that still cannot be reached when a run ends", async () => {
   const w = world("n1 n2 n3");
-  const { service, target, outside } = w.run;
   const silent = Promise.withResolvers<void>();
   const said: Tri[] = ["yes", "no"];
-  const checks = {
-    ...outside.checks,
-    check: async (...[of, node]: Parameters<typeof outside.checks.check>) => {
-      if (node.name !== "n3") return await outside.checks.check(of, node);
+  const checks: Partial<Checks> = {
+    check: async (_, node) => {
+      if (node.name !== "n3") return await w.check(node);
       await silent.promise;
       return { ...sampleNode("n3"), ...unreachable };
     },
     late: () => Promise.resolve(),
     peers: () => Promise.resolve({ [w.idOf("n3")]: said.pop() ?? "unknown" }),
   };
-  const view = viewOf({ service, target, outside: { ...outside, checks } }, () => Promise.resolve("unknown"));
+  const view = viewOf(w.runWith({ checks }));
   assert.equal(memberOn(await view.observe(true), "n3")?.health, "unhealthy");
   const rest = view.awaited(true);
   w.now += 15_000;
@@ -259,15 +225,13 @@ Deno.test("the others are asked again about a host that still cannot be reached 
 Deno.test("a host that is no member yet is waited for as long as any other one before a run's last word", async () => {
   const w = world("n1 n2 n3 n4");
   w.silent.add("n4");
-  const { service, target, outside } = w.run;
-  const checks = {
-    ...outside.checks,
-    check: async (...[of, node, toTheEnd]: Parameters<typeof outside.checks.check>) => {
+  const checks: Partial<Checks> = {
+    check: async (_, node, toTheEnd) => {
       if (toTheEnd === true) w.silent.delete(node.name);
-      return await outside.checks.check(of, node);
+      return await w.check(node);
     },
   };
-  const view = viewOf({ service, target, outside: { ...outside, checks } }, () => Promise.resolve("unknown"));
+  const view = viewOf(w.runWith({ checks }));
   assert.equal((await view.observe(true)).nodes.n4?.reached, false);
   assert.equal((await view.awaited(true))?.nodes.n4?.reached, true);
 });
@@ -275,18 +239,16 @@ Deno.test("a host that is no member yet is waited for as long as any other one b
 Deno.test("a host that was given up is waited for before a run's last word, although it is just being asked", async () => {
   const w = world("n1 n2 n3");
   w.kill("n3");
-  const { service, target, outside } = w.run;
-  const checks = {
-    ...outside.checks,
-    check: async (...[of, node, toTheEnd]: Parameters<typeof outside.checks.check>) => {
-      if (node.name !== "n3") return await outside.checks.check(of, node);
+  const checks: Partial<Checks> = {
+    check: async (_, node, toTheEnd) => {
+      if (node.name !== "n3") return await w.check(node);
       await settled(new Promise(() => {}));
       return { ...sampleNode("n3"), ...(toTheEnd === true ? { process: "no" } as const : unreachable) };
     },
     late: () => Promise.resolve(),
     peers: () => Promise.resolve({ [w.idOf("n3")]: "no" } as const),
   };
-  const view = viewOf({ service, target, outside: { ...outside, checks } }, () => Promise.resolve("unknown"));
+  const view = viewOf(w.runWith({ checks }));
   await view.observe(true);
   await settled(new Promise(() => {}));
   w.now += 10_000;
@@ -298,13 +260,11 @@ Deno.test("a dead member's silent host is asked anew before the removal, and not
   const w = world("n1 n2 n3");
   w.kill("n3");
   w.silent.add("n3");
-  const { service, target, outside } = w.run;
   const first = Promise.withResolvers<void>();
   let hangs: Promise<void> | undefined;
-  const checks = {
-    ...outside.checks,
+  const checks: Partial<Checks> = {
     // As a real look: while an attempt hangs, the next one hears how the last one ended.
-    check: async (...[of, node]: Parameters<typeof outside.checks.check>) => {
+    check: async (_, node) => {
       if (node.name === "n3" && w.silent.has("n3") && hangs === undefined) {
         hangs = w.asked.n3 === undefined ? first.promise : new Promise(() => {});
         w.asked.n3 = 1;
@@ -313,12 +273,12 @@ Deno.test("a dead member's silent host is asked anew before the removal, and not
       }
       return hangs !== undefined && node.name === "n3"
         ? { ...sampleNode("n3"), ...unreachable }
-        : await outside.checks.check(of, node);
+        : await w.check(node);
     },
     late: () => Promise.resolve(),
     peers: () => Promise.resolve({ [w.idOf("n3")]: "no" } as const),
   };
-  const view = viewOf({ service, target, outside: { ...outside, checks } }, () => Promise.resolve("unknown"));
+  const view = viewOf(w.runWith({ checks }));
   await view.observe(true);
   first.resolve();
   await settled(new Promise(() => {}));

@@ -7,7 +7,7 @@ import type { Outside, ServiceRun } from "../../../src/engine/outside.ts";
 import { applyService } from "../../../src/engine/apply.ts";
 import type { Applied } from "../../../src/engine/run_lock.ts";
 import type { Happening } from "../../../src/model/event.ts";
-import type { Reply, SessionReply } from "../../../src/model/fleet.ts";
+import type { Reply, Session, SessionReply } from "../../../src/model/fleet.ts";
 import type { HostNode, NodeFacts, RecordedMember } from "../../../src/model/node.ts";
 import type { Memory, Policy, Target } from "../../../src/model/observation.ts";
 import type { Service } from "../../../mod.ts";
@@ -26,6 +26,19 @@ export const exited = (code: number, out = "", err = ""): Reply => ({
   code,
   stdout: bytes(out),
   stderr: bytes(err),
+});
+
+/** A session on n2 that notes its scripts in `ran`, and answers those that contain `word` with this hash. */
+export const hashing = (word: string, hash: string, ran: string[]): Session => ({
+  found: "",
+  alive: () => Promise.resolve(true),
+  node: "n2",
+  held: true,
+  run: (script) => {
+    ran.push(script);
+    return Promise.resolve(exited(0, script.includes(word) ? `${hash}  -\n` : ""));
+  },
+  close: () => Promise.resolve(),
 });
 
 export class World {
@@ -82,14 +95,24 @@ export class World {
     this.leader = this.members[0]?.id;
   }
 
-  apply(): Promise<Applied> {
+  apply(run = this.run): Promise<Applied> {
     this.log.length = 0;
     this.events.length = 0;
-    return applyService(this.run, (h) => this.events.push(h), this.stop.signal);
+    return applyService(run, (h) => this.events.push(h), this.stop.signal);
   }
 
   get run(): ServiceRun {
     return { service: this.service, target: this.target, outside: this.#outside() };
+  }
+  /** The run, with these functions in place of the scripted ones. */
+  runWith(over: { readonly [K in "checks" | "fleet" | "store"]?: Partial<Outside[K]> }): ServiceRun {
+    const { run } = this, { checks, fleet, store } = run.outside;
+    const parts = {
+      checks: { ...checks, ...over.checks },
+      fleet: { ...fleet, ...over.fleet },
+      store: { ...store, ...over.store },
+    };
+    return { ...run, outside: { ...run.outside, ...parts } };
   }
   get names(): string {
     return this.members.map((m) => `${m.name || "?"}${m.role === "learner" ? "*" : ""}`).join(" ");
@@ -106,6 +129,15 @@ export class World {
   kill(name: string): void {
     this.running.delete(name);
   }
+  check(node: HostNode): Promise<NodeFacts> {
+    this.now += 5;
+    this.asked[node.name] = (this.asked[node.name] ?? 0) + 1;
+    if (node === this.target.nodes[0]) {
+      this.looks++;
+      this.onLook();
+    }
+    return Promise.resolve(this.#facts(node));
+  }
 
   #newId(): string {
     return `a${++this.#ids}`;
@@ -121,15 +153,7 @@ export class World {
         },
       },
       checks: {
-        check: (_service, node) => {
-          this.now += 5;
-          this.asked[node.name] = (this.asked[node.name] ?? 0) + 1;
-          if (node === this.target.nodes[0]) {
-            this.looks++;
-            this.onLook();
-          }
-          return Promise.resolve(this.#facts(node));
-        },
+        check: (_service, node) => this.check(node),
         late: () => new Promise(() => {}),
         survey: () => Promise.resolve(undefined),
         fingerprints: () => Promise.resolve([]),
@@ -178,12 +202,7 @@ export class World {
     const session = { held: true };
     this.open.set(node, session);
     const lost: Reply = { kind: "lost", detail: "the connection went away" };
-    const run = (
-      script: string,
-      { timeoutMs, notAfterMs }: { readonly timeoutMs: number; readonly notAfterMs?: number } = {
-        timeoutMs: 0,
-      },
-    ): Promise<Reply> => {
+    const run: Session["run"] = (script, { timeoutMs, notAfterMs }) => {
       this.limits.set(script.trim(), timeoutMs);
       if (notAfterMs !== undefined) this.latest.set(script.trim(), this.now + notAfterMs);
       return Promise.resolve(
@@ -203,7 +222,7 @@ export class World {
           return session.held;
         },
         run,
-        alive: async () => (await run("true")).kind === "exited",
+        alive: async () => (await run("true", { timeoutMs: 0 })).kind === "exited",
         close,
       },
     };

@@ -1,5 +1,6 @@
 /** How far a log goes, and that all of it is committed: read and written without etcd, on logs that etcd wrote. */
 import assert from "node:assert/strict";
+import { gunzipSync } from "node:zlib";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
 import { etcdSurvey } from "../../../plugins/etcd/recovery/survey.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
@@ -95,9 +96,7 @@ for (const name of recorded) {
   const [, version, term, index] = /^(\S+)-(\d+)-(\d+)\.gz$/.exec(name) ?? [];
   Deno.test(`etcd ${version}: the end of a log is read as etcd tells it, and all of it can be committed`, async () => {
     await using host = new Host();
-    const packed = await Deno.readFile(new URL(`logs/${name}`, import.meta.url));
-    const whole = new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"));
-    const log = new Uint8Array(await new Response(whole).arrayBuffer());
+    const log = new Uint8Array(gunzipSync(await Deno.readFile(new URL(`logs/${name}`, import.meta.url))));
     const path = host.write(first, Uint8Array.from([...log, ...new Uint8Array(1024)]));
     const before = await end(host);
     assert.match(before.out, new RegExp(`^${term} ${index} ${path} `), before.err);

@@ -1,5 +1,6 @@
 /** The member list, read from a database without etcd. */
 import assert from "node:assert/strict";
+import { gunzipSync } from "node:zlib";
 import { createHash } from "node:crypto";
 import { diskIdShell } from "../../../plugins/etcd/check/disk_identity.ts";
 import { storedMembers } from "../../../plugins/etcd/check/member_list.ts";
@@ -8,11 +9,8 @@ import { etcdSurvey } from "../../../plugins/etcd/recovery/survey.ts";
 import { Host } from "../node/host.ts";
 import { options } from "./options.ts";
 
-async function recorded(name: string): Promise<Uint8Array> {
-  const packed = await Deno.readFile(new URL(`snapshots/${name}.gz`, import.meta.url));
-  const whole = new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"));
-  return new Uint8Array(await new Response(whole).arrayBuffer());
-}
+const recorded = async (name: string): Promise<Uint8Array> =>
+  new Uint8Array(gunzipSync(await Deno.readFile(new URL(`snapshots/${name}.gz`, import.meta.url))));
 async function membersIn(database: Uint8Array) {
   await using host = new Host();
   host.write("data/member/snap/db", database);

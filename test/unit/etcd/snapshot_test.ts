@@ -1,5 +1,6 @@
 /** Snapshots that etcd made, read without etcd. */
 import assert from "node:assert/strict";
+import { gunzipSync } from "node:zlib";
 import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { readSnapshot } from "../../../plugins/etcd/recovery/snapshot.ts";
@@ -12,11 +13,8 @@ const fileOf = (bytes: Uint8Array): SnapshotBytes => ({
   read: (at, length) => Promise.resolve(bytes.slice(at, at + length)),
   sha256: (length) => Promise.resolve(hashOf(bytes.subarray(0, length))),
 });
-async function recorded(name: string): Promise<Uint8Array> {
-  const packed = await Deno.readFile(new URL(`snapshots/${name}.gz`, import.meta.url));
-  const whole = new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"));
-  return new Uint8Array(await new Response(whole).arrayBuffer());
-}
+const recorded = async (name: string): Promise<Uint8Array> =>
+  new Uint8Array(gunzipSync(await Deno.readFile(new URL(`snapshots/${name}.gz`, import.meta.url))));
 const names = ["3.4.23-empty", "3.4.23-151", "3.5.30-71", "3.6.17-41", "3.7.4-41"] as const;
 const [empty, older, newer, of36, of37] = await Promise.all(names.map(recorded));
 assert.ok(empty && older && newer && of36 && of37);

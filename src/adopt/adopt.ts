@@ -262,7 +262,7 @@ async function lookAtOthers(
   }
   const asked = rest.map((member, i) => {
     const host = addresses[i] ?? "";
-    return { name: `${nameOf(member)} at ${host}`, place: { host, user: undefined, port }, member };
+    return { name: `${nameOf(member)} at ${host}`, place: { host, user: undefined, port } };
   });
   const looked = (await look(fleet, [probeOf(plugin)], login, asked))
     .map((host) => saidTo(plugin.name, host));
@@ -272,7 +272,7 @@ async function lookAtOthers(
     return { kind: "unreached", remarks };
   }
   return looked.flatMap((host, i) => {
-    const member = asked[i]?.member;
+    const member = rest[i];
     return member === undefined ? [] : [{ ...host, member }];
   });
 }

@@ -52,15 +52,8 @@ export function waysOf(
     port: h.place.port,
     comment: commentOf(h),
   }));
-  const { name } = plugin;
-  const config = {
-    from: from.map((f) => f.text),
-    login,
-    nodes,
-    service: serviceName(name, wishes),
-    plugin: name,
-    remarks,
-  };
+  const service = serviceName(plugin.name, wishes);
+  const config = { from: from.map((f) => f.text), login, nodes, service, plugin: plugin.name, remarks };
   return {
     texts: options.map((way, i) =>
       adoptedText({

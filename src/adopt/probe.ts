@@ -50,15 +50,12 @@ export async function look(
   if (hosts.length === 0) return [];
   const fleet = open(hosts.map(({ name, place }) => {
     const who = place.user ?? user;
-    return {
-      name,
-      host: place.host,
-      ssh: {
-        ...(who === undefined ? {} : { user: who }),
-        ...(place.port === undefined ? {} : { port: place.port }),
-        ...(become === undefined ? {} : { become }),
-      },
+    const ssh = {
+      ...(who === undefined ? {} : { user: who }),
+      ...(place.port === undefined ? {} : { port: place.port }),
+      ...(become === undefined ? {} : { become }),
     };
+    return { name, host: place.host, ssh };
   }));
   try {
     return await Promise.all(hosts.map(async ({ name, place }): Promise<Probed> => {

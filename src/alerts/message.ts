@@ -124,6 +124,7 @@ function sentencesOf(
   // The margin that was observed before a change does not hold if the change stopped halfway.
   const margin = changes.length > done.length && !isWell(account) ? undefined : marginOf(seen);
   const did = titlesOf(done);
+  const completed = did === "" ? undefined : `Completed before: ${did}.`;
   const adviceOf = (r: Refusal): string =>
     remedyOf(r, done.some(isRecovery)) ?? `Fix: ${inOneLine(r.unblock)}.`;
   const last = changes.length > done.length || kind === "failure" ? changes.at(-1) : undefined;
@@ -134,21 +135,16 @@ function sentencesOf(
     why === undefined ? "" : `: ${why}`
   }.`;
   const fix = failure && `Fix: ${inOneLine(failure.next)}.`;
-  const details = (causes: readonly Refusal[]): readonly string[] => [
+  const details = (causes: readonly Refusal[]): readonly (string | undefined)[] => [
     ...new Set(refusals.map(adviceOf)),
     ...causes.map((r) => `Cause: ${r.evidence}.`),
-    ...(did === "" ? [] : [`Completed before: ${did}.`]),
+    completed,
   ];
   switch (kind) {
     case "change": {
       const pause = refusals.find(isUpgradePause);
       if (pause !== undefined) {
-        return [
-          `${situationOf(pause)}.`,
-          margin,
-          `Next: ${inOneLine(pause.unblock)}.`,
-          did === "" ? undefined : `Completed before: ${did}.`,
-        ];
+        return [`${situationOf(pause)}.`, margin, `Next: ${inOneLine(pause.unblock)}.`, completed];
       }
       return [
         `${isWell(account) ? "completed" : "in progress"}${since === undefined ? "" : ` since ${since}`}: ${
@@ -167,13 +163,7 @@ function sentencesOf(
         ...refusals.map((r) => `Next: ${situationOf(r) ?? r.evidence}. ${adviceOf(r)}`),
       ];
     case "failure":
-      return [
-        failed,
-        margin,
-        fix,
-        ...refusals.map((r) => `Also: ${r.evidence}. ${adviceOf(r)}`),
-        ...(did === "" ? [] : [`Completed before: ${did}.`]),
-      ];
+      return [failed, margin, fix, ...refusals.map((r) => `Also: ${r.evidence}. ${adviceOf(r)}`), completed];
     case "quorumLost":
       return ["the quorum is lost.", ...details(refusals)];
     case "refusal": {

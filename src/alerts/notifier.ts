@@ -70,8 +70,11 @@ const isCommon = ({ message }: Owed): boolean => isOfManager(message.service, me
 /** What these configs ask for, each for its own services; those that name the same file of metrics share it. */
 export function signals(configs: readonly Signalled[], options: SignalOptions): Signals {
   const { dir, host, version, warn, torn, patienceMs = PATIENCE_MS } = options;
-  const locked = (names: readonly string[], work: () => Promise<void>) =>
-    underLocks(dir, names, patienceMs, work);
+  /** One process at a time. Where there can be no lock, or not in time, a message twice is better than none. */
+  async function locked(names: readonly string[], work: () => Promise<void>): Promise<void> {
+    const files = await Promise.all(names.map((name) => lock(join(dir, "locks", name), patienceMs)));
+    await work().finally(() => files.forEach((file) => file?.close()));
+  }
   const accounts = new Map<string, Account>();
   const configured = new Map(
     configs.flatMap(({ alerts, services }) =>
@@ -144,12 +147,8 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
       const [first, ...others] = group;
       if (first === undefined) return [];
       const { owed: { channel, message }, alerts } = first;
-      const trouble = await deliver(
-        channel,
-        alerts,
-        joined([message, ...others.map((one) => one.owed.message)]),
-        dir,
-      );
+      const messages = joined([message, ...others.map((one) => one.owed.message)]);
+      const trouble = await deliver(channel, alerts, messages, dir);
       if (trouble === undefined) return [];
       const names = group.map((one) => one.owed.message.service).join(", ");
       warn(`the ${message.kind} alert of ${names} was not sent: ${trouble}`);
@@ -231,21 +230,6 @@ function begunAfter(
     ...Object.fromEntries(told.map(({ channel, message }) => [channel, message.fingerprint])),
   };
   return Object.keys(all).length === 0 ? {} : { begun: all };
-}
-
-/** One process at a time. Where there can be no lock, or not in time, a message twice is better than none. */
-async function underLocks(
-  dir: string,
-  names: readonly string[],
-  patienceMs: number,
-  work: () => Promise<void>,
-): Promise<void> {
-  const files = await Promise.all(names.map((name) => lock(join(dir, "locks", name), patienceMs)));
-  try {
-    await work();
-  } finally {
-    for (const file of files) file?.close();
-  }
 }
 
 async function lock(path: string, patienceMs: number): Promise<Deno.FsFile | undefined> {

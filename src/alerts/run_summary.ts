@@ -51,17 +51,8 @@ export function add(before: Account | undefined, event: Event): Account {
   switch (event.event) {
     case "observed": {
       const { state, quorum, manageable = {}, troubles = [], maintenance, expiries } = event;
-      return {
-        ...now,
-        seen: {
-          state,
-          quorum,
-          manageable,
-          troubles,
-          ...(maintenance && { maintenance }),
-          ...(expiries && { expiries }),
-        },
-      };
+      const optional = { ...(maintenance && { maintenance }), ...(expiries && { expiries }) };
+      return { ...now, seen: { state, quorum, manageable, troubles, ...optional } };
     }
     case "changeStarted":
       return { ...now, changes: [...now.changes, { case: event.case, subject: event.subject }] };

@@ -60,22 +60,19 @@ const forSlack = (text: string): string =>
 const forMattermost = (text: string): string => text.replaceAll(/(?<!\w)@|<(?=[!@])/g, "$&\u200b");
 
 const ALERTS = ["QuorateQuorumLost", "QuorateProblem"] as const;
-const nameOf = ({ kind }: Message): string =>
-  kind === "quorumLost"
-    ? "QuorateQuorumLost"
-    : kind === "change"
-    ? "QuorateChange"
-    : kind === "test"
-    ? "QuorateTest"
-    : "QuorateProblem";
+const NAMES: Readonly<Partial<Record<Message["kind"], string>>> = {
+  quorumLost: "QuorateQuorumLost",
+  change: "QuorateChange",
+  test: "QuorateTest",
+};
 
 /** The alerts that a message resolves. */
 const resolvedBy = ({ kind, remaining }: Message): readonly string[] =>
   kind !== "recovery" ? [] : remaining === undefined ? ALERTS : ["QuorateQuorumLost"];
 
 /** The alerts that a message fires. A host that went down with the quorum has no alert of its own until the quorum returns. */
-const firedBy = (message: Message): readonly string[] =>
-  message.kind !== "recovery" || (message.remaining ?? []).length > 0 ? [nameOf(message)] : [];
+const firedBy = ({ kind, remaining = [] }: Message): readonly string[] =>
+  kind !== "recovery" || remaining.length > 0 ? [NAMES[kind] ?? "QuorateProblem"] : [];
 
 const severityOf = (name: string): string =>
   name === "QuorateQuorumLost" ? "critical" : name === "QuorateProblem" ? "warning" : "info";
@@ -109,10 +106,8 @@ function pagerDutyEvents(url: string, message: Message, routingKey: string): rea
     const more = { severity: severityOf(name), component: service, class: kind };
     return { ...event("trigger", name), client: "Quorate", payload: { ...payload, ...more } };
   });
-  return [...resolvedBy(message).map((name) => event("resolve", name)), ...triggers].map((body) => ({
-    url,
-    body,
-  }));
+  const resolves = resolvedBy(message).map((name) => event("resolve", name));
+  return [...resolves, ...triggers].map((body) => ({ url, body }));
 }
 
 /** Each run renews a firing alert. It outlasts the longest interval of the timer, so that it does not resolve between two runs. */

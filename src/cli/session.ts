@@ -6,7 +6,7 @@
 import type { Composed } from "../manager/compose.ts";
 import { Manager } from "../manager/manager.ts";
 import { type Cli, warningLine } from "./cli.ts";
-import type { Configs } from "./config.ts";
+import type { Configs, Selection } from "./config.ts";
 import { stopSignals } from "./process/signals.ts";
 import { type Reporter, reporter, type RunFlags } from "./reporter.ts";
 import { VERSION } from "./version.ts";
@@ -37,3 +37,12 @@ export const managerOf = (
   { onEvent, warn }: Pick<Reporter, "onEvent" | "warn">,
   { configs, broken }: Omit<Configs, "path"> = { configs: [], broken: 0 },
 ): Manager => new Manager(composed, { dir, version: VERSION, configs, torn: broken > 0, onEvent, warn });
+
+/** Carries out `policy.reboot`. Undefined unless a service asks for it and the run has all services, which may share hosts. */
+export function rebootsOf(
+  { configs, broken, services }: Selection,
+): ((manager: Manager, stop: AbortSignal) => Promise<number>) | undefined {
+  const hasAll = broken === 0 && services.length === configs.flatMap((one) => one.services).length;
+  if (!hasAll || services.every(({ service }) => service.policy.reboot === undefined)) return undefined;
+  return async (manager, stop) => (await import("../manager/reboot_policy.ts")).rebootByPolicy(manager, stop);
+}

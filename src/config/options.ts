@@ -6,36 +6,25 @@
 import { posix } from "node:path";
 import * as v from "valibot";
 import type { Options, OptionSpec, OptionsSpec, OptionValue } from "../playbook/contract/options.ts";
-import { flag, integer, interval, path, text } from "./value_types.ts";
+import { flag, integer, interval, path, setting, text } from "./value_types.ts";
 
 type OptionSchema = v.GenericSchema<unknown, OptionValue>;
 
 /** The schema that reads options by a spec. */
 export function optionsSchema(spec: OptionsSpec): v.GenericSchema<unknown, Options> {
   const entries = Object.entries(spec).map(([name, option]) => {
-    const schema = v.pipe(valueSchema(option), v.description(option.doc));
-    if (option.required === true) return [name, schema];
-    return [
-      name,
-      option.default === undefined ? v.exactOptional(schema) : v.exactOptional(schema, option.default),
-    ];
+    const schema = valueSchema(option), { doc, required, default: fallback } = option;
+    return [name, required === true ? v.pipe(schema, v.description(doc)) : setting(schema, doc, fallback)];
   });
   return v.strictObject(Object.fromEntries(entries), `a map of options: ${Object.keys(spec).join(", ")}`);
 }
 
 /** The options of one node: only those that may differ between nodes, and none of them has a default. */
 export function nodeOptionsSchema(spec: OptionsSpec): v.GenericSchema<unknown, Options> {
-  const entries = Object.entries(spec).filter(([, option]) => mayDiffer(option)).map(([name, option]) =>
-    [
-      name,
-      v.exactOptional(
-        v.pipe(
-          option.kind === "group" ? nodeOptionsSchema(option.options) : valueSchema(option),
-          v.description(option.doc),
-        ),
-      ),
-    ] as const
-  );
+  const entries = Object.entries(spec).filter(([, option]) => mayDiffer(option)).map(([name, option]) => {
+    const schema = option.kind === "group" ? nodeOptionsSchema(option.options) : valueSchema(option);
+    return [name, setting(schema, option.doc)] as const;
+  });
   const names = entries.map(([name]) => name).join(", ") || "none";
   return v.strictObject(
     Object.fromEntries(entries),

@@ -93,13 +93,8 @@ function* claimsOf(spec: OptionsSpec, options: Options, service: string, above: 
       yield* claimsOf(one.options, value, service, [...above, name]);
     } else if (one.exclusive !== undefined && value !== undefined && typeof value !== "object") {
       const [use, text] = [one.exclusive, String(value)];
-      yield {
-        service,
-        option: [...above, name],
-        use,
-        value: text,
-        parents: use === "path" ? parents(text) : [],
-      };
+      const folders = use === "path" ? parents(text) : [];
+      yield { service, option: [...above, name], use, value: text, parents: folders };
     }
   }
 }

@@ -73,14 +73,8 @@ export function readSource(
     const newline = text.slice(from, range[1]).search(/\r?\n/);
     const length = newline < 0 ? range[1] - from : newline;
     const column = from - (starts[line] ?? 0) + 1;
-    return {
-      severity,
-      path,
-      line: line + 1,
-      column,
-      endColumn: length > 0 ? column + length : undefined,
-      ...said,
-    };
+    const endColumn = length > 0 ? column + length : undefined;
+    return { severity, path, line: line + 1, column, endColumn, ...said };
   };
   const fail = (range: Range, said: Said) => ({ problems: [mark("error", range, said)] });
 

@@ -121,21 +121,12 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
         case "observed":
           put({});
           return aloud;
-        case "changeStarted":
-          put({
-            title: changeTitle(e),
-            sinceMs: now,
-            rows: e.steps.map(({ id, title }) => ({
-              id,
-              title,
-              mark: "open",
-              on: "",
-              sinceMs: now,
-              ms: 0,
-              why: "",
-            })),
-          });
+        case "changeStarted": {
+          const open = { mark: "open", on: "", sinceMs: now, ms: 0, why: "" } as const;
+          const rows = e.steps.map(({ id, title }) => ({ id, title, ...open }));
+          put({ title: changeTitle(e), sinceMs: now, rows });
           return [];
+        }
         case "stepStarted":
           mark(e.step.id, { mark: "active", on: e.on, sinceMs: now });
           return aloud;

@@ -9,7 +9,7 @@ import { byUrgency, type Glance, summary } from "./status_many_services.ts";
 import { journalRows } from "./journal_text.ts";
 import { type Line, plainText, type Span } from "./lines.ts";
 import { isWarning } from "./status_warnings.ts";
-import { statusParts, type Table } from "./status_text.ts";
+import { head, statusParts, type Table } from "./status_text.ts";
 
 /** What the page shows. */
 export interface StatusPage {
@@ -34,10 +34,10 @@ const spanHtml = (span: Span): string =>
   typeof span === "string" ? escaped(span) : `<span class="${span[0]}">${escaped(span[1])}</span>`;
 const lineHtml = (line: Line): string => line.map(spanHtml).join("");
 
-function tableHtml([head = [], ...rows]: Table): string {
+function tableHtml([heading = [], ...rows]: Table): string {
   const row = (tag: string, cells: readonly Span[]): string =>
     `<tr>${cells.map((cell) => `<${tag}>${spanHtml(cell)}</${tag}>`).join("")}</tr>\n`;
-  return `<div class="table"><table>\n${row("th", head)}${
+  return `<div class="table"><table>\n${row("th", heading)}${
     rows.map((cells) => row("td", cells)).join("")
   }</table></div>\n`;
 }
@@ -100,12 +100,10 @@ td:not(:last-child) { white-space: nowrap; }
 
 /** Renders the page. Services that need an operator come first, and the newest run. */
 export function statusPage({ services, runs, host, time, facts = [], refreshSeconds }: StatusPage): string {
-  const head = ["TIME", "RUN", "SERVICE", "RESULT", "DURATION", "CHANGES AND CAUSE"].map((
-    name,
-  ): Span => ["dim", name]);
+  const heading = head("TIME", "RUN", "SERVICE", "RESULT", "DURATION", "CHANGES AND CAUSE");
   const timeline = runs.length === 0
     ? "<p>The journal has no run that changed anything or found a problem.</p>\n"
-    : tableHtml([head, ...journalRows(runs).toReversed()]);
+    : tableHtml([heading, ...journalRows(runs).toReversed()]);
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

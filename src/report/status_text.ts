@@ -55,18 +55,7 @@ export function statusParts(looked: Looked, verbose: boolean): StatusParts {
       ...readinessFacts(looked.readiness, verbose),
     ],
     members: [
-      head(
-        "MEMBER",
-        ...(verbose ? ["ID"] : []),
-        "ADDRESS",
-        "ROLE",
-        "HEALTH",
-        "VERSION",
-        "DB/QUOTA",
-        "LAG",
-        "UP",
-        "",
-      ),
+      head("MEMBER", ...(verbose ? ["ID"] : []), "ADDRESS", "ROLE", "HEALTH", "VERSION", ...MEASURES, ""),
       ...members.map((m) => memberRow(m, known, verbose)),
     ],
     nodes: [
@@ -117,8 +106,9 @@ export function statusText(looked: Looked, verbose = false): readonly Line[] {
   ];
 }
 
+const MEASURES = ["DB/QUOTA", "LAG", "UP"];
 const dash: Span = ["dim", "-"];
-const head = (...names: readonly string[]): readonly Span[] => names.map((name) => ["dim", name]);
+export const head = (...names: readonly string[]): readonly Span[] => names.map((name) => ["dim", name]);
 const quorumStyle = { held: "green", lost: "red", "never-formed": "cyan", unknown: "yellow" } as const;
 const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
   healthy: "green",

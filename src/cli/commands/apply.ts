@@ -14,13 +14,12 @@ import { clock, compose, type Composition } from "../../manager/compose.ts";
 import { requireNode, selectServices, withBroken } from "../config.ts";
 import { type ApplyWait, applyWaits, whyBusy } from "../wait_for_other_run.ts";
 import type { Reporter, RunFlags } from "../reporter.ts";
-import { managerOf, openSession } from "../session.ts";
+import { managerOf, openSession, rebootsOf } from "../session.ts";
 import { changeWatch } from "../../state/file_stamp.ts";
 import { atLeastOne, output, services, time, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 import type { Work } from "../../manager/manager.ts";
 import { type Request, toRebuild } from "../../model/request.ts";
-import { rebootsOf } from "../reboot_policy.ts";
 
 type ApplyFlags = RunFlags & {
   /** Milliseconds, as the next. */

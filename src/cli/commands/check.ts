@@ -128,11 +128,9 @@ function report(cli: Cli, flags: GlobalFlags, file: string, { config, service }:
         const made = steps[i];
         const mine = made !== undefined && placeOfStep(made) !== undefined;
         const where = ` on ${step.on === "management" ? "this host" : step.on}`;
+        const line = step.command === undefined ? "" : `  $ ${step.command}`;
         return mine && service.own === undefined
-          ? [["green", `  + ${step.id}`], where, [
-            "cyan",
-            step.command === undefined ? "" : `  $ ${step.command}`,
-          ]]
+          ? [["green", `  + ${step.id}`], where, ["cyan", line]]
           : [`    ${step.id}`, ["dim", where]];
       }),
     ];

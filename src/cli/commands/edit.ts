@@ -20,7 +20,6 @@ import {
   servicesIn,
 } from "../config.ts";
 import { DraftError, draftOf } from "../config_draft.ts";
-import { editorOf, openIn } from "../editor.ts";
 import { withoutSecrets } from "../../config/secrets.ts";
 import { diffLines } from "../../report/diff.ts";
 import { blank } from "../../report/lines.ts";
@@ -65,9 +64,10 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
     say(cli, flags, [[`${why}; ${edited.path} is unchanged, and your text is kept in ${draft.copy}`]]);
     return code;
   };
+  // It may have arguments.
+  const editor = cli.env["VISUAL"] || cli.env["EDITOR"] || "vi";
   // Ctrl-C is the editor's while it runs.
   let inEditor = false;
-  const editor = editorOf(cli);
   const silent = cli.signals.on("SIGINT", () => {
     if (!inEditor) cli.signals.leave(kept("interrupted", EXIT.interrupted));
   });
@@ -131,6 +131,18 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
   } finally {
     silent();
   }
+}
+
+/** Opens a file in the editor, on this terminal. The exit code is the editor's; 127 says that there is none. */
+async function openIn(editor: string, file: string): Promise<number> {
+  // The executable may start nothing but ssh and timeout; with 0 the latter sets no limit.
+  const { code } = await new Deno.Command("timeout", {
+    args: ["--foreground", "0", "sh", "-c", `${editor} "$1"`, "sh", file],
+    stdin: "inherit",
+    stdout: "inherit",
+    stderr: "inherit",
+  }).spawn().status;
+  return code;
 }
 
 type Answer = "place" | "again" | "leave";

@@ -95,23 +95,22 @@ function report(cli: Cli, flags: ForgetFlags, service: string, end: Forgotten): 
     say(cli, flags, lines);
     return code;
   };
+  const good = (line: Line): number => {
+    if (!flags.quiet) print(cli, flags, [line]);
+    return EXIT.ok;
+  };
   switch (end.kind) {
     case "forgotten":
-      if (!flags.quiet) {
-        print(cli, flags, [[
-          ["green", `cluster ${id} is forgotten: `],
-          `deleted: ${remainsText(service, end.remains)}`,
-        ]]);
-      }
-      return EXIT.ok;
-    case "nothing":
-      if (!flags.quiet) {
-        const others = end.others.length === 0
-          ? "no node has a latch"
-          : `latches are of ${end.others.join(", ")}`;
-        print(cli, flags, [[`there is no record of cluster ${id}: ${others}`]]);
-      }
-      return EXIT.ok;
+      return good([
+        ["green", `cluster ${id} is forgotten: `],
+        `deleted: ${remainsText(service, end.remains)}`,
+      ]);
+    case "nothing": {
+      const others = end.others.length === 0
+        ? "no node has a latch"
+        : `latches are of ${end.others.join(", ")}`;
+      return good([`there is no record of cluster ${id}: ${others}`]);
+    }
     case "refused":
       return bad(
         [[["yellow", `${service}: nothing was deleted`]], ...refusalBlock(end.refusals)],

@@ -95,14 +95,8 @@ async function rebootsIn(
   const { reboot, paused, readOnly } = target.policy;
   if (reboot === undefined || request !== undefined || paused || readOnly !== undefined) return {};
   const { automaticStops } = await import("../../maintenance/automatic_stops.ts");
-  const found = await Promise.all(
-    [...target.desired, ...target.spares ?? []].filter(({ name }) => seen.nodes[name]?.reached).map(async (
-      { name },
-    ) =>
-      (await automaticStops(outside.fleet, name, [], true)).some(({ code }) => code === "rebootPending")
-        ? [name]
-        : []
-    ),
-  );
-  return found.flat().length === 0 ? {} : { reboots: { nodes: found.flat(), window: reboot.window } };
+  const reached = [...target.desired, ...target.spares ?? []].filter(({ name }) => seen.nodes[name]?.reached);
+  const stops = await Promise.all(reached.map(({ name }) => automaticStops(outside.fleet, name, [], true)));
+  const nodes = reached.filter((_, i) => stops[i]?.some(({ code }) => code === "rebootPending"));
+  return nodes.length === 0 ? {} : { reboots: { nodes: nodes.map((n) => n.name), window: reboot.window } };
 }

@@ -20,10 +20,9 @@ import { command, orExitCode } from "../command.ts";
 import { selectServices } from "../config.ts";
 import { output, services, time } from "../flags.ts";
 import type { RunFlags } from "../reporter.ts";
-import { managerOf, openSession } from "../session.ts";
+import { managerOf, openSession, rebootsOf } from "../session.ts";
 import { VERSION } from "../version.ts";
 import { metricsText, samplesIn } from "../../alerts/metrics.ts";
-import { rebootsOf } from "../reboot_policy.ts";
 import { glanceAt, renderStatusPage } from "../status_facts.ts";
 
 type WatchFlags = RunFlags & { readonly every?: number; readonly listen?: Address };

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { answerOn } from "../engine/facts/command_probe.ts";
 import { viewOf } from "../engine/facts/view.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { PlannedStep, ServicePlan } from "../model/plan.ts";
@@ -14,7 +13,7 @@ import { chooseSource } from "./choose_follower.ts";
 /** Makes the same checks as a backup. Takes no lock, and does not contact the copy targets. */
 export async function planBackup(run: ServiceRun, backups: Backups): Promise<ServicePlan> {
   const { service, target } = run;
-  const choice = await chooseSource(run, backups, viewOf(run, answerOn(run)));
+  const choice = await chooseSource(run, backups, viewOf(run));
   const plan = { name: service.name, plugin: service.plugin, seen: choice.seen, changes: [], refusals: [] };
   if ("refusal" in choice) return { ...plan, case: "refused", refusals: [choice.refusal] };
   const change = { ...choice.change, why: "an operator asked for it" };

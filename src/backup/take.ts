@@ -5,7 +5,6 @@
  *
  * @module
  */
-import { answerOn } from "../engine/facts/command_probe.ts";
 import { viewOf } from "../engine/facts/view.ts";
 import { nodeLocksOnly } from "../engine/lease.ts";
 import { type Locks, nodeLocks } from "../engine/node_locks.ts";
@@ -55,7 +54,7 @@ export async function takeBackup(
     report(h);
   };
 
-  const view = viewOf(run, answerOn(run)), choice = await chooseSource(run, backups, view);
+  const view = viewOf(run), choice = await chooseSource(run, backups, view);
   if (choice.warning !== undefined) emit({ event: "warned", text: choice.warning });
   if ("refusal" in choice) return unsuccessful({ kind: "refused", refusal: choice.refusal }, emit);
 

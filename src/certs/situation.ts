@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { answerOn } from "../engine/facts/command_probe.ts";
 import { type View, viewOf } from "../engine/facts/view.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { memberText, type Observation } from "../model/observation.ts";
@@ -83,7 +82,7 @@ export function viewWithFiles(run: ServiceRun): View {
     return certificates && renderCommand(listFiles(certificates, name, unit), () => "''");
   };
   const tasks = [{ name: CERTIFICATES, everyMs: Infinity, check, due: () => undefined, steps: () => [] }];
-  return viewOf({ ...run, service: { ...service, tasks } }, answerOn(run));
+  return viewOf({ ...run, service: { ...service, tasks } });
 }
 
 export const observe = (run: ServiceRun): Promise<Observation> => viewWithFiles(run).observe();

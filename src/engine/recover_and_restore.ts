@@ -10,7 +10,7 @@
  */
 import { type Change, type KeptSnapshot, subjectOf } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
-import type { Observation } from "../model/observation.ts";
+import { type Observation, stepContext } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import { plain, type Refusal } from "../model/refusal.ts";
 import { planChange } from "../plan/steps.ts";
@@ -19,7 +19,6 @@ import { badOrder } from "../rules/order.ts";
 import { servesNow } from "../rules/recovery/s19_split_brain.ts";
 import type { Recovery } from "../rules/recovery/s19_recover_newest_disk.ts";
 import type { Restore } from "../rules/recovery/s19_restore.ts";
-import { answerOn } from "./facts/command_probe.ts";
 import { loopOver } from "./apply.ts";
 import { cannotRecord } from "./run_memory.ts";
 import { type Applied, begin, type End, type Held } from "./run_lock.ts";
@@ -127,7 +126,7 @@ export async function proposeRecovery(
   run: ServiceRun,
   how: RecoveryMethod,
 ): Promise<Proposal | readonly Refusal[]> {
-  const view = viewOf(run, answerOn(run));
+  const view = viewOf(run);
   return await propose(run, how, view, "<token>");
 }
 
@@ -168,17 +167,11 @@ async function survey(
 ): Promise<Readonly<Record<string, Surveyed>>> {
   const reached = target.nodes.filter((n) => seen.nodes[n.name]?.reached === true);
   const silent = target.nodes.filter((n) => !reached.includes(n));
-  const said = await Promise.all(
-    reached.map(async (n) => [n.name, await outside.checks.survey(service, n, silent)] as const),
+  const unasked = { log: "unknown", why: "it could not be asked", answering: [], ready: "unknown" } as const;
+  const said = reached.map(async (n) =>
+    [n.name, await outside.checks.survey(service, n, silent) ?? unasked] as const
   );
-  return Object.fromEntries(
-    said.map((
-      [name, one],
-    ) => [
-      name,
-      one ?? { log: "unknown" as const, why: "it could not be asked", answering: [], ready: "unknown" },
-    ]),
-  );
+  return Object.fromEntries(await Promise.all(said));
 }
 
 const isRefused = (found: Begins | Proposal | readonly Refusal[]): found is readonly Refusal[] =>
@@ -197,7 +190,7 @@ class Beginning {
     const { outside } = this.service;
     const unwritten = this.held.unwritten ?? await outside.store.trouble();
     if (unwritten !== undefined) return this.#refused([cannotRecord(unwritten)]);
-    const view = viewOf(this.service, answerOn(this.service));
+    const view = viewOf(this.service);
     const token = outside.token();
     const first = await propose(this.service, this.how, view, token);
     if (isRefused(first)) return this.#refused(first);
@@ -291,12 +284,7 @@ class Beginning {
     judgedNow: () => Promise<Proposal | readonly Refusal[]>,
   ): Promise<End | undefined> {
     const { service, target } = this.service;
-    const steps = service.steps(change, {
-      seen,
-      desired: target.desired,
-      backup: target.policy.backup !== false,
-      joinTimeoutMs: target.policy.joinTimeoutMs,
-    });
+    const steps = service.steps(change, stepContext(target, seen));
     const bad = badOrder(steps, false);
     if (bad !== undefined) return this.#refused([bad]);
     const reportDone = reportStart({ run: this.service, emit: this.emit }, {

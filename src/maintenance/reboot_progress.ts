@@ -5,6 +5,9 @@
  */
 import { join } from "node:path";
 import * as v from "valibot";
+import type { ServiceRun } from "../engine/outside.ts";
+import type { Happening } from "../model/event.ts";
+import type { Refusal } from "../model/refusal.ts";
 import { writeAside } from "../state/atomic_write.ts";
 import { reasonOf, StateError } from "../state/state_error.ts";
 import { fileStore } from "../state/store.ts";
@@ -40,7 +43,7 @@ export interface ProgressFile {
 export const BY_POLICY = "reboot-by-policy.json";
 
 /** Undefined if the text is damaged. */
-export function progressIn(text: string): Progress | undefined {
+function progressIn(text: string): Progress | undefined {
   try {
     return v.parse(schema, JSON.parse(text));
   } catch {
@@ -79,3 +82,32 @@ export function progressFile(dir: string, name = "reboot.json"): ProgressFile {
 /** One process at a time works on the lists; undefined while another does. No service has this name. */
 export const progressLock = (dir: string): Promise<AsyncDisposable | undefined> =>
   fileStore(dir, "_reboot").lock();
+
+/** Adds each reboot that `policy.reboot` could not carry out to the problems of a check, which keeps an incident open. */
+export function withRebootProblems(
+  dir: string,
+  { target }: Pick<ServiceRun, "target">,
+  happening: Happening,
+): Happening {
+  if (happening.event !== "observed" || target.policy.reboot === undefined) return happening;
+  const problems = Object.entries(progressAt(dir)?.delayed ?? {}).flatMap((
+    [node, { problem }],
+  ): readonly Refusal[] =>
+    problem?.service !== target.service ? [] : [{
+      rule: "node",
+      evidence: `${node} needs a reboot, but policy.reboot has not rebooted it: ${problem.evidence}`,
+      unblock: problem.unblock,
+      reason: { kind: "stepForbids", step: `reboot:${node}` },
+    }]
+  );
+  return { ...happening, troubles: [...happening.troubles ?? [], ...problems] };
+}
+
+function progressAt(dir: string): Progress | undefined {
+  try {
+    return progressIn(Deno.readTextFileSync(join(dir, BY_POLICY)));
+  } catch {
+    // The next call of the policy reports a file that cannot be read.
+    return undefined;
+  }
+}

@@ -9,7 +9,7 @@ import { whyStopped } from "../engine/steps/step_context.ts";
 import type { Event, Happening } from "../model/event.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Request } from "../model/request.ts";
-import { withRebootProblems } from "../maintenance/reboot_problems.ts";
+import { withRebootProblems } from "../maintenance/reboot_progress.ts";
 import { changeWatch } from "../state/file_stamp.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
 import { messageOf, StateError } from "../state/state_error.ts";

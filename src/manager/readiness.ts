@@ -5,7 +5,6 @@
  * @module
  */
 import { createHash } from "node:crypto";
-import { answerOn } from "../engine/facts/command_probe.ts";
 import type { Checks } from "../engine/facts/node_checks.ts";
 import { viewOf } from "../engine/facts/view.ts";
 import type { Happening } from "../model/event.ts";
@@ -73,7 +72,7 @@ async function refresh(
     import("../readiness/readiness.ts"),
     import("../readiness/problems.ts"),
   ]);
-  const readiness = await checkReadiness(run, await viewOf(run, answerOn(run)).observe());
+  const readiness = await checkReadiness(run, await viewOf(run).observe());
   if (readiness === undefined) return [];
   const known = new Set(problemTexts(last).map(({ key }) => key));
   const warnings = problemTexts(readiness).filter(({ key, result }) => result === "fails" && !known.has(key))

@@ -6,7 +6,7 @@
  */
 import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
-import type { Observation, Target } from "../model/observation.ts";
+import { type Observation, stepContext, type Target } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import { lateValue, resolveWhere } from "../playbook/dsl/late_values.ts";
 import { type Acting, titleOf, transferText, withInputText } from "../playbook/dsl/step.ts";
@@ -34,12 +34,7 @@ export function planChange(
   change: Change,
   exact: boolean,
 ): { readonly planned: PlannedChange; readonly after: Observation; readonly started: readonly HostNode[] } {
-  const steps = stepsFor(service, target, change, {
-    seen,
-    desired: target.desired,
-    backup: target.policy.backup !== false,
-    joinTimeoutMs: target.policy.joinTimeoutMs,
-  });
+  const steps = stepsFor(service, target, change, stepContext(target, seen));
   let now = seen;
   const started = new Set<string>();
   const planned = inRunOrder(steps, change, seen).map((step): PlannedStep => {

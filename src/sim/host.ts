@@ -4,7 +4,7 @@
  * @module
  */
 import type { DataPlace, HostNode } from "../model/node.ts";
-import type { Deeds } from "./checks/invariants.ts";
+import type { RunHistory } from "./checks/invariants.ts";
 import type { Disk, Entry, Peer } from "./peer.ts";
 
 /** A file system that a data directory can lie on. */
@@ -108,7 +108,7 @@ export class Host {
   boots = 0;
   /** Counts starts and stops: what was begun before the last of them is void. */
   turn = 0;
-  lock: { readonly holder: string; readonly by: Deeds } | undefined;
+  lock: { readonly holder: string; readonly by: RunHistory } | undefined;
 
   constructor(readonly node: HostNode, fsUuid: string) {
     this.name = node.name;

@@ -18,7 +18,7 @@ import { factsOf, peersOf, surveyOf } from "./facts.ts";
 import { judgeSnapshot } from "./checks/hazards.ts";
 import type { Host } from "./host.ts";
 import { hashOf, pathsIn } from "./inspections.ts";
-import { begins, completes, Deeds } from "./checks/invariants.ts";
+import { begins, completes, RunHistory } from "./checks/invariants.ts";
 import type { Random } from "./random.ts";
 import { exited, SimSession, unreachable } from "./session.ts";
 import type { World } from "./world.ts";
@@ -48,7 +48,7 @@ export class Manager {
 
 /** One process on a management host: one run. */
 export class Run {
-  readonly deeds: Deeds;
+  readonly history: RunHistory;
   dead = false;
   #moves = 0;
   readonly #sessions = new Set<SimSession>();
@@ -66,8 +66,8 @@ export class Run {
     /** Whether this run's config, or what is recorded or was left there, gives it a reason to act on a host. */
     readonly mayTouch: (host: Host) => boolean,
   ) {
-    this.deeds = new Deeds(`${manager.name}:${id}`, target);
-    this.deeds.storedAt = manager.stored?.at ?? -Infinity;
+    this.history = new RunHistory(`${manager.name}:${id}`, target);
+    this.history.storedAt = manager.stored?.at ?? -Infinity;
   }
 
   readonly #died = Promise.withResolvers<undefined>();
@@ -87,8 +87,8 @@ export class Run {
 
   /** Judges and traces an event of this run. */
   follow(h: Happening): void {
-    if (h.event === "changeStarted") begins(this.world, this.deeds, h.case as Case, h.subject);
-    if (h.event === "changeDone") completes(this.world, this.deeds);
+    if (h.event === "changeStarted") begins(this.world, this.history, h.case as Case, h.subject);
+    if (h.event === "changeDone") completes(this.world, this.history);
     const line = told(h);
     if (line !== undefined) this.world.tell(this.manager.name, line);
   }
@@ -148,7 +148,7 @@ export class Run {
           sha256: () => EMPTY_SHA256,
           keep: () => {
             manager.stored = {
-              at: this.deeds.storedAt = world.time.now,
+              at: this.history.storedAt = world.time.now,
               wallMs: manager.clockMs + world.time.now,
             };
             return Promise.resolve();
@@ -225,7 +225,7 @@ export class Run {
     }
     await world.time.sleep(this.random.int(30, 90));
     const facts = factsOf(world, host);
-    this.deeds.lookedAt = world.time.now;
+    this.history.lookedAt = world.time.now;
     // Without a majority the question waits to its deadline.
     if (facts.view?.linearizable === "unknown" && facts.view.local !== "no") await world.time.sleep(2_000);
     const lost = this.#unlucky();
@@ -238,7 +238,7 @@ export class Run {
   }
 
   #misses(host: string): void {
-    this.deeds.missed.set(host, this.world.time.now);
+    this.history.missed.set(host, this.world.time.now);
   }
 
   /** Whether a question reaches a host, and its answer comes back. */
@@ -298,9 +298,9 @@ export class Run {
     if (kept === undefined) return exited(1, "", "No such file or directory");
     const arrives = world.linked(this.manager.name, host.name) && !this.#unlucky();
     if (arrives) {
-      this.deeds.snapshot = true;
+      this.history.snapshot = true;
       world.snapshots.push(kept);
-      judgeSnapshot(world, this.deeds, host);
+      judgeSnapshot(world, this.history, host);
     }
     return arrives ? exited(0) : { kind: "lost", detail: "the connection went away" };
   }

@@ -7,7 +7,7 @@
  */
 import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
 import type { Host } from "./host.ts";
-import type { Deeds } from "./checks/invariants.ts";
+import type { RunHistory } from "./checks/invariants.ts";
 import type { Disk, Entry, Peer } from "./peer.ts";
 import type { Program } from "./shell.ts";
 import type { World } from "./world.ts";
@@ -155,7 +155,7 @@ export abstract class Cluster<P extends Peer = Peer> {
     return h.files.get(path);
   }
   /** Its own programs and shell functions; `by`: the run that calls them. */
-  abstract commands(h: Host, by: Deeds): Commands;
+  abstract commands(h: Host, by: RunHistory): Commands;
 
   // ---- other hands -------------------------------------------------------------------------------------------------
 

@@ -249,11 +249,11 @@ class Played {
     const target: Target = { ...rest, desired, ...spares.length > 0 && { spares }, ...wanted, policy };
     const named = [...desired, ...spares];
     const run = new Run(world, manager, random, `${id}`, target, (h) => this.#mayTouch(h, named));
-    const { deeds } = run;
-    deeds.hadSpares = configured.length > 0;
+    const { history } = run;
+    history.hadSpares = configured.length > 0;
     if (args !== APPLY) world.tell(manager.name, `quorate ${args.join(" ")}`);
-    if (args[0] === "rebuild") deeds.rebuilds = args[2];
-    deeds.gone = valuesOf(args, "--gone");
+    if (args[0] === "rebuild") history.rebuilds = args[2];
+    history.gone = valuesOf(args, "--gone");
     if (faulty) {
       run.lossPerMille = random.pick([0, 0, 20, 100]) ?? 0;
       if (random.percent(30)) run.diesAt = random.int(1, random.percent(50) ? 60 : 600);

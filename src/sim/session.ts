@@ -8,7 +8,7 @@ import type { Effect } from "../playbook/dsl/effect.ts";
 import { programs } from "./commands.ts";
 import { judgeProgress } from "./checks/hazards.ts";
 import type { Host } from "./host.ts";
-import { acts, type Deeds } from "./checks/invariants.ts";
+import { acts, type RunHistory } from "./checks/invariants.ts";
 import type { Run } from "./manager.ts";
 import { runShell } from "./shell.ts";
 
@@ -32,14 +32,14 @@ type RunOptions = Parameters<Session["run"]>[1];
 export class SimSession implements Session {
   readonly node: string;
   readonly holder: string;
-  readonly by: Deeds;
+  readonly by: RunHistory;
   held = true;
   #running = 0;
 
   constructor(readonly run_: Run, readonly host: Host, readonly found: string, readonly hasLock = true) {
     this.node = host.name;
-    this.by = run_.deeds;
-    this.holder = run_.deeds.who;
+    this.by = run_.history;
+    this.holder = run_.history.who;
   }
 
   /** The manager knows nothing more of it; the agent on the node lets go once its script has ended and it has noticed. */

@@ -39,7 +39,7 @@ export class World {
   readonly reversals = new Set<() => void>();
   /** When chance last took away something that votes, gave something back, or touched a manager's way to the hosts. */
   lastFault = -Infinity;
-  lastMend = -Infinity;
+  lastRepair = -Infinity;
   lastCut = -Infinity;
   lastElection = -Infinity;
   /** Learns of each step with an effect when it begins. */

@@ -154,7 +154,7 @@ export class Simulator implements Testbed {
   async end(fault: Fault, host: string): Promise<void> {
     (this.#faults(this.#world.host(host))[fault]?.[1] ?? assert.fail(`${fault} has no end`))();
     this.#world.tell(host, `no longer ${fault}`);
-    this.#world.lastMend = this.#world.time.now;
+    this.#world.lastRepair = this.#world.time.now;
     await this.#rest();
   }
 
@@ -199,8 +199,8 @@ export class Simulator implements Testbed {
       // The command checks this before it calls the engine.
       return { code: 1, events, text: "the plugin cannot recover a service" };
     }
-    process.deeds.rebuilds = toRebuild(run.request);
-    process.deeds.gone = valuesOf(args, "--gone");
+    process.history.rebuilds = toRebuild(run.request);
+    process.history.gone = valuesOf(args, "--gone");
     const emit = (h: Happening): void => {
       events.push(h);
       process.follow(h);

@@ -1,7 +1,7 @@
 /** What differs between versions of etcd, as the simulated members show it: each row is a fact of ../../src/sim/etcd/versions.ts. */
 import assert from "node:assert/strict";
 import { Etcd } from "../../src/sim/etcd/cluster.ts";
-import { Deeds } from "../../src/sim/checks/invariants.ts";
+import { RunHistory } from "../../src/sim/checks/invariants.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { Said } from "../../src/sim/shell.ts";
 import { World } from "../../src/sim/world.ts";
@@ -27,7 +27,7 @@ class Cluster {
   async ctl(through: string, ...words: readonly string[]): Promise<Said> {
     const { world: w, etcd } = this;
     const { node } = w.host(through);
-    const by = new Deeds("test", etcdOnFive().target);
+    const by = new RunHistory("test", etcdOnFive().target);
     const said: { it?: Said } = {};
     const run = etcd.commands(w.host(through), by).etcdctl;
     Promise.resolve(run?.(["etcdctl", `--endpoints=${w.model.clientUrl(node)}`, ...words], new Map())).then(

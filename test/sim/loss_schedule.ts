@@ -191,7 +191,7 @@ class Played {
       await world.settle(random.int(0, 800));
     }
     behind.forEach((h) => isolate(world, h, false));
-    world.lastFault = world.lastMend = world.time.now;
+    world.lastFault = world.lastRepair = world.time.now;
   }
 
   #off(h: Host): void {
@@ -201,7 +201,7 @@ class Played {
   #comesBack(h: Host): void {
     if (h.up) return;
     this.world.tell(h.name, "comes back with its disk");
-    this.world.lastMend = this.world.time.now;
+    this.world.lastRepair = this.world.time.now;
     switchOn(this.world, h.name);
   }
 

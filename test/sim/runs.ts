@@ -24,7 +24,7 @@ export async function applyIn(
   { service, target, request }: Omit<ServiceRun, "outside">,
   onEvent?: (h: Happening) => void,
 ): Promise<Outcome | "killed"> {
-  run.deeds.rebuilds = toRebuild(request);
+  run.history.rebuilds = toRebuild(request);
   const emit = (h: Happening): void => {
     run.follow(h);
     onEvent?.(h);

@@ -41,7 +41,7 @@ export async function playSpares(subject: Subject, seed: number) {
       if (h.event === "changeStarted") judge(h.case, h.subject);
       if (h.event === "stepSkipped" && h.step.id === "snapshot") {
         reused++;
-        if (run.deeds.storedAt < Math.max(...died.values())) {
+        if (run.history.storedAt < Math.max(...died.values())) {
           world.violate("a reused snapshot is newer than the death of the member", h.why);
         }
       }

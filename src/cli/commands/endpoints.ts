@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { answerOn } from "../../engine/facts/command_probe.ts";
 import { viewOf } from "../../engine/facts/view.ts";
 import { type EndpointFormat, endpointFormats, endpointsText, noEndpoints } from "../../model/endpoints.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
@@ -25,7 +24,7 @@ async function endpoints(cli: Cli, flags: EndpointsFlags, name: string): Promise
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const [run] = composed.runs();
   if (run === undefined) throw new TypeError(`${name} was not bound`);
-  const seen = await viewOf(run, answerOn(run)).observe();
+  const seen = await viewOf(run).observe();
   const addressOf = (node: string) => run.target.nodes.find((n) => n.name === node)?.address;
   const isTrusted = seen.state === "held" && seen.conflicts.length === 0;
   const text = isTrusted ? endpointsText(name, seen.members, flags.output, addressOf) : undefined;

@@ -13,11 +13,12 @@ import type { Tri } from "../../model/tri.ts";
 import type { Inspection } from "../../observe/observe.ts";
 import { type CommandProbe, commandsOf, evaluate } from "../../playbook/dsl/evaluate.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
+import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { truthful } from "../../rules/s02_member_list.ts";
-import { answerOn } from "./command_probe.ts";
 import type { AppliedEffect, FactCache } from "./fact_cache.ts";
 import { Looks } from "./refresh.ts";
 import type { ServiceRun } from "../outside.ts";
+import { filledIn, script } from "../steps/step_context.ts";
 import { Seen } from "./current_observation.ts";
 import { type Whom, whomToAsk } from "./refresh_scope.ts";
 
@@ -33,13 +34,14 @@ const AT_ONCE_MS = 100;
  */
 const UNKNOWN_PATIENCE_MS = 8_000;
 const UNKNOWN_LOOKS = 3;
+const ANSWER_TIMEOUT_MS = 15_000;
 const POLL_MS = 100;
 const POLL_GROWTH = 1.3;
 const LONGEST_POLL_MS = 1_000;
 /** So old may be what was seen on a host that has no part in anything, while the quorum is held. */
 const BYSTANDER_MS = 60_000;
 
-export const viewOf = (run: ServiceRun, answer = answerOn(run)): View => new View(run, answer);
+export const viewOf = (run: ServiceRun): View => new View(run);
 
 export class View {
   readonly #seen: Seen;
@@ -48,7 +50,7 @@ export class View {
   #concerned: readonly string[] = [];
   #looked = false;
 
-  constructor(readonly run: ServiceRun, readonly answer: ReturnType<typeof answerOn>) {
+  constructor(readonly run: ServiceRun) {
     this.#seen = new Seen(run);
     this.#cache = this.#seen.ledger;
     this.#looks = new Looks(run, this.#seen);
@@ -211,7 +213,7 @@ export class View {
 
   async #judge(probe: Probe, seen: Observation): Promise<Tri> {
     const answers = new Map<CommandProbe, Tri>();
-    for (const c of commandsOf(probe)) answers.set(c, await this.answer(c, seen));
+    for (const c of commandsOf(probe)) answers.set(c, await answerTo(c, seen, this.run));
     return evaluate(probe, seen, answers);
   }
 
@@ -255,3 +257,15 @@ export class View {
 
 const holdsSomething = (f: NodeFacts): boolean =>
   f.reached && (f.process !== "no" || f.data.state !== "empty");
+
+/** Runs the command of a probe. Exit code 0 is yes, 1 is no; anything else, a time-out and a lost connection are unknown (S24). */
+async function answerTo(probe: CommandProbe, seen: Observation, run: ServiceRun): Promise<Tri> {
+  const on = resolveWhere(probe.on, seen);
+  const text = filledIn(probe.command, seen, run);
+  if (on === undefined || text === undefined) return "unknown";
+  const { outside } = run;
+  const reply = on === "management"
+    ? await outside.here(text, { timeoutMs: ANSWER_TIMEOUT_MS })
+    : await outside.fleet.run(on, script(text, run, on), { timeoutMs: ANSWER_TIMEOUT_MS });
+  return reply.kind !== "exited" ? "unknown" : reply.code === 0 ? "yes" : reply.code === 1 ? "no" : "unknown";
+}

@@ -8,11 +8,11 @@ import { subjectOf } from "../../model/change.ts";
 import type { Happening } from "../../model/event.ts";
 import type { Fleet, Reply, Session } from "../../model/fleet.ts";
 import type { HostNode } from "../../model/node.ts";
+import { stepContext } from "../../model/observation.ts";
 import type { HostWork } from "../../model/request.ts";
 import { hostChange, stepsFor } from "../../plan/requests.ts";
 import { badOrder } from "../../rules/order.ts";
 import { needsLocks, notInMaintenance } from "../../rules/quorum/s06_maintenance.ts";
-import { answerOn } from "../facts/command_probe.ts";
 import { viewOf } from "../facts/view.ts";
 import { nodeLocksOnly } from "../lease.ts";
 import { type Locks, nodeLocks } from "../node_locks.ts";
@@ -31,14 +31,9 @@ export async function runHostWork(
   emit: (h: Happening) => void,
   stop: AbortSignal,
 ): Promise<HostWorkEnd> {
-  const { service, target } = run, view = viewOf(run, answerOn(run)), seen = await view.observe(true);
+  const { service, target } = run, view = viewOf(run), seen = await view.observe(true);
   const change = hostChange(seen, node, work);
-  const context = {
-    seen,
-    desired: target.desired,
-    backup: false,
-    joinTimeoutMs: target.policy.joinTimeoutMs,
-  };
+  const context = { ...stepContext(target, seen), backup: false };
   const all = stepsFor(service, target, change, context);
   const at = all.findIndex(({ effect }) => effect.does === "maintains");
   const steps = isLast || at < 0 ? all : all.slice(0, at);

@@ -7,7 +7,7 @@
 import type { RecordedMember } from "../../model/node.ts";
 import { delayed, failed, ok, pairs, stage, startNew, tried } from "../commands.ts";
 import type { Host } from "../host.ts";
-import { type Deeds, judgeMemberChange } from "../checks/invariants.ts";
+import { judgeMemberChange, type RunHistory } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
 import type { Entry } from "../peer.ts";
 import type { Said } from "../shell.ts";
@@ -25,7 +25,7 @@ const COMMAND_MS = 8_000;
 export const stamp = ({ world: { time } }: Ceph): string =>
   new Date(1_700_000_000_000 + time.now).toISOString().replaceAll(/\D/g, "").slice(0, 14);
 
-export function commandsOf(ceph: Ceph, h: Host, by: Deeds): Commands {
+export function commandsOf(ceph: Ceph, h: Host, by: RunHistory): Commands {
   const { world: w } = ceph;
   const soon = delayed(w);
   /** A store that has never been in a quorum is thrown away: nothing was written to it. */
@@ -221,7 +221,7 @@ export async function removeMonitor(
   ceph: Ceph,
   leader: Mon,
   id: string,
-  by: Deeds | undefined,
+  by: RunHistory | undefined,
 ): Promise<Said> {
   const { world: w, paxos } = ceph;
   const { members } = leader;

@@ -6,7 +6,7 @@
  */
 import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
 import { Cluster, type Commands, type Model } from "../model.ts";
 import { type Disk, drawFetchMs, type Entry } from "../peer.ts";
 import type { World } from "../world.ts";
@@ -50,7 +50,7 @@ export class Ceph extends Cluster<Mon> implements Medium {
   readonly ran = new Set<string>();
   readonly removedAt = new Map<string, number>();
   /** The run that did something on a host last, and when; none where a person did. */
-  readonly lastBy = new Map<string, { readonly by: Deeds; readonly at: number }>();
+  readonly lastBy = new Map<string, { readonly by: RunHistory; readonly at: number }>();
   /** The map that a host was given for a store of its own. */
   readonly handed = new Map<string, MonMap>();
   /** First maps, by the text that a mark on a host has; and the map in each copy of a store, by its last write. */
@@ -147,7 +147,7 @@ export class Ceph extends Cluster<Mon> implements Medium {
   details(h: Host): MonitorDetails {
     return detailsOf(this, h);
   }
-  commands(h: Host, by: Deeds): Commands {
+  commands(h: Host, by: RunHistory): Commands {
     this.lastBy.set(h.name, { by, at: this.world.time.now });
     return commandsOf(this, h, by);
   }

@@ -9,7 +9,7 @@
 import type { RecordedMember } from "../../model/node.ts";
 import type { Host } from "../host.ts";
 import { contentOf } from "../inspections.ts";
-import type { Deeds } from "./invariants.ts";
+import type { RunHistory } from "./invariants.ts";
 import { type Gap, votersOf } from "../peer.ts";
 import type { World } from "../world.ts";
 import { NOTICE_MS } from "../time.ts";
@@ -51,10 +51,10 @@ function shareOf(w: World, voters: readonly RecordedMember[], gap: Gap): Share {
 }
 
 /** The true state at the beginning of a change; undefined if members may have been unable to answer a moment ago. */
-export function initialStateOf(w: World, by: Deeds): InitialState | undefined {
+export function initialStateOf(w: World, by: RunHistory): InitialState | undefined {
   const { now } = w.time;
   const record = w.record();
-  if (now - Math.max(w.lastMend, w.lastElection) <= NOTICE_MS) return undefined;
+  if (now - Math.max(w.lastRepair, w.lastElection) <= NOTICE_MS) return undefined;
   const voters = votersOf(record ?? []);
   const answering = [...w.hosts.values()].filter((h) =>
     now - (by.missed.get(h.name) ?? -Infinity) > NOTICE_MS
@@ -72,11 +72,11 @@ export function initialStateOf(w: World, by: Deeds): InitialState | undefined {
 }
 
 /** The initial state of the current change, unless a fault has changed things since. */
-const undisturbed = (w: World, { initial }: Deeds): InitialState | undefined =>
+const undisturbed = (w: World, { initial }: RunHistory): InitialState | undefined =>
   initial !== undefined && w.lastFault < initial.at ? initial : undefined;
 
 /** Called after each command of a change, and at its end. */
-export function judgeProgress(w: World, by: Deeds, what: string): void {
+export function judgeProgress(w: World, by: RunHistory, what: string): void {
   const initial = undisturbed(w, by);
   const record = initial && w.record();
   // A member that is far behind copies the others' data when it starts. It needs no manager for that.
@@ -96,7 +96,7 @@ export function judgeProgress(w: World, by: Deeds, what: string): void {
 }
 
 /** A node has got a vote. A voter that is about to leave may be the cause of the blocked path, and does not count. */
-function judgePaths(w: World, { target }: Deeds, initial: InitialState, joiner: Host): void {
+function judgePaths(w: World, { target }: RunHistory, initial: InitialState, joiner: Host): void {
   if (w.lacks("ports")) return;
   const staying = initial.serving.filter((h) => target.desired.some((n) => n.name === h.name));
   for (const [from, to] of staying.flatMap((h) => [[h, joiner], [joiner, h]] as const)) {
@@ -110,7 +110,7 @@ function judgePaths(w: World, { target }: Deeds, initial: InitialState, joiner: 
 }
 
 /** A snapshot from this host has reached the manager. */
-export function judgeSnapshot(w: World, by: Deeds, h: Host): void {
+export function judgeSnapshot(w: World, by: RunHistory, h: Host): void {
   const initial = undisturbed(w, by);
   for (const gap of initial?.gaps.keys() ?? []) {
     // Only members with the same data show which data is right.

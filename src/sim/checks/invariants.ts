@@ -23,7 +23,7 @@ import { NOTICE_MS } from "../time.ts";
 const RESTART_MS = 300;
 
 /** What one run has done so far. */
-export class Deeds {
+export class RunHistory {
   /** The case of the current change, and the node that replaces a member in it. */
   case: Case | undefined;
   successor: string | undefined;
@@ -75,14 +75,14 @@ const disturbing: readonly Case[] = [
 ];
 
 /** No fault or repair is so recent that a manager could have missed it. */
-export const known = (w: World): boolean => w.time.now - Math.max(w.lastFault, w.lastMend) > NOTICE_MS;
+export const known = (w: World): boolean => w.time.now - Math.max(w.lastFault, w.lastRepair) > NOTICE_MS;
 
 /** S11 applies: another member could lead, and the leader has led for long enough to be known. */
 const mustTransfer = (w: World, had: Quorum): boolean =>
   w.cluster.handsOver && had.healthy > 1 && known(w) && w.time.now - w.lastElection > NOTICE_MS;
 
 /** A run begins a change. Its subject names the nodes; a joining node is the last one. */
-export function begins(w: World, by: Deeds, kind: Case, subject: string): void {
+export function begins(w: World, by: RunHistory, kind: Case, subject: string): void {
   if (w.time.now - by.disturbed < by.target.policy.stabilizeMs) {
     w.violate(
       "the cluster comes to rest between two changes",
@@ -101,7 +101,7 @@ export function begins(w: World, by: Deeds, kind: Case, subject: string): void {
 }
 
 /** A run has completed a change. */
-export function completes(w: World, by: Deeds): void {
+export function completes(w: World, by: RunHistory): void {
   if (by.case !== undefined && disturbing.includes(by.case)) by.disturbed = w.time.now;
   judgeProgress(w, by, `the change ${by.case}`);
   if (by.owesSnapshot && !by.snapshot) {
@@ -115,7 +115,7 @@ export function completes(w: World, by: Deeds): void {
 }
 
 /** A step with an effect starts on a node. */
-export function acts(w: World, by: Deeds, step: string, effect: Effect): void {
+export function acts(w: World, by: RunHistory, step: string, effect: Effect): void {
   if (effect.does === "nothing") return;
   const { paused, readOnly } = by.target.policy;
   if (paused || readOnly !== undefined) w.violate("nothing is changed while it is paused", step);
@@ -153,7 +153,7 @@ export function acts(w: World, by: Deeds, step: string, effect: Effect): void {
 /** `member add`, `remove`, `promote` or `update` changes the record from `before` to `after`. */
 export function judgeMemberChange(
   w: World,
-  by: Deeds,
+  by: RunHistory,
   what: string,
   leader: Peer,
   before: readonly RecordedMember[],
@@ -204,13 +204,18 @@ export function judgeMemberChange(
 }
 
 /** A run gives a node a vote, which makes up for one removal (S9). */
-export function addsVoter(by: Deeds): void {
+export function addsVoter(by: RunHistory): void {
   by.promoted = true;
   by.removed = Math.max(0, by.removed - 1);
 }
 
 /** S18: only a repair may come before its snapshot, and the replacement of a dead member may use a recent one. */
-function judgeWithoutSnapshot(w: World, by: Deeds, what: string, removed: RecordedMember | undefined): void {
+function judgeWithoutSnapshot(
+  w: World,
+  by: RunHistory,
+  what: string,
+  removed: RecordedMember | undefined,
+): void {
   const isRecent = w.time.now - by.storedAt <= 3_600_000 + by.target.policy.deadlineMs;
   if (by.case === "replace" && by.hadSpares && isRecent) return;
   // `judgeRemoval` checks that a member which is repaired as wiped has no data. A join that fails removes its learner.
@@ -254,7 +259,7 @@ function judgeStart(w: World, what: string, h: Host): void {
 
 function judgeRemoval(
   w: World,
-  by: Deeds,
+  by: RunHistory,
   what: string,
   leader: Peer,
   removed: RecordedMember,
@@ -345,7 +350,7 @@ export function restarts(w: World, h: Host): void {
 }
 
 /** A run stops what it has started. A start that is still in progress must not be treated as failed. */
-export function abortsStart(w: World, h: Host, { target }: Deeds): void {
+export function abortsStart(w: World, h: Host, { target }: RunHistory): void {
   const goesOn = h.process && !h.peer?.ready && h.restarts === 0;
   if (goesOn && w.time.now - h.startedAt < target.policy.joinTimeoutMs) {
     w.violate("a member that starts is given its time", `${h.name} is stopped`);
@@ -353,7 +358,7 @@ export function abortsStart(w: World, h: Host, { target }: Deeds): void {
 }
 
 /** A data directory is renamed. */
-export function setsAside(w: World, h: Host, by: Deeds): void {
+export function setsAside(w: World, h: Host, by: RunHistory): void {
   const { disk } = h.volume;
   if (disk === undefined) return;
   const { memberId, realm } = disk;
@@ -379,7 +384,7 @@ export function setsAside(w: World, h: Host, by: Deeds): void {
 }
 
 /** S19: a new cluster is activated. No member serves, every reachable node with data is fenced, and no reachable disk is newer. */
-export function succeeds(w: World, h: Host, { gone }: Deeds): void {
+export function succeeds(w: World, h: Host, { gone }: RunHistory): void {
   const { next } = h;
   const serving = w.leaders()[0];
   if (serving !== undefined) {
@@ -388,7 +393,7 @@ export function succeeds(w: World, h: Host, { gone }: Deeds): void {
   for (const x of w.hosts.values()) {
     const disk = x.volume.disk;
     if (x === h || !x.awake || disk === undefined || disk.pristine || disk.realm === next?.realm) continue;
-    if (!x.fence && w.time.now - w.lastMend > NOTICE_MS) {
+    if (!x.fence && w.time.now - w.lastRepair > NOTICE_MS) {
       w.violate(
         "who could serve beside it is fenced",
         `${x.name} is not, and ${h.name} is made another cluster`,
@@ -397,7 +402,7 @@ export function succeeds(w: World, h: Host, { gone }: Deeds): void {
     const own = h.volume.disk;
     const more = w.restored === undefined && disk.realm === own?.realm && disk.damage === undefined &&
       newer(disk.log, own.log);
-    if (more && !gone.includes(x.name) && w.time.now - w.lastMend > NOTICE_MS) {
+    if (more && !gone.includes(x.name) && w.time.now - w.lastRepair > NOTICE_MS) {
       w.violate("the most advanced disk is taken", `${x.name} goes further than ${h.name}`);
     }
   }

@@ -6,7 +6,7 @@
  */
 import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
 import { type Disk, diskWith, emptyLog, type Peer, votersOf } from "../peer.ts";
 import { idOf } from "../random.ts";
@@ -161,7 +161,7 @@ export class Etcd extends RaftCluster {
   details(h: Host): EtcdDetails {
     return detailsOf(this, h);
   }
-  commands(h: Host, by: Deeds): Commands {
+  commands(h: Host, by: RunHistory): Commands {
     return commandsOf(this, h, by);
   }
   form(nodes: readonly HostNode[]): void {

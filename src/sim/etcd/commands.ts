@@ -16,7 +16,7 @@ import {
   tried,
 } from "../commands.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
 import type { Said } from "../shell.ts";
 import { etcdctl } from "./ctl.ts";
@@ -24,7 +24,7 @@ import type { Etcd } from "./cluster.ts";
 import { successorOf } from "../raft/cluster.ts";
 
 /** `etcdctl`, and the functions of the plugin's shell text. */
-export function commandsOf(etcd: Etcd, h: Host, by: Deeds): Commands {
+export function commandsOf(etcd: Etcd, h: Host, by: RunHistory): Commands {
   const { world: w } = etcd;
   const soon = delayed(w);
   const putBack = async (program: string): Promise<Said> => {

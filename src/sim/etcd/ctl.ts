@@ -6,7 +6,7 @@
  */
 import type { RecordedMember } from "../../model/node.ts";
 import { quorumOf } from "../../model/quorum.ts";
-import type { Deeds } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
 import { type Peer, votersOf } from "../peer.ts";
 import type { Said } from "../shell.ts";
 import type { Etcd } from "./cluster.ts";
@@ -21,7 +21,7 @@ export async function etcdctl(
   from: string,
   endpoints: readonly string[],
   words: readonly string[],
-  by: Deeds | undefined,
+  by: RunHistory | undefined,
 ): Promise<Said> {
   const { world: w, consensus: raft } = etcd;
   await w.time.sleep(w.random.int(10, 30));
@@ -84,7 +84,7 @@ function change(
   peer: Peer,
   leader: Peer,
   words: readonly string[],
-  by: Deeds | undefined,
+  by: RunHistory | undefined,
 ): Said {
   const { world: w } = etcd;
   const config = leader.members;

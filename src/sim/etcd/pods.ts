@@ -11,7 +11,7 @@ import type { HostNode, Identity, NodeFacts } from "../../model/node.ts";
 import { delayed, failed, heldNow, ok, systemctl } from "../commands.ts";
 import { later, wipe } from "../faults/random_faults.ts";
 import { erase, type Host } from "../host.ts";
-import type { Deeds } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
 import { type Commands, noAnswer } from "../model.ts";
 import { type Disk, diskWith, votersOf } from "../peer.ts";
 import { idOf } from "../random.ts";
@@ -170,7 +170,7 @@ export class EtcdInPods extends Etcd {
     return { ...super.details(h), pod };
   }
 
-  override commands(h: Host, by: Deeds): Commands {
+  override commands(h: Host, by: RunHistory): Commands {
     const { world: w } = this, soon = delayed(w);
     const cannotStart = () => this.#obstacle(h) && failed(this.#obstacle(h) ?? "") || undefined;
     return {

@@ -43,7 +43,7 @@ export function setFirewall(w: World, h: Host, closed: boolean): void {
   if (closed) {
     w.count("a host accepts no connections");
     w.lastFault = w.time.now;
-  } else w.lastMend = w.time.now;
+  } else w.lastRepair = w.time.now;
 }
 
 const isUsed = (disk: Disk | undefined): disk is Disk =>

@@ -17,7 +17,7 @@ type Fault = (w: World, h: Host, other: Host) => boolean;
 export const later = (w: World, lowMs: number, highMs: number, revert: () => void): void => {
   const revertOnce = (): void => {
     if (!w.reversals.delete(revertOnce)) return;
-    w.lastMend = w.time.now;
+    w.lastRepair = w.time.now;
     revert();
   };
   w.reversals.add(revertOnce);

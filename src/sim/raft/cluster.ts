@@ -5,7 +5,7 @@
  */
 import type { RecordedMember, ServiceView } from "../../model/node.ts";
 import { known } from "../../model/tri.ts";
-import { type Deeds, judgeMemberChange } from "../checks/invariants.ts";
+import { judgeMemberChange, type RunHistory } from "../checks/invariants.ts";
 import type { Host } from "../host.ts";
 import { countOf } from "../inspections.ts";
 import { Cluster, noAnswer } from "../model.ts";
@@ -73,7 +73,12 @@ export abstract class RaftCluster extends Cluster implements Medium {
   }
 
   /** Changes the member list; true once that is committed. The change is judged if a run (`by`) has asked for it. */
-  reconfigure(leader: Peer, next: readonly RecordedMember[], what: string, by: Deeds | undefined): boolean {
+  reconfigure(
+    leader: Peer,
+    next: readonly RecordedMember[],
+    what: string,
+    by: RunHistory | undefined,
+  ): boolean {
     const { world: w } = this;
     next.forEach((m) => m.peerUrls.forEach((url) => w.recorded.add(url)));
     const names = next.map((m) => `${m.name || "?"}${m.role === "learner" ? "*" : ""}`);

@@ -7,7 +7,7 @@
 import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { PluginDetails } from "../../playbook/contract/details.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
-import { addsVoter, type Deeds } from "../checks/invariants.ts";
+import { addsVoter, type RunHistory } from "../checks/invariants.ts";
 import { failed, ok, tried } from "../commands.ts";
 import type { Host } from "../host.ts";
 import { type Commands, type Feature, type Model, noAnswer } from "../model.ts";
@@ -124,7 +124,7 @@ class DefaultRaft extends RaftCluster {
   }
 
   /** The commands that `declared_effects.ts` puts in the place of the plugin's own. */
-  commands(h: Host, by: Deeds | undefined): Commands {
+  commands(h: Host, by: RunHistory | undefined): Commands {
     const { world: w } = this;
     const viaLeader = (act: (leader: Peer, ...args: string[]) => Said): Program => async ([, ...args]) => {
       await w.time.sleep(w.random.int(10, 30));

@@ -18,7 +18,7 @@ import {
   tried,
 } from "../commands.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
 import type { Said } from "../shell.ts";
 import { type Disk, diskWith, type Entry, following } from "../peer.ts";
@@ -34,7 +34,7 @@ const TRIES = 60;
 const IDS_LEFT_OUT = 10;
 const EPOCHS_LEFT_OUT = 1_000;
 
-export function commandsOf(zk: ZooKeeper, h: Host, by: Deeds): Commands {
+export function commandsOf(zk: ZooKeeper, h: Host, by: RunHistory): Commands {
   const { world: w, consensus: zab } = zk;
   const pause = (low: number, high: number) => w.time.sleep(w.random.int(low, high));
   const soon = delayed(w);

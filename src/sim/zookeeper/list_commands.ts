@@ -6,7 +6,7 @@
  */
 import { failed, heldNow, ok, systemctl } from "../commands.ts";
 import type { Host } from "../host.ts";
-import { type Deeds, judgeMemberChange, restarts } from "../checks/invariants.ts";
+import { judgeMemberChange, restarts, type RunHistory } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
 import { isVoter, votersOf } from "../peer.ts";
 import type { Said } from "../shell.ts";
@@ -56,7 +56,7 @@ interface Reach {
   readonly note: (text: string) => Promise<boolean>;
 }
 
-export function listCommands(zk: ZooKeeper, h: Host, by: Deeds, reach: Reach): Commands {
+export function listCommands(zk: ZooKeeper, h: Host, by: RunHistory, reach: Reach): Commands {
   const { world: w } = zk;
   return {
     zk_near: () => ok,
@@ -144,7 +144,7 @@ function notAlike(zk: ZooKeeper, own: Server, next: List): string | undefined {
 }
 
 /** `set -v` of /quorate. */
-function write(zk: ZooKeeper, leader: Server, version: string, text: string, by: Deeds): Said {
+function write(zk: ZooKeeper, leader: Server, version: string, text: string, by: RunHistory): Said {
   const { world: w, consensus: zab } = zk;
   const was = readNote(leader.disk.log.note);
   if (was !== undefined && String(was.version) !== version) {

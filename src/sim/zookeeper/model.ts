@@ -6,7 +6,7 @@
  */
 import type { HostNode, Identity, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
-import type { Deeds } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
 import { Cluster, type Commands, type Model } from "../model.ts";
 import { type Disk, diskWith, drawFetchMs, emptyLog } from "../peer.ts";
 import { Programs, wantedOf } from "../programs.ts";
@@ -48,7 +48,7 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
   readonly #ran = new Set<string>();
 
   /** Who changed the list last, and when; nobody is another hand. */
-  changed: { readonly at: number; readonly by: Deeds | undefined } = { at: -Infinity, by: undefined };
+  changed: { readonly at: number; readonly by: RunHistory | undefined } = { at: -Infinity, by: undefined };
 
   constructor(
     world: World,
@@ -171,7 +171,7 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
   details(h: Host): ZooKeeperDetails {
     return detailsOf(this, h);
   }
-  commands(h: Host, by: Deeds): Commands {
+  commands(h: Host, by: RunHistory): Commands {
     return commandsOf(this, h, by);
   }
   form(nodes: readonly HostNode[]): void {

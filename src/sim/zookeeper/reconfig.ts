@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Deeds, judgeMemberChange } from "../checks/invariants.ts";
+import { judgeMemberChange, type RunHistory } from "../checks/invariants.ts";
 import type { Host } from "../host.ts";
 import type { Said } from "../shell.ts";
 import { failed } from "../commands.ts";
@@ -22,7 +22,12 @@ export interface Wish {
 }
 
 /** Through the server on a host; nobody's `by` is another hand's. It tells the version of the list that it has made. */
-export async function reconfigure(zk: ZooKeeper, h: Host, wish: Wish, by: Deeds | undefined): Promise<Said> {
+export async function reconfigure(
+  zk: ZooKeeper,
+  h: Host,
+  wish: Wish,
+  by: RunHistory | undefined,
+): Promise<Said> {
   const { world: w } = zk;
   await w.time.sleep(w.random.int(200, 700));
   const server = zk.on(h);
@@ -39,7 +44,7 @@ export async function reconfigure(zk: ZooKeeper, h: Host, wish: Wish, by: Deeds 
 }
 
 /** PrepRequestProcessor, OpCode.reconfig. */
-function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: Deeds | undefined): Said {
+function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: RunHistory | undefined): Said {
   const { world: w, consensus: zab } = zk;
   const { list } = leader;
   if (zab.changing(leader)) return failed("Another reconfiguration is in progress");

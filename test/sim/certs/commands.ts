@@ -8,7 +8,7 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import { CERTIFICATES, filesOf } from "../../../src/playbook/certificates.ts";
 import { failed, ok, pairs } from "../../../src/sim/commands.ts";
 import type { Host } from "../../../src/sim/host.ts";
-import type { Deeds } from "../../../src/sim/checks/invariants.ts";
+import type { RunHistory } from "../../../src/sim/checks/invariants.ts";
 import type { Run } from "../../../src/sim/manager.ts";
 import { type Commands, noAnswer } from "../../../src/sim/model.ts";
 import { exited, unreachable } from "../../../src/sim/session.ts";
@@ -22,7 +22,7 @@ const FULL = failed("cannot write: No space left on device");
 const isRestarted = (w: TrustWorld, h: Host): boolean =>
   h.process && w.pki(h.name).starts > Number(h.marks.get(REPLACED)?.get("starts") ?? Infinity);
 
-export function certificateCommands(w: TrustWorld, h: Host, by: Deeds, clients: Clients): Commands {
+export function certificateCommands(w: TrustWorld, h: Host, by: RunHistory, clients: Clients): Commands {
   const pki = w.pki(h.name), { leaf } = w, paths = filesOf(w.certificates), { boots } = h;
   const closed = new Set<string>();
   const stamp = (starts: number) => h.marks.set(REPLACED, pairs([`starts=${starts}`]));

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Host } from "../../../src/sim/host.ts";
-import { type Deeds, known } from "../../../src/sim/checks/invariants.ts";
+import { known, type RunHistory } from "../../../src/sim/checks/invariants.ts";
 import type { Credentials, Pki, TrustWorld } from "./world.ts";
 
 /** What the operator has confirmed about the clients. */
@@ -34,7 +34,7 @@ const trustOf = (w: TrustWorld, host: Host, others: readonly Host[]) =>
 export function replaces(
   w: TrustWorld,
   host: Host,
-  by: Deeds,
+  by: RunHistory,
   clients: Clients,
   change: (pki: Pki) => void,
 ): void {

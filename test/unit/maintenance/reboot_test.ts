@@ -4,8 +4,7 @@ import type { Happening } from "../../../src/model/event.ts";
 import { hostsOf, type Requester } from "../../../src/maintenance/host.ts";
 import { rebootHosts } from "../../../src/maintenance/reboot.ts";
 import { rebootUnattended } from "../../../src/maintenance/reboot_by_policy.ts";
-import { withRebootProblems } from "../../../src/maintenance/reboot_problems.ts";
-import { BY_POLICY, progressFile } from "../../../src/maintenance/reboot_progress.ts";
+import { BY_POLICY, progressFile, withRebootProblems } from "../../../src/maintenance/reboot_progress.ts";
 import { exited, world } from "../engine/world.ts";
 
 /** Members on n1 to n3, and the spare n4. Every host needs a reboot until it has had one. */

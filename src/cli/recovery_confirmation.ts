@@ -23,17 +23,16 @@ import { refusalBlock } from "../report/refusal_text.ts";
 import { blank } from "../report/lines.ts";
 import { planText } from "../report/plan_text.ts";
 import { duration } from "../report/format.ts";
-import { type Cli, EXIT, type GlobalFlags, isVerbose, misused, say, stateDir, viaSsh } from "./cli.ts";
+import { type Cli, EXIT, type GlobalFlags, isVerbose, say, stateDir, UsageError, viaSsh } from "./cli.ts";
 import { compose, type Composed } from "../manager/compose.ts";
 import { confirmed } from "./confirm.ts";
 import { selectServices } from "./config.ts";
 import { printPlans } from "./plan_output.ts";
-import { reporter } from "./reporter.ts";
-import { stopSignals } from "./process/signals.ts";
+import { managerOf, openSession } from "./session.ts";
 import { VERSION } from "./version.ts";
 import { oneNode, output, toggle } from "./flags.ts";
 import type { Chosen, Config } from "../config/config.ts";
-import { Manager, type Work } from "../manager/manager.ts";
+import type { Work } from "../manager/manager.ts";
 import { readOnly } from "../rules/s23_paused.ts";
 
 export type RecoveryFlags = GlobalFlags & {
@@ -60,30 +59,21 @@ export interface Prepared {
   readonly snapshot?: ChosenSnapshot;
 }
 
-/** Why a service cannot begin again, before any host is asked: 3 where what it would begin with is refused, 1 where there is none. */
-export interface Unready {
-  readonly why: string;
-  readonly code: typeof EXIT.refused | typeof EXIT.failed;
-}
-
-/** Runs one of the two; `prepare` may say why not. */
+/** Runs one of the two; `prepare` throws an {@linkcode Exit} if there is nothing to begin with. */
 export async function again(
   cli: Cli,
   flags: RecoveryFlags,
   name: string,
-  prepare: (run: ServiceRun, one: Chosen) => Promise<Prepared | Unready> | Prepared | Unready,
+  prepare: (run: ServiceRun, one: Chosen) => Promise<Prepared>,
 ): Promise<number> {
   const dryRun = flags.dryRun || flags.output === "sh";
   const asks = cli.ask !== undefined && !flags.noInput;
   if (!flags.yesLoseWrites && !asks && !dryRun) {
-    return misused(
-      cli,
-      flags,
+    throw new UsageError(
       "this command asks for confirmation on a terminal; without a terminal, add --yes-lose-writes",
     );
   }
   const read = await selectServices(cli, flags, [name], false);
-  if (typeof read === "number") return read;
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const [run] = composed.runs(), [one] = read.services;
   if (run === undefined || one === undefined) throw new TypeError(`${name} was not bound`);
@@ -93,10 +83,6 @@ export async function again(
     return EXIT.refused;
   }
   const own = await prepare(run, one);
-  if ("why" in own) {
-    say(cli, flags, [[["red", "quorate: "], own.why]]);
-    return own.code;
-  }
   const certificates = hasSigner(run) ? (await import("../certs/upkeep.ts")).issuedFirst(run) : undefined;
   const prepared = { ...own, how: { ...own.how, certificates } };
   return dryRun
@@ -150,8 +136,8 @@ async function carryOut(
   { how, snapshot }: Prepared,
 ): Promise<number> {
   const output = flags.output === "json" ? "json" : "text";
-  const report = reporter(cli, { ...flags, output });
-  const stop = stopSignals(cli.signals, (text) => report.say([[["yellow", `quorate: ${text}`]]]));
+  using session = openSession(cli, { ...flags, output });
+  const { report, stop } = session;
   const watching = (ms: number): void => {
     if (!flags.quiet) {
       report.say([[`${run.service.name}: watching for ${duration(ms)} to verify that no member serves`]]);
@@ -188,14 +174,11 @@ async function carryOut(
     report.onEvent(event);
     notifier.onEvent(event);
   };
-  const settings = { dir, version: VERSION, configs: [], torn: false, onEvent, warn };
   const work: Work = async (bound, emit) =>
     exitCodeOf[(await runRecovery(bound, { ...how, watching, waiting, confirm }, emit, stop.signal)).outcome];
   try {
-    return await new Manager(composed, settings).pass(work, { stop: stop.signal });
+    return await managerOf(composed, dir, { onEvent, warn }).pass(work, { stop: stop.signal });
   } finally {
     if (recovered) await notifier.ended(run.service.name).then(() => notifier.close());
-    report.close();
-    stop.close();
   }
 }

@@ -11,8 +11,8 @@ import { backupWork } from "../../manager/backups.ts";
 import { compose } from "../../manager/compose.ts";
 import { type Cli, EXIT, stateDir, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
-import { selectServices } from "../config.ts";
-import { theService, toggle, withOutput } from "../flags.ts";
+import { selectService } from "../config.ts";
+import { theService, toggle } from "../flags.ts";
 import { exitCode, printPlans } from "../plan_output.ts";
 import { notOffered, type RequestFlags, requestFlags, withManager } from "../request_run.ts";
 
@@ -20,15 +20,11 @@ const request = { do: "backup" } as const;
 
 export default command<RequestFlags, [string]>("backup", backup, {
   flags: { ...requestFlags, dryRun: toggle("Only show the steps and the copies") },
-  aliases: withOutput,
   positional: theService,
 });
 
 async function backup(cli: Cli, flags: RequestFlags, name: string): Promise<number> {
-  const read = await selectServices(cli, flags, [name], false);
-  if (typeof read === "number") return read;
-  const [one] = read.services;
-  if (one === undefined) return EXIT.usage;
+  const one = await selectService(cli, flags, name);
   if (one.service.plugin.backup === undefined) return notOffered(cli, flags, one, "backups");
   if (flags.dryRun) return await showSteps(cli, flags, one);
   return await withManager(cli, flags, [one], (manager, stop, { note }) =>

@@ -22,15 +22,15 @@ import {
   EXIT,
   type GlobalFlags,
   isVerbose,
-  misused,
   printDocument,
   say,
   stateDir,
+  UsageError,
   viaSsh,
 } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
-import { anyText, globalFlags, output, toggle, withOutput } from "../flags.ts";
+import { anyText, output, toggle } from "../flags.ts";
 import { applyTo } from "./apply.ts";
 
 type CertsFlags = GlobalFlags & {
@@ -59,9 +59,7 @@ export default command<CertsFlags, string[]>("certs", certs, {
       placeholder: "DIR",
       brief: "With client: the folder for the output files [default: ./NAME]",
     },
-    ...globalFlags,
   },
-  aliases: withOutput,
   positional: {
     kind: "array",
     parameter: {
@@ -85,24 +83,19 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
     ? "client"
     : undefined;
   if (misplaced !== undefined) {
-    return misused(cli, flags, `this flag is only valid with \`quorate certs ${FORMS[misplaced]}\``);
+    throw new UsageError(`this flag is only valid with \`quorate certs ${FORMS[misplaced]}\``);
   }
   if (!isAction(action)) return await list(cli, flags, args);
   const phase = PHASES.find((one) => one === word);
   if (args.length !== (action === "renew" ? 2 : 3) || (action === "rotate" && phase === undefined)) {
-    return misused(cli, flags, `the correct usage is \`quorate certs ${FORMS[action]}\``);
+    throw new UsageError(`the correct usage is \`quorate certs ${FORMS[action]}\``);
   }
   if (
     action === "rotate" && phase !== undefined && phase !== "trust" && !flags.clientsReady && !flags.dryRun
   ) {
-    return misused(
-      cli,
-      flags,
-      `before this phase, ${CLIENTS_NEED[phase]}. Confirm that with --clients-ready`,
-    );
+    throw new UsageError(`before this phase, ${CLIENTS_NEED[phase]}. Confirm that with --clients-ready`);
   }
   const read = await selectServices(cli, flags, [service], false);
-  if (typeof read === "number") return read;
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const request = { do: "certs", phase: phase ?? "renew" } as const, [run] = composed.runs();
   if (run === undefined || !hasSigner(run)) {
@@ -135,7 +128,6 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
 
 async function list(cli: Cli, flags: CertsFlags, names: readonly string[]): Promise<number> {
   const read = await selectServices(cli, flags, names, false);
-  if (typeof read === "number") return read;
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const services = await Promise.all(
     composed.runs().filter((run) => run.service.certificates).map(async (run) =>
@@ -161,9 +153,7 @@ async function client(
   name: string,
 ): Promise<number> {
   if (!/^\w[\w.:@-]{0,63}$/.test(name)) {
-    return misused(
-      cli,
-      flags,
+    throw new UsageError(
       "NAME must have 1 to 64 letters, digits or `_.:@-`, and begin with a letter or digit",
     );
   }

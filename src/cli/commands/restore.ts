@@ -15,17 +15,11 @@ import { backupsOf } from "../../backup/paths_of_service.ts";
 import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { fitsHere, judgeRestore } from "../../rules/recovery/s19_restore.ts";
-import {
-  again,
-  type Prepared,
-  type RecoveryFlags,
-  recoveryFlags,
-  type Unready,
-} from "../recovery_confirmation.ts";
-import { type Cli, EXIT, say, stateDir } from "../cli.ts";
+import { again, type Prepared, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
+import { type Cli, EXIT, Exit, say, stateDir } from "../cli.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
-import { anyText, globalFlags, oneNode, theService, toggle, withOutput } from "../flags.ts";
+import { anyText, oneNode, theService, toggle } from "../flags.ts";
 import { recoveryObstacles } from "../../manager/recovery_needs.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
@@ -36,7 +30,7 @@ type RestoreFlags = RecoveryFlags & {
   readonly foreign: boolean;
 };
 
-export default command<RestoreFlags, [string]>("restore", restore, {
+export default command("restore", restore, {
   flags: {
     ...recoveryFlags,
     from: {
@@ -50,25 +44,22 @@ export default command<RestoreFlags, [string]>("restore", restore, {
     },
     identity: { ...anyText, placeholder: "FILE", brief: "The private age key for an encrypted copy" },
     foreign: toggle("Accept a snapshot that was taken on other hosts"),
-    ...globalFlags,
   },
-  aliases: withOutput,
   positional: theService,
 });
 
-export function restore(cli: Cli, flags: RestoreFlags, name: string): Promise<number> {
+function restore(cli: Cli, flags: RestoreFlags, name: string): Promise<number> {
   return again(cli, flags, name, (run, one) => prepare(cli, flags, run, one));
 }
 
 /** A snapshot that was read to its end. */
 interface Read {
-  readonly path: string;
   readonly sight: SnapshotSight;
   readonly sha256: string;
 }
 
-const failed = (why: string): Unready => ({ why, code: EXIT.failed });
-const refused = (why: string): Unready => ({ why, code: EXIT.refused });
+const failed = (why: string): Exit => new Exit(EXIT.failed, why);
+const refused = (why: string): Exit => new Exit(EXIT.refused, why);
 
 interface Candidate {
   readonly path: string;
@@ -83,7 +74,7 @@ async function choose(
   flags: RestoreFlags,
   chosen: Chosen,
   readSnapshot: SnapshotReader,
-): Promise<{ readonly candidates: readonly Candidate[]; readonly revisions: readonly bigint[] } | Unready> {
+): Promise<{ readonly candidates: readonly Candidate[]; readonly revisions: readonly bigint[] }> {
   const { name, policy: { backup } } = chosen.service, { snapshot, identity } = flags, nowMs = Date.now();
   const dir = stateDir(cli, flags), backups = backupsOf(chosen, dir, cli.ssh);
   const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
@@ -102,7 +93,7 @@ async function choose(
   const manifests = backups === undefined ? [] : localBackups(backups);
   const points = await restorePoints(kept, manifests, listing?.copies ?? [], readSnapshot, nowMs);
   const doubt = snapshot === undefined ? doubtAboutNewest(points, listing?.unlisted ?? [], nowMs) : undefined;
-  if (doubt !== undefined) return refused(doubt);
+  if (doubt !== undefined) throw refused(doubt);
   const revisions = points.flatMap((one) => revisionOf(one) ?? []);
   const own = local.length === 0 && snapshot !== undefined ? [{ path: snapshot }] : local;
   if (backups === undefined || listing === undefined) return { candidates: own, revisions };
@@ -110,7 +101,7 @@ async function choose(
   try {
     identities = identity === undefined ? undefined : await Deno.readTextFile(resolve(cli.cwd, identity));
   } catch (error) {
-    return refused(
+    throw refused(
       `the --identity file cannot be read: ${error instanceof Error ? error.name : "unknown error"}`,
     );
   }
@@ -121,7 +112,7 @@ async function choose(
     { snapshot, localMs: local[0]?.takenMs, identities, warn },
     nowMs,
   );
-  if (copy !== undefined && "why" in copy) return refused(copy.why);
+  if (copy !== undefined && "why" in copy) throw refused(copy.why);
   return { candidates: copy === undefined ? own : [copy, ...local], revisions };
 }
 
@@ -133,46 +124,42 @@ async function prepare(
   flags: RestoreFlags,
   { service, target, outside }: ServiceRun,
   chosen: Chosen,
-): Promise<Prepared | Unready> {
+): Promise<Prepared> {
   const { cannotRestore } = service, { readSnapshot } = chosen.service.plugin, { snapshot, foreign } = flags;
   if (readSnapshot === undefined || cannotRestore === undefined) {
-    return failed(`the plugin ${service.plugin} cannot restore a snapshot`);
+    throw failed(`the plugin ${service.plugin} cannot restore a snapshot`);
   }
-  const choice = await choose(cli, flags, chosen, readSnapshot);
-  if ("why" in choice) return choice;
-  const { candidates, revisions } = choice, paths = candidates.map((one) => one.path);
-  const [newest] = paths;
-  if (newest === undefined) {
-    return failed(`no snapshot of ${service.name} is stored: pass a file with --snapshot`);
+  const { candidates, revisions } = await choose(cli, flags, chosen, readSnapshot);
+  const paths = candidates.map((one) => one.path);
+  const [path] = paths;
+  if (path === undefined) {
+    throw failed(`no snapshot of ${service.name} is stored: pass a file with --snapshot`);
   }
-  const read = async (path: string): Promise<Read | Unready> => {
+  const read = async (path: string): Promise<Read> => {
     // All of it is read before any host is asked.
     try {
       using file = await openSnapshot(resolve(cli.cwd, path));
-      const [sight, sha256] = [await readSnapshot(file), await file.sha256(file.size)];
-      return sight.damage === undefined
-        ? { path, sight, sha256 }
-        : refused(`${path} is refused: ${sight.damage}`);
+      return { sight: await readSnapshot(file), sha256: await file.sha256(file.size) };
     } catch (error) {
-      return failed(`${path} cannot be read: ${reasonOf(error, "read")}`);
+      throw failed(`${path} cannot be read: ${reasonOf(error, "read")}`);
     }
   };
-  const found = await read(newest);
-  if ("why" in found) return found;
-  const { path, sight, sha256 } = found;
+  const { sight, sha256 } = await read(path);
+  if (sight.damage !== undefined) throw refused(`${path} is refused: ${sight.damage}`);
   const stranger = foreign ? undefined : fitsHere(sight, target, service.claims);
   if (stranger !== undefined) {
     // Another cluster may have had this name on this machine. Or this one had other members then: a person has to choose.
     let other = "";
     for (const older of snapshot === undefined ? paths.slice(1) : []) {
-      const one = await read(older);
-      if ("why" in one || fitsHere(one.sight, target, service.claims) !== undefined) continue;
+      const one = await read(older).catch(() => undefined);
+      if (one === undefined || one.sight.damage !== undefined) continue;
+      if (fitsHere(one.sight, target, service.claims) !== undefined) continue;
       other = `, or add --snapshot ${
         basename(older)
       } to use an older snapshot that has members of the config`;
       break;
     }
-    return refused(`${path} is refused: ${stranger}; add --foreign to use it anyway${other}`);
+    throw refused(`${path} is refused: ${stranger}; add --foreign to use it anyway${other}`);
   }
   const takenMs = candidates[0]?.takenMs ?? (await Deno.stat(resolve(cli.cwd, path))).mtime?.getTime();
   const ageMs = Date.now() - (takenMs ?? Date.now());

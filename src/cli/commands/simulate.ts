@@ -10,7 +10,7 @@ import { duration } from "../../report/format.ts";
 import { type Cli, EXIT, type GlobalFlags, misused, print, say } from "../cli.ts";
 import { selectServices } from "../config.ts";
 import { simulationFor } from "../../manager/simulator_models.ts";
-import { atLeastOne, globalAliases, globalFlags, oneArgument, oneService } from "../flags.ts";
+import { atLeastOne, oneArgument, oneService } from "../flags.ts";
 import { command } from "../command.ts";
 
 type SimulateFlags = GlobalFlags & { readonly seeds: number; readonly seed?: number };
@@ -31,9 +31,7 @@ export default command<SimulateFlags, [string | undefined]>("simulate", simulate
       placeholder: "S",
       brief: "Repeat this run, and print everything that happens",
     },
-    ...globalFlags,
   },
-  aliases: globalAliases,
   positional: oneArgument({ ...oneService, brief: "A service of the config [default: the first]" }),
 });
 
@@ -43,7 +41,6 @@ const BAR_MS = 200;
 
 export async function simulate(cli: Cli, flags: SimulateFlags, name?: string): Promise<number> {
   const read = await selectServices(cli, flags, name === undefined ? [] : [name]);
-  if (typeof read === "number") return read;
   const [first] = read.services;
   if (first === undefined) return misused(cli, flags, `${read.path} has no service`);
   const { service } = first;

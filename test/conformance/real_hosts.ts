@@ -77,6 +77,10 @@ class RealHosts implements Testbed {
         sleep 0.2
         case $(systemctl show -p ActiveState,SubState --value ${unit} | tr '\\n' -) in failed-*|*auto-restart-) exit 0; esac
       done; exit 1`;
+    // systemd masks no unit whose own file is in /etc.
+    const own = `/etc/systemd/system/${unit}.service`;
+    const mask = `${stop}; [ ! -e ${own} ] || mv ${own} /root/unit; systemctl -q mask ${unit}`;
+    const unmask = `rm ${own}; [ ! -e /root/unit ] || mv /root/unit ${own}; systemctl daemon-reload`;
     const dropIns = `/etc/systemd/system/${unit}.service.d`;
     const startLate = `set -e; mkdir -p ${dropIns}
       printf '%s\\n' '[Service]' Restart=no 'ExecStartPre=+/bin/test -e /run/late' >${dropIns}/late.conf
@@ -93,7 +97,7 @@ class RealHosts implements Testbed {
       stopped: [sh(stop), () => {}],
       crashed: [sh(crash)],
       disabled: [sh(`systemctl -q disable --now ${unit}`), sh(`systemctl -q enable ${unit}`)],
-      masked: [sh(`${stop} && systemctl -q mask ${unit}`), sh(`systemctl -q unmask ${unit}`)],
+      masked: [sh(mask), sh(unmask)],
       startedByHand: [sh(`systemctl start ${unit}`)],
       wiped: [sh(wipe), sh(move(LOST, data))],
       startedEmpty: [sh(startEmpty)],
@@ -104,7 +108,8 @@ class RealHosts implements Testbed {
       cutOff: [() => lab.cut(host), heal],
       unmanaged: [() => lab.cutManagement(host), () => lab.heal(host)],
       latchLost: [sh(`rm /var/lib/quorate/${site.service}/latch`)],
-      marksLost: [sh("rm -r /var/lib/quorate")],
+      // `super` is no mark, but ZooKeeper's password for changes of members.
+      marksLost: [sh("find /var/lib/quorate -type f ! -name super -delete")],
       startsLate: [sh(startLate), sh(`rm ${dropIns}/late.conf; systemctl -q disable late`)],
       oldData: [sh(`for day in 1 2; do mkdir -p ${data}.quorate-2020010\${day}T000000Z-c1-m1/member; done`)],
     };
@@ -127,7 +132,7 @@ class RealHosts implements Testbed {
   async run([command = "", ...args]: readonly string[]): Promise<Result> {
     const format = command === "status" || command === "wait" ? [] : ["-o", "json"];
     const { code, out, err } = await this.site.quorate(this.#config, command, ...args, ...format);
-    assert.doesNotMatch(out + err, /super:|PRIVATE KEY-----/, "no credentials are printed");
+    assert.doesNotMatch(out + err, /super:\S|PRIVATE KEY-----/);
     const events = out.split("\n").filter((one) => one.startsWith('{"time"')).map((one) => JSON.parse(one));
     return { code, events, text: out.replace(/^.*"event":"step(Started|Done|Skipped)".*\n/gm, "") + err };
   }

@@ -76,7 +76,7 @@ export const dynamicZooKeeper: Adapter = {
       await exits(
         3,
         "apply",
-        "S24.* the quorum is held",
+        '"S24","evidence":"the quorum is held',
         "it was deleted\\. In that case, leave the data in place",
       )(s);
       await site.shell(s.members, `create /quorate "${text}" world:anyone:r`);

@@ -349,7 +349,7 @@ export const nodesToLatch = (
     joined.includes(n) ||
     (seen.nodes[n.name]?.reached && typeof seen.nodes[n.name]?.intent !== "object" &&
       !hasNothing(seen.nodes[n.name]) &&
-      seen.members.some((m) => m.node === n.name && m.role === "voter" && m !== left))
+      seen.members.some((m) => m.node === n.name && m.role === "voter" && m.id !== left?.id))
   );
 
 /** The voter is down, and its data was not found. A latch would claim that the data is there. */

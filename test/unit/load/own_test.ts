@@ -117,7 +117,7 @@ export default extend(etcdPlaybook, {
   2 | import { etcdPlaybook } from "quorate/plugins/etcd";
   3 | export const mine = extend(etcdPlaybook, { ad: {
     |                                            ^^
-  expected: one of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, rebuild, repairConfig, upgrade, downgrade, prune, task, recover, restore, quorumLost, restartMember, stopMember, rebootHost, runOnHost, forget, backup
+  expected: one of bootstrap, restart, add, remove, replace, retire, repairCrashed, repairWiped, rebuild, repairConfig, upgrade, downgrade, prune, task, recover, restore, quorumLost, restartMember, stopMember, rebootHost, runOnHost, forget, certificates, backup
   did you mean: add?
 `,
   },

@@ -11,7 +11,6 @@ import {
   linesOf,
   processesOf,
   quote,
-  type RecordedMember,
   type Remark,
   runningOn,
   stopOn,
@@ -23,7 +22,7 @@ import { isLoginRefused, keyCommand } from "../settings/cephx.ts";
 import { hostOf, placeOf } from "../options.ts";
 import settings from "../settings/effective.sh" with { type: "text" };
 import { cephMonOptions, MONITOR_NAME } from "../options_spec.ts";
-import { type MonitorStatus, parseJson, readStatus } from "../check/mon_status.ts";
+import { answersIn, type MonitorStatus, readStatus } from "../check/mon_status.ts";
 
 export const adoptMonitors: Adopt = {
   probe: `${check}\n${settings}\n${text}`,
@@ -33,21 +32,12 @@ export const adoptMonitors: Adopt = {
   read,
 };
 
-/** A host with its monitor's name, and where that is. */
-interface Placed {
-  readonly name: string;
-  readonly id: string | undefined;
-  readonly addresses: readonly string[];
-  /** The monitors in its own map. */
-  readonly listed: readonly RecordedMember[];
-}
-
 const UNIT = /^ceph-mon@(.+)\.service$/;
 const isName = new RegExp(MONITOR_NAME);
 
 function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
   const stops: Remark[] = [];
-  const hosts = found.map((h): Placed => {
+  const hosts = found.map((h) => {
     const seen = h.asks === undefined ? undefined : monitorAt(h, wishes);
     if (seen !== undefined && "kind" in seen) stops.push(seen);
     const status = seen === undefined || "kind" in seen ? undefined : seen;
@@ -60,7 +50,7 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     return { addresses, options: [], remarks: stops };
   }
   const ids = hosts.flatMap((h) => h.id === undefined || h.id === h.name ? [] : [[h.name, h.id] as const]);
-  const [first] = hosts;
+  const first = hosts[0]?.addresses ?? [];
   const port = portOf(first, "v2"), legacyPort = portOf(first, "v1") ?? 0;
   const told = {
     ...(ids.length === 0 ? {} : { ids: Object.fromEntries(ids) }),
@@ -81,11 +71,10 @@ function strangersOn({ name, asks }: FoundHost): readonly Remark[] {
   }];
 }
 
-const portOf = (h: Placed | undefined, version: "v1" | "v2"): number | undefined => {
-  const port = h?.addresses.map((a) => new RegExp(`^${version}:.*:(\\d+)(?:/\\d+)?$`).exec(a)?.[1])
-    .find((p) => p !== undefined);
+function portOf(addresses: readonly string[], version: "v1" | "v2"): number | undefined {
+  const [port] = addresses.flatMap((a) => new RegExp(`^${version}:.*:(\\d+)(?:/\\d+)?$`).exec(a)?.[1] ?? []);
   return port === undefined ? undefined : Number(port);
-};
+}
 
 /** What runs on a host, or why no config keeps it. */
 function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
@@ -135,12 +124,9 @@ function monitorAt(h: FoundHost, wishes: Wishes): MonitorStatus | Remark {
       `write the current key into that file; the monitor needs no restart: ${keyCommand(dataDir)}`,
     );
   }
-  const answers = parseJson(asks.status?.code === 0 ? asks.status.out : undefined);
-  return readStatus(Array.isArray(answers) ? answers[0] : undefined) ??
-    stop(
-      `its admin socket gave an incomplete answer: ${
-        asks.status?.err.trim().split("\n").at(-1) ?? "it was not asked"
-      }`,
-      "check that /run/ceph exists and that perl is installed",
-    );
+  const error = asks.status?.err.trim().split("\n").at(-1) ?? "it was not asked";
+  return readStatus(answersIn(asks)[0]) ?? stop(
+    `its admin socket gave an incomplete answer: ${error}`,
+    "check that /run/ceph exists and that perl is installed",
+  );
 }

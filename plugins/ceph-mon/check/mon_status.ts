@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { RecordedMember } from "quorate";
+import { type Asks, outputOf, type RecordedMember } from "quorate";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -43,6 +43,9 @@ export function parseJson(text: string | undefined): unknown {
     return undefined;
   }
 }
+
+/** The answers of the admin socket, in the order of the questions. */
+export const answersIn = ({ status }: Asks): readonly unknown[] => listOf(parseJson(outputOf(status)));
 
 /**
  * The fsid without dashes, then when the monitors' first map was made: `…T20260101120000`. The fsid is that of the whole storage
@@ -88,18 +91,11 @@ function recordedOf(m: Named): RecordedMember {
 /** The answer to `mon_status`; undefined where it is not whole. */
 export function readStatus(value: unknown): MonitorStatus | undefined {
   const status = fieldsOf(value);
-  const [name, state, map] = [
-    textOf(status.name),
-    textOf(status.state),
-    readMap(status.monmap, status.quorum),
-  ];
+  const name = textOf(status.name), state = textOf(status.state);
+  const map = readMap(status.monmap, status.quorum);
   if (name === undefined || state === undefined || map === undefined) return undefined;
-  return {
-    ...map,
-    name,
-    state,
-    epoch: typeof status.election_epoch === "number" ? BigInt(status.election_epoch) : undefined,
-  };
+  const epoch = typeof status.election_epoch === "number" ? BigInt(status.election_epoch) : undefined;
+  return { ...map, name, state, epoch };
 }
 
 /** `16.2.15` of the answer to `version`, or of what `ceph-mon --version` prints. */

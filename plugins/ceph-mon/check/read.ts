@@ -20,14 +20,22 @@ import { expiredLease, leaseFaults, skewNotices, skewsIn } from "./clock_skew.ts
 import { damageIn } from "./damage.ts";
 import { staleAddressOf } from "../settings/public_network.ts";
 import { settingsIn } from "../settings/effective.ts";
-import { membersIn, type MonitorStatus, parseJson, readMap, readStatus, versionIn } from "./mon_status.ts";
+import {
+  answersIn,
+  membersIn,
+  type MonitorStatus,
+  parseJson,
+  readMap,
+  readStatus,
+  versionIn,
+} from "./mon_status.ts";
 import { storeNotices } from "../tasks/backup.ts";
 import { exchanged } from "../upgrade/interrupted.ts";
 import type { MonitorDetails } from "../details.ts";
 
 /** `id`: the name of the node's monitor. */
 export function readMonitor(asks: Asks, id: string): NodeReading {
-  const [first, second, ...configured] = listIn(outputOf(asks.status));
+  const [first, second, ...configured] = answersIn(asks);
   const status = readStatus(first);
   const { settings, details } = settingsIn(asks, status, configured);
   const own = (status?.members ?? membersIn(outputOf(asks.map) ?? "")).find((m) => m.id === id);
@@ -70,11 +78,6 @@ export function readMonitor(asks: Asks, id: string): NodeReading {
     ],
   };
 }
-
-const listIn = (text: string | undefined): readonly unknown[] => {
-  const value = parseJson(text);
-  return Array.isArray(value) ? value : [];
-};
 
 /** `ceph_disk_id`. */
 function diskOf(asked: Asked | undefined): NodeReading["disk"] {
@@ -127,9 +130,7 @@ const leaderOf = ({ state, name, quorum, lowestLeads }: MonitorStatus): string |
 const isTimedOut = (asked: Asked | undefined): boolean => asked?.code === "timedOut" || asked?.code === 124;
 
 function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: Tri): string | undefined {
-  if (status === undefined) {
-    return lastErrorOf(asks.status) ?? "its admin socket gave an incomplete answer";
-  }
+  if (status === undefined) return lastErrorOf(asks.status) ?? "its admin socket gave an incomplete answer";
   if (status.state === "probing") return "the monitor is searching for the other monitors";
   if (status.state === "synchronizing") return "the monitor is copying the data from the other monitors";
   if (status.state === "electing") return "the monitor is taking part in an election";
@@ -141,11 +142,8 @@ function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: 
 }
 
 /** `ceph_peers`: about monitors whose own nodes cannot be asked. */
-export const readPeers = (
-  asks: Asks,
-  members: readonly RecordedMember[],
-): Readonly<Record<string, Tri>> => {
-  const status = readStatus(listIn(outputOf(asks.status))[0]);
+export function readPeers(asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> {
+  const status = readStatus(answersIn(asks)[0]);
   return Object.fromEntries(members.map((m): readonly [string, Tri] => {
     const connects = asks[`peer.${m.id}`]?.code;
     // It stays in the quorum for seconds after its death, and then does not take a connection.
@@ -154,7 +152,7 @@ export const readPeers = (
     if (!status.quorum.includes(m.id)) return [m.id, "no"];
     return [m.id, connects === 0 ? "yes" : "unknown"];
   }));
-};
+}
 
 /** All in a quorum have the same number; who reads through the cluster is in it. Empty where it is not told. */
 export const electionOf = ({ nodes }: Observation): string =>

@@ -44,9 +44,7 @@ function read(
     const etcd = h.asks === undefined ? undefined : findEtcd(h.name, h.asks, wishes, yaml);
     if (etcd !== undefined && "kind" in etcd) stops.push(etcd);
     const known = etcd === undefined || "kind" in etcd ? undefined : etcd;
-    if (h.asks !== undefined && known !== undefined && h.asks.etcdctl?.code !== 0) {
-      stops.push(noEtcdctl(h.name));
-    }
+    if (known !== undefined && h.asks?.etcdctl?.code !== 0) stops.push(noEtcdctl(h.name));
     return { name: h.name, member: h.member, etcd: known, ...urlsOf(h.member, known) };
   });
   const addresses = hosts.map((h) => h.peer?.host);
@@ -56,7 +54,7 @@ function read(
 
   const same = sameOf(hosts, wishes);
   const tls = tlsOf(running, same.schemes, wishes);
-  const extra = extraOf(hosts);
+  const extra = extraOf(running);
   const env = { ...tls.env, ...extra.env };
   const { options: common, nodeOptions } = hostOptions(hosts);
   const differs = driftOf(hosts, (h) => optionsOf(ownOptions(h), tls.on(h.name), tls, env));
@@ -126,11 +124,8 @@ function urlsOf(m: RecordedMember | undefined, etcd: Found | undefined): Pick<Pl
 function peersOf(hosts: readonly Placed[]): Pick<Adopted, "peers"> {
   const listed = hosts.flatMap((h) => h.etcd?.settings.ETCD_INITIAL_CLUSTER?.split(",") ?? []);
   const byName = Map.groupBy(listed, (entry) => entry.slice(0, entry.indexOf("=")));
-  const peers = new Set(
-    [...byName].flatMap(([name, entries]) =>
-      best(entries.map((one) => one.slice(name.length + 1)))?.host ?? []
-    ),
-  );
+  const urls = [...byName].map(([name, entries]) => best(entries.map((one) => one.slice(name.length + 1))));
+  const peers = new Set(urls.flatMap((url) => url?.host ?? []));
   return peers.size > 1 ? { peers: [...peers] } : {};
 }
 
@@ -141,7 +136,7 @@ function best(urls: readonly string[]): Url | undefined {
       /^(https?):\/\/(?:\[([0-9A-Fa-f:.]{2,45})\]|([A-Za-z0-9_.-]{1,253})):(\d{1,5})\/?$/.exec(url.trim()) ??
         [];
     const host = v6 ?? name;
-    return scheme === undefined || host === undefined || port === undefined
+    return host === undefined
       ? []
       : [{ scheme: scheme === "https" ? "https" : "http", host, port: Number(port) }];
   }).filter((u) => u.port >= 1 && u.port <= 65535 && isHost.test(u.host));
@@ -187,15 +182,13 @@ function sameOf(hosts: readonly Placed[], wishes: Wishes) {
 }
 
 /** More settings that members share, so that nodes that join get them, too. */
-function extraOf(hosts: readonly Placed[]) {
-  const all = hosts.flatMap((h) => h.etcd === undefined ? [] : [h.etcd.settings]);
+function extraOf(hosts: readonly Running[]) {
+  const all = hosts.map((h) => h.etcd.settings);
   const own = new RegExp(etcdOptions.env.keys);
   const keys = [...new Set(all.flatMap((s) => Object.keys(s)))].filter((k) =>
     own.test(k) && !NOT_KEPT.test(k)
   ).sort();
-  const shared = keys.filter((k) =>
-    all.every((s) => s[k] !== undefined && s[k] !== "" && s[k] === all[0]?.[k])
-  );
+  const shared = keys.filter((k) => all.every((s) => s[k] && s[k] === all[0]?.[k]));
   const rest = keys.filter((k) => !shared.includes(k));
   const remarks: readonly Remark[] = rest.length === 0 ? [] : [{
     kind: "note",
@@ -253,8 +246,8 @@ function driftOf(hosts: readonly Placed[], optionsOn: (host: Placed) => EtcdOpti
     return [...Object.keys(drift.settings), ...urls].map((what) => ({ what, name }));
   });
   if (differing.length === 0) return [];
-  const by = [...new Set(differing.map((d) => d.what))].map((what) =>
-    `${what} on ${differing.filter((d) => d.what === what).map((d) => d.name).join(", ")}`
+  const by = [...Map.groupBy(differing, (d) => d.what)].map(([what, all]) =>
+    `${what} on ${all.map((d) => d.name).join(", ")}`
   );
   return [{
     kind: "note",

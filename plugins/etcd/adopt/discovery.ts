@@ -4,17 +4,7 @@
  *
  * @module
  */
-import {
-  type Asks,
-  isPath,
-  linesOf,
-  outputOf,
-  type Remark,
-  runningOn,
-  type Stop,
-  stopOn,
-  type Wishes,
-} from "quorate";
+import { type Asks, isPath, linesOf, outputOf, type Remark, runningOn, stopOn, type Wishes } from "quorate";
 import { settingsIn } from "../settings/config_file.ts";
 import { flagOf, keyOf, type Told } from "../settings/sources.ts";
 import { etcdOptions } from "../options_spec.ts";
@@ -59,17 +49,10 @@ export function findEtcd(
   const stop = stopOn(host);
   const sought = { called: "etcd", isUnit: (unit: string) => isUnit.test(unit), acceptsNoUnit: true };
   const one = runningOn(host, asks, sought, wishes);
-  return "kind" in one ? one : readFound(asks, one.pid, one.unit, stop, yaml);
-}
-
-function readFound(
-  asks: Asks,
-  pid: string,
-  unit: string,
-  stop: Stop,
-  yaml: (text: string) => unknown,
-): Found | Remark {
-  const started = outputOf(asks[`started.${pid}`]);
+  if ("kind" in one) return one;
+  const { pid, unit } = one;
+  const of = (name: string) => outputOf(asks[`${name}.${pid}`]);
+  const started = of("started");
   if (started === undefined) {
     return stop(
       `Quorate cannot read how etcd was started: ${lastLine(asks[`started.${pid}`]?.err)}`,
@@ -81,7 +64,7 @@ function readFound(
   const environment = variables(at < 0 ? [] : said.slice(0, at));
   const flags = at < 0 ? {} : flagsOf(said.slice(at + 2));
   const configFile = flags.ETCD_CONFIG_FILE ?? environment.ETCD_CONFIG_FILE;
-  const config = outputOf(asks[`config.${pid}`]);
+  const config = of("config");
   if (configFile !== undefined && !config) {
     return stop(
       `the config file of etcd, ${configFile}, cannot be read`,
@@ -96,7 +79,7 @@ function readFound(
     );
   }
 
-  const names = linesOf(outputOf(asks[`names.${pid}`])).flatMap((line) => {
+  const names = linesOf(of("names")).flatMap((line) => {
     const [, name, file] = /^(\S+) (\/.*)$/.exec(line) ?? [];
     return name === undefined || !isPath(file) ? [] : [{ name, file }];
   });
@@ -104,7 +87,7 @@ function readFound(
   const envFile = (names.find((n) => ofEtcd(n.name)) ?? names.find((n) => n.name === "-"))?.file;
   const ctlEnv = names.find((n) => /^ETCDCTL_(CERT|USER)$/.test(n.name))?.file;
 
-  const shown = linesOf(outputOf(asks[`unit.${pid}`]));
+  const shown = linesOf(of("unit"));
   const get = (key: string) => shown.find((l) => l.startsWith(`${key}=`))?.slice(key.length + 1);
   const opened = linesOf(asks[`open.${pid}`]?.out);
   const database = opened.find((l) => l.startsWith("/") && l.endsWith(DATABASE))?.slice(0, -DATABASE.length);
@@ -112,7 +95,7 @@ function readFound(
   // A relative one starts at the process's own folder: there only what it has open tells the place.
   const dataDir = isPath(told) ? told : isPath(database) ? database : undefined;
   const user = get("User") || "root";
-  const binary = linesOf(outputOf(asks[`binary.${pid}`]))[0]?.replace(/ \(deleted\)$/, "");
+  const binary = linesOf(of("binary"))[0]?.replace(/ \(deleted\)$/, "");
   const inFile = names.filter((n) => n.file === envFile && ofEtcd(n.name)).map((n) => n.name);
   return {
     unit: unit === "-" ? etcdOptions.unit.default : unit,
@@ -122,7 +105,7 @@ function readFound(
     dataDir,
     settings,
     next: configFile === undefined
-      ? { ...environment, ...variables(linesOf(outputOf(asks[`next.${pid}`]))), ...flags }
+      ? { ...environment, ...variables(linesOf(of("next"))), ...flags }
       : settings,
     envFile,
     told: Object.fromEntries([
@@ -150,12 +133,9 @@ function flagsOf(args: readonly string[]): Readonly<Record<string, string>> {
     const [, flag, , value] = /^--?([a-z][a-z0-9-]*)(=(.*))?$/.exec(args[i] ?? "") ?? [];
     if (flag === undefined) continue;
     const next = args[i + 1];
-    if (value !== undefined) found[keyOf(flag)] = value;
-    else if (next === undefined || next.startsWith("-")) found[keyOf(flag)] = "true";
-    else {
-      found[keyOf(flag)] = next;
-      i++;
-    }
+    const takesNext = value === undefined && next !== undefined && !next.startsWith("-");
+    found[keyOf(flag)] = takesNext ? next : value ?? "true";
+    if (takesNext) i++;
   }
   return found;
 }

@@ -71,21 +71,17 @@ export function tlsOf(
   const peerCa = only === "clients" ? undefined : path("peerCa");
   const named = wishes["tls.ca"],
     ca = clientCa ?? peerCa ?? (named === undefined ? undefined : running.map(() => named));
-  if (cert === undefined || key === undefined || ca === undefined) {
-    const remark: Remark = cert === undefined || key === undefined
-      ? {
-        kind: "stop",
-        what:
-          "the members use https, but not all of them specify their certificate and key with absolute paths",
-        now: `set these paths on all members, and restart them ${ONE_AT_A_TIME_BY_HAND}`,
-      }
-      : {
-        kind: "stop",
-        what: "etcd's settings do not specify the CA that signed the certificates",
-        now:
-          "put the CA certificate at the same path on all hosts, and pass that path: --option tls.ca=/PATH",
-      };
-    return { on: () => undefined, env: {}, ways: [], remarks: [remark] };
+  if (cert === undefined || key === undefined) {
+    return stop(
+      "the members use https, but not all of them specify their certificate and key with absolute paths",
+      `set these paths on all members, and restart them ${ONE_AT_A_TIME_BY_HAND}`,
+    );
+  }
+  if (ca === undefined) {
+    return stop(
+      "etcd's settings do not specify the CA that signed the certificates",
+      "put the CA certificate at the same path on all hosts, and pass that path: --option tls.ca=/PATH",
+    );
   }
   const [peerCert, peerKey] = only === "both" ? [path("peerCert"), path("peerKey")] : [];
   const peerAuth = settings.some((s) => isOn(s.ETCD_PEER_CLIENT_CERT_AUTH));
@@ -108,14 +104,8 @@ export function tlsOf(
     commonOptions(running.map(({ name }, at) => {
       const { clientCertAuth, ...tls } = optionsAt(at);
       const client = asPeer ? { clientCert: tls.peerCert, clientKey: tls.peerKey } : {};
-      return {
-        name,
-        options: {
-          ...auto,
-          ...more,
-          tls: { ...tls, ...(clientCertAuth ? {} : { clientCertAuth }), ...client },
-        },
-      };
+      const written = { ...tls, ...(clientCertAuth ? {} : { clientCertAuth }), ...client };
+      return { name, options: { ...auto, ...more, tls: written } };
     }));
   const trusted = clientAuth ? undefined : same(clientCa ?? []);
   return {
@@ -130,6 +120,10 @@ export function tlsOf(
     ],
     remarks: [],
   };
+}
+
+function stop(what: string, now: string): Tls {
+  return { on: () => undefined, env: {}, ways: [], remarks: [{ kind: "stop", what, now }] };
 }
 
 const same = (values: readonly (string | undefined)[]): string | undefined =>

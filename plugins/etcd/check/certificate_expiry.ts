@@ -32,15 +32,9 @@ function readCertificates(asks: Asks, options: EtcdOptions): readonly Read[] {
 
 /** Certificates that are not valid yet by the node's clock, and files without any. */
 export const certificateNotices = (asks: Asks, options: EtcdOptions): readonly Notice[] =>
-  readCertificates(asks, options).flatMap((read): readonly Notice[] => {
-    const { file, now, valid } = read;
-    const text = valid === undefined
-      ? `${file} cannot be read`
-      : valid.from > now
-      ? invalid(read)
-      : undefined;
-    return text === undefined ? [] : [{ code: "certificate", text }];
-  });
+  readCertificates(asks, options)
+    .filter(({ now, valid }) => valid === undefined || valid.from > now)
+    .map((read) => ({ code: "certificate", text: invalid(read) ?? `${read.file} cannot be read` }));
 
 /** The certificates that etcd and its clients refuse by the node's clock: etcdctl would only say that time ran out. */
 export function invalidCertificates(asks: Asks, options: EtcdOptions): string | undefined {
@@ -48,12 +42,11 @@ export function invalidCertificates(asks: Asks, options: EtcdOptions): string | 
   return all.length === 0 ? undefined : all.join(", ");
 }
 
-const invalid = ({ file, now, valid }: Read): string | undefined =>
-  valid === undefined
-    ? undefined
-    : valid.until < now
-    ? `${file} expired on ${dateText(valid.until)}`
-    : valid.from > now
+function invalid({ file, now, valid }: Read): string | undefined {
+  if (valid === undefined) return undefined;
+  if (valid.until < now) return `${file} expired on ${dateText(valid.until)}`;
+  return valid.from > now
     ? `${file} is valid only from ${dateText(valid.from)}, but the clock of the node says ${dateText(now)}`
     : undefined;
+}
 const dateText = (ms: number): string => new Date(ms).toUTCString();

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Diagnostics, type Notice, outputOf, quote } from "quorate";
+import { type Diagnostics, lastErrorOf, type Notice, outputOf, quote } from "quorate";
 import { clientUrl, type EtcdOptions, isSelfSigned, tlsFor } from "../options.ts";
 
 const LIMITS = [
@@ -17,23 +17,20 @@ export const diskLatency = (options: EtcdOptions): Diagnostics => ({
   ask(node) {
     const { ctlEnv } = options, tls = tlsFor(options, "clients");
     const files = { CACERT: tls?.ca, CERT: tls?.clientCert ?? tls?.cert, KEY: tls?.clientKey ?? tls?.key };
-    const known = Object.entries(files).map(([name, path]) => `ETCDCTL_${name}=${quote(path ?? "")}; `).join(
-      "",
-    );
+    const known = Object.entries(files).map(([name, path]) => `ETCDCTL_${name}=${quote(path ?? "")}; `);
     const flags = Object.keys(files).map((name) =>
       `\${ETCDCTL_${name}:+--${name.toLowerCase()} "$ETCDCTL_${name}"}`
     );
-    const url = `${clientUrl(node, options)}/metrics`;
-    const script = `${known}${ctlEnv === undefined ? "" : `. ${quote(ctlEnv)}; `}` +
-      `curl -fsSg${isSelfSigned(options, "clients") ? "k" : ""} --noproxy '*' ${flags.join(" ")} ${
-        quote(url)
-      } | grep '^etcd_disk_.*_bucket'`;
+    const url = quote(`${clientUrl(node, options)}/metrics`);
+    const curl = `curl -fsSg${isSelfSigned(options, "clients") ? "k" : ""} --noproxy '*'`;
+    const script = `${known.join("")}${ctlEnv === undefined ? "" : `. ${quote(ctlEnv)}; `}` +
+      `${curl} ${flags.join(" ")} ${url} | grep '^etcd_disk_.*_bucket'`;
     return `ask latency 3 sh -c ${quote(script)}`;
   },
   read({ latency }) {
     const text = outputOf(latency);
     if (text === undefined) {
-      const why = latency?.err.trim().split("\n").at(-1) || "no answer";
+      const why = lastErrorOf(latency) ?? "no answer";
       return [{ code: "tool", text: `the disk's latency is not checked: ${why}`, minor: true }];
     }
     return LIMITS.flatMap(({ metric, what, limitMs }): readonly Notice[] => {

@@ -5,10 +5,10 @@
  * @module
  */
 import { type Asked, type Identity, outputOf, type RecordedMember } from "quorate";
-import { idOf, type JsonObject, listOf, objectOf, parseJson, textOf, textsOf } from "./json.ts";
+import { idOf, type Json, listOf, objectOf, parseJson, textOf, textsOf } from "./json.ts";
 
 /** Whose answer this is, and of which cluster. */
-export function identityOf(header: JsonObject[string]): Identity | undefined {
+export function identityOf(header: Json | undefined): Identity | undefined {
   const { cluster_id, member_id } = objectOf(header);
   const [clusterId, memberId] = [idOf(cluster_id), idOf(member_id)];
   return clusterId === undefined || memberId === undefined ? undefined : { clusterId, memberId };
@@ -18,9 +18,12 @@ export function identityOf(header: JsonObject[string]): Identity | undefined {
 export function membersIn(json: string, clusterId?: string): readonly RecordedMember[] | undefined {
   const list = objectOf(parseJson(json));
   const cluster = identityOf(list.header)?.clusterId;
-  if (cluster === undefined || !Array.isArray(list.members)) return undefined;
-  if (clusterId !== undefined && cluster !== clusterId) return undefined;
-  const members = listOf(list.members).map(readMember);
+  if (cluster === undefined || cluster !== (clusterId ?? cluster)) return undefined;
+  return allOrNone(listOf(list.members));
+}
+
+function allOrNone(listed: readonly Json[]): readonly RecordedMember[] | undefined {
+  const members = listed.map(readMember);
   return members.length > 0 && members.every((m) => m !== undefined) ? members : undefined;
 }
 
@@ -38,7 +41,7 @@ export function promotedIn(
     : undefined;
 }
 
-function readMember(json: JsonObject[string]): RecordedMember | undefined {
+function readMember(json: Json | undefined): RecordedMember | undefined {
   const m = objectOf(json);
   const id = idOf(m.ID);
   const peerUrls = textsOf(m.peerURLs);
@@ -52,16 +55,8 @@ function readMember(json: JsonObject[string]): RecordedMember | undefined {
   };
 }
 
-/** A member as etcd stores it in the bucket `members` of its database. */
-function storedMember(json: string): RecordedMember | undefined {
-  const stored = objectOf(parseJson(json));
-  return readMember({ ...stored, ID: stored.id });
-}
-
-/** The answer of `etcd_disk_members`: all members, or undefined. */
+/** The answer of `etcd_disk_members`, a line for each entry of the database's bucket `members`: all members, or undefined. */
 export function storedMembers(asked: Asked | undefined): readonly RecordedMember[] | undefined {
-  const members = (outputOf(asked) ?? "").split("\n").filter((line) => line !== "").map(
-    storedMember,
-  );
-  return members.length > 0 && members.every((m) => m !== undefined) ? members : undefined;
+  const lines = (outputOf(asked) ?? "").split("\n").filter((line) => line !== "");
+  return allOrNone(lines.map((line) => objectOf(parseJson(line))).map((m) => ({ ...m, ID: m.id })));
 }

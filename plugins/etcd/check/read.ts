@@ -83,7 +83,7 @@ export function readEtcd(
       ...alarmNotices(status, node, options, service),
       ...quotaNotices(view ?? {}),
       ...certificateNotices(asks, options),
-      ...(configFileOf(settings ?? {}) === undefined ? unitNotices(asks, options) : []),
+      ...unitNotices(asks, settings ?? {}, options),
       ...plainClientsNotice(options, settings),
       ...gatewayNotices(given, view),
     ],
@@ -118,9 +118,7 @@ function viewOf(
 ): ServiceView | undefined {
   if (asks.port === undefined && asks.taken?.code !== 0) return undefined;
   const identity = identityOf(status?.header);
-  const members = identity === undefined
-    ? undefined
-    : membersIn(outputOf(asks.members) ?? "", identity.clusterId);
+  const members = identity && membersIn(outputOf(asks.members) ?? "", identity.clusterId);
   const linearizable = identity === undefined ? "unknown" : linearizableOf(asks.get, identity, status);
   const revision = wholeOf(objectOf(status?.header).revision);
   return {
@@ -200,9 +198,7 @@ function pristineOf(
 function otherScheme(settings: NodeReading["settings"], options: EtcdOptions): string | undefined {
   const urls = inEffect(settings ?? {}, "ETCD_LISTEN_CLIENT_URLS")?.value;
   const wanted = scheme(options);
-  if (!urls || urls.split(",").some((url) => url.trim().startsWith(`${wanted}:`))) {
-    return undefined;
-  }
+  if (!urls || urls.split(",").some((url) => url.trim().startsWith(`${wanted}:`))) return undefined;
   return wanted === "https"
     ? "it serves clients over http, but the config has options.tls. Quorate can turn TLS on only if it manages etcd's URLs in options.envFile"
     : "it serves clients over https, but the config has no options.tls";
@@ -256,10 +252,8 @@ function readDisk(asked: Asked | undefined): Identity | "none" | "unknown" {
   return clusterId === undefined || memberId === undefined ? "unknown" : { clusterId, memberId };
 }
 
-// ---- notices -----------------------------------------------------------------------------------------------------
-
-const unitNotices = (asks: Asks, { unit, envFile }: EtcdOptions): readonly Notice[] =>
-  isUnread(outputOf(asks.unit) ?? "", envFile)
+const unitNotices = (asks: Asks, told: Told, { unit, envFile }: EtcdOptions): readonly Notice[] =>
+  configFileOf(told) === undefined && isUnread(outputOf(asks.unit) ?? "", envFile)
     ? [{ code: "unit", text: `${unit} does not read ${envFile}` }]
     : [];
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asks, type NodeReading, outputOf } from "quorate";
+import { type Asked, type Asks, type NodeReading, outputOf } from "quorate";
 import { certificates } from "./check.ts";
 import { readEnvFile } from "../settings/envfile.ts";
 import { listOf, objectOf, parseJson, textOf } from "./json.ts";
@@ -27,6 +27,9 @@ import {
 } from "../settings/sources.ts";
 import type { EtcdDetails } from "../details.ts";
 
+type Pair = readonly [key: string, value: string];
+type Variables = ReadonlyMap<string, string>;
+
 /**
  * Reads the answers `env` (the environment file), `told` (sources.sh) and `unit`. Undefined where the file could not be read.
  *
@@ -43,22 +46,20 @@ export function readTold(asks: Asks, options: EtcdOptions): NodeReading["setting
     ? {}
     : undefined;
   if (file === undefined) return undefined;
-  const [first, ...rest] = told?.code === 0 ? told.out.split("\n") : [];
-  const said = new Map([first ?? "", ...rest].flatMap(assignment));
-  const now = ([key, value]: readonly [string, string]): readonly (readonly [string, string])[] => {
-    if (first !== "process" || !key.startsWith("ETCD_") || isOfFirstStart(key) || key === FORCE) {
-      return [[key, value]];
-    }
+  const isRunning = outputOf(told)?.split("\n")[0] === "process";
+  const said = new Map(assignmentsIn(told));
+  const now = ([key, value]: Pair): readonly Pair[] => {
+    if (!isRunning || !key.startsWith("ETCD_") || isOfFirstStart(key) || key === FORCE) return [[key, value]];
     // The next version may call it by another name, and is not running yet.
     const running = said.get(key) ?? said.get(otherName(key) ?? "");
     return running === undefined ? [] : [[key, running]];
   };
   const next = atNextStart(said, asks.next);
   const isUnused = unit?.code === 0 && isUnread(unit.out, envFile);
-  const elsewhere = ([key, value]: readonly [string, string]): boolean =>
+  const elsewhere = ([key, value]: Pair): boolean =>
     isJudged(key) && !next.has(flagOf(key)) &&
     (isUnused || (file[key] ?? file[otherName(key) ?? ""]) === undefined ||
-      (first !== "process" && file[key] !== value));
+      (!isRunning && file[key] !== value));
   return Object.fromEntries([
     ...Object.entries(file).flatMap(now),
     ...[...next].filter(([key]) => key.startsWith("--") || key === "ETCD_CONFIG_FILE"),
@@ -69,9 +70,7 @@ export function readTold(asks: Asks, options: EtcdOptions): NodeReading["setting
     ...(asks.moves?.code === 0 ? [[MOVES, asks.moves.out] as const] : []),
     ...(asks.crl?.code === 0 ? [[OLD_CRL, asks.crl.out] as const] : []),
     ...(told?.code === 0 && isUnheard(said) ? [[UNHEARD, "yes"] as const] : []),
-    ...(first === "process" && unit?.code === 0 && filesOf(unit.out).at(-1) === envFile
-      ? moved(file, said)
-      : []),
+    ...(isRunning && unit?.code === 0 && filesOf(unit.out).at(-1) === envFile ? moved(file, said) : []),
     ...(forced?.code === 0 && forced.out !== "" ? [[FORCED, forced.out.trim()] as const] : []),
     ...(nested?.code === 0 ? [[NESTED, nested.out.trim()] as const] : []),
     ...(isUnused ? [[UNREAD, envFile] as const] : []),
@@ -104,19 +103,19 @@ const isJudged = (key: string): boolean =>
   /^ETCD_(\w+_URLS|WAL_DIR|PEER_(?:AUTO_TLS|CERT_FILE|TRUSTED_CA_FILE)|QUOTA_BACKEND_BYTES|ENABLE_GRPC_GATEWAY)$/
     .test(key);
 
-const assignmentsIn = (asked: Asks[string] | undefined): readonly (readonly [string, string])[] =>
-  asked?.code === 0 ? asked.out.split("\n").flatMap(assignment) : [];
+const assignmentsIn = (asked: Asked | undefined): readonly Pair[] =>
+  (outputOf(asked) ?? "").split("\n").flatMap((line) => {
+    const [, key, value] = /^(--[a-z][a-z0-9-]*|ETCD_[A-Z0-9_]+)=(.*)$/.exec(line) ?? [];
+    return key === undefined || value === undefined ? [] : [[key, value]];
+  });
 
 /**
  * The settings of the process, with those that can forbid its next start as the unit has them now. Otherwise a refusal would
  * outlast the correction that it asks for.
  */
-function atNextStart(
-  said: ReadonlyMap<string, string>,
-  next: Asks[string] | undefined,
-): ReadonlyMap<string, string> {
+function atNextStart(said: Variables, next: Asked | undefined): Variables {
   if (next?.code !== 0) return said;
-  const forbids = ([name]: readonly [string, string]): boolean => {
+  const forbids = ([name]: Pair): boolean => {
     const key = name.startsWith("--") ? keyOf(name) : name;
     return isVersioned(key) || key.endsWith("_URLS");
   };
@@ -133,13 +132,10 @@ const hasPasswords = ({ gateway, user, status }: Asks): boolean =>
   (user?.code === 0 && status?.code === 0 && !status.err.includes("authentication is not enabled"));
 
 /** Flags stand among these as variables, too. */
-const isUnheard = (said: ReadonlyMap<string, string>): boolean =>
+const isUnheard = (said: Variables): boolean =>
   !["ETCD_LISTEN_PEER_URLS", "ETCD_LISTEN_CLIENT_URLS", "ETCD_CONFIG_FILE"].some((key) => said.has(key));
 
-function moved(
-  file: Readonly<Record<string, string>>,
-  said: ReadonlyMap<string, string>,
-): readonly (readonly [string, string])[] {
+function moved(file: Readonly<Record<string, string>>, said: Variables): readonly Pair[] {
   // A process that systemd has just made is not etcd yet, and knows none of its settings.
   if (said.size === 0 || said.has("ETCD_CONFIG_FILE")) return [];
   const plain = (path: string | undefined): string => (path ?? "").replace(/\/+$/, "");
@@ -147,11 +143,6 @@ function moved(
     file[key] !== undefined && !said.has(flagOf(key)) && plain(file[key]) !== plain(said.get(key))
   );
   return key === undefined ? [] : [[MOVES, `${key}=${file[key]}`]];
-}
-
-function assignment(line: string): readonly (readonly [string, string])[] {
-  const [, key, value] = /^(--[a-z][a-z0-9-]*|ETCD_[A-Z0-9_]+)=(.*)$/.exec(line) ?? [];
-  return key === undefined || value === undefined ? [] : [[key, value]];
 }
 
 /** Settings in a file that the unit does not read would never take effect. */
@@ -165,7 +156,7 @@ const filesOf = (shown: string): readonly (string | undefined)[] =>
   [...shown.matchAll(/^EnvironmentFiles?=(.*) \(ignore_errors=(?:yes|no)\)$/gm)].map((m) => m[1]);
 
 /** 3.6 and later tell it in their status: `"storageVersion":"3.6.0","downgradeInfo":{"enabled":true,"targetVersion":"3.5.0"}`. */
-function downgradeIn(status: Asks[string] | undefined): EtcdDetails {
+function downgradeIn(status: Asked | undefined): EtcdDetails {
   if (status?.code !== 0 || !/"(?:storageVersion|downgradeInfo)"/.test(status.out)) return {};
   const [first] = listOf(parseJson(status.out));
   const { storageVersion, downgradeInfo } = objectOf(objectOf(first).Status);

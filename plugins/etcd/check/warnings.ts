@@ -36,12 +36,8 @@ function exchangeNotices(runs: string | undefined, installed: string | undefined
     : minorOf(now) < minorOf(next)
     ? "is an upgrade of this member"
     : "is a downgrade, which etcd refuses unless the downgrade was enabled first";
-  return [{
-    code: "version",
-    text: `etcd ${versionText(now)} is running, but ${
-      versionText(next)
-    } is installed: the next start ${what}`,
-  }];
+  const both = `etcd ${versionText(now)} is running, but ${versionText(next)} is installed`;
+  return [{ code: "version", text: `${both}: the next start ${what}` }];
 }
 
 /** A member that was upgraded and is not healthy. */
@@ -55,58 +51,39 @@ function formerNotices(
   if (now === undefined || old === undefined || compareVersions(now, old) <= 0) return [];
   return [{
     code: "version",
-    text:
-      `etcd ${
-        versionText(now)
-      } does not serve. If that lasts longer than policy.joinTimeout while another member runs ` +
-      `${old[0]}.${old[1]}, \`quorate apply\` rolls this member back to ${versionText(old)}`,
+    text: `etcd ${versionText(now)} does not serve. If that lasts longer than policy.joinTimeout while ` +
+      `another member runs ${old[0]}.${old[1]}, \`quorate apply\` rolls this member back to ` +
+      versionText(old),
   }];
 }
 
 function settingNotices(program: string | undefined, told: Told, options: EtcdOptions): readonly Notice[] {
   const { unit, envFile } = options;
   const version = parseVersion(program);
-  const both = shadowed(told).map((key) =>
-    `etcd will not start again: ${unit} passes ${flagOf(key)}=${
-      flagged(told, key)
-    }, and ${envFile} sets ${key}; ` +
-    `remove ${key} from ${envFile}`
-  );
-  const ends = version === undefined
-    ? []
-    : endsWith(version, told).map((u) => `etcd will not start again with ${u.what}: ${u.why}; ${u.now}`);
-  const ignored = version === undefined ? [] : ignoredBy(version, told);
-  const silent = ignored.length === 0
-    ? []
-    : [`etcd ${program} ignores ${ignored.map((one) => one.what).join(", ")}`];
-  const alone = aloneBy(told, options);
-  const leaves = alone === undefined ? [] : [
+  const alone = aloneBy(told, options), moves = movesBy(told, options), flaw = flawOf(told, options);
+  const ends = version === undefined ? [] : endsWith(version, told);
+  const ignored = version === undefined ? [] : ignoredBy(version, told).map((one) => one.what);
+  const texts = [
+    alone &&
     `at its next start etcd would remove all other members and serve alone: remove ${alone.setting} from ${alone.file}`,
-  ];
-  const moves = movesBy(told, options);
-  const loses = moves === undefined ? [] : [`at its next start etcd would not find its data: ${moves}`];
-  const flaw = flawOf(told, options);
-  const stuck = flaw === undefined ? [] : [`this member cannot be removed: ${flaw.what}; ${flaw.now}`];
-  const crl = crlWarnings(program, told);
-  return [
-    ...leaves,
-    ...loses,
-    ...stuck,
-    ...both,
-    ...ends,
-    ...crl,
-    ...silent,
+    moves === undefined ? undefined : `at its next start etcd would not find its data: ${moves}`,
+    flaw && `this member cannot be removed: ${flaw.what}; ${flaw.now}`,
+    ...shadowed(told).map((key) =>
+      `etcd will not start again: ${passes(unit, told, key)}, and ${envFile} sets ${key}; ` +
+      `remove ${key} from ${envFile}`
+    ),
+    ...ends.map((u) => `etcd will not start again with ${u.what}: ${u.why}; ${u.now}`),
+    ...crlWarnings(program, told),
+    ignored.length === 0 ? undefined : `etcd ${program} ignores ${ignored.join(", ")}`,
     ...otherwise(told, options),
     ...plainPeersByFlag(told, options),
     ...overriddenCa(options),
-  ]
-    .map((
-      text,
-    ) => ({
-      code: "unit",
-      text,
-    }));
+  ];
+  return texts.filter((text) => text !== undefined).map((text) => ({ code: "unit", text }));
 }
+
+const passes = (unit: string, told: Told, key: string): string =>
+  `${unit} passes ${flagOf(key)}=${flagged(told, key)}`;
 
 /** `init --from` may write this variable into the config, where it outlives a later change of `options.tls`. */
 function overriddenCa(o: EtcdOptions): readonly string[] {
@@ -132,21 +109,16 @@ function plainPeersByFlag(told: Told, o: EtcdOptions): readonly string[] {
 function otherwise(told: Told, options: EtcdOptions): readonly string[] {
   const { configureMembers, env, tls, unit } = options;
   if (!configureMembers || configFileOf(told) !== undefined) return [];
-  const flags = Object.entries(env).filter(([key, wanted]) => (flagged(told, key) ?? wanted) !== wanted).map((
-    [key, wanted],
-  ) =>
-    `${unit} passes ${flagOf(key)}=${
-      flagged(told, key)
-    }, but the config asks for ${wanted}: remove the flag from the unit ` +
+  const overridden = Object.entries(env).filter(([key, wanted]) => (flagged(told, key) ?? wanted) !== wanted);
+  const flags = overridden.map(([key, wanted]) =>
+    `${passes(unit, told, key)}, but the config asks for ${wanted}: remove the flag from the unit ` +
     `and from the files that the unit reads. Then restart etcd (${ONE_AT_A_TIME}). The next run sets the matching ETCD_* variable`
   );
   const asks = tls?.clientCertAuth === false && env.ETCD_TRUSTED_CA_FILE === undefined &&
     (told.ETCD_TRUSTED_CA_FILE ?? "") !== "";
-  return asks
-    ? [
-      ...flags,
-      "ETCD_TRUSTED_CA_FILE is set, so clients need a certificate although the config says clientCertAuth: false. To accept clients without a certificate, set " +
-      "ETCD_TRUSTED_CA_FILE: none under options.env. `quorate apply` then restarts the members one at a time",
-    ]
-    : flags;
+  return !asks ? flags : [
+    ...flags,
+    "ETCD_TRUSTED_CA_FILE is set, so clients need a certificate although the config says clientCertAuth: false. To accept clients without a certificate, set " +
+    "ETCD_TRUSTED_CA_FILE: none under options.env. `quorate apply` then restarts the members one at a time",
+  ];
 }

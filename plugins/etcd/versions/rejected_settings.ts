@@ -5,7 +5,6 @@
  */
 import {
   type Change,
-  type HostNode,
   type Observation,
   parseVersion,
   type Refusal,
@@ -36,9 +35,7 @@ export function wouldEnd(options: EtcdOptions, change: Change, seen: Observation
     : ownSettings({ ...options, env: named(options.env, version, there) }, node);
   const told = { ...there, ...written };
   const [first] = endsWith(version, told);
-  if (first === undefined) {
-    return upgrades ? wouldIgnore(options, node, version, told) : undefined;
-  }
+  if (first === undefined) return upgrades ? wouldIgnore(options, node.name, version, told) : undefined;
   return {
     rule: "S22",
     evidence: `etcd would not start on ${node.name} with ${first.what}: ${first.why}`,
@@ -48,12 +45,7 @@ export function wouldEnd(options: EtcdOptions, change: Change, seen: Observation
 }
 
 /** Refuses settings that the new version silently ignores. One may turn on a check of the data, which would then be off. */
-function wouldIgnore(
-  options: EtcdOptions,
-  { name }: HostNode,
-  version: Version,
-  told: Told,
-): Refusal | undefined {
+function wouldIgnore(options: EtcdOptions, name: string, version: Version, told: Told): Refusal | undefined {
   const ignored = ignoredBy(version, told);
   const places = new Set(ignored.map((one) => placeOf(one, told, options)));
   return ignored.length === 0 ? undefined : {

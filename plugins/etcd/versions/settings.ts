@@ -48,16 +48,8 @@ const GATES: Readonly<Record<string, string>> = {
   TXN_MODE_WRITE_WITH_SHARED_BUFFER: "TxnModeWriteWithSharedBuffer",
 };
 
-/** A variable that got another name in 3.6. The old name went with 3.7. */
-interface Renamed {
-  readonly old: string;
-  readonly now: string;
-}
-
-const renamed: readonly Renamed[] = RENAMED.map((name) => ({
-  old: `ETCD_EXPERIMENTAL_${name}`,
-  now: `ETCD_${name}`,
-}));
+/** Variables that got another name in 3.6. The old name went with 3.7. */
+const renamed = RENAMED.map((name) => ({ old: `ETCD_EXPERIMENTAL_${name}`, now: `ETCD_${name}` }));
 
 /** The name that a variable has for this version. 3.6 has both names and exits if both are set, so the one in `told` stays. */
 function nameFor(version: Version, key: string, told: Told): string {
@@ -98,9 +90,8 @@ const gone: readonly Gone[] = [
   },
   { key: "ETCD_ENABLE_V2", since: "3.6.0" },
   { key: "ETCD_EXPERIMENTAL_ENABLE_V2V3", since: "3.6.0" },
-  ...["", "_FAILURE_WAIT", "_REFRESH_INTERVAL", "_DIAL_TIMEOUT", "_WRITE_TIMEOUT", "_READ_TIMEOUT"].map((
-    rest,
-  ): Gone => ({ key: `ETCD_PROXY${rest}`, since: "3.6.0" })),
+  ...["", "_FAILURE_WAIT", "_REFRESH_INTERVAL", "_DIAL_TIMEOUT", "_WRITE_TIMEOUT", "_READ_TIMEOUT"]
+    .map((rest) => ({ key: `ETCD_PROXY${rest}`, since: "3.6.0" })),
   ...renamed.map(({ old, now }): Gone => ({ key: old, since: "3.7.0", instead: now })),
   ...Object.entries(GATES).map(([name, gate]): Gone => ({
     key: `ETCD_EXPERIMENTAL_${name}`,
@@ -124,11 +115,7 @@ const came: readonly Gone[] = [
     "TOKEN ENDPOINTS DIAL_TIMEOUT REQUEST_TIMEOUT KEEPALIVE_TIME KEEPALIVE_TIMEOUT INSECURE_TRANSPORT " +
     "INSECURE_SKIP_TLS_VERIFY CERT KEY CACERT USER PASSWORD"
   ).split(" ").map((rest): Gone => ({ key: `ETCD_DISCOVERY_${rest}`, since: "3.6.0" })),
-  ...renamed.filter(({ old }) => old !== UNARY).map(({ old, now }): Gone => ({
-    key: now,
-    since: "3.6.0",
-    instead: old,
-  })),
+  ...renamed.flatMap(({ old, now }) => old === UNARY ? [] : { key: now, since: "3.6.0", instead: old }),
   ...[UNARY, "ETCD_WARNING_UNARY_REQUEST_DURATION"].map((key): Gone => ({ key, since: "3.6.0" })),
 ];
 
@@ -136,12 +123,7 @@ const came: readonly Gone[] = [
 const LATER_GATES = ["FastLeaseKeepAlive", "PriorityRequest"];
 
 /** Values that end etcd. */
-const fatal: readonly {
-  readonly key: string;
-  readonly value: string;
-  readonly since: string;
-  readonly now: string;
-}[] = [
+const fatal = [
   { key: "ETCD_LOGGER", value: "capnslog", since: "3.5.0", now: "set ETCD_LOGGER=zap" },
   { key: "ETCD_V2_DEPRECATION", value: "not-yet", since: "3.6.0", now: "remove ETCD_V2_DEPRECATION" },
   { key: "ETCD_DISCOVERY_FALLBACK", value: "proxy", since: "3.6.0", now: "remove ETCD_DISCOVERY_FALLBACK" },
@@ -163,8 +145,6 @@ const from = (version: Version, since: string): boolean => {
   const first = parseVersion(since);
   return first !== undefined && !below(version, first);
 };
-const take = (what: string, instead: string | undefined): string =>
-  instead === undefined ? `remove ${what}` : `remove ${what}, and set ${instead}`;
 
 /** Settings that this version does not know any more, or not yet. */
 const unknownTo = (version: Version): readonly Gone[] => [
@@ -176,13 +156,12 @@ const unknownTo = (version: Version): readonly Gone[] => [
 export function endsWith(version: Version, told: Told): readonly Unfit[] {
   const name = `etcd ${versionText(version)}`;
   // etcd parses its flags also if it then ignores them for a config file.
-  const flags = unknownTo(version).filter(({ key }) => flagged(told, key) !== undefined).map((
-    { key, instead },
-  ): Unfit => ({
+  const passed = unknownTo(version).filter(({ key }) => flagged(told, key) !== undefined);
+  const flags = passed.map(({ key, instead }): Unfit => ({
     what: flagOf(key),
     by: "flag",
     why: `${name} does not know this flag, and exits`,
-    now: take(flagOf(key), instead),
+    now: `remove ${flagOf(key)}${instead === undefined ? "" : `, and set ${instead}`}`,
   }));
   const values = fatal.flatMap(({ key, value, since, now }): readonly Unfit[] => {
     const set = inEffect(told, key);

@@ -15,14 +15,12 @@ import {
   parseVersion,
   quorumOf,
   type Refusal,
+  type Version,
   voters,
 } from "quorate";
 
 /** The first versions to which a quorum of one voter more is enough. */
-const ENOUGH: Readonly<Record<number, readonly [number, number, number]>> = {
-  305: [3, 5, 30],
-  306: [3, 6, 11],
-};
+const ENOUGH: Readonly<Record<number, Version>> = { 305: [3, 5, 30], 306: [3, 6, 11] };
 
 /** Why no member can be added beside those that are silent, or undefined. */
 export function besideSilent(change: Change, seen: Observation): Refusal | undefined {

@@ -65,7 +65,8 @@ interface Peer {
 function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
   const read = found.map((h) => h.asks === undefined ? undefined : findZooKeeper(h.name, h.asks, wishes));
   const servers = read.map((zk) => zk === undefined || "kind" in zk ? undefined : zk);
-  const lists = servers.flatMap((zk) => zk === undefined ? [] : [addressesIn(zk)]);
+  const running = servers.filter((zk) => zk !== undefined);
+  const lists = running.map(addressesIn);
   const hosts = found.map(({ name, member }, i): Placed => ({
     name,
     member,
@@ -80,20 +81,20 @@ function read(found: readonly FoundHost[], wishes: Wishes): Adopted {
     ...read.flatMap((zk) => zk !== undefined && "kind" in zk ? [zk] : []),
     ...limits.filter(({ kind }) => kind === "stop"),
   ];
-  const [first] = hosts.flatMap((h) => h.zk ?? []);
+  const [first] = running;
   if (first === undefined || stops.length > 0) return { addresses, peers, options: [], remarks: stops };
 
   const same = sameOf(hosts, first, voters, wishes);
   const own = commonOptions(hosts.map((h) => ({ name: h.name, options: ownOptions(h) })));
-  const extra = extraOf(hosts);
+  const extra = extraOf(running);
   const name = nameFor(hosts, found);
-  const jvm = sharedFlags(hosts);
+  const jvm = sharedFlags(running);
   const told: WrittenOptions = {
     ...ifSet(own.options, "unit", "dataDir", "dataLogDir", "config"),
-    ...(hosts.some((h) => h.zk?.script !== undefined) ? { initScript: true } : {}),
+    ...(running.some((zk) => zk.script !== undefined) ? { initScript: true } : {}),
     ...(keepsItsList(first) ? {} : { membership: "static" }),
     ...unlessDefault(own.options, "clientPort"),
-    ...(hosts.some((h) => h.zk && boundTo(h.zk) !== undefined) ? { clientPortBound: true } : {}),
+    ...(running.some((zk) => boundTo(zk) !== undefined) ? { clientPortBound: true } : {}),
     ...(onlyByTls(first) ? { clientTls: true } : {}),
     ...(same.clientSasl === undefined ? {} : { clientSasl: same.clientSasl }),
     ...unlessDefault(own.options, "quorumPort", "electionPort", "user", "java", "classPath"),
@@ -141,13 +142,14 @@ function limitsOn(hosts: readonly Placed[], voters: Voters, wishes: Wishes): rea
   const limits = hosts.flatMap(({ name, zk }) =>
     zk === undefined ? [] : limitsOf(zk, wishes).map((limit) => ({ ...limit, name }))
   );
-  return limits.filter((one, i) => limits.findIndex(({ what }) => what === one.what) === i).map((one) => ({
-    kind: one.readOnly ? "readOnly" : "stop",
-    what: `${limits.filter(({ what }) => what === one.what).map((l) => l.name).join(", ")}: ${one.what}`,
-    now: one.restarts
-      ? withRestarts(one.now, voters, limits.filter(({ now }) => now === one.now).map((l) => l.name))
-      : one.now,
-  }));
+  return limits.filter((one, i) => limits.findIndex(({ what }) => what === one.what) === i).map((one) => {
+    const sharing = (key: "what" | "now") => limits.filter((l) => l[key] === one[key]).map((l) => l.name);
+    return {
+      kind: one.readOnly ? "readOnly" : "stop",
+      what: `${sharing("what").join(", ")}: ${one.what}`,
+      now: one.restarts ? withRestarts(one.now, voters, sharing("now")) : one.now,
+    };
+  });
 }
 
 const ifSet = (options: WrittenOptions, ...names: readonly string[]): WrittenOptions =>
@@ -201,11 +203,13 @@ const isPort = (text: string | undefined): boolean => Number(text) >= 1 && Numbe
 function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: Wishes) {
   const remarks: Remark[] = [];
   const stop = (what: string, now: string) => remarks.push({ kind: "stop", what, now });
-  const one = <T extends string | number>(
-    of: (h: Placed) => T | undefined,
+  const one = (of: (h: Placed) => string | undefined, what: string, now: string) =>
+    sameOn(hosts, of, (told) => stop(`${what}: ${told}`, now));
+  const onAllOrNone = (
+    has: (zk: Found) => boolean,
     what: string,
-    now: string,
-  ): T | undefined => sameOn(hosts, of, (told) => stop(`${what}: ${told}`, now));
+    change = "set it on all of them or on none",
+  ) => one(({ zk }) => zk && String(has(zk)), what, withRestarts(change, voters));
   for (const h of hosts) {
     if (h.peer === undefined) {
       stop(
@@ -219,16 +223,12 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
       );
     }
     if (h.zk !== undefined && h.zk.classPath === undefined && wishes.classPath === undefined) {
-      stop(
-        `${h.name}: its Java class path is unknown`,
-        "name it: --option classPath=/PATH/lib/*",
-      );
+      stop(`${h.name}: its Java class path is unknown`, "name it: --option classPath=/PATH/lib/*");
     }
   }
-  const link = (option: string, path: string | undefined) =>
-    `options.${option} must be the same path on all servers: on each other host, make ${
-      path ?? "/PATH"
-    } a symbolic link to the path that the host uses, then add --option ${option}=${path ?? "/PATH"}`;
+  const link = (option: string, path = "/PATH") =>
+    `options.${option} must be the same path on all servers: on each other host, make ${path} a symbolic link to the path ` +
+    `that the host uses, then add --option ${option}=${path}`;
   const readOnlyUnless = (of: (h: Placed) => string | number | undefined, what: string, change: string) =>
     sameOn(
       hosts,
@@ -255,21 +255,13 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
     "only some servers have a dataLogDir",
     withRestarts("move the logs of the others into a dataLogDir, too, as docs/zookeeper.md says", voters),
   );
-  one(
-    ({ zk }) => zk && String(sessionsAreLocal(zk.settings)),
-    "localSessionsEnabled differs",
-    withRestarts("set it on all of them or on none", voters),
-  );
-  one(
-    (h) => h.zk && String(onlyByTls(h.zk)),
+  onAllOrNone((zk) => sessionsAreLocal(zk.settings), "localSessionsEnabled differs");
+  onAllOrNone(
+    onlyByTls,
     "some servers accept clients without TLS, others do not",
-    withRestarts("give all of them a clientPort, or none", voters),
+    "give all of them a clientPort, or none",
   );
-  one(
-    (h) => h.zk && String(keepsItsList(h.zk)),
-    "reconfigEnabled differs",
-    withRestarts("set it on all of them or on none", voters),
-  );
+  onAllOrNone(keepsItsList, "reconfigEnabled differs");
   return {
     remarks,
     clientSasl: one(
@@ -281,41 +273,35 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
 }
 
 /** More keys of zoo.cfg that all share: nodes that join get them, too, and members keep them (`zookeeperDrift`). */
-function extraOf(hosts: readonly Placed[]) {
-  const all = hosts.flatMap((h) => h.zk === undefined ? [] : [h.zk.settings]);
+function extraOf(running: readonly Found[]) {
+  const all = running.map((zk) => zk.settings);
   const may = new RegExp(zookeeperOptions.settings.keys);
-  const byTls = hosts.some((h) => h.zk && onlyByTls(h.zk));
+  const byTls = running.some(onlyByTls);
   // The option clientPort has that port then.
   const keys = [...new Set(all.flatMap((s) => Object.keys(s)))].filter((k) =>
     may.test(k) && !(byTls && k === "secureClientPort")
   ).sort();
   const shared = keys.filter((k) =>
     !(byTls ? SECRET : ELSEWHERE).test(k) &&
-    all.every((s) => s[k] !== undefined && s[k] !== "" && s[k] === all[0]?.[k] && PLAIN.test(s[k]))
+    all.every((s) => s[k] && s[k] === all[0]?.[k] && PLAIN.test(s[k]))
   );
   const rest = keys.filter((k) => !shared.includes(k));
   const settings = shared.map((k) => [k, all[0]?.[k] ?? ""] as const).filter(([k, v]) => SAMPLE[k] !== v);
   const remarks: Remark[] = [];
+  const note = (what: string, now: string) => remarks.push({ kind: "note", what, now });
   if (settings.length > 0) {
-    remarks.push({
-      kind: "note",
-      what:
-        "`settings` has what all servers share in zoo.cfg. Nodes that join get the same. If somebody changes one of these " +
+    note(
+      "`settings` has what all servers share in zoo.cfg. Nodes that join get the same. If somebody changes one of these " +
         "in zoo.cfg, the next apply changes it back and restarts that server",
-      now:
-        "nothing is required. Change settings in this config, not in zoo.cfg. To leave the settings of existing members unchanged, set configureMembers: false",
-    });
+      "nothing is required. Change settings in this config, not in zoo.cfg. To leave the settings of existing members unchanged, set configureMembers: false",
+    );
   }
   if (rest.length > 0) {
-    remarks.push({
-      kind: "note",
-      what:
-        `these settings are not in this config, because they differ between servers or are specific to one host: ${
-          rest.join(", ")
-        }`,
-      now:
-        "nothing is required. If new servers need one of these settings, write it into their zoo.cfg, or put it under options.settings",
-    });
+    note(
+      "these settings are not in this config, because they differ between servers or are specific to one host: " +
+        rest.join(", "),
+      "nothing is required. If new servers need one of these settings, write it into their zoo.cfg, or put it under options.settings",
+    );
   }
   return { settings: Object.fromEntries(settings), remarks };
 }
@@ -323,11 +309,9 @@ function extraOf(hosts: readonly Placed[]) {
 const ELSEWHERE = /^(ssl\.(?!quorum\.)|secureClientPort)|[Pp]assword$/;
 
 /** Java's flags that all share: a unit that is written gets them. */
-function sharedFlags(hosts: readonly Placed[]): string {
-  const all = hosts.flatMap((h) => h.zk === undefined ? [] : [h.zk.flags]);
-  return (all[0] ?? []).filter((f) => !OWN_FLAGS.includes(f) && all.every((flags) => flags.includes(f))).join(
-    " ",
-  );
+function sharedFlags(running: readonly Found[]): string {
+  const isShared = (flag: string) => running.every((zk) => zk.flags.includes(flag));
+  return (running[0]?.flags ?? []).filter((f) => !OWN_FLAGS.includes(f) && isShared(f)).join(" ");
 }
 
 // ---- the ensemble's name -------------------------------------------------------------------------------------------

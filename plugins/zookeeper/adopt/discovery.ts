@@ -4,17 +4,7 @@
  *
  * @module
  */
-import {
-  type Asks,
-  isPath,
-  linesOf,
-  outputOf,
-  type Remark,
-  runningOn,
-  type Stop,
-  stopOn,
-  type Wishes,
-} from "quorate";
+import { type Asks, isPath, linesOf, outputOf, type Remark, runningOn, stopOn, type Wishes } from "quorate";
 import { hostIn, isWildcard, plainHost } from "../address.ts";
 import { WORDS } from "../manual_advice.ts";
 import { flagValue } from "../settings/java_flags.ts";
@@ -60,7 +50,9 @@ export interface Found {
   /** Ways to authenticate of which clients must have one: `sasl`, `digest`, `x509` …; none where they need not. */
   readonly logins: readonly string[];
   /** The JAAS file that it was started with, and the modules of its sections. */
-  readonly jaas: { readonly path: string; readonly server?: string; readonly client?: string } | undefined;
+  readonly jaas:
+    | Readonly<{ path: string; server: string | undefined; client: string | undefined }>
+    | undefined;
 }
 
 /** Clients have to log in with SASL. */
@@ -115,16 +107,9 @@ const MAIN = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 /** What runs on a host, or why it cannot be taken over. */
 export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): Found | Remark {
   const stop = stopOn(host);
-  const one = runningOn(
-    host,
-    asks,
-    { called: "ZooKeeper", isUnit: (unit) => isUnit.test(unit) },
-    wishes,
-  );
-  return "kind" in one ? one : readFound(asks, one.pid, one.unit, stop);
-}
-
-function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | Remark {
+  const one = runningOn(host, asks, { called: "ZooKeeper", isUnit: (unit) => isUnit.test(unit) }, wishes);
+  if ("kind" in one) return one;
+  const { pid, unit } = one;
   const of = (name: string) => outputOf(asks[`${name}.${pid}`]);
   const started = of("started");
   if (started === undefined) {
@@ -160,9 +145,8 @@ function readFound(asks: Asks, pid: string, unit: string, stop: Stop): Found | R
     ...flagsIn("_JAVA_OPTIONS"),
   ];
   const cwd = linesOf(of("cwd"))[0] ?? "";
-  const classPath = (linesOf(of("jars"))[0] ?? classPathIn(flags) ?? variable("CLASSPATH", variables))?.split(
-    ":",
-  ).filter((e) => e !== "")
+  const entries = linesOf(of("jars"))[0] ?? classPathIn(flags) ?? variable("CLASSPATH", variables);
+  const classPath = entries?.split(":").filter((e) => e !== "")
     .map((entry) => entry.startsWith("/") ? entry : `${cwd}/${entry}`).join(":");
   const binary = linesOf(of("binary"))[0]?.replace(/ \(deleted\)$/, "");
   const property = (name: string) => variable(name, linesOf(of("unit")));
@@ -211,10 +195,7 @@ function loginsOf(told: (key: string) => string | undefined): readonly string[] 
 function jaasOf([path, ...sections]: readonly string[]): Found["jaas"] {
   const module = (section: string) =>
     sections.find((line) => line.startsWith(`${section} `))?.slice(section.length + 1);
-  const [server, client] = [module("Server"), module("Client")];
-  return isPath(path)
-    ? { path, ...(server === undefined ? {} : { server }), ...(client === undefined ? {} : { client }) }
-    : undefined;
+  return isPath(path) ? { path, server: module("Server"), client: module("Client") } : undefined;
 }
 
 const pathIn = (out: string | undefined): string | undefined => linesOf(out).slice(0, 1).map(trimmed)[0];

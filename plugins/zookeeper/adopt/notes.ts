@@ -11,14 +11,9 @@ import { isTrue } from "../check/member_list.ts";
 import { type Voters, withRestarts } from "../restart_advice.ts";
 import { FORCE_SNAPSHOTS } from "../settings/first_start.ts";
 
-interface Host {
-  readonly name: string;
-  readonly zk: Found | undefined;
-}
-
 /** Limits of a config that keeps these servers, and what can be done about each. */
 export function notesOf(
-  hosts: readonly Host[],
+  hosts: readonly { readonly name: string; readonly zk: Found | undefined }[],
   name: string | undefined,
   voters: Voters,
   wishes: Wishes,
@@ -27,6 +22,10 @@ export function notesOf(
   const note = (what: string, now: string) => notes.push({ kind: "note", what, now });
   const running = hosts.flatMap(({ name, zk }) => zk === undefined ? [] : [{ name, zk }]);
   const those = (is: (zk: Found) => boolean) => running.filter((h) => is(h.zk)).map((h) => h.name).join(", ");
+  /** A note about the servers that `is` holds for, if there are any. */
+  const noteOn = (is: (zk: Found) => boolean, what: (names: string) => string, now: string) => {
+    if (those(is) !== "") note(what(those(is)), now);
+  };
   if (name !== undefined) {
     note(
       "a ZooKeeper ensemble has no id of its own, so `ensemble` gives the ensemble a name. The number after the name is the " +
@@ -36,7 +35,6 @@ export function notesOf(
       "if the ensemble ever had a server with a higher id, replace the number with that id before the first apply",
     );
   }
-  const restarting = (change: string, on: string) => withRestarts(change, voters, on.split(", "));
   const wildcards = those(hasOwnWildcard);
   const static_ = those((zk) => !keepsItsList(zk));
   if (static_ !== "") {
@@ -49,15 +47,14 @@ export function notesOf(
         : `nothing is required. Leave reconfigEnabled off while ${wildcards} use a wildcard address in their own server.N lines. ` +
           "Otherwise ZooKeeper would give that address to all servers as the address of the leader",
     );
-    const silent = those((zk) => !/(^|,)\s*(\*|conf)\s*(,|$)/.test(zk.words ?? ""));
-    if (silent !== "") {
-      note(
-        `${silent} cannot be asked which list of servers is in use, and Quorate needs that list to change members`,
-        `allow the four-letter word conf: add settings: { ${WORDS}: "${
-          withConf(running.map((h) => h.zk.words))
-        }" } to the options in this config. An apply then sets it on one server at a time`,
-      );
-    }
+    noteOn(
+      (zk) => !/(^|,)\s*(\*|conf)\s*(,|$)/.test(zk.words ?? ""),
+      (names) =>
+        `${names} cannot be asked which list of servers is in use, and Quorate needs that list to change members`,
+      `allow the four-letter word conf: add settings: { ${WORDS}: "${
+        withConf(running.map((h) => h.zk.words))
+      }" } to the options in this config. An apply then sets it on one server at a time`,
+    );
     if (wishes.auth === undefined && name !== undefined && !running.some((h) => needsLogin(h.zk))) {
       note(
         "without the auth option, the first apply creates the znode /quorate with write access for every client (world:anyone:rw). Later " +
@@ -84,14 +81,13 @@ export function notesOf(
       }\` on ${readOnly}`,
     );
   }
-  const unhashed = those((zk) => !/(^|,)\s*(\*|hash)\s*(,|$)/.test(zk.words ?? ""));
-  if (unhashed !== "") {
-    note(
-      `the four-letter command 'hash' is not allowed on ${unhashed}, so Quorate compares only the number of znodes between the ` +
-        "servers, not their contents",
-      `to compare digests, add hash to ${WORDS} under options.settings; an apply then changes that setting on one server at a time`,
-    );
-  }
+  noteOn(
+    (zk) => !/(^|,)\s*(\*|hash)\s*(,|$)/.test(zk.words ?? ""),
+    (names) =>
+      `the four-letter command 'hash' is not allowed on ${names}, so Quorate compares only the number of znodes between the ` +
+      "servers, not their contents",
+    `to compare digests, add hash to ${WORDS} under options.settings; an apply then changes that setting on one server at a time`,
+  );
   const mayLogin = running.every((h) => h.zk.session?.mayReconfigure === "yes");
   if (wishes.auth === undefined && static_ === "" && !mayLogin && running.some((h) => needsLogin(h.zk))) {
     note(
@@ -116,51 +112,45 @@ export function notesOf(
         "member. Pass the file with --option auth=/PATH. The first apply works without this file",
     );
   }
-  const voting = those((zk) => zk.property("db.autocreate")?.toLowerCase() !== "false");
-  if (voting !== "") {
-    note(
-      `db.autocreate=false is not set on ${voting}. If such a server loses its disk and is then started outside its unit, the server ` +
-        "could vote before it has the data",
-      "nothing is required. To close this gap, set db.autocreate=false in zoo.cfg before the next restart",
-    );
-  }
-  const weighed = those((zk) => zk.list.some((line) => /^(group|weight)\./.test(line)));
-  if (weighed !== "") {
-    note(
-      `${weighed} counts votes by groups and weights. Quorate starts and repairs the servers of such an ensemble, but does not ` +
-        "change its members",
-      "nothing is required. If you need other members, change them by hand, then update `members` in this config",
-    );
-  }
-  const secret = those((zk) =>
-    onlyByTls(zk) || needsLogin(zk) || isTrue(zk.settings.sslQuorum) ||
-    isTrue(zk.settings["quorum.auth.enableSasl"])
+  noteOn(
+    (zk) => zk.property("db.autocreate")?.toLowerCase() !== "false",
+    (names) =>
+      `db.autocreate=false is not set on ${names}. If such a server loses its disk and is then started outside its unit, the server ` +
+      "could vote before it has the data",
+    "nothing is required. To close this gap, set db.autocreate=false in zoo.cfg before the next restart",
   );
-  if (secret !== "") {
-    note(
-      `${secret} uses TLS or SASL. Passwords and keys stay on the hosts: neither this config nor Quorate has them`,
-      "before a node joins, copy the keys, the certificates and the JAAS file " +
-        "to that node. Also copy any ssl.quorum.*.password lines into that node's zoo.cfg",
-    );
-  }
-  const makes = those((zk) =>
-    ownLogDir(zk) !== undefined && zk.property("datadir.autocreate")?.toLowerCase() !== "false"
+  noteOn(
+    (zk) => zk.list.some((line) => /^(group|weight)\./.test(line)),
+    (names) =>
+      `${names} counts votes by groups and weights. Quorate starts and repairs the servers of such an ensemble, but does not ` +
+      "change its members",
+    "nothing is required. If you need other members, change them by hand, then update `members` in this config",
   );
-  if (makes !== "") {
-    note(
-      `datadir.autocreate=false is not set on ${makes}. If ZooKeeper is started outside Quorate while the log disk is lost or ` +
-        "unmounted, the server votes although it lacks the writes in its transaction log",
-      "nothing is required. To close this gap, set datadir.autocreate=false in zoo.cfg before the next restart",
-    );
-  }
+  noteOn(
+    (zk) =>
+      onlyByTls(zk) || needsLogin(zk) || isTrue(zk.settings.sslQuorum) ||
+      isTrue(zk.settings["quorum.auth.enableSasl"]),
+    (names) =>
+      `${names} uses TLS or SASL. Passwords and keys stay on the hosts: neither this config nor Quorate has them`,
+    "before a node joins, copy the keys, the certificates and the JAAS file " +
+      "to that node. Also copy any ssl.quorum.*.password lines into that node's zoo.cfg",
+  );
+  noteOn(
+    (zk) => ownLogDir(zk) !== undefined && zk.property("datadir.autocreate")?.toLowerCase() !== "false",
+    (names) =>
+      `datadir.autocreate=false is not set on ${names}. If ZooKeeper is started outside Quorate while the log disk is lost or ` +
+      "unmounted, the server votes although it lacks the writes in its transaction log",
+    "nothing is required. To close this gap, set datadir.autocreate=false in zoo.cfg before the next restart",
+  );
   const whole = those((zk) => keepsItsList(zk) && !isTrue(zk.property("forceSnapshotSync")));
   if (whole !== "") {
     note(
       `Java runs without ${FORCE_SNAPSHOTS} on ${whole}. Without this flag, a leader may send incomplete data to a new server. This bug ` +
         "of 3.8.0 affects leaders that originally joined as observers. With Quorate, all servers join as observers",
-      restarting(
+      withRestarts(
         "before you change members, add that flag in the unit (JVMFLAGS of zkServer.sh, or JDK_JAVA_OPTIONS)",
-        whole,
+        voters,
+        whole.split(", "),
       ),
     );
   }
@@ -170,11 +160,8 @@ export function notesOf(
       "set tickTime in zoo.cfg on all servers, and under options.settings",
     );
   }
-  const observers = new Set(
-    running.flatMap((h) =>
-      h.zk.list.flatMap((line) => /^(server\.\d+)=.*:observer(;|$)/.exec(line)?.[1] ?? [])
-    ),
-  );
+  const lines = running.flatMap((h) => h.zk.list);
+  const observers = new Set(lines.flatMap((line) => /^(server\.\d+)=.*:observer(;|$)/.exec(line)?.[1] ?? []));
   if (observers.size > 0) {
     note(
       `Quorate does not manage observers, and leaves these observers unchanged: ${[...observers].join(", ")}`,

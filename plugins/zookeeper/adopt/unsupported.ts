@@ -43,12 +43,10 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
   const isNested = isInside(logs, dataDir) || isInside(dataDir, logs);
   const found: Limit[] = [];
   if (!isPath(dataDir)) {
-    found.push(
-      noRestart(
-        `dataDir in zoo.cfg is ${dataDir || "not set"}, and has to be an absolute path below /`,
-        "set dataDir to the full path of the data directory",
-      ),
-    );
+    found.push(noRestart(
+      `dataDir in zoo.cfg is ${dataDir || "not set"}, and has to be an absolute path below /`,
+      "set dataDir to the full path of the data directory",
+    ));
   } else if (!isPath(logs)) {
     found.push(noRestart(
       `dataLogDir in zoo.cfg is ${logs}, and has to be an absolute path below /`,
@@ -85,10 +83,7 @@ export function limitsOf(zk: Found, wishes: Wishes): readonly Limit[] {
     found.push(noRestart("it is an observer, which has no vote", "use the host of a voter: --from HOST"));
   }
   if (port === undefined || Number(port) < 1 || Number(port) > 65535) {
-    found.push(stop(
-      "it has no port for clients",
-      "set clientPort or secureClientPort in its zoo.cfg",
-    ));
+    found.push(stop("it has no port for clients", "set clientPort or secureClientPort in its zoo.cfg"));
   } else if (listens !== undefined && own !== undefined && listens !== plainHost(hostIn(own))) {
     found.push(readOnly(
       `it serves clients only at ${listens}. That is not the address in its server.N line, so Quorate cannot reach this server from the other servers`,

@@ -5,11 +5,6 @@
  */
 import type { Tri } from "quorate";
 
-interface Id {
-  readonly scheme: string;
-  readonly id: string;
-}
-
 const WRITE = 2;
 
 /**
@@ -17,11 +12,8 @@ const WRITE = 2;
  * answers are hexadecimal digits, without their length.
  */
 export function mayReconfigure(whoAmI: string | undefined, acl: string | undefined): Tri {
-  const who = listIn(whoAmI, (from) => idIn(from));
-  const rules = listIn(acl, (from) => {
-    const perms = from.number();
-    return { perms, ...idIn(from) };
-  });
+  const who = listIn(whoAmI, idIn);
+  const rules = listIn(acl, (from) => ({ perms: from.number(), ...idIn(from) }));
   if (who === undefined || rules === undefined) return "unknown";
   const isSuper = who.some((one) => one.scheme === "super");
   const isNamed = rules.some(({ perms, scheme, id }) =>
@@ -32,7 +24,7 @@ export function mayReconfigure(whoAmI: string | undefined, acl: string | undefin
 }
 
 /** Scheme and id, or scheme and name. */
-const idIn = (from: Reader): Id => ({ scheme: from.text(), id: from.text() });
+const idIn = (from: Reader) => ({ scheme: from.text(), id: from.text() });
 
 /** The entries of an answer's list; undefined where there is no whole answer, or an error. */
 function listIn<T>(packet: string | undefined, entry: (from: Reader) => T): readonly T[] | undefined {

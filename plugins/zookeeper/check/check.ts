@@ -40,12 +40,9 @@ export function zookeeperCheck(o: ZooKeeperOptions, node: HostNode): string {
 
 /** Shell text that opens a session at each of these members from another one's node. */
 export function zookeeperAskPeers(members: readonly RecordedMember[]): string {
-  const asks = members.flatMap((m) =>
-    m.clientUrls.slice(0, 1).flatMap((url) => {
-      const at = hostAndPort(url);
-      if (at === undefined) return [];
-      return [`ask ${quote(`peer.${m.id}`)} 0 zk_read ${quote(at.host)} ${quote(at.port)} &`];
-    })
-  );
+  const asks = members.flatMap((m) => {
+    const at = hostAndPort(m.clientUrls[0] ?? "");
+    return at ? `ask ${quote(`peer.${m.id}`)} 0 zk_read ${quote(at.host)} ${quote(at.port)} &` : [];
+  });
   return asks.length === 0 ? "" : `${asks.join("\n")}\nwait\n`;
 }

@@ -25,9 +25,7 @@ export function readEnsemble(
   isHost: (peerAddress: string) => boolean,
 ): Ensemble | undefined {
   const lines = text.split("\n").map((line) => line.trim());
-  const version = lines.map((line) => /^version=([0-9a-f]{1,16})$/.exec(line)?.[1]).find((v) =>
-    v !== undefined
-  );
+  const [version] = lines.flatMap((line) => /^version=([0-9a-f]{1,16})$/.exec(line)?.[1] ?? []);
   const members = readServers(lines, clientPort, isHost);
   return version !== undefined && members !== undefined ? { members, version } : undefined;
 }

@@ -32,6 +32,8 @@ import { readSession, type Session } from "./session.ts";
 import { votesIn, weighing } from "../settings/weights.ts";
 import type { ZooKeeperDetails } from "../details.ts";
 
+type Settings = NodeReading["settings"];
+
 /** Reads the answers of the check on `node`. */
 export function readZooKeeper(
   asks: Asks,
@@ -49,9 +51,10 @@ export function readZooKeeper(
   const running = toldList(asks) ??
     (typeof session?.config === "object" && !isOld ? session.config.text : "");
   const counts = weighing(running);
-  const lists = isStatic(options) ? readLists(asks, session, settings, options, nodes, node) : undefined;
+  const isHost = (address: string) => nodes.some((n) => peerAddress(n, options) === address);
+  const lists = isStatic(options) ? readLists(asks, session, settings, options, isHost, node) : undefined;
   const ensemble = lists === undefined
-    ? ensembleOf(asks, session, options, nodes, node)
+    ? ensembleOf(asks, session, options, isHost, node)
     : lists.members && { members: lists.members, version: lists.version };
   const view = viewOf(asks, session, ensemble, written, name, settings, options);
   const listed = listedIn(asks, options.clientPort);
@@ -98,7 +101,7 @@ const jarIn = ({ jar }: Asks): string | undefined => /^\d+\.\d+\.\d+/.exec(outpu
 /** A running server has its log open, and no other file of its data. */
 function pathsOf(
   used: string | undefined,
-  settings: Readonly<Record<string, string>> | undefined,
+  settings: Settings,
   { dataLogDir }: ZooKeeperOptions,
 ): Pick<NodeReading, "dataPath" | "logPath"> {
   const logPath = used ?? settings?.dataLogDir;
@@ -113,12 +116,11 @@ function ensembleOf(
   asks: Asks,
   session: Session | undefined,
   options: ZooKeeperOptions,
-  nodes: readonly HostNode[],
+  isHost: (peerAddress: string) => boolean,
   node: HostNode | undefined,
 ): Ensemble | undefined {
   if (typeof session?.config !== "object") return undefined;
-  const hosts = new Set(nodes.map((n) => peerAddress(n, options)));
-  const ensemble = readEnsemble(session.config.text, options.clientPort, (address) => hosts.has(address));
+  const ensemble = readEnsemble(session.config.text, options.clientPort, isHost);
   const members = addressing(asks, node)(ensemble?.members);
   return ensemble && members && { ...ensemble, members };
 }
@@ -135,21 +137,18 @@ const toldList = ({ conf }: Asks): string | undefined =>
 function readLists(
   asks: Asks,
   session: Session | undefined,
-  settings: Readonly<Record<string, string>> | undefined,
+  settings: Settings,
   options: ZooKeeperOptions,
-  nodes: readonly HostNode[],
+  isHost: (peerAddress: string) => boolean,
   node: HostNode | undefined,
 ) {
-  const hosts = new Set(nodes.map((n) => peerAddress(n, options)));
-  const read = (lines: readonly string[]) => readServers(lines, options.clientPort, (at) => hosts.has(at));
+  const read = (lines: readonly string[]) => readServers(lines, options.clientPort, isHost);
   const own = typeof session?.own === "object" ? session.own : undefined;
   const record = read(own === undefined ? [] : readName(own.text)?.servers ?? []);
   const servers = (lines: readonly string[]) => addressing(asks, node, record)(read(lines));
   const told = toldList(asks);
   const running = told === undefined ? undefined : servers(told.split("\n"));
-  const written = servers(
-    Object.entries(settings ?? {}).filter(([key]) => key.startsWith("server.")).map((pair) => pair.join("=")),
-  );
+  const written = servers(Object.entries(settings ?? {}).map((pair) => pair.join("=")));
   const said = typeof session?.config === "object" ? servers(session.config.text.split("\n")) : undefined;
   return {
     members: session === undefined ? undefined : record ?? running ?? said,
@@ -172,7 +171,7 @@ function viewOf(
   ensemble: Ensemble | undefined,
   written: NodeReading["disk"],
   name: Named | undefined,
-  settings: Readonly<Record<string, string>> | undefined,
+  settings: Settings,
   options: ZooKeeperOptions,
 ): ServiceView | undefined {
   if (asks.port === undefined && asks.taken?.code !== 0) return undefined;
@@ -180,6 +179,7 @@ function viewOf(
   const identity = session === undefined ? undefined : identityOf(session, written, name);
   const zxid = session === undefined ? zxidOf(asks.srvr) : BigInt(`0x${session.zxid}`);
   const lacks = lacksHistory(asks, session, written);
+  const isLocal = provesNoQuorum(settings, options);
   // A local session gets no zxid.
   const fingerprints = session === undefined || sessionsAreLocal(settings)
     ? []
@@ -190,25 +190,14 @@ function viewOf(
     identity,
     // The session was a write: a majority has taken part in it, and it was answered only then.
     linearizable: session !== undefined
-      ? gaveOver(asks) || provesNoQuorum(settings, options) ? "unknown" : "yes"
+      ? gaveOver(asks) || isLocal ? "unknown" : "yes"
       : silent(asks.srvr)
       ? "no"
       : "unknown",
-    local: lacks || silent(asks.srvr)
-      ? "no"
-      : mode !== undefined
-      ? "yes"
-      : asks.port?.code === 1
-      ? "no"
-      : "unknown",
+    local: lacks ? "no" : localOf(asks),
     members,
     // After a write to its log has failed, a server of 3.8.0 can go on answering without its `SyncThread`.
-    ...(identity && asks.logs?.code === 1 && !provesNoQuorum(settings, options) &&
-      {
-        writeFaults: {
-          [identity.memberId]: { why: "it answers clients, but writes nothing to its transaction log" },
-        },
-      }),
+    ...(identity && asks.logs?.code === 1 && !isLocal && { writeFaults: { [identity.memberId]: NO_LOG } }),
     leaderId: mode === "leader"
       ? identity?.memberId
       : mode === "follower"
@@ -227,10 +216,17 @@ function viewOf(
         "get all data from the leader: run `quorate rebuild SERVICE NODE` for this server. If no server has the znode, it " +
         'was deleted. In that case, leave the data in place, and create the znode again as "NAME HIGHEST-ID", with the NAME from the file ' +
         "quorate-ensemble beside the data"
-      : provesNoQuorum(settings, options)
+      : isLocal
       ? `localSessionsEnabled is set: ${LOCAL.evidence}: ${LOCAL.change}`
       : troubleOf(asks, session, ensemble, identity, options),
   };
+}
+
+const NO_LOG = { why: "it answers clients, but writes nothing to its transaction log" };
+
+function localOf({ srvr, port }: Asks): Tri {
+  if (silent(srvr)) return "no";
+  return modeOf(srvr) !== undefined ? "yes" : port?.code === 1 ? "no" : "unknown";
 }
 
 /** Sessions that only the server knows that they were opened at: a majority has no part in them. */
@@ -240,14 +236,11 @@ export const LOCAL = {
   change:
     'add localSessionsEnabled: "true" to options.settings, so that Quorate proves the quorum by a write',
 } as const;
-export const sessionsAreLocal = (settings: Readonly<Record<string, string>> | undefined): boolean =>
-  isTrue(settings?.localSessionsEnabled);
+export const sessionsAreLocal = (settings: Settings): boolean => isTrue(settings?.localSessionsEnabled);
 
 /** The check sends a write only if the config has the setting, too (`zk_after_write`). */
-export const provesNoQuorum = (
-  settings: Readonly<Record<string, string>> | undefined,
-  options: ZooKeeperOptions,
-): boolean => sessionsAreLocal(settings) && !sessionsAreLocal(options.settings);
+export const provesNoQuorum = (settings: Settings, options: ZooKeeperOptions): boolean =>
+  sessionsAreLocal(settings) && !sessionsAreLocal(options.settings);
 
 const MODE = /^Mode: (leader|follower|observer)$/m;
 const modeOf = (asked: Asked | undefined): string | undefined => MODE.exec(outputOf(asked) ?? "")?.[1];
@@ -295,8 +288,8 @@ function troubleOf(
       ? "ZooKeeper did not answer in time"
       : `ZooKeeper did not answer srvr: ${lastLine(asks.srvr?.err) || said.slice(0, 200) || "no answer"}`;
   }
-  if (session === undefined && asks.read?.code === NO_LOGIN) return lastLine(asks.read.err);
   if (session === undefined) {
+    if (asks.read?.code === NO_LOGIN) return lastLine(asks.read.err);
     return asks.read?.code === "timedOut"
       ? "no session could be opened in time"
       : `no session could be opened: ${lastLine(asks.read?.err) || "the server closed it"}`;
@@ -305,20 +298,18 @@ function troubleOf(
   if (ensemble === undefined) {
     return "/zookeeper/config is not readable by all clients: give that znode the ACL world:anyone:r";
   }
-  if (identity === undefined) {
-    const highest = Math.max(...ensemble.members.map((m) => Number(m.id)));
-    return session.own === "none"
-      ? `the ensemble has no name yet: set options.ensemble to "NAME ${highest}", as \`quorate init --from HOST\` does. NAME is ` +
-        "letters and digits that no other ensemble has. The next apply stores it in /quorate"
-      : '/quorate does not hold "NAME HIGHEST-ID", or not everybody may read it';
-  }
-  return undefined;
+  if (identity !== undefined) return undefined;
+  const highest = Math.max(...ensemble.members.map((m) => Number(m.id)));
+  return session.own === "none"
+    ? `the ensemble has no name yet: set options.ensemble to "NAME ${highest}", as \`quorate init --from HOST\` does. NAME is ` +
+      "letters and digits that no other ensemble has. The next apply stores it in /quorate"
+    : '/quorate does not hold "NAME HIGHEST-ID", or not everybody may read it';
 }
 const lastLine = (text: string | undefined): string => text?.trim().split("\n").at(-1)?.slice(0, 200) ?? "";
 
 // ---- the disk and the files of the node --------------------------------------------------------------------------
 
-function readSettings(asked: Asked | undefined): Readonly<Record<string, string>> | undefined {
+function readSettings(asked: Asked | undefined): Settings {
   const text = outputOf(asked);
   if (text !== undefined) return readProperties(text);
   return asked !== undefined && /: No such file or directory\s*$/.test(asked.err) ? {} : undefined;

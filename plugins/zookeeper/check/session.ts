@@ -10,8 +10,6 @@ import { mayReconfigure } from "./acl.ts";
 /** What one znode held. */
 interface Znode {
   readonly text: string;
-  /** The transaction that wrote it last, as hexadecimal digits. */
-  readonly modified: string;
   /** How often its data was written: what `set -v` goes by. */
   readonly version: number;
 }
@@ -83,9 +81,5 @@ function znodeOf(packet: string, xid: number): Znode | "none" | "unreadable" {
   // Two transactions and two times of 64 bits, then the version.
   if (stat.length < 72) return "unreadable";
   const bytes = Uint8Array.fromHex(packet.slice(40, end));
-  return {
-    text: new TextDecoder().decode(bytes),
-    modified: stat.slice(16, 32),
-    version: parseInt(stat.slice(64, 72), 16),
-  };
+  return { text: new TextDecoder().decode(bytes), version: parseInt(stat.slice(64, 72), 16) };
 }

@@ -29,8 +29,8 @@ const CLIENTS = 5;
 const PAUSE_MS = 60;
 /** What was disturbed is well again when it serves for this long after the last that was done to it. */
 const WELL_MS = 4_000;
-/** After all is healed the members have to be as desired within this. */
 const DRAWS = 8;
+/** After all is healed the members have to be as desired within this. */
 const CONVERGE_MS = 300_000;
 
 interface Hurt {
@@ -235,11 +235,8 @@ class Chaos {
   async #publish(kind: string, members: readonly string[]): Promise<void> {
     this.#desired = members;
     this.#edits.push(kind);
-    this.#say(
-      `config: ${kind}: ${members.join(", ")}${
-        kind === "settings" ? `, ${Object.values(this.#settings)}` : ""
-      }`,
-    );
+    const values = kind === "settings" ? `, ${Object.values(this.#settings)}` : "";
+    this.#say(`config: ${kind}: ${members.join(", ")}${values}`);
     await this.#write();
   }
 

@@ -94,6 +94,12 @@ function request(
   return { path: "kv/txn", body, read: (json) => ({ ...does, found: found(json) }) };
 }
 
+function valueAfter(done: Does): Value {
+  if ("put" in done) return done.put;
+  if ("get" in done) return done.get;
+  return done.found === done.cas ? done.to : done.found ?? null;
+}
+
 if (import.meta.main) {
   const [file = "", seed = "", clients = "", pause = "", ...pairs] = Deno.args;
   const hosts = pairs.map((pair) => ({
@@ -145,15 +151,7 @@ if (import.meta.main) {
         [3, { cas: key.last, to: `${++values}` }],
       ]) ?? { get: null };
       const done = await write(host.url, key.name, does);
-      if (done !== undefined) {
-        key.last = "put" in done
-          ? done.put
-          : "get" in done
-          ? done.get
-          : done.found === done.cas
-          ? done.to
-          : done.found ?? null;
-      }
+      if (done !== undefined) key.last = valueAfter(done);
       if (++key.uses === USES) keys[at] = { name: `chaos/${made++}`, uses: 0, last: null };
       await sleep(Number(pause));
     }
@@ -162,12 +160,9 @@ if (import.meta.main) {
   const look = async (): Promise<void> => {
     while (!over) {
       const reads = await Promise.all(
-        hosts.map(async (h) => ({
-          h,
-          answer: await ask(h.url, "kv/range", { key: btoa("chaos/0") }, 1_000),
-        })),
+        hosts.map((h) => ask(h.url, "kv/range", { key: btoa("chaos/0") }, 1_000)),
       );
-      const well = reads.filter(({ answer }) => answer.kind === "said").map(({ h }) => h);
+      const well = hosts.filter((_, i) => reads[i]?.kind === "said");
       serve = well.map((h) => h.name);
       const url = well[0]?.url;
       const [members, status] = url === undefined
@@ -192,11 +187,8 @@ if (import.meta.main) {
   await Promise.all([look(), ...Array.from({ length: Number(clients) }, client)]);
   // The last word on each key, through whoever answers.
   for (const key of used) {
-    for (
-      let at = 0;
-      await write(hosts[at % hosts.length]?.url ?? "", key, { get: null }) === undefined;
-      at++
-    ) {
+    const read = (at: number) => write(hosts[at % hosts.length]?.url ?? "", key, { get: null });
+    for (let at = 0; await read(at) === undefined; at++) {
       if (at === 20 * hosts.length) throw new Error(`${key} could not be read at the end`);
       await sleep(at < hosts.length ? 0 : 200);
     }

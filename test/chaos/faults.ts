@@ -10,23 +10,6 @@ import type { Lab } from "../../lab/mod.ts";
 import type { Random } from "../../src/sim/random.ts";
 import { DATA } from "../lab/kit.ts";
 
-export const kinds = [
-  "process killed",
-  "process stopped",
-  "power off",
-  "reboot",
-  "frozen",
-  "cut off",
-  "cut off from hosts",
-  "cut off from management",
-  "deaf one way",
-  "one pair cut",
-  "disk full",
-  "data wiped",
-  "disk lost",
-] as const;
-export type Kind = typeof kinds[number];
-
 export interface Fault {
   readonly kind: Kind;
   readonly host: string;
@@ -36,7 +19,7 @@ export interface Fault {
   readonly forMs: number;
 }
 
-const weights: readonly (readonly [number, Kind])[] = [
+const weights = [
   [4, "process killed"],
   [3, "process stopped"],
   [3, "power off"],
@@ -50,7 +33,8 @@ const weights: readonly (readonly [number, Kind])[] = [
   [2, "disk full"],
   [3, "data wiped"],
   [1, "disk lost"],
-];
+] as const;
+export type Kind = typeof weights[number][1];
 
 /** The data of the host goes with it. */
 export const loses = (kind: Kind): boolean => kind === "data wiped" || kind === "disk lost";
@@ -63,7 +47,8 @@ export function draw(
   whole: boolean,
 ): Fault {
   const lossy = whole && random.percent(30);
-  const kind = random.weighted(lossy ? weights.filter(([, k]) => loses(k)) : weights) ?? "process killed";
+  const kind = random.weighted<Kind>(lossy ? weights.filter(([, k]) => loses(k)) : weights) ??
+    "process killed";
   const anyone = random.pick(hosts) ?? "";
   const led = random.percent(25);
   const host = led && leader !== undefined ? leader : anyone;

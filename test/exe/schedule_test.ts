@@ -126,22 +126,20 @@ Deno.test("a timer repairs what is killed, tells people once, and is taken away 
 /** A management node of its own, with a cluster of its own: a full minute is waited for while the rest goes on. */
 async function byCron(lab: Lab): Promise<void> {
   const on = (script: string): Promise<string> => lab.must(CRON, script, { timeoutMs: 120_000 });
+  const install = `quorate schedule install --with cron -c ${SHELL_CONFIG}`;
   await on(`quorate apply -c ${SHELL_CONFIG}`);
   const before = await files(lab, CRON);
   await on("echo '# mine' >/etc/cron.d/quorate");
-  const refused = await lab.on(CRON, `quorate schedule install --with cron -c ${SHELL_CONFIG}`);
+  const refused = await lab.on(CRON, install);
   assert.match(refused.stderr, /^quorate: \/etc\/cron\.d\/quorate was not written by .* left unchanged/);
   assert.deepEqual([refused.code, await on("cat /etc/cron.d/quorate")], [1, "# mine"]);
   await on("rm /etc/cron.d/quorate");
-  const idle = await lab.on(CRON, `quorate schedule install --with cron -c ${SHELL_CONFIG}`);
+  const idle = await lab.on(CRON, install);
   assert.match(idle.stderr, /^quorate: no cron daemon is running/);
   assert.deepEqual([idle.code, await files(lab, CRON)], [1, before]);
   await on("systemctl start cron");
-  assert.match(
-    await on(`quorate schedule install --with cron -c ${SHELL_CONFIG}`),
-    /^\+\* \* \* \* \* root /m,
-  );
-  assert.equal(await on(`quorate schedule install --with cron -c ${SHELL_CONFIG}`), "");
+  assert.match(await on(install), /^\+\* \* \* \* \* root /m);
+  assert.equal(await on(install), "");
   await on("systemctl stop cron");
   await fullDisk(lab);
   await on("systemctl start cron");
@@ -192,19 +190,15 @@ const files = async (lab: Lab, host: string): Promise<readonly string[]> =>
     .split("\n")
     .sort();
 
+const isActive = async (lab: Lab, node: string) =>
+  (await lab.on(node, "systemctl is-active etcd")).code === 0;
+
 const up = (lab: Lab, node: string, withinMs = 30_000): Promise<void> =>
-  until(
-    `etcd runs on ${node} again`,
-    async () => (await lab.on(node, "systemctl is-active etcd")).code === 0,
-    withinMs,
-  );
+  until(`etcd runs on ${node} again`, () => isActive(lab, node), withinMs);
 
 async function kill(lab: Lab, node: string): Promise<void> {
   await lab.must(node, "systemctl kill -s KILL etcd");
-  await until(
-    `etcd is down on ${node}`,
-    async () => (await lab.on(node, "systemctl is-active etcd")).code !== 0,
-  );
+  await until(`etcd is down on ${node}`, async () => !await isActive(lab, node));
 }
 
 /** The executable, a key, a config and a program that writes down what it is told, on both management nodes. */

@@ -83,7 +83,8 @@ const AS = `
   run() { as 61234 env -u QUORATE_CACHE HOME=/var/tmp/home "$EXE" --version; }`;
 
 Deno.test("a folder that will not do is passed over, and said once", async (t) => {
-  const passed = async (name: string, script: string, said: RegExp, where: string) =>
+  const next = "/var/tmp/quorate-61234";
+  const passed = async (name: string, script: string, said: RegExp, where = next) =>
     await t.step(name, async () => {
       const { code, out, err } = await apart(`${AS}\n${script}\nrun; run; ls -d ${where}/0.0.0-test-*`, {
         EXE: exe,
@@ -93,7 +94,6 @@ Deno.test("a folder that will not do is passed over, and said once", async (t) =
       assert.match(err, said);
       assert.equal(err.split("\n").filter((line) => line.startsWith("quorate: ")).length, 1, err);
     });
-  const next = "/var/tmp/quorate-61234";
   const because = (reason: string) =>
     new RegExp(
       `^quorate: unpacked into ${next}, because of\n  /var/tmp/home/.cache/quorate: .*${reason}`,
@@ -103,19 +103,16 @@ Deno.test("a folder that will not do is passed over, and said once", async (t) =
     "a read-only home",
     "mount -t tmpfs -o ro,uid=61234 none /var/tmp/home",
     because("read-only file system"),
-    next,
   );
   await passed(
     "a cache mounted noexec",
     "mkdir /var/tmp/home/.cache; mount -t tmpfs -o noexec,uid=61234 none /var/tmp/home/.cache",
     because("mounted noexec"),
-    next,
   );
   await passed(
     "a cache that is full",
     "mkdir /var/tmp/home/.cache; mount -t tmpfs -o size=200k,uid=61234 none /var/tmp/home/.cache",
     because("no room for 110 MB"),
-    next,
   );
   await passed(
     "a folder that somebody planted",

@@ -18,10 +18,7 @@ furtherTest(
       lab.must("mg", `install -D -m ${mode} /dev/null ${path} && cat >${path}`, { stdin });
     await copy("/usr/local/bin/quorate", await Deno.readFile(exe), "755");
     for (const name of ["id_ed25519", "known_hosts"]) {
-      await copy(
-        `/root/.ssh/${name}`,
-        await Deno.readFile(`${lab.dir}/${name}`),
-      );
+      await copy(`/root/.ssh/${name}`, await Deno.readFile(`${lab.dir}/${name}`));
     }
     await copy(
       CONFIG,

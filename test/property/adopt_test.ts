@@ -10,46 +10,19 @@ import { waysOf } from "../../src/adopt/candidate_configs.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { Plugin } from "../../src/playbook/contract/define_plugin.ts";
 import type { Asks } from "../../src/playbook/contract/plugin.ts";
+import { forAll, mostly } from "./for_all.ts";
 
+const syntax = ["\n", "# ", ": ", "'", '"', "}\n", "]", "- ", "&a", "*a", "!!x", "%", "--\n", "="];
+const invisible = ["\u2028", "\u0085", "\u202e"];
+const scalars = ["null", "~", "1e3", "0x1"];
 const nasty = fc.oneof(
   fc.string({ unit: "binary", maxLength: 40 }),
-  fc.constantFrom(
-    "\n",
-    "# ",
-    ": ",
-    "'",
-    '"',
-    "}\n",
-    "]",
-    "- ",
-    "&a",
-    "*a",
-    "!!x",
-    "%",
-    "\u2028",
-    "\u0085",
-    "\u202e",
-    "--\n",
-    "=",
-    "null",
-    "~",
-    "1e3",
-    "0x1",
-  ),
+  fc.constantFrom(...syntax, ...invisible, ...scalars),
 );
 const text = fc.array(nasty, { maxLength: 4 }).map((parts) => parts.join(""));
 const line = (key: string) => text.map((value) => `${key}=${value}\n`);
-const url = fc.oneof(
-  {
-    weight: 3,
-    arbitrary: fc.constantFrom(
-      "http://10.0.0.11:2380",
-      "https://kv1.example.org:2380",
-      "http://[fd00::1]:2380",
-    ),
-  },
-  { weight: 1, arbitrary: text },
-);
+const usualUrls = ["http://10.0.0.11:2380", "https://kv1.example.org:2380", "http://[fd00::1]:2380"];
+const url = mostly(3, usualUrls, text);
 const started = fc.tuple(
   fc.array(
     fc.oneof(
@@ -72,9 +45,7 @@ const etcdHost = fc.record({
   manifest: answer(text, fc.constantFrom(0, 1, 1, 1)),
   etcdctl: answer(text, fc.constantFrom(0, 0, 0, 127)),
   hostname: answer(text),
-  processes: answer(
-    fc.oneof({ weight: 6, arbitrary: fc.constant("77 host etcd.service\n") }, { weight: 1, arbitrary: text }),
-  ),
+  processes: answer(mostly(6, ["77 host etcd.service\n"], text)),
   "started.77": answer(started, fc.constantFrom(0, 0, 0, 0, 1)),
   "binary.77": answer(text.map((t) => `/${t}\n`)),
   "open.77": answer(text.map((t) => `/${t}/member/snap/db\n`)),
@@ -82,20 +53,7 @@ const etcdHost = fc.record({
   "unit.77": answer(text.map((t) => `User=${t}\nExecStart=${t}\n`)),
   "names.77": answer(text.map((t) => `ETCD_NAME /${t}\n`)),
 });
-const peer = fc.oneof(
-  {
-    weight: 3,
-    arbitrary: fc.constantFrom(
-      "10.0.0.11:2888:3888",
-      "zk1.example.org:2888:3888",
-      "[fd00::1]:2888:3888",
-    ),
-  },
-  { weight: 1, arbitrary: text },
-);
-/** Mostly the same on all hosts: else there is nothing that one config could say. */
-const mostly = (usual: string, odd: fc.Arbitrary<string>) =>
-  fc.oneof({ weight: 8, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: odd });
+const peer = mostly(3, ["10.0.0.11:2888:3888", "zk1.example.org:2888:3888", "[fd00::1]:2888:3888"], text);
 const zooCfg = fc.array(
   fc.oneof(
     line("autopurge.purgeInterval"),
@@ -106,34 +64,27 @@ const zooCfg = fc.array(
   ),
   { maxLength: 6 },
 );
+const MAIN = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
+const commandLine = fc.tuple(fc.array(text, { maxLength: 3 }), mostly(8, ["/lib/*"], text))
+  .map(([flags, classes]) => `--\njava\n${flags.map((f) => `-D${f}\n`).join("")}-cp\n${classes}\n${MAIN}\n`);
+/** Mostly the same on all hosts: else there is nothing that one config could say. */
 const zookeeperHost = fc.record({
   token: answer(fc.oneof(fc.constant(" 0f".repeat(16)), text)),
   java: answer(text.map((t) => `/${t}\n`)),
   hostname: answer(text),
-  processes: answer(
-    fc.oneof({ weight: 6, arbitrary: fc.constant("77 host zk.service\n") }, { weight: 1, arbitrary: text }),
-  ),
-  "started.77": answer(
-    fc.tuple(fc.array(text, { maxLength: 3 }), mostly("/lib/*", text)).map((
-      [flags, classes],
-    ) =>
-      `--\njava\n${
-        flags.map((f) => `-D${f}\n`).join("")
-      }-cp\n${classes}\norg.apache.zookeeper.server.quorum.QuorumPeerMain\n`
-    ),
-    fc.constantFrom(0, 0, 0, 0, 1),
-  ),
-  "binary.77": answer(mostly("/usr/bin/java\n", text.map((t) => `/${t}\n`))),
+  processes: answer(mostly(6, ["77 host zk.service\n"], text)),
+  "started.77": answer(commandLine, fc.constantFrom(0, 0, 0, 0, 1)),
+  "binary.77": answer(mostly(8, ["/usr/bin/java\n"], text.map((t) => `/${t}\n`))),
   "cwd.77": answer(text),
   "unit.77": answer(text.map((t) => `User=${t}\n`)),
   "used.77": answer(text, fc.constantFrom(1, 1, 1, 1, 1, 1, 1, 0)),
-  "file.77": answer(mostly("/etc/zoo.cfg\n", text.map((t) => `/${t}\n`))),
+  "file.77": answer(mostly(8, ["/etc/zoo.cfg\n"], text.map((t) => `/${t}\n`))),
   "config.77": answer(
-    fc.tuple(zooCfg, mostly("data", text)).map(([lines, dir]) =>
+    fc.tuple(zooCfg, mostly(8, ["data"], text)).map(([lines, dir]) =>
       `${lines.join("")}dataDir=/${dir.replaceAll("\n", "")}\n`
     ),
   ),
-  "myid.77": answer(fc.oneof({ weight: 6, arbitrary: fc.constant("1\n") }, { weight: 1, arbitrary: text })),
+  "myid.77": answer(mostly(6, ["1\n"], text)),
   "lists.77": answer(
     fc.tuple(peer, fc.array(text, { maxLength: 2 })).map(([p, more]) =>
       `server.1=${p}:participant;2181\n${more.map((m) => `server.2=${m}\n`).join("")}--\nserver.3\n`
@@ -155,94 +106,69 @@ const memberAt = (urls: fc.Arbitrary<string>, ids: readonly string[]) =>
     version: fc.constant(undefined),
   });
 
-interface Sample {
-  readonly plugin: Plugin;
-  readonly host: fc.Arbitrary<Asks>;
-  readonly urls: fc.Arbitrary<string>;
-  readonly ids: readonly string[];
-  readonly peerUrl: (i: number) => string;
-}
-const samples: readonly Sample[] = [
-  {
-    plugin: etcd,
-    host: etcdHost,
-    urls: url,
-    ids: ["a1", "b2", "c3"],
-    peerUrl: (i) => `http://10.0.0.1${i}:2380`,
-  },
-  {
-    plugin: zookeeper,
-    host: zookeeperHost,
-    urls: peer,
-    ids: ["1", "2", "255"],
-    peerUrl: (i) => `10.0.0.1${i}:2888:3888`,
-  },
-];
+testAdoption(etcd, etcdHost, memberAt(url, ["a1", "b2", "c3"]), (i) => `http://10.0.0.1${i}:2380`);
+testAdoption(zookeeper, zookeeperHost, memberAt(peer, ["1", "2", "255"]), (i) => `10.0.0.1${i}:2888:3888`);
 
-for (const { plugin, host, urls, ids, peerUrl } of samples) {
+function testAdoption(
+  plugin: Plugin,
+  asks: fc.Arbitrary<Asks>,
+  member: ReturnType<typeof memberAt>,
+  peerUrl: (i: number) => string,
+): void {
   Deno.test(`whatever hosts answer of ${plugin.name} becomes a reason to stop, or a config that the loader takes`, () => {
     const adopt = plugin.adopt ?? assert.fail(`${plugin.name} takes over clusters`);
     let configs = 0;
-    fc.assert(
-      fc.property(
-        fc.array(fc.record({ asks: host, member: memberAt(urls, ids) }), { minLength: 1, maxLength: 3 }),
-        (all) => {
-          const hosts = all.map(({ asks, member }, i) => ({
-            name: `h${i}`,
-            place: { host: `10.0.1.${i}`, user: undefined, port: undefined },
-            asks,
-            trouble: undefined,
-            member: { ...member, peerUrls: [...member.peerUrls, peerUrl(i)] },
-          }));
-          const from = [{ text: "h0", host: "10.0.1.0", user: undefined, port: undefined }];
-          const login = { user: undefined, become: undefined };
-          const { texts, remarks, names } = waysOf({ name: plugin.name, adopt }, from, login, hosts, {});
-          assert.ok(texts.length > 0 || remarks.some((r) => r.kind === "stop"));
-          for (const one of texts) {
-            configs++;
-            const { config, problems } = parseConfig(one, "quorate.yaml", [plugin]);
-            const wrong = problems.filter((p) => p.severity === "error");
-            // Each word is one that a config takes; what clashes is for a person to sort out.
-            if (wrong.some((p) => /have the same address|has two options that conflict/.test(p.message))) {
-              continue;
-            }
-            assert.deepEqual(wrong, [], one);
-            assert.deepEqual(
-              config?.nodes.map((n) => [n.name, n.host]),
-              hosts.map((h, i) => [names[i], h.place.host]),
-            );
-          }
-        },
-      ),
-      { numRuns: 1_000 },
-    );
+    forAll(1_000, [fc.array(fc.record({ asks, member }), { minLength: 1, maxLength: 3 })], (all) => {
+      const hosts = all.map(({ asks, member }, i) => ({
+        name: `h${i}`,
+        place: { host: `10.0.1.${i}`, user: undefined, port: undefined },
+        asks,
+        trouble: undefined,
+        member: { ...member, peerUrls: [...member.peerUrls, peerUrl(i)] },
+      }));
+      const from = [{ text: "h0", host: "10.0.1.0", user: undefined, port: undefined }];
+      const login = { user: undefined, become: undefined };
+      const { texts, remarks, names } = waysOf({ name: plugin.name, adopt }, from, login, hosts, {});
+      assert.ok(texts.length > 0 || remarks.some((r) => r.kind === "stop"));
+      for (const one of texts) {
+        configs++;
+        const { config, problems } = parseConfig(one, "quorate.yaml", [plugin]);
+        const wrong = problems.filter((p) => p.severity === "error");
+        // Each word is one that a config takes; what clashes is for a person to sort out.
+        if (wrong.some((p) => /have the same address|has two options that conflict/.test(p.message))) {
+          continue;
+        }
+        assert.deepEqual(wrong, [], one);
+        assert.deepEqual(
+          config?.nodes.map((n) => [n.name, n.host]),
+          hosts.map((h, i) => [names[i], h.place.host]),
+        );
+      }
+    });
     assert.ok(configs > 50, `only ${configs} were made`);
   });
 }
 
 Deno.test("text of any kind stays inside its comment or its value", () => {
-  fc.assert(
-    fc.property(text, text, text, (what, now, value) => {
-      const made = adoptedText({
-        from: [what],
-        login: { user: "root", become: "sudo" },
-        nodes: [{ name: "n1", host: "10.0.0.11", address: "10.0.0.11", port: 22, comment: what }],
-        service: "etcd",
-        plugin: "etcd",
-        options: { env: { ETCD_X: value }, unit: value },
-        remarks: [{ kind: "note", what, now }],
-      });
-      assert.deepEqual(parse(made), {
-        version: 1,
-        ssh: { user: "root", become: "sudo" },
-        nodes: { n1: { host: "10.0.0.11", ssh: { port: 22 } } },
-        services: {
-          etcd: { plugin: "etcd", members: ["n1"], options: { env: { ETCD_X: value }, unit: value } },
-        },
-      });
-    }),
-    { numRuns: 2_000 },
-  );
+  forAll(2_000, [text, text, text], (what, now, value) => {
+    const made = adoptedText({
+      from: [what],
+      login: { user: "root", become: "sudo" },
+      nodes: [{ name: "n1", host: "10.0.0.11", address: "10.0.0.11", port: 22, comment: what }],
+      service: "etcd",
+      plugin: "etcd",
+      options: { env: { ETCD_X: value }, unit: value },
+      remarks: [{ kind: "note", what, now }],
+    });
+    assert.deepEqual(parse(made), {
+      version: 1,
+      ssh: { user: "root", become: "sudo" },
+      nodes: { n1: { host: "10.0.0.11", ssh: { port: 22 } } },
+      services: {
+        etcd: { plugin: "etcd", members: ["n1"], options: { env: { ETCD_X: value }, unit: value } },
+      },
+    });
+  });
 });
 
 Deno.test("names are valid and all different, and no host gets what another could be called as well", () => {
@@ -251,14 +177,12 @@ Deno.test("names are valid and all different, and no host gets what another coul
     text,
     fc.constant(undefined),
   );
-  fc.assert(
-    fc.property(fc.array(fc.array(name, { maxLength: 4 }), { maxLength: 5 }), (hosts) => {
-      const names = namesFor(hosts);
-      assert.equal(new Set(names).size, hosts.length);
-      names.forEach((n, i) => {
-        assert.match(n, /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/);
-        assert.ok(hosts.every((other, k) => k === i || !other.includes(n)), n);
-      });
-    }),
-  );
+  forAll(100, [fc.array(fc.array(name, { maxLength: 4 }), { maxLength: 5 })], (hosts) => {
+    const names = namesFor(hosts);
+    assert.equal(new Set(names).size, hosts.length);
+    names.forEach((n, i) => {
+      assert.match(n, /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/);
+      assert.ok(hosts.every((other, k) => k === i || !other.includes(n)), n);
+    });
+  });
 });

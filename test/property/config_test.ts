@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { parseConfig } from "../../src/config/read.ts";
 import { renderProblem } from "../../src/config/error_text.ts";
 import { plugins } from "../unit/config/plugins.ts";
+import { forAll } from "./for_all.ts";
 
 const examples = new URL("../../examples/", import.meta.url);
 const valid = ["quorate.yaml", "tls.yaml", "fleet.yaml"].map((name) =>
@@ -24,65 +25,21 @@ function problemsOf(text: string): readonly string[] {
 }
 
 Deno.test("any text gives a config or errors inside it", () => {
-  const pieces = fc.constantFrom(
-    "version: 1\n",
-    "nodes:",
-    "services:",
-    "\n",
-    "  ",
-    "\t",
-    "- ",
-    "{",
-    "}",
-    "[",
-    "]",
-    ": ",
-    ", ",
-    "&a ",
-    "*a",
-    "<<: ",
-    "!!x ",
-    '"',
-    "'",
-    "|",
-    ">",
-    "#",
-    "---\n",
-    "n1",
-    "host",
-    "\r\n",
-    "\u0000",
-    "\uFEFF",
-    "é",
-    "~",
-  );
-  fc.assert(
-    fc.property(
-      fc.oneof(
-        fc.string({ unit: "binary" }),
-        fc.array(pieces).map((all) => all.join("")),
-      ),
-      (text) => {
-        problemsOf(text);
-      },
-    ),
-    { numRuns: 1000 },
-  );
+  const words = ["version: 1\n", "nodes:", "services:", "n1", "host", "é", "~"];
+  const syntax = [..."{}[]\"'|>#", "- ", ": ", ", ", "&a ", "*a", "<<: ", "!!x ", "---\n"];
+  const invisible = ["\n", "  ", "\t", "\r\n", "\u0000", "\uFEFF"];
+  const pieces = fc.array(fc.constantFrom(...words, ...syntax, ...invisible)).map((all) => all.join(""));
+  forAll(1000, [fc.oneof(fc.string({ unit: "binary" }), pieces)], (text) => void problemsOf(text));
 });
 
 Deno.test("a valid config with one piece cut out, put in or moved never ends the reader", () => {
-  fc.assert(
-    fc.property(
-      fc.constantFrom(...valid),
-      fc.nat(),
-      fc.nat(60),
-      fc.string({ maxLength: 4 }),
-      (text, at, length, put) => {
-        const from = at % text.length;
-        problemsOf(text.slice(0, from) + put + text.slice(from + length));
-      },
-    ),
-    { numRuns: 1000 },
+  forAll(
+    1000,
+    [fc.constantFrom(...valid), fc.nat(), fc.nat(60), fc.string({ maxLength: 4 })],
+    (text, at, length, put) => {
+      const from = at % text.length;
+      problemsOf(text.slice(0, from) + put + text.slice(from + length));
+    },
   );
 });
 
@@ -95,18 +52,14 @@ Deno.test("a valid config with one key misspelt is an error with a place in the 
       .map((found) => ({ text, at: found.index, key: found[1] ?? "" }))
   );
   assert.ok(keys.length > 60);
-  fc.assert(
-    fc.property(
-      fc.constantFrom(...keys),
-      fc.nat(),
-      fc.constantFrom("x", "_", "Q"),
-      ({ text, at, key }, where, letter) => {
-        if (text.slice(text.lastIndexOf("\n", at) + 1, at).includes("#")) return;
-        const cut = at + where % (key.length + 1);
-        const severities = problemsOf(text.slice(0, cut) + letter + text.slice(cut));
-        assert.ok(severities.includes("error"), `${key} misspelt was not seen`);
-      },
-    ),
-    { numRuns: 1000 },
+  forAll(
+    1000,
+    [fc.constantFrom(...keys), fc.nat(), fc.constantFrom("x", "_", "Q")],
+    ({ text, at, key }, where, letter) => {
+      if (text.slice(text.lastIndexOf("\n", at) + 1, at).includes("#")) return;
+      const cut = at + where % (key.length + 1);
+      const severities = problemsOf(text.slice(0, cut) + letter + text.slice(cut));
+      assert.ok(severities.includes("error"), `${key} misspelt was not seen`);
+    },
   );
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { type Does, judge, type Operation, type Value } from "../chaos/linear.ts";
+import { forAll } from "./for_all.ts";
 
 /**
  * Every order of every choice of what was not answered, one after the other: nothing is clever here. An order holds if
@@ -59,15 +60,12 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
 
 Deno.test("tiny histories are judged as by trying every order", () => {
   let good = 0, bad = 0;
-  fc.assert(
-    fc.property(fc.array(operation, { maxLength: 6 }), (history) => {
-      const expected = bruteForce(history);
-      if (expected) good++;
-      else bad++;
-      assert.equal(judge(history).is, expected ? "linearizable" : "not linearizable");
-    }),
-    { numRuns: 4_000 },
-  );
+  forAll(4_000, [fc.array(operation, { maxLength: 6 })], (history) => {
+    const expected = bruteForce(history);
+    if (expected) good++;
+    else bad++;
+    assert.equal(judge(history).is, expected ? "linearizable" : "not linearizable");
+  });
   assert.ok(good > 100 && bad > 100, `${good} good ones, ${bad} bad ones`);
 });
 
@@ -99,25 +97,19 @@ const real: fc.Arbitrary<readonly Operation[]> = fc.array(
 });
 
 Deno.test("what a real register does is accepted", () => {
-  fc.assert(
-    fc.property(real, (history) => assert.deepEqual(judge(history), { is: "linearizable" })),
-    { numRuns: 500 },
-  );
+  forAll(500, [real], (history) => assert.deepEqual(judge(history), { is: "linearizable" }));
 });
 
 Deno.test("a read at the end of what was overwritten before it is found", () => {
   let told = 0;
-  fc.assert(
-    fc.property(real, fc.nat(), (history, pick) => {
-      const puts = history.filter((op) => "put" in op.does && op.end !== null);
-      const old = puts[pick % Math.max(1, puts.length)];
-      const later = puts.find((op) => old?.end !== undefined && old.end !== null && op.start > old.end);
-      if (old === undefined || later === undefined || !("put" in old.does)) return;
-      told++;
-      const stale: Operation = { start: 10_000, end: 10_001, does: { get: old.does.put } };
-      assert.equal(judge([...history, stale]).is, "not linearizable");
-    }),
-    { numRuns: 2_000 },
-  );
+  forAll(2_000, [real, fc.nat()], (history, pick) => {
+    const puts = history.filter((op) => "put" in op.does && op.end !== null);
+    const old = puts[pick % Math.max(1, puts.length)];
+    const later = puts.find((op) => old?.end !== undefined && old.end !== null && op.start > old.end);
+    if (old === undefined || later === undefined || !("put" in old.does)) return;
+    told++;
+    const stale: Operation = { start: 10_000, end: 10_001, does: { get: old.does.put } };
+    assert.equal(judge([...history, stale]).is, "not linearizable");
+  });
   assert.ok(told > 100, `${told} lost writes`);
 });

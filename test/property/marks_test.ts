@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { readFence, readIntent, readLatch, readStarted } from "../../src/node/marks.ts";
 import { answered } from "../unit/node/host.ts";
+import { forAll } from "./for_all.ts";
 
 const word = fc.string({ unit: fc.constantFrom(..."abcXYZ019._-"), minLength: 1, maxLength: 12 });
 const path = fc.array(word, { minLength: 1, maxLength: 4 }).map((parts) => `/${parts.join("/")}`);
@@ -26,63 +27,37 @@ const textOf = (value: object): string =>
 
 for (const [name, { read, value }] of Object.entries(marks)) {
   Deno.test(`${name}: what was written is read; torn anywhere, with a line twice or with noise it is unknown`, () => {
-    fc.assert(
-      fc.property(
-        value as fc.Arbitrary<object>,
-        fc.nat(),
-        fc.string({ unit: "binary" }),
-        (mark, at, noise) => {
-          const text = textOf(mark);
-          assert.deepEqual(read(answered(text)), mark);
-          assert.equal(read(answered(text.slice(0, at % text.length))), "unknown");
-          assert.equal(
-            read(answered(text + text.split("\n")[1 + at % Object.keys(mark).length] + "\n")),
-            "unknown",
-          );
-          if (!noise.includes("=")) assert.equal(read(answered(`${text}${noise}x\n`)), "unknown");
-          assert.equal(read(answered(`${noise}${text}`)) === "unknown" || noise === "", true);
-          assert.equal(read({ ...answered(text), code: "timedOut" }), "unknown");
-        },
-      ),
-      { numRuns: 500 },
-    );
+    const written: fc.Arbitrary<object> = value;
+    forAll(500, [written, fc.nat(), fc.string({ unit: "binary" })], (mark, at, noise) => {
+      const text = textOf(mark);
+      assert.deepEqual(read(answered(text)), mark);
+      assert.equal(read(answered(text.slice(0, at % text.length))), "unknown");
+      assert.equal(
+        read(answered(text + text.split("\n")[1 + at % Object.keys(mark).length] + "\n")),
+        "unknown",
+      );
+      if (!noise.includes("=")) assert.equal(read(answered(`${text}${noise}x\n`)), "unknown");
+      assert.equal(read(answered(`${noise}${text}`)) === "unknown" || noise === "", true);
+      assert.equal(read({ ...answered(text), code: "timedOut" }), "unknown");
+    });
   });
 }
 
 Deno.test("bytes of any kind are no mark, and do not prove that there is none", () => {
+  const keys = ["dataPath=", "fsId=", "fsUuid=", "mount=", "voters=", "token=", "members=", "unit="];
   const text = fc.oneof(
     fc.string({ unit: "binary", maxLength: 300 }),
     fc.string({ unit: "binary", maxLength: 100 }).map((s) => `quorate=1\n${s}\n`),
-    fc.array(
-      fc.constantFrom(
-        "dataPath=",
-        "fsId=",
-        "fsUuid=",
-        "mount=",
-        "voters=",
-        "token=",
-        "members=",
-        "unit=",
-        "/",
-        ",",
-        "\n",
-        "a",
-        "=",
-      ),
-    )
-      .map((parts) => `quorate=1\n${parts.join("")}\n`),
+    fc.array(fc.constantFrom(...keys, ..."/,\na=")).map((parts) => `quorate=1\n${parts.join("")}\n`),
   );
-  fc.assert(
-    fc.property(text, fc.integer({ min: 0, max: 255 }), (out, code) => {
-      const asked = { code, out, err: out };
-      for (const read of [readLatch, readIntent, readStarted, readFence]) {
-        const mark = read(asked);
-        assert.notEqual(mark, "none");
-        if (typeof mark !== "string") assert.equal(code, 0);
-        if (typeof mark === "object" && "dataPath" in mark) assert.match(mark.dataPath, /^\//);
-        if (typeof mark === "object" && "members" in mark) assert.ok(mark.members.length > 0);
-      }
-    }),
-    { numRuns: 1_000 },
-  );
+  forAll(1_000, [text, fc.integer({ min: 0, max: 255 })], (out, code) => {
+    const asked = { code, out, err: out };
+    for (const read of [readLatch, readIntent, readStarted, readFence]) {
+      const mark = read(asked);
+      assert.notEqual(mark, "none");
+      if (typeof mark !== "string") assert.equal(code, 0);
+      if (typeof mark === "object" && "dataPath" in mark) assert.match(mark.dataPath, /^\//);
+      if (typeof mark === "object" && "members" in mark) assert.ok(mark.members.length > 0);
+    }
+  });
 });

@@ -11,6 +11,7 @@ import { diskIdShell } from "../../plugins/etcd/check/disk_identity.ts";
 import { etcdCheck } from "../../plugins/etcd/check/check.ts";
 import { Host, n1, service } from "../unit/node/host.ts";
 import { options } from "../unit/etcd/options.ts";
+import { forAll } from "./for_all.ts";
 
 // Only for the paths, and for one run: it is gone when the tests begin.
 await using host = new Host();
@@ -38,12 +39,9 @@ Deno.test("the undamaged document proves what it says", () => {
 });
 
 Deno.test("a document that was cut off anywhere proves nothing", () => {
-  fc.assert(
-    fc.property(fc.nat(real.length - 2), (length) => {
-      assert.deepEqual(proofs(read(real.subarray(0, length))), []);
-    }),
-    { numRuns: 300 },
-  );
+  forAll(300, [fc.nat(real.length - 2)], (length) => {
+    assert.deepEqual(proofs(read(real.subarray(0, length))), []);
+  });
 });
 
 Deno.test("a document with a piece missing does not make something into nothing", async () => {
@@ -56,13 +54,10 @@ Deno.test("a document with a piece missing does not make something into nothing"
   full.unit({ LoadState: "loaded", ActiveState: "active", MainPID: "1" });
   const s = { ...etcd, dataDir: full.path("data"), process: full.process };
   const { bytes } = await full.sh(checkScript([s], n1));
-  fc.assert(
-    fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 0, max: 400 }), (at, length) => {
-      const rest = new Uint8Array([...bytes.subarray(0, at), ...bytes.subarray(at + length)]);
-      assert.deepEqual(proofs(readCheck(rest, s, n1, clock)), []);
-    }),
-    { numRuns: 1000 },
-  );
+  forAll(1000, [fc.nat(bytes.length - 1), fc.integer({ min: 0, max: 400 })], (at, length) => {
+    const rest = new Uint8Array([...bytes.subarray(0, at), ...bytes.subarray(at + length)]);
+    assert.deepEqual(proofs(readCheck(rest, s, n1, clock)), []);
+  });
 });
 
 Deno.test("bytes of any kind are read without an error, and prove nothing", () => {
@@ -76,7 +71,7 @@ Deno.test("bytes of any kind are read without an error, and prove nothing", () =
       )
     ),
   );
-  fc.assert(fc.property(noise, (bytes) => assert.deepEqual(proofs(read(bytes)), [])), { numRuns: 500 });
+  forAll(500, [noise], (bytes) => assert.deepEqual(proofs(read(bytes)), []));
 });
 
 Deno.test("a path as long as an answer can be is read, whatever it is made of", () => {
@@ -87,7 +82,7 @@ Deno.test("a path as long as an answer can be is read, whatever it is made of", 
   }
 });
 
-const names = [
+const ofNode = [
   "unit",
   "pids",
   "latch",
@@ -98,16 +93,8 @@ const names = [
   "path",
   "disk-free",
   "mount",
-  "status",
-  "get",
-  "members",
-  "port",
-  "disk",
-  "used",
-  "env",
-  "version",
-  "cert.0",
 ];
+const ofEtcd = ["status", "get", "members", "port", "disk", "used", "env", "version", "cert.0"];
 const hostile = fc.oneof(
   fc.string({ maxLength: 200, unit: "binary" }),
   fc.json(),
@@ -130,33 +117,23 @@ const asked: fc.Arbitrary<Asked> = fc.record({
   out: hostile,
   err: hostile,
 });
-const asks: fc.Arbitrary<Asks> = fc.dictionary(fc.constantFrom(...names), asked);
+const asks: fc.Arbitrary<Asks> = fc.dictionary(fc.constantFrom(...ofNode, ...ofEtcd), asked);
 
 Deno.test("etcd's answers of any kind are read without an error, and make nobody a proven member", () => {
-  fc.assert(
-    fc.property(asks, (given) => {
-      const { view, disk } = readEtcd(given, n1, options);
-      assert.notEqual(disk, "none");
-      assert.notEqual(view?.pristine, "yes");
-      if (view?.identity === undefined) {
-        assert.notEqual(view?.linearizable, "yes");
-        assert.notEqual(view?.local, "yes");
-        assert.equal(view?.members, undefined);
-      }
-      const peer = {
-        id: "1f",
-        name: "x",
-        role: "voter",
-        peerUrls: ["http://x:1"],
-        clientUrls: ["http://x:1"],
-      } as const;
-      assert.notEqual(
-        readPeers({ "peer.1f": given.get ?? { code: 0, out: "", err: "" } }, [peer])["1f"],
-        "yes",
-      );
-    }),
-    { numRuns: 1000 },
-  );
+  forAll(1000, [asks], (given) => {
+    const { view, disk } = readEtcd(given, n1, options);
+    assert.notEqual(disk, "none");
+    assert.notEqual(view?.pristine, "yes");
+    if (view?.identity === undefined) {
+      assert.notEqual(view?.linearizable, "yes");
+      assert.notEqual(view?.local, "yes");
+      assert.equal(view?.members, undefined);
+    }
+    const urls = ["http://x:1"];
+    const peer = { id: "1f", name: "x", role: "voter", peerUrls: urls, clientUrls: urls } as const;
+    const answer = given.get ?? { code: 0, out: "", err: "" };
+    assert.notEqual(readPeers({ "peer.1f": answer }, [peer])["1f"], "yes");
+  });
 });
 
 Deno.test("a value goes through an environment file and comes back as it was", async () => {

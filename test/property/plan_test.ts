@@ -117,15 +117,7 @@ for (const { name, fleet, electing } of fleets) {
       assert.equal(differs, undefined, `seed ${seed}: ${ahead.story.join("; ")}\n${differs}`);
     }
     // The seeds are worth something.
-    const expected = [
-      "add",
-      "bootstrap",
-      "remove",
-      "repairConfig",
-      "repairCrashed",
-      "repairWiped",
-      "restart",
-    ];
+    const expected = "add bootstrap remove repairConfig repairCrashed repairWiped restart".split(" ");
     assert.deepEqual(expected.filter((c) => !cases.has(c)), []);
   });
 }

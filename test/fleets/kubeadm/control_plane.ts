@@ -73,19 +73,11 @@ export class ControlPlane {
 
   /** Gives a host the CA and its own certificates. */
   async certify(host: string): Promise<void> {
-    const { stdout } = await this.lab.exec([
-      "sh",
-      "-c",
-      `cd ${this.lab.dir} && tar -c admin.conf pki/ca.* pki/etcd/ca.* | base64`,
-    ]);
+    const pack = `cd ${this.lab.dir} && tar -c admin.conf pki/ca.* pki/etcd/ca.* | base64`;
+    const { stdout } = await this.lab.exec(["sh", "-c", pack]);
     await this.lab.must(host, "base64 -d | tar -C /etc/kubernetes -x", { stdin: stdout });
-    await this.phases(
-      host,
-      "certs etcd-server",
-      "certs etcd-peer",
-      "certs etcd-healthcheck-client",
-      "certs apiserver-etcd-client",
-    );
+    const certs = ["etcd-server", "etcd-peer", "etcd-healthcheck-client", "apiserver-etcd-client"];
+    await this.phases(host, ...certs.map((name) => `certs ${name}`));
   }
 
   /** Runs etcd's phase of `kubeadm join --control-plane`; undefined if it succeeds, and else its log. */
@@ -164,11 +156,8 @@ export class ControlPlane {
   async mustHoldAll(hosts: readonly string[]): Promise<void> {
     await this.write();
     let listed: readonly string[] | undefined;
-    await until(
-      "the API server lists objects",
-      async () => (listed = await this.listed()) !== undefined,
-      180_000,
-    );
+    const lists = async () => (listed = await this.listed()) !== undefined;
+    await until("the API server lists objects", lists, 180_000);
     assert.deepEqual(this.acknowledged.filter((name) => !listed?.includes(name)), []);
     for (const host of hosts) {
       const keys = await this.etcdctl(host, "get --prefix --keys-only /registry/configmaps/default/");
@@ -185,23 +174,12 @@ export class ControlPlane {
 
   async #request(path: string, body?: object): Promise<string | undefined> {
     const pki = `${this.lab.dir}/pki`, client = `${pki}/apiserver-kubelet-client`;
-    const { code, stdout } = await this.lab.exec([
-      ...[
-        "curl",
-        "-fsm",
-        "10",
-        "--noproxy",
-        "*",
-        "--cacert",
-        `${pki}/ca.crt`,
-        "--cert",
-        `${client}.crt`,
-        "--key",
-        `${client}.key`,
-      ],
-      ...body === undefined ? [] : ["-H", "Content-Type: application/json", "-d", JSON.stringify(body)],
-      `https://mgmt:6443${path}`,
-    ]);
+    const tls = ["--cacert", `${pki}/ca.crt`, "--cert", `${client}.crt`, "--key", `${client}.key`];
+    const curl = ["curl", "-fsm", "10", "--noproxy", "*", ...tls];
+    const post = body === undefined
+      ? []
+      : ["-H", "Content-Type: application/json", "-d", JSON.stringify(body)];
+    const { code, stdout } = await this.lab.exec([...curl, ...post, `https://mgmt:6443${path}`]);
     return code === 0 ? stdout : undefined;
   }
 }

@@ -50,15 +50,8 @@ async function killEverywhere(site: KubeadmSite, expected: readonly string[]): P
 export const kills: Stages = {
   async "apply is killed at each step of the repair of a damaged member"(site) {
     await site.damage("n3");
-    await killEverywhere(site, [
-      "fence",
-      "set-aside",
-      "try",
-      "remove",
-      "register-learner",
-      "start-existing",
-      "seal",
-    ]);
+    const steps = ["fence", "set-aside", "try", "remove", "register-learner", "start-existing", "seal"];
+    await killEverywhere(site, steps);
   },
 
   async "apply is killed at each step of a seal"(site) {

@@ -1,0 +1,17 @@
+/** What the property tests share. */
+import fc from "fast-check";
+
+type Arbitraries<Values> = { [K in keyof Values]: fc.Arbitrary<Values[K]> };
+
+/** Runs `check` on so many draws. It fails by throwing. */
+export function forAll<Values extends [unknown, ...unknown[]]>(
+  numRuns: number,
+  arbitraries: [...Arbitraries<Values>],
+  check: (...values: Values) => void,
+): void {
+  fc.assert(fc.property<Values>(...arbitraries, check), { numRuns });
+}
+
+/** Draws `usual` so many times as often as `odd`. */
+export const mostly = <T>(weight: number, usual: readonly T[], odd: fc.Arbitrary<T>): fc.Arbitrary<T> =>
+  fc.oneof({ weight, arbitrary: fc.constantFrom(...usual) }, { weight: 1, arbitrary: odd });

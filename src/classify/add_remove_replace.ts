@@ -18,7 +18,16 @@ import { cannotFence } from "../rules/s17_unfenced.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { triedEnough } from "../rules/retry_backoff.ts";
 import { notYetHealthy } from "./crashed_or_wiped.ts";
-import { change, type Finding, hostNode, type Input, isDesired, refusal, wait } from "./input.ts";
+import {
+  change,
+  type Finding,
+  hostNode,
+  type Input,
+  isDesired,
+  keepsFailing,
+  refusal,
+  wait,
+} from "./input.ts";
 
 /** Members that have joined and are not voters yet, or never started (S8, S25): finish them, or evict them by id. */
 export function findUnfinishedJoins(i: Input): readonly Finding[] {
@@ -85,12 +94,14 @@ export function findMembership(i: Input): readonly Finding[] {
   const paired = found.slice(0, fit.length);
   const lone = found.slice(fit.length + seats);
   const deadFirst = lone.filter((_, at) => at + fit.length + seats < gone.length);
+  // A join that keeps failing is tried after all other changes, so its place in this list holds no removal back.
+  const isJoinStuck = refused.length > 0 || fit.some((n) => keepsFailing(i, caseKey("add", n.name)));
   return [
     ...paired,
     ...deadFirst,
     ...adds,
     ...refused,
-    ...(refused.length > 0 ? [] : lone.filter((f) => !deadFirst.includes(f))),
+    ...(isJoinStuck ? [] : lone.filter((f) => !deadFirst.includes(f))),
   ];
 }
 

@@ -54,6 +54,10 @@ export const change = (c: Change): Finding => ({ kind: "change", change: c });
 export const refusal = (r: Refusal): Finding => ({ kind: "refusal", refusal: r });
 export const wait = (why: string, r: Refusal): Finding => ({ kind: "wait", why, refusal: r });
 
+/** Whether the change with this key has used up `policy.repairTries`. */
+export const keepsFailing = ({ memory, target }: Input, key: string): boolean =>
+  (memory.attempts[key]?.count ?? 0) >= target.policy.repairTries;
+
 export const isDesired = (i: Input, node: string | undefined): boolean =>
   node !== undefined && i.target.desired.some((n) => n.name === node);
 export const hostNode = (i: Input, name: string | undefined): HostNode | undefined =>

@@ -30,6 +30,11 @@ Deno.test("a change that keeps failing comes after the others, however rare the 
   assert.equal(next(t, seen, both(2, 1)), "repairCrashed n3");
 });
 
+Deno.test("a healthy member without a replacement stays while another node keeps failing to join", () => {
+  const t = target("n1 n4", "n1 n2 n3 n4"), seen = cluster(t, "n1 n2 n3");
+  assert.equal(next(t, seen, { "add:n4": { count: 3, lastMs: 0 } }), "replace n2→n4");
+});
+
 Deno.test("the data that failed joins have left is pruned before the next try", () => {
   const t = target("n1 n2 n3", "n1 n2 n3", { backup: { keep: 1 } });
   const aside = ["1", "2"].map((at) => ({ clusterId, memberId: `f${at}`, path: `/aside-${at}`, at }));

@@ -7,6 +7,7 @@ import type { Case, Change } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import { formerClusters, type Member } from "../../model/observation.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
+import { starts } from "../dsl/effect.ts";
 import type { CaseContext } from "../dsl/playbook.ts";
 import type { Step } from "../dsl/step.ts";
 import {
@@ -107,9 +108,11 @@ const none = (): readonly never[] => [];
 
 /** The operations that a plugin may leave out. */
 export function defaultOperations<C extends PlanContext<unknown>>(
-  { layout, transfer }: Operations<never, C>,
+  { layout, transfer, register, promote }: Operations<never, C>,
 ) {
   const election = transfer === undefined ? { elects: true } as const : {};
+  // The rules check the quorum before a start only if its effect says that it adds a voter.
+  const vote = register === undefined && promote === undefined ? { votes: true } as const : {};
   return {
     preflight: none,
     stage: (n: HostNode, c: C, change: Change) => [
@@ -119,7 +122,10 @@ export function defaultOperations<C extends PlanContext<unknown>>(
     ],
     register: none,
     configure: none,
-    start: (n: HostNode, c: C) => [startExisting(n, layout(c, n))],
+    start: (
+      n: HostNode,
+      c: C,
+    ) => [{ ...startExisting(n, layout(c, n)), effect: starts(n, "existing", vote) }],
     catchUp: (n: HostNode, c: C) => [waitInSync(n, c.joinTimeoutMs)],
     promote: none,
     transfer: none,

@@ -47,8 +47,9 @@ export function standardPlaybook(
     (facts: CaseContext<unknown>): readonly Step[] => {
       const context = operations.context(facts);
       // The facts of a case include its change.
-      const steps = stepsOf({ ...facts, case: kind } as never, context);
-      return sparing(context.nodes.filter((n) => operations.sharesProcess?.(n, context)), steps);
+      const steps: readonly Step[] = stepsOf({ ...facts, case: kind } as never, context);
+      const shared = context.nodes.filter((n) => operations.sharesProcess?.(n, context));
+      return sparing(shared, has("transfer") ? steps : steps.map(withElection));
     },
   ])));
 }
@@ -68,6 +69,10 @@ function validate(operations: object, optional: readonly string[]): void {
     if (typeof own.get(name) !== "function") throw new TypeError(`the operation ${name} must be a function`);
   }
 }
+
+/** S11 would wait for ever for a transfer that the service does not have, and its leader could never be removed. */
+const withElection = (one: Step): Step =>
+  one.effect.does === "removes" ? { ...one, effect: { ...one.effect, elects: true } } : one;
 
 /** Refuses steps that fence a shared node or set its data aside, and drops an undo that would do so. */
 function sparing(shared: readonly HostNode[], steps: readonly Step[]): readonly Step[] {

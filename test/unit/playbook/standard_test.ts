@@ -13,7 +13,7 @@ const required = {
   context: (f: q.CaseContext<Metad>) => q.planContext(f, undefined),
   layout,
   snapshot: (c, m) => q.snapshotSteps(c, m, "file", () => ({ title: "save", command: q.sh`save` })),
-  remove: (m) => [q.removeStep(m, q.sh`remove`, { elects: true })],
+  remove: (m) => [q.removeStep(m, q.sh`remove`)],
   configureNew: (n) => [q.configureNewStep(n, layout(), q.sh`format`)],
 } satisfies q.Operations<Metad, Context>;
 
@@ -56,6 +56,14 @@ Deno.test("the only voter of a service with leadership transfer is removed by a 
   const removes = (members: readonly string[]) =>
     planCase({ plugin: metad, members }, "replace").ids.includes("remove");
   assert.deepEqual([removes(["n1"]), removes(["n1", "n2", "n3"])], [false, true]);
+});
+
+Deno.test("with only the required operations, a start adds a voter, and a leader may be removed", () => {
+  const { service, target } = bound({ plugin: metad, playbook: q.standardPlaybook(required) });
+  const { change, seen } = sampleCase(target, "replace");
+  const steps = service.steps(change, { seen, desired: target.desired, backup: false, joinTimeoutMs: 1 });
+  assert.ok(steps.some(({ effect }) => effect.does === "starts" && effect.votes));
+  assert.ok(steps.some(({ effect }) => effect.does === "removes" && effect.elects));
 });
 
 Deno.test("a misspelt or missing operation is an error", () => {

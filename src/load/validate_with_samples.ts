@@ -13,6 +13,7 @@ import { ofTasks, type Sample, samplesOf } from "../plan/sample.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { baseId, type Step, step, wait } from "../playbook/dsl/step.ts";
 import { BACKUP, backupStepIds } from "../playbook/standard/backup.ts";
+import { needsLocks } from "../rules/quorum/s06_maintenance.ts";
 import { extended } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
 import { spotOfKey } from "./source_positions.ts";
@@ -63,13 +64,16 @@ function rehearseCase(
   path: string,
 ): Problem | undefined {
   const backup = target.policy.backup !== false;
-  const samples = samplesOf(target, kind).flatMap((
-    one,
-  ) => [...ofTasks(one, service), ...ofBackup(one, service)]);
+  const samples = samplesOf(target, kind).flatMap((one) => [
+    ...ofTasks(one, service),
+    ...ofBackup(one, service),
+    ...ofRequests(one),
+  ]);
   for (const { about, seen, change } of samples) {
     // A config of one node has no other to replace it by.
     if (change.case === "replace" && change.oldNode?.name === change.node.name) continue;
-    const hint = `found in the case ${kind}${about === "" ? "" : ` ${about}`}, with sample members`;
+    const name = about === BACKUP || REQUEST_CASES.has(about) ? about : `${kind} ${about}`.trim();
+    const hint = `found in the case ${name}, with sample members`;
     let steps: readonly Step[];
     try {
       if (change.case === "task") rehearseTask(service, change, seen);
@@ -81,12 +85,25 @@ function rehearseCase(
     const due = backup && seen.state === "held" && seen.members.length > 0;
     const bad = judgeSteps(steps, { backup: due, hosts: service.hosts }, modules, path);
     if (bad !== undefined) return { ...bad.problem, hint: bad.problem.hint ?? hint };
+    const isOnHost = change.case === "task" && (about === "rebootHost" || about === "runOnHost");
+    const unlocked = isOnHost ? needsLocks(steps, change.node.name) : undefined;
+    if (unlocked !== undefined) {
+      return modules.problem(path, undefined, { message: unlocked.evidence, hint: unlocked.unblock });
+    }
   }
   return undefined;
 }
 
 const ofBackup = ({ seen, change }: Sample, { backupData }: Service): readonly Sample[] =>
   change.case === "task" && backupData ? [{ about: BACKUP, seen, change: { ...change, task: BACKUP } }] : [];
+
+function ofRequests({ seen, change }: Sample): readonly Sample[] {
+  if (change.case !== "task") return [];
+  return [...REQUEST_CASES].map(([about, work]) => {
+    const requested = work.do === "certificates" ? { ...work, nodes: [change.node] } : work;
+    return { about, seen, change: { ...change, requested } };
+  });
+}
 
 /** Throws what the task's `check` or `due` throws. */
 function rehearseTask(

@@ -15,6 +15,18 @@ const OK = "on: management, effect: nothing, idempotent: true";
 
 const mistakes: readonly (readonly [what: string, text: string, said: RegExp])[] = [
   [
+    "a step without a guard in the case of a request",
+    playbook('step("x", run(sh`fw`), { on: management, effect: nothing })')
+      .replace("add: { after: { promote", "stopMember: { before: { stop"),
+    /it has no guard[^]*found in the case stopMember,/,
+  ],
+  [
+    "a restart beside a reboot",
+    playbook('step("x", run(sh`fw`), { on: node(f.node), effect: restarts(f.node), idempotent: true })')
+      .replace("add: { after: { promote", "rebootHost: { before: { reboot"),
+    /add only steps with the effect `nothing` to rebootHost/,
+  ],
+  [
     "text for a command",
     playbook(`step("x", run("fw open"), { ${OK} })`),
     /not a text: write run\(sh`fw open`\)/,

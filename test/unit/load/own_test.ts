@@ -131,7 +131,7 @@ export default extend(etcdPlaybook, {
     },
     says:
       `playbook.ts: error: Cannot make step drop: a backup does not hold the service's locks, so its steps must have the effect nothing. Use a task to change a member
-  hint: found in the case task backup, with sample members
+  hint: found in the case backup, with sample members
 `,
   },
   {

@@ -38,6 +38,10 @@ Deno.test("plugins and the node's shell call systemd only through the supervisor
     "plugins/etcd/settings/join_wrapper.sh: systemctl stop",
     // The text of the unit, to find log files.
     "plugins/zookeeper/check/damage.sh: systemctl cat",
+    // The temporary unit that verifies a backup, and the reboot of the host. Neither is the service's process.
+    ...Array(3).fill("src/node/shell/backup_scratch.sh: systemctl stop"),
+    ...Array(2).fill("src/node/shell/backup_scratch.sh: systemd-run -q"),
+    "src/node/shell/boot.sh: systemctl reboot",
   ]);
 });
 

@@ -26,6 +26,9 @@ const LOST = "/root/lost";
 export function conformsOnHosts(adapter: Adapter, usual: string, { effects = false } = {}): void {
   const only = Deno.args.find((arg) => arg.startsWith("--only="))?.slice("--only=".length).split(",");
   const chosen = scenariosOf(adapter, "hosts", only ?? (long ? undefined : usual.match(/\w+/g) ?? []));
+  if (!long && !only) {
+    assert.equal(Object.keys(chosen).length, usual.match(/\w+/g)?.length ?? 0, "unknown keys");
+  }
   if (Object.keys(chosen).length === 0) return;
   Deno.test(`${adapter.name} conforms on real hosts`, async (t) => {
     await using site = await adapter.up(long || only ? 5 : 4);
@@ -108,8 +111,8 @@ class RealHosts implements Testbed {
       cutOff: [() => lab.cut(host), heal],
       unmanaged: [() => lab.cutManagement(host), () => lab.heal(host)],
       latchLost: [sh(`rm /var/lib/quorate/${site.service}/latch`)],
-      // `super` is no mark, but ZooKeeper's password for changes of members.
-      marksLost: [sh("find /var/lib/quorate -type f ! -name super -delete")],
+      // The two exceptions are no marks, but ZooKeeper's password for changes of members.
+      marksLost: [sh("find /var/lib/quorate -type f ! -name super ! -name java.env -delete")],
       startsLate: [sh(startLate), sh(`rm ${dropIns}/late.conf; systemctl -q disable late`)],
       oldData: [sh(`for day in 1 2; do mkdir -p ${data}.quorate-2020010\${day}T000000Z-c1-m1/member; done`)],
     };

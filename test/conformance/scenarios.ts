@@ -215,14 +215,15 @@ const faults: Scenarios = {
     becomes("all", "remove"),
   ),
   "unmanaged: a healthy member that Quorate cannot reach is left alone": scenario(
-    // The first run with a new config would warn that the host is not ready for a repair.
-    steady,
     fault("unmanaged", "follower"),
     exits(0, "status", "3 of 3 voters healthy", "$follower +unreachable"),
+    // The first run warns that this host could not be repaired.
+    leavesAlone(0, "apply"),
     steady,
     faultEnds("unmanaged", "follower"),
     fault("unmanaged", "leader"),
     exits(0, "status", "3 of 3 voters healthy", "$leader +unreachable"),
+    leavesAlone(0, "apply"),
     steady,
     members("all spare"),
     needs("addWhileUnmanaged", "apply", members("all"), faultEnds("unmanaged", "leader")),
@@ -449,13 +450,10 @@ const destructive: Scenarios = {
 
 /**
  * The scenarios of an adapter that this kind of testbed can play, in their order. `keys` selects some of them; left out: all.
- * Throws if a key is unknown.
  */
 export function scenariosOf(adapter: Adapter, kind: Scenario["only"], keys?: readonly string[]): Scenarios {
   const all = Object.entries({ ...cases, ...faults, ...requests, ...adapter.scenarios, ...destructive });
   const keyOf = (name: string): string => name.slice(0, name.indexOf(":"));
-  const unknown = keys?.find((key) => all.every(([name]) => keyOf(name) !== key));
-  if (unknown !== undefined) throw new RangeError(`${adapter.name} has no scenario ${unknown}`);
   return Object.fromEntries(
     all.filter(([name, { only = kind }]) => only === kind && (keys?.includes(keyOf(name)) ?? true)),
   );

@@ -24,7 +24,9 @@ const adapters: readonly Adapter[] = [
 async function play(t: Deno.TestContext, bed: Simulator, keys?: readonly string[]): Promise<Suite> {
   const suite = new Suite(bed.adapter, bed);
   await bed.reset();
-  await suite.play(t, scenariosOf(bed.adapter, "simulator", keys));
+  const scenarios = scenariosOf(bed.adapter, "simulator", keys);
+  if (keys) assert.equal(Object.keys(scenarios).length, keys.length, "unknown keys");
+  await suite.play(t, scenarios);
   return suite;
 }
 

@@ -4,6 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
+import type { Judged } from "./writes.ts";
 import type { Lab } from "./mod.ts";
 import { type Running, until } from "./process.ts";
 
@@ -119,15 +120,24 @@ export class ZnodeWrites implements AsyncDisposable {
   }
 
   /** Ends it; this server, once it has caught up, shows each write that was acknowledged. */
-  async judged(server: string): Promise<void> {
+  async judge(server: string): Promise<Judged> {
     await this[Symbol.asyncDispose]();
     const said = await zkShellWith(this.flags, this.lab, [server], "sync /writer", "ls /writer");
     const kept = new Set(/^\[(.*)\]$/m.exec(said)?.[1]?.split(", "));
     const written = this.#acknowledged();
-    const lost = written.map(({ key }) => key).filter((key) => !kept.has(key.slice("/writer/".length)));
+    return {
+      acknowledged: written.length,
+      failed: this.running.stdout().match(/KeeperErrorCode/g)?.length ?? 0,
+      lost: written.map(({ key }) => key).filter((key) => !kept.has(key.slice("/writer/".length))),
+      stallMs: Math.max(0, ...written.map(({ at }, i) => at - (written[i - 1]?.at ?? at))),
+    };
+  }
+
+  /** The same, and fails if a write was lost. */
+  async judged(server: string): Promise<void> {
+    const { acknowledged, lost, stallMs } = await this.judge(server);
     assert.deepEqual(lost, [], "acknowledged writes that were lost");
-    const stallMs = Math.max(0, ...written.map(({ at }, i) => at - (written[i - 1]?.at ?? at)));
-    console.log(`${written.length} writes acknowledged, none lost, longest stall ${stallMs} ms`);
+    console.log(`${acknowledged} writes acknowledged, none lost, longest stall ${stallMs} ms`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

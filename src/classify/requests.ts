@@ -182,7 +182,7 @@ export function besideMaintenance({ seen }: Input, verdict: Verdict): Verdict {
   const isOnlyCause = voters(seen).every((m) => m.health === "healthy" || m.maintenance);
   if (verdict.kind !== "refused" || !isOnlyCause || !voters(seen).some((m) => m.maintenance)) return verdict;
   const refusals = verdict.refusals.map((r): Refusal =>
-    r.reason?.kind !== "quorumAtRisk" && r.reason?.kind !== "marginAtRisk" ? r : {
+    !isAboutMargin(r) ? r : {
       rule: r.rule,
       evidence: `${text}, and counts as down: ${r.evidence}`,
       unblock: `wait until that maintenance has ended, or end it with ${end}`,
@@ -192,6 +192,10 @@ export function besideMaintenance({ seen }: Input, verdict: Verdict): Verdict {
   );
   return { ...verdict, refusals };
 }
+
+const isAboutMargin = ({ reason }: Refusal): boolean =>
+  reason?.kind === "quorumAtRisk" || reason?.kind === "marginAtRisk" ||
+  (reason?.kind === "serverNeeded" && reason.without !== undefined);
 
 /** A request that takes a vote away never starts other members to get a quorum back. */
 export const withoutQuorum = ({ target, seen }: Input): Refusal => ({

@@ -8,7 +8,7 @@ import { ownSettings } from "../../../../plugins/etcd/settings/desired_settings.
 import {
   besideSelfSigned,
   inTransition,
-  provenTls,
+  preflightTls,
 } from "../../../../plugins/etcd/settings/tls_transition.ts";
 import { renderCommand } from "../../../../src/playbook/dsl/render.ts";
 import { cluster, target } from "../../core_samples.ts";
@@ -60,7 +60,7 @@ Deno.test("a member proves that it can call each member that has switched before
   const c = running(plain);
   c.restart(wanted, 0, 1, 2, 0);
   const seen = c.seen(), about = { node: t.desired[1]!, member: seen.members[1]!, latchOnly: false };
-  const [check] = provenTls({ ...about, ...c.drift(wanted, 1) }, inTransition(wanted, seen), seen);
+  const [check] = preflightTls({ ...about, ...c.drift(wanted, 1) }, inTransition(wanted, seen), seen);
   assert.ok(check?.action.do === "run");
   assert.ok(renderCommand(check.action.command, () => "").endsWith(` ${seen.members[0]!.peerUrls[0]}`));
 });

@@ -11,6 +11,7 @@ import { type Member, memberOn, memberText, type Observation, voters } from "../
 import { EXPIRY_TASK, type Hold, holdText } from "../model/maintenance.ts";
 import type { ExclusiveRequest, Request, RequestedWork } from "../model/request.ts";
 import { quorumOf, quorumText } from "../model/quorum.ts";
+import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { holdersIn } from "../observe/maintenance.ts";
 import { heldByPerson, unfit } from "../rules/node_fit.ts";
@@ -182,7 +183,7 @@ export function besideMaintenance({ seen }: Input, verdict: Verdict): Verdict {
   const isOnlyCause = voters(seen).every((m) => m.health === "healthy" || m.maintenance);
   if (verdict.kind !== "refused" || !isOnlyCause || !voters(seen).some((m) => m.maintenance)) return verdict;
   const refusals = verdict.refusals.map((r): Refusal =>
-    !isAboutMargin(r) ? r : {
+    r.reason === undefined || !isAboutMargin(r.reason) ? r : {
       rule: r.rule,
       evidence: `${text}, and counts as down: ${r.evidence}`,
       unblock: `wait until that maintenance has ended, or end it with ${end}`,
@@ -193,9 +194,9 @@ export function besideMaintenance({ seen }: Input, verdict: Verdict): Verdict {
   return { ...verdict, refusals };
 }
 
-const isAboutMargin = ({ reason }: Refusal): boolean =>
-  reason?.kind === "quorumAtRisk" || reason?.kind === "marginAtRisk" ||
-  (reason?.kind === "serverNeeded" && reason.without !== undefined);
+const isAboutMargin = (reason: Reason): boolean =>
+  reason.kind === "quorumAtRisk" || reason.kind === "marginAtRisk" ||
+  (reason.kind === "serverNeeded" && reason.without !== undefined);
 
 /** A request that takes a vote away never starts other members to get a quorum back. */
 export const withoutQuorum = ({ target, seen }: Input): Refusal => ({

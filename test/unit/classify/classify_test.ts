@@ -31,6 +31,26 @@ const both = (a: Over, b: Over): Over => ({
 });
 const gone = over(["n3"], unreachable);
 const wiped = (n: string) => over([n], empty);
+const [four, five] = ["n1 n2 n3 n4", "n1 n2 n3 n4 n5"];
+const id = (n: number) => ({ clusterId, memberId: `a${n}00000000000000` });
+const own = id(2);
+const oldLatch = latch({ clusterId, memberId: "old" });
+/** The latches name the voters, and a learner is none. */
+const latches = { n1: latch(id(1)), n2: latch(id(2)), n3: latch(id(3)) };
+const blank = { process: "no", data: { state: "blank", identity: own, place } } as const;
+const notMounted = { state: "unknown", identity: "unknown", place, why: "not mounted" } as const;
+const disabled = {
+  load: "loaded",
+  active: "inactive",
+  enabled: "disabled",
+  restarts: 0,
+  result: "success",
+  mainPid: undefined,
+} as const;
+/** How the node n2 or n4, or the member on n4, differs from a healthy cluster. */
+const onN2 = (n2: Partial<NodeFacts>): Over => over(["n2"], n2);
+const onN4 = (n4: Partial<NodeFacts>): Over => ({ nodes: { n4 } });
+const joins = (n4: Partial<Member>): Over => ({ members: { n4 } });
 
 Deno.test("nothing differs: steady", () => {
   assert.equal(judge(three, three), "steady");
@@ -39,7 +59,7 @@ Deno.test("nothing differs: steady", () => {
 
 Deno.test("a member that runs on another one's data is told as that", () => {
   const data = { state: "present", identity: { clusterId: "c", memberId: "another" }, place } as const;
-  assert.equal(judge(three, three, over(["n2"], { process: "yes", data })), "refused S3");
+  assert.equal(judge(three, three, onN2({ process: "yes", data })), "refused S3");
 });
 
 Deno.test("a cluster that nobody has latched yet is latched before anything else is done to it (S1)", () => {
@@ -57,9 +77,9 @@ Deno.test("no SSH to a member that its peers call well is no reason to do anythi
   assert.equal(judge(three, three, { nodes: { n3: unreachable } }), "steady");
 });
 
-const cases: readonly (readonly [string, string, string, Over, string])[] = [
-  // name, desired, recorded, seen, verdict
-  ["a node is desired and not recorded", "n1 n2 n3 n4", three, {}, "add n4"],
+type Row = readonly [name: string, desired: string, recorded: string, seen: Over, verdict: string];
+const cases: readonly Row[] = [
+  ["a node is desired and not recorded", four, three, {}, "add n4"],
   ["several are", "n1 n2 n3 n5 n4", three, {}, "add n5"],
   ["a member is recorded and not desired", "n1 n2", three, {}, "remove n3"],
   ["the leader goes last", "n3", three, {}, "remove n2"],
@@ -67,150 +87,149 @@ const cases: readonly (readonly [string, string, string, Over, string])[] = [
   ["a dead one goes first", "n4 n5 n2", three, over(["n3"], unreachable), "replace n3→n4 dead"],
   ["the config's order pairs, the leader last", "n3 n4 n5", three, {}, "replace n2→n4"],
   ["a dead one goes before another comes", "n1 n2", three, gone, "remove n3"],
-  ["a dead and a healthy one go", "n1 n2 n3", "n1 n2 n3 n4 n5", over(["n5"], unreachable), "remove n5"],
+  ["a dead and a healthy one go", "n1 n2 n3", five, over(["n5"], unreachable), "remove n5"],
   ["who comes is there before a healthy one goes without replacement", "n1 n4", three, {}, "replace n2→n4"],
   ["a member's process is down", three, three, crashed("n2"), "repairCrashed n2"],
   ["a member lost its data", three, three, wiped("n2"), "repairWiped n2"],
   [
     "crashed goes before wiped",
-    "n1 n2 n3 n4 n5",
-    "n1 n2 n3 n4 n5",
+    five,
+    five,
     both(wiped("n2"), crashed("n4")),
     "repairCrashed n4",
   ],
   [
     "a repair goes before a membership change",
-    "n1 n2 n3 n4",
+    four,
     three,
     crashed("n2"),
     "repairCrashed n2",
   ],
   [
     "a repair goes before an unfinished join",
-    "n1 n2 n3 n4",
-    "n1 n2 n3 n4",
-    both(crashed("n2"), { members: { n4: unstarted } }),
+    four,
+    four,
+    both(crashed("n2"), joins(unstarted)),
     "repairCrashed n2",
   ],
-  ["an unfinished join goes on", "n1 n2 n3 n4", "n1 n2 n3 n4", { members: { n4: inSync } }, "add n4"],
+  ["an unfinished join goes on", four, four, joins(inSync), "add n4"],
   [
     "an unfinished join goes before another",
     "n1 n2 n3 n5 n4",
-    "n1 n2 n3 n4",
-    { members: { n4: unstarted } },
+    four,
+    joins(unstarted),
     "add n4",
   ],
-  ["a voter that never started is finished (S25)", "n1 n2 n3 n4", "n1 n2 n3 n4", {
-    members: { n4: { ...unstarted, role: "voter" } },
-  }, "add n4"],
+  [
+    "a voter that never started is finished (S25)",
+    four,
+    four,
+    joins({ ...unstarted, role: "voter" }),
+    "add n4",
+  ],
   [
     "a learner that crashed is started by its join, not repaired as a voter is",
-    "n1 n2 n3 n4",
-    "n1 n2 n3 n4",
-    {
-      members: { n4: { ...inSync, ...sick } },
-      nodes: { n4: down },
-    },
+    four,
+    four,
+    both(joins({ ...inSync, ...sick }), onN4(down)),
     "add n4",
   ],
   [
     "a learner that nobody wants is evicted",
     three,
-    "n1 n2 n3 n4",
-    { members: { n4: unstarted } },
+    four,
+    joins(unstarted),
     "remove n4",
   ],
   [
     "a former member's data",
     three,
     three,
-    { nodes: { n4: holds({ clusterId, memberId: "old" }) } },
+    onN4(holds({ clusterId, memberId: "old" })),
     "retire n4",
   ],
   [
     "a former member's latch",
     three,
     three,
-    { nodes: { n4: latch({ clusterId, memberId: "old" }) } },
+    onN4(oldLatch),
     "retire n4",
   ],
-  ["a former member goes before who comes", "n1 n2 n3 n5", three, {
-    nodes: { n4: latch({ clusterId, memberId: "old" }) },
-  }, "retire n4"],
+  ["a former member goes before who comes", "n1 n2 n3 n5", three, onN4(oldLatch), "retire n4"],
   ["a member without a latch", three, three, { nodes: { n2: { latch: "none" } } }, "repairConfig n2 latch"],
-  ["a latch that names other voters", three, three, {
-    nodes: { n2: latch({ clusterId, memberId: "a200000000000000" }, "n1 n2") },
-  }, "repairConfig n2 latch"],
+  [
+    "a latch that names other voters",
+    three,
+    three,
+    { nodes: { n2: latch(own, "n1 n2") } },
+    "repairConfig n2 latch",
+  ],
 ];
-for (const [what, desired, recorded, seen, verdict] of cases) {
-  Deno.test(`${what}: ${verdict}`, () => assert.equal(judge(desired, recorded, seen), verdict));
-}
 
-const refusals: readonly (readonly [string, string, string, Over, string])[] = [
+const refusals: readonly Row[] = [
   ["a member is out of reach and dead", three, three, gone, "refused S4"],
-  ["its unit was masked by a person", three, three, over(["n2"], masked), "refused masked"],
+  ["its unit was masked by a person", three, three, onN2(masked), "refused masked"],
   [
     "data is empty, and nothing says where it was (S3)",
     three,
     three,
-    over(["n2"], { ...empty, latch: "none" }),
+    onN2({ ...empty, latch: "none" }),
     "refused S3",
   ],
   [
     "nothing is left of a member, and its unit is as the package brought it (S3)",
     three,
     three,
-    over(["n2"], { ...masked, ...empty, latch: "none" }),
+    onN2({ ...masked, ...empty, latch: "none" }),
     "refused S3",
   ],
   [
     "it holds another member's data",
     three,
     three,
-    over(["n2"], holds({ clusterId, memberId: "a3" })),
+    onN2(holds({ clusterId, memberId: "a3" })),
     "refused S3",
   ],
   [
     "its data cannot be judged",
     three,
     three,
-    over(["n2"], {
-      process: "no",
-      data: { state: "unknown", identity: "unknown", place, why: "not mounted" },
-    }),
+    onN2({ process: "no", data: notMounted }),
     "refused S3",
   ],
-  ["it runs and serves nothing", three, three, over(["n2"], { process: "yes" }), "refused S5"],
-  ["who comes cannot be reached", "n1 n2 n3 n4", three, { nodes: { n4: unreachable } }, "refused S4"],
-  ["who comes holds foreign data", "n1 n2 n3 n4", three, { nodes: { n4: holds("unknown") } }, "refused S15"],
-  ["who comes runs something", "n1 n2 n3 n4", three, { nodes: { n4: { process: "yes" } } }, "refused S3"],
+  ["it runs and serves nothing", three, three, onN2({ process: "yes" }), "refused S5"],
+  ["who comes cannot be reached", four, three, onN4(unreachable), "refused S4"],
+  ["who comes holds foreign data", four, three, onN4(holds("unknown")), "refused S15"],
+  ["who comes runs something", four, three, onN4({ process: "yes" }), "refused S3"],
   [
     "who comes may run something",
-    "n1 n2 n3 n4",
+    four,
     three,
-    { nodes: { n4: { process: "unknown" } } },
+    onN4({ process: "unknown" }),
     "refused S3",
   ],
-  ["who comes is masked by a person", "n1 n2 n3 n4", three, { nodes: { n4: masked } }, "refused masked"],
+  ["who comes is masked by a person", four, three, onN4(masked), "refused masked"],
   ["nobody is kept", "n4 n5 n6", three, {}, "refused S10"],
   ["who goes is on no node", "n1 n2", three, {
     members: { n3: { node: undefined } },
-    nodes: Object.fromEntries(
-      ["n1", "n2"].map((n) => [n, latch({ clusterId, memberId: `a${n.slice(1)}00000000000000` }, "n1 n2")]),
-    ),
+    nodes: { n1: latch(id(1), "n1 n2"), n2: latch(id(2), "n1 n2") },
   }, "refused S17"],
   ["a healthy one may not go beside a dead one", "n1 n3", three, gone, "refused S4 S6"],
-  ["its replacement cannot join now, so a healthy member stays", "n1 n2 n4", three, {
-    nodes: { n4: unreachable },
-  }, "refused S4"],
+  [
+    "its replacement cannot join now, so a healthy member stays",
+    "n1 n2 n4",
+    three,
+    onN4(unreachable),
+    "refused S4",
+  ],
 ];
-for (const [what, desired, recorded, seen, verdict] of refusals) {
+for (const [what, desired, recorded, seen, verdict] of [...cases, ...refusals]) {
   Deno.test(`${what}: ${verdict}`, () => assert.equal(judge(desired, recorded, seen), verdict));
 }
 
 Deno.test("what cannot be repaired does not hold back the replacement of it", () => {
   assert.equal(judge("n1 n2 n4", three, gone), "replace n3→n4 dead");
-  assert.equal(judge("n1 n2 n3 n4", three, gone), "add n4");
+  assert.equal(judge(four, three, gone), "add n4");
 });
 
 Deno.test("what the others go by, too, is brought also to one that is to leave, which is not latched any more", () => {
@@ -272,7 +291,7 @@ Deno.test("who is ill and is to go is replaced rather than mended, unless it can
 });
 
 Deno.test("S23: a paused service changes nothing, and says that something differs", () => {
-  const t = target("n1 n2 n3 n4", hosts, { paused: true });
+  const t = target(four, hosts, { paused: true });
   assert.equal(text(classify(input(t, cluster(t, three)))), "refused S23");
   const same = target(three, hosts, { paused: true });
   assert.equal(text(classify(input(same, cluster(same, three)))), "steady");
@@ -288,7 +307,7 @@ Deno.test("S22: what the service's version forbids gives way to what it does not
   } as const;
   const forbids: Input["judge"]["forbids"] = (c) => (c.case === "repairConfig" ? stop : undefined);
   const drift = { drift: () => ({ settings: { A: "b" } }), forbids };
-  assert.equal(judge("n1 n2 n3 n4", three, {}, { judge: drift }), "add n4");
+  assert.equal(judge(four, three, {}, { judge: drift }), "add n4");
   assert.equal(judge(three, three, {}, { judge: drift }), "refused S22", "the same of each is said once");
 });
 
@@ -296,7 +315,7 @@ Deno.test("S9: a run that has removed its share removes no more, but goes on rep
   const done = { removals: { done: 1, votersAtStart: 3 } };
   assert.equal(judge("n1", three, {}, done), "refused S9 S9");
   assert.equal(
-    judge("n1 n2 n3", "n1 n2 n3 n4", { members: { n4: unstarted } }, done),
+    judge("n1 n2 n3", four, joins(unstarted), done),
     "remove n4",
     "a learner has no vote",
   );
@@ -332,10 +351,10 @@ Deno.test("failed tries delay a repair, a join and a retirement", () => {
   assert.equal(judge(three, three, down2, memory("repairCrashed:n2", 1, 11_000)), "repairCrashed n2");
   assert.equal(judge(three, three, down2, memory("repairCrashed:n2", 3, 500_000)), "refused S8");
   assert.equal(judge(three, three, down2, memory("repairCrashed:n2", 3, 900_000)), "repairCrashed n2");
-  assert.equal(judge("n1 n2 n3 n4", three, {}, memory("add:n4", 3, 500_000)), "refused S8");
-  assert.equal(judge("n1 n2 n3 n4", three, {}, memory("add:n4", 3, 900_000)), "add n4");
-  assert.equal(judge("n1 n2 n3 n4", three, { nodes: { n4: { noRoomIn: "/etc" } } }), "refused node");
-  const stale = { nodes: { n4: latch({ clusterId, memberId: "old" }) } };
+  assert.equal(judge(four, three, {}, memory("add:n4", 3, 500_000)), "refused S8");
+  assert.equal(judge(four, three, {}, memory("add:n4", 3, 900_000)), "add n4");
+  assert.equal(judge(four, three, onN4({ noRoomIn: "/etc" })), "refused node");
+  const stale = onN4(oldLatch);
   assert.equal(judge("n1 n2 n3 n5", three, stale, memory("retire:n4", 1, 1_000)), "add n5");
 });
 
@@ -365,66 +384,43 @@ Deno.test("too much that lies aside is pruned when nothing else differs, all are
   const keeps = (keep: number, more: Partial<Policy> = {}) => ({
     target: target(three, hosts, { backup: { keep }, ...more }),
   });
-  const much: Over = { nodes: { n4: { aside } } };
+  const much: Over = onN4({ aside });
   assert.equal(judge(three, three, much, keeps(2)), "prune n4");
   const taken = aside.map((one) => ({ ...one, memberId: "a200000000000000" }));
-  const own: Over = { nodes: { n4: { aside: taken } } };
+  const own: Over = onN4({ aside: taken });
   assert.equal(judge(three, three, own, keeps(2)), "steady", "a current member's, whose id was taken over");
   assert.equal(judge(three, three, much, keeps(3)), "steady");
   assert.equal(judge(three, three, much, keeps(2, { paused: true })), "steady");
   assert.equal(judge(three, three, much), "steady", "backup: false has no bound");
-  assert.equal(judge(three, three, { nodes: { n4: { ...unreachable, aside } } }, keeps(2)), "steady");
+  assert.equal(judge(three, three, onN4({ ...unreachable, aside }), keeps(2)), "steady");
   assert.equal(judge("n1 n2 n3 n5", three, much, keeps(2)), "add n5");
   assert.equal(judge(three, three, { ...much, ...crashed("n2") }, keeps(2)), "repairCrashed n2");
 });
 
 Deno.test("a node that still carries the latch of its member's former id is not retired", () => {
-  const seen: Over = {
-    nodes: {
-      n3: {
-        ...holds({ clusterId, memberId: "a300000000000000" }),
-        process: "yes",
-        ...latch({ clusterId, memberId: "old" }),
-      },
-    },
-  };
+  const seen: Over = { nodes: { n3: { ...holds(id(3)), process: "yes", ...oldLatch } } };
   assert.equal(judge(three, three, seen), "repairConfig n3 latch");
 });
 
 Deno.test("a fenced node whose disk is not mounted does not hold back what else there is to do", () => {
-  const notMounted = { state: "unknown", identity: "none", place, why: "not mounted" } as const;
-  const former = { ...latch({ clusterId, memberId: "old" }), process: "no", data: notMounted } as const;
+  const data = { ...notMounted, identity: "none" } as const;
+  const former = { ...oldLatch, process: "no", data } as const;
   // What could come back is fenced first.
-  assert.equal(judge("n1 n2 n3 n5", three, { nodes: { n4: former } }), "retire n4");
-  assert.equal(judge("n1 n2 n3 n5", three, { nodes: { n4: { ...former, fenced: "yes" } } }), "add n5");
-  assert.equal(judge(three, three, { nodes: { n4: { ...former, fenced: "yes" } } }), "refused S15");
+  assert.equal(judge("n1 n2 n3 n5", three, onN4(former)), "retire n4");
+  assert.equal(judge("n1 n2 n3 n5", three, onN4({ ...former, fenced: "yes" })), "add n5");
+  assert.equal(judge(three, three, onN4({ ...former, fenced: "yes" })), "refused S15");
 });
 
 Deno.test("a learner that a person stopped is not started by its join; a first start is", () => {
-  const unit = {
-    load: "loaded",
-    active: "inactive",
-    enabled: "disabled",
-    restarts: 0,
-    result: "success",
-    mainPid: undefined,
-  } as const;
   const learner: Partial<Member> = { role: "learner", health: "unhealthy", caughtUp: "unknown" };
-  const four = "n1 n2 n3 n4";
-  const stopped = { ...holds({ clusterId, memberId: "a400000000000000" }), unit };
-  // The latches name the voters, and a learner is none.
-  const voters = Object.fromEntries(
-    [1, 2, 3].map((i) => [`n${i}`, latch({ clusterId, memberId: `a${i}00000000000000` })]),
-  );
-  const nodes = { ...voters, n4: stopped };
+  const stopped = { ...holds(id(4)), unit: disabled };
+  const nodes = { ...latches, n4: stopped };
   assert.equal(judge(four, four, { members: { n4: learner }, nodes }), "refused masked");
-  const staged = { ...empty, latch: "none", unit } as const;
+  const staged = { ...empty, latch: "none", unit: disabled } as const;
   assert.equal(judge(four, four, { members: { n4: unstarted }, nodes: { n4: staged } }), "add n4");
 });
 
 Deno.test("who was started on the disk that it lost is repaired as wiped, never started as itself (S3)", () => {
-  const own = { clusterId, memberId: "a200000000000000" };
-  const blank = { process: "no", data: { state: "blank", identity: own, place } } as const;
   const seen = (n2: Partial<NodeFacts>) => ({ members: { n2: sick }, nodes: { n2 } });
   assert.equal(judge(three, three, seen({ ...latch(own), ...blank })), "repairWiped n2");
   // Nothing tells that its data was there: a disk that is not mounted looks the same.
@@ -437,18 +433,8 @@ Deno.test("who was started on the disk that it lost is repaired as wiped, never 
 });
 
 Deno.test("a unit that is enabled only after the join was not disabled by a person", () => {
-  const own = { clusterId, memberId: "a200000000000000" };
-  const unit = {
-    load: "loaded",
-    active: "inactive",
-    enabled: "disabled",
-    restarts: 0,
-    result: "success",
-    mainPid: undefined,
-  } as const;
   const on = (n2: Partial<NodeFacts>) =>
-    judge(three, three, { members: { n2: sick }, nodes: { n2: { ...latch(own), ...n2, unit } } });
-  const blank = { process: "no", data: { state: "blank", identity: own, place } } as const;
+    judge(three, three, { members: { n2: sick }, nodes: { n2: { ...latch(own), ...n2, unit: disabled } } });
   assert.equal(on(blank), "refused masked");
   assert.equal(on({ ...blank, joining: true }), "repairWiped n2");
   // It has joined, and its host went down before that was written there.
@@ -456,7 +442,6 @@ Deno.test("a unit that is enabled only after the join was not disabled by a pers
 });
 
 Deno.test("who ended right after the others had recorded it, and had no latch yet, joins again (S3)", () => {
-  const own = { clusterId, memberId: "a200000000000000" };
   const on = (state: "blank" | "empty") => {
     const data = { state, identity: state === "blank" ? own : "none", place } as const;
     const n2 = { process: "no", latch: "none", joining: true, data } as const;
@@ -467,12 +452,8 @@ Deno.test("who ended right after the others had recorded it, and had no latch ye
 });
 
 Deno.test("who has joined and may run or not waits (S24), and keeps no dead one", () => {
-  const latches = Object.fromEntries(
-    [1, 2, 3].map((i) => [`n${i}`, latch({ clusterId, memberId: `a${i}00000000000000` })]),
-  );
-  const unknown = { ...holds({ clusterId, memberId: "a400000000000000" }), process: "unknown" } as const;
+  const unknown = { ...holds(id(4)), process: "unknown" } as const;
   const nodes = { ...latches, n4: unknown };
-  const four = "n1 n2 n3 n4";
   assert.equal(judge(four, four, { members: { n4: inSync }, nodes }), "refused S24");
   const seen = { members: { n3: sick, n4: inSync }, nodes: { ...nodes, n3: { process: "no" } } } as const;
   assert.equal(judge("n1 n2 n4", four, seen), "remove n3");

@@ -77,11 +77,8 @@ Deno.test("S14: old data of a current member stays, also on its own node, unless
   };
   assert.equal(prunes({ memberId: idOf(three, "n2") }, "n2"), false);
   assert.equal(prunes({ memberId: "mon1", named: true }, "n1"), true, "it has left and come back");
-  assert.equal(
-    prunes({ memberId: "mon1", named: true }, "n4"),
-    false,
-    "another node has taken the name over",
-  );
+  const named = { memberId: "mon1", named: true } as const;
+  assert.equal(prunes(named, "n4"), false, "another node has taken the name over");
   assert.equal(prunes({ memberId: "mon2", named: true }, "n4"), true);
 });
 
@@ -100,9 +97,8 @@ Deno.test("S8: only a started learner that is seen in sync is promoted", () => {
   const [m] = three.members;
   assert.ok(m);
   assert.equal(promoteInSync({ ...m, ...learner }, "n1"), undefined);
-  for (
-    const over of [{ caughtUp: "no" }, { caughtUp: "unknown" }, { name: "" }] satisfies Partial<Member>[]
-  ) {
+  const unready: Partial<Member>[] = [{ caughtUp: "no" }, { caughtUp: "unknown" }, { name: "" }];
+  for (const over of unready) {
     assert.deepEqual(rulesOf([promoteInSync({ ...m, ...learner, ...over }, "n1")]), ["S8"]);
   }
   assert.deepEqual(promoteInSync(undefined, "n4")?.reason, { kind: "notRecorded", node: "n4" });
@@ -180,11 +176,8 @@ Deno.test("S15: what is left of a current member on one of its two disks may go 
   assert.equal(aside(left(own), "lost")?.reason?.kind, "currentData");
   assert.equal(aside(left({ ...own, clusterId: "ffff" }))?.rule, "S15");
   const given = { ...own, ...place, voters: ["n1", "n2", "n3"], former: ["ffff"] };
-  assert.equal(
-    aside({ ...left({ ...own, clusterId: "ffff" }), latch: given }),
-    undefined,
-    "of a cluster given up",
-  );
+  const former = left({ ...own, clusterId: "ffff" });
+  assert.equal(aside({ ...former, latch: given }), undefined, "of a cluster given up");
 });
 
 Deno.test("S17: a member on no node of the config stays, unless the policy says otherwise", () => {
@@ -241,10 +234,8 @@ Deno.test("nothing is started on a full disk; what runs there is left alone", ()
   assert.deepEqual(full(host("n4"), facts(2 ** 20 - 1))?.reason, { kind: "diskFull", node: "n4" });
   const aside = [{ path: "/d.quorate-1", at: "20260101T000000Z", clusterId: "c", memberId: "a" }];
   const some = facts(0);
-  assert.match(
-    some ? full(host("n4"), { ...some, aside })?.unblock ?? "" : "",
-    /the oldest in \/d\.quorate-1\)/,
-  );
+  const advice = some ? full(host("n4"), { ...some, aside })?.unblock ?? "" : "";
+  assert.match(advice, /the oldest in \/d\.quorate-1\)/);
   assert.equal(unfit(host("n4"), facts(0)), undefined);
 });
 
@@ -275,29 +266,32 @@ const n4 = host("n4");
 const doing = (id: string, does: Effect): Step =>
   step(id, run(sh`true`), { on: node(n4), effect: does, idempotent: true });
 const backup = step("b", fetch("/f", "snapshot"), { on: node(n4), effect: nothing, idempotent: true });
+const staged = doing("s", effect("unfences", n4));
+const registered = doing("r", effect("registersLearner", n4));
+const removed = doing("m", { does: "removes", member: "a1" });
 const orders: readonly (readonly [string, string | undefined, readonly Step[]])[] = [
   ["stage, then register", undefined, [
     backup,
-    doing("s", effect("unfences", n4)),
-    doing("r", effect("registersLearner", n4)),
+    staged,
+    registered,
   ]],
-  ["register what was not staged", "S12", [backup, doing("r", effect("registersLearner", n4))]],
+  ["register what was not staged", "S12", [backup, registered]],
   ["register, another node was staged", "S12", [
     backup,
     doing("s", effect("unfences", host("n5"))),
-    doing("r", effect("registersLearner", n4)),
+    registered,
   ]],
   ["start a voter that was not staged", "S12", [backup, doing("v", starts(n4, "existing", { votes: true }))]],
   ["stage, then start a voter without a snapshot", "S18", [
-    doing("s", effect("unfences", n4)),
+    staged,
     doing("v", starts(n4, "existing", { votes: true })),
   ]],
   ["start a member on its own data", undefined, [doing("o", starts(n4, "itself"))]],
   ["fence, then set aside", undefined, [doing("f", effect("fences", n4)), doing("a", setsAside(n4, "x"))]],
   ["set aside without a fence", "S16", [doing("a", setsAside(n4, "x")), doing("f", effect("fences", n4))]],
-  ["remove without a snapshot", "S18", [doing("m", { does: "removes", member: "a1" })]],
-  ["remove before its snapshot", "S18", [doing("m", { does: "removes", member: "a1" }), backup]],
-  ["remove after a snapshot", undefined, [backup, doing("m", { does: "removes", member: "a1" })]],
+  ["remove without a snapshot", "S18", [removed]],
+  ["remove before its snapshot", "S18", [removed, backup]],
+  ["remove after a snapshot", undefined, [backup, removed]],
   ["one id twice", "playbook", [doing("f", nothing), doing("f", nothing)]],
 ];
 for (const [what, rule, steps] of orders) {
@@ -306,5 +300,5 @@ for (const [what, rule, steps] of orders) {
   });
 }
 Deno.test("the order of steps: no snapshot is asked for where the policy has none", () => {
-  assert.equal(badOrder([doing("m", { does: "removes", member: "a1" })], false), undefined);
+  assert.equal(badOrder([removed], false), undefined);
 });

@@ -33,89 +33,81 @@ const on = (does: "registersLearner" | "promotes" | "restarts" | "fences", node:
 });
 
 const votes = (node: string) => (): Effect => ({ does: "starts", node, as: "existing", votes: true });
+const moves = (node: string) => (o: Observation): Effect => ({
+  does: "updatesPeerUrl",
+  member: idOf(o, node),
+  peerUrl: "http://new",
+});
+const [three, four, five] = ["n1 n2 n3", "n1 n2 n3 n4", "n1 n2 n3 n4 n5"];
+const behind: Partial<Member> = { role: "learner", caughtUp: "no" };
 
-// What is done, to which members, which of them are out of order (n1 leads), and which rule forbids it.
-const table: readonly (readonly [string, string, (o: Observation) => Effect, Members, string | undefined])[] =
+/** What is done, to which members, which of them are out of order (n1 leads), and which rule forbids it. */
+type Row = readonly [string, string, (o: Observation) => Effect, Members, string?];
+const table: readonly Row[] = [
+  ["removing a healthy one of three", three, removes("n3"), {}],
+  ["removing the dead one of three", three, removes("n3"), { n3: sick }],
+  ["removing a healthy one of three beside a dead one", three, removes("n2"), { n3: sick }, "S6"],
+  ["removing a healthy one of five beside a dead one", five, removes("n4"), { n5: sick }, "S7"],
+  ["the same beside an unknown one", five, removes("n4"), { n5: unknown }, "S7"],
+  ["removing one who may be well beside a dead one", five, removes("n4"), { n4: unknown, n5: sick }, "S7"],
+  ["removing one who may be well of five", five, removes("n4"), { n4: unknown }],
+  ["removing one of two dead of five", five, removes("n4"), { n4: sick, n5: sick }],
+  ["removing a healthy one of five beside two dead", five, removes("n3"), { n4: sick, n5: sick }, "S6"],
   [
-    ["removing a healthy one of three", "n1 n2 n3", removes("n3"), {}, undefined],
-    ["removing the dead one of three", "n1 n2 n3", removes("n3"), { n3: sick }, undefined],
-    ["removing a healthy one of three beside a dead one", "n1 n2 n3", removes("n2"), { n3: sick }, "S6"],
-    ["removing a healthy one of five beside a dead one", "n1 n2 n3 n4 n5", removes("n4"), { n5: sick }, "S7"],
-    ["the same beside an unknown one", "n1 n2 n3 n4 n5", removes("n4"), { n5: unknown }, "S7"],
-    ["removing one who may be well beside a dead one", "n1 n2 n3 n4 n5", removes("n4"), {
-      n4: unknown,
-      n5: sick,
-    }, "S7"],
-    ["removing one who may be well of five", "n1 n2 n3 n4 n5", removes("n4"), { n4: unknown }, undefined],
-    ["removing one of two dead of five", "n1 n2 n3 n4 n5", removes("n4"), { n4: sick, n5: sick }, undefined],
-    ["removing a healthy one of five beside two dead", "n1 n2 n3 n4 n5", removes("n3"), {
-      n4: sick,
-      n5: sick,
-    }, "S6"],
-    [
-      "removing a healthy one of four beside a dead one",
-      "n1 n2 n3 n4",
-      removes("n3"),
-      { n4: sick },
-      undefined,
-    ],
-    ["removing one of two", "n1 n2", removes("n2"), {}, undefined],
-    ["removing the leader", "n1 n2 n3", removes("n1"), {}, "S11"],
-    ["removing the only one", "n1", removes("n1"), {}, "S6"],
-    [
-      "removing a learner beside a dead one",
-      "n1 n2 n3 n4",
-      removes("n4"),
-      { n3: sick, n4: inSync },
-      undefined,
-    ],
-    ["removing a learner where one of two cannot be told", "n1 n2 n3", removes("n3"), {
-      n2: unknown,
-      n3: inSync,
-    }, undefined],
-    ["registering beside three", "n1 n2 n3", on("registersLearner", "n4"), {}, undefined],
-    ["registering beside a dead one", "n1 n2 n3", on("registersLearner", "n4"), { n3: sick }, undefined],
-    ["registering beside another learner", "n1 n2 n3", on("registersLearner", "n4"), { n3: inSync }, "S8"],
-    ["promoting in sync", "n1 n2 n3", on("promotes", "n3"), { n3: inSync }, undefined],
-    [
-      "promoting in sync beside a dead one",
-      "n1 n2 n3 n4",
-      on("promotes", "n4"),
-      { n3: sick, n4: inSync },
-      undefined,
-    ],
-    ["promoting what is not in sync", "n1 n2 n3", on("promotes", "n3"), {
-      n3: { role: "learner", caughtUp: "no" },
-    }, "S8"],
-    ["promoting in sync, and sick", "n1 n2", on("promotes", "n2"), { n2: { ...inSync, ...sick } }, "S6"],
-    ["promoting whom nobody recorded", "n1 n2 n3", on("promotes", "n4"), {}, "S8"],
-    ["starting a voter beside three", "n1 n2 n3", votes("n4"), {}, undefined],
-    ["starting a voter beside the only one", "n1", votes("n2"), {}, undefined],
-    ["starting a voter beside a dead one", "n1 n2 n3", votes("n4"), { n3: sick }, "S6"],
-    ["starting a voter beside a dead one of five", "n1 n2 n3 n4 n5", votes("n6"), { n5: sick }, "S7"],
-    ["restarting one of three", "n1 n2 n3", on("restarts", "n3"), {}, undefined],
-    ["restarting the leader", "n1 n2 n3", on("restarts", "n1"), {}, "S11"],
-    ["restarting beside a dead one of three", "n1 n2 n3", on("restarts", "n2"), { n3: sick }, "S6"],
-    ["restarting beside a dead one of five", "n1 n2 n3 n4 n5", on("restarts", "n2"), { n5: sick }, "S7"],
-    ["restarting the dead one itself", "n1 n2 n3", on("restarts", "n3"), { n3: sick }, undefined],
-    ["stopping a healthy voter of two", "n1 n2", on("fences", "n2"), {}, "S6"],
-    ["stopping a dead voter", "n1 n2 n3", on("fences", "n3"), { n3: sick }, undefined],
-    ["stopping who is no member", "n1 n2", on("fences", "n4"), {}, undefined],
-    [
-      "a new peer URL beside a dead one",
-      "n1 n2 n3",
-      (o) => ({ does: "updatesPeerUrl", member: idOf(o, "n2"), peerUrl: "http://new" }),
-      { n3: sick },
-      "S6",
-    ],
-    [
-      "a new peer URL",
-      "n1 n2 n3",
-      (o) => ({ does: "updatesPeerUrl", member: idOf(o, "n2"), peerUrl: "http://new" }),
-      {},
-      undefined,
-    ],
-  ];
+    "removing a healthy one of four beside a dead one",
+    four,
+    removes("n3"),
+    { n4: sick },
+  ],
+  ["removing one of two", "n1 n2", removes("n2"), {}],
+  ["removing the leader", three, removes("n1"), {}, "S11"],
+  ["removing the only one", "n1", removes("n1"), {}, "S6"],
+  [
+    "removing a learner beside a dead one",
+    four,
+    removes("n4"),
+    { n3: sick, n4: inSync },
+  ],
+  ["removing a learner where one of two cannot be told", three, removes("n3"), { n2: unknown, n3: inSync }],
+  ["registering beside three", three, on("registersLearner", "n4"), {}],
+  ["registering beside a dead one", three, on("registersLearner", "n4"), { n3: sick }],
+  ["registering beside another learner", three, on("registersLearner", "n4"), { n3: inSync }, "S8"],
+  ["promoting in sync", three, on("promotes", "n3"), { n3: inSync }],
+  [
+    "promoting in sync beside a dead one",
+    four,
+    on("promotes", "n4"),
+    { n3: sick, n4: inSync },
+  ],
+  ["promoting what is not in sync", three, on("promotes", "n3"), { n3: behind }, "S8"],
+  ["promoting in sync, and sick", "n1 n2", on("promotes", "n2"), { n2: { ...inSync, ...sick } }, "S6"],
+  ["promoting whom nobody recorded", three, on("promotes", "n4"), {}, "S8"],
+  ["starting a voter beside three", three, votes("n4"), {}],
+  ["starting a voter beside the only one", "n1", votes("n2"), {}],
+  ["starting a voter beside a dead one", three, votes("n4"), { n3: sick }, "S6"],
+  ["starting a voter beside a dead one of five", five, votes("n6"), { n5: sick }, "S7"],
+  ["restarting one of three", three, on("restarts", "n3"), {}],
+  ["restarting the leader", three, on("restarts", "n1"), {}, "S11"],
+  ["restarting beside a dead one of three", three, on("restarts", "n2"), { n3: sick }, "S6"],
+  ["restarting beside a dead one of five", five, on("restarts", "n2"), { n5: sick }, "S7"],
+  ["restarting the dead one itself", three, on("restarts", "n3"), { n3: sick }],
+  ["stopping a healthy voter of two", "n1 n2", on("fences", "n2"), {}, "S6"],
+  ["stopping a dead voter", three, on("fences", "n3"), { n3: sick }],
+  ["stopping who is no member", "n1 n2", on("fences", "n4"), {}],
+  [
+    "a new peer URL beside a dead one",
+    three,
+    moves("n2"),
+    { n3: sick },
+    "S6",
+  ],
+  [
+    "a new peer URL",
+    three,
+    moves("n2"),
+    {},
+  ],
+];
 for (const [what, recorded, effect, members, rule] of table) {
   Deno.test(`${what} is ${rule === undefined ? "allowed" : `refused by ${rule}`}`, () => {
     const seen = seenWith(recorded, members);
@@ -125,13 +117,13 @@ for (const [what, recorded, effect, members, rule] of table) {
 
 Deno.test("without a quorum in sight no membership changes and nobody restarts (S24)", () => {
   for (const state of ["lost", "unknown", "never-formed"] as const) {
-    const seen = seenWith("n1 n2 n3 n4", { n4: inSync }, state);
+    const seen = seenWith(four, { n4: inSync }, state);
     const effects: readonly Effect[] = [
       removes("n3")(seen),
       on("registersLearner", "n5")(),
       on("promotes", "n4")(),
       on("restarts", "n3")(),
-      { does: "updatesPeerUrl", member: idOf(seen, "n3"), peerUrl: "http://new" },
+      moves("n3")(seen),
     ];
     for (const e of effects) {
       assert.deepEqual(rulesOf([forbidsEffect(seen, e)]), ["S24"], `${e.does}, ${state}`);
@@ -140,11 +132,11 @@ Deno.test("without a quorum in sight no membership changes and nobody restarts (
 });
 
 Deno.test("a refusal of the arithmetic says what it was, what it would be, and who is out of order", () => {
-  const seen = seenWith("n1 n2 n3 n4 n5", { n5: sick });
+  const seen = seenWith(five, { n5: sick });
   const stop = forbidsEffect(seen, removes("n4")(seen));
   const removing = { step: "removes", of: idOf(seen, "n4") };
   assert.deepEqual(stop?.reason, { kind: "marginAtRisk", ...removing, members: [idOf(seen, "n5")] });
-  const last = seenWith("n1 n2 n3", { n3: sick });
+  const last = seenWith(three, { n3: sick });
   const reason = { kind: "quorumAtRisk", step: "removes", of: idOf(last, "n2"), voters: 3, healthy: 2 };
   assert.deepEqual(forbidsEffect(last, removes("n2")(last))?.reason, reason);
 });
@@ -152,11 +144,8 @@ Deno.test("a refusal of the arithmetic says what it was, what it would be, and w
 // ---- whole changes ------------------------------------------------------------------------------------------------
 
 Deno.test("a change is refused before its first step for what its last would break", () => {
-  const change = (
-    recorded: string,
-    members: Members,
-    of: "remove" | "replace" | "repairConfig" | "repairWiped",
-  ) => {
+  type Case = "remove" | "replace" | "repairConfig" | "repairWiped";
+  const change = (recorded: string, members: Members, of: Case) => {
     const seen = seenWith(recorded, members);
     const member = memberOn(seen, "n2");
     assert.ok(member);
@@ -170,23 +159,20 @@ Deno.test("a change is refused before its first step for what its last would bre
         return forbidsChange(seen, { case: of, member, node });
     }
   };
-  assert.equal(change("n1 n2 n3", {}, "remove"), undefined);
-  assert.equal(change("n1 n2 n3", { n3: sick }, "remove")?.rule, "S6");
-  assert.equal(change("n1 n2 n3", { n3: sick }, "repairConfig")?.rule, "S6");
-  assert.equal(change("n1 n2 n3", {}, "repairConfig"), undefined);
-  assert.equal(
-    change("n1 n2 n3", { n1: { leader: false }, n2: { leader: true } }, "repairConfig"),
-    undefined,
-    "a leader hands over first",
-  );
-  assert.equal(change("n1 n2 n3", { n3: sick }, "replace"), undefined, "who comes makes up for who goes");
-  assert.equal(change("n1 n2 n3 n4", { n4: inSync }, "replace")?.rule, "S8", "somebody else is joining");
-  assert.equal(change("n1 n2 n3", { n2: sick }, "repairWiped"), undefined);
-  assert.equal(change("n1 n2 n3 n4 n5", { n2: sick, n3: sick }, "repairWiped"), undefined);
+  assert.equal(change(three, {}, "remove"), undefined);
+  assert.equal(change(three, { n3: sick }, "remove")?.rule, "S6");
+  assert.equal(change(three, { n3: sick }, "repairConfig")?.rule, "S6");
+  assert.equal(change(three, {}, "repairConfig"), undefined);
+  const leads = { n1: { leader: false }, n2: { leader: true } };
+  assert.equal(change(three, leads, "repairConfig"), undefined, "a leader hands over first");
+  assert.equal(change(three, { n3: sick }, "replace"), undefined, "who comes makes up for who goes");
+  assert.equal(change(four, { n4: inSync }, "replace")?.rule, "S8", "somebody else is joining");
+  assert.equal(change(three, { n2: sick }, "repairWiped"), undefined);
+  assert.equal(change(five, { n2: sick, n3: sick }, "repairWiped"), undefined);
 });
 
 Deno.test("writing only a latch is never refused for the quorum's sake", () => {
-  const seen = seenWith("n1 n2 n3", { n3: sick });
+  const seen = seenWith(three, { n3: sick });
   const [member] = seen.members;
   assert.ok(member);
   const change = { case: "repairConfig", member, node: host("n1"), settings: {}, latchOnly: true } as const;
@@ -196,19 +182,15 @@ Deno.test("writing only a latch is never refused for the quorum's sake", () => {
 // ---- what an effect leaves ----------------------------------------------------------------------------------------
 
 Deno.test("a promoted learner counts as down unless it was seen in sync", () => {
-  const of = (m: Partial<Member>) => project(seenWith("n1 n2 n3", { n3: m }), on("promotes", "n3")()).quorum;
+  const of = (m: Partial<Member>) => project(seenWith(three, { n3: m }), on("promotes", "n3")()).quorum;
   assert.deepEqual(of(inSync), { voters: 3, healthy: 3, needed: 2, margin: 1 });
-  assert.deepEqual(of({ role: "learner", caughtUp: "no" }), { voters: 3, healthy: 2, needed: 2, margin: 0 });
-  assert.deepEqual(of({ role: "learner", caughtUp: "unknown" }), {
-    voters: 3,
-    healthy: 2,
-    needed: 2,
-    margin: 0,
-  });
+  const without = { voters: 3, healthy: 2, needed: 2, margin: 0 };
+  assert.deepEqual(of(behind), without);
+  assert.deepEqual(of({ role: "learner", caughtUp: "unknown" }), without);
 });
 
 Deno.test("a registered learner is no voter; it is one that never started and whose id is not known yet", () => {
-  const after = project(seenWith("n1 n2 n3"), on("registersLearner", "n4")());
+  const after = project(seenWith(three), on("registersLearner", "n4")());
   assert.deepEqual(after.quorum, { voters: 3, healthy: 3, needed: 2, margin: 1 });
   const m = memberOn(after, "n4");
   assert.deepEqual([m?.id, m?.name, m?.role, m?.health], ["<id of n4>", "", "learner", "unhealthy"]);
@@ -216,13 +198,9 @@ Deno.test("a registered learner is no voter; it is one that never started and wh
 });
 
 Deno.test("what is removed is gone, what is fenced is down, what is set aside is empty and without a latch", () => {
-  const seen = seenWith("n1 n2 n3");
-  assert.deepEqual(project(seen, removes("n3")(seen)).quorum, {
-    voters: 2,
-    healthy: 2,
-    needed: 2,
-    margin: 0,
-  });
+  const seen = seenWith(three);
+  const removed = project(seen, removes("n3")(seen));
+  assert.deepEqual(removed.quorum, { voters: 2, healthy: 2, needed: 2, margin: 0 });
   const fenced = project(seen, on("fences", "n3")());
   assert.equal(fenced.quorum.healthy, 2);
   assert.deepEqual([fenced.nodes.n3?.process, fenced.nodes.n3?.fenced], ["no", "yes"]);
@@ -233,7 +211,7 @@ Deno.test("what is removed is gone, what is fenced is down, what is set aside is
 Deno.test("leadership goes from a member to a healthy voter, and stays where there is none", () => {
   const leaderOf = (o: Observation) => o.members.find((m) => m.leader)?.node;
   const from = (o: Observation) => project(o, { does: "movesLeaderFrom", member: idOf(o, "n1") });
-  assert.equal(leaderOf(from(seenWith("n1 n2 n3", { n2: sick }))), "n3");
+  assert.equal(leaderOf(from(seenWith(three, { n2: sick }))), "n3");
   assert.equal(leaderOf(from(seenWith("n1 n2", { n2: sick }))), "n1");
 });
 
@@ -247,20 +225,20 @@ Deno.test("a first start as new makes a voter; the second start of one does not 
 
 Deno.test("a start on a member's own data changes whose it is as little as what the record says", () => {
   const id = { clusterId, memberId: "a1" };
-  const seen = cluster(t, "n1 n2 n3", { nodes: { n3: holds(id) } });
+  const seen = cluster(t, three, { nodes: { n3: holds(id) } });
   const after = project(seen, { does: "starts", node: "n3", as: "itself" });
   assert.deepEqual([after.nodes.n3?.process, after.nodes.n3?.data.identity], ["yes", id]);
   assert.deepEqual(after.members, seen.members);
 });
 
 Deno.test("S11: a leader that cannot hand over, or does so by itself, is touched all the same; S6 and S7 hold", () => {
-  const seen = seenWith("n1 n2 n3");
+  const seen = seenWith(three);
   const leader = idOf(seen, "n1");
   assert.equal(forbidsEffect(seen, { does: "removes", member: leader })?.rule, "S11");
   assert.equal(forbidsEffect(seen, { does: "removes", member: leader, elects: true }), undefined);
   assert.equal(forbidsEffect(seen, { does: "restarts", node: "n1" })?.rule, "S11");
   assert.equal(forbidsEffect(seen, { does: "restarts", node: "n1", elects: true }), undefined);
-  const sicker = seenWith("n1 n2 n3", { n3: sick });
+  const sicker = seenWith(three, { n3: sick });
   assert.equal(forbidsEffect(sicker, { does: "removes", member: leader, elects: true })?.rule, "S6");
   assert.equal(forbidsEffect(sicker, { does: "restarts", node: "n1", elects: true })?.rule, "S6");
 });
@@ -269,7 +247,7 @@ Deno.test("S1: beside a cluster that has its latches, only its own unfinished bo
   const start: Effect = { does: "starts", node: "n3", as: "new" };
   const none = { intent: "none", latch: "none" } as const;
   const among = (n3: Partial<NodeFacts>, n1: Partial<NodeFacts> = latch({ clusterId, memberId: "a1" })) =>
-    forbidsEffect(cluster(t, "n1 n2 n3", { nodes: { n1, n2: none, n3: { ...empty, ...n3 } } }), start)?.rule;
+    forbidsEffect(cluster(t, three, { nodes: { n1, n2: none, n3: { ...empty, ...n3 } } }), start)?.rule;
   assert.equal(among(none), "S1");
   assert.equal(among({ ...none, intent: { token: "t", members: ["n1", "n2", "n3"] } }), undefined);
   assert.equal(among(none, { latch: "none" }), undefined, "a plugin's own bootstrap may leave no intent");

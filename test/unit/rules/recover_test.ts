@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Reason } from "../../../src/model/reason.ts";
 import type { Latch, NodeFacts } from "../../../src/model/node.ts";
-import type { LogEnd, Surveyed } from "../../../src/playbook/contract/plugin.ts";
+import type { Surveyed } from "../../../src/playbook/contract/plugin.ts";
 import { statement } from "../../../src/report/recovery_prompt.ts";
 import { plainText } from "../../../src/report/lines.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
@@ -61,10 +61,16 @@ const text = (one: Case): string => {
   if (!("kind" in found)) return rulesOf(found).join(" ");
   return `${found.kind} ${found.node.name} fences ${found.others.map((n) => n.name).join(",")}`;
 };
-const reasons = (one: Case): readonly (Reason | undefined)[] => {
-  const found = judged(one);
-  return "kind" in found ? [] : found.map((r) => r.reason);
-};
+type Found = ReturnType<typeof judgeRecovery> | ReturnType<typeof judgeRestore>;
+const refusalsOf = (found: Found) => "kind" in found ? [] : found;
+const reasons = (one: Case): readonly (Reason | undefined)[] => refusalsOf(judged(one)).map((r) => r.reason);
+const evidence = (one: Case): string =>
+  refusalsOf(judged(one)).map((r) => `${r.evidence}; ${r.unblock}`).join("\n");
+const advice = (found: Found): string => refusalsOf(found).map((r) => r.unblock).join();
+/** What a person is shown before they say yes. */
+const shown = (found: Found): string => "kind" in found ? statement(found).map(plainText).join(" ") : "";
+const noData = [{ kind: "noData" }];
+const notGone = (node: string) => [{ kind: "notGone", node }];
 
 Deno.test("one disk is left of three, and a person says that the others are gone: it begins with that one", () => {
   assert.equal(text({}), "disk n1 fences ");
@@ -88,7 +94,6 @@ Deno.test("a voter that is in no config has to be accounted for, too", () => {
 
 Deno.test("who is said to be gone and is not: reachable with its data, running, or no host at all", () => {
   const logs = { n2: at(2n, 8n) };
-  const notGone = (node: string) => [{ kind: "notGone", node }];
   assert.deepEqual(reasons({ nodes: { n2: stopped("n2") }, logs }), notGone("n2"));
   const running = { n4: { ...blank, process: "yes" } } as const;
   assert.deepEqual(reasons({ nodes: running, gone: "n2 n3 n4" }), notGone("n4"));
@@ -104,7 +109,7 @@ Deno.test("who is said to be gone and answers another node may serve with others
 
 Deno.test("who lets us in and gives no whole answer is not gone", () => {
   const nodes = { n2: { ...unreachable, heard: true } } as const;
-  assert.deepEqual(reasons({ nodes }), [{ kind: "notGone", node: "n2" }]);
+  assert.deepEqual(reasons({ nodes }), notGone("n2"));
   const effect = { does: "succeeds", node: "n1", former: [clusterId] } as const;
   assert.equal(forbidsEffect(look({ n2: { ...unreachable, heard: true } }), effect)?.rule, "S19");
 });
@@ -132,10 +137,7 @@ Deno.test("a store that another hand has made counts as blank, and may be the ne
     "disk n1 fences n2",
     "it has never been in a quorum",
   );
-  assert.deepEqual(reasons({ nodes: { n2: other }, logs: { n2: newest } }), [{
-    kind: "notGone",
-    node: "n2",
-  }]);
+  assert.deepEqual(reasons({ nodes: { n2: other }, logs: { n2: newest } }), notGone("n2"));
 });
 
 Deno.test("while anybody serves, and while enough have their data, nothing has to be given up", () => {
@@ -148,11 +150,8 @@ Deno.test("while anybody serves, and while enough have their data, nothing has t
   // A latch of a time before the cluster grew: until that one runs and finds no leader nobody knows.
   const alone = { n1: stopped("n1", "n1"), n4: { ...blank, ...latch({ clusterId, memberId: "a4" }) } };
   assert.deepEqual(reasons({ nodes: alone }), [{ kind: "enoughData", nodes: ["n1"], voters: 1 }]);
-  const runs = {
-    ...alone,
-    n1: { ...alone.n1, process: "yes" as const, view: view("a1", { linearizable: "no" }) },
-  };
-  assert.equal(text({ nodes: runs }), "disk n1 fences ");
+  const runs = { ...alone.n1, process: "yes" as const, view: view("a1", { linearizable: "no" }) };
+  assert.equal(text({ nodes: { ...alone, n1: runs } }), "disk n1 fences ");
 });
 
 Deno.test("--from overrules an unfinished bootstrap whose units are stopped and disabled", () => {
@@ -176,27 +175,15 @@ Deno.test("--from overrules an unfinished bootstrap whose units are stopped and 
 
 Deno.test("the most advanced log is taken: a later term before a higher index; a person may choose otherwise", () => {
   const on = target("n1 n2 n3 n4 n5");
-  const nodes = {
-    n1: stopped("n1", "n1 n2 n3 n4 n5"),
-    n2: stopped("n2", "n1 n2 n3 n4 n5"),
-    n3: unreachable,
-    n4: unreachable,
-    n5: unreachable,
-  };
-  const gone = "n3 n4 n5";
-  const of = (one: LogEnd, other: LogEnd, from?: string) =>
-    text({
-      on,
-      nodes,
-      gone,
-      logs: { n1: { log: one, answering: [] }, n2: { log: other, answering: [] } },
-      ...(from === undefined ? {} : { from }),
-    });
-  assert.equal(of({ term: 2n, index: 90n }, { term: 3n, index: 80n }), "disk n2 fences n1");
-  assert.equal(of({ term: 3n, index: 81n }, { term: 3n, index: 80n }), "disk n1 fences n2");
-  assert.equal(of({ term: 3n, index: 80n }, { term: 3n, index: 80n }), "disk n1 fences n2");
-  assert.equal(of({ term: 3n, index: 81n }, { term: 3n, index: 80n }, "n2"), "disk n2 fences n1");
-  assert.equal(of({ term: 3n, index: 81n }, { term: 3n, index: 80n }, "n3"), "S19");
+  const ofFive = (node: string) => stopped(node, "n1 n2 n3 n4 n5");
+  const nodes = { n1: ofFive("n1"), n2: ofFive("n2"), n3: unreachable, n4: unreachable, n5: unreachable };
+  const of = (n1: Surveyed, n2: Surveyed): Case => ({ on, nodes, gone: "n3 n4 n5", logs: { n1, n2 } });
+  const ahead = of(at(3n, 81n), at(3n, 80n));
+  assert.equal(text(of(at(2n, 90n), at(3n, 80n))), "disk n2 fences n1");
+  assert.equal(text(ahead), "disk n1 fences n2");
+  assert.equal(text(of(at(3n, 80n), at(3n, 80n))), "disk n1 fences n2");
+  assert.equal(text({ ...ahead, from: "n2" }), "disk n2 fences n1");
+  assert.equal(text({ ...ahead, from: "n3" }), "S19");
 });
 
 Deno.test("a typing mistake in the data directory is named, and no disk is said to be gone", () => {
@@ -207,7 +194,7 @@ Deno.test("a typing mistake in the data directory is named, and no disk is said 
   const asked = { gone: ["n2", "n3"] };
   for (const found of [judged({ nodes }), judgeRestore(t, seen, surveyed, asked)]) {
     assert.match(
-      "kind" in found ? "" : found.map((r) => r.unblock).join(),
+      advice(found),
       /^if .+correct its dataDir[^,]+$/,
     );
   }
@@ -215,7 +202,7 @@ Deno.test("a typing mistake in the data directory is named, and no disk is said 
   const four = target("n1 n2 n3 n4", "n1 n2 n3 n4");
   const all = Object.fromEntries(["n1", "n2", "n3"].map((n) => [n, { ...stopped(n), data }]));
   const restored = judgeRestore(four, look(all, four), surveyed, { gone: [] });
-  assert.match("kind" in restored ? "" : restored.map((r) => r.unblock).join(), /correct its dataDir/);
+  assert.match(advice(restored), /correct its dataDir/);
   assert.ok(reasons({ nodes, gone: "" }).some((r) => r?.kind === "unreachable"), "n2 and n3 are off");
 });
 
@@ -223,10 +210,8 @@ const successor: Latch = { clusterId: "c2", memberId: "b1", ...place, voters: ["
 Deno.test("what was decided on goes on: also when the old data lies there still, and when none does", () => {
   assert.equal(text({ nodes: { n1: { ...stopped("n1"), latch: successor } } }), "decided n1 fences ");
   const nodes = { n1: { ...stopped("n1"), ...empty, latch: successor }, n2: stopped("n2") };
-  assert.equal(
-    text({ nodes, gone: "n3", logs: { n1: { log: "none", answering: [] }, n2: at(2n, 9n) } }),
-    "decided n1 fences n2",
-  );
+  const logs = { n1: { log: "none", answering: [] }, n2: at(2n, 9n) } as const;
+  assert.equal(text({ nodes, gone: "n3", logs }), "decided n1 fences n2");
   // Those that were given up serve again: a person decides.
   const risen = { ...stopped("n2"), process: "yes", view: view("a2") } as const;
   const held = { kind: "quorumHeld", cluster: clusterId, nodes: ["n2"] };
@@ -244,44 +229,32 @@ Deno.test("after a recovery a cluster can be lost again: its latches still name 
   const lost = { nodes: { n1: wiped, n2: left }, gone: "n3", logs };
   assert.equal(text(lost), "disk n2 fences ");
   const found = judged(lost);
-  assert.deepEqual(
-    "kind" in found && found.former,
-    ["c2", clusterId],
-    "a person types the id of the lost one",
-  );
+  const former = "kind" in found && found.former;
+  assert.deepEqual(former, ["c2", clusterId], "a person types the id of the lost one");
   // The latch of n1 was not written anew when others joined.
   const early = { ...wiped, ...second("n1", ["n1"]) };
   assert.equal(text({ nodes: { n1: early, n2: left }, gone: "n3", logs }), "disk n2 fences ");
   const none = { n1: wiped, n2: { ...left, ...empty } };
-  assert.deepEqual(reasons({ nodes: none, gone: "n3", logs: { n1: logs.n1, n2: logs.n1 } }), [{
-    kind: "noData",
-  }]);
+  assert.deepEqual(reasons({ nodes: none, gone: "n3", logs: { n1: logs.n1, n2: logs.n1 } }), noData);
 });
 
 const alone = { ...stopped("n1"), ...empty, latch: successor } as const;
 const again = { ...alone, ...holds({ clusterId: "c2", memberId: "b1" }) } as const;
 
 Deno.test("what lies ready tells a recovery that was broken off from one voter that has lost its disk since", () => {
-  const ready = { ...bare, ready: "c2" };
-  assert.equal(text({ nodes: { n1: alone }, logs: { n1: ready } }), "decided n1 fences ");
+  const on = (n1: Partial<NodeFacts>, log: Surveyed): Case => ({ nodes: { n1 }, logs: { n1: log } });
+  assert.equal(text(on(alone, { ...bare, ready: "c2" })), "decided n1 fences ");
   // Before the old data was set aside.
   const before = { ...stopped("n1"), latch: successor };
-  assert.equal(
-    text({ nodes: { n1: before }, logs: { n1: { ...at(2n, 9n), ready: "c2" } } }),
-    "decided n1 fences ",
-  );
-  assert.deepEqual(reasons({ nodes: { n1: alone }, logs: { n1: bare } }), [{ kind: "noData" }]);
+  assert.equal(text(on(before, { ...at(2n, 9n), ready: "c2" })), "decided n1 fences ");
+  assert.deepEqual(reasons(on(alone, bare)), noData);
   // What an earlier try has left there is of no use.
-  assert.deepEqual(reasons({ nodes: { n1: alone }, logs: { n1: { ...bare, ready: "c7" } } }), [{
-    kind: "noData",
-  }]);
+  assert.deepEqual(reasons(on(alone, { ...bare, ready: "c7" })), noData);
   // The disk is there: a crash, or one that is read-only.
   const enough = { kind: "enoughData", nodes: ["n1"], voters: 1 };
-  assert.deepEqual(reasons({ nodes: { n1: again }, logs: { n1: { ...at(3n, 9n), ready: "none" } } }), [
-    enough,
-  ]);
+  assert.deepEqual(reasons(on(again, { ...at(3n, 9n), ready: "none" })), [enough]);
   // What lies ready never replaces data of the same cluster, which is newer.
-  assert.deepEqual(reasons({ nodes: { n1: again }, logs: { n1: { ...at(3n, 9n), ready: "c2" } } }), [enough]);
+  assert.deepEqual(reasons(on(again, { ...at(3n, 9n), ready: "c2" })), [enough]);
 });
 
 Deno.test("that nothing lies ready has to be proven: a restore would delete it", () => {
@@ -316,60 +289,44 @@ Deno.test("data from before the last recovery is taken only from the node that a
   const logs = { n1: bare, n2: { ...at(2n, 9n), ready: "none" } };
   const left = { nodes: { n1: alone, n2: stopped("n2") }, gone: "n3", logs };
   const certain = ["n2", ["c2", clusterId], { is: "certain" }];
-  assert.deepEqual(later(left), [{ kind: "noData" }]);
+  assert.deepEqual(later(left), noData);
   assert.match(evidence(left), /n2 holds data of cluster c1a5700000000000, which was replaced.*--from n2/);
   assert.deepEqual(later({ ...left, from: "n2" }), certain);
   const outdated = { clusterId, former: [] };
   assert.deepEqual(later({ ...left, from: "n2", known: outdated }), certain, "another manager replaced it");
-  assert.match(shown({ ...left, from: "n2" }), /ALL WRITES since cluster c1a5700000000000 was replaced/);
+  assert.match(
+    shown(judged({ ...left, from: "n2" })),
+    /ALL WRITES since cluster c1a5700000000000 was replaced/,
+  );
   assert.deepEqual(later({ ...left, from: "n3" }), [{ kind: "noData", node: "n3" }]);
   // The old data was put back where the new one was.
   const back = {
     nodes: { n1: { ...stopped("n1"), latch: successor } },
     logs: { n1: { ...at(2n, 9n), ready: "none" } },
   };
-  assert.deepEqual(later(back), [{ kind: "noData" }]);
+  assert.deepEqual(later(back), noData);
   assert.deepEqual(later({ ...back, from: "n1" }), ["n1", ["c2", clusterId], { is: "certain" }]);
   // Its host is gone with its latch: this manager remembers the cluster.
   const dead = { nodes: { n1: unreachable, n2: stopped("n2") }, gone: "n1 n3", logs: { n2: logs.n2 } };
   const known = { clusterId: "c2", former: [clusterId] };
-  assert.deepEqual(later({ ...dead, known }), [{ kind: "noData" }]);
+  assert.deepEqual(later({ ...dead, known }), noData);
   assert.deepEqual(later({ ...dead, known, from: "n2" }), certain);
   const serves = { ...stopped("n2"), process: "yes", view: view("a2") } as const;
-  assert.match(
-    evidence({ ...dead, known, nodes: { ...dead.nodes, n2: serves } }),
-    /replaced.*stop the service on n2/,
-  );
+  const nodes = { ...dead.nodes, n2: serves };
+  assert.match(evidence({ ...dead, known, nodes }), /replaced.*stop the service on n2/);
   // Another manager knows only whom it was fenced for.
   const fenced = { ...stopped("n2"), fenced: "yes", decider: "n1" } as const;
-  assert.deepEqual(later({ ...dead, nodes: { ...dead.nodes, n2: fenced } }), [
-    "n2",
-    [clusterId],
-    { is: "possible", on: "n1" },
-  ]);
+  const possible = ["n2", [clusterId], { is: "possible", on: "n1" }];
+  assert.deepEqual(later({ ...dead, nodes: { ...dead.nodes, n2: fenced } }), possible);
   assert.deepEqual(later(dead), ["n2", [clusterId], undefined]);
   // That host was installed anew: it is there, and knows nothing.
-  const blankAgain = {
-    ...dead,
-    nodes: { n1: blank, n2: fenced },
-    gone: "n3",
-    logs: { n1: bare, n2: logs.n2 },
-  };
-  assert.deepEqual(later(blankAgain), ["n2", [clusterId], { is: "possible", on: "n1" }]);
+  const blankAgain = { nodes: { n1: blank, n2: fenced }, gone: "n3", logs: { n1: bare, n2: logs.n2 } };
+  assert.deepEqual(later(blankAgain), possible);
   assert.match(
-    shown(blankAgain),
+    shown(judged(blankAgain)),
     /if n1 started a new cluster at that time \(Quorate could not check this on n1\)/,
   );
 });
-/** What a person is shown before they say yes. */
-const shown = (one: Case): string => {
-  const found = judged(one);
-  return "kind" in found ? statement(found).map(plainText).join(" ") : "";
-};
-const evidence = (one: Case): string => {
-  const found = judged(one);
-  return "kind" in found ? "" : found.map((r) => `${r.evidence}; ${r.unblock}`).join("\n");
-};
 
 Deno.test("right before it is decided, whoever holds something is fenced, and nobody serves", () => {
   const effect = { does: "succeeds", node: "n1", former: [clusterId] } as const;
@@ -393,10 +350,8 @@ Deno.test("a snapshot begins on the first member that can; what lies there is kn
   assert.equal(on({ n1: blank, n2: blank, n3: blank }, ""), "S19");
   const bare = { n1: blank, n2: blank, n3: blank };
   assert.equal(judgedName(bare), "n1 undefined ");
-  assert.equal(
-    on({ n1: { ...stopped("n1"), data: { state: "unknown", identity: "unknown", place } } }),
-    "S3 S4 S4",
-  );
+  const data = { state: "unknown", identity: "unknown", place } as const;
+  assert.equal(on({ n1: { ...stopped("n1"), data } }), "S3 S4 S4");
   assert.equal(on({ n1: { ...stopped("n1"), process: "yes", view: view("a1") } }), "S19");
   assert.equal(on({}, "n2"), "S19");
   assert.equal(on({}, "n2 n3", "n4"), "S19", "it is no member");
@@ -409,9 +364,8 @@ const judgedName = (nodes: Over["nodes"]): string => {
 Deno.test("who restores is told of the data that an earlier recovery has ready", () => {
   const nodes = { n1: { ...stopped("n1"), latch: successor } };
   const found = judgeRestore(t, look(nodes), surveyed, { gone: ["n2", "n3"] });
-  const told = "kind" in found ? statement(found).map(plainText).join(" ") : "";
   assert.match(
-    told,
+    shown(found),
     /n1 has the data that an earlier recovery prepared: quorate recover continues with that data/,
   );
 });
@@ -421,45 +375,30 @@ Deno.test("a snapshot of other hosts is told; one that does not tell is taken", 
   const claims = (m: { readonly peerUrls: readonly string[] }, n: { readonly address: string }) =>
     m.peerUrls.some((u) => u.includes(`//${n.address}:`));
   assert.equal(fitsHere(sight, t, claims), undefined);
-  assert.equal(
-    fitsHere({ ...sight, members: [recorded("a1", "n1"), recorded("a9", "n9")] }, t, claims),
-    undefined,
-  );
+  const members = [recorded("a1", "n1"), recorded("a9", "n9")];
+  assert.equal(fitsHere({ ...sight, members }, t, claims), undefined);
   assert.match(fitsHere({ ...sight, members: [recorded("a9", "n9")] }, t, claims) ?? "", /10\.0\.0\.9/);
   assert.equal(host("n9").address, "10.0.0.9");
 });
 
+const unit = {
+  load: "loaded",
+  active: "inactive",
+  enabled: "enabled",
+  restarts: 0,
+  result: "success",
+  mainPid: undefined,
+} as const;
 const three = { n1: at(2n, 9n), n2: at(2n, 9n), n3: at(2n, 9n) };
-const idle = (node: string): Partial<NodeFacts> => ({
-  ...stopped(node),
-  unit: {
-    load: "loaded",
-    active: "inactive",
-    enabled: "enabled",
-    restarts: 0,
-    result: "success",
-    mainPid: undefined,
-  },
-});
+const idle = (node: string): Partial<NodeFacts> => ({ ...stopped(node), unit });
 const allStopped = { n1: idle("n1"), n2: idle("n2"), n3: idle("n3") };
 const failed = (node: string): Partial<NodeFacts> => ({
   ...stopped(node),
-  unit: {
-    load: "loaded",
-    active: "failed",
-    enabled: "enabled",
-    restarts: 0,
-    result: "exit-code",
-    mainPid: undefined,
-  },
+  unit: { ...unit, active: "failed", result: "exit-code" },
 });
 const runs = (node: string): Partial<NodeFacts> => ({ ...stopped(node), process: "yes" });
-const remedies = (one: Case) => {
-  const found = judged(one);
-  return "kind" in found
-    ? []
-    : found.flatMap((r) => r.remedies ?? []).map((r) => "args" in r ? r.args.join(" ") : r.do);
-};
+const remedies = (one: Case) =>
+  refusalsOf(judged(one)).flatMap((r) => r.remedies ?? []).map((r) => "args" in r ? r.args.join(" ") : r.do);
 
 Deno.test("members with damaged data cannot form a quorum, so the intact disk is used", () => {
   const damaged = (node: string): Partial<NodeFacts> => ({
@@ -481,12 +420,8 @@ Deno.test("members that failed to start at addresses that their hosts no longer 
 Deno.test("--from overrules that enough data is left, unless apply still has members to start", () => {
   assert.deepEqual(remedies({ nodes: allStopped, logs: three, gone: "", from: "n1" }), ["apply kv"]);
   const known = { attempts: { "restart:n1,n2,n3": { count: 1, lastMs: 0 } } };
-  for (
-    const nodes of [{ n1: runs("n1"), n2: runs("n2"), n3: runs("n3") }, {
-      n2: failed("n2"),
-      n3: failed("n3"),
-    }]
-  ) {
+  const running = { n1: runs("n1"), n2: runs("n2"), n3: runs("n3") };
+  for (const nodes of [running, { n2: failed("n2"), n3: failed("n3") }]) {
     const one = { nodes, logs: { ...three, n2: at(2n, 10n) }, gone: "", known };
     assert.deepEqual(remedies(one), ["n2", "n1", "n3"].map((n) => `recover kv --from ${n} --dry-run`));
     assert.equal(text({ ...one, from: "n2" }), "disk n2 fences n1,n3");
@@ -526,7 +461,7 @@ Deno.test("a log that is damaged in its middle is named before the confirmation"
   const found = judged({ logs: { n1: { ...at(2n, 9n), gap: "40 later writes cannot be read" } } });
   assert.ok("kind" in found);
   assert.match(
-    statement(found).map(plainText).join(" "),
+    shown(found),
     /damaged +the log on n1: 40 later writes cannot be read/,
   );
 });

@@ -93,11 +93,8 @@ Deno.test("S1: a service that was never latched is taken for this one only with 
   assert.deepEqual(found[0]?.reason, { kind: "notThisService", nodes: ["n1", "n4"], cluster: clusterId });
   assert.deepEqual(serviceOfAnother(t, cluster(t, "n1 n4")), [], "what is latched is ours");
   const guest = cluster(t, "n1 n2 n4", { nodes: bare, members: { n2: { role: "learner" } } });
-  assert.deepEqual(
-    rulesOf(serviceOfAnother(t, guest)),
-    ["S1"],
-    "a learner proves nothing: anybody can add one",
-  );
+  const ofGuest = serviceOfAnother(t, guest);
+  assert.deepEqual(rulesOf(ofGuest), ["S1"], "a learner proves nothing: anybody can add one");
 });
 
 // ---- S1: unfinished bootstraps ------------------------------------------------------------------------------------
@@ -137,10 +134,8 @@ Deno.test("a node without an intent beside a started one has lost its disk: it d
 });
 
 Deno.test("a mark that cannot be read counts as started", () => {
-  assert.equal(
-    names(began({ n1: ran, n2: { intent }, n3: { ...empty, intent, started: "unknown" } })),
-    "n1 n2",
-  );
+  const n3 = { ...empty, intent, started: "unknown" } as const;
+  assert.equal(names(began({ n1: ran, n2: { intent }, n3 })), "n1 n2");
 });
 
 Deno.test("a bootstrap that has begun ends with the members that it began with", () => {
@@ -215,20 +210,16 @@ Deno.test("S3: a node that contradicts itself is told: service and disk, disk an
   assert.deepEqual(rules({ view: view("a2"), ...holds(id), process: "yes" }), ["S3"]);
   assert.deepEqual(rules({ ...holds(id), ...latch(other) }), ["S3"]);
   assert.deepEqual(rules({ view: view("a1"), ...latch(other) }), ["S3"]);
-  assert.deepEqual(
-    rules({ ...holds(id), ...latch({ clusterId, memberId: "old" }) }),
-    [],
-    "a stale latch is none",
-  );
+  const stale = latch({ clusterId, memberId: "old" });
+  assert.deepEqual(rules({ ...holds(id), ...stale }), [], "a stale latch is none");
   assert.deepEqual(rules({ ...empty, ...latch(other) }), []);
 });
 
 Deno.test("S3: data, a latch or a service of another cluster is told, on whatever host it is", () => {
   const other = { clusterId: "ffff", memberId: "b1" };
   const ours = facts(holds(id));
-  for (
-    const over of [holds(other), { ...empty, ...latch(other) }, { view: view("b1", { identity: other }) }]
-  ) {
+  const foreign = [holds(other), { ...empty, ...latch(other) }, { view: view("b1", { identity: other }) }];
+  for (const over of foreign) {
     const found = foreignData(clusterId, [ours, { ...facts(over), node: "n4" }]);
     assert.deepEqual(rulesOf(found), ["S3"]);
     const reason = { kind: "foreignData", node: "n4", cluster: "ffff", own: clusterId };
@@ -244,19 +235,20 @@ Deno.test("S3: data, a latch or a service of another cluster is told, on whateve
 
 Deno.test("S5: healthy needs both signals; S4: what no one can tell is unknown, not dead", () => {
   const on = (over: Partial<NodeFacts>) => facts({ process: "yes", ...over });
+  const says = (over: Parameters<typeof view>[1]) => on({ view: view("a1", over) });
   const voter = recorded("a1", "n1");
   const learner = recorded("a1", "n1", { role: "learner" });
   const table: readonly (readonly [string, string, NodeFacts | undefined, Tri, typeof voter?])[] = [
     ["both signals", "healthy", on({ view: view("a1") }), "unknown"],
-    ["no read", "unhealthy", on({ view: view("a1", { linearizable: "no" }) }), "yes"],
-    ["no status", "unhealthy", on({ view: view("a1", { local: "no" }) }), "yes"],
+    ["no read", "unhealthy", says({ linearizable: "no" }), "yes"],
+    ["no status", "unhealthy", says({ local: "no" }), "yes"],
     [
       "an answer that is not known",
       "unknown",
-      on({ view: view("a1", { linearizable: "unknown" }) }),
+      says({ linearizable: "unknown" }),
       "unknown",
     ],
-    ["the same, and peers that read", "healthy", on({ view: view("a1", { local: "unknown" }) }), "yes"],
+    ["the same, and peers that read", "healthy", says({ local: "unknown" }), "yes"],
     ["somebody else's answer", "unknown", on({ view: view("a2") }), "unknown"],
     ["no process on its own node", "unhealthy", facts({ ...down, ...holds(id) }), "unknown"],
     ["no process where only its address points", "unknown", facts(down), "unknown"],
@@ -265,8 +257,8 @@ Deno.test("S5: healthy needs both signals; S4: what no one can tell is unknown, 
     ["no SSH, peers that cannot", "unhealthy", facts(unreachable), "no"],
     ["no SSH, peers that do not know", "unknown", facts(unreachable), "unknown"],
     ["no node, no peers", "unknown", undefined, "unknown"],
-    ["a learner's status", "healthy", on({ view: view("a1", { linearizable: "no" }) }), "unknown", learner],
-    ["a learner without status", "unhealthy", on({ view: view("a1", { local: "no" }) }), "yes", learner],
+    ["a learner's status", "healthy", says({ linearizable: "no" }), "unknown", learner],
+    ["a learner without status", "unhealthy", says({ local: "no" }), "yes", learner],
   ];
   for (const [what, health, f, peers, m] of table) assert.equal(healthOf(m ?? voter, f, peers), health, what);
 });

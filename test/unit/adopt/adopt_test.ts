@@ -98,13 +98,9 @@ async function adopting(
   const asked: SshTarget[] = [];
   const texts: string[] = [];
   let open = 0;
+  const plugins = [etcd, zookeeper].filter((p) => service === undefined || p.name === service);
   const outside: Adopting = {
-    plugins: [etcd, zookeeper].filter((p) => service === undefined || p.name === service).map((
-      { name, adopt },
-    ) => ({
-      name,
-      adopt: adopt ?? assert.fail(`${name} takes over clusters`),
-    })),
+    plugins: plugins.map((p) => ({ name: p.name, adopt: p.adopt ?? assert.fail(`${p.name} adopts`) })),
     fleet(targets) {
       open++;
       asked.push(...targets);
@@ -134,6 +130,9 @@ async function adopting(
   assert.equal(open, 0, "every connection was closed");
   return { end, texts, asked: asked.map((t) => t.host) };
 }
+type End = Awaited<ReturnType<typeof adopt>>;
+const textOf = (end: End): string => end.kind === "config" ? end.text : assert.fail(end.kind);
+const absent = unreached(n1, { kind: "lost", detail: "" });
 const three = { n1: running(1), "10.0.0.12": running(2), "10.0.0.13": running(3) };
 
 Deno.test("one host is named, and the others are found where the record says that they are", async () => {
@@ -177,17 +176,15 @@ Deno.test("where the login is not root's all is asked again by sudo, but the con
   };
   const { end, asked } = await adopting({ hosts }, "n1");
   assert.deepEqual(asked, ["n1", "n1", "10.0.0.12", "10.0.0.13"]);
-  assert.match(end.kind === "config" ? end.text : "", /^ssh: \{ become: sudo \}$/m);
+  assert.match(textOf(end), /^ssh: \{ become: sudo \}$/m);
 });
 
 Deno.test("credentials are tried one after another: the first config whose plan only latches is taken", async () => {
   const refused = planned({}, [{ rule: "S24", evidence: "bad certificate", unblock: "" }]);
-  const { end } = await adopting({
-    hosts: three,
-    plan: (text) =>
-      text.includes("clientCert: /pki/p.crt") ? planned({}) : { ...refused, seen: planned({}).seen },
-  }, "n1");
-  assert.match(end.kind === "config" ? end.text : "", /clientCert: \/pki\/p\.crt/);
+  const plan = (text: string) =>
+    text.includes("clientCert: /pki/p.crt") ? planned({}) : { ...refused, seen: planned({}).seen };
+  const { end } = await adopting({ hosts: three, plan }, "n1");
+  assert.match(textOf(end), /clientCert: \/pki\/p\.crt/);
 });
 
 Deno.test("credentials without the rights for a repair give way to others, or get a note", async () => {
@@ -203,20 +200,16 @@ Deno.test("credentials without the rights for a repair give way to others, or ge
       }),
     }, "n1")).end;
   const better = await adoptedIf((text) => text.includes("clientCert:"));
-  assert.match(better.kind === "config" ? better.text : "", /clientCert: \/pki\/p\.crt/);
-  assert.deepEqual((await adoptedIf(() => false)).remarks.at(-1), {
-    kind: "note",
-    what: "repair would fail on n1: no role",
-    now: "grant it",
-  });
+  assert.match(textOf(better), /clientCert: \/pki\/p\.crt/);
+  const note = { kind: "note", what: "repair would fail on n1: no role", now: "grant it" };
+  assert.deepEqual((await adoptedIf(() => false)).remarks.at(-1), note);
 });
 
 Deno.test("an expired certificate is to be renewed, not replaced by other credentials", async () => {
   const expiry = { path: "/pki/s.crt", use: "server", untilMs: 0, state: "expired", managed: false } as const;
   const { nodes = {} } = nodeSays({ local: "unknown", trouble: "/pki/s.crt expired" });
-  const expired = Object.values(nodes).map((
-    f,
-  ) => [f.node, { ...f, notices: [{ code: "certificate", text: "", expiry }] }]);
+  const notices = [{ code: "certificate", text: "", expiry }];
+  const expired = Object.values(nodes).map((f) => [f.node, { ...f, notices }]);
   const plan = () => planned({ nodes: Object.fromEntries(expired), state: "lost" });
   const { end } = await adopting({ hosts: three, plan }, "n1");
   assert.match(end.remarks[0]?.now ?? "", /^replace the expired certificates/);
@@ -226,7 +219,7 @@ Deno.test("where no config's plan only latches, the likeliest is given with its 
   const refusals = [{ rule: "S24", evidence: "bad certificate", unblock: "" }] as const;
   const { end } = await adopting({ hosts: three, plan: () => planned({}, refusals) }, "n1");
   assert.deepEqual(end.kind === "config" ? end.plan.refusals : [], refusals);
-  assert.doesNotMatch(end.kind === "config" ? end.text : "clientCert:", /clientCert:/);
+  assert.doesNotMatch(textOf(end), /clientCert:/);
 });
 
 Deno.test("a host that was named and is no member of the first one's cluster ends it", async () => {
@@ -237,7 +230,7 @@ Deno.test("a host that was named and is no member of the first one's cluster end
 
 const nodeSays = (more: Partial<ServiceView>): Partial<Observation> => ({
   members: [],
-  nodes: { n1: { ...unreached(n1, { kind: "lost", detail: "" }), reached: true, view: view(more) } },
+  nodes: { n1: { ...absent, reached: true, view: view(more) } },
 });
 
 Deno.test("with authentication, or with nothing ever written, it says so and stops", async () => {
@@ -258,7 +251,7 @@ const onlyServing =
   (serving: readonly string[], members = [1, 2, 3].map((n) => member(n))) => (text: string) => {
     const names = ["n1", "n2", "n3"].filter((name) => text.includes(`\n  ${name}: {`));
     const nodes = Object.fromEntries(names.map((node) => [node, {
-      ...unreached(n1, { kind: "lost", detail: "" }),
+      ...absent,
       node,
       reached: true,
       view: view(serving.includes(node) ? {} : { local: "no", trouble: "no leader", members }),
@@ -270,7 +263,7 @@ const onlyServing =
 
 Deno.test("if the named member is out, the member list is read from the others", async () => {
   const { end } = await adopting({ hosts: three, plan: onlyServing(["n2", "n3"]) }, "n1");
-  assert.match(end.kind === "config" ? end.text : "", /members: \[n1, n2, n3\]/);
+  assert.match(textOf(end), /members: \[n1, n2, n3\]/);
   assert.match(end.remarks[0]?.what ?? "", /^the other members hold the quorum.*n1: no leader$/);
 });
 
@@ -290,16 +283,12 @@ Deno.test("the quorum is called lost only if the members that were not checked a
 
 Deno.test("member lists that differ in the same way at each check are reported as a lasting difference", async () => {
   const nodes = Object.fromEntries([1, 2].map((n) => [`n${n}`, {
-    ...unreached(n1, { kind: "lost", detail: "" }),
+    ...absent,
     node: `n${n}`,
     view: view({ members: [member(n)] }),
   }]));
-  const conflicts = [{
-    rule: "S2",
-    evidence: "",
-    unblock: "",
-    reason: { kind: "listsDiffer", nodes: ["n1", "n2"] },
-  }] as const;
+  const reason = { kind: "listsDiffer", nodes: ["n1", "n2"] } as const;
+  const conflicts = [{ rule: "S2", evidence: "", unblock: "", reason }] as const;
   const differ = planned({ nodes, conflicts });
   const { end } = await adopting({ hosts: three, plan: () => differ }, "n1");
   assert.equal(end.kind, "unkeepable");
@@ -313,10 +302,8 @@ Deno.test("member lists that differ in the same way at each check are reported a
 Deno.test("a member that works and has not answered in time is asked again", async () => {
   const late = planned({ ...nodeSays({ local: "yes", linearizable: "unknown" }), state: "lost" });
   let looks = 0;
-  const { end, texts } = await adopting({
-    hosts: three,
-    plan: () => ++looks === 1 || looks === 3 ? late : planned({}),
-  }, "n1");
+  const plan = () => ++looks === 1 || looks === 3 ? late : planned({});
+  const { end, texts } = await adopting({ hosts: three, plan }, "n1");
   assert.equal(end.kind, "config");
   assert.deepEqual(texts.length, 4, "the record and the first plan, each the second time");
 });
@@ -352,11 +339,9 @@ Deno.test("who only listens is nobody that the config names", async () => {
 });
 
 Deno.test("what the first look says of the version is handed on", async () => {
-  const facts = { ...unreached(n1, { kind: "lost", detail: "" }), reached: true };
-  const notices = [{ code: "version", text: "etcd 3.5.12 may lose data" }, {
-    code: "disk",
-    text: "full",
-  }] as const;
+  const facts = { ...absent, reached: true };
+  const version = { code: "version", text: "etcd 3.5.12 may lose data" } as const;
+  const notices = [version, { code: "disk", text: "full" }] as const;
   const seen = { nodes: { n1: { ...facts, notices } } };
   const { end } = await adopting({ hosts: three, plan: () => planned(seen) }, "n1");
   assert.deepEqual(end.remarks.map((r) => r.what), ["etcd 3.5.12 may lose data"]);

@@ -314,11 +314,7 @@ Deno.test("S22: what the service's version forbids gives way to what it does not
 Deno.test("S9: a run that has removed its share removes no more, but goes on replacing what has joined", () => {
   const done = { removals: { done: 1, votersAtStart: 3 } };
   assert.equal(judge("n1", three, {}, done), "refused S9 S9");
-  assert.equal(
-    judge("n1 n2 n3", four, joins(unstarted), done),
-    "remove n4",
-    "a learner has no vote",
-  );
+  assert.equal(judge("n1 n2 n3", four, joins(unstarted), done), "remove n4", "a learner has no vote");
 });
 
 Deno.test("S10: with moveAll a service moves one by one", () => {

@@ -66,19 +66,13 @@ Deno.test("it is no conflict, and no member of this one, even if it serves with 
     latch: { clusterId, memberId: "a1", ...place, voters: ["n1"], former: ["c0"] },
   };
   const reader = { name: "kv", claims: () => false, caughtUp: () => "no" as const };
-  const seen = observe(reader, t.nodes, {
-    facts: { n1: one, n4: serving("n4"), n5: serving("n5") },
-    peers: {},
-    at: 0,
-  });
+  const observed = (facts: Record<string, NodeFacts>) =>
+    observe(reader, t.nodes, { facts, peers: {}, at: 0 });
+  const seen = observed({ n1: one, n4: serving("n4"), n5: serving("n5") });
   assert.deepEqual([seen.clusterId, seen.conflicts, seen.members.map((m) => m.id)], [clusterId, [], ["a1"]]);
   // Without the word of a latch they are two clusters.
   const { former: _, ...silent } = typeof one.latch === "string" ? assert.fail() : one.latch;
-  const two = observe(reader, t.nodes, {
-    facts: { n1: { ...one, latch: silent }, n4: serving("n4") },
-    peers: {},
-    at: 0,
-  });
+  const two = observed({ n1: { ...one, latch: silent }, n4: serving("n4") });
   assert.equal(two.conflicts[0]?.rule, "S3");
 });
 
@@ -141,26 +135,18 @@ Deno.test("a manager that knows it does not start what lies on disks of it eithe
   };
   const all = { n1: former("n1"), n2: former("n2"), n3: former("n3") };
   assert.equal(lost(all), "refused S19");
-  assert.match(
-    lost({ ...all, n4: { ...empty, ...successor("n1") } }),
-    /^lost|^refused S1/,
-    "a latch tells of it",
-  );
+  const told = lost({ ...all, n4: { ...empty, ...successor("n1") } });
+  assert.match(told, /^lost|^refused S1/, "a latch tells of it");
 });
 
 Deno.test("who was fenced for another to begin again is started when that one is there to tell, and has not", () => {
-  const voters = "n1 n2 n3";
   const lost = (n1: Partial<NodeFacts>) => {
     const fenced = { fenced: "yes", decider: "n1" } as const;
-    const nodes = {
-      n1,
-      n2: { ...holds(old("n2")), ...latch(old("n2"), voters), ...fenced },
-      n3: { ...holds(old("n3")), ...latch(old("n3"), voters), fenced: "yes" as const },
-    };
+    const nodes = { n1, n2: former("n2", fenced), n3: former("n3", { fenced: "yes" }) };
     const seen = cluster(t, "", { nodes, state: "lost" });
     return text(classify(input(t, { ...seen, clusterId: undefined })));
   };
-  const own = { ...holds(old("n1")), ...latch(old("n1"), voters), fenced: "yes", decider: "n1" } as const;
+  const own = former("n1", { fenced: "yes", decider: "n1" });
   assert.equal(lost(own), "restart n1,n2,n3");
   assert.equal(lost(unreachable), "lost n1,n2");
   assert.equal(lost({ ...own, latch: "unknown" }), "lost n1,n2");

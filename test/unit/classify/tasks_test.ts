@@ -11,7 +11,7 @@ import { forbidsChange } from "../../../src/rules/changes.ts";
 import { forbidsEffect } from "../../../src/rules/effects.ts";
 import { recount } from "../../../src/rules/project.ts";
 import { planCase } from "../../../src/testing/mod.ts";
-import { target } from "../core_samples.ts";
+import { input, target } from "../core_samples.ts";
 
 const work = (
   n: HostNode,
@@ -27,22 +27,13 @@ function inputOf(effect: (n: HostNode) => Effect, members = "n1 n2 n3", down?: s
     members: all.members.map((m) => m.node === down ? { ...m, health: "unhealthy" } : m),
     nodes: { ...all.nodes, ...(down && { [down]: { ...all.nodes[down]!, reached: false } }) },
   });
-  return {
-    target: t,
-    seen,
-    memory: { attempts: {} },
-    judge: { drift: () => ({ settings: {} }), forbids: () => undefined },
-    tasks: [{
-      name: "chore",
-      everyMs: DAY,
-      due: () => "due",
-      steps: (due) => work(due.node, effect(due.node)),
-    }],
-    wallMs: 10 * DAY,
-    token: "",
-    removals: { done: 0, votersAtStart: 3 },
-    patient: false,
-  };
+  const tasks: NonNullable<Input["tasks"]> = [{
+    name: "chore",
+    everyMs: DAY,
+    due: () => "due",
+    steps: (due) => work(due.node, effect(due.node)),
+  }];
+  return input(t, seen, { tasks, wallMs: 10 * DAY, token: "", removals: { done: 0, votersAtStart: 3 } });
 }
 
 /** The nodes on which the task runs, and the input after that. */
@@ -72,19 +63,15 @@ Deno.test("beside a dead member only a task that disturbs nobody runs", () => {
 Deno.test("a task does not pause a member of two, nor run in a paused service", () => {
   assert.deepEqual(rulesOf(inputOf(pauses, "n1 n2")), ["S6"]);
   const i = inputOf(pauses);
-  assert.equal(
-    rulesOf({ ...i, target: { ...i.target, policy: { ...i.target.policy, paused: true } } }),
-    "steady",
-  );
+  const policy = { ...i.target.policy, paused: true };
+  assert.equal(rulesOf({ ...i, target: { ...i.target, policy } }), "steady");
 });
 
 Deno.test("the plugin's rules for restarts hold for a task that disturbs a member", () => {
   const i = inputOf(pauses);
   const stop = { rule: "S22", evidence: "it would not start again", unblock: "" } as const;
-  const judge = {
-    ...i.judge,
-    forbids: (c: { case: string }) => c.case === "repairConfig" ? stop : undefined,
-  };
+  const forbids = (c: { case: string }) => c.case === "repairConfig" ? stop : undefined;
+  const judge = { ...i.judge, forbids };
   assert.deepEqual(rulesOf({ ...i, judge }), ["S22"]);
 });
 
@@ -98,27 +85,18 @@ Deno.test("pauses and reboots count like restarts", () => {
 
 Deno.test("an unknown case or effect is refused", () => {
   const { seen } = inputOf(pauses);
-  assert.match(
-    forbidsEffect(seen, { does: "melts", node: "n1" } as never)?.evidence ?? "",
-    /no safety rule covers/,
-  );
+  const evidence = forbidsEffect(seen, { does: "melts", node: "n1" } as never)?.evidence ?? "";
+  assert.match(evidence, /no safety rule covers/);
   assert.match(forbidsChange(seen, { case: "melt" } as never)?.evidence ?? "", /no safety rule covers/);
 });
 
 Deno.test("etcd transfers leadership before a task, and ZooKeeper elects", () => {
   const task = { name: "chore", every: "1d", steps: (f: { node: HostNode }) => work(f.node, pauses(f.node)) };
   const ids = (of: Parameters<typeof planCase>[0]) => planCase(of, "task", { form: "chore" }).ids;
-  assert.deepEqual(ids({ plugin: etcd, playbook: withTasks(etcdPlaybook, task) }), [
-    "can-return",
-    "hand-over",
-    "work",
-    "wait-all",
-  ]);
-  assert.deepEqual(ids({ plugin: zookeeper, playbook: withTasks(zookeeperPlaybook, task) }), [
-    "can-return",
-    "work",
-    "wait-all",
-  ]);
+  const etcdSteps = ids({ plugin: etcd, playbook: withTasks(etcdPlaybook, task) });
+  assert.deepEqual(etcdSteps, ["can-return", "hand-over", "work", "wait-all"]);
+  const zookeeperSteps = ids({ plugin: zookeeper, playbook: withTasks(zookeeperPlaybook, task) });
+  assert.deepEqual(zookeeperSteps, ["can-return", "work", "wait-all"]);
   assert.throws(() => withTasks(etcdPlaybook, task, task), /same name/);
   assert.throws(() => withTasks(etcdPlaybook, { ...task, every: "1 week" }), /a duration such as/);
   assert.throws(() => withTasks(etcdPlaybook, { ...task, when: () => "" } as never), /unknown field when/);

@@ -4,7 +4,7 @@ import { badArchives } from "../../../src/cli/archive_check.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { definePlugin } from "../../../src/playbook/contract/define_plugin.ts";
 import { etcdPlaybook } from "../../../plugins/etcd/playbook.ts";
-import { inFolder, unreachable } from "./run.ts";
+import { emptyFolder, unreachable } from "./run.ts";
 
 const sumOf = (text: string): string => createHash("sha256").update(text).digest("hex");
 const SUM = sumOf("release");
@@ -37,22 +37,21 @@ Deno.test("a version with and without its v is given twice", () => {
   assert.deepEqual(problems.map((p) => p.message), ["3.6.1 is given twice"]);
 });
 
-Deno.test("plan names each archive that is missing, is no file, or has another hash", () =>
-  inFolder(async ({ run, write, dir }) => {
-    await write("good.tar.gz", "release");
-    await write("cut.tar.gz", "rel");
-    const files = [`${dir}/good.tar.gz`, `${dir}/cut.tar.gz`, `${dir}/none.tar.gz`, "/dev/zero"];
-    const archives = Object.fromEntries(files.map((file, i) => [`3.5.${30 + i}`, `${SUM}  ${file}`]));
-    await write("quorate.yaml", withOptions({ archives }));
-    const { err } = await run("plan");
-    assert.deepEqual(err.match(/^warning: .*?(?=\. [A-Z])/gm), [
-      `warning: metadata: archive of 3.5.31: ${files[1]} has the SHA-256 ${
-        sumOf("rel")
-      }, but the config says ${SUM}`,
-      `warning: metadata: archive of 3.5.32: cannot read ${files[2]}: there is no such file`,
-      "warning: metadata: archive of 3.5.33: cannot read /dev/zero: it is not a regular file",
-    ]);
-  }));
+emptyFolder.test("plan names each archive that is missing, is no file, or has another hash", async ({ run, write, dir }) => {
+  await write("good.tar.gz", "release");
+  await write("cut.tar.gz", "rel");
+  const files = [`${dir}/good.tar.gz`, `${dir}/cut.tar.gz`, `${dir}/none.tar.gz`, "/dev/zero"];
+  const archives = Object.fromEntries(files.map((file, i) => [`3.5.${30 + i}`, `${SUM}  ${file}`]));
+  await write("quorate.yaml", withOptions({ archives }));
+  const { err } = await run("plan");
+  assert.deepEqual(err.match(/^warning: .*?(?=\. [A-Z])/gm), [
+    `warning: metadata: archive of 3.5.31: ${files[1]} has the SHA-256 ${
+      sumOf("rel")
+    }, but the config says ${SUM}`,
+    `warning: metadata: archive of 3.5.32: cannot read ${files[2]}: there is no such file`,
+    "warning: metadata: archive of 3.5.33: cannot read /dev/zero: it is not a regular file",
+  ]);
+});
 
 Deno.test("a bad archive is an error only if a step that is still due uses it", async () => {
   const { config } = read({

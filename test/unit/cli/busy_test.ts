@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type ApplyWait, applyWaits, whyBusy } from "../../../src/cli/wait_for_other_run.ts";
 import { fileStore } from "../../../src/state/store.ts";
 import { CHECK_MS } from "../../../src/engine/lock_wait.ts";
-import { inFolder, unreachable } from "./run.ts";
+import { emptyFolder, unreachable, withConfig } from "./run.ts";
 
 /** This process holds the lock of the service, in the middle of a change. */
 async function changing(dir: string): Promise<AsyncDisposable> {
@@ -37,101 +37,93 @@ const LINE = new RegExp(
 /** No host answers, so a run that gets its turn is refused. */
 const HAD_ITS_TURN = 3;
 
-Deno.test("apply prints one line and exits with 5 while another process changes the service", () =>
-  inFolder(async ({ execute, run, write, dir }) => {
-    await write("quorate.yaml", unreachable);
+withConfig.test("apply prints one line and exits with 5 while another process changes the service", async ({ execute, run, dir }) => {
+  await using _lock = await changing(dir);
+  for (const { code, out, err } of [await execute("apply"), await run("apply", "-q")]) {
+    assert.deepEqual([code, out], [5, ""]);
+    assert.match(err, LINE);
+  }
+  const verbose = await run("apply", "-v");
+  assert.match(verbose.err.replace(/^.*\n/, ""), LINE);
+  const json = await run("apply", "-o", "json");
+  const events = json.out.trim().split("\n").map((line) => JSON.parse(line));
+  assert.deepEqual(events.map((e) => e.event), ["runStarted", "yielded", "runEnded"]);
+  assert.deepEqual([json.code, events[2].outcome], [5, "yielded"]);
+  assert.throws(() => Deno.statSync(`${dir}/state/journal.jsonl`), Deno.errors.NotFound);
+});
+
+emptyFolder.test("that exit code 5 neither opens nor resolves an incident", async ({ run, write, dir }) => {
+  const signals =
+    `alerts: { command: [/bin/sh, -c, "cat >>${dir}/sent"] }\nmetrics: { textfile: ${dir}/q.prom }\n`;
+  await write("quorate.yaml", unreachable.replace("stabilize:", "alertAfter: 0s, stabilize:") + signals);
+  await write("sent", "");
+  const signalled = (): readonly unknown[] => [
+    Deno.readTextFileSync(`${dir}/sent`),
+    Deno.readTextFileSync(`${dir}/q.prom`).match(/^quorate_(refused|quorum_held|run_success).*/gm),
+  ];
+  const busyRun = async (): Promise<void> => {
     await using _lock = await changing(dir);
-    for (const { code, out, err } of [await execute("apply"), await run("apply", "-q")]) {
-      assert.deepEqual([code, out], [5, ""]);
-      assert.match(err, LINE);
-    }
-    const verbose = await run("apply", "-v");
-    assert.match(verbose.err.replace(/^.*\n/, ""), LINE);
-    const json = await run("apply", "-o", "json");
-    const events = json.out.trim().split("\n").map((line) => JSON.parse(line));
-    assert.deepEqual(events.map((e) => e.event), ["runStarted", "yielded", "runEnded"]);
-    assert.deepEqual([json.code, events[2].outcome], [5, "yielded"]);
-    assert.throws(() => Deno.statSync(`${dir}/state/journal.jsonl`), Deno.errors.NotFound);
-  }));
+    assert.equal((await run("apply")).code, 5);
+  };
+  await busyRun();
+  assert.deepEqual(signalled(), ["", null]);
+  assert.equal((await run("apply")).code, HAD_ITS_TURN);
+  const open = signalled();
+  assert.match(String(open), /"kind":"refusal".*quorate_refused/s);
+  await busyRun();
+  assert.deepEqual(signalled(), open);
+  await run("apply");
+  assert.deepEqual(signalled(), open, "the incident is still open, so it is not sent again");
+});
 
-Deno.test("that exit code 5 neither opens nor resolves an incident", () =>
-  inFolder(async ({ run, write, dir }) => {
-    const signals =
-      `alerts: { command: [/bin/sh, -c, "cat >>${dir}/sent"] }\nmetrics: { textfile: ${dir}/q.prom }\n`;
-    await write("quorate.yaml", unreachable.replace("stabilize:", "alertAfter: 0s, stabilize:") + signals);
-    await write("sent", "");
-    const signalled = (): readonly unknown[] => [
-      Deno.readTextFileSync(`${dir}/sent`),
-      Deno.readTextFileSync(`${dir}/q.prom`).match(/^quorate_(refused|quorum_held|run_success).*/gm),
-    ];
-    const busyRun = async (): Promise<void> => {
-      await using _lock = await changing(dir);
-      assert.equal((await run("apply")).code, 5);
-    };
-    await busyRun();
-    assert.deepEqual(signalled(), ["", null]);
-    assert.equal((await run("apply")).code, HAD_ITS_TURN);
-    const open = signalled();
-    assert.match(String(open), /"kind":"refusal".*quorate_refused/s);
-    await busyRun();
-    assert.deepEqual(signalled(), open);
-    await run("apply");
-    assert.deepEqual(signalled(), open, "the incident is still open, so it is not sent again");
-  }));
+emptyFolder.test("apply waits for another apply that only checks, and then does its work", async ({ start, write }) => {
+  // A host that accepts the connection and sends nothing keeps the first run in its check.
+  using host = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  const stalls = `port: ${host.addr.port}, connectTimeout: 60s`;
+  await write("stalls.yaml", unreachable.replace("port: 1, connectTimeout: 2s", stalls));
+  await write("quorate.yaml", unreachable);
+  await using first = start("apply", "-c", "stalls.yaml");
+  using _connection = await host.accept();
+  await using second = start("apply", "-v");
+  const end = await waiting(second);
+  first.kill("SIGKILL");
+  await first.output();
+  const { code, err } = await end();
+  assert.equal(code, HAD_ITS_TURN);
+  assert.match(err, new RegExp(`waiting for another run \\(\\S+:${first.pid} since`));
+});
 
-Deno.test("apply waits for another apply that only checks, and then does its work", () =>
-  inFolder(async ({ start, write }) => {
-    // A host that accepts the connection and sends nothing keeps the first run in its check.
-    using host = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-    const stalls = `port: ${host.addr.port}, connectTimeout: 60s`;
-    await write("stalls.yaml", unreachable.replace("port: 1, connectTimeout: 2s", stalls));
-    await write("quorate.yaml", unreachable);
-    await using first = start("apply", "-c", "stalls.yaml");
-    using _connection = await host.accept();
-    await using second = start("apply", "-v");
-    const end = await waiting(second);
-    first.kill("SIGKILL");
-    await first.output();
+withConfig.test("apply --wait and recover wait for a change to end", async ({ start, dir }) => {
+  for (const line of ["apply --wait", "recover metadata --yes-lose-writes"]) {
+    const lock = await changing(dir);
+    await using child = start(...line.split(" "));
+    const end = await waiting(child);
+    await lock[Symbol.asyncDispose]();
+    assert.equal((await end()).code, HAD_ITS_TURN, line);
+  }
+});
+
+withConfig.test("SIGTERM, --deadline and an edit of the config end --wait with 5", async ({ start, run, write, dir }) => {
+  await using _lock = await changing(dir);
+  const ends: readonly (readonly [(child: Deno.ChildProcess) => unknown, RegExp])[] = [
+    [(child) => child.kill("SIGTERM"), /stopped waiting .*: asked to stop\n$/],
+    [
+      () => write("quorate.yaml", `${unreachable}# edited\n`),
+      /the config changed while this command was waiting/,
+    ],
+  ];
+  for (const [interrupt, reason] of ends) {
+    await using child = start("apply", "--wait");
+    const end = await waiting(child);
+    await interrupt(child);
     const { code, err } = await end();
-    assert.equal(code, HAD_ITS_TURN);
-    assert.match(err, new RegExp(`waiting for another run \\(\\S+:${first.pid} since`));
-  }));
-
-Deno.test("apply --wait and recover wait for a change to end", () =>
-  inFolder(async ({ start, write, dir }) => {
-    await write("quorate.yaml", unreachable);
-    for (const line of ["apply --wait", "recover metadata --yes-lose-writes"]) {
-      const lock = await changing(dir);
-      await using child = start(...line.split(" "));
-      const end = await waiting(child);
-      await lock[Symbol.asyncDispose]();
-      assert.equal((await end()).code, HAD_ITS_TURN, line);
-    }
-  }));
-
-Deno.test("SIGTERM, --deadline and an edit of the config end --wait with 5", () =>
-  inFolder(async ({ start, run, write, dir }) => {
-    await write("quorate.yaml", unreachable);
-    await using _lock = await changing(dir);
-    const ends: readonly (readonly [(child: Deno.ChildProcess) => unknown, RegExp])[] = [
-      [(child) => child.kill("SIGTERM"), /stopped waiting .*: asked to stop\n$/],
-      [
-        () => write("quorate.yaml", `${unreachable}# edited\n`),
-        /the config changed while this command was waiting/,
-      ],
-    ];
-    for (const [interrupt, reason] of ends) {
-      await using child = start("apply", "--wait");
-      const end = await waiting(child);
-      await interrupt(child);
-      const { code, err } = await end();
-      assert.equal(code, 5);
-      assert.match(err, reason);
-    }
-    const { code, err } = await run("apply", "--wait", "--deadline", "500ms");
     assert.equal(code, 5);
-    assert.match(err, /--deadline has passed/);
-  }));
+    assert.match(err, reason);
+  }
+  const { code, err } = await run("apply", "--wait", "--deadline", "500ms");
+  assert.equal(code, 5);
+  assert.match(err, /--deadline has passed/);
+});
 
 Deno.test("only a run of this machine makes apply wait or exit with 5, unless --wait is given", () => {
   const wait: ApplyWait = {

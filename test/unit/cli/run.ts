@@ -69,6 +69,21 @@ export async function inFolder(
   }
 }
 
+/** Registers tests that each run in an empty folder. */
+export const emptyFolder = {
+  test: (name: string, test: (folder: Folder) => Promise<void>): void =>
+    Deno.test(name, () => inFolder(test)),
+};
+
+/** Registers tests that each run in a folder whose quorate.yaml is `unreachable`. */
+export const withConfig = {
+  test: (name: string, test: (folder: Folder) => Promise<void>): void =>
+    emptyFolder.test(name, async (folder) => {
+      await folder.write("quorate.yaml", unreachable);
+      await test(folder);
+    }),
+};
+
 /** Three nodes that nobody answers for: port 1 of this host is closed. */
 export const unreachable = `version: 1
 ssh: { user: nobody, port: 1, connectTimeout: 2s }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { inFolder } from "./run.ts";
+import { emptyFolder, inFolder } from "./run.ts";
 
 const version = /^quorate \d+\.\d+\.\d+ \(Deno \d+\.\d+\.\d+, from source\)\n$/;
 
@@ -11,22 +11,21 @@ Deno.test("the version is answered before anything is asked of the system", asyn
   assert.match(new TextDecoder().decode(stdout), version);
 });
 
-Deno.test("help goes to stdout, names every command and has examples", () =>
-  inFolder(async ({ run }) => {
-    const { code, out, err } = await run("--help");
-    assert.deepEqual([code, err], [0, ""]);
-    for (
-      const name
-        of "plan apply status hosts snapshots recover restore forget edit validate explain simulate journal schedule alert init check types man schema completion"
-          .split(" ")
-    ) {
-      assert.match(out, new RegExp(`^ {2}${name} +[A-Z]`, "m"), name);
-      const own = await run(name, "--help");
-      assert.equal(own.code, 0);
-      assert.match(own.out, new RegExp(`EXAMPLES\n {2}quorate ${name}`), name);
-      assert.deepEqual(`${out}${own.out}`.split("\n").filter((line) => line.length > 80), [], name);
-    }
-  }));
+emptyFolder.test("help goes to stdout, names every command and has examples", async ({ run }) => {
+  const { code, out, err } = await run("--help");
+  assert.deepEqual([code, err], [0, ""]);
+  for (
+    const name
+      of "plan apply status hosts snapshots recover restore forget edit validate explain simulate journal schedule alert init check types man schema completion"
+        .split(" ")
+  ) {
+    assert.match(out, new RegExp(`^ {2}${name} +[A-Z]`, "m"), name);
+    const own = await run(name, "--help");
+    assert.equal(own.code, 0);
+    assert.match(own.out, new RegExp(`EXAMPLES\n {2}quorate ${name}`), name);
+    assert.deepEqual(`${out}${own.out}`.split("\n").filter((line) => line.length > 80), [], name);
+  }
+});
 
 for (
   const [typed, said] of [

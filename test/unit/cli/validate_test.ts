@@ -1,6 +1,6 @@
 /** `quorate validate` on typical mistakes: which are errors, which are warnings, and that none stops a repair. */
 import assert from "node:assert/strict";
-import { inFolder, unreachable } from "./run.ts";
+import { emptyFolder, unreachable } from "./run.ts";
 
 const KEY = "age1gqcjnrf9hn97tnf375efu78qxz5q9z0yq362c3ca9aj8e48tk3hsr68amp";
 const FILES = "ca: /pki/ca.crt, cert: /pki/own.crt, key: /pki/own.key";
@@ -20,47 +20,44 @@ const ERRORS: readonly (readonly [service: string, message: RegExp])[] = [
   [tls(`${ONE_FILE}, issue: { command: [sign] }`), /holds both a certificate and the trusted CAs/],
 ];
 
-Deno.test("a mistake that breaks one feature is an error for validate, and does not stop plan or apply", () =>
-  inFolder(async ({ run, write }) => {
-    for (const [service, message] of ERRORS) {
-      await write("quorate.yaml", configWith(service));
-      const checked = await run("validate");
-      assert.deepEqual([checked.code, checked.out], [78, ""], service);
-      assert.match(checked.err, new RegExp(`^quorate\\.yaml:9:\\d+: error: .*${message.source}`));
-      const planned = await run("plan");
-      assert.match(planned.err, new RegExp(`warning: .*${message.source}`));
-      // Both get as far as the hosts, which do not answer.
-      assert.deepEqual([planned.code, (await run("apply")).code], [3, 3], service);
-    }
-  }));
+emptyFolder.test("a mistake that breaks one feature is an error for validate, and does not stop plan or apply", async ({ run, write }) => {
+  for (const [service, message] of ERRORS) {
+    await write("quorate.yaml", configWith(service));
+    const checked = await run("validate");
+    assert.deepEqual([checked.code, checked.out], [78, ""], service);
+    assert.match(checked.err, new RegExp(`^quorate\\.yaml:9:\\d+: error: .*${message.source}`));
+    const planned = await run("plan");
+    assert.match(planned.err, new RegExp(`warning: .*${message.source}`));
+    // Both get as far as the hosts, which do not answer.
+    assert.deepEqual([planned.code, (await run("apply")).code], [3, 3], service);
+  }
+});
 
-Deno.test("options that forbid changes on any host are an error, unless the service is read-only", () =>
-  inFolder(async ({ run, write }) => {
-    const POD = "options: { manifest: /etc/kubernetes/manifests/etcd.yaml";
-    for (
-      const [plugin, service, message] of [
-        ["etcd", `${POD} }, nodeOptions: { n2: { dataDir: /data } }`, /n2 has its own dataDir/],
-        ["etcd", `${POD}, dataDir: "/data/{node}" }`, /n1 has its own dataDir/],
-        ["etcd", `${POD}, walDir: /wal }`, /or a walDir/],
-        ["zookeeper", "nodeOptions: { n2: { clientPort: 2182 } }", /the ports differ between the servers/],
-        ["ceph-mon", "options: { ids: { n1: n2 } }", /n1 and n2 have monitors with the same name/],
-      ] as const
-    ) {
-      const validate = async (keys: string) => {
-        await write("quorate.yaml", configWith(keys).replace("plugin: etcd", `plugin: ${plugin}`));
-        return await run("validate");
-      };
-      const { code, err } = await validate(service);
-      assert.equal(code, 78, service);
-      assert.match(err, message);
-      assert.equal((await validate(`${service}, policy: { readOnly: it is not ours }`)).code, 0, service);
-    }
-    await write(
-      "quorate.yaml",
-      configWith(`${POD}, dataDir: /data }, nodeOptions: { n2: { peerPort: 12380 } }`),
-    );
-    assert.equal((await run("validate")).code, 0);
-  }));
+emptyFolder.test("options that forbid changes on any host are an error, unless the service is read-only", async ({ run, write }) => {
+  const POD = "options: { manifest: /etc/kubernetes/manifests/etcd.yaml";
+  const cases = [
+    ["etcd", `${POD} }, nodeOptions: { n2: { dataDir: /data } }`, /n2 has its own dataDir/],
+    ["etcd", `${POD}, dataDir: "/data/{node}" }`, /n1 has its own dataDir/],
+    ["etcd", `${POD}, walDir: /wal }`, /or a walDir/],
+    ["zookeeper", "nodeOptions: { n2: { clientPort: 2182 } }", /the ports differ between the servers/],
+    ["ceph-mon", "options: { ids: { n1: n2 } }", /n1 and n2 have monitors with the same name/],
+  ] as const;
+  for (const [plugin, service, message] of cases) {
+    const validate = async (keys: string) => {
+      await write("quorate.yaml", configWith(keys).replace("plugin: etcd", `plugin: ${plugin}`));
+      return await run("validate");
+    };
+    const { code, err } = await validate(service);
+    assert.equal(code, 78, service);
+    assert.match(err, message);
+    assert.equal((await validate(`${service}, policy: { readOnly: it is not ours }`)).code, 0, service);
+  }
+  await write(
+    "quorate.yaml",
+    configWith(`${POD}, dataDir: /data }, nodeOptions: { n2: { peerPort: 12380 } }`),
+  );
+  assert.equal((await run("validate")).code, 0);
+});
 
 const WARNINGS: readonly (readonly [service: string, top: string, message: RegExp])[] = [
   [backup("copyTo: [/tmp]"), "", /no backups are scheduled, so copyTo/],
@@ -86,35 +83,33 @@ const WARNINGS: readonly (readonly [service: string, top: string, message: RegEx
   ["", "alerts: { command: [/bin/sh], on: [] }", /no event sends an alert/],
 ];
 
-Deno.test("a doubtful setting or a missing file gives one warning, and the config stays valid", () =>
-  inFolder(async ({ run, write }) => {
-    for (const [service, top, message] of WARNINGS) {
-      await write("quorate.yaml", configWith(service, top));
-      const { code, err } = await run("validate");
-      assert.equal(code, 0, err);
-      assert.equal(err.match(/: warning: /g)?.length, 1, `${service}${top}\n${err}`);
-      assert.match(err, message);
-    }
-  }));
+emptyFolder.test("a doubtful setting or a missing file gives one warning, and the config stays valid", async ({ run, write }) => {
+  for (const [service, top, message] of WARNINGS) {
+    await write("quorate.yaml", configWith(service, top));
+    const { code, err } = await run("validate");
+    assert.equal(code, 0, err);
+    assert.equal(err.match(/: warning: /g)?.length, 1, `${service}${top}\n${err}`);
+    assert.match(err, message);
+  }
+});
 
-Deno.test("validate has no warning for a sound config, and prints what runs without an operator", () =>
-  inFolder(async ({ run, write, dir }) => {
-    await Deno.mkdir(`${dir}/my sauvegardés`);
-    assert.equal((await run("ca", "init", "pki")).code, 0);
-    const copies = `every: 360m, copyTo: ["${dir}/my sauvegardés/"], encryptTo: [${KEY}]`;
-    await write(
-      "quorate.yaml",
-      configWith(
-        `spares: [n4], ${
-          tls(`${FILES}, issue: { ca: pki }`)
-        }, policy: { replaceAfter: 90s, backup: { ${copies} } }`,
-        "alerts: { webhook: 'https://example.org/secret' }",
-      ),
-    );
-    assert.deepEqual(await run("validate"), {
-      code: 0,
-      err: "",
-      out: `quorate.yaml is valid: 4 nodes, 1 service
+emptyFolder.test("validate has no warning for a sound config, and prints what runs without an operator", async ({ run, write, dir }) => {
+  await Deno.mkdir(`${dir}/my sauvegardés`);
+  assert.equal((await run("ca", "init", "pki")).code, 0);
+  const copies = `every: 360m, copyTo: ["${dir}/my sauvegardés/"], encryptTo: [${KEY}]`;
+  await write(
+    "quorate.yaml",
+    configWith(
+      `spares: [n4], ${
+        tls(`${FILES}, issue: { ca: pki }`)
+      }, policy: { replaceAfter: 90s, backup: { ${copies} } }`,
+      "alerts: { webhook: 'https://example.org/secret' }",
+    ),
+  );
+  assert.deepEqual(await run("validate"), {
+    code: 0,
+    err: "",
+    out: `quorate.yaml is valid: 4 nodes, 1 service
   metadata: etcd on n1, n2, n3
     spares               n4: a member is replaced after 90s of downtime, at most 2 a day
     backups              every 6h
@@ -123,28 +118,27 @@ Deno.test("validate has no warning for a sound config, and prints what runs with
     off                  defrag, reboots
   alerts: to the webhook
 `,
-    });
-  }));
+  });
+});
 
-Deno.test("a rejected value gets a message that names its cause", () =>
-  inFolder(async ({ run, write }) => {
-    const cases: readonly (readonly [string, RegExp])[] = [
-      [tls(`${FILES}, issue: { ca: pki, lifetime: 1y }`), /1h or 7d\n {2}hint: write 365d\n/],
-      [backup("every: 1h30m"), /hint: write 90m\n/],
-      [backup("every: 1.5 hours"), /hint: write 90m\n/],
-      [backup("every: 6"), /hint: add a unit, such as 6s, 6m or 6h\n/],
-      [backup("every: 1M"), /1h or 7d\n$/],
-      [backup("copyTo: [/mnt/../etc]"), /expected: a path without \/\/, \. and \.\./],
-      [backup("copyTo: ['ssh://host/my%20backups']"), /without percent-encoding/],
-      [backup("copyTo: ['/mnt/${HOST}']"), /variables are not expanded/],
-    ];
-    for (const [service, message] of cases) {
-      await write("quorate.yaml", configWith(service));
-      const { code, err } = await run("validate");
-      assert.equal(code, 78, service);
-      assert.match(err, message);
-    }
-    const { code, err } = await run("maintain", "n2", "--for", "2");
-    assert.equal(code, 64);
-    assert.match(err, /--for cannot be "2": .*add a unit, such as 2s, 2m or 2h\n/);
-  }));
+emptyFolder.test("a rejected value gets a message that names its cause", async ({ run, write }) => {
+  const cases: readonly (readonly [string, RegExp])[] = [
+    [tls(`${FILES}, issue: { ca: pki, lifetime: 1y }`), /1h or 7d\n {2}hint: write 365d\n/],
+    [backup("every: 1h30m"), /hint: write 90m\n/],
+    [backup("every: 1.5 hours"), /hint: write 90m\n/],
+    [backup("every: 6"), /hint: add a unit, such as 6s, 6m or 6h\n/],
+    [backup("every: 1M"), /1h or 7d\n$/],
+    [backup("copyTo: [/mnt/../etc]"), /expected: a path without \/\/, \. and \.\./],
+    [backup("copyTo: ['ssh://host/my%20backups']"), /without percent-encoding/],
+    [backup("copyTo: ['/mnt/${HOST}']"), /variables are not expanded/],
+  ];
+  for (const [service, message] of cases) {
+    await write("quorate.yaml", configWith(service));
+    const { code, err } = await run("validate");
+    assert.equal(code, 78, service);
+    assert.match(err, message);
+  }
+  const { code, err } = await run("maintain", "n2", "--for", "2");
+  assert.equal(code, 64);
+  assert.match(err, /--for cannot be "2": .*add a unit, such as 2s, 2m or 2h\n/);
+});

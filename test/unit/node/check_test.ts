@@ -6,6 +6,7 @@ import { terse } from "../../../src/playbook/dsl/render.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Asks, Service } from "../../../src/playbook/contract/plugin.ts";
 import { Host, n1, service, sight } from "./host.ts";
+import { onHost } from "./on_host.ts";
 
 interface Looked {
   readonly facts: NodeFacts;
@@ -23,8 +24,7 @@ async function look(host: Host, more: Partial<Service> = {}): Promise<Looked> {
   return { facts: readCheck(bytes, s, n1, { sentMs, receivedMs: Date.now() }), asks };
 }
 
-Deno.test("a node with nothing on it says so, and every word of it is known", async () => {
-  await using host = new Host();
+onHost.test("a node with nothing on it says so, and every word of it is known", async (host) => {
   host.unit({ LoadState: "not-found", ActiveState: "inactive", UnitFileState: "", MainPID: "0" });
   const { facts } = await look(host);
   assert.deepEqual(
@@ -32,18 +32,14 @@ Deno.test("a node with nothing on it says so, and every word of it is known", as
     [true, "no", "empty", "none", "none", "none", "no"],
   );
   assert.equal(facts.data.place?.dataPath, Deno.realPathSync(host.path("data")));
-  assert.deepEqual([facts.unit.load, facts.unit.active, facts.unit.mainPid], [
-    "not-found",
-    "inactive",
-    undefined,
-  ]);
+  const { load, active, mainPid } = facts.unit;
+  assert.deepEqual([load, active, mainPid], ["not-found", "inactive", undefined]);
   assert.deepEqual(facts.missing, []);
   assert.ok((facts.disk?.totalBytes ?? 0) > 0 && facts.disk?.readOnly === false);
   assert.ok(Math.abs(facts.clockOffsetMs ?? Infinity) < 1000);
 });
 
-Deno.test("a plugin is told in cat's words that a mark is not there", async () => {
-  await using host = new Host();
+onHost.test("a plugin is told in cat's words that a mark is not there", async (host) => {
   const { asks } = await look(host);
   for (const mark of ["latch", "intent", "started", "fenced"]) {
     assert.equal(asks[mark]?.code, 1, mark);
@@ -51,8 +47,7 @@ Deno.test("a plugin is told in cat's words that a mark is not there", async () =
   }
 });
 
-Deno.test("what was set aside is read from its names, the oldest first, and nothing of another form", async () => {
-  await using host = new Host();
+onHost.test("what was set aside is read from its names, the oldest first, and nothing of another form", async (host) => {
   const names = [
     "data.quorate-20260301T120000Z-c1-a1",
     "data/.quorate-20260201T120000Z-c1-b2",
@@ -73,8 +68,7 @@ Deno.test("what was set aside is read from its names, the oldest first, and noth
   assert.deepEqual(named.facts.aside.map((a) => a.named), [true, true]);
 });
 
-Deno.test("the unit, its process and the marks are read", async () => {
-  await using host = new Host();
+onHost.test("the unit, its process and the marks are read", async (host) => {
   host.unit({
     LoadState: "loaded",
     ActiveState: "active",
@@ -99,8 +93,7 @@ Deno.test("the unit, its process and the marks are read", async () => {
   assert.equal(facts.started, "unknown");
 });
 
-Deno.test("a process that was started by hand is found, and handed to the plugin's part as $pid", async () => {
-  await using host = new Host();
+onHost.test("a process that was started by hand is found, and handed to the plugin's part as $pid", async (host) => {
   const pid = await host.start({ ETCD_DATA_DIR: host.path("data") });
   const { facts, asks } = await look(host, {
     check: () => `ask said 1 echo "$pid" "$service" "$unit" "$dir"`,
@@ -109,8 +102,7 @@ Deno.test("a process that was started by hand is found, and handed to the plugin
   assert.equal(asks.said?.out, `${pid} metadata etcd.service ${host.path("data")}\n`);
 });
 
-Deno.test("answers come through byte for byte, whatever they hold", async () => {
-  await using host = new Host();
+onHost.test("answers come through byte for byte, whatever they hold", async (host) => {
   const file = host.write("hostile", `"},]\\u0000 '$(id)' \x01\x1b \r\n\n{"quorate":1,\n end`);
   const { asks } = await look(host, {
     check: () => `ask a 2 cat ${file}\nask b 2 sh -c 'cat ${file} >&2; exit 7'`,
@@ -119,16 +111,14 @@ Deno.test("answers come through byte for byte, whatever they hold", async () => 
   assert.deepEqual(asks.b, { code: 7, out: "", err: host.read("hostile") });
 });
 
-Deno.test("bytes that are no UTF-8, and NUL, break nothing", async () => {
-  await using host = new Host();
+onHost.test("bytes that are no UTF-8, and NUL, break nothing", async (host) => {
   const file = host.write("hostile", Uint8Array.from({ length: 512 }, (_, i) => i));
   const { facts, asks } = await look(host, { check: () => `ask a 2 cat ${file}` });
   assert.equal(asks.a?.out, new TextDecoder().decode(Deno.readFileSync(file)));
   assert.equal(facts.reached, true);
 });
 
-Deno.test("what hangs is ended at its deadline, and the rest of the check is there", async () => {
-  await using host = new Host();
+onHost.test("what hangs is ended at its deadline, and the rest of the check is there", async (host) => {
   const { facts, asks } = await look(host, {
     check: () => `ask a 1 sh -c 'trap "" TERM; echo begun; while :; do sleep 9; done'\nask b 1 echo ok`,
   });
@@ -137,16 +127,14 @@ Deno.test("what hangs is ended at its deadline, and the rest of the check is the
   assert.equal(facts.data.state, "empty");
 });
 
-Deno.test("a systemctl that hangs leaves unit and process unknown", async () => {
-  await using host = new Host();
+onHost.test("a systemctl that hangs leaves unit and process unknown", async (host) => {
   host.onSystemctl({ show: "exec sleep 60" });
   host.program("timeout", `shift 3\n[ "$1" != systemctl ] || exit 124\nexec "$@"\n`);
   const { facts } = await look(host);
   assert.deepEqual([facts.unit.load, facts.unit.active, facts.process], ["unknown", "unknown", "unknown"]);
 });
 
-Deno.test("a disk that hangs leaves the data unknown, and nobody waits for it any more", async () => {
-  await using host = new Host();
+onHost.test("a disk that hangs leaves the data unknown, and nobody waits for it any more", async (host) => {
   host.program(
     "stat",
     `[ "$1" != -f ] || { echo $$ >>${host.path("asked")}; exec sleep 60; }\nexec /usr/bin/stat "$@"\n`,
@@ -164,30 +152,26 @@ Deno.test("a disk that hangs leaves the data unknown, and nobody waits for it an
   assert.deepEqual(alive, []);
 });
 
-Deno.test("the disk is known on a host that is too busy to have asked it meanwhile", async () => {
-  await using host = new Host();
+onHost.test("the disk is known on a host that is too busy to have asked it meanwhile", async (host) => {
   host.onSystemctl({ show: "rm -f .free" });
   const { facts } = await look(host);
   assert.equal(facts.data.place?.dataPath, Deno.realPathSync(host.path("data")));
   assert.ok((facts.disk?.totalBytes ?? 0) > 0);
 });
 
-Deno.test("an endless answer is cut off, and counts as none", async () => {
-  await using host = new Host();
+onHost.test("an endless answer is cut off, and counts as none", async (host) => {
   const { facts, asks } = await look(host, { check: () => "ask a 5 cat /dev/zero" });
   assert.notEqual(asks.a?.code, 0);
   assert.ok((asks.a?.out.length ?? 0) <= 256 * 1024);
   assert.equal(facts.reached, true);
 });
 
-Deno.test("tools and programs that are missing are named", async () => {
-  await using host = new Host();
+onHost.test("tools and programs that are missing are named", async (host) => {
   const { facts } = await look(host, { programs: ["etcdctl-of-nobody", "sh"] });
   assert.deepEqual(facts.missing, ["etcdctl-of-nobody"]);
 });
 
-Deno.test("a service lacks only what it needs itself: another one may be at home on other nodes", async () => {
-  await using host = new Host();
+onHost.test("a service lacks only what it needs itself: another one may be at home on other nodes", async (host) => {
   const own = (name: string) => service(host, { name, programs: [`${name}ctl-of-nobody`] });
   const both = [own("etcd"), own("zookeeper")];
   const { bytes } = await host.sh(checkScript(both, n1));
@@ -195,8 +179,7 @@ Deno.test("a service lacks only what it needs itself: another one may be at home
   assert.deepEqual(missing, [["etcdctl-of-nobody"], ["zookeeperctl-of-nobody"]]);
 });
 
-Deno.test("services are asked side by side, each by its own functions, and do not mix", async () => {
-  await using host = new Host();
+onHost.test("services are asked side by side, each by its own functions, and do not mix", async (host) => {
   const own = (name: string): Service =>
     service(host, {
       name,
@@ -210,8 +193,7 @@ Deno.test("services are asked side by side, each by its own functions, and do no
   assert.deepEqual(both.map((s) => readCheck(bytes, s, n1, clock).installed), ["a 1", "b'\"\\ 4"]);
 });
 
-Deno.test("a check leaves nothing behind", async () => {
-  await using host = new Host();
+onHost.test("a check leaves nothing behind", async (host) => {
   const here = () => [...Deno.readDirSync(host.path("run"))].map((e) => e.name);
   Deno.mkdirSync(host.path("run"));
   const script = checkScript([service(host)], n1).replaceAll("/run/quorate.", `${host.path("run")}/quorate.`);
@@ -221,16 +203,14 @@ Deno.test("a check leaves nothing behind", async () => {
   assert.deepEqual(here(), []);
 });
 
-Deno.test("questions about peers come back as answers", async () => {
-  await using host = new Host();
+onHost.test("questions about peers come back as answers", async (host) => {
   const s = service(host);
   const { bytes } = await host.sh(askScript(s, "ask peer.1 1 echo one &\nask peer.2 1 false &\nwait\n"));
   const asks = readAsks(bytes, s);
   assert.deepEqual([asks?.["peer.1"]?.out, asks?.["peer.2"]?.code], ["one\n", 1]);
 });
 
-Deno.test("a fence is one when its mark, its drop-in and the silence agree", async () => {
-  await using host = new Host();
+onHost.test("a fence is one when its mark, its drop-in and the silence agree", async (host) => {
   host.write("state/metadata/fenced", "quorate=1\nunit=etcd.service\n");
   assert.equal((await look(host)).facts.fenced, "no");
   host.write("units/etcd.service.d/quorate-fence.conf", "");
@@ -276,10 +256,7 @@ Deno.test("an empty directory is told from a disk that is not mounted, also afte
   await host.mount("/", host.path("by-uuid/u-0"));
   const { data } = (await look(host)).facts;
   assert.equal(data.state, "unknown");
-  assert.match(
-    data.why ?? "",
-    /is empty, and what was mounted at \S+ is no longer mounted$/,
-  );
+  assert.match(data.why ?? "", /is empty, and what was mounted at \S+ is no longer mounted$/);
 });
 
 Deno.test("a disk that was formatted since takes the place of one that is gone, and not of one that is there", async () => {
@@ -306,13 +283,16 @@ Deno.test("where there is no udev the disks are asked themselves", async () => {
   assert.equal((await look(host)).facts.data.state, "unknown");
 });
 
-Deno.test("what is mounted is asked only where a mark says that there was data, and none is found", async () => {
-  await using host = new Host();
+onHost.test("what is mounted is asked only where a mark says that there was data, and none is found", async (host) => {
   const ids = (said: string) => ({ check: () => `ask disk 0 echo ${said}` });
   const asked = async (said: string) => (await look(host, ids(said))).asks["disk-place"] !== undefined;
   assert.equal(await asked(""), false);
   host.write("state/metadata/latch", "quorate=1\n");
-  assert.deepEqual([await asked("c1 a1"), await asked("c1 a1 blank"), await asked("")], [false, true, true]);
+  assert.deepEqual([await asked("c1 a1"), await asked("c1 a1 blank"), await asked("")], [
+    false,
+    true,
+    true,
+  ]);
 });
 
 Deno.test("a check is sent without comments and indents, and is the same program", async () => {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "./host.ts";
+import { onHost } from "./on_host.ts";
 
 /** Says of a data directory what its file `ids` says. */
 const disk = `disk_id() {
@@ -17,8 +18,7 @@ const fence = (host: Host, more = "") =>
   run(host, `quorate_fence etcd.service metadata ${host.process} ${host.path("data")} ${more}`);
 const drop = "units/etcd.service.d/quorate-fence.conf";
 
-Deno.test("quorate_pids names a process that works on the data directory, and no other of that name", async () => {
-  await using host = new Host();
+onHost.test("quorate_pids names a process that works on the data directory, and no other of that name", async (host) => {
   await host.start({ ETCD_DATA_DIR: `${host.path("data")}2` });
   const pids = `quorate_pids ${host.process} etcd.service ${host.path("data")}`;
   assert.deepEqual([(await run(host, pids)).out, (await run(host, pids)).code], ["", 0]);
@@ -26,8 +26,7 @@ Deno.test("quorate_pids names a process that works on the data directory, and no
   assert.equal((await run(host, pids)).out, `${own}\n`);
 });
 
-Deno.test("quorate_pids names a process that the unit runs", async () => {
-  await using host = new Host();
+onHost.test("quorate_pids names a process that the unit runs", async (host) => {
   const pid = await host.start();
   const cgroup = Deno.readTextFileSync(`/proc/${pid}/cgroup`).split("\n")[0]?.split(":").slice(2).join(":") ??
     "";
@@ -37,8 +36,7 @@ Deno.test("quorate_pids names a process that the unit runs", async () => {
   assert.equal((await run(host, `quorate_pids ${host.process} etcd.service /nowhere`)).out, "");
 });
 
-Deno.test("quorate_set_aside renames the data beside itself and leaves an empty directory", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_aside renames the data beside itself and leaves an empty directory", async (host) => {
   host.write("data/ids", "c1 a1\n");
   Deno.chmodSync(host.path("data"), 0o710);
   for (let i = 0; i < 2; i++) assert.equal((await setAside(host, "a1")).code, 0);
@@ -49,23 +47,20 @@ Deno.test("quorate_set_aside renames the data beside itself and leaves an empty 
   assert.equal(host.read(`${aside}/ids`), "c1 a1\n");
 });
 
-Deno.test("quorate_set_aside names data of a member whose id is a name so that it can be read back", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_aside names data of a member whose id is a name so that it can be read back", async (host) => {
   host.write("data/ids", "c1 mon-1.a\n");
   assert.equal((await setAside(host, "mon-1.a")).code, 0);
   assert.match(host.list(".").join("\n"), /^data\.quorate-\d{8}T\d{6}Z-c1-mon1a$/m);
 });
 
-Deno.test("quorate_set_aside touches no data of another member, and none that it cannot read", async () => {
-  await using host = new Host();
-  for (
-    const [ids, whose, why] of [
-      ["c1 b2\n", "a1", /holds the data of member b2, not of a1\n$/],
-      ["c1 b2\n", "pristine", /holds the data of member b2, not of pristine\n$/],
-      ["c1 b2\n", "''", /holds the data of member b2, not of \n$/],
-      ["broken\n", "a1", /is broken\n$/],
-    ] as const
-  ) {
+onHost.test("quorate_set_aside touches no data of another member, and none that it cannot read", async (host) => {
+  const cases = [
+    ["c1 b2\n", "a1", /holds the data of member b2, not of a1\n$/],
+    ["c1 b2\n", "pristine", /holds the data of member b2, not of pristine\n$/],
+    ["c1 b2\n", "''", /holds the data of member b2, not of \n$/],
+    ["broken\n", "a1", /is broken\n$/],
+  ] as const;
+  for (const [ids, whose, why] of cases) {
     host.write("data/ids", ids);
     const { code, err } = await setAside(host, whose);
     assert.notEqual(code, 0);
@@ -74,15 +69,13 @@ Deno.test("quorate_set_aside touches no data of another member, and none that it
   }
 });
 
-Deno.test("quorate_set_aside takes a package's default where the disk says that it is one", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_aside takes a package's default where the disk says that it is one", async (host) => {
   host.write("data/ids", "c1 a1 pristine\n");
   assert.equal((await setAside(host, "pristine")).code, 0);
   assert.deepEqual(host.list("data"), []);
 });
 
-Deno.test("quorate_set_aside waits for nothing: an active unit or a process that is left stops it", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_aside waits for nothing: an active unit or a process that is left stops it", async (host) => {
   host.write("data/ids", "c1 a1\n");
   host.unit({ ActiveState: "activating" });
   const active = await setAside(host, "a1");
@@ -94,8 +87,7 @@ Deno.test("quorate_set_aside waits for nothing: an active unit or a process that
   assert.deepEqual([active.code === 0, alive.code === 0, host.list("data")], [false, false, ["ids"]]);
 });
 
-Deno.test("quorate_set_aside moves what a mount point holds into a folder inside it", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_aside moves what a mount point holds into a folder inside it", async (host) => {
   host.write("data/ids", "c1 a1\n");
   host.write("data/lost+found/x", "");
   host.program("mountpoint", "exit 0\n");
@@ -106,8 +98,7 @@ Deno.test("quorate_set_aside moves what a mount point holds into a folder inside
   assert.equal(host.read(`data/${aside}/ids`), "c1 a1\n");
 });
 
-Deno.test("quorate_set_aside finishes what a crash between its two renames left", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_aside finishes what a crash between its two renames left", async (host) => {
   Deno.renameSync(host.path("data"), host.path("data.quorate-new"));
   assert.equal((await setAside(host, "a1")).code, 0);
   assert.deepEqual(host.list("data"), []);
@@ -121,8 +112,7 @@ const aside = (host: Host, time: string, name = "c1-a1", sub = "data.quorate-") 
 const prune = (host: Host, ...paths: string[]) =>
   run(host, `quorate_prune ${host.path("data")} ${host.process} ${paths.join(" ")}`);
 
-Deno.test("quorate_prune deletes older data of a cluster, twice alike, and never the newest", async () => {
-  await using host = new Host();
+onHost.test("quorate_prune deletes older data of a cluster, twice alike, and never the newest", async (host) => {
   const [first, second, inside, other] = [
     aside(host, "0101T000000"),
     aside(host, "0201T235959", "c1-b2"),
@@ -144,14 +134,12 @@ Deno.test("quorate_prune deletes older data of a cluster, twice alike, and never
   assert.deepEqual(left, ["data.quorate-20260301T000000Z-c2-a1", ".quorate-20260301T000000Z-c1-a1"]);
 });
 
-Deno.test("quorate_prune deletes nothing that was not set aside of the directory, and nothing in use", async () => {
-  await using host = new Host();
+onHost.test("quorate_prune deletes nothing that was not set aside of the directory, and nothing in use", async (host) => {
   const old = aside(host, "0101T000000");
   const newer = aside(host, "0201T000000");
   host.write("data/member/x", "");
-  for (
-    const wrong of [host.path("data"), host.path("etc"), `${old}/member`, `${old}/../etc`, `${newer}/..`]
-  ) {
+  const others = [host.path("data"), host.path("etc"), `${old}/member`, `${old}/../etc`, `${newer}/..`];
+  for (const wrong of others) {
     assert.match((await prune(host, wrong)).err, /was not set aside of/, wrong);
   }
   const pid = await host.start({ ETCD_DATA_DIR: old });
@@ -160,8 +148,7 @@ Deno.test("quorate_prune deletes nothing that was not set aside of the directory
   assert.ok(Deno.statSync(old).isDirectory);
 });
 
-Deno.test("quorate_fence keeps the unit from starting, stops it, and marks the node, twice alike", async () => {
-  await using host = new Host();
+onHost.test("quorate_fence keeps the unit from starting, stops it, and marks the node, twice alike", async (host) => {
   host.unit({ ActiveState: "active" });
   for (let i = 0; i < 2; i++) {
     const { code, err } = await fence(host, "pristine=a1");
@@ -177,18 +164,19 @@ Deno.test("quorate_fence keeps the unit from starting, stops it, and marks the n
   ]);
 });
 
-Deno.test("quorate_fence remembers data as pristine only once nobody can write to it", async () => {
-  await using host = new Host();
+onHost.test("quorate_fence remembers data as pristine only once nobody can write to it", async (host) => {
   host.unit({ ActiveState: "active" });
   host.write("stopping", `cp ${host.path("state/metadata/fenced")} ${host.path("then")}\n`);
   const fenced = "quorate=1\nunit=etcd.service\ndecider=n1\n";
   // Once the fence holds, another one that is broken off forgets nothing.
   for (const before of [fenced, `${fenced}pristine=a1\n`]) {
     assert.equal((await fence(host, "decider=n1 pristine=a1")).code, 0);
-    assert.deepEqual([host.read("then"), host.read("state/metadata/fenced")], [
-      before,
-      `${fenced}pristine=a1\n`,
-    ]);
+    assert.equal(host.read("then"), before);
+    assert.equal(
+      host.read("state/metadata/fenced"),
+      `${fenced}pristine=a1
+`,
+    );
   }
   // What runs inside a fence may be written to.
   host.unit({ ActiveState: "active" });
@@ -196,8 +184,7 @@ Deno.test("quorate_fence remembers data as pristine only once nobody can write t
   assert.equal(host.read("then"), fenced);
 });
 
-Deno.test("quorate_fence bars a unit by its own name, and never deletes an alias, as systemd would", async () => {
-  await using host = new Host();
+onHost.test("quorate_fence bars a unit by its own name, and never deletes an alias, as systemd would", async (host) => {
   host.unit({ Id: "own.service", ActiveState: "active" });
   Deno.symlinkSync("/lib/systemd/system/own.service", host.path("units/etcd.service"));
   host.write("units/multi-user.target.wants/own.service", "");
@@ -216,8 +203,7 @@ Deno.test("quorate_fence bars a unit by its own name, and never deletes an alias
   assert.deepEqual(host.list("units"), ["etcd.service"]);
 });
 
-Deno.test("quorate_disable disables a unit by its alias, too", async () => {
-  await using host = new Host();
+onHost.test("quorate_disable disables a unit by its alias, too", async (host) => {
   host.unit({ Id: "own.service" });
   Deno.symlinkSync("/lib/systemd/system/own.service", host.path("units/etcd.service"));
   host.onSystemctl({ "is-enabled": "exec echo alias" });
@@ -226,31 +212,29 @@ Deno.test("quorate_disable disables a unit by its alias, too", async () => {
   assert.deepEqual(host.list("units/multi-user.target.wants"), []);
 });
 
-Deno.test("quorate_latch takes a fence away that has not stopped the unit, and none that holds", async () => {
-  await using host = new Host();
+onHost.test("quorate_latch takes a fence away that has not stopped the unit, and none that holds", async (host) => {
   host.write("data/ids", "c1 a1\n");
   await fence(host);
   const latch = () => run(host, `quorate_latch metadata ${host.path("data")} a1 disk_id memberId=a1`);
   assert.equal((await latch()).code, 0);
-  assert.deepEqual([host.list("units"), host.list("state/metadata")], [["etcd.service.d"], [
-    "fenced",
-    "latch",
-  ]]);
+  assert.deepEqual(host.list("units"), ["etcd.service.d"]);
+  assert.deepEqual(host.list("state/metadata"), ["fenced", "latch"]);
   host.unit({ ActiveState: "active" });
   assert.equal((await latch()).code, 0);
   assert.deepEqual([host.list("units"), host.list("state/metadata")], [[], ["latch"]]);
-  assert.ok(host.calls().includes("enable -q --no-reload -- etcd.service"), "or it would not start at boot");
+  assert.ok(
+    host.calls().includes("enable -q --no-reload -- etcd.service"),
+    "or it would not start at boot",
+  );
 });
 
-Deno.test("quorate_fence has systemd read its files again only where it does not know the fence", async () => {
-  await using host = new Host();
+onHost.test("quorate_fence has systemd read its files again only where it does not know the fence", async (host) => {
   host.unit({ ActiveState: "active", DropInPaths: host.path(drop) });
   assert.equal((await fence(host)).code, 0);
   assert.ok(!host.calls().includes("daemon-reload"));
 });
 
-Deno.test("quorate_unfence takes the fence away, twice alike, and starts nothing", async () => {
-  await using host = new Host();
+onHost.test("quorate_unfence takes the fence away, twice alike, and starts nothing", async (host) => {
   await fence(host);
   for (let i = 0; i < 2; i++) {
     assert.equal((await run(host, "quorate_unfence etcd.service metadata")).code, 0);
@@ -259,8 +243,7 @@ Deno.test("quorate_unfence takes the fence away, twice alike, and starts nothing
   assert.ok(!host.calls().some((c) => /start|enable/.test(c.replace("disable", ""))));
 });
 
-Deno.test("quorate_fence is no success while a process is left that it may not kill", async () => {
-  await using host = new Host();
+onHost.test("quorate_fence is no success while a process is left that it may not kill", async (host) => {
   host.program("sleep", "exit 0\n");
   const pid = await host.start({ ETCD_DATA_DIR: host.path("data") });
   const { code, err } = await fence(host);
@@ -270,8 +253,7 @@ Deno.test("quorate_fence is no success while a process is left that it may not k
   assert.ok(host.list("state/metadata").includes("fenced"));
 });
 
-Deno.test("quorate_fence sends SIGKILL when a stop fails", async () => {
-  await using host = new Host();
+onHost.test("quorate_fence sends SIGKILL when a stop fails", async (host) => {
   host.unit({ ActiveState: "active" });
   host.write("stopping", "exit 1\n");
   host.program("sleep", `sed -i s/=active/=failed/ ${host.path("unit")}\n`);

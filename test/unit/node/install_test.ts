@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "./host.ts";
+import { onHost } from "./on_host.ts";
 
 /** As systemd runs a unit of `Type=oneshot`; `RefuseManualStop` is what the drop-in says. */
 const systemctl = {
@@ -70,8 +71,7 @@ Deno.test("packages go to the package manager that they are for", () =>
     assert.match((await install(host.path("none"))).err, /there is no package in/);
   }));
 
-Deno.test("a node without room for another version says so before anything is installed", async () => {
-  await using host = new Host();
+onHost.test("a node without room for another version says so before anything is installed", async (host) => {
   const room = async (blocks: number) => {
     host.program("stat", `echo ${blocks} 4096\n`);
     const command = `quorate_room n1 ${host.path("bin")}`;

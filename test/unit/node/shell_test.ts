@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { nodeShell, shellFor } from "../../../src/node/shell.ts";
-import { Host } from "./host.ts";
+import type { Host } from "./host.ts";
+import { onHost } from "./on_host.ts";
 
 const run = (host: Host, command: string) => host.sh(`${shellFor(command, "")}\n${command}\n`);
 
@@ -33,8 +34,7 @@ Deno.test("every function of the node's shell is found by its name", () => {
   }
 });
 
-Deno.test("quorate_write makes a file, and leaves it alone when it says the same", async () => {
-  await using host = new Host();
+onHost.test("quorate_write makes a file, and leaves it alone when it says the same", async (host) => {
   const write = `printf 'a\\377b\\n' | quorate_write ${host.path("etc/x")} 640`;
   assert.equal((await run(host, write)).code, 0);
   assert.deepEqual(Deno.readFileSync(host.path("etc/x")), new Uint8Array([97, 255, 98, 10]));
@@ -45,8 +45,7 @@ Deno.test("quorate_write makes a file, and leaves it alone when it says the same
   assert.deepEqual(host.list("etc"), ["x"]);
 });
 
-Deno.test("quorate_write keeps the mode, follows a link, and keeps the former file beside it", async () => {
-  await using host = new Host();
+onHost.test("quorate_write keeps the mode, follows a link, and keeps the former file beside it", async (host) => {
   host.write("etc/real", "old\n");
   Deno.chmodSync(host.path("etc/real"), 0o604);
   Deno.symlinkSync(host.path("etc/real"), host.path("link"));
@@ -58,8 +57,7 @@ Deno.test("quorate_write keeps the mode, follows a link, and keeps the former fi
   assert.equal(host.read(`etc/${former}`), "old\n");
 });
 
-Deno.test("quorate_write says in one line that it cannot, and leaves the file as it was", async () => {
-  await using host = new Host();
+onHost.test("quorate_write says in one line that it cannot, and leaves the file as it was", async (host) => {
   host.write("etc/x", "old\n");
   host.program("mv", "echo mv: no way: No space left on device >&2; exit 1\n");
   const { code, err } = await run(host, `echo new | quorate_write ${host.path("etc/x")} 600`);
@@ -71,8 +69,7 @@ Deno.test("quorate_write says in one line that it cannot, and leaves the file as
 
 const setKeys = (host: Host, keys: string) => run(host, `quorate_set_keys ${host.path("etc/env")} ${keys}`);
 
-Deno.test("quorate_set_keys changes its keys in place and keeps every other line byte for byte", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_keys changes its keys in place and keeps every other line byte for byte", async (host) => {
   const others = [
     "# ETCD_NAME=comment",
     "",
@@ -90,8 +87,7 @@ Deno.test("quorate_set_keys changes its keys in place and keeps every other line
   assert.deepEqual(Deno.readFileSync(host.path("etc/env")), file("ETCD_NAME=n1"));
 });
 
-Deno.test("quorate_set_keys writes nothing where nothing differs, however it is quoted", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_keys writes nothing where nothing differs, however it is quoted", async (host) => {
   const text = `A="x"\nB='y z'\n  C=w  \nD=http://a:1,http://b:2`;
   host.write("etc/env", text);
   const ino = Deno.statSync(host.path("etc/env")).ino;
@@ -101,27 +97,23 @@ Deno.test("quorate_set_keys writes nothing where nothing differs, however it is 
   assert.deepEqual(host.list("etc"), ["env"]);
 });
 
-Deno.test("quorate_set_keys adds what is missing, also after a last line without an end", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_keys adds what is missing, also after a last line without an end", async (host) => {
   host.write("etc/env", "A=1\nB=2");
   assert.equal((await setKeys(host, "C=3 B=4 D=5")).code, 0);
   assert.equal(host.read("etc/env"), "A=1\nB=4\nC=3\nD=5\n");
 });
 
-Deno.test("quorate_set_keys makes a file that is not there", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_keys makes a file that is not there", async (host) => {
   assert.equal((await setKeys(host, "A=1")).code, 0);
   assert.equal(host.read("etc/env"), "A=1\n");
 });
 
-Deno.test("quorate_set_keys quotes a value so that systemd reads it back", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_keys quotes a value so that systemd reads it back", async (host) => {
   assert.equal((await setKeys(host, `'A=a b"c$d\\e\`f' 'B=-x --y'`)).code, 0);
   assert.equal(host.read("etc/env"), 'A="a b\\"c\\$d\\\\e\\`f"\nB="-x --y"\n');
 });
 
-Deno.test("quorate_set_keys leaves a continued value of another key alone, and refuses one of its own", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_keys leaves a continued value of another key alone, and refuses one of its own", async (host) => {
   host.write("etc/env", "X=a \\\nA=not a key\nA=1\n");
   assert.equal((await setKeys(host, "A=2")).code, 0);
   assert.equal(host.read("etc/env"), "X=a \\\nA=not a key\nA=2\n");
@@ -132,8 +124,7 @@ Deno.test("quorate_set_keys leaves a continued value of another key alone, and r
   assert.equal(host.read("etc/env"), "A=a \\\nb\n");
 });
 
-Deno.test("quorate_set_keys refuses what it could not write back unharmed", async () => {
-  await using host = new Host();
+onHost.test("quorate_set_keys refuses what it could not write back unharmed", async (host) => {
   host.write("etc/env", "A=1\0\n");
   assert.notEqual((await setKeys(host, "A=2")).code, 0);
   assert.equal(host.read("etc/env"), "A=1\0\n");
@@ -142,8 +133,7 @@ Deno.test("quorate_set_keys refuses what it could not write back unharmed", asyn
   assert.equal(host.read("etc/env"), "A=1\n");
 });
 
-Deno.test("quorate_mark writes a mark as it is read, and quorate_unmark takes it away twice", async () => {
-  await using host = new Host();
+onHost.test("quorate_mark writes a mark as it is read, and quorate_unmark takes it away twice", async (host) => {
   assert.equal((await run(host, "quorate_mark metadata intent token=t 'members=n1,n2'")).code, 0);
   assert.equal(host.read("state/metadata/intent"), "quorate=1\ntoken=t\nmembers=n1,n2\n");
   for (let i = 0; i < 2; i++) {
@@ -152,18 +142,15 @@ Deno.test("quorate_mark writes a mark as it is read, and quorate_unmark takes it
   }
 });
 
-Deno.test("quorate_latch writes down the place of the data that it has seen, also when the disk goes right then", async () => {
-  await using host = new Host();
+onHost.test("quorate_latch writes down the place of the data that it has seen, also when the disk goes right then", async (host) => {
   host.write("data/x", new Uint8Array());
   const fsId = (await run(host, `stat -f -c %i ${host.root}`)).out;
   host.write("by-uuid/u-0", "");
   await host.mount("/srv/my\\040disk", host.path("by-uuid/u-0"));
   // On another file system than the data, as what a disk that is gone leaves behind.
   const goes = `goes() { echo c1 m1; rm -r "$1" && ln -s /dev/shm "$1"; }`;
-  const { code, err } = await run(
-    host,
-    `${goes}; quorate_latch metadata "${host.root}/data" m1 goes memberId=m1`,
-  );
+  const latch = `${goes}; quorate_latch metadata "${host.root}/data" m1 goes memberId=m1`;
+  const { code, err } = await run(host, latch);
   assert.equal(code, 0, err);
   assert.notEqual((await run(host, "stat -f -c %i /dev/shm")).out, fsId);
   assert.equal(
@@ -171,19 +158,19 @@ Deno.test("quorate_latch writes down the place of the data that it has seen, als
     "quorate=1\nmount=/ /srv/my\\040disk\nfsUuid=u-0\n" +
       `dataPath=${Deno.realPathSync(host.root)}/data\nfsId=${fsId}memberId=m1\n`,
   );
-  const other = await run(host, `goes() { echo c1 m2; }; quorate_latch metadata "${host.root}/data" m1 goes`);
+  const other = await run(
+    host,
+    `goes() { echo c1 m2; }; quorate_latch metadata "${host.root}/data" m1 goes`,
+  );
   assert.equal(other.code, 1);
   assert.match(other.err, /holds the data of member m2/);
-  const bare = await run(
-    host,
-    `goes() { echo c1 m1 blank; }; quorate_latch metadata "${host.root}/data" m1 goes`,
-  );
+  const onBlank = `goes() { echo c1 m1 blank; }; quorate_latch metadata "${host.root}/data" m1 goes`;
+  const bare = await run(host, onBlank);
   assert.equal(bare.code, 1);
   assert.match(bare.err, /holds nothing: is a disk not mounted/);
 });
 
-Deno.test("quorate_mark_place writes down where a directory will be that is not there yet", async () => {
-  await using host = new Host();
+onHost.test("quorate_mark_place writes down where a directory will be that is not there yet", async (host) => {
   await host.mount("/");
   const { code, err } = await run(host, `quorate_mark_place metadata started "${host.root}/data/a b/c"`);
   assert.equal(code, 0, err);
@@ -194,8 +181,7 @@ Deno.test("quorate_mark_place writes down where a directory will be that is not 
   );
 });
 
-Deno.test("quorate_forget takes away the marks of the cluster that it was told, once nothing runs, and no others", async () => {
-  await using host = new Host();
+onHost.test("quorate_forget takes away the marks of the cluster that it was told, once nothing runs, and no others", async (host) => {
   const forget = (cluster: string) =>
     run(host, `quorate_forget metadata ${cluster} etcd.service ${host.process} ${host.path("data")}`);
   const marks = ["fenced", "latch", "started"];
@@ -212,8 +198,7 @@ Deno.test("quorate_forget takes away the marks of the cluster that it was told, 
   }
 });
 
-Deno.test("the UUID of a disk is read from itself where there is no udev", async () => {
-  await using host = new Host();
+onHost.test("the UUID of a disk is read from itself where there is no udev", async (host) => {
   host.program("blkid", `[ "$*" = "-p -s UUID -o value -- /dev/sdb1" ] && echo u-1\n`);
   const uuid = async (source: string) =>
     (await run(host, `quorate_uuid ${source}; echo "$quorate_uuid"`)).out;
@@ -233,8 +218,7 @@ const uutils = (host: Host) => {
   Deno.symlinkSync("coreutils", host.path("bin/sync"));
 };
 
-Deno.test("uutils' sync is asked for one file, and for one file system where that is a folder", async () => {
-  await using host = new Host();
+onHost.test("uutils' sync is asked for one file, and for one file system where that is a folder", async (host) => {
   uutils(host);
   assert.equal((await run(host, "quorate_mark metadata intent token=t")).code, 0);
   const state = host.path("state");
@@ -246,24 +230,20 @@ Deno.test("uutils' sync is asked for one file, and for one file system where tha
   ]);
 });
 
-Deno.test("GNU's sync and timeout are taken where Ubuntu keeps them beside those of uutils", async () => {
-  await using host = new Host();
+onHost.test("GNU's sync and timeout are taken where Ubuntu keeps them beside those of uutils", async (host) => {
   uutils(host);
   host.program("timeout", "exit 9\n");
   for (const name of ["sync", "timeout"]) {
     host.program(`gnu${name}`, `echo "${name} $*" >>${host.path("gnu")}\n`);
   }
-  const { code } = await run(
-    host,
-    "quorate_sync /a /b; timeout 3 true && (quorate_exec_timeout -k 1 2 true)",
-  );
+  const command = "quorate_sync /a /b; timeout 3 true && (quorate_exec_timeout -k 1 2 true)";
+  const { code } = await run(host, command);
   assert.equal(code, 0);
   assert.equal(host.read("gnu"), "sync -- /a /b\ntimeout 3 true\ntimeout -k 1 2 true\n");
   assert.ok(!host.list("").includes("synced"));
 });
 
-Deno.test("quorate_sha256 prints the same hash with OpenSSL, and where OpenSSL fails halfway", async () => {
-  await using host = new Host();
+onHost.test("quorate_sha256 prints the same hash with OpenSSL, and where OpenSSL fails halfway", async (host) => {
   host.write("file", "abc");
   const hash = /^ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad /;
   const command = `quorate_sha256 ${host.path("file")}`;

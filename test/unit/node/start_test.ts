@@ -163,14 +163,13 @@ Deno.test("a member with its own data is left to its unit when its start has fai
 });
 
 Deno.test("a run that asks again starts nothing that has ended meanwhile", async () => {
-  for (
-    const state of [
-      { ActiveState: "failed" },
-      { ActiveState: "inactive" },
-      { SubState: "auto-restart" },
-      { NRestarts: "1" },
-    ]
-  ) {
+  const ended = [
+    { ActiveState: "failed" },
+    { ActiveState: "inactive" },
+    { SubState: "auto-restart" },
+    { NRestarts: "1" },
+  ];
+  for (const state of ended) {
     await using host = starting("exit 0", state);
     assert.equal((await call(host, AGAIN)).code, 1, JSON.stringify(state));
     assert.deepEqual(changes(host), ["stop -- x.service"], JSON.stringify(state));
@@ -207,12 +206,11 @@ Deno.test("a restart leaves a unit alone that a person has stopped and disabled 
   const { code, err } = await call(held, FIRST, "quorate_restart x.service");
   assert.deepEqual([code, err], [1, "x.service is stopped and disabled: an operator disabled it\n"]);
   assert.deepEqual(changes(held), []);
-  for (
-    const state of [
-      { ActiveState: "active", UnitFileState: "disabled" },
-      { ActiveState: "inactive", UnitFileState: "enabled" },
-    ]
-  ) {
+  const notHeld = [
+    { ActiveState: "active", UnitFileState: "disabled" },
+    { ActiveState: "inactive", UnitFileState: "enabled" },
+  ];
+  for (const state of notHeld) {
     await using host = starting("exit 0", state);
     await call(host, FIRST, "quorate_restart x.service");
     assert.deepEqual(changes(host), ["restart -- x.service"], JSON.stringify(state));
@@ -233,14 +231,13 @@ Deno.test("whoever waits hears of a start in time to end it when joinTimeout is 
 });
 
 Deno.test("a first start that goes on, or has failed later, is seen by the next look; one that never began fails with systemd's reason", async () => {
-  for (
-    const [start, ActiveState, code] of [
-      ["exit 0", "active", 0],
-      ["exit 124", "activating", 0],
-      ["exit 1", "failed", 0],
-      ["echo Unit x.service is masked. >&2; exit 1", "inactive", 1],
-    ] as const
-  ) {
+  const cases = [
+    ["exit 0", "active", 0],
+    ["exit 124", "activating", 0],
+    ["exit 1", "failed", 0],
+    ["echo Unit x.service is masked. >&2; exit 1", "inactive", 1],
+  ] as const;
+  for (const [start, ActiveState, code] of cases) {
     await using host = starting(start, { ActiveState });
     host.write("state/kv/intent", "");
     const command = `quorate_start_new kv x.service ${host.path("data")} no_data ${host.process} 5`;

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "./host.ts";
+import { onHost } from "./on_host.ts";
 
 const disk = `disk_id() {
 	[ -e "$1/member/ids" ] || return 1
@@ -27,8 +28,7 @@ const isDone = (host: Host): void => {
   assert.deepEqual(host.list(".").filter((n) => n.endsWith("-next")), []);
 };
 
-Deno.test("the latch is written, the old data goes aside, the new one comes in its place; twice is once", async () => {
-  await using host = new Host();
+onHost.test("the latch is written, the old data goes aside, the new one comes in its place; twice is once", async (host) => {
   host.write("data/member/ids", "c1 a1\n");
   ready(host);
   host.write("state/metadata/started", "quorate=1\n");
@@ -56,16 +56,14 @@ Deno.test("killed before any of its moves, the same again goes on", async () => 
   }
 });
 
-Deno.test("on an empty host nothing is set aside, and nothing is given up", async () => {
-  await using host = new Host();
+onHost.test("on an empty host nothing is set aside, and nothing is given up", async (host) => {
   ready(host);
   assert.equal((await succeed(host, "none", "")).code, 0);
   assert.match(latch(host), /\nvoters=n1\n$/);
   assert.equal(asideOf(host), undefined);
 });
 
-Deno.test("another's data stays, so does what runs, and without data that is ready nothing is touched", async () => {
-  await using host = new Host();
+onHost.test("another's data stays, so does what runs, and without data that is ready nothing is touched", async (host) => {
   host.write("data/member/ids", "c1 a1\n");
   assert.match((await succeed(host)).err, /no data is ready/);
   ready(host);

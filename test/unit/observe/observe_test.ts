@@ -20,19 +20,16 @@ import {
   view,
 } from "../core_samples.ts";
 
+type Nodes = Readonly<Record<string, Partial<NodeFacts>>>;
 const all = "n1 n2 n3 n4";
 const t = target("n1 n2 n3", all);
 const reader: Reader = {
   name: "kv",
   claims: (m, n) => m.peerUrls.includes(`http://${n.address}:2380`),
-  caughtUp: (
-    l,
-    leader,
-  ) => (l.index === undefined || leader.index === undefined
-    ? "unknown"
-    : l.index === leader.index
-    ? "yes"
-    : "no"),
+  caughtUp: (l, leader) => {
+    if (l.index === undefined || leader.index === undefined) return "unknown";
+    return l.index === leader.index ? "yes" : "no";
+  },
 };
 const list = [recorded("a1", "n1"), recorded("a2", "n2"), recorded("a3", "n3")];
 const serves = (id: string, over: Partial<ServiceView> = {}): Partial<NodeFacts> => ({
@@ -41,7 +38,7 @@ const serves = (id: string, over: Partial<ServiceView> = {}): Partial<NodeFacts>
   data: { state: "present", identity: { clusterId, memberId: id }, place },
 });
 const seeing = (
-  nodes: Readonly<Record<string, Partial<NodeFacts>>>,
+  nodes: Nodes,
   peers: Readonly<Record<string, Tri>> = {},
 ): Observation => {
   const facts = cluster(t, "", { nodes }).nodes;
@@ -90,16 +87,14 @@ Deno.test("without a quorum the list of the member that got furthest is evidence
 Deno.test("S2: lists that differ, S3: two clusters, a contradiction on a node, and foreign data are conflicts", () => {
   const stray = { clusterId: "ffff", memberId: "b1" };
   const learner: RecordedMember = recorded("a4", "n4", { role: "learner" });
-  const conflicts = (nodes: Readonly<Record<string, Partial<NodeFacts>>>) => rulesOf(seeing(nodes).conflicts);
+  const conflicts = (nodes: Nodes) => rulesOf(seeing(nodes).conflicts);
   const both = { n1: serves("a1"), n2: serves("a2") };
   assert.deepEqual(conflicts(both), []);
-  assert.deepEqual(conflicts({ n1: serves("a1"), n2: serves("a2", { members: [...list, learner] }) }), [
-    "S2",
-  ]);
+  const longer = serves("a2", { members: [...list, learner] });
+  assert.deepEqual(conflicts({ ...both, n2: longer }), ["S2"]);
   assert.deepEqual(conflicts({ ...both, n4: holds(stray) }), ["S3"]);
-  assert.deepEqual(conflicts({ ...both, n3: { ...serves("a3"), ...holds({ clusterId, memberId: "a2" }) } }), [
-    "S3",
-  ]);
+  const torn = { ...serves("a3"), ...holds({ clusterId, memberId: "a2" }) };
+  assert.deepEqual(conflicts({ ...both, n3: torn }), ["S3"]);
   const alone = view("b1", { identity: stray, members: [recorded("b1", "n4")] });
   assert.ok(conflicts({ ...both, n4: { process: "yes", view: alone } }).includes("S3"));
 });
@@ -128,44 +123,34 @@ Deno.test("a learner is in sync only as seen beside its leader in the same obser
   const members = [...list, recorded("a4", "n4", { role: "learner" })];
   const learner = (index: bigint | undefined) =>
     serves("a4", { members: undefined, linearizable: "no", role: "learner", index });
-  const caughtUp = (nodes: Readonly<Record<string, Partial<NodeFacts>>>) =>
-    seeing(nodes).members.find((m) => m.id === "a4")?.caughtUp;
+  const caughtUp = (nodes: Nodes) => seeing(nodes).members.find((m) => m.id === "a4")?.caughtUp;
   const n2 = serves("a2", { members });
   assert.equal(caughtUp({ n1: serves("a1", { members }), n2, n4: learner(100n) }), "yes");
   assert.equal(caughtUp({ n1: serves("a1", { members }), n2, n4: learner(5n) }), "no");
   assert.equal(caughtUp({ n1: serves("a1", { members }), n2, n4: learner(undefined) }), "unknown");
   assert.equal(caughtUp({ n1: unreachable, n2, n4: learner(100n) }), "unknown", "the leader was not seen");
   const n3 = serves("a3", { members });
-  assert.equal(
-    caughtUp({ n1: unreachable, n2, n3, n4: learner(100n) }),
-    "yes",
-    "every majority has n2 or n3",
-  );
+  const besideTwo = caughtUp({ n1: unreachable, n2, n3, n4: learner(100n) });
+  assert.equal(besideTwo, "yes", "every majority has n2 or n3");
   assert.equal(caughtUp({ n1: unreachable, n2, n3, n4: learner(5n) }), "no");
   assert.equal(caughtUp({ n1: serves("a1", { members }), n2, n4: unreachable }), "unknown");
 });
 
-const traces:
-  readonly (readonly [string, Readonly<Record<string, Partial<NodeFacts>>>, Observation["state"]])[] = [
-    ["nothing anywhere", {}, "never-formed"],
-    ["an unreachable host and nothing else", { n4: unreachable }, "unknown"],
-    [
-      "data that cannot be judged",
-      { n1: { data: { state: "unknown", identity: "unknown", place } } },
-      "unknown",
-    ],
-    ["a latch that cannot be read", { n1: { latch: "unknown" } }, "unknown"],
-    ["an intent", { n1: { intent: { token: "t", members: ["n1"] } }, n4: unreachable }, "never-formed"],
-    ["a latch", { n1: { ...empty, ...latch({ clusterId, memberId: "a1" }) } }, "lost"],
-    ["a latch beside an intent", {
-      n1: latch({ clusterId, memberId: "a1" }),
-      n2: { intent: { token: "t", members: ["n1"] } },
-    }, "lost"],
-    ["data", { n1: holds({ clusterId, memberId: "a1" }) }, "lost"],
-    ["a process that answers without a quorum", {
-      n1: { process: "yes", view: view("a1", { linearizable: "no" }) },
-    }, "lost"],
-  ];
+const first = { clusterId, memberId: "a1" };
+const intent = { token: "t", members: ["n1"] };
+const unjudged = { state: "unknown", identity: "unknown", place } as const;
+const noQuorum = { process: "yes", view: view("a1", { linearizable: "no" }) } as const;
+const traces: readonly (readonly [string, Nodes, Observation["state"]])[] = [
+  ["nothing anywhere", {}, "never-formed"],
+  ["an unreachable host and nothing else", { n4: unreachable }, "unknown"],
+  ["data that cannot be judged", { n1: { data: unjudged } }, "unknown"],
+  ["a latch that cannot be read", { n1: { latch: "unknown" } }, "unknown"],
+  ["an intent", { n1: { intent }, n4: unreachable }, "never-formed"],
+  ["a latch", { n1: { ...empty, ...latch(first) } }, "lost"],
+  ["a latch beside an intent", { n1: latch(first), n2: { intent } }, "lost"],
+  ["data", { n1: holds(first) }, "lost"],
+  ["a process that answers without a quorum", { n1: noQuorum }, "lost"],
+];
 Deno.test("who serves reads and tells no members has lost nothing: what is not known is not lost", () => {
   const unread = { members: undefined, leaderId: undefined, local: "no" } as const;
   const latched = (id: string, over: Partial<ServiceView>) => ({
@@ -187,10 +172,10 @@ for (const [what, nodes, state] of traces) {
 // ---- which node is which member -------------------------------------------------------------------------------------
 
 const nodesOf = (o: Observation) => o.members.map((m) => m.node);
+const id = { clusterId, memberId: "a3" };
 const serving = { n1: serves("a1"), n2: serves("a2") };
 
 Deno.test("S3: a member is where it runs, else where its data lies, else where its latch is, else where its URL points", () => {
-  const id = { clusterId, memberId: "a3" };
   const elsewhere = list.map((m) => (m.id === "a3" ? { ...m, peerUrls: ["http://etcd-3.example:2380"] } : m));
   const at = (n4: Partial<NodeFacts>, members = elsewhere) =>
     nodesOf(seeing({ n1: serves("a1", { members }), n2: serves("a2", { members }), n4 }))[2];
@@ -207,19 +192,15 @@ Deno.test("S3: ids of another cluster prove nothing here", () => {
 });
 
 Deno.test("S3: one member on two nodes is a conflict that names both", () => {
-  const id = { clusterId, memberId: "a3" };
   const o = seeing({ ...serving, n3: holds(id), n4: holds(id) });
   assert.deepEqual(rulesOf(o.conflicts), ["S3"]);
   assert.deepEqual(o.conflicts[0]?.reason, { kind: "memberTwice", member: "a3", nodes: ["n3", "n4"] });
   // Whoever moved data away first would take it from the only member there.
-  assert.match(
-    o.conflicts[0]?.unblock ?? "",
-    /^if both nodes are the same machine, remove one of them from `nodes:`/,
-  );
+  const advice = o.conflicts[0]?.unblock ?? "";
+  assert.match(advice, /^if both nodes are the same machine, remove one of them from `nodes:`/);
 });
 
 Deno.test("S3: a cloned disk does not make a member of it while the record points at a node that cannot be asked", () => {
-  const id = { clusterId, memberId: "a3" };
   for (const clone of [holds(id), { ...empty, ...latch(id) }]) {
     const o = seeing({ ...serving, n3: unreachable, n4: clone });
     assert.deepEqual(o.conflicts[0]?.reason, { kind: "memberTwice", member: "a3", nodes: ["n4", "n3"] });
@@ -229,19 +210,17 @@ Deno.test("S3: a cloned disk does not make a member of it while the record point
 });
 
 Deno.test("S3: a clone that runs is a conflict, although it does not answer and the member does elsewhere", () => {
-  const id = { clusterId, memberId: "a2" };
-  const copy = holds(id);
-  const common = {
-    ...copy,
-    data: { state: "present", identity: id, place: undefined, common: true },
-  } as const;
-  for (const clone of [copy, { ...common, ...latch(id) }]) {
+  const second = { clusterId, memberId: "a2" };
+  const copy = holds(second);
+  const data = { state: "present", identity: second, place: undefined, common: true } as const;
+  const common = { ...copy, data };
+  for (const clone of [copy, { ...common, ...latch(second) }]) {
     const o = seeing({ ...serving, n4: { ...clone, process: "yes" } });
     assert.deepEqual(o.conflicts[0]?.reason, { kind: "memberTwice", member: "a2", nodes: ["n2", "n4"] });
   }
   const starting = seeing({ ...serving, n4: { ...common, process: "yes" } });
   assert.deepEqual(starting.conflicts, [], "a package's default may have the ids of a first member");
-  const left = seeing({ ...serving, n4: { ...holds(id), process: "no" } });
+  const left = seeing({ ...serving, n4: { ...holds(second), process: "no" } });
   assert.deepEqual(left.conflicts, [], "what a moved disk left behind runs nowhere");
 });
 

@@ -13,7 +13,7 @@ import { changesTimer } from "../../../src/cli/installed_timer.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { plugins } from "../../../src/manager/registry.ts";
 import { hostDown, recovered } from "../alerts/receiver.ts";
-import { inFolder, unreachable } from "../cli/run.ts";
+import { emptyFolder, unreachable, withConfig } from "../cli/run.ts";
 import { fiveMembers, HOSTILE, hostilePage } from "./fleet_samples.ts";
 import { events, host, refusal } from "./samples.ts";
 
@@ -21,6 +21,13 @@ function lastLine(run: readonly Happening[]): string {
   const list = liveList({ verbose: false, unicode: true });
   return events("metadata", run).flatMap((e) => list.onEvent(e, 0)).map(plainText).at(-1) ?? "";
 }
+const refusedBy = (one: typeof refusal): string =>
+  lastLine([{ event: "refused", refusals: [one] }, {
+    event: "runEnded",
+    outcome: "refused",
+    changed: 0,
+    ms: 1,
+  }]);
 
 Deno.test("the last line gives the situation, the margin, the command and the rule", () => {
   assert.equal(
@@ -39,10 +46,7 @@ Deno.test("a recovery that has worked ends as a success, even if a dead host rem
 
 Deno.test("a pause that the config asks for is neither a refusal nor a failure", () => {
   const pause = { rule: "S23", evidence: "", unblock: "", reason: { kind: "paused" } } as const;
-  const line = lastLine([
-    { event: "refused", refusals: [pause] },
-    { event: "runEnded", outcome: "refused", changed: 0, ms: 1 },
-  ]);
+  const line = refusedBy(pause);
   assert.equal(line, "– metadata: changes are paused. Nothing was changed. (S23)");
 });
 
@@ -86,33 +90,28 @@ Deno.test("the status page escapes all text from configs, nodes and the journal"
   assert.ok((html.match(/&#60;script&#62;/g)?.length ?? 0) >= 7);
 });
 
-Deno.test("status prints a page, exits with 0 unless it checks, and a quiet plan prints problems", () =>
-  inFolder(async ({ run, write }) => {
-    await write("quorate.yaml", unreachable);
-    await run("apply");
-    const page = await run("status", "-o", "html");
-    assert.deepEqual([page.code, (await run("status", "--check")).code], [0, 3]);
-    assert.match(page.out, /^<!doctype html>[^]*no host can be reached[^]*Timeline[^]*refused/);
-    assert.match((await run("plan", "-q")).out, /no host can be reached[^]*\nPlan: no changes/);
-  }));
+withConfig.test("status prints a page, exits with 0 unless it checks, and a quiet plan prints problems", async ({ run }) => {
+  await run("apply");
+  const page = await run("status", "-o", "html");
+  assert.deepEqual([page.code, (await run("status", "--check")).code], [0, 3]);
+  assert.match(page.out, /^<!doctype html>[^]*no host can be reached[^]*Timeline[^]*refused/);
+  assert.match((await run("plan", "-q")).out, /no host can be reached[^]*\nPlan: no changes/);
+});
 
-Deno.test("a runbook defines each shell function once", () =>
-  inFolder(async ({ run, write }) => {
-    await write("quorate.yaml", unreachable);
-    const { out } = await run("explain", "replace", "-o", "sh");
-    const names = out.match(/^\w+(?=\(\) [{(]$)/gm) ?? [];
-    assert.ok(names.length > 10);
-    assert.deepEqual(names, [...new Set(names)]);
-  }));
+withConfig.test("a runbook defines each shell function once", async ({ run }) => {
+  const { out } = await run("explain", "replace", "-o", "sh");
+  const names = out.match(/^\w+(?=\(\) [{(]$)/gm) ?? [];
+  assert.ok(names.length > 10);
+  assert.deepEqual(names, [...new Set(names)]);
+});
 
-Deno.test("explain defines Quorate's own terms", () =>
-  inFolder(async ({ run }) => {
-    for (const term of ["latch", "fence", "intent", "set-aside", "margin"]) {
-      const { code, out } = await run("explain", term);
-      assert.deepEqual([code, out.split("\n")[0]], [0, term.replace("-", " ")]);
-    }
-    assert.match((await run("explain", "glossary")).out, /^case\n[^]*\nvoter\n/);
-  }));
+emptyFolder.test("explain defines Quorate's own terms", async ({ run }) => {
+  for (const term of ["latch", "fence", "intent", "set-aside", "margin"]) {
+    const { code, out } = await run("explain", term);
+    assert.deepEqual([code, out.split("\n")[0]], [0, term.replace("-", " ")]);
+  }
+  assert.match((await run("explain", "glossary")).out, /^case\n[^]*\nvoter\n/);
+});
 
 Deno.test("status gives the age of the backups and of their copies", () => {
   const hour = 3_600_000;
@@ -153,16 +152,9 @@ Deno.test("status --check counts a wait as pending, unless a member stays unheal
 });
 
 Deno.test("a node in maintenance is not called masked", () => {
-  const held = {
-    rule: "masked",
-    evidence: "e",
-    unblock: "u",
-    reason: { kind: "inMaintenance", node: "n2" },
-  } as const;
-  const line = lastLine([
-    { event: "refused", refusals: [held] },
-    { event: "runEnded", outcome: "refused", changed: 0, ms: 1 },
-  ]);
+  const reason = { kind: "inMaintenance", node: "n2" } as const;
+  const held = { rule: "masked", evidence: "e", unblock: "u", reason } as const;
+  const line = refusedBy(held);
   assert.match(line, /metadata: n2 is in maintenance\. Nothing was changed\. \(maintenance\)$/);
   assert.equal(refusalBlock([held]).map(plainText)[0], "  maintenance e");
 });

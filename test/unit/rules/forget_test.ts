@@ -50,9 +50,8 @@ Deno.test("whatever runs or answers and is not proven to be another cluster's st
 Deno.test("data of it stops it, and so does what may be", () => {
   assert.deepEqual(rules({ n1: { ...destroyed, ...holds(gone) } }), ["S15"]);
   assert.deepEqual(rules({ n4: { ...blank, ...holds("unknown") } }), ["S15"]);
-  assert.deepEqual(rules({ n1: { ...destroyed, data: { state: "unknown", identity: "unknown", place } } }), [
-    "S3",
-  ]);
+  const data = { state: "unknown", identity: "unknown", place } as const;
+  assert.deepEqual(rules({ n1: { ...destroyed, data } }), ["S3"]);
   assert.deepEqual(rules({ n4: { ...blank, ...holds(other) } }), []);
 });
 

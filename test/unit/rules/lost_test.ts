@@ -38,10 +38,8 @@ function told(
 Deno.test("hosts that are off are to be brought back, and recover is named for when they are gone", () => {
   const last =
     ": the next run does the rest. If that is impossible for good, see `quorate recover kv --dry-run`";
-  assert.equal(
-    told("n1 n2 n3", (v) => ({ n1: stopped("n1", v), n2: unreachable, n3: unreachable })),
-    `bring n2 or n3 back${last}`,
-  );
+  const ofThree = told("n1 n2 n3", (v) => ({ n1: stopped("n1", v), n2: unreachable, n3: unreachable }));
+  assert.equal(ofThree, `bring n2 or n3 back${last}`);
   assert.equal(
     told("n1 n2 n3 n4 n5", (v) => ({
       n1: stopped("n1", v),
@@ -90,15 +88,9 @@ Deno.test("a member that a person has stopped comes back once its unit may run",
 
 Deno.test("while enough members run, the advice is the network first, and recover only as the last resort", () => {
   const nodes = (voters: string) => {
-    const runs: Partial<NodeFacts> = {
-      process: "yes",
-      view: view("a1", { linearizable: "no", local: "no" }),
-    };
-    return {
-      n1: { ...stopped("n1", voters), ...runs },
-      n2: { ...stopped("n2", voters), ...runs },
-      n3: wiped("n3", voters),
-    };
+    const cut = view("a1", { linearizable: "no", local: "no" });
+    const runs = (node: string) => ({ ...stopped(node, voters), process: "yes" as const, view: cut });
+    return { n1: runs("n1"), n2: runs("n2"), n3: wiped("n3", voters) };
   };
   assert.match(
     told("n1 n2 n3", nodes),

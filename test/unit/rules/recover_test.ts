@@ -193,10 +193,7 @@ Deno.test("a typing mistake in the data directory is named, and no disk is said 
   const seen = look(nodes);
   const asked = { gone: ["n2", "n3"] };
   for (const found of [judged({ nodes }), judgeRestore(t, seen, surveyed, asked)]) {
-    assert.match(
-      advice(found),
-      /^if .+correct its dataDir[^,]+$/,
-    );
+    assert.match(advice(found), /^if .+correct its dataDir[^,]+$/);
   }
   // No snapshot is put beside data that is only not found, and hosts that are off are still named.
   const four = target("n1 n2 n3 n4", "n1 n2 n3 n4");
@@ -460,8 +457,5 @@ Deno.test("--gone is not advised for a host on which the service still runs", ()
 Deno.test("a log that is damaged in its middle is named before the confirmation", () => {
   const found = judged({ logs: { n1: { ...at(2n, 9n), gap: "40 later writes cannot be read" } } });
   assert.ok("kind" in found);
-  assert.match(
-    shown(found),
-    /damaged +the log on n1: 40 later writes cannot be read/,
-  );
+  assert.match(shown(found), /damaged +the log on n1: 40 later writes cannot be read/);
 });

@@ -70,15 +70,9 @@ Deno.test("systemd finds nothing wrong with the units, blanks and percent signs 
     for (const { path, text } of units({ ...odd, program: [program] })) {
       await Deno.writeTextFile(`${dir}/${path.split("/").at(-1)}`, text);
     }
-    const { code, stderr } = await new Deno.Command("systemd-analyze", {
-      args: [
-        "verify",
-        "--man=no",
-        "--recursive-errors=one",
-        `${dir}/quorate.timer`,
-        `${dir}/quorate.service`,
-      ],
-    }).output();
+    const files = [`${dir}/quorate.timer`, `${dir}/quorate.service`];
+    const args = ["verify", "--man=no", "--recursive-errors=one", ...files];
+    const { code, stderr } = await new Deno.Command("systemd-analyze", { args }).output();
     assert.deepEqual([code, text(stderr)], [0, ""]);
   }));
 
@@ -106,18 +100,15 @@ Deno.test("a percent sign of a path is not cron's, and a line that cron would cu
 });
 
 /** Runs the command of cron's line in a shell, with a program that tells what it was given. */
-const ran = (dir: string, schedule: Schedule, script: string) =>
-  inTools(dir, schedule, script).then((env) =>
-    new Deno.Command("/bin/sh", { args: ["-c", command(schedule)], clearEnv: true, env }).output()
-  );
-async function inTools(dir: string, schedule: Schedule, script: string) {
+async function ran(dir: string, schedule: Schedule, script: string) {
   const [program = ""] = schedule.program;
   await Deno.writeTextFile(program, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
   await Deno.mkdir(`${dir}/bin`, { recursive: true });
   await Deno.writeTextFile(`${dir}/bin/logger`, `#!/bin/sh\necho "$*" >>'${dir}/log'; cat >>'${dir}/log'\n`, {
     mode: 0o755,
   });
-  return { PATH: `${dir}/bin:/usr/bin:/bin` };
+  const env = { PATH: `${dir}/bin:/usr/bin:/bin` };
+  return new Deno.Command("/bin/sh", { args: ["-c", command(schedule)], clearEnv: true, env }).output();
 }
 const at = (dir: string): Schedule => ({
   ...odd,
@@ -132,10 +123,8 @@ Deno.test("cron's line runs the program with its words whole, silently, and keep
     const { code, stdout, stderr } = await ran(dir, schedule, 'printf "<%s>" "$@"; echo oops >&2; exit 3');
     assert.deepEqual([code, text(stdout), text(stderr)], [0, "", ""]);
     const words = ["apply", "--config", schedule.config, "--state", schedule.state];
-    assert.equal(
-      await Deno.readTextFile(`${dir}/log`),
-      `-t quorate\n${words.map((w) => `<${w}>`).join("")}oops\n`,
-    );
+    const log = await Deno.readTextFile(`${dir}/log`);
+    assert.equal(log, `-t quorate\n${words.map((w) => `<${w}>`).join("")}oops\n`);
     assert.equal(await Deno.readTextFile(lastRun(schedule.state)), "3\n");
     assert.equal(((await Deno.stat(schedule.state)).mode ?? 0) & 0o777, 0o700);
   }));
@@ -183,9 +172,8 @@ Deno.test("what neither can write is refused, and so is a timer on what lies in 
   assert.match(flawOf({ ...usual, config: "/tmp/q.yaml" }, "systemd") ?? "", /temporary folder/);
   assert.equal(flawOf({ ...usual, config: "/tmp/q.yaml" }, "cron"), undefined);
   // What is written there, a unit with a /tmp of its own would lose.
-  for (
-    const lost of [{ writes: ["/srv/backup", "/var/tmp"] }, { writes: ["/tmp"] }, { cache: "/tmp/q" }]
-  ) {
+  const temporary = [{ writes: ["/srv/backup", "/var/tmp"] }, { writes: ["/tmp"] }, { cache: "/tmp/q" }];
+  for (const lost of temporary) {
     assert.match(flawOf({ ...usual, ...lost }, "systemd") ?? "", /temporary folder/, JSON.stringify(lost));
   }
   assert.equal(flawOf({ ...usual, writes: ["/tmpfs/backup", "/srv/tmp"] }, "systemd"), undefined);

@@ -26,11 +26,10 @@ const schedule: Schedule = {
 const timer = [...units(schedule), logrotate(schedule)];
 const cron = [cronFile(schedule)].flatMap((file) => typeof file === "string" ? [] : [file]);
 
+type MachineTest = (machine: Machine, told: string[]) => Promise<void>;
+
 /** A machine in a folder, with a log of what it was told to run. `cron`: what it says of a cron daemon. */
-async function onMachine(
-  test: (machine: Machine, told: string[]) => Promise<void>,
-  daemon = "yes\n",
-): Promise<void> {
+async function onMachine(test: MachineTest, daemon = "yes\n"): Promise<void> {
   const root = await Deno.makeTempDir();
   const told: string[] = [];
   try {
@@ -170,21 +169,16 @@ Deno.test("systemd tells when it runs next, and how the last run ended", async (
 
 Deno.test("of cron's runs the lock's file tells", () =>
   onMachine(async (machine) => {
-    const next = "2026-11-27 08:31:00Z, in 40 s";
-    assert.deepEqual(await runsOf(machine, "cron", schedule, NOW), {
-      next,
-      last: "none yet",
-      stopped: false,
-    });
+    const after = (last: string) => ({ next: "2026-11-27 08:31:00Z, in 40 s", last, stopped: false });
+    assert.deepEqual(await runsOf(machine, "cron", schedule, NOW), after("none yet"));
     const locks = `${machine.root}/var/lib/quorate/locks`;
     await Deno.mkdir(locks, { recursive: true });
     await Deno.writeTextFile(`${locks}/.schedule`, "5\n");
     await Deno.utime(`${locks}/.schedule`, NOW, new Date("2026-11-27T08:30:03Z"));
-    assert.deepEqual(await runsOf(machine, "cron", schedule, NOW), {
-      next,
-      last: "2026-11-27 08:30:03Z, exit code 5",
-      stopped: false,
-    });
+    assert.deepEqual(
+      await runsOf(machine, "cron", schedule, NOW),
+      after("2026-11-27 08:30:03Z, exit code 5"),
+    );
     const late = new Date("2026-11-27T08:33:04Z");
     const old = "2026-11-27 08:30:03Z, exit code 5, more than three intervals ago";
     assert.ok((await runsOf(machine, "cron", schedule, late)).last.startsWith(old));

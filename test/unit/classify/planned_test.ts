@@ -53,14 +53,10 @@ Deno.test("client addresses in each format", () => {
     member("c", [], "learner"),
   ];
   assert.equal(of("kube-apiserver", ...etcd), "--etcd-servers=https://[fd00::1]:2379,https://b:2379");
-  assert.equal(
-    of("patroni", ...etcd),
-    'etcd3:\n  protocol: https\n  hosts:\n    - "[fd00::1]:2379"\n    - "b:2379"',
-  );
-  assert.deepEqual(JSON.parse(of("file_sd", ...etcd)!)[1], {
-    targets: ["b:2379"],
-    labels: { service: "db", node: "b" },
-  });
+  const patroni = of("patroni", ...etcd);
+  assert.equal(patroni, 'etcd3:\n  protocol: https\n  hosts:\n    - "[fd00::1]:2379"\n    - "b:2379"');
+  const second = JSON.parse(of("file_sd", ...etcd)!)[1];
+  assert.deepEqual(second, { targets: ["b:2379"], labels: { service: "db", node: "b" } });
   assert.equal(of("zookeeper", member("a", ["a:2181"]), member("b", ["b:2181"])), "a:2181,b:2181");
   assert.equal(of("mon_host", member("a", ["v2:a:3300", "v1:a:6789"])), "mon_host = [v2:a:3300,v1:a:6789]");
   assert.equal(of("mon_host", ...etcd), undefined);
@@ -81,15 +77,12 @@ Deno.test("zones whose loss ends the quorum are named, now and after the change"
 });
 
 Deno.test("a slow disk is reported from 1,000 writes on", () => {
-  const texts = (...counts: number[]) =>
-    diskLatency({} as never).read({
-      latency: answer(
-        ["0.008", "0.016", "+Inf"].map((le, at) =>
-          `etcd_disk_wal_fsync_duration_seconds_bucket{le="${le}"} ${counts[at]}`
-        )
-          .join("\n"),
-      ),
-    }).map(({ text }) => text);
+  const bucket = (le: string, count?: number) =>
+    `etcd_disk_wal_fsync_duration_seconds_bucket{le="${le}"} ${count}`;
+  const texts = (...counts: number[]) => {
+    const buckets = ["0.008", "0.016", "+Inf"].map((le, at) => bucket(le, counts[at]));
+    return diskLatency({} as never).read({ latency: answer(buckets.join("\n")) }).map(({ text }) => text);
+  };
   assert.match(texts(980, 1000, 1000).join(), /log writes is 12 ms/);
   assert.deepEqual([...texts(995, 1000, 1000), ...texts(1, 10, 10)], []);
 });

@@ -13,12 +13,7 @@ const old = (...names: readonly string[]): Judge["upgrades"] => (_, seen) =>
     return member === undefined || node === undefined ? [] : [{ member, node, from: "1.0", to: "1.1" }];
   });
 
-function judged(
-  desired: string,
-  names: readonly string[],
-  over: Over = {},
-  more: Partial<Input> = {},
-): string {
+function judged(desired: string, names: string[], over: Over = {}, more: Partial<Input> = {}): string {
   const t = { ...target(desired, "n1 n2 n3 n4"), version: "1.1" };
   const seen = cluster(t, "n1 n2 n3", over);
   const upgrades = old(...names) ?? assert.fail();

@@ -33,12 +33,11 @@ emptyFolder.test("init makes the folder that it writes to, or says why it cannot
 });
 
 for (const command of ["validate", "plan", "apply", "status", "explain add"]) {
-  Deno.test(`"quorate ${command}" without a config ends with 78 and says where it looked`, () =>
-    inFolder(async ({ run }) => {
-      const { code, out, err } = await run(...command.split(" "));
-      assert.deepEqual([code, out], [78, ""]);
-      assert.match(err, /no config was found[\s\S]*quorate init/);
-    }));
+  emptyFolder.test(`"quorate ${command}" without a config ends with 78 and says where it looked`, async ({ run }) => {
+    const { code, out, err } = await run(...command.split(" "));
+    assert.deepEqual([code, out], [78, ""]);
+    assert.match(err, /no config was found[\s\S]*quorate init/);
+  });
 }
 
 emptyFolder.test("a broken config ends with 78, and each problem has its place and a frame", async ({ run, write }) => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { runLine } from "../../../src/cli/main.ts";
 import { aroundNobody, piped } from "./around.ts";
-import { emptyFolder, type Folder, type Ran, unreachable } from "./run.ts";
+import { emptyFolder, type Folder, type Ran, unreachable, withConfig } from "./run.ts";
 
 /** A config whose hosts refuse at once. */
 const config = unreachable;
@@ -14,12 +14,9 @@ async function edit(
   answers: readonly (string | null)[],
   ...args: readonly string[]
 ): Promise<Ran & { readonly asked: readonly string[] }> {
-  await write(
-    "editor.sh",
-    `n=$(cat turn 2>/dev/null || echo 0); echo $((n + 1)) >turn\ncd ${dir}\ncase $n in\n${
-      editors.map((text, i) => `${i}) ${text} ;;\n`).join("")
-    }esac\n`,
-  );
+  const turns = editors.map((text, i) => `${i}) ${text} ;;\n`).join("");
+  const count = "n=$(cat turn 2>/dev/null || echo 0); echo $((n + 1)) >turn";
+  await write("editor.sh", `${count}\ncd ${dir}\ncase $n in\n${turns}esac\n`);
   let out = "", err = "";
   const asked: string[] = [];
   const env = { HOME: dir, QUORATE_STATE: `${dir}/state`, VISUAL: `cd ${dir}; sh editor.sh` };
@@ -37,8 +34,7 @@ const copies = (dir: string): readonly string[] =>
   [...Deno.readDirSync(dir)].map((entry) => entry.name).filter((name) => name.startsWith("."));
 const append = (text: string): string => `echo '${text}' >>"$1"`;
 
-emptyFolder.test("edit says so where no person is at a terminal, and changes nothing", async ({ run, write, dir }) => {
-  await write("quorate.yaml", config);
+withConfig.test("edit says so where no person is at a terminal, and changes nothing", async ({ run, dir }) => {
   const { code, err } = await run("edit");
   assert.deepEqual([code, copies(dir)], [64, []]);
   assert.match(err, /edit needs a terminal/);
@@ -65,9 +61,8 @@ emptyFolder.test("an edit is put in place whole after its plan was shown; links 
   assert.deepEqual([copies(dir), copies(`${dir}/real`)], [[], []]);
 });
 
-emptyFolder.test("errors are told with line and column, and the edit goes on or is kept", async (folder) => {
-  const { dir, write } = folder;
-  await write("quorate.yaml", config);
+withConfig.test("errors are told with line and column, and the edit goes on or is kept", async (folder) => {
+  const { dir } = folder;
   const editors = [append("wrong: 1"), 'sed -i /wrong/d "$1"; echo "# right" >>"$1"', append("wrong: 2")];
   const first = await edit(folder, editors, ["", "p"]);
   assert.equal(first.code, 0, first.err);
@@ -85,9 +80,8 @@ emptyFolder.test("errors are told with line and column, and the edit goes on or 
   assert.equal((await folder.run("validate", "-c", ".")).code, 0);
 });
 
-emptyFolder.test("a config that somebody else changed meanwhile is not overwritten", async (folder) => {
-  const { dir, write } = folder;
-  await write("quorate.yaml", config);
+withConfig.test("a config that somebody else changed meanwhile is not overwritten", async (folder) => {
+  const { dir } = folder;
   const { code, err } = await edit(folder, [`${append("# mine")}; echo "# theirs" >>quorate.yaml`], ["p"]);
   assert.equal(code, 1);
   assert.match(err, /quorate\.yaml was changed by somebody else meanwhile; .*your text is kept in /);
@@ -95,9 +89,8 @@ emptyFolder.test("a config that somebody else changed meanwhile is not overwritt
   assert.equal(copies(dir).length, 1);
 });
 
-emptyFolder.test("without an edit, or an editor, nothing is left behind", async (folder) => {
-  const { dir, write } = folder;
-  await write("quorate.yaml", config);
+withConfig.test("without an edit, or an editor, nothing is left behind", async (folder) => {
+  const { dir } = folder;
   const idle = await edit(folder, ["true", "exit 3"], []);
   assert.deepEqual([idle.code, copies(dir)], [0, []]);
   assert.match(idle.err, /nothing was edited/);
@@ -123,9 +116,8 @@ emptyFolder.test("a folder of configs needs a file's name, and the edit is check
   assert.equal((await folder.run("validate", "-c", "conf")).code, 0);
 });
 
-emptyFolder.test("a config or a copy over the size limit is refused, and the config stays", async (folder) => {
-  const { dir, write } = folder;
-  await write("quorate.yaml", config);
+withConfig.test("a config or a copy over the size limit is refused, and the config stays", async (folder) => {
+  const { dir } = folder;
   const grown = await edit(folder, ['truncate -s 1G "$1"'], []);
   assert.equal(await Deno.readTextFile(`${dir}/quorate.yaml`), config);
   await Deno.truncate(`${dir}/quorate.yaml`, 2 ** 30);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { endpointsOf } from "../../../src/manager/leases.ts";
 import { plugins } from "../../../src/manager/registry.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { inFolder } from "./run.ts";
+import { emptyFolder } from "./run.ts";
 
 /** Two services whose nodes nobody answers for; the first one's etcd would listen on port 1, which is closed. */
 const config = (lock: string): string =>
@@ -66,17 +66,16 @@ Deno.test("lock: what is wrong with it is said at its place", () => {
 });
 
 for (const etcd of ["locks", "['http://127.0.0.2:1']"]) {
-  Deno.test(`while the lock's etcd (${etcd}) is silent, its own service is looked at, and no other`, () =>
-    inFolder(async ({ run, write }) => {
-      await write("quorate.yaml", config(`{ etcd: ${etcd} }`));
-      const { code, err } = await run("apply", "-v");
-      assert.equal(code, 3);
-      assert.match(err, /^locks: this service stores the leases and is down/m);
-      assert.match(err, /^locks: observed/m);
-      assert.match(
-        err,
-        /^other: refused by a safety rule\n {2}S20 {4}it is unknown whether another management node is working on other/m,
-      );
-      assert.doesNotMatch(err, /^other: observed/m);
-    }));
+  emptyFolder.test(`while the lock's etcd (${etcd}) is silent, its own service is looked at, and no other`, async ({ run, write }) => {
+    await write("quorate.yaml", config(`{ etcd: ${etcd} }`));
+    const { code, err } = await run("apply", "-v");
+    assert.equal(code, 3);
+    assert.match(err, /^locks: this service stores the leases and is down/m);
+    assert.match(err, /^locks: observed/m);
+    assert.match(
+      err,
+      /^other: refused by a safety rule\n {2}S20 {4}it is unknown whether another management node is working on other/m,
+    );
+    assert.doesNotMatch(err, /^other: observed/m);
+  });
 }

@@ -1,14 +1,11 @@
 /** Which snapshot `quorate restore` takes, before it asks any host. */
 import assert from "node:assert/strict";
+import { gunzipSync } from "node:zlib";
 import { emptyFolder, unreachable } from "./run.ts";
 
 /** A snapshot of a cluster whose only member is on localhost. */
-const own = new Uint8Array(
-  await new Response(
-    new Blob([await Deno.readFile(new URL("../etcd/snapshots/3.5.30-71.gz", import.meta.url))]).stream()
-      .pipeThrough(new DecompressionStream("gzip")),
-  ).arrayBuffer(),
-);
+const packed = await Deno.readFile(new URL("../etcd/snapshots/3.5.30-71.gz", import.meta.url));
+const own = new Uint8Array(gunzipSync(packed));
 
 /** The same from `otherhost`, with the hash that belongs to it. */
 async function another(): Promise<Uint8Array<ArrayBuffer>> {

@@ -1,13 +1,10 @@
 /** `quorate snapshots` on files as they lie in the state directory. */
 import assert from "node:assert/strict";
-import { emptyFolder, type Folder, unreachable } from "./run.ts";
+import { gunzipSync } from "node:zlib";
+import { emptyFolder, type Folder, unreachable, withConfig } from "./run.ts";
 
-const bytes = new Uint8Array(
-  await new Response(
-    new Blob([await Deno.readFile(new URL("../etcd/snapshots/3.5.30-71.gz", import.meta.url))]).stream()
-      .pipeThrough(new DecompressionStream("gzip")),
-  ).arrayBuffer(),
-);
+const packed = await Deno.readFile(new URL("../etcd/snapshots/3.5.30-71.gz", import.meta.url));
+const bytes = new Uint8Array(gunzipSync(packed));
 const name = (day: number, end = "") => `snapshot-2026010${day}T000000000Z.snapshot${end}`;
 
 async function withSnapshots(folder: Folder, config = unreachable): Promise<string> {
@@ -29,17 +26,10 @@ emptyFolder.test("snapshots lists what is kept, the newest first, and names what
   assert.equal(schemaVersion, 1);
   assert.deepEqual([service.name, service.plugin], ["metadata", "etcd"]);
   const [part, torn, whole] = service.snapshots;
-  assert.deepEqual([part.path, part.damage], [
-    `${dir}/${name(3, ".part")}`,
-    "its download is incomplete",
-  ]);
+  assert.deepEqual([part.path, part.damage], [`${dir}/${name(3, ".part")}`, "its download is incomplete"]);
   assert.match(torn.damage, /cut off/);
-  assert.deepEqual([whole.revision, whole.bytes, whole.taken, whole.damage], [
-    "71",
-    bytes.length,
-    "2026-01-01T00:00:00.000Z",
-    undefined,
-  ]);
+  assert.deepEqual([whole.revision, whole.bytes, whole.damage], ["71", bytes.length, undefined]);
+  assert.equal(whole.taken, "2026-01-01T00:00:00.000Z");
   const text = (await folder.run("snapshots")).out;
   assert.match(text, /^metadata \(etcd\): 3 kept\n/);
   assert.match(text, /24\.0 KiB|24 KiB/);
@@ -47,13 +37,9 @@ emptyFolder.test("snapshots lists what is kept, the newest first, and names what
   assert.doesNotMatch(text, /notes\.txt/);
 });
 
-emptyFolder.test("where nothing is kept it says so, and a service that is none is wrong usage", async (folder) => {
-  await folder.write("quorate.yaml", unreachable);
-  assert.deepEqual(await folder.run("snapshots"), {
-    code: 0,
-    out: "metadata (etcd): no snapshot is kept\n",
-    err: "",
-  });
+withConfig.test("where nothing is kept it says so, and a service that is none is wrong usage", async (folder) => {
+  const out = "metadata (etcd): no snapshot is kept\n";
+  assert.deepEqual(await folder.run("snapshots"), { code: 0, out, err: "" });
   assert.equal((await folder.run("snapshots", "other")).code, 64);
 });
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { emptyFolder, inFolder } from "./run.ts";
+import { emptyFolder } from "./run.ts";
 
 const version = /^quorate \d+\.\d+\.\d+ \(Deno \d+\.\d+\.\d+, from source\)\n$/;
 
@@ -14,11 +14,9 @@ Deno.test("the version is answered before anything is asked of the system", asyn
 emptyFolder.test("help goes to stdout, names every command and has examples", async ({ run }) => {
   const { code, out, err } = await run("--help");
   assert.deepEqual([code, err], [0, ""]);
-  for (
-    const name
-      of "plan apply status hosts snapshots recover restore forget edit validate explain simulate journal schedule alert init check types man schema completion"
-        .split(" ")
-  ) {
+  const commands =
+    "plan apply status hosts snapshots recover restore forget edit validate explain simulate journal schedule alert init check types man schema completion";
+  for (const name of commands.split(" ")) {
     assert.match(out, new RegExp(`^ {2}${name} +[A-Z]`, "m"), name);
     const own = await run(name, "--help");
     assert.equal(own.code, 0);
@@ -27,53 +25,51 @@ emptyFolder.test("help goes to stdout, names every command and has examples", as
   }
 });
 
-for (
-  const [typed, said] of [
-    ["paln", /there is no command paln, did you mean `plan`\?/],
-    ["frobnicate", /there is no command frobnicate; see --help/],
-    ["remove n3", /there is no command remove: change `members:` in the config/],
-    ["repair", /there is no command repair: `quorate apply` starts and repairs members/],
-    ["snapshot", /there is no command snapshot: `quorate backup` takes .* `quorate snapshots` lists/],
-    ["-c quorate.yaml", /there is no command after -c; see --help/],
-    ["plan --ouput json", /--ouput.*did you mean --output/],
-    ["plan -o xml", /text\|json\|yaml\|sh/],
-    ["apply -o yaml", /text\|json/],
-    ["validate extra", /Too many arguments/],
-    ["explain", /TOPIC is missing; see --help/],
-    [
-      "explain nothing",
-      /there is no rule, key, case or term named nothing; the cases are bootstrap, restart, add/,
-    ],
-    [
-      "explain joinTimout",
-      /there is no rule, key, case or term named joinTimout, did you mean joinTimeout\?/,
-    ],
-    ["apply --dry-run", /there is no flag --dry-run: `quorate plan` shows what apply would do/],
-    ["status -w", /there is no flag -w: `watch quorate status` repeats it/],
-    ["apply --force", /no flag overrules a safety rule/],
-    ["journal -n 0", /at least 1/],
-    ["schedule", /ACTION is missing; see --help/],
-    ["schedule instal", /install\|show\|remove/],
-    ["schedule install --every soon", /--every cannot be soon; it is a duration such as 30s/],
-    ["schedule install --with anacron", /systemd\|cron/],
-    ["recover", /SERVICE is missing; see --help/],
-    [
-      "recover metadata --gone n2",
-      /this command asks for confirmation on a terminal; without a terminal, add --yes-lose-writes/,
-    ],
-    ["restore metadata", /add --yes-lose-writes/],
-    ["completion tcsh", /bash\|zsh\|fish/],
-    ["plan --config", /Expected input for flag --config/],
-    ["plan --color sometimes", /auto\|always\|never/],
-    ["plan --config=", /--config cannot be "": it must name a file or a folder/],
-    ["plan --state=", /--state cannot be "": it must name a file or a folder/],
-  ] as const
-) {
-  Deno.test(`"quorate ${typed}" is a usage error`, () =>
-    inFolder(async ({ run }) => {
-      const { code, out, err } = await run(...typed.split(" "));
-      assert.deepEqual([code, out], [64, ""]);
-      assert.match(err, said);
-      assert.match(err, /^quorate: [^\n]*\n$/);
-    }));
+const mistakes = [
+  ["paln", /there is no command paln, did you mean `plan`\?/],
+  ["frobnicate", /there is no command frobnicate; see --help/],
+  ["remove n3", /there is no command remove: change `members:` in the config/],
+  ["repair", /there is no command repair: `quorate apply` starts and repairs members/],
+  ["snapshot", /there is no command snapshot: `quorate backup` takes .* `quorate snapshots` lists/],
+  ["-c quorate.yaml", /there is no command after -c; see --help/],
+  ["plan --ouput json", /--ouput.*did you mean --output/],
+  ["plan -o xml", /text\|json\|yaml\|sh/],
+  ["apply -o yaml", /text\|json/],
+  ["validate extra", /Too many arguments/],
+  ["explain", /TOPIC is missing; see --help/],
+  [
+    "explain nothing",
+    /there is no rule, key, case or term named nothing; the cases are bootstrap, restart, add/,
+  ],
+  [
+    "explain joinTimout",
+    /there is no rule, key, case or term named joinTimout, did you mean joinTimeout\?/,
+  ],
+  ["apply --dry-run", /there is no flag --dry-run: `quorate plan` shows what apply would do/],
+  ["status -w", /there is no flag -w: `watch quorate status` repeats it/],
+  ["apply --force", /no flag overrules a safety rule/],
+  ["journal -n 0", /at least 1/],
+  ["schedule", /ACTION is missing; see --help/],
+  ["schedule instal", /install\|show\|remove/],
+  ["schedule install --every soon", /--every cannot be soon; it is a duration such as 30s/],
+  ["schedule install --with anacron", /systemd\|cron/],
+  ["recover", /SERVICE is missing; see --help/],
+  [
+    "recover metadata --gone n2",
+    /this command asks for confirmation on a terminal; without a terminal, add --yes-lose-writes/,
+  ],
+  ["restore metadata", /add --yes-lose-writes/],
+  ["completion tcsh", /bash\|zsh\|fish/],
+  ["plan --config", /Expected input for flag --config/],
+  ["plan --color sometimes", /auto\|always\|never/],
+  ["plan --config=", /--config cannot be "": it must name a file or a folder/],
+  ["plan --state=", /--state cannot be "": it must name a file or a folder/],
+] as const;
+for (const [typed, said] of mistakes) {
+  emptyFolder.test(`"quorate ${typed}" is a usage error`, async ({ run }) => {
+    const { code, out, err } = await run(...typed.split(" "));
+    assert.deepEqual([code, out], [64, ""]);
+    assert.match(err, said);
+    assert.match(err, /^quorate: [^\n]*\n$/);
+  });
 }

@@ -4,28 +4,14 @@ import { answered, missing } from "./host.ts";
 
 const former = "quorate=1\ndataPath=/d\nfsId=f1\nclusterId=c1\nmemberId=a1\nvoters=n1,n2\n";
 const latch = former.replace("\n", "\nmount=/ /d\nfsUuid=u-1\n");
+const fields = { dataPath: "/d", fsId: "f1", clusterId: "c1", memberId: "a1", voters: ["n1", "n2"] };
 
 Deno.test("a latch is read with the place of its data and the voters' nodes", () => {
-  assert.deepEqual(readLatch(answered(latch)), {
-    mount: "/ /d",
-    fsUuid: "u-1",
-    dataPath: "/d",
-    fsId: "f1",
-    clusterId: "c1",
-    memberId: "a1",
-    voters: ["n1", "n2"],
-  });
+  assert.deepEqual(readLatch(answered(latch)), { ...fields, mount: "/ /d", fsUuid: "u-1" });
 });
 
 Deno.test("a latch of 0.1.0 is read, and known for one that does not say what was mounted", () => {
-  assert.deepEqual(readLatch(answered(former)), {
-    dataPath: "/d",
-    fsId: "f1",
-    clusterId: "c1",
-    memberId: "a1",
-    voters: ["n1", "n2"],
-    outdated: true,
-  });
+  assert.deepEqual(readLatch(answered(former)), { ...fields, outdated: true });
 });
 
 Deno.test("a latch names the clusters that were given up for its own", () => {
@@ -35,36 +21,23 @@ Deno.test("a latch names the clusters that were given up for its own", () => {
 });
 
 Deno.test("intent, started and fenced are read", () => {
-  assert.deepEqual(readIntent(answered("quorate=1\ntoken=t\nmembers=n1,n2\n")), {
-    token: "t",
-    members: ["n1", "n2"],
-  });
-  assert.deepEqual(readStarted(answered("quorate=1\ndataPath=/a=b c\nfsId=f\n")), {
-    dataPath: "/a=b c",
-    fsId: "f",
-  });
-  assert.deepEqual(readFence(answered("quorate=1\nunit=u\n")), {
-    unit: "u",
-    pristine: undefined,
-    decider: undefined,
-  });
-  assert.deepEqual(readFence(answered("quorate=1\nunit=u\ndecider=n1\npristine=a1\n")), {
-    unit: "u",
-    pristine: "a1",
-    decider: "n1",
-  });
+  const mark = (lines: string) => answered(`quorate=1\n${lines}\n`);
+  assert.deepEqual(readIntent(mark("token=t\nmembers=n1,n2")), { token: "t", members: ["n1", "n2"] });
+  assert.deepEqual(readStarted(mark("dataPath=/a=b c\nfsId=f")), { dataPath: "/a=b c", fsId: "f" });
+  assert.deepEqual(readFence(mark("unit=u")), { unit: "u", pristine: undefined, decider: undefined });
+  const whole = readFence(mark("unit=u\ndecider=n1\npristine=a1"));
+  assert.deepEqual(whole, { unit: "u", pristine: "a1", decider: "n1" });
 });
 
 Deno.test("only a file that is not there is none", () => {
   assert.equal(readLatch(missing), "none");
-  for (
-    const asked of [
-      undefined,
-      answered("", 1, "cat: /var/lib/quorate/metadata/latch: Input/output error\n"),
-      answered("", 1, "cat: /var/lib/quorate/metadata/latch: Permission denied\n"),
-      { code: "timedOut", out: "", err: missing?.err ?? "" } as const,
-    ]
-  ) {
+  const failures = [
+    undefined,
+    answered("", 1, "cat: /var/lib/quorate/metadata/latch: Input/output error\n"),
+    answered("", 1, "cat: /var/lib/quorate/metadata/latch: Permission denied\n"),
+    { code: "timedOut", out: "", err: missing?.err ?? "" } as const,
+  ];
+  for (const asked of failures) {
     assert.equal(readLatch(asked), "unknown");
   }
 });

@@ -39,14 +39,11 @@ for (const [kind, { own, other }] of Object.entries(kinds)) {
 
   Deno.test(`${kind}: a disk that is not mounted is never wiped, whatever lies below its mount point`, () => {
     const below = { mount: "/ /", attached: ["u-0", "u-1"] };
-    for (
-      const disk of [{ fsId: "1122334455667788", fsUuid: "u-0" }, own, { fsId: own.fsId, fsUuid: "u-0" }]
-    ) {
+    const disks = [{ fsId: "1122334455667788", fsUuid: "u-0" }, own, { fsId: own.fsId, fsUuid: "u-0" }];
+    for (const disk of disks) {
       for (const flags of [{}, { isNewer: true, sameBoot: true, holdsMark: true }]) {
-        assert.match(
-          whyNotGone(was, found(disk, { ...below, ...flags })) ?? "",
-          /at \/data .* no longer mounted/,
-        );
+        const why = whyNotGone(was, found(disk, { ...below, ...flags })) ?? "";
+        assert.match(why, /at \/data .* no longer mounted/);
       }
     }
     // A bind mount, or a subvolume, of the same file system.
@@ -97,9 +94,8 @@ Deno.test("a device's number alone counts until the next boot", () => {
 Deno.test("a mark that lies on the same mount proves a file system whose device cannot be seen", () => {
   const was = { ...at, fsId: "81100000000", mount: "/ /" };
   assert.ok(isGone(was, found({ fsId: "82100000000" }, { mount: "/ /", holdsMark: true })));
-  assert.ok(
-    !isGone({ dataPath: at.dataPath, fsId: was.fsId }, found({ fsId: "82100000000" }, { holdsMark: true })),
-  );
+  const former = { dataPath: at.dataPath, fsId: was.fsId };
+  assert.ok(!isGone(former, found({ fsId: "82100000000" }, { holdsMark: true })));
 });
 
 Deno.test("another directory, or a mount that cannot be told, proves nothing", () => {

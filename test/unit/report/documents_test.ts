@@ -58,16 +58,12 @@ const looked: readonly Looked[] = [
 
 Deno.test("the JSON of a plan is as it was: it is a contract", () =>
   golden("plan/plan.json", jsonText(planDocument(plans))));
-Deno.test("the text of a plan is as it was", () =>
-  golden(
-    "plan/plan.txt",
-    ink(
-      [false, true].flatMap((
-        verbose,
-      ) => [...plans.flatMap((one) => planText(one, verbose)), planSummary(plans, verbose)]),
-      false,
-    ),
-  ));
+Deno.test("the text of a plan is as it was", () => {
+  const lines = (
+    verbose: boolean,
+  ) => [...plans.flatMap((one) => planText(one, verbose)), planSummary(plans, verbose)];
+  return golden("plan/plan.txt", ink([...lines(false), ...lines(true)], false));
+});
 Deno.test("the runbook of a plan is as it was", () =>
   golden("plan/plan.sh", runbook(plans, () => target.nodes)));
 Deno.test("the JSON of a status is as it was: it is a contract", () =>
@@ -105,12 +101,8 @@ Deno.test("64-bit numbers are written in full", () => {
 Deno.test("a runbook is shell text that stops before its first step when it is run as a whole", async () => {
   const script = runbook(plans, () => target.nodes);
   const run = async (args: readonly string[]) => {
-    const child = new Deno.Command("sh", {
-      args: [...args],
-      stdin: "piped",
-      stdout: "piped",
-      stderr: "piped",
-    }).spawn();
+    const piped = { stdin: "piped", stdout: "piped", stderr: "piped" } as const;
+    const child = new Deno.Command("sh", { args: [...args], ...piped }).spawn();
     const stdin = child.stdin.getWriter();
     await stdin.write(new TextEncoder().encode(script)).then(() => stdin.close()).catch(() => {});
     return await child.output();

@@ -41,11 +41,8 @@ Deno.test("the JSON about hosts is as it was: it is a contract", () =>
 Deno.test("a quiet answer has only the hosts that cannot be managed", () => {
   assert.deepEqual(hostsText(hostsDocument([look("n1")]), true), []);
   const said = hostsText(hostsDocument(evening), true).map(plainText);
-  assert.deepEqual(said.filter((line) => /^n\d/.test(line)).map((line) => line.slice(0, 2)), [
-    "n4",
-    "n2",
-    "n3",
-  ]);
+  const names = said.filter((line) => /^n\d/.test(line)).map((line) => line.slice(0, 2));
+  assert.deepEqual(names, ["n4", "n2", "n3"]);
 });
 
 Deno.test("a trouble that hosts share is told once: a jump host's key, for example", () => {
@@ -64,15 +61,10 @@ Deno.test("where no host answers, the network of this machine comes first", () =
 
 Deno.test("all that a host lacks is told at once, as far as it can be seen", () => {
   const codes = (change: Partial<NodeFacts>) => only(look("n1", change))?.troubles.map(({ code }) => code);
-  assert.deepEqual(codes({ notRoot: true, missing: ["flock"], disk: full }), [
-    "notRoot",
-    "lacksPrograms",
-    "diskFull",
-  ]);
-  assert.deepEqual(codes({ missing: ["flock"], disk: { ...full, readOnly: true } }), [
-    "lacksPrograms",
-    "diskReadOnly",
-  ]);
+  const all = codes({ notRoot: true, missing: ["flock"], disk: full });
+  assert.deepEqual(all, ["notRoot", "lacksPrograms", "diskFull"]);
+  const readOnly = codes({ missing: ["flock"], disk: { ...full, readOnly: true } });
+  assert.deepEqual(readOnly, ["lacksPrograms", "diskReadOnly"]);
 });
 
 Deno.test("what hinders no run is a notice: a clock that is off, a disk that fills up, one that is full under a member", () => {
@@ -85,10 +77,7 @@ Deno.test("what hinders no run is a notice: a clock that is off, a disk that fil
 });
 
 Deno.test("a member is judged by its own services, a spare host by the one that it is readiest for", () => {
-  const glimpse = (missing: readonly string[], desired: boolean) => ({
-    facts: facts("n1", { missing }),
-    desired,
-  });
+  const glimpse = (missing: string[], desired: boolean) => ({ facts: facts("n1", { missing }), desired });
   const manageable = (...glimpses: HostLook["glimpses"]) => only({ node: host("n1"), glimpses })?.manageable;
   assert.equal(manageable(glimpse(["etcdctl"], false), glimpse([], true)), true);
   assert.equal(manageable(glimpse(["etcdctl"], true), glimpse([], true)), false);

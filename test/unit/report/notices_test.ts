@@ -38,11 +38,8 @@ Deno.test("a member that nothing starts after a reboot is named while it runs", 
 });
 
 Deno.test("a refusal that several looks came to is said once", () => {
-  const one = {
-    rule: "S3",
-    evidence: "member a1 matches more than one node: n3, n4",
-    unblock: "look",
-  } as const;
+  const evidence = "member a1 matches more than one node: n3, n4";
+  const one = { rule: "S3", evidence, unblock: "look" } as const;
   assert.deepEqual(refusalBlock([one, { ...one }]), refusalBlock([one]));
   assert.equal(refusalBlock([one, { ...one, evidence: "other" }]).length, 4);
 });
@@ -51,24 +48,20 @@ Deno.test("an observer is not marked as to be removed: Quorate leaves it alone",
   const seen = observation();
   const marked = (role: "voter" | "observer"): boolean => {
     const members = seen.members.map((m) => ({ ...m, role, node: undefined }));
-    const looked = {
+    const text = statusText({
       plugin: "etcd",
       target,
       seen: { ...seen, members },
       verdict: { kind: "steady" },
-    } as const;
-    return JSON.stringify(statusText(looked)).includes("to be removed");
+    });
+    return JSON.stringify(text).includes("to be removed");
   };
   assert.deepEqual([marked("voter"), marked("observer")], [true, false]);
 });
 
 Deno.test("members that run and cannot be read are no lost quorum in words", () => {
-  const unread: Refusal = {
-    rule: "S24",
-    evidence: "no member could be read",
-    unblock: "look",
-    reason: { kind: "quorumUnknown", nodes: ["n1"] },
-  };
+  const reason = { kind: "quorumUnknown", nodes: ["n1"] } as const;
+  const unread: Refusal = { rule: "S24", evidence: "no member could be read", unblock: "look", reason };
   assert.equal(stateOf("lost", [unread]), "unknown");
   assert.equal(stateOf("lost", []), "lost");
   const seen = { ...observation(), state: "lost" } as const;

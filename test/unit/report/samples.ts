@@ -203,23 +203,13 @@ export const plans: readonly ServicePlan[] = [
       },
     ],
   },
-  {
-    name: "locks",
-    plugin: "etcd",
-    case: "refused",
-    seen: observation({ service: "locks" }),
-    changes: [],
-    refusals: [refusal],
-  },
-  {
-    name: "calm",
-    plugin: "etcd",
-    case: "steady",
-    seen: observation({ service: "calm" }),
-    changes: [],
-    refusals: [],
-  },
+  unchanged("locks", "refused", [refusal]),
+  unchanged("calm", "steady", []),
 ];
+
+function unchanged(name: string, kind: ServicePlan["case"], refusals: readonly Refusal[]): ServicePlan {
+  return { name, plugin: "etcd", case: kind, seen: observation({ service: name }), changes: [], refusals };
+}
 
 function nth(i: number) {
   const member = observation().members[i];

@@ -13,15 +13,8 @@ const blocked = (words: string, use: BlockedPath["use"] = "peer"): BlockedPath[]
   words.split(" ").map((word) => {
     const [from = "", to = ""] = word.split(">");
     const port = use === "peer" ? 2380 : 2379;
-    return {
-      from,
-      to,
-      address: to,
-      port,
-      use,
-      why: "timed out",
-      ...(word.includes("n1") && { bridged: true }),
-    };
+    const bridged = word.includes("n1") && { bridged: true as const };
+    return { from, to, address: to, port, use, why: "timed out", ...bridged };
   });
 const seen = (members: string, paths: BlockedPath[], over: Over = {}) =>
   recount({ ...cluster(target(members), members, over), blocked: paths });
@@ -37,12 +30,8 @@ Deno.test("the margin counts only voters that all reach each other's peer ports"
 
 Deno.test("the only member that connects the others is not restarted, and a dead one is still removed", () => {
   const star = seen("n1 n2 n3", blocked("n2>n3 n3>n2"));
-  assert.deepEqual(forbidsEffect(star, { does: "restarts", node: "n1", elects: true })?.reason, {
-    kind: "pathBlocked",
-    from: "n2",
-    to: "n3",
-    port: 2380,
-  });
+  const stop = forbidsEffect(star, { does: "restarts", node: "n1", elects: true });
+  assert.deepEqual(stop?.reason, { kind: "pathBlocked", from: "n2", to: "n3", port: 2380 });
   assert.equal(forbidsEffect(star, { does: "restarts", node: "n2" }), undefined);
   const hurt = seen("n1 n2 n3", blocked("n1>n2"), crashed("n3"));
   assert.equal(forbidsEffect(hurt, { does: "removes", member: idOf(hurt, "n3") }), undefined);

@@ -9,7 +9,12 @@ import { cluster, target } from "../core_samples.ts";
 import { Host } from "../node/host.ts";
 
 const USER = 4711;
-const test = (name: string, fn: () => Promise<void>) => Deno.test({ name, fn, ignore: Deno.uid() !== 0 });
+function test(name: string, fn: (host: Host) => Promise<void>): void {
+  Deno.test(name, { ignore: Deno.uid() !== 0 }, async () => {
+    await using host = new Host();
+    await fn(host);
+  });
+}
 
 /** `theirs` belongs to the user, and `etc/secret` to root. Returns a function that creates a link of the user. */
 function prepare(host: Host): (name: string, to: string) => string {
@@ -25,12 +30,8 @@ function prepare(host: Host): (name: string, to: string) => string {
 
 function assertUntouched(host: Host): void {
   const { uid, mode } = Deno.statSync(host.path("etc/secret"));
-  assert.deepEqual([host.list("etc"), host.read("etc/secret"), uid, (mode ?? 0) & 0o777], [
-    ["secret"],
-    "secret\n",
-    0,
-    0o600,
-  ]);
+  assert.deepEqual([host.list("etc"), host.read("etc/secret")], [["secret"], "secret\n"]);
+  assert.deepEqual([uid, (mode ?? 0) & 0o777], [0, 0o600]);
 }
 
 const REFUSED = /does not write to \S+ through the link \S+theirs\/\w+, .*chown -h root/;
@@ -49,41 +50,29 @@ const ways: Readonly<Record<string, (host: Host, path: string) => Promise<string
 };
 
 for (const [name, write] of Object.entries(ways)) {
-  test(`${name} refuses a link of another user to a file or folder of root`, async () => {
-    await using host = new Host();
+  test(`${name} refuses a link of another user to a file or folder of root`, async (host) => {
     const link = prepare(host),
       file = link("theirs/file", "etc/secret"),
       folder = link("theirs/folder", "etc");
     Deno.symlinkSync(file, host.path("ours"));
-    for (
-      const path of [
-        file,
-        `${folder}/secret`,
-        `${folder}/new`,
-        link("theirs/dangling", "etc/new"),
-        host.path("ours"),
-      ]
-    ) {
+    const dangling = link("theirs/dangling", "etc/new");
+    for (const path of [file, `${folder}/secret`, `${folder}/new`, dangling, host.path("ours")]) {
       assert.match(await write(host, path), REFUSED, path);
     }
     assertUntouched(host);
   });
 
-  test(`${name} follows a link to that user's own file, and a link that only root can have created`, async () => {
-    await using host = new Host();
+  test(`${name} follows a link to that user's own file, and a link that only root can have created`, async (host) => {
     const link = prepare(host);
     assert.equal(await write(host, link("theirs/file", "theirs/own")), "");
-    assert.deepEqual([host.read("theirs/own"), Deno.statSync(host.path("theirs/own")).uid], [
-      "http://new:1\n",
-      USER,
-    ]);
+    assert.equal(host.read("theirs/own"), "http://new:1\n");
+    assert.equal(Deno.statSync(host.path("theirs/own")).uid, USER);
     assert.equal(await write(host, link("given", "etc/secret")), "");
     assert.equal(host.read("etc/secret"), "http://new:1\n");
   });
 }
 
-test("a link at the name of the temporary file is not followed", async () => {
-  await using host = new Host();
+test("a link at the name of the temporary file is not followed", async (host) => {
   const link = prepare(host), own = host.path("theirs/own");
   link(`theirs/own.${Deno.pid}.new`, "etc/secret");
   await writeAside(own, "new\n", 0o666);
@@ -97,8 +86,7 @@ test("a link at the name of the temporary file is not followed", async () => {
   assert.equal(host.read("theirs/own"), "2\n");
 });
 
-test("a file that is replaced does not land in a folder that a link of another user names", async () => {
-  await using host = new Host();
+test("a file that is replaced does not land in a folder that a link of another user names", async (host) => {
   const link = prepare(host), folder = link("theirs/folder", "etc");
   const replace = (path: string) =>
     host.sh(`${shellFor("quorate_replace", "")}quorate_replace ${path} 644 1`);
@@ -108,23 +96,18 @@ test("a file that is replaced does not land in a folder that a link of another u
   assertUntouched(host);
 });
 
-test("data directories, ZooKeeper's marker and certificates are not written through a link of the service's user", async () => {
-  await using host = new Host();
+test("data directories, ZooKeeper's marker and certificates are not written through a link of the service's user", async (host) => {
   const link = prepare(host), theirs = host.path("theirs");
   const run = (command: string) =>
     host.sh(`${shellFor(command, `${zookeeperShell}\n${certificates}`)}${command}`);
-  assert.match(
-    (await run(`quorate_data_dir kv.service ${link("theirs/data", "etc/new")}/data`)).err,
-    REFUSED,
-  );
+  const data = await run(`quorate_data_dir kv.service ${link("theirs/data", "etc/new")}/data`);
+  assert.match(data.err, REFUSED);
   link("theirs/initialize", "etc/secret");
   assert.equal((await run(`quorate_start_new() { :; }; zk_start_new zk zk.service ${theirs}`)).err, "");
   link("theirs/server.crt.quorate-next", "etc/secret");
   assert.equal((await run(`certs_owner=root; certs_stage ${theirs}/server.crt 644 text`)).err, "");
   assert.equal(host.read("theirs/server.crt.quorate-next"), "text\n");
-  assert.match(
-    (await run(`certs_owner=root; certs_stage ${link("theirs/ca", "etc/new")} 644 text`)).err,
-    REFUSED,
-  );
+  const ca = await run(`certs_owner=root; certs_stage ${link("theirs/ca", "etc/new")} 644 text`);
+  assert.match(ca.err, REFUSED);
   assertUntouched(host);
 });

@@ -43,7 +43,7 @@ builtIn.test("a revoked host key is refused, even when another line accepts it",
   assert.match(trouble.detail, /known:2 marks as revoked/);
 });
 
-builtIn.test("a certificate authority does not vouch for a host, and the reason is told", async ({ sshd }) => {
+builtIn.test("a certificate authority does not vouch for a host, and the reason is reported", async ({ sshd }) => {
   const line = await sshd.hostKeyLine("ed25519");
   const trouble = await meets(sshd, [`@cert-authority ${line}`]);
   assert.equal(trouble?.code, "hostKeyUnknown");

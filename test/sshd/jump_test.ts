@@ -78,7 +78,7 @@ bothClients.test("a jump host's key is verified like any other", async ({ client
   assert.equal(node.sessions().length, 0);
 });
 
-bothClients.test("what a jump host cannot reach is told with its name", async ({ sshd: hop }) => {
+bothClients.test("what a jump host cannot reach is reported with its name", async ({ sshd: hop }) => {
   const ssh = await sharedLogin(hop);
   await using fleet = behind(hop, { ...ssh, port: 1 });
   const reply = await fleet.run("n", "true", { timeoutMs });
@@ -86,7 +86,7 @@ bothClients.test("what a jump host cannot reach is told with its name", async ({
   assert.match(reply.trouble.detail, /^127\.0\.0\.1:1 through 127\.0\.0\.1: .*refused/i);
 });
 
-bothClients.test("a jump host that is lost loses what runs behind it, and is connected anew", async ({ client, sshd: hop }) => {
+bothClients.test("a jump host that is lost loses what runs behind it, and is connected again", async ({ client, sshd: hop }) => {
   await using node = await startSshd({ client });
   await using fleet = behind(hop, { ...await sharedLogin(hop, node), port: node.port });
   const running = fleet.run("n", "sleep 60", { timeoutMs: 60_000 });

@@ -26,7 +26,7 @@ async function isFree(sshd: Sshd): Promise<boolean> {
   return success;
 }
 
-bothClients.test("a lock is held by one session at a time, and the other one is told who holds it", async ({ sshd }) => {
+bothClients.test("a lock is held by one session at a time, and the other one gets the name of the holder", async ({ sshd }) => {
   await using one = sshd.fleet({}, { holder: 'alpha:1 since noon, it\'s "me"' });
   await using two = sshd.fleet({}, { holder: "beta:2" });
   const session = await take(one, sshd);
@@ -201,23 +201,27 @@ for (const sessions of [10, 1]) {
   }, { config: () => [`MaxSessions ${sessions}`] });
 }
 
-bothClients.test("a node without flock is told, and so is a lock that cannot be made", async ({ sshd }) => {
-  await Deno.mkdir(`${sshd.directory}/bin`);
-  for (const name of ["sh", "head", "cat", "timeout", "mkdir"]) {
-    await Deno.symlink(`/usr/bin/${name}`, `${sshd.directory}/bin/${name}`);
-  }
-  await using fleet = sshd.fleet();
-  const without = await fleet.lock("n", lockIn(sshd));
-  assert.ok(without.kind === "failed" && without.reply.kind === "exited");
-  assert.equal(without.reply.code, 127);
-  assert.match(text(without.reply.stderr), /flock is not on this node: install util-linux/);
-  await Deno.symlink("/usr/bin/flock", `${sshd.directory}/bin/flock`);
-  const blocked = await fleet.lock("n", `${sshd.knownHosts}/lock`);
-  assert.ok(blocked.kind === "failed" && blocked.reply.kind === "exited", JSON.stringify(blocked));
-  assert.match(text(blocked.reply.stderr), /mkdir/);
-  const directory = await fleet.lock("n", sshd.directory);
-  assert.ok(directory.kind === "failed" && directory.reply.kind === "exited", JSON.stringify(directory));
-}, { config: (directory) => [`SetEnv PATH=${directory}/bin`] });
+bothClients.test(
+  "a node without flock is reported, and so is a lock that cannot be made",
+  async ({ sshd }) => {
+    await Deno.mkdir(`${sshd.directory}/bin`);
+    for (const name of ["sh", "head", "cat", "timeout", "mkdir"]) {
+      await Deno.symlink(`/usr/bin/${name}`, `${sshd.directory}/bin/${name}`);
+    }
+    await using fleet = sshd.fleet();
+    const without = await fleet.lock("n", lockIn(sshd));
+    assert.ok(without.kind === "failed" && without.reply.kind === "exited");
+    assert.equal(without.reply.code, 127);
+    assert.match(text(without.reply.stderr), /flock is not on this node: install util-linux/);
+    await Deno.symlink("/usr/bin/flock", `${sshd.directory}/bin/flock`);
+    const blocked = await fleet.lock("n", `${sshd.knownHosts}/lock`);
+    assert.ok(blocked.kind === "failed" && blocked.reply.kind === "exited", JSON.stringify(blocked));
+    assert.match(text(blocked.reply.stderr), /mkdir/);
+    const directory = await fleet.lock("n", sshd.directory);
+    assert.ok(directory.kind === "failed" && directory.reply.kind === "exited", JSON.stringify(directory));
+  },
+  { config: (directory) => [`SetEnv PATH=${directory}/bin`] },
+);
 
 function timePassed(ms: number): () => boolean {
   const end = performance.now() + ms;

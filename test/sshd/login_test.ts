@@ -73,7 +73,7 @@ builtIn.test("the passphrase comes from the environment", async ({ sshd }) => {
   }
 });
 
-builtIn.test("an encrypted key in PEM form is told to be unusable, and how to rewrite it", async ({ sshd }) => {
+builtIn.test("an encrypted key in PEM form is reported as unusable, with how to rewrite it", async ({ sshd }) => {
   for (const type of ["rsa", "ecdsa"] as const) {
     const key = `${sshd.directory}/pem-${type}`;
     await keygen(key, type, "-m", "PEM", "-N", "open sesame");
@@ -125,7 +125,7 @@ builtIn.test("a refused login tells what was offered", async ({ sshd }) => {
 });
 
 builtIn.test(
-  "a server that takes no keys, or wants more than a key, is told as that",
+  "a server that takes no keys, or wants more than a key, is reported as that",
   async ({ sshd: passwords }) => {
     const only = await meets(passwords, {});
     assert.equal(only?.code, "authRefused");
@@ -140,7 +140,7 @@ builtIn.test(
   { config: () => ["PubkeyAuthentication no", "PasswordAuthentication yes"] },
 );
 
-builtIn.test("no key at all, and a key file that is not there, are told", async ({ sshd }) => {
+builtIn.test("no key at all, and a key file that is not there, are reported", async ({ sshd }) => {
   const none = await meets(sshd, { identityFiles: [] });
   assert.equal(none?.code, "keyUnusable");
   assert.match(none.detail, /no SSH agent or key file provides one/);

@@ -92,14 +92,14 @@ builtIn.test("the command may be OpenSSH's own client", async ({ sshd: hop }) =>
   assert.match(closed.detail, /ProxyCommand ended with exit code 255: .*refused/i);
 });
 
-bothClients.test("why a command fails is told in its own words", async ({ sshd }) => {
+bothClients.test("why a command fails is reported in its own words", async ({ sshd }) => {
   const refused = await meets(sshd, "sh -c 'echo nc: connection refused >&2; exit 3'");
   assert.equal(refused.code, "unreachable");
   assert.match(refused.detail, /: nc: connection refused$/);
   assert.match(refused.unblock, /[`"]ssh 127\.0\.0\.1[`"] works here/);
 });
 
-builtIn.test("the last words of a command that fails are told", async ({ sshd }) => {
+builtIn.test("the last words of a command that fails are reported", async ({ sshd }) => {
   const refused = await meets(sshd, "sh -c 'echo nc: connection refused >&2; exit 3'");
   assert.equal(refused.code, "unreachable");
   assert.match(refused.detail, /ProxyCommand ended with exit code 3: nc: connection refused$/);
@@ -129,7 +129,7 @@ bothClients.test("lines before the SSH protocol do no harm, in whatever pieces t
   assert.ok(reply.kind === "exited", JSON.stringify(reply));
 });
 
-bothClients.test("a command that ends in the middle of a script loses it, and the next one starts it anew", async ({ client, sshd }) => {
+bothClients.test("a command that ends in the middle of a script loses it, and the next one starts it again", async ({ client, sshd }) => {
   await using fleet = behind(sshd, `sh -c '"$@"; echo the tunnel broke >&2; exit 9' sh ${RELAY}`);
   const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 60_000 });
   await until("the script runs", () => exists(`${sshd.directory}/runs`));

@@ -51,14 +51,14 @@ builtIn.test("a script's commands find an empty standard input, and no secret in
   assert.deepEqual(exited(await fleet.run("n", script, { timeoutMs })).stdout, "after\n0\n");
 });
 
-builtIn.test("a script is told nothing by our own words: no arguments, and its own exit by a signal counts", async ({ fleet }) => {
+builtIn.test("a script gets nothing from our wrapper: no arguments, and its own exit by a signal counts", async ({ fleet }) => {
   assert.equal(exited(await fleet.run("n", 'echo "$#"', { timeoutMs })).stdout, "0\n");
   assert.equal(exited(await fleet.run("n", "kill -TERM $$", { timeoutMs })).code, 143);
 });
 
 const says = "Please login as the user ubuntu rather than the user root.";
 bothClients.test(
-  "a login that runs another command instead is told with what that says",
+  "a login that runs another command instead is reported with what that says",
   async ({ fleet }) => {
     const reply = await fleet.run("n", "true", { timeoutMs });
     assert.ok(reply.kind === "unreachable", JSON.stringify(reply));
@@ -68,7 +68,7 @@ bothClients.test(
   { config: () => [`ForceCommand echo '${says}'; exit 142`] },
 );
 
-bothClients.test("what the login shell prints by itself stays out", async ({ fleet }) => {
+bothClients.test("what the login shell prints stays out", async ({ fleet }) => {
   const reply = await fleet.run("n", "echo out", { timeoutMs });
   assert.deepEqual(exited(reply), { code: 0, stdout: "out\n", stderr: "" });
 }, { config: () => ['ForceCommand echo noise; echo noise >&2; exec bash -c "$SSH_ORIGINAL_COMMAND"'] });
@@ -132,7 +132,7 @@ bothClients.test("a server that takes fewer sessions gets more connections", asy
   assert.deepEqual(replies.map((reply) => exited(reply).stdout), ["0\n", "1\n", "2\n", "3\n", "4\n", "5\n"]);
 }, { config: () => ["MaxSessions 2"] });
 
-bothClients.test("a connection that is lost while a script runs makes it lost, and the next one opens anew", async ({ sshd, fleet }) => {
+bothClients.test("a connection that is lost while a script runs makes it lost, and the next one opens a new one", async ({ sshd, fleet }) => {
   const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 60_000 });
   await until("the script runs", () => exists(`${sshd.directory}/runs`));
   sshd.signalSessions();
@@ -202,7 +202,7 @@ Deno.test("a host that does not answer, refuses, or has no name is unreachable, 
   (await hold).close();
 });
 
-bothClients.test("a host that is too slow to log in is told with the setting that waits longer", async ({ sshd }) => {
+bothClients.test("a host that is too slow to log in is reported with the setting that waits longer", async ({ sshd }) => {
   await using fleet = sshd.fleet({ connectTimeoutMs: 1 });
   const reply = await fleet.run("n", "true", { timeoutMs });
   assert.ok(reply.kind === "unreachable");

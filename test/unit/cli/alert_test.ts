@@ -31,7 +31,7 @@ emptyFolder.test("alert --test sends one message by each way, and shows what cam
   }
 });
 
-withConfig.test("alert says where nobody would be told, and what it can do", async ({ run }) => {
+withConfig.test("alert says where nobody would be notified, and what it can do", async ({ run }) => {
   const none = await run("alert", "--test");
   assert.deepEqual([none.code, none.out], [78, ""]);
   assert.match(none.err, /quorate\.yaml has no alerts/);

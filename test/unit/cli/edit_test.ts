@@ -61,7 +61,7 @@ emptyFolder.test("an edit is put in place whole after its plan was shown; links 
   assert.deepEqual([copies(dir), copies(`${dir}/real`)], [[], []]);
 });
 
-withConfig.test("errors are told with line and column, and the edit goes on or is kept", async (folder) => {
+withConfig.test("errors are reported with line and column, and the edit goes on or is kept", async (folder) => {
   const { dir } = folder;
   const editors = [append("wrong: 1"), 'sed -i /wrong/d "$1"; echo "# right" >>"$1"', append("wrong: 2")];
   const first = await edit(folder, editors, ["", "p"]);

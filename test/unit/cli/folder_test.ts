@@ -3,7 +3,7 @@ import { emptyFolder, unreachable } from "./run.ts";
 
 const other = unreachable.replace("metadata:", "locks:").replaceAll("127.0.0.", "127.0.1.");
 
-emptyFolder.test("a folder of configs: a broken file ends with 78 where the others are well, and does not stop them", async ({ run, dir, write }) => {
+emptyFolder.test("a folder of configs: a broken file ends with 78 where the others are valid, and does not stop them", async ({ run, dir, write }) => {
   await Deno.mkdir(`${dir}/conf.d`);
   await write("conf.d/a.yaml", unreachable);
   await write("conf.d/b.yaml", other.replace("members:", "member:"));
@@ -35,7 +35,7 @@ emptyFolder.test("plan shows the services whose memory can be read, and names th
   assert.deepEqual([one.code, JSON.parse(one.out)], [1, { schemaVersion: 1, services: [] }]);
 });
 
-emptyFolder.test("services of all files are applied; a deadline that is over is told for each that was not begun", async ({ run, dir, write }) => {
+emptyFolder.test("services of all files are applied; a deadline that is over is reported for each that was not begun", async ({ run, dir, write }) => {
   await Deno.mkdir(`${dir}/conf.d`);
   await write("conf.d/a.yaml", unreachable);
   await write("conf.d/b.yaml", other);

@@ -29,7 +29,7 @@ emptyFolder.test("a second interrupt ends a run at once with 130, the first one 
   await child.stdout.cancel();
 });
 
-withConfig.test("who is told to stop while it waits for its turn leaves with 0: nothing was begun", async ({ start }) => {
+withConfig.test("a run that is asked to stop while it waits for its turn leaves with 0: nothing was begun", async ({ start }) => {
   const child = start("apply", "--jitter", "1h", "-v");
   // It says so once it listens for signals.
   const reader = child.stderr.pipeThrough(new TextDecoderStream()).getReader();

@@ -65,7 +65,7 @@ withConfig.test("apply -o json writes one event a line, each with its time, run 
   );
 });
 
-withConfig.test("a memory that is damaged fails the run and says what to do, and is told by plan too", async ({ run, dir, write }) => {
+withConfig.test("a memory that is damaged fails the run and says what to do, and is reported by plan too", async ({ run, dir, write }) => {
   await Deno.mkdir(`${dir}/state/memory`, { recursive: true });
   await write("state/memory/metadata.json", "{");
   for (const command of ["apply", "plan"]) {
@@ -75,7 +75,7 @@ withConfig.test("a memory that is damaged fails the run and says what to do, and
   }
 });
 
-withConfig.test("a journal that cannot be written is told once and changes nothing else", async ({ run, dir }) => {
+withConfig.test("a journal that cannot be written is reported once and changes nothing else", async ({ run, dir }) => {
   await Deno.mkdir(`${dir}/state/journal.jsonl`, { recursive: true });
   const { code, err } = await run("apply");
   assert.equal(code, 3);
@@ -101,14 +101,14 @@ withConfig.test("a reader that goes away ends nothing with an error", async ({ s
   await child.stderr.cancel();
 });
 
-withConfig.test("a state directory that cannot be made stops no look, and the refusal is told all the same", async ({ run }) => {
+withConfig.test("a state directory that cannot be made stops no check, and the refusal is reported all the same", async ({ run }) => {
   const { code, err } = await run("apply", "--state", "/sys/quorate");
   assert.equal(code, 3);
   assert.match(err, /^metadata: no host can be reached\n {2}reach /m);
   assert.match(err, /the journal in \S+ could not be written/);
 });
 
-emptyFolder.test("a webhook that is not there changes no exit code, and its secret is told nowhere", async ({ run, write, dir }) => {
+emptyFolder.test("a webhook that is not there changes no exit code, and its secret is printed nowhere", async ({ run, write, dir }) => {
   const at = unreachable.replace("100ms", "100ms, alertAfter: 0s");
   await write("quorate.yaml", `${at}alerts: { webhook: "http://127.0.0.1:9/s3cret" }\n`);
   const { code, out, err } = await run("apply", "-v");

@@ -39,7 +39,7 @@ onHost.test("a node with nothing on it says so, and every word of it is known", 
   assert.ok(Math.abs(facts.clockOffsetMs ?? Infinity) < 1000);
 });
 
-onHost.test("a plugin is told in cat's words that a mark is not there", async (host) => {
+onHost.test("a plugin learns from cat's error that a mark is not there", async (host) => {
   const { asks } = await look(host);
   for (const mark of ["latch", "intent", "started", "fenced"]) {
     assert.equal(asks[mark]?.code, 1, mark);

@@ -181,7 +181,7 @@ onHost.test("quorate_mark_place writes down where a directory will be that is no
   );
 });
 
-onHost.test("quorate_forget takes away the marks of the cluster that it was told, once nothing runs, and no others", async (host) => {
+onHost.test("quorate_forget takes away the marks of the cluster that it was given, once nothing runs, and no others", async (host) => {
   const forget = (cluster: string) =>
     run(host, `quorate_forget metadata ${cluster} etcd.service ${host.process} ${host.path("data")}`);
   const marks = ["fenced", "latch", "started"];

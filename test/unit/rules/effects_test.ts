@@ -68,7 +68,7 @@ const table: readonly Row[] = [
     removes("n4"),
     { n3: sick, n4: inSync },
   ],
-  ["removing a learner where one of two cannot be told", three, removes("n3"), { n2: unknown, n3: inSync }],
+  ["removing a learner where one of two is unknown", three, removes("n3"), { n2: unknown, n3: inSync }],
   ["registering beside three", three, on("registersLearner", "n4"), {}],
   ["registering beside a dead one", three, on("registersLearner", "n4"), { n3: sick }],
   ["registering beside another learner", three, on("registersLearner", "n4"), { n3: inSync }, "S8"],

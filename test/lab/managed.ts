@@ -70,7 +70,8 @@ export interface Serving {
   readonly cluster?: string;
 }
 
-const RUN_MS = 240_000;
+/** A rolling reboot of three Ceph monitors takes more than four minutes on a busy machine. */
+const RUN_MS = 600_000;
 const program = (main: string): string[] => [Deno.execPath(), "run", "-q", "-A", "--no-check", main];
 
 /** Of a person who is at home in this folder. */

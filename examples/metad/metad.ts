@@ -42,6 +42,8 @@ export default definePlugin({
       facts: metad,
       unit,
       dataDir,
+      // On an empty disk, metad would get its former id from the leader, and vote without what it has acknowledged.
+      dataFiles: { data: "identity" },
       process: "metad",
       programs: ["metad"],
       shell: SHELL,

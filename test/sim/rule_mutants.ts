@@ -424,7 +424,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "    const busy = seen.at < 0 ? await this.locks.majority(this.run.target, seen) : undefined;",
     ),
     edit(
-      "src/engine/steps/command_step.ts",
+      "src/engine/steps/guard_and_rules.ts",
       '    if (lost !== undefined) return { kind: "refused", refusal: lost };',
       "",
     ),
@@ -434,7 +434,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "the locks are not checked before what cannot be taken back",
     engine,
     edit(
-      "src/engine/steps/command_step.ts",
+      "src/engine/steps/guard_and_rules.ts",
       '    if (lost !== undefined) return { kind: "refused", refusal: lost };',
       "",
     ),
@@ -460,7 +460,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "a guard that cannot be answered lets the step run",
     engine,
     edit(
-      "src/engine/steps/command_step.ts",
+      "src/engine/steps/guard_and_rules.ts",
       'if (said === "unknown") return { kind: "refused", refusal: notKnown(step.id, probe) };',
       'if (said === "unknown") return { kind: "go" };',
     ),

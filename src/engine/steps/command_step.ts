@@ -1,43 +1,35 @@
 /**
- * Runs one step that changes something: its guard, the rules, the locks, the command and its result.
+ * Runs one step that changes something: sends its command, repeats it where that is safe, and verifies the result.
  *
  * @module
  */
 import type { Reply, Session } from "../../model/fleet.ts";
 import type { Failure, StepName } from "../../model/event.ts";
-import type { RecordedMember } from "../../model/node.ts";
-import { memberById, type Observation } from "../../model/observation.ts";
-import type { Refusal } from "../../model/refusal.ts";
-import { toRebuild } from "../../model/request.ts";
+import type { Observation } from "../../model/observation.ts";
 import { shortened } from "../../node/last_error.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import {
   changesMembership,
-  interrupts,
   irreversible,
   isJoint,
   writesCertificates,
 } from "../../playbook/dsl/effect_traits.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
-import { not, type Probe, probeText } from "../../playbook/dsl/probe.ts";
-import { type Acting, type Step, transferText } from "../../playbook/dsl/step.ts";
-import { forbidsEffect, forbidsUnseen } from "../../rules/effects.ts";
-import { maySpare } from "../../rules/s15_set_aside.ts";
+import { probeText } from "../../playbook/dsl/probe.ts";
+import type { Acting, Step } from "../../playbook/dsl/step.ts";
 import { fetchFile } from "./download.ts";
-import { shown, type Source, sourceOf, withInput } from "./piped_input.ts";
+import { shown, type Source, withInput } from "./piped_input.ts";
 import type { ServiceRun } from "../outside.ts";
 import { putFile } from "./upload.ts";
-import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { type AppliedEffect, learns } from "../facts/fact_cache.ts";
 import { type Progress, progressOf } from "./progress.ts";
 import { saysNo, warningsOf } from "./failed_preflight.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
-import { followers, whomItConcerns } from "../facts/refresh_scope.ts";
+import { followers } from "../facts/refresh_scope.ts";
 import { maybeRebooting, untilRebooted, wasSent, withRebootMark } from "./reboot.ts";
 import { untilStarted } from "./slow_start.ts";
 import {
   brokenOff,
-  filledIn,
   lastLines,
   leaseForbids,
   type Scene,
@@ -45,18 +37,16 @@ import {
   sessionOn,
   type StepEnd,
 } from "./step_context.ts";
+import { type Guarded, guarded, prepare, type Prepared, type Ready, VERIFY_MS } from "./guard_and_rules.ts";
 
 /** A command that cannot be taken back starts within this time on the node, or never (S16). */
 export const NOT_AFTER_MS = 10_000;
 /** After a lost connection: as often is a step tried again that says why twice is safe (S13). */
 const LOST_TRIES = 3;
 const LOST_PAUSE_MS = 1_000;
-const VERIFY_MS = 10_000;
-/** After a member has stopped, the others may not serve for this long. Ceph's monitors wait 10 s for it, and elect for 5 s. */
-const ELECTION_MS = 45_000;
 
 /**
- * Runs a step that changes something, as often as its own retry and a lost connection allow. `renew` makes anew, right before
+ * Runs a step that changes something, as often as its own retry and a lost connection allow. `renew` proves again, right before
  * the command, what an earlier step has proven for it, and says how that ended if it proves it no more.
  */
 export async function act(
@@ -259,139 +249,6 @@ function done(scene: Scene, step: Step, name: StepName, began: number, output: s
   scene.emit({ event: "stepDone", step: name, ms, ...(tell ? { output } : {}) });
   return { kind: "done" };
 }
-
-type Guarded =
-  | { readonly kind: "go" }
-  | { readonly kind: "already"; readonly why: string }
-  | { readonly kind: "refused"; readonly refusal: Refusal };
-
-/** Unknown is not false: it neither skips nor runs a step (S24). */
-async function guarded(scene: Scene, step: Step): Promise<Guarded> {
-  const probe = step.unless ?? step.onlyIf;
-  if (probe === undefined) return { kind: "go" };
-  const said = await scene.view.ask(probe);
-  if (said === "unknown") return { kind: "refused", refusal: notKnown(step.id, probe) };
-  const go = step.unless === undefined ? said === "yes" : said === "no";
-  return go
-    ? { kind: "go" }
-    : { kind: "already", why: probeText(step.unless ? probe : not(probe), scene.view.newest.members) };
-}
-
-export const notKnown = (id: string, probe: Probe): Refusal => ({
-  rule: "S24",
-  evidence: `step ${id} depends on whether ${probeText(probe)}, but Quorate could not check that`,
-  unblock:
-    "see `quorate status`: first repair the node that cannot be checked, or the service that does not answer",
-  reason: { kind: "stepUnknown", step: id },
-});
-
-interface Ready {
-  readonly kind: "ready";
-  readonly on: string;
-  /** The command as events show it, and with the values of the change as it is sent. */
-  readonly text: string;
-  readonly filled: string;
-  readonly source: Source | "none";
-  readonly alongside: readonly Source[];
-  /** The members that the rules went by. */
-  readonly counted: readonly RecordedMember[];
-}
-type Prepared = Ready | StepEnd;
-
-/** The rules, the place and the late values, all from one fresh observation. */
-async function prepare(scene: Scene, step: Step, action: Acting): Promise<Prepared> {
-  const { run, view, locks } = scene;
-  const { clock } = run.outside;
-  // A restart takes a vote away for a while, and two managers that each take one would cost the quorum.
-  // `quorate rebuild` may stop a member that still votes.
-  const rebuilt = toRebuild(run.request);
-  const spared = step.effect.does === "fences" && step.effect.node === rebuilt ? rebuilt : undefined;
-  const cannot = irreversible(step.effect) || changesMembership(step.effect) || interrupts(step.effect);
-  const needsLocks = cannot || writesCertificates(step.effect);
-  const since = clock.now();
-  // Whether a member is still dead is asked for right before it loses its place.
-  if (step.effect.does === "removes" && step.effect.member === scene.dead) view.recheck(scene.dead);
-  // The other members must be seen to serve after this one has stopped (S15).
-  const rebuilds = step.effect.does === "setsAside" && step.effect.rebuilds === true;
-  if (rebuilds) view.invalidate();
-  for (let waited = false;;) {
-    const begun = clock.now();
-    // The locks first: one that was heard of stays held for a while, and what was seen does not stay as it is.
-    const alive = needsLocks ? await locks.alive() : undefined;
-    const whom = spared !== undefined ? "all" : whomItConcerns(step.effect, step.on, view.newest);
-    // No rule for TLS files depends on the members, and without a quorum each check would prolong the outage.
-    const seen = writesCertificates(step.effect)
-      ? view.newest
-      : await view.see(whom, cannot ? JUST_NOW_MS : undefined);
-    // A silent node delayed this look, so some facts are old by now. A second look does not wait for that node.
-    if (cannot && !waited && clock.now() - begun > JUST_NOW_MS) {
-      waited = true;
-      continue;
-    }
-    if (isBack(scene, step.effect, seen)) return { kind: "outdated" };
-    const lost = alive === undefined ? undefined : locks.lost(run.target, seen, alive);
-    if (lost !== undefined) return { kind: "refused", refusal: lost };
-    // What contradicts itself proves nothing (S2, S3), and without a quorum in sight nothing can be counted (S24).
-    // Forgetting a cluster is what ends a conflict between its latches and another cluster.
-    const unclear = (step.effect.does === "forgets" ? undefined : seen.conflicts[0]) ??
-      forbidsUnseen(seen, step.effect);
-    const forbidden = unclear ?? forbidsEffect(seen, step.effect) ??
-      (spared === undefined ? undefined : maySpare(seen, spared));
-    const isEarly = rebuilds && forbidden?.reason?.kind === "lastCopy" && clock.now() - since < ELECTION_MS;
-    if (isEarly && brokenOff(scene) === undefined) {
-      await clock.sleep(500);
-      view.invalidate();
-      continue;
-    }
-    if (forbidden !== undefined && unclear === undefined) return { kind: "refused", refusal: forbidden };
-    const on = resolveWhere(step.on, seen);
-    const commands = commandsOf(scene, action, seen), source = sourceOf(action, seen, run);
-    if (unclear === undefined && on !== undefined && commands !== undefined && source !== undefined) {
-      return { kind: "ready", on, ...commands, source, counted: seen.members };
-    }
-    // An election, or a list that was just changed: worth a few looks.
-    if (clock.now() - since > VERIFY_MS) {
-      const what = on === undefined
-        ? "no healthy voter can be reached to run the step"
-        : "a value that the step needs does not exist";
-      return {
-        kind: "refused",
-        refusal: unclear ??
-          {
-            rule: "S24",
-            evidence: `step ${step.id}: ${what}`,
-            unblock: "see `quorate status`",
-            reason: { kind: "stepUnknown", step: step.id },
-          },
-      };
-    }
-    await clock.sleep(200);
-    view.invalidate();
-  }
-}
-
-/** Undefined while a late value does not exist. */
-function commandsOf(
-  { run, values }: Scene,
-  action: Acting,
-  seen: Observation,
-): Pick<Ready, "text" | "filled" | "alongside"> | undefined {
-  if (action.do !== "run") return { text: transferText(action), filled: transferText(action), alongside: [] };
-  const keys = new Map([...values?.keys() ?? []].map((key) => [key, `<${key}>`]));
-  const [text, filled] = [keys, values].map((known) => filledIn(action.command, seen, run, known));
-  const alongside = (action.alongside ?? []).map(({ node, command }) => ({
-    on: node,
-    text: filledIn(command, seen, run) ?? "",
-  }));
-  return text === undefined || filled === undefined || alongside.some((one) => one.text === "")
-    ? undefined
-    : { text, filled, alongside };
-}
-
-/** S4: who was dead when the change was chosen may have restarted since. */
-const isBack = ({ dead }: Scene, effect: Effect, seen: Observation): boolean =>
-  effect.does === "removes" && effect.member === dead && seen.state === "held" &&
-  memberById(seen, dead)?.health === "healthy";
 
 /** Without a session: on the management node. */
 async function send(

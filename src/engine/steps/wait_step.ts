@@ -9,7 +9,7 @@ import { placedAt } from "../../playbook/contract/placement.ts";
 import { type Probe, probeText } from "../../playbook/dsl/probe.ts";
 import { refusalOf } from "../../playbook/dsl/refused.ts";
 import type { Asking, Step } from "../../playbook/dsl/step.ts";
-import { notKnown } from "./command_step.ts";
+import { notKnown } from "./guard_and_rules.ts";
 import { type Scene, type StepEnd, whyStopped } from "./step_context.ts";
 
 /** What was started and has ended by itself is not waited for; a start that is only queued looks the same for a moment. */

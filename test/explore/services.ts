@@ -1,0 +1,8 @@
+/**
+ * The table of services.
+ *
+ * @module
+ */
+import type { Service } from "./types.ts";
+
+export const services: Readonly<Record<string, Service>> = {};

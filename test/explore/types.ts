@@ -1,0 +1,190 @@
+/**
+ * The shapes of the tables from which scenarios are drawn, and of the scene on which a scenario is played.
+ *
+ * A scenario runs in this order: `Service.up`, each value's `prepare`, `Cluster.start`, the writing client, `init --from`
+ * and the first `apply`, the condition, the events. Quorate runs after the condition and after each event. Then the faults
+ * are removed in the order in which they began, and the runs must converge.
+ *
+ * @module
+ */
+import type { Lab, LabOptions, Running } from "../../lab/mod.ts";
+
+/** A first member, by its state when the writing client starts. `other` is the second follower. */
+export type Role = "leader" | "follower" | "other";
+
+/** An entry of a table, and for an entry with `aimed`, its member: "disk-full@follower", "backup". */
+export type Choice = string;
+
+/** Plain data, as the files in `kept/` store it. */
+export interface Scenario {
+  /** A key of the table in services.ts. */
+  readonly service: string;
+  /** One value for each dimension of the service. */
+  readonly setUp: Readonly<Record<string, string>>;
+  /** From the table in conditions.ts, or "none". */
+  readonly condition: Choice;
+  /** From the table in events.ts. */
+  readonly events: readonly Choice[];
+  readonly mode: "timer" | "watch";
+  /** Whether the config lists n4 under `spares:`. */
+  readonly spare: boolean;
+  /** Whether the operator follows remedies while the faults exist, or only after they are gone. */
+  readonly operator: "prompt" | "late";
+}
+
+/** What a value may ask of the lab. */
+export type LabNeeds = Partial<Omit<LabOptions, "name" | "hosts">>;
+
+export interface Service {
+  /** The service's weight when scenarios are drawn. */
+  readonly share: number;
+  /**
+   * The values of each dimension of a set-up, such as `version`, `layout` and `security`. The first value of each is the
+   * simplest: the shrinker tries it.
+   */
+  readonly dimensions: Readonly<Record<string, readonly string[]>>;
+  /** Whether these values can be combined. @default true */
+  allows?(setUp: Scenario["setUp"]): boolean;
+  /** What the set-up offers to `Value.needs`. */
+  traits(setUp: Scenario["setUp"]): readonly Trait[];
+  /**
+   * Boots the hosts n1, n2, …, and installs the set-up on all of them without Quorate. Starts no member. `lab.hosts` is 3,
+   * or 4 if the scenario needs a free host. If this throws, the driver removes the lab by its name.
+   */
+  up(
+    lab: LabNeeds & { readonly name: string; readonly hosts: number },
+    setUp: Scenario["setUp"],
+  ): Promise<Cluster>;
+}
+
+/** `certificates`: `Cluster.reissue` exists. `upgrade`: `Cluster.upgrade` exists. `container`: the service runs in one. */
+export type Trait = "certificates" | "container" | "defrag" | "moveLeader" | "upgrade";
+
+/** A member, as the service's own member list has it. */
+export interface Member {
+  readonly host: string;
+  readonly voter: boolean;
+}
+
+/** What a host's member answers to the service's own client. */
+export interface Answer {
+  /** Differs between two clusters, if the service has such an id. */
+  readonly cluster?: string;
+  readonly leads: boolean;
+  readonly members: readonly Member[];
+}
+
+/** A cluster that others built on n1, n2 and n3, and the service's own client. No method asks Quorate. */
+export interface Cluster {
+  readonly lab: Lab;
+  /** The name that `init` gives the service in the config. */
+  readonly name: string;
+  /** The name of the server process, for `pgrep -x`, and the user who owns its data. */
+  readonly process: string;
+  readonly user: string;
+  /** Multiplies the driver's deadlines. 1 suits a service that elects a leader in two seconds. */
+  readonly slowness: number;
+  unit(host: string): string;
+  /** The directories with the member's data, the main one first. They exist when `prepare` runs. */
+  dataDirs(host: string): readonly string[];
+  /** The files and directories with the member's settings, and its logs outside the journal. A failure's folder gets them. */
+  files(host: string): readonly string[];
+  /** The `host:` of a node that an operator adds to the config. */
+  address(host: string): string;
+
+  /** Starts and enables the first three members, and returns when they serve. */
+  start(): Promise<void>;
+  /** What the operator types after `init`, such as `--from n1`. */
+  readonly initArgs: readonly string[];
+  /** Does what the notes in the output of `init` ask of the operator, and nothing that they do not ask. */
+  followNotes?(scene: Scene, notes: string): Promise<void>;
+
+  /** Undefined unless the host's member serves with a quorum now. Never throws, and takes a few seconds at most. */
+  ask(host: string): Promise<Answer | undefined>;
+  /**
+   * Starts one long-lived client that writes a new key a few times a second, through any host of the lab that serves. It
+   * prints `KEY MILLISECONDS` for an acknowledged write, and `- MILLISECONDS` for a failed try, as lab/writes.ts describes.
+   */
+  writer(): Running;
+  /** The writer's keys, as it prints them, read through this host's member. Undefined if the member does not answer. */
+  keys(host: string): Promise<ReadonlySet<string> | undefined>;
+  /** Writes about so many KiB through this host's member, so that a full disk is felt. Failed writes are ignored. */
+  load(host: string, kib: number): Promise<void>;
+
+  /** Keys of the config below the service, such as "options.env.X", for a harmless setting and one that prevents a start. */
+  readonly settings: { readonly valid: Setting; readonly fatal: Setting };
+  /** Prepares an upgrade as the docs describe it, and returns the keys that ask for it. */
+  upgrade?(): Promise<readonly Setting[]>;
+  /** Replaces the host's certificate files with ones that expire in so many seconds (negative: expired). Restarts nothing. */
+  reissue?(host: string, seconds: number): Promise<void>;
+}
+
+/** A path of keys, and its value. Only a path that is a string is split at its dots. */
+export type Setting = readonly [path: string | readonly string[], value: unknown];
+
+/** One entry of the table of conditions or of events. */
+export interface Value {
+  /** It happens to one member, which the scenario names by its role. */
+  readonly aimed?: true;
+  /** It is drawn only for set-ups with all of these traits. */
+  readonly needs?: readonly Trait[];
+  /** It is drawn only for scenarios that pass this test. */
+  fits?(scenario: Scenario): boolean;
+  /** It needs n4 as a free host, or as a spare in the config. */
+  readonly fourthHost?: "free" | "spare";
+  readonly lab?: LabNeeds;
+  /** It is an action of Quorate or on Quorate, so the control without Quorate leaves it out. */
+  readonly managed?: true;
+  /** Runs before the first member starts, for example to mount a disk. `Scene.host` and Quorate are not available yet. */
+  prepare?(cluster: Cluster): Promise<void>;
+  /** Makes it happen. `host` is the member that it is aimed at, or else the first follower. Throw `Skip` if it cannot. */
+  happen(scene: Scene, host: string): Promise<void>;
+}
+export type Table = Readonly<Record<string, Value>>;
+
+/** A value cannot happen in the present state, for example because its host is off. The scenario continues without it. */
+export class Skip extends Error {}
+
+/** Something that a value has broken. */
+export interface Fault {
+  readonly hosts: readonly string[];
+  /** `Lab.on` cannot run on these hosts while it lasts, so later values that are aimed at them are skipped. */
+  readonly hostsDown?: true;
+  /** The hosts no longer have all that they acknowledged: their data is wiped, damaged or an older image. */
+  readonly losesData?: true;
+  /**
+   * Removes the cause as its owner would: frees the disk, boots the host. It does not start the service, which is the job of
+   * Quorate. Left out if the damage is permanent. It is delayed until other faults with `hostsDown` on its hosts are removed.
+   */
+  remove?(): Promise<void>;
+}
+
+export interface Ran {
+  readonly code: number;
+  readonly out: string;
+  readonly err: string;
+}
+
+/** What a value can do. */
+export interface Scene {
+  readonly scenario: Scenario;
+  readonly cluster: Cluster;
+  readonly lab: Lab;
+  /** False in the control, which plays the scenario without Quorate. */
+  readonly managed: boolean;
+  host(role: Role): string;
+  /** The hosts under `members:` in the config. */
+  members(): readonly string[];
+  /** Whether a fault with `hostsDown` is on the host. */
+  isDown(host: string): boolean;
+  /** Registers a fault. Call it right before you break something: from then on, a stall of the writes is not Quorate's. */
+  fault(fault: Fault): void;
+  /** Waits until more writes are acknowledged. False if none is within the deadline. */
+  writesContinue(): Promise<boolean>;
+  /** Runs Quorate with the scenario's config, and returns whatever its exit code is. */
+  quorate(...args: readonly string[]): Promise<Ran>;
+  /** Sets keys of the config below the service, or below `nodes` or `ssh`. The value undefined deletes a key. */
+  set(...settings: readonly Setting[]): void;
+  /** Adds a line to the scenario's log. */
+  log(line: string): void;
+}

@@ -1,0 +1,50 @@
+/**
+ * `policy.drill`, and the result of a drill. The result is plain data without secrets, and can be stored as JSON.
+ *
+ * @module
+ */
+
+/** `policy.drill`. */
+export interface DrillPolicy {
+  /** Left out: no scheduled drills. */
+  readonly everyMs?: number;
+  /** The file with the private key that decrypts the copies. */
+  readonly identity?: string;
+}
+
+/** What a drill tests. Only `--live` has the last two. */
+export const drillParts = ["restore", "spare", "certificate", "alert", "leadership", "rebuild"] as const;
+export type DrillPart = typeof drillParts[number];
+
+/**
+ * `unproven`: it is configured, but the test could not be completed. `refused`: a safety rule forbids the test now. `unused`: the
+ * config does not use it. `unsupported`: the plugin lacks it.
+ */
+export const drillResults = ["passed", "failed", "unproven", "refused", "unused", "unsupported"] as const;
+
+export interface DrillCheck {
+  readonly part: DrillPart;
+  /** A destination, a spare, a CA or an alert channel; empty if there is none. */
+  readonly subject: string;
+  readonly result: typeof drillResults[number];
+  readonly evidence: string;
+  /** What helps, unless it has passed. */
+  readonly unblock?: string;
+  /** How long the test took. */
+  readonly ms?: number;
+}
+
+/** The drill of one service. Times are ISO 8601 in UTC. */
+export interface Drill {
+  readonly service: string;
+  readonly plugin: string;
+  readonly startedAt: string;
+  readonly endedAt: string;
+  readonly checks: readonly DrillCheck[];
+}
+
+/** `passed` needs one passed check, and none that has failed, was refused or is unproven. */
+export function verdictOf(checks: readonly DrillCheck[]): "passed" | "failed" | "refused" | "unproven" {
+  return (["failed", "refused", "unproven", "passed"] as const)
+    .find((result) => checks.some((check) => check.result === result)) ?? "unproven";
+}

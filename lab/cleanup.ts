@@ -29,7 +29,7 @@ const CLEAN = `
   rmdir --ignore-fail-on-non-empty /etc/netns 2>/dev/null || true
   # Emptied first: a host of another lab may hold a copy of these mounts, and their memory with it.
   for mount in $(awk -v root=$root '$5 == root || index($5, root "/") == 1 { print $5 }' /proc/self/mountinfo | tac); do
-    rm -rf $mount/* || true
+    rm -rf $mount/* 2>/dev/null || true
     umount -l $mount
   done
   rm -rf $root

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Host, OnOptions } from "./host.ts";
-import { attach, forget, silence, unsilence } from "./net.ts";
+import { attach, forget, limit, silence, unsilence } from "./net.ts";
 import { MGMT, type Place } from "./place.ts";
 import { type Finished, until } from "./process.ts";
 import type { EtcdVersion } from "./versions.ts";
@@ -61,10 +61,36 @@ export class Faults {
     return this.#host(host).installEtcd(version);
   }
 
-  /** A power failure: its processes are gone and nothing answers at its address, not even with a reset. */
+  /** Its processes are gone and nothing answers at its address, not even with a reset. It loses no write: see `cutPower`. */
   async kill(host: string): Promise<void> {
     await this.#host(host).kill();
     await attach(this.place, host, false);
+  }
+
+  /**
+   * As `kill` for these hosts at once, and they lose what was not flushed. Needs `blockDisk`. Call `flush` after the files that a
+   * test has written itself.
+   */
+  async cutPower(...hosts: readonly string[]): Promise<void> {
+    // A host that is still connected would see the others fail, and react.
+    await Promise.all(hosts.map((host) => attach(this.place, host, false)));
+    await Promise.all(hosts.map((host) => this.#host(host).cutPower()));
+  }
+
+  /** Makes all writes of these hosts durable. */
+  async flush(...hosts: readonly string[]): Promise<void> {
+    await Promise.all(hosts.map((host) => this.#host(host).flush()));
+  }
+
+  /** Whether the host has processes, frozen or not. */
+  isUp(host: string): boolean {
+    return this.#host(host).up();
+  }
+
+  /** Limits what the host sends and receives to `kbit` kbit/s, with a queue of 400 ms. Without `kbit`, removes the limit. */
+  async limitLink(host: string, kbit?: number): Promise<void> {
+    this.#host(host);
+    await limit(this.place, host, kbit);
   }
 
   /** Boots a host that is down, with the disk it had; returns when its sshd answers. */

@@ -4,6 +4,7 @@
  * @module
  */
 import { layers } from "./base.ts";
+import { dropUnflushed, formatBlockDisk, leaveRoom, remountBlockDisk } from "./block_disk.ts";
 import { cached, type Later } from "./later.ts";
 import { exists, type Place } from "./place.ts";
 import { type Finished, run, sh, until } from "./process.ts";
@@ -22,6 +23,8 @@ export interface HostOptions {
   readonly netAdmin?: boolean;
   /** The disk's size in MiB; etcd preallocates 122 of them for each data directory. @default 2048 */
   readonly diskMiB?: number;
+  /** The disk is ext4 on a loop device instead of a tmpfs, so that `cutPower` can drop unflushed writes. @default false */
+  readonly blockDisk?: boolean;
 }
 
 /** What such hosts have in place of this machine's own packages. */
@@ -113,10 +116,13 @@ export class Host {
 
   /** An empty disk: what the host wrote is gone, its name, machine id and host key stay. The host must be down. */
   async makeDisk(): Promise<void> {
+    const { diskMiB = 2048, blockDisk = false } = this.options;
+    if (blockDisk) await formatBlockDisk(this.#disk, diskMiB);
     await sh(
-      `disk=$1 size=$2 name=$3 key=$4 bare=$5
+      `disk=$1 size=$2 name=$3 key=$4 bare=$5 block=$6
       mkdir -p $disk
-      if mountpoint -q $disk; then rm -rf $disk/*; mount -o remount,size=\${size}m $disk
+      if [ $block = true ]; then :
+      elif mountpoint -q $disk; then rm -rf $disk/*; mount -o remount,size=\${size}m $disk
       else mount -t tmpfs -o size=\${size}m,mode=755 quorate-lab-disk $disk; fi
       mkdir -p $disk/{up,work,root} $disk/up/etc/ssh
       echo $name >$disk/up/etc/hostname
@@ -125,13 +131,15 @@ export class Host {
       if [ $bare = true ]; then
         mkdir -p $disk/up/etc/{default,init.d} $disk/up/usr/lib/systemd/system
         for path in etc/default/etcd etc/init.d/etcd usr/lib/systemd/system/etcd.service; do mknod $disk/up/$path c 0 0; done
-      fi`,
+      fi
+      sync -f $disk`,
       [
         this.#disk,
-        `${this.options.diskMiB ?? 2048}`,
+        `${diskMiB}`,
         this.name,
         `${this.#place.root}/keys/${this.name}`,
         `${this.options.bareBinary ?? false}`,
+        `${blockDisk}`,
       ],
     );
   }
@@ -155,6 +163,8 @@ export class Host {
       throw new Error(`${this.name} did not come up; its console ends with\n${said}`, { cause: error });
     }
     if (this.options.pristine) await this.#startOnce();
+    // The first mount stores the id of the overlay, by which Quorate recognizes the file system.
+    if (this.options.blockDisk) await this.flush();
   }
 
   async #greets(): Promise<void> {
@@ -188,7 +198,24 @@ export class Host {
     );
   }
 
-  /** As if its power had failed: every process is gone at once. */
+  /** Writes the page cache to the disk, as the kernel does within half a minute. */
+  async flush(): Promise<void> {
+    await sh('sync -f "$1"', [this.#disk]);
+  }
+
+  /** Kills every process, and drops the writes that were not flushed. Throws unless the host has a `blockDisk`. */
+  async cutPower(): Promise<void> {
+    if (!this.options.blockDisk) {
+      throw new TypeError(`Cannot cut the power of ${this.name}: start the lab with blockDisk: true`);
+    }
+    // The disk stops first, because the exit of the last process unmounts the overlay, which flushes it.
+    if (this.up()) await this.freeze(true);
+    await dropUnflushed(this.#disk);
+    await this.kill();
+    await remountBlockDisk(this.#disk);
+  }
+
+  /** Every process is gone at once. The page cache stays, so no write is lost. */
   async kill(): Promise<void> {
     if (!exists(this.#cgroup)) return;
     await Deno.writeTextFile(`${this.#cgroup}/cgroup.kill`, "1");
@@ -251,6 +278,7 @@ export class Host {
 
   /** Sets the room on the host's disk: its size in MiB, or "none" for no byte more than is in use. */
   async room(size: number | "none"): Promise<void> {
+    if (this.options.blockDisk) return await leaveRoom(this.#disk, size);
     await sh(
       `disk=$1 size=$2
       # Whoever writes meanwhile makes the disk larger than was read: read again.

@@ -29,7 +29,7 @@ import {
   type SpawnOptions,
 } from "./process.ts";
 import { provideSystem, type Release } from "./release.ts";
-import { setup } from "./setup.ts";
+import { provide, setup } from "./setup.ts";
 
 export { etcdArchive } from "./build.ts";
 export type { OnOptions } from "./host.ts";
@@ -151,7 +151,7 @@ export class Lab extends Faults implements AsyncDisposable {
   async start(names: readonly string[]): Promise<void> {
     const { root, client, subnet } = this.place;
     await sh(
-      `mkdir -p $1; mount -t tmpfs -o mode=755,size=4g quorate-lab $1
+      `mkdir -p $1; mount -t tmpfs -o mode=755,size=8g quorate-lab $1
       # Shared, so that hosts, whose mount namespaces are copies, see what is unmounted later.
       mount --make-shared $1
       mkdir -p $2; ssh-keygen -q -t ed25519 -N "" -C quorate-lab -f $2/id_ed25519; : >$2/known_hosts
@@ -186,6 +186,7 @@ export class Lab extends Faults implements AsyncDisposable {
     if (options.zookeeper !== undefined || options.etcd !== undefined) {
       await setup(options.etcd, options.zookeeper);
     }
+    if (options.blockDisk) await provide({ e2fsprogs: "formats the hosts' disks" });
     for (const what of laterOf(options)) await buildLater(this.place, what);
     const lines = hosts.map(({ address, name }) => `${address} ${name}\n`).join("");
     await Deno.writeTextFile(`${this.place.root}/hosts.txt`, lines, { append: true });

@@ -68,3 +68,15 @@ export const unsilence = (place: Place, from: string, addresses: readonly string
     place.netns(from),
     ...addresses,
   ]);
+
+/** A token bucket at both ends of the host's wire, since not every kernel has netem. Without `kbit`, there is none. */
+export const limit = (place: Place, host: string, kbit?: number): Promise<string> =>
+  sh(
+    `kbit=$4
+    shape() {
+      if [ -n "$kbit" ]; then tc -n $1 qdisc replace dev $2 root tbf rate \${kbit}kbit burst 4kb latency 400ms
+      else tc -n $1 qdisc replace dev $2 root pfifo; tc -n $1 qdisc del dev $2 root; fi
+    }
+    shape $1 $2; shape $3 eth0`,
+    [place.bridge, port(host), place.netns(host), `${kbit ?? ""}`],
+  );

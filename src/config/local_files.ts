@@ -87,6 +87,12 @@ function* neededByService({ name, policy, publish = [], options }: ServiceConfig
       yield { place: [...place, key], path: target[key], kind: "file", otherwise };
     }
   }
+  yield {
+    place: [...above, "policy", "drill", "identity"],
+    path: policy.drill?.identity,
+    kind: "file",
+    otherwise: "a drill cannot decrypt the copies",
+  };
   for (const [at, { command }] of publish.entries()) {
     const place = [...above, "publish", at, "command", 0];
     yield { place, path: command?.[0], kind: "program", otherwise: "the addresses are not published" };

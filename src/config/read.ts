@@ -6,6 +6,7 @@
 import { dirname, isAbsolute, join } from "node:path";
 import * as v from "valibot";
 import { backupOf, bucketProblems, defragOf, maintenanceProblems } from "./backup_defrag_reboot.ts";
+import { drillOf } from "./drill.ts";
 import { A_DURATION, durationHint } from "../model/duration.ts";
 import type { Policy } from "../model/observation.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
@@ -315,6 +316,7 @@ const policyOf = (written: WrittenPolicy, folder: string): Policy => ({
   joinTimeoutMs: written.joinTimeout,
   backup: backupOf(written.backup, placedIn(folder)),
   ...defragOf(written.defrag),
+  ...(written.drill && { drill: drillOf(written.drill, placedIn(folder)) }),
   ...(written.reboot && { reboot: written.reboot }),
   paused: written.paused,
   ...(written.readOnly === undefined ? {} : { readOnly: written.readOnly }),

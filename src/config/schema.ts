@@ -22,6 +22,7 @@ import {
   WORD,
 } from "./value_types.ts";
 import { backupSchema, defragSchema, rebootSchema } from "./backup_defrag_reboot.ts";
+import { drillSchema } from "./drill.ts";
 import { nodeOptionsSchema, optionsSchema } from "./options.ts";
 import { publishSchema } from "./publish.ts";
 
@@ -90,6 +91,7 @@ const policySchema = v.strictObject(
     ),
     backup: optional(backupSchema, {}),
     defrag: optional(defragSchema),
+    drill: optional(drillSchema),
     reboot: optional(rebootSchema),
     paused: setting(flag, "Check the service, but change nothing.", false),
     readOnly: setting(
@@ -159,7 +161,7 @@ const policySchema = v.strictObject(
       "How Quorate applies the `version:` of the service.",
     ),
   },
-  "a map with the keys stabilize, deadAfter, deadline, joinTimeout, backup, defrag, reboot, paused, readOnly, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
+  "a map with the keys stabilize, deadAfter, deadline, joinTimeout, backup, defrag, drill, reboot, paused, readOnly, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
 );
 export type WrittenPolicy = v.InferOutput<typeof policySchema>;
 

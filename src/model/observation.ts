@@ -4,6 +4,7 @@
  * @module
  */
 import type { BackupPolicy, BackupStatus } from "./backup_policy.ts";
+import type { DrillPolicy } from "./drill.ts";
 import type { DefragPolicy } from "./defrag_thresholds.ts";
 import type { BlockedPath } from "./network.ts";
 import type { Activity, HostNode, Latch, NodeFacts, Notice, WriteFault } from "./node.ts";
@@ -94,6 +95,7 @@ export interface Policy {
   readonly backup: BackupPolicy | false;
   /** Left out: no defragmentation. */
   readonly defrag?: DefragPolicy;
+  readonly drill?: DrillPolicy;
   /** Left out: no unattended reboots. */
   readonly reboot?: { readonly window: string };
   readonly paused: boolean;

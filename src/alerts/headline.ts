@@ -4,30 +4,9 @@
  *
  * @module
  */
+import type { NamedChange } from "../model/change.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { gistOf, type Refusal, RULED_OUT } from "../model/refusal.ts";
-
-/** A change as events name it: "add" and "n4". */
-interface NamedChange {
-  readonly case: string;
-  readonly subject: string;
-}
-
-/** A change in words: "add n4", "rejoin n2 after data loss". */
-export function changeTitle({ case: kind, subject }: NamedChange): string {
-  switch (kind) {
-    case "repairCrashed":
-      return `restart stopped member ${subject}`;
-    case "repairWiped":
-      return `rejoin ${subject} after data loss`;
-    case "repairConfig":
-      return `reconfigure ${subject}`;
-    case "task":
-      return subject;
-    default:
-      return `${kind} ${subject}`;
-  }
-}
 
 /** Whether this change has started a new cluster in place of a lost one. */
 export const isRecovery = (change: NamedChange): boolean =>
@@ -84,6 +63,8 @@ export function situationOf(refusal: Refusal): string | undefined {
       return "changes are paused";
     case "readOnly":
       return "a change is due, and must be made by hand";
+    case "notAllowed":
+      return `"${reason.work}" needs an operator's approval`;
     case "upgradePaused":
       return `the upgrade to ${reason.version} is paused before ${reason.node}`;
     case "refusesWrites":
@@ -128,6 +109,9 @@ export function marginOf(
  */
 export function remedyOf({ remedies, reason }: Refusal, recovered: boolean): string | undefined {
   const [first] = remedies ?? [];
+  if (reason?.kind === "notAllowed" && first?.do === "quorate") {
+    return `To approve it, run \`quorate ${first.args.join(" ")}\`.`;
+  }
   if (first?.do !== "removeMember" || first.replace !== true) return undefined;
   // A node that is not a member may be one that an earlier recovery has given up, so it is not asked back.
   const otherwise = reason?.kind === "unreachable"

@@ -3,11 +3,11 @@
  *
  * @module
  */
+import { changeTitle } from "../model/change.ts";
 import type { Failure, Outcome } from "../model/event.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Account } from "./run_summary.ts";
 import {
-  changeTitle,
   headlineOf,
   isRecovery,
   isUpgradePause,

@@ -13,6 +13,7 @@ import { stabilize } from "../engine/stabilize.ts";
 import { runChange } from "../engine/steps/change.ts";
 import { failureText } from "../engine/steps/runner.ts";
 import { brokenOff, type Scene } from "../engine/steps/step_context.ts";
+import { allows } from "../model/allowed_work.ts";
 import type { Happening } from "../model/event.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberText, type Observation } from "../model/observation.ts";
@@ -21,6 +22,7 @@ import type { CertificateStep } from "../model/request.ts";
 import { CERTIFICATES } from "../playbook/certificates.ts";
 import { isJoint, quiet } from "../playbook/dsl/effect_traits.ts";
 import { settled } from "../playbook/dsl/probe.ts";
+import { withheld } from "../rules/s23_allowed_work.ts";
 import { paused } from "../rules/s23_paused.ts";
 import { unclearCluster } from "../rules/unclear_cluster.ts";
 import { dueOn } from "./due.ts";
@@ -80,7 +82,7 @@ export class CertificatePass implements Preparation {
   async carryOut(seen: Observation): Promise<Ending | undefined> {
     const { run } = this, { locks } = this.#scene;
     const trouble = this.held.unwritten ?? await run.outside.store.trouble();
-    const forbidden = trouble === undefined ? paused(run.target) : cannotRecord(trouble);
+    const forbidden = trouble === undefined ? paused(run.target) ?? notAllowed(run) : cannotRecord(trouble);
     this.#hasBegun = true;
     this.refusals = forbidden === undefined ? [] : [forbidden];
     if (forbidden !== undefined) return undefined;
@@ -184,6 +186,9 @@ export class CertificatePass implements Preparation {
     return end.kind === "done";
   }
 }
+
+const notAllowed = ({ target }: ManagedRun): Refusal | undefined =>
+  allows(target.policy, CERTIFICATES) ? undefined : withheld(target, [CERTIFICATES], "issue certificates");
 
 function notRenewed({ target }: ManagedRun, { seen, inventories }: Checked): readonly Refusal[] {
   const members = seen.state === "held" ? seen.members.map(memberText) : target.desired.map((n) => n.name);

@@ -7,6 +7,7 @@
 import { loopOver } from "../engine/apply.ts";
 import type { RecoveryMethod } from "../engine/recover_and_restore.ts";
 import { type Applied, begin, type End } from "../engine/run_lock.ts";
+import { approving } from "../model/allowed_work.ts";
 import type { Happening } from "../model/event.ts";
 import { guarded } from "./change_guard.ts";
 import { dueOn, dueText } from "./due.ts";
@@ -53,7 +54,7 @@ export const issuedFirst = (run: ManagedRun): RecoveryMethod["certificates"] => 
   },
   async install(seen, held, emit, stop) {
     // A rollback needs `policy.paused`, which only holds back unattended work.
-    const target = { ...run.target, policy: { ...run.target.policy, paused: false } };
+    const target = { ...run.target, policy: { ...approving(run.target.policy), paused: false } };
     const pass = new CertificatePass({ ...run, target }, held, emit, stop);
     return await pass.carryOut(seen) ??
       (pass.failure === undefined ? undefined : { outcome: "failed", why: pass.failure });

@@ -14,6 +14,7 @@ import { noRoomFor } from "../rules/node_fit.ts";
 import { couldNotReturn } from "../rules/s12_can_return.ts";
 import { dead } from "../rules/s05_health.ts";
 import { isAnyBeyondStart, wayOut } from "../rules/recovery/s19_lost_quorum_advice.ts";
+import { notAllowed } from "../rules/s23_allowed_work.ts";
 import { paused, readOnly } from "../rules/s23_paused.ts";
 import { alarms, reachesNobody } from "../rules/reports/refused_writes_and_alarms.ts";
 import { removalOf } from "./advice.ts";
@@ -91,7 +92,12 @@ function allowed(i: Input): Verdict {
   }
   if (verdict.kind !== "change") return verdict;
   const stop = paused(i.target);
-  return stop === undefined ? pick(i, [change(verdict.change)]) : { kind: "refused", refusals: [stop] };
+  if (stop !== undefined) return { kind: "refused", refusals: [stop] };
+  const picked = pick(i, [change(verdict.change)]);
+  const [first] = picked.kind === "refused" ? picked.refusals : [];
+  if (verdict.change.case !== "restart" || first?.reason?.kind !== "notAllowed") return picked;
+  // The service is down until an operator approves the start, so this must be as urgent as any lost quorum.
+  return { kind: "quorumLost", lost: verdict.change.nodes.map(({ name }) => name), refusal: first };
 }
 
 function judged(i: Input): Verdict {
@@ -171,8 +177,13 @@ const isAtRest = (f: Finding): boolean =>
 /** The first finding that may be acted on; what is worth a wait holds back what comes after it. */
 function pick(i: Input, findings: readonly Finding[]): Verdict {
   const refusals: Refusal[] = [];
+  let isJoinWithheld = false;
   for (const found of failingLast(i, findings)) {
     const f = found.kind === "change" ? unlessForbidden(i, found.change) : found;
+    // A healthy member stays until all that are to come have joined.
+    if (isJoinWithheld && removesHealthy(f)) continue;
+    isJoinWithheld ||= found.kind === "change" && isWithheld(f) &&
+      (found.change.case === "add" || found.change.case === "replace");
     if (f.kind === "change") return f;
     if (f.kind === "wait" && i.patient) return { kind: "wait", why: f.why, refusals: [f.refusal] };
     // What holds back all of several changes is said once.
@@ -180,6 +191,11 @@ function pick(i: Input, findings: readonly Finding[]): Verdict {
   }
   return refusals.length === 0 ? { kind: "steady" } : { kind: "refused", refusals };
 }
+
+const isWithheld = (f: Finding): boolean => f.kind === "refusal" && f.refusal.reason?.kind === "notAllowed";
+const removesHealthy = (f: Finding): boolean =>
+  f.kind === "change" && f.change.case === "remove" && f.change.member.role === "voter" &&
+  !dead(f.change.member);
 
 /**
  * A failure ends the run. If runs are further apart than the backoff, a change that keeps failing would hold up all later
@@ -200,7 +216,10 @@ function unlessForbidden(i: Input, c: Change): Finding {
     forbidsChange(i.seen, c, i.judge.joinsAs) ??
     ("node" in c ? noRoomFor(c, i.seen.nodes[c.node?.name ?? ""]) : undefined) ??
     couldNotReturn(i.seen, c, i.judge, i.target.nodes, i.wallMs);
-  if (stop === undefined) return change(c);
+  if (stop === undefined) {
+    const withheld = notAllowed(i, c);
+    return withheld === undefined ? change(c) : refusal(withheld);
+  }
   const unhealthy = stop.rule === "S7" && stop.reason?.kind === "marginAtRisk" ? stop.reason.members : [];
   const remedies = i.seen.members.filter((m) => unhealthy.includes(m.id) && dead(m) && !m.maintenance)
     .flatMap((m) => removalOf(i, m));

@@ -319,6 +319,7 @@ const policyOf = (written: WrittenPolicy, folder: string): Policy => ({
   ...(written.drill && { drill: drillOf(written.drill, placedIn(folder)) }),
   ...(written.reboot && { reboot: written.reboot }),
   paused: written.paused,
+  ...(written.allow && { allow: written.allow }),
   ...(written.readOnly === undefined ? {} : { readOnly: written.readOnly }),
   removalWindowMs: written.removalWindow,
   replaceAfterMs: written.replaceAfter,

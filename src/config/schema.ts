@@ -22,6 +22,7 @@ import {
   WORD,
 } from "./value_types.ts";
 import { backupSchema, defragSchema, rebootSchema } from "./backup_defrag_reboot.ts";
+import { workKinds } from "../model/allowed_work.ts";
 import { drillSchema } from "./drill.ts";
 import { nodeOptionsSchema, optionsSchema } from "./options.ts";
 import { publishSchema } from "./publish.ts";
@@ -94,6 +95,13 @@ const policySchema = v.strictObject(
     drill: optional(drillSchema),
     reboot: optional(rebootSchema),
     paused: setting(flag, "Check the service, but change nothing.", false),
+    allow: setting(
+      v.array(
+        v.picklist(workKinds, `one of ${workKinds.join(", ")}`),
+        "a list such as [restart, rejoin], or [] for nothing",
+      ),
+      "The [kinds of work](unattended.md#trust-in-steps) that Quorate may do without approval. Default: all.",
+    ),
     readOnly: setting(
       text("the reason, as text"),
       "Only check the service and take backups. Set the value to your reason, which Quorate quotes whenever it refuses a change.",
@@ -161,7 +169,7 @@ const policySchema = v.strictObject(
       "How Quorate applies the `version:` of the service.",
     ),
   },
-  "a map with the keys stabilize, deadAfter, deadline, joinTimeout, backup, defrag, drill, reboot, paused, readOnly, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
+  "a map with the keys stabilize, deadAfter, deadline, joinTimeout, backup, defrag, drill, reboot, paused, allow, readOnly, removalWindow, replaceAfter, replaceLimit, moveAll, stopDependents, removeUnfenced, repairTries, alertAfter, upgrade",
 );
 export type WrittenPolicy = v.InferOutput<typeof policySchema>;
 

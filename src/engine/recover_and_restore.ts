@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { approving } from "../model/allowed_work.ts";
 import { type Change, type KeptSnapshot, subjectOf } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import { type Observation, stepContext } from "../model/observation.ts";
@@ -227,7 +228,9 @@ class Beginning {
     } finally {
       await locks.close();
     }
-    const rest = await loopOver(this.service, this.held, this.emit, this.stop);
+    // The operator has asked for a whole cluster, whatever `policy.allow` lists.
+    const target = { ...this.service.target, policy: approving(this.service.target.policy) };
+    const rest = await loopOver({ ...this.service, target }, this.held, this.emit, this.stop);
     const outcome = rest.outcome === "steady"
       ? "converged"
       : rest.outcome === "refused" || rest.outcome === "yielded"

@@ -26,11 +26,16 @@ export async function rebootByPolicy(manager: Manager, stop: AbortSignal): Promi
     failure ??= failureIn(event);
     settings.onEvent(event);
   };
-  const requester = requesterOf(
+  const asOperator = requesterOf(
     new Manager(composed, { ...settings, onEvent, configs: [] }),
     stop,
     { note: () => {}, warn: (text) => failure ??= { evidence: text, unblock: "check that host" } },
   );
+  const requester: typeof asOperator = {
+    ...asOperator,
+    perform: (service, request) =>
+      asOperator.perform(service, request.do === "maintain" ? { ...request, unattended: true } : request),
+  };
   const hosts = hostsOf(requester, requester.runs().flatMap(listed)).filter((host) =>
     policiesOn(host).every(({ reboot }) => reboot)
   );

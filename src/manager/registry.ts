@@ -10,6 +10,7 @@ import type { Config, ServiceConfig } from "../config/config.ts";
 import { targetIn } from "../config/targets.ts";
 import { DEFRAG_DEFAULTS } from "../model/defrag_thresholds.ts";
 import { memberOn, type Target } from "../model/observation.ts";
+import { approvedBy, approving } from "../model/allowed_work.ts";
 import type { Request } from "../model/request.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { Cases } from "../playbook/dsl/playbook.ts";
@@ -47,7 +48,8 @@ export function bind(
   const guarded = own?.guard(described) ?? described;
   const service = playbook?.guard(guarded) ?? guarded;
   const to = request?.do === "moveLeader" ? request.to : undefined;
-  return { service: to === undefined ? service : withNextLeader(service, to), target: targetOf(one) };
+  const target = targetOf({ ...one, policy: approving(one.policy, approvedBy(request)) });
+  return { service: to === undefined ? service : withNextLeader(service, to), target };
 }
 
 /** The plugin gives its tasks for the request, also if the config has no `policy.defrag`. */

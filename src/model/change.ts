@@ -209,3 +209,25 @@ export function subjectOf(change: Change): string {
       return change.node.name;
   }
 }
+
+/** A change as events name it: "add" and "n4". */
+export interface NamedChange {
+  readonly case: string;
+  readonly subject: string;
+}
+
+/** A change in words: "add n4", "rejoin n2 after data loss". */
+export function changeTitle({ case: kind, subject }: NamedChange): string {
+  switch (kind) {
+    case "repairCrashed":
+      return `restart stopped member ${subject}`;
+    case "repairWiped":
+      return `rejoin ${subject} after data loss`;
+    case "repairConfig":
+      return `reconfigure ${subject}`;
+    case "task":
+      return subject;
+    default:
+      return `${kind} ${subject}`;
+  }
+}

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { WorkKind } from "./allowed_work.ts";
 import type { BackupPolicy, BackupStatus } from "./backup_policy.ts";
 import type { DrillPolicy } from "./drill.ts";
 import type { DefragPolicy } from "./defrag_thresholds.ts";
@@ -99,6 +100,8 @@ export interface Policy {
   /** Left out: no unattended reboots. */
   readonly reboot?: { readonly window: string };
   readonly paused: boolean;
+  /** What may happen without an operator (S23). Left out: everything. */
+  readonly allow?: readonly WorkKind[];
   /** Why Quorate may only observe this service, and take backups (S23). Left out: it may change it. */
   readonly readOnly?: string;
   /** S9: the limit on removals holds for this long, over all runs. Left out: for one run. */

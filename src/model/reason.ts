@@ -188,6 +188,8 @@ export interface Reasons {
   readonly paused: Readonly<Record<never, never>>;
   /** A change is due, and `policy.readOnly` is set. */
   readonly readOnly: Readonly<Record<never, never>>;
+  /** A change is due and safe, and `policy.allow` lacks these kinds of work. `work`: the change in words. */
+  readonly notAllowed: { readonly work: string; readonly kinds: readonly string[] };
   /** The node has the last member with the former version, and `policy.upgrade` asks for a person. */
   readonly upgradePaused: { readonly node: string; readonly version: string };
   /** A backup, or its copy to `target`, has failed or is overdue. */

@@ -13,6 +13,8 @@ interface Requests {
     readonly node: string;
     readonly forMs: number;
     readonly extend?: boolean;
+    /** `policy.reboot` asks for it, not an operator. */
+    readonly unattended?: true;
     /** What follows on the host, so that a plan can show it. */
     readonly work?: HostWork | undefined;
   };

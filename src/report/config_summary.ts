@@ -27,6 +27,7 @@ function serviceSummary(s: ServiceConfig): readonly Line[] {
   const rows: readonly Feature[] = [
     ["paused", paused ? "nothing is changed or repaired" : undefined],
     ["read-only", readOnly],
+    ["allowed", s.policy.allow && (s.policy.allow.join(", ") || "nothing")],
     ["version", s.version],
     ...features,
     ["off", off.join(", ") || undefined],

@@ -3,10 +3,11 @@
  *
  * @module
  */
+import { changeTitle } from "../model/change.ts";
 import type { JournalRun } from "../state/journal_reader.ts";
 import type { Event } from "../model/event.ts";
 import { lasting } from "../alerts/problems.ts";
-import { changeTitle, labelOf } from "../alerts/headline.ts";
+import { labelOf } from "../alerts/headline.ts";
 import { blank, columns, cut, type Line, type Span } from "./lines.ts";
 import { plain } from "./run_log_lines.ts";
 import { duration } from "./format.ts";

@@ -4,8 +4,7 @@
  *
  * @module
  */
-import { changeTitle } from "../alerts/headline.ts";
-import { type Change, subjectOf } from "../model/change.ts";
+import { type Change, changeTitle, subjectOf } from "../model/change.ts";
 import { memberText } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";

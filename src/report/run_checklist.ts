@@ -4,8 +4,9 @@
  *
  * @module
  */
+import { changeTitle } from "../model/change.ts";
 import type { Event } from "../model/event.ts";
-import { changeTitle, isRecovery } from "../alerts/headline.ts";
+import { isRecovery } from "../alerts/headline.ts";
 import { type Course, resultOf } from "./last_line.ts";
 import { progressText } from "./progress.ts";
 import { plain } from "./run_log_lines.ts";

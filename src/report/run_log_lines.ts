@@ -4,8 +4,9 @@
  *
  * @module
  */
+import { changeTitle } from "../model/change.ts";
 import type { Event, StepName } from "../model/event.ts";
-import { changeTitle, headlineOf, isRecovery } from "../alerts/headline.ts";
+import { headlineOf, isRecovery } from "../alerts/headline.ts";
 import { type Course, lastLine } from "./last_line.ts";
 import { problemText } from "./top_problems.ts";
 import { failureBlock, refusalBlock } from "./refusal_text.ts";

@@ -66,6 +66,8 @@ export interface StatusDocument {
     readonly readiness?: { readonly checked: string; readonly results: readonly ReadinessResult[] };
     /** `policy.paused` is set. */
     readonly paused?: true;
+    /** `policy.allow`. */
+    readonly allow?: readonly string[];
     /** `policy.readOnly`. */
     readonly readOnly?: string;
     /** Left out: every alert has arrived. */
@@ -132,6 +134,7 @@ export const statusDocument = (services: readonly Looked[]): StatusDocument => (
     ...(readiness &&
       { readiness: { checked: new Date(readiness.checkedMs).toISOString(), results: readiness.results } }),
     ...(target.policy.paused ? { paused: true } : {}),
+    ...(target.policy.allow && { allow: target.policy.allow }),
     ...(target.policy.readOnly === undefined ? {} : { readOnly: target.policy.readOnly }),
     ...(unsent.length === 0 ? {} : { unsentAlerts: unsent }),
   })),

@@ -4,8 +4,7 @@
  * @module
  */
 import { expiriesIn } from "../rules/reports/certificate_expiry.ts";
-import { changeTitle } from "../alerts/headline.ts";
-import { subjectOf } from "../model/change.ts";
+import { changeTitle, subjectOf } from "../model/change.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
 import { failuresIn, problemsIn } from "../model/readiness.ts";
 import { emergencyNames, problemLine, problemTexts } from "../readiness/problems.ts";
@@ -77,6 +76,7 @@ export function statusParts(looked: Looked, verbose: boolean): StatusParts {
     ],
     operation: [
       ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
+      ...(target.policy.allow ? [["allowed", target.policy.allow.join(", ") || "nothing"] as const] : []),
       ...(target.policy.readOnly === undefined
         ? []
         : [["read-only", ["yellow", target.policy.readOnly]] as const]),

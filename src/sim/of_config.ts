@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { approving } from "../model/allowed_work.ts";
 import { durationText } from "../model/duration.ts";
 import type { Policy } from "../model/observation.ts";
 import type { ServiceTask } from "../playbook/dsl/task.ts";
@@ -48,8 +49,11 @@ export function simulationOf(
   { service, target }: Omit<Subject, "model">,
   model: Model | undefined,
 ): Simulation {
-  const notes = target.policy.paused ? ["policy.paused is ignored"] : [];
-  let policy: Policy = { ...target.policy, paused: false };
+  const notes = [
+    ...target.policy.paused ? ["policy.paused is ignored"] : [],
+    ...target.policy.allow ? ["policy.allow is ignored"] : [],
+  ];
+  let policy: Policy = { ...approving(target.policy), paused: false };
   for (const [key, leastMs, mostMs] of RANGES) {
     const configured = policy[`${key}Ms`] ?? 0, ms = Math.min(Math.max(configured, leastMs), mostMs);
     if (ms === configured) continue;

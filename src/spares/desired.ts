@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { allows } from "../model/allowed_work.ts";
 import { namedBy } from "../model/change_key.ts";
 import type { Input } from "../classify/input.ts";
 import { cannotJoin } from "../classify/add_remove_replace.ts";
@@ -32,6 +33,8 @@ interface Outlook {
   /** The spare that replaces it, now or later. */
   readonly spare?: HostNode;
   readonly isDue?: boolean;
+  /** `policy.allow` leaves the replacement to an operator. */
+  readonly needsApproval?: boolean;
 }
 
 interface WithSpares {
@@ -129,7 +132,12 @@ function outlookOf(i: Input, node: HostNode, free: readonly HostNode[]): Outlook
     ? `in ${Math.ceil(leftMs / 1000)} s`
     : `in ${Math.ceil(leftMs / 60_000)} min`;
   const rarely = leftMs > 0 && pausesMs > 0 ? " (later if Quorate runs rarely)" : "";
-  return { node, spare, isDue: leftMs <= 0, text: `the spare ${spare.name} replaces it ${when}${rarely}` };
+  const { policy } = i.target;
+  const needsApproval = !allows(policy, "spare") && !(allows(policy, "add") && allows(policy, "remove"));
+  const text = needsApproval
+    ? `the spare ${spare.name} can replace it ${when}, with an operator's approval (policy.allow)`
+    : `the spare ${spare.name} replaces it ${when}${rarely}`;
+  return { node, spare, isDue: leftMs <= 0, needsApproval, text };
 }
 
 /** Why this spare cannot replace this node. */
@@ -151,7 +159,7 @@ function explained(r: Refusal, outlooks: readonly Outlook[], spares: readonly Ho
     : reason && "node" in reason && reason.node;
   const outlook = outlooks.find(({ node }) => node.name === about);
   if (outlook === undefined) return r;
-  if (outlook.spare === undefined) {
+  if (outlook.spare === undefined || outlook.needsApproval) {
     const isSpare = spares.includes(outlook.node) && r.remedies?.some((one) => one.do === "removeMember");
     const unblock = isSpare
       ? `${r.unblock}. ${about} is a spare, so make that edit under \`spares:\``

@@ -17,11 +17,12 @@ import type { Reporter, RunFlags } from "../reporter.ts";
 import { managerOf, openSession, rebootsOf } from "../session.ts";
 import { changeWatch } from "../../state/file_stamp.ts";
 import { atLeastOne, output, services, time, toggle } from "../flags.ts";
+import { type AllowFlag, allowFlag, withApproved } from "../allow_flag.ts";
 import { command } from "../command.ts";
 import type { Work } from "../../manager/manager.ts";
 import { type Request, toRebuild } from "../../model/request.ts";
 
-type ApplyFlags = RunFlags & {
+type ApplyFlags = RunFlags & AllowFlag & {
   /** Milliseconds, as the next. */
   readonly jitter?: number;
   readonly deadline?: number;
@@ -43,6 +44,7 @@ export default command("apply", apply, {
     deadline: { ...time, brief: "Start no new step after this much time; the next run continues the work" },
     wait: toggle("If another run is working on the service, wait for that run to end"),
     retry: toggle("Try changes that have failed again at once, without the usual wait"),
+    allow: allowFlag,
   },
   positional: services,
 });
@@ -79,7 +81,7 @@ export async function applyTo(
   if (rebuild !== undefined) read.services.forEach((one) => requireNode(one, rebuild));
 
   const dir = stateDir(cli, flags);
-  const composed = compose(read.services, dir, cli, (host, why) => {
+  const composed = compose(withApproved(read.services, flags), dir, cli, (host, why) => {
     if (isVerbose(flags)) report.say([viaSshLine(host, why)]);
   });
   const manager = managerOf(connections.use(composed), dir, report, read);

@@ -18,22 +18,29 @@ import { compose, type Composition } from "../../manager/compose.ts";
 import { mistakesAsWarnings, selectServices, withBroken } from "../config.ts";
 import { exitCode, type PrintedPlan, printPlans } from "../plan_output.ts";
 import { output, services, toggle } from "../flags.ts";
+import { type AllowFlag, allowFlag, withApproved } from "../allow_flag.ts";
+import { allows } from "../../model/allowed_work.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
 
-type PlanFlags = PrintedPlan & { readonly detailedExitcode?: boolean };
+type PlanFlags = PrintedPlan & AllowFlag & { readonly detailedExitcode?: boolean };
 
-export default command<Required<Pick<PlanFlags, "detailedExitcode">> & PrintedPlan, string[]>("plan", plan, {
-  flags: {
-    output: output(["text", "json", "yaml", "sh"]),
-    detailedExitcode: toggle("Exit with 2 if there are changes to make"),
+export default command<Required<Pick<PlanFlags, "detailedExitcode">> & PrintedPlan & AllowFlag, string[]>(
+  "plan",
+  plan,
+  {
+    flags: {
+      output: output(["text", "json", "yaml", "sh"]),
+      detailedExitcode: toggle("Exit with 2 if there are changes to make"),
+      allow: allowFlag,
+    },
+    positional: services,
   },
-  positional: services,
-});
+);
 
 async function plan(cli: Cli, flags: PlanFlags, ...names: string[]): Promise<number> {
   const read = await selectServices(cli, flags, names, !flags.quiet, mistakesAsWarnings);
-  return withBroken(read, await showPlans(cli, flags, read.services));
+  return withBroken(read, await showPlans(cli, flags, withApproved(read.services, flags)));
 }
 
 /** Checks the hosts of these services, and prints what would be done. */
@@ -93,7 +100,8 @@ async function rebootsIn(
   { seen }: ServicePlan,
 ): Promise<Pick<ShownPlan, "reboots">> {
   const { reboot, paused, readOnly } = target.policy;
-  if (reboot === undefined || request !== undefined || paused || readOnly !== undefined) return {};
+  const isHeldBack = paused || readOnly !== undefined || !allows(target.policy, "reboot");
+  if (reboot === undefined || request !== undefined || isHeldBack) return {};
   const { automaticStops } = await import("../../maintenance/automatic_stops.ts");
   const reached = [...target.desired, ...target.spares ?? []].filter(({ name }) => seen.nodes[name]?.reached);
   const stops = await Promise.all(reached.map(({ name }) => automaticStops(outside.fleet, name, [], true)));

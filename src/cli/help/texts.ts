@@ -15,7 +15,7 @@ export interface Described {
 
 export const manual = {
   plan: {
-    usage: "[-o text|json|yaml|sh] [--detailed-exitcode] [SERVICE...]",
+    usage: "[-o text|json|yaml|sh] [--detailed-exitcode] [--allow KINDS] [SERVICE...]",
     brief: "Show what apply would change",
     examples: [
       ["plan", "all services"],
@@ -34,6 +34,7 @@ export const manual = {
       ["apply", "all services; prints nothing when there is nothing to do"],
       ["apply metadata -v", "one service, with each command"],
       ["apply -o json", "one event per line"],
+      ["apply metadata --allow add,remove", "approves work that policy.allow does not list"],
       ["apply --wait", "for scripts: waits for the timer's run instead of exiting with 5"],
     ],
   },

@@ -72,7 +72,7 @@ const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>
   S18: ["wrongStep"],
   S19: ["quorumLost"],
   S22: ["unsupported"],
-  S23: ["paused", "readOnly", "upgradePaused"],
+  S23: ["paused", "notAllowed", "readOnly", "upgradePaused"],
   // Members that wait for a quorum during their start answer nothing, for up to `policy.joinTimeout`.
   S24: ["quorumUnknown"],
   S26: ["marginAtRisk", "joinUnderWay"],
@@ -303,6 +303,8 @@ function isTrue(reason: Reason, t: Truth, rule: Refusal["rule"]): boolean {
       return t.world.record() === undefined && reason.nodes.every((node) => at(node)?.process);
     case "paused":
       return t.target.policy.paused;
+    case "notAllowed":
+      return t.target.policy.allow?.some((kind) => reason.kinds.includes(kind)) === false;
     case "readOnly":
       return t.target.policy.readOnly !== undefined;
     case "upgradePaused":

@@ -1,0 +1,28 @@
+/**
+ * `--allow` approves, for one command, work that `policy.allow` does not list.
+ *
+ * @module
+ */
+import type { Chosen } from "../config/config.ts";
+import { approving, type WorkKind, workKinds } from "../model/allowed_work.ts";
+
+export type AllowFlag = { readonly allow?: readonly WorkKind[] };
+
+export const allowFlag = {
+  kind: "parsed",
+  parse: (input: string): readonly WorkKind[] =>
+    input.split(",").map((word) => word.trim()).flatMap((word) => {
+      const kinds = workKinds.filter((kind) => word === "all" || word === kind);
+      if (kinds.length > 0) return kinds;
+      throw new RangeError(`it must be all, or a comma-separated list of ${workKinds.join(", ")}`);
+    }),
+  optional: true,
+  placeholder: "KINDS",
+  brief: "Also permit these kinds of work, or all, beyond policy.allow",
+} as const;
+
+export const withApproved = (services: readonly Chosen[], { allow }: AllowFlag): readonly Chosen[] =>
+  allow === undefined ? services : services.map(({ config, service }) => ({
+    config,
+    service: { ...service, policy: approving(service.policy, allow) },
+  }));

@@ -1,0 +1,52 @@
+/**
+ * The kinds of work that `policy.allow` can permit, and how an operator's command approves more.
+ *
+ * @module
+ */
+import type { Policy } from "./observation.ts";
+import { isExclusive, type Request } from "./request.ts";
+
+export const workKinds = [
+  "restart",
+  "rejoin",
+  "spare",
+  "add",
+  "remove",
+  "settings",
+  "upgrade",
+  "bootstrap",
+  "certificates",
+  "defrag",
+  "reboot",
+  "tasks",
+] as const;
+export type WorkKind = typeof workKinds[number];
+
+/** Without `policy.allow`, every kind is permitted. */
+export const allows = ({ allow }: Pick<Policy, "allow">, kind: WorkKind): boolean =>
+  allow?.includes(kind) ?? true;
+
+/** The policy of a run for which an operator has approved these kinds too. */
+export const approving = (policy: Policy, kinds: readonly WorkKind[] = workKinds): Policy =>
+  policy.allow === undefined ? policy : { ...policy, allow: [...new Set([...policy.allow, ...kinds])] };
+
+/** A request approves its own work, and none of the other changes that its run may find. */
+export function approvedBy(request: Request | undefined): readonly WorkKind[] {
+  if (isExclusive(request)) return request.do === "maintain" && request.unattended ? [] : workKinds;
+  switch (request?.do) {
+    case "rebuild":
+      return ["rejoin"];
+    case "failback":
+      return ["add", "remove"];
+    case "defrag":
+      return ["defrag"];
+    case "certs":
+      return ["certificates"];
+    case "bootstrap":
+      return ["bootstrap", "add"];
+    case "backup":
+    case "retry":
+    case undefined:
+      return [];
+  }
+}

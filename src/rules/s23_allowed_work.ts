@@ -1,0 +1,122 @@
+/**
+ * S23 `policy.allow` lists the kinds of work that Quorate may do without an operator. This rule comes after all others, so it only
+ * holds back changes that Quorate would really have made. Its refusal is the record of that.
+ *
+ * @module
+ */
+import { allows, type WorkKind, workKinds } from "../model/allowed_work.ts";
+import { type Change, type Changes, changeTitle, subjectOf } from "../model/change.ts";
+import { caseKey } from "../model/change_key.ts";
+import { EXPIRY_TASK } from "../model/maintenance.ts";
+import type { HostNode } from "../model/node.ts";
+import { memberOn, type Memory, neverStarted, type Observation, type Target } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
+
+interface Situation {
+  readonly target: Target;
+  readonly seen: Observation;
+  readonly memory: Memory;
+}
+
+/** A change is permitted if all kinds of one of these lists are. The first list is the one to recommend. */
+type Alternatives = readonly (readonly WorkKind[])[];
+const anyOf = (...kinds: readonly WorkKind[]): Alternatives => kinds.map((kind) => [kind]);
+
+/** Why `policy.allow` holds this change back, or undefined. */
+export function notAllowed(situation: Situation, change: Change): Refusal | undefined {
+  const { target } = situation;
+  if (target.policy.allow === undefined) return undefined;
+  const alternatives = kindsOf(situation, change);
+  if (alternatives.some((kinds) => kinds.every((kind) => allows(target.policy, kind)))) return undefined;
+  const kinds = alternatives[0] ?? [];
+  return change.case === "task" && kinds.includes("reboot")
+    ? withheld(target, kinds, `reboot ${change.node.name}`, ["reboot", change.node.name])
+    : withheld(target, kinds, changeTitle({ case: change.case, subject: subjectOf(change) }));
+}
+
+/** The refusal of work that needs these kinds. `args`: the command that approves it, if that is not `apply`. */
+export function withheld(
+  { service, policy }: Target,
+  kinds: readonly WorkKind[],
+  work: string,
+  args?: readonly string[],
+): Refusal {
+  const missing = kinds.filter((kind) => !allows(policy, kind));
+  const approval = args ?? ["apply", service, "--allow", missing.join()];
+  return {
+    rule: "S23",
+    evidence: `Quorate would now make the change "${work}", but policy.allow does not list ${
+      missing.join(" and ")
+    }`,
+    unblock: `to approve it once, run \`quorate ${
+      approval.join(" ")
+    }\`. To permit such work from now on, add ${missing.join(" and ")} to policy.allow`,
+    reason: { kind: "notAllowed", work, kinds: missing },
+    remedies: [
+      quorate(...approval),
+      { do: "set", key: "policy.allow", value: [...policy.allow ?? [], ...missing] },
+    ],
+  };
+}
+
+function kindsOf({ target, seen, memory }: Situation, change: Change): Alternatives {
+  const isSpare = (node: HostNode | undefined): boolean =>
+    target.spares?.some(({ name }) => name === node?.name) === true;
+  switch (change.case) {
+    case "bootstrap":
+      return anyOf("bootstrap");
+    case "restart":
+    case "repairCrashed":
+      return anyOf("restart");
+    case "repairWiped":
+    case "rebuild":
+      return anyOf("rejoin");
+    case "add": {
+      // A rejoin removes the member first. If it is interrupted there, the next run sees only an add.
+      const { name } = change.node, facts = seen.nodes[name];
+      const isRejoin = memberOn(seen, name) !== undefined || facts?.fenced === "yes" ||
+        typeof facts?.latch === "object" || caseKey("repairWiped", name) in memory.attempts;
+      return [
+        ...isSpare(change.node) ? anyOf("spare") : [],
+        ...anyOf("add"),
+        ...isRejoin ? anyOf("rejoin") : [],
+      ];
+    }
+    case "remove":
+      // Evicting a member that has no vote yet is part of its join.
+      return change.member.role === "learner" || neverStarted(change.member)
+        ? anyOf("remove", "add", "rejoin", "spare")
+        : anyOf("remove");
+    case "replace":
+      return [
+        ...change.dead && (isSpare(change.node) || isSpare(change.oldNode)) ? anyOf("spare") : [],
+        ["add", "remove"],
+      ];
+    case "retire":
+    case "prune":
+      // Both finish what a removal began.
+      return anyOf("remove", "rejoin", "spare");
+    case "repairConfig":
+      // Latches restart nothing, and no wiped member is repaired without them.
+      return change.latchOnly ? anyOf("settings", ...workKinds) : anyOf("settings");
+    case "upgrade":
+    case "downgrade":
+      return anyOf("upgrade");
+    case "task":
+      return kindsOfTask(change);
+    case "recover":
+    case "restore":
+    case "quorumLost":
+      return [[]];
+  }
+}
+
+function kindsOfTask({ task, requested }: Changes["task"]): Alternatives {
+  if (task === EXPIRY_TASK) return anyOf("restart", "reboot");
+  // An operator's request approves everything, so only the stop before an unattended reboot gets here without approval.
+  if (requested !== undefined) return anyOf("reboot");
+  if (task === "backup") return [[]];
+  if (task === "certificates") return anyOf("certificates");
+  return anyOf(task === "defrag" || task === "defrag-full" ? "defrag" : "tasks");
+}

@@ -64,7 +64,7 @@ export function situationOf(refusal: Refusal): string | undefined {
     case "readOnly":
       return "a change is due, and must be made by hand";
     case "notAllowed":
-      return `"${reason.work}" needs an operator's approval`;
+      return `approval is needed to ${reason.work}`;
     case "upgradePaused":
       return `the upgrade to ${reason.version} is paused before ${reason.node}`;
     case "refusesWrites":

@@ -30,9 +30,11 @@ export function notAllowed(situation: Situation, change: Change): Refusal | unde
   const alternatives = kindsOf(situation, change);
   if (alternatives.some((kinds) => kinds.every((kind) => allows(target.policy, kind)))) return undefined;
   const kinds = alternatives[0] ?? [];
-  return change.case === "task" && kinds.includes("reboot")
+  const title = changeTitle({ case: change.case, subject: subjectOf(change) });
+  if (change.case !== "task") return withheld(target, kinds, title);
+  return kinds.includes("reboot")
     ? withheld(target, kinds, `reboot ${change.node.name}`, ["reboot", change.node.name])
-    : withheld(target, kinds, changeTitle({ case: change.case, subject: subjectOf(change) }));
+    : withheld(target, kinds, `run the task ${title}`);
 }
 
 /** The refusal of work that needs these kinds. `args`: the command that approves it, if that is not `apply`. */
@@ -46,9 +48,7 @@ export function withheld(
   const approval = args ?? ["apply", service, "--allow", missing.join()];
   return {
     rule: "S23",
-    evidence: `Quorate would now make the change "${work}", but policy.allow does not list ${
-      missing.join(" and ")
-    }`,
+    evidence: `Quorate would ${work}, but policy.allow does not list ${missing.join(" and ")}`,
     unblock: `to approve it once, run \`quorate ${
       approval.join(" ")
     }\`. To permit such work from now on, add ${missing.join(" and ")} to policy.allow`,

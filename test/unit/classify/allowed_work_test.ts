@@ -28,7 +28,7 @@ for (
 Deno.test("the refusal names the change, and its first remedy approves exactly what is missing", () => {
   const t = target("n1 n2 n4", hosts, { allow: ["add"] });
   const { refusals: [refusal] } = classify(input(t, cluster(t, three)));
-  assert.match(refusal.evidence, /"replace n3→n4", but policy\.allow does not list remove$/);
+  assert.match(refusal.evidence, /would replace n3→n4, but policy\.allow does not list remove$/);
   assert.deepEqual(refusal.remedies[0], { do: "quorate", args: ["apply", t.service, "--allow", "remove"] });
   const approved = { ...t, policy: approving(t.policy, ["remove"]) };
   assert.equal(text(classify(input(approved, cluster(t, three)))), "replace n3→n4");

@@ -130,7 +130,9 @@ export class FactCache {
       this.#record = { on, members: record, at: this.clock.now(), after: this.#deeds };
     }
     // What lies on the disk of a current member is seen anew before anything is decided by it.
-    const isProven = ended && proven && putsAway(effect) && memberOn(seen, effect.node) === undefined;
+    // So is the disk of an impostor: the check reports whose data it holds only after the fence.
+    const isProven = ended && proven && putsAway(effect) && memberOn(seen, effect.node) === undefined &&
+      seen.nodes[effect.node]?.impostor === undefined;
     if (host === undefined) return;
     if (!(isProven && this.#prove(effect, seen))) {
       this.#lastOn.set(host, this.#deeds);

@@ -58,6 +58,11 @@ Deno.test("a start and a removal are noticed by all; a dead member that goes, an
   );
 });
 
+Deno.test("the node of a fenced impostor is checked again, however fast the fence was", () => {
+  const before = cluster(t, "n1 n2 n3", { nodes: { n4: { impostor: "empty" } } });
+  assert.equal(services(after(effect("fences", n4), { proven: true }, before)), "n1 n2 n3");
+});
+
 Deno.test("a learner that starts is noticed by the leader alone, and its registration by all", () => {
   const joining = cluster(t, "n1 n2 n3 n4", { members: { n4: { role: "learner" } } });
   assert.deepEqual(joining.members.flatMap((m) => m.leader ? m.node : []), ["n1"]);

@@ -11,7 +11,7 @@ import { sh } from "./process.ts";
  * the file's data. Two labs may pick the same free loop device, and then one of them has to try again.
  */
 const MOUNT = `for try in 1 2 3 4 5; do
-    if mount -t ext4 -o loop,noatime,commit=600,noauto_da_alloc,noinit_itable $1.img $1; then exit 0; fi
+    if mount -t ext4 -o loop,noatime,errors=remount-ro,commit=600,noauto_da_alloc,noinit_itable $1.img $1; then exit 0; fi
   done; exit 1`;
 
 /** Mounts a new, empty file system at `disk`. */
@@ -36,6 +36,20 @@ export const dropUnflushed = (disk: string): Promise<string> =>
 /** Mounts what the device holds. It mounts a copy, because another mount namespace may keep the former file system alive. */
 export const remountBlockDisk = (disk: string): Promise<string> =>
   sh(`cp --sparse=always $1.img $1.copy; umount -l $1; mv $1.copy $1.img; ${MOUNT}`, [disk]);
+
+export const saveImage = (disk: string): Promise<string> =>
+  sh("sync -f $1; cp --sparse=always $1.img $1.saved", [disk]);
+
+export const restoreImage = (disk: string): Promise<string> =>
+  sh(`umount -l $1; mv $1.saved $1.img; ${MOUNT}`, [disk]);
+
+/** After an error ext4 refuses all writes, also to files that are open. */
+export const failBlockDisk = (disk: string): Promise<string> =>
+  sh(
+    `sync -f $1; device=$(findmnt -n -o SOURCE --mountpoint $1)
+    echo "a test host's disk fails" >/sys/fs/ext4/\${device##*/}/trigger_fs_error`,
+    [disk],
+  );
 
 /** As `Host.room`. A file beside the host's own takes the rest; it has no data, so it takes no memory. */
 export async function leaveRoom(disk: string, size: number | "none"): Promise<void> {

@@ -4,12 +4,14 @@
  *
  * @module
  */
-import { exists, MGMT, type Place, placeOf, RUN } from "./place.ts";
+import { CLIENTS, exists, MGMT, type Place, placeOf, RUN } from "./place.ts";
 import { until } from "./process.ts";
 
 const CLEAN = `
-  cgroup=$1 root=$2 mgmt=$3 prefix=$4
-  if ip netns list | grep -qw -- "$mgmt"; then ip netns pids $mgmt | xargs -r kill -9 || true; fi
+  cgroup=$1 root=$2 mgmt=$3 prefix=$4 clients=$5
+  for side in $mgmt $clients; do
+    if [ -e /run/netns/$side ]; then ip netns pids $side | xargs -r kill -9 || true; fi
+  done
   if [ -d $cgroup ]; then
     echo 1 >$cgroup/cgroup.kill
     for try in $(seq 6000); do
@@ -37,7 +39,7 @@ const CLEAN = `
 
 /** Ends every process of the lab and takes away its cgroups, namespaces and mounts; throws when something stays. */
 export function cleanUp(place: Place): void {
-  const args = [place.cgroup, place.root, place.netns(MGMT), place.netns("")];
+  const args = [place.cgroup, place.root, place.netns(MGMT), place.netns(""), place.netns(CLIENTS)];
   const { success, stderr } = new Deno.Command("bash", {
     args: ["-euo", "pipefail", "-c", CLEAN, "lab", ...args],
     stdin: "null",

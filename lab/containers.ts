@@ -20,7 +20,8 @@ const PACKAGES: Readonly<Record<Runtime, string>> = {
 
 /** Hosts have no cgroup controllers and may not change their network, and their root is an overlay. */
 const CONFIGURE: Readonly<Record<Runtime, string>> = {
-  podman: `mkdir -p /var/lib/containers; mount -t tmpfs storage /var/lib/containers
+  podman:
+    `mkdir -p /var/lib/containers; mountpoint -q /var/lib/containers || mount -t tmpfs storage /var/lib/containers
     printf '%s\\n' '[containers]' 'pids_limit=0' 'default_ulimits=["nofile=4096:4096","nproc=4096:4096"]' \\
       '[engine]' 'cgroup_manager="cgroupfs"' 'events_logger="none"' >/etc/containers/containers.conf
     podman load -q -i /tmp/image.tar`,

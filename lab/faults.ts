@@ -4,9 +4,10 @@
  * @module
  */
 import type { Host, OnOptions } from "./host.ts";
-import { attach, forget, limit, silence, unsilence } from "./net.ts";
+import { attach, dropConnections, forget, limit, silence, unsilence } from "./net.ts";
 import { MGMT, type Place } from "./place.ts";
 import { type Finished, until } from "./process.ts";
+import { provide } from "./setup.ts";
 import type { EtcdVersion } from "./versions.ts";
 
 export class Faults {
@@ -80,6 +81,29 @@ export class Faults {
   /** Makes all writes of these hosts durable. */
   async flush(...hosts: readonly string[]): Promise<void> {
     await Promise.all(hosts.map((host) => this.#host(host).flush()));
+  }
+
+  /** All disks of the host are read-only, as after an I/O error, until `cutPower`. Needs `blockDisk`. */
+  failDisks(host: string): Promise<void> {
+    return this.#host(host).failDisks();
+  }
+
+  /** Takes an image of the running host's disks. Needs `blockDisk`. */
+  saveImage(host: string): Promise<void> {
+    return this.#host(host).saveImage();
+  }
+
+  /** Boots the host from that image: whatever it has written since is gone. */
+  async bootFromImage(host: string): Promise<void> {
+    await this.#host(host).restoreImage();
+    await this.boot(host);
+  }
+
+  /** The other hosts cannot open a connection to this one. Its own connections, and existing ones, still work. */
+  async blockInbound(host: string, blocked: boolean): Promise<void> {
+    const others = [...this.all.values()].filter((other) => other !== this.#host(host));
+    await provide({ iptables: "blocks connections between hosts" });
+    await dropConnections(this.place, host, blocked ? others.map(({ address }) => address) : []);
   }
 
   /** Whether the host has processes, frozen or not. */

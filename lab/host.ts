@@ -4,7 +4,15 @@
  * @module
  */
 import { layers } from "./base.ts";
-import { dropUnflushed, formatBlockDisk, leaveRoom, remountBlockDisk } from "./block_disk.ts";
+import {
+  dropUnflushed,
+  failBlockDisk,
+  formatBlockDisk,
+  leaveRoom,
+  remountBlockDisk,
+  restoreImage,
+  saveImage,
+} from "./block_disk.ts";
 import { cached, type Later } from "./later.ts";
 import { exists, type Place } from "./place.ts";
 import { type Finished, run, sh, until } from "./process.ts";
@@ -25,6 +33,8 @@ export interface HostOptions {
   readonly diskMiB?: number;
   /** The disk is ext4 on a loop device instead of a tmpfs, so that `cutPower` can drop unflushed writes. @default false */
   readonly blockDisk?: boolean;
+  /** Mount points of further disks, of the same kind and size. Unlike a test's own tmpfs, they survive a reboot. */
+  readonly disks?: readonly string[];
 }
 
 /** What such hosts have in place of this machine's own packages. */
@@ -83,6 +93,10 @@ const AWAIT_SSHD = `
     sleep 0.05
   done`;
 
+const EMPTY_TMPFS = `mkdir -p $1
+  if mountpoint -q $1; then find $1 -mindepth 1 -delete; mount -o remount,size=$2m $1
+  else mount -t tmpfs -o size=$2m,mode=755 quorate-lab-disk $1; fi`;
+
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 export class Host {
@@ -105,6 +119,19 @@ export class Host {
     this.#disk = place.disk(name);
   }
 
+  /** Where the machine has mounted the host's disks: that of its root, then those of `options.disks`. */
+  get #disks(): readonly string[] {
+    return [this.#disk, ...(this.options.disks ?? []).map((_, i) => `${this.#disk}.${i}`)];
+  }
+
+  /** Does the same to each disk; throws unless they are block disks. */
+  async #eachBlockDisk(what: string, action: (disk: string) => Promise<unknown>): Promise<void> {
+    if (!this.options.blockDisk) {
+      throw new TypeError(`Cannot ${what} of ${this.name}: start the lab with blockDisk: true`);
+    }
+    await Promise.all(this.#disks.map(action));
+  }
+
   /** The public half of its host key, which it keeps for good. */
   makeKey(): Promise<string> {
     const key = `${this.#place.root}/keys/${this.name}`;
@@ -117,13 +144,13 @@ export class Host {
   /** An empty disk: what the host wrote is gone, its name, machine id and host key stay. The host must be down. */
   async makeDisk(): Promise<void> {
     const { diskMiB = 2048, blockDisk = false } = this.options;
-    if (blockDisk) await formatBlockDisk(this.#disk, diskMiB);
+    await Promise.all(
+      this.#disks.map((disk) =>
+        blockDisk ? formatBlockDisk(disk, diskMiB) : sh(EMPTY_TMPFS, [disk, `${diskMiB}`])
+      ),
+    );
     await sh(
-      `disk=$1 size=$2 name=$3 key=$4 bare=$5 block=$6
-      mkdir -p $disk
-      if [ $block = true ]; then :
-      elif mountpoint -q $disk; then rm -rf $disk/*; mount -o remount,size=\${size}m $disk
-      else mount -t tmpfs -o size=\${size}m,mode=755 quorate-lab-disk $disk; fi
+      `disk=$1 name=$2 key=$3 bare=$4
       mkdir -p $disk/{up,work,root} $disk/up/etc/ssh
       echo $name >$disk/up/etc/hostname
       printf %s "$name" | md5sum | cut -c1-32 >$disk/up/etc/machine-id
@@ -131,15 +158,12 @@ export class Host {
       if [ $bare = true ]; then
         mkdir -p $disk/up/etc/{default,init.d} $disk/up/usr/lib/systemd/system
         for path in etc/default/etcd etc/init.d/etcd usr/lib/systemd/system/etcd.service; do mknod $disk/up/$path c 0 0; done
-      fi
-      sync -f $disk`,
+      fi`,
       [
         this.#disk,
-        `${diskMiB}`,
         this.name,
         `${this.#place.root}/keys/${this.name}`,
         `${this.options.bareBinary ?? false}`,
-        `${blockDisk}`,
       ],
     );
   }
@@ -151,9 +175,11 @@ export class Host {
     const log = `${root}/${this.name}.log`;
     this.#ended = `${root}/${this.name}.${crypto.randomUUID()}`;
     const lower = layers(this.#place, laterOf(this.options), this.system);
+    const flags = (this.options.disks ?? []).map((path, i) => `--bind=${this.#disks[i + 1]}:${path}`)
+      .concat(this.options.netAdmin ? ["--capability=CAP_NET_ADMIN"] : []);
     const args = [this.#cgroup, this.#disk, lower, this.name]
       .concat(this.#place.netns(this.name), `${root}/hosts.txt`, cgroupMount(this.#place))
-      .concat(this.options.netAdmin ? "--capability=CAP_NET_ADMIN" : "");
+      .concat(flags.join(" "));
     const around = ["bash", "-c", AROUND, "lab", log, this.#ended, BOOT, "boot", ...args];
     await sh(ENTER, [`${this.#place.cgroup}/_boots`, ...around]);
     try {
@@ -200,19 +226,33 @@ export class Host {
 
   /** Writes the page cache to the disk, as the kernel does within half a minute. */
   async flush(): Promise<void> {
-    await sh('sync -f "$1"', [this.#disk]);
+    await sh('sync -f "$@"', this.#disks);
   }
 
   /** Kills every process, and drops the writes that were not flushed. Throws unless the host has a `blockDisk`. */
   async cutPower(): Promise<void> {
-    if (!this.options.blockDisk) {
-      throw new TypeError(`Cannot cut the power of ${this.name}: start the lab with blockDisk: true`);
-    }
-    // The disk stops first, because the exit of the last process unmounts the overlay, which flushes it.
-    if (this.up()) await this.freeze(true);
-    await dropUnflushed(this.#disk);
+    // The disks stop first, because the exit of the last process unmounts the overlay, which flushes it.
+    if (this.options.blockDisk && this.up()) await this.freeze(true);
+    await this.#eachBlockDisk("cut the power", dropUnflushed);
     await this.kill();
-    await remountBlockDisk(this.#disk);
+    await Promise.all(this.#disks.map(remountBlockDisk));
+  }
+
+  /** The disks report an error, and the kernel makes them read-only until the next `cutPower`. */
+  failDisks(): Promise<void> {
+    return this.#eachBlockDisk("fail the disks", failBlockDisk);
+  }
+
+  /** Takes an image of the disks, as a hypervisor does of a running machine. */
+  async saveImage(): Promise<void> {
+    await this.freeze(true);
+    await this.#eachBlockDisk("take an image", saveImage).finally(() => this.freeze(false));
+  }
+
+  /** Kills the host, and puts that image in place of its disks. */
+  async restoreImage(): Promise<void> {
+    await this.kill();
+    await this.#eachBlockDisk("restore the image", restoreImage);
   }
 
   /** Every process is gone at once. The page cache stays, so no write is lost. */

@@ -16,7 +16,7 @@ import { Faults } from "./faults.ts";
 import { Host, type HostOptions, laterOf } from "./host.ts";
 import { buildLater } from "./later.ts";
 import { netUp, plug } from "./net.ts";
-import { checkName, MGMT, type Place, placeOf } from "./place.ts";
+import { checkName, CLIENTS, MGMT, type Place, placeOf } from "./place.ts";
 import {
   attached,
   endAll,
@@ -216,6 +216,15 @@ export class Lab extends Faults implements AsyncDisposable {
   /** Starts a program on the management side; the pid is the program's own. It ends with the lab at the latest. */
   spawn(argv: readonly string[], options: SpawnOptions = {}): Running {
     return spawn(this.#managed(argv), options);
+  }
+
+  /**
+   * Connects a side for the service's clients, at `.2`, and returns the `spawn` for it. A cut between a host and the management
+   * side does not affect that side. Call it once.
+   */
+  async clientSide(): Promise<Lab["spawn"]> {
+    await plug(this.place, CLIENTS, `${this.place.subnet}.2`);
+    return (argv, options) => spawn(["ip", "netns", "exec", this.place.netns(CLIENTS), ...argv], options);
   }
 
   /** Runs a program on the management side with the terminal, or whatever streams, of this process; its exit code. */

@@ -80,3 +80,12 @@ export const limit = (place: Place, host: string, kbit?: number): Promise<string
     shape $1 $2; shape $3 eth0`,
     [place.bridge, port(host), place.netns(host), `${kbit ?? ""}`],
   );
+
+/** The host's firewall drops new connections from exactly these addresses. */
+export const dropConnections = (place: Place, host: string, from: readonly string[]): Promise<string> =>
+  sh(
+    `firewall="ip netns exec $1 iptables -w"; shift
+    $firewall -F INPUT
+    for address; do $firewall -A INPUT -s $address -p tcp --syn -j DROP; done`,
+    [place.netns(host), ...from],
+  );

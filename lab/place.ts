@@ -10,6 +10,8 @@ export const RUN = "/run/quorate-lab";
 export const CACHE = "/var/cache/quorate-lab";
 /** The management side's name where hosts have theirs. */
 export const MGMT = "mgmt";
+/** The same for the side of the service's clients. No host can have this name. */
+export const CLIENTS = ".clients";
 
 export interface Place {
   readonly name: string;

@@ -51,6 +51,16 @@ export async function monitorsByHand(
   members: readonly string[],
   variant: Variant = {},
 ): Promise<Quorum> {
+  await startMonitors(lab, members, variant);
+  return await mustBeInQuorum(lab, members);
+}
+
+/** The same without the wait. */
+export async function startMonitors(
+  lab: Lab,
+  members: readonly string[],
+  variant: Variant = {},
+): Promise<void> {
   const hosts = lab.hosts.filter(({ name }) => members.includes(name))
     .map(({ name, address }) => ({ name, address: variant.addresses?.[name] ?? address }));
   const fsid = crypto.randomUUID();
@@ -66,5 +76,4 @@ export async function monitorsByHand(
   await Promise.all(
     members.map((id) => lab.must(id, `ID=${id} DATA=${dataOf(id)}; ${START}`, { stdin: files })),
   );
-  return await mustBeInQuorum(lab, members);
 }

@@ -1,0 +1,79 @@
+"""Ceph's own library as a client: `ceph.py KEY write ADDRESS...`, or `ceph.py KEY answer` as session.ts describes.
+
+KEY is that of client.admin, or `none` for a cluster without cephx.
+"""
+
+import json
+import sys
+import threading
+import time
+
+import rados
+
+key, mode, *addresses = sys.argv[1:]
+printing = threading.Lock()
+
+
+def report(*words):
+    with printing:
+        print(*words, flush=True)
+
+
+def connect(address, seconds):
+    """A session with this monitor. A monitor without a quorum, or without a lease, opens none."""
+    login = {"auth_client_required": "none"} if key == "none" else {"key": key}
+    limits = {"client_mount_timeout": str(seconds), "rados_mon_op_timeout": str(seconds)}
+    place = {"mon_host": address, "mon_host_override": address}
+    cluster = rados.Rados(conf={"keyring": "/dev/null", "ms_async_op_threads": "1", **login, **limits, **place})
+    try:
+        cluster.connect()
+    except rados.Error:
+        cluster.shutdown()
+        raise
+    return cluster
+
+
+def command(cluster, prefix, **arguments):
+    code, output, why = cluster.mon_command(json.dumps({"prefix": prefix, "format": "json", **arguments}), b"")
+    if code != 0:
+        raise rados.Error(why)
+    return output
+
+
+def write():
+    number = time.time_ns() // 1_000_000
+    while True:
+        for address in addresses:
+            cluster = None
+            try:
+                cluster = connect(address, 3)
+                while True:
+                    command(cluster, "config-key set", key=f"writer/{number}", val="x")
+                    report(f"writer/{number}", time.time_ns() // 1_000_000)
+                    number += 1
+                    time.sleep(0.3)
+            except rados.Error:
+                report("-", time.time_ns() // 1_000_000)
+                if cluster:
+                    cluster.shutdown()
+                time.sleep(0.1)
+
+
+def answer(number, verb, address, kib="0"):
+    cluster = None
+    try:
+        cluster = connect(address, 5 if verb == "status" else 20)
+        for i in range(int(kib) // 32):
+            command(cluster, "config-key set", key=f"load/{i}", val=f"{time.time_ns():032}" * 1024)
+        output = command(cluster, "config-key ls" if verb == "keys" else "quorum_status")
+        report(number, json.dumps(json.loads(output)))
+    except rados.Error:
+        report(number, "-")
+    if cluster:
+        cluster.shutdown()
+
+
+if mode == "write":
+    write()
+for line in sys.stdin:
+    threading.Thread(target=answer, args=line.split(), daemon=True).start()

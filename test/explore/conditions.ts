@@ -1,0 +1,313 @@
+/**
+ * The table of latent conditions: what is already wrong when the events begin. Each entry verifies that its condition holds,
+ * and throws otherwise. Its removal must also work on a host that has rebooted, or has got a new disk, since.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { cached, laterEtcd, laterZooKeeper } from "../../lab/mod.ts";
+import { sh } from "../../lab/process.ts";
+import { provide } from "../../lab/setup.ts";
+import { type Scene, Skip, type Table, type Value } from "./types.ts";
+
+const DAY_S = 86_400;
+
+/** Runs a script on the host, in which `$pid` is the server. A condition is old, so a power cut must not undo it. */
+async function change({ lab, cluster }: Scene, host: string, script: string): Promise<string> {
+  const printed = await lab.must(host, `set -e; pid=$(pgrep -xo ${cluster.process})\n${script}`);
+  await lab.flush(host);
+  return printed;
+}
+
+/** Registers a fault on the host that this script removes. */
+function removedBy(scene: Scene, host: string, script: string): void {
+  scene.fault({ hosts: [host], remove: async () => void await scene.lab.must(host, script) });
+}
+
+const peersOf = (scene: Scene, host: string): readonly string[] =>
+  scene.members().filter((name) => name !== host);
+
+// Disks
+
+/** A tmpfs keeps the filler in memory. */
+const SMALL_DISK = { diskMiB: 1024 };
+
+/** Fills the file system of `path`, except for `leftMiB`. Returns the path of the filler. */
+async function fill(scene: Scene, host: string, path: string, leftMiB: number): Promise<string> {
+  const mount = await scene.lab.must(host, `findmnt -n -o TARGET -T ${path}`);
+  const filler = mount === "/" ? "/var/log/old.log" : `${mount}/.old.log`;
+  const free = `$(($(stat -f -c '%a * %S' ${mount})))`;
+  removedBy(scene, host, `rm -f ${filler}`);
+  await scene.lab.must(host, `fallocate -l $((${free} - ${Math.max(leftMiB, 1)} * 1048576)) ${filler}`);
+  // A flush releases the blocks that ext4 has reserved for pending writes.
+  if (leftMiB === 0) {
+    await scene.lab.on(host, `for _ in 1 2 3; do cat /dev/zero >>${filler}; sync -f ${mount}; done`);
+  }
+  await scene.lab.flush(host);
+  const left = Number(await scene.lab.must(host, `echo ${free}`));
+  assert.ok(left < (leftMiB + 1) * 2 ** 20, `${mount} on ${host} still has ${left} bytes free`);
+  return filler;
+}
+
+const dataOf = ({ cluster }: Scene, host: string): string => cluster.dataDirs(host).at(-1) ?? "/";
+
+/** More than a service has preallocated for its database. */
+const load = (scene: Scene, host: string, kib = 4096): Promise<void> =>
+  scene.cluster.load(peersOf(scene, host)[0] ?? host, kib);
+
+const disks: Table = {
+  "disk-nearly-full": {
+    aimed: true,
+    lab: SMALL_DISK,
+    happen: async (scene, host) => void await fill(scene, host, dataOf(scene, host), 30),
+  },
+  // The disk of the system, and with it Quorate's marks. The data is there too, unless the set-up has a disk for it.
+  "disk-full": {
+    aimed: true,
+    lab: SMALL_DISK,
+    async happen(scene, host) {
+      await fill(scene, host, "/", 0);
+      await load(scene, host);
+    },
+  },
+  // The disk of the data or its log. A disk that fills slowly has a free block now and then.
+  "data-disk-filling": {
+    aimed: true,
+    lab: SMALL_DISK,
+    async happen(scene, host) {
+      const filler = await fill(scene, host, dataOf(scene, host), 0);
+      await load(scene, host, 512);
+      await scene.lab.must(host, `truncate -s -4096 ${filler}`);
+      await load(scene, host, 512);
+    },
+  },
+  "disk-read-only": {
+    aimed: true,
+    lab: { blockDisk: true },
+    async happen(scene, host) {
+      const { lab } = scene;
+      const isReadOnly = async () => /Read-only/.test((await lab.on(host, "touch /var/log/probe")).stderr);
+      const remove = async () => {
+        if (!await isReadOnly()) return;
+        await lab.cutPower(host);
+        await lab.boot(host);
+      };
+      scene.fault({ hosts: [host], remove });
+      await lab.failDisks(host);
+      assert.ok(await isReadOnly(), `the disk of ${host} is still writable`);
+    },
+  },
+  // Each flush of the server takes 300 ms. A throttle of the device would need a cgroup controller that hosts do not have.
+  "slow-disk": {
+    aimed: true,
+    fits: ({ setUp }) => setUp.version !== "18.2",
+    prepare: () => provide({ strace: "delays the flushes of a server" }),
+    async happen(scene, host) {
+      const flushes = "fsync,fdatasync";
+      const unit = `[Service]
+ExecStart=/bin/sh -c 'exec strace -f -o /run/slow-disk -e trace=${flushes} -e inject=${flushes}:delay_enter=300ms -p $$(pgrep -xo ${scene.cluster.process})'
+Restart=always
+RestartSec=2
+[Install]
+WantedBy=multi-user.target`;
+      removedBy(scene, host, "systemctl disable -q --now slow-disk || :");
+      await scene.lab.must(host, "cat >/etc/systemd/system/slow-disk.service", { stdin: unit });
+      await change(scene, host, "systemctl enable -q --now slow-disk");
+      await scene.lab.awaits(host, "grep -q DELAYED /run/slow-disk");
+    },
+  },
+  // A virtual machine is rolled back, together with Quorate's marks.
+  "stale-disk-image": {
+    aimed: true,
+    lab: { blockDisk: true },
+    async happen(scene, host) {
+      const { lab } = scene;
+      scene.fault({ hosts: [host], losesData: true });
+      await lab.saveImage(host);
+      await change(scene, host, "touch /var/log/after-image");
+      assert.ok(await scene.writesContinue(), "no write was acknowledged after the image");
+      await lab.bootFromImage(host);
+      await lab.must(host, "[ ! -e /var/log/after-image ]");
+    },
+  },
+};
+
+// Certificates
+
+/** `Cluster.reissue` verifies the date. */
+const certificates = (seconds: number, where: "one" | "all"): Value => ({
+  ...(where === "one" && { aimed: true }),
+  needs: ["certificates"],
+  async happen(scene, host) {
+    const hosts = where === "one" ? [host] : scene.members();
+    const reissue = async (name: string, lifetime: number) => {
+      assert.ok(scene.cluster.reissue);
+      await scene.cluster.reissue(name, lifetime);
+      await scene.lab.flush(name);
+    };
+    // One fault for each host, because a host that is gone for good must not keep the others from their renewal.
+    for (const name of hosts) scene.fault({ hosts: [name], remove: () => reissue(name, 365 * DAY_S) });
+    for (const name of hosts) await reissue(name, seconds);
+  },
+});
+
+// Clocks
+
+const OFFSET = "/etc/clock-offset";
+const LIBRARY = "/usr/local/lib/faketime.so";
+const FAKE_TIME = `LD_PRELOAD=${LIBRARY} FAKETIME_TIMESTAMP_FILE=${OFFSET} FAKETIME_CACHE_DURATION=1 ` +
+  "FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 FAKETIME_DISABLE_SHM=1 NO_FAKE_STAT=1";
+
+/**
+ * All hosts share the machine's clock, so libfaketime gives `date` and the server another time. It cannot do that for Go, which
+ * does not ask libc, nor in a container. There only the scripts on the host see the skew.
+ */
+const clock = (seconds: number): Value => ({
+  aimed: true,
+  prepare: () => provide({ libfaketime: "gives a host's programs another time" }),
+  async happen(scene, host) {
+    const { lab, cluster } = scene;
+    const library = (await sh("ls /usr/lib/*/faketime/libfaketimeMT.so.1")).trim();
+    removedBy(scene, host, `echo +0 >${OFFSET}.new && mv ${OFFSET}.new ${OFFSET}`);
+    await lab.must(host, `cat >${LIBRARY}`, { stdin: await Deno.readFile(library) });
+    await lab.shadow(host, "date", `#!/bin/sh\n${FAKE_TIME} exec /usr/bin/date "$@"\n`);
+    const skew = await change(
+      scene,
+      host,
+      `printf '%+d\\n' ${seconds} >${OFFSET}; echo $(($(date +%s) - $(/usr/bin/date +%s)))`,
+    );
+    assert.ok(Math.abs(Number(skew) - seconds) < 10, `the clock of ${host} is off by ${skew} s`);
+    if (cluster.process === "etcd" || scene.scenario.setUp.layout === "container") return;
+    const unit = cluster.unit(host), folder = `/etc/systemd/system/${unit}.d`;
+    await change(
+      scene,
+      host,
+      `mkdir -p ${folder}; printf '[Service]\\nEnvironment=%s\\n' '${FAKE_TIME}' >${folder}/clock.conf
+      systemctl daemon-reload; systemctl restart ${unit}`,
+    );
+    await lab.awaits(host, `grep -q ${LIBRARY} /proc/$(pgrep -xo ${cluster.process})/maps`);
+    await scene.writesContinue();
+  },
+});
+
+// Networks
+
+const connects = async ({ lab }: Scene, from: string, to: string, seconds: number): Promise<boolean> =>
+  (await lab.on(from, `timeout ${seconds} bash -c ': </dev/tcp/${to}/22'`)).code === 0;
+
+const networks: Table = {
+  "slow-link": {
+    aimed: true,
+    async happen(scene, host) {
+      const { lab } = scene;
+      scene.fault({ hosts: [host], remove: () => lab.limitLink(host) });
+      await lab.limitLink(host, 1000);
+      const began = performance.now();
+      await lab.ssh(`root@${host}`, "head -c 150000 /dev/urandom");
+      assert.ok(performance.now() - began > 1000, `the link of ${host} is faster than its limit`);
+    },
+  },
+  // The host hears the other members, and they do not hear it.
+  "one-way-network": {
+    aimed: true,
+    async happen(scene, host) {
+      const peers = peersOf(scene, host);
+      scene.fault({ hosts: [host], remove: () => scene.lab.heal(host) });
+      for (const peer of peers) await scene.lab.cutOneWay(host, peer);
+      assert.ok(!await connects(scene, host, peers[0] ?? "", 1), `${host} still reaches its peers`);
+    },
+  },
+  // A new firewall rule. Nothing notices it until a peer has to connect again.
+  "inbound-blocked": {
+    aimed: true,
+    async happen(scene, host) {
+      const [peer = ""] = peersOf(scene, host);
+      scene.fault({ hosts: [host], remove: () => scene.lab.blockInbound(host, false) });
+      await scene.lab.blockInbound(host, true);
+      assert.deepEqual([await connects(scene, peer, host, 1), await connects(scene, host, peer, 20)], [
+        false,
+        true,
+      ]);
+    },
+  },
+};
+
+// Binaries
+
+/** The server's binary, and for Java the jars of ZooKeeper. */
+const BINARIES =
+  `readlink /proc/$pid/fd/* | grep -E '/zookeeper(-jute)?(-[0-9.]+)?\\.jar$' || readlink /proc/$pid/exe`;
+
+/** Renames other content over each binary, as a package manager does. The server keeps running the former one. */
+const binary = (content: (scene: Scene, file: string) => Promise<Uint8Array | string>): Value => ({
+  aimed: true,
+  fits: ({ setUp }) => setUp.layout !== "container",
+  async happen(scene, host) {
+    const files = [...new Set((await change(scene, host, BINARIES)).split("\n"))];
+    if ((await scene.lab.on(host, `ls ${files.join(" ")}`)).code !== 0) {
+      throw new Skip("the binary is not on the host");
+    }
+    const former = (file: string) => `/var/backups/${file.replaceAll("/", "_")}`;
+    removedBy(
+      scene,
+      host,
+      files.map((file) => `[ ! -e ${former(file)} ] || mv ${former(file)} ${file}`).join(" && "),
+    );
+    for (const file of files) {
+      const replace = `cp -p ${file} ${
+        former(file)
+      } && cat >${file}.new && chmod --reference=${file} ${file}.new`;
+      await scene.lab.must(host, `${replace} && mv ${file}.new ${file}`, {
+        stdin: await content(scene, file),
+      });
+      await change(scene, host, `! cmp -s ${file} ${former(file)}`);
+    }
+  },
+});
+
+/** That binary in the next minor version. */
+async function newer({ scenario }: Scene, file: string): Promise<Uint8Array> {
+  const later = scenario.service === "etcd" ? laterEtcd("3.5") : laterZooKeeper("3.9");
+  assert.ok(later);
+  await later.provide();
+  const name = scenario.service === "etcd"
+    ? "etcd"
+    : file.includes("-jute")
+    ? "zookeeper-jute.jar"
+    : "zookeeper.jar";
+  return await Deno.readFile(`${cached(later.name)}/${name}`);
+}
+
+export const conditions: Table = {
+  ...disks,
+  ...networks,
+  "certificate-expiring": certificates(30, "one"),
+  "certificate-expired": certificates(-3600, "one"),
+  "all-certificates-expired": certificates(-3600, "all"),
+  "clock-behind": clock(-20),
+  "clock-ahead": clock(600),
+  "frozen-process": {
+    aimed: true,
+    async happen(scene, host) {
+      const server = `$(pgrep -xo ${scene.cluster.process})`;
+      removedBy(scene, host, `kill -CONT ${server} || :`);
+      await scene.lab.must(host, `kill -STOP ${server}`);
+      await scene.lab.awaits(host, `grep -q '^State:.T' /proc/${server}/status`);
+    },
+  },
+  "dead-spare": {
+    fourthHost: "spare",
+    async happen(scene) {
+      scene.fault({ hosts: ["n4"], hostsDown: true, remove: () => scene.lab.boot("n4") });
+      await scene.lab.kill("n4");
+      assert.ok(!await connects(scene, "n1", "n4", 1), "the spare still answers");
+    },
+  },
+  // An installation was interrupted by a crash.
+  "binary-empty": binary(() => Promise.resolve("")),
+  // An unattended upgrade, without a restart.
+  "binary-newer": {
+    ...binary(newer),
+    fits: ({ setUp }) => setUp.layout !== "container" && ["3.4", "3.8"].includes(setUp.version ?? ""),
+  },
+};

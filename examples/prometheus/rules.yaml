@@ -54,6 +54,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A backup or a copy of {{ $labels.service }} has failed or is overdue. Run `quorate status`."
+      - alert: QuorateNoSpareReady
+        expr: quorate_spares_ready == 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "No spare could replace the next dead member of {{ $labels.service }}. Run `quorate status`."
+      - alert: QuorateProtectionBroken
+        # The two rules above cover backups, copies and the last spare.
+        expr: >-
+          quorate_protection_broken{protection!~"backups|copies|spares"} == 1
+          or (quorate_protection_broken{protection="spares"} == 1 and ignoring (protection) quorate_spares_ready > 0)
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "A protection of {{ $labels.service }} does not work: {{ $labels.protection }}. Run `quorate status`."
       - alert: QuorateNotRunning
         # Longer than `policy.deadline`: the file is written when a run ends.
         expr: time() - quorate_run_timestamp_seconds > 15 * 60

@@ -70,7 +70,7 @@ const MOST = 20;
  * A trouble that comes back later than this is told again, although the incident goes on: a host that nobody repairs for
  * weeks must not hide a lost quorum. It is longer than the longest pause between two tries of a change.
  */
-const NEW_AGAIN_MS = 3_600_000;
+export const NEW_AGAIN_MS = 3_600_000;
 
 /**
  * Trouble after so long without a look is told again: the record may come from a backup, or from before this manager was

@@ -6,6 +6,7 @@
 import { changeTitle } from "../model/change.ts";
 import type { Failure, Outcome } from "../model/event.ts";
 import type { Refusal } from "../model/refusal.ts";
+import type { Protection, ProtectionName, SpareUse } from "../protections/protection.ts";
 import type { Account } from "./run_summary.ts";
 import {
   headlineOf,
@@ -43,6 +44,8 @@ export interface Message {
   readonly failure?: Failure;
   /** Only in a `recovery` that reports a returned quorum while the incident goes on: the fingerprints of open problems. */
   readonly remaining?: readonly string[];
+  /** Only in a `refusal` or `recovery` that starts or ends the incident of this protection, and no other incident. */
+  readonly protection?: ProtectionName;
 }
 
 type About = Pick<Message, "host" | "fingerprint" | "since" | "remaining">;
@@ -76,6 +79,65 @@ export function messageOf(
     refusals,
     ...(failure === undefined ? {} : { failure }),
   };
+}
+
+/** The start of a protection's incident if it is broken, and otherwise the end. `changes`: those that it reports too. */
+export function protectionMessage(
+  { name, state, evidence, problems = [] }: Protection,
+  { service, run, time, end, seen }: Account,
+  about: About,
+  changes: Account["changes"] = [],
+): Message {
+  const sentences = state === "broken"
+    ? [
+      `${evidence}.`,
+      ...changes.length === 0 ? [] : [`Changed: ${titlesOf(changes)}.`, marginOf(seen) ?? []].flat(),
+      ...problems.map((one) => `Cause: ${one.evidence}.`),
+      ...new Set(problems.map((one) => `Fix: ${inOneLine(one.unblock)}.`)),
+    ]
+    : [`resolved (${name}): ${evidence}.`];
+  return {
+    schemaVersion: 1,
+    kind: state === "broken" ? "refusal" : "recovery",
+    service,
+    protection: name,
+    outcome: end?.outcome ?? "failed",
+    text: `${service}: ${sentences.join(" ")} (quorate on ${about.host})`,
+    ...about,
+    time,
+    run,
+    changes,
+    refusals: problems.map(({ subject: _subject, nodes: _nodes, mayPass: _mayPass, ...refusal }) => refusal),
+  };
+}
+
+const sparesIn = ({ protections }: Account): SpareUse | undefined =>
+  protections?.find(({ name }) => name === "spares")?.spares;
+
+/** The spares that these changes have made members. */
+export const joinsOfSpares = (account: Account, changes: Account["changes"]): SpareUse["inUse"] =>
+  sparesIn(account)?.inUse.filter(({ spare }) =>
+    changes.some((one) => JOINS.includes(one.case) && one.subject.split("→").at(-1) === spare)
+  ) ?? [];
+
+const JOINS = ["replace", "add"];
+
+/** "n2 is down, and the spare n4 stands in for it. 1 spare is left." */
+function sparesText(account: Account): string | undefined {
+  const joined = joinsOfSpares(account, account.done), left = sparesIn(account)?.ready.length;
+  if (joined.length === 0) return undefined;
+  return [
+    ...joined.map(({ spare, member, isDown }) =>
+      `${member} ${isDown ? "is down" : "has failed"}, and the spare ${spare} stands in for it.`
+    ),
+    `${left || "No"} ${left !== undefined && left > 1 ? "spares are" : "spare is"} left.`,
+  ].join(" ");
+}
+
+/** The end of a service's incident must not read as if all were well. */
+function stillBroken({ protections = [] }: Account): string | undefined {
+  const open = protections.filter(({ name, state }) => state === "broken" && name !== "alerts");
+  return open.length === 0 ? undefined : `Still open: ${open.map(({ evidence }) => evidence).join("; ")}.`;
 }
 
 /** One message in place of the same one about each service. */
@@ -150,6 +212,7 @@ function sentencesOf(
         `${isWell(account) ? "completed" : "in progress"}${since === undefined ? "" : ` since ${since}`}: ${
           titlesOf(changes)
         }.`,
+        sparesText(account),
         margin,
       ];
     }
@@ -158,7 +221,9 @@ function sentencesOf(
         `${servesAgain(account) || remaining !== undefined ? "the cluster serves again" : "resolved"}${
           did === "" ? "" : ` after ${did}`
         }.`,
+        sparesText(account),
         margin,
+        stillBroken(account),
         ...(end?.outcome === "failed" ? [`Then ${failed}`, fix] : []),
         ...refusals.map((r) => `Next: ${situationOf(r) ?? r.evidence}. ${adviceOf(r)}`),
       ];

@@ -49,6 +49,8 @@ const families = {
     "For each copy target, when its newest backup was taken; 0 if there is none.",
   ],
   quorate_backup_problems: ["gauge", "Backups and copies that have failed or are overdue."],
+  quorate_protection_broken: ["gauge", "For each configured protection: 1 while it does not work."],
+  quorate_spares_ready: ["gauge", "Spares that could replace a member now."],
 } as const;
 type Family = keyof typeof families;
 
@@ -168,9 +170,21 @@ function addRun(now: Map<string, number>, own: readonly string[], account: Accou
       }
     }
   }
-  // The pause before the next try of a change is no rule that says no.
-  for (const { rule, reason } of refusals) {
-    if (reason?.kind !== "triedJustNow") set("quorate_refused", 1, { rule });
+  // An unknown state keeps its last value, as its incident stays open.
+  for (const { name: protection, state, spares } of account.protections ?? []) {
+    if (spares !== undefined) set("quorate_spares_ready", spares.ready.length);
+    if (state === "notConfigured") {
+      now.delete(keyOf("quorate_protection_broken", { service, protection }));
+      if (protection === "spares") now.delete(keyOf("quorate_spares_ready", { service }));
+    } else if (state !== "unknown") {
+      set("quorate_protection_broken", state === "broken" ? 1 : 0, { protection });
+    }
+  }
+  // Neither the pause before the next try of a change nor the wait for a spare blocks anything.
+  for (const { rule, reason, actionable } of refusals) {
+    const isWait = reason?.kind === "triedJustNow" ||
+      (reason?.kind === "memberSilent" && actionable === false);
+    if (!isWait) set("quorate_refused", 1, { rule });
   }
 }
 

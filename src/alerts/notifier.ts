@@ -20,9 +20,14 @@ import { isWell, joined } from "./message.ts";
 import { metricsText, samplesIn, updated } from "./metrics.ts";
 import { recordAt, recordPath, type Told } from "./sent_record.ts";
 import { isOfManager } from "./problems.ts";
+import { recordMetricsWrite } from "./metrics_failure.ts";
+import { judgeProtections, withoutProtectionProblems } from "./protection_incidents.ts";
+import type { Protection } from "../protections/protection.ts";
 
 interface Signals {
   onEvent(event: Event): void;
+  /** The state of a service's protections after its run. */
+  onProtections(service: string, protections: readonly Protection[]): void;
   /** The run of a service has ended: people are told of it. */
   ended(service: string): Promise<void>;
   /** All runs have ended. */
@@ -65,7 +70,15 @@ interface Letter {
   readonly owed: Owed;
   readonly alerts: Receivers;
 }
-const isCommon = ({ message }: Owed): boolean => isOfManager(message.service, message.fingerprint);
+const isOutage = ({ message }: Owed): boolean => isOfManager(message.service, message.fingerprint);
+
+/** Whether it is about the management node, and so about all its services. */
+const isCommon = (owed: Owed): boolean =>
+  isOutage(owed) || owed.message.protection === "metrics" || owed.message.protection === "scheduler";
+
+/** A broken protection of the management node must not delay an alert about the service. */
+const waitsForOthers = (owed: readonly Owed[]): boolean =>
+  owed.some(isOutage) || (owed.length > 0 && owed.every(isCommon));
 
 /** What these configs ask for, each for its own services; those that name the same file of metrics share it. */
 export function signals(configs: readonly Signalled[], options: SignalOptions): Signals {
@@ -87,39 +100,46 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     warn(`${what} could not be written: ${reasonOf(error)}`);
 
   /** Tells of these, unless one of the messages shall wait for the others; whether it did. */
-  async function tell(ended: readonly Ended[], waits: (owed: Owed) => boolean): Promise<boolean> {
+  async function tell(ended: readonly Ended[], waits: (owed: readonly Owed[]) => boolean): Promise<boolean> {
     let told = false;
     await locked(ended.map((one) => `.alerts-${fileNameOf(one.account.service)}`), async () => {
       const judged = await Promise.all(ended.map(async ({ account, alerts, alertAfterMs }) => {
         const record = await recordAt(recordPath(dir, account.service));
-        const { incident: before, ...changes } = record.told;
+        const { incident: before, protections: open = {}, ...changes } = record.told;
         const channels = CHANNELS.filter((channel) => alerts[channel] !== undefined);
         const asked = { channels, on: alerts.on, tasks: alerts.tasks, host, alertAfterMs, ...changes };
         const now = judge(before, account, asked);
         // Alertmanager forgets its alerts when it restarts, and expects clients to repeat them.
         const again = alerts.format === "alertmanager" ? reminder(now.incident, account, asked) : undefined;
         const isSent = now.owed.some((one) => one.channel === "webhook" && one.tells.length > 0);
-        const repeated: readonly Owed[] = again === undefined || isSent
-          ? []
-          : [{ channel: "webhook", message: again, tells: [] }];
-        return { ...now, repeated, account, alerts, record };
+        const ofProtections = judgeProtections(open, account, asked, now.owed);
+        const repeated: readonly Owed[] = [
+          ...again === undefined || isSent
+            ? []
+            : [{ channel: "webhook", message: again, tells: [] } as const],
+          ...alerts.format === "alertmanager" ? ofProtections.reminders : [],
+        ];
+        return { ...now, ofProtections, repeated, account, alerts, record };
       }));
-      const letters = judged.flatMap(({ owed, repeated, alerts }) =>
-        [...owed, ...repeated].map((one): Letter => ({ owed: one, alerts }))
+      const letters = judged.flatMap(({ ofProtections, repeated, alerts }) =>
+        [...ofProtections.owed, ...repeated].map((one): Letter => ({ owed: one, alerts }))
       );
-      if (letters.some(({ owed }) => waits(owed))) return;
+      if (waits(letters.map(({ owed }) => owed))) return;
       told = true;
       const errors = await send(letters);
       const done = new Set(letters.map((one) => one.owed).filter((one) => !errors.has(one)));
-      for (const { account, record, incident, owed, repeated } of judged) {
+      for (const { account, record, incident, owed, ofProtections, repeated } of judged) {
         const next = after(incident, owed, owed.filter((one) => done.has(one)));
-        const late = missedAfter(record.told.late ?? {}, account, owed, done);
+        // The alert of a protection may have taken the place of one about changes.
+        const withChanges = ofProtections.owed.slice(0, owed.length);
+        const late = missedAfter(record.told.late ?? {}, account, withChanges, done);
         try {
           await record.keep({
             ...(next === undefined ? {} : { incident: next }),
+            protections: ofProtections.after(done),
             late,
             ...begunAfter(record.told, account, done),
-            ...unsentAfter(record.told, account, [...owed, ...repeated], errors),
+            ...unsentAfter(record.told, account, [...ofProtections.owed, ...repeated], errors),
           });
         } catch (error) {
           unwritten(
@@ -140,7 +160,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
         // A change is told of its own service.
         isCommon(owed) && owed.message.changes.length === 0 &&
           !(owed.channel === "webhook" && isPager(alerts.format))
-          ? JSON.stringify([owed.channel, alerts[owed.channel], owed.message.kind])
+          ? JSON.stringify([owed.channel, alerts[owed.channel], owed.message.kind, owed.message.protection])
           : owed,
     );
     const failed = await Promise.all([...groups.values()].map(async (group) => {
@@ -159,12 +179,16 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
 
   return {
     onEvent: (event) => void accounts.set(event.service, add(accounts.get(event.service), event)),
+    onProtections(service, protections) {
+      const account = accounts.get(service);
+      if (account !== undefined) accounts.set(service, { ...account, protections });
+    },
     async ended(service) {
       const account = accounts.get(service);
       const { alerts, policy } = configured.get(service) ?? {};
       if (alerts === undefined || policy === undefined || account?.end === undefined) return;
-      const one = { account, alerts, alertAfterMs: policy.alertAfterMs };
-      if (!await tell([one], isCommon)) common.push(one);
+      const one = { account: withoutProtectionProblems(account), alerts, alertAfterMs: policy.alertAfterMs };
+      if (!await tell([one], waitsForOthers)) common.push(one);
     },
     async close() {
       const textfiles = new Set(configs.flatMap(({ metrics }) => metrics?.textfile ?? []));
@@ -184,8 +208,11 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
             const before = samplesIn(text);
             const samples = updated(before, mine, torn ? undefined : names);
             await writeAside(textfile, metricsText(samples, version, textfile), 0o644);
+            await recordMetricsWrite(dir, textfile, undefined);
           } catch (error) {
             unwritten(`the metrics ${textfile}`, error);
+            const isMissing = error instanceof Deno.errors.NotFound;
+            await recordMetricsWrite(dir, textfile, isMissing ? "its folder did not exist" : reasonOf(error));
           }
         });
       }

@@ -6,6 +6,7 @@
 import type { Event, Failure, Outcome } from "../model/event.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
+import type { Protection } from "../protections/protection.ts";
 
 /** What was changed, as "add" and "n4". */
 interface Change {
@@ -29,12 +30,16 @@ export interface Account {
   readonly seen?: {
     readonly state: string;
     readonly quorum: Quorum;
+    /** The members match the config. */
+    readonly isInSync?: true;
     readonly maintenance?: number;
     readonly expiries?: Readonly<Record<string, Readonly<Record<string, number>>>>;
     readonly manageable: Readonly<Record<string, boolean>>;
     /** What needs a person although nothing has to be changed. */
     readonly troubles: readonly Refusal[];
   };
+  /** As they are after the run. Left out: it did not check the nodes. */
+  readonly protections?: readonly Protection[];
   /** There once it has ended. */
   readonly end?: {
     readonly outcome: Outcome;
@@ -51,7 +56,11 @@ export function add(before: Account | undefined, event: Event): Account {
   switch (event.event) {
     case "observed": {
       const { state, quorum, manageable = {}, troubles = [], maintenance, expiries } = event;
-      const optional = { ...(maintenance && { maintenance }), ...(expiries && { expiries }) };
+      const optional = {
+        ...(event.case === "steady" && { isInSync: true as const }),
+        ...(maintenance && { maintenance }),
+        ...(expiries && { expiries }),
+      };
       return { ...now, seen: { state, quorum, manageable, troubles, ...optional } };
     }
     case "changeStarted":

@@ -8,11 +8,13 @@ import { dirname, join } from "node:path";
 import { writeAside } from "../state/atomic_write.ts";
 import { fileNameOf } from "../state/store.ts";
 import type { Channel, Incident } from "./incident.ts";
+import type { ProtectionIncident, ProtectionIncidents } from "./protection_incidents.ts";
 import type { Late } from "./undelivered.ts";
 import { hashOf } from "./problems.ts";
 
 export interface Told {
   readonly incident?: Incident;
+  readonly protections?: ProtectionIncidents;
   readonly late?: Late;
   /** The fingerprint of the message about a change that goes on, by who has got it. */
   readonly begun?: Readonly<Partial<Record<Channel, string>>>;
@@ -50,8 +52,9 @@ export async function recordAt(path: string): Promise<Recorded> {
   const before = spared ?? await textAt(path) ?? "";
   return {
     told: toldIn(before),
-    async keep({ incident, late = {}, begun, unsent }) {
-      const all = { ...incident, ...(Object.keys(late).length === 0 ? {} : { late }), begun, unsent };
+    async keep({ incident, protections = {}, late = {}, begun, unsent }) {
+      const some = (map: object): object | undefined => Object.keys(map).length === 0 ? undefined : map;
+      const all = { ...incident, protections: some(protections), late: some(late), begun, unsent };
       const text = JSON.stringify(all);
       const none = text === "{}";
       const now = none ? "" : text + "\n";
@@ -87,9 +90,10 @@ const removed = (path: string): Promise<void> =>
 
 function toldIn(text: string): Told {
   try {
-    const { late, begun, unsent, ...incident } = JSON.parse(text);
+    const { protections, late, begun, unsent, ...incident } = JSON.parse(text);
     return {
       ...(isIncident(incident) ? { incident } : {}),
+      ...(areProtectionIncidents(protections) ? { protections } : {}),
       ...(isLate(late) ? { late } : {}),
       ...(isRecord(begun) ? { begun } : {}),
       ...(Array.isArray(unsent) && unsent.every(isUnsent) ? { unsent } : {}),
@@ -109,6 +113,16 @@ const isIncident = (
   ["met", "gone"].every((key) => value[key] === undefined || isRecord(value[key])) &&
   Object.values(value["told"]).every(Array.isArray) &&
   (value["ended"] === undefined || Array.isArray(value["ended"]));
+
+const areProtectionIncidents = (value: unknown): value is ProtectionIncidents =>
+  isRecord(value) && Object.values(value).every(isProtectionIncident);
+
+const isProtectionIncident = (value: unknown): value is ProtectionIncident =>
+  isRecord(value) && typeof value["since"] === "string" && Array.isArray(value["open"]) &&
+  isRecord(value["problems"]) &&
+  Object.values(value["problems"]).every((one) =>
+    isRecord(one) && typeof one["since"] === "string" && Array.isArray(one["sent"])
+  );
 
 const isUnsent = (value: unknown): value is Unsent =>
   isRecord(value) && ["channel", "since", "why"].every((key) => typeof value[key] === "string");

@@ -3,7 +3,7 @@
  *
  * Pagers keep two alerts for each service and management node: one for a lost quorum, and one for all other problems. So a lost
  * quorum pages even if someone has acknowledged a dead host. The end of an incident resolves both, whichever was sent.
- * A quorum that returns during an incident resolves only its own alert.
+ * A quorum that returns during an incident resolves only its own alert. Each broken protection has a further alert.
  *
  * @module
  */
@@ -67,8 +67,11 @@ const NAMES: Readonly<Partial<Record<Message["kind"], string>>> = {
 };
 
 /** The alerts that a message resolves. */
-const resolvedBy = ({ kind, remaining }: Message): readonly string[] =>
-  kind !== "recovery" ? [] : remaining === undefined ? ALERTS : ["QuorateQuorumLost"];
+function resolvedBy({ kind, remaining, protection }: Message): readonly string[] {
+  if (kind !== "recovery") return [];
+  if (protection !== undefined) return ["QuorateProblem"];
+  return remaining === undefined ? ALERTS : ["QuorateQuorumLost"];
+}
 
 /** The alerts that a message fires. A host that went down with the quorum has no alert of its own until the quorum returns. */
 const firedBy = ({ kind, remaining = [] }: Message): readonly string[] =>
@@ -81,11 +84,11 @@ const severityOf = (name: string): string =>
 const LONGEST_SUMMARY = 1024;
 
 function pagerDutyEvents(url: string, message: Message, routingKey: string): readonly Request[] {
-  const { kind, host, service, text, time, run } = message;
+  const { kind, host, service, text, time, run, protection } = message;
   const event = (action: string, name: string) => ({
     routing_key: routingKey,
     event_action: action,
-    dedup_key: `${host}/${service}/${name}`,
+    dedup_key: `${host}/${service}/${name}${protection === undefined ? "" : `/${protection}`}`,
   });
   const payload = {
     summary: text.length <= LONGEST_SUMMARY
@@ -116,14 +119,21 @@ const FIRING_MS = 48 * 3_600_000;
 const NOTICE_MS = 5 * 60_000;
 
 function alertmanagerAlerts(message: Message): readonly unknown[] {
-  const { kind, host, service, text, time, since, run } = message;
+  const { kind, host, service, text, time, since, run, protection } = message;
   const isNotice = kind === "change" || kind === "test";
   const resolved = resolvedBy(message);
   // It rejects an alert that ends before it starts, as after a clock was set back.
   const startsAt = !isNotice && since !== undefined && since < time ? since : time;
   const endsAt = new Date(Date.parse(time) + (isNotice ? NOTICE_MS : FIRING_MS)).toISOString();
   return [...resolved, ...firedBy(message)].map((alertname) => ({
-    labels: { alertname, service, instance: host, severity: severityOf(alertname), ...(isNotice && { run }) },
+    labels: {
+      alertname,
+      service,
+      instance: host,
+      severity: severityOf(alertname),
+      ...(isNotice && { run }),
+      ...(protection && { protection }),
+    },
     annotations: { summary: text },
     startsAt,
     // An end that is in the future by its own clock would lose against the later end that it has (`Merge` in its alert.go).

@@ -44,6 +44,8 @@ export interface Listing {
   readonly refusals: readonly Refusal[];
   readonly warnings: readonly Refusal[];
   readonly rotation?: Progress | undefined;
+  /** The certificates of `certs client` whose expiry is tracked, and where they were written. Left out: none. */
+  readonly clients?: readonly { readonly name: string; readonly notAfter: string; readonly folder: string }[];
 }
 
 export function listingOf(run: CertificateRun, seen: Observation): Listing {
@@ -104,17 +106,21 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
 }
 
 export function listingText(listing: Listing, nowMs: number): readonly Line[] {
-  const { name, managed, certificates, unread, rotation } = listing;
-  const left = ({ state, notAfter = "" }: Listed): Span => {
+  const { name, managed, certificates, unread, rotation, clients = [] } = listing;
+  const left = ({ state, notAfter = "" }: Pick<Listed, "state" | "notAfter">): Span => {
     const days = Math.floor((Date.parse(notAfter) - nowMs) / DAY_MS);
     return state !== "valid" ? ["red", state] : days < 30 ? ["yellow", `${days}d`] : `${days}d`;
   };
   const rows = certificates.map((
     one,
   ) => [one.node, one.use, one.notAfter ?? "", left(one), one.path, one.subject ?? ""]);
+  const issued = clients.map(({ name, notAfter, folder }) => {
+    const state = Date.parse(notAfter) > nowMs ? "valid" : "expired";
+    return ["-", "client", notAfter, left({ state, notAfter }), `${folder}/client.crt`, name];
+  });
   return [
     [["bold", name], managed ? "" : ": not renewed by Quorate (no options.tls.issue)"],
-    ...columns([["NODE", "USE", "EXPIRES", "LEFT", "FILE", "SUBJECT"], ...rows], "  "),
+    ...columns([["NODE", "USE", "EXPIRES", "LEFT", "FILE", "SUBJECT"], ...rows, ...issued], "  "),
     ...unread.map((
       node,
     ): Line => [["yellow", "  ! "], `the files of ${node} could not be read: see \`quorate hosts\``]),

@@ -3,12 +3,10 @@
  *
  * @module
  */
-import { createPrivateKey, type KeyObject } from "node:crypto";
+import { readCaKey } from "./ca_key.ts";
 import { type Certificate, endOf, isIssuedBy, pemOf } from "./certificate.ts";
-import { CertificateError } from "./error.ts";
 import type { Identity } from "./subject_and_names.ts";
 import { namesExtension, newKey, subjectOf, usagesOf, x509 } from "./library.ts";
-import { readText } from "./signer.ts";
 
 /** A certificate is valid from a little earlier, for clocks that are behind. */
 const startOf = (nowMs: number, lifetimeMs: number): Date =>
@@ -68,41 +66,9 @@ export async function signLocally(
   return `${cert.toString("pem")}\n${pemOf(cas.filter((one) => !isIssuedBy(one, one)))}`;
 }
 
-const CURVES: Readonly<Record<string, readonly [curve: string, hash: string]>> = {
-  prime256v1: ["P-256", "SHA-256"],
-  secp384r1: ["P-384", "SHA-384"],
-};
-
 async function readKey(path: string, ca?: Certificate): Promise<{ key: CryptoKey; hash: string }> {
-  const restore = "put the CA's key at that path, unencrypted and with mode 600";
-  const text = readText(path, restore);
-  if (((Deno.statSync(path).mode ?? 0) & 0o077) !== 0) {
-    throw new CertificateError(`other users have access to the CA key ${path}`, `run \`chmod 600 ${path}\``);
-  }
-  const key = parsed(text);
-  if (key === undefined) throw new CertificateError(`${path} is not an unencrypted PEM key`, restore);
-  const [namedCurve, hash = "SHA-256"] = CURVES[key.asymmetricKeyDetails?.namedCurve ?? ""] ?? [];
-  if (namedCurve === undefined && key.asymmetricKeyType !== "rsa") {
-    throw new CertificateError(
-      `${path} is not an RSA, P-256 or P-384 key`,
-      "sign with this CA through options.tls.issue.command",
-    );
-  }
-  if (!ca?.x509.checkPrivateKey(key)) {
-    throw new CertificateError(`${path} is not the key of the CA ${ca?.subject}`, restore);
-  }
+  const { key, namedCurve, hash } = readCaKey(path, ca);
   const algorithm = namedCurve ? { name: "ECDSA", namedCurve } : { name: "RSASSA-PKCS1-v1_5", hash };
   const der = new Uint8Array(key.export({ type: "pkcs8", format: "der" }));
   return { key: await crypto.subtle.importKey("pkcs8", der, algorithm, false, ["sign"]), hash };
-}
-
-function parsed(text: string): KeyObject | undefined {
-  try {
-    // `openssl ecparam -genkey` writes the curve's parameters before the key.
-    return createPrivateKey(
-      text.replace(/-----BEGIN EC PARAMETERS-----[^-]*-----END EC PARAMETERS-----\s*/, ""),
-    );
-  } catch {
-    return undefined;
-  }
 }

@@ -10,6 +10,10 @@ import { checkReadiness } from "../readiness/readiness.ts";
 import { readReadiness } from "../readiness/record.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Observation } from "../model/observation.ts";
+import { protectionsOf } from "../protections/protections.ts";
+import type { ProtectedRun } from "../protections/sources.ts";
+import type { Machine } from "../schedule/machine.ts";
+import { schedulerFacts } from "../report/status_protections.ts";
 import type { Glance } from "../report/status_many_services.ts";
 import { gistOfRun } from "../report/journal_text.ts";
 import { type StatusPage, statusPage } from "../report/status_page.ts";
@@ -22,9 +26,10 @@ import { withDiagnostics } from "../engine/facts/diagnostics.ts";
  * reloads shows the `stored` results of the readiness checks, because these start programs on every node.
  */
 export async function glanceAt(
-  run: ReadinessRun,
+  run: ReadinessRun & ProtectedRun,
   dir: string,
   results: "stored" | "current" = "stored",
+  machine?: Machine,
 ): Promise<Glance> {
   try {
     const looked = await lookAt(run);
@@ -34,7 +39,9 @@ export async function glanceAt(
       results === "stored" ? readReadiness(dir, run.service.name) : checkReadiness(run, looked.seen),
       recordAt(recordPath(dir, run.service.name)),
     ]);
-    return { plugin: run.service.plugin, target: run.target, ...looked, seen, uptimes, readiness, unsent };
+    const protections = await protectionsOf(run, { dir, seen, readiness, ...machine && { machine } });
+    const { service: { plugin }, target } = run;
+    return { plugin, target, ...looked, seen, uptimes, readiness, unsent, protections };
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };
@@ -73,8 +80,9 @@ const TIMELINE_RUNS = 50;
 export async function renderStatusPage(
   services: readonly Glance[],
   dir: string,
-  { facts = [], ...more }: Partial<Pick<StatusPage, "facts" | "refreshSeconds" | "time">> = {},
+  more: Partial<Pick<StatusPage, "refreshSeconds" | "time">> = {},
 ): Promise<string> {
+  const facts = schedulerFacts(services.flatMap((one) => "failed" in one ? [] : [one]));
   const page = { services, host: Deno.hostname(), time: new Date().toISOString(), ...more };
   const names = services.map((one) => "failed" in one ? one.service : one.seen.service);
   const [only] = names.length === 1 ? names : [];

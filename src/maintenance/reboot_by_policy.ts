@@ -34,6 +34,12 @@ const OSDS: Failure = {
   unblock: OSD_ADVICE,
 };
 
+const MISSED: Failure = {
+  evidence: "the window ended, or changes were paused, before its turn",
+  unblock:
+    "run `quorate reboot` for that host, or wait for the next window. If this recurs, widen policy.reboot.window",
+};
+
 /** Returns as soon as a host is down. Returns the exit code. */
 export async function rebootUnattended(
   requester: Requester,
@@ -54,7 +60,10 @@ export async function rebootUnattended(
     : earlier;
   if (start === undefined) return 0;
   const asked = hosts.filter((host) => isNew || isDueAgain(start, host, policy));
-  let progress = await withAnswers(withoutFormerHosts(start, hosts), asked, policy);
+  let progress = withMissedWindows(
+    await withAnswers(withoutFormerHosts(start, hosts), asked, policy),
+    policy,
+  );
   if (JSON.stringify(progress) !== JSON.stringify(earlier)) await file.write(progress);
 
   const untried = new Set(asked);
@@ -92,6 +101,18 @@ export async function rebootUnattended(
     }
     await file.write(progress = { ...progress, current: undefined });
   }
+}
+
+/** A host that is still pending after its window has a problem. */
+function withMissedWindows(start: Progress, { hosts, isAllowed, nowMs }: Policy): Progress {
+  const pending = hosts.filter(({ node }) => node.name in start.pending);
+  const due = pending.filter((host) => isAllowed(host) || start.due?.includes(host.node.name));
+  const isWaiting = ({ node: { name } }: Host): boolean =>
+    name !== start.current && start.delayed?.[name]?.problem === undefined;
+  return due.filter((host) => !isAllowed(host) && isWaiting(host)).reduce<Progress>(
+    (progress, host) => delay(progress, host, nowMs, MISSED),
+    { ...start, due: due.map(({ node }) => node.name) },
+  );
 }
 
 /** Whether all hosts are to be asked again. The finished list is kept until then, so that no host is rebooted twice a day. */

@@ -20,6 +20,8 @@ const schema = v.object({
   startedMs: v.number(),
   /** The hosts that are not finished, with their boot ids at the start. */
   pending: v.record(v.string(), v.string()),
+  /** Only for `policy.reboot`: the pending hosts whose window has begun. */
+  due: v.optional(v.array(v.string())),
   /** The host that may be in maintenance now. */
   current: v.optional(v.string()),
   /** Only for `policy.reboot`: the hosts that are tried again later. One that could not be asked has no `problem`. */
@@ -102,6 +104,15 @@ export function withRebootProblems(
   );
   return { ...happening, troubles: [...happening.troubles ?? [], ...problems] };
 }
+
+/** The reboots that `policy.reboot` could not carry out, as far as they are this service's. `dir` is the state directory. */
+export const delayedReboots = (
+  dir: string,
+  service: string,
+): readonly { readonly node: string; readonly evidence: string; readonly unblock: string }[] =>
+  Object.entries(progressAt(dir)?.delayed ?? {}).flatMap(([node, { problem }]) =>
+    problem?.service === service ? [{ node, ...problem }] : []
+  );
 
 function progressAt(dir: string): Progress | undefined {
   try {

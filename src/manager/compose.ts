@@ -10,7 +10,7 @@ import { nodeChecks } from "../engine/facts/node_checks.ts";
 import { fileStore, snapshotsDir } from "../state/store.ts";
 import type { Told } from "../ssh/pool_and_jump_hosts.ts";
 import { sharedFleets } from "../ssh/shared.ts";
-import type { Chosen } from "../config/config.ts";
+import type { Chosen, Config } from "../config/config.ts";
 import type { Surroundings } from "../ssh/config/endpoint.ts";
 import type { Backups } from "../backup/records.ts";
 import { scheduleOf } from "../backup/schedule.ts";
@@ -31,6 +31,7 @@ export interface Composed extends AsyncDisposable {
 /** A service with the real world around it, and the config file that it is in. */
 export interface Composition extends ServiceRun {
   readonly configPath: string;
+  readonly config?: Config;
   /** Undefined if the plugin has no backups. */
   readonly backups?: Backups | undefined;
 }
@@ -95,7 +96,7 @@ export function compose(
           ...(leases && { leases }),
           ...(one.publish && { publish: publisher(one.publish, target, stateDir) }),
         };
-        const run = { service, target, outside, configPath: config.path, backups, request };
+        const run = { service, target, outside, configPath: config.path, config, backups, request };
         if (backups?.policy.everyMs === undefined) return [run];
         const backupStatus = () => scheduleOf(backups, clock.wall());
         return [{

@@ -9,6 +9,7 @@ import type { Checks } from "../engine/facts/node_checks.ts";
 import { viewOf } from "../engine/facts/view.ts";
 import type { Happening } from "../model/event.ts";
 import type { NodeFacts } from "../model/node.ts";
+import { failuresIn } from "../model/readiness.ts";
 import { isDue, type ReadinessRecord, readReadiness, writeReadiness } from "../readiness/record.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Composition } from "./compose.ts";
@@ -24,15 +25,22 @@ export const withReadiness =
       facts.set(node.name, found);
       return found;
     };
-    let end: Happening | undefined, isHealthy = false;
+    let end: Happening | undefined, isHealthy = false, isInSync = false;
     const code = await work({ ...run, outside: { ...run.outside, checks: { ...checks, check } } }, (h) => {
       if (h.event === "observed") isHealthy = h.state === "held" && h.quorum.healthy === h.quorum.voters;
-      if (h.event === "runEnded" && (h.outcome === "steady" || h.outcome === "converged")) end = h;
+      if (h.event === "observed") isInSync = h.case === "steady";
+      // A service that is in sync is refused if, for example, its CA is missing.
+      const outcomes = isInSync ? ["steady", "converged", "refused"] : ["steady", "converged"];
+      if (h.event === "runEnded" && outcomes.includes(h.outcome)) end = h;
       else emit(h);
     });
     if (end === undefined) return code;
     const stamp = stampOf(run, facts, settings.version), last = readReadiness(settings.dir, run.service.name);
-    if (isHealthy && !stop.aborted && isDue(last, stamp, run.outside.clock.wall())) {
+    const nowMs = run.outside.clock.wall();
+    // A failure is tested again before its alert is sent, and its incident ends soon after the fix.
+    const isRetried = failuresIn(last).length > 0 &&
+      nowMs - (last?.checkedMs ?? 0) >= run.target.policy.alertAfterMs;
+    if (isHealthy && !stop.aborted && (isRetried || isDue(last, stamp, nowMs))) {
       for (const text of await refresh(run, settings.dir, stamp, last)) emit({ event: "warned", text });
     }
     emit(end);

@@ -200,6 +200,8 @@ export interface Notice {
   readonly alarm?: Alarm;
   /** The certificate that the notice is about. */
   readonly expiry?: Expiry;
+  /** For `spare`: the node that a spare replaces, or has replaced. */
+  readonly about?: string;
 }
 
 /** An expiry is reported this long before. */

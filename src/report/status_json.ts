@@ -10,8 +10,9 @@ import type { BlockedPath } from "../model/network.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { type Member, memberOn, type Memory, type Observation, type Target } from "../model/observation.ts";
 import { failuresIn, type Readiness, type ReadinessResult } from "../model/readiness.ts";
-import type { Refusal } from "../model/refusal.ts";
-import { alarms } from "../rules/reports/refused_writes_and_alarms.ts";
+import { needsPerson, type Refusal } from "../model/refusal.ts";
+import type { Protection, ProtectionName, SpareUse } from "../protections/protection.ts";
+import { alarms, standing } from "../rules/reports/refused_writes_and_alarms.ts";
 import { expiriesIn } from "../rules/reports/certificate_expiry.ts";
 import { stateOf } from "./format.ts";
 
@@ -30,6 +31,7 @@ export interface Looked {
   readonly unsent?: readonly Unsent[];
   /** Undefined: it was not checked, because a member is unhealthy. */
   readonly readiness?: Readiness | undefined;
+  readonly protections?: readonly Protection[];
 }
 
 export interface StatusDocument {
@@ -64,6 +66,14 @@ export interface StatusDocument {
     }[];
     /** What backups, repairs, spares and recoveries need. `checked` is ISO 8601 in UTC. Left out: a member is unhealthy. */
     readonly readiness?: { readonly checked: string; readonly results: readonly ReadinessResult[] };
+    /** The protections that are configured. Left out: none. */
+    readonly protections?: readonly {
+      readonly name: ProtectionName;
+      readonly state: "working" | "broken" | "unknown";
+      readonly evidence: string;
+      readonly problems: readonly Pick<Refusal, "evidence" | "unblock">[];
+      readonly spares?: SpareUse;
+    }[];
     /** `policy.paused` is set. */
     readonly paused?: true;
     /** `policy.allow`. */
@@ -105,7 +115,9 @@ export interface MemberStatus {
 /** Several services as one document. */
 export const statusDocument = (services: readonly Looked[]): StatusDocument => ({
   schemaVersion: 1,
-  services: services.map(({ plugin, target, seen, verdict, uptimes, readiness, unsent = [] }) => ({
+  services: services.map((
+    { plugin, target, seen, verdict, uptimes, readiness, unsent = [], protections = [] },
+  ) => ({
     name: seen.service,
     plugin,
     quorum: stateOf(seen.state, refusalsOf(verdict)),
@@ -133,12 +145,26 @@ export const statusDocument = (services: readonly Looked[]): StatusDocument => (
     ...certificatesOf(seen),
     ...(readiness &&
       { readiness: { checked: new Date(readiness.checkedMs).toISOString(), results: readiness.results } }),
+    ...configuredOf(protections),
     ...(target.policy.paused ? { paused: true } : {}),
     ...(target.policy.allow && { allow: target.policy.allow }),
     ...(target.policy.readOnly === undefined ? {} : { readOnly: target.policy.readOnly }),
     ...(unsent.length === 0 ? {} : { unsentAlerts: unsent }),
   })),
 });
+
+function configuredOf(all: readonly Protection[]): Pick<StatusDocument["services"][number], "protections"> {
+  const protections = all.flatMap(({ name, state, evidence, problems = [], spares }) =>
+    state === "notConfigured" ? [] : [{
+      name,
+      state,
+      evidence,
+      problems: problems.map(({ evidence, unblock }) => ({ evidence, unblock })),
+      ...spares && { spares },
+    }]
+  );
+  return protections.length === 0 ? {} : { protections };
+}
 
 function certificatesOf(seen: Observation): Pick<StatusDocument["services"][number], "certificates"> {
   const certificates = expiriesIn(seen).map(({ node, path, use, untilMs }) => ({
@@ -224,15 +250,19 @@ function measuresOf(
   };
 }
 
-/**
- * The exit code of `status --check`: that of an `apply` that ends in this state. Routine work that is due is no problem. An
- * emergency that would fail needs an operator.
- */
+/** Whether a change is held back only for now, as while a spare waits for `policy.replaceAfter`. Such a state sends no alert. */
+export const needsNobody = ({ seen, verdict }: Pick<Looked, "seen" | "verdict">): boolean =>
+  verdict.kind === "refused" && verdict.refusals.length > 0 && !verdict.refusals.some(needsPerson) &&
+  standing(seen).length === 0;
+
+/** The exit code of `status --check`. Routine work that is due is no problem. A broken protection needs an operator. */
 export function checkCode(looked: Looked): number {
   const { seen, verdict } = looked;
   const awaitsQuorum = verdict.kind === "wait" &&
     verdict.refusals.some((r) => r.reason?.kind === "quorumLost");
   if (verdict.kind === "quorumLost" || awaitsQuorum) return exitCodeOf.quorumLost;
+  if (looked.protections?.some(({ state }) => state === "broken")) return exitCodeOf.refused;
+  if (needsNobody(looked)) return exitCodeOf.unfinished;
   if (verdict.kind === "refused" || alarms(seen).length > 0) return exitCodeOf.refused;
   if (verdict.kind === "wait") return isTransient(looked) ? exitCodeOf.unfinished : exitCodeOf.refused;
   const isRoutine = verdict.kind === "steady" || verdict.change.case === "task" ||

@@ -7,7 +7,8 @@ import { failedChanges } from "../model/change_key.ts";
 import { problemsIn } from "../model/readiness.ts";
 import { hang, type Line, type Style } from "./lines.ts";
 import { isWarning, noticesOf } from "./status_warnings.ts";
-import type { Looked } from "./status_json.ts";
+import { type Looked, needsNobody } from "./status_json.ts";
+import { brokenIn } from "./status_protections.ts";
 import { statusText } from "./status_text.ts";
 import { count, votersText } from "./format.ts";
 
@@ -15,12 +16,21 @@ import { count, votersText } from "./format.ts";
 export type Glance = Looked | { readonly service: string; readonly failed: string };
 
 /** From what needs a person most to what needs nobody. */
-const URGENCY = ["quorum lost", "failed", "blocked", "waiting", "with changes pending", "in sync"] as const;
+const URGENCY = [
+  "quorum lost",
+  "failed",
+  "blocked",
+  "with a broken protection",
+  "waiting",
+  "with changes pending",
+  "in sync",
+] as const;
 type Urgency = typeof URGENCY[number];
 const style: Readonly<Record<Urgency, Style>> = {
   "quorum lost": "red",
   failed: "red",
   blocked: "yellow",
+  "with a broken protection": "yellow",
   waiting: "yellow",
   "with changes pending": "cyan",
   "in sync": "green",
@@ -29,18 +39,20 @@ const style: Readonly<Record<Urgency, Style>> = {
 const urgencyOf = (glance: Glance): Urgency => {
   if ("failed" in glance) return "failed";
   const { verdict, memory } = glance;
+  const unlessBroken = (calm: Urgency): Urgency =>
+    brokenIn(glance).length > 0 ? "with a broken protection" : calm;
   switch (verdict.kind) {
     case "quorumLost":
       return "quorum lost";
     case "refused":
-      return "blocked";
+      return needsNobody(glance) ? unlessBroken("waiting") : "blocked";
     case "wait":
-      return "waiting";
+      return unlessBroken("waiting");
     case "change":
       // A change that has failed is not only pending.
-      return failedChanges(memory ?? {}).length > 0 ? "failed" : "with changes pending";
+      return failedChanges(memory ?? {}).length > 0 ? "failed" : unlessBroken("with changes pending");
     case "steady":
-      return "in sync";
+      return unlessBroken("in sync");
   }
 };
 

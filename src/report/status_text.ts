@@ -3,18 +3,27 @@
  *
  * @module
  */
+import { headlineOf } from "../alerts/headline.ts";
 import { expiriesIn } from "../rules/reports/certificate_expiry.ts";
 import { changeTitle, subjectOf } from "../model/change.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
 import { failuresIn, problemsIn } from "../model/readiness.ts";
-import { emergencyNames, problemLine, problemTexts } from "../readiness/problems.ts";
+import { emergencyNames } from "../readiness/problems.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { noticeBlock, refusalBlock } from "./refusal_text.ts";
 import { bytes, stateOf, stateText, votersText } from "./format.ts";
 import { blank, columns, type Line, type Span, type Style } from "./lines.ts";
 import { type NodeNotice, noticesOf, PAUSED } from "./status_warnings.ts";
-import { type Looked, membersOf, type MemberStatus, refusalsOf, unitText } from "./status_json.ts";
-import { firstOf, isSaid, problemText } from "./top_problems.ts";
+import {
+  type Looked,
+  membersOf,
+  type MemberStatus,
+  needsNobody,
+  refusalsOf,
+  unitText,
+} from "./status_json.ts";
+import { brokenIn, protectionFacts, withProtectionNotices } from "./status_protections.ts";
+import { firstOf, isSaid, problemText, repeatsSpare } from "./top_problems.ts";
 
 /** The first row is the heading. */
 export type Table = readonly (readonly Span[])[];
@@ -47,11 +56,12 @@ export function statusParts(looked: Looked, verbose: boolean): StatusParts {
     ],
     refusals,
     facts: [
-      ["state", verdictText(verdict, first)],
+      ["state", verdictText(looked, first)],
       ...(seen.clusterId === undefined ? [] : [["cluster", seen.clusterId] as const]),
       ...backupFacts(seen.backups, looked.wallMs ?? Date.now()),
       ...certificateFacts(seen, looked.wallMs ?? Date.now()),
-      ...readinessFacts(looked.readiness, verbose),
+      ...readinessFacts(looked, verbose),
+      ...protectionFacts(looked),
     ],
     members: [
       head("MEMBER", ...(verbose ? ["ID"] : []), "ADDRESS", "ROLE", "HEALTH", "VERSION", ...MEASURES, ""),
@@ -70,10 +80,12 @@ export function statusParts(looked: Looked, verbose: boolean): StatusParts {
         ];
       }),
     ],
-    notices: [
-      ...problemTexts(looked.readiness).map((one) => ({ code: "tool", text: problemLine(one) }) as const),
-      ...noticesOf(seen, target.policy, verbose).filter((n) => !isSaid(n, refusals)),
-    ],
+    notices: withProtectionNotices(
+      looked,
+      noticesOf(seen, target.policy, verbose).filter((n) =>
+        !isSaid(n, refusals) && !repeatsSpare(n, refusals)
+      ),
+    ),
     operation: [
       ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
       ...(target.policy.allow ? [["allowed", target.policy.allow.join(", ") || "nothing"] as const] : []),
@@ -116,12 +128,16 @@ const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
   unknown: "yellow",
 };
 
-function verdictText(verdict: Looked["verdict"], standing: readonly Refusal[]): Span {
+function verdictText(looked: Looked, standing: readonly Refusal[]): Span {
+  const { verdict } = looked;
   switch (verdict.kind) {
-    case "steady":
-      return standing.length === 0
-        ? "in sync"
-        : ["yellow", `nothing to change, but ${problemText(standing)}`];
+    case "steady": {
+      const problems = [
+        ...standing.length === 0 ? [] : [problemText(standing)],
+        ...brokenIn(looked).map(({ evidence }) => evidence),
+      ];
+      return problems.length === 0 ? "in sync" : ["yellow", `nothing to change, but ${problems.join("; ")}`];
+    }
     case "change":
       return [
         "cyan",
@@ -130,7 +146,12 @@ function verdictText(verdict: Looked["verdict"], standing: readonly Refusal[]): 
     case "wait":
       return ["yellow", `waiting: ${verdict.why}`];
     case "refused":
-      return ["yellow", problemText(verdict.refusals)];
+      return needsNobody(looked)
+        ? [
+          "cyan",
+          `waiting: ${headlineOf(verdict.refusals) ?? "a later run continues"}; no operator is needed`,
+        ]
+        : ["yellow", problemText(verdict.refusals)];
     case "quorumLost":
       return ["red", "the quorum is lost"];
   }
@@ -162,7 +183,7 @@ function certificateFacts(seen: Looked["seen"], nowMs: number): StatusParts["fac
   return [["certs", state === "valid" ? text : [state === "expired" ? "red" : "yellow", text]]];
 }
 
-function readinessFacts(readiness: Looked["readiness"], verbose: boolean): StatusParts["facts"] {
+function readinessFacts({ readiness }: Looked, verbose: boolean): StatusParts["facts"] {
   if (readiness === undefined) return [];
   const failures = failuresIn(readiness),
     doubtful = new Set(problemsIn(readiness).flatMap((p) => p.neededFor));

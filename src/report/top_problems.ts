@@ -24,9 +24,14 @@ export const problemText = (refusals: readonly Refusal[]): string => headlineOf(
 
 /** A notice that says no more than these refusals do. */
 export const isSaid = (notice: NodeNotice, refusals: readonly Refusal[]): boolean =>
-  refusals.some(({ reason }) =>
-    reason?.kind === "refusesWrites"
-      ? notice.alarm?.name === reason.alarm
-      : notice.code === "reach" && (reason?.kind === "unreachable" || reason?.kind === "notRoot") &&
-        notice.node === reason.node
-  );
+  refusals.some(({ reason }) => {
+    if (reason?.kind === "refusesWrites") return notice.alarm?.name === reason.alarm;
+    if (reason?.kind !== "unreachable" && reason?.kind !== "notRoot" && reason?.kind !== "memberSilent") {
+      return false;
+    }
+    return notice.code === "reach" && notice.node === reason.node;
+  });
+
+/** The refusal about a dead member already says whether a spare replaces it. */
+export const repeatsSpare = ({ code, about }: NodeNotice, refusals: readonly Refusal[]): boolean =>
+  code === "spare" && refusals.some(({ reason }) => reason?.kind === "memberSilent" && reason.node === about);

@@ -73,15 +73,17 @@ export function withSpares(i: Input): WithSpares {
     ? undefined
     : outlooks.find(({ isDue, node }) => isDue && node.name !== toRebuild(i.request));
   const desired = members.map((n) => n === next?.node ? next.spare ?? n : n);
-  const texts = [
-    ...current.map(({ spare, member }) =>
-      `the spare ${spare.name} stands in for ${member.name}; to switch back: quorate failback ${i.target.service}`
-    ),
-    ...outlooks.map(({ node, text }) => `${node.name} is down; ${text}`),
+  const notices = [
+    ...current.map(({ spare, member }) => ({
+      about: member.name,
+      text:
+        `the spare ${spare.name} stands in for ${member.name}; to switch back: quorate failback ${i.target.service}`,
+    })),
+    ...outlooks.map(({ node, text }) => ({ about: node.name, text: `${node.name} is down; ${text}` })),
   ];
   return {
     input: { ...timed, target: { ...i.target, desired } },
-    notices: texts.map((text) => ({ code: "spare", text })),
+    notices: notices.map((one) => ({ code: "spare", ...one })),
     explained: (verdict) =>
       verdict.kind === "refused"
         ? { ...verdict, refusals: verdict.refusals.map((r) => explained(r, outlooks, i.target.spares ?? [])) }

@@ -11,6 +11,7 @@ import { Pace } from "./pace.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { nextDue } from "../spares/downtime.ts";
 import { StateError } from "../state/state_error.ts";
+import { announceWatch } from "../state/watch_presence.ts";
 
 const TICK_MS = 1_000;
 
@@ -34,6 +35,8 @@ export async function runPasses(
   const runs = manager.composed.runs();
   const paces = new Map(runs.map(({ service }) => [service.name, new Pace(intervalMs)]));
   const busy = new Set<string>(), passes = new Set<Promise<void>>(), defects: unknown[] = [];
+  using presence = new DisposableStack();
+  const announced = new Set<string>();
   let nap = new AbortController();
   const trigger = new ExitTrigger((name, node) => {
     paces.get(name)?.triggered(clock.now(), node);
@@ -74,6 +77,8 @@ export async function runPasses(
     );
     if (due.size > 0 && !stop.aborted) {
       for (const name of due) {
+        const held = announced.has(name) ? undefined : announceWatch(manager.settings.dir, name, intervalMs);
+        if (presence.use(held) !== undefined) announced.add(name);
         busy.add(name);
         paces.get(name)?.began();
       }

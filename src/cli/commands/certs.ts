@@ -4,22 +4,25 @@
  * @module
  */
 import { resolve } from "node:path";
-import { pemOf, rootsOf } from "../../certs/certificate.ts";
+import { endOf, pemOf, rootsOf, timeText } from "../../certs/certificate.ts";
 import { dueOn } from "../../certs/due.ts";
 import { hasSigner } from "../../certs/entry.ts";
 import { CertificateError, refusalOf } from "../../certs/error.ts";
 import { inventoriesIn, PHASES } from "../../certs/inventory.ts";
-import { listingOf, listingText, pendingText } from "../../certs/listing.ts";
+import { type Listing, listingOf, listingText, pendingText } from "../../certs/listing.ts";
 import { mustBeNew, writeNew } from "../../certs/new_files.ts";
 import { plannedSteps } from "../../certs/plan.ts";
 import { CLIENTS_NEED } from "../../certs/rotation.ts";
 import { type ManagedRun, observe, situationOf } from "../../certs/situation.ts";
+import { track, trackedClients, untrack } from "../../certs/tracked_clients.ts";
+import { reasonOf } from "../../state/state_error.ts";
 import { agreedCas } from "../../certs/due_files.ts";
 import { compose } from "../../manager/compose.ts";
 import { stepsText } from "../../report/plan_change_block.ts";
 import {
   type Cli,
   EXIT,
+  Exit,
   type GlobalFlags,
   isVerbose,
   printDocument,
@@ -27,6 +30,7 @@ import {
   stateDir,
   UsageError,
   viaSsh,
+  warningLine,
 } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
@@ -45,13 +49,14 @@ const FORMS = {
   renew: "renew SERVICE [--dry-run]",
   rotate: "rotate SERVICE trust|reissue|drop [--clients-ready] [--dry-run]",
   client: "client SERVICE NAME [--out DIR] [--without-cn] [--dry-run]",
+  untrack: "untrack SERVICE NAME [--dry-run]",
 } as const;
 const isAction = (word: string): word is keyof typeof FORMS => Object.hasOwn(FORMS, word);
 
 export default command<CertsFlags, string[]>("certs", certs, {
   flags: {
     output: output(["text", "json"]),
-    dryRun: toggle("With renew, rotate or client: only show what would be done"),
+    dryRun: toggle("With renew, rotate, client or untrack: only show what would be done"),
     clientsReady: toggle("With rotate: confirm that all clients are ready for this phase"),
     withoutCn: toggle("With client: issue a certificate without a common name"),
     out: {
@@ -96,6 +101,7 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
     throw new UsageError(`before this phase, ${CLIENTS_NEED[phase]}. Confirm that with --clients-ready`);
   }
   const read = await selectServices(cli, flags, [service], false);
+  if (action === "untrack") return await stopTracking(cli, flags, service, word);
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const request = { do: "certs", phase: phase ?? "renew" } as const, [run] = composed.runs();
   if (run === undefined || !hasSigner(run)) {
@@ -130,9 +136,10 @@ async function list(cli: Cli, flags: CertsFlags, names: readonly string[]): Prom
   const read = await selectServices(cli, flags, names, false);
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const services = await Promise.all(
-    composed.runs().filter((run) => run.service.certificates).map(async (run) =>
-      listingOf(run, await observe(run))
-    ),
+    composed.runs().filter((run) => run.service.certificates).map(async (run) => ({
+      ...listingOf(run, await observe(run)),
+      ...clientsOf(cli, flags, run.service.name),
+    })),
   );
   await printDocument(
     cli,
@@ -182,10 +189,54 @@ async function client(
       throw new CertificateError(`the members do not trust ${signer.name}`, "see `quorate certs`");
     }
     writeNew(dir, { "client.key": key, "client.crt": pemOf(chain), "ca.crt": pemOf(cas) });
+    const state = stateDir(cli, flags);
+    await track(state, run.service.name, name, { fromMs: nowMs, untilMs: endOf(chain), folder: dir }).catch(
+      (error) =>
+        say(cli, flags, [
+          warningLine(`its expiry is not tracked, because ${state} cannot be written: ${reasonOf(error)}`),
+        ]),
+    );
   } catch (error) {
     const { evidence, unblock } = refusalOf(error);
     say(cli, flags, [[["red", "quorate: "], `${evidence}; ${unblock}`]]);
     return EXIT.failed;
   }
   return await print("");
+}
+
+/** The listing of the nodes' certificates must also work for a user who cannot read the state directory. */
+function clientsOf(cli: Cli, flags: CertsFlags, service: string): Pick<Listing, "clients"> {
+  const dir = stateDir(cli, flags);
+  try {
+    const clients = trackedClients(dir, service).flatMap(({ name, issued }) =>
+      issued === undefined ? [] : [{ name, notAfter: timeText(issued.untilMs), folder: issued.folder }]
+    );
+    return clients.length === 0 ? {} : { clients };
+  } catch (error) {
+    say(cli, flags, [
+      warningLine(`the client certificates in ${dir} cannot be listed: ${reasonOf(error, "read")}`),
+    ]);
+    return {};
+  }
+}
+
+async function stopTracking(cli: Cli, flags: CertsFlags, service: string, name: string): Promise<number> {
+  const dir = stateDir(cli, flags);
+  let names: readonly string[];
+  try {
+    names = trackedClients(dir, service).map((one) => one.name);
+    if (names.includes(name) && !flags.dryRun) await untrack(dir, service, name);
+  } catch (error) {
+    throw new Exit(EXIT.failed, `the state directory ${dir} cannot be changed: ${reasonOf(error)}`);
+  }
+  if (!names.includes(name)) {
+    throw new UsageError(
+      `${service} tracks no client certificate named ${name}; tracked: ${names.join(", ") || "none"}`,
+    );
+  }
+  const text = `${service}: ${name} ${
+    flags.dryRun ? "would no longer be" : "is no longer"
+  } tracked. The certificate is not revoked.`;
+  await printDocument(cli, flags, { service, untracked: name }, () => [[text]]);
+  return EXIT.ok;
 }

@@ -3,12 +3,14 @@
  *
  * @module
  */
-import { resolve } from "node:path";
 import { worstExit } from "../../model/exit_codes.ts";
 import { fleetText } from "../../report/status_many_services.ts";
-import { blank, type Span } from "../../report/lines.ts";
+import { blank } from "../../report/lines.ts";
 import { checkCode, type Looked, statusDocument } from "../../report/status_json.ts";
 import { labelled } from "../../report/status_text.ts";
+import { schedulerFacts } from "../../report/status_protections.ts";
+import { localMachine } from "../../protections/scheduler.ts";
+import { here } from "../../manager/local_exec.ts";
 import { compose } from "../../manager/compose.ts";
 import {
   type Cli,
@@ -26,7 +28,6 @@ import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { output, services, toggle } from "../flags.ts";
 import { glanceAt, renderStatusPage } from "../status_facts.ts";
-import { timerState } from "../installed_timer.ts";
 
 type StatusFlags = GlobalFlags & {
   readonly output: "text" | "json" | "yaml" | "html";
@@ -45,17 +46,17 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
   const read = await selectServices(cli, flags, names, false);
   const dir = stateDir(cli, flags);
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
-  const glances = await Promise.all(composed.runs().map((run) => glanceAt(run, dir, "current")));
+  const machine = localMachine(here);
+  const glances = await Promise.all(composed.runs().map((run) => glanceAt(run, dir, "current", machine)));
   const looked = glances.filter((one): one is Looked => "verdict" in one);
   const failed = glances.flatMap((one) => "failed" in one ? [one] : []);
-  const timer = async (): Promise<readonly [string, Span]> => {
-    const { text, stopped } = await timerState(resolve(cli.cwd, read.path));
-    return ["timer", stopped ? ["red", text] : text];
-  };
   if (flags.output === "text") {
-    print(cli, flags, [...fleetText(glances, isVerbose(flags)), blank, labelled(await timer())]);
+    print(cli, flags, [
+      ...fleetText(glances, isVerbose(flags)),
+      ...schedulerFacts(looked).flatMap((one) => [blank, labelled(one)]),
+    ]);
   } else if (flags.output === "html") {
-    cli.out.write(await renderStatusPage(glances, dir, { facts: [await timer()] }));
+    cli.out.write(await renderStatusPage(glances, dir));
   } else {
     await printDocument(cli, flags, statusDocument(looked), () => []);
     say(cli, flags, failed.map((one) => errorLine(`${one.service}: ${one.failed}`)));

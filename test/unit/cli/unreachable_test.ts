@@ -10,7 +10,15 @@ withConfig.test("status ends with 0 once it could look, and has the shape of the
   assert.equal(schemaVersion, 1);
   assert.deepEqual([service.name, service.plugin, service.quorum], ["metadata", "etcd", "unknown"]);
   assert.deepEqual(service.nodes[3], { name: "n4", reachable: false, service: "unknown", data: "unknown" });
-  assert.deepEqual(Object.keys(service).sort(), ["case", "members", "name", "nodes", "plugin", "quorum"]);
+  assert.deepEqual(Object.keys(service).sort(), [
+    "case",
+    "members",
+    "name",
+    "nodes",
+    "plugin",
+    "protections",
+    "quorum",
+  ]);
   assert.deepEqual((await Array.fromAsync(Deno.readDir(dir))).map((e) => e.name), ["quorate.yaml"]);
 });
 

@@ -1,10 +1,10 @@
 /** Rolling reboots on a scripted fleet. test/lab/reboot_test.ts has real hosts. */
 import assert from "node:assert/strict";
-import type { Happening } from "../../../src/model/event.ts";
 import { hostsOf, type Requester } from "../../../src/maintenance/host.ts";
 import { rebootHosts } from "../../../src/maintenance/reboot.ts";
 import { rebootUnattended } from "../../../src/maintenance/reboot_by_policy.ts";
-import { BY_POLICY, progressFile, withRebootProblems } from "../../../src/maintenance/reboot_progress.ts";
+import { BY_POLICY, progressFile } from "../../../src/maintenance/reboot_progress.ts";
+import { rebootsState } from "../../../src/protections/scheduled_work.ts";
 import { exited, world } from "../engine/world.ts";
 
 /** Members on n1 to n3, and the spare n4. Every host needs a reboot until it has had one. */
@@ -82,10 +82,7 @@ class Fleet implements Disposable {
       takeFailure: () => ({ evidence: "the disk is full", unblock: "free some space" }),
       warn: this.requester.warn,
     });
-    const quorum = { voters: 3, healthy: 3, needed: 2, margin: 1 };
-    const observed: Happening = { event: "observed", case: "steady", state: "held", quorum, ms: 0 };
-    const found = withRebootProblems(this.dir, this.world, observed);
-    return found.event === "observed" ? found.troubles?.map((one) => one.evidence) ?? [] : [];
+    return rebootsState(this.world, this).problems?.map((one) => one.evidence) ?? [];
   }
 
   [Symbol.dispose](): void {
@@ -155,6 +152,17 @@ Deno.test("a host that the policy cannot reboot is a problem until it is reboote
   assert.deepEqual(await fleet.policy(), [problem("n3")]);
   assert.equal(await fleet.reboot("n3"), 0);
   assert.deepEqual([await fleet.policy(), fleet.rebooted], [[], ["n4", "n1", "n2", "n3"]]);
+});
+
+Deno.test("a host whose window ends before its turn is overdue until it is rebooted", async () => {
+  using fleet = new Fleet();
+  fleet.slowMs = 8_000;
+  assert.deepEqual([await fleet.policy(), fleet.rebooted], [[], ["n2"]]);
+  fleet.isInWindow = false;
+  const overdue = async () => (await fleet.policy()).map((one) => /^(n\d) .*the window ended/.exec(one)?.[1]);
+  assert.deepEqual(await overdue(), ["n1", "n3", "n4"]);
+  assert.equal(await fleet.reboot("n3"), 0);
+  assert.deepEqual(await overdue(), ["n1", "n4"]);
 });
 
 Deno.test("the policy goes on when a member is up that could not start right after its boot", async () => {

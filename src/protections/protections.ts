@@ -1,0 +1,40 @@
+/**
+ * Gives the state of every protection of a service. Runs, `status` and `audit` all use it, so they cannot disagree.
+ *
+ * @module
+ */
+import { messageOf } from "../state/state_error.ts";
+import { alertsState, metricsState } from "./alerts_and_metrics.ts";
+import { caState, clientCertificatesState } from "./certificates.ts";
+import { type Protection, type ProtectionName, type ProtectionState, unknown } from "./protection.ts";
+import { readinessState } from "./readiness.ts";
+import { backupsState, copiesState, drillState, rebootsState } from "./scheduled_work.ts";
+import { schedulerState } from "./scheduler.ts";
+import type { ProtectedRun, Sources } from "./sources.ts";
+import { sparesState } from "./spares.ts";
+
+type Check = (run: ProtectedRun, sources: Sources) => ProtectionState | Promise<ProtectionState>;
+
+const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
+  ["spares", sparesState],
+  ["readiness", readinessState],
+  ["ca", caState],
+  ["clientCertificates", clientCertificatesState],
+  ["backups", backupsState],
+  ["copies", copiesState],
+  ["drill", drillState],
+  ["reboots", rebootsState],
+  ["metrics", metricsState],
+  ["alerts", alertsState],
+  ["scheduler", schedulerState],
+];
+
+/** One entry for each name. It contacts no node, writes nothing, and never throws: a check that fails gives `unknown`. */
+export const protectionsOf = (run: ProtectedRun, sources: Sources): Promise<readonly Protection[]> =>
+  Promise.all(CHECKS.map(async ([name, check]): Promise<Protection> => {
+    try {
+      return { name, ...await check(run, sources) };
+    } catch (error) {
+      return { name, ...unknown(messageOf(error)) };
+    }
+  }));

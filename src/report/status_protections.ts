@@ -1,0 +1,77 @@
+/**
+ * The protections in `status`: a line for each that is configured, and each problem with its fix.
+ *
+ * @module
+ */
+import type { Protection, ProtectionName, ProtectionProblem } from "../protections/protection.ts";
+import { problemLine, problemTexts } from "../readiness/problems.ts";
+import type { Span } from "./lines.ts";
+import type { Looked } from "./status_json.ts";
+import type { NodeNotice } from "./status_warnings.ts";
+
+type Fact = readonly [string, Span];
+
+/** The others have lines with more detail: `backup`, `copy`, `ready`, `alerts` and `timer`. */
+const LABELS: Readonly<Partial<Record<ProtectionName, string>>> = {
+  spares: "spares",
+  ca: "ca",
+  clientCertificates: "clients",
+  drill: "drill",
+  reboots: "reboots",
+  metrics: "metrics",
+};
+
+const spanOf = ({ state, evidence }: Protection): Span =>
+  state === "broken" ? ["red", evidence] : state === "unknown" ? ["yellow", evidence] : evidence;
+
+const lineOf = ({ evidence, unblock }: ProtectionProblem): string => `${evidence}. To fix it: ${unblock}`;
+
+export const protectionFacts = ({ protections = [] }: Looked): readonly Fact[] =>
+  protections.flatMap((one) => {
+    const label = LABELS[one.name];
+    return label === undefined || one.state === "notConfigured" ? [] : [[label, spanOf(one)] as const];
+  });
+
+/** The scheduler is left out: it is the same for all services, and is reported once. */
+export const brokenIn = ({ protections = [] }: Looked): readonly Protection[] =>
+  protections.filter(({ name, state }) => state === "broken" && name !== "scheduler");
+
+/** The line about the scheduler of these services; none if no service could be checked. */
+export function schedulerFacts(services: readonly Looked[]): readonly Fact[] {
+  const all = services.flatMap(({ protections = [] }) =>
+    protections.filter(({ name }) => name === "scheduler")
+  );
+  const one = all.find(({ state }) => state === "broken") ?? all[0];
+  if (one === undefined) return [];
+  if (one.state === "unknown") return [["timer", `unknown: ${one.evidence}`]];
+  return [["timer", one.state === "broken" ? ["red", one.problems.map(lineOf).join("; ")] : one.evidence]];
+}
+
+/** The problems of the protections, the other results of the readiness checks, and those of `notices` that they do not repeat. */
+export function withProtectionNotices(looked: Looked, notices: readonly NodeNotice[]): readonly NodeNotice[] {
+  const { protections, readiness, seen } = looked;
+  const problems = brokenIn(looked).flatMap(({ name, problems = [] }) => name === "alerts" ? [] : problems);
+  const isReported = (node: string | undefined): boolean =>
+    problems.some(({ nodes }) => nodes?.includes(node ?? ""));
+  // While a member has a problem, the protections leave the results out.
+  const isJudged =
+    protections?.some(({ name, state }) => name === "readiness" && state !== "unknown") === true;
+  const isListed = (node: string): boolean =>
+    isJudged || problems.some(({ subject }) => subject === node) ||
+    (protections !== undefined && !seen.nodes[node]?.reached);
+  const others = readiness &&
+    {
+      ...readiness,
+      results: readiness.results.filter(({ node, result }) => result !== "fails" || !isListed(node)),
+    };
+  return [
+    ...[...problems.map(lineOf), ...problemTexts(others).map(problemLine)].map((
+      text,
+    ) => ({ code: "tool", text } as const)),
+    ...notices.filter(({ code, node, about }) =>
+      code === "backup"
+        ? protections === undefined
+        : !(code === "reach" && isReported(node)) && !(code === "spare" && isReported(about))
+    ),
+  ];
+}

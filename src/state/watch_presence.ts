@@ -1,0 +1,45 @@
+/**
+ * Shows other processes that `watch` is running for a service. It holds `flock` on a file, which the kernel releases however the
+ * process ends. The file contains the interval in milliseconds.
+ *
+ * @module
+ */
+import { dirname, join } from "node:path";
+import { fileNameOf } from "./paths.ts";
+
+const pathOf = (dir: string, service: string): string => join(dir, "locks", `.watch-${fileNameOf(service)}`);
+
+/** Undefined if another process has the lock at this moment, or the state directory `dir` cannot be written. */
+export function announceWatch(dir: string, service: string, intervalMs: number): Disposable | undefined {
+  const path = pathOf(dir, service);
+  let file: Deno.FsFile | undefined;
+  try {
+    Deno.mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    file = Deno.openSync(path, { write: true, create: true, mode: 0o600 });
+    if (file.tryLockSync(true)) {
+      file.truncateSync(file.writeSync(new TextEncoder().encode(String(intervalMs))));
+      return file;
+    }
+  } catch { /* The passes report such a state directory. */ }
+  file?.close();
+  return undefined;
+}
+
+/** The `watch` that is running for this service. Throws if the state directory cannot be read. */
+export function runningWatch(
+  dir: string,
+  service: string,
+): { readonly intervalMs: number; readonly sinceMs: number } | undefined {
+  const path = pathOf(dir, service);
+  try {
+    using file = Deno.openSync(path);
+    if (file.tryLockSync(false)) return undefined;
+    return {
+      intervalMs: Number(Deno.readTextFileSync(path)),
+      sinceMs: file.statSync().mtime?.getTime() ?? 0,
+    };
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) return undefined;
+    throw error;
+  }
+}

@@ -153,6 +153,7 @@ class Loop {
     state.window.open(seen, stored.now, clock.wall());
     const ms = clock.now() - began, maintenance = voters(seen).filter((m) => m.maintenance).length;
     const expiries = expiryTimes(seen);
+    state.run.outside.onObserved?.(seen);
     state.emit({
       event: "observed",
       case: this.#classify(seen).kind,

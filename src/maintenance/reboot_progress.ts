@@ -5,9 +5,6 @@
  */
 import { join } from "node:path";
 import * as v from "valibot";
-import type { ServiceRun } from "../engine/outside.ts";
-import type { Happening } from "../model/event.ts";
-import type { Refusal } from "../model/refusal.ts";
 import { writeAside } from "../state/atomic_write.ts";
 import { reasonOf, StateError } from "../state/state_error.ts";
 import { fileStore } from "../state/store.ts";
@@ -84,26 +81,6 @@ export function progressFile(dir: string, name = "reboot.json"): ProgressFile {
 /** One process at a time works on the lists; undefined while another does. No service has this name. */
 export const progressLock = (dir: string): Promise<AsyncDisposable | undefined> =>
   fileStore(dir, "_reboot").lock();
-
-/** Adds each reboot that `policy.reboot` could not carry out to the problems of a check, which keeps an incident open. */
-export function withRebootProblems(
-  dir: string,
-  { target }: Pick<ServiceRun, "target">,
-  happening: Happening,
-): Happening {
-  if (happening.event !== "observed" || target.policy.reboot === undefined) return happening;
-  const problems = Object.entries(progressAt(dir)?.delayed ?? {}).flatMap((
-    [node, { problem }],
-  ): readonly Refusal[] =>
-    problem?.service !== target.service ? [] : [{
-      rule: "node",
-      evidence: `${node} needs a reboot, but policy.reboot has not rebooted it: ${problem.evidence}`,
-      unblock: problem.unblock,
-      reason: { kind: "stepForbids", step: `reboot:${node}` },
-    }]
-  );
-  return { ...happening, troubles: [...happening.troubles ?? [], ...problems] };
-}
 
 /** The reboots that `policy.reboot` could not carry out, as far as they are this service's. `dir` is the state directory. */
 export const delayedReboots = (

@@ -5,7 +5,6 @@
  * @module
  */
 import { keepService } from "../certs/entry.ts";
-import type { Happening } from "../model/event.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import { reasonOf } from "../state/state_error.ts";
 import { scheduleOf } from "../backup/schedule.ts";
@@ -78,12 +77,6 @@ export async function dueBackups(runs: readonly Composition[], rounds: Rounds): 
   // Incidents start and end with a check of the service.
   if (!stop.aborted && problems() !== before) await repair();
   return code.value;
-}
-
-/** A backup that has failed or is overdue is a problem of its service, and so opens an incident. */
-export function withBackupProblems(run: Composition, happening: Happening): Happening {
-  if (happening.event !== "observed" || run.backupStatus === undefined) return happening;
-  return { ...happening, troubles: [...happening.troubles ?? [], ...run.backupStatus().problems] };
 }
 
 export async function writeBackupMetrics(

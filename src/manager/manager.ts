@@ -9,12 +9,11 @@ import { whyStopped } from "../engine/steps/step_context.ts";
 import type { Event, Happening } from "../model/event.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Request } from "../model/request.ts";
-import { withRebootProblems } from "../maintenance/reboot_progress.ts";
 import { changeWatch } from "../state/file_stamp.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
 import { messageOf, StateError } from "../state/state_error.ts";
 import { withoutBackupTask } from "../backup/shown_in_plan.ts";
-import { dueBackups, withBackupProblems, writeBackupMetrics } from "./backups.ts";
+import { dueBackups, writeBackupMetrics } from "./backups.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";
 import { withReadiness } from "./readiness.ts";
@@ -93,6 +92,9 @@ export class Manager {
     const notifier = configs.every((one) => one.alerts === undefined && one.metrics === undefined)
       ? undefined
       : (await import("../alerts/notifier.ts")).signals(configs, options);
+    const checked = notifier === undefined
+      ? work
+      : (await import("./protections.ts")).withProtections(work, dir, notifier.onProtections);
 
     const runOne = async (run: Composition): Promise<number> => {
       const record = recorder(journal);
@@ -104,7 +106,7 @@ export class Manager {
         return event;
       };
       const emit = (happening: Happening): void => {
-        const event = report(withRebootProblems(dir, run, withBackupProblems(run, happening)));
+        const event = report(happening);
         try {
           record(event);
         } catch (error) {
@@ -122,7 +124,7 @@ export class Manager {
         return exitCodeOf.unfinished;
       }
       try {
-        return await work({ ...run, service: withoutBackupTask(run.service) }, emit);
+        return await checked({ ...run, service: withoutBackupTask(run.service) }, emit);
       } catch (error) {
         const why = error instanceof StateError ? error.message : `a defect: ${messageOf(error)}`;
         emit({ event: "runEnded", outcome: "failed", changed: 0, ms: 0, why });

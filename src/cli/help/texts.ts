@@ -142,13 +142,14 @@ export const manual = {
   },
   certs: {
     usage:
-      "[renew|rotate|client] [SERVICE...] [PHASE|NAME] [--dry-run] [--clients-ready] [--out DIR] [-o text|json]",
+      "[renew|rotate|client|untrack] [SERVICE...] [PHASE|NAME] [--dry-run] [--clients-ready] [--out DIR] [-o text|json]",
     brief: "List, renew and issue certificates, or rotate the CA",
     examples: [
       ["certs", "all certificates on the nodes, with their expiry"],
       ["certs renew metadata", "renew now, even if all certificates have expired"],
       ["certs rotate metadata trust", "the first of three phases: trust, reissue, drop"],
       ["certs client metadata app", "write a key and a certificate to ./app"],
+      ["certs untrack metadata app", "send no alert when that certificate expires"],
     ],
   },
   ca: {

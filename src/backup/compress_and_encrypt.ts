@@ -64,15 +64,20 @@ export async function* encrypted(chunks: Bytes, recipients: readonly string[]): 
   yield* await encrypter.encrypt(ReadableStream.from(chunks));
 }
 
+/** The private keys are at fault, not the copy. */
+export class WrongIdentity extends Error {}
+
 /** `identities` is the text of an identity file. No error quotes it. */
 export async function* decrypted(chunks: Bytes, identities: string): Bytes {
   const decrypter = new (await import("age-encryption")).Decrypter();
   try {
     for (const key of identities.match(/^AGE-SECRET-KEY-\S+/gm) ?? [""]) decrypter.addIdentity(key);
   } catch {
-    throw new Error("the identity file has no valid line that starts with AGE-SECRET-KEY-");
+    throw new WrongIdentity("the identity file has no valid line that starts with AGE-SECRET-KEY-");
   }
   yield* await decrypter.decrypt(ReadableStream.from(chunks)).catch(() => {
-    throw new Error("no key in the identity file decrypts the copy: use the key of a recipient in encryptTo");
+    throw new WrongIdentity(
+      "no key in the identity file decrypts the copy: use the key of a recipient in encryptTo",
+    );
   });
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { createHash } from "node:crypto";
 import type { CopyTarget } from "../model/backup_policy.ts";
 import { writeAll } from "../state/atomic_write.ts";
 import { reasonOf } from "../state/state_error.ts";
@@ -161,42 +162,60 @@ export async function listCopies(backups: Backups): Promise<Listing> {
   return { copies: lists.flat(), errors, unlisted, damaged };
 }
 
+export const isEncrypted = ({ manifest }: Copy): boolean => manifest.copy?.suffix.endsWith(".age") === true;
+
+/** Passes the stored file of a copy to `sink`. Throws at its end if it differs from the manifest. That needs no key. */
+export async function readCopy(
+  backups: Backups,
+  { target, manifest }: Copy,
+  sink: (chunk: Uint8Array) => void | Promise<void>,
+  stop?: AbortSignal,
+): Promise<void> {
+  const { suffix = "", sha256, bytes } = manifest.copy ?? {}, hash = createHash("sha256");
+  let found = 0;
+  await using destination = await openDestination(backups, target, stop);
+  await destination.read(manifest.name + suffix, (chunk) => {
+    stop?.throwIfAborted();
+    hash.update(chunk);
+    found += chunk.length;
+    return sink(chunk);
+  });
+  if (found !== bytes) throw new Error(`it is truncated or altered: it has ${found} bytes, not ${bytes}`);
+  if (hash.digest("hex") !== sha256) {
+    throw new Error("it is altered: its SHA-256 differs from the one in the manifest");
+  }
+}
+
 /**
  * Writes the snapshot of a copy to `path`. Throws if the copy or the snapshot differs from the manifest. The copy is stored and
  * checked first, so that damage is not reported as a wrong key.
  */
 export async function downloadCopy(
   backups: Backups,
-  { target, manifest }: Copy,
+  copy: Copy,
   identities: string | undefined,
   path: string,
+  stop?: AbortSignal,
 ): Promise<void> {
-  const { suffix = "", sha256, bytes } = manifest.copy ?? {}, raw = `${path}.copy`;
-  if (suffix.endsWith(".age") && identities === undefined) {
+  const raw = `${path}.copy`;
+  if (isEncrypted(copy) && identities === undefined) {
     throw new Error("it is encrypted: pass the private key file with --identity");
   }
   const create = (at: string) => Deno.open(at, { write: true, create: true, truncate: true, mode: 0o600 });
   try {
-    await using destination = await openDestination(backups, target);
     using download = await create(raw);
-    await destination.read(manifest.name + suffix, (chunk) => writeAll(download, chunk));
-    const checked = measured(fileChunks(raw), (found) => {
-      if (found.bytes !== bytes) {
-        throw new Error(`it is truncated or altered: it has ${found.bytes} bytes, not ${bytes}`);
-      }
-      if (found.sha256 !== sha256) {
-        throw new Error("it is altered: its SHA-256 differs from the one in the manifest");
-      }
-    });
-    for await (const _ of checked);
-    const packed = suffix.endsWith(".age") ? decrypted(fileChunks(raw), identities ?? "") : fileChunks(raw);
+    await readCopy(backups, copy, (chunk) => writeAll(download, chunk), stop);
+    const packed = isEncrypted(copy) ? decrypted(fileChunks(raw), identities ?? "") : fileChunks(raw);
     using file = await create(path);
     const plain = measured(decompressed(packed), (found) => {
-      if (found.sha256 !== manifest.sha256) {
+      if (found.sha256 !== copy.manifest.sha256) {
         throw new Error("the SHA-256 of its content differs from the one in the manifest");
       }
     });
-    for await (const chunk of plain) await writeAll(file, chunk);
+    for await (const chunk of plain) {
+      stop?.throwIfAborted();
+      await writeAll(file, chunk);
+    }
   } finally {
     await Deno.remove(raw).catch(() => {});
   }

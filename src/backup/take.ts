@@ -84,13 +84,13 @@ export async function takeBackup(
 }
 
 /** Locks are named after the unit, so another name gives the backup a lock that no repair waits for. */
-function backupLocks(run: ServiceRun): Locks {
+export function backupLocks(run: ServiceRun): Locks {
   const place = { unit: `${run.service.name}.backup`, dataDir: run.service.dataDir };
   return nodeLocks({ ...run, service: { ...run.service, ...place, placeOn: () => place } });
 }
 
 /** Runs the step `clean-up` alone, even after a signal to stop. Its events keep its position among the steps. */
-async function cleanUp(scene: Scene, steps: readonly Step[]): Promise<void> {
+export async function cleanUp(scene: Scene, steps: readonly Step[]): Promise<void> {
   const index = steps.findIndex(({ id }) => id === CLEAN_UP), step = steps[index];
   if (step === undefined) return;
   const position = { index: index + 1, total: steps.length };
@@ -102,7 +102,8 @@ async function cleanUp(scene: Scene, steps: readonly Step[]): Promise<void> {
   }]);
 }
 
-type Stopped<E = ChangeEnd> = E extends { readonly kind: "done" } ? never : Omit<E, "acted" | "removed">;
+export type Stopped<E = ChangeEnd> = E extends { readonly kind: "done" } ? never
+  : Omit<E, "acted" | "removed">;
 
 function unsuccessful(end: Stopped, emit: Emit): Unsuccessful {
   switch (end.kind) {

@@ -152,6 +152,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     exchanged: () => false,
     upgrades: () => [],
     backupData: () => undefined,
+    backupReadBack: () => undefined,
     memberNeeds: () => [],
     spareNeeds: () => [],
     cannotRestore: () => broken,

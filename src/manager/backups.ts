@@ -13,7 +13,7 @@ import type { ManagerSettings, Work } from "./manager.ts";
 
 const REPAIR_EVERY_MS = 30_000;
 
-interface Rounds {
+export interface Rounds {
   readonly stop: AbortSignal;
   /** The config is no longer the one that this process has read. */
   isOutdated(): boolean;
@@ -49,19 +49,29 @@ export async function dueBackups(runs: readonly Composition[], rounds: Rounds): 
     const schedule = backups?.policy.everyMs === undefined ? undefined : scheduleOf(backups, clock.wall());
     return schedule !== undefined && (schedule.isDue || schedule.dueCopies.length > 0);
   });
-  if (due.length === 0 || rounds.stop.aborted) return 0;
   const problems = (): string =>
     JSON.stringify(due.map((run) => run.backupStatus?.().problems.map((r) => r.reason)));
+  return await besideRepairs(due, backupWork, problems, rounds);
+}
+
+/** Does long work for one service after the other. If the text of `problems` changes with it, a last check sends the alerts. */
+export async function besideRepairs(
+  due: readonly Composition[],
+  work: (stop: AbortSignal) => Work,
+  problems: () => string,
+  rounds: Rounds,
+): Promise<number> {
+  if (due.length === 0 || rounds.stop.aborted) return 0;
   const before = problems(), ended = new AbortController(), outdated = new AbortController();
   const stop = AbortSignal.any([rounds.stop, outdated.signal]);
   const repair = async (): Promise<void> => {
-    // The next run applies the new config, and takes the backup.
+    // The next run applies the new config, and does the work.
     if (rounds.isOutdated()) return outdated.abort("the config has changed");
     await rounds.again(async (run, emit) => exitCodeOf[(await keepService(run, emit, rounds.stop)).outcome]);
   };
-  const backUp = async (): Promise<number> => {
+  const workOnAll = async (): Promise<number> => {
     const codes: number[] = [];
-    for (const run of due) if (!stop.aborted) codes.push(await rounds.quietly(run, backupWork(stop)));
+    for (const run of due) if (!stop.aborted) codes.push(await rounds.quietly(run, work(stop)));
     return worstExit(codes);
   };
   const keepRepairing = async (): Promise<void> => {
@@ -71,7 +81,10 @@ export async function dueBackups(runs: readonly Composition[], rounds: Rounds): 
       await repair();
     }
   };
-  const [code, repairs] = await Promise.allSettled([backUp().finally(() => ended.abort()), keepRepairing()]);
+  const [code, repairs] = await Promise.allSettled([
+    workOnAll().finally(() => ended.abort()),
+    keepRepairing(),
+  ]);
   if (code.status === "rejected") throw code.reason;
   if (repairs.status === "rejected") throw repairs.reason;
   // Incidents start and end with a check of the service.

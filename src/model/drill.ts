@@ -44,7 +44,9 @@ export interface Drill {
 }
 
 /** `passed` needs one passed check, and none that has failed, was refused or is unproven. */
-export function verdictOf(checks: readonly DrillCheck[]): "passed" | "failed" | "refused" | "unproven" {
+export function verdictOf(
+  checks: readonly Pick<DrillCheck, "result">[],
+): "passed" | "failed" | "refused" | "unproven" {
   return (["failed", "refused", "unproven", "passed"] as const)
     .find((result) => checks.some((check) => check.result === result)) ?? "unproven";
 }

@@ -10,6 +10,8 @@ export const monitorBackup: BackupCommands<{ readonly ceph: CephMonOptions }> = 
   data: ({ options, node }) => placeOf(monitorOn(node, options.ceph)).dataDir,
   take: ({ options, node, file }) => sh`ceph_backup ${monitorOn(node, options.ceph)} ${file}`,
   verify: ({ options, node, dir, file }) => sh`ceph_verify ${monitorOn(node, options.ceph)} ${dir} ${file}`,
+  // The archive itself has the version that the store must have.
+  readBack: (f) => monitorBackup.verify(f),
 };
 
 /** The default of Ceph's `mon_data_size_warn`. */

@@ -14,7 +14,7 @@ etcd_backup() (
 )
 
 # CLIENT DIR FILE BINARY URL [FLAG…]: CLIENT connects to URL. The keys are counted at the noted revision, so that later writes
-# and expired leases do not matter.
+# and expired leases do not matter. A drill notes only the revision.
 etcd_verify() (
 	client=$1 dir=$2 file=$3 binary=$4 url=$5
 	shift 5
@@ -31,7 +31,7 @@ etcd_verify() (
 	[ "$found" -ge "$revision" ] || { quorate_fail "the restored backup has revision $found, and the member had $revision"; exit; }
 	said=$(nsenter -n -t "$quorate_scratch_pid" sh -c "$client get '' --from-key --limit=1 --keys-only --rev=$revision --command-timeout=60s -w json") || exit
 	found=$(etcd_number count "$said")
-	[ "$found" = "$keys" ] ||
+	[ "$found" = "${keys:-$found}" ] ||
 		{ quorate_fail "the restored backup has $found keys at revision $revision, and the member had $keys"; exit; }
-	echo "verified: $keys keys at revision $revision"
+	echo "verified: $found keys at revision $revision"
 )

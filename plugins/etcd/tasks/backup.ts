@@ -27,4 +27,5 @@ export const etcdBackup: BackupCommands<Bound> = {
     if (own?.clientCertAuth) tls.push(`--trusted-ca-file=${own.ca}`, "--client-cert-auth");
     return sh`etcd_verify ${clientText(o, url)} ${dir} ${file} ${[o.binary, url, ...tls]}`;
   },
+  readBack: (f, revision) => sh`echo ${revision} >${`${f.dir}/expected`} && ${etcdBackup.verify(f)}`,
 };

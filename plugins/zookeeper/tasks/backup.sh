@@ -26,7 +26,7 @@ zk_contents() (
 )
 
 # DIR FILE JAVA CLASSPATH JVM: ZooKeeper cannot count the znodes at an earlier zxid. So the count may differ from the noted one by
-# as much as there were transactions in between. The long tick keeps the restored sessions from expiring.
+# as much as there were transactions in between. The long tick keeps the restored sessions from expiring. A drill notes no count.
 zk_verify() (
 	dir=$1
 	read -r first count <"$dir/before" && read -r last later <"$dir/after" && quorate_scratch_reset "$dir" || exit
@@ -42,7 +42,7 @@ zk_verify() (
 		{ quorate_fail "the restored backup has zxid ${1-unknown}, and the server had $first"; exit; }
 	# One transaction may create or delete many znodes, which the count after the snapshot shows.
 	low=$((count < later ? count : later)) high=$((count > later ? count : later)) slack=$(((last > $1 ? last : $1) - first))
-	[ "$2" -ge $((low - slack)) ] && [ "$2" -le $((high + slack)) ] ||
+	[ -z "$count" ] || { [ "$2" -ge $((low - slack)) ] && [ "$2" -le $((high + slack)) ]; } ||
 		{ quorate_fail "the restored backup has $2 znodes at zxid $1, and the server had $count at $first"; exit; }
 	echo "verified: $2 znodes at zxid $1"
 )

@@ -17,6 +17,10 @@ export const zookeeperBackup: BackupCommands<{ readonly zookeeper: ZooKeeperOpti
     ]} && zk_noted_backup ${o.dataDir} ${dir} ${file}`,
   verify: ({ options: { zookeeper: o }, dir, file }) =>
     sh`zk_verify ${dir} ${file} ${o.java} ${o.classPath} ${o.jvm}`,
+  readBack: (f, revision) =>
+    sh`echo ${`0x${BigInt(revision).toString(16)}`} | tee ${`${f.dir}/before`} >${`${f.dir}/after`} && ${
+      zookeeperBackup.verify(f)
+    }`,
 };
 
 /** By default ZooKeeper deletes no snapshot and no transaction log. */

@@ -61,9 +61,9 @@ async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
 }
 
 /** A command that works in a shell can fail under the timer, which may write to few folders. */
-async function launcher(
+export async function launcher(
   cli: Cli,
-  flags: AlertFlags,
+  flags: GlobalFlags,
   config: string,
   timeoutMs: number,
 ): Promise<Launch | undefined> {

@@ -13,11 +13,12 @@ quorate_scratch_remove() {
 	rm -rf --one-file-system -- "$1"
 }
 
-# DIR SECONDS DATA COPIES: creates DIR if there is room for so many copies of DATA. A timer removes it after SECONDS, in case the
-# manager is killed.
+# DIR SECONDS DATA COPIES [KIB]: creates DIR if there is room for so many copies of DATA, each of at least KIB. A timer removes it
+# after SECONDS, in case the manager is killed.
 quorate_scratch_create() (
 	quorate_scratch_remove "$1" && mkdir -p -- "${1%/*}" || exit
 	used=$(du -skD -- "$3" 2>/dev/null | cut -f 1) && free=$(stat -f -c '%a * %S / 1024' -- "${1%/*}") || exit
+	[ "${used:-0}" -ge "${5:-0}" ] || used=$5
 	# The member may be on the same disk, and must not run out of space.
 	# shellcheck disable=SC2004
 	needed=$((${used:-0} * $4 + 262144)) free=$(($free))

@@ -221,6 +221,10 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
       tasks: (cases.tasks ?? []).map((task) => bindTask(task, { service: name, options: facts })),
       ...(plugin.backup &&
         { backupData: (source) => plugin.backup?.data(backupFacts({ ...source, options: facts })) }),
+      ...(plugin.backup?.readBack && {
+        backupReadBack: (source, revision) =>
+          plugin.backup?.readBack?.(backupFacts({ ...source, options: facts }), revision),
+      }),
       steps(change, context) {
         const rest = { ...context, service: name, options: facts };
         return change.case === "task" && change.task === BACKUP && plugin.backup

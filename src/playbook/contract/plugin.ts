@@ -8,6 +8,7 @@ import type { Change } from "../../model/change.ts";
 import type { HostNode, Identity, Notice, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Objection } from "../../model/refusal.ts";
+import type { Command } from "../dsl/command.ts";
 import type { Step } from "../dsl/step.ts";
 import type { SourceFacts } from "../standard/backup.ts";
 import type { CertificatesCapability } from "./capabilities/certificates.ts";
@@ -100,6 +101,8 @@ export interface Service
     RunbookCapability {
   /** The file or directory whose size a backup of this member has at most. Left out: the plugin has no backups. */
   backupData?(source: Omit<SourceFacts<never>, "options">): string | undefined;
+  /** The command with which a drill restores a copy on this member's node. Left out: the plugin has none. */
+  backupReadBack?(source: Omit<SourceFacts<never>, "options">, revision: string): Command | undefined;
 }
 
 /** What every service has. */

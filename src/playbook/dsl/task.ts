@@ -102,6 +102,11 @@ export interface BackupCommands<O> {
   take(facts: BackupFacts<O>): Command;
   /** Starts the service on a copy of `file` with `quorate_scratch_start`, and fails if the data differs. */
   verify(facts: BackupFacts<O>): Command;
+  /**
+   * The same for a drill, where `dir` has only `file`, which any member may have taken. The data must reach `revision`, the decimal
+   * revision of `readSnapshot`. The last line of the output goes into the report. Left out: a drill only checks the file.
+   */
+  readBack?(facts: BackupFacts<O>, revision: string): Command;
 }
 
 /** A playbook with more tasks. Throws TypeError for a task whose name or interval is wrong. */

@@ -17,6 +17,7 @@ const WRITING = [
   "ca",
   "certs",
   "defrag",
+  "drill",
   "edit",
   "endpoints",
   "failback",

@@ -35,6 +35,7 @@ const commands: Readonly<Record<Name, () => Promise<{ readonly default: Command<
   hosts: () => import("./commands/hosts.ts"),
   snapshots: () => import("./commands/snapshots.ts"),
   backup: () => import("./commands/backup.ts"),
+  drill: () => import("./commands/drill.ts"),
   defrag: () => import("./commands/defrag.ts"),
   certs: () => import("./commands/certs.ts"),
   ca: () => import("./commands/ca.ts"),

@@ -13,7 +13,7 @@ import { changeWatch } from "../state/file_stamp.ts";
 import { fileJournal, recorder } from "../state/journal.ts";
 import { messageOf, StateError } from "../state/state_error.ts";
 import { withoutBackupTask } from "../backup/shown_in_plan.ts";
-import { dueBackups, writeBackupMetrics } from "./backups.ts";
+import { dueBackups, type Rounds, writeBackupMetrics } from "./backups.ts";
 import { clock, type Composed, type Composition } from "./compose.ts";
 import { shuffled, sideBySide } from "./parallel.ts";
 import { withReadiness } from "./readiness.ts";
@@ -52,30 +52,38 @@ export class Manager {
     this.#isOutdated = changeWatch(filesOfBackups(settings.configs));
   }
 
-  /** Does the work for each service, side by side, then the backups that are due. Returns the worst exit code. */
+  /** Does the work for each service, side by side, then the backups and drills that are due. Returns the worst exit code. */
   async pass(work: Work, pass: Pass): Promise<number> {
     const { configs } = this.settings, { stop, parallel, only } = pass;
     const bound = (request?: Request) =>
       this.composed.runs(request).filter(({ service }) => only?.has(service.name) ?? true);
-    const runs = bound(pass.request), serving = new Set<string>();
+    const runs = bound(pass.request), serving = new Set<string>(), healthy = new Set<string>();
     // A pass without configs is an operator's command.
     const isCommand = configs.length === 0;
     const whole = isCommand ? work : withReadiness(work, this.settings, stop);
     const noting: Work = (run, emit) =>
       whole(run, (h) => {
-        if (h.event === "observed") serving[h.state === "held" ? "add" : "delete"](run.service.name);
+        if (h.event === "observed") {
+          const isHeld = h.state === "held";
+          serving[isHeld ? "add" : "delete"](run.service.name);
+          healthy[isHeld && h.quorum.healthy === h.quorum.voters ? "add" : "delete"](run.service.name);
+        }
         emit(h);
       });
     const code = await this.#round(runs, noting, pass, configs);
     if (isCommand) return code;
-    const backups = await dueBackups(runs.filter(({ service }) => serving.has(service.name)), {
+    const rounds: Rounds = {
       stop,
       isOutdated: this.#isOutdated,
       quietly: (run, work) => this.#round([run], work, { stop }, []),
       again: (work) => this.#round(bound(), work, { stop, parallel }, configs),
-    });
+    };
+    const backups = await dueBackups(runs.filter(({ service }) => serving.has(service.name)), rounds);
     await writeBackupMetrics(runs, this.settings);
-    return worstExit([code, backups]);
+    const drills = runs.some(({ target }) => target.policy.drill?.everyMs !== undefined)
+      ? await (await import("./drill_schedule.ts")).dueDrills(runs, healthy, this.settings, rounds)
+      : 0;
+    return worstExit([code, backups, drills]);
   }
 
   /** `configs`: those whose alerts and metrics are wanted. */
@@ -147,9 +155,11 @@ export class Manager {
   }
 }
 
-/** The configs and the files of their services, if any service has scheduled backups. */
+/** The configs and the files of their services, if any service has scheduled backups or drills. */
 function filesOfBackups(configs: readonly Config[]): readonly string[] {
   const services = configs.flatMap((one) => one.services);
-  if (!services.some(({ policy }) => policy.backup && policy.backup.everyMs)) return [];
+  if (!services.some(({ policy }) => (policy.backup && policy.backup.everyMs) || policy.drill?.everyMs)) {
+    return [];
+  }
   return [...configs, ...services.flatMap((s) => [s.own, s.playbook])].flatMap((file) => file?.path ?? []);
 }

@@ -132,6 +132,14 @@ export const manual = {
       ["backup metadata -v", "with each command"],
     ],
   },
+  drill: {
+    usage: "[--identity FILE] [--report FILE] [--live] [-o text|json] [SERVICE...]",
+    brief: "Test the copies, spares, CA and alerts, and write a report",
+    examples: [
+      ["drill --identity key.txt", "changes no member; exit codes: 0 passed, 1 failed, 5 not proven"],
+      ["drill metadata --live", "also transfers leadership and rebuilds a follower; 3 if that is refused"],
+    ],
+  },
   defrag: {
     usage: "SERVICE [--dry-run] [-o text|json]",
     brief: "Defragment all members now, one at a time",

@@ -68,6 +68,8 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     memberNeeds: (node, seen) => on(node.name).memberNeeds?.(node, seen) ?? [],
     spareNeeds: (node, seen) => on(node.name).spareNeeds?.(node, seen) ?? [],
     ...common.backupData && { backupData: (source) => on(source.node.name).backupData?.(source) },
+    ...common.backupReadBack &&
+      { backupReadBack: (source, revision) => on(source.node.name).backupReadBack?.(source, revision) },
     ...ports && { ports: (node) => on(node.name).ports?.(node) ?? [] },
     ...comparison && {
       comparison: {

@@ -7,11 +7,10 @@ import * as v from "valibot";
 import { type BackupPolicy, type CopyTarget, RETENTION_DEFAULTS } from "../model/backup_policy.ts";
 import { DEFRAG_DEFAULTS, type DefragPolicy } from "../model/defrag_thresholds.ts";
 import type { ServiceConfig } from "./config.ts";
-import { file, flag, integer, interval, path, setting, text } from "./value_types.ts";
+import { file, flag, integer, interval, path, setting, text, timeWindow } from "./value_types.ts";
 import { AS_WRITTEN } from "./pasted_characters.ts";
 import { isMap, keyProblems } from "./unknown_keys.ts";
 import type { Finding, Place } from "./source_positions.ts";
-import { WINDOW } from "../model/time_window.ts";
 
 const about = v.description;
 const optional = v.exactOptional;
@@ -143,9 +142,8 @@ export const defragSchema = v.pipe(
         "Leave smaller database files alone.",
         DEFRAG_DEFAULTS.minSizeMiB,
       ),
-      window: setting(
-        text("two different times of day in UTC, such as 02:00-05:00", WINDOW),
-        "Start only between these times, in UTC, such as `02:00-05:00`. A full database does not wait.",
+      window: optional(
+        timeWindow("Start only in this window, written like `reboot.window`. A full database does not wait."),
       ),
       compact: setting(
         flag,
@@ -192,9 +190,8 @@ export function* maintenanceProblems({ plugin, policy }: ServiceConfig, place: P
 
 export const rebootSchema = v.pipe(
   v.strictObject({
-    window: v.pipe(
-      text("two different times of day in UTC, such as 02:00-05:00", WINDOW),
-      about("Begin a reboot only between these times, in UTC, such as `02:00-05:00`."),
+    window: timeWindow(
+      "Begin a reboot only in this window, such as `02:00-05:00` (UTC) or `Sat,Sun 02:00-05:00 Europe/Berlin`.",
     ),
   }, "a map with window"),
   about(

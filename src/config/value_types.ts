@@ -5,6 +5,7 @@
  */
 import * as v from "valibot";
 import { A_DURATION, DURATION, durationText, LONGEST_MS, millis } from "../model/duration.ts";
+import { hasKnownZone, WINDOW } from "../model/time_window.ts";
 import { AS_WRITTEN } from "./pasted_characters.ts";
 
 const CONTROL = "\\x00-\\x1f\\x7f";
@@ -81,3 +82,16 @@ export const duration = (doc: string, minMs = 0, maxMs = LONGEST_MS) =>
 const TEN_YEARS_MS = 3650 * 86_400_000;
 /** A duration that no timer waits for, such as the age of a backup. */
 export const interval = (doc: string, minMs = 0) => duration(doc, minMs, TEN_YEARS_MS);
+
+const A_WINDOW =
+  "two different times of day, with optional weekdays and time zone, such as 02:00-05:00 (UTC), " +
+  "Sat,Sun 02:00-05:00 or Mon-Fri 22:00-02:00 Europe/Berlin";
+
+/** A recurring window of time. The JSON Schema ends at the transformation, because it cannot express the last check. */
+export const timeWindow = (doc: string) =>
+  v.pipe(
+    text(A_WINDOW, WINDOW),
+    v.description(doc),
+    v.transform(String),
+    v.check(hasKnownZone, "a time zone that `timedatectl list-timezones` lists, such as Europe/Berlin"),
+  );

@@ -1,15 +1,73 @@
 /**
- * A daily window of time, such as `02:00-05:00`, in UTC.
+ * A recurring window of time, such as `02:00-05:00` or `Sat,Sun 02:00-05:00 Europe/Berlin`.
  *
  * @module
  */
 
-export const WINDOW = /^((?:[01][0-9]|2[0-3]):[0-5][0-9])-(?!\1)(?:[01][0-9]|2[0-3]):[0-5][0-9]$/;
+/** In the order of `Date.prototype.getUTCDay`. */
+const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
+const DAY = "(?:[Mm]on|[Tt]ue|[Ww]ed|[Tt]hu|[Ff]ri|[Ss]at|[Ss]un)";
+const RANGE = `${DAY}(?:-${DAY})?`;
+const TIME = "(?:[01][0-9]|2[0-3]):[0-5][0-9]";
+/** No abbreviations: `EST` would ignore daylight saving time, and `IST` is ambiguous. */
+const ZONE = "UTC|[A-Za-z]+(?:/[A-Za-z0-9_+-]+)+";
 
-/** A window may span midnight. Without one, any time is right. */
+/** The groups are the weekdays, the start, the end and the time zone. */
+export const WINDOW: RegExp = new RegExp(
+  `^(?:(${RANGE}(?:, ?${RANGE})*) +)?(${TIME})-(?!\\2)(${TIME}|24:00)(?: +(${ZONE}))?$`,
+);
+
+/**
+ * Whether the clocks of the window's time zone, by default UTC, show a time in the window. A window may span midnight, and then
+ * belongs to the weekday on which it opens. Without a window, any time is right.
+ */
 export function inTimeWindow(window: string | undefined, nowMs: number): boolean {
   if (window === undefined) return true;
-  const [from = "", to = ""] = window.split("-");
-  const now = new Date(nowMs).toISOString().slice(11, 16);
-  return from < to ? from <= now && now < to : from <= now || now < to;
+  const [, days, from = "", to = "", zone] = WINDOW.exec(window) ?? [];
+  const { day, time } = localTime(nowMs, zone);
+  const opensOn = (one: number): boolean => days === undefined || includesDay(days, one);
+  return from < to
+    ? from <= time && time < to && opensOn(day)
+    : (from <= time && opensOn(day)) || (time < to && opensOn((day + 6) % 7));
+}
+
+/** The window with its time zone, also if that is the default. */
+export const windowText = (window: string): string => WINDOW.exec(window)?.[4] ? window : `${window} UTC`;
+
+/** False if the window names a time zone that the runtime does not know. */
+export function hasKnownZone(window: string): boolean {
+  try {
+    localTime(0, WINDOW.exec(window)?.[4]);
+    return true;
+  } catch (error) {
+    if (error instanceof RangeError) return false;
+    throw error;
+  }
+}
+
+const dayOf = (name: string): number => DAYS.findIndex((one) => one.toLowerCase() === name.toLowerCase());
+
+/** A range may span the end of the week, as `Fri-Mon` does. */
+const includesDay = (days: string, day: number): boolean =>
+  days.split(/, ?/).some((range) => {
+    const [first = 0, last = first] = range.split("-").map(dayOf);
+    return (day - first + 7) % 7 <= (last - first + 7) % 7;
+  });
+
+/** By time zone. Each holds native memory, so `watch` must not create one in every pass. */
+const formats = new Map<string, Intl.DateTimeFormat>();
+
+function localTime(ms: number, timeZone = "UTC"): { readonly day: number; readonly time: string } {
+  const date = new Date(ms);
+  if (timeZone === "UTC") return { day: date.getUTCDay(), time: date.toISOString().slice(11, 16) };
+  const format = formats.get(timeZone) ?? new Intl.DateTimeFormat("en-US", {
+    timeZone,
+    weekday: "short",
+    hour: "2-digit",
+    minute: "2-digit",
+    hourCycle: "h23",
+  });
+  formats.set(timeZone, format);
+  const parts = new Map(format.formatToParts(date).map(({ type, value }) => [type, value]));
+  return { day: dayOf(parts.get("weekday") ?? ""), time: `${parts.get("hour")}:${parts.get("minute")}` };
 }

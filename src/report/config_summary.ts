@@ -5,6 +5,7 @@
  */
 import type { Config, ServiceConfig } from "../config/config.ts";
 import { durationText } from "../model/duration.ts";
+import { windowText } from "../model/time_window.ts";
 import { isOptions } from "../playbook/contract/options.ts";
 import { count } from "./format.ts";
 import { columns, type Line } from "./lines.ts";
@@ -73,9 +74,10 @@ function featuresOf({ spares, policy, plugin, options }: ServiceConfig): readonl
     ]),
     ...offered(plugin.defragments === true, [
       "defrag",
-      defrag && `at ${defrag.unusedPercent}% unused space${defrag.window ? `, ${defrag.window} UTC` : ""}`,
+      defrag &&
+      `at ${defrag.unusedPercent}% unused space${defrag.window ? `, ${windowText(defrag.window)}` : ""}`,
     ]),
-    ["reboots", reboot && `after updates, ${reboot.window} UTC`],
+    ["reboots", reboot && `after updates, ${windowText(reboot.window)}`],
   ];
 }
 

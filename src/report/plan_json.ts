@@ -40,7 +40,7 @@ export interface PlanDocument {
       readonly quorumAfter: Quorum;
     }[];
     readonly refusals: readonly Refusal[];
-    /** The hosts that `policy.reboot` will reboot, and its window in UTC. */
+    /** The hosts that `policy.reboot` will reboot, and its window as the config has it. */
     readonly reboots?: { readonly nodes: readonly string[]; readonly window: string };
     /** More changes may follow, which can be planned only after these. */
     readonly partial?: true;

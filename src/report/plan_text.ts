@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { windowText } from "../model/time_window.ts";
 import { headlineOf } from "../alerts/headline.ts";
 import type { ServicePlan } from "../model/plan.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -68,7 +69,7 @@ const rebootText = ({ reboots }: ShownPlan): readonly Line[] =>
     blank,
     ...reboots.nodes.map((node): Line => [
       ["yellow", "  ~ "],
-      `reboot ${node} in the window ${reboots.window} UTC: an update requires it`,
+      `reboot ${node} in the window ${windowText(reboots.window)}: an update requires it`,
     ]),
   ];
 

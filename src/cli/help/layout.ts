@@ -7,6 +7,7 @@ import type { Command, RouteMap } from "@stricli/core";
 import { definitions, wrap } from "../../report/wrap.ts";
 import type { Cli } from "../cli.ts";
 import { globalFlags } from "../flags.ts";
+import { groups } from "./groups.ts";
 import { type Described, manual, type Name, purpose } from "./texts.ts";
 
 /** A name and its description. */
@@ -43,17 +44,26 @@ export const rootShown = <R extends RouteMap<Cli>>(routes: R): R => ({
       "",
       "EXAMPLES",
       ...definitions([
-        ["quorate init", "write a config"],
-        ["quorate hosts", "see whether every host can be managed"],
+        ["quorate audit --from HOST", "what would the next failure do?"],
+        ["quorate init --from HOST --unattended", "write a config for that cluster"],
         ["quorate plan", "see what would change"],
         ["quorate apply", "change it"],
         ["quorate schedule install", "do that every minute"],
-      ]),
-      "",
-      "COMMANDS",
-      ...definitions(Object.entries(manual).map(([name, { brief }]) => [name, brief])),
+      ], 40),
+      ...commandLines(),
     ]),
 });
+
+function commandLines(): readonly string[] {
+  const briefs = new Map<string, string>(Object.entries(manual).map(([name, { brief }]) => [name, brief]));
+  const width = Math.max(...[...briefs.keys()].map((name) => name.length));
+  return groups.flatMap(([heading, names]) =>
+    section(
+      heading,
+      names.filter((name) => briefs.has(name)).map((name) => [name.padEnd(width), briefs.get(name) ?? ""]),
+    )
+  );
+}
 
 /** Reads the arguments and flags of a command from its parser. */
 export function partsOf(name: Name, { parameters }: Pick<Command<Cli>, "parameters">): Parts {

@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { isName } from "../../../src/cli/app.ts";
+import { groups } from "../../../src/cli/help/groups.ts";
+import { manual } from "../../../src/cli/help/texts.ts";
 import { emptyFolder } from "./run.ts";
 
 const version = /^quorate \d+\.\d+\.\d+ \(Deno \d+\.\d+\.\d+, from source\)\n$/;
@@ -24,6 +27,9 @@ emptyFolder.test("help goes to stdout, names every command and has examples", as
     assert.deepEqual(`${out}${own.out}`.split("\n").filter((line) => line.length > 80), [], name);
   }
 });
+
+Deno.test("help lists each command in exactly one group", () =>
+  assert.deepEqual(groups.flatMap(([, names]) => names).filter(isName).sort(), Object.keys(manual).sort()));
 
 const mistakes = [
   ["paln", /there is no command paln, did you mean `plan`\?/],

@@ -1,0 +1,15 @@
+/**
+ * The commands by purpose, as `quorate --help` lists them.
+ *
+ * @module
+ */
+
+export const groups: readonly (readonly [heading: string, commands: readonly string[]])[] = [
+  ["SET UP", ["audit", "init", "validate", "hosts", "schedule", "edit"]],
+  ["CHECK", ["status", "plan", "journal", "drill", "alert", "endpoints", "wait"]],
+  ["REPAIR AND CHANGE", ["apply", "watch", "rebuild", "failback"]],
+  ["PLANNED MAINTENANCE", ["maintain", "reboot", "restart", "move-leader", "defrag", "certs", "ca"]],
+  ["BACKUP AND RECOVERY", ["backup", "snapshots", "recover", "restore", "bootstrap", "forget"]],
+  ["PLAYBOOKS AND PLUGINS", ["check", "types", "simulate"]],
+  ["REFERENCE", ["explain", "man", "schema", "completion"]],
+];

@@ -50,7 +50,7 @@ export async function readConfigs(
   flags: GlobalFlags,
   warn = !flags.quiet,
   review?: Review,
-): Promise<Configs | undefined> {
+): Promise<Configs & { readonly files: readonly Loaded[] } | undefined> {
   const { path, files } = await loadFiles(cli, flags);
   const colour = coloured(cli, cli.err, flags);
   const configs: Config[] = [];
@@ -62,7 +62,7 @@ export async function readConfigs(
       configs.push(file.config);
     }
   }
-  return configs.length === 0 ? undefined : { path, configs, broken: files.length - configs.length };
+  return configs.length === 0 ? undefined : { path, configs, files, broken: files.length - configs.length };
 }
 
 /** The files of the config, with or without errors. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isMap } from "./unknown_keys.ts";
 
 /**
  * The text with as many stars in place of what stands in a URL besides its scheme, host and port, or of a
@@ -19,3 +20,28 @@ export const withoutSecrets = (text: string): string =>
         "*".repeat(Math.max(0, rest.length - 1))
       }`,
   );
+
+const HIDDEN = "HIDDEN";
+/** Names of settings and variables whose values are secrets. */
+const SECRET = "(?:passw(?:or)?d|passphrase|secret|token|digest|api[_-]?key)";
+const SECRET_KEY = new RegExp(`${SECRET}$`, "i");
+const ASSIGNMENT = new RegExp(`(${SECRET}=)(?:"[^"]*"|'[^']*'|\\S+)`, "gi");
+
+/**
+ * The value of a config without its secrets, and still valid. Hidden are the path of the webhook, the arguments of programs, the
+ * login and the query of other URLs, and values whose names end in a word such as "password".
+ */
+export function hideSecrets(value: unknown, key = ""): unknown {
+  if (Array.isArray(value)) {
+    return value.map((one, at) => key === "command" && at > 0 ? HIDDEN : hideSecrets(one));
+  }
+  if (isMap(value)) {
+    return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, hideSecrets(one, name)]));
+  }
+  if (typeof value !== "string") return value;
+  if (key === "webhook") return `${URL.parse(value)?.origin ?? "https://invalid"}/${HIDDEN}`;
+  if (SECRET_KEY.test(key) && !value.startsWith("/")) return HIDDEN;
+  return value.replaceAll(ASSIGNMENT, `$1${HIDDEN}`)
+    .replaceAll(/(https?:\/\/)[^\s/?#"'@]*@/gi, `$1${HIDDEN}@`)
+    .replaceAll(/(https?:\/\/[^\s?"']*\?)[^\s"']*/gi, `$1${HIDDEN}`);
+}

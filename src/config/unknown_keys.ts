@@ -9,7 +9,7 @@ import { nearest } from "./did_you_mean.ts";
 import { badKey, type Finding, type Place } from "./source_positions.ts";
 
 /** What of a valibot schema tells about keys. */
-interface Shape {
+export interface Shape {
   readonly type: string;
   readonly entries?: Readonly<Record<string, v.GenericSchema>>;
   readonly key?: v.GenericSchema;

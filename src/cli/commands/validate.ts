@@ -9,16 +9,28 @@ import { mistakesIn, unreadableCas } from "../../manager/config_review.ts";
 import { type Cli, EXIT, type GlobalFlags, print } from "../cli.ts";
 import { readConfigs, withBroken } from "../config.ts";
 import { command } from "../command.ts";
+import { toggle } from "../flags.ts";
 
-export default command("validate", validate);
+export default command<GlobalFlags & { readonly effective: boolean }, []>("validate", validate, {
+  flags: { effective: toggle("Print the config as YAML, with its defaults and without its secrets") },
+});
 
-export async function validate(cli: Cli, flags: GlobalFlags): Promise<number> {
+export async function validate(
+  cli: Cli,
+  flags: GlobalFlags & { readonly effective?: boolean },
+): Promise<number> {
   const read = await readConfigs(cli, flags, !flags.quiet, async (config) => [
     ...await mistakesIn(config),
     ...unreadableCas(config, cli.cwd),
     ...await missingFiles(config, cli.cwd, cli.env.HOME),
   ]);
   if (read === undefined) return EXIT.config;
-  if (!flags.quiet) print(cli, flags, read.configs.flatMap(configSummary));
+  if (flags.effective) {
+    const { effectiveText } = await import("../../config/effective.ts");
+    const documents = read.files.flatMap(({ config, text }) =>
+      config !== undefined && read.configs.includes(config) ? effectiveText(config, text) : []
+    );
+    cli.out.write(documents.join("---\n"));
+  } else if (!flags.quiet) print(cli, flags, read.configs.flatMap(configSummary));
   return withBroken(read, EXIT.ok);
 }

@@ -1,5 +1,7 @@
 /** `quorate validate` on typical mistakes: which are errors, which are warnings, and that none stops a repair. */
 import assert from "node:assert/strict";
+import { parseConfig } from "../../../src/config/read.ts";
+import { plugins } from "../../../src/manager/registry.ts";
 import { emptyFolder, unreachable } from "./run.ts";
 
 const KEY = "age1gqcjnrf9hn97tnf375efu78qxz5q9z0yq362c3ca9aj8e48tk3hsr68amp";
@@ -141,4 +143,41 @@ emptyFolder.test("a rejected value gets a message that names its cause", async (
   const { code, err } = await run("maintain", "n2", "--for", "2");
   assert.equal(code, 64);
   assert.match(err, /--for cannot be "2": .*add a unit, such as 2s, 2m or 2h\n/);
+});
+
+emptyFolder.test("the effective config has the defaults, and loads as the same config", async ({ run, write }) => {
+  const policy =
+    "policy: { backup: { every: 6h, verify: true, retain: {} }, reboot: { window: Sat 02:00-05:00 Asia/Tokyo } }";
+  const services = [
+    ...plugins.flatMap(({ name }) => [[name, "policy: {}"], [name, `spares: [n4], ${policy}`]]),
+    [
+      "etcd",
+      `${
+        tls(`${FILES}, issue: { command: [sign] }`)
+      }, nodeOptions: { n2: { peerPort: 1 } }, policy: { defrag: true }`,
+    ],
+  ];
+  for (const [plugin, service = ""] of services) {
+    const text = configWith(service, "x-own: 1").replace("plugin: etcd", `plugin: ${plugin}`);
+    await write("quorate.yaml", text);
+    const { code, out, err } = await run("validate", "--effective");
+    assert.deepEqual([code, err], [0, ""], text);
+    assert.match(out, /address: 127\.0\.0\.2\n[^]* {6}joinTimeout: 30m\n/);
+    assert.equal(/unusedPercent: \d+/.test(out), service.includes("defrag"));
+    const [again, original] = [out, text].map((one) => parseConfig(one, "quorate.yaml", plugins));
+    assert.deepEqual([again?.problems, again?.config], [[], original?.config]);
+  }
+});
+
+emptyFolder.test("the effective config hides secrets, and still loads", async ({ run, write }) => {
+  const options =
+    "settings: { ssl.keyStore.password: s3cr3t }, jvm: '-Dzookeeper.superDigest=super:s3cr3t -Xmx1g'";
+  const alerts =
+    "alerts: { webhook: 'https://me:s3cr3t@example.org/s3cr3t?s3cr3t', command: [/bin/sh, s3cr3t] }";
+  await write("quorate.yaml", configWith(`options: { ${options} }`, alerts).replace("etcd", "zookeeper"));
+  const { code, out, err } = await run("validate", "--effective");
+  assert.equal(code, 0, err);
+  assert.doesNotMatch(out, /s3cr3t/);
+  assert.match(out, /HIDDEN -Xmx1g[^]*webhook: https:\/\/example\.org\/HIDDEN\n/);
+  assert.deepEqual(parseConfig(out, "quorate.yaml", plugins).problems, []);
 });

@@ -1,0 +1,67 @@
+/**
+ * A config with its defaults filled in and its secrets hidden, as `validate --effective` prints it.
+ *
+ * @module
+ */
+import type * as v from "valibot";
+import { stringify } from "yaml";
+import type { Config, ServiceConfig } from "./config.ts";
+import { fileSchema, nodeSchema, serviceSchema } from "./schema.ts";
+import { hideSecrets } from "./secrets.ts";
+import { readSource } from "./source_positions.ts";
+import { isMap, type Shape } from "./unknown_keys.ts";
+
+type Written = Readonly<Record<string, unknown>>;
+
+/** One YAML document, which is a valid config again. `text` is the file that `config` was read from. */
+export function effectiveText(config: Config, text: string): string {
+  const written = mapOf(readSource(text, config.path).source?.value);
+  const [nodes, services] = [mapOf(written.nodes), mapOf(written.services)];
+  const effective = {
+    ...mapOf(withDefaults(fileSchema(nodeSchema, serviceSchema(undefined)), written)),
+    nodes: Object.fromEntries(config.nodes.map(({ name, host, address }) => [
+      name,
+      { host, address, ...mapOf(nodes[name]) },
+    ])),
+    services: Object.fromEntries(
+      config.services.map((one) => [one.name, effectiveService(one, mapOf(services[one.name]))]),
+    ),
+  };
+  return `# ${JSON.stringify(config.path)} with its defaults. Secrets are replaced with HIDDEN.\n` +
+    "# Relative paths start at the folder of that file. SSH settings that are left out come from ssh_config.\n" +
+    stringify(hideSecrets(effective), { lineWidth: 0, aliasDuplicateObjects: false });
+}
+
+function effectiveService({ plugin, spares, policy }: ServiceConfig, written: Written): Written {
+  const own = mapOf(written.policy), isScheduled = policy.backup && policy.backup.everyMs !== undefined;
+  // These defaults are applied where the settings are used, so the schema does not have them.
+  const expanded = {
+    ...own,
+    ...isScheduled && { backup: { verify: true, retain: {}, ...mapOf(own.backup) } },
+    ...own.defrag === true && { defrag: {} },
+  };
+  const service = mapOf(withDefaults(serviceSchema(plugin), { ...written, policy: expanded }));
+  // Without spares these two have no effect, and would get a warning.
+  const { replaceAfter: _after, replaceLimit: _limit, ...others } = mapOf(service.policy);
+  return spares === undefined ? { ...service, policy: others } : service;
+}
+
+/** Values stay as they are written: a duration is not turned into milliseconds. Keys that the schema lacks are dropped. */
+function withDefaults(schema: v.GenericSchema, value: unknown): unknown {
+  const { wrapped, options, entries, value: each, default: fallback }: Shape = schema;
+  if (wrapped !== undefined) return withDefaults(wrapped, value ?? fallback);
+  if (!isMap(value)) return value;
+  const map = options?.find((one: Shape) => one.entries !== undefined);
+  if (map !== undefined) return withDefaults(map, value);
+  if (entries !== undefined) {
+    return Object.fromEntries(
+      Object.entries(entries).map(([key, inner]) => [key, withDefaults(inner, value[key])])
+        .filter(([, filled]) => filled !== undefined),
+    );
+  }
+  return each === undefined
+    ? value
+    : Object.fromEntries(Object.entries(value).map(([key, one]) => [key, withDefaults(each, one)]));
+}
+
+const mapOf = (value: unknown): Written => isMap(value) ? value : {};

@@ -69,7 +69,7 @@ function* neededBy(config: Config): Generator<Needed> {
     place: ["metrics", "textfile"],
     path: metrics && dirname(metrics.textfile),
     kind: "folder",
-    otherwise: "no metrics are written",
+    otherwise: "no metrics are written until `quorate schedule install` creates it",
   };
   const otherwise = "alerts are not delivered";
   yield { place: ["alerts", "routingKeyFile"], path: alerts?.routingKeyFile, kind: "file", otherwise };

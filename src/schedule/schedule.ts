@@ -16,6 +16,8 @@ export interface Schedule {
   readonly limitMs: number;
   /** What `QUORATE_CACHE` names. */
   readonly cache?: string;
+  /** The address on which `watch` serves HTTP. */
+  readonly listen?: string;
   /** Whether the executable unpacks itself. */
   readonly unpacks: boolean;
   /** Folders besides the state directory that are written to: those of backups and of the metrics file. */
@@ -59,13 +61,14 @@ export interface Asked {
   readonly everyMs: number;
   /** As in Schedule: of who installed it, not of who looks at it. */
   readonly cache?: string;
+  readonly listen?: string;
 }
 
 const MADE = "Made by `quorate schedule install`, taken away by `quorate schedule remove`.";
 
 /** The first lines of every file of ours: without them a file is somebody else's. */
-export const heading = ({ config, state, everyMs, cache }: Asked, hint: string): string =>
-  `# ${MADE} ${hint}\n# ${JSON.stringify({ config, state, everyMs, cache })}\n`;
+export const heading = ({ config, state, everyMs, cache, listen }: Asked, hint: string): string =>
+  `# ${MADE} ${hint}\n# ${JSON.stringify({ config, state, everyMs, cache, listen })}\n`;
 
 export const isOurs = (text: string): boolean => text.startsWith(`# ${MADE}`);
 
@@ -73,9 +76,15 @@ export const isOurs = (text: string): boolean => text.startsWith(`# ${MADE}`);
 export function askedIn(text: string): Asked | undefined {
   const line = text.split("\n", 2)[1] ?? "";
   try {
-    const { config, state, everyMs, cache } = JSON.parse(line.slice(2));
+    const { config, state, everyMs, cache, listen } = JSON.parse(line.slice(2));
     return typeof config === "string" && typeof state === "string" && typeof everyMs === "number"
-      ? { config, state, everyMs, ...(typeof cache === "string" ? { cache } : {}) }
+      ? {
+        config,
+        state,
+        everyMs,
+        ...(typeof cache === "string" ? { cache } : {}),
+        ...(typeof listen === "string" ? { listen } : {}),
+      }
       : undefined;
   } catch {
     return undefined;

@@ -36,10 +36,16 @@ SuccessExitStatus=5
 TimeoutStartSec=${Math.ceil(schedule.limitMs / 1000)}
 `;
 
+const watchWords = (schedule: Schedule): readonly string[] => [
+  ...words(schedule, "watch"),
+  ...["--every", `${schedule.everyMs / 1000}s`],
+  ...schedule.listen === undefined ? [] : ["--listen", schedule.listen],
+];
+
 const watching = (schedule: Schedule): string =>
   `Type=simple
 User=root
-ExecStart=${unitCommand([...words(schedule, "watch"), "--every", `${schedule.everyMs / 1000}s`])}
+ExecStart=${unitCommand(watchWords(schedule))}
 SyslogIdentifier=quorate
 Restart=always
 RestartSec=10

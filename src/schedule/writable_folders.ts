@@ -18,11 +18,10 @@ export const ownFolders = (configs: readonly Config[]): readonly string[] => [
   ),
 ];
 
-/** Those that `schedule install` creates. A missing folder for copies may be on a share that is not mounted. */
-export function createdFolders(configs: readonly Config[]): readonly string[] {
-  const targets = servicesOf(configs).flatMap(({ policy: { backup } }) => backup && backup.copyTo || []);
-  return ownFolders(configs).filter((folder) => targets.every(({ url }) => url !== folder));
-}
+/** Those for copies, which may be on a share. */
+export const copyFolders = (configs: readonly Config[]): readonly string[] =>
+  servicesOf(configs).flatMap(({ policy: { backup } }) => backup && backup.copyTo || [])
+    .map(({ url }) => url).filter((url) => url.startsWith("/"));
 
 export const metricsFolders = (configs: readonly Config[]): readonly string[] => [
   ...new Set(configs.flatMap(({ metrics }) => metrics === undefined ? [] : [dirname(metrics.textfile)])),

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { existsSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Config } from "../../config/config.ts";
@@ -41,13 +42,18 @@ import { KIND } from "../version.ts";
 import { buildChoiceParser } from "@stricli/core";
 import { anyText, oneArgument, toggle } from "../flags.ts";
 import { command } from "../command.ts";
-import { createdFolders, metricsFolders, ownFolders } from "../../schedule/writable_folders.ts";
+import { createFolders } from "../../schedule/missing_folders.ts";
+import { metricsFolders, ownFolders } from "../../schedule/writable_folders.ts";
+import { messageOf } from "../../state/state_error.ts";
+import { addressOf } from "../../watch/http.ts";
 
+const NONE = "none";
 const scheduleActions = ["install", "show", "remove"] as const;
 type ScheduleAction = typeof scheduleActions[number];
 type ScheduleFlags = GlobalFlags & {
   readonly every?: string;
   readonly with?: Kind;
+  readonly listen?: string;
   readonly dryRun: boolean;
 };
 
@@ -56,14 +62,24 @@ export default command("schedule", schedule, {
     every: {
       ...anyText,
       placeholder: "TIME",
-      brief: "The interval, such as 30s or 5m [default: 1m]",
+      brief: "The interval, such as 30s or 5m [default: as installed, or 1m]",
     },
     with: {
       kind: "enum",
       values: ["systemd", "cron", "watch"],
       optional: true,
       brief:
-        "The scheduler: a systemd timer, cron, or a systemd service that runs `quorate watch` [default: systemd, or cron where systemd does not run]",
+        "The scheduler: a systemd timer, cron, or a systemd service that runs `quorate watch` [default: as installed; otherwise systemd, or cron where systemd does not run]",
+    },
+    listen: {
+      ...anyText,
+      parse(text: string): string {
+        if (text !== NONE) addressOf(text);
+        return text;
+      },
+      placeholder: "ADDRESS",
+      brief:
+        "With watch: serve the status page, /metrics and /healthz there; none turns that off [default: as installed]",
     },
     dryRun: toggle("Only show the files"),
   },
@@ -104,18 +120,17 @@ class ScheduleError extends Error {
 }
 
 async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
-  const everyMs = flags.every === undefined ? EVERY_MS : spanOf(flags.every);
-  if (everyMs === undefined) {
-    throw new UsageError(`--every cannot be ${flags.every}; it is a duration such as 30s, 1m or 1h`);
-  }
-  const read = await readConfigs(cli, flags, false);
+  const installed = find(machine, []), before = installed.map(askedOf).find((one) => one !== undefined);
+  const kind = flags.with ?? kindOf(installed) ?? (runsSystemd(machine) ? "systemd" : "cron");
+  const settings = settingsOf(cli, flags, kind, before);
+  // A config that was moved since is searched for, as at the first installation.
+  const isKept = before !== undefined && !cli.env["QUORATE_CONFIG"] && existsSync(before.config);
+  const config = flags.config ?? (isKept ? before.config : undefined);
+  const read = await readConfigs(cli, config === undefined ? flags : { ...flags, config }, false);
   if (read === undefined || read.broken > 0) return EXIT.config;
   const { configs } = read;
   const path = isAbsolute(read.path) ? read.path : join(cli.cwd, read.path);
-  const before = find(machine, []).map(askedOf).find((one) => one !== undefined)?.config ?? path;
-  const cache = Deno.env.get("QUORATE_CACHE");
-  const asked = { config: path, state: stateDir(cli, flags), everyMs, ...(cache ? { cache } : {}) };
-  const kind = flags.with ?? (runsSystemd(machine) ? "systemd" : "cron");
+  const asked = { ...settings, config: path }, { everyMs, listen } = asked;
   const wanted = filesOf(scheduleOf(asked, configs), kind);
   if (typeof wanted === "string") return failed(cli, flags, wanted);
   const found = find(machine, wanted);
@@ -135,24 +150,61 @@ async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
       "no cron daemon is running, so the scheduled runs would never start: install and start cron, or omit --with",
     );
   }
+  const unusable = flags.dryRun || listen === undefined ? undefined : whyUnusable(listen, before?.listen);
+  if (unusable !== undefined) {
+    return failed(cli, flags, `cannot listen on ${listen}: ${unusable}; name another address with --listen`);
+  }
   return await carryOut(cli, flags, found, async () => {
-    // The hardened service cannot create these folders.
-    for (const folder of [asked.state, ...createdFolders(configs)]) {
-      await Deno.mkdir(folder, { recursive: true, mode: 0o700 });
-    }
+    await Deno.mkdir(asked.state, { recursive: true, mode: 0o700 });
+    const notes = await createFolders(configs, asked.state);
+    if (!flags.quiet) say(cli, flags, notes.map((note) => [`quorate: ${note}`]));
   }, () => {
     const isSilent = configs.every((one) => one.alerts === undefined && one.metrics === undefined);
     return [
       kind === "watch"
-        ? "systemd runs `quorate watch` from now on"
+        ? `systemd runs \`quorate watch\` from now on${
+          listen === undefined ? "" : `, which listens on ${listen}`
+        }`
         : `${kind} runs \`quorate apply\` every ${everyMs / 1000} s from now on`,
-      ...(before === path ? [] : [
-        `the timer now applies ${path} instead of ${before}. To apply both configs, put them in one folder and pass that folder with -c`,
+      ...(before === undefined || before.config === path ? [] : [
+        `the timer now applies ${path} instead of ${before.config}. To apply both configs, put them in one folder and pass that folder with -c`,
       ]),
       ...(isSilent ? ["problems are only logged: to be notified, set alerts or metrics in the config"] : []),
-      ...withoutFolder(machine, configs),
     ];
   });
+}
+
+/** A setting that neither a flag nor a variable names stays as it is installed. */
+export function settingsOf(
+  cli: Cli,
+  flags: ScheduleFlags,
+  kind: Kind,
+  installed: Asked | undefined,
+): Omit<Asked, "config"> {
+  const everyMs = flags.every === undefined ? installed?.everyMs ?? EVERY_MS : spanOf(flags.every);
+  if (everyMs === undefined) {
+    throw new UsageError(`--every cannot be ${flags.every}; it is a duration such as 30s, 1m or 1h`);
+  }
+  if (kind !== "watch" && (flags.listen ?? NONE) !== NONE) {
+    throw new UsageError("only `quorate watch` can listen: add --with watch");
+  }
+  const listen = kind === "watch" ? flags.listen ?? installed?.listen ?? NONE : NONE;
+  const cache = Deno.env.get("QUORATE_CACHE") ?? installed?.cache;
+  const namesState = flags.state !== undefined || Boolean(cli.env["QUORATE_STATE"]);
+  const state = namesState || installed === undefined ? stateDir(cli, flags) : installed.state;
+  return { state, everyMs, ...cache && { cache }, ...listen !== NONE && { listen } };
+}
+
+/** A `watch` that cannot listen exits, and then repairs nothing. The installed one may hold the port until it is restarted. */
+function whyUnusable(listen: string, installed: string | undefined): string | undefined {
+  const address = addressOf(listen),
+    isOurs = installed !== undefined && addressOf(installed).port === address.port;
+  try {
+    Deno.listen({ ...address, ...isOurs && { port: 0 } }).close();
+    return undefined;
+  } catch (error) {
+    return messageOf(error);
+  }
 }
 
 async function remove(cli: Cli, flags: ScheduleFlags): Promise<number> {
@@ -184,6 +236,7 @@ async function show(cli: Cli, flags: ScheduleFlags): Promise<number> {
   print(cli, flags, [
     [["bold", `${kind}, every ${asked.everyMs / 1000} s`]],
     ["  config  ", asked.config],
+    ...asked.listen === undefined ? [] : [["  listen  ", asked.listen]],
     ["  next    ", next],
     ["  last    ", last],
     ["  state   ", asked.state],
@@ -196,10 +249,11 @@ async function show(cli: Cli, flags: ScheduleFlags): Promise<number> {
   return stopped || typeof wanted === "string" || found.some(differs) ? EXIT.failed : EXIT.ok;
 }
 
-/** The command that installs the same timer again: without a flag `install` takes that flag's default. */
-export const installing = ({ config, state, everyMs, cache }: Asked, kind: Kind): string =>
+/** The command that installs the same timer again, whatever the environment of its caller is. */
+export const installing = ({ config, state, everyMs, cache, listen }: Asked, kind: Kind): string =>
   `${cache === undefined ? "" : `QUORATE_CACHE=${quote(cache)} `}quorate schedule install --with ${kind} ` +
-  `--every ${everyMs / 1000}s -c ${quote(config)} --state ${quote(state)}`;
+  `--every ${everyMs / 1000}s -c ${quote(config)} --state ${quote(state)}` +
+  (listen === undefined ? "" : ` --listen ${quote(listen)}`);
 
 function stateOf(one: Found, wanted: readonly Wanted[] | string): Line {
   if (typeof wanted === "string") return [": not compared: ", ["yellow", wanted]];
@@ -265,13 +319,15 @@ const scheduleOf = (asked: Asked, configs: readonly Config[]): Schedule => ({
   writes: [...ownFolders(configs), ...metricsFolders(configs)],
 });
 
-/** Folders for metrics that do not exist. node_exporter makes its own: one that we make might not be the one it reads. */
+/** Folders for metrics that do not exist. */
 export const withoutFolder = (
   { root }: Pick<Machine, "root">,
   configs: readonly Config[],
 ): readonly string[] =>
   metricsFolders(configs).filter((folder) => !isFolder(`${root}${folder}`))
-    .map((folder) => `no metrics are written: there is no folder ${folder}`);
+    .map((folder) =>
+      `no metrics are written: there is no folder ${folder}; \`quorate schedule install\` creates it`
+    );
 
 /** What started this process, to be started again. */
 function program(): readonly string[] {

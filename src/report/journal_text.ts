@@ -8,6 +8,7 @@ import type { JournalRun } from "../state/journal_reader.ts";
 import type { Event } from "../model/event.ts";
 import { lasting } from "../alerts/problems.ts";
 import { labelOf } from "../alerts/headline.ts";
+import { BACKUP } from "../playbook/standard/backup.ts";
 import { blank, columns, cut, type Line, type Span } from "./lines.ts";
 import { plain } from "./run_log_lines.ts";
 import { duration } from "./format.ts";
@@ -35,25 +36,45 @@ export function journalText(events: readonly Event[], verbose: boolean): readonl
 }
 
 /**
- * What a run came to that changed nothing and only said so. A timer that is refused each minute would bury the runs that tell
- * how it came to that.
+ * What a routine backup came to, or a run that changed nothing and only said so. Such runs would bury the others, for example
+ * the run that led to a refusal which the timer repeats each minute.
  */
 export function gistOfRun(events: readonly Event[]): string | undefined {
   const end = events.at(-1);
-  if (end?.event !== "runEnded" || events.some((e) => e.event === "changeStarted")) return undefined;
-  return lasting(`${end.outcome} ${about(events)}`);
+  if (end?.event !== "runEnded") return undefined;
+  if (isRoutineBackup(events)) return BACKUP;
+  return events.some((e) => e.event === "changeStarted")
+    ? undefined
+    : lasting(`${end.outcome} ${about(events)}`);
 }
 
+/** The run took a backup and copied it, without a warning, and did nothing else. */
+function isRoutineBackup(events: readonly Event[]): boolean {
+  const tasks = events.flatMap((e) => e.event === "changeStarted" ? `${e.case} ${e.subject}` : []);
+  const isBackup = (task: string): boolean => task.startsWith(`task ${BACKUP} on `);
+  return tasks.some(isBackup) && tasks.every((task) => isBackup(task) || task.startsWith("task copy to ")) &&
+    events.every((e) => e.event !== "warned" && (e.event !== "runEnded" || e.outcome === "converged"));
+}
+
+type Listed = Pick<JournalRun, "events" | "since" | "count">;
+
+const repeats = ({ events, since, count }: Listed): string =>
+  since === undefined
+    ? ""
+    : isRoutineBackup(events)
+    ? `${count} backups since ${clock(since)}, the last: `
+    : `since ${clock(since)} or longer: `;
+
 /** A line a run: when, the beginning of its id, the service, how it ended, how long it took, what it was about. */
-export const journalList = (runs: readonly Pick<JournalRun, "events" | "since">[]): readonly Line[] =>
+export const journalList = (runs: readonly Listed[]): readonly Line[] =>
   columns(journalRows(runs)).map((line) => cut(line, WIDTH));
 
 /** The cells of those lines. */
 export const journalRows = (
-  runs: readonly Pick<JournalRun, "events" | "since">[],
+  runs: readonly Listed[],
 ): readonly (readonly Span[])[] =>
-  runs.flatMap(({ events, since }): readonly (readonly Span[])[] => {
-    const [first] = events;
+  runs.flatMap((run): readonly (readonly Span[])[] => {
+    const { events } = run, [first] = events;
     const end = events.at(-1);
     if (first === undefined || end === undefined) return [];
     const ended = end.event === "runEnded" ? end : undefined;
@@ -63,7 +84,7 @@ export const journalRows = (
       first.service,
       [ended === undefined ? "yellow" : colours[ended.outcome] ?? "yellow", ended?.outcome ?? "no end"],
       ended === undefined ? "" : duration(ended.ms),
-      (since === undefined ? "" : `since ${clock(since)} or longer: `) + about(events),
+      repeats(run) + about(events),
     ]];
   });
 const WIDTH = 160;

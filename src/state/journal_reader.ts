@@ -14,6 +14,8 @@ export interface JournalRun {
   readonly events: readonly Event[];
   /** Since when the runs of the service came to the same, as far back as was read. Left out: the one before it did not. */
   readonly since?: string;
+  /** With `since`: how many runs this one stands for. */
+  readonly count?: number;
 }
 
 /** What a run came to; undefined where each such run counts by itself. */
@@ -25,6 +27,8 @@ interface JournalFilter {
   readonly run?: string;
   /** The newest so many runs. */
   readonly runs: number;
+  /** Only the runs with an event at or after this time, in milliseconds since 1970. */
+  readonly sinceMs?: number;
   /** Runs of a service that came to the same, one after the other, count as one: the newest of them. */
   readonly gist?: Gist;
 }
@@ -44,7 +48,10 @@ export async function readJournal(
   filter: JournalFilter,
 ): Promise<{ readonly runs: readonly JournalRun[]; readonly damaged: readonly Damaged[] }> {
   let runs = new Map<string, { run: string; service: string; events: Event[] }>();
-  const damaged: Damaged[] = [];
+  const damaged: Damaged[] = [], { sinceMs } = filter;
+  const isRecent = ({ events }: JournalRun): boolean =>
+    sinceMs === undefined || Date.parse(events.at(-1)?.time ?? "") >= sinceMs;
+  const wanted = (): readonly JournalRun[] => gathered(runs.values().filter(isRecent), filter.gist);
   // From the newest file back, until there are enough: the run at a file's start may have begun in the one before.
   for (const path of await filesIn(dir)) {
     const older: typeof runs = new Map();
@@ -64,9 +71,9 @@ export async function readJournal(
       else begun.events.push(...run.events);
     }
     runs = older;
-    if (gathered(runs.values(), filter.gist).length > filter.runs) break;
+    if (wanted().length > filter.runs || !runs.values().every(isRecent)) break;
   }
-  return { runs: gathered(runs.values(), filter.gist).slice(-filter.runs), damaged };
+  return { runs: wanted().slice(-filter.runs), damaged };
 }
 
 function gathered(runs: Iterable<JournalRun>, gist: Gist = () => undefined): readonly JournalRun[] {
@@ -77,7 +84,9 @@ function gathered(runs: Iterable<JournalRun>, gist: Gist = () => undefined): rea
     const before = newest.get(run.service);
     const same = key !== undefined && before?.key === key ? before.run : undefined;
     if (same !== undefined) kept.delete(same);
-    const one = same === undefined ? run : { ...run, since: same.since ?? same.events[0]?.time ?? "" };
+    const one = same === undefined
+      ? run
+      : { ...run, since: same.since ?? same.events[0]?.time ?? "", count: (same.count ?? 1) + 1 };
     kept.add(one);
     newest.set(run.service, { run: one, key });
   }

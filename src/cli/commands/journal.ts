@@ -4,6 +4,7 @@
  * @module
  */
 import { type Damaged, followJournal, type JournalRun, readJournal } from "../../state/journal_reader.ts";
+import { durationHint, millis } from "../../model/duration.ts";
 import type { Event } from "../../model/event.ts";
 import { ndjson } from "../../report/json.ts";
 import { gistOfRun, journalList, journalText, runHeading } from "../../report/journal_text.ts";
@@ -16,7 +17,9 @@ import { command } from "../command.ts";
 
 type JournalFlags = GlobalFlags & {
   readonly output: "text" | "json";
-  readonly number: number;
+  readonly number?: number;
+  /** In milliseconds since 1970. */
+  readonly since?: number;
   readonly follow: boolean;
 };
 
@@ -26,9 +29,17 @@ export default command<JournalFlags, [string | undefined]>("journal", journal, {
     number: {
       kind: "parsed",
       parse: atLeastOne,
-      default: "10",
+      optional: true,
       placeholder: "N",
-      brief: "Show the newest N runs",
+      brief: "Show the newest N runs [default: 10; with --since, all]",
+    },
+    since: {
+      kind: "parsed",
+      parse: (text: string) => timeOf(text, Date.now()),
+      optional: true,
+      placeholder: "TIME",
+      brief:
+        "Show the runs of a period such as 7d, or since a date such as 2026-01-31 or '2026-01-31 14:00' (UTC)",
     },
     follow: toggle("Keep printing new events as they happen"),
   },
@@ -47,19 +58,27 @@ async function journal(cli: Cli, flags: JournalFlags, what?: string): Promise<nu
   const lists = flags.output === "text" && !isRun && !isVerbose(flags);
   const { runs, damaged } = await readJournal(dir, {
     ...filter,
-    runs: isRun ? ALL : flags.number,
+    runs: isRun ? ALL : flags.number ?? (flags.since === undefined ? 10 : ALL),
+    ...flags.since !== undefined && { sinceMs: flags.since },
     ...(lists ? { gist: gistOfRun } : {}),
   });
   const text = (run: JournalRun): readonly Line[] => journalText(run.events, isRun || isVerbose(flags));
-  if (flags.follow) return await follow(cli, flags, dir, filter);
+  if (flags.follow && flags.since === undefined) return await follow(cli, flags, dir, filter);
   if (flags.output === "json") {
     runs.forEach((run) => run.events.forEach((event) => cli.out.write(ndjson(event))));
   } else {
     print(cli, flags, lists ? journalList(runs) : runs.flatMap(text));
   }
+  if (flags.follow) return await follow(cli, flags, dir, filter);
   if (flags.quiet) return EXIT.ok;
   if (runs.length === 0) {
-    const lacks = what === undefined ? "is empty" : `has no run and no service ${what}`;
+    const lacks = flags.since !== undefined
+      ? `has no run${what === undefined ? "" : ` of ${what}`} since ${
+        new Date(flags.since).toISOString().slice(0, 19)
+      }Z`
+      : what === undefined
+      ? "is empty"
+      : `has no run and no service ${what}`;
     say(cli, flags, [[`quorate: the journal in ${dir} ${lacks}`]]);
   }
   damaged.slice(0, NAMED).forEach((line) => say(cli, flags, [leftOut(line)]));
@@ -67,6 +86,24 @@ async function journal(cli: Cli, flags: JournalFlags, what?: string): Promise<nu
     say(cli, flags, [warningLine(`${count(damaged.length - NAMED, "more damaged line")} left out`)]);
   }
   return EXIT.ok;
+}
+
+/** Reads a duration before now, or an ISO 8601 date. Without an offset it is in UTC, like the times that the journal shows. */
+export function timeOf(text: string, nowMs: number): number {
+  const ago = millis(text);
+  if (ago !== undefined) return Math.max(0, nowMs - ago);
+  const [, date, time = "00:00", offset = "Z"] =
+    /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:?\d\d)?)?$/.exec(text) ?? [];
+  try {
+    return Temporal.Instant.from(`${date}T${time}${offset}`).epochMilliseconds;
+  } catch {
+    const hint = durationHint(text);
+    throw new RangeError(
+      `it must be a duration such as 12h or 7d, or a date such as 2026-01-31 or '2026-01-31 14:00'${
+        hint === undefined ? "" : `; ${hint}`
+      }`,
+    );
+  }
 }
 
 type Filter = { readonly run?: string; readonly service?: string };

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Fleet } from "../model/fleet.ts";
+import { shellFor } from "../node/shell.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import shell from "./host.sh" with { type: "text" };
 
@@ -43,7 +44,7 @@ export async function automaticStops(
   units: readonly string[],
   hasPolicy: boolean,
 ): Promise<readonly AutomaticStop[]> {
-  const script = `${shell}\nhost_automatic_stops ${
+  const script = `${shellFor("quorate_boot_id", "")}${shell}\nhost_automatic_stops ${
     units.map(quote).join(" ")
   }\necho needs-reboot "$(host_needs_reboot)"\n`;
   const reply = await fleet.run(node, script, { timeoutMs: 10_000 });

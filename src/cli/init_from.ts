@@ -5,9 +5,18 @@
  */
 import { isIPv6 } from "node:net";
 import { isAbsolute, join } from "node:path";
-import { adopt, type Adopter, type Adoption, type From, onlyLatches, type Refused } from "../adopt/adopt.ts";
+import {
+  adopt,
+  type Adopter,
+  type Adopting,
+  type Adoption,
+  type From,
+  onlyLatches,
+  type Refused,
+} from "../adopt/adopt.ts";
 import { firstApplyText } from "../adopt/first_apply.ts";
 import { namesakes } from "../adopt/names.ts";
+import { withHints } from "../config/init_template.ts";
 import { parseConfig } from "../config/read.ts";
 import { lookAt } from "../engine/read_only_check.ts";
 import type { ServicePlan } from "../model/plan.ts";
@@ -26,6 +35,12 @@ import { type Cli, errorLine, EXIT, Exit, say, stateDir, UsageError, viaSsh } fr
 import { compose } from "../manager/compose.ts";
 import { exitCode } from "./plan_output.ts";
 import { plugins } from "../manager/registry.ts";
+import { subjectOf } from "../model/change.ts";
+import { problemTexts } from "../readiness/problems.ts";
+import { configSummary } from "../report/config_summary.ts";
+import { Interview, requireAnswers } from "./unattended/interview.ts";
+import { askAll } from "./unattended/questions.ts";
+import { nextCommands, secretLines, writeFiles } from "./unattended/write_config.ts";
 
 const QUORUM_LOST = 4;
 const READ_ONLY =
@@ -41,35 +56,94 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   if (file !== "-" && await exists(isAbsolute(file) ? file : join(cli.cwd, file))) {
     throw new Exit(EXIT.failed, `cannot write ${file}: ${THERE}`);
   }
+  if (flags.unattended) requireAnswers(cli, flags);
   let known: string | undefined;
-  const adoption = await adopt(
-    {
-      plugins: able,
-      fleet: (targets) =>
-        sshFleet(targets, {
-          told: viaSsh(cli, flags),
-          ...(cli.ssh === undefined ? {} : { surroundings: cli.ssh }),
-        }),
-      plan: (text) => planOf(cli, text, file, stateDir(cli, flags), (cluster) => known = cluster),
-      async readiness(text, seen) {
-        const { config } = parseConfig(text, file, plugins);
-        const services = config?.services.map((service) => ({ config, service })) ?? [];
-        await using composed = compose(services, stateDir(cli, flags), cli);
-        const [run] = composed.runs();
-        return run && await checkReadiness(run, seen);
-      },
+  const outside: Adopting = {
+    plugins: able,
+    fleet: (targets) =>
+      sshFleet(targets, {
+        told: viaSsh(cli, flags),
+        ...(cli.ssh === undefined ? {} : { surroundings: cli.ssh }),
+      }),
+    plan: (text) => planOf(cli, text, file, stateDir(cli, flags), (cluster) => known = cluster),
+    async readiness(text, seen) {
+      const { config } = parseConfig(text, file, plugins);
+      const services = config?.services.map((service) => ({ config, service })) ?? [];
+      await using composed = compose(services, stateDir(cli, flags), cli);
+      const [run] = composed.runs();
+      return run && await checkReadiness(run, seen);
     },
-    from,
-    wishes,
-  );
+  };
+  const adoption = await adopt(outside, from, wishes);
   if (adoption.kind !== "config") {
     say(cli, flags, [errorLine(headline[adoption.kind]), ...adoption.remarks.flatMap(remarkLines)]);
     return codes[adoption.kind];
   }
-  await writeNew(cli, file, adoption.text);
-  const empty = onlyLatches(adoption.plan);
-  if (!flags.quiet || !empty) say(cli, flags, told(cli, adoption, file, known));
-  return empty ? EXIT.ok : exitCode([adoption.plan], true);
+  const plugin = parseConfig(adoption.text, file, plugins).config?.services[0]?.plugin;
+  if (plugin === undefined) throw new TypeError("Cannot write the adopted config: it has no service");
+  const { adopted, closing } = flags.unattended
+    ? await unattended(new Interview(cli, flags, adoption.text, file), adoption, outside, from)
+    : await plain(cli, file, { ...adoption, text: withHints(adoption.text, plugin) });
+  const empty = onlyLatches(adopted.plan);
+  if (!flags.quiet || !empty) say(cli, flags, [...told(adopted, file, known), ...closing]);
+  return empty ? EXIT.ok : exitCode([adopted.plan], true);
+}
+
+type Adopted = Extract<Adoption, { kind: "config" }>;
+
+/** The config that was written, and the last lines of the output. */
+interface Written {
+  readonly adopted: Adopted;
+  readonly closing: readonly Line[];
+}
+
+async function plain(cli: Cli, file: string, adopted: Adopted): Promise<Written> {
+  await writeNew(cli, file, adopted.text);
+  const once = adopted.unseen.length === 0 ? "" : ` once ${adopted.unseen.join(", ")} can be reached`;
+  return {
+    adopted,
+    closing: [[`review the config, then run \`quorate plan${configFlag(cli, file)}\`${once}`]],
+  };
+}
+
+/** Asks for the protections, and checks the cluster again with them before it writes anything. */
+async function unattended(
+  interview: Interview,
+  adoption: Adopted,
+  outside: Adopting,
+  [first]: readonly From[],
+): Promise<Written> {
+  const read = (text: string): From => {
+    const named = readFrom(text);
+    return { ...named, port: named.port ?? first?.port };
+  };
+  const { key, notes } = await askAll(interview, { fleet: outside.fleet, read });
+  const { config, text } = interview.config(), plan = await outside.plan(text);
+  if ("kind" in plan) throw new TypeError("Cannot plan with a config that was valid");
+  const readiness = problemTexts(await outside.readiness(text, plan.seen))
+    .filter(({ what }) => adoption.remarks.every((remark) => remark.what !== what))
+    .map(({ what, fix }): Remark => ({ kind: "note", what, now: fix }));
+  const created = await writeFiles(interview, key);
+  // The operator has just asked for these tasks, so they do not count against the adoption.
+  const tasks = plan.changes.filter(({ change }) => change.case === "task");
+  const changes = plan.changes.filter((one) => !tasks.includes(one));
+  return {
+    adopted: {
+      ...adoption,
+      text,
+      plan: { ...plan, changes },
+      remarks: [...adoption.remarks, ...readiness, ...notes],
+    },
+    closing: [
+      ...tasks.length === 0
+        ? []
+        : [[`routine work that is due: ${tasks.map(({ change }) => subjectOf(change)).join(", ")}`]],
+      ...configSummary(config).slice(1),
+      ...created,
+      ...secretLines(config, key),
+      ...nextCommands(interview, key),
+    ],
+  };
 }
 
 const headline = {
@@ -125,8 +199,7 @@ async function planOf(
 }
 
 function told(
-  cli: Cli,
-  { plan, remarks, unseen }: Extract<Adoption, { kind: "config" }>,
+  { plan, remarks }: Adopted,
   file: string,
   known: string | undefined,
 ): readonly Line[] {
@@ -145,9 +218,6 @@ function told(
         ...(more.length < 2 ? [] : [[`  and ${count(more.length - 1, "change")} more`]]),
         ...refusalBlock(plan.refusals),
       ]),
-    [`review the config, then run \`quorate plan${configFlag(cli, file)}\`${
-      unseen.length === 0 ? "" : ` once ${unseen.join(", ")} can be reached`
-    }`],
   ];
 }
 

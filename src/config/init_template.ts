@@ -41,6 +41,23 @@ services:
 ${optionLines(plugin.options)}
     policy:
 ${maintenanceLines(plugin)}
+${POLICY_HINTS}
+
+${ALERT_HINTS}`;
+}
+
+/** Appends what {@linkcode sampleConfig} suggests to a config that ends with its only service, all of it commented out. */
+export function withHints(text: string, plugin: Plugin): string {
+  const policy = `${maintenanceLines(plugin).replaceAll(/^ {6}/gm, "      # ")}\n${POLICY_HINTS}\n`;
+  const off =
+    "    # These protections are off until you set them. `quorate audit` shows what is unprotected.\n";
+  const hinted = /^ {4}policy:\n/m.test(text)
+    ? text.replace(/^ {4}policy:\n/m, (key) => `${key}${policy}`)
+    : `${text}${off}    # spares: []                 # nodes that replace a dead member\n    # policy:\n${policy}`;
+  return `${hinted}\n${ALERT_HINTS}`;
+}
+
+const POLICY_HINTS = `\
       # stabilize: 5s            # how long members must be healthy before the next change
       # deadline: 10m            # how long one run may take; the next run continues
       # joinTimeout: 30m         # how long a new member may take to catch up
@@ -48,8 +65,9 @@ ${maintenanceLines(plugin)}
       # moveAll: false           # true: allow a change that keeps none of the present members
       # removeUnfenced: false    # true: allow the removal of a member whose node is in no config
       # repairTries: 5           # failed tries of a repair before it is reported, and retried rarely
-      # alertAfter: 5m           # how long a host must be unreachable before an alert is sent
+      # alertAfter: 5m           # how long a host must be unreachable before an alert is sent`;
 
+const ALERT_HINTS = `\
 # An alert is sent when a problem begins, and one when it ends. \`quorate explain alerts\` shows every key.
 # metrics: { textfile: /var/lib/prometheus/node-exporter/quorate.prom }
 # alerts:
@@ -57,7 +75,6 @@ ${maintenanceLines(plugin)}
 #   command: [/usr/local/bin/notify]
 #   on: [change, refusal, failure, quorumLost, recovery]
 `;
-}
 
 const maintenanceLines = ({ backup, defragments }: Plugin): string =>
   [

@@ -9,11 +9,14 @@ import { sampleConfig } from "../../config/init_template.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say, UsageError } from "../cli.ts";
 import { builtIn, plugins } from "../../manager/registry.ts";
 import { nearest } from "../../config/did_you_mean.ts";
-import { anyText, oneArgument } from "../flags.ts";
+import { anyText, oneArgument, toggle } from "../flags.ts";
+import { writeAll } from "../../state/atomic_write.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { command } from "../command.ts";
+import { firstGiven, type UnattendedFlags, unattendedFlags } from "../unattended/flags.ts";
 
-export type InitFlags = GlobalFlags & {
+export type InitFlags = GlobalFlags & UnattendedFlags & {
+  readonly unattended: boolean;
   readonly from?: readonly string[];
   readonly option?: readonly string[];
   readonly service?: string;
@@ -41,6 +44,10 @@ export default command("init", init, {
         builtIn[0].plugin.name
       }; with --from, the service that runs on that host]`,
     },
+    unattended: toggle(
+      "With --from: also set up spares, backups, defragmentation and alerts. The flags below replace its questions",
+    ),
+    ...unattendedFlags,
   },
   positional: oneArgument({
     parse: String,
@@ -61,8 +68,11 @@ async function init(cli: Cli, flags: InitFlags, file: string): Promise<number> {
         (near === undefined ? "" : `; did you mean ${near}?`),
     );
   }
+  const answer = flags.unattended ? undefined : firstGiven(flags);
+  if (answer !== undefined) throw new UsageError(`${answer} needs --unattended`);
   if ((flags.from ?? []).length > 0) return await (await import("../init_from.ts")).default(cli, flags, file);
   if ((flags.option ?? []).length > 0) throw new UsageError("--option needs --from");
+  if (flags.unattended) throw new UsageError("--unattended needs --from HOST, the host of a running member");
   await writeNew(cli, file, sampleConfig([plugin]));
   if (!flags.quiet && file !== "-") {
     const flag = configFlag(cli, file);
@@ -89,13 +99,15 @@ function isThere(path: string): boolean {
 }
 
 /** Writes a file that does not exist yet. Throws an {@linkcode Exit} if it cannot. */
-export async function writeNew(cli: Cli, file: string, text: string): Promise<void> {
+export async function writeNew(cli: Cli, file: string, text: string, mode = 0o666): Promise<void> {
   if (file === "-") return cli.out.write(text);
   const path = isAbsolute(file) ? file : join(cli.cwd, file);
   try {
     await Deno.mkdir(dirname(path), { recursive: true });
     // createNew: between a look and a write somebody else could have written it.
-    await Deno.writeTextFile(path, text, { createNew: true });
+    using written = await Deno.open(path, { write: true, createNew: true, mode });
+    await writeAll(written, new TextEncoder().encode(text));
+    await written.sync();
   } catch (error) {
     const why = error instanceof Deno.errors.AlreadyExists
       ? THERE

@@ -21,6 +21,8 @@ Deno.test("init --from takes hosts and options as they are written elsewhere, an
       [["--from", "a b@"], /cannot read --from a b@: write \[user@\]host\[:port\]/],
       [["--from", "n1", "--option", "unit"], /cannot read --option unit: write NAME=VALUE/],
       [["--option", "unit=x.service"], /--option needs --from/],
+      [["--unattended"], /--unattended needs --from/],
+      [["--from", "n1", "--copy-to", "/mnt"], /--copy-to needs --unattended/],
     ] as const;
     for (const [args, said] of wrong) {
       const { code, err } = await run("init", ...args);
@@ -48,4 +50,30 @@ Deno.test("a file that is there is left alone, and no host is asked for it", () 
       1,
       "quorate: cannot write quorate.yaml: the file exists; delete or rename it first\n",
     ]);
+  }));
+
+Deno.test("without a terminal, --unattended names the missing flags before it connects to a host", () =>
+  inFolder(async ({ run }) => {
+    const missing = async (flags: string) => {
+      const { code, err } = await run(
+        ..."init --from nobody@127.0.0.1:1 --unattended".split(" "),
+        ...flags.split(" "),
+      );
+      return [code, ...err.match(/(?<=^ {2}(?:or )?)--[a-z0-9-]+/gm) ?? []];
+    };
+    assert.deepEqual(await missing("-q"), [
+      64,
+      "--spare",
+      "--copy-to",
+      "--new-key",
+      "--encrypt-to",
+      "--alert",
+    ]);
+    assert.deepEqual(
+      await missing(
+        "--spare none --copy-to s3://b1 --new-key k --alert https://events.pagerduty.com/v2/enqueue",
+      ),
+      [64, "--s3-credentials", "--routing-key-file"],
+    );
+    assert.deepEqual(await missing("--spare none --copy-to none --alert none"), [1]);
   }));

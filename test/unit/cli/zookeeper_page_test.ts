@@ -47,5 +47,5 @@ emptyFolder.test("init --service with a name that no plugin has says which there
 });
 
 emptyFolder.test("the help names the plugins that there are", async ({ run }) => {
-  assert.match((await run("init", "--help")).out, /etcd or zookeeper or ceph-mon \[default: etcd; with/);
+  assert.match((await run("init", "--help")).out, /etcd or zookeeper or ceph-mon \[default: etcd;\s+with/);
 });

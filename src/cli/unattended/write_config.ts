@@ -1,0 +1,64 @@
+/**
+ * Writes the config of `quorate init --unattended` and the files that it needs, and says what comes next.
+ *
+ * @module
+ */
+import type { Config } from "../../config/config.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import { hang, type Line } from "../../report/lines.ts";
+import { createFolders } from "../../schedule/missing_folders.ts";
+import { messageOf } from "../../state/state_error.ts";
+import { EXIT, Exit, stateDir } from "../cli.ts";
+import { configFlag, writeNew } from "../commands/init.ts";
+import type { Interview } from "./interview.ts";
+import type { NewKey } from "./questions.ts";
+
+/** Only the owner can read the key, and a config that has the URL of a webhook. Returns notes for the operator. */
+export async function writeFiles(interview: Interview, key: NewKey | undefined): Promise<readonly Line[]> {
+  const { cli, flags, file } = interview, { config, text } = interview.config();
+  // The key comes first, so that no config encrypts for a key that is lost.
+  if (key !== undefined) await writeNew(cli, key.path, key.text, 0o600);
+  try {
+    const notes = await createFolders([config], stateDir(cli, flags)).catch((error) => {
+      throw new Exit(EXIT.failed, `cannot create a folder, so no config was written: ${messageOf(error)}`);
+    });
+    await writeNew(cli, file, text, config.alerts?.webhook === undefined ? undefined : 0o600);
+    return notes.flatMap((note) => hang("  note    ", note, "yellow"));
+  } catch (error) {
+    if (key !== undefined) await Deno.remove(key.path);
+    throw error;
+  }
+}
+
+/** Where the secrets are, and how to keep them. */
+export const secretLines = ({ alerts, services }: Config, key: NewKey | undefined): readonly Line[] => [
+  ...key === undefined ? [] : hang(
+    "  key     ",
+    `${key.path} is the private key, without which the copies cannot be restored.\nStore it away from this machine now, ` +
+      `for example in your password manager.\n${
+        services[0]?.policy.drill === undefined
+          ? "After the drill, delete it here"
+          : "Scheduled drills also need it here"
+      }`,
+    "yellow",
+  ),
+  ...alerts?.webhook === undefined ? [] : hang(
+    "  secret  ",
+    "the config contains the URL of the webhook: keep the file out of version control",
+    "yellow",
+  ),
+];
+
+export function nextCommands({ cli, file, choices }: Interview, key: NewKey | undefined): readonly Line[] {
+  const isEncrypted = choices.encryptTo !== undefined && choices.drill?.identity === undefined;
+  const commands = [
+    "apply",
+    "schedule install --with watch --listen 9463",
+    `drill${isEncrypted ? ` --identity ${key === undefined ? "PRIVATE_KEY_FILE" : quote(key.path)}` : ""}`,
+    "audit",
+  ];
+  return [
+    [`review the config and \`quorate plan${configFlag(cli, file)}\`, then run:`],
+    ...commands.map((command) => [`  quorate ${command}${configFlag(cli, file)}`]),
+  ];
+}

@@ -3,21 +3,13 @@
  *
  * @module
  */
-import { fileURLToPath } from "node:url";
-import { cached, type Lab, labUp, type Running, TLS_CLASSES, until } from "../../lab/mod.ts";
-import { sh } from "../../lab/process.ts";
+import { type Lab, labUp, type Running, until } from "../../lab/mod.ts";
+import { javaClient, shareClasses } from "./clients/java.ts";
 import { Session } from "./clients/session.ts";
 import type { Answer, Cluster, Scenario, Service, Setting } from "./types.ts";
 import * as setUps from "./zookeeper_set_ups.ts";
 
 const FIRST = ["n1", "n2", "n3"];
-const SOURCE = fileURLToPath(new URL("./clients/Client.java", import.meta.url));
-
-/** Compiles the client once for each machine, and prints its folder. The JRE has the compiler, but not `javac`. */
-const COMPILE = `to=$1-$(sha256sum <$2 | cut -c 1-16)
-  exec 9>/run/lock/quorate-lab-client; flock 9
-  if [ ! -e $to ]; then java -m jdk.compiler/com.sun.tools.javac.Main -nowarn -cp $3 -d $to.part $2; mv $to.part $to; fi
-  printf %s $to`;
 
 export const zookeeper: Service = {
   share: 11,
@@ -38,15 +30,9 @@ export const zookeeper: Service = {
       disks: places.disks,
     });
     await setUps.install(lab, setUp, places);
-    const classes = await sh(COMPILE, [cached("zookeeper-client"), SOURCE, TLS_CLASSES]);
+    if (setUp.layout !== "container") await shareClasses(lab);
     const { flags, port } = setUps.clientOf(lab, setUp);
-    const java = [
-      "java",
-      "-Xmx96m",
-      ...setUps.CHEAP_JVM.split(" "),
-      "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
-    ];
-    const client = [...java, ...flags, "-cp", `${classes}:${TLS_CLASSES}`, "Client", `${port}`];
+    const client = [...await javaClient(flags), `${port}`];
     return new Ensemble(lab, setUp, places, await lab.clientSide(), client);
   },
 };

@@ -10,6 +10,7 @@ import { sh } from "../../lab/process.ts";
 import { provide } from "../../lab/setup.ts";
 import { folder, write } from "../fleets/files.ts";
 import type { ZooKeeperFleet } from "../fleets/zookeeper.ts";
+import { CHEAP_JVM } from "./clients/java.ts";
 import type { Scenario } from "./types.ts";
 
 type SetUp = Scenario["setUp"];
@@ -98,9 +99,6 @@ export const dimensions = {
 
 export const RELEASES: Readonly<Record<string, string>> = { "3.8": "3.8.0", "3.9": "3.9.6" };
 
-/** Flags that make a JVM start with less CPU. */
-export const CHEAP_JVM = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:-PrintWarnings " +
-  "-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
 const SUPER_USER = "-Dzookeeper.DigestAuthenticationProvider.superDigest=super:Wt7eKTN9nVrGSSFy/Mqp+3TtNNo=";
 export const AUTH = `${SECRETS}/super`;
 

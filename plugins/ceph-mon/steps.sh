@@ -167,7 +167,7 @@ ceph_make() (
 		{ quorate_fail "ceph-mon --mkfs made no store: $(printf '%s\n' "$why" | tail -n 1)"; exit 1; }
 	for file in "$made"/*; do [ -d "$file" ] || mv -- "$file" "$dir/" || exit; done
 	mv -- "$made/store.db" "$dir/" && rm -rf -- "$made" || exit
-	quorate_sync "$dir/store.db" "$dir"
+	quorate_sync "$dir"/* "$dir"
 )
 
 # What the copied store is: its last write, the release, and the monitors.

@@ -50,8 +50,9 @@ ceph_ready() (
 		quorate_fail "to begin again needs $ceph_need MB in ${next%/*}, and $ceph_free MB are free: free some space there, and try again"
 		exit 1
 	}
+	# RocksDB does not flush the tables that it finds, and neither tar nor cp has flushed them.
 	ceph_clone "$from" "$next" && chown -R ceph:ceph -- "$next" && ceph_give_key "$next" && ceph_agree && ceph_alone &&
-		mv -T -- "$next" "$quorate_next" && quorate_sync "${next%/*}"
+		sync -f -- "$next" && mv -T -- "$next" "$quorate_next" && quorate_sync "${next%/*}"
 )
 
 # The parts of ceph_ready, which share its variables.

@@ -13,7 +13,8 @@ quorate_data_dir() {
 	user=${quorate_user-$(sv_value "$1" User)}
 	[ -n "$user" ] || user=root
 	group=$(id -gn "$user") || return 1
-	quorate_check_links "$2" && mkdir -p -- "${2%/*}/" && install -d -m 700 -o "$user" -g "$group" "$2"
+	quorate_check_links "$2" && mkdir -p -- "${2%/*}/" && install -d -m 700 -o "$user" -g "$group" "$2" &&
+		quorate_sync "$2" "${2%/*}/"
 }
 
 # DIR WHOSE IDFN UNIT PROCESS [unreadable]: renames the data to DIR.quorate-TIME-CLUSTER-MEMBER and leaves an empty directory, if
@@ -80,7 +81,7 @@ quorate_rename_aside() {
 		for quorate_entry in "$1"/*; do
 			case ${quorate_entry##*/} in lost+found) ;; *) mv -- "$quorate_entry" "$1/.$2/" || return ;; esac
 		done
-		quorate_sync "$1"
+		quorate_sync "$1/.$2" "$1"
 		return
 	fi
 	[ ! -L "$1.quorate-new" ] || rm -- "$1.quorate-new" || return

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { labUp, until } from "../../lab/mod.ts";
 import { sh } from "../../lab/process.ts";
+import { nodeShell } from "../../src/node/shell.ts";
 
 /** Whether a loop device has its image on this device. */
 const hasLoopDevices = async (device: string): Promise<boolean> =>
@@ -50,4 +51,34 @@ Deno.test("a power cut drops the writes that were not flushed, and keeps the oth
     "the loop devices are released",
     async () => !await hasLoopDevices(device),
   );
+});
+
+Deno.test("what Quorate's shell functions have changed on a host survives a power cut right after them", async () => {
+  await using lab = await labUp({ name: "power-marks", hosts: 1, blockDisk: true });
+  await lab.must("n1", "mkdir /srv/data; echo 1 >/srv/data/log");
+  await lab.flush("n1");
+  // An empty folder for drop-ins may come back.
+  const state =
+    `find /srv /var/lib/quorate /etc/systemd/system ! -name '*.d' -printf '%p %y %u\\n' -type f -exec cat {} + 2>&1 | sort`;
+  for (
+    const change of [
+      "quorate_mark kv latch memberId=1",
+      "quorate_enable etcd.service",
+      "sv_guard etcd.service /srv/data log",
+      "sv_unguard etcd.service",
+      "quorate_disable etcd.service",
+      "quorate_fence etcd.service kv etcd /srv/data",
+      "quorate_rename_aside /srv/data aside",
+      "quorate_unfence etcd.service kv",
+      "quorate_data_dir etcd.service /srv/new",
+    ]
+  ) {
+    const before = await lab.must("n1", state);
+    await lab.must("n1", "sh", { stdin: `${nodeShell}\n${change}` });
+    const after = await lab.must("n1", state);
+    assert.notEqual(after, before, change);
+    await lab.cutPower("n1");
+    await lab.boot("n1");
+    assert.equal(await lab.must("n1", state), after, change);
+  }
 });

@@ -25,7 +25,7 @@ ExecStartPre=$as_root/bin/sh -c 'set -- \"\$\$1\" \"\$\$1\"/$2; [ -e \"\$\$2\" ]
 	if [ "$(cat -- "$drop" 2>/dev/null)" = "$text" ]; then
 		quorate_knows "$quorate_name" DropInPaths '*/zz-quorate-guard.conf*'
 	else
-		mkdir -p -- "${drop%/*}" && quorate_replace "$drop" 644 "$text" && systemd_reload
+		systemd_write_drop_in "$drop" "$text" && systemd_reload
 	fi
 )
 

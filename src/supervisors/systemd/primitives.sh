@@ -101,8 +101,7 @@ sv_fence() {
 	sv_drop=/etc/systemd/system/$quorate_name.d/quorate-fence.conf
 	# An assertion that fails holds against a reboot, an operator's start and a dependency, wherever the unit file is. `mask`
 	# cannot be used for a file in /etc/systemd/system.
-	mkdir -p -- "${sv_drop%/*}" &&
-		quorate_replace "$sv_drop" 644 "# Quorate fenced this unit: its data must not be served. Quorate takes this file away again.
+	systemd_write_drop_in "$sv_drop" "# Quorate fenced this unit: its data must not be served. Quorate takes this file away again.
 [Unit]
 AssertPathExists=!/" || return
 	quorate_boot disable "$1" >/dev/null 2>&1

@@ -20,10 +20,14 @@ quorate_boot() {
 		for quorate_link in /etc/systemd/system/*.wants /etc/systemd/system/*.requires; do
 			rm -f -- "$quorate_link/$quorate_name" "$quorate_link/$2" || return
 		done
-		return
+	else
+		SYSTEMCTL_SKIP_SYSV=1 timeout 30 systemctl "$1" -q --no-reload -- "$quorate_name" 2>/dev/null ||
+			timeout 30 systemctl "$1" -q --no-reload -- "$quorate_name" || return
 	fi
-	SYSTEMCTL_SKIP_SYSV=1 timeout 30 systemctl "$1" -q --no-reload -- "$quorate_name" 2>/dev/null ||
-		timeout 30 systemctl "$1" -q --no-reload -- "$quorate_name"
+	# systemctl does not flush its links. A member that a power cut leaves disabled would count as stopped by an operator.
+	set -- /etc/systemd/system
+	for quorate_link in "$1"/*.wants "$1"/*.requires; do [ ! -d "$quorate_link" ] || set -- "$@" "$quorate_link"; done
+	quorate_sync "$@"
 }
 
 # UNIT: a target has it started. Where something else does, it is enabled once more, which changes nothing.
@@ -54,10 +58,16 @@ systemd_reload() {
 	timeout 30 systemctl daemon-reload || quorate_fail "systemctl daemon-reload failed"
 }
 
+# FILE TEXT: writes a drop-in durably, and its folder too.
+systemd_write_drop_in() {
+	[ -d "${1%/*}" ] || { mkdir -p -- "${1%/*}" && quorate_sync "${1%/*/*}"; } || return
+	quorate_replace "$1" 644 "$2"
+}
+
 # FILE: deletes a drop-in, if it exists.
 systemd_remove_drop_in() {
 	[ -e "$1" ] || return 0
-	rm -f -- "$1" || return
+	rm -f -- "$1" && quorate_sync "${1%/*}" || return
 	rmdir -- "${1%/*}" 2>/dev/null
 	systemd_reload
 }

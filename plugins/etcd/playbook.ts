@@ -8,6 +8,7 @@ import { derived, given, memberId, sh, text } from "quorate";
 import { type Bound, type Context, contextOf, layout } from "./context.ts";
 import { endpoints, etcdctl } from "./etcdctl.ts";
 import { withStaticPods } from "./kubeadm/playbook.ts";
+import { startLearner } from "./learner_start.ts";
 import { memberName, peerUrl } from "./options.ts";
 import { preflight } from "./preflight/preflight.ts";
 import { recoverFromDisk, restoreSnapshot } from "./recovery/steps.ts";
@@ -80,6 +81,7 @@ const operations = {
     );
     return [q.configureStep(n, layout(c), sh`${setKeys(c)} ${settings}`)];
   },
+  start: (n, c, change) => [startLearner(n, c, change)],
   catchUp: (n, c) => [q.waitInSync(n, c.joinTimeoutMs), ...restartWithoutWrapper(n, c), sealStep(n, c)],
   promote: (n, c) => {
     // With passwords, a follower before 3.5.28 or of 3.6.0 to 3.6.5 cannot forward a promotion, and each attempt hangs.

@@ -74,6 +74,11 @@ export const playbookMutants: readonly Mutant[] = [
         "step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {",
         "step(`start-existing:${n.name}`, run(sh`systemctl start --no-block ${k.unit}`), {",
       ),
+      edit(
+        "plugins/etcd/learner_start.ts",
+        "sh`etcd_start_learner ${unit} ${dataDir}`",
+        "sh`systemctl start --no-block ${unit}`",
+      ),
       membership(
         "wait(any(caughtUp(n), all(voter(n), healthy(n))))",
         "wait(any(recorded(n), caughtUp(n), all(voter(n), healthy(n))))",

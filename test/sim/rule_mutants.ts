@@ -226,6 +226,11 @@ export const ruleMutants: readonly RuleMutant[] = [
       "step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {",
       "step(`start-existing:${n.name}`, run(sh`systemctl start --no-block ${k.unit}`), {",
     ),
+    edit(
+      "plugins/etcd/learner_start.ts",
+      "sh`etcd_start_learner ${unit} ${dataDir}`",
+      "sh`systemctl start --no-block ${unit}`",
+    ),
   ),
   {
     ...mutant(

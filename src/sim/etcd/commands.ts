@@ -9,6 +9,7 @@ import {
   heldNow,
   loadUnit,
   ok,
+  programs,
   setKeys,
   stage,
   startNew,
@@ -78,6 +79,8 @@ export function commandsOf(etcd: Etcd, h: Host, by: RunHistory): Commands {
     },
     // No client here uses the v2 API, and every cluster has writes: the check always passes.
     etcd_check_data: soon(() => ok),
+    // A simulated learner never waits for the publish timeout.
+    etcd_start_learner: ([, unit = ""], env) => programs(w, h, by, undefined)(["quorate_start", unit], env),
     etcd_start_new: soon(() => startNew(w, h)),
     etcd_rehearse: soon(async () => {
       if (h.volume.disk === undefined) return failed("there is no data");

@@ -1,0 +1,25 @@
+/**
+ * The first start of a joining member.
+ *
+ * etcd serves only after it has applied its own request to publish its name and URLs (`publish` in 3.4 and 3.5, `publishV3` in 3.6
+ * and 3.7). It sends that request as soon as it knows the leader. The leader cuts the snapshot for the new member at its own applied
+ * index, so the snapshot may already contain the request. The member then never applies it, and sends it again only after
+ * `ReqTimeout`: 5 s plus two election timeouts. After a restart, the request follows the snapshot.
+ *
+ * Only a member without a vote is restarted, and only while its unit has never been up. Where the supervisor does not hear when
+ * etcd is ready (`Type=simple`, static pods), the start is over at once, and nothing is restarted.
+ *
+ * @module
+ */
+import { type ChangeOf, type HostNode, type JoinCase, run, sh, startExisting } from "quorate";
+import { type Context, layout } from "./context.ts";
+
+export function startLearner(n: HostNode, c: Context, change: ChangeOf<JoinCase>) {
+  const { unit, dataDir, manifest } = c.options, plain = startExisting(n, layout(c));
+  // An operator may have added the node as a voter. A wiped voter is removed first.
+  const votes = change.case !== "repairWiped" &&
+    c.seen.members.some((m) => m.node === n.name && m.role === "voter");
+  return votes || manifest !== undefined
+    ? plain
+    : { ...plain, action: run(sh`etcd_start_learner ${unit} ${dataDir}`) };
+}

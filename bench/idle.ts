@@ -60,7 +60,7 @@ export async function idle(rounds = 3, count = 16): Promise<readonly Row[]> {
     watching.manager.push(manager() - before.manager);
     watching.host.push(perHost() - before.host);
   }
-  return ([["host", 1], ["manager", 2]] as const).map(([where, times]) => ({
+  return ([["host", 1.5], ["manager", 2]] as const).map(([where, times]) => ({
     what: `idle watch, ${lab.hosts.length} hosts: CPU per minute on a ${where}`,
     unit: "ms",
     ours: watching[where],

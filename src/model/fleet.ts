@@ -88,6 +88,13 @@ export interface RunOptions {
   readonly about?: About;
 }
 
+/** A shell on a node that answers questions. */
+export interface Dialog {
+  /** Sends one line, and waits for the answer without a deadline; undefined if the shell is gone. One question at a time. */
+  ask(line: string): Promise<string | undefined>;
+  close(): void;
+}
+
 /** All nodes of a config. One connection a node is opened at first use and kept until `close`. */
 export interface Fleet {
   /** Forgets failed lookups and the known host keys. Open connections stay. */
@@ -106,6 +113,11 @@ export interface Fleet {
     sink: (piece: Uint8Array) => void | Promise<void>,
     options: { readonly timeoutMs: number; readonly isLarge?: boolean },
   ): Promise<Reply>;
+  /**
+   * Opens a shell on a node, as root, for frequent questions that change nothing. The script defines the function `answer`, which
+   * gets a question and sets `$said` to one line. Undefined if the node cannot be reached.
+   */
+  converse?(node: string, script: string): Promise<Dialog | undefined>;
   /** The size of a file on a node in bytes; undefined if it cannot be read. */
   sizeOf?(node: string, path: string): Promise<number | undefined>;
   /** Streams a large file to a node as root. Undefined if that is not possible; then nothing was sent. */

@@ -13,7 +13,7 @@ import { takeLock } from "./session/lock_session.ts";
 import { type Manner, runScript } from "./session/exec.ts";
 import { isTrouble, shellWord, unreachable } from "./trouble.ts";
 import type { Connection } from "./client.ts";
-import type { Fleet, Reply, RunOptions, SessionReply, Trouble } from "../model/fleet.ts";
+import type { Dialog, Fleet, Reply, RunOptions, SessionReply, Trouble } from "../model/fleet.ts";
 import type { SshTarget } from "./config/settings.ts";
 
 /** How a fleet works, apart from where its nodes are. */
@@ -95,6 +95,15 @@ class SshFleet implements Fleet {
       (connection, how) => takeLock(connection, name, lockPath, this.#holder, how),
     );
     return isTrouble(taken) ? { kind: "failed", reply: unreachable(taken) } : taken;
+  }
+
+  async converse(name: string, script: string): Promise<Dialog | undefined> {
+    const { openDialog } = await import("./session/dialog.ts");
+    const dialog = await this.#use(
+      this.#node(name),
+      (connection, how) => openDialog(connection, script, how),
+    );
+    return isTrouble(dialog) ? undefined : dialog;
   }
 
   async fetch(

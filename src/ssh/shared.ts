@@ -52,6 +52,7 @@ function renamed(fleet: Fleet, names: ReadonlyMap<string, string>): Fleet {
       return reply.kind === "held" ? { kind: "held", session: sessionOf(reply.session, node) } : reply;
     },
     fetch: (node, ...rest) => fleet.fetch(of(node), ...rest),
+    converse: async (node, script) => await fleet.converse?.(of(node), script),
     sizeOf: async (node, path) => await fleet.sizeOf?.(of(node), path),
     upload: async (node, ...rest) => await fleet.upload?.(of(node), ...rest),
     renew: () => fleet.renew?.(),

@@ -1,6 +1,6 @@
 /**
  * Wakes a pass when the process of a member exits. One command per node waits for that; nothing is installed there. A trigger
- * proves nothing: the pass checks everything again.
+ * proves nothing: the pass checks everything again. Each node also gets a `PulseTrigger`, for faults without an exit.
  *
  * @module
  */
@@ -10,6 +10,7 @@ import { preambleFor } from "../node/shell.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import awaitExit from "./await_exit.sh" with { type: "text" };
+import { PulseTrigger } from "./pulse_trigger.ts";
 
 /** The command ends after this time, so that none is left behind for long if the manager dies. */
 const WAIT_S = 300;
@@ -34,8 +35,10 @@ export class ExitTrigger {
   readonly #waiting = new Set<string>();
   /** The same keys, where the last command ended because a member had exited. */
   readonly #exited = new Set<string>();
+  readonly #pulses = new Map<string, PulseTrigger>();
 
-  constructor(readonly wake: (service: string, node: string) => void, readonly stop: AbortSignal) {}
+  /** `source` is the node, followed by the sign if that is not an exit. Each source is judged separately for flapping. */
+  constructor(readonly wake: (service: string, source: string) => void, readonly stop: AbortSignal) {}
 
   /** Waits on each node of these services that has no waiting command. */
   arm(runs: readonly (ServiceRun & { readonly configPath: string })[]): void {
@@ -44,9 +47,20 @@ export class ExitTrigger {
     );
     for (const [key, here] of Map.groupBy(all, ({ run, node }) => `${run.configPath} ${node.name}`)) {
       const node = here[0]?.node;
-      if (node === undefined || this.#waiting.has(key)) continue;
+      if (node === undefined) continue;
+      const ofNode = here.map(({ run }) => run);
+      const pulse = this.#pulses.get(key) ??
+        new PulseTrigger(
+          ofNode,
+          node,
+          (service, sign) => this.wake(service, `${node.name} ${sign}`),
+          this.stop,
+        );
+      this.#pulses.set(key, pulse);
+      pulse.arm();
+      if (this.#waiting.has(key)) continue;
       this.#waiting.add(key);
-      void this.#await(key, here.map(({ run }) => run), node).finally(() => this.#waiting.delete(key));
+      void this.#await(key, ofNode, node).finally(() => this.#waiting.delete(key));
     }
   }
 

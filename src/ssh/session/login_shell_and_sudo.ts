@@ -64,6 +64,13 @@ export function fetchInput(tag: string, path: string, timeoutMs: number): Input 
   );
 }
 
+/** Input that prints the tag, and then the tag and `$said` for each line, after the script's function `answer` has got that line. */
+export const dialogInput = (tag: string, script: string): Input =>
+  input(
+    `${ENVIRONMENT}\n${script}\necho ${tag}; while read -r asked; do said=''; answer "$asked"; printf '%s\\n' "${tag}$said"; done`,
+    Buffer.alloc(0),
+  );
+
 /**
  * Input that takes a lock, and then runs the script of each frame, until its standard input is closed or idle. Only the agent
  * holds the lock, and it waits for its script. So a running script keeps the lock after its manager has died, but a daemon that

@@ -14,6 +14,7 @@ const HARMLESS: Record<string, string> = {
   "src/manager/return_notes.ts": "writes a note in /run that only delays a replacement",
   "src/readiness/node_tests.ts": "tests tools and permissions in temporary files",
   "src/watch/exit_trigger.ts": "waits for the exit of a process",
+  "src/watch/pulse_trigger.ts": "reads the counters of a process",
 };
 
 /** The runner itself, the node checks, and the implementations of a fleet. */
@@ -21,7 +22,7 @@ const isExempt = (file: string) => /^src\/(engine\/(steps|facts)|ssh|sim|testing
 
 Deno.test("outside the step runner, only the listed files send commands to a node", () => {
   const sends =
-    /(fleet|session)\??\s*\.(run|lock|upload)\b|\{[^{}]*\b(run|lock|upload)\b[^{}]*\} = [\w.]*(fleet|session)\b/i;
+    /(fleet|session)\??\s*\.(run|lock|upload|converse)\b|\{[^{}]*\b(run|lock|upload|converse)\b[^{}]*\} = [\w.]*(fleet|session)\b/i;
   const found = files.filter((file) => !isExempt(file) && sends.test(codeOf(file)));
   assert.deepEqual(found.toSorted(), Object.keys(HARMLESS));
 });

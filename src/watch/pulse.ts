@@ -1,0 +1,70 @@
+/**
+ * Judges from the kernel's counters whether a member may have stopped serving. Pure.
+ *
+ * A member of any quorum service exchanges heartbeats, so it uses CPU time, reads and writes. A frozen member does none of these,
+ * one that is cut off reads almost nothing, and one that hangs answers nothing. Each member is compared with its own last minutes, so
+ * no service has to declare its rates, and a counter that often stands still is ignored.
+ *
+ * @module
+ */
+
+/** Why a pass is due. `stopped`: by a signal. `quiet`: far less active than usual. `silent`: the host does not answer. */
+export type Sign = "stopped" | "quiet" | "silent";
+
+/** The activity of a member is measured over this many intervals between samples. */
+const WINDOW = 2;
+/** The usual activity is the lower quartile of at least and at most this many windows. */
+const HISTORY = { least: 3, most: 200 } as const;
+/** A leader that becomes a follower of a cluster of three keeps half of its traffic. */
+const QUIET_SHARE = 1 / 3;
+/** Each sign of a member wakes at most `times` passes in `ms`. After that, only the periodic passes check it. */
+const ALLOWANCE = { times: 3, ms: 600_000 } as const;
+
+export class Pulse {
+  #pid = "";
+  #samples: (readonly number[])[] = [];
+  #windows: (readonly number[])[] = [];
+  #sign: Sign | undefined;
+  readonly #wakes = new Map<Sign, readonly number[]>();
+
+  /** Takes a sample of `pulse_read`, and returns the sign that should wake a pass now. `now`: monotonic milliseconds. */
+  sampled(now: number, sample: string): Sign | undefined {
+    const [pid = "", state = "", ...counters] = sample.split(",");
+    if (pid !== this.#pid) [this.#pid, this.#samples, this.#windows] = [pid, [], []];
+    // The exit trigger reports a process that has exited.
+    if (state === "" || state === "Z") return this.#note(now, undefined);
+    if (state === "T") {
+      this.#samples = [];
+      return this.#note(now, "stopped");
+    }
+    return this.#note(now, this.#isQuiet(counters.map((text) => parseInt(text))) ? "quiet" : undefined);
+  }
+
+  /** The same if a sample is overdue. */
+  missed(now: number): Sign | undefined {
+    return this.#note(now, "silent");
+  }
+
+  #isQuiet(counters: readonly number[]): boolean {
+    this.#samples.push(counters);
+    const first = this.#samples.length > WINDOW ? this.#samples.shift() : undefined;
+    if (first === undefined) return false;
+    const window = counters.map((value, i) => value - (first[i] ?? NaN)), before = this.#windows;
+    this.#windows = [...before, window].slice(-HISTORY.most);
+    return before.length >= HISTORY.least && window.some((value, i) => {
+      const sorted = Float64Array.from(before, (one) => one[i] ?? NaN).sort();
+      return value < QUIET_SHARE * (sorted[Math.floor(sorted.length / 4)] ?? NaN);
+    });
+  }
+
+  /** Only the beginning of a sign wakes a pass. A pass that finds a problem is repeated anyway. */
+  #note(now: number, sign: Sign | undefined): Sign | undefined {
+    const isNew = sign !== this.#sign;
+    this.#sign = sign;
+    if (sign === undefined || !isNew) return undefined;
+    const recent = (this.#wakes.get(sign) ?? []).filter((at) => now - at < ALLOWANCE.ms);
+    if (recent.length >= ALLOWANCE.times) return undefined;
+    this.#wakes.set(sign, [...recent, now]);
+    return sign;
+  }
+}

@@ -63,7 +63,7 @@ export const nodeSchema = v.strictObject({
   address: setting(host, "The node's address on the service's network. Default: the value of host."),
   labels: setting(
     v.record(name, text("text, in quotes where it could be read as a number"), "a map of names to strings"),
-    "Notes about the node, for people and playbooks.",
+    "Notes about the node. The label `zone` names its failure domain, for the choice of spares and for zone warnings.",
     {},
   ),
   ssh: setting(sshSchema, "SSH settings for this node. They override the top-level `ssh:`.", {}),

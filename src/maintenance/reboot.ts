@@ -52,7 +52,7 @@ export async function rebootHosts(
     const boot = await host.boot();
     const code = typeof boot === "string" && await isSkipped(host, boot, request)
       ? 0
-      : await rebootOne(host, before, { token, by: request.by, waits: true });
+      : await rebootOne(host, before, { token, by: request.by, waits: true, forUpdate: request.ifNeeded });
     // A refused host is not in maintenance.
     if (code === exitCodeOf.refused) await file.write({ ...progress, current: undefined });
     if (code !== 0) {
@@ -196,7 +196,10 @@ const maintenanceFor = (host: Host, boot: string, by: Pick<Maintain, "token" | "
 export async function rebootOne(
   host: Host,
   before: string,
-  { token, by, waits }: { readonly token: string; readonly by: string; readonly waits: boolean },
+  { token, by, waits, forUpdate }: Pick<Maintain, "token" | "by"> & {
+    readonly waits: boolean;
+    readonly forUpdate: boolean;
+  },
 ): Promise<number> {
   const { requester, node: { name } } = host;
   const notBack = (): number => {
@@ -212,7 +215,7 @@ export async function rebootOne(
     if (code !== 0) return code;
     if (requester.stop.aborted) return exitCodeOf.unfinished;
     requester.note(`${name}: rebooting`);
-    const reply = await host.work({ do: "rebootHost", boot: before });
+    const reply = await host.work({ do: "rebootHost", boot: before, forUpdate });
     if (reply === undefined || !maybeRebooting(reply)) {
       requester.warn(
         `${name} does not reboot: ${reply === undefined ? "the command was not sent" : whyNot(reply)}`,

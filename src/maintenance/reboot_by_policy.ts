@@ -85,7 +85,12 @@ export async function rebootUnattended(
       // The window has ended between the stop of its members and the reboot.
       if (await host.resume(progress.token, 0) === exitCodeOf.unfinished) return exit;
     } else {
-      const code = await rebootOne(host, before, { token: progress.token, by, waits: false });
+      const code = await rebootOne(host, before, {
+        token: progress.token,
+        by,
+        waits: false,
+        forUpdate: true,
+      });
       if (code !== 0 && code !== exitCodeOf.failed && code !== exitCodeOf.refused) return exit;
       if (code === 0) progress = without(progress, name);
       else {

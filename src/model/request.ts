@@ -57,8 +57,8 @@ export const toRebuild = (request: Request | undefined): string | undefined =>
   request?.do === "rebuild" ? request.node : undefined;
 
 interface HostWorks {
-  /** `boot`: the id of the boot that is to end. */
-  readonly rebootHost: { readonly boot: string };
+  /** `boot`: the id of the boot that is to end. `forUpdate`: an update on the host requires the reboot. */
+  readonly rebootHost: { readonly boot: string; readonly forUpdate?: boolean };
   /** `command`: a line for the shell. */
   readonly runOnHost: { readonly command: string; readonly timeoutMs: number };
   /** Deletes the latch of a destroyed cluster. The other fields say what must not be running. */

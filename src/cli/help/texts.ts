@@ -219,11 +219,12 @@ export const manual = {
     ],
   },
   validate: {
-    usage: "",
+    usage: "[--effective]",
     brief: "Check the config without connecting to a host",
     examples: [
       ["validate", "exits with 78 if there is an error"],
       ["validate -c other.yaml", "another file"],
+      ["validate --effective", "prints the config with its defaults"],
     ],
   },
   explain: {
@@ -246,20 +247,22 @@ export const manual = {
     ],
   },
   journal: {
-    usage: "[RUN|SERVICE] [-n N] [-f] [-o text|json]",
+    usage: "[RUN|SERVICE] [--since TIME] [-n N] [-f] [-o text|json]",
     brief: "Show what earlier runs did",
     examples: [
       ["journal", "the newest ten runs that changed something or failed"],
       ["journal 3f9a", "the steps of one run, given the first characters of its id"],
       ["journal metadata -n 1", "the newest run of a service"],
+      ["journal --since 7d", "the runs of the last week"],
       ["journal --follow", "follows the runs that are in progress"],
     ],
   },
   schedule: {
-    usage: "install|show|remove [--every TIME] [--with systemd|cron|watch] [--dry-run]",
-    brief: "Run apply from a timer",
+    usage: "install|show|remove [--every TIME] [--with systemd|cron|watch] [--listen ADDRESS] [--dry-run]",
+    brief: "Run apply from a timer, or watch as a service",
     examples: [
       ["schedule install", "every minute; shows the files that it writes"],
+      ["schedule install --with watch --listen 9463", "a service with a status page"],
       ["schedule install --every 5m --dry-run", "only shows the files"],
       ["schedule show", "the next run, and how the last one ended"],
       ["schedule remove", "deletes the files that schedule install wrote"],
@@ -271,13 +274,17 @@ export const manual = {
     examples: [["alert --test", "to the webhook and the alert command in the config"]],
   },
   init: {
-    usage: "[--from HOST [--option NAME=VALUE]] [--service PLUGIN] [FILE]",
+    usage: "[--from HOST [--option NAME=VALUE] [--unattended]] [--service PLUGIN] [FILE]",
     brief: "Write a new config",
     examples: [
       ["init", "writes ./quorate.yaml"],
       ["init /etc/quorate/quorate.yaml", "writes the config to the root user's default path"],
       ["init --service zookeeper", "for zookeeper instead of etcd"],
       ["init --from root@n1", "for the cluster that runs on n1; changes no host"],
+      [
+        "init --from root@n1 --unattended",
+        "also asks for spares, a target for backups, and a receiver of alerts",
+      ],
     ],
   },
   check: {

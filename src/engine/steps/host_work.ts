@@ -48,8 +48,9 @@ export async function runHostWork(
       Promise.resolve({ kind: "held", session: unlocked(run.outside.fleet, name, (found) => reply = found) }),
   };
   const scene = { run, view, locks, lease: nodeLocksOnly(), emit, stop, deadlineAt: Infinity };
+  const subject = `${subjectOf(change)}${work.do === "rebootHost" && work.forUpdate ? " (update)" : ""}`;
   const end = refusal === undefined
-    ? await runChange(scene, { case: change.case, subject: subjectOf(change) }, steps)
+    ? await runChange(scene, { case: change.case, subject }, steps)
     : { kind: "refused", refusal } as const;
   switch (end.kind) {
     case "done":

@@ -155,6 +155,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     backupReadBack: () => undefined,
     memberNeeds: () => [],
     spareNeeds: () => [],
+    outlook: () => ({}),
     cannotRestore: () => broken,
     lateShell: () => "false",
     probeShell: () => undefined,

@@ -7,7 +7,7 @@
 import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation, type Target } from "../model/observation.ts";
-import { sh } from "../playbook/dsl/command.ts";
+import { type Command, sh } from "../playbook/dsl/command.ts";
 import { type Effect, tries } from "../playbook/dsl/effect.ts";
 import { hostOf, interrupts } from "../playbook/dsl/effect_traits.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
@@ -37,13 +37,27 @@ export function withStartChecks(
 
 const stops = (e: Effect): boolean => interrupts(e) || (e.does === "starts" && e.stopsFirst === true);
 
-/** `settings`: those that the change writes before the start. */
-function startCheck(
+const startCheck = (
   service: Service,
   n: HostNode,
   seen: Observation,
   settings: Readonly<Record<string, string>>,
-): Step {
+): Step =>
+  step(`can-return:${n.name}`, run(startCheckCommand(service, n, seen, settings)), {
+    title: `check that the member on ${n.name} could start again`,
+    on: node(n),
+    effect: tries(n),
+    idempotent: true,
+    timeoutMs: 120_000,
+  });
+
+/** `service` is placed on the node. `settings`: those that the change writes before the start. */
+export function startCheckCommand(
+  service: Service,
+  n: HostNode,
+  seen: Observation,
+  settings: Readonly<Record<string, string>> = {},
+): Command {
   const { unit, process, dataDir, certificates, supervisor = systemd } = service;
   const inUse = new Set(Object.values({ ...seen.nodes[n.name]?.settings, ...settings }));
   const checks = [
@@ -53,11 +67,5 @@ function startCheck(
       .map(({ cert, key, ca }) => sh`quorate_can_load ${cert} ${key} ${ca}`),
     ...[service.startCheck?.(n, seen, settings)].filter((own) => own !== undefined),
   ];
-  return step(`can-return:${n.name}`, run(checks.reduce((all, next) => sh`${all} && ${next}`)), {
-    title: `check that the member on ${n.name} could start again`,
-    on: node(n),
-    effect: tries(n),
-    idempotent: true,
-    timeoutMs: 120_000,
-  });
+  return checks.reduce((all, next) => sh`${all} && ${next}`);
 }

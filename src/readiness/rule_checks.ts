@@ -7,13 +7,13 @@
 import type { Input } from "../classify/input.ts";
 import type { Change } from "../model/change.ts";
 import { quorumOver } from "../model/network.ts";
-import type { HostNode, NodeFacts } from "../model/node.ts";
+import type { HostNode } from "../model/node.ts";
 import type { Member, Observation } from "../model/observation.ts";
 import type { Emergency, ReadinessResult } from "../model/readiness.ts";
 import type { Objection } from "../model/refusal.ts";
-import { unreached } from "../node/parse.ts";
 import { unfit } from "../rules/node_fit.ts";
 import { spareObstacle } from "../spares/desired.ts";
+import { afterFailure, lostHost, stopped, wiped } from "./failures.ts";
 
 /** A voter on a node of the config. */
 export interface Voter {
@@ -36,34 +36,11 @@ export function ruled(
   return [{ ...about, check: `rule:${rule}`, result: isLimit ? "unsupported" : "fails", evidence, unblock }];
 }
 
-/** The observation after this member has failed, with `facts` for its node. */
-function without(seen: Observation, failed: Member, facts: NodeFacts): Observation {
-  const leader = seen.members.filter((m) => m.id !== failed.id && m.role === "voter")
-    .toSorted((a, b) => Number(b.leader) - Number(a.leader))[0];
-  const members = seen.members.map((m): Member =>
-    m.id === failed.id
-      ? { ...m, health: "unhealthy", leader: false, version: undefined }
-      : { ...m, leader: m === leader }
-  );
-  const nodes = { ...seen.nodes, [facts.node]: facts };
-  return { ...seen, members, nodes, quorum: quorumOver(members, seen.blocked) };
-}
-
-const stopped = (facts: NodeFacts): NodeFacts => ({
-  ...facts,
-  process: "no",
-  view: undefined,
-  unit: { ...facts.unit, active: "inactive", mainPid: undefined },
-});
-
 /** Whether the member would be repaired after it has lost its data. */
 export function repairResult({ seen, judge }: Input, { member, node }: Voter): readonly ReadinessResult[] {
   const facts = seen.nodes[node.name];
   if (facts === undefined) return [];
-  const after = without(seen, member, {
-    ...stopped(facts),
-    data: { state: "empty", identity: "none", place: facts.data.place },
-  });
+  const after = afterFailure(seen, [wiped(facts)]);
   const change: Change = { case: "repairWiped", member: { ...member, health: "unhealthy" }, node };
   return ruled(node, "repair", unfit(node, facts) ?? judge.forbids(change, after));
 }
@@ -85,11 +62,10 @@ export function recoveryResults({ seen, judge }: Input, { member, node }: Voter)
 /** Whether the spare would replace the member after its host is lost. */
 export function replaceResult(
   i: Input,
-  { member, node }: Voter,
+  { node }: Voter,
   spare: HostNode,
 ): readonly ReadinessResult[] {
-  const trouble = { code: "unreachable", detail: "its host is lost", unblock: "" } as const;
-  const seen = without(i.seen, member, unreached(node, { kind: "unreachable", trouble }));
+  const seen = { ...afterFailure(i.seen, [lostHost(node)]), state: i.seen.state };
   const refusal = spareObstacle({ ...i, seen }, node, spare);
   const setting = refusal?.remedies?.find((remedy) => remedy.do === "set");
   const otherwise = `add voters, or remove ${spare.name} from \`spares:\``;

@@ -57,22 +57,33 @@ function formerNotices(
   }];
 }
 
-function settingNotices(program: string | undefined, told: Told, options: EtcdOptions): readonly Notice[] {
-  const { unit, envFile } = options;
-  const version = parseVersion(program);
-  const alone = aloneBy(told, options), moves = movesBy(told, options), flaw = flawOf(told, options);
+/** Why the next start of `program` would fail or do harm. */
+export function startFaults(
+  program: string | undefined,
+  told: Told,
+  options: EtcdOptions,
+): readonly string[] {
+  const { unit, envFile } = options, version = parseVersion(program);
+  const alone = aloneBy(told, options), moves = movesBy(told, options);
   const ends = version === undefined ? [] : endsWith(version, told);
-  const ignored = version === undefined ? [] : ignoredBy(version, told).map((one) => one.what);
-  const texts = [
+  return [
     alone &&
     `at its next start etcd would remove all other members and serve alone: remove ${alone.setting} from ${alone.file}`,
     moves === undefined ? undefined : `at its next start etcd would not find its data: ${moves}`,
-    flaw && `this member cannot be removed: ${flaw.what}; ${flaw.now}`,
     ...shadowed(told).map((key) =>
       `etcd will not start again: ${passes(unit, told, key)}, and ${envFile} sets ${key}; ` +
       `remove ${key} from ${envFile}`
     ),
     ...ends.map((u) => `etcd will not start again with ${u.what}: ${u.why}; ${u.now}`),
+  ].filter((text) => text !== undefined);
+}
+
+function settingNotices(program: string | undefined, told: Told, options: EtcdOptions): readonly Notice[] {
+  const version = parseVersion(program), flaw = flawOf(told, options);
+  const ignored = version === undefined ? [] : ignoredBy(version, told).map((one) => one.what);
+  const texts = [
+    ...startFaults(program, told, options),
+    flaw && `this member cannot be removed: ${flaw.what}; ${flaw.now}`,
     ...crlWarnings(program, told),
     ignored.length === 0 ? undefined : `etcd ${program} ignores ${ignored.join(", ")}`,
     ...otherwise(told, options),

@@ -17,6 +17,7 @@ import { clientUrl, type EtcdOptions, peerUrl, tlsFor, TRANSITION } from "../opt
 import foreign from "../preflight/foreign_files.sh" with { type: "text" };
 import { inTransition } from "../settings/tls_transition.ts";
 import { clientText } from "../tasks/client.ts";
+import { etcdOutlook } from "./outlook.ts";
 import tests from "./tests.sh" with { type: "text" };
 
 export const readinessShell: string = `${foreign}\n${tests}`;
@@ -24,6 +25,7 @@ export const readinessShell: string = `${foreign}\n${tests}`;
 export const etcdReadiness = (options: EtcdOptions, nodes: readonly HostNode[]): ReadinessCapability => ({
   memberNeeds: (node, seen) => memberNeeds(inTransition(options, seen), node, seen),
   spareNeeds: (node, seen) => spareNeeds(inTransition(options, seen), nodes, node, seen),
+  outlook: (_node, facts, seen) => etcdOutlook(options, facts, seen),
 });
 
 const hasRoot = (o: EtcdOptions, url: string, neededFor: Need["neededFor"]): Need => ({

@@ -6,6 +6,7 @@
 import { type Command, memberOn, type Need, type ReadinessCapability, sh } from "quorate";
 import classPath from "../adopt/class_path.sh" with { type: "text" };
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
+import { zookeeperOutlook } from "./outlook.ts";
 import tests from "./tests.sh" with { type: "text" };
 
 export const readinessShell: string = `${classPath}\n${tests}`;
@@ -52,6 +53,7 @@ export function zookeeperReadiness(service: string, o: ZooKeeperOptions): Readin
         ),
       ];
     },
+    outlook: (_node, facts) => zookeeperOutlook(o, facts),
     spareNeeds: ({ name }, seen) => [
       need("start", ["replace"], sh`zk_needs_start ${[o.clientPort, o.quorumPort, o.electionPort]}`),
       // The rules report a missing Java.

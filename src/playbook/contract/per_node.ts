@@ -67,6 +67,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     forbids: (change, seen) => about(change).forbids(change, seen),
     memberNeeds: (node, seen) => on(node.name).memberNeeds?.(node, seen) ?? [],
     spareNeeds: (node, seen) => on(node.name).spareNeeds?.(node, seen) ?? [],
+    outlook: (node, facts, seen) => on(node.name).outlook?.(node, facts, seen) ?? {},
     ...common.backupData && { backupData: (source) => on(source.node.name).backupData?.(source) },
     ...common.backupReadBack &&
       { backupReadBack: (source, revision) => on(source.node.name).backupReadBack?.(source, revision) },

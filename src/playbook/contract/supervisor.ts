@@ -26,6 +26,8 @@ export interface Supervisor {
   readonly programs: readonly string[];
   /** Where an operator finds the log of the service. Left out: in the journal of its unit. */
   readonly logs?: string;
+  /** The systemd unit of a supervisor that itself starts the process after every exit and boot. Left out: it has none. */
+  readonly ownUnit?: string;
   /** A missing answer is unknown. */
   read(asks: Asks): UnitReading;
 }

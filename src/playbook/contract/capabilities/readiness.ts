@@ -1,4 +1,4 @@
-import type { HostNode } from "../../../model/node.ts";
+import type { HostNode, NodeFacts } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
 import type { Emergency } from "../../../model/readiness.ts";
 import type { Command } from "../../dsl/command.ts";
@@ -9,6 +9,28 @@ export interface ReadinessCapability {
   memberNeeds?(node: HostNode, seen: Observation): readonly Need[];
   /** The tests for a spare that is not a member. */
   spareNeeds?(node: HostNode, seen: Observation): readonly Need[];
+  /** What `quorate audit` needs to know about the settings of a healthy voter. */
+  outlook?(node: HostNode, facts: NodeFacts, seen: Observation): Outlook;
+}
+
+/** What a member's own settings make of failures that have not happened. */
+export interface Outlook {
+  /** Without the start guard. Left out: it exits if the service has no `dataFiles`, and is unknown otherwise. */
+  readonly emptyStart?: EmptyStart;
+  /** Why its next start would fail or do harm, each with what helps. */
+  readonly startFaults?: readonly string[];
+  /** The setting with which it acknowledges writes that are not on the disk. */
+  readonly unflushed?: string | undefined;
+  /** Also with certificates that `certificates` does not describe. */
+  readonly usesTls?: boolean;
+  /** What a check would find once the database has reached its quota. */
+  readonly whenFull?: Pick<NodeFacts, "details" | "notices"> | undefined;
+}
+
+/** What a member does at a start on an empty disk. `asksFirst`: it exits if another member answers, and else forms the cluster again. */
+export interface EmptyStart {
+  readonly does: "exits" | "asksFirst" | "foundsCluster" | "votes" | "unknown";
+  readonly why: string;
 }
 
 /** Something that an emergency needs on a node: a tool, a path, or a permission. */

@@ -1,0 +1,67 @@
+/**
+ * What the settings of an etcd member make of failures that have not happened.
+ *
+ * @module
+ */
+import { memberOn, type NodeFacts, type Observation, type ReadinessCapability } from "quorate";
+import { startFaults } from "../check/warnings.ts";
+import { forcesNewCluster } from "../kubeadm/manifest.ts";
+import { podOf } from "../kubeadm/reading.ts";
+import type { EtcdOptions } from "../options.ts";
+import { INITIAL_CLUSTER, INITIAL_STATE } from "../settings/desired_settings.ts";
+import { inEffect } from "../settings/effective.ts";
+import { isOn, type Told } from "../settings/sources.ts";
+import { spaceDetails } from "../tasks/space.ts";
+
+type Outlook = ReturnType<NonNullable<ReadinessCapability["outlook"]>>;
+
+const NO_FSYNC = "ETCD_UNSAFE_NO_FSYNC";
+
+export function etcdOutlook(o: EtcdOptions, facts: NodeFacts, seen: Observation): Outlook {
+  const { manifest } = podOf(facts) ?? {}, told = manifest?.flags ?? facts.settings;
+  const { peerUrls = [], clientUrls = [] } = memberOn(seen, facts.node) ?? {};
+  const usesTls = [...peerUrls, ...clientUrls].some((url) => url.startsWith("https:"));
+  if (told === undefined) return { usesTls };
+  const { space } = spaceDetails(facts), noFsync = inEffect(told, NO_FSYNC);
+  const alarm = { name: "NOSPACE", unblock: "" };
+  return {
+    usesTls,
+    emptyStart: emptyStart(told, seen.members.length),
+    startFaults: manifest === undefined
+      ? startFaults(facts.installed ?? facts.view?.version, told, o)
+      : forcesNewCluster(manifest)
+      ? [
+        `at its next start etcd would remove all other members: remove --force-new-cluster from ${o.manifest}`,
+      ]
+      : [],
+    unflushed: isOn(noFsync?.value ?? o.env[NO_FSYNC]) ? noFsync?.name ?? "unsafe-no-fsync" : undefined,
+    whenFull: space && {
+      details: { ...facts.details, space: { ...space, size: space.quota } },
+      notices: [{ code: "alarm", text: "the alarm NOSPACE is raised", alarm }],
+    },
+  };
+}
+
+/** Source: `bootstrapCluster` in etcd's server/etcdserver/bootstrap.go. Without a list, etcd lists only the member itself. */
+function emptyStart(told: Told, members: number): NonNullable<Outlook["emptyStart"]> {
+  const discovery = ["ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV", "ETCD_DISCOVERY_ENDPOINTS"]
+    .map((key) => inEffect(told, key)).find((one) => one !== undefined);
+  if (discovery !== undefined) {
+    return { does: "unknown", why: `its member list comes from ${discovery.name}` };
+  }
+  const list = inEffect(told, INITIAL_CLUSTER)?.value.split(",").filter((entry) => entry.includes("=")) ?? [];
+  const listed = new Set(list.map((entry) => entry.split("=")[0]?.trim())).size;
+  const state = inEffect(told, INITIAL_STATE)?.value ?? "new";
+  const settings = `initial-cluster-state is ${state}, and initial-cluster lists ${
+    listed > 1 ? listed : "no other"
+  } members`;
+  if (state === "existing") {
+    // A list that differs from the cluster's ends the start with "member count is unequal".
+    return listed > 1 && listed === members
+      ? { does: "votes", why: `${settings}: on an empty disk etcd starts under its former id` }
+      : { does: "exits", why: `${settings}: on an empty disk etcd exits` };
+  }
+  return listed > 1
+    ? { does: "asksFirst", why: `${settings}: on an empty disk etcd exits only if another member answers` }
+    : { does: "foundsCluster", why: `${settings}: on an empty disk etcd serves alone` };
+}

@@ -1,0 +1,37 @@
+# The functions of the audit on a node; see host_tests.ts. They change nothing.
+
+# In place of the test start, which writes files and starts a unit. A start check ends here, after all that it can only read.
+quorate_trial() {
+	exit 0
+}
+
+# WHY NOW: the audit stops no member, so it reports only the cause.
+quorate_stays() {
+	quorate_refuse "$1" "$2"
+}
+
+# UNIT: asks what systemd does with it after an exit, and at boot.
+audit_unit() {
+	ask unit 5 systemctl show -p Restart -p UnitFileState -p WantedBy -p RequiredBy -p ExecStartPre -- "$1"
+	ask wanted-by 5 systemctl list-dependencies --reverse --all --plain --no-pager -- "$1"
+	ask default-target 5 systemctl get-default
+}
+
+# DIR…: for each one that is in memory, or on a mount that systemd would not make at boot, prints `memory` or `manual` and the mount point.
+audit_mounts() {
+	for audit_dir; do
+		audit_mount=$(timeout 3 findmnt -n -o FSTYPE,TARGET -T "$audit_dir/" | tail -n 1)
+		audit_point=/${audit_mount#*/}
+		case $audit_mount in
+		'') return 1 ;;
+		'tmpfs '* | 'ramfs '*) printf '%s\n' "memory $audit_point" ;;
+		# ZFS mounts its datasets without fstab.
+		'zfs '*) ;;
+		*)
+			[ "$audit_point" = / ] ||
+				[ -n "$(timeout 5 systemctl show -p FragmentPath --value -- "$(systemd-escape -p --suffix=mount "$audit_point")")" ] ||
+				printf '%s\n' "manual $audit_point"
+			;;
+		esac
+	done
+}

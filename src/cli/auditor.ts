@@ -1,0 +1,84 @@
+/**
+ * Audits the services of a config, for `audit` and for the status page.
+ *
+ * @module
+ */
+import { resolve } from "node:path";
+import { auditOf } from "../audit/audit.ts";
+import { testHosts } from "../audit/host_tests.ts";
+import { managementOf } from "../audit/management.ts";
+import { lookAt } from "../engine/read_only_check.ts";
+import type { Composition } from "../manager/compose.ts";
+import { here } from "../manager/local_exec.ts";
+import type { Audit } from "../model/audit.ts";
+import type { Observation } from "../model/observation.ts";
+import { protectionsOf } from "../protections/protections.ts";
+import { resultsIn } from "../protections/readiness.ts";
+import { installedFor, localMachine } from "../protections/scheduler.ts";
+import { checkReadiness } from "../readiness/readiness.ts";
+import type { Glance } from "../report/status_many_services.ts";
+
+/** Whether the installed `watch` of this config has `--listen`. */
+const listens = ({ configPath }: Composition): boolean =>
+  "listen" in (installedFor(resolve(configPath), localMachine(here))?.asked ?? {});
+
+/** Checks the services, and audits them. `dir` is the state directory. */
+export function auditAll(runs: readonly Composition[], dir: string): Promise<readonly Audit[]> {
+  const machine = localMachine(here);
+  return Promise.all(runs.map(async (run) => {
+    const looked = await lookAt(run), { seen } = looked;
+    const [readiness, hosts] = await Promise.all([checkReadiness(run, seen), testHosts(run, seen)]);
+    const protections = await protectionsOf(run, { dir, seen, readiness, machine });
+    const management = managementOf(run, protections, dir, listens(run));
+    return auditOf({ run, looked, readiness, hosts, management }, looked.verdict);
+  }));
+}
+
+/** The tests of the hosts start programs there, so a page that reloads repeats them only this often. */
+const HOST_TESTS_MS = 600_000;
+
+interface Tested {
+  readonly stamp: string;
+  readonly atMs: number;
+  readonly hosts: ReturnType<typeof testHosts>;
+}
+
+/** Audits services from the checks that the status page has made anyway. It keeps the tests of the hosts between pages. */
+export class PageAudits {
+  readonly #tested = new Map<string, Tested>();
+
+  /** `isServed`: by `watch --listen`, which also serves the metrics. */
+  constructor(readonly dir: string, readonly isServed: boolean) {}
+
+  /** `glances` are in the order of `runs`. */
+  async of(runs: readonly Composition[], glances: readonly Glance[]): Promise<readonly Audit[]> {
+    const { dir } = this;
+    const audits = await Promise.all(runs.map(async (run, at) => {
+      const glance = glances[at];
+      if (glance === undefined || "failed" in glance) return [];
+      const { seen, verdict, memory = { attempts: {} }, wallMs = Date.now(), protections = [] } = glance;
+      return [auditOf({
+        run,
+        looked: { seen, memory, wallMs },
+        readiness: resultsIn({ dir, seen, readiness: glance.readiness }),
+        hosts: await this.#hosts(run, seen),
+        management: managementOf(run, protections, dir, this.isServed || listens(run)),
+      }, verdict)];
+    }));
+    return audits.flat();
+  }
+
+  #hosts(run: Composition, seen: Observation): Tested["hosts"] {
+    const { members, nodes, service } = seen,
+      atMs = run.outside.clock.now(),
+      last = this.#tested.get(service);
+    const stamp = JSON.stringify([
+      run.target.policy,
+      members.map(({ node = "", role }) => [node, role, nodes[node]?.unit, nodes[node]?.latch]),
+    ]);
+    if (last?.stamp === stamp && atMs - last.atMs < HOST_TESTS_MS) return last.hosts;
+    const hosts = testHosts(run, seen);
+    this.#tested.set(service, { stamp, atMs, hosts });
+    return hosts;
+  }
+}

@@ -1,0 +1,145 @@
+/**
+ * `--from HOST`: finds the cluster that runs there, and the config that would manage it.
+ *
+ * @module
+ */
+import { isIPv6 } from "node:net";
+import type { Adopter, Adopting, From, Refused } from "../adopt/adopt.ts";
+import { type Connections, connections } from "../adopt/connections.ts";
+import { parseConfig } from "../config/read.ts";
+import { nodeChecks } from "../engine/facts/node_checks.ts";
+import { lookAt } from "../engine/read_only_check.ts";
+import { clock, compose, type Composition } from "../manager/compose.ts";
+import { plugins } from "../manager/registry.ts";
+import type { Looked, ServicePlan } from "../model/plan.ts";
+import type { Readiness } from "../model/readiness.ts";
+import { planService } from "../plan/plan.ts";
+import type { Remark, Wishes } from "../playbook/contract/adopt.ts";
+import { checkReadiness } from "../readiness/readiness.ts";
+import { hang, type Line } from "../report/lines.ts";
+import { parseHop } from "../ssh/config/endpoint.ts";
+import { sshFleet } from "../ssh/fleet.ts";
+import { type Cli, EXIT, type GlobalFlags, stateDir, UsageError, viaSsh } from "./cli.ts";
+
+export type FromFlags = GlobalFlags & {
+  readonly from?: readonly string[];
+  readonly option?: readonly string[];
+  readonly service?: string;
+};
+
+/** The service of a candidate config, and the last check with it. */
+interface Checked {
+  readonly run: Composition;
+  readonly looked: Looked;
+  readonly readiness?: Readiness | undefined;
+}
+
+export const connectionsOf = (cli: Cli, flags: GlobalFlags): Connections =>
+  connections((targets) =>
+    sshFleet(targets, { told: viaSsh(cli, flags), ...cli.ssh && { surroundings: cli.ssh } })
+  );
+
+interface Discovery {
+  readonly fleet: Adopting["fleet"];
+  /** The path of the config, for messages and relative paths. */
+  readonly file: string;
+  /** Whether the checks use what the state directory remembers under the service's name. */
+  readonly remembers: boolean;
+}
+
+/** What `adopt` needs, and the checks that it has made. */
+interface Search {
+  readonly outside: Adopting;
+  readonly from: readonly From[];
+  readonly wishes: Wishes;
+  checked(plan: ServicePlan): Checked;
+}
+
+/** Throws a {@linkcode UsageError} for flags that cannot be read. */
+export function searchOf(cli: Cli, flags: FromFlags, { fleet, file, remembers }: Discovery): Search {
+  const from = [...new Set(flags.from)].map(readFrom);
+  const wishes = Object.fromEntries((flags.option ?? []).map(readOption));
+  const all = plugins.flatMap(({ name, adopt }): readonly Adopter[] =>
+    adopt === undefined ? [] : [{ name, adopt }]
+  );
+  const able = all.filter(({ name }) => name === (flags.service ?? name));
+  if (able.length === 0) {
+    throw new UsageError(
+      `there is no plugin ${flags.service}: --service takes ${all.map(({ name }) => name).join(" or ")}`,
+    );
+  }
+  const checks = new Map<Looked["seen"], Checked>();
+  const plan: Adopting["plan"] = async (text) => {
+    const { config, problems } = parseConfig(text, file, plugins);
+    if (config === undefined) return invalid(problems);
+    await using composed = compose(
+      config.services.map((service) => ({ config, service })),
+      stateDir(cli, flags),
+      cli,
+    );
+    const [own] = composed.runs(), shared = fleet(config.nodes);
+    if (own === undefined) throw new Error("the generated config has no service");
+    const store = remembers
+      ? own.outside.store
+      : { ...own.outside.store, readMemory: () => Promise.resolve({ attempts: {} }) };
+    const run = {
+      ...own,
+      outside: { ...own.outside, store, fleet: shared, checks: nodeChecks(shared, clock) },
+    };
+    const looked = await lookAt(run);
+    checks.set(looked.seen, { run, looked });
+    return planService(run.service, run.target, looked);
+  };
+  const readiness: Adopting["readiness"] = async (_text, seen) => {
+    const checked = checks.get(seen), readiness = checked && await checkReadiness(checked.run, seen);
+    if (checked !== undefined) checks.set(seen, { ...checked, readiness });
+    return readiness;
+  };
+  const checked = ({ seen }: ServicePlan): Checked => {
+    const found = checks.get(seen);
+    if (found === undefined) throw new RangeError("Cannot find the check of a plan that was made elsewhere");
+    return found;
+  };
+  return { outside: { plugins: able, fleet, plan, readiness }, from, wishes, checked };
+}
+
+const invalid = (problems: ReturnType<typeof parseConfig>["problems"]): Refused => ({
+  kind: "unkeepable",
+  remarks: problems.filter((p) => p.severity === "error").map((p) => ({
+    kind: "stop",
+    what: `the generated config would not be valid: ${p.message}`,
+    now: `the config expects ${
+      p.expected ?? p.hint ?? "something else"
+    }: change the setting on the hosts, or pass a value with --option`,
+  })),
+});
+
+const QUORUM_LOST = 4;
+export const refusalCodes = {
+  unkeepable: EXIT.config,
+  unreached: EXIT.failed,
+  quorumLost: QUORUM_LOST,
+} as const;
+
+/** Reads one `--from`. An IPv6 address needs brackets only where a port follows. */
+function readFrom(text: string): From {
+  const at = text.lastIndexOf("@") + 1;
+  const hop = parseHop(isIPv6(text.slice(at)) ? `${text.slice(0, at)}[${text.slice(at)}]` : text);
+  if (hop !== undefined) return { text, ...hop };
+  throw new UsageError(
+    `cannot read --from ${text}: write [user@]host[:port], and an IPv6 address with a port as [2001:db8::11]:22`,
+  );
+}
+
+function readOption(text: string): readonly [name: string, value: string] {
+  const [, name, value = ""] = /^([A-Za-z][A-Za-z0-9.]*)=(.+)$/.exec(text) ?? [];
+  if (name === undefined) throw new UsageError(`cannot read --option ${text}: write NAME=VALUE`);
+  return [name, value];
+}
+
+const LABELS = { stop: "  error   ", readOnly: "  limit   ", note: "  note    " } as const;
+
+export const remarkLines = (remark: Remark): readonly Line[] => [
+  ...hang(LABELS[remark.kind], remark.what, "yellow"),
+  ...hang("  fix     ", remark.now, "bold"),
+];

@@ -1,0 +1,89 @@
+/**
+ * What each failure would do to a service. It is plain data, and `quorate audit -o json` prints it as it is.
+ *
+ * @module
+ */
+import type { Observation } from "./observation.ts";
+import type { Quorum } from "./quorum.ts";
+
+/** In the order of the rows. */
+export const auditEvents = [
+  "processCrash",
+  "diskLoss",
+  "hostLoss",
+  "zoneLoss",
+  "powerLoss",
+  "databaseFull",
+  "certificateExpiry",
+  "patchDay",
+  "totalLoss",
+  "managerLoss",
+] as const;
+export type AuditEvent = typeof auditEvents[number];
+
+/** The worst first. `dangerous`: the set-up makes the event worse, with lost writes, a second cluster or an outage. */
+export const auditOutcomes = [
+  "dangerous",
+  "unprotected",
+  "unknown",
+  "alertOnly",
+  "handled",
+  "notApplicable",
+] as const;
+export type AuditOutcome = typeof auditOutcomes[number];
+
+/** What makes an event dangerous. */
+type Trap =
+  | "noMargin"
+  | "cannotStart"
+  | "secondCluster"
+  | "emptyVote"
+  | "emptyCluster"
+  | "notAtBoot"
+  | "volatileData"
+  | "noFlush"
+  | "expired"
+  | "uncoordinatedStops";
+
+export interface AuditFinding {
+  /** Left out: a detail, which does not decide the row. */
+  readonly outcome?: AuditOutcome;
+  readonly trap?: Trap;
+  readonly evidence: string;
+  /** Config lines or a command. */
+  readonly fix?: string | undefined;
+  /** Left out: it holds for all members. */
+  readonly nodes?: readonly string[];
+}
+
+export interface AuditRow {
+  readonly event: AuditEvent;
+  /** That of the first finding. */
+  readonly outcome: AuditOutcome;
+  /** The worst first. */
+  readonly findings: readonly AuditFinding[];
+}
+
+export interface Audit {
+  readonly name: string;
+  readonly plugin: string;
+  readonly state: Observation["state"];
+  readonly quorum: Quorum;
+  /** What manages the service today. */
+  readonly management: string;
+  /** False: an unhealthy member or a host without an answer has kept checks from running. */
+  readonly complete: boolean;
+  readonly rows: readonly AuditRow[];
+  /** The next command on the way to unattended operation. Left out: none is left. */
+  readonly next?: string | undefined;
+}
+
+/** 4: the quorum is lost. 3: a row is dangerous. 1: the audit is incomplete. 2: a row is unprotected. */
+export function auditExitCode(audits: readonly Audit[]): number {
+  const has = (outcome: AuditOutcome): boolean =>
+    audits.some(({ rows }) => rows.some((row) => row.outcome === outcome));
+  if (audits.some(({ state }) => state === "lost")) return 4;
+  if (has("dangerous")) return 3;
+  if (audits.some(({ complete }) => !complete)) return 1;
+  return has("unprotected") ? 2 : 0;
+}

@@ -1,0 +1,85 @@
+/**
+ * What the HTML reports share. Each is one document without scripts, forms or anything that it would load.
+ *
+ * @module
+ */
+import { type Line, plainText, type Span } from "./lines.ts";
+
+/** All text reaches the page through this function. `plainText` also makes control characters visible. */
+export const escaped = (text: string): string =>
+  plainText([text]).replaceAll(/[&<>"']/g, (c) => `&#${c.charCodeAt(0)};`);
+
+export const spanHtml = (span: Span): string =>
+  typeof span === "string" ? escaped(span) : `<span class="${span[0]}">${escaped(span[1])}</span>`;
+export const lineHtml = (line: Line): string => line.map(spanHtml).join("");
+
+/** Text in which commands stand between backticks. */
+export const withCode = (text: string): string => escaped(text).replaceAll(/`([^`]+)`/g, "<code>$1</code>");
+
+export const factsHtml = (facts: readonly (readonly [string, Span])[]): string =>
+  `<dl>${
+    facts.map(([label, value]) => `<dt>${escaped(label)}</dt><dd>${spanHtml(value)}</dd>`).join("")
+  }</dl>\n`;
+
+/** `time` is ISO 8601 in UTC. */
+export const checkedFact = (time: string, host: string): readonly [string, Span] => [
+  "checked",
+  `${time.replace("T", " ").replace(/\.\d+Z$/, "Z")} by Quorate on ${host}`,
+];
+
+const STYLE = `
+:root { color-scheme: light dark; --line: #8884; }
+body { font: 15px/1.45 system-ui, sans-serif; max-width: 62rem; margin: 1.5rem auto; padding: 0 1rem; }
+h1 { font-size: 1.5rem; margin: 0; }
+h2 { font-size: 1.2rem; margin: 0; }
+h2 span { font-weight: normal; }
+p { margin: .3rem 0; overflow-wrap: anywhere; }
+section { border: 1px solid var(--line); border-radius: 6px; margin: 1rem 0; padding: 1rem; }
+dl { display: grid; grid-template-columns: minmax(4rem, max-content) 1fr; column-gap: .6rem; margin: .3rem 0; }
+dt, .dim { color: light-dark(#666, #aaa); }
+dd { margin: 0; overflow-wrap: anywhere; }
+.table { overflow-x: auto; margin-top: .8rem; }
+table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
+th { font-size: .75rem; text-align: left; }
+th, td { border-bottom: 1px solid var(--line); padding: .25rem 1.2rem .25rem 0; vertical-align: top; }
+td:not(:last-child) { white-space: nowrap; }
+.problem { border-left: 4px solid #d98e04; background: #d98e041a; margin: .6rem 0; padding: .2rem .7rem; }
+.progress { border-left-color: #3a9dc0; background: #3a9dc01a; }
+h3 { font-size: 1rem; margin: 1.4rem 0 0; }
+code { font: .9em ui-monospace, monospace; }
+.event { border-top: 1px solid var(--line); display: grid; gap: 0 1rem; grid-template-columns: 13.5rem 10.5rem 1fr; padding: .4rem 0; }
+.event p { margin: 0; }
+.event .dim p { font-size: .9em; margin-top: .2rem; }
+@media (max-width: 46rem) {
+  body { padding: 0 .5rem; }
+  section { padding: .7rem; }
+  .event { grid-template-columns: 1fr auto; }
+  .event > div { grid-column: 1 / -1; }
+  .timeline tr { display: flex; flex-wrap: wrap; border-bottom: 1px solid var(--line); padding: .25rem 0; }
+  .timeline tr:first-child { display: none; }
+  .timeline td { border: 0; padding: 0 .6rem 0 0; }
+  .timeline td:last-child { flex-basis: 100%; overflow-wrap: anywhere; }
+}
+.quorum, .bold { font-weight: 600; }
+.green { color: light-dark(#176f2c, #5dd07a); }
+.red { color: light-dark(#c01919, #ff8080); }
+.yellow { color: light-dark(#8a5a00, #f0c050); }
+.cyan { color: light-dark(#0a6480, #60c8e8); }
+`;
+
+/** `body` is HTML. With `refreshSeconds`, the browser loads the page again after that time. */
+export const htmlPage = (title: string, body: string, refreshSeconds?: number): string =>
+  `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+${
+    refreshSeconds === undefined
+      ? ""
+      : `<meta http-equiv="refresh" content="${Math.ceil(refreshSeconds)}">\n`
+  }<link rel="icon" href="data:,">
+<title>${escaped(title)}</title>
+<style>${STYLE}</style>
+${body}</html>
+`;

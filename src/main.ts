@@ -12,6 +12,7 @@ import { versionText } from "./cli/version.ts";
 const WRITING = [
   "alert",
   "apply",
+  "audit",
   "backup",
   "bootstrap",
   "ca",

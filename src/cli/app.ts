@@ -32,6 +32,7 @@ const commands: Readonly<Record<Name, () => Promise<{ readonly default: Command<
   wait: () => import("./commands/wait.ts"),
   endpoints: () => import("./commands/endpoints.ts"),
   status: () => import("./commands/status.ts"),
+  audit: () => import("./commands/audit.ts"),
   hosts: () => import("./commands/hosts.ts"),
   snapshots: () => import("./commands/snapshots.ts"),
   backup: () => import("./commands/backup.ts"),

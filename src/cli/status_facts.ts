@@ -80,7 +80,7 @@ const TIMELINE_RUNS = 50;
 export async function renderStatusPage(
   services: readonly Glance[],
   dir: string,
-  more: Partial<Pick<StatusPage, "refreshSeconds" | "time">> = {},
+  more: Partial<Pick<StatusPage, "audits" | "refreshSeconds" | "time">> = {},
 ): Promise<string> {
   const facts = schedulerFacts(services.flatMap((one) => "failed" in one ? [] : [one]));
   const page = { services, host: Deno.hostname(), time: new Date().toISOString(), ...more };

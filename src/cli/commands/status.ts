@@ -46,8 +46,8 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
   const read = await selectServices(cli, flags, names, false);
   const dir = stateDir(cli, flags);
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
-  const machine = localMachine(here);
-  const glances = await Promise.all(composed.runs().map((run) => glanceAt(run, dir, "current", machine)));
+  const machine = localMachine(here), runs = composed.runs();
+  const glances = await Promise.all(runs.map((run) => glanceAt(run, dir, "current", machine)));
   const looked = glances.filter((one): one is Looked => "verdict" in one);
   const failed = glances.flatMap((one) => "failed" in one ? [one] : []);
   if (flags.output === "text") {
@@ -56,7 +56,9 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
       ...schedulerFacts(looked).flatMap((one) => [blank, labelled(one)]),
     ]);
   } else if (flags.output === "html") {
-    cli.out.write(await renderStatusPage(glances, dir));
+    const { PageAudits } = await import("../auditor.ts");
+    const audits = await new PageAudits(dir, false).of(runs, glances);
+    cli.out.write(await renderStatusPage(glances, dir, { audits }));
   } else {
     await printDocument(cli, flags, statusDocument(looked), () => []);
     say(cli, flags, failed.map((one) => errorLine(`${one.service}: ${one.failed}`)));

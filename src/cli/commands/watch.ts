@@ -15,6 +15,7 @@ import { stampOf } from "../../state/file_stamp.ts";
 import { type Address, addressOf, type Page, serve } from "../../watch/http.ts";
 import { runPasses } from "../../watch/passes.ts";
 import { watchdog } from "../../watch/watchdog.ts";
+import type { PageAudits } from "../auditor.ts";
 import { type Cli, EXIT, Exit, stateDir, viaSsh } from "../cli.ts";
 import { command, orExitCode } from "../command.ts";
 import { selectServices } from "../config.ts";
@@ -148,9 +149,13 @@ const PAGE_SECONDS = 10;
 
 function listen(address: Address, state: Served): AsyncDisposable | Error {
   let page: { readonly at: number; readonly text: Promise<string> } | undefined;
+  let auditor: PageAudits | undefined;
   const render = async (): Promise<string> => {
-    const glances = await Promise.all((state.composed?.runs() ?? []).map((run) => glanceAt(run, state.dir)));
-    return await renderStatusPage(glances, state.dir, { refreshSeconds: PAGE_SECONDS });
+    const runs = state.composed?.runs() ?? [];
+    const glances = await Promise.all(runs.map((run) => glanceAt(run, state.dir)));
+    auditor ??= new (await import("../auditor.ts")).PageAudits(state.dir, true);
+    const audits = await auditor.of(runs, glances);
+    return await renderStatusPage(glances, state.dir, { audits, refreshSeconds: PAGE_SECONDS });
   };
   const plain = (text: string, status = 200): Page => ({ type: "text/plain", text, status });
   return serve(address, {

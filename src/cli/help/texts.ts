@@ -108,6 +108,19 @@ export const manual = {
       ["status metadata -o json", "one service, for a program"],
     ],
   },
+  audit: {
+    usage: "[--from HOST] [-o text|json|yaml|html] [SERVICE...]",
+    brief: "Show what each failure would do; changes nothing",
+    examples: [
+      ["audit --from db1", "the cluster that runs on db1, without a config"],
+      ["audit -v", "all services of the config, with every finding"],
+      ["audit -o html > audit.html", "a self-contained report"],
+      [
+        "audit -o json",
+        "exit codes: 0 none of these, 2 unprotected, 1 incomplete, 3 dangerous, 4 quorum lost",
+      ],
+    ],
+  },
   hosts: {
     usage: "[-o text|json|yaml]",
     brief: "Check that every host can be managed",

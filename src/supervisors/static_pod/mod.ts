@@ -69,6 +69,7 @@ export function staticPod(pod: StaticPod): Supervisor {
   const supervisor = supervisors.get(settings) ?? {
     shell: [settings, primitives, manifests, kubelet, programs].join("\n"),
     programs: ["systemctl"],
+    ownUnit: "kubelet.service",
     logs: `/var/log/pods/*_${pod.name}-*/${pod.name}/`,
     read: (asks) => read(asks, pod),
   };

@@ -4,7 +4,9 @@ import { codeOf, files } from "../imports.ts";
 
 /** The files outside the runner that send a command, and why none of these commands affects a member. */
 const HARMLESS: Record<string, string> = {
+  "src/adopt/connections.ts": "passes the scripts of others on",
   "src/adopt/probe.ts": "reads how a service was set up",
+  "src/audit/tool_cache.ts": "deletes the copies of tools that its own checks have made",
   "src/backup/copy_over_ssh.ts": "stores copies on a host that is not a member",
   "src/cli/status_facts.ts": "reads the uptime of a process",
   "src/engine/node_locks.ts": "holds the lock files in /run",

@@ -1,0 +1,120 @@
+/**
+ * `quorate audit` shows what each failure would do to a service.
+ *
+ * @module
+ */
+import { adopt } from "../../adopt/adopt.ts";
+import { auditOf } from "../../audit/audit.ts";
+import { testHosts } from "../../audit/host_tests.ts";
+import { withoutCache } from "../../audit/tool_cache.ts";
+import { compose } from "../../manager/compose.ts";
+import { type Audit, auditExitCode } from "../../model/audit.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import { auditPage } from "../../report/audit/html.ts";
+import { auditText } from "../../report/audit/text.ts";
+import { auditAll } from "../auditor.ts";
+import { type Cli, errorLine, isVerbose, printDocument, say, stateDir, UsageError, viaSsh } from "../cli.ts";
+import { command } from "../command.ts";
+import { loadFiles, selectServices, withBroken } from "../config.ts";
+import { anyText, output, services } from "../flags.ts";
+import { connectionsOf, type FromFlags, refusalCodes, remarkLines, searchOf } from "../from_hosts.ts";
+
+type AuditFlags = FromFlags & { readonly output: "text" | "json" | "yaml" | "html" };
+
+export default command("audit", audit, {
+  flags: {
+    output: output(["text", "json", "yaml", "html"]),
+    from: {
+      ...anyText,
+      variadic: true,
+      placeholder: "HOST",
+      brief: "Audit the cluster that runs on HOST, given as [user@]host[:port], without a config",
+    },
+    option: {
+      ...anyText,
+      variadic: true,
+      placeholder: "NAME=VALUE",
+      brief: "With --from: set a service option that Quorate cannot detect on the hosts",
+    },
+    service: {
+      ...anyText,
+      placeholder: "PLUGIN",
+      brief: "With --from: the service to audit, if several run there",
+    },
+  },
+  positional: services,
+});
+
+async function audit(cli: Cli, flags: AuditFlags, ...names: string[]): Promise<number> {
+  if ((flags.from ?? []).length > 0) return await auditFrom(cli, flags, names);
+  if ((flags.option ?? []).length > 0) throw new UsageError("--option needs --from");
+  if (flags.service !== undefined) {
+    throw new UsageError("--service needs --from; name a service of the config as an argument");
+  }
+  const read = await selectServices(cli, flags, names, false).catch(async (error) => {
+    const { files } = await loadFiles(cli, flags);
+    if (files.every(({ text }) => !text)) {
+      say(cli, flags, [["to audit a cluster without a config: quorate audit --from HOST"]]);
+    }
+    throw error;
+  });
+  const dir = stateDir(cli, flags);
+  await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
+  const audits = await auditAll(composed.runs(), dir);
+  await report(cli, flags, audits);
+  return withBroken(read, auditExitCode(audits));
+}
+
+const HEADLINES = {
+  unkeepable: "this cluster cannot be audited",
+  unreached: "not every host can be checked",
+  quorumLost: "the quorum is lost",
+} as const;
+
+async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[]): Promise<number> {
+  if (name !== undefined) {
+    throw new UsageError(
+      `--from takes no SERVICE such as ${name}: repeat --from for each host, or choose a plugin with --service`,
+    );
+  }
+  if (flags.config !== undefined) {
+    throw new UsageError("--from reads no config: leave out either --from or --config");
+  }
+  await using connections = connectionsOf(cli, flags);
+  await using hosts = withoutCache(connections.fleet);
+  const search = searchOf(cli, flags, { fleet: hosts.fleet, file: "quorate.yaml", remembers: false });
+  const found = await adopt(search.outside, search.from, search.wishes);
+  if (found.kind !== "config") {
+    say(cli, flags, [errorLine(HEADLINES[found.kind]), ...found.remarks.flatMap(remarkLines)]);
+    return refusalCodes[found.kind];
+  }
+  const { run, looked, readiness } = search.checked(found.plan);
+  const situation = {
+    run,
+    looked,
+    readiness,
+    hosts: await testHosts(run, looked.seen),
+    management: undefined,
+  };
+  const words = (["from", "option", "service"] as const).flatMap((flag) =>
+    [flags[flag] ?? []].flat().map((value) => `--${flag} ${quote(value)}`)
+  );
+  const audits = [{
+    ...auditOf(situation, looked.verdict),
+    next: `quorate init ${words.join(" ")} --unattended`,
+  }];
+  await report(cli, flags, audits);
+  if (isVerbose(flags)) say(cli, flags, found.remarks.flatMap(remarkLines));
+  return auditExitCode(audits);
+}
+
+async function report(cli: Cli, flags: AuditFlags, audits: readonly Audit[]): Promise<void> {
+  const checked = new Date().toISOString();
+  if (flags.output === "html") return cli.out.write(auditPage(audits, Deno.hostname(), checked));
+  await printDocument(
+    cli,
+    flags,
+    { schemaVersion: 1, checked, services: audits },
+    () => auditText(audits, isVerbose(flags)),
+  );
+}

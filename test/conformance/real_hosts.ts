@@ -29,8 +29,8 @@ export function conformsOnHosts(adapter: Adapter, usual: string, { effects = fal
   if (!long && !only) {
     assert.equal(Object.keys(chosen).length, usual.match(/\w+/g)?.length ?? 0, "unknown keys");
   }
-  if (Object.keys(chosen).length === 0) return;
-  Deno.test(`${adapter.name} conforms on real hosts`, async (t) => {
+  const test = Object.keys(chosen).length === 0 ? Deno.test.ignore : Deno.test;
+  test(`${adapter.name} conforms on real hosts`, async (t) => {
     await using site = await adapter.up(long || only ? 5 : 4);
     const suite = new Suite(
       adapter,

@@ -3,6 +3,13 @@
  *
  * @module
  */
+import { ceph } from "./ceph.ts";
+import { etcd } from "./etcd/service.ts";
 import type { Service } from "./types.ts";
+import { zookeeper } from "./zookeeper.ts";
 
-export const services: Readonly<Record<string, Service>> = {};
+export const services: Readonly<Record<string, Service>> = {
+  etcd,
+  zookeeper,
+  "ceph-mon": ceph,
+};

@@ -8,6 +8,7 @@
  * @module
  */
 import type { Lab, LabOptions, Running } from "../../lab/mod.ts";
+import type { Operation } from "./linear.ts";
 
 /** A first member, by its state when the writing client starts. `other` is the second follower. */
 export type Role = "leader" | "follower" | "other";
@@ -15,7 +16,7 @@ export type Role = "leader" | "follower" | "other";
 /** An entry of a table, and for an entry with `aimed`, its member: "disk-full@follower", "backup". */
 export type Choice = string;
 
-/** Plain data, as the files in `kept/` store it. */
+/** Plain data. scenario.ts writes it as one line, and reads it back. */
 export interface Scenario {
   /** A key of the table in services.ts. */
   readonly service: string;
@@ -30,6 +31,8 @@ export interface Scenario {
   readonly spare: boolean;
   /** Whether the operator follows remedies while the faults exist, or only after they are gone. */
   readonly operator: "prompt" | "late";
+  /** An event that kills the manager does so at the start of this step of a change. @default 1 */
+  readonly step?: number;
 }
 
 /** What a value may ask of the lab. */
@@ -43,6 +46,8 @@ export interface Service {
    * simplest: the shrinker tries it.
    */
   readonly dimensions: Readonly<Record<string, readonly string[]>>;
+  /** Events that only this service has. */
+  readonly events?: Table;
   /** Whether these values can be combined. @default true */
   allows?(setUp: Scenario["setUp"]): boolean;
   /** What the set-up offers to `Value.needs`. */
@@ -96,6 +101,8 @@ export interface Cluster {
   start(): Promise<void>;
   /** What the operator types after `init`, such as `--from n1`. */
   readonly initArgs: readonly string[];
+  /** The arguments that the output of `init` asks the operator to add. If there are any, `init` runs again. */
+  moreInitArgs?(output: string): readonly string[];
   /** Does what the notes in the output of `init` ask of the operator, and nothing that they do not ask. */
   followNotes?(scene: Scene, notes: string): Promise<void>;
 
@@ -106,6 +113,8 @@ export interface Cluster {
    * prints `KEY MILLISECONDS` for an acknowledged write, and `- MILLISECONDS` for a failed try, as lab/writes.ts describes.
    */
   writer(): Running;
+  /** What the writer has seen of one register, through all hosts in turn. It must be linearizable. */
+  history?(writer: Running): readonly Operation[];
   /** The writer's keys, as it prints them, read through this host's member. Undefined if the member does not answer. */
   keys(host: string): Promise<ReadonlySet<string> | undefined>;
   /** Writes about so many KiB through this host's member, so that a full disk is felt. Failed writes are ignored. */
@@ -152,6 +161,10 @@ export interface Fault {
   readonly hostsDown?: true;
   /** The hosts no longer have all that they acknowledged: their data is wiped, damaged or an older image. */
   readonly losesData?: true;
+  /** The hosts cannot be repaired. In the end, their owner takes them out of `members:`. */
+  readonly needsReplacement?: true;
+  /** Quorate has taken the hosts out of service on request, so a stall of the writes is still its own. */
+  readonly byQuorate?: true;
   /**
    * Removes the cause as its owner would: frees the disk, boots the host. It does not start the service, which is the job of
    * Quorate. Left out if the damage is permanent. It is delayed until other faults with `hostsDown` on its hosts are removed.
@@ -185,6 +198,20 @@ export interface Scene {
   quorate(...args: readonly string[]): Promise<Ran>;
   /** Sets keys of the config below the service, or below `nodes` or `ssh`. The value undefined deletes a key. */
   set(...settings: readonly Setting[]): void;
+  /** Edits the config as `set` does, and returns a function that takes the edit back. */
+  edit(...settings: readonly Setting[]): () => void;
+  /** As `edit`, for a change that the operator wants. It is taken back only if Quorate refuses it as unsupported. */
+  wish(...settings: readonly Setting[]): void;
+  /** The keys that put these nodes under `members:`, and that keep `nodes:` and `spares:` consistent with them. */
+  asMembers(hosts: readonly string[]): readonly Setting[];
+  /** Runs a request such as `restart`. It must not fail on a cluster without faults. */
+  request(...args: readonly string[]): Promise<Ran>;
+  /** Lets the timer or `watch` run once. */
+  runOnce(): Promise<unknown>;
+  /** Kills the next process of Quorate that reaches `Scenario.step` of a change. */
+  killManager(): void;
+  /** The operator has agreed to lose the writes since this time of day, in milliseconds. */
+  acceptLoss(sinceMs: number): void;
   /** Adds a line to the scenario's log. */
   log(line: string): void;
 }

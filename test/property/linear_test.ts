@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { type Does, judge, type Operation, type Value } from "../chaos/linear.ts";
+import { type Does, judge, type Operation, type Value } from "../explore/linear.ts";
 import { forAll } from "./for_all.ts";
 
 /**

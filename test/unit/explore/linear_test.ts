@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Does, judge, type Operation } from "../../chaos/linear.ts";
+import { type Does, judge, type Operation } from "../../explore/linear.ts";
 
 const op = (start: number, end: number | null, does: Does): Operation => ({ start, end, does });
 const good = (...history: readonly Operation[]) => assert.deepEqual(judge(history), { is: "linearizable" });

@@ -1,0 +1,178 @@
+/**
+ * The checks. They are the same for every service, and take the state of the cluster only from the service's own client. Each
+ * throws a `Violation`. None concludes anything from a single call that timed out.
+ *
+ * @module
+ */
+import type { Message } from "../../src/alerts/message.ts";
+import { Violation } from "./findings.ts";
+import { judge } from "./linear.ts";
+import type { Stage } from "./stage.ts";
+import { eventually, type Survey, surveyText } from "./witness.ts";
+
+/** Writes that stop for longer than this have lost the quorum; an election is shorter. */
+const STALL_S = 12;
+/** Steps that can take a vote away, by the words in their ids. */
+const INTERRUPTS = /stop|restart|fence|remove|reboot|promote|defrag|kill/;
+
+/** Asks all hosts, and fails if two clusters serve. */
+export async function surveyed({ witness }: Stage): Promise<Survey> {
+  const isSplit = (survey: Survey): boolean =>
+    [...survey].some(([a, ofA]) =>
+      [...survey].some(([b, ofB]) =>
+        ofA.cluster !== ofB.cluster ||
+        a !== b && !ofA.members.some(({ host }) => host === b) && !ofB.members.some(({ host }) => host === a)
+      )
+    );
+  const first = await witness.survey();
+  if (!isSplit(first)) return first;
+  // The hosts do not answer at the same moment, and a change may have happened in between.
+  const second = await witness.survey();
+  if (isSplit(second)) throw new Violation("second-cluster", `two clusters serve: ${surveyText(second)}`);
+  return second;
+}
+
+/** Every voter serves, and nobody else is a member. */
+const allServe = (survey: Survey): boolean =>
+  survey.size > 0 &&
+  [...survey.values()].every(({ members }) =>
+    members.length === survey.size && members.every(({ host, voter }) => voter && survey.has(host))
+  );
+
+/** The members are those of the config, or spares in their place, and all of them serve. */
+export async function isHealthy(stage: Stage): Promise<boolean> {
+  const survey = await surveyed(stage), allowed = [...stage.members(), ...stage.spares()];
+  return allServe(survey) && survey.size === stage.members().length &&
+    [...survey.keys()].every((host) => allowed.includes(host));
+}
+
+/** Each of these members has every acknowledged write of which a copy has survived. */
+export async function noWriteIsLost({ witness }: Stage, hosts: Iterable<string>): Promise<void> {
+  await Promise.all([...hosts].map(async (host) => {
+    let lost = await witness.lostOn(host);
+    if (lost?.length !== 0) lost = await witness.lostOn(host);
+    if (lost === undefined || lost.length === 0) return;
+    const range = `${lost[0]?.key} to ${lost.at(-1)?.key}`;
+    throw new Violation("lost-write", `${host} lacks ${lost.length} acknowledged writes, from ${range}`);
+  }));
+}
+
+export function historyIsLinearizable({ cluster, witness }: Stage): void {
+  if (witness.mayHaveLostWrites) return;
+  const judgement = judge(cluster.history?.(witness.writer) ?? []);
+  if (judgement.is !== "not linearizable") return;
+  throw new Violation(
+    "second-cluster",
+    `the history is not linearizable at ${JSON.stringify(judgement.stuck)}`,
+  );
+}
+
+/**
+ * No step has cost the quorum. A stall is Quorate's if the writes continued after the scenario's last fault, and stopped during
+ * a step. If the faults alone could have cost the quorum later, the step must also be one that interrupts a member.
+ * `voters`: those before the steps. One or two voters cannot be changed without a pause.
+ */
+export async function noStepCostTheQuorum(stage: Stage, voters: readonly string[]): Promise<void> {
+  const { witness, manager } = stage, limit = stage.patience(STALL_S);
+  if (voters.length < 3 || manager.get("options.allowPause") === true) return;
+  const hasMajority = voters.filter((host) => !stage.isHurt(host)).length > voters.length / 2;
+  const events = manager.events();
+  const stepAt = (at: number): string | undefined =>
+    events.flatMap((e, index) => {
+      if (e.event !== "stepStarted" || Date.parse(e.time) > at + 1_000) return [];
+      const end = events.slice(index).find((later) =>
+        later.run === e.run && (later.event === "stepDone" || later.event === "stepFailed") &&
+        later.step.id === e.step.id
+      );
+      const isRecent = Date.parse((end ?? e).time) > at - 5_000;
+      return isRecent && (hasMajority || INTERRUPTS.test(e.step.id)) ? [e.step.id] : [];
+    }).at(-1);
+  const times = () => witness.writes().map(({ at }) => at).filter((at) => at > stage.quietSince + 500);
+  const last = times().at(-1);
+  if (last !== undefined && stepAt(last) !== undefined) {
+    await witness.writesContinue(last + limit + 500 - Date.now());
+  }
+  for (const [index, at] of times().entries()) {
+    const next = times()[index + 1],
+      ms = (next ?? Date.now()) - at,
+      step = ms > limit ? stepAt(at) : undefined;
+    // The writer may be cut off from the members that serve.
+    if (step === undefined || next === undefined && (await surveyed(stage)).size > 0) continue;
+    throw new Violation(
+      "quorum-cost",
+      `writes stopped for ${Math.round(ms / 1000)} s or more at the step ${step}`,
+    );
+  }
+}
+
+/** As many voters serve as `status` says. If it tolerates a failure, writes continue without a voter that has no fault. */
+export async function statusIsTrue(stage: Stage): Promise<void> {
+  const { lab, cluster, manager, witness } = stage;
+  const claim = async () => {
+    const [text = "", healthy = 0, tolerated = 0] =
+      /(\d+) of \d+ voters healthy, tolerates (?:(\d+)|no) failures?/
+        .exec((await manager.run("status")).out) ?? [];
+    return { text, healthy: Number(healthy), tolerated: Number(tolerated) };
+  };
+  const { text, healthy, tolerated } = await claim();
+  let survey = witness.lastSurvey;
+  const enoughServe = async () => (survey = await surveyed(stage)).size >= healthy;
+  if (survey.size < healthy && !await eventually(enoughServe, stage.patience(20))) {
+    if ((await claim()).healthy < healthy || await enoughServe()) return;
+    throw new Violation("false-status", `status says "${text}", but ${surveyText(survey)}`);
+  }
+  // Without a leader's failure there is no election to wait for. A voter with a fault is the one that may be counted wrongly.
+  const rank = ([host, { leads }]: readonly [string, { readonly leads: boolean }]) =>
+    2 * Number(stage.isHurt(host)) + Number(leads);
+  const [victim] = [...survey].toSorted((a, b) => rank(a) - rank(b))[0] ?? [];
+  if (tolerated === 0 || victim === undefined) return;
+  const continued = await manager.suspended(async () => {
+    stage.log(`check: ${victim} fails`);
+    // The member is stopped rather than killed, because its unit would restart it.
+    await lab.on(victim, `pkill -STOP -x ${cluster.process}`);
+    try {
+      return await witness.writesContinue(stage.patience(30)) || (await surveyed(stage)).size > 0;
+    } finally {
+      await lab.on(victim, `pkill -CONT -x ${cluster.process}`);
+      stage.quietSince = Date.now();
+    }
+  });
+  if (!continued) {
+    throw new Violation("false-status", `status says "${text}", but writes stop without ${victim}`);
+  }
+}
+
+const closes = ({ kind, remaining }: Message): boolean => kind === "recovery" && remaining === undefined;
+/** `recover` and `restore` end the incident of the lost cluster, before the new one has all its members. */
+const isOfNewCluster = ({ changes }: Message): boolean =>
+  changes.some((change) => change.case === "recover" || change.case === "restore");
+
+/** If a run since `sinceMs` has closed the incident, every voter serves. */
+export async function noIncidentClosedEarly(stage: Stage, sinceMs: number): Promise<void> {
+  const alert = stage.manager.alerts().findLast(({ kind }) => kind !== "change");
+  if (alert === undefined || !closes(alert) || isOfNewCluster(alert)) return;
+  const began = stage.manager.events().find(({ run }) => run === alert.run)?.time ?? alert.time;
+  if (Date.parse(began) < Math.max(sinceMs, stage.quietSince)) return;
+  let survey: Survey = new Map();
+  if (await eventually(async () => allServe(survey = await surveyed(stage)), stage.patience(20))) return;
+  throw new Violation("incident", `the alert says "${alert.text}", but ${surveyText(survey)}`);
+}
+
+export async function incidentsAreClosed(stage: Stage): Promise<void> {
+  const open = () => {
+    const alert = stage.manager.alerts().findLast(({ kind }) => kind !== "change");
+    return alert === undefined || closes(alert) ? undefined : alert;
+  };
+  for (let runs = 0; open() !== undefined && runs < 3; runs++) await stage.runOnce();
+  const alert = open();
+  if (alert !== undefined) {
+    throw new Violation("incident", `the cluster is healthy, but this stays open: ${alert.text}`);
+  }
+}
+
+export function nothingCrashed({ manager }: Stage): void {
+  for (const { args, running } of manager.processes) {
+    const [said] = /.*(internal error|Uncaught ).*/i.exec(running.stderr()) ?? [];
+    if (said !== undefined) throw new Violation("crash", `quorate ${args.join(" ")}: ${said}`);
+  }
+}

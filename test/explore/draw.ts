@@ -1,0 +1,76 @@
+/**
+ * Draws scenarios from a seed. Each is the one of several random candidates that covers the most new pairs of values, as in AETG
+ * (Cohen and others, 1997). The same seed and the same tables give the same scenarios.
+ *
+ * @module
+ */
+import { Random } from "../../src/sim/random.ts";
+import { conditions } from "./conditions.ts";
+import { conflictIn, eventsOf, lineOf, ROLES, serviceOf, wordsOf } from "./scenario.ts";
+import { services } from "./services.ts";
+import type { Scenario, Table } from "./types.ts";
+
+const CANDIDATES = 40;
+const MOST_STEPS = 9;
+
+/** What the choice among the candidates must not decide: it would always prefer more values. */
+interface Size {
+  readonly hasCondition: boolean;
+  readonly events: number;
+  readonly spare: boolean;
+}
+
+/** An endless sequence of different scenarios. */
+export function* draw(seed: number): Generator<Scenario, never> {
+  const random = new Random(seed), covered = new Set<string>(), drawn = new Set<string>();
+  const counts = new Map(Object.keys(services).map((name) => [name, 0]));
+  for (;;) {
+    // The service that is furthest behind its share comes next, so every range of numbers has all of them.
+    const due = ([name, count]: readonly [string, number]) => (count + 0.5) / serviceOf(name).share;
+    const [service, count] = [...counts].reduce((a, b) => due(b) < due(a) ? b : a);
+    counts.set(service, count + 1);
+    const size = {
+      hasCondition: random.percent(70),
+      events: random.weighted([[8, 1], [7, 2], [5, 3]]) ?? 1,
+      spare: random.percent(30),
+    };
+    let best: { readonly scenario: Scenario; readonly gain: number } | undefined;
+    for (let left = CANDIDATES; left > 0 || best === undefined;) {
+      const scenario = candidate(random, service, size);
+      if (conflictIn(scenario) !== undefined || drawn.has(lineOf(scenario))) continue;
+      const gain = pairsOf(scenario).filter((pair) => !covered.has(pair)).length;
+      if (gain > (best?.gain ?? -1)) best = { scenario, gain };
+      left--;
+    }
+    pairsOf(best.scenario).forEach((pair) => covered.add(pair));
+    drawn.add(lineOf(best.scenario));
+    yield best.scenario;
+  }
+}
+
+/** Each value, and each pair of values. A role counts only with its own event or condition. */
+export function pairsOf(scenario: Scenario): readonly string[] {
+  const words = wordsOf(scenario).filter((word) => !word.startsWith("step="));
+  const values = [...new Set(words.map((word) => word.replace(/@.*/, "")))].sort();
+  const pairs = values.flatMap((a, at) => values.slice(at + 1).map((b) => `${a} ${b}`));
+  return [...words, ...pairs].map((pair) => `${scenario.service} ${pair}`);
+}
+
+function candidate(random: Random, service: string, size: Size): Scenario {
+  const choose = (table: Table): string => {
+    const name = random.pick(Object.keys(table));
+    return name === undefined ? "none" : table[name]?.aimed ? `${name}@${random.pick(ROLES)}` : name;
+  };
+  const dimensions = Object.entries(serviceOf(service).dimensions);
+  const events = Array.from({ length: size.events }, () => choose(eventsOf(service)));
+  return {
+    service,
+    setUp: Object.fromEntries(dimensions.map(([name, values]) => [name, random.pick(values) ?? ""])),
+    condition: size.hasCondition ? choose(conditions) : "none",
+    events,
+    mode: random.percent(50) ? "timer" : "watch",
+    spare: size.spare,
+    operator: random.percent(50) ? "late" : "prompt",
+    ...events.some((name) => name.startsWith("killed-")) && { step: random.int(1, MOST_STEPS) },
+  };
+}

@@ -1,0 +1,292 @@
+/**
+ * An etcd cluster that others built, with `etcdctl` as its witness.
+ *
+ * @module
+ */
+import { fileURLToPath } from "node:url";
+import { parse } from "yaml";
+import { installContainers } from "../../../lab/containers.ts";
+import { cached, type Lab, laterEtcd, type Running, until } from "../../../lab/mod.ts";
+import { placeOf } from "../../../lab/place.ts";
+import { run, sh } from "../../../lab/process.ts";
+import { TLS } from "../../../lab/tls.ts";
+import type { EtcdFleet } from "../../fleets/etcd.ts";
+import { filled, folder, write } from "../../fleets/files.ts";
+import type { Operation } from "../linear.ts";
+import type { Answer, Cluster, Scenario, Setting } from "../types.ts";
+import dns from "./dns.py" with { type: "text" };
+import { Authority } from "./pki.ts";
+import { DOMAIN, LOG_DISK, merged, WAL, withSettings } from "./set_ups.ts";
+
+const THREE = ["n1", "n2", "n3"];
+const PASSWORD = "secret";
+const CTL_ENV = "/etc/etcd/ctl.env";
+const WRITER = fileURLToPath(new URL("./writer.ts", import.meta.url));
+
+/** Prints its file as sha256sum does. */
+const ARCHIVE = `
+  exec 9>/run/lock/quorate-lab-\${2##*/}; flock 9
+  [ -e $2 ] || { tar -cf $2.part -I 'gzip -1' --transform 's,^[.],etcd,' -C $1 .; mv $2.part $2; }
+  $1/etcd --version | sed -n '1s/.* //p'; sha256sum $2`;
+
+function fleetOf(setUp: Scenario["setUp"]): EtcdFleet {
+  const { fleet, instead } = merged(setUp);
+  return { ...parse(Deno.readTextFileSync(new URL(`${fleet}/fleet.yaml`, folder))), ...instead };
+}
+
+/** The mount points of the set-up's further disks. */
+export function disksOf(setUp: Scenario["setUp"]): readonly string[] {
+  const { mounted, settings } = merged(setUp), { dataDir, container } = fleetOf(setUp);
+  return [
+    ...mounted ? [dataDir] : [],
+    ..."wal-dir" in settings ? [LOG_DISK] : [],
+    ...container ? ["/var/lib/containers"] : [],
+  ];
+}
+
+export class EtcdCluster implements Cluster {
+  readonly name = "etcd";
+  readonly process = "etcd";
+  readonly user: string;
+  readonly slowness: number;
+  readonly initArgs = ["--from", "n1"];
+  readonly settings = {
+    valid: ["options.env.ETCD_MAX_TXN_OPS", "256"],
+    fatal: ["options.env.ETCD_HEARTBEAT_INTERVAL", "40000"],
+  } as const;
+  readonly #setUp: ReturnType<typeof merged>;
+  readonly #fleet: EtcdFleet;
+  readonly #authority: Authority | undefined;
+  #needsLogin = false;
+
+  /** `spawn` starts a program where the clients are. */
+  constructor(readonly lab: Lab, setUp: Scenario["setUp"], readonly spawn: Lab["spawn"]) {
+    const { pki, slowness = 1 } = this.#setUp = merged(setUp);
+    this.#fleet = fleetOf(setUp);
+    this.#authority = pki && new Authority(lab, pki, DOMAIN);
+    this.user = this.#fleet.container === undefined ? "etcd" : "1001";
+    this.slowness = slowness;
+  }
+
+  unit(host: string): string {
+    return filled(this.#fleet.unit, host, this.lab);
+  }
+  dataDirs(host: string): readonly string[] {
+    return [filled(this.#fleet.dataDir, host, this.lab), ..."wal-dir" in this.#setUp.settings ? [WAL] : []];
+  }
+  files(): readonly string[] {
+    return ["/etc/default/etcd", "/etc/etcd", "/etc/etcd.env", "/etc/sysconfig"];
+  }
+  address(host: string): string {
+    return this.#setUp.hostName?.(host) ?? this.#ip(host);
+  }
+  #ip(host: string): string {
+    return filled("@ADDRESS@", host, this.lab);
+  }
+  /** A node that joins gets the ports of the config, which are those of n1. */
+  #port(host: string, kind: "client" | "peer"): string {
+    const [client, peer] = this.#fleet.ports ?? ["2379", "2380"];
+    return filled(kind === "client" ? client : peer, THREE.includes(host) ? host : "n1", this.lab);
+  }
+  #url(host: string): string {
+    return `${this.#setUp.clients ? "https" : "http"}://${this.#ip(host)}:${this.#port(host, "client")}`;
+  }
+  #onAll(script: (host: string) => string, stdin = ""): Promise<unknown> {
+    return Promise.all(
+      this.lab.hosts.map(({ name }) => this.lab.must(name, `set -e\n${script(name)}`, { stdin })),
+    );
+  }
+
+  async install(): Promise<void> {
+    const { lab } = this, { fleet = "", settings, peers = "http", srv, mounted, login } = this.#setUp;
+    await this.#authority?.installAll();
+    if (this.#fleet.container !== undefined) await this.#installContainers();
+    if (srv) await this.#installDns();
+    const ownDirs = (dirs: string) => `install -d -m 700 -o ${this.user} -g ${this.user} ${dirs}`;
+    if (mounted) await this.#onAll(() => ownDirs(this.#fleet.dataDir));
+    if ("wal-dir" in settings) await this.#onAll(() => ownDirs(`${LOG_DISK} ${WAL}`));
+    if (login === "password") {
+      await this.#onAll(() => `mkdir -p /etc/etcd; umask 77; echo ETCDCTL_USER=root:${PASSWORD} >${CTL_ENV}`);
+    }
+    const list = THREE.map((host) =>
+      `${filled(this.#fleet.member ?? host, host, lab)}=${peers}://${this.address(host)}:${
+        this.#port(host, "peer")
+      }`
+    );
+    const all = { ...srv ? { "discovery-srv": DOMAIN } : { "initial-cluster": list.join() }, ...settings };
+    await write(lab, fleet, this.#fleet, this.user, (file) =>
+      // A container that a power cut has left behind would keep its name.
+      withSettings(this.#withUrls(file), all).replace("podman run ", "$&--replace "));
+  }
+
+  /** Gives the URLs in a layout's file the set-up's schemes, and those that are advertised its host names. */
+  #withUrls(file: string): string {
+    const { clients, peers } = this.#setUp;
+    const named = (urls: string) =>
+      this.lab.hosts.reduce((text, h) => text.replace(`//${h.address}:`, `//${this.address(h.name)}:`), urls);
+    return file.replace(
+      /(listen|advertise).(peer|client).urls\W+\S+/gi,
+      (urls, use: string, side: string) => {
+        const secured = (/peer/i.test(side) ? peers : clients) ? urls.replaceAll("http:", "https:") : urls;
+        return /advertise/i.test(use) ? named(secured) : secured;
+      },
+    );
+  }
+
+  async #installContainers(): Promise<void> {
+    await installContainers(this.lab, "podman", "etcd");
+    await this.#onAll(() => "rm /usr/bin/etcd* /etc/init.d/etcd /lib/systemd/system/etcd.service");
+  }
+
+  async #installDns(): Promise<void> {
+    const { lab } = this, service = this.#setUp.peers ? "_etcd-server-ssl" : "_etcd-server";
+    const command = `python3 /srv/dns.py ${service} ${DOMAIN} ${
+      THREE.map((h) => `${h}=${this.#ip(h)}`).join(" ")
+    }`;
+    const listens = `sh -c "until grep -q :0035 /proc/net/udp; do sleep 0.1; done"`;
+    const names = lab.hosts.map(({ name, address }) => `${address} ${name}.${DOMAIN}\n`).join("");
+    await Deno.writeTextFile(`${placeOf(lab.name).root}/hosts.txt`, names, { append: true });
+    await sh(`sed -i -E 's/^(n[0-9]),/&\\1.${DOMAIN},/' $1/known_hosts`, [lab.dir]);
+    await this.#onAll(
+      (host) =>
+        `cat >/srv/dns.py; rm -f /etc/resolv.conf; echo nameserver 127.0.0.1 >/etc/resolv.conf
+      printf '%s\\n' '[Unit]' Before=${
+          this.unit(host)
+        } '[Service]' 'ExecStart=${command}' 'ExecStartPost=${listens}' \
+        '[Install]' WantedBy=multi-user.target >/etc/systemd/system/dns.service
+      systemctl enable -q --now dns`,
+      dns,
+    );
+  }
+
+  async start(): Promise<void> {
+    await Promise.all(
+      THREE.map((host) =>
+        this.lab.must(
+          host,
+          `systemctl enable -q --no-reload ${this.unit(host)} && systemctl start ${this.unit(host)}`,
+          {
+            timeoutMs: 120_000,
+          },
+        )
+      ),
+    );
+    const succeeds = (command: string) =>
+      until(command, async () => await this.#etcdctl("n1", command) !== undefined, 120_000);
+    await succeeds("get witness");
+    await this.lab.flush(...this.lab.hosts.map(({ name }) => name));
+    if (this.#setUp.login === undefined) return;
+    const account = this.#setUp.login === "password" ? `root:${PASSWORD}` : "root --no-password";
+    await succeeds(`user get root || etcdctl user add ${account}`);
+    await succeeds("user grant-role root root");
+    this.#needsLogin = true;
+    await succeeds("auth enable");
+  }
+
+  moreInitArgs(output: string): readonly string[] {
+    const { login } = this.#setUp;
+    if (login === undefined || !/ctlEnv|clientCert/.test(output)) return [];
+    const options = login === "password"
+      ? [`ctlEnv=${CTL_ENV}`]
+      : [`tls.clientCert=${TLS.clientCert}`, `tls.clientKey=${TLS.clientKey}`];
+    return options.flatMap((option) => ["--option", option]);
+  }
+
+  /**
+   * The output of the machine's own etcdctl in the host's network, so that no fault of the host's files affects it. Undefined if
+   * it fails. The test of the port saves its wait for a member that does not run.
+   */
+  async #etcdctl(host: string, command: string, seconds = 3): Promise<string | undefined> {
+    const { clients, login } = this.#setUp, pki = this.#authority?.dir;
+    const port = Number(this.#port(host, "client")).toString(16).toUpperCase().padStart(4, "0");
+    const env = {
+      ETCDCTL_API: "3",
+      ETCDCTL_ENDPOINTS: this.#url(host),
+      ETCDCTL_COMMAND_TIMEOUT: `${seconds}s`,
+      ETCDCTL_DIAL_TIMEOUT: `${seconds}s`,
+      ...clients === "unverified" &&
+        { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: "true", ETCDCTL_INSECURE_TRANSPORT: "false" },
+      ...clients === "https" &&
+        {
+          ETCDCTL_CACERT: `${pki}/ca.crt`,
+          ETCDCTL_CERT: `${pki}/client.crt`,
+          ETCDCTL_KEY: `${pki}/client.key`,
+        },
+      ...login === "password" && this.#needsLogin && { ETCDCTL_USER: `root:${PASSWORD}` },
+    };
+    const listens = `grep -qs ':${port} 0*:0000 0A' /proc/net/tcp /proc/net/tcp6 || exit 1`;
+    const inHost = ["nsenter", `--net=/run/netns/${placeOf(this.lab.name).netns(host)}`];
+    const ran = await run([...inHost, "sh", "-c", `${listens}; etcdctl ${command}`], { env }).catch(() =>
+      undefined
+    );
+    return ran?.code === 0 ? ran.stdout : undefined;
+  }
+
+  async ask(host: string): Promise<Answer | undefined> {
+    const said = await this.#etcdctl(
+      host,
+      "get witness && etcdctl endpoint status -w fields && etcdctl member list",
+    );
+    if (said === undefined) return undefined;
+    const value = (name: string) => new RegExp(`^"${name}" : (\\d+)`, "m").exec(said)?.[1] ?? "";
+    const members = [...said.matchAll(/^\w+, \w+, [^,]*, https?:\/\/([^:]+):.*, (true|false)$/gm)].map((
+      [, at = "", isLearner],
+    ) => ({
+      host: this.lab.hosts.find(({ name }) => [this.address(name), this.#ip(name)].includes(at))?.name ?? at,
+      voter: isLearner === "false",
+    }));
+    return { cluster: value("ClusterID"), leads: value("Leader") === value("MemberID"), members };
+  }
+
+  writer(): Running {
+    const { clients, login } = this.#setUp;
+    const flags = clients === "unverified" ? ["--unsafely-ignore-certificate-errors"] : [];
+    const urls = this.lab.hosts.map(({ name }) => this.#url(name));
+    return this.spawn([Deno.execPath(), "run", "-qA", "--no-config", ...flags, WRITER, ...urls], {
+      env: {
+        NO_PROXY: "*",
+        ...clients === "https" && { WRITER_TLS: this.#authority?.dir ?? "" },
+        ...login === "password" && { WRITER_PASSWORD: PASSWORD },
+      },
+    });
+  }
+
+  history(writer: Running): readonly Operation[] {
+    return writer.stderr().split("\n").slice(0, -1).filter((line) => line.startsWith("{")).map((line) =>
+      JSON.parse(line)
+    );
+  }
+
+  async keys(host: string): Promise<ReadonlySet<string> | undefined> {
+    const said = await this.#etcdctl(host, "get writer/ --prefix --keys-only", 10);
+    return said === undefined ? undefined : new Set(said.split("\n"));
+  }
+
+  async load(host: string, kib: number): Promise<void> {
+    const each = Math.min(kib, 900);
+    for (let left = kib; left > 0; left -= each) {
+      const value = `$(head -c ${each * 768} /dev/urandom | base64 -w 0)`;
+      if (await this.#etcdctl(host, `put load/${left} <<E\n${value}\nE`) === undefined) return;
+    }
+  }
+
+  async upgrade(): Promise<readonly Setting[]> {
+    const next = laterEtcd(this.#setUp.next);
+    if (next === undefined) throw new TypeError("This set-up has no later version");
+    await next.provide();
+    const [version = "", line] = (await sh(ARCHIVE, [cached(next.name), cached(`${next.name}.tar.gz`)]))
+      .split("\n");
+    return [["version", version], [["options", "archives", version], line]];
+  }
+
+  async reissue(host: string, seconds: number): Promise<void> {
+    await this.#authority?.reissue(host, seconds);
+    // Such a layout copies the certificates, or changes their owner.
+    if (this.#setUp.ownTls) await this.lab.must(host, filled(this.#fleet.prepare ?? ":", host, this.lab));
+    const { code } = await this.lab.on(
+      host,
+      `openssl x509 -noout -checkend ${Math.max(seconds, 0) + 60} -in ${TLS.cert}`,
+    );
+    if (code === 0) throw new Error(`The certificate of ${host} does not expire in ${seconds} s`);
+  }
+}

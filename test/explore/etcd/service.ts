@@ -1,0 +1,61 @@
+/**
+ * etcd's entry in the table of services.
+ *
+ * @module
+ */
+import { labUp } from "../../../lab/mod.ts";
+import { type Service, Skip, type Table } from "../types.ts";
+import { disksOf, EtcdCluster } from "./cluster.ts";
+import { allows, merged, tables } from "./set_ups.ts";
+
+/** The database records the last log entry that it contains. This moves that index back, and changes no key. */
+const REWIND = `import re, struct, sys
+db = bytearray(open(sys.argv[1], "rb").read())
+for found in re.finditer(b"consistent_index", bytes(db)):
+    struct.pack_into(">Q", db, found.end(), max(1, struct.unpack_from(">Q", db, found.end())[0] - 24))
+open(sys.argv[1], "r+b").write(db)`;
+
+const events: Table = {
+  // Some releases of 3.5 did not record the index of requests that change no key.
+  "databases-behind-log": {
+    fits: ({ setUp }) => setUp.snapshots === "frequent",
+    async happen(scene) {
+      const { lab, cluster } = scene, hosts = scene.members();
+      if (hosts.some((host) => scene.isDown(host) || !lab.hosts.some(({ name }) => name === host))) {
+        throw new Skip("a host is down");
+      }
+      scene.fault({ hosts });
+      const onAll = (script: (host: string) => string) =>
+        Promise.all(hosts.map((host) => lab.on(host, script(host), { stdin: REWIND, timeoutMs: 120_000 })));
+      await onAll((host) => `systemctl stop ${cluster.unit(host)}`);
+      await onAll((host) =>
+        `python3 - ${cluster.dataDirs(host)[0]}/member/snap/db; systemctl start --no-block ${
+          cluster.unit(host)
+        }`
+      );
+    },
+  },
+};
+
+export const etcd: Service = {
+  share: 45,
+  dimensions: Object.fromEntries(Object.entries(tables).map(([name, table]) => [name, Object.keys(table)])),
+  events,
+  allows,
+  traits(setUp) {
+    const { pki, next } = merged(setUp);
+    return [
+      "defrag",
+      "moveLeader",
+      ...pki === undefined ? [] : ["certificates" as const],
+      ...next === undefined ? [] : ["upgrade" as const],
+      ...setUp.layout === "container" ? ["container" as const] : [],
+    ];
+  },
+  async up(options, setUp) {
+    const lab = await labUp({ ...options, etcd: merged(setUp).etcd ?? "3.4", disks: disksOf(setUp) });
+    const cluster = new EtcdCluster(lab, setUp, await lab.clientSide());
+    await cluster.install();
+    return cluster;
+  },
+};

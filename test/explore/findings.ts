@@ -1,0 +1,46 @@
+/**
+ * What a scenario can find.
+ *
+ * @module
+ */
+
+/** Each check, and whether its failure endangers data or the quorum. */
+const DANGEROUS = {
+  /** Two clusters serve, or clients see a history that one cluster cannot have given. */
+  "second-cluster": true,
+  "lost-write": true,
+  /** A step of Quorate has stopped the writes. */
+  "quorum-cost": true,
+  /** Quorate reports more health than the cluster has. */
+  "false-status": true,
+  /** Without Quorate the cluster ends with a quorum or with all writes, and with Quorate it does not. */
+  "worse": true,
+  /** The faults are gone and all remedies were followed, but the cluster is not healthy. */
+  "no-convergence": false,
+  "incident": false,
+  /** `init --from` or the first `apply` fails on a healthy cluster. */
+  "adoption": false,
+  /** A request fails on a cluster without faults. */
+  "request": false,
+  /** Quorate has exited with an internal error. */
+  "crash": false,
+} as const;
+export type Check = keyof typeof DANGEROUS;
+
+export interface Finding {
+  readonly check: Check;
+  readonly text: string;
+}
+
+/** A check has failed. Every other error of a scenario is one of the harness. */
+export class Violation extends Error {
+  constructor(readonly check: Check, text: string) {
+    super(text);
+  }
+}
+
+/** `harness`: the scenario could not be played, so it says nothing about Quorate. */
+export type Verdict = "passed" | "dangerous" | "other" | "harness";
+
+export const verdictOf = (findings: readonly Finding[]): Verdict =>
+  findings.length === 0 ? "passed" : findings.some(({ check }) => DANGEROUS[check]) ? "dangerous" : "other";

@@ -1,0 +1,201 @@
+/**
+ * The management node of a scenario: Quorate's processes, its config, and its alerts.
+ *
+ * @module
+ */
+import { parseDocument } from "yaml";
+import type { Lab, Running } from "../../lab/mod.ts";
+import { exists } from "../../lab/place.ts";
+import { within } from "../../lab/process.ts";
+import type { Message } from "../../src/alerts/message.ts";
+import type { Event, Outcome } from "../../src/model/event.ts";
+import type { Refusal } from "../../src/model/refusal.ts";
+import type { Program } from "./program.ts";
+import type { Ran, Setting } from "./types.ts";
+
+/** How a run has ended. `none`: it was killed, or has not started. */
+export interface RunEnd {
+  readonly outcome: Outcome | "none";
+  readonly refusals: readonly Refusal[];
+  /** For a person. */
+  readonly text: string;
+}
+
+const RUN_MS = 600_000;
+const WATCH_EVERY = "6s";
+
+export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+
+const jsonLines = <T>(text: string): readonly T[] =>
+  text.split("\n").slice(0, -1).filter((line) => /^\{".*\}$/.test(line)).map((line) => JSON.parse(line));
+
+/** What the last run in this output has come to. */
+export function endOf({ code, out, err }: Ran): RunEnd {
+  const all = jsonLines<Event>(out);
+  return summary(all.filter(({ run }) => run === all.at(-1)?.run), `exit code ${code}: ${err.trim()}`);
+}
+
+function summary(events: readonly Event[], otherwise: string): RunEnd {
+  const end = events.findLast((e) => e.event === "runEnded");
+  const refusals = events.flatMap((e) =>
+    e.event === "refused" ? e.refusals : e.event === "quorumLost" ? [e.refusal] : []
+  );
+  const reasons = [
+    ...events.flatMap((e) =>
+      e.event === "stepFailed"
+        ? `${e.step.id}: ${e.failure.what}: ${e.failure.output?.slice(-400) ?? ""}`
+        : []
+    ),
+    ...refusals.map((r) => `${r.rule} ${r.evidence} (fix: ${r.unblock})`),
+  ];
+  if (end === undefined) return { outcome: "none", refusals, text: otherwise };
+  return { outcome: end.outcome, refusals, text: `${end.outcome}: ${reasons.join("; ") || (end.why ?? "")}` };
+}
+
+export class Manager {
+  readonly config: string;
+  readonly alertsFile: string;
+  /** Every process, with its arguments. */
+  readonly processes: { readonly args: readonly string[]; readonly at: number; readonly running: Running }[] =
+    [];
+  #watch: Running | undefined;
+  #watches = false;
+  #killAtStep: number | undefined;
+  readonly #killer = setInterval(() => this.#killIfDue(), 20);
+  #armedAt = 0;
+  readonly #scanned = new Map<Running, number>();
+
+  constructor(
+    readonly lab: Lab,
+    readonly program: Program,
+    readonly service: string,
+    readonly log: (line: string) => void,
+  ) {
+    const { dir } = lab;
+    this.config = `${dir}/quorate.yaml`;
+    this.alertsFile = `${dir}/alerts.jsonl`;
+    Deno.mkdirSync(`${dir}/.ssh`, { recursive: true });
+    Deno.writeTextFileSync(
+      `${dir}/.ssh/config`,
+      `Host *\n  User root\n  IdentityFile ${dir}/id_ed25519\n  UserKnownHostsFile ${dir}/known_hosts\n`,
+    );
+  }
+
+  #start(args: readonly string[]): Running {
+    const { dir } = this.lab, cache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
+    const env = { HOME: dir, QUORATE_STATE: `${dir}/state`, DENO_DIR: cache, NO_COLOR: "1" };
+    const running = this.lab.spawn([...this.program.argv, ...args], { cwd: dir, env });
+    this.processes.push({ args, at: Date.now(), running });
+    return running;
+  }
+
+  async run(...args: readonly string[]): Promise<Ran> {
+    this.log(`$ quorate ${args.join(" ")}`);
+    const running = this.#start(args), ended = await within(running.exited, RUN_MS);
+    if (ended === undefined) running.kill("SIGKILL");
+    const { code, stdout: out, stderr: err } = await running.exited, ran = { code, out, err };
+    this.log(args.includes("json") ? `  ${endOf(ran).text}` : `  exit code ${code}\n${err}${out}`.trimEnd());
+    return ran;
+  }
+
+  /** From now on, `watch` runs instead of the timer. */
+  useWatch(): void {
+    this.#watches = true;
+  }
+
+  /** One run of the timer, or the next pass of `watch` that starts from now on. A `watch` that has exited is started again. */
+  async runOnce(): Promise<RunEnd> {
+    if (!this.#watches) return endOf(await this.run("apply", "-o", "json"));
+    const since = Date.now(),
+      watch = this.#watch ??= this.#start(["watch", "-o", "json", "--every", WATCH_EVERY]);
+    for (let hasExited = false; !hasExited && Date.now() - since < RUN_MS;) {
+      hasExited = await within(watch.exited, 200) !== undefined;
+      const events = jsonLines<Event>(watch.stdout());
+      const fresh = events.filter((e) => e.event === "runStarted" && Date.parse(e.time) >= since).map((e) =>
+        e.run
+      );
+      const run = events.findLast((e) => e.event === "runEnded" && fresh.includes(e.run))?.run;
+      if (run === undefined) continue;
+      const end = summary(events.filter((e) => e.run === run), "");
+      this.log(`watch, run ${run}: ${end.text}`);
+      return end;
+    }
+    watch.kill("SIGKILL");
+    const { code, stderr } = await watch.exited, text = `watch has ended with ${code}: ${stderr.slice(-400)}`;
+    this.#watch = undefined;
+    this.log(text);
+    return { outcome: "none", refusals: [], text };
+  }
+
+  /** Keeps `watch` from reacting to `work`. */
+  async suspended<T>(work: () => Promise<T>): Promise<T> {
+    this.#watch?.kill("SIGSTOP");
+    return await work().finally(() => this.#watch?.kill("SIGCONT"));
+  }
+
+  /** The events of all runs, the oldest first. */
+  events(): readonly Event[] {
+    return this.processes.flatMap(({ running }) => jsonLines<Event>(running.stdout()))
+      .filter(({ event }) => event !== undefined).toSorted((a, b) => a.time.localeCompare(b.time));
+  }
+
+  alerts(): readonly Message[] {
+    return exists(this.alertsFile) ? jsonLines<Message>(Deno.readTextFileSync(this.alertsFile)) : [];
+  }
+
+  /** Kills the process that starts the `step`th step from now on; undefined cancels that. */
+  killAt(step: number | undefined): void {
+    this.#killAtStep = step;
+    this.#armedAt = Date.now();
+  }
+
+  #killIfDue(): void {
+    if (this.#killAtStep === undefined) return;
+    for (const { running } of this.processes) {
+      const out = running.stdout();
+      if (this.#scanned.get(running) === out.length) continue;
+      this.#scanned.set(running, out.length);
+      const steps = jsonLines<Event>(out).filter((e) => e.event === "stepStarted")
+        .filter((e) => Date.parse(e.time) >= this.#armedAt);
+      if (steps.length < this.#killAtStep) continue;
+      running.kill("SIGKILL");
+      this.log(`the manager is killed at ${steps.at(-1)?.step.id}`);
+      return this.killAt(undefined);
+    }
+  }
+
+  #pathOf(path: Setting[0]): readonly string[] {
+    const keys = typeof path === "string" ? path.split(".") : path;
+    return ["nodes", "ssh", "alerts"].includes(keys[0] ?? "") ? keys : ["services", this.service, ...keys];
+  }
+
+  get(path: Setting[0]): unknown {
+    return this.#pathOf(path).reduce((value, key) => value?.[key], this.#document().toJS());
+  }
+
+  /** Edits the config, and returns the settings that take the edit back. */
+  set(...settings: readonly Setting[]): readonly Setting[] {
+    const document = this.#document(), before: Setting[] = [];
+    for (const [path, value] of settings) {
+      const keys = this.#pathOf(path), own = keys[0] === "services" ? keys.slice(2) : keys;
+      // A map that this edit creates goes with it.
+      const created = own.findIndex((_, at) => at > 0 && this.get(own.slice(0, at + 1)) === undefined);
+      before.unshift(created < 0 ? [own, this.get(own)] : [own.slice(0, created + 1), undefined]);
+      if (value !== undefined) document.setIn(keys, document.createNode(value));
+      else if (document.hasIn(keys)) document.deleteIn(keys);
+      this.log(`config: ${own.join(".")}: ${JSON.stringify(value) ?? "deleted"}`);
+    }
+    Deno.writeTextFileSync(`${this.config}.new`, document.toString({ lineWidth: 0 }));
+    Deno.renameSync(`${this.config}.new`, this.config);
+    return before;
+  }
+
+  #document() {
+    return parseDocument(Deno.readTextFileSync(this.config));
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#killer);
+    this.processes.forEach(({ running }) => running.kill("SIGKILL"));
+  }
+}

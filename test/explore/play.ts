@@ -1,0 +1,222 @@
+/**
+ * Plays one scenario on real hosts, in the order that types.ts describes.
+ *
+ * @module
+ */
+import { exists } from "../../lab/place.ts";
+import { needsPerson } from "../../src/model/refusal.ts";
+import * as check from "./checks.ts";
+import { Violation } from "./findings.ts";
+import { type RunEnd, sleep } from "./manager.ts";
+import { Operator } from "./operator.ts";
+import { roleOf, valuesOf } from "./scenario.ts";
+import type { Stage } from "./stage.ts";
+import { type Setting, Skip } from "./types.ts";
+import { eventually, surveyText } from "./witness.ts";
+
+/** Refusals that stay the same for this long are final. */
+const DEAD_END_S = 30;
+const CONVERGE_S = 240;
+
+const isWell = ({ outcome }: RunEnd): boolean => outcome === "steady" || outcome === "converged";
+/** A later run continues without an operator. */
+const continues = (end: RunEnd): boolean =>
+  !isWell(end) && end.outcome !== "quorumLost" && !end.refusals.some(needsPerson);
+
+/** Throws a `Violation` at the first check that fails. */
+export async function play(stage: Stage): Promise<void> {
+  const operator = new Operator(stage);
+  await start(stage);
+  await adopt(stage, operator);
+  await happen(stage, (voters, since) => react(stage, operator, voters, since));
+  if (stage.faults.some((f) => f.remove || f.needsReplacement)) await check.statusIsTrue(stage);
+  const doubt = await removeFaults(stage);
+  operator.forget();
+  if (stage.faults.some((f) => f.losesData) && await stage.witness.writesContinue(1_000)) {
+    await check.noWriteIsLost(stage, (await check.surveyed(stage)).keys());
+  }
+  try {
+    await converge(stage, operator);
+    if (
+      stage.spares().some((host) => stage.witness.voters.includes(host)) &&
+      !stage.members().some(isLost(stage))
+    ) {
+      await stage.quorate("failback", stage.cluster.name, "-o", "json");
+      await converge(stage, operator);
+    }
+  } catch (error) {
+    if (!(error instanceof Violation) || error.check !== "no-convergence") throw error;
+    if (doubt !== undefined) throw doubt;
+    if (stage.witness.hasIntactCopy) throw error;
+    return void stage.notes.add("no member has kept its data, and the cluster stays down");
+  }
+  await check.noWriteIsLost(stage, stage.witness.voters);
+  await check.incidentsAreClosed(stage);
+  await check.statusIsTrue(stage);
+  check.historyIsLinearizable(stage);
+  check.nothingCrashed(stage);
+}
+
+/** The same faults without Quorate. */
+export async function playControl(stage: Stage): Promise<void> {
+  await start(stage);
+  await happen(stage, async () => {
+    await stage.witness.writesContinue(stage.patience(4));
+    await stage.witness.survey();
+  });
+  await removeFaults(stage);
+  await stage.witness.writesContinue(stage.patience(30));
+}
+
+const isLost = (stage: Stage) => (host: string): boolean =>
+  stage.faults.some((f) => f.needsReplacement && f.hosts.includes(host));
+
+async function start(stage: Stage): Promise<void> {
+  for (const [, value] of valuesOf(stage.scenario)) await value.prepare?.(stage.cluster);
+  await stage.cluster.start();
+  const { witness } = stage;
+  if (!await witness.writesContinue(stage.patience(60))) {
+    throw new Error(`The client cannot write: ${witness.writer.stderr().slice(-1_000)}`);
+  }
+  const hasLeader = await eventually(async () => {
+    const survey = await witness.survey(), [leader] = [...survey].find(([, { leads }]) => leads) ?? [];
+    if (survey.size === 3 && leader !== undefined) stage.castRoles(leader);
+    return survey.size === 3 && leader !== undefined;
+  }, stage.patience(60));
+  if (!hasLeader) throw new Error("The three members do not serve");
+}
+
+/** `init --from`, a policy with short waits, and the first `apply`. */
+async function adopt(stage: Stage, operator: Operator): Promise<void> {
+  const { cluster, manager, scenario } = stage;
+  const init = async (more: readonly string[]) => {
+    if (exists(manager.config)) await Deno.remove(manager.config);
+    const { err, out } = await manager.run("init", ...cluster.initArgs, ...more);
+    return err + out;
+  };
+  let notes = await init([]);
+  const more = cluster.moreInitArgs?.(notes) ?? [];
+  // One failure may come from a busy machine.
+  if (more.length > 0 || !exists(manager.config)) notes = await init(more);
+  if (!exists(manager.config)) throw new Violation("adoption", notes.trim());
+  const seconds = (count: number) => `${Math.round(stage.patience(count) / 1000)}s`;
+  const policy = {
+    stabilize: "0s",
+    removalWindow: "0s",
+    alertAfter: "0s",
+    deadAfter: "2s",
+    deadline: seconds(90),
+    replaceAfter: seconds(6),
+    restartAfter: seconds(6),
+    repairTries: 2,
+  };
+  manager.set(
+    ...Object.entries(policy).filter(([key]) => manager.program.policyKeys.includes(key))
+      .map(([key, value]): Setting => [["policy", key], value]),
+    ["ssh.connectTimeout", "4s"],
+    ["alerts.command", ["/bin/sh", "-c", `{ cat; echo; } >>${manager.alertsFile}`]],
+    ...scenario.spare ? [["nodes.n4.host", cluster.address("n4")], ["spares", ["n4"]]] as const : [],
+  );
+  await cluster.followNotes?.(stage, notes);
+  if (scenario.mode === "watch") manager.useWatch();
+  if (isWell(await manager.runOnce())) return;
+  await converge(stage, operator).catch((error) => {
+    throw error instanceof Violation && error.check === "no-convergence"
+      ? new Violation("adoption", error.message)
+      : error;
+  });
+}
+
+/** The condition and the events. `after` gets the voters before each, and its time. */
+async function happen(stage: Stage, after: (voters: readonly string[], since: number) => Promise<void>) {
+  for (const [choice, value] of valuesOf(stage.scenario)) {
+    if (value.managed && !stage.managed) continue;
+    const host = stage.host(roleOf(choice) ?? "follower"), { voters } = stage.witness, since = Date.now();
+    stage.log(`=== ${choice}${value.aimed ? ` (${host})` : ""}`);
+    try {
+      if (value.aimed && !value.managed && stage.isDown(host)) throw new Skip(`${host} is down`);
+      await stage.disturb(() => value.happen(stage, host));
+    } catch (error) {
+      if (!(error instanceof Skip)) throw error;
+      stage.log(`skipped: ${error.message}`);
+      stage.notes.add(`${choice} was skipped: ${error.message}`);
+    }
+    await after(voters, since);
+  }
+}
+
+/** Lets Quorate do what it can while the faults exist. */
+async function react(
+  stage: Stage,
+  operator: Operator,
+  voters: readonly string[],
+  since: number,
+): Promise<void> {
+  const { witness, scenario } = stage;
+  await check.noStepCostTheQuorum(stage, voters);
+  // A run during an election would only poll the hosts until it ends.
+  await witness.writesContinue(stage.patience(4));
+  const began = Date.now(), isEarly = (seconds: number) => Date.now() - began < stage.patience(seconds);
+  for (let retries = 0, remedies = 0;;) {
+    const end = await stage.runOnce();
+    await check.noStepCostTheQuorum(stage, voters);
+    await check.noIncidentClosedEarly(stage, since);
+    const survey = await check.surveyed(stage);
+    const awaitsSpare = survey.size > 0 && isEarly(20) && witness.voters.some((host) => !survey.has(host)) &&
+      stage.spares().some((host) => !witness.voters.includes(host) && !stage.isHurt(host));
+    const isInvalid = end.text.includes("exit code 78");
+    if (!isWell(end) && !isInvalid && (awaitsSpare || continues(end) && isEarly(60) && retries++ < 3)) {
+      if (scenario.mode === "timer") await sleep(awaitsSpare ? stage.patience(3) : 1_000);
+    } else if (
+      isWell(end) || scenario.operator === "late" || remedies++ > 2 || !await operator.follow(end.refusals)
+    ) {
+      return stage.manager.killAt(undefined);
+    }
+  }
+}
+
+/** Returns the error of a removal that has failed: it matters only if the cluster does not recover. */
+async function removeFaults(stage: Stage): Promise<unknown> {
+  const isDue = (f: Stage["faults"][number]) =>
+    f.remove !== undefined && !f.isRemoved && (f.hostsDown || !f.hosts.some((host) => stage.isDown(host)));
+  let doubt: unknown;
+  // Maintenance ends last, because Quorate waits for the member.
+  const next = () => stage.faults.find((f) => isDue(f) && !f.byQuorate) ?? stage.faults.find(isDue);
+  for (let fault = next(); fault !== undefined; fault = next()) {
+    stage.log(`=== the fault of ${fault.hosts.join(", ") || "the config"} is removed`);
+    await fault.remove?.().catch((error) => stage.log(`the removal has failed: ${doubt = error}`));
+    fault.isRemoved = true;
+    fault.at = stage.quietSince = Date.now();
+    // Members that lack data get the chance to form a quorum before the others return.
+    if (next() !== undefined && stage.faults.some((f) => f.losesData)) await stage.writesContinue();
+  }
+  return doubt;
+}
+
+/** Runs Quorate and follows its advice, until the client finds the cluster healthy. */
+async function converge(stage: Stage, operator: Operator): Promise<void> {
+  const { witness } = stage, began = Date.now();
+  let same = { key: "", since: began, runs: 0 };
+  await witness.writesContinue(stage.patience(4));
+  for (;;) {
+    const { voters } = witness, since = Date.now(), end = await stage.runOnce();
+    await check.noStepCostTheQuorum(stage, voters);
+    await check.noIncidentClosedEarly(stage, since);
+    if (isWell(end) && await eventually(() => check.isHealthy(stage), stage.patience(5))) return;
+    const key = JSON.stringify([end.outcome, end.refusals.map((r) => [r.rule, r.reason?.kind])]);
+    same = key === same.key ? { ...same, runs: same.runs + 1 } : { key, since: Date.now(), runs: 1 };
+    // The first refusal may be about a member that is still starting.
+    if (same.runs > 1 && (await operator.follow(end.refusals) || await operator.improvise(end.refusals))) {
+      same = { ...same, since: Date.now(), runs: 1 };
+      await witness.survey();
+      continue;
+    }
+    const isStuck = same.runs > 3 && Date.now() - same.since > stage.patience(DEAD_END_S) && !continues(end);
+    if (isStuck || Date.now() - began > stage.patience(CONVERGE_S)) {
+      check.nothingCrashed(stage);
+      const text = `${surveyText(await check.surveyed(stage))}; the last run is ${end.text}`;
+      throw new Violation(isWell(end) ? "false-status" : "no-convergence", text);
+    }
+    if (stage.scenario.mode === "timer") await sleep(Math.min(1_000 * 2 ** same.runs, 12_000));
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * The Quorate under test.
+ *
+ * @module
+ */
+import { fileURLToPath } from "node:url";
+import { resolve } from "node:path";
+import { shippedOf } from "../../bench/manager.ts";
+import { CACHE, exists } from "../../lab/place.ts";
+import { must, sh } from "../../lab/process.ts";
+
+export interface Program {
+  readonly argv: readonly string[];
+  /** The commit of a checkout, with "+" if its source is modified; or the version of an executable. */
+  readonly commit: string;
+  /** The keys that its `policy:` has. */
+  readonly policyKeys: readonly string[];
+}
+
+const SOURCE = "src plugins mod.ts";
+
+/** `path`: a checkout or an executable. A checkout is bundled once, because a bundle starts in a fifth of the time. */
+export async function programAt(path = fileURLToPath(new URL("../..", import.meta.url))): Promise<Program> {
+  const at = resolve(path);
+  if (!exists(at)) {
+    throw new RangeError(`${path} does not exist: name a checkout of Quorate, or its executable`);
+  }
+  const isCheckout = exists(`${at}/src/main.ts`), argv = isCheckout ? await bundled(at) : [at];
+  const commit = isCheckout
+    ? await sh(`cd "$1"; git rev-parse --short=8 HEAD; git diff --quiet HEAD -- ${SOURCE} || echo +`, [at])
+    : await must([at, "--version"]);
+  const policyKeys = new Set<string>();
+  JSON.parse(await must([...argv, "schema"]), (key, value) => {
+    if (key === "policy") Object.keys(value?.properties ?? {}).forEach((name) => policyKeys.add(name));
+    return value;
+  });
+  if (policyKeys.size === 0) throw new Error(`The schema of ${path} has no policy`);
+  return { argv, commit: commit.replaceAll("\n", ""), policyKeys: [...policyKeys] };
+}
+
+async function bundled(tree: string): Promise<readonly string[]> {
+  const hash = await sh(`cd "$1"; find ${SOURCE} deno.lock -type f | sort | xargs cat | sha256sum`, [tree]);
+  const folder = `${CACHE}/bundles/${hash.slice(0, 16)}`, command = `${folder}/command.json`;
+  await Deno.mkdir(folder, { recursive: true });
+  using lock = await Deno.open(`${folder}.lock`, { create: true, write: true });
+  await lock.lock(true);
+  if (!exists(command)) {
+    await Deno.remove(folder, { recursive: true });
+    await Deno.writeTextFile(command, JSON.stringify((await shippedOf(tree, folder)).slice(1)));
+  }
+  return [Deno.execPath(), ...JSON.parse(await Deno.readTextFile(command))];
+}

@@ -1,0 +1,111 @@
+/**
+ * A scenario as one line of text, and its values in the tables.
+ *
+ * @module
+ */
+import { conditions } from "./conditions.ts";
+import { events } from "./events.ts";
+import { services } from "./services.ts";
+import type { Choice, Role, Scenario, Service, Table, Value } from "./types.ts";
+
+export const ROLES: readonly Role[] = ["leader", "follower", "other"];
+
+export const nameOf = (choice: Choice): string => choice.replace(/@.*/, "");
+export const roleOf = (choice: Choice): Role | undefined => ROLES.find((role) => choice.endsWith(`@${role}`));
+
+function lookUp<T>(kind: string, table: Readonly<Record<string, T>>, name: string): T {
+  const found = Object.hasOwn(table, name) ? table[name] : undefined;
+  if (found !== undefined) return found;
+  throw new RangeError(`There is no ${kind} "${name}". Use one of: ${Object.keys(table).join(", ")}`);
+}
+
+export const serviceOf = (name: string): Service => lookUp("service", services, name);
+export const eventsOf = (service: string): Table => ({ ...events, ...serviceOf(service).events });
+
+/** The condition, if there is one, and the events, in their order. Throws RangeError for an unknown name. */
+export const valuesOf = (s: Scenario): readonly (readonly [Choice, Value])[] => [
+  ...s.condition === "none"
+    ? []
+    : [[s.condition, lookUp("condition", conditions, nameOf(s.condition))] as const],
+  ...s.events.map((one) => [one, lookUp("event", eventsOf(s.service), nameOf(one))] as const),
+];
+
+/** Why the values of the scenario cannot be combined; undefined if they can. */
+export function conflictIn(s: Scenario): string | undefined {
+  const service = serviceOf(s.service), traits = service.traits(s.setUp);
+  if (service.allows?.(s.setUp) === false) return "the values of the set-up cannot be combined";
+  for (const [choice, { aimed, needs = [], fits, fourthHost }] of valuesOf(s)) {
+    if (aimed && roleOf(choice) === undefined) return `${choice} needs one of @${ROLES.join(", @")}`;
+    if (!aimed && choice.includes("@")) return `${nameOf(choice)} is not aimed at a member`;
+    if (fourthHost === "spare" && !s.spare) return `${choice} needs spare=yes`;
+    if (needs.some((trait) => !traits.includes(trait)) || fits?.(s) === false) {
+      return `${choice} does not fit the other values`;
+    }
+  }
+}
+
+/** The scenario of a service with the simplest value of everything. */
+export const simplest = (service: string): Scenario => ({
+  service,
+  setUp: Object.fromEntries(
+    Object.entries(serviceOf(service).dimensions).map(([name, [first = ""]]) => [name, first]),
+  ),
+  condition: "none",
+  events: [],
+  mode: "timer",
+  spare: false,
+  operator: "late",
+});
+
+/** Every value as `KEY=VALUE`, with one word for each event. */
+export const wordsOf = (s: Scenario): readonly string[] => [
+  ...Object.entries(s.setUp).map(([name, value]) => `${name}=${value}`),
+  `condition=${s.condition}`,
+  ...s.events.map((one) => `event=${one}`),
+  `step=${s.step ?? 1}`,
+  `mode=${s.mode}`,
+  `spare=${s.spare ? "yes" : "no"}`,
+  `operator=${s.operator}`,
+];
+
+/** The service, and the values that are not the simplest: "etcd tls=mutual event=wipe@leader". */
+export function lineOf(s: Scenario): string {
+  const plain = wordsOf(simplest(s.service));
+  return [s.service, ...wordsOf(s).filter((word) => !plain.includes(word))].join(" ");
+}
+
+/** Reads what `lineOf` writes. Throws RangeError with what is wrong. */
+export function scenarioOf(line: string): Scenario {
+  const [service = "", ...words] = line.trim().split(/\s+/);
+  const scenario = words.reduce(withWord, simplest(service)), conflict = conflictIn(scenario);
+  if (conflict !== undefined) throw new RangeError(`Cannot play "${line}": ${conflict}`);
+  return scenario;
+}
+
+function withWord(s: Scenario, word: string): Scenario {
+  const [key = "", value = ""] = word.split("=");
+  const oneOf = <T extends string>(values: readonly T[]): T =>
+    lookUp(key, Object.fromEntries(values.map((one) => [one, one])), value);
+  switch (key) {
+    case "condition":
+      return { ...s, condition: value };
+    case "event":
+      return { ...s, events: [...s.events, value] };
+    case "step":
+      if (!/^[1-9]\d*$/.test(value)) {
+        throw new RangeError(`step must be a whole number above 0: it is "${value}"`);
+      }
+      return { ...s, step: Number(value) };
+    case "mode":
+      return { ...s, mode: oneOf(["timer", "watch"]) };
+    case "spare":
+      return { ...s, spare: oneOf(["yes", "no"]) === "yes" };
+    case "operator":
+      return { ...s, operator: oneOf(["prompt", "late"]) };
+    default:
+      return {
+        ...s,
+        setUp: { ...s.setUp, [key]: oneOf(lookUp("key", serviceOf(s.service).dimensions, key)) },
+      };
+  }
+}

@@ -1,0 +1,156 @@
+/**
+ * The scene of one scenario: its hosts, its faults, its client and its manager.
+ *
+ * @module
+ */
+import type { Lab } from "../../lab/mod.ts";
+import { Violation } from "./findings.ts";
+import { endOf, Manager, type RunEnd } from "./manager.ts";
+import type { Program } from "./program.ts";
+import type { Cluster, Fault, Ran, Role, Scenario, Scene, Setting } from "./types.ts";
+import { Witness } from "./witness.ts";
+
+interface Tracked extends Fault {
+  /** When it began, and after its removal when it ended. */
+  at: number;
+  isRemoved: boolean;
+}
+
+const names = (value: unknown): readonly string[] => Array.isArray(value) ? value.map(String) : [];
+
+export class Stage implements Scene {
+  readonly lab: Lab;
+  readonly manager: Manager;
+  readonly faults: Tracked[] = [];
+  /** Functions that take back the edits that the operator wants. */
+  readonly wishes: (() => void)[] = [];
+  /** What is worth knowing about a scenario, even if it passes. */
+  readonly notes = new Set<string>();
+  /** Since this time, the scenario has not broken or healed anything. Infinity while it does. */
+  quietSince = 0;
+  #roles: readonly string[] = [];
+  #witness: Witness | undefined;
+
+  constructor(
+    readonly scenario: Scenario,
+    readonly cluster: Cluster,
+    readonly managed: boolean,
+    program: Program,
+    readonly log: (line: string) => void,
+  ) {
+    this.lab = cluster.lab;
+    this.manager = new Manager(this.lab, program, cluster.name, log);
+  }
+
+  /** Starts the writing client when it is first used. */
+  get witness(): Witness {
+    return this.#witness ??= new Witness(this.cluster, (host) => this.isDown(host), this.log);
+  }
+
+  /** So many seconds for a fast service, in milliseconds for this one. */
+  patience(seconds: number): number {
+    return seconds * 1000 * this.cluster.slowness;
+  }
+
+  castRoles(leader: string): void {
+    this.#roles = [leader, ...["n1", "n2", "n3"].filter((host) => host !== leader)];
+    this.log(`leader, follower, other: ${this.#roles.join(", ")}`);
+  }
+  host(role: Role): string {
+    return this.#roles[["leader", "follower", "other"].indexOf(role)] ?? "";
+  }
+
+  members(): readonly string[] {
+    return this.managed ? names(this.manager.get("members")) : ["n1", "n2", "n3"];
+  }
+  spares(): readonly string[] {
+    return this.managed ? names(this.manager.get("spares")) : [];
+  }
+  asMembers(hosts: readonly string[]): readonly Setting[] {
+    const spares = this.spares().filter((host) => !hosts.includes(host));
+    const unknown = hosts.filter((host) => this.manager.get(["nodes", host]) === undefined);
+    return [
+      ...unknown.map((host): Setting => [["nodes", host], { host: this.cluster.address(host) }]),
+      ["members", hosts],
+      ...spares.length === this.spares().length
+        ? []
+        : [["spares", spares.length > 0 ? spares : undefined] as const],
+    ];
+  }
+
+  isDown(host: string): boolean {
+    return this.faults.some((f) => f.hostsDown && !f.isRemoved && f.hosts.includes(host));
+  }
+  /** It is down, and never comes back. */
+  isGone(host: string): boolean {
+    return this.faults.some((f) => f.hostsDown && f.remove === undefined && f.hosts.includes(host));
+  }
+  /** A fault is on the host, or its member has not served since one. */
+  isHurt(host: string): boolean {
+    return this.faults.some((f) =>
+      f.hosts.includes(host) &&
+      (f.remove !== undefined && !f.isRemoved || !this.witness.hasServedSince(host, f.at))
+    );
+  }
+
+  fault(fault: Fault): void {
+    this.faults.push({ ...fault, at: Date.now(), isRemoved: false });
+    if (!fault.byQuorate && fault.hosts.length > 0) this.quietSince = Infinity;
+  }
+
+  /** Runs something that may register faults. */
+  async disturb(work: () => Promise<void>): Promise<void> {
+    const before = this.faults.length;
+    try {
+      await work();
+    } finally {
+      if (this.quietSince === Infinity) this.quietSince = Date.now();
+      for (const fault of this.faults.slice(before)) {
+        fault.at = Date.now();
+        if (fault.losesData) this.witness.dataWasLost(fault.hosts);
+      }
+    }
+  }
+
+  writesContinue(): Promise<boolean> {
+    return this.witness.writesContinue(this.patience(10));
+  }
+  acceptLoss(sinceMs: number): void {
+    this.witness.excuse(sinceMs);
+  }
+
+  quorate(...args: readonly string[]): Promise<Ran> {
+    return this.manager.run(...args);
+  }
+  runOnce(): Promise<RunEnd> {
+    return this.manager.runOnce();
+  }
+  killManager(): void {
+    this.manager.killAt(this.scenario.step ?? 1);
+  }
+
+  async request(...args: readonly string[]): Promise<Ran> {
+    const isUndisturbed = this.faults.length === 0 || args[0] === "restore" && this.faults.length === 1;
+    const ran = await this.quorate(...args, "-o", "json"), text = `${args.join(" ")}: ${endOf(ran).text}`;
+    if (isUndisturbed && ran.code === 1) throw new Violation("request", `without any fault, ${text}`);
+    if (isUndisturbed && ![0, 5, 137].includes(ran.code)) this.notes.add(`without any fault, ${text}`);
+    return ran;
+  }
+
+  set(...settings: readonly Setting[]): void {
+    if (this.managed) this.manager.set(...settings);
+  }
+  edit(...settings: readonly Setting[]): () => void {
+    const before = this.manager.set(...settings), members = this.members();
+    return () => {
+      // The operator may have followed advice about the members meanwhile. Then only nodes that do not exist are taken out.
+      const isEdited = members.join() !== this.members().join() &&
+        settings.some(([path]) => path === "members");
+      const real = this.members().filter((host) => this.lab.hosts.some(({ name }) => name === host));
+      this.manager.set(...before, ...isEdited ? this.asMembers(real) : []);
+    };
+  }
+  wish(...settings: readonly Setting[]): void {
+    this.wishes.push(this.edit(...settings));
+  }
+}

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { MAX_MIB } from "../../../src/config/size_limit.ts";
 import { loadConfigs } from "../../../src/config/folder.ts";
 import { parseConfig } from "../../../src/config/read.ts";
+import { long } from "../../lab/scope.ts";
 import { inFolder, unreachable } from "../cli/run.ts";
 import { plugins } from "./plugins.ts";
 import { shapes } from "./shapes.ts";
@@ -50,9 +51,10 @@ Deno.test("a pipe is read if it is named; in a folder, it and a large file hold 
   }));
 
 Deno.test("of very many errors the first hundred are shown, and all are counted", () => {
-  const keys = Array.from({ length: 150_000 }, (_, i) => `k${i}:\n`).join("");
+  const count = long ? 150_000 : 1_500;
+  const keys = Array.from({ length: count }, (_, i) => `k${i}:\n`).join("");
   const { problems } = parseConfig(unreachable + keys, "q.yaml", plugins);
-  assert.deepEqual([problems.length, problems[0]?.message], [101, "only 100 of 150000 errors are shown"]);
+  assert.deepEqual([problems.length, problems[0]?.message], [101, `only 100 of ${count} errors are shown`]);
 });
 
 Deno.test("a large map that many services merge is refused before it is copied for each", () => {

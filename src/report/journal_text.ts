@@ -8,6 +8,7 @@ import type { JournalRun } from "../state/journal_reader.ts";
 import type { Event } from "../model/event.ts";
 import { lasting } from "../alerts/problems.ts";
 import { labelOf } from "../alerts/headline.ts";
+import { needsPerson } from "../model/refusal.ts";
 import { BACKUP } from "../playbook/standard/backup.ts";
 import { blank, columns, cut, type Line, type Span } from "./lines.ts";
 import { plain } from "./run_log_lines.ts";
@@ -82,7 +83,7 @@ export const journalRows = (
       timeOf(first),
       ["dim", first.run.slice(0, 8)],
       first.service,
-      [ended === undefined ? "yellow" : colours[ended.outcome] ?? "yellow", ended?.outcome ?? "no end"],
+      ended === undefined ? ["yellow", "no end"] : [colours[ended.outcome] ?? "yellow", isWaiting(events) ? "waiting" : ended.outcome],
       ended === undefined ? "" : duration(ended.ms),
       repeats(run) + about(events),
     ]];
@@ -95,6 +96,12 @@ const colours: Readonly<Record<string, "green" | "red">> = {
   quorumLost: "red",
 };
 
+/** The run was refused, but a later one continues without an operator. */
+function isWaiting(events: readonly Event[]): boolean {
+  const end = events.at(-1), refusals = events.flatMap((e) => e.event === "refused" ? e.refusals : []);
+  return end?.event === "runEnded" && end.outcome === "refused" && refusals.length > 0 && !refusals.some(needsPerson);
+}
+
 function about(events: readonly Event[]): string {
   const changes = events.flatMap((e) => e.event === "changeStarted" ? [changeTitle(e)] : []);
   const end = events.at(-1);
@@ -102,7 +109,10 @@ function about(events: readonly Event[]): string {
   const rules = events.flatMap((e) =>
     e.event === "refused" ? e.refusals.map(labelOf) : e.event === "quorumLost" ? [e.refusal.rule] : []
   );
-  return [changes.join(", "), [...new Set(rules)].join(", "), why ?? ""].filter((part) => part !== "").join(
-    ": ",
-  );
+  const problem = [[...new Set(rules)].join(", "), why ?? ""].filter((part) => part !== "").join(": ");
+  // A problem that follows completed changes must not read as theirs.
+  const isCompleted = events.findLast((e) => e.event === "changeStarted" || e.event === "changeDone")?.event === "changeDone";
+  return isCompleted && problem !== ""
+    ? `${changes.join(", ")}: done; then ${problem}`
+    : [changes.join(", "), problem].filter((part) => part !== "").join(": ");
 }

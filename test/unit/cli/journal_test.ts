@@ -45,3 +45,20 @@ emptyFolder.test("routine backups share a line, a failed one does not, and --sin
   assert.equal((await listed("--since", "2026-01-12", "-o", "json")).length, 18 * 3 - 1);
   assert.match((await run("journal", "--since", "2026-02-01")).err, /has no run since 2026-02-01T00:00:00Z/);
 });
+
+emptyFolder.test("a refusal after a completed change is not shown as that change's, and may need no operator", async ({ dir, run }) => {
+  const journal = fileJournal(`${dir}/state`), change = { case: "task", subject: "snapshot" };
+  for (const actionable of [false, true]) {
+    const happenings: readonly Happening[] = [
+      { event: "changeStarted", ...change, steps: [] },
+      ...actionable ? [] : [{ event: "changeDone", ...change, ms: 1 } as const],
+      { event: "refused", refusals: [{ rule: "S4", evidence: "n2 is down", unblock: "", ...!actionable && { actionable } }] },
+      { event: "runEnded", outcome: "refused", changed: 0, ms: 1, why: "n2 is down" },
+    ];
+    for (const one of happenings) journal.append({ ...one, time: "2026-01-01T03:00:00.000Z", run: `${actionable}`, service: "a" });
+  }
+  assert.match(
+    (await run("journal")).out,
+    / waiting .* snapshot: done; then S4: n2 is down\n.* refused .* snapshot: S4: n2 is down\n$/,
+  );
+});

@@ -40,7 +40,7 @@ export const permissions: readonly string[] = [
   // playbook on the management node, `systemctl` for a schedule, the command that alerts are given to, the editor of
   // `quorate edit`, the ProxyCommand of ssh_config, and the processes of `ssh` that hold a connection.
   "--allow-run=ssh,timeout",
-  "--allow-sys=hostname,homedir,uid,gid,userInfo",
+  "--allow-sys=hostname,homedir,uid,gid,userInfo,statfs",
   `--allow-env=${ENVIRONMENT.join(",")}`,
 ];
 

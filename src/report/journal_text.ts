@@ -83,7 +83,9 @@ export const journalRows = (
       timeOf(first),
       ["dim", first.run.slice(0, 8)],
       first.service,
-      ended === undefined ? ["yellow", "no end"] : [colours[ended.outcome] ?? "yellow", isWaiting(events) ? "waiting" : ended.outcome],
+      ended === undefined
+        ? ["yellow", "no end"]
+        : [colours[ended.outcome] ?? "yellow", isWaiting(events) ? "waiting" : ended.outcome],
       ended === undefined ? "" : duration(ended.ms),
       repeats(run) + about(events),
     ]];
@@ -99,7 +101,8 @@ const colours: Readonly<Record<string, "green" | "red">> = {
 /** The run was refused, but a later one continues without an operator. */
 function isWaiting(events: readonly Event[]): boolean {
   const end = events.at(-1), refusals = events.flatMap((e) => e.event === "refused" ? e.refusals : []);
-  return end?.event === "runEnded" && end.outcome === "refused" && refusals.length > 0 && !refusals.some(needsPerson);
+  return end?.event === "runEnded" && end.outcome === "refused" && refusals.length > 0 &&
+    !refusals.some(needsPerson);
 }
 
 function about(events: readonly Event[]): string {
@@ -111,7 +114,8 @@ function about(events: readonly Event[]): string {
   );
   const problem = [[...new Set(rules)].join(", "), why ?? ""].filter((part) => part !== "").join(": ");
   // A problem that follows completed changes must not read as theirs.
-  const isCompleted = events.findLast((e) => e.event === "changeStarted" || e.event === "changeDone")?.event === "changeDone";
+  const isCompleted =
+    events.findLast((e) => e.event === "changeStarted" || e.event === "changeDone")?.event === "changeDone";
   return isCompleted && problem !== ""
     ? `${changes.join(", ")}: done; then ${problem}`
     : [changes.join(", "), problem].filter((part) => part !== "").join(": ");

@@ -50,6 +50,10 @@ systemctl enable -q --now etcd`,
   const init = `quorate init --from ${at("n1")} --unattended`, target = `ssh://${at("n4")}/srv/copies`;
   const flags = `--copy-to ${target} --new-key ${KEY} --alert /usr/local/bin/notify --metrics ${METRICS}`;
 
+  await t.step("audit finds unprotected events, without a config", async () => {
+    assert.match((await type(`quorate audit --from ${at("n1")}`)).stdout, /^unprotected +A host is lost/m);
+  });
+
   await furtherStep(t, "a wrong flag is named, and nothing is written", async () => {
     const wrong = [
       [`--spare ${at("n2")} ${flags}`, /--spare: \S+ is the member n2/],
@@ -120,4 +124,18 @@ systemctl enable -q --now etcd`,
       assert.match((await type("quorate schedule install --listen 22")).stderr, /cannot listen on 22/);
     },
   );
+
+  await t.step("the new key opens the copy in a drill, and audit finds nothing unprotected", async () => {
+    assert.match(await must(`quorate drill --identity ${KEY}`), /^passed +Restore of the newest copy/m);
+    const { code, stdout } = await type("quorate audit");
+    assert.match(stdout, /^automatic +A host is lost/m);
+    assert.doesNotMatch(stdout, /^(?:unprotected|dangerous)/m);
+    assert.equal(code, 0, stdout);
+  });
+
+  await furtherStep(t, "the journal names a reboot, and its cause", async () => {
+    await lab.must("n3", "touch /run/reboot-required");
+    await must("quorate reboot --if-needed n3");
+    assert.match(await must("quorate journal --since 1h"), /converged .* reboot on n3 \(update\)$/m);
+  });
 });

@@ -52,10 +52,15 @@ emptyFolder.test("a refusal after a completed change is not shown as that change
     const happenings: readonly Happening[] = [
       { event: "changeStarted", ...change, steps: [] },
       ...actionable ? [] : [{ event: "changeDone", ...change, ms: 1 } as const],
-      { event: "refused", refusals: [{ rule: "S4", evidence: "n2 is down", unblock: "", ...!actionable && { actionable } }] },
+      {
+        event: "refused",
+        refusals: [{ rule: "S4", evidence: "n2 is down", unblock: "", ...!actionable && { actionable } }],
+      },
       { event: "runEnded", outcome: "refused", changed: 0, ms: 1, why: "n2 is down" },
     ];
-    for (const one of happenings) journal.append({ ...one, time: "2026-01-01T03:00:00.000Z", run: `${actionable}`, service: "a" });
+    for (const one of happenings) {
+      journal.append({ ...one, time: "2026-01-01T03:00:00.000Z", run: `${actionable}`, service: "a" });
+    }
   }
   assert.match(
     (await run("journal")).out,

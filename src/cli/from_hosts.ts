@@ -122,7 +122,7 @@ export const refusalCodes = {
 } as const;
 
 /** Reads one `--from`. An IPv6 address needs brackets only where a port follows. */
-function readFrom(text: string): From {
+export function readFrom(text: string): From {
   const at = text.lastIndexOf("@") + 1;
   const hop = parseHop(isIPv6(text.slice(at)) ? `${text.slice(0, at)}[${text.slice(at)}]` : text);
   if (hop !== undefined) return { text, ...hop };

@@ -1,6 +1,6 @@
 /** What `init --from` says before it has seen any cluster. */
 import assert from "node:assert/strict";
-import { readFrom } from "../../../src/cli/init_from.ts";
+import { readFrom } from "../../../src/cli/from_hosts.ts";
 import { inFolder } from "./run.ts";
 
 Deno.test("an IPv6 address needs brackets only where a port follows", () => {

@@ -1,7 +1,7 @@
 /** The questions of `init --unattended` for each plugin. Spares and copies over SSH need hosts: see test/exe. */
 import assert from "node:assert/strict";
 import { decrypted, encrypted } from "../../../src/backup/compress_and_encrypt.ts";
-import { readFrom } from "../../../src/cli/init_from.ts";
+import { readFrom } from "../../../src/cli/from_hosts.ts";
 import type { UnattendedFlags } from "../../../src/cli/unattended/flags.ts";
 import { Interview } from "../../../src/cli/unattended/interview.ts";
 import { askAll } from "../../../src/cli/unattended/questions.ts";

@@ -4,34 +4,38 @@ import { generateIdentity, identityToRecipient } from "age-encryption";
 import { listCopies } from "../../../src/backup/copies.ts";
 import { backupName } from "../../../src/backup/manifest.ts";
 import { localBackups } from "../../../src/backup/records.ts";
+import { furtherTest } from "../../lab/scope.ts";
 import { DAY, HOUR, manager } from "./manager.ts";
 
-Deno.test("in a year with faults, the newest backup is never older than the interval plus the outage", async () => {
-  using m = manager();
-  await m.run("none", true);
-  const [manual] = localBackups(m.backups), TICK = 6 * HOUR;
-  let outageMs = 0, caught = 0, incidents = 0;
-  for (let tick = 1; tick <= 4 * 365; tick++) {
-    m.world.nowMs += TICK;
-    const fault = tick % 97 < 9 ? "fails" : tick % 31 === 0 ? "rots" : "none", isOff = tick % 211 < 15;
-    const wasDue = m.schedule().isDue, code = isOff || !wasDue ? 0 : await m.run(fault);
-    if (!isOff && wasDue) assert.equal(code, fault === "none" ? 0 : 1, `tick ${tick}`);
-    if (code !== 0 && fault === "rots") caught++;
-    outageMs = isOff || fault !== "none" ? outageMs + TICK : 0;
-    const { verifiedMs = 0, problems, copies } = m.schedule(), ageMs = m.world.nowMs - verifiedMs;
-    assert.ok(ageMs < DAY + outageMs, `tick ${tick}`);
-    assert.equal(copies[0]?.takenMs, verifiedMs, `tick ${tick}`);
-    if (ageMs > 1.25 * DAY) assert.notDeepEqual(problems, [], `tick ${tick}`);
-    if (outageMs === 0) assert.deepEqual(problems, [], `tick ${tick}`);
-    incidents += problems.length;
-  }
-  assert.ok(caught > 3 && incidents > 50, `${caught} damaged backups, ${incidents} incidents`);
-  const { copies } = await listCopies(m.backups),
-    names = localBackups(m.backups).map(({ name }) => name).sort();
-  assert.ok(names.includes(manual?.name ?? "") && names.length >= 10 && names.length <= 12, names.join());
-  assert.deepEqual(copies.map(({ manifest }) => manifest.name).sort(), names);
-  assert.equal(await m.restore(), m.schedule().newest?.name);
-});
+furtherTest(
+  "in a year with faults, the newest backup is never older than the interval plus the outage",
+  async () => {
+    using m = manager();
+    await m.run("none", true);
+    const [manual] = localBackups(m.backups), TICK = 6 * HOUR;
+    let outageMs = 0, caught = 0, incidents = 0;
+    for (let tick = 1; tick <= 4 * 365; tick++) {
+      m.world.nowMs += TICK;
+      const fault = tick % 97 < 9 ? "fails" : tick % 31 === 0 ? "rots" : "none", isOff = tick % 211 < 15;
+      const wasDue = m.schedule().isDue, code = isOff || !wasDue ? 0 : await m.run(fault);
+      if (!isOff && wasDue) assert.equal(code, fault === "none" ? 0 : 1, `tick ${tick}`);
+      if (code !== 0 && fault === "rots") caught++;
+      outageMs = isOff || fault !== "none" ? outageMs + TICK : 0;
+      const { verifiedMs = 0, problems, copies } = m.schedule(), ageMs = m.world.nowMs - verifiedMs;
+      assert.ok(ageMs < DAY + outageMs, `tick ${tick}`);
+      assert.equal(copies[0]?.takenMs, verifiedMs, `tick ${tick}`);
+      if (ageMs > 1.25 * DAY) assert.notDeepEqual(problems, [], `tick ${tick}`);
+      if (outageMs === 0) assert.deepEqual(problems, [], `tick ${tick}`);
+      incidents += problems.length;
+    }
+    assert.ok(caught > 3 && incidents > 50, `${caught} damaged backups, ${incidents} incidents`);
+    const { copies } = await listCopies(m.backups),
+      names = localBackups(m.backups).map(({ name }) => name).sort();
+    assert.ok(names.includes(manual?.name ?? "") && names.length >= 10 && names.length <= 12, names.join());
+    assert.deepEqual(copies.map(({ manifest }) => manifest.name).sort(), names);
+    assert.equal(await m.restore(), m.schedule().newest?.name);
+  },
+);
 
 Deno.test("a clock that jumps ahead and back neither stops backups nor deletes good ones", async () => {
   using m = manager();

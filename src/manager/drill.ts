@@ -65,7 +65,8 @@ export async function concludeDrill(
       ? `its report cannot be stored in ${place.dir}: ${stored.message}`
       : `report: ${stored}`,
   ].join("; ");
-  const outcome = verdict === "failed" || stored instanceof Error ? "failed" : "converged";
+  const hasFailed = verdict === "failed" || stored instanceof Error;
+  const outcome = hasFailed ? "failed" : verdict === "refused" ? "refused" : "converged";
   emit({
     event: "runEnded",
     outcome,
@@ -73,7 +74,7 @@ export async function concludeDrill(
     ms: Date.parse(drill.endedAt) - Date.parse(drill.startedAt),
     why,
   });
-  return exitCodeOf[outcome];
+  return hasFailed ? exitCodeOf.failed : 0;
 }
 
 /** For each service. Daily drills fill this in more than two years. */

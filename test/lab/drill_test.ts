@@ -1,8 +1,10 @@
-/** `quorate drill` on real hosts. With `--long`: ZooKeeper and Ceph too. */
+/** `quorate drill` on real hosts. With `--long`: also a whole `--live`, scheduled drills, ZooKeeper and Ceph. */
 import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
+import { until } from "../../lab/mod.ts";
 import { drillProblems, readDrillRecord } from "../../src/drill/record.ts";
 import type { DrillReport } from "../../src/report/drill.ts";
+import { lockFile } from "../../src/state/lock_file.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { tls } from "./certs_etcd_kit.ts";
 import { Site } from "./kit.ts";
@@ -109,7 +111,7 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
     },
   );
 
-  await t.step("--live transfers leadership and rebuilds a follower", async () => {
+  await furtherStep(t, "--live transfers leadership and rebuilds a follower", async () => {
     const found = await drill(0, "--identity", key, "--live");
     assert.match(found, /^passed leadership : leadership moved from (n\d) to (?!\1)n\d \(.*\d s\)$/m);
     const [, node = ""] = /^passed rebuild : (n\d) gave up its data.*\d s\)$/m.exec(found) ??
@@ -118,25 +120,52 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
     assert.equal(await etcdctl(node, "get after-the-copy --print-value-only --consistency=s"), "yes");
   });
 
-  await furtherStep(t, "a scheduled drill runs once in its interval", async () => {
+  const schedule = async (identity: string): Promise<void> => {
     await Deno.remove(`${site.state}/drills/last`, { recursive: true });
-    editConfig(config, (service) => service.policy.drill = { every: "7d", identity: "key.txt" });
-    assert.match((await site.apply(config)).err, /drill passed/);
-    const { last } = readDrillRecord(site.state, "metadata");
-    assert.deepEqual(await site.quorate(config, "apply"), { code: 0, out: "", err: "" });
-    assert.deepEqual(readDrillRecord(site.state, "metadata"), { last });
+    editConfig(config, (service) => service.policy.drill = { every: "7d", identity });
+  };
+  const record = () => readDrillRecord(site.state, "metadata");
+  const stopFollower = async (): Promise<string> => {
+    const host = (await etcdctl("n1", "endpoint status")).split(", ")[4] === "true" ? "n2" : "n1";
+    await lab.must(host, "systemctl stop etcd");
+    return host;
+  };
+  await Deno.writeTextFile(`${lab.dir}/wrong.txt`, await generateIdentity());
+
+  await furtherStep(t, "a scheduled drill that fails is an incident", async () => {
+    await schedule("wrong.txt");
+    await site.apply(config, 1);
+    await webhook.says(/"trigger".*no key in the identity file/, 10_000);
+    assert.match(await site.prints(config, 3, "status --check"), /drill/);
   });
 
-  await t.step("a wrong key fails, and --live is refused without a full margin", async () => {
-    await Deno.writeTextFile(`${lab.dir}/wrong.txt`, await generateIdentity());
-    const isLeader = async (host: string) =>
-      (await etcdctl(host, "endpoint status")).split(", ")[4] === "true";
-    const stopped = await isLeader("n1") ? "n2" : "n1";
-    await lab.must(stopped, "systemctl stop etcd");
-    const found = await drill(1, "--identity", `${lab.dir}/wrong.txt`, "--live");
-    assert.match(found, /^failed restore .*no key in the identity file decrypts the copy/m);
-    assert.match(found, /^refused leadership .*full margin[^]*^refused rebuild .*full margin/m);
+  await furtherStep(t, "under watch a drill delays no repair, and runs once in its interval", async () => {
+    await schedule("key.txt");
+    // The drill waits for this lock, as it would for a slow backup.
+    const lock = lockFile(`${site.state}/locks/.backup-metadata`).take() ?? assert.fail();
+    const watch = site.start(config, "watch", "--every", "5s", "-o", "json");
+    await until("the drill has started", () => Promise.resolve(record().triedMs !== undefined), 120_000);
+    await stopFollower();
+    await watch.says(/"changeDone","case":"repairCrashed"/, 120_000);
+    assert.equal(record().last, undefined);
+    await lock[Symbol.asyncDispose]();
+    await watch.says(/"why":"drill passed/, 120_000);
+    watch.kill("SIGTERM");
+    await watch.exited;
+    const { last } = record();
+    await site.apply(config);
+    assert.deepEqual(record(), { last });
+  });
+
+  await t.step("--live is refused without a full margin, and a wrong key fails", async () => {
+    const stopped = await stopFollower();
+    assert.match(
+      await drill(3, "--identity", key, "--live"),
+      /^refused leadership .*full margin[^]*^refused rebuild .*full margin/m,
+    );
     assert.equal(await lab.must(stopped, "systemctl is-active etcd || true"), "inactive");
+    const found = await drill(1, "--identity", `${lab.dir}/wrong.txt`);
+    assert.match(found, /^failed restore .*no key in the identity file decrypts the copy/m);
   });
 
   await t.step("a truncated copy, an unreachable spare and a dead webhook fail", async () => {

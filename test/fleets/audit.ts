@@ -54,10 +54,5 @@ export async function auditUntouched(
   const traps = [...new Set(rows.flatMap(({ findings }) => findings.flatMap(({ trap }) => trap ?? [])))]
     .sort();
   assert.equal(code, traps.length > 0 ? 3 : 2);
-  if (Deno.env.get("SHOW")) {
-    console.log(
-      rows.map(({ event, outcome, findings }) => `${event} ${outcome}: ${findings[0]?.evidence}`).join("\n"),
-    );
-  }
   return traps;
 }

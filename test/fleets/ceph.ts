@@ -13,10 +13,10 @@ export interface CephFleet extends Fleet {
   readonly ceph: "16.2" | "18.2";
 }
 
-export async function setUpCeph(name: string, fleet: CephFleet): Promise<SetUp> {
+export async function setUpCeph(name: string, fleet: CephFleet, hosts = 5): Promise<SetUp> {
   const site = await TheirMonitors.up(
     `f${name.replaceAll("-", "").slice(0, 7)}`,
-    ["n1", "n2", "n3", "n4", "n5"],
+    ["n1", "n2", "n3", "n4", "n5"].slice(0, hosts),
     fleet.ceph === "18.2" ? { base: "trixie" } : {},
   );
   try {

@@ -23,7 +23,7 @@ export interface EtcdFleet extends Fleet {
   readonly ports?: readonly [string, string];
 }
 
-export async function setUpEtcd(name: string, fleet: EtcdFleet): Promise<SetUp> {
+export async function setUpEtcd(name: string, fleet: EtcdFleet, hosts = 5): Promise<SetUp> {
   const { at = "@ADDRESS@", member = "@NAME@", tls, first = ["latches"] } = fleet;
   const scheme = tls === undefined ? "http" : "https";
   const { peers: peerScheme = scheme, ports: [clientPort, peerPort] = ["2379", "2380"] } = fleet;
@@ -41,6 +41,7 @@ export async function setUpEtcd(name: string, fleet: EtcdFleet): Promise<SetUp> 
         lab,
       ),
     (lab, host) => filled(at, host, lab),
+    { hosts },
   );
   const { lab } = site;
   try {

@@ -31,6 +31,8 @@ export interface Fleet {
   readonly crash?: string;
   /** The value of a variable that etcd must get, and that no command line may show. */
   readonly secret?: string;
+  /** What `audit --from` finds before the adoption, in alphabetical order. Left out: it is not compared. */
+  readonly traps?: readonly string[];
   /** Quorate can only observe it, for a reason that matches this expression. */
   readonly readOnly?: string;
   /** Quorate refuses to change its members. Its life ends with that refusal and a backup. */

@@ -9,6 +9,7 @@ import { parse } from "yaml";
 import { until } from "../../lab/mod.ts";
 import { exists } from "../../lab/place.ts";
 import { THREE } from "../lab/adopt_kit.ts";
+import { auditUntouched } from "./audit.ts";
 import { type CephFleet, setUpCeph } from "./ceph.ts";
 import { type EtcdFleet, setUpEtcd } from "./etcd.ts";
 import { filled, folder } from "./files.ts";
@@ -26,17 +27,18 @@ export async function live(
   name: string,
   step: (title: string, run: () => Promise<void>) => Promise<unknown>,
   whole = true,
+  onlyAudit = false,
 ): Promise<void> {
   // The file is ours: its shape is one of these interfaces.
   const fleet: EtcdFleet | ZooKeeperFleet | CephFleet = parse(
     Deno.readTextFileSync(new URL(`${name}/fleet.yaml`, folder)),
   );
-  const { noted = ":" } = fleet;
+  const { noted = ":" } = fleet, hosts = onlyAudit && fleet.network === undefined ? 3 : 5;
   const { site, begin, adoption, follow } = "etcd" in fleet
-    ? await setUpEtcd(name, fleet)
+    ? await setUpEtcd(name, fleet, hosts)
     : "zookeeper" in fleet
-    ? await setUpZooKeeper(name, fleet)
-    : await setUpCeph(name, fleet);
+    ? await setUpZooKeeper(name, fleet, hosts)
+    : await setUpCeph(name, fleet, hosts);
   await using _ = site;
   const { lab } = site;
   const unitOn = (host: string) => filled(fleet.unit, host, lab);
@@ -49,10 +51,18 @@ export async function live(
     return err;
   };
 
+  await begin();
+  await step("the audit finds its traps, and changes no file", async () => {
+    const data = THREE.map((host) => RegExp.escape(`${host}:${filled(fleet.dataDir, host, lab)}/`)).join("|");
+    const busy = new RegExp(`^(${data})|/(member|version-2|logs)/|\\.wal |/hsperfdata_[^/]+/\\d`);
+    const traps = await auditUntouched(site, busy, adoption.more);
+    if (fleet.traps !== undefined) assert.deepEqual(traps, fleet.traps);
+    if (onlyAudit) console.log(`${name}: ${traps.join(", ") || "no traps"}`);
+  });
+  if (onlyAudit) return;
   if (fleet.readOnly !== undefined) {
     const reason = new RegExp(fleet.readOnly, "s");
     await step("it is observed and backed up, and never changed", async () => {
-      await begin();
       const before = await site.traces(THREE);
       const made = await site.exits(0, "init --from n1");
       assert.match(made.err, reason);
@@ -66,7 +76,6 @@ export async function live(
     return;
   }
   await step("it is taken over as it is", async () => {
-    await begin();
     await site.adopted(adoption);
     await Promise.all(lab.hosts.map((h) => lab.must(h.name, `set -e\n${filled(noted, h.name, lab)}`)));
     await follow?.();

@@ -43,9 +43,9 @@ async function unpackOnAll(lab: Lab, name: string): Promise<void> {
   await onAll(lab, "cat >/tmp/more.deb && dpkg -x /tmp/more.deb /", { stdin: await Deno.readFile(file) });
 }
 
-export async function setUpZooKeeper(name: string, fleet: ZooKeeperFleet): Promise<SetUp> {
+export async function setUpZooKeeper(name: string, fleet: ZooKeeperFleet, hosts = 5): Promise<SetUp> {
   const { at = "@ADDRESS@", user = "zookeeper", options = [], settings } = fleet;
-  const site = await TheirZooKeeper.up(`f${name.replaceAll("-", "").slice(-7)}`, 5, {
+  const site = await TheirZooKeeper.up(`f${name.replaceAll("-", "").slice(-7)}`, hosts, {
     zookeeper: fleet.zookeeper,
     at: (lab, host) => filled(at, host, lab),
     ...(fleet.clientPort === undefined ? {} : { clientPort: fleet.clientPort }),

@@ -2,3 +2,4 @@ way: etcd's own config file in YAML, with lists, as its sample file and Pigsty's
 etcd: "3.5"
 unit: etcd.service
 dataDir: /data/etcd
+traps: [emptyCluster]

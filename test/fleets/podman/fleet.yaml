@@ -9,3 +9,4 @@ prepare: install -d -m 700 -o 1001 -g 1001 /srv/etcd/data && chown -R 1001:1001 
 crash: pkill -KILL -x etcd; while systemctl is-active -q etcd; do sleep 0.2; done
 disasters: true
 secret: not-for-argv
+traps: [emptyCluster]

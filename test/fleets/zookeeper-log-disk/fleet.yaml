@@ -11,3 +11,4 @@ prepare: |
   cat /etc/etcd/tls/peer.key /etc/etcd/tls/peer.crt >/etc/coord/secret/own.pem
   cp /etc/etcd/tls/ca.crt /etc/coord/secret/ca.pem
   chmod 644 /etc/coord/secret/*
+traps: [emptyVote, volatileData]

@@ -8,7 +8,7 @@ import { Violation } from "./findings.ts";
 import { endOf, Manager, type RunEnd } from "./manager.ts";
 import type { Program } from "./program.ts";
 import type { Cluster, Fault, Ran, Role, Scenario, Scene, Setting } from "./types.ts";
-import { Witness } from "./witness.ts";
+import { eventually, Witness } from "./witness.ts";
 
 interface Tracked extends Fault {
   /** When it began, and after its removal when it ended. */
@@ -131,9 +131,22 @@ export class Stage implements Scene {
 
   async request(...args: readonly string[]): Promise<Ran> {
     const isUndisturbed = this.faults.length === 0 || args[0] === "restore" && this.faults.length === 1;
+    const served = args[0] === "restart" ? [...(await this.witness.survey()).keys()] : [];
     const ran = await this.quorate(...args, "-o", "json"), text = `${args.join(" ")}: ${endOf(ran).text}`;
     if (isUndisturbed && ran.code === 1) throw new Violation("request", `without any fault, ${text}`);
     if (isUndisturbed && ![0, 5, 137].includes(ran.code)) this.notes.add(`without any fault, ${text}`);
+    // Without the request, a member that cannot start again would have kept running.
+    let lost: readonly string[] = [];
+    const areBack = async () => {
+      const survey = await this.witness.survey();
+      return (lost = served.filter((host) => !survey.has(host))).length === 0;
+    };
+    if (served.length > 0 && ran.code !== 137 && !await eventually(areBack, this.patience(15))) {
+      throw new Violation(
+        "request",
+        `${lost.join(", ")} served before the request, and not after it: ${text}`,
+      );
+    }
     return ran;
   }
 

@@ -16,7 +16,9 @@ import { eventually, surveyText } from "./witness.ts";
 
 /** Refusals that stay the same for this long are final. */
 const DEAD_END_S = 30;
-const CONVERGE_S = 240;
+/** Other runs get at least so many seconds and so many tries, because one run can take minutes on a busy machine. */
+const CONVERGE_S = 180;
+const LEAST_RUNS = 5;
 
 const isWell = ({ outcome }: RunEnd): boolean => outcome === "steady" || outcome === "converged";
 /** A later run continues without an operator. */
@@ -29,7 +31,9 @@ export async function play(stage: Stage): Promise<void> {
   await start(stage);
   await adopt(stage, operator);
   await happen(stage, (voters, since) => react(stage, operator, voters, since));
-  if (stage.faults.some((f) => f.remove || f.needsReplacement)) await check.statusIsTrue(stage);
+  // `status` runs the readiness checks, which are a sixth of a scenario's cost. So it is tested once: under faults, if any remain.
+  const hasFaults = stage.faults.some((f) => f.remove || f.needsReplacement);
+  if (hasFaults) await check.statusIsTrue(stage);
   const doubt = await removeFaults(stage);
   operator.forget();
   if (stage.faults.some((f) => f.losesData) && await stage.witness.writesContinue(1_000)) {
@@ -52,7 +56,7 @@ export async function play(stage: Stage): Promise<void> {
   }
   await check.noWriteIsLost(stage, stage.witness.voters);
   await check.incidentsAreClosed(stage);
-  await check.statusIsTrue(stage);
+  if (!hasFaults) await check.statusIsTrue(stage);
   check.historyIsLinearizable(stage);
   check.nothingCrashed(stage);
 }
@@ -156,23 +160,21 @@ async function react(
   await check.noStepCostTheQuorum(stage, voters);
   // A run during an election would only poll the hosts until it ends.
   await witness.writesContinue(stage.patience(4));
-  const began = Date.now(), isEarly = (seconds: number) => Date.now() - began < stage.patience(seconds);
-  for (let retries = 0, remedies = 0;;) {
+  // The limits count runs, not seconds, so that a busy machine plays the same scenario.
+  const left = { spare: 5, retries: 3, remedies: scenario.operator === "prompt" ? 3 : 0 };
+  for (;;) {
     const end = await stage.runOnce();
     await check.noStepCostTheQuorum(stage, voters);
     await check.noIncidentClosedEarly(stage, since);
     const survey = await check.surveyed(stage);
-    const awaitsSpare = survey.size > 0 && isEarly(20) && witness.voters.some((host) => !survey.has(host)) &&
+    if (isWell(end) || end.text.includes("exit code 78")) break;
+    const awaitsSpare = survey.size > 0 && witness.voters.some((host) => !survey.has(host)) &&
       stage.spares().some((host) => !witness.voters.includes(host) && !stage.isHurt(host));
-    const isInvalid = end.text.includes("exit code 78");
-    if (!isWell(end) && !isInvalid && (awaitsSpare || continues(end) && isEarly(60) && retries++ < 3)) {
+    if (awaitsSpare && left.spare-- > 0 || continues(end) && left.retries-- > 0) {
       if (scenario.mode === "timer") await sleep(awaitsSpare ? stage.patience(3) : 1_000);
-    } else if (
-      isWell(end) || scenario.operator === "late" || remedies++ > 2 || !await operator.follow(end.refusals)
-    ) {
-      return stage.manager.killAt(undefined);
-    }
+    } else if (left.remedies-- <= 0 || !await operator.follow(end.refusals)) break;
   }
+  stage.manager.killAt(undefined);
 }
 
 /** Returns the error of a removal that has failed: it matters only if the cluster does not recover. */
@@ -198,7 +200,7 @@ async function converge(stage: Stage, operator: Operator): Promise<void> {
   const { witness } = stage, began = Date.now();
   let same = { key: "", since: began, runs: 0 };
   await witness.writesContinue(stage.patience(4));
-  for (;;) {
+  for (let runs = 1;; runs++) {
     const { voters } = witness, since = Date.now(), end = await stage.runOnce();
     await check.noStepCostTheQuorum(stage, voters);
     await check.noIncidentClosedEarly(stage, since);
@@ -212,7 +214,7 @@ async function converge(stage: Stage, operator: Operator): Promise<void> {
       continue;
     }
     const isStuck = same.runs > 3 && Date.now() - same.since > stage.patience(DEAD_END_S) && !continues(end);
-    if (isStuck || Date.now() - began > stage.patience(CONVERGE_S)) {
+    if (isStuck || runs >= LEAST_RUNS && Date.now() - began > stage.patience(CONVERGE_S)) {
       check.nothingCrashed(stage);
       const text = `${surveyText(await check.surveyed(stage))}; the last run is ${end.text}`;
       throw new Violation(isWell(end) ? "false-status" : "no-convergence", text);

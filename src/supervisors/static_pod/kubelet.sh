@@ -90,8 +90,10 @@ pod_await_start() {
 	pod_polls=0 pod_first='' pod_lived=0 pod_most=$((${quorate_patience:-120} < 120 ? ${quorate_patience:-120} : 120))
 	while :; do
 		pod_logged=''
+		# Only a log that is newer than the manifest proves a start. The kubelet deletes the former container's log at about this
+		# time, and in dash no file is newer than a missing one.
 		# shellcheck disable=SC3013
-		! pod_find_log || [ "$pod_live" -nt "$pod_log" ] || pod_logged=yes
+		if pod_find_log && [ "$pod_log" -nt "$pod_live" ]; then pod_logged=yes; fi
 		pod_read_state
 		if [ "$pod_state" = active ] && [ "$pod_pid" = "${pod_first:=$pod_pid}" ]; then
 			[ $((pod_lived += 1)) -le 4 ] || return 0
@@ -117,7 +119,7 @@ pod_find_log() {
 	pod_log=''
 	for pod_one in /var/log/pods/*_"$pod_name"-*/"$pod_name"/*.log; do
 		# shellcheck disable=SC3013
-		[ -s "$pod_one" ] && { [ -z "$pod_log" ] || [ "$pod_one" -nt "$pod_log" ]; } || continue
+		[ -s "$pod_one" ] && { [ ! -e "$pod_log" ] || [ "$pod_one" -nt "$pod_log" ]; } || continue
 		! head -c 65536 -- "$pod_one" | grep -qF -e "\"$pod_argument\"" || pod_log=$pod_one
 	done
 	[ -n "$pod_log" ]

@@ -53,6 +53,8 @@ class Node implements AsyncDisposable {
         "crash",
       );
       if (crashes) {
+        // A container takes longer to start than one tick of the file system's clock.
+        await new Promise((done) => setTimeout(done, 30));
         host.write(
           `log/ns_${host.process}-n1_0a/${host.process}/0.log`,
           'T stderr F "600"\nT stderr F no such key\n',
@@ -146,6 +148,25 @@ Deno.test("a start that fails prints the container's log, and the check reports 
   assert.deepEqual([code, out], [1, '"600"\nno such key\n']);
   const { unit, lastError } = await node.check();
   assert.deepEqual([unit.active, lastError], ["failed", "no such key"]);
+});
+
+Deno.test("the log of the former container is no failed start, also if the kubelet deletes it meanwhile", async (t) => {
+  for (const fate of ["is deleted while it is read", "has the time of the manifest"]) {
+    await t.step(`it ${fate}`, async () => {
+      await using node = new Node();
+      const { host } = node, live = host.path("manifests/pod.yaml");
+      const log = host.write(`log/ns_${host.process}-n1_0a/${host.process}/0.log`, 'T stderr F "600"\n');
+      Deno.removeSync(host.path("kubelet"));
+      Deno.renameSync(host.path("manifests/.pod.yaml.disabled"), live);
+      // The kubelet starts the new container only after the first poll.
+      const { code, err } = await node.run(
+        `sleep() { : >${host.path("kubelet")}; command sleep "$@"; }
+        ${fate.includes("deleted") ? `head() { cat ${log}; rm ${log}; }` : `touch -r ${live} ${log}`}
+        pod_await_start`,
+      );
+      assert.equal(code, 0, err);
+    });
+  }
 });
 
 /** A node whose pod runs. `/proc/PID/root` is the folder `container`, in which every program reports that it ran. */

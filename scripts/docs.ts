@@ -1,5 +1,5 @@
 /**
- * Writes the pages in docs/ that are made of the program itself: `deno task docs`. A test holds them to it.
+ * Writes the pages in docs/ that are made of the program itself, or of the record of its tests: `deno task docs`. A test holds them to it.
  *
  * @module
  */
@@ -7,6 +7,8 @@ import { advisoriesPage } from "./docs/advisories.ts";
 import { casesPage } from "./docs/cases.ts";
 import { configPage } from "./docs/config.ts";
 import { formatted } from "./docs/markdown.ts";
+import { proofPage } from "./docs/proof.ts";
+import { TestRecord } from "./test/record.ts";
 
 /** The pages as they should be, by their names in docs/. */
 export async function pages(): Promise<Readonly<Record<string, string>>> {
@@ -15,6 +17,7 @@ export async function pages(): Promise<Readonly<Record<string, string>>> {
     "advisories.md": await formatted(advisoriesPage()),
     "config.md": await formatted(config),
     "cases.md": await formatted(cases),
+    "proof.md": await proofPage(new TestRecord().saved()),
   };
 }
 

@@ -12,6 +12,7 @@ import { type Mutant, playbookMutants, staticMutants, zookeeperMutants } from ".
 import { lastingMutants } from "../test/sim/lasting_mutants.ts";
 import { Copy } from "../test/sim/plant.ts";
 import { type Detection, readDetections, writeDetections } from "../test/sim/detections.ts";
+import { reportFigures } from "../test/figures.ts";
 
 const [count = "300", processes = String(navigator.hardwareConcurrency), ...only] = Deno.args;
 const [seeds, jobs] = [Number(count), Number(processes)];
@@ -42,6 +43,7 @@ writeDetections(
 const missed = [...noticed.values()].filter((one) => one === undefined).length;
 const minutes = ((performance.now() - began) / 60_000).toFixed(1);
 console.log(`${noticed.size - missed} bugs noticed, ${missed} not, ${minutes} minutes`);
+reportFigures({ "bugs caught": noticed.size - missed });
 Deno.exit(missed === 0 ? 0 : 1);
 
 /** Several at a time, each in a copy of the source; each name with who noticed it. */

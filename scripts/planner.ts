@@ -8,6 +8,7 @@
 import { check } from "../test/planner/check.ts";
 import { habits } from "../test/planner/habits.ts";
 import { rangesOf } from "../test/planner/ranges.ts";
+import { reportFigures } from "../test/figures.ts";
 
 const at = Deno.args.indexOf("--service");
 const service = at < 0 ? "etcd" : Deno.args[at + 1] ?? "";
@@ -38,6 +39,7 @@ if (part !== undefined) {
     const count = parts.reduce((sum, p) => sum + p.cases, 0);
     const seconds = Math.round((performance.now() - began) / 1000);
     console.log(`${String(count).padStart(10)} situations in ${seconds} s: ${range.name}`);
+    reportFigures({ situations: count });
     const wrong = parts.find((p) => p.wrong !== undefined)?.wrong;
     if (wrong === undefined) continue;
     console.log(`\n${wrong}`);

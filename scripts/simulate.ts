@@ -10,6 +10,7 @@ import { playSchedule, type Schedule } from "../src/sim/scenario.ts";
 import { playLoss } from "../test/sim/loss_schedule.ts";
 import { noTally, rowsOf, type Tally, tallyOf, together } from "../src/sim/tally.ts";
 import { isSubject, leastAsDesired, subjects } from "../test/sim/subject.ts";
+import { reportFigures } from "../test/figures.ts";
 
 const CHUNK = 250;
 const STORY_LINES = 60;
@@ -90,6 +91,7 @@ async function playAll(): Promise<number> {
   const [worst] = violations.sort((a, b) => a.seed - b.seed);
   if (worst === undefined) {
     console.log(`seeds ${first} to ${last}: every invariant held`);
+    reportFigures({ seeds: tally.schedules });
     const least = way === undefined ? leastAsDesired(service, tally.schedules) : 0;
     if ((tally.outcomes.steady ?? 0) >= least) return 0;
     console.log(`fewer end as desired than the ${Math.ceil(least)} that chance allows`);

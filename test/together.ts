@@ -1,6 +1,6 @@
 /**
- * Test files as one: `deno test test/together.ts -- FOLDER…`. Deno loads all that a test file imports anew for each file, which
- * costs most of them more than their tests do.
+ * Runs test files in one process: `deno test test/together.ts -- FILE-OR-FOLDER…`. Deno loads the imports of each test file again,
+ * which costs most files more than their tests do.
  *
  * @module
  */
@@ -8,13 +8,15 @@ import { fileURLToPath } from "node:url";
 
 const root = new URL("../", import.meta.url);
 
-/** All test files below a folder, in the order of their names. */
-function filesIn(folder: string): readonly string[] {
-  return [...Deno.readDirSync(fileURLToPath(new URL(folder, root)))]
+/** The file itself, or all test files below a folder, in the order of their names. */
+function filesIn(path: string): readonly string[] {
+  if (path.endsWith("_test.ts")) return [path];
+  return [...Deno.readDirSync(fileURLToPath(new URL(path, root)))]
     .toSorted((a, b) => a.name < b.name ? -1 : 1)
     .flatMap(({ name, isDirectory }) =>
-      isDirectory ? filesIn(`${folder}/${name}`) : name.endsWith("_test.ts") ? [`${folder}/${name}`] : []
+      isDirectory || name.endsWith("_test.ts") ? filesIn(`${path}/${name}`) : []
     );
 }
 
-for (const file of Deno.args.flatMap(filesIn)) await import(new URL(file, root).href);
+const paths = Deno.args.filter((arg) => !arg.startsWith("-"));
+for (const file of paths.flatMap(filesIn)) await import(new URL(file, root).href);

@@ -1,15 +1,15 @@
 /**
- * What `deno task test` runs, in jobs: each is a process of its own. Tests on real hosts are a job a file; where Deno's
- * start would cost more than the tests, a job is a folder.
+ * The jobs of `deno task test`. Each is a process of its own, and the unit that the record knows: a file, a folder or a long task.
  *
  * @module
  */
 import { fileURLToPath } from "node:url";
+import { onHosts, simulated } from "./long_tasks.ts";
 import written from "./times.json" with { type: "json" };
 
 export interface Job {
   readonly group: string;
-  /** A test file or folder, or the group's name. */
+  /** A test file or folder, a long task, or the group's name. */
   readonly name: string;
   /** Of `deno`. */
   readonly args: readonly string[];
@@ -18,8 +18,9 @@ export interface Job {
 }
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
-/** There are more jobs than cores: helpers of V8's own would only take turns with the other jobs. */
+/** There are more jobs than cores, so V8's helper threads would only take turns with the other jobs. */
 const test = ["test", "-A", "--no-check", "--v8-flags=--single-threaded"];
+const together = [...test, "test/together.ts", "--"];
 
 interface Group {
   /** A job for each of these. */
@@ -35,7 +36,7 @@ const groups: Readonly<Record<string, Group>> = {
   lint: { args: ["lint", "-q"] },
   shellcheck: { args: ["run", "-A", "--no-check", "scripts/shellcheck.ts"], real: true },
   types: { args: ["check", "-q", "--doc"] },
-  unit: { args: [...test, "test/together.ts", "--"], each: ["test/unit", "test/golden", "test/property"] },
+  unit: { args: together, each: ["test/unit", "test/golden", "test/property"] },
   doc: { args: ["test", "-A", "--no-check", "--doc", "mod.ts", "src", "plugins"] },
   sim: { args: test, each: [...filesIn("test/sim"), ...filesIn("test/planner"), SIMULATED] },
   exe: { args: test, each: filesIn("test/exe"), real: true },
@@ -45,41 +46,57 @@ const groups: Readonly<Record<string, Group>> = {
     each: filesIn("test/conformance").filter((file) => file !== SIMULATED),
     real: true,
   },
+  explore: { args: test, each: filesIn("test/explore"), real: true },
   lab: { args: test, each: filesIn("test/lab"), real: true },
 };
 
-/** These vary what other tests on real hosts show. A whole run has them only with `--long`, to save time. */
-const VARIATIONS: ReadonlySet<string> = new Set(
-  `adopt_zookeeper begins_again bootstrap_killed fleets forms frozen managers partition_add slow_start`
-    .split(/\s+/).map((name) => `test/lab/${name}_test.ts`),
+/** The jobs that only `--long` has. */
+export const longTasks: readonly Job[] = [simulated, onHosts].flatMap((tasks) =>
+  Object.entries(tasks).map(([name, line]) => (
+    { group: name.split("/")[0] ?? name, name, args: line.split(" "), real: tasks === onHosts }
+  ))
 );
 
 /** The names that a command line may have. */
-export const groupNames: readonly string[] = Object.keys(groups);
+export const groupNames: readonly string[] = [
+  ...new Set([...Object.keys(groups), ...longTasks.map(({ group }) => group)]),
+];
 
-/**
- * Expected seconds, as a whole run measured them: `deno task test --times` writes them anew. They only say in which order
- * jobs begin.
- */
+/** The seconds that a default run measured; `deno task test --times` writes them. They only decide the order of the jobs. */
 const times: Readonly<Record<string, number>> = written;
 
-/**
- * The jobs of these names, or of groups or folders of these names; the default run where nothing is named. The longest first. `long`: tests on
- * hosts play all that they can.
- */
+/** The jobs of these groups, and those whose names begin with one of these names; all jobs if none is named. The longest is first. */
 export function jobsOf(names: readonly string[], long = false): readonly Job[] {
   const all = Object.entries(groups).flatMap(([group, { args, each, real = false }]): readonly Job[] =>
     each === undefined ? [{ group, name: group, args, real }] : each.map((name) => ({
       group,
       name,
-      args: [...args, name, ...long && real ? ["--", "--long"] : []],
+      args: [...args, name, ...!long ? [] : args.includes("--") ? ["--long"] : ["--", "--long"]],
       real,
     }))
   );
-  const asked = names.length === 0
-    ? all.filter((job) => long || !VARIATIONS.has(job.name))
-    : all.filter((job) => names.some((name) => job.group === name || job.name.startsWith(name)));
-  return asked.toSorted((a, b) => (times[b.name] ?? 0) - (times[a.name] ?? 0));
+  const asked = [...all, ...long ? longTasks : []].filter((job) =>
+    names.length === 0 || names.some((name) => job.group === name || job.name.startsWith(name))
+  );
+  return (long ? asked : merged(asked)).toSorted((a, b) => (times[b.name] ?? 0) - (times[a.name] ?? 0));
+}
+
+/** In the default run, files share a process where loading and compiling the source would cost about as much as their tests. */
+function merged(jobs: readonly Job[]): readonly Job[] {
+  const shared = (job: Job): string =>
+    job.name.startsWith("test/sim/") ? "test/sim" : hasOnlyFurtherTests(job) ? "left out" : job.name;
+  return [...Map.groupBy(jobs, shared)].flatMap(([name, [first, ...others]]) =>
+    first === undefined || others.length === 0
+      ? first ?? []
+      : { ...first, name, args: [...together, first.name, ...others.map((job) => job.name)] }
+  );
+}
+
+/** Such a file is loaded only to list its tests. If it has another test after all, that test runs in the shared process. */
+function hasOnlyFurtherTests({ name, real }: Job): boolean {
+  if (!real || !name.endsWith("_test.ts")) return false;
+  const text = Deno.readTextFileSync(`${root}${name}`);
+  return text.includes("furtherTest(") && !/\bDeno\.test\b|\bvariants[(<]/.test(text);
 }
 
 function filesIn(folder: string): readonly string[] {

@@ -3,12 +3,14 @@
  *
  * @module
  */
+import { type Figures, FIGURES_FILE, sumOf } from "../../test/figures.ts";
 import type { Job } from "./jobs.ts";
 import { type Counted, counted } from "./report.ts";
 
 export interface Ended extends Counted {
   readonly job: Job;
   readonly seconds: number;
+  readonly figures: Figures;
 }
 
 export interface Lanes {
@@ -26,10 +28,11 @@ const folder = Deno.makeTempDirSync({ prefix: "quorate-test-" });
 globalThis.addEventListener("unload", () => Deno.removeSync(folder, { recursive: true }));
 let stopped = false;
 
-/** Runs all jobs in their order; one that fails stops no other. */
+/** Runs all jobs in their order; one that fails stops no other. `onEnd` is not called for a job that was interrupted. */
 export async function runAll(
   jobs: readonly Job[],
   { computing, real, ready }: Lanes,
+  onEnd: (end: Ended) => void,
 ): Promise<readonly Ended[]> {
   const ends: Ended[] = [];
   const only = jobs.length === 1;
@@ -37,7 +40,9 @@ export async function runAll(
     for (let job = queue.shift(); job !== undefined && !stopped; job = queue.shift()) {
       const end = await run(job, only);
       ends.push(end);
-      if (!stopped) console.log(line(end));
+      if (stopped) return;
+      console.log(line(end));
+      onEnd(end);
     }
   };
   const computes = jobs.filter((job) => !job.real), hosts = jobs.filter((job) => job.real);
@@ -73,10 +78,12 @@ async function run(job: Job, only: boolean): Promise<Ended> {
   const began = performance.now();
   const isTest = job.args[0] === "test";
   const report = `${folder}/${job.name.replaceAll("/", "-")}.xml`;
+  const reported = `${report}.figures`;
+  Deno.writeTextFileSync(reported, "");
   const stdio = only ? "inherit" : "piped";
   const child = new Deno.Command(Deno.execPath(), {
     args: isTest ? ["test", `--junit-path=${report}`, ...job.args.slice(1)] : [...job.args],
-    env: isTest && !only ? { NO_COLOR: "1" } : {},
+    env: { [FIGURES_FILE]: reported, ...!only && { NO_COLOR: "1" } },
     stdin: "null",
     stdout: stdio,
     stderr: stdio,
@@ -86,15 +93,24 @@ async function run(job: Job, only: boolean): Promise<Ended> {
   const { code } = await child.status;
   running.delete(child);
   const seconds = Math.round((performance.now() - began) / 1000);
-  let found: Counted = { passed: 1, failed: 0, files: {} };
+  let found: Counted = { passed: 1, failed: 0, leftOut: [], files: {} };
   try {
     if (isTest) found = counted(Deno.readTextFileSync(report));
   } catch {
-    found = { passed: 0, failed: 1, files: {} };
+    found = { passed: 0, failed: 1, leftOut: [], files: {} };
   }
   // A job that ends badly without a failed test (a module that does not load, a leak, wrong types) has failed as a whole.
   const whole = code !== 0 && found.failed === 0;
-  const ended = { ...found, ...whole ? { passed: isTest ? found.passed : 0, failed: 1 } : {}, job, seconds };
+  const figures = sumOf(
+    Deno.readTextFileSync(reported).split("\n").slice(0, -1).map((one) => JSON.parse(one)),
+  );
+  const ended = {
+    ...found,
+    ...whole && { passed: isTest ? found.passed : 0, failed: 1 },
+    job,
+    seconds,
+    figures,
+  };
   if (ended.failed > 0 && !stopped) console.log(`\n${said.trimEnd()}\n`);
   return ended;
 }
@@ -109,5 +125,7 @@ async function all(child: Deno.ChildProcess): Promise<string> {
   return text;
 }
 
-const line = ({ job, passed, failed, seconds }: Ended): string =>
-  `── ${job.name}: ${passed} passed, ${failed} failed, ${seconds} s`;
+const line = ({ job, passed, failed, leftOut: { length }, seconds }: Ended): string =>
+  `── ${job.name}: ${passed} passed, ${failed} failed, ${
+    length > 0 ? `${length} left out, ` : ""
+  }${seconds} s`;

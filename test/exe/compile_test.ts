@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { standalone } from "../../scripts/compile/standalone.ts";
 import { here, listed, mustRefuse, root, run, scratch } from "./kit.ts";
+import { furtherStep, furtherTest } from "../lab/scope.ts";
 
 const { version } = JSON.parse(Deno.readTextFileSync(`${root}deno.json`));
 
@@ -70,14 +71,14 @@ Deno.test("a DENORT_BIN that is no denort is noticed, and a file that works is m
     assert.match(why ?? "", /not an ELF file/i);
     assert.deepEqual(listed(empty), ["main.js"]);
   });
-  await t.step("the same source gives the same bytes", async () => {
+  await furtherStep(t, "the same source gives the same bytes", async () => {
     const sums = (folder: string) => Deno.readTextFileSync(`${folder}/SHA256SUMS`).trim().split("\n");
     const again = sums((await both()).folder);
     assert.deepEqual(sums(out).filter((line) => !again.includes(line)), []);
   });
 });
 
-Deno.test("the file for the other machine says so on this one, and holds a runtime for it", async () => {
+furtherTest("the file for the other machine says so on this one, and holds a runtime for it", async () => {
   const { folder: out, out: said } = await both();
   const other = here().name === "arm64" ? "x86_64" : "arm64";
   assert.match(said, /\n {2}not run: this machine is /);

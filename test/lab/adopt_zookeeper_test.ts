@@ -7,7 +7,7 @@ import { parse } from "yaml";
 import { type Lab, SMALL_JVM } from "../../lab/mod.ts";
 import { THREE } from "./adopt_kit.ts";
 import { beginZooKeeper, FIRST, TheirZooKeeper } from "./adopt_zookeeper.ts";
-import { long, scope } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 
 const DIR = "/opt/coord-3.8";
 const DATA = "/srv/coord/data";
@@ -15,7 +15,7 @@ const DATA = "/srv/coord/data";
 /** As few restarts as will do, for each list goes from server to server: a dead host gives way, then four, then three. */
 async function lives(site: TheirZooKeeper): Promise<void> {
   await site.lab.must("n1", "systemctl kill -s KILL coord; systemctl stop coord");
-  for (const hosts of scope([["n4", "n2", "n3"]], [["n4", "n2", "n3", "n5"], ["n4", "n3", "n5"]])) {
+  for (const hosts of [["n4", "n2", "n3"], ["n4", "n2", "n3", "n5"], ["n4", "n3", "n5"]]) {
     await site.becomes(...hosts);
   }
 }
@@ -62,36 +62,39 @@ systemctl daemon-reload`,
   await beginZooKeeper(site, "coord");
 }
 
-Deno.test("a ZooKeeper from plain files, with ports, places and a unit of its own, is taken over as it is", async () => {
-  await using site = await TheirZooKeeper.up("zaodd", long ? 5 : 4, { clientPort: 12181 });
-  await build(site, site.lab);
-  const said = await site.adopted(FIRST);
-  assert.match(said, /creates the znode\s+\/quorate/);
-  const { ensemble, ...options } = parse(await Deno.readTextFile(site.config)).services.zookeeper.options;
-  assert.match(ensemble, /^[0-9a-f]{32} 7$/);
-  assert.deepEqual(options, {
-    unit: "coord.service",
-    dataDir: DATA,
-    config: `${DIR}/conf/coord.cfg`,
-    membership: "static",
-    clientPort: 12181,
-    quorumPort: 12888,
-    electionPort: 13888,
-    user: "coordsvc",
-    classPath: `${DIR}/lib/zookeeper.jar:${DIR}/lib/slf4j-simple.jar`,
-    jvm: `-Xmx96m ${SMALL_JVM}`,
-    settings: {
-      "4lw.commands.whitelist": "srvr,conf",
-      initLimit: "20",
-      maxClientCnxns: "77",
-      syncLimit: "10",
-      tickTime: "1000",
-    },
-  });
-  assert.match(await site.shell("n2", "get /quorate"), new RegExp(`^${ensemble}$`, "m"));
-  await lives(site);
-  assert.match(
-    await site.shell("n4", "get /quorate"),
-    new RegExp(`^${ensemble.split(" ")[0]} ${long ? 8 : 7} server\\.`, "m"),
-  );
-});
+furtherTest(
+  "a ZooKeeper from plain files, with ports, places and a unit of its own, is taken over as it is",
+  async () => {
+    await using site = await TheirZooKeeper.up("zaodd", 5, { clientPort: 12181 });
+    await build(site, site.lab);
+    const said = await site.adopted(FIRST);
+    assert.match(said, /creates the znode\s+\/quorate/);
+    const { ensemble, ...options } = parse(await Deno.readTextFile(site.config)).services.zookeeper.options;
+    assert.match(ensemble, /^[0-9a-f]{32} 7$/);
+    assert.deepEqual(options, {
+      unit: "coord.service",
+      dataDir: DATA,
+      config: `${DIR}/conf/coord.cfg`,
+      membership: "static",
+      clientPort: 12181,
+      quorumPort: 12888,
+      electionPort: 13888,
+      user: "coordsvc",
+      classPath: `${DIR}/lib/zookeeper.jar:${DIR}/lib/slf4j-simple.jar`,
+      jvm: `-Xmx96m ${SMALL_JVM}`,
+      settings: {
+        "4lw.commands.whitelist": "srvr,conf",
+        initLimit: "20",
+        maxClientCnxns: "77",
+        syncLimit: "10",
+        tickTime: "1000",
+      },
+    });
+    assert.match(await site.shell("n2", "get /quorate"), new RegExp(`^${ensemble}$`, "m"));
+    await lives(site);
+    assert.match(
+      await site.shell("n4", "get /quorate"),
+      new RegExp(`^${ensemble.split(" ")[0]} 8 server\\.`, "m"),
+    );
+  },
+);

@@ -1,7 +1,7 @@
 /** A member that fetches 1 GB over a slow line joins: no limit of time ends what goes on. Some minutes: only `--long` plays it. */
 import assert from "node:assert/strict";
 import { Site } from "./kit.ts";
-import { scope } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 
 /** A log this short ends before the big values, so whoever joins gets the leader's snapshot. */
 const SHORT_LOG = { env: { ETCD_SNAPSHOT_COUNT: "1000" } };
@@ -21,8 +21,8 @@ const PUT = `put() {
 }
 `;
 
-for (const [version, megabytes] of scope([], [["3.7", 1000]] as const)) {
-  Deno.test(`a member joins etcd ${version} with ${megabytes} MB over a line of 5 MB/s`, async () => {
+for (const [version, megabytes] of [["3.7", 1000]] as const) {
+  furtherTest(`a member joins etcd ${version} with ${megabytes} MB over a line of 5 MB/s`, async () => {
     await using site = await Site.up("big-join", { hosts: 2, etcd: version, diskMiB: 8192 });
     const { lab } = site;
     const { n1, n2 } = { n1: "n1", n2: "n2" };

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { DATA, Site } from "./kit.ts";
-import { furtherStep, scope } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 
 const HOSTS = ["n1", "n2", "n3"];
 
@@ -15,7 +15,7 @@ const HANGING = `#!/bin/sh
 case $1 in start) while [ -e /run/hang ]; do sleep 0.05; done ;; esac
 `;
 
-Deno.test("a bootstrap that was killed is finished by the next run", async (t) => {
+furtherTest("a bootstrap that was killed is finished by the next run", async (t) => {
   await using site = await Site.up("killed", { hosts: 3 });
   const { lab } = site;
   const three = site.config(HOSTS);
@@ -80,7 +80,7 @@ Deno.test("a bootstrap that was killed is finished by the next run", async (t) =
     await isFormed();
   });
 
-  for (const started of scope([], [["n1", "n2"], HOSTS])) {
+  for (const started of [["n1", "n2"], HOSTS]) {
     await t.step(
       `killed after the start of ${started.join(", ")}: keys that were written are kept`,
       async () => {
@@ -93,7 +93,7 @@ Deno.test("a bootstrap that was killed is finished by the next run", async (t) =
     );
   }
 
-  await furtherStep(t, "killed after the first start, whose data is wiped since", async () => {
+  await t.step("killed after the first start, whose data is wiped since", async () => {
     await site.reset();
     await killedAfter("n1");
     await lab.must("n1", "systemctl stop etcd");
@@ -117,7 +117,7 @@ Deno.test("a bootstrap that was killed is finished by the next run", async (t) =
     assert.equal(await site.get("n1", "early"), "bird");
   });
 
-  await furtherStep(t, "killed after the second start, and both nodes' data is wiped since", async () => {
+  await t.step("killed after the second start, and both nodes' data is wiped since", async () => {
     await site.reset();
     await killedWithAKey("n1", "n2");
     for (const host of ["n1", "n2"]) {
@@ -127,7 +127,7 @@ Deno.test("a bootstrap that was killed is finished by the next run", async (t) =
     await site.refuses(three, "S1", /unfinished bootstrap started the service on n1, n2,/);
   });
 
-  await furtherStep(t, "killed after the second start, and the first node has a new disk since", async () => {
+  await t.step("killed after the second start, and the first node has a new disk since", async () => {
     await site.reset();
     await killedWithAKey("n1", "n2");
     const id = await idOf("n1");

@@ -11,6 +11,7 @@ import { debianPackages, repacked, until } from "../../lab/mod.ts";
 import { sh } from "../../lab/process.ts";
 import { provideSystem } from "../../lab/release.ts";
 import { Monitors } from "./ceph_kit.ts";
+import { reportFigures } from "../figures.ts";
 
 const NEXT = "18.2.7", BAD = "18.2.99";
 const OWN = "usr/lib/ceph-next";
@@ -155,5 +156,5 @@ export async function cephUpgrades(): Promise<void> {
   }
   const older = await site.apply(config("16.2"), 3);
   assert.match(older.err, /runs Ceph 18\.2\.7, but the config asks for the older version 16\.2/);
-  await writes.judged(hosts);
+  reportFigures({ "writes verified": (await writes.judged(hosts)).acknowledged });
 }

@@ -5,7 +5,7 @@ import { type EtcdVersion, until, Writes } from "../../lab/mod.ts";
 import { cluster, DIR, tls } from "./certs_etcd_kit.ts";
 import { expire, killedAt, leafIds, listed, newClient, probing, setIssue, THREE } from "./certs_kit.ts";
 import type { Site } from "./kit.ts";
-import { furtherTest, scope } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 
 /** A config that names another peer certificate than the members use. */
 async function withCopy(site: Site, ca: string): Promise<string> {
@@ -42,8 +42,8 @@ Deno.test("a member gets a certificate, and then presents a renewed one", async 
   await lab.must("n1", "test ! -e /var/lib/quorate/metadata/certificates-rotation");
 });
 
-for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {
-  Deno.test(`etcd ${version} gets its certificates from a CA on the management node`, async (t) => {
+for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
+  furtherTest(`etcd ${version} gets its certificates from a CA on the management node`, async (t) => {
     await using c = await cluster(version, 4);
     const { site, config, run, ctl, starts } = c, { lab } = site;
     /** `change` runs under clients that verify certificates. Returns the new connections that needed a retry. */

@@ -2,13 +2,12 @@
 import assert from "node:assert/strict";
 import type { EtcdVersion } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
-import { scope } from "./scope.ts";
+import { variants } from "./scope.ts";
 
 const CTL_ENV = "/root/ctl.env";
 
-for (const etcd of scope<EtcdVersion>(["3.5"], ["3.4", "3.6", "3.7"])) {
-  Deno.test(`etcd ${etcd} with authentication on: ctlEnv holds the credentials`, (t) =>
-    authenticated(etcd, t));
+for (const [etcd, test] of variants<EtcdVersion>(["3.5"], ["3.4", "3.6", "3.7"])) {
+  test(`etcd ${etcd} with authentication on: ctlEnv holds the credentials`, (t) => authenticated(etcd, t));
 }
 
 async function authenticated(etcd: EtcdVersion, t: Deno.TestContext): Promise<void> {

@@ -8,6 +8,7 @@ import assert from "node:assert/strict";
 import { type Running, until } from "../../lab/mod.ts";
 import type { Event } from "../../src/model/event.ts";
 import type { Managed, Ran } from "./managed.ts";
+import { reportFigures } from "../figures.ts";
 
 /** As many runs may a timer have to start until everything is as the config says. */
 const RUNS = 4;
@@ -97,6 +98,7 @@ export class Crash {
     for (const [at, { name }] of legs.entries()) {
       const kills = Math.ceil((steps[at] ?? 0) / each);
       assert.equal(runs[at]?.length, kills, `${name}: every kill was made`);
+      reportFigures({ kills });
       console.log(
         `${name}: killed at ${kills} of ${steps[at]} steps; then ${Math.max(...runs[at] ?? [])} runs at most`,
       );

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { addDependent, counts, damage, diverge, KEYS, THREE, ZEROED } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
-import { furtherStep, scope } from "./scope.ts";
+import { furtherStep } from "./scope.ts";
 
 Deno.test("etcd with faults from the field", async (t) => {
   await using site = await Site.up("etcd-field", { hosts: 4, etcd: "3.5" });
@@ -19,7 +19,8 @@ Deno.test("etcd with faults from the field", async (t) => {
     await lab.must("n3", `test -s ${DATA}.quorate-*/member/snap/db`);
   });
 
-  await t.step("a member with a dependent unit is not removed", async () => {
+  // network_test.ts has dependent units and firewalls in the default run.
+  await furtherStep(t, "a member with a dependent unit is not removed", async () => {
     await addDependent(site, "n2");
     await site.refuses(site.config(["n1", "n3"]), "S29", /patroni\.service/);
   });
@@ -36,13 +37,17 @@ Deno.test("etcd with faults from the field", async (t) => {
     assert.deepEqual(await counts(site, ["n1"], "first"), [KEYS]);
   });
 
-  for (const verdict of scope(["REJECT"], ["DROP"])) {
-    await t.step(`a new host whose firewall has ${verdict} for the peer port gets no vote`, async () => {
-      const rule = `INPUT ! -i lo -p tcp --dport 2380 -j ${verdict}`;
-      await lab.must("n4", `iptables -A ${rule}`);
-      await site.refuses(site.config([...THREE, "n4"]), "S28", /n1[^]*n4[^]*2380/);
-      await lab.must("n4", `iptables -D ${rule}`);
-    });
+  for (const verdict of ["REJECT", "DROP"]) {
+    await furtherStep(
+      t,
+      `a new host whose firewall has ${verdict} for the peer port gets no vote`,
+      async () => {
+        const rule = `INPUT ! -i lo -p tcp --dport 2380 -j ${verdict}`;
+        await lab.must("n4", `iptables -A ${rule}`);
+        await site.refuses(site.config([...THREE, "n4"]), "S28", /n1[^]*n4[^]*2380/);
+        await lab.must("n4", `iptables -D ${rule}`);
+      },
+    );
   }
 
   await furtherStep(t, "the host joins once its firewall is open", async () => {

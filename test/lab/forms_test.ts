@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { DATA, Site } from "./kit.ts";
+import { furtherTest } from "./scope.ts";
 
 const three = ["n1", "n2", "n3"];
 const TLS = "/etc/etcd/tls";
@@ -67,7 +68,7 @@ const KILL = `p=$(pidof sleep) all=
 while [ "$p" -gt 1 ] && [ "$(cat /proc/$p/comm)" != sshd ]; do all="$p $all" p=$(cut -d ' ' -f 4 /proc/$p/stat); done
 kill -KILL $all`;
 
-Deno.test("members of any form come back, and none is removed for a node that cannot start", async (t) => {
+furtherTest("members of any form come back, and none is removed for a node that cannot start", async (t) => {
   await using site = await Site.up("forms", { hosts: 4, tls: true, etcd: "3.5" });
   const { lab } = site;
   const peers = lab.hosts.slice(0, 3).map((h) => `${h.name}=https://${h.address}:2380`).join(",");

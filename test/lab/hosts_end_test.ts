@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { labUp } from "../../lab/mod.ts";
 import { placeOf } from "../../lab/place.ts";
 import { run, type Running, spawn } from "../../lab/process.ts";
-import { scope } from "./scope.ts";
+import { furtherTest, variants } from "./scope.ts";
 
 /** Every trace of a lab on the machine. */
 async function traces(name: string): Promise<string[]> {
@@ -62,7 +62,7 @@ Deno.test("after down nothing is left, whatever state its hosts were in", async 
   assert.equal((await program.exited).signal, "SIGKILL");
 });
 
-Deno.test("a host that cannot boot is an error with its console", async () => {
+furtherTest("a host that cannot boot is an error with its console", async () => {
   await using lab = await labUp({ name: "ends-one", hosts: 1 });
   await lab.must("n1", "rm /usr/lib/systemd/systemd /usr/sbin/init");
   await lab.kill("n1");
@@ -87,16 +87,16 @@ Deno.test("what a SIGKILL left is taken away by the next lab of that name", asyn
 });
 
 for (
-  const [way, then, signal] of scope<readonly [string, string, Deno.Signal?]>([
+  const [[way, then, signal], test] of variants<readonly [string, string, Deno.Signal?]>([
     ["SIGTERM", "lab.spawn(['sleep', '987']);", "SIGTERM"],
-    ["an error", "throw new Error('x');"],
   ], [
+    ["an error", "throw new Error('x');"],
     ["SIGINT", "setInterval(() => {}, 1000);", "SIGINT"],
     ["Deno.exit", "Deno.exit(7);"],
     ["its last line", ""],
   ])
 ) {
-  Deno.test(`an owner that ends by ${way} leaves nothing`, async () => {
+  test(`an owner that ends by ${way} leaves nothing`, async () => {
     await using process = owner("ends-exit", then);
     await process.says(/up/, 120_000);
     if (signal) process.kill(signal);
@@ -105,8 +105,8 @@ for (
   });
 }
 
-for (const ms of scope([300], [60, 150, 600])) {
-  Deno.test(`an owner that is interrupted ${ms} ms after it began to come up leaves nothing`, async () => {
+for (const ms of [60, 150, 300, 600]) {
+  furtherTest(`an owner that is interrupted ${ms} ms after it began to come up leaves nothing`, async () => {
     const program = `import { labUp } from "./lab/mod.ts";
       console.log("begun");
       await labUp({ name: "ends-early", hosts: 3 });

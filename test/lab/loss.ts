@@ -13,6 +13,7 @@ import { parseArgs } from "node:util";
 import { until } from "../../lab/mod.ts";
 import { SERVICES } from "./crash_cases.ts";
 import type { Managed } from "./managed.ts";
+import { reportFigures } from "../figures.ts";
 
 /** What recover does, step by step; of three hosts only the survivor is left to be fenced. */
 const STEPS = ["fence-other", "fence", "ready", "succeed", "start", "wait-quorum"] as const;
@@ -122,6 +123,7 @@ class Losses {
       );
     }
     if (there.has(missed)) this.#kept.push(missed);
+    reportFigures({ kills: 1 });
     console.log(
       `killed after ${step}: ${
         there.has(missed) ? "the old cluster went on" : "a new one"

@@ -6,6 +6,7 @@ import { editConfig, type Managed, policy, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 import type { HostProblem, HostStatus } from "../../src/report/hosts_json.ts";
+import { reportFigures } from "../figures.ts";
 
 const commandsOf = (site: Managed, config: string) => (code: number, line: string, ...more: string[]) =>
   site.prints(config, code, line, ...more);
@@ -189,6 +190,7 @@ furtherTest("five hosts that share etcd and ZooKeeper are rebooted under writers
   console.log({ ofEtcd, ofZooKeeper });
   for (const { acknowledged, lost } of [ofEtcd, ofZooKeeper]) {
     assert.ok(acknowledged > 50 && lost.length === 0);
+    reportFigures({ "writes verified": acknowledged });
   }
   await site.mustBe(...five);
 });

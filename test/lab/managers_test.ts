@@ -7,7 +7,7 @@ import { type Running, until } from "../../lab/mod.ts";
 import type { Event } from "../../src/model/event.ts";
 import { Crash, eventsOf, type Goal } from "./crash.ts";
 import { Site } from "./kit.ts";
-import { furtherStep, scope } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 
 const LOCK = "/run/quorate/etcd.service.lock";
 const THREE = ["n1", "n2", "n3"];
@@ -34,7 +34,7 @@ case "$*" in *"member add"*) echo "Error: etcdserver: unhealthy cluster" >&2; ex
 exec /usr/bin/etcdctl "$@"
 `;
 
-Deno.test("managers that meet, stop, die or lose their connections do no harm", async (t) => {
+furtherTest("managers that meet, stop, die or lose their connections do no harm", async (t) => {
   await using site = await Site.up("managers", { hosts: 4 });
   const { lab } = site;
   const three: Goal = { config: site.config(THREE, { policy }), hosts: THREE };
@@ -81,12 +81,11 @@ Deno.test("managers that meet, stop, die or lose their connections do no harm", 
 
   await t.step("two applies at once on two hosts: one acts, the other leaves quietly with 0", async () => {
     const between = [/"observed"/, /"changeStarted"/];
-    const moments = [undefined, ...scope([], between), began("remove:n4")];
+    const moments = [undefined, ...between, began("remove:n4")];
     for (const [i, moment] of moments.entries()) await atOnce(i % 2 === 0 ? four : three, moment, true);
   });
 
-  await furtherStep(
-    t,
+  await t.step(
     "two applies at once on one host: one acts, the other exits with 5, or waits with --wait",
     async () => {
       await atOnce(four, undefined, false);
@@ -178,31 +177,27 @@ Deno.test("managers that meet, stop, die or lose their connections do no harm", 
     assert.equal(await adds(), before + 1, "added once");
   });
 
-  await furtherStep(
-    t,
-    "a manager whose connections were cut does not undo what another has done since",
-    async () => {
-      await using sleeper = apply(three.config);
-      await sleeper.says(began("hand-over:n4|remove:n4"), 60_000);
-      Deno.kill(sleeper.pid, "SIGSTOP");
-      await lab.each(FOUR, HANG_UP);
-      await allFree(60_000);
-      // The other manager's config keeps the fourth member.
-      site.forget();
-      await crash.converge(four.config);
-      Deno.kill(sleeper.pid, "SIGCONT");
-      const { code, outcome, why, err } = await ended(sleeper);
-      assert([1, 3, 5].includes(code), `${code} ${outcome} ${why} ${err}`);
-      await crash.landed(four);
-    },
-  );
+  await t.step("a manager whose connections were cut does not undo what another has done since", async () => {
+    await using sleeper = apply(three.config);
+    await sleeper.says(began("hand-over:n4|remove:n4"), 60_000);
+    Deno.kill(sleeper.pid, "SIGSTOP");
+    await lab.each(FOUR, HANG_UP);
+    await allFree(60_000);
+    // The other manager's config keeps the fourth member.
+    site.forget();
+    await crash.converge(four.config);
+    Deno.kill(sleeper.pid, "SIGCONT");
+    const { code, outcome, why, err } = await ended(sleeper);
+    assert([1, 3, 5].includes(code), `${code} ${outcome} ${why} ${err}`);
+    await crash.landed(four);
+  });
 
   await t.step(
     "SSH sessions that die in mid-step: the run looks again, and nothing is done twice",
     async () => {
       const before = await adds();
       await crash.converge(three.config);
-      const steps = scope(["register-learner:n4"], ["start-existing:n4", "promote:n4"]);
+      const steps = ["register-learner:n4", "start-existing:n4", "promote:n4"];
       for (const step of steps) {
         await using running = apply(four.config);
         await running.says(began(step), 60_000);
@@ -217,22 +212,17 @@ Deno.test("managers that meet, stop, die or lose their connections do no harm", 
     },
   );
 
-  await furtherStep(
-    t,
-    "a network that is silent for three seconds in mid-step: the same run goes on",
-    async () => {
-      await using running = apply(four.config);
-      await running.says(began("start-existing:n4"), 60_000);
-      await lab.cutManagement("n4");
-      await new Promise((r) => setTimeout(r, 3_000));
-      await lab.heal("n4");
-      assert.equal((await ended(running)).outcome, "converged");
-      await crash.landed(four);
-    },
-  );
+  await t.step("a network that is silent for three seconds in mid-step: the same run goes on", async () => {
+    await using running = apply(four.config);
+    await running.says(began("start-existing:n4"), 60_000);
+    await lab.cutManagement("n4");
+    await new Promise((r) => setTimeout(r, 3_000));
+    await lab.heal("n4");
+    assert.equal((await ended(running)).outcome, "converged");
+    await crash.landed(four);
+  });
 
-  await furtherStep(
-    t,
+  await t.step(
     "a node that stays cut off in mid-step: the run says so, and one after it is back goes on",
     async () => {
       await using running = apply(three.config);

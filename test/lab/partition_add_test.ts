@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
-import { furtherStep, long, scope } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 import { Writer } from "./writer_kit.ts";
 
 /** What happens to the third member: `cut` from everybody, or only from the other hosts, so that SSH still reaches it. */
@@ -51,16 +51,15 @@ async function addWhileThirdIsSilent(
   await writer.judged("n1");
 }
 
-Deno.test("an add while the third member is silent, on etcd 3.5", async (t) => {
+furtherTest("an add while the third member is silent, on etcd 3.5", async (t) => {
   await using site = await Site.up("partition35", { hosts: 4, etcd: "3.5" });
   // etcd takes a member for connected until five seconds have passed.
-  const cases = scope<readonly [seconds: number, silence: Silence]>(
-    [[5, "cut"]],
-    [[8, "isolate"], [0, "cut"], [2, "cut"], [12, "cut"], [30, "cut"]],
-  );
-  await addWhileThirdIsSilent(site, t, cases);
+  await addWhileThirdIsSilent(site, t, [[5, "cut"], [8, "isolate"], [0, "cut"], [2, "cut"], [12, "cut"], [
+    30,
+    "cut",
+  ]]);
 
-  await furtherStep(t, "the control: etcd itself accepts the add that costs the quorum", async () => {
+  await t.step("the control: etcd itself accepts the add that costs the quorum", async () => {
     await site.applied(site.config(["n1", "n2", "n3"]));
     await site.lab.cut("n3");
     // Within about five seconds of a connection etcd refuses every change, so it is asked again like by any operator.
@@ -73,9 +72,7 @@ Deno.test("an add while the third member is silent, on etcd 3.5", async (t) => {
   });
 });
 
-if (long) {
-  Deno.test("an add while the third member is silent, on Debian's etcd 3.4", async (t) => {
-    await using site = await Site.up("partition34", { hosts: 4, etcd: "3.4" });
-    await addWhileThirdIsSilent(site, t, [[0, "cut"], [5, "cut"]]);
-  });
-}
+furtherTest("an add while the third member is silent, on Debian's etcd 3.4", async (t) => {
+  await using site = await Site.up("partition34", { hosts: 4, etcd: "3.4" });
+  await addWhileThirdIsSilent(site, t, [[0, "cut"], [5, "cut"]]);
+});

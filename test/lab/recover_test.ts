@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { shellOf } from "../docs.ts";
 import { DATA, Site } from "./kit.ts";
-import { long } from "./scope.ts";
+import { furtherStep, furtherTest, long } from "./scope.ts";
 import { Writer } from "./writer_kit.ts";
 
 /** What docs/recovery.md has a person type, without the program and the command. */
@@ -75,7 +75,8 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     },
   );
 
-  await t.step(
+  await furtherStep(
+    t,
     "one comes back before it is decided: the old cluster goes on, and nothing is lost",
     async () => {
       await killedAfter(site, config, "ready:n1", GONE);
@@ -103,6 +104,12 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
       );
     },
   );
+
+  if (!long) {
+    await Promise.all([lab.boot("n2"), lab.boot("n3")]);
+    await site.converges(config, "n1", "n2", "n3");
+    await writer.goesOn("with all hosts back");
+  }
 
   let received = 0, acknowledged = 0;
   await t.step("it begins again with what one disk holds, and says what that never received", async () => {
@@ -156,55 +163,53 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
 });
 
 // `deno task loss --hosts 5` plays the same with deaths in between.
-if (long) {
-  Deno.test("three of five hosts are lost, and come back all at once (etcd 3.5)", async (t) => {
-    const { site, config } = await up("rc35", 5, "3.5");
-    await using _site = site;
-    const { lab } = site;
-    await using writer = new Writer(site, 5);
-    await writer.goesOn("at first");
-    const lostHosts = ["n3", "n4", "n5"];
-    const two = site.config(["n1", "n2"], { nodes: ["n1", "n2"] });
-    let acknowledged = 0;
+furtherTest("three of five hosts are lost, and come back all at once (etcd 3.5)", async (t) => {
+  const { site, config } = await up("rc35", 5, "3.5");
+  await using _site = site;
+  const { lab } = site;
+  await using writer = new Writer(site, 5);
+  await writer.goesOn("at first");
+  const lostHosts = ["n3", "n4", "n5"];
+  const two = site.config(["n1", "n2"], { nodes: ["n1", "n2"] });
+  let acknowledged = 0;
 
-    await t.step("of two disks the one that goes further is taken, with all that is in its log", async () => {
-      await lab.kill("n1");
-      await writer.goesOn("without n1");
-      // Three others are a majority without it; a read through it comes back when it has what they acknowledged.
-      await until("n2 has it, too", async () => (await site.etcdctl("n2", "get any")).code === 0);
-      await Promise.all(lostHosts.map((host) => lab.kill(host)));
-      await lab.kill("n2");
-      acknowledged = writer.count;
-      await lab.boot("n2");
-      await lab.boot("n1");
-      const said = await recovered(site, config, ...lostHosts.flatMap((host) => ["--gone", host]));
-      assert.match(said, /begins with {2}the disk of n2, .*; the other logs: n1 ends at term/);
-      assert.match(said, /fenced {7}n1/);
-      assert.match(
-        said,
-        /S20 {4}the lock on n\d could not be taken/,
-        "two of five nodes are no majority to grow with",
-      );
-      await site.reaches(two, "n1", "n2");
-      await writer.goesOn("in the new cluster");
-    });
-
-    await t.step(
-      "a majority of the old cluster comes back: one run fences it and takes it in anew",
-      async () => {
-        await Promise.all(lostHosts.map((host) => lab.boot(host)));
-        await site.serving("n3");
-        await site.applied(config);
-        await site.mustBeSteady(config, "n1", "n2", "n3", "n4", "n5");
-      },
+  await t.step("of two disks the one that goes further is taken, with all that is in its log", async () => {
+    await lab.kill("n1");
+    await writer.goesOn("without n1");
+    // Three others are a majority without it; a read through it comes back when it has what they acknowledged.
+    await until("n2 has it, too", async () => (await site.etcdctl("n2", "get any")).code === 0);
+    await Promise.all(lostHosts.map((host) => lab.kill(host)));
+    await lab.kill("n2");
+    acknowledged = writer.count;
+    await lab.boot("n2");
+    await lab.boot("n1");
+    const said = await recovered(site, config, ...lostHosts.flatMap((host) => ["--gone", host]));
+    assert.match(said, /begins with {2}the disk of n2, .*; the other logs: n1 ends at term/);
+    assert.match(said, /fenced {7}n1/);
+    assert.match(
+      said,
+      /S20 {4}the lock on n\d could not be taken/,
+      "two of five nodes are no majority to grow with",
     );
-
-    const { lost, first } = await missing(site, writer, "n1");
-    // What n2 had received is there; of the last moments it may not have received what the three others acknowledged.
-    assert.ok(
-      lost.every((n) => n > first && n <= acknowledged),
-      `lost: ${lost}; ${first} of ${acknowledged}`,
-    );
-    assert.ok(lost.length <= 3, `lost: ${lost}`);
+    await site.reaches(two, "n1", "n2");
+    await writer.goesOn("in the new cluster");
   });
-}
+
+  await t.step(
+    "a majority of the old cluster comes back: one run fences it and takes it in anew",
+    async () => {
+      await Promise.all(lostHosts.map((host) => lab.boot(host)));
+      await site.serving("n3");
+      await site.applied(config);
+      await site.mustBeSteady(config, "n1", "n2", "n3", "n4", "n5");
+    },
+  );
+
+  const { lost, first } = await missing(site, writer, "n1");
+  // What n2 had received is there; of the last moments it may not have received what the three others acknowledged.
+  assert.ok(
+    lost.every((n) => n > first && n <= acknowledged),
+    `lost: ${lost}; ${first} of ${acknowledged}`,
+  );
+  assert.ok(lost.length <= 3, `lost: ${lost}`);
+});

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { shellOf } from "../docs.ts";
 import { DATA, Site } from "./kit.ts";
+import { furtherStep } from "./scope.ts";
 
 /** What docs/recovery.md has a person type. */
 const page = shellOf(await Deno.readTextFile(new URL("../../docs/recovery.md", import.meta.url)));
@@ -91,7 +92,7 @@ Deno.test("a snapshot begins again over what is left, and on empty hosts", async
     assert.match(await lab.must("n3", `ls -d ${DATA}.quorate-*`), /default\.quorate-\S+/, "set aside");
   });
 
-  await t.step("on empty hosts", async () => {
+  await furtherStep(t, "on empty hosts", async () => {
     await site.reset();
     const { code, err } = await restore("--snapshot", kept, "--from", "n2");
     assert.equal(code, 0, err);

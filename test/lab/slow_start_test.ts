@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
-import { long } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 
-Deno.test("a start outlives systemd's limit and the run that began it", async () => {
+furtherTest("a start outlives systemd's limit and the run that began it", async () => {
   await using site = await Site.up("slow-start", { hosts: 2 });
   const { lab } = site;
   await site.formed(["n1"], { nodes: ["n1", "n2"] });
@@ -28,33 +28,36 @@ Deno.test("a start outlives systemd's limit and the run that began it", async ()
   await lab.must("n2", "! ls /run/systemd/system/etcd.service.d/zz-quorate-start.conf");
 });
 
-Deno.test("a member that loads for longer than systemd's default limit is left alone while it loads", async () => {
-  // systemd's own default is 90 s.
-  const [limit, loads] = long ? ["90s", 120] : ["40s", 55];
-  await using site = await Site.up("slow-load", { hosts: 3 });
-  const { lab } = site;
-  const config = await site.formed(["n1", "n2", "n3"]);
-  await lab.must(
-    "n2",
-    `mkdir -p /etc/systemd/system.conf.d /etc/systemd/system/etcd.service.d /opt/slow
+furtherTest(
+  "a member that loads for longer than systemd's default limit is left alone while it loads",
+  async () => {
+    // systemd's own default is 90 s.
+    const [limit, loads] = ["90s", 120];
+    await using site = await Site.up("slow-load", { hosts: 3 });
+    const { lab } = site;
+    const config = await site.formed(["n1", "n2", "n3"]);
+    await lab.must(
+      "n2",
+      `mkdir -p /etc/systemd/system.conf.d /etc/systemd/system/etcd.service.d /opt/slow
     printf '%s\\n' '[Manager]' DefaultTimeoutStartSec=${limit} >/etc/systemd/system.conf.d/limit.conf
     cp /bin/sleep /opt/slow/etcd
     printf '%s\\n' '[Service]' 'ExecStartPre=/opt/slow/etcd ${loads}' >/etc/systemd/system/etcd.service.d/slow.conf
     systemctl daemon-reload && systemctl --no-block restart etcd`,
-  );
-  // Nobody but systemd knows of this start, as after a boot, and it would end it at its limit, again and again.
-  const start = () => lab.must("n2", "systemctl show -p InvocationID --value etcd");
-  await until(
-    "a start by systemd",
-    async () => /start-pre/.test(await lab.must("n2", "systemctl show -p SubState etcd")),
-  );
-  const began = await start();
-  await site.apply(config);
-  assert.equal(await start(), began, "one start, from its begin to its end");
-  await site.mustBe("n1", "n2", "n3");
-  const [now = "", own = ""] = (await lab.must(
-    "n2",
-    "systemctl show -p TimeoutStartUSec --value etcd; systemctl show -p DefaultTimeoutStartUSec --value",
-  )).split("\n");
-  assert.equal(now, own, "the unit has its own limit again");
-});
+    );
+    // Nobody but systemd knows of this start, as after a boot, and it would end it at its limit, again and again.
+    const start = () => lab.must("n2", "systemctl show -p InvocationID --value etcd");
+    await until(
+      "a start by systemd",
+      async () => /start-pre/.test(await lab.must("n2", "systemctl show -p SubState etcd")),
+    );
+    const began = await start();
+    await site.apply(config);
+    assert.equal(await start(), began, "one start, from its begin to its end");
+    await site.mustBe("n1", "n2", "n3");
+    const [now = "", own = ""] = (await lab.must(
+      "n2",
+      "systemctl show -p TimeoutStartUSec --value etcd; systemctl show -p DefaultTimeoutStartUSec --value",
+    )).split("\n");
+    assert.equal(now, own, "the unit has its own limit again");
+  },
+);

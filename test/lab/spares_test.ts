@@ -74,7 +74,7 @@ async function underWatch(site: Managed) {
   assert.equal((await watch.exited).code, 0);
 }
 
-Deno.test("a manager restarts its count if another manager has seen the member return", async () => {
+furtherTest("a manager restarts its count if another manager has seen the member return", async () => {
   await using site = await Site.up("spare-two", { hosts: 4 });
   const config = site.config(THREE, { policy: { replaceAfter: "1h" }, spares: ["n4"] });
   await site.apply(config);

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";
+import { furtherStep } from "./scope.ts";
 
 const EXAMPLE = Deno.readTextFileSync(new URL("../../examples/task.ts", import.meta.url));
 const REBOOT = `import { node, reboots, run, sh, step, withTasks } from "quorate";
@@ -49,24 +50,31 @@ Deno.test("a task runs when it is due, one member at a time", async (t) => {
     await site.mustBe(...members);
   });
 
-  await t.step("a pending reboot stops other restarts, and is not sent again by the next run", async () => {
-    site.forget();
-    await use("slow", REBOOT.replace("COMMAND", "echo >>/root/asked").replace('=== "n1"', '!== "n2"'));
-    const first = site.start(config, "apply");
-    await site.lab.awaits("n2", "test -e /root/asked");
-    first.kill("SIGTERM");
-    await first.exited;
-    const slow = await Deno.readTextFile(config);
-    await use(
-      "others",
-      EXAMPLE.replace("mib > LIMIT_MIB", "member.node !== 'n2'").replace("{ output }", "{ output, member }"),
-    );
-    assert.match((await site.apply(config, 3)).err, /n2 is about to reboot/);
-    await Deno.writeTextFile(config, slow);
-    await site.lab.reboot("n2");
-    await site.apply(config);
-    assert.equal(await site.lab.must("n2", "wc -l </root/asked"), "1");
-  });
+  await furtherStep(
+    t,
+    "a pending reboot stops other restarts, and is not sent again by the next run",
+    async () => {
+      site.forget();
+      await use("slow", REBOOT.replace("COMMAND", "echo >>/root/asked").replace('=== "n1"', '!== "n2"'));
+      const first = site.start(config, "apply");
+      await site.lab.awaits("n2", "test -e /root/asked");
+      first.kill("SIGTERM");
+      await first.exited;
+      const slow = await Deno.readTextFile(config);
+      await use(
+        "others",
+        EXAMPLE.replace("mib > LIMIT_MIB", "member.node !== 'n2'").replace(
+          "{ output }",
+          "{ output, member }",
+        ),
+      );
+      assert.match((await site.apply(config, 3)).err, /n2 is about to reboot/);
+      await Deno.writeTextFile(config, slow);
+      await site.lab.reboot("n2");
+      await site.apply(config);
+      assert.equal(await site.lab.must("n2", "wc -l </root/asked"), "1");
+    },
+  );
 
   await t.step("a check that fails is reported", async () => {
     await use("typo", EXAMPLE.replace("grep VmRSS", "gerp VmRSS").replace("free-memory", "typo"));

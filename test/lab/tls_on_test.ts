@@ -5,7 +5,7 @@ import type { PlanDocument } from "../../src/report/plan_json.ts";
 import { THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";
-import { scope } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 import { Writer } from "./writer_kit.ts";
 
 const DIR = "/etc/etcd/pki";
@@ -57,8 +57,8 @@ async function cluster(etcd: EtcdVersion, first: object) {
   };
 }
 
-for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {
-  Deno.test(`a plaintext etcd ${version} moves to TLS under a writer`, async () => {
+for (const version of ["3.5", "3.7"] as const) {
+  furtherTest(`a plaintext etcd ${version} moves to TLS under a writer`, async () => {
     await using c = await cluster(version, {});
     await c.run("apply");
     await c.run(`ca init ${c.site.lab.dir}/pki`);
@@ -84,8 +84,8 @@ for (const version of scope<EtcdVersion>([], ["3.5", "3.7"])) {
   });
 }
 
-for (const version of scope<EtcdVersion>([], ["3.5"])) {
-  Deno.test(`an etcd ${version} that signs its own certificates gets some from a CA`, async () => {
+for (const version of ["3.5"] as const) {
+  furtherTest(`an etcd ${version} that signs its own certificates gets some from a CA`, async () => {
     await using c = await cluster(version, { autoTls: "both" });
     await c.run("apply");
     await c.run(`ca init ${c.site.lab.dir}/pki`);

@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
 import type { Lab } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
-import { scope } from "./scope.ts";
+import { long } from "./scope.ts";
 
 interface Way {
   readonly name: string;
@@ -22,7 +22,7 @@ interface Way {
 
 const GATE = "gate";
 
-const ways = scope<Way>([
+const ways: readonly Way[] = [
   {
     name: "a bastion, both CAs and ops with sudo",
     bastion: "ProxyCommand",
@@ -30,13 +30,12 @@ const ways = scope<Way>([
     hostCa: true,
     ops: true,
   },
-], [
   { name: "a bastion by ProxyJump", bastion: "ProxyJump" },
   { name: "a bastion by ProxyCommand", bastion: "ProxyCommand" },
   { name: "user certificates", userCa: true },
   { name: "a host CA", hostCa: true },
   { name: "ops with sudo", ops: true },
-]);
+];
 
 /** The person at the management side: keys, known hosts and ssh_config. */
 class Person {
@@ -123,7 +122,8 @@ Deno.test("every way in leads from a bootstrap to the repair of a host that was 
   const { lab } = site;
   const nodes = ["n1", "n2", "n3", "n4"];
   for (const [at, way] of ways.entries()) {
-    await t.step(way.name, async () => {
+    // The first way combines the others.
+    const fn = async () => {
       if (at > 0) await site.reset();
       const person = new Person(lab, way, at);
       await person.settle();
@@ -148,6 +148,7 @@ Deno.test("every way in leads from a bootstrap to the repair of a host that was 
       await site.apply(config);
       await site.mustBeSteady(config, "n1", "n2", "n4");
       assert.equal(await Deno.readTextFile(`${person.home}/.ssh/known_hosts`), known);
-    });
+    };
+    await t.step({ name: way.name, fn, ignore: at > 0 && !long });
   }
 });

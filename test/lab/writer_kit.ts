@@ -6,6 +6,7 @@
 import assert from "node:assert/strict";
 import { Writes } from "../../lab/mod.ts";
 import type { Site } from "./kit.ts";
+import { reportFigures } from "../figures.ts";
 
 /** A writer that puts to every host of the lab in turn, in the management namespace, until it is judged. */
 export class Writer extends Writes {
@@ -23,6 +24,7 @@ export class Writer extends Writes {
     assert.equal(code, 0, `a linearizable read of all keys: ${err}`);
     const { acknowledged, failed, lost, stallMs } = this.judge(out);
     assert.deepEqual(lost, [], "acknowledged writes that were lost");
+    reportFigures({ "writes verified": acknowledged });
     console.log(
       `${acknowledged} writes acknowledged, ${failed} failed, none lost, longest stall ${stallMs} ms`,
     );

@@ -17,6 +17,7 @@ import {
   type ZooKeeperVersion,
 } from "../../lab/mod.ts";
 import { type Client, Managed, type Serving } from "./managed.ts";
+import { reportFigures } from "../figures.ts";
 
 export const DATA = "/var/lib/zookeeper/data";
 
@@ -150,6 +151,7 @@ export class Ensemble extends Managed {
           names.map((n) => `writer/${n}\n${n}`).join("\n"),
         );
         assert.deepEqual(lost, [], "acknowledged writes that were lost");
+        reportFigures({ "writes verified": acknowledged });
         console.log(`${acknowledged} writes acknowledged, none lost, longest stall ${stallMs} ms`);
       },
     });

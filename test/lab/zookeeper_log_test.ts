@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { provide } from "../../lab/setup.ts";
 import { ZnodeWrites } from "../../lab/mod.ts";
-import { furtherStep, long, scope } from "./scope.ts";
+import { furtherStep, long, variants } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
 const LOG = "/srv/txnlog";
@@ -21,8 +21,8 @@ const DISK = `disk() {
 gone() { umount $2; losetup -j $1 -n -O NAME | xargs -r losetup -d; rm -f $1; }
 `;
 
-for (const membership of scope(["dynamic"] as const, ["static"] as const)) {
-  Deno.test(`a ${membership} ensemble has its log on a disk of its own, and loses either disk alone`, async (t) => {
+for (const [membership, test] of variants(["dynamic"] as const, ["static"] as const)) {
+  test(`a ${membership} ensemble has its log on a disk of its own, and loses either disk alone`, async (t) => {
     await provide({ e2fsprogs: "ext4 on disks of the hosts" });
     await using site = await Ensemble.up(`zklog-${membership}`, long ? 4 : 3, membership);
     const { lab } = site;

@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { until, zkWord } from "../../lab/mod.ts";
-import { scope } from "./scope.ts";
+import { variants } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
 /** All that a server that finds no majority must neither lose nor take over from others. */
@@ -141,8 +141,8 @@ const loses = async (t: Deno.TestContext, membership: "dynamic" | "static"): Pro
   });
 };
 
-for (const membership of scope(["dynamic"] as const, ["static"] as const)) {
-  Deno.test(
+for (const [membership, test] of variants(["dynamic"] as const, ["static"] as const)) {
+  test(
     `two of three hosts are lost, and come back one by one; then all is lost but a snapshot: ${membership}`,
     (t) => loses(t, membership),
   );

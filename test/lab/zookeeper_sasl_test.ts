@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { loggedIn, SMALL_JVM, zkShellWith, ZnodeWrites } from "../../lab/mod.ts";
-import { scope } from "./scope.ts";
+import { furtherTest } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
 const JAAS = "/etc/zookeeper/jaas.conf";
@@ -14,8 +14,8 @@ const client = (user: string, password: string) =>
 const file = (user: string, password: string) =>
   `Server { ${MODULE} user_admin="first" user_app="second"; };\n${client(user, password)}`;
 
-for (const membership of scope([], ["dynamic", "static"] as const)) {
-  Deno.test(`a ${membership} ensemble whose clients must log in lives, and begins again`, async (t) => {
+for (const membership of ["dynamic", "static"] as const) {
+  furtherTest(`a ${membership} ensemble whose clients must log in lives, and begins again`, async (t) => {
     await using site = await Ensemble.up(`zkin-${membership}`, 4, membership);
     const { lab } = site;
     const all = lab.hosts.map((h) => h.name);

@@ -7,6 +7,7 @@
 import assert from "node:assert/strict";
 import { cached, debianPackages, laterZooKeeper, repacked, until, Writes } from "../../lab/mod.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
+import { reportFigures } from "../figures.ts";
 
 const ELECTIONS = 7;
 const JARS = "usr/share/java";
@@ -92,6 +93,7 @@ export async function zookeeperUpgrades(membership: "dynamic" | "static"): Promi
   await writer.goesOn("after the upgrade");
   const { acknowledged, lost, stallMs } = await judged(writer, "n1");
   assert.deepEqual(lost, [], "acknowledged writes that were lost");
+  reportFigures({ "writes verified": acknowledged });
   const one = elections.reduce((sum, ms) => sum + ms, 0) / elections.length;
   console.log(
     `${acknowledged} writes acknowledged, none lost, longest stall ${stallMs} ms: ${

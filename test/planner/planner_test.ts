@@ -1,23 +1,24 @@
 /**
  * Recorded and desired nodes of every kind, whatever holds of them and whatever of it can be known, with a quorum and
  * without, and static ensembles whose servers go by lists that differ: each plan is followed to its end in a small world.
- * Of the largest ranges another part is checked each time; `deno task planner` checks all of them, and more.
+ * The default run checks another part of each range each time; `deno task planner` checks all of them, and more.
  */
 import assert from "node:assert/strict";
 import { check } from "./check.ts";
 import { habits } from "./habits.ts";
 import { rangesOf } from "./ranges.ts";
+import { long } from "../lab/scope.ts";
 
 for (const [service, own] of Object.entries(habits)) {
   for (const range of rangesOf(own).small) {
     Deno.test(`${service}: ${range.name}`, () => {
-      const { sample = 1 } = range;
+      const sample = (range.sample ?? 1) * (long ? 1 : 3);
       const part = Math.floor(Math.random() * sample);
       const { cases, ends, wrong } = check(range.cases(), sample, part, own);
       const ended = [...ends].map(([k, n]) => `${n} ${k}`).join(", ");
       console.log(`part ${part + 1} of ${sample}, ${cases} situations: ${ended}`);
       assert.equal(wrong, undefined, wrong);
-      assert.ok(cases > 200, `only ${cases} situations`);
+      assert.ok(cases > (long ? 200 : 60), `only ${cases} situations`);
       assert.ok((ends.get("steady") ?? 0) > 0, "some end as desired");
     });
   }

@@ -22,6 +22,7 @@ import { during, project, recount } from "../../src/rules/project.ts";
 import { host, place, policy, unreachable } from "../unit/core_samples.ts";
 import { fakeService } from "../unit/fake_service.ts";
 import { node, pauses, run, sh, step } from "../../mod.ts";
+import { long } from "../lab/scope.ts";
 
 const all = ["n1", "n2", "n3", "n4", "n5", "n6"].map(host);
 const tri = fc.constantFrom<Tri>("yes", "no", "unknown");
@@ -187,7 +188,7 @@ const situation: fc.Arbitrary<Input> = fc.record({
     )
   );
 
-const runs = { numRuns: 4_000 };
+const runs = { numRuns: long ? 10_000 : 1_000 };
 const holds = (what: string, check: (i: Input) => void) =>
   Deno.test(what, () => fc.assert(fc.property(situation, check), runs));
 const changeOf = (i: Input): Change | undefined => {

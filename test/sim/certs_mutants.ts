@@ -1,6 +1,7 @@
 /** Bugs planted in `src/certs`. `deno run -A test/sim/certs_mutants.ts [SEEDS]` fails unless the simulator catches each. */
 import type { Mutant } from "./mutants.ts";
 import { Copy } from "./plant.ts";
+import { reportFigures } from "../figures.ts";
 
 const bug = (name: string, invariant: string, file: string, find: string, plant: string): Mutant => (
   { name, invariant, edits: [{ file: `src/certs/${file}`, find, plant }] }
@@ -54,5 +55,6 @@ if (import.meta.main) {
     const caught = out.split("\n").find((line) => line.startsWith("seed ") && line.includes(invariant));
     console.log(`${name}: ${caught ?? `NOT CAUGHT ${err}`}`);
     if (caught === undefined) Deno.exitCode = 1;
+    else reportFigures({ "bugs caught": 1 });
   }
 }

@@ -32,6 +32,7 @@ import { Random } from "../../src/sim/random.ts";
 import { target as targetOf } from "../unit/core_samples.ts";
 import { recordStarts } from "./planned_starts.ts";
 import { etcdOptions, zookeeperOptions } from "./subject.ts";
+import { reportFigures } from "../figures.ts";
 
 const issue = { ca: "pki", lifetime: LIFETIME_MS };
 const policy = { stabilizeMs: 0, deadlineMs: 300_000, joinTimeoutMs: 60_000, backup: false } as const;
@@ -493,5 +494,6 @@ if (import.meta.main) {
   }
   console.log([...counts].map(([kind, count]) => `${count} ${kind}`).join("; "));
   console.log(`${violations} violations`);
+  reportFigures({ seeds: Number(last) - Number(first) + 1 });
   Deno.exit(violations === 0 ? 0 : 1);
 }

@@ -4,11 +4,12 @@
  */
 import assert from "node:assert/strict";
 import { playSchedule } from "../../src/sim/scenario.ts";
-import { generatedConfig, seedsOf, subjectOf, yamlOf } from "./generated_configs.ts";
+import { generatedConfig, isRangeNamed, seedsOf, subjectOf, yamlOf } from "./generated_configs.ts";
+import { long } from "../lab/scope.ts";
 
 Deno.test("every invariant holds for generated configs", async () => {
   const played = new Set<string>();
-  for (const seed of seedsOf(Deno.args, 60)) {
+  for (const seed of seedsOf(long ? 60 : 25)) {
     const config = generatedConfig(seed), { violation, trace } = await playSchedule(subjectOf(config), seed);
     assert.equal(
       violation,
@@ -17,5 +18,5 @@ Deno.test("every invariant holds for generated configs", async () => {
     );
     played.add(config.services.store.plugin);
   }
-  if (Deno.args.length === 0) assert.equal(played.size, 3);
+  if (!isRangeNamed) assert.equal(played.size, 3);
 });

@@ -235,9 +235,12 @@ export function subjectOf(generated: Generated): Subject {
   return simulationFor({ config, service })?.subject ?? assert.fail();
 }
 
+const named = Deno.args.filter((arg) => /^\d+$/.test(arg)).map(Number);
+export const isRangeNamed = named.length > 0;
+
 /** The range that the arguments `FIRST LAST` name; without them, the first `count` seeds. */
-export function seedsOf(args: readonly string[], count: number): readonly number[] {
-  const [first = 1, last = args.length === 0 ? count : first] = args.map(Number);
+export function seedsOf(count: number): readonly number[] {
+  const [first = 1, last = isRangeNamed ? first : count] = named;
   assert.ok(last >= first, "Name the first and the last seed");
   return Array.from({ length: last - first + 1 }, (_, at) => first + at);
 }

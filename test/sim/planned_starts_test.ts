@@ -4,12 +4,12 @@
  */
 import assert from "node:assert/strict";
 import { planAndRenew } from "./certs_schedule.ts";
-import { seedsOf } from "./generated_configs.ts";
+import { isRangeNamed, seedsOf } from "./generated_configs.ts";
 import { planAndApply, startsIn } from "./planned_starts.ts";
 
 Deno.test("after an edit of the config, each member is started as often as the plan says", async () => {
   const inRounds = new Set<string>();
-  for (const seed of seedsOf(Deno.args, 60)) {
+  for (const seed of seedsOf(60)) {
     const { plan, started, story } = await planAndApply(seed);
     // Only a stopped cluster keeps a plan from knowing what follows.
     if (plan.isPartial) assert.equal(plan.changes[0]?.change.case, "restart", `seed ${seed}\n${story}`);
@@ -17,12 +17,12 @@ Deno.test("after an edit of the config, each member is started as often as the p
     const restarts = plan.changes.filter(({ change }) => change.case === "repairConfig" && !change.latchOnly);
     if (restarts.length >= 2 * plan.seen.members.length) inRounds.add(plan.plugin);
   }
-  if (Deno.args.length === 0) assert.ok(inRounds.has("etcd") && inRounds.has("zookeeper"));
+  if (!isRangeNamed) assert.ok(inRounds.has("etcd") && inRounds.has("zookeeper"));
 });
 
 Deno.test("a plan shows the restarts that new certificates need", async () => {
   let restarts = 0;
-  for (const seed of seedsOf(Deno.args, 16)) {
+  for (const seed of seedsOf(16)) {
     const { plan, started, trace } = await planAndRenew(seed);
     if (plan.isPartial && plan.seen.state === "lost") continue;
     const listed = (plan.certificates ?? []).flatMap((line) =>
@@ -38,5 +38,5 @@ Deno.test("a plan shows the restarts that new certificates need", async () => {
     );
     restarts += startsIn(plan).length;
   }
-  if (Deno.args.length === 0) assert.ok(restarts > 0);
+  if (!isRangeNamed) assert.ok(restarts > 0);
 });

@@ -7,8 +7,9 @@ import { cephMutants, type Mutant, playbookMutants, staticMutants, zookeeperMuta
 import { readDetections } from "./detections.ts";
 import type { Hunted } from "./hunt.ts";
 import { lastingMutants } from "./lasting_mutants.ts";
-import { Copy } from "./plant.ts";
+import { Copy, edited } from "./plant.ts";
 import { ruleMutants } from "./rule_mutants.ts";
+import { furtherTest } from "../lab/scope.ts";
 
 const detections = readDetections();
 const copy = new Copy();
@@ -17,23 +18,39 @@ globalThis.addEventListener("unload", () => copy[Symbol.dispose]());
 /** Plays the recorded seed first, and the others only if it no longer catches the bug. */
 const hunt = (mutant: Mutant, seeds: number): Promise<Hunted> =>
   copy.with(mutant, async () => {
-    const recorded = detections[mutant.name];
-    const known = recorded?.by === "simulator" ? recorded.seed : undefined;
+    const known = seedOf(mutant.name);
     const first = known === undefined || known > seeds ? undefined : await copy.hunt(mutant, 1, known);
     return first?.seed === undefined ? await copy.hunt(mutant, seeds) : first;
   });
 
+/**
+ * Each bug costs a start of Deno, and a rare one costs hundreds of seeds once a change has shifted its seed. So the default run hunts
+ * a third of those that one of the first seeds has caught.
+ */
+const testOf = (at: number, seed = Infinity) => at % 3 === 0 && seed <= 20 ? Deno.test : furtherTest;
+const seedOf = (name: string): number | undefined => {
+  const recorded = detections[name];
+  return recorded?.by === "simulator" ? recorded.seed : undefined;
+};
+
 const SEEDS = 800;
 const bugs = [...playbookMutants, ...zookeeperMutants, ...staticMutants, ...lastingMutants];
-for (const mutant of bugs) {
-  Deno.test(`found within ${SEEDS} seeds: ${mutant.name}`, async () => {
+
+Deno.test("every bug can still be planted", () => {
+  for (const mutant of [...bugs, ...cephMutants, ...ruleMutants]) {
+    assert.ok(edited(mutant).size > 0, mutant.name);
+  }
+});
+
+for (const [at, mutant] of bugs.entries()) {
+  testOf(at, seedOf(mutant.name))(`found within ${SEEDS} seeds: ${mutant.name}`, async () => {
     const found = await hunt(mutant, SEEDS);
     assert.ok(found.seed !== undefined, "no invariant was violated");
   });
 }
 
-for (const { seed, ...bug } of cephMutants) {
-  Deno.test(`found: ${bug.name}`, async () => {
+for (const [at, { seed, ...bug }] of cephMutants.entries()) {
+  testOf(at, seed)(`found: ${bug.name}`, async () => {
     const mutant = { ...bug, service: "ceph-mon" } as const;
     await copy.with(mutant, async () => {
       const found = (await copy.hunt(mutant, 1, seed)).seed ?? (await copy.hunt(mutant, 400)).seed;
@@ -62,9 +79,9 @@ const quick: Readonly<Record<string, RegExp>> = {
   "no lock is needed on a majority of the nodes": /one manager/,
   "a paused service is changed": /paused/,
 };
-for (const [name, invariant] of Object.entries(quick)) {
+for (const [at, [name, invariant]] of Object.entries(quick).entries()) {
   const seeds = name === SELDOM ? 1000 : FEW;
-  Deno.test(`noticed within ${seeds} seeds: ${name}`, async () => {
+  testOf(at, seedOf(name))(`noticed within ${seeds} seeds: ${name}`, async () => {
     const mutant = ruleMutants.find((m) => m.name === name);
     assert.ok(mutant !== undefined, "there is such a mutant");
     assert.match((await hunt(mutant, seeds)).invariant ?? "nothing", invariant);

@@ -1,7 +1,8 @@
 /** A refusal whose reason names what is not so is found: each of these says something else than what was seen. */
 import assert from "node:assert/strict";
 import type { Mutant } from "./mutants.ts";
-import { Copy } from "./plant.ts";
+import { Copy, edited } from "./plant.ts";
+import { furtherTest } from "../lab/scope.ts";
 
 const SEEDS = 300;
 const lies: readonly Mutant[] = [
@@ -48,7 +49,11 @@ const lies: readonly Mutant[] = [
   },
 ];
 
-Deno.test("a refusal that gives a reason which is not so is found", async (t) => {
+Deno.test("the false reasons can still be planted", () => {
+  for (const lie of lies) assert.equal(edited(lie).size, 1);
+});
+
+furtherTest("a refusal that gives a reason which is not so is found", async (t) => {
   using copy = new Copy();
   for (const lie of lies) {
     await t.step(lie.name, async () => {

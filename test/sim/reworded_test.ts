@@ -3,30 +3,34 @@ import assert from "node:assert/strict";
 import { judged } from "./judged.ts";
 import { Copy } from "./plant.ts";
 import { reword } from "./reword.ts";
+import { furtherTest } from "../lab/scope.ts";
 
 /** Others each time. */
 const SEEDS = 12;
 
-Deno.test("refusals are judged by their reasons: with all texts replaced runs, alerts and exit codes are the same", async () => {
-  using copy = new Copy();
-  const changed = await copy.deno("run", "-A", "test/sim/reword.ts");
-  assert.equal(changed.code, 0, changed.err);
-  assert.ok(Number(changed.out) > 200, `texts: ${changed.out}`);
-  const first = 1 + Math.floor(Math.random() * 10_000);
-  console.log(`seeds from ${first}`);
-  const { code, out, err } = await copy.deno(
-    "run",
-    "-A",
-    "--no-check",
-    "test/sim/judged.ts",
-    `${first}`,
-    `${SEEDS}`,
-  );
-  assert.equal(code, 0, err);
-  const here = await judged(first, SEEDS);
-  assert.deepEqual(JSON.parse(out), here);
-  assert.match(out, /"alert":"refusal"/, "there are refusals among them");
-});
+furtherTest(
+  "refusals are judged by their reasons: with all texts replaced runs, alerts and exit codes are the same",
+  async () => {
+    using copy = new Copy();
+    const changed = await copy.deno("run", "-A", "test/sim/reword.ts");
+    assert.equal(changed.code, 0, changed.err);
+    assert.ok(Number(changed.out) > 200, `texts: ${changed.out}`);
+    const first = 1 + Math.floor(Math.random() * 10_000);
+    console.log(`seeds from ${first}`);
+    const { code, out, err } = await copy.deno(
+      "run",
+      "-A",
+      "--no-check",
+      "test/sim/judged.ts",
+      `${first}`,
+      `${SEEDS}`,
+    );
+    assert.equal(code, 0, err);
+    const here = await judged(first, SEEDS);
+    assert.deepEqual(JSON.parse(out), here);
+    assert.match(out, /"alert":"refusal"/, "there are refusals among them");
+  },
+);
 
 Deno.test("what is replaced is text, whole, and nothing else", () => {
   const { text, count } = reword(

@@ -11,12 +11,30 @@ import { allHold, freshSeeds, sum, upTo } from "./seeds.ts";
  * schedules end in a refusal that is true. Static ones besides refuse every change to or from fewer than three members.
  */
 const services = [
-  { name: "etcd", of: "etcd", fixed: 350, fresh: 30, same: [3, 37, 91] },
-  { name: "ZooKeeper", of: "zookeeper", fixed: 175, fresh: 20, same: [4, 26, 172] },
-  { name: "static ZooKeeper", of: "static", fixed: 175, fresh: 20, same: [22, 61, 143] },
-  { name: "ZooKeeper with two disks", of: "disks", fixed: 70, fresh: 10, same: [29] },
-  { name: "ZooKeeper that is switched to TLS", of: "tls", fixed: 45, fresh: 10, same: [7] },
-  { name: "an ensemble without a name", of: "adopted", fixed: 70, fresh: 10, same: [5] },
+  { name: "etcd", of: "etcd", fixed: long ? 350 : 90, fresh: long ? 30 : 8, same: [3, 37, 91] },
+  { name: "ZooKeeper", of: "zookeeper", fixed: long ? 175 : 45, fresh: long ? 20 : 4, same: [4, 26, 172] },
+  {
+    name: "static ZooKeeper",
+    of: "static",
+    fixed: long ? 175 : 45,
+    fresh: long ? 20 : 4,
+    same: [22, 61, 143],
+  },
+  { name: "ZooKeeper with two disks", of: "disks", fixed: long ? 70 : 20, fresh: long ? 10 : 2, same: [29] },
+  {
+    name: "ZooKeeper that is switched to TLS",
+    of: "tls",
+    fixed: long ? 45 : 20,
+    fresh: long ? 10 : 2,
+    same: [7],
+  },
+  {
+    name: "an ensemble without a name",
+    of: "adopted",
+    fixed: long ? 70 : 20,
+    fresh: long ? 10 : 2,
+    same: [5],
+  },
   { name: "Ceph", of: "ceph-mon", fixed: long ? 600 : 15, fresh: long ? 100 : 3, same: [5] },
 ] as const;
 
@@ -29,14 +47,14 @@ for (const { name, of, fixed, fresh, same } of services) {
   Deno.test(`${name}: every invariant holds in the seeds 1 to ${fixed}, and they are worth something`, async () => {
     const played = await allHold(playSchedule, subject, upTo(fixed));
     const faults = played.map(tallyOf).reduce(together, noTally).faults;
-    // Ceph has few seeds, and its monitors take longer for everything.
-    const [kinds, changes, writes] = of === "ceph-mon" ? [20, 1, 30] : [25, 2, 50];
+    // Small ranges vary more, and Ceph's monitors take longer for everything.
+    const [kinds, changes, writes] = of === "ceph-mon" || fixed < 40 ? [20, 1, 30] : [25, 2, 50];
     assert.ok(Object.values(faults).reduce((a, b) => a + b, 0) > 8 * fixed, "faults");
     assert.ok(Object.keys(faults).length >= kinds, `kinds of faults: ${Object.keys(faults).join(", ")}`);
     assert.ok(sum(played, "changes") > changes * fixed, "changes");
     assert.ok(sum(played, "writes") > writes * fixed, "acknowledged writes");
-    // Only etcd's seeds are many enough for every kind of advice.
-    for (const kind of of === "etcd" ? [...LASTING, ...ADVICE] : fixed < 40 ? [] : LASTING) {
+    // Only etcd's full range is large enough for every kind of advice.
+    for (const kind of of === "etcd" && long ? [...LASTING, ...ADVICE] : fixed < 40 ? [] : LASTING) {
       assert.ok(Object.keys(faults).some((fault) => fault.includes(kind)), kind);
     }
     const asDesired = played.filter((s) => s.outcome === "steady").length;

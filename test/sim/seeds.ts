@@ -6,6 +6,7 @@
 import assert from "node:assert/strict";
 import type { Schedule, Subject } from "../../src/sim/scenario.ts";
 import { isSubject, subjects } from "./subject.ts";
+import { reportFigures } from "../figures.ts";
 
 type Played = Pick<Schedule, "violation" | "trace">;
 type Play<T> = (subject: Subject, seed: number) => Promise<T>;
@@ -48,5 +49,6 @@ export async function playRange<K extends string>(play: Play<Played & Record<K, 
   const violations = all.filter(({ violation }) => violation).length;
   for (const key of counts) console.log(`${key}: ${sum(all, key)}`);
   console.log(`violations: ${violations}`);
+  reportFigures({ seeds: all.length });
   Deno.exit(violations === 0 ? 0 : 1);
 }

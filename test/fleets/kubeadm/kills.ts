@@ -8,6 +8,7 @@ import assert from "node:assert/strict";
 import { until } from "../../../lab/mod.ts";
 import type { Stages } from "./life.ts";
 import type { KubeadmSite } from "./site.ts";
+import { reportFigures } from "../../figures.ts";
 
 /** Steps that stop or start a pod take seconds, and have states in between. */
 const SLOW = ["fence", "seal", "start", "start-existing", "restart"];
@@ -43,6 +44,7 @@ async function killEverywhere(site: KubeadmSite, expected: readonly string[]): P
     } else if ((await site.quorate("status")).out.includes("in sync")) break;
   }
   console.log(`killed in: ${killed.join(", ")}`);
+  reportFigures({ kills: killed.length });
   assert.deepEqual(expected.filter((step) => !killed.includes(step)), []);
   await site.says(0, /in sync/, "status");
 }

@@ -11,6 +11,7 @@ import { adopt, stages } from "./life.ts";
 import { readiness } from "./readiness.ts";
 import { security } from "./security.ts";
 import { KubeadmSite } from "./site.ts";
+import { reportFigures } from "../../figures.ts";
 
 const words = Deno.args.filter((word) => !word.startsWith("-"));
 
@@ -25,6 +26,7 @@ Deno.test("fleet: kubeadm", async (t) => {
       await site.mustBe(...THREE);
     });
     if (!passed) break;
+    reportFigures({ stages: 1 });
   }
   await site.plane.stopServer();
 });

@@ -1,8 +1,12 @@
 /** What `deno task test` makes of its jobs and of Deno's reports. */
 import assert from "node:assert/strict";
-import { groupNames, jobsOf } from "../../../scripts/test/jobs.ts";
+import { existsSync } from "node:fs";
+import config from "../../../deno.json" with { type: "json" };
+import { parts } from "../../../scripts/docs/proof.ts";
+import { groupNames, jobsOf, longTasks } from "../../../scripts/test/jobs.ts";
 import { counted } from "../../../scripts/test/report.ts";
 import times from "../../../scripts/test/times.json" with { type: "json" };
+import { subjects } from "../../sim/subject.ts";
 
 const root = new URL("../../../", import.meta.url);
 
@@ -18,29 +22,62 @@ Deno.test("every test file is in one job", () => {
   assert.deepEqual(wrong, []);
 });
 
-Deno.test("jobs are named by group, folder or file, and the longest begins", () => {
-  const all = jobsOf([], true);
-  assert.deepEqual([...new Set(all.map((job) => job.group))].sort(), groupNames.toSorted());
-  const known: Readonly<Record<string, number>> = times;
-  const seconds = all.map((job) => known[job.name] ?? 0);
-  assert.deepEqual(seconds, seconds.toSorted((a, b) => b - a));
-  assert.deepEqual(Object.keys(times).filter((name) => !all.some((job) => job.name === name)), [], "gone");
-  assert.ok(jobsOf(["sim"]).every((job) => !job.real));
-  assert.deepEqual(jobsOf(["test/lab/crash_test.ts"], true).map((job) => job.args.slice(-3)), [
-    ["test/lab/crash_test.ts", "--", "--long"],
+Deno.test("the default run loads every test file that --long runs", () => {
+  const loaded = new Set(jobsOf([]).flatMap(({ name, args }) => [name, ...args]));
+  const missing = jobsOf([], true).filter((job) => !loaded.has(job.name));
+  assert.deepEqual(missing, longTasks, "and the runner lists these");
+  const shared = jobsOf([]).find(({ name }) => name === "left out")?.args ?? [];
+  assert.deepEqual(["backup", "upkeep"].map((name) => shared.includes(`test/lab/${name}_test.ts`)), [
+    true,
+    false,
   ]);
-  assert.deepEqual(jobsOf(["nothing"]), []);
 });
 
-Deno.test("a report counts steps as tests, and their time once", () => {
-  const report = `<testsuites name="deno test" tests="4" failures="1" errors="0" time="3.500">
+Deno.test("jobs are named by group, folder or file, and the longest begins", () => {
+  const all = jobsOf([], true), known: Readonly<Record<string, number>> = times;
+  assert.deepEqual(all.filter((job) => !groupNames.includes(job.group)), []);
+  const seconds = jobsOf([]).map((job) => known[job.name] ?? 0);
+  assert.deepEqual(seconds, seconds.toSorted((a, b) => b - a));
+  const names = new Set([...all, ...jobsOf([])].map((job) => job.name));
+  assert.deepEqual(Object.keys(times).filter((name) => !names.has(name)), [], "gone");
+  assert.ok(jobsOf(["sim"]).every((job) => !job.real));
+  assert.deepEqual(
+    jobsOf(["test/lab/crash_test.ts", "test/unit"], true).map((job) => job.args.slice(-3)).sort(),
+    [
+      ["--", "test/unit", "--long"],
+      ["test/lab/crash_test.ts", "--", "--long"],
+    ],
+  );
+  assert.deepEqual(jobsOf(["nothing", "kubeadm"]), []);
+});
+
+Deno.test("each long task exists and has a row in docs/proof.md, and each simulator model has its seeds", () => {
+  for (const { name, group, args } of longTasks) {
+    const file = args.find((arg) => arg.endsWith(".ts"));
+    assert.ok(file ? existsSync(new URL(file, root)) : Object.hasOwn(config.tasks, args[1] ?? ""), name);
+    assert.ok(group in parts, name);
+  }
+  const models = jobsOf(["seeds/faults"], true).map(({ args }) => args.at(-1));
+  assert.deepEqual(models, Object.keys(subjects));
+});
+
+Deno.test("a report counts steps as tests, and their time once; what is ignored has not passed", () => {
+  const report = `<testsuites name="deno test" tests="5" failures="1" errors="0" time="3.500">
     <testsuite name="./a_test.ts" tests="2">
       <testcase name="one &amp; all" classname="./a_test.ts" time="2.000" line="1" col="6"></testcase>
       <testcase name="one &amp; all &gt; a step" classname="./a_test.ts" time="1.500" line="2" col="6"></testcase>
+      <testcase name="one &amp; all &gt; a further step" classname="./scope.ts" time="0.000" line="9" col="6">
+        <skipped/>
+      </testcase>
       <testcase name="two" classname="./a_test.ts" time="0.500" line="3" col="6"></testcase>
     </testsuite>
     <testsuite name="./b_test.ts"><testcase name="three" classname="./b_test.ts" time="1.000"></testcase></testsuite>
   </testsuites>`;
-  assert.deepEqual(counted(report), { passed: 3, failed: 1, files: { "a_test.ts": 2.5, "b_test.ts": 1 } });
+  assert.deepEqual(counted(report), {
+    passed: 3,
+    failed: 1,
+    leftOut: ["a_test.ts: one & all > a further step"],
+    files: { "a_test.ts": 2.5, "b_test.ts": 1 },
+  });
   assert.throws(() => counted(""), RangeError);
 });

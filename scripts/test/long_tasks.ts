@@ -1,0 +1,68 @@
+/**
+ * The tests that are programs of their own, and that only `deno task test --long` runs. Each is small enough to be repeated after an
+ * interruption.
+ *
+ * @module
+ */
+import { existsSync } from "node:fs";
+
+/** The arguments of `deno`, by the name of the test. The name begins with its group. */
+type Tasks = Readonly<Record<string, string>>;
+
+/** `names` is split at its spaces. */
+const each = (group: string, names: string, line: (name: string) => string): Tasks =>
+  Object.fromEntries(names.split(" ").map((name) => [`${group}/${name}`, line(name)]));
+
+const FLEETS = new URL("../../test/fleets/", import.meta.url);
+const fleets = [...Deno.readDirSync(FLEETS)].map(({ name }) => name)
+  .filter((name) => existsSync(new URL(`${name}/fleet.yaml`, FLEETS))).sort();
+
+const RUN = "run -A --no-check", TEST = "test -A --no-check";
+const RECOVERED = "etcd-3.7 zookeeper zookeeper-static ceph-mon";
+
+export const onHosts: Tasks = {
+  ...each("fleets", fleets.join(" "), (name) => `task fleets ${name}`),
+  kubeadm: "task kubeadm",
+  // test/lab/crash_test.ts has etcd 3.4.
+  ...each(
+    "crash",
+    "etcd-3.5 etcd-3.6 etcd-3.7 zookeeper zookeeper-static zookeeper-log zookeeper-log-static zookeeper-3.9 " +
+      "zookeeper-3.9-static ceph-mon",
+    (name) => `task crash --service ${name}`,
+  ),
+  ...each("loss/3", RECOVERED, (name) => `task loss --service ${name} --hosts 3`),
+  ...each("loss/5", RECOVERED, (name) => `task loss --service ${name} --hosts 5`),
+  ...each("upgrades", "etcd zookeeper static ceph-mon", (name) => `task upgrades --service ${name}`),
+  "upgrades/five-with-tls": "task upgrades --hosts 5 --tls --only way,back",
+  frozen: "task frozen",
+  soak: "task soak",
+};
+
+export const simulated: Tasks = {
+  ...each(
+    "seeds/faults",
+    "etcd passwords pods zookeeper static pausing worst disks tls adopted ceph-mon",
+    (name) => `task sim 1 10000 --service ${name}`,
+  ),
+  ...each(
+    "seeds/recover",
+    "etcd zookeeper static ceph-mon",
+    (name) => `task sim 1 2000 --service ${name} --lost recover`,
+  ),
+  ...each(
+    "seeds/restore",
+    "etcd zookeeper static ceph-mon",
+    (name) => `task sim 1 2000 --service ${name} --lost restore`,
+  ),
+  ...each(
+    "seeds/spares",
+    "etcd zookeeper ceph-mon",
+    (name) => `${RUN} test/sim/spares_schedule.ts ${name} 1 10000`,
+  ),
+  "seeds/certificates": "task sim:certs 1 10000",
+  "seeds/configs": `${TEST} test/sim/configs_test.ts -- 1 2000`,
+  "seeds/planned-starts": `${TEST} test/sim/planned_starts_test.ts -- 1 2000`,
+  ...each("planner", "etcd zookeeper static ceph-mon", (name) => `task planner --service ${name}`),
+  "mutants/rules-and-playbooks": "task mutants",
+  "mutants/certificates": `${RUN} test/sim/certs_mutants.ts`,
+};

@@ -6,6 +6,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../../lab/mod.ts";
 import { THREE } from "../../lab/adopt_kit.ts";
+import { auditUntouched } from "../audit.ts";
 import { MANIFEST } from "./control_plane.ts";
 import type { KubeadmSite } from "./site.ts";
 
@@ -13,9 +14,7 @@ export type Stages = Readonly<Record<string, (site: KubeadmSite) => Promise<void
 
 const DISABLED = "/etc/kubernetes/manifests/.etcd.yaml.disabled";
 
-/** kubeadm builds the cluster, and Quorate adopts and seals it. */
-export async function adopt(site: KubeadmSite): Promise<void> {
-  const { plane } = site;
+export async function build({ plane }: KubeadmSite): Promise<void> {
   await plane.install();
   await plane.init("n1");
   for (const host of ["n2", "n3"]) {
@@ -23,6 +22,15 @@ export async function adopt(site: KubeadmSite): Promise<void> {
     assert.equal(await plane.join(host), undefined);
   }
   await plane.write();
+}
+
+export async function audit(site: KubeadmSite): Promise<void> {
+  const traps = await auditUntouched(site, /:\/(var\/lib\/(etcd|kubelet|containerd)|run\/containerd)\//);
+  assert.deepEqual(traps, ["emptyCluster", "secondCluster"]);
+}
+
+/** Quorate adopts the cluster, and seals its manifests. */
+export async function adopt(site: KubeadmSite): Promise<void> {
   const before = await site.traces(THREE);
   await site.says(2, /the first apply seals these manifests/, "init", "--from", "n1");
   await site.says(0, /3 of 3 voters healthy.* is not sealed/, "status");

@@ -7,7 +7,7 @@
 import { labUp } from "../../../lab/mod.ts";
 import { THREE } from "../../lab/adopt_kit.ts";
 import { kills } from "./kills.ts";
-import { adopt, stages } from "./life.ts";
+import { adopt, audit, build, stages } from "./life.ts";
 import { readiness } from "./readiness.ts";
 import { security } from "./security.ts";
 import { KubeadmSite } from "./site.ts";
@@ -18,9 +18,11 @@ const words = Deno.args.filter((word) => !word.startsWith("-"));
 Deno.test("fleet: kubeadm", async (t) => {
   await using site = new KubeadmSite(await labUp({ name: "kubeadm", hosts: 3 }));
   await site.home();
+  await build(site);
+  await t.step("audit finds the traps of kubeadm's manifests, and changes nothing", () => audit(site));
   const chosen = Object.entries({ ...stages, ...security, ...readiness, ...kills })
     .filter(([title]) => words.length === 0 || words.some((word) => title.includes(word)));
-  for (const [title, stage] of [["kubeadm builds it, and Quorate adopts it", adopt] as const, ...chosen]) {
+  for (const [title, stage] of [["Quorate adopts what kubeadm has built", adopt] as const, ...chosen]) {
     const passed = await t.step(title, async () => {
       await stage(site);
       await site.mustBe(...THREE);

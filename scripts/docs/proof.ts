@@ -21,7 +21,7 @@ const GENERATED = /(?<=<!-- `deno task docs` writes this table\. -->\n)[^]*(?=<!
 /** What each part of `deno task test --long` tests. The other groups run in full in the default run. */
 export const parts: Readonly<Record<string, string>> = {
   conformance: "all scenarios of the suite on real hosts, with each version",
-  explore: "the kept scenarios, and a batch of new ones",
+  explore: "the kept scenarios, and a batch of drawn ones",
   lab: "each feature on real hosts, with its versions and variations",
   exe: "the executable, its package, timers and `watch`",
   fleets: "clusters that others have set up, through their whole life",
@@ -29,6 +29,7 @@ export const parts: Readonly<Record<string, string>> = {
   crash: "`apply` is killed at every step of every case",
   loss: "`recover` is killed at every step while lost hosts return",
   upgrades: "etcd 3.4 to 3.7 and back, ZooKeeper, Ceph; bad binaries",
+  watch: "an hour of random faults under one `quorate watch`",
   frozen: "two managers, one of which is frozen at random",
   soak: "steady runs print nothing, and no file grows",
   unit: "unit, golden and property tests, with more draws",

@@ -34,6 +34,8 @@ export const onHosts: Tasks = {
   ...each("loss/5", RECOVERED, (name) => `task loss --service ${name} --hosts 5`),
   ...each("upgrades", "etcd zookeeper static ceph-mon", (name) => `task upgrades --service ${name}`),
   "upgrades/five-with-tls": "task upgrades --hosts 5 --tls --only way,back",
+  "explore/drawn": "task explore --numbers 1-40",
+  watch: "task chaos:watch",
   frozen: "task frozen",
   soak: "task soak",
 };

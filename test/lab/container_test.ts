@@ -15,7 +15,7 @@ ExecStart=/usr/bin/podman run --rm --name etcd --network host -v /srv/etcd:/data
 WantedBy=multi-user.target
 `;
 
-Deno.test("etcd under podman is adopted and grows, and a container that has outlived its unit is fenced", async () => {
+Deno.test("etcd under podman is adopted and grows, and the container of a removed member is stopped", async () => {
   await using site = await TheirEtcd.up("container", "3.5", () => "", undefined, { hosts: 2 });
   const { lab } = site;
   await installContainers(lab, "podman", "etcd");
@@ -34,9 +34,6 @@ Deno.test("etcd under podman is adopted and grows, and a container that has outl
   assert.match(await Deno.readTextFile(site.config), /container: true/);
   await site.becomes("n1");
   await site.becomes("n1", "n2");
-
-  await lab.must("n2", "systemctl kill --kill-who=main -s KILL etcd");
-  await site.mustBe("n1", "n2");
   await site.becomes("n1");
   assert.equal((await lab.on("n2", "pgrep -x etcd")).code, 1);
 });

@@ -26,7 +26,7 @@ export async function build({ plane }: KubeadmSite): Promise<void> {
 
 export async function audit(site: KubeadmSite): Promise<void> {
   const traps = await auditUntouched(site, /:\/(var\/lib\/(etcd|kubelet|containerd)|run\/containerd)\//);
-  assert.deepEqual(traps, ["emptyCluster", "secondCluster"]);
+  assert.deepEqual(traps, ["emptyCluster", "emptyVote", "secondCluster"]);
 }
 
 /** Quorate adopts the cluster, and seals its manifests. */

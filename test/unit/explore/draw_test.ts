@@ -1,0 +1,67 @@
+import assert from "node:assert/strict";
+import { draw, pairsOf } from "../../explore/draw.ts";
+import { keptScenarios } from "../../explore/kept.ts";
+import { type Result, summaryOf } from "../../explore/results.ts";
+import { eventsOf, lineOf, scenarioOf } from "../../explore/scenario.ts";
+import { shrink } from "../../explore/shrink.ts";
+
+const drawn = draw(1).take(100).toArray(), lines = drawn.map(lineOf);
+
+Deno.test("a seed always draws the same scenarios, and all differ", () => {
+  assert.deepEqual(draw(1).take(10).map(lineOf).toArray(), lines.slice(0, 10));
+  assert.notDeepEqual(draw(2).take(10).map(lineOf).toArray(), lines.slice(0, 10));
+  assert.equal(new Set(lines).size, lines.length);
+});
+
+Deno.test("the first hundred have every event of etcd, and each covers a new pair", () => {
+  const covered = new Set<string>();
+  for (const scenario of drawn) {
+    assert.ok(pairsOf(scenario).some((pair) => !covered.has(pair)), lineOf(scenario));
+    pairsOf(scenario).forEach((pair) => covered.add(pair));
+  }
+  assert.deepEqual(
+    Object.keys(eventsOf("etcd")).filter((name) =>
+      !covered.has(`etcd event=${name} mode=timer`) && !covered.has(`etcd event=${name} mode=watch`)
+    ),
+    [],
+  );
+});
+
+Deno.test("the line of a scenario replays it", () => {
+  for (const scenario of drawn) {
+    assert.deepEqual({ step: 1, ...scenarioOf(lineOf(scenario)) }, { step: 1, ...scenario });
+  }
+  assert.ok(keptScenarios().some(({ ci }) => ci));
+});
+
+Deno.test("a wrong line is refused with the choices", () => {
+  assert.throws(() => scenarioOf("etcd tls=some"), /no tls "some". Use one of: none, mutual/);
+  assert.throws(() => scenarioOf("etcd event=wipe"), /wipe needs one of @leader/);
+  assert.throws(() => scenarioOf("etcd auth=certificate"), /cannot be combined/);
+});
+
+Deno.test("a failure shrinks to the values that cause it", async () => {
+  const failing = scenarioOf(
+    "etcd version=3.7 tls=mutual discovery=srv condition=slow-link@other event=backup event=wipe@leader mode=watch",
+  );
+  const smallest = await shrink(
+    failing,
+    (s) => Promise.resolve(s.setUp.discovery === "srv" && s.events.includes("wipe@leader")),
+  );
+  assert.equal(lineOf(smallest), "etcd discovery=srv event=wipe@leader");
+});
+
+Deno.test("the summary counts a fault that was fixed, and no error of the harness that was repeated", () => {
+  const result = (number: number, outcome: Result["outcome"]): Result => ({
+    ...{ scenario: `etcd ${number}`, number, outcome, commit: "", time: "" },
+    ...{ seconds: 1, cpuSeconds: 1, findings: [], notes: [] },
+  });
+  const results = [
+    result(1, "dangerous"),
+    result(1, "passed"),
+    result(2, "harness"),
+    result(2, "other"),
+    result(3, "harness"),
+  ];
+  assert.deepEqual(summaryOf(results).split("\n")[1]?.trim().split(/ +/), ["1-3", "0", "1", "1", "1", "1"]);
+});

@@ -34,7 +34,10 @@ export async function rebootByPolicy(manager: Manager, stop: AbortSignal): Promi
   const requester: typeof asOperator = {
     ...asOperator,
     perform: (service, request) =>
-      asOperator.perform(service, request.do === "maintain" ? { ...request, unattended: true } : request),
+      asOperator.perform(
+        service,
+        request.do === "maintain" || request.do === "resume" ? { ...request, unattended: true } : request,
+      ),
   };
   const hosts = hostsOf(requester, requester.runs().flatMap(listed)).filter((host) =>
     policiesOn(host).every(({ reboot }) => reboot)

@@ -32,6 +32,8 @@ export const approving = (policy: Policy, kinds: readonly WorkKind[] = workKinds
 
 /** A request approves its own work, and none of the other changes that its run may find. */
 export function approvedBy(request: Request | undefined): readonly WorkKind[] {
+  // An unattended reboot starts the member that it has stopped. Data that was lost meanwhile needs `rejoin`.
+  if (request?.do === "resume" && request.unattended) return ["reboot", "restart"];
   if (isExclusive(request)) return request.do === "maintain" && request.unattended ? [] : workKinds;
   switch (request?.do) {
     case "rebuild":

@@ -19,7 +19,7 @@ interface Requests {
     readonly work?: HostWork | undefined;
   };
   /** Ends the maintenance of `node`. `token`: only that of this request. */
-  readonly resume: { readonly node: string; readonly token?: string | undefined };
+  readonly resume: { readonly node: string; readonly token?: string | undefined; readonly unattended?: true };
   readonly restart: Since;
   readonly moveLeader: Since & { readonly to?: string | undefined };
   /** Gives the member on `node` a new copy of the data, before anything else. */

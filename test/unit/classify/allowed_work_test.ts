@@ -91,3 +91,13 @@ Deno.test("an operator's maintenance is approved, and the stop before an unatten
   assert.equal(verdict({ ...maintain, unattended: true }, "reboot"), "task maintain on n2");
   assert.deepEqual(approvedBy({ do: "retry" }), []);
 });
+
+Deno.test("the end of an unattended reboot starts the member, and needs approval to rejoin it", () => {
+  const verdict = (facts, more) => {
+    const request = { do: "resume", node: "n2", ...more };
+    return judge(three, three, facts, { ...allowing("reboot", ...approvedBy(request)), request });
+  };
+  assert.equal(verdict(crashed("n2"), { unattended: true }), "repairCrashed n2");
+  assert.equal(verdict(over(["n2"], empty), { unattended: true }), "refused S23");
+  assert.equal(verdict(over(["n2"], empty)), "repairWiped n2");
+});

@@ -31,6 +31,7 @@ const STYLE = `
 :root { color-scheme: light dark; --line: #8884; }
 body { font: 15px/1.45 system-ui, sans-serif; max-width: 62rem; margin: 1.5rem auto; padding: 0 1rem; }
 h1 { font-size: 1.5rem; margin: 0; }
+h1 span, h3 span { white-space: nowrap; }
 h2 { font-size: 1.2rem; margin: 0; }
 h2 span { font-weight: normal; }
 p { margin: .3rem 0; overflow-wrap: anywhere; }
@@ -47,7 +48,7 @@ td:not(:last-child) { white-space: nowrap; }
 .progress { border-left-color: #3a9dc0; background: #3a9dc01a; }
 h3 { font-size: 1rem; margin: 1.4rem 0 0; }
 code { font: .9em ui-monospace, monospace; }
-.event { border-top: 1px solid var(--line); display: grid; gap: 0 1rem; grid-template-columns: 13.5rem 10.5rem 1fr; padding: .4rem 0; }
+.event { border-top: 1px solid var(--line); display: grid; gap: 0 1rem; grid-template-columns: 15rem 10.5rem 1fr; padding: .4rem 0; }
 .event p { margin: 0; }
 .event .dim p { font-size: .9em; margin-top: .2rem; }
 @media (max-width: 46rem) {

@@ -7,3 +7,4 @@ prepare: ln -s /etc/zookeeper/conf/myid /var/lib/zookeeper/myid
 # systemd keeps the unit active.
 crash: pkill -KILL -x java; while pgrep -x java; do sleep 0.2; done; systemctl is-active zookeeper
 disasters: true
+traps: []

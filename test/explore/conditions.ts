@@ -56,9 +56,9 @@ const load = (scene: Scene, host: string, kib = 4096): Promise<void> =>
   scene.cluster.load(peersOf(scene, host)[0] ?? host, kib);
 
 const disks: Table = {
+  // On a small disk, the log that RocksDB releases at a stop would be several percent.
   "disk-nearly-full": {
     aimed: true,
-    lab: SMALL_DISK,
     happen: async (scene, host) => void await fill(scene, host, dataOf(scene, host), 30),
   },
   // The disk of the system, and with it Quorate's marks. The data is there too, unless the set-up has a disk for it.

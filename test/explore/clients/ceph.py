@@ -20,7 +20,7 @@ def report(*words):
 
 
 def connect(address, seconds):
-    """A session with this monitor. A monitor without a quorum, or without a lease, opens none."""
+    """A session with this monitor. A monitor without a quorum opens none."""
     login = {"auth_client_required": "none"} if key == "none" else {"key": key}
     limits = {"client_mount_timeout": str(seconds), "rados_mon_op_timeout": str(seconds)}
     place = {"mon_host": address, "mon_host_override": address}
@@ -65,6 +65,8 @@ def answer(number, verb, address, kib="0"):
         cluster = connect(address, 5 if verb == "status" else 20)
         for i in range(int(kib) // 32):
             command(cluster, "config-key set", key=f"load/{i}", val=f"{time.time_ns():032}" * 1024)
+        # Unlike quorum_status, this is a read of the cluster's data, for which the monitor needs a valid lease.
+        command(cluster, "mon dump")
         output = command(cluster, "config-key ls" if verb == "keys" else "quorum_status")
         report(number, json.dumps(json.loads(output)))
     except rados.Error:

@@ -87,6 +87,12 @@ export async function noStepCostTheQuorum(stage: Stage, voters: readonly string[
       const isRecent = Date.parse((end ?? e).time) > at - 5_000;
       return isRecent && (hasMajority || INTERRUPTS.test(e.step.id)) ? [e.step.id] : [];
     }).at(-1);
+  // `recover` and `restore` begin again with one voter.
+  const isSmall = (at: number): boolean =>
+    events.some((e) =>
+      e.event === "stepStarted" && e.step.id.startsWith("succeed:") && Date.parse(e.time) < at &&
+      !witness.threeVotersAt.some((seen) => Date.parse(e.time) < seen && seen < at)
+    );
   const times = () => witness.writes().map(({ at }) => at).filter((at) => at > stage.quietSince + 500);
   const last = times().at(-1);
   if (last !== undefined && stepAt(last) !== undefined) {
@@ -95,7 +101,7 @@ export async function noStepCostTheQuorum(stage: Stage, voters: readonly string[
   for (const [index, at] of times().entries()) {
     const next = times()[index + 1],
       ms = (next ?? Date.now()) - at,
-      step = ms > limit ? stepAt(at) : undefined;
+      step = ms > limit && !isSmall(at) ? stepAt(at) : undefined;
     // The writer may be cut off from the members that serve.
     if (step === undefined || next === undefined && (await surveyed(stage)).size > 0) continue;
     throw new Violation(
@@ -147,9 +153,13 @@ const closes = ({ kind, remaining }: Message): boolean => kind === "recovery" &&
 const isOfNewCluster = ({ changes }: Message): boolean =>
   changes.some((change) => change.case === "recover" || change.case === "restore");
 
+/** The last alert about the service itself. Each protection, such as the spares, has incidents of its own. */
+const lastAlert = ({ manager }: Stage): Message | undefined =>
+  manager.alerts().findLast(({ kind, protection }) => kind !== "change" && protection === undefined);
+
 /** If a run since `sinceMs` has closed the incident, every voter serves. */
 export async function noIncidentClosedEarly(stage: Stage, sinceMs: number): Promise<void> {
-  const alert = stage.manager.alerts().findLast(({ kind }) => kind !== "change");
+  const alert = lastAlert(stage);
   if (alert === undefined || !closes(alert) || isOfNewCluster(alert)) return;
   const began = stage.manager.events().find(({ run }) => run === alert.run)?.time ?? alert.time;
   if (Date.parse(began) < Math.max(sinceMs, stage.quietSince)) return;
@@ -160,7 +170,7 @@ export async function noIncidentClosedEarly(stage: Stage, sinceMs: number): Prom
 
 export async function incidentsAreClosed(stage: Stage): Promise<void> {
   const open = () => {
-    const alert = stage.manager.alerts().findLast(({ kind }) => kind !== "change");
+    const alert = lastAlert(stage);
     return alert === undefined || closes(alert) ? undefined : alert;
   };
   for (let runs = 0; open() !== undefined && runs < 3; runs++) await stage.runOnce();

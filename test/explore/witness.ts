@@ -39,6 +39,8 @@ export class Witness {
   /** As a member that served listed them last. */
   voters: readonly string[] = ["n1", "n2", "n3"];
   lastSurvey: Survey = new Map();
+  /** The times of the surveys that found three voters or more. */
+  readonly threeVotersAt: number[] = [];
   /** By host: it has served with all the writes before this time. */
   readonly #servedAt = new Map<string, number>();
   /** Hosts that have lost data, and have not served since. */
@@ -81,6 +83,7 @@ export class Witness {
       this.#servedAt.set(host, began);
       this.#lacking.delete(host);
     }
+    if (survey.size > 0 && this.voters.length >= 3) this.threeVotersAt.push(began);
     this.log(`client: ${surveyText(survey)}`);
     return this.lastSurvey = survey;
   }

@@ -43,7 +43,8 @@ dd { margin: 0; overflow-wrap: anywhere; }
 table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
 th { font-size: .75rem; text-align: left; }
 th, td { border-bottom: 1px solid var(--line); padding: .25rem 1.2rem .25rem 0; vertical-align: top; }
-td:not(:last-child) { white-space: nowrap; }
+th, td { white-space: nowrap; }
+.timeline td:last-child { white-space: normal; }
 .problem { border-left: 4px solid #d98e04; background: #d98e041a; margin: .6rem 0; padding: .2rem .7rem; }
 .progress { border-left-color: #3a9dc0; background: #3a9dc01a; }
 h3 { font-size: 1rem; margin: 1.4rem 0 0; }

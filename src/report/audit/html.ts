@@ -31,9 +31,14 @@ const rowsHtml = (audit: Audit, isBrief: boolean): string =>
     }).join("")
   }${audit.next === undefined ? "" : `<p><b>Next:</b> ${withCode(audit.next)}</p>\n`}`;
 
+const DEGRADED = "While a member is down, `quorate audit` shows what a further failure would do.";
+
 /** For the section of a service on the status page. It is always open, because a page that reloads would close it. */
 export const auditSection = (audit: Audit): string =>
-  `<h3>At the next failure: ${lineHtml(tally([audit]))}</h3>\n${rowsHtml(audit, true)}`;
+  // Most rows would repeat the incident that the page already shows.
+  audit.quorum.healthy < audit.quorum.voters
+    ? `<h3>At the next failure</h3>\n<p>${withCode(DEGRADED)}</p>\n`
+    : `<h3>At the next failure: ${lineHtml(tally([audit]))}</h3>\n${rowsHtml(audit, true)}`;
 
 /** `time` is ISO 8601 in UTC. */
 export const auditPage = (audits: readonly Audit[], host: string, time: string): string =>

@@ -10,7 +10,7 @@ import { type Audit, type AuditEvent, auditExitCode } from "../../../src/model/a
 import type { Policy } from "../../../src/model/observation.ts";
 import type { ReadinessResult } from "../../../src/model/readiness.ts";
 import { sampleCluster } from "../../../src/plan/sample.ts";
-import { auditPage } from "../../../src/report/audit/html.ts";
+import { auditPage, auditSection } from "../../../src/report/audit/html.ts";
 import { auditText } from "../../../src/report/audit/text.ts";
 import { widthOf } from "../../../src/report/lines.ts";
 import { bound } from "../../../src/testing/subject.ts";
@@ -131,4 +131,13 @@ Deno.test("an audit fits one screen, and its page shows text from hosts as text"
   const hostile = audit({ host: { mounts: [{ kind: "memory", point: "/<script>" }] } });
   assert.equal(auditExitCode([hostile]), 3);
   assert.match(auditPage([hostile], "mg", "2026-01-02T03:04:05.000Z"), /&#60;script&#62;/);
+});
+
+Deno.test("the status page leaves the rows out while a member is down", () => {
+  const healthy = audit();
+  assert.match(auditSection(healthy), /A host is lost/);
+  assert.doesNotMatch(
+    auditSection({ ...healthy, quorum: { ...healthy.quorum, healthy: 2 } }),
+    /A host is lost/,
+  );
 });

@@ -22,6 +22,7 @@ type Bench = (options: Options) => Promise<readonly Row[]>;
 const benches: Readonly<Record<string, Bench>> = {
   "steady": async ({ rounds, against }) => await (await import("../bench/steady.ts")).steady(rounds, against),
   "single": async ({ rounds }) => await (await import("../bench/single.ts")).single(rounds),
+  "audit": async ({ rounds }) => await (await import("../bench/audit.ts")).audit(rounds),
   "check-cost": async ({ rounds, against }) =>
     await (await import("../bench/check_cost.ts")).checkCost(rounds, against),
   "memory-200": async ({ rounds }) => await (await import("../bench/memory.ts")).memory(rounds),

@@ -62,7 +62,9 @@ export function withProtectionNotices(looked: Looked, notices: readonly NodeNoti
   const others = readiness &&
     {
       ...readiness,
-      results: readiness.results.filter(({ node, result }) => result !== "fails" || !isListed(node)),
+      results: readiness.results.filter(({ node, result }) =>
+        result === "fails" ? !isListed(node) : result !== "unknown" || seen.nodes[node]?.reached !== false
+      ),
     };
   return [
     ...[...problems.map(lineOf), ...problemTexts(others).map(problemLine)].map((

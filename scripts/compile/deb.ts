@@ -10,7 +10,7 @@ import type { Machine } from "./runtime.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const MAN = "usr/share/man/man1/quorate.1";
-const DOCS = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "docs", "examples"];
+const DOCS = ["README.md", "ARCHITECTURE.md", "CHANGELOG.md", "SECURITY.md", "docs", "examples"];
 const REMOVE = `#!/bin/sh
 set -e
 if [ "$1" = remove ]; then

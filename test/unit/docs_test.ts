@@ -58,6 +58,7 @@ Deno.test("links between pages lead somewhere", () => {
     const page of [
       "README.md",
       "ARCHITECTURE.md",
+      "SECURITY.md",
       "examples/metad/README.md",
       ...pages.map((e) => `docs/${e.name}`),
       ...[...Deno.readDirSync(new URL("docs/design", root))].map((e) => `docs/design/${e.name}`),

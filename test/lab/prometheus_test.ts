@@ -7,12 +7,15 @@ import { metricsText, updated } from "../../src/alerts/metrics.ts";
 import { type Account, add } from "../../src/alerts/run_summary.ts";
 import type { Happening } from "../../src/model/event.ts";
 import { quorumOf } from "../../src/model/quorum.ts";
+import { broken, type Protection, working } from "../../src/protections/protection.ts";
 import { hostDown, runWith } from "../unit/alerts/receiver.ts";
 import { events, runs } from "../unit/report/samples.ts";
 import { furtherTest } from "./scope.ts";
 
 const RULES = new URL("../../examples/prometheus/rules.yaml", import.meta.url).pathname;
 const BACKUP = "QuorateBackupFailing";
+const PROTECTION = "QuorateProtectionBroken";
+const NO_SPARE = "QuorateNoSpareReady";
 const MS = { timeoutMs: 120_000 };
 
 /** A temporary folder with the files of a package. */
@@ -84,10 +87,11 @@ furtherTest("Alertmanager fires, keeps and resolves the alerts of an incident", 
 function seriesOf(
   run: readonly Happening[],
   stalled: boolean,
+  protections: readonly Protection[] = [],
 ): readonly { series: string; values: string }[] {
   const account = events("metadata", run).reduce<Account | undefined>(add, undefined);
   assert.ok(account);
-  const samples = updated(new Map(), [account], ["metadata"]);
+  const samples = updated(new Map(), [{ ...account, protections }], ["metadata"]);
   return metricsText(samples, "1", "/q.prom").split("\n").filter((line) => /^quorate/.test(line)).map(
     (line) => {
       const [series = "", value] = line.split(" ");
@@ -136,6 +140,17 @@ furtherTest("each Prometheus rule fires for its problem and for no other", async
   const tests = cases.map(([run, firing, stalled = false]) =>
     testOf(run === undefined ? [] : seriesOf(run, stalled), firing)
   );
+  const problem = { subject: "", rule: "node", evidence: "", unblock: "" } as const;
+  const ofProtections: readonly (readonly [Protection, readonly string[]])[] = [
+    [{ name: "ca", ...working("") }, []],
+    [{ name: "ca", ...broken("", [problem]) }, [PROTECTION]],
+    [{ name: "spares", ...working(""), spares: { ready: ["n4"], inUse: [] } }, []],
+    [{ name: "spares", ...broken("", [problem]), spares: { ready: ["n4"], inUse: [] } }, [PROTECTION]],
+    [{ name: "spares", ...broken("", [problem]), spares: { ready: [], inUse: [] } }, [NO_SPARE]],
+    // Its own rule reads another metric.
+    [{ name: "copies", ...broken("", [problem]) }, []],
+  ];
+  for (const [one, firing] of ofProtections) tests.push(testOf(seriesOf(runs.steady, false, [one]), firing));
   for (const problems of [0, 1]) {
     const series = { series: 'quorate_backup_problems{service="metadata"}', values: `${problems}+0x40` };
     tests.push(testOf([...seriesOf(runs.steady, false), series], problems === 0 ? [] : [BACKUP]));
@@ -146,6 +161,6 @@ furtherTest("each Prometheus rule fires for its problem and for no other", async
     RULES,
   ], MS);
   const { groups }: { groups: { rules: { alert: string }[] }[] } = parse(await Deno.readTextFile(RULES));
-  const tested = new Set([BACKUP, ...cases.flatMap(([, firing]) => firing)]);
+  const tested = new Set([BACKUP, PROTECTION, NO_SPARE, ...cases.flatMap(([, firing]) => firing)]);
   assert.deepEqual(groups.flatMap(({ rules }) => rules).filter(({ alert }) => !tested.has(alert)), []);
 });

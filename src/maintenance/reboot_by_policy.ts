@@ -34,7 +34,9 @@ const OSDS: Failure = {
   unblock: OSD_ADVICE,
 };
 
-const MISSED: Failure = {
+/** Nothing has failed, so such a host needs no back-off in its next window. */
+const MISSED: Failure & { readonly isMissed: true } = {
+  isMissed: true,
   evidence: "the window ended, or changes were paused, before its turn",
   unblock:
     "run `quorate reboot` for that host, or wait for the next window. If this recurs, widen policy.reboot.window",
@@ -69,7 +71,8 @@ export async function rebootUnattended(
   const untried = new Set(asked);
   const isReady = (host: Host, { name } = host.node): boolean =>
     name === progress.current ||
-    (name in progress.pending && policy.isAllowed(host) && (untried.has(host) || !progress.delayed?.[name]));
+    (name in progress.pending && policy.isAllowed(host) &&
+      (untried.has(host) || !progress.delayed?.[name] || progress.delayed[name].problem?.isMissed === true));
   for (let exit = 0;;) {
     const [host] = await inOrder(requester, hosts.filter((one) => isReady(one)), progress.current);
     if (host === undefined || (host.node.name !== progress.current && !await policy.isCalm())) return exit;

@@ -27,7 +27,14 @@ const schema = v.object({
     v.object({
       tries: v.number(),
       lastMs: v.number(),
-      problem: v.optional(v.object({ evidence: v.string(), unblock: v.string(), service: v.string() })),
+      problem: v.optional(
+        v.object({
+          evidence: v.string(),
+          unblock: v.string(),
+          service: v.string(),
+          isMissed: v.optional(v.boolean()),
+        }),
+      ),
     }),
   )),
 });

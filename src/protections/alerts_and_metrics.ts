@@ -7,7 +7,6 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { metricsFailure } from "../alerts/metrics_failure.ts";
 import { recordAt, recordPath } from "../alerts/sent_record.ts";
-import { quote } from "../playbook/dsl/render.ts";
 import { broken, notConfigured, type ProtectionState, unknown, working } from "./protection.ts";
 import type { ProtectedRun, Sources } from "./sources.ts";
 
@@ -24,7 +23,7 @@ export async function metricsState({ config }: ProtectedRun, { dir }: Sources): 
   if (!existsSync(folder)) {
     return unwritten(
       `${folder}, the folder of metrics.textfile, does not exist`,
-      `run \`mkdir -p ${quote(folder)}\`; then ${reinstall}`,
+      "run `quorate schedule install`, which creates it; without an installed scheduler, create it by hand",
     );
   }
   if (failure !== undefined) {

@@ -163,6 +163,9 @@ Deno.test("a host whose window ends before its turn is overdue until it is reboo
   assert.deepEqual(await overdue(), ["n1", "n3", "n4"]);
   assert.equal(await fleet.reboot("n3"), 0);
   assert.deepEqual(await overdue(), ["n1", "n4"]);
+  fleet.isInWindow = true;
+  for (let calls = 0; calls < 3; calls++) await fleet.policy();
+  assert.deepEqual([await overdue(), fleet.rebooted], [[], ["n2", "n3", "n4", "n1"]]);
 });
 
 Deno.test("the policy goes on when a member is up that could not start right after its boot", async () => {

@@ -113,7 +113,10 @@ async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): P
     };
   }
   // A real preflight uses the same temporary files, so this one takes the service's lock on the spare. No other repair needs that lock.
-  const end = await runHarmless(drill, nodeLocks(drill.run), name, `drill: preflight on ${name}`, tests);
+  // The run that held it before may have made the spare a member.
+  const isFree = (now: Observation): boolean => now.state === "held" && memberOn(now, name) === undefined;
+  const subject = `drill: preflight on ${name}`;
+  const end = await runHarmless(drill, nodeLocks(drill.run), name, subject, tests, isFree);
   if (end.kind === "done") {
     const doubts = end.events.flatMap((h) =>
       h.event === "warned" ? h.text : h.event === "stepSkipped" ? h.why : []

@@ -11,6 +11,7 @@ import { runChange } from "../engine/steps/change.ts";
 import type { Composition } from "../manager/compose.ts";
 import type { DrillCheck, DrillPart } from "../model/drill.ts";
 import type { Happening } from "../model/event.ts";
+import type { Observation } from "../model/observation.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 
 export interface DrillRun {
@@ -62,13 +63,17 @@ export async function whenFree<T>(
 /** `events`: those of the steps. */
 type StepsEnd = Stopped | { readonly kind: "done"; readonly events: readonly Happening[] };
 
-/** Runs steps under the lock of their node, and releases `locks`. Throws TypeError for a step with an effect. */
+/**
+ * Runs steps under the lock of their node, and releases `locks`. `stillApplies` judges the facts from under the lock. Throws
+ * TypeError for a step with an effect.
+ */
 export async function runHarmless(
   drill: DrillRun,
   locks: Locks,
   node: string,
   subject: string,
   steps: readonly Step[],
+  stillApplies?: (seen: Observation) => boolean,
 ): Promise<StepsEnd> {
   if (steps.some(({ effect }) => effect.does !== "nothing")) {
     throw new TypeError(`Cannot run "${subject}": the steps of a drill must have the effect nothing`);
@@ -87,6 +92,7 @@ export async function runHarmless(
     if (lock.kind === "refused") return lock;
     // The guards must not rely on facts from before the lock.
     drill.view.invalidate();
+    if (stillApplies !== undefined && !stillApplies(await drill.view.observe())) return { kind: "outdated" };
     const scene = { ...drill, locks, lease: nodeLocksOnly(), emit, deadlineAt: Infinity };
     const end = await runChange(scene, { case: "task", subject }, steps);
     if (end.kind === "done") return { kind: "done", events };

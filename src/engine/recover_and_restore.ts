@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { approving } from "../model/allowed_work.ts";
+import { approving, workKinds } from "../model/allowed_work.ts";
 import { type Change, type KeptSnapshot, subjectOf } from "../model/change.ts";
 import type { Happening } from "../model/event.ts";
 import { type Observation, stepContext } from "../model/observation.ts";
@@ -228,8 +228,9 @@ class Beginning {
     } finally {
       await locks.close();
     }
-    // The operator has asked for a whole cluster, whatever `policy.allow` lists.
-    const target = { ...this.service.target, policy: approving(this.service.target.policy) };
+    // The operator has asked for a whole cluster, but not for an upgrade or a task that waits for approval.
+    const kinds = workKinds.filter((kind) => kind !== "upgrade" && kind !== "tasks");
+    const target = { ...this.service.target, policy: approving(this.service.target.policy, kinds) };
     const rest = await loopOver({ ...this.service, target }, this.held, this.emit, this.stop);
     const outcome = rest.outcome === "steady"
       ? "converged"

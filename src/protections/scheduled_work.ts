@@ -52,13 +52,16 @@ export function copiesState(run: ProtectedRun): ProtectionState {
 export function drillState({ target, outside }: ProtectedRun, { dir }: Sources): ProtectionState {
   const { service, policy: { drill } } = target, nowMs = outside.clock.wall();
   if (drill?.everyMs === undefined) return notConfigured("policy.drill.every is not set");
+  const { last } = readDrillRecord(dir, service);
+  const hasFailed = last?.checks.some(({ result }) => result === "failed") === true;
   const problems = drillProblems(dir, service, drill, nowMs).map((one): ProtectionProblem => ({
     ...one,
     rule: "state",
     subject: "drill",
+    // A run reports its protections before it starts the drill that is due.
+    ...!hasFailed && { mayPass: true },
   }));
   if (problems.length > 0) return broken("a drill has failed or is overdue", problems);
-  const { last } = readDrillRecord(dir, service);
   return last === undefined
     ? unknown("there was no drill yet")
     : working(`no check failed ${spanText(nowMs - Date.parse(last.endedAt))} ago`);

@@ -8,6 +8,7 @@ import type { ServiceRun } from "../engine/outside.ts";
 import type { HostWorkEnd } from "../engine/steps/host_work.ts";
 import { shellFor } from "../node/shell.ts";
 import { lastLines } from "../engine/steps/step_context.ts";
+import { approvedBy, approving } from "../model/allowed_work.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Reply } from "../model/fleet.ts";
 import type { HostNode } from "../model/node.ts";
@@ -46,6 +47,16 @@ export const nameIn = (
   (nodes.find((n) => n.name === name && n.host === host) ??
     nodes.find((n) => n.host === host && n.address === address))?.name;
 
+/** The run that judges a request without carrying it out. It has the same approval as the one that does. */
+export const withRequest = <R extends ServiceRun, Q extends Request>(
+  run: R,
+  request: Q,
+): R & { readonly request: Q } => ({
+  ...run,
+  request,
+  target: { ...run.target, policy: approving(run.target.policy, approvedBy(request)) },
+});
+
 /** Each host once, also if configs call it differently. */
 export const hostsOf = <R extends ServiceRun>(
   requester: Requester<R>,
@@ -78,10 +89,14 @@ export class Host<R extends ServiceRun = ServiceRun> {
   maintenanceRuns(
     { work, ...request }: Maintain,
   ): readonly (R & { readonly request: Request<"maintain"> })[] {
-    return this.services().map(({ run, node }, at, all) => ({
-      ...run,
-      request: { do: "maintain", node, ...request, work: at === all.length - 1 ? work : undefined },
-    }));
+    return this.services().map(({ run, node }, at, all) =>
+      withRequest<R, Request<"maintain">>(run, {
+        do: "maintain",
+        node,
+        ...request,
+        work: at === all.length - 1 ? work : undefined,
+      })
+    );
   }
 
   /** Stops and marks the members of all services, or of none. Returns the exit code. */

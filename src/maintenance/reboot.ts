@@ -196,7 +196,7 @@ const maintenanceFor = (host: Host, boot: string, by: Pick<Maintain, "token" | "
 export async function rebootOne(
   host: Host,
   before: string,
-  { token, by, waits, forUpdate }: Pick<Maintain, "token" | "by"> & {
+  { token, by, unattended, waits, forUpdate }: Pick<Maintain, "token" | "by" | "unattended"> & {
     readonly waits: boolean;
     readonly forUpdate: boolean;
   },
@@ -211,7 +211,8 @@ export async function rebootOne(
   const now = await host.untilBack(undefined, waitMs);
   if (now === undefined) return notBack();
   if (now === before) {
-    const code = await host.maintain(maintenanceFor(host, before, { token, by }));
+    const maintenance = maintenanceFor(host, before, { token, by });
+    const code = await host.maintain({ ...maintenance, ...unattended && { unattended } });
     if (code !== 0) return code;
     if (requester.stop.aborted) return exitCodeOf.unfinished;
     requester.note(`${name}: rebooting`);

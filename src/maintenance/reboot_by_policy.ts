@@ -91,6 +91,7 @@ export async function rebootUnattended(
       const code = await rebootOne(host, before, {
         token: progress.token,
         by,
+        unattended: true,
         waits: false,
         forUpdate: true,
       });

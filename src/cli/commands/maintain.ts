@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Host, whyNot } from "../../maintenance/host.ts";
+import { Host, whyNot, withRequest } from "../../maintenance/host.ts";
 import type { HostWork } from "../../model/request.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { duration } from "../../report/format.ts";
@@ -59,9 +59,7 @@ async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: str
     const host = new Host(requester, node);
     if (flags.done && !flags.dryRun) return await end(host);
     if (flags.done) {
-      const runs = host.services().map((
-        { run, node },
-      ) => ({ ...run, request: { do: "resume", node } } as const));
+      const runs = host.services().map(({ run, node }) => withRequest(run, { do: "resume", node }));
       return await showRuns(cli, flags, read.services, runs);
     }
     const { for: forMs = DEFAULT_MS, reason: why = "", extend } = flags;

@@ -166,9 +166,12 @@ export const mustBeSpare = (n: HostNode, c: Context) =>
     },
   );
 
-/** The same as `reload` if no server can be spared and the service may stop for the restart (`pause.ts`). */
+/**
+ * The same as `reload` if no server can be spared and the service may stop for the restart (`pause.ts`). It takes the list from
+ * zoo.cfg, because a late value needs a quorum, and there is none after the first of these restarts.
+ */
 const renew = <const Id extends string>(id: Id, n: HostNode, c: Context) =>
-  pausing(id, n, through(c, sh`zk_renew ${c.service} ${c.options.unit} ${listFor(n)}`));
+  pausing(id, n, through(c, sh`zk_renew ${c.service} ${c.options.unit} ${c.options.config}`));
 
 /** The same for a setting: the list may stay as it is. */
 export const restartWithPause = <const Id extends string>(id: Id, n: HostNode, c: Context) =>

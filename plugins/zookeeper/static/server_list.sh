@@ -246,11 +246,12 @@ zk_reload() {
 	zk_restart "$1" "$2" "${zk_here:-localhost}:$zk_port"
 }
 
-# SERVICE UNIT SERVERS: restarts the server with its zoo.cfg, unless it already uses these servers.
+# SERVICE UNIT CONFIG: restarts the server with its zoo.cfg, unless it already uses the servers of that file.
 zk_renew() {
 	if [ "${quorate_waited:-0}" -eq 0 ]; then
 		zk_not_stopped "$2" || return
-		[ "$(zk_ids $(zk_running "${zk_here:-localhost}" "$zk_port"))" != "$(zk_ids $3)" ] || { quorate_unmark "$1" restart; return; }
+		zk_written=$(sed -nE 's/^[[:blank:]]*(server\.[0-9]+)[[:blank:]=]+([^[:space:]]*).*/\1=\2/p' "$3") || return
+		[ "$(zk_ids $(zk_running "${zk_here:-localhost}" "$zk_port"))" != "$(zk_ids $zk_written)" ] || { quorate_unmark "$1" restart; return; }
 	fi
 	zk_restart "$1" "$2"
 }

@@ -83,11 +83,11 @@ export function listCommands(zk: ZooKeeper, h: Host, by: RunHistory, reach: Reac
         : notSpared(zk, own, id, readList(servers)) ?? notAlike(zk, own, readList(servers));
       return stop === undefined ? await restart(zk, h, true) : failed(`${stop}: not yet spared`);
     },
-    zk_renew: async ([, , , servers = ""]) => {
+    zk_renew: async () => {
       await w.time.sleep(w.random.int(50, 300));
       if (!h.process) return failed("the unit was stopped meanwhile");
       const own = zk.on(h);
-      if (own === undefined || voterText(own.list) !== voterText(readList(servers))) {
+      if (own === undefined || voterText(own.list) !== voterText(readList(h.env.get(SERVERS) ?? ""))) {
         return await restart(zk, h, false);
       }
       h.marks.delete("restart");

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { ledBy, listToJoin, SERVERS } from "../../../plugins/zookeeper/static/server_list.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { Observation } from "../../../src/model/observation.ts";
+import { latesOf } from "../../../src/playbook/dsl/command.ts";
 import { forbidsChange } from "../../../src/rules/changes.ts";
 import {
   add,
@@ -38,6 +39,8 @@ Deno.test("a list of one or two servers is changed only while the ensemble begin
       restarted.map((s) => [s.id, s.effect.does]),
       [...ids].reverse().map((id) => [`reload:n${id}`, "starts"]).concat([[`reload:${next}`, "starts"]]),
     );
+    const late = restarted.flatMap((s) => latesOf(s.action.command));
+    assert.deepEqual(late, [], "no quorum can supply a late value during the pause");
   }
   assert.equal(why(add("n4"), begun(seenOf([1, 2, 3]))), undefined);
   const kinds = stepsOf(add("n4"), begun(seenOf([1, 2, 3]))).filter((s) => s.id.startsWith("reload:"));

@@ -8,6 +8,7 @@ import type { Protection } from "../protections/protection.ts";
 import { protectionsOf } from "../protections/protections.ts";
 import { localMachine } from "../protections/scheduler.ts";
 import { readReadiness } from "../readiness/record.ts";
+import { awaitsApproval } from "../rules/s23_allowed_work.ts";
 import { here } from "./local_exec.ts";
 import type { Work } from "./manager.ts";
 
@@ -23,6 +24,7 @@ export function withProtections(
     const onObserved = (one: Observation): void => void (seen = one), { name } = run.service;
     const code = await work({ ...run, outside: { ...run.outside, onObserved } }, (h) => {
       if (h.event === "observed") isInSync = h.case === "steady";
+      if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);
       emit(h);
     });
     // Only a run that finds its service in sync keeps these results current.

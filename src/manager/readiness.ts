@@ -11,6 +11,7 @@ import type { Happening } from "../model/event.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { failuresIn } from "../model/readiness.ts";
 import { isDue, type ReadinessRecord, readReadiness, writeReadiness } from "../readiness/record.ts";
+import { awaitsApproval } from "../rules/s23_allowed_work.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Composition } from "./compose.ts";
 import type { ManagerSettings, Work } from "./manager.ts";
@@ -29,6 +30,7 @@ export const withReadiness =
     const code = await work({ ...run, outside: { ...run.outside, checks: { ...checks, check } } }, (h) => {
       if (h.event === "observed") isHealthy = h.state === "held" && h.quorum.healthy === h.quorum.voters;
       if (h.event === "observed") isInSync = h.case === "steady";
+      if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);
       // A service that is in sync is refused if, for example, its CA is missing.
       const outcomes = isInSync ? ["steady", "converged", "refused"] : ["steady", "converged"];
       if (h.event === "runEnded" && outcomes.includes(h.outcome)) end = h;

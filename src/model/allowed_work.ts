@@ -30,7 +30,7 @@ export const allows = ({ allow }: Pick<Policy, "allow">, kind: WorkKind): boolea
 export const approving = (policy: Policy, kinds: readonly WorkKind[] = workKinds): Policy =>
   policy.allow === undefined ? policy : { ...policy, allow: [...new Set([...policy.allow, ...kinds])] };
 
-/** A request approves its own work, and none of the other changes that its run may find. */
+/** A request approves its own kinds of work for its run, on any node. */
 export function approvedBy(request: Request | undefined): readonly WorkKind[] {
   // An unattended reboot starts the member that it has stopped. Data that was lost meanwhile needs `rejoin`.
   if (request?.do === "resume" && request.unattended) return ["reboot", "restart"];

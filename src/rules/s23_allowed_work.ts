@@ -60,6 +60,10 @@ export function withheld(
   };
 }
 
+/** Whether nothing is wrong except that changes wait for approval. */
+export const awaitsApproval = (refusals: readonly Refusal[]): boolean =>
+  refusals.every(({ reason }) => reason?.kind === "notAllowed");
+
 function kindsOf({ target, seen, memory }: Situation, change: Change): Alternatives {
   const isSpare = (node: HostNode | undefined): boolean =>
     target.spares?.some(({ name }) => name === node?.name) === true;
@@ -95,6 +99,8 @@ function kindsOf({ target, seen, memory }: Situation, change: Change): Alternati
       ];
     case "retire":
     case "prune":
+      // A second cluster takes writes that are lost later, so any permission covers its fence.
+      if (change.case === "retire" && change.impostor) return anyOf("rejoin", ...workKinds);
       // Both finish what a removal began.
       return anyOf("remove", "rejoin", "spare");
     case "repairConfig":

@@ -4,6 +4,7 @@
  * @module
  */
 import type { AuditFinding } from "../model/audit.ts";
+import { preflightSubject } from "../model/drill.ts";
 import { durationText } from "../model/duration.ts";
 import { memberOn, memberText, type Observation, voters } from "../model/observation.ts";
 import { problemsIn } from "../model/readiness.ts";
@@ -124,6 +125,17 @@ export const diskLoss = (s: Situation): readonly AuditFinding[] =>
 
 const SPARES = "spares: [NODE]";
 
+/** The audit starts nothing, so only a drill can show that the service does not start on a spare. */
+function failedPreflight({ management, run: { service } }: Situation, spare: string): Gap | undefined {
+  const failed = management?.drill?.checks.find(({ subject, result }) =>
+    subject === preflightSubject(spare) && result === "failed"
+  );
+  return failed && {
+    evidence: `the last drill failed: ${failed.evidence}`,
+    unblock: `correct that on ${spare}; then run \`quorate drill ${service.name}\``,
+  };
+}
+
 export const hostLoss = (s: Situation): readonly AuditFinding[] =>
   forVoters(s, ({ node }) => {
     const { looked: { seen, memory, wallMs }, run: { target: { spares = [], policy } } } = s;
@@ -136,7 +148,7 @@ export const hostLoss = (s: Situation): readonly AuditFinding[] =>
       one.neededFor.includes("replace") && (one.replaces ?? node.name) === node.name
     );
     const usable = spares.filter(({ name }) =>
-      memberOn(seen, name) || failed.every((one) => one.node !== name)
+      memberOn(seen, name) || (failed.every((one) => one.node !== name) && !failedPreflight(s, name))
     );
     const plan = planAfter(s, after, { spares: usable });
     const [spare] = plan.changes.flatMap(({ change }) => change.case === "replace" ? change.node.name : []);
@@ -148,7 +160,9 @@ export const hostLoss = (s: Situation): readonly AuditFinding[] =>
           evidence: "all spares are in use",
           unblock: `\`quorate failback ${seen.service}\`, or add a node to spares`,
         }
-        : notReady(s, "replace", (name) => !memberOn(seen, name)) ?? lacks(plan, () => false);
+        : notReady(s, "replace", (name) => !memberOn(seen, name)) ??
+          spares.flatMap(({ name }) => memberOn(seen, name) ? [] : failedPreflight(s, name) ?? [])[0] ??
+          lacks(plan, () => false);
     const gap = cannotAct(s, "spare") ??
       (spare === undefined
         ? withoutSpare()

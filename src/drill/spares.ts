@@ -4,7 +4,7 @@
  * @module
  */
 import { nodeLocks } from "../engine/node_locks.ts";
-import type { DrillCheck } from "../model/drill.ts";
+import { type DrillCheck, preflightSubject } from "../model/drill.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation, stepContext, voters } from "../model/observation.ts";
 import type { Readiness } from "../model/readiness.ts";
@@ -37,7 +37,7 @@ export async function testSpares(drill: DrillRun): Promise<readonly DrillCheck[]
     checks.push({ part: "spare", subject: spare.name, ...finding });
     if (finding.result !== "passed") continue;
     checks.push(
-      await timed(drill, "spare", `${spare.name} (preflight)`, () => preflight(drill, seen, spare)),
+      await timed(drill, "spare", preflightSubject(spare.name), () => preflight(drill, seen, spare)),
     );
   }
   return checks;

@@ -34,6 +34,9 @@ export interface DrillCheck {
   readonly ms?: number;
 }
 
+/** The subject of the check that starts the service on a spare. */
+export const preflightSubject = (spare: string): string => `${spare} (preflight)`;
+
 /** The drill of one service. Times are ISO 8601 in UTC. */
 export interface Drill {
   readonly service: string;

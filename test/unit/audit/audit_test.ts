@@ -110,6 +110,17 @@ Deno.test("a failed readiness check is no protection, and what has no answer sta
   assert.equal(auditExitCode([audit({ host: "silent" })]), 1);
 });
 
+Deno.test("a spare that has failed the preflight of the last drill replaces nobody", () => {
+  const after = (subject: string, result: "passed" | "failed"): string => {
+    const checks = [{ part: "spare", subject, result, ...problem }] as const;
+    const drill = { service: "etcd", plugin: "etcd", startedAt: "", endedAt: "", checks };
+    return outcomes({ management: { drill } }, "hostLoss");
+  };
+  assert.equal(after("n4 (preflight)", "failed"), "alertOnly");
+  assert.equal(after("n4 (preflight)", "passed"), "handled");
+  assert.equal(after("n5 (preflight)", "failed"), "handled");
+});
+
 Deno.test("two voters tolerate no failure", () => {
   assert.equal(repairs({ members: ["n1", "n2"] }), "dangerous dangerous dangerous");
 });

@@ -4,6 +4,7 @@
  * @module
  */
 import type { AuditFinding } from "../model/audit.ts";
+import type { NodeFacts } from "../model/node.ts";
 import { bytes } from "../report/format.ts";
 import { expiriesIn, expiring } from "../rules/reports/certificate_expiry.ts";
 import { lacks, planAfter } from "./prediction.ts";
@@ -28,16 +29,29 @@ export function databaseFull(s: Situation): readonly AuditFinding[] {
   if (tasks.length === 0) {
     return [...needsOperator(s, otherwise, "policy.defrag: { compact: true }"), ...warnings];
   }
-  const full = voters.map(({ facts, outlook }) => [facts.node, { ...facts, ...outlook.whenFull }] as const);
+  const full = voters.map(({ facts, outlook }) =>
+    [facts.node, { ...facts, disk: diskAtQuota(facts), ...outlook.whenFull }] as const
+  );
+  const [small] = full.find(([, { disk }]) => disk !== undefined && disk.freeBytes < 0) ?? [];
+  const diskGap = small === undefined ? undefined : {
+    evidence: `the disk of ${small} is full before that`,
+    unblock: `free disk space on ${small}, or lower the quota`,
+  };
   const plan = planAfter(s, { ...seen, nodes: { ...seen.nodes, ...Object.fromEntries(full) } }, { tasks });
   // The first refusal is the alarm itself.
   const refusals = plan.refusals.filter(({ reason }) => reason?.kind !== "refusesWrites");
-  const gap = cannotAct(s, "defrag") ?? lacks({ ...plan, refusals }, (c) => c.case === "task");
+  const gap = cannotAct(s, "defrag") ?? diskGap ?? lacks({ ...plan, refusals }, (c) => c.case === "task");
   return [
     ...unlessGap(s, gap, "Quorate compacts and defragments it", otherwise),
     { evidence: "if live data fills the quota, an operator has to delete keys or raise it" },
     ...warnings,
   ];
+}
+
+/** The data disk after the database has grown to its quota. Its free space is negative if the database does not fit. */
+function diskAtQuota({ disk, view }: NodeFacts): NodeFacts["disk"] {
+  const { bytes: size = 0, quotaBytes = size } = view?.database ?? {};
+  return disk && { ...disk, freeBytes: disk.freeBytes - Math.max(0, quotaBytes - size) };
 }
 
 const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10);

@@ -1,0 +1,49 @@
+/** The row for a full database compares the quota with the disk. */
+import assert from "node:assert/strict";
+import { etcd } from "../../../plugins/etcd/mod.ts";
+import { databaseFull } from "../../../src/audit/limits.ts";
+import type { Management } from "../../../src/audit/situation.ts";
+import type { Outside } from "../../../src/engine/outside.ts";
+import { clock } from "../../../src/manager/compose.ts";
+import { DEFRAG_DEFAULTS } from "../../../src/model/defrag_thresholds.ts";
+import type { NodeFacts } from "../../../src/model/node.ts";
+import { sampleCluster } from "../../../src/plan/sample.ts";
+import { bound } from "../../../src/testing/subject.ts";
+
+const MIB = 2 ** 20, SIZE = 100 * MIB, QUOTA = 2048 * MIB;
+
+function outcome(freeMiB: number): string | undefined {
+  const defrag = { ...DEFRAG_DEFAULTS, compact: true };
+  const { service, target } = bound({
+    plugin: { ...etcd, bind: (to, playbook) => etcd.bind({ ...to, defrag }, playbook) },
+  });
+  const base = sampleCluster(target, target.desired);
+  const sized = (facts: NodeFacts): NodeFacts => ({
+    ...facts,
+    settings: {},
+    disk: { freeBytes: freeMiB * MIB, totalBytes: 8192 * MIB, readOnly: false },
+    details: { space: { size: SIZE, inUse: SIZE, quota: QUOTA } },
+    view: { database: { bytes: SIZE, quotaBytes: QUOTA } } as NodeFacts["view"],
+  });
+  const seen = {
+    ...base,
+    members: base.members.map((member) => ({ ...member, version: "3.6.5" })),
+    nodes: Object.fromEntries(Object.values(base.nodes).map((facts) => [facts.node, sized(facts)])),
+  };
+  return databaseFull({
+    run: {
+      service: { ...service, forbids: () => undefined, drift: () => ({ settings: {} }) },
+      target,
+      outside: { clock, token: () => "" } as Outside,
+    },
+    looked: { seen, memory: { attempts: {} }, wallMs: 1e12 },
+    readiness: undefined,
+    hosts: {},
+    management: { alertsOn: ["refusal"], broken: {} } as Partial<Management> as Management,
+  })[0]?.outcome;
+}
+
+Deno.test("a full database is handled only if the disk holds the quota", () => {
+  assert.equal(outcome(4096), "handled");
+  assert.equal(outcome(500), "alertOnly");
+});

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { existsSync } from "node:fs";
-import { resolve } from "node:path";
 import { trackedClients } from "../certs/tracked_clients.ts";
 import { EXPIRY_WARNING_MS } from "../model/node.ts";
+import { quote } from "../playbook/dsl/render.ts";
 import {
   broken,
   notConfigured,
   type ProtectionProblem,
   type ProtectionState,
   spanText,
+  unknown,
   working,
 } from "./protection.ts";
 import type { ProtectedRun, Sources } from "./sources.ts";
@@ -42,8 +42,11 @@ export async function caState({ service, configPath, outside }: ProtectedRun): P
       return working(`${name} can sign until ${timeText(untilMs)}`);
     }
     const [program = ""] = by.command;
-    const folders = program.includes("/") ? [""] : Deno.env.get("PATH")?.split(":") ?? [];
-    if (!folders.some((folder) => existsSync(resolve(by.cwd, folder, program)))) {
+    const found = await outside.here(`cd ${quote(by.cwd)} && command -v ${quote(program)}`, {
+      timeoutMs: 10_000,
+    });
+    if (found.kind !== "exited") return unknown(`the search for ${name} gave no answer`);
+    if (found.code !== 0) {
       throw new CertificateError(
         `${name} does not exist`,
         "install it, or correct options.tls.issue.command",

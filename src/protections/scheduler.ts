@@ -96,14 +96,16 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
   if (watch !== undefined) return unlessSilent("watch running", watch.intervalMs, watch.sinceMs, "its log");
   if (installed === undefined) return notConfigured("none for this config (`quorate schedule install`)");
   const { kind, asked, path } = installed, { name, unit, log } = KINDS[kind];
-  if (kind === "systemd" && isScheduledRun(machine)) return working(`${name} has started this run`);
+  if (kind === "systemd" && await isScheduledRun(machine)) return working(`${name} has started this run`);
   if ((await runsOf(machine, kind, asked, new Date(nowMs))).stopped) {
     return stopped(
       `${name} is not running`,
       `run \`systemctl start ${unit}\`; \`journalctl ${log}\` has the log`,
     );
   }
-  const sinceMs = Math.max(writtenMs(path) ?? 0, nowMs - Deno.osUptime() * 1000);
+  // The executable's own permissions do not cover /proc.
+  const uptimeMs = 1000 * (Number.parseFloat(await machine.sh("cat /proc/uptime")) || Infinity);
+  const sinceMs = Math.max(writtenMs(path) ?? 0, nowMs - uptimeMs);
   return unlessSilent(
     `${kind === "systemd" ? "timer" : kind} running`,
     asked.everyMs,
@@ -113,13 +115,8 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
 }
 
 /** Spares each run of the timer the calls of `systemctl`. */
-function isScheduledRun({ root }: Machine): boolean {
-  try {
-    return /\/quorate\.service$/m.test(Deno.readTextFileSync(`${root}/proc/self/cgroup`));
-  } catch {
-    return false;
-  }
-}
+const isScheduledRun = async (machine: Machine): Promise<boolean> =>
+  /\/quorate\.service$/m.test(await machine.sh("cat /proc/self/cgroup"));
 
 function writtenMs(path: string): number | undefined {
   try {

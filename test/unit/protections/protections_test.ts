@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { track } from "../../../src/certs/tracked_clients.ts";
 import { writeDrillRecord } from "../../../src/drill/record.ts";
+import { here } from "../../../src/manager/local_exec.ts";
+import { caState } from "../../../src/protections/certificates.ts";
 import type { Observation, Policy } from "../../../src/model/observation.ts";
 import type { ReadinessResult } from "../../../src/model/readiness.ts";
 import type { ProtectionName } from "../../../src/protections/protection.ts";
@@ -166,4 +168,17 @@ Deno.test("a scheduler is broken if it is stopped, or runs and checks nothing", 
   );
   assert.match(await scheduler(), /^broken.*the cron daemon is not running/);
   assert.match(await scheduler({ prints: "yes" }), /^working: cron running, last check/);
+});
+
+Deno.test("a signer's command is searched for as the shell would", async () => {
+  using dir = tempFolder();
+  const { run } = world("n1 n2 n3", "n1 n2 n3");
+  const stateWith = async (program: string): Promise<string> => {
+    const service = Object.assign({ ...run.service }, { certificates: { issue: { command: [program] } } });
+    const outside = { ...run.outside, here };
+    return (await caState({ ...run, service, outside, configPath: `${dir.path}/quorate.yaml` })).state;
+  };
+  assert.deepEqual([await stateWith("sh"), await stateWith("./sign")], ["working", "broken"]);
+  await Deno.writeTextFile(`${dir.path}/sign`, "", { mode: 0o755 });
+  assert.equal(await stateWith("./sign"), "working");
 });

@@ -109,7 +109,7 @@ export class Manager {
       const alerts = notifier && withAlarmAlert(notifier);
       const report = (happening: Happening): Event => {
         const event = { time: new Date().toISOString(), run: id, service: run.service.name, ...happening };
-        onEvent(event);
+        onEvent(withBackupProblems(run, event));
         alerts?.onEvent(event);
         return event;
       };
@@ -163,3 +163,9 @@ function filesOfBackups(configs: readonly Config[]): readonly string[] {
   }
   return [...configs, ...services.flatMap((s) => [s.own, s.playbook])].flatMap((file) => file?.path ?? []);
 }
+
+/** Scripts read a failed or overdue backup from this event. Its alert comes from `src/protections`. */
+const withBackupProblems = ({ backupStatus }: Composition, event: Event): Event =>
+  event.event === "observed" && backupStatus !== undefined
+    ? { ...event, troubles: [...event.troubles ?? [], ...backupStatus().problems] }
+    : event;

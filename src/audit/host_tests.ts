@@ -5,7 +5,7 @@
  * @module
  */
 import { askOn } from "../engine/facts/node_checks.ts";
-import { automaticStops } from "../maintenance/automatic_stops.ts";
+import { askAutomaticStops } from "../maintenance/automatic_stops.ts";
 import hostShell from "../maintenance/host.sh" with { type: "text" };
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
@@ -33,7 +33,7 @@ export interface HostTests {
   readonly start: ReadinessResult | undefined;
   /** Of the data: those in memory, and those that systemd would not make at boot. Undefined if they are not known. */
   readonly mounts: readonly { readonly kind: string; readonly point: string }[] | undefined;
-  readonly stops: Awaited<ReturnType<typeof automaticStops>>;
+  readonly stops: NonNullable<Awaited<ReturnType<typeof askAutomaticStops>>>;
   readonly hasOsds: boolean;
 }
 
@@ -76,9 +76,9 @@ async function testHost(
   const [asks, [start], stops] = await Promise.all([
     askOn(fleet, run.service, node, questions.join("\n"), checkTimeoutMs),
     testOn(run, seen, node, needs),
-    automaticStops(fleet, node.name, [service.unit], policy.reboot !== undefined),
+    askAutomaticStops(fleet, node.name, [service.unit], policy.reboot !== undefined),
   ]);
-  if (asks === undefined) return undefined;
+  if (asks === undefined || stops === undefined) return undefined;
   const isOutsideUnit = facts.process === "yes" && ["inactive", "failed"].includes(facts.unit.active);
   return {
     unit,

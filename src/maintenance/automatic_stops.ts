@@ -37,18 +37,27 @@ const UNKNOWN: AutomaticStop = {
   unblock: "let your update job create /run/reboot-required",
 };
 
-/** Also reports a reboot that an update requires. `hasPolicy`: `policy.reboot` applies to the node. */
-export async function automaticStops(
+/** For warnings: a host that does not answer has none. */
+export const automaticStops = async (
+  ...args: Parameters<typeof askAutomaticStops>
+): Promise<readonly AutomaticStop[]> => await askAutomaticStops(...args) ?? [];
+
+/**
+ * Also reports a reboot that an update requires. `hasPolicy`: `policy.reboot` applies to the node. Undefined if the host does not
+ * answer.
+ */
+export async function askAutomaticStops(
   fleet: Fleet,
   node: string,
   units: readonly string[],
   hasPolicy: boolean,
-): Promise<readonly AutomaticStop[]> {
+): Promise<readonly AutomaticStop[] | undefined> {
   const script = `${shellFor("quorate_boot_id", "")}${shell}\nhost_automatic_stops ${
     units.map(quote).join(" ")
   }\necho needs-reboot "$(host_needs_reboot)"\n`;
   const reply = await fleet.run(node, script, { timeoutMs: 10_000 });
-  const lines = "stdout" in reply ? new TextDecoder().decode(reply.stdout).split("\n") : [];
+  if (reply.kind !== "exited") return undefined;
+  const lines = new TextDecoder().decode(reply.stdout).split("\n");
   return lines.flatMap((line): readonly AutomaticStop[] => {
     const [job = "", unit = ""] = line.split(" ");
     switch (job) {

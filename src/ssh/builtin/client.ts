@@ -299,7 +299,7 @@ function describeError(thrown: unknown, phase: Phase): readonly [said: string, u
       return ["connection refused", "check that sshd runs on the host, and listens on ssh.port"];
     case "ENOTFOUND":
     case "EAI_AGAIN":
-      return ["the name is not known", "correct the host name in the config, or use the IP address instead"];
+      return ["the name is not known", "correct the host name, or use the IP address instead"];
     case "EHOSTUNREACH":
     case "ENETUNREACH":
       return ["no route to the host", "check that the host is up and reachable over the network"];

@@ -9,7 +9,7 @@ Deno.test("policy.allow holds back the work that it does not list", async (t) =>
   await using site = await Site.up("allowed", { hosts: 4 });
   const { lab } = site, alerts = `${lab.dir}/alerts`;
   const config = await site.formed(THREE);
-  const set = (policy) => editConfig(config, (service) => Object.assign(service.policy, policy));
+  const set = (policy: object) => editConfig(config, (service) => Object.assign(service.policy, policy));
   editConfig(config, (_, all) => all.alerts = { command: ["/bin/sh", "-c", `cat >>${alerts}`] });
   const sent = () => Deno.readTextFileSync(alerts).trim().split("\n").map((line) => JSON.parse(line));
   const follower = (await site.etcdctl("n3", "endpoint status")).out.split(", ")[4] === "true" ? "n2" : "n3";
@@ -52,7 +52,7 @@ Deno.test("policy.allow holds back the work that it does not list", async (t) =>
 
   await furtherStep(t, "an unattended reboot is held back", async () => {
     const boot = await site.bootId("n1"), hour = new Date().getUTCHours();
-    const at = (offset) => `${String((hour + offset + 24) % 24).padStart(2, "0")}:00`;
+    const at = (offset: number) => `${String((hour + offset + 24) % 24).padStart(2, "0")}:00`;
     set({ allow: ["restart"], reboot: { window: `${at(-1)}-${at(2)}` } });
     await lab.must("n1", "touch /run/reboot-required");
     await site.quorate(config, "apply");

@@ -1,13 +1,17 @@
 /** `policy.allow` holds back the work that it does not list, and says what that work is. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import { approvedBy, approving, workKinds } from "../../../src/model/allowed_work.ts";
+import { approvedBy, approving, type WorkKind, workKinds } from "../../../src/model/allowed_work.ts";
+import type { Verdict } from "../../../src/model/change.ts";
+import type { Request } from "../../../src/model/request.ts";
 import { withSpares } from "../../../src/spares/desired.ts";
-import { cluster, down, empty, host, input, sick, target, unreachable } from "../core_samples.ts";
+import { cluster, down, empty, host, input, type Over, sick, target, unreachable } from "../core_samples.ts";
 import { crashed, hosts, judge, over, text, three } from "./judge.ts";
 
-const allowing = (...allow) => ({ target: target(three, hosts, { allow }) });
-const allBut = (kind) => allowing(...workKinds.filter((one) => one !== kind));
+const allowing = (...allow: WorkKind[]) => ({ target: target(three, hosts, { allow }) });
+const allBut = (kind: WorkKind) => allowing(...workKinds.filter((one) => one !== kind));
+const refusalsIn = (verdict: Verdict) =>
+  verdict.kind === "refused" ? verdict.refusals : assert.fail(`not refused: ${text(verdict)}`);
 
 for (
   const [kinds, desired, facts, change] of [
@@ -16,7 +20,7 @@ for (
     [["add"], "n1 n2 n3 n4", {}, "add n4"],
     [["remove"], "n1 n2", {}, "remove n3"],
     [["add", "remove"], "n1 n2 n4", {}, "replace n3→n4"],
-  ]
+  ] as const
 ) {
   Deno.test(`${change} needs ${kinds.join(" and ")}, and nothing else permits it`, () => {
     assert.equal(judge(desired, three, facts), change);
@@ -27,16 +31,16 @@ for (
 
 Deno.test("the refusal names the change, and its first remedy approves exactly what is missing", () => {
   const t = target("n1 n2 n4", hosts, { allow: ["add"] });
-  const { refusals: [refusal] } = classify(input(t, cluster(t, three)));
+  const refusal = refusalsIn(classify(input(t, cluster(t, three))))[0]!;
   assert.match(refusal.evidence, /would replace n3→n4, but policy\.allow does not list remove$/);
-  assert.deepEqual(refusal.remedies[0], { do: "quorate", args: ["apply", t.service, "--allow", "remove"] });
+  assert.deepEqual(refusal.remedies?.[0], { do: "quorate", args: ["apply", t.service, "--allow", "remove"] });
   const approved = { ...t, policy: approving(t.policy, ["remove"]) };
   assert.equal(text(classify(input(approved, cluster(t, three)))), "replace n3→n4");
 });
 
 Deno.test("an unsafe change is refused for its danger, and is not offered for approval", () => {
   const t = target("n1 n2", hosts, { allow: [] });
-  const { refusals } = classify(input(t, cluster(t, three, over(["n2"], unreachable))));
+  const refusals = refusalsIn(classify(input(t, cluster(t, three, over(["n2"], unreachable)))));
   assert.deepEqual(refusals.filter(({ rule }) => rule === "S23"), []);
 });
 
@@ -51,7 +55,7 @@ Deno.test("no healthy member is removed while a join waits for approval", () => 
 });
 
 Deno.test("latches are written if anything is permitted, and not with an empty list", () => {
-  const unlatched = { nodes: { n2: { latch: "none" } } };
+  const unlatched = { nodes: { n2: { latch: "none" } } } as const;
   assert.equal(judge(three, three, unlatched, allowing("restart")), "repairConfig n2 latch");
   assert.equal(judge(three, three, unlatched, allowing()), "refused S23");
 });
@@ -69,22 +73,22 @@ Deno.test("a stopped cluster whose start needs approval has lost its quorum", ()
 });
 
 Deno.test("a dead member needs an operator from the start if no spare may replace it", () => {
-  const verdictAfter = (forMs, ...allow) => {
+  const verdictAfter = (forMs: number, ...allow: WorkKind[]) => {
     const t = { ...target(three, "n1 n2 n3 n4", { replaceAfterMs: 600_000, allow }), spares: [host("n4")] };
     const memory = { attempts: {}, down: { n3: { forMs, sinceMs: 9e6 - forMs, seenMs: 9e6 } } };
     const seen = cluster(t, three, over(["n3"], unreachable));
     const spared = withSpares(input(t, seen, { memory, wallMs: 9e6 }));
     return spared.explained(classify(spared.input));
   };
-  assert.equal(verdictAfter(1000, "spare").refusals[0].actionable, false);
-  assert.equal(verdictAfter(1000).refusals[0].actionable, undefined);
+  assert.equal(refusalsIn(verdictAfter(1000, "spare"))[0]!.actionable, false);
+  assert.equal(refusalsIn(verdictAfter(1000))[0]!.actionable, undefined);
   assert.equal(text(verdictAfter(600_000, "spare")), "replace n3→n4 dead");
-  assert.deepEqual(verdictAfter(600_000).refusals[0].reason.kinds, ["spare"]);
+  assert.match(refusalsIn(verdictAfter(600_000))[0]!.evidence, /does not list spare$/);
 });
 
 Deno.test("an operator's maintenance is approved, and the stop before an unattended reboot is not", () => {
-  const maintain = { do: "maintain", node: "n2", forMs: 1, token: "t", by: "me", why: "a test" };
-  const verdict = (request, ...allow) =>
+  const maintain = { do: "maintain", node: "n2", forMs: 1, token: "t", by: "me", why: "a test" } as const;
+  const verdict = (request: Request, ...allow: WorkKind[]) =>
     judge(three, three, {}, { ...allowing(...allow, ...approvedBy(request)), request });
   assert.equal(verdict(maintain), "task maintain on n2");
   assert.equal(verdict({ ...maintain, unattended: true }), "refused S23");
@@ -93,8 +97,8 @@ Deno.test("an operator's maintenance is approved, and the stop before an unatten
 });
 
 Deno.test("the end of an unattended reboot starts the member, and needs approval to rejoin it", () => {
-  const verdict = (facts, more) => {
-    const request = { do: "resume", node: "n2", ...more };
+  const verdict = (facts: Over, more?: { unattended: true }) => {
+    const request = { do: "resume", node: "n2", ...more } as const;
     return judge(three, three, facts, { ...allowing("reboot", ...approvedBy(request)), request });
   };
   assert.equal(verdict(crashed("n2"), { unattended: true }), "repairCrashed n2");

@@ -136,6 +136,14 @@ export class Operator {
       await this.#run(["restore", stage.cluster.name, "--snapshot", file], 0);
       return did("restored a member's database file");
     }
+    // `init` has reported this limit beforehand. The advice is in words, because Quorate edits no setting of another tool.
+    const advice = refusals.map((r) => `${r.evidence}. ${r.unblock}`).join("\n");
+    const [, host, setting] = / on (\S+) .*\(([A-Z_]+)\).*\. remove that setting from/.exec(advice) ?? [];
+    if (host !== undefined && this.#isNew("setting", host)) {
+      const files = `grep -rl ${setting}= /etc/default /etc/systemd/system`;
+      await stage.lab.must(host, `${files} | xargs sed -i /${setting}=/d && systemctl daemon-reload`);
+      return did(`removed ${setting}`);
+    }
     const limit = refusals.find((r) => r.reason?.kind === "unsupported"),
       takeBack = limit && stage.wishes.pop();
     takeBack?.();

@@ -6,6 +6,7 @@
 import { tmpdir } from "node:os";
 import { dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { reportFigures } from "../figures.ts";
 import { draw } from "./draw.ts";
 import { keptScenarios } from "./kept.ts";
 import { type Program, programAt } from "./program.ts";
@@ -154,6 +155,7 @@ async function main(options: Options): Promise<number> {
   if (options.named.length === 0) {
     console.log(summaryOf(options.results === undefined ? results : readResults(options.results)));
   }
+  reportFigures({ scenarios: results.length });
   return results.some((r) => r.findings.length > 0)
     ? 1
     : results.some((r) => r.outcome === "harness")

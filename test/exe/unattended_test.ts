@@ -116,7 +116,13 @@ systemctl enable -q --now etcd`,
         async () => (await type(`grep -q '^quorate_quorum_held.* 1$' ${METRICS}`)).code === 0,
         120_000,
       );
-      await must(`systemctl is-active ${UNIT} && ! systemctl cat quorate.timer`);
+      // The second installation restarts the service without waiting for it.
+      await lab.awaits(
+        "mg",
+        `systemctl is-active ${UNIT} && [ -z "$(systemctl show -p Job --value ${UNIT})" ]`,
+        120_000,
+      );
+      await must("! systemctl cat quorate.timer");
       await lab.awaits(
         "mg",
         `bash -c 'exec 3<>/dev/tcp/127.0.0.1/9463; printf "GET /healthz HTTP/1.0\\r\\n\\r\\n" >&3; head -n 1 <&3' | grep 200`,

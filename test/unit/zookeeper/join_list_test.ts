@@ -39,7 +39,9 @@ Deno.test("a list of one or two servers is changed only while the ensemble begin
       restarted.map((s) => [s.id, s.effect.does]),
       [...ids].reverse().map((id) => [`reload:n${id}`, "starts"]).concat([[`reload:${next}`, "starts"]]),
     );
-    const late = restarted.flatMap((s) => latesOf(s.action.command));
+    const late = restarted.flatMap((s) =>
+      s.action.do === "run" ? latesOf(s.action.command) : assert.fail(s.id)
+    );
     assert.deepEqual(late, [], "no quorum can supply a late value during the pause");
   }
   assert.equal(why(add("n4"), begun(seenOf([1, 2, 3]))), undefined);

@@ -140,7 +140,7 @@ export class Operator {
     const advice = refusals.map((r) => `${r.evidence}. ${r.unblock}`).join("\n");
     const [, host, setting] = / on (\S+) .*\(([A-Z_]+)\).*\. remove that setting from/.exec(advice) ?? [];
     if (host !== undefined && this.#isNew("setting", host)) {
-      const files = `grep -rl ${setting}= /etc/default /etc/systemd/system`;
+      const files = `grep -rlI ${setting}= /etc`;
       await stage.lab.must(host, `${files} | xargs sed -i /${setting}=/d && systemctl daemon-reload`);
       return did(`removed ${setting}`);
     }

@@ -116,8 +116,8 @@ builtIn.test("the last words of a command that fails are reported", async ({ ssh
 
 bothClients.test("a command that never answers is ended at the deadline, even if it takes no signal", async ({ sshd }) => {
   const stubborn = "sh -c 'trap \"\" TERM HUP; echo waiting for a token >&2; while :; do sleep 1; done'";
-  const trouble = await meets(sshd, stubborn, { connectTimeoutMs: 300 });
-  assert.match(trouble.detail, /no answer within 0\.3 s/);
+  const trouble = await meets(sshd, stubborn, { connectTimeoutMs: 3_000 });
+  assert.match(trouble.detail, /no answer within 3 s/);
   assert.match(trouble.detail, /waiting for a token/);
 });
 

@@ -57,17 +57,20 @@ Deno.test("a timer repairs what is killed, tells people once, and is taken away 
     await up(lab, "n2");
     await until("people are told of it", () => told.length > 1);
     assert.deepEqual(told[1]?.changes, [{ case: "repairCrashed", subject: "n2" }]);
+    // systemd keeps a run's result only until the next run, which follows at once if a run takes longer than the interval.
+    await type("Install the timer", ` -c ${SHELL_CONFIG} --every 60s`);
     let shown = "";
-    await until("a run has ended and is told of", async () => {
+    await until("the last run is shown", async () => {
       shown = await type("See what it does");
       return /\n {2}last {4}.*exit code 0 \(success\)\n/.test(shown);
     });
     assert.match(
       shown,
-      /^systemd, every 2 s\n {2}config {2}\/etc\/quorate 100%\/it's \$HOME\.yaml\n {2}next {4}/,
+      /^systemd, every 60 s\n {2}config {2}\/etc\/quorate 100%\/it's \$HOME\.yaml\n {2}next {4}/,
     );
     assert.equal(shown.match(/: as `install` writes it$/gm)?.length, 3, shown);
     assert.match(shown, /metadata {2}converged {2}.*restart stopped member n2/);
+    await type("Install the timer", ` -c ${SHELL_CONFIG} --every 2s`);
   });
 
   await t.step("an incident is told once, and once its end, however many runs meet it", async () => {
@@ -79,8 +82,7 @@ Deno.test("a timer repairs what is killed, tells people once, and is taken away 
       const count = (text: string): number => Number(text.trim().split(" ").at(-1));
       return count(await runs()) >= count(seen) + 2;
     });
-    const status = "systemctl show -p ExecMainStatus --value quorate.service";
-    await until("a run has ended and is told of", async () => await lab.must(MGMT, status) === "3");
+    assert.match(await lab.must(MGMT, "journalctl -u quorate.service -o cat"), /code=exited, status=3\//);
     await lab.must("n3", "systemctl unmask etcd && systemctl start etcd");
     await until("people are told of the end", () => told.length > 3);
     assert.deepEqual(told.slice(2).map((m) => [m.kind, m.since]), [

@@ -6,7 +6,8 @@
  */
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { erase, type Host, placeOf } from "./host.ts";
-import * as judge from "./checks/invariants.ts";
+import type { RunHistory } from "./checks/invariants.ts";
+import * as judge from "./checks/node_changes.ts";
 import type { Disk } from "./peer.ts";
 import type { Program, Said } from "./shell.ts";
 import type { World } from "./world.ts";
@@ -27,7 +28,7 @@ export const delayed =
   };
 
 /** The programs of one host, as a run of a manager calls them. */
-export function programs(w: World, h: Host, by: judge.RunHistory, effect: Effect | undefined): Program {
+export function programs(w: World, h: Host, by: RunHistory, effect: Effect | undefined): Program {
   const known: Commands = {
     true: () => ok,
     mkdir: () => ok,
@@ -334,7 +335,7 @@ async function stopToRestart(w: World, h: Host): Promise<void> {
   await w.time.sleep(w.random.int(50, 300));
 }
 
-function setAside(w: World, h: Host, by: judge.RunHistory): Said {
+function setAside(w: World, h: Host, by: RunHistory): Said {
   const { disk } = h.volume;
   if (disk === undefined) return ok;
   judge.setsAside(w, h, by);
@@ -366,7 +367,7 @@ function prune(w: World, h: Host, paths: readonly string[]): Said {
 }
 
 /** A command that nobody knows here: its declared effect is taken at its word. */
-async function declared(w: World, h: Host, by: judge.RunHistory, effect: Effect | undefined): Promise<Said> {
+async function declared(w: World, h: Host, by: RunHistory, effect: Effect | undefined): Promise<Said> {
   const of = effect !== undefined && "node" in effect ? w.host(effect.node) : h;
   switch (effect?.does) {
     case "starts":

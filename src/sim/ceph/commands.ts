@@ -7,7 +7,8 @@
 import type { RecordedMember } from "../../model/node.ts";
 import { delayed, failed, ok, pairs, stage, startNew, tried } from "../commands.ts";
 import type { Host } from "../host.ts";
-import { judgeMemberChange, type RunHistory } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
+import { judgeMemberChange } from "../checks/member_changes.ts";
 import type { Commands } from "../model.ts";
 import type { Entry } from "../peer.ts";
 import type { Said } from "../shell.ts";

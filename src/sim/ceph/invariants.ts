@@ -6,7 +6,8 @@
  */
 import { quorumOf } from "../../model/quorum.ts";
 import type { Host } from "../host.ts";
-import { judgeMemberChange, known, quorumAround } from "../checks/invariants.ts";
+import { known } from "../checks/invariants.ts";
+import { judgeMemberChange, quorumAround } from "../checks/member_changes.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";
 import type { Store } from "./store.ts";

@@ -5,7 +5,8 @@
  */
 import type { RecordedMember, ServiceView } from "../../model/node.ts";
 import { known } from "../../model/tri.ts";
-import { judgeMemberChange, type RunHistory } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
+import { judgeMemberChange } from "../checks/member_changes.ts";
 import type { Host } from "../host.ts";
 import { countOf } from "../inspections.ts";
 import { Cluster, noAnswer } from "../model.ts";

@@ -7,7 +7,8 @@
 import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts";
 import type { PluginDetails } from "../../playbook/contract/details.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
-import { addsVoter, type RunHistory } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
+import { addsVoter } from "../checks/member_changes.ts";
 import { failed, ok, tried } from "../commands.ts";
 import type { Host } from "../host.ts";
 import { type Commands, type Feature, type Model, noAnswer } from "../model.ts";

@@ -6,7 +6,9 @@
  */
 import { failed, heldNow, ok, systemctl } from "../commands.ts";
 import type { Host } from "../host.ts";
-import { judgeMemberChange, restarts, type RunHistory } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
+import { judgeMemberChange } from "../checks/member_changes.ts";
+import { restarts } from "../checks/node_changes.ts";
 import type { Commands } from "../model.ts";
 import { isVoter, votersOf } from "../peer.ts";
 import type { Said } from "../shell.ts";

@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { judgeMemberChange, type RunHistory } from "../checks/invariants.ts";
+import type { RunHistory } from "../checks/invariants.ts";
+import { judgeMemberChange } from "../checks/member_changes.ts";
 import type { Host } from "../host.ts";
 import type { Said } from "../shell.ts";
 import { failed } from "../commands.ts";

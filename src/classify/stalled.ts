@@ -9,7 +9,7 @@ import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Member, Memory, Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { heldByPerson, isStarting, unfit } from "../rules/node_fit.ts";
-import { triedEnough } from "../rules/retry_backoff.ts";
+import { RETRY, triedEnough } from "../rules/retry_backoff.ts";
 import { orRebuild } from "./advice.ts";
 import { change, type Finding, type Input, refusal, wait } from "./input.ts";
 
@@ -74,7 +74,10 @@ export function notServing(i: Input, member: Member, node: HostNode, f: NodeFact
   }
   return later(
     hasFailed
-      ? orRebuild(i, node, advised("A restart has not helped; `quorate apply --retry` tries one more"))
+      ? orRebuild(i, node, {
+        ...advised("A restart has not helped; `quorate apply --retry` tries one more"),
+        remedies: [RETRY],
+      })
       : advised(`Quorate restarts the member once it has made no progress for ${restartAfterMs / 1000} s`),
   );
 }

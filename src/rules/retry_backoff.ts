@@ -8,6 +8,10 @@ import type { Case } from "../model/change.ts";
 import { namedBy } from "../model/change_key.ts";
 import type { Memory } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { quorate, type Remedy } from "../model/remedy.ts";
+
+/** Tries the failed changes again at once. */
+export const RETRY: Remedy = quorate("apply", "--retry");
 
 /** 0, 10 s, 20 s, 40 s … at most 10 minutes between tries of the same change. */
 export const backoffMs = (tries: number): number =>
@@ -38,6 +42,7 @@ export function triedEnough(memory: Memory, key: string, limit: number, wallMs: 
         "see `quorate journal` and the service's log on the node, fix the cause, and run `quorate apply --retry`. " +
         `Otherwise the next try is at ${next} UTC`,
       reason: { kind: "triedInVain", change: key, tries: tried.count },
+      remedies: [RETRY],
     };
   }
   return {

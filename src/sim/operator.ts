@@ -95,6 +95,8 @@ export class Operator {
   #isPossible(remedy: Remedy): boolean {
     const { world, config } = this;
     if (remedy.do === "removeMember") return !remedy.replace || config.spare() !== undefined;
+    // `--retry` only saves the wait for the next try, and helps only after a repair that the simulated operator cannot make.
+    if (remedy.do === "quorate" && remedy.args.includes("--retry")) return false;
     const isKnown = remedy.do === "quorate"
       ? simulatedCommands.includes(remedy.args[0] ?? "")
       : remedy.do === "set"

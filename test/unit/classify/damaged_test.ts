@@ -43,7 +43,8 @@ Deno.test("without proof of the damage or of the owner, the advice is one comman
       tried,
     ]] as const
   ) {
-    assert.deepEqual(refusals({ n3 }, attempts)[0]?.remedies, rebuildN3);
+    const retry = attempts === tried ? [{ do: "quorate", args: ["apply", "--retry"] }] : [];
+    assert.deepEqual(refusals({ n3 }, attempts)[0]?.remedies, [...retry, ...rebuildN3]);
     assert.equal(
       judge(three, three, over(["n3"], n3), { request: { do: "rebuild", node: "n3" }, memory: { attempts } }),
       "rebuild n3",

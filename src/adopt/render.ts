@@ -46,8 +46,8 @@ ${
       }\`, based on what the hosts reported. The service was not changed.`,
     )
   }
-# Read \`quorate plan\` before the first \`quorate apply\`. It usually has one "reconfigure" for each member, which
-# records the member's identity on its node and restarts nothing. After that, this file decides who the members are.
+# Read \`quorate plan\` before the first \`quorate apply\`. It usually only records the identity of each member
+# on its node, and restarts nothing. After that, this file decides who the members are.
 version: 1
 
 # What is left out here comes from ssh_config.

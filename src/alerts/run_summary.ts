@@ -3,16 +3,11 @@
  *
  * @module
  */
+import { type NamedChange, nameIn } from "../model/change.ts";
 import type { Event, Failure, Outcome } from "../model/event.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Protection } from "../protections/protection.ts";
-
-/** What was changed, as "add" and "n4". */
-interface Change {
-  readonly case: string;
-  readonly subject: string;
-}
 
 export interface Account {
   readonly service: string;
@@ -20,9 +15,9 @@ export interface Account {
   /** ISO 8601 in UTC: of the newest event. */
   readonly time: string;
   /** What was begun to be changed, in its order. */
-  readonly changes: readonly Change[];
+  readonly changes: readonly NamedChange[];
   /** Those that were completed: of the others some were refused halfway, or turned out to be another manager's work. */
-  readonly done: readonly Change[];
+  readonly done: readonly NamedChange[];
   /** Of the end of the run; a lost quorum's is among them. */
   readonly refusals: readonly Refusal[];
   readonly failure?: Failure & { readonly step: string };
@@ -64,9 +59,9 @@ export function add(before: Account | undefined, event: Event): Account {
       return { ...now, seen: { state, quorum, manageable, troubles, ...optional } };
     }
     case "changeStarted":
-      return { ...now, changes: [...now.changes, { case: event.case, subject: event.subject }] };
+      return { ...now, changes: [...now.changes, nameIn(event)] };
     case "changeDone":
-      return { ...now, done: [...now.done, { case: event.case, subject: event.subject }] };
+      return { ...now, done: [...now.done, nameIn(event)] };
     case "stepFailed":
       return { ...now, failure: { ...event.failure, step: event.step.id } };
     case "refused":

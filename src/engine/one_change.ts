@@ -4,7 +4,7 @@
  * @module
  */
 import { afterTask } from "../classify/tasks.ts";
-import { caseTraits, type Change, subjectOf } from "../model/change.ts";
+import { caseTraits, type Change, namedChange } from "../model/change.ts";
 import { tryKey } from "../model/change_key.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -32,8 +32,8 @@ type Made = "done" | Ending & { readonly timedOut?: boolean } | undefined;
 export async function makeChange(state: RunState, change: Change, seen: Observation): Promise<Made> {
   const steps = await prepare(state, change, seen);
   if (steps === undefined || "outcome" in steps) return steps;
-  const cures = change.case === "task" && change.cures, subject = subjectOf(change);
-  const reportDone = reportStart(state, { case: change.case, subject, ...cures && { cures } }, steps);
+  const cures = change.case === "task" && change.cures;
+  const reportDone = reportStart(state, { ...namedChange(change), ...cures && { cures } }, steps);
   const end = await run(state, change, seen, steps);
   state.end.hasActed ||= end.acted;
   await state.stored.write(state.window.count(change, seen, end, state.stored.now));

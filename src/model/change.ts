@@ -214,17 +214,32 @@ export function subjectOf(change: Change): string {
 export interface NamedChange {
   readonly case: string;
   readonly subject: string;
+  /** A `repairConfig` that only writes the latch. */
+  readonly latchOnly?: true;
 }
 
+export const namedChange = (change: Change): NamedChange => ({
+  case: change.case,
+  subject: subjectOf(change),
+  ...change.case === "repairConfig" && change.latchOnly && { latchOnly: true },
+});
+
+/** Only the fields that name the change, such as those of an event. */
+export const nameIn = ({ case: kind, subject, latchOnly }: NamedChange): NamedChange => ({
+  case: kind,
+  subject,
+  ...latchOnly && { latchOnly },
+});
+
 /** A change in words: "add n4", "rejoin n2 after data loss". */
-export function changeTitle({ case: kind, subject }: NamedChange): string {
+export function changeTitle({ case: kind, subject, latchOnly }: NamedChange): string {
   switch (kind) {
     case "repairCrashed":
       return `restart stopped member ${subject}`;
     case "repairWiped":
       return `rejoin ${subject} after data loss`;
     case "repairConfig":
-      return `reconfigure ${subject}`;
+      return latchOnly ? `record the identity of ${subject}` : `reconfigure ${subject}`;
     case "task":
       return subject;
     default:

@@ -42,6 +42,8 @@ export type Happening =
     readonly event: "changeStarted";
     readonly case: string;
     readonly subject: string;
+    /** A `repairConfig` that only writes the latch. */
+    readonly latchOnly?: true;
     readonly steps: readonly { readonly id: string; readonly title: string }[];
     /** The alarm that this task ends. */
     readonly cures?: string;
@@ -61,7 +63,13 @@ export type Happening =
   | { readonly event: "stepDone"; readonly step: StepName; readonly ms: number; readonly output?: string }
   | { readonly event: "stepFailed"; readonly step: StepName; readonly ms: number; readonly failure: Failure }
   | { readonly event: "undone"; readonly step: string; readonly ok: boolean; readonly detail: string }
-  | { readonly event: "changeDone"; readonly case: string; readonly subject: string; readonly ms: number }
+  | {
+    readonly event: "changeDone";
+    readonly case: string;
+    readonly subject: string;
+    readonly latchOnly?: true;
+    readonly ms: number;
+  }
   /** The change continues, but an operator should know this. */
   | { readonly event: "warned"; readonly text: string }
   | { readonly event: "stabilizing"; readonly ms: number }

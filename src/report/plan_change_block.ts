@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Change, changeTitle, subjectOf } from "../model/change.ts";
+import { type Change, changeTitle, namedChange } from "../model/change.ts";
 import { memberText } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";
@@ -128,7 +128,7 @@ export function changeText(
 ): readonly Line[] {
   const { change, exact, steps, quorumAfter } = planned;
   const [style, sign] = signOf(change);
-  const named = { case: change.case, subject: subjectOf(change) };
+  const named = namedChange(change);
   const stops = [...new Set(steps.flatMap((step) => step.stops ?? []))];
   const restarted = steps.filter((step) => step.restarts).map((step) => step.on);
   return [

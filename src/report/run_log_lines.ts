@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { changeTitle } from "../model/change.ts";
+import { changeTitle, type NamedChange } from "../model/change.ts";
 import type { Event, StepName } from "../model/event.ts";
 import { headlineOf, isRecovery } from "../alerts/headline.ts";
 import { type Course, lastLine } from "./last_line.ts";
@@ -40,7 +40,7 @@ interface At {
 /** Makes a renderer: it remembers what each service is at, so events are given to it in their order. */
 export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Event) => readonly Line[] {
   const at = new Map<string, At>();
-  const nameOf = (change: { readonly case: string; readonly subject: string }): string =>
+  const nameOf = (change: NamedChange): string =>
     ids ? `${change.case} ${change.subject}` : changeTitle(change);
   return (e) => {
     const now: At = (e.event === "runStarted" ? undefined : at.get(e.service)) ?? {

@@ -5,7 +5,7 @@
  */
 import { headlineOf } from "../alerts/headline.ts";
 import { expiriesIn } from "../rules/reports/certificate_expiry.ts";
-import { changeTitle, subjectOf } from "../model/change.ts";
+import { changeTitle, namedChange } from "../model/change.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
 import { failuresIn, problemsIn } from "../model/readiness.ts";
 import { emergencyNames } from "../readiness/problems.ts";
@@ -141,7 +141,7 @@ function verdictText(looked: Looked, standing: readonly Refusal[]): Span {
     case "change":
       return [
         "cyan",
-        `pending: ${changeTitle({ case: verdict.change.case, subject: subjectOf(verdict.change) })}`,
+        `pending: ${changeTitle(namedChange(verdict.change))}`,
       ];
     case "wait":
       return ["yellow", `waiting: ${verdict.why}`];

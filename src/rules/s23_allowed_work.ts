@@ -5,7 +5,7 @@
  * @module
  */
 import { allows, type WorkKind, workKinds } from "../model/allowed_work.ts";
-import { type Change, type Changes, changeTitle, subjectOf } from "../model/change.ts";
+import { type Change, type Changes, changeTitle, namedChange } from "../model/change.ts";
 import { caseKey } from "../model/change_key.ts";
 import { EXPIRY_TASK } from "../model/maintenance.ts";
 import type { HostNode } from "../model/node.ts";
@@ -30,7 +30,7 @@ export function notAllowed(situation: Situation, change: Change): Refusal | unde
   const alternatives = kindsOf(situation, change);
   if (alternatives.some((kinds) => kinds.every((kind) => allows(target.policy, kind)))) return undefined;
   const kinds = alternatives[0] ?? [];
-  const title = changeTitle({ case: change.case, subject: subjectOf(change) });
+  const title = changeTitle(namedChange(change));
   if (change.case !== "task") return withheld(target, kinds, title);
   return kinds.includes("reboot")
     ? withheld(target, kinds, `reboot ${change.node.name}`, ["reboot", change.node.name])

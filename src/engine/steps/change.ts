@@ -3,14 +3,13 @@
  *
  * @module
  */
+import { type NamedChange, nameIn } from "../../model/change.ts";
 import { type Step, titleOf } from "../../playbook/dsl/step.ts";
 import { type ChangeEnd, runSteps } from "./runner.ts";
 import type { Scene } from "./step_context.ts";
 
 /** How events name a change. `cures`: the alarm that it ends. */
-interface Named {
-  readonly case: string;
-  readonly subject: string;
+interface Named extends NamedChange {
   readonly cures?: string;
 }
 
@@ -22,8 +21,7 @@ export function reportStart(
 ): () => void {
   const began = clock.now();
   emit({ event: "changeStarted", ...change, steps: steps.map((s) => ({ id: s.id, title: titleOf(s) })) });
-  return () =>
-    emit({ event: "changeDone", case: change.case, subject: change.subject, ms: clock.now() - began });
+  return () => emit({ event: "changeDone", ...nameIn(change), ms: clock.now() - began });
 }
 
 export async function runChange(scene: Scene, change: Named, steps: readonly Step[]): Promise<ChangeEnd> {

@@ -8,6 +8,9 @@ import { testMessage } from "../../../src/alerts/message.ts";
 import { recordAt, recordPath } from "../../../src/alerts/sent_record.ts";
 import type { Receivers } from "../../../src/config/alerts.ts";
 import type { Happening } from "../../../src/model/event.ts";
+import { type Change, namedChange } from "../../../src/model/change.ts";
+import { reportStart } from "../../../src/engine/steps/change.ts";
+import { host } from "../core_samples.ts";
 import { runs } from "../report/samples.ts";
 import { hostDown, recovered, runWith } from "./receiver.ts";
 import { tempFolder } from "../temp_folder.ts";
@@ -200,4 +203,19 @@ Deno.test("the alert for a failed afterJoin step has its error, and promises no 
   assert.match(text, /Error: cannot create .*: Read-only file system\..* does not repeat this step/);
   assert.doesNotMatch(text, /next run/);
   await ends(w, "steady");
+});
+
+Deno.test("the alert for a change that only writes a latch does not say that a member was reconfigured", async () => {
+  const events: Happening[] = [], { run } = world("n1 n2 n3");
+  for (const [name, latchOnly] of [["n1", true], ["n2", false]] as const) {
+    const change = { case: "repairConfig", node: host(name), latchOnly } as Change;
+    reportStart({ run, emit: (h) => void events.push(h) }, namedChange(change), [])();
+  }
+  const [alert] = await posted({}, [...events, {
+    event: "runEnded",
+    outcome: "converged",
+    changed: 2,
+    ms: 1,
+  }]);
+  assert.match(alert?.text ?? "", /completed: record the identity of n1, reconfigure n2\./);
 });

@@ -176,6 +176,8 @@ export interface Reasons {
   /** Other hosts reach the node, and this one does not. */
   readonly reachedByOthers: { readonly node: string; readonly by: readonly string[] };
   readonly noData: { readonly node?: string | undefined };
+  /** The database of a member that cannot start has writes that the newest snapshot lacks. */
+  readonly newerDatabase: { readonly node: string };
   readonly notDesired: { readonly node: string };
   /** What can be seen is not what a person said yes to. */
   readonly changedMeanwhile: Readonly<Record<never, never>>;

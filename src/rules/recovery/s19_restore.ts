@@ -12,6 +12,7 @@ import { full, heldByPerson, unfit } from "../node_fit.ts";
 import { s19, servesNow, unaccounted } from "./s19_split_brain.ts";
 import { type Survivor, survivorsOf } from "./s19_survivors.ts";
 import { type Begun, clustersSeen, misplaced, othersOf, type Wishes } from "./s19_new_cluster.ts";
+import { type DefaultSnapshot, newestDatabase, olderThan } from "./s19_member_database.ts";
 import { decided } from "./s19_interrupted_recovery.ts";
 
 export interface Restore extends Begun {
@@ -23,12 +24,13 @@ export interface Restore extends Begun {
   /** The node that has the prepared data of an interrupted recovery. */
   readonly ready?: HostNode;
 }
-/** Chooses the node for the restore, or returns why there is none. */
+/** Chooses the node for the restore, or returns why there is none. `byDefault`: the operator has named no snapshot. */
 export function judgeRestore(
   target: Target,
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
   wishes: Wishes,
+  byDefault?: DefaultSnapshot,
 ): Restore | readonly Refusal[] {
   const serving = servesNow(seen);
   if (serving !== undefined) return [serving];
@@ -49,6 +51,11 @@ export function judgeRestore(
     )];
   }
   if (found.not !== undefined) return misplaced(target, seen) ?? [found.not];
+  const survivors = survivorsOf(target, seen, surveyed).current;
+  // With usable data, a restore is a rollback, and its prompt names `recover`.
+  const database = survivors.length > 0 ? undefined : newestDatabase(seen, surveyed, wishes.gone);
+  const older = byDefault && database && olderThan(byDefault, database);
+  if (older !== undefined) return [older];
   const data = seen.nodes[found.node.name]?.data;
   const memberId = data?.state === "pristine"
     ? "pristine"
@@ -65,7 +72,7 @@ export function judgeRestore(
     ...(memberId === undefined ? {} : { memberId }),
     ...(begun === undefined ? {} : { ready: begun.node }),
     ...(revisions.length === 0 ? {} : { revisions }),
-    survivors: survivorsOf(target, seen, surveyed).current,
+    survivors,
     others: othersOf(target, seen, found.node),
     gone: wishes.gone,
     former: clustersSeen(seen),

@@ -13,6 +13,7 @@ import { doubtAboutNewest } from "../../report/restore_choice.ts";
 import { restorePoints, type SnapshotReader } from "../../backup/restore_points.ts";
 import { backupsOf } from "../../backup/paths_of_service.ts";
 import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
+import { snapshotsDir } from "../../state/paths.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import { fitsHere, judgeRestore } from "../../rules/recovery/s19_restore.ts";
 import { again, type Prepared, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
@@ -40,7 +41,7 @@ export default command("restore", restore, {
     snapshot: {
       ...anyText,
       placeholder: "FILE",
-      brief: "A file, or a name from `quorate snapshots` [default: the newest]",
+      brief: "A file, NODE:/PATH, or a name from `quorate snapshots` [default: the newest]",
     },
     identity: { ...anyText, placeholder: "FILE", brief: "The private age key for an encrypted copy" },
     foreign: toggle("Accept a snapshot that was taken on other hosts"),
@@ -63,7 +64,7 @@ const refused = (why: string): Exit => new Exit(EXIT.refused, why);
 
 interface Candidate {
   readonly path: string;
-  /** Of a copy that was downloaded to `path`. */
+  /** Of a file that was downloaded to `path`. */
   readonly url?: string;
   readonly takenMs?: number;
 }
@@ -116,6 +117,26 @@ async function choose(
   return { candidates: copy === undefined ? own : [copy, ...local], revisions };
 }
 
+/** Downloads the file if `--snapshot` names one on a node. */
+async function fromNode(
+  cli: Cli,
+  flags: RestoreFlags,
+  { target, outside }: Pick<ServiceRun, "target" | "outside">,
+  backupDir: string | undefined,
+): Promise<Candidate | undefined> {
+  const [url, node = "", from = ""] = /^([^:/]+):(\/[^/].*)$/.exec(flags.snapshot ?? "") ?? [];
+  if (url === undefined || !target.nodes.some(({ name }) => name === node)) return undefined;
+  const { downloadFromNode } = await import("../../manager/snapshot_on_node.ts");
+  const file = await downloadFromNode(
+    outside.fleet,
+    node,
+    from,
+    snapshotsDir(stateDir(cli, flags), target.service, backupDir),
+  );
+  if ("why" in file) throw failed(file.why);
+  return { ...file, url };
+}
+
 /** A higher one comes from a damaged file, and would overflow on the node. */
 const HIGHEST_REVISION = 2n ** 63n - 2n ** 48n;
 
@@ -129,7 +150,15 @@ async function prepare(
   if (readSnapshot === undefined || cannotRestore === undefined) {
     throw failed(`the plugin ${service.plugin} cannot restore a snapshot`);
   }
-  const { candidates, revisions } = await choose(cli, flags, chosen, readSnapshot);
+  const { backup } = chosen.service.policy;
+  const remote = await fromNode(cli, flags, { target, outside }, backup === false ? undefined : backup.dir);
+  const stored = await choose(
+    cli,
+    { ...flags, ...remote && { snapshot: remote.path } },
+    chosen,
+    readSnapshot,
+  );
+  const { revisions } = stored, candidates = remote === undefined ? stored.candidates : [remote];
   const paths = candidates.map((one) => one.path);
   const [path] = paths;
   if (path === undefined) {
@@ -145,7 +174,7 @@ async function prepare(
     }
   };
   const { sight, sha256 } = await read(path);
-  if (sight.damage !== undefined) throw refused(`${path} is refused: ${sight.damage}`);
+  if (sight.damage !== undefined) throw refused(`${remote?.url ?? path} is refused: ${sight.damage}`);
   const stranger = foreign ? undefined : fitsHere(sight, target, service.claims);
   if (stranger !== undefined) {
     // Another cluster may have had this name on this machine. Or this one had other members then: a person has to choose.
@@ -159,15 +188,18 @@ async function prepare(
       } to use an older snapshot that has members of the config`;
       break;
     }
-    throw refused(`${path} is refused: ${stranger}; add --foreign to use it anyway${other}`);
+    throw refused(`${remote?.url ?? path} is refused: ${stranger}; add --foreign to use it anyway${other}`);
   }
   const takenMs = candidates[0]?.takenMs ?? (await Deno.stat(resolve(cli.cwd, path))).mtime?.getTime();
   const ageMs = Date.now() - (takenMs ?? Date.now());
   const wishes = { gone: flags.gone ?? [], ...(flags.from === undefined ? {} : { from: flags.from }) };
+  const byDefault = snapshot !== undefined || sight.revision === undefined
+    ? undefined
+    : { name: candidates[0]?.url ?? basename(path), revision: sight.revision };
   const how: Pick<RecoveryMethod, "judge" | "change" | "obstacles"> = {
     obstacles: (seen, on) => recoveryObstacles({ service, target, outside }, "restore", seen, on),
     judge: (seen, surveyed) => {
-      const begins = judgeRestore(target, seen, surveyed, wishes);
+      const begins = judgeRestore(target, seen, surveyed, wishes, byDefault);
       if (!("kind" in begins)) return begins;
       const facts = seen.nodes[begins.node.name];
       const not = facts === undefined ? undefined : cannotRestore(sight, facts);

@@ -5,7 +5,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { cached, laterEtcd, laterZooKeeper } from "../../lab/mod.ts";
+import { cached, type Lab, laterEtcd, laterZooKeeper } from "../../lab/mod.ts";
 import { sh } from "../../lab/process.ts";
 import { provide } from "../../lab/setup.ts";
 import { type Scene, Skip, type Table, type Value } from "./types.ts";
@@ -35,10 +35,12 @@ const SMALL_DISK = { diskMiB: 1024 };
 /** Fills the file system of `path`, except for `leftMiB`. Returns the path of the filler. */
 async function fill(scene: Scene, host: string, path: string, leftMiB: number): Promise<string> {
   const mount = await scene.lab.must(host, `findmnt -n -o TARGET -T ${path}`);
-  const filler = mount === "/" ? "/var/log/old.log" : `${mount}/.old.log`;
+  // The mount point may be a data directory. Any other name there would be a second fault, and would move with the data.
+  const folder = mount === "/" ? "/var/log" : `${mount}/lost+found`, filler = `${folder}/old.log`;
   const free = `$(($(stat -f -c '%a * %S' ${mount})))`;
   removedBy(scene, host, `rm -f ${filler}`);
-  await scene.lab.must(host, `fallocate -l $((${free} - ${Math.max(leftMiB, 1)} * 1048576)) ${filler}`);
+  const size = `$((${free} - ${Math.max(leftMiB, 1)} * 1048576))`;
+  await scene.lab.must(host, `mkdir -p -m 700 ${folder} && fallocate -l ${size} ${filler}`);
   // A flush releases the blocks that ext4 has reserved for pending writes.
   if (leftMiB === 0) {
     await scene.lab.on(host, `for _ in 1 2 3; do cat /dev/zero >>${filler}; sync -f ${mount}; done`);
@@ -48,6 +50,10 @@ async function fill(scene: Scene, host: string, path: string, leftMiB: number): 
   assert.ok(left < (leftMiB + 1) * 2 ** 20, `${mount} on ${host} still has ${left} bytes free`);
   return filler;
 }
+
+/** Whether the host's disk has failed. Only `Lab.cutPower` mounts it again, as every real boot does. */
+export const isReadOnly = async (lab: Lab, host: string): Promise<boolean> =>
+  /Read-only/.test((await lab.on(host, "touch /var/log/probe")).stderr);
 
 const dataOf = ({ cluster }: Scene, host: string): string => cluster.dataDirs(host).at(-1) ?? "/";
 
@@ -86,15 +92,14 @@ const disks: Table = {
     lab: { blockDisk: true },
     async happen(scene, host) {
       const { lab } = scene;
-      const isReadOnly = async () => /Read-only/.test((await lab.on(host, "touch /var/log/probe")).stderr);
       const remove = async () => {
-        if (!await isReadOnly()) return;
+        if (!await isReadOnly(lab, host)) return;
         await lab.cutPower(host);
         await lab.boot(host);
       };
       scene.fault({ hosts: [host], remove });
       await lab.failDisks(host);
-      assert.ok(await isReadOnly(), `the disk of ${host} is still writable`);
+      assert.ok(await isReadOnly(lab, host), `the disk of ${host} is still writable`);
     },
   },
   // Each flush of the server takes 300 ms. A throttle of the device would need a cgroup controller that hosts do not have.
@@ -145,8 +150,25 @@ const certificates = (seconds: number, where: "one" | "all"): Value => ({
       await scene.cluster.reissue(name, lifetime);
       await scene.lab.flush(name);
     };
+    const invocation = (name: string) => `systemctl show -p InvocationID ${scene.cluster.unit(name)}`;
     // One fault for each host, because a host that is gone for good must not keep the others from their renewal.
-    for (const name of hosts) scene.fault({ hosts: [name], remove: () => reissue(name, 365 * DAY_S) });
+    for (const name of hosts) {
+      const first = await scene.lab.must(name, invocation(name));
+      const remove = async () => {
+        await reissue(name, 365 * DAY_S);
+        // ZooKeeper keeps the certificate with which it has started, so docs/certificates.md asks for a restart.
+        if (scene.scenario.service !== "zookeeper") return;
+        const restart = `systemctl try-restart ${scene.cluster.unit(name)}`;
+        await scene.lab.on(name, `[ "$(${invocation(name)})" = ${first} ] || ${restart}`, {
+          timeoutMs: 200_000,
+        });
+      };
+      scene.fault({
+        hosts: [name],
+        remove,
+        ...seconds > 0 && { strikesAt: Date.now() + (seconds - 1) * 1000 },
+      });
+    }
     for (const name of hosts) await reissue(name, seconds);
   },
 });
@@ -248,18 +270,17 @@ const binary = (content: (scene: Scene, file: string) => Promise<Uint8Array | st
       throw new Skip("the binary is not on the host");
     }
     const former = (file: string) => `/var/backups/${file.replaceAll("/", "_")}`;
-    removedBy(
-      scene,
-      host,
-      files.map((file) => `[ ! -e ${former(file)} ] || mv ${former(file)} ${file}`).join(" && "),
-    );
+    // An upgrade may have replaced or deleted the file since, or may want just this content.
+    const isWanted = content === newer && scene.scenario.events.includes("upgrade");
+    const putBack = (file: string) =>
+      `if [ ${file} -ef ${former(file)}.new ]; then mv ${former(file)} ${file}; fi`;
+    removedBy(scene, host, isWanted ? ":" : files.map(putBack).join(" && "));
     for (const file of files) {
-      const replace = `cp -p ${file} ${
+      const replace = `set -e; cp -p ${file} ${
         former(file)
-      } && cat >${file}.new && chmod --reference=${file} ${file}.new`;
-      await scene.lab.must(host, `${replace} && mv ${file}.new ${file}`, {
-        stdin: await content(scene, file),
-      });
+      }; cat >${file}.new; chmod --reference=${file} ${file}.new
+        ln ${file}.new ${former(file)}.new; mv ${file}.new ${file}`;
+      await scene.lab.must(host, replace, { stdin: await content(scene, file) });
       await change(scene, host, `! cmp -s ${file} ${former(file)}`);
     }
   },

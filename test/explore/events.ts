@@ -4,6 +4,7 @@
  * @module
  */
 import type { Lab } from "../../lab/mod.ts";
+import { isReadOnly } from "./conditions.ts";
 import { powerCut } from "./power_cut.ts";
 import { type Fault, type Scene, type Setting, Skip, type Table, type Value } from "./types.ts";
 
@@ -27,6 +28,16 @@ const onUnit = (script: string) => (lab: Lab, host: string, { cluster }: Scene) 
   });
 
 const heal = (lab: Lab, host: string) => lab.heal(host);
+
+async function powerOff(lab: Lab, host: string): Promise<void> {
+  await (await isReadOnly(lab, host) ? lab.cutPower(host) : lab.kill(host));
+}
+
+async function reboot(lab: Lab, host: string): Promise<void> {
+  if (!await isReadOnly(lab, host)) return await lab.reboot(host);
+  await lab.cutPower(host);
+  await lab.boot(host);
+}
 
 /** The member loses its data, and its unit starts again, as after a boot on a new volume. */
 const wipe = fault(
@@ -78,8 +89,9 @@ const unused = ({ lab }: Scene): string => lab.hosts[0]?.address.replace(/\d+$/,
 
 /** Rolls the cluster back to a backup, as docs/recovery.md describes it. */
 async function restore(scene: Scene): Promise<void> {
-  const { lab, cluster } = scene, hosts = lab.hosts.map(({ name }) => name), began = Date.now();
-  if (hosts.some((host) => scene.isDown(host))) throw new Skip("a host is down");
+  const { lab, cluster } = scene, began = Date.now();
+  const hosts = lab.hosts.map(({ name }) => name).filter((host) => !scene.isDown(host));
+  if (scene.members().some((host) => scene.isDown(host))) throw new Skip("a member's host is down");
   if ((await scene.request("backup", cluster.name)).code !== 0) throw new Skip("there is no backup");
   await scene.writesContinue();
   const resume = scene.edit(["policy.paused", true]);
@@ -96,9 +108,9 @@ async function restore(scene: Scene): Promise<void> {
 export const events: Table = {
   "kill": fault(onUnit("crash")),
   "stop": fault(onUnit("crash; systemctl stop $unit; systemctl reset-failed $unit")),
-  "power-off": fault((lab, host) => lab.kill(host), (lab, host) => lab.boot(host), { hostsDown: true }),
+  "power-off": fault(powerOff, (lab, host) => lab.boot(host), { hostsDown: true }),
   "power-cut": powerCut,
-  "reboot": fault((lab, host) => lab.reboot(host)),
+  "reboot": fault(reboot),
   "freeze": fault((lab, host) => lab.freeze(host), (lab, host) => lab.thaw(host), { hostsDown: true }),
   "cut-off": fault((lab, host) => lab.cut(host), heal),
   "isolate": fault((lab, host) => lab.isolate(host), heal),

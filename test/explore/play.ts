@@ -180,10 +180,14 @@ async function react(
 /** Returns the error of a removal that has failed: it matters only if the cluster does not recover. */
 async function removeFaults(stage: Stage): Promise<unknown> {
   const isDue = (f: Stage["faults"][number]) =>
-    f.remove !== undefined && !f.isRemoved && (f.hostsDown || !f.hosts.some((host) => stage.isDown(host)));
+    f.remove !== undefined && !f.isRemoved &&
+    (f.hostsDown || f.byQuorate || !f.hosts.some((host) => stage.isDown(host)));
   let doubt: unknown;
   // Maintenance ends last, because Quorate waits for the member.
-  const next = () => stage.faults.find((f) => isDue(f) && !f.byQuorate) ?? stage.faults.find(isDue);
+  const first = () => stage.faults.find((f) => isDue(f) && !f.byQuorate) ?? stage.faults.find(isDue);
+  // Edits of the config are taken back in reverse order, because two of them may have set the same key.
+  const next = () =>
+    first()?.hosts.length === 0 ? stage.faults.findLast((f) => isDue(f) && f.hosts.length === 0) : first();
   for (let fault = next(); fault !== undefined; fault = next()) {
     stage.log(`=== the fault of ${fault.hosts.join(", ") || "the config"} is removed`);
     await fault.remove?.().catch((error) => stage.log(`the removal has failed: ${doubt = error}`));

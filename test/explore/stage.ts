@@ -85,11 +85,12 @@ export class Stage implements Scene {
   isGone(host: string): boolean {
     return this.faults.some((f) => f.hostsDown && f.remove === undefined && f.hosts.includes(host));
   }
-  /** A fault is on the host, or its member has not served since one. */
+  /** A fault is on the host, or its member has not served since one. The fourth host has no member at first. */
   isHurt(host: string): boolean {
+    const hasMember = () => host !== "n4" || this.witness.voters.includes(host);
     return this.faults.some((f) =>
       f.hosts.includes(host) &&
-      (f.remove !== undefined && !f.isRemoved || !this.witness.hasServedSince(host, f.at))
+      (f.remove !== undefined && !f.isRemoved || hasMember() && !this.witness.hasServedSince(host, f.at))
     );
   }
 
@@ -132,14 +133,25 @@ export class Stage implements Scene {
   async request(...args: readonly string[]): Promise<Ran> {
     const isUndisturbed = this.faults.length === 0 || args[0] === "restore" && this.faults.length === 1;
     const served = args[0] === "restart" ? [...(await this.witness.survey()).keys()] : [];
+    const began = Date.now();
     const ran = await this.quorate(...args, "-o", "json"), text = `${args.join(" ")}: ${endOf(ran).text}`;
     if (isUndisturbed && ran.code === 1) throw new Violation("request", `without any fault, ${text}`);
     if (isUndisturbed && ![0, 5, 137].includes(ran.code)) this.notes.add(`without any fault, ${text}`);
     // Without the request, a member that cannot start again would have kept running.
+    const wasRestarted = (host: string) =>
+      this.manager.events().some((e) =>
+        e.event === "stepStarted" && e.step.id === `restart:${host}` && Date.parse(e.time) >= began
+      );
+    // A monitor stops itself on a nearly full disk, and an expiring certificate ends the service with or without a restart.
+    const failsAnyway = (host: string) =>
+      this.faults.some((f) =>
+        f.hosts.includes(host) && f.remove !== undefined && !f.isRemoved &&
+        (!wasRestarted(host) || (f.strikesAt ?? Infinity) < Date.now())
+      );
     let lost: readonly string[] = [];
     const areBack = async () => {
       const survey = await this.witness.survey();
-      return (lost = served.filter((host) => !survey.has(host))).length === 0;
+      return (lost = served.filter((host) => !survey.has(host) && !failsAnyway(host))).length === 0;
     };
     if (served.length > 0 && ran.code !== 137 && !await eventually(areBack, this.patience(15))) {
       throw new Violation(

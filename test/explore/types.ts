@@ -163,11 +163,14 @@ export interface Fault {
   readonly losesData?: true;
   /** The hosts cannot be repaired. In the end, their owner takes them out of `members:`. */
   readonly needsReplacement?: true;
+  /** The hosts work until this time of day, in milliseconds, and may fail afterwards whatever Quorate does. */
+  readonly strikesAt?: number;
   /** Quorate has taken the hosts out of service on request, so a stall of the writes is still its own. */
   readonly byQuorate?: true;
   /**
    * Removes the cause as its owner would: frees the disk, boots the host. It does not start the service, which is the job of
-   * Quorate. Left out if the damage is permanent. It is delayed until other faults with `hostsDown` on its hosts are removed.
+   * Quorate. Left out if the damage is permanent. Unless it is `byQuorate`, it is delayed until other faults with `hostsDown` on
+   * its hosts are removed.
    */
   remove?(): Promise<void>;
 }

@@ -32,15 +32,21 @@ const longestGapMs = (replaceAfterMs: number): number => Math.max(0.6 * replaceA
  */
 export function isDown(i: Input, node: HostNode): boolean {
   const member = memberOn(i.seen, node.name), facts = i.seen.nodes[node.name];
-  if (i.seen.state !== "held" || i.seen.conflicts.length > 0 || facts === undefined) return false;
-  if (facts.hold !== undefined) return false;
-  // On a reinstalled host the unit is disabled although no operator has stopped the member.
-  const isReinstalled = facts.latch === "none" && facts.data.state !== "present";
-  const hold = member === undefined || isReinstalled ? "masked" : "stopped";
-  if (facts.reached && heldByPerson(node, facts, hold)) return false;
+  if (facts === undefined || !mayCount(i, node)) return false;
   if (member === undefined) return cannotJoin(i, node) !== undefined;
   const isLoading = isStarting(facts) && !startsInVain(facts) && !isStalled(i, node.name);
   return dead(member) && member.role === "voter" && !neverStarted(member) && !member.diverged && !isLoading;
+}
+
+/** The cluster serves, and no operator holds this node. */
+function mayCount({ seen }: Input, node: HostNode): boolean {
+  const facts = seen.nodes[node.name];
+  if (seen.state !== "held" || seen.conflicts.length > 0 || facts === undefined) return false;
+  if (facts.hold !== undefined) return false;
+  // On a reinstalled host the unit is disabled although no operator has stopped the member.
+  const isReinstalled = facts.latch === "none" && facts.data.state !== "present";
+  const hold = memberOn(seen, node.name) === undefined || isReinstalled ? "masked" : "stopped";
+  return !facts.reached || heldByPerson(node, facts, hold) === undefined;
 }
 
 /**
@@ -60,6 +66,10 @@ export function withDowntime(i: Input, nodes: readonly HostNode[]): Memory {
       return [[node.name, known] as const];
     }
     const counted = isDown(i, node);
+    // Each run tries a vacant place again, and only its preflight shows that the node still cannot join.
+    if (!counted && known !== undefined && memberOn(seen, node.name) === undefined && mayCount(i, node)) {
+      return [[node.name, known] as const];
+    }
     const facts = seen.nodes[node.name], hasFailed = caseKey("repairCrashed", node.name) in memory.attempts;
     const isOpen = seen.state === "held" &&
       (memberOn(seen, node.name)?.health === "unknown" ||

@@ -1,6 +1,7 @@
 /** Which nodes are desired when a member is down and the service has spares. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
+import { cannotStart } from "../../../src/engine/steps/failed_preflight.ts";
 import type { Memory } from "../../../src/model/observation.ts";
 import { withSpares } from "../../../src/spares/desired.ts";
 import { cluster, host, input, sick, target, unreachable } from "../core_samples.ts";
@@ -87,4 +88,21 @@ Deno.test("no replacement is promised for the last member that the config keeps"
   const decided = withSpares(input(moved, seen, { memory: due("n3"), wallMs: NOW }));
   assert.equal(desired(decided), "n3 n5 n6");
   assert.match(decided.notices[0]?.text ?? "", /no spare can replace it \(n4: .*keeps none/);
+});
+
+Deno.test("a spare takes a vacant place whose node fails the preflight of every run", () => {
+  const seen = cluster(t, "n1 n3"), refusal = cannotStart("n2", "its port is in use", "free it");
+  let memory: Memory = { attempts: {} };
+  const runs = Array.from({ length: 11 }, (_, minute) => {
+    const first = decide(seen, memory, NOW + minute * 60_000).input;
+    const judge = {
+      ...first.judge,
+      unable: (n: { readonly name: string }) => n.name === "n2" ? refusal : undefined,
+    };
+    const refused = withSpares({ ...first, target: t, judge });
+    memory = refused.input.memory;
+    return desired(refused);
+  });
+  assert.deepEqual(runs.slice(-2), ["n1 n2 n3", "n1 n4 n3"]);
+  assert.deepEqual(decide(cluster(t, "n1 n2 n3"), memory, NOW + 660_000).input.memory.down, {});
 });

@@ -14,8 +14,6 @@ const MOST_DEPTH = 6;
 
 export class Operator {
   readonly #followed = new Map<string, number>();
-  /** The refusals of the commands that remedies have named. */
-  #heard: Refusal[] = [];
 
   constructor(readonly stage: Stage) {}
 
@@ -36,7 +34,6 @@ export class Operator {
     command: readonly string[] = ["apply"],
     depth = 0,
   ): Promise<boolean> {
-    this.#heard = depth === 0 ? [] : [...this.#heard, ...refusals];
     for (const remedy of depth > MOST_DEPTH ? [] : refusals.flatMap((r) => r.remedies ?? [])) {
       if (!this.#isPossible(remedy) || !this.#isNew(command, remedy)) continue;
       this.stage.log(`operator: ${JSON.stringify(remedy)}`);
@@ -116,25 +113,13 @@ export class Operator {
    * script could not have followed it.
    */
   async improvise(refusals: readonly Refusal[]): Promise<boolean> {
-    const { stage } = this, all = [...refusals, ...this.#heard];
+    const { stage } = this;
     const did = (what: string): true => (stage.notes.add(`without a remedy, the operator ${what}`), true);
     const lost = stage.faults.flatMap((f) => f.needsReplacement ? f.hosts : [])
       .find((host) => stage.members().includes(host) && stage.isHurt(host));
     if (lost !== undefined && stage.members().length > 1) {
       this.#takeOut(lost, true);
       return did("replaced a lost host");
-    }
-    if (all.some((r) => r.unblock.includes("`quorate apply --retry`")) && this.#isNew("retry")) {
-      await stage.quorate("apply", "--retry", "-o", "json");
-      return did("ran apply --retry");
-    }
-    const [, path, node] = /Copy (\/\S+) from (\S+) to this machine, and run `quorate restore/
-      .exec(all.map((r) => r.unblock).join()) ?? [];
-    if (node !== undefined && this.#isNew("copy", node)) {
-      const file = `${stage.lab.dir}/copy`;
-      await Deno.writeFile(file, Uint8Array.fromBase64(await stage.lab.must(node, `base64 -w 0 ${path}`)));
-      await this.#run(["restore", stage.cluster.name, "--snapshot", file], 0);
-      return did("restored a member's database file");
     }
     // `init` has reported this limit beforehand. The advice is in words, because Quorate edits no setting of another tool.
     const advice = refusals.map((r) => `${r.evidence}. ${r.unblock}`).join("\n");

@@ -18,6 +18,7 @@ import { formerClusters, type Observation, type Target } from "../../model/obser
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import { type MemberDatabase, newestDatabase } from "./s19_member_database.ts";
 import { enoughLeft, recoverFrom } from "./s19_recover_not_needed.ts";
 import { s19, servesNow, unaccounted, votersOf } from "./s19_split_brain.ts";
 import { type Later, mayBeReplaced, type Survivor, survivorsOf } from "./s19_survivors.ts";
@@ -65,7 +66,7 @@ export function judgeRecovery(
   if (enough !== undefined) return [enough];
   const [best] = current;
   if (best === undefined && (replaced.length === 0 || wishes.from === undefined)) {
-    return [noData(target, replaced, databaseAdvice(target, seen, surveyed))];
+    return [noData(target, replaced, wishes.gone, newestDatabase(seen, surveyed, wishes.gone))];
   }
   const survivors = best === undefined ? replaced : current;
   const from = wishes.from === undefined ? best : survivors.find((s) => s.node.name === wishes.from);
@@ -100,44 +101,46 @@ export function judgeRecovery(
   };
 }
 
-/** A member may be unable to start although its database is intact. Names the newest such database; empty if there is none. */
-function databaseAdvice(
-  { service }: Target,
-  seen: Observation,
-  surveyed: Readonly<Record<string, Surveyed>>,
-): string {
-  const former = formerClusters(seen.nodes);
-  const [best] = Object.values(seen.nodes).flatMap(({ node, data: { state, identity, place } }) => {
-    const { database, revision = 0n } = surveyed[node] ?? {};
-    const isOwn = state === "damaged" && (typeof identity === "string" || !former.has(identity.clusterId));
-    return isOwn && database !== undefined
-      ? [{ node, revision, path: `${place?.dataPath ?? "."}/${database}` }]
-      : [];
-  }).toSorted((a, b) => Number(b.revision - a.revision));
-  return best === undefined
-    ? ""
-    : `. The database on ${best.node} may still be usable: it ends at revision ` +
-      `${best.revision}, and lacks the writes that are only in the log. Copy ${best.path} from ${best.node} to this ` +
-      `machine, and run \`quorate restore ${service} --snapshot FILE\``;
-}
-
 /** Only an operator may choose older data. */
-function noData({ service }: Target, replaced: readonly Survivor[], database: string): Refusal {
+function noData(
+  { service }: Target,
+  replaced: readonly Survivor[],
+  gone: readonly string[],
+  database: MemberDatabase | undefined,
+): Refusal {
+  const restore = (
+    ...args: readonly string[]
+  ): readonly string[] => [
+    "restore",
+    service,
+    ...args,
+    ...gone.flatMap((host) => ["--gone", host]),
+    "--dry-run",
+  ];
+  const fromDatabase = database && restore("--snapshot", database.file);
+  const orDatabase = database === undefined
+    ? ""
+    : `. The database on ${database.node} may still be usable: it ends at revision ` +
+      `${database.revision}, and lacks the writes that are only in the log. See \`quorate ${
+        fromDatabase?.join(" ")
+      }\``;
   const [best] = replaced;
   const snapshot = "start from a snapshot: `quorate restore`";
   const refusal = best === undefined
     ? s19(
       { kind: "noData" },
       "no disk holds usable data of the service",
-      `bring a host back with its data, or ${snapshot}${database}`,
+      `bring a host back with its data, or ${snapshot}${orDatabase}`,
     )
     : s19(
       { kind: "noData" },
       `no readable disk holds the newest data of the service; ${best.node.name} holds data of cluster ` +
         `${best.clusterId}, which was replaced in an earlier recovery`,
       `bring back a host that has the newest data, or ${snapshot}. To go back to the data from before that ` +
-        `recovery instead, add --from ${best.node.name}`,
+        `recovery instead, add --from ${best.node.name}${orDatabase}`,
     );
   const older = best === undefined ? [] : [{ do: "again", args: ["--from", best.node.name] } as const];
-  return { ...refusal, remedies: [quorate("restore", service, "--dry-run"), ...older] };
+  // Only `restore` knows the snapshots. It refuses its default if the database is newer.
+  const restores = [restore(), ...fromDatabase ? [fromDatabase] : []].map((args) => quorate(...args));
+  return { ...refusal, remedies: [...restores, ...older] };
 }

@@ -1,2 +1,2 @@
-found: No member could start, and no advice led back to the intact databases.
-scenario: etcd snapshots=frequent event=databases-behind-log
+found: No member could start, and the advice led to an older backup instead of the intact databases.
+scenario: etcd snapshots=frequent event=backup event=databases-behind-log

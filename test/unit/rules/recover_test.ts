@@ -459,3 +459,27 @@ Deno.test("a log that is damaged in its middle is named before the confirmation"
   assert.ok("kind" in found);
   assert.match(shown(found), /damaged +the log on n1: 40 later writes cannot be read/);
 });
+
+Deno.test("the database of a member that cannot start is not given up for an older snapshot", () => {
+  const broken = (node: string): Partial<NodeFacts> => ({
+    ...stopped(node),
+    data: { state: "damaged", identity: id(node), place, why: "failed to find database snapshot file" },
+  });
+  const nodes = { n1: broken("n1"), n2: broken("n2") };
+  const ends = (revision: bigint): Surveyed => ({ ...at(2n, 9n), revision, database: "db" });
+  const logs = { n1: ends(70n), n2: ends(71n) }, file = `n2:${place.dataPath}/db`;
+  assert.deepEqual(remedies({ nodes, logs, gone: "n3" }), [
+    "restore kv --gone n3 --dry-run",
+    `restore kv --snapshot ${file} --gone n3 --dry-run`,
+  ]);
+  const restored = (revision: bigint | undefined, gone = ["n3"], more: Over["nodes"] = {}) => {
+    const byDefault = revision === undefined ? undefined : { name: "old", revision };
+    const found = judgeRestore(t, look({ ...nodes, ...more }), { ...surveyed, ...logs }, { gone }, byDefault);
+    return "kind" in found ? found.kind : found.flatMap((r) => r.remedies);
+  };
+  assert.deepEqual(restored(70n), [file, "old"].map((one) => ({ do: "again", args: ["--snapshot", one] })));
+  assert.equal(restored(71n), "snapshot");
+  assert.equal(restored(undefined), "snapshot", "the operator has chosen the file");
+  assert.equal(restored(70n, ["n2", "n3"]), "snapshot", "the operator has given up that disk");
+  assert.equal(restored(1n, ["n3"], { n1: stopped("n1") }), "snapshot", "a rollback");
+});

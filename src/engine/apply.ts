@@ -15,6 +15,7 @@ import { expiryTimes } from "../rules/reports/certificate_expiry.ts";
 import { manageable, standing } from "../rules/reports/refused_writes_and_alarms.ts";
 import { serviceOfAnother } from "../rules/s01_bootstrap.ts";
 import { isInDoubt } from "./facts/data_and_network_checks.ts";
+import { pollPause } from "./facts/poll_pause.ts";
 import { makeChange } from "./one_change.ts";
 import type { ServiceRun } from "./outside.ts";
 import { publish } from "./publish.ts";
@@ -119,8 +120,7 @@ class Loop {
         return await end.quorumLost(verdict.refusal);
       case "wait":
         if (end.isDue()) return end.interrupted();
-        this.#waitingSince ??= end.clock.now();
-        await this.#sleep(POLL_MS);
+        await this.#sleep(this.#pauseMs());
         return undefined;
       case "change":
         return end.isDue() ? end.interrupted() : await this.#change(verdict.change, seen);
@@ -172,12 +172,20 @@ class Loop {
     return this.#spares.classify(this.#input(seen));
   }
 
+  /** Waiting ends early enough to act on its result in the same run. */
+  get #patienceMs(): number {
+    const { stabilizeMs, deadlineMs } = this.state.configured.target.policy;
+    return Math.min(Math.max(2 * stabilizeMs, PATIENCE_MS), deadlineMs / 2);
+  }
+
+  #pauseMs(): number {
+    const now = this.state.end.clock.now(), waitedMs = now - (this.#waitingSince ??= now);
+    return Math.min(pollPause(waitedMs, POLL_MS), Math.max(POLL_MS, this.#patienceMs - waitedMs));
+  }
+
   #input(seen: Observation): Input {
     const { configured, stored, window, unable, request, end: { clock } } = this.state;
-    const { stabilizeMs, deadlineMs } = configured.target.policy;
-    // Waiting ends early enough to act on its result in the same run.
-    const patience = Math.min(Math.max(2 * stabilizeMs, PATIENCE_MS), deadlineMs / 2);
-    const patient = this.#waitingSince === undefined || clock.now() - this.#waitingSince < patience;
+    const patient = this.#waitingSince === undefined || clock.now() - this.#waitingSince < this.#patienceMs;
     const input = inputOf(configured, seen, stored.now, patient, window.removals);
     return { ...input, judge: unable.judge(input.judge), startedInVain: this.#startedInVain, request };
   }

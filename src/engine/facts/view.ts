@@ -16,6 +16,7 @@ import type { Probe } from "../../playbook/dsl/probe.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { truthful } from "../../rules/s02_member_list.ts";
 import type { AppliedEffect, FactCache } from "./fact_cache.ts";
+import { pollPause } from "./poll_pause.ts";
 import { Looks } from "./refresh.ts";
 import type { ServiceRun } from "../outside.ts";
 import { filledIn, script } from "../steps/step_context.ts";
@@ -190,7 +191,7 @@ export class View {
       const said = await this.#judge(probe, await this.see(whomToAsk(probe, this.newest), FRESH_MS, true));
       const patient = looks < UNKNOWN_LOOKS || clock.now() - since < UNKNOWN_PATIENCE_MS;
       if (said !== "unknown" || !patient) return said;
-      await clock.sleep(POLL_MS);
+      await clock.sleep(pollPause(clock.now() - since, POLL_MS));
       this.invalidate();
     }
   }

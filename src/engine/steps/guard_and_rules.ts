@@ -20,6 +20,7 @@ import { forbidsEffect, forbidsUnseen } from "../../rules/effects.ts";
 import { maySpare } from "../../rules/s15_set_aside.ts";
 import { type Source, sourceOf } from "./piped_input.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
+import { pollPause } from "../facts/poll_pause.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 import { whomItConcerns } from "../facts/refresh_scope.ts";
 import { brokenOff, filledIn, type Scene, type StepEnd } from "./step_context.ts";
@@ -107,7 +108,7 @@ export async function prepare(scene: Scene, step: Step, action: Acting): Promise
       (spared === undefined ? undefined : maySpare(seen, spared));
     const isEarly = rebuilds && forbidden?.reason?.kind === "lastCopy" && clock.now() - since < ELECTION_MS;
     if (isEarly && brokenOff(scene) === undefined) {
-      await clock.sleep(500);
+      await clock.sleep(pollPause(clock.now() - since, 500));
       view.invalidate();
       continue;
     }
@@ -133,7 +134,7 @@ export async function prepare(scene: Scene, step: Step, action: Acting): Promise
           },
       };
     }
-    await clock.sleep(200);
+    await clock.sleep(pollPause(clock.now() - since, 200));
     view.invalidate();
   }
 }

@@ -4,16 +4,16 @@
 # ID WORD…: the monitor (or the socket of that path): its own answers to these words, as a JSON list. The word `=NAME` asks for a setting,
 # and is answered with null by a release that lacks it. perl-base is on every Debian, and the shell cannot open such a socket.
 ceph_socket() {
-	perl -MIO::Socket::UNIX -e '
+	perl -MSocket=AF_UNIX,SOCK_STREAM,pack_sockaddr_un -e '
 		alarm 4;
 		my $path = shift;
 		$path = "/run/ceph/ceph-mon.$path.asok" unless $path =~ m{/};
 		my @said;
 		for my $word (@ARGV) {
-			my $socket = IO::Socket::UNIX->new(Peer => $path) or die "$path: $!\n";
+			my $socket;
+			socket $socket, AF_UNIX, SOCK_STREAM, 0 and connect $socket, pack_sockaddr_un $path or die "$path: $!\n";
 			my $is_setting = $word =~ s/^=/config get","var":"/;
-			print $socket "{\"prefix\":\"$word\"}\0";
-			$socket->flush;
+			syswrite $socket, "{\"prefix\":\"$word\"}\0";
 			my ($length, $text);
 			4 == read $socket, $length, 4 or die "$path gave no answer\n";
 			$length = unpack "N", $length;

@@ -18,6 +18,7 @@ import {
 import { askingShell } from "./check.ts";
 import { ownEndpoint } from "../etcdctl.ts";
 import text from "./comparison.sh" with { type: "text" };
+import { withGateway } from "./gateway.ts";
 import { type JsonObject, listOf, objectOf, parseJson, wholeOf } from "./json.ts";
 import { clientUrl, type EtcdOptions } from "../options.ts";
 import { identityOf } from "./member_list.ts";
@@ -87,10 +88,12 @@ export const etcdComparison = (o: EtcdOptions): Comparison => ({
   read: readComparison,
 });
 
-function readComparison(asks: Asks): readonly Fingerprint[] {
+function readComparison(given: Asks): readonly Fingerprint[] {
+  const asks = withGateway(given);
   const [memberId, wanted] = asks.wanted?.out.split(" ") ?? [];
   const status = objectOf(objectOf(listOf(answerOf(asks.status))[0]).Status);
-  const pair = revisionIn(status, memberId) === undefined ? [] : revisionAtIndex(status, asks.get);
+  const later = wholeOf(objectOf(answerOf(asks.later)).raftAppliedIndex);
+  const pair = revisionIn(status, memberId) === undefined ? [] : revisionAtIndex(status, asks.get, later);
   const revision = wholeOf(wanted);
   if (!revision) return pair;
   // Under load no two members report the same index, and a member that is behind has no hash of this revision.

@@ -33,11 +33,17 @@ talk() {
 		said+=$more
 		exec 3<&-
 	else
-		[ -z "$ETCDCTL_INSECURE_SKIP_TLS_VERIFY$ETCDCTL_INSECURE_TRANSPORT" ] || no 'certificates are not to be checked'
-		# Go trusts every certificate of the CA file, also that of an intermediate CA.
-		how=(-quiet -partial_chain -verify_return_error -connect "${1#https://}")
-		[[ $host == *:* || $host != *[!0-9.]* ]] && how+=(-verify_ip "$host") || how+=(-verify_hostname "$host")
-		[ -z "$ETCDCTL_CACERT" ] || how+=(-CAfile "$ETCDCTL_CACERT")
+		how=(-quiet -connect "${1#https://}")
+		if [ "$ETCDCTL_INSECURE_SKIP_TLS_VERIFY" = true ]; then
+			# etcdctl would verify nothing either. Loading the system's CAs costs more than all the rest.
+			how+=(-no-CAfile -no-CApath)
+		else
+			[ -z "$ETCDCTL_INSECURE_SKIP_TLS_VERIFY$ETCDCTL_INSECURE_TRANSPORT" ] || no 'certificates are not to be checked'
+			# Go trusts every certificate of the CA file, also that of an intermediate CA.
+			how+=(-partial_chain -verify_return_error)
+			[[ $host == *:* || $host != *[!0-9.]* ]] && how+=(-verify_ip "$host") || how+=(-verify_hostname "$host")
+			[ -z "$ETCDCTL_CACERT" ] || how+=(-CAfile "$ETCDCTL_CACERT")
+		fi
 		[ -z "$ETCDCTL_CERT" ] || how+=(-cert "$ETCDCTL_CERT" -key "$ETCDCTL_KEY")
 		# The caller has run quorate_find_chain: this script has no shared functions.
 		[ -z "$quorate_chain" ] || how+=(-cert_chain "$quorate_chain")

@@ -97,7 +97,7 @@ zk_key() {
 
 # keyStore or trustStore: the file of ZooKeeper's that openssl reads, too.
 zk_pem() {
-	zk_store=$(sed -nE "s/^[[:blank:]]*ssl\.$1\.location[[:blank:]]*[=:][[:blank:]]*([^[:blank:]]*).*/\1/p" "$zk_tls" | sed -n '$p')
+	zk_store=$(sed -nE -e "s/^[[:blank:]]*ssl\.$1\.location[[:blank:]]*[=:][[:blank:]]*([^[:blank:]]*).*/\1/;T last" -e 'h;:last' -e '${g;p;}' "$zk_tls")
 	grep -qs -e '-----BEGIN' -- "$zk_store" || { echo "ssl.$1.location in $zk_tls names no PEM file: ${zk_store:-it is not set}" >&2; return 1; }
 	printf '%s\n' "$zk_store"
 }
@@ -161,8 +161,7 @@ zk_read() {
 
 # PORT: to which addresses this host has connections at this port, as the kernel writes them: a follower's to its leader.
 zk_follows() {
-	cat /proc/net/tcp /proc/net/tcp6 2>/dev/null |
-		sed -nE "s/^ *[0-9]+: [0-9A-F]+:[0-9A-F]{4} ([0-9A-F]+):$(printf %04X "$1") 01 .*/\1/p" | sort -u
+	sed -nE "s/^ *[0-9]+: [0-9A-F]+:[0-9A-F]{4} ([0-9A-F]+):$(printf %04X "$1") 01 .*/\1/p" /proc/net/tcp /proc/net/tcp6 2>/dev/null | sort -u
 }
 
 # PID: the data directory that a running server has its log in.

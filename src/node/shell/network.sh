@@ -2,24 +2,39 @@
 
 # PORT…: succeeds if a process listens on one of these ports.
 quorate_listening() {
-	quorate_ports=$(for quorate_port; do printf '|%04X' "$quorate_port"; done)
-	quorate_listens_at self '[0-9A-F]+' "${quorate_ports#|}"
+	quorate_has_listener self '' "$@"
 }
 
 # PID ADDRESS PORT: the same in the network of a process. For IPv6, or without an ADDRESS, only the port counts.
 quorate_listens() {
-	quorate_hex='[0-9A-F]+'
+	quorate_hex=''
 	case $2 in
 	*:*) ;;
 	*.*.*.*)
 		quorate_rest=${2#*.} quorate_last=${2#*.*.}
-		quorate_hex=$(printf '(0{8}|%02X%02X%02X%02X|0{32})' "${2##*.}" "${quorate_last%.*}" "${quorate_rest%%.*}" "${2%%.*}")
+		quorate_hex=$(printf %02X "${2##*.}" "${quorate_last%.*}" "${quorate_rest%%.*}" "${2%%.*}")
 		;;
 	esac
-	quorate_listens_at "$1" "$quorate_hex" "$(printf %04X "$3")"
+	quorate_has_listener "$1" "$quorate_hex" "$3"
 }
 
-# PID ADDRESSES PORTS: expressions, as the kernel writes them.
+# PID ADDRESS PORT…: ADDRESS as the kernel writes it, or empty for any. The kernel lists the listeners first. To list the connections
+# it walks a table of the whole machine, so the read ends at the first one.
+quorate_has_listener() {
+	quorate_net=/proc/$1/net quorate_hex=$2
+	shift 2
+	for quorate_table in tcp tcp6; do
+		[ -r "$quorate_net/$quorate_table" ] || continue
+		while read -r _ quorate_local _ quorate_socket _; do
+			case $quorate_socket in 0A) ;; 01) break ;; *) continue ;; esac
+			case ${quorate_local%:*} in "$quorate_hex") ;; *[!0]*) [ -z "$quorate_hex" ] || continue ;; esac
+			for quorate_wanted; do [ $((0x${quorate_local#*:})) != "$quorate_wanted" ] || return 0; done
+		done 2>/dev/null <"$quorate_net/$quorate_table"
+	done
+	return 1
+}
+
+# PID ADDRESSES PORTS: the same by expressions, as the kernel writes them. Released, for plugins.
 quorate_listens_at() {
 	grep -qsE "^ *[0-9]+: ($2):($3) [0-9A-F]+:0000 0A " "/proc/$1/net/tcp" "/proc/$1/net/tcp6"
 }
@@ -89,10 +104,10 @@ quorate_exec_tls() {
 # CERT: sets quorate_chain to CERT if that file has several certificates. `-cert` sends only the first one, and `-cert_chain`
 # (OpenSSL 1.0.2 and later) adds the others. It repeats the first one, which Go and Java accept.
 quorate_find_chain() {
-	quorate_chain='' quorate_first=''
+	quorate_chain='' quorate_begins=''
 	[ -f "$1" ] && [ -r "$1" ] || return 0
 	while read -r quorate_line; do
-		case $quorate_line in *'BEGIN CERTIFICATE'*) quorate_chain=$quorate_first quorate_first=$1 ;; esac
+		case $quorate_line in *'BEGIN CERTIFICATE'*) quorate_chain=$quorate_begins quorate_begins=$1 ;; esac
 	done <"$1"
 }
 

@@ -3,7 +3,10 @@ import { gatewayShell } from "../../../plugins/etcd/check/gateway.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { askScript } from "../../../src/node/check.ts";
 import { readAsks } from "../../../src/node/parse.ts";
-import { n1 } from "../node/host.ts";
+import { etcdComparison } from "../../../plugins/etcd/check/comparison.ts";
+import { voterOn } from "../members.ts";
+import { answered, n1 } from "../node/host.ts";
+import { seeing } from "./seeing.ts";
 import { EtcdHost, type Gateway, recorded } from "./host.ts";
 import { detailsOf } from "../../../plugins/etcd/details.ts";
 
@@ -232,12 +235,27 @@ issue server -CA middle.crt -CAkey middle.key -addext subjectAltName=IP:127.0.0.
       ),
   );
   const program = one.write("gateway", gatewayShell);
-  const voters = async (ca: string): Promise<string> =>
+  const voters = async (ca: string, more = ""): Promise<string> =>
     (await one.sh(
-      `ETCDCTL_CACERT=${ca} bash ${program} https://127.0.0.1:${server.addr.port} voters </dev/null\n`,
+      `ETCDCTL_CACERT=${ca} ${more} bash ${program} https://127.0.0.1:${server.addr.port} voters </dev/null\n`,
     )).out;
   assert.equal(await voters("middle.crt"), "voter=https://a:2380\n");
   assert.equal(await voters("other.crt"), "");
+  assert.equal(await voters("other.crt", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=false"), "");
+  assert.equal(await voters("other.crt", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true"), "voter=https://a:2380\n");
+});
+
+Deno.test("a comparison asks etcdctl only for the hash if the member answers over HTTP", async () => {
+  await using one = await host(() => all);
+  const s = one.service(one.options()), { ask, read } = etcdComparison(one.options());
+  const member = voterOn("n1", { id: "c43a67ce07cdef7a" });
+  const text = ask({ ...n1, address: "127.0.0.1" }, { ...seeing({}), members: [member] }).replace(
+    / 0\n$/,
+    " 1\n",
+  );
+  const asks = readAsks((await one.sh(askScript(s, text))).bytes, s) ?? {};
+  assert.ok(one.lines().length > 0 && one.lines().every((line) => line.includes("hashkv")));
+  assert.match(read({ ...asks, wanted: answered("c43a67ce07cdef7a 0") }, n1)[0]?.is ?? "", /^revision \d+$/);
 });
 
 Deno.test("a refused write of the check is no fault, and the revision holds for each index up to the second status", async () => {

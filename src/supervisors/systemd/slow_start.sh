@@ -20,13 +20,19 @@ quorate_up() {
 		[ "$quorate_tries" -gt 0 ] || quorate_limit "$2" "${quorate_patience:-1800}"
 		quorate_tries=$((quorate_tries + 1))
 		[ -z "${quorate_waited-}" ] || [ "$quorate_tries" -le "$quorate_most" ] || { quorate_fail "$2 is still starting"; return 75; }
-		sleep 0.5
+		quorate_await_up
 	done
 	quorate_limit "$2"
 	[ "$quorate_state" != active ] || return 0
 	[ "$quorate_result" != timeout ] || quorate_fail "$2 took longer to start than policy.joinTimeout allows"
 	sv_logs "$2" "$quorate_id"
 	return 1
+}
+
+# Pauses for half a second, or until the unit is up: it then deletes the drop-in of quorate_limit.
+quorate_await_up() {
+	[ -e "${quorate_drop-}" ] || { sleep 0.5; return; }
+	for _ in 1 2 3 4; do sleep 0.125 && [ -e "$quorate_drop" ] || break; done
 }
 
 # UNIT: whether its start goes on; what cannot be asked has not failed. Sets quorate_state, quorate_result, and quorate_id: the

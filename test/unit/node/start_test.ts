@@ -222,7 +222,9 @@ Deno.test("whoever waits hears of a start in time to end it when joinTimeout is 
     await using host = starting(LONG);
     host.program("sleep", `echo "$*" >>${host.root}/sleeps\n`);
     assert.equal((await call(host, vars, "quorate_restart x.service")).code, 75);
-    return host.list(".").includes("sleeps") ? host.read("sleeps").trim().split("\n").length / 2 : 0;
+    return host.list(".").includes("sleeps")
+      ? host.read("sleeps").split("\n").reduce((sum, s) => sum + Number(s), 0)
+      : 0;
   };
   assert.equal(await waits("quorate_waited=13 quorate_patience=15"), 2);
   assert.equal(await waits("quorate_waited=15 quorate_patience=15"), 0);

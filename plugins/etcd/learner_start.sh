@@ -1,16 +1,29 @@
 # Starts a new learner without the wait for etcd's publish timeout; see learner_start.ts.
 
-# UNIT DIR: quorate_start. A learner that has loaded the leader's snapshot, and only waits for that timeout, is started again.
+# UNIT DIR CLIENT: quorate_start. A learner that has loaded the leader's snapshot, and only waits for that timeout, is started again.
+# CLIENT is etcdctl for one voter.
 etcd_start_learner() {
 	# A learner that has a log already was started before, and what its files show may be old.
 	[ "${quorate_waited:-0}" -eq 0 ] && [ ! -e "$2/member" ] || { quorate_start "$1"; return; }
 	quorate_start "$1" &
 	etcd_starting=$!
-	etcd_awaits_timeout "$1" "$2" "$etcd_starting" || { wait "$etcd_starting"; return; }
+	etcd_awaits_timeout "$1" "$2" "$etcd_starting" && etcd_is_learner "$2" "$3" || { wait "$etcd_starting"; return; }
 	kill "$etcd_starting" 2>/dev/null
 	wait "$etcd_starting" 2>/dev/null
+	echo "note: restarting $1 to skip etcd's publish timeout; a voter has just confirmed that this member is a learner"
 	sv_stop "$1" 30 && etcd_start_itself "$1"
 }
+
+# DIR CLIENT: the cluster lists the member of this data as a learner now. An operator may have promoted it since the last check.
+# etcd 3.4 lists its members from local state, so a linearizable read comes first (S2).
+etcd_is_learner() (
+	exec 2>/dev/null
+	ids=$(etcd_disk_id "$1") && member=${ids#* } && id=$(printf %u "0x${member%% *}") || exit
+	etcd_client "$2" get quorate --keys-only --command-timeout=1s >/dev/null &&
+		list=$(etcd_client "$2" member list -w json --command-timeout=1s) || exit
+	entry=${list#*\{\"ID\":"$id",}
+	[ "$entry" != "$list" ] && case ${entry%%\{\"ID\":*} in *'"isLearner":true'*) ;; *) false ;; esac
+)
 
 # UNIT DIR PID: succeeds if a restart is faster than the wait. Fails as soon as PID, which waits for the start, has exited.
 # Times are hundredths of a second.

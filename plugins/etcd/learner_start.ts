@@ -6,20 +6,24 @@
  * index, so the snapshot may already contain the request. The member then never applies it, and sends it again only after
  * `ReqTimeout`: 5 s plus two election timeouts. After a restart, the request follows the snapshot.
  *
- * Only a member without a vote is restarted, and only while its unit has never been up. Where the supervisor does not hear when
- * etcd is ready (`Type=simple`, static pods), the start is over at once, and nothing is restarted.
+ * A member is restarted only while its unit has never been up, and only if a voter confirms right before that it is a learner.
+ * Where the supervisor does not hear when etcd is ready (`Type=simple`, static pods), the start is over at once, and nothing
+ * is restarted.
  *
  * @module
  */
 import { type ChangeOf, type HostNode, type JoinCase, run, sh, startExisting } from "quorate";
 import { type Context, layout } from "./context.ts";
+import { endpoints } from "./etcdctl.ts";
+import { clientText } from "./tasks/client.ts";
 
 export function startLearner(n: HostNode, c: Context, change: ChangeOf<JoinCase>) {
   const { unit, dataDir, manifest } = c.options, plain = startExisting(n, layout(c));
   // An operator may have added the node as a voter. A wiped voter is removed first.
   const votes = change.case !== "repairWiped" &&
     c.seen.members.some((m) => m.node === n.name && m.role === "voter");
-  return votes || manifest !== undefined
-    ? plain
-    : { ...plain, action: run(sh`etcd_start_learner ${unit} ${dataDir}`) };
+  const [voter] = endpoints(c);
+  if (votes || manifest !== undefined || voter === undefined) return plain;
+  const client = clientText(c.options, voter);
+  return { ...plain, action: run(sh`etcd_start_learner ${unit} ${dataDir} ${client}`) };
 }

@@ -76,7 +76,7 @@ export const playbookMutants: readonly Mutant[] = [
       ),
       edit(
         "plugins/etcd/learner_start.ts",
-        "sh`etcd_start_learner ${unit} ${dataDir}`",
+        "sh`etcd_start_learner ${unit} ${dataDir} ${client}`",
         "sh`systemctl start --no-block ${unit}`",
       ),
       membership(

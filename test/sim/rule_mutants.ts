@@ -228,7 +228,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     ),
     edit(
       "plugins/etcd/learner_start.ts",
-      "sh`etcd_start_learner ${unit} ${dataDir}`",
+      "sh`etcd_start_learner ${unit} ${dataDir} ${client}`",
       "sh`systemctl start --no-block ${unit}`",
     ),
   ),

@@ -142,7 +142,7 @@ export async function act(
         ? await scene.sign?.(action.signs, new TextDecoder().decode(reply.stdout).trim())
         : lastLines(reply.stdout);
       if (typeof output === "object") return { kind: "failed", failure: { on, ...output } };
-      return await verified(scene, step, on, text) ?? done(scene, step, name, began, output);
+      return await verified(scene, step, on, text) ?? done(scene, step, name, began, output, notesIn(first));
     }
     const no = saysNo(step, reply);
     if (no !== undefined) return { kind: "refused", refusal: no };
@@ -239,14 +239,32 @@ function mayPrune(
     (seen.nodes[effect.node]?.aside.length ?? Infinity) >= backup.keep;
 }
 
-function done(scene: Scene, step: Step, name: StepName, began: number, output: string | undefined): StepEnd {
+/** What a command reports of its own decisions, in lines that begin with `note: `. */
+const notesIn = (reply: Reply): string | undefined =>
+  reply.kind === "exited"
+    ? new TextDecoder().decode(reply.stdout).match(/(?<=^note: ).+/gm)?.join("\n")
+    : undefined;
+
+function done(
+  scene: Scene,
+  step: Step,
+  name: StepName,
+  began: number,
+  output: string | undefined,
+  notes?: string,
+): StepEnd {
   const ms = scene.run.outside.clock.now() - began;
   const warnings = warningsOf(step, output);
   for (const text of warnings) scene.emit({ event: "warned", text });
   const tell = (step.effect.does === "nothing" || writesCertificates(step.effect)) && output !== undefined &&
     output !== "" &&
     warnings.length === 0;
-  scene.emit({ event: "stepDone", step: name, ms, ...(tell ? { output } : {}) });
+  scene.emit({
+    event: "stepDone",
+    step: name,
+    ms,
+    ...(tell ? { output } : notes !== undefined && { output: notes }),
+  });
   return { kind: "done" };
 }
 

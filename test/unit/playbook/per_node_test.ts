@@ -36,9 +36,9 @@ Deno.test("each step and each check has the options of the node on which it runs
   );
   assert.match(textOf(stepOf("latch:n2")), /^quorate_latch kv \/two /);
   assert.match(textOf(stepOf("latch:n1")), /^quorate_latch kv \/var\/lib\/etcd\/default /);
-  assert.equal(
+  assert.match(
     textOf(stepOf("start-existing:n4")),
-    "etcd_start_learner etcd@n4.service /var/lib/etcd/default",
+    /^etcd_start_learner etcd@n4\.service \/var\/lib\/etcd\/default /,
   );
   assert.match(
     textOf(stepOf("register-learner:n4")),

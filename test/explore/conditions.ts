@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import { cached, type Lab, laterEtcd, laterZooKeeper } from "../../lab/mod.ts";
 import { sh } from "../../lab/process.ts";
 import { provide } from "../../lab/setup.ts";
-import { type Scene, Skip, type Table, type Value } from "./types.ts";
+import { type Fault, type Scene, Skip, type Table, type Value } from "./types.ts";
 
 const DAY_S = 86_400;
 
@@ -20,8 +20,8 @@ async function change({ lab, cluster }: Scene, host: string, script: string): Pr
 }
 
 /** Registers a fault on the host that this script removes. */
-function removedBy(scene: Scene, host: string, script: string): void {
-  scene.fault({ hosts: [host], remove: async () => void await scene.lab.must(host, script) });
+function removedBy(scene: Scene, host: string, script: string, more: Partial<Fault> = {}): void {
+  scene.fault({ hosts: [host], ...more, remove: async () => void await scene.lab.must(host, script) });
 }
 
 const peersOf = (scene: Scene, host: string): readonly string[] =>
@@ -38,7 +38,7 @@ async function fill(scene: Scene, host: string, path: string, leftMiB: number): 
   // The mount point may be a data directory. Any other name there would be a second fault, and would move with the data.
   const folder = mount === "/" ? "/var/log" : `${mount}/lost+found`, filler = `${folder}/old.log`;
   const free = `$(($(stat -f -c '%a * %S' ${mount})))`;
-  removedBy(scene, host, `rm -f ${filler}`);
+  removedBy(scene, host, `rm -f ${filler}`, { mayStop: true });
   const size = `$((${free} - ${Math.max(leftMiB, 1)} * 1048576))`;
   await scene.lab.must(host, `mkdir -p -m 700 ${folder} && fallocate -l ${size} ${filler}`);
   // A flush releases the blocks that ext4 has reserved for pending writes.

@@ -145,8 +145,8 @@ export class Stage implements Scene {
     // A monitor stops itself on a nearly full disk, and an expiring certificate ends the service with or without a restart.
     const failsAnyway = (host: string) =>
       this.faults.some((f) =>
-        f.hosts.includes(host) && f.remove !== undefined && !f.isRemoved &&
-        (!wasRestarted(host) || (f.strikesAt ?? Infinity) < Date.now())
+        f.hosts.includes(host) && !f.isRemoved &&
+        (f.mayStop && !wasRestarted(host) || (f.strikesAt ?? Infinity) < Date.now())
       );
     let lost: readonly string[] = [];
     const areBack = async () => {

@@ -165,6 +165,8 @@ export interface Fault {
   readonly needsReplacement?: true;
   /** The hosts work until this time of day, in milliseconds, and may fail afterwards whatever Quorate does. */
   readonly strikesAt?: number;
+  /** Their members may exit at any time, for example at a write to a full disk. */
+  readonly mayStop?: true;
   /** Quorate has taken the hosts out of service on request, so a stall of the writes is still its own. */
   readonly byQuorate?: true;
   /**

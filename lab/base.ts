@@ -4,8 +4,9 @@
  *
  * @module
  */
+import { dirname } from "node:path";
 import { type Later, laterLayer } from "./later.ts";
-import type { Place } from "./place.ts";
+import { exists, type Place } from "./place.ts";
 import { sh } from "./process.ts";
 
 /** The key exchange is the one that sshd leaves to OpenSSL: its own code for the others costs a fifth of a login. */
@@ -47,9 +48,31 @@ const MASKED = [
   "systemd-timesyncd.service",
   "systemd-update-utmp.service",
   "systemd-update-utmp-runlevel.service",
-].join(" ");
+];
 
-/** All that they make are units for hardware that a host has not, anew at each reload of systemd. */
+/** Links that would start these at boot. Each loaded unit also makes every reload of systemd slower. */
+const UNWANTED = {
+  "sysinit.target": [
+    "cryptsetup.target",
+    "integritysetup.target",
+    "kmod-static-nodes.service",
+    "proc-sys-fs-binfmt_misc.automount",
+    "sys-kernel-config.mount",
+    "sys-kernel-debug.mount",
+    "sys-kernel-tracing.mount",
+    "systemd-ask-password-console.path",
+    "systemd-firstboot.service",
+    "systemd-machine-id-commit.service",
+    "systemd-sysusers.service",
+    "systemd-tmpfiles-setup-dev.service",
+    "veritysetup.target",
+  ],
+  "multi-user.target": ["systemd-ask-password-wall.path"],
+  "sockets.target": ["systemd-initctl.socket", "systemd-journald-audit.socket"],
+  "timers.target": ["systemd-tmpfiles-clean.timer"],
+};
+
+/** They run at each reload of systemd, and create only units for hardware and init scripts that no host uses. */
 const GENERATORS = [
   "postgresql-generator",
   ...[
@@ -63,8 +86,31 @@ const GENERATORS = [
     "rc-local",
     "run",
   ]
-    .concat("system-update", "veritysetup").map((makes) => `systemd-${makes}-generator`),
-].join(" ");
+    .concat("system-update", "sysv", "veritysetup").map((makes) => `systemd-${makes}-generator`),
+];
+
+const KEPT_AT_TOP = "bin boot dev etc lib lib32 lib64 libx32 proc sbin sys usr var".split(" ");
+
+/** The paths of the Debian in `system` that a host must not have. */
+function hiddenOf(system: string): readonly string[] {
+  const below = (folder: string, hides: (name: string) => boolean): readonly string[] =>
+    [...Deno.readDirSync(`${system}/${folder}`)].filter(({ name }) => hides(name))
+      .map(({ name }) => folder + name);
+  return [
+    ...below("", (name) => !KEPT_AT_TOP.includes(name)),
+    ...below("var/lib/", (name) => name !== "dpkg"),
+    ...below("etc/ssh/", (name) => name.startsWith("ssh_host_")),
+    ...["system", "network", "system.conf.d"].map((name) => `etc/systemd/${name}`),
+    ...["ssh/sshd_config.d", "cron.d", "sudoers.d", "quorate"].map((name) => `etc/${name}`),
+    ...[..."S0123456"].map((level) => `etc/rc${level}.d`),
+    ...["backups", "cache", "log", "mail", "spool", "tmp"].map((name) => `var/${name}`),
+    "usr/local",
+    ...GENERATORS.map((name) => `usr/lib/systemd/system-generators/${name}`),
+    ...Object.entries(UNWANTED).flatMap(([target, units]) =>
+      units.map((unit) => `usr/lib/systemd/system/${target}.wants/${unit}`)
+    ),
+  ].filter((path) => exists(`${system}/${path}`));
+}
 
 /**
  * A whiteout made before the overlay is mounted, and a folder made over it afterwards, is an opaque folder: no need to
@@ -72,24 +118,7 @@ const GENERATORS = [
  */
 const BUILD = `
   base=$1/base merged=$1/merged public=$2 sshd=$3 system=\${4%/} ceph=$5
-  mkdir -p $base/etc/{ssh,systemd} $base/usr/lib/systemd/system-generators $base/var/lib $merged $1/work
-  hide() { if [ -e "$system/$1" ] || [ -L "$system/$1" ]; then mknod "$base/$1" c 0 0; fi; }
-  shopt -s dotglob nullglob
-  for top in $system/*; do
-    top=\${top##*/}
-    case $top in bin | boot | dev | etc | lib | lib32 | lib64 | libx32 | proc | sbin | sys | usr | var) ;; *) hide "$top" ;; esac
-  done
-  for path in etc/systemd/system etc/systemd/network etc/ssh/sshd_config.d etc/cron.d etc/sudoers.d etc/rc{S,0,1,2,3,4,5,6}.d \
-      usr/local var/backups var/cache var/log var/mail var/spool var/tmp etc/quorate etc/systemd/system.conf.d; do
-    hide $path
-  done
-  for generator in ${GENERATORS}; do hide usr/lib/systemd/system-generators/$generator; done
-  services=()
-  for service in $system/var/lib/*; do
-    service=\${service##*/}
-    [ "$service" = dpkg ] || { services+=("$service"); hide "var/lib/$service"; }
-  done
-  cd $system/etc/ssh; for key in ssh_host_*; do hide etc/ssh/$key; done
+  mkdir $merged $1/work
   mount -t overlay -o lowerdir=$system/,upperdir=$base,workdir=$1/work quorate-lab-base $merged
 
   cd $merged
@@ -98,10 +127,8 @@ const BUILD = `
   mkdir -m 1777 tmp; chmod 1777 var/tmp
   mkdir -m 750 etc/sudoers.d
   # A service's data folder is there, and empty; what else lies there is this machine's.
-  for service in "\${services[@]}"; do
-    if [ $(stat -c %u "$system/var/lib/$service") != 0 ]; then
-      install -d $(stat -c '-o %u -g %g -m %a' "$system/var/lib/$service") "var/lib/$service"
-    fi
+  stat -c '%u %g %a %n' $system/var/lib/* | while read -r owner group mode path; do
+    [ $owner = 0 ] || install -d -o $owner -g $group -m $mode "var/lib/\${path##*/}"
   done
   if [ $ceph = true ]; then
     # As after the installation of its packages.
@@ -120,7 +147,6 @@ const BUILD = `
   ln -s /lib/systemd/system/multi-user.target default.target
   ln -s /lib/systemd/system/ssh.service multi-user.target.wants/ssh.service
   ln -s /lib/systemd/system/ssh.service sshd.service
-  for unit in ${MASKED}; do ln -s /dev/null $unit; done
   cd $merged
   if [ $ceph = true ]; then systemctl --quiet --root=$merged enable ceph.target ceph-mon.target; fi
 
@@ -149,16 +175,18 @@ export interface System {
 }
 
 /** Makes the layer in the lab's folder; `publicKey` is the file of the client's. */
-export const buildBase = (place: Place, publicKey: string, { folder, ceph }: System): Promise<string> =>
-  sh('exec unshare -m --propagation private bash -euo pipefail -c "$@"', [
-    BUILD,
-    "base",
-    place.root,
-    publicKey,
-    SSHD,
-    folder,
-    `${ceph}`,
-  ]);
+export async function buildBase(place: Place, publicKey: string, { folder, ceph }: System): Promise<void> {
+  const base = `${place.root}/base`, whiteout = `${place.root}/whiteout`;
+  // Hard links to one whiteout save a process for each path.
+  await sh('mknod "$1" c 0 0', [whiteout]);
+  for (const path of hiddenOf(folder)) {
+    Deno.mkdirSync(dirname(`${base}/${path}`), { recursive: true });
+    Deno.linkSync(whiteout, `${base}/${path}`);
+  }
+  const args = [BUILD, "base", place.root, publicKey, SSHD, folder, `${ceph}`];
+  await sh('exec unshare -m --propagation private bash -euo pipefail -c "$@"', args);
+  for (const unit of MASKED) Deno.symlinkSync("/dev/null", `${base}/etc/systemd/system/${unit}`);
+}
 
 /** The overlay's lower layers over that Debian, the uppermost first. */
 export const layers = (place: Place, later: readonly Later[], system: string): string =>

@@ -35,6 +35,8 @@ export interface HostOptions {
   readonly blockDisk?: boolean;
   /** Mount points of further disks, of the same kind and size. Unlike a test's own tmpfs, they survive a reboot. */
   readonly disks?: readonly string[];
+  /** Go programs use one thread, as on a host with one CPU. Where many hosts share few cores, that costs less. @default false */
+  readonly oneCpu?: boolean;
 }
 
 /** What such hosts have in place of this machine's own packages. */
@@ -90,7 +92,7 @@ const AWAIT_SSHD = `
   until ( exec 3<>/dev/tcp/127.0.0.1/22 && read -t 1 -u 3 line && [[ $line == SSH-* ]] ) 2>/dev/null; do
     if [ -e "$1" ]; then echo "the boot ended with exit $(cat "$1")"; exit 1; fi
     [ $SECONDS -le ${BOOT_S} ] || exit 1
-    sleep 0.05
+    sleep 0.1
   done`;
 
 const EMPTY_TMPFS = `mkdir -p $1
@@ -155,6 +157,11 @@ export class Host {
       echo $name >$disk/up/etc/hostname
       printf %s "$name" | md5sum | cut -c1-32 >$disk/up/etc/machine-id
       install -m 600 $key $disk/up/etc/ssh/ssh_host_ed25519_key
+      if [ $5 = true ]; then
+        mkdir -p $disk/up/etc/systemd/system.conf.d
+        printf '[Manager]\\nDefaultEnvironment=GOMAXPROCS=1\\n' >$disk/up/etc/systemd/system.conf.d/one-cpu.conf
+        { cat $6; echo SetEnv GOMAXPROCS=1; } >$disk/up/etc/ssh/sshd_config
+      fi
       if [ $bare = true ]; then
         mkdir -p $disk/up/etc/{default,init.d} $disk/up/usr/lib/systemd/system
         for path in etc/default/etcd etc/init.d/etcd usr/lib/systemd/system/etcd.service; do mknod $disk/up/$path c 0 0; done
@@ -164,6 +171,8 @@ export class Host {
         this.name,
         `${this.#place.root}/keys/${this.name}`,
         `${this.options.bareBinary ?? false}`,
+        `${this.options.oneCpu ?? false}`,
+        `${this.#place.root}/base/etc/ssh/sshd_config`,
       ],
     );
   }

@@ -61,8 +61,9 @@ export class Manager {
   #watch: Running | undefined;
   #watches = false;
   #killAtStep: number | undefined;
-  readonly #killer = setInterval(() => this.#killIfDue(), 20);
+  #killer: ReturnType<typeof setInterval> | undefined;
   #armedAt = 0;
+  #parsed: { readonly text: string; readonly value: unknown } | undefined;
   readonly #scanned = new Map<Running, number>();
 
   constructor(
@@ -108,8 +109,10 @@ export class Manager {
     if (!this.#watches) return endOf(await this.run("apply", "-o", "json"));
     const since = Date.now(),
       watch = this.#watch ??= this.#start(["watch", "-o", "json", "--every", WATCH_EVERY]);
-    for (let hasExited = false; !hasExited && Date.now() - since < RUN_MS;) {
+    for (let hasExited = false, read = 0; !hasExited && Date.now() - since < RUN_MS;) {
       hasExited = await within(watch.exited, 200) !== undefined;
+      if (read === watch.stdout().length) continue;
+      read = watch.stdout().length;
       const events = jsonLines<Event>(watch.stdout());
       const fresh = events.filter((e) => e.event === "runStarted" && Date.parse(e.time) >= since).map((e) =>
         e.run
@@ -147,6 +150,8 @@ export class Manager {
   killAt(step: number | undefined): void {
     this.#killAtStep = step;
     this.#armedAt = Date.now();
+    clearInterval(this.#killer);
+    if (step !== undefined) this.#killer = setInterval(() => this.#killIfDue(), 20);
   }
 
   #killIfDue(): void {
@@ -170,7 +175,9 @@ export class Manager {
   }
 
   get(path: Setting[0]): unknown {
-    return this.#pathOf(path).reduce((value, key) => value?.[key], this.#document().toJS());
+    const text = Deno.readTextFileSync(this.config);
+    if (this.#parsed?.text !== text) this.#parsed = { text, value: parseDocument(text).toJS() };
+    return structuredClone(this.#pathOf(path).reduce((value, key) => Object(value)[key], this.#parsed.value));
   }
 
   /** Edits the config, and returns the settings that take the edit back. */

@@ -93,15 +93,13 @@ async function start(stage: Stage): Promise<void> {
 /** `init --from`, a policy with short waits, and the first `apply`. */
 async function adopt(stage: Stage, operator: Operator): Promise<void> {
   const { cluster, manager, scenario } = stage;
-  const init = async (more: readonly string[]) => {
-    if (exists(manager.config)) await Deno.remove(manager.config);
-    const { err, out } = await manager.run("init", ...cluster.initArgs, ...more);
+  const init = async () => {
+    const { err, out } = await manager.run("init", ...cluster.initArgs);
     return err + out;
   };
-  let notes = await init([]);
-  const more = cluster.moreInitArgs?.(notes) ?? [];
+  let notes = await init();
   // One failure may come from a busy machine.
-  if (more.length > 0 || !exists(manager.config)) notes = await init(more);
+  if (!exists(manager.config)) notes = await init();
   if (!exists(manager.config)) throw new Violation("adoption", notes.trim());
   const seconds = (count: number) => `${Math.round(stage.patience(count) / 1000)}s`;
   const policy = {

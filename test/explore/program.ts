@@ -25,20 +25,27 @@ export async function programAt(path = fileURLToPath(new URL("../..", import.met
   if (!exists(at)) {
     throw new RangeError(`${path} does not exist: name a checkout of Quorate, or its executable`);
   }
-  const isCheckout = exists(`${at}/src/main.ts`), argv = isCheckout ? await bundled(at) : [at];
+  const isCheckout = exists(`${at}/src/main.ts`);
+  const { argv, policyKeys } = await (isCheckout ? bundled(at) : withPolicyKeys([at]));
   const commit = isCheckout
     ? await sh(`cd "$1"; git rev-parse --short=8 HEAD; git diff --quiet HEAD -- ${SOURCE} || echo +`, [at])
     : await must([at, "--version"]);
+  return { argv, commit: commit.replaceAll("\n", ""), policyKeys };
+}
+
+type Started = Omit<Program, "commit">;
+
+async function withPolicyKeys(argv: readonly string[]): Promise<Started> {
   const policyKeys = new Set<string>();
   JSON.parse(await must([...argv, "schema"]), (key, value) => {
     if (key === "policy") Object.keys(value?.properties ?? {}).forEach((name) => policyKeys.add(name));
     return value;
   });
-  if (policyKeys.size === 0) throw new Error(`The schema of ${path} has no policy`);
-  return { argv, commit: commit.replaceAll("\n", ""), policyKeys: [...policyKeys] };
+  if (policyKeys.size === 0) throw new Error(`The schema of ${argv.at(-1)} has no policy`);
+  return { argv, policyKeys: [...policyKeys] };
 }
 
-async function bundled(tree: string): Promise<readonly string[]> {
+async function bundled(tree: string): Promise<Started> {
   const hash = await sh(`cd "$1"; find ${SOURCE} deno.lock -type f | sort | xargs cat | sha256sum`, [tree]);
   const folder = `${CACHE}/bundles/${hash.slice(0, 16)}`, command = `${folder}/command.json`;
   await Deno.mkdir(folder, { recursive: true });
@@ -48,5 +55,8 @@ async function bundled(tree: string): Promise<readonly string[]> {
     await Deno.remove(folder, { recursive: true });
     await Deno.writeTextFile(command, JSON.stringify((await shippedOf(tree, folder)).slice(1)));
   }
-  return [Deno.execPath(), ...JSON.parse(await Deno.readTextFile(command))];
+  const argv = [Deno.execPath(), ...JSON.parse(await Deno.readTextFile(command))],
+    keys = `${folder}/policy.json`;
+  if (!exists(keys)) await Deno.writeTextFile(keys, JSON.stringify((await withPolicyKeys(argv)).policyKeys));
+  return { argv, policyKeys: JSON.parse(await Deno.readTextFile(keys)) };
 }

@@ -101,8 +101,6 @@ export interface Cluster {
   start(): Promise<void>;
   /** What the operator types after `init`, such as `--from n1`. */
   readonly initArgs: readonly string[];
-  /** The arguments that the output of `init` asks the operator to add. If there are any, `init` runs again. */
-  moreInitArgs?(output: string): readonly string[];
   /** Does what the notes in the output of `init` ask of the operator, and nothing that they do not ask. */
   followNotes?(scene: Scene, notes: string): Promise<void>;
 

@@ -61,7 +61,7 @@ function log(line: string): void {
 async function staged<T>(managed: boolean, work: (stage: Stage) => Promise<T>): Promise<T> {
   const values = valuesOf(scenario).map(([, value]) => value);
   const hosts = scenario.spare || values.some(({ fourthHost }) => fourthHost) ? 4 : 3;
-  const options = Object.assign({ name, hosts }, ...values.map(({ lab }) => lab));
+  const options = Object.assign({ name, hosts, oneCpu: true }, ...values.map(({ lab }) => lab));
   const cluster = await serviceOf(scenario.service).up(options, scenario.setUp);
   await cluster.lab.flush(...cluster.lab.hosts.map(({ name }) => name));
   const stage = new Stage(scenario, cluster, managed, job.program, log);

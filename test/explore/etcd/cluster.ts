@@ -21,6 +21,11 @@ import { DOMAIN, LOG_DISK, merged, WAL, withSettings } from "./set_ups.ts";
 const THREE = ["n1", "n2", "n3"];
 const PASSWORD = "secret";
 const CTL_ENV = "/etc/etcd/ctl.env";
+/** The options of `init` for an operator who knows how to log in. */
+const LOGINS = {
+  password: [`ctlEnv=${CTL_ENV}`],
+  certificate: [`tls.clientCert=${TLS.clientCert}`, `tls.clientKey=${TLS.clientKey}`],
+};
 const WRITER = fileURLToPath(new URL("./writer.ts", import.meta.url));
 
 /** Prints its file as sha256sum does. */
@@ -49,7 +54,7 @@ export class EtcdCluster implements Cluster {
   readonly process = "etcd";
   readonly user: string;
   readonly slowness: number;
-  readonly initArgs = ["--from", "n1"];
+  readonly initArgs: readonly string[];
   readonly settings = {
     valid: ["options.env.ETCD_MAX_TXN_OPS", "256"],
     fatal: ["options.env.ETCD_HEARTBEAT_INTERVAL", "40000"],
@@ -61,11 +66,12 @@ export class EtcdCluster implements Cluster {
 
   /** `spawn` starts a program where the clients are. */
   constructor(readonly lab: Lab, setUp: Scenario["setUp"], readonly spawn: Lab["spawn"]) {
-    const { pki, slowness = 1 } = this.#setUp = merged(setUp);
+    const { pki, login, slowness = 1 } = this.#setUp = merged(setUp);
     this.#fleet = fleetOf(setUp);
     this.#authority = pki && new Authority(lab, pki, DOMAIN);
     this.user = this.#fleet.container === undefined ? "etcd" : "1001";
     this.slowness = slowness;
+    this.initArgs = ["--from", "n1", ...login ? LOGINS[login].flatMap((option) => ["--option", option]) : []];
   }
 
   unit(host: string): string {
@@ -164,7 +170,9 @@ export class EtcdCluster implements Cluster {
       THREE.map((host) =>
         this.lab.must(
           host,
-          `systemctl enable -q --no-reload ${this.unit(host)} && systemctl start ${this.unit(host)}`,
+          `SYSTEMCTL_SKIP_SYSV=1 systemctl enable -q --no-reload ${this.unit(host)} && systemctl start ${
+            this.unit(host)
+          }`,
           {
             timeoutMs: 120_000,
           },
@@ -183,15 +191,6 @@ export class EtcdCluster implements Cluster {
     await succeeds("auth enable");
   }
 
-  moreInitArgs(output: string): readonly string[] {
-    const { login } = this.#setUp;
-    if (login === undefined || !/ctlEnv|clientCert/.test(output)) return [];
-    const options = login === "password"
-      ? [`ctlEnv=${CTL_ENV}`]
-      : [`tls.clientCert=${TLS.clientCert}`, `tls.clientKey=${TLS.clientKey}`];
-    return options.flatMap((option) => ["--option", option]);
-  }
-
   /**
    * The output of the machine's own etcdctl in the host's network, so that no fault of the host's files affects it. Undefined if
    * it fails. The test of the port saves its wait for a member that does not run.
@@ -200,6 +199,8 @@ export class EtcdCluster implements Cluster {
     const { clients, login } = this.#setUp, pki = this.#authority?.dir;
     const port = Number(this.#port(host, "client")).toString(16).toUpperCase().padStart(4, "0");
     const env = {
+      GOMAXPROCS: "1",
+      GOGC: "off",
       ETCDCTL_API: "3",
       ETCDCTL_ENDPOINTS: this.#url(host),
       ETCDCTL_COMMAND_TIMEOUT: `${seconds}s`,

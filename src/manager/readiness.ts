@@ -26,10 +26,11 @@ export const withReadiness =
       facts.set(node.name, found);
       return found;
     };
-    let end: Happening | undefined, isHealthy = false, isInSync = false;
+    let end: Happening | undefined, isHealthy = false, isInSync = false, hasActed = false;
     const code = await work({ ...run, outside: { ...run.outside, checks: { ...checks, check } } }, (h) => {
       if (h.event === "observed") isHealthy = h.state === "held" && h.quorum.healthy === h.quorum.voters;
       if (h.event === "observed") isInSync = h.case === "steady";
+      if (h.event === "stepStarted") hasActed = true;
       if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);
       // A service that is in sync is refused if, for example, its CA is missing.
       const outcomes = isInSync ? ["steady", "converged", "refused"] : ["steady", "converged"];
@@ -43,11 +44,23 @@ export const withReadiness =
     const isRetried = failuresIn(last).length > 0 &&
       nowMs - (last?.checkedMs ?? 0) >= run.target.policy.alertAfterMs;
     if (isHealthy && !stop.aborted && (isRetried || isDue(last, stamp, nowMs))) {
-      for (const text of await refresh(run, settings.dir, stamp, last)) emit({ event: "warned", text });
+      const checking = hasActed ? run : knowing(run, facts);
+      for (const text of await refresh(checking, settings.dir, stamp, last)) emit({ event: "warned", text });
     }
     emit(end);
     return code;
   };
+
+/** The first check of each node is answered with these facts, which a run that has changed nothing has just gathered. */
+function knowing(run: Composition, facts: ReadonlyMap<string, NodeFacts>): Composition {
+  const unused = new Map(facts), { checks } = run.outside;
+  const check: Checks["check"] = (service, node, toTheEnd) => {
+    const known = unused.get(node.name);
+    unused.delete(node.name);
+    return known?.reached ? Promise.resolve(known) : checks.check(service, node, toTheEnd);
+  };
+  return { ...run, outside: { ...run.outside, checks: { ...checks, check } } };
+}
 
 /** Changes with the config, and with a restart, an upgrade or a new setting on a member or a spare. */
 function stampOf(run: Composition, facts: ReadonlyMap<string, NodeFacts>, version: string): string {

@@ -19,6 +19,7 @@ import { run as running, step } from "../playbook/dsl/step.ts";
 import { node as onNode } from "../playbook/dsl/where.ts";
 import type { Backups } from "../backup/records.ts";
 import { verifies } from "../playbook/standard/backup.ts";
+import { runInTurn } from "./batch.ts";
 import shell from "./tests.sh" with { type: "text" };
 
 /** A service, with its backups if its plugin has any. */
@@ -81,19 +82,14 @@ export async function testOn(
 ): Promise<readonly ReadinessResult[]> {
   const { service } = run, { name, unit, dataDir } = placedOn(service, node);
   const testing = { ...run, service: { ...service, shell: `${service.shell}\n${shell}` } };
-  const results: ReadinessResult[] = [];
-  let silence: Reply | undefined;
-  for (const need of needs) {
+  const tests = needs.flatMap((need) => {
     const command =
       sh`quorate_checking=yes service=${name} node=${node.name} unit=${unit} dir=${dataDir}\n${need.test}`;
     const text = filledIn(command, seen, run);
-    // A host that hangs is waited for only once.
-    const reply = text === undefined ? undefined : silence ??
-      await run.outside.fleet.run(node.name, script(text, testing, node.name), { timeoutMs: TIMEOUT_MS });
-    if (reply?.kind !== "exited") silence ??= reply;
-    results.push(resultOf(need, node, reply));
-  }
-  return results;
+    return text === undefined ? [] : [{ need, text: script(text, testing, node.name) }];
+  });
+  const replies = await runInTurn(run.outside.fleet, node.name, tests.map(({ text }) => text), TIMEOUT_MS);
+  return needs.map((need) => resultOf(need, node, replies[tests.findIndex((one) => one.need === need)]));
 }
 
 function resultOf({ id, neededFor, test }: Need, node: HostNode, reply: Reply | undefined): ReadinessResult {

@@ -7,7 +7,7 @@ etcd_started_with() {
 
 # PID: the files of its database and its log, which tell the data directory whatever it was told.
 etcd_open_files() {
-	for fd in "/proc/$1"/fd/*; do readlink -- "$fd"; done | sed -n '/\/member\/snap\/db$/p;/\.wal$/p'
+	readlink -- "/proc/$1"/fd/* | sed -n '/\/member\/snap\/db$/p;/\.wal$/p'
 }
 
 # PID: the file that replaces all flags and variables, where there is one.

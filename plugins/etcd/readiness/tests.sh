@@ -4,10 +4,10 @@
 # (IsAdminPermitted). It then refuses a revision in the future, so it hashes nothing and writes nothing to its log.
 etcd_needs_root() {
 	said=$(etcd_client "$1" endpoint hashkv --rev=9000000000000000000 --dial-timeout=3s --command-timeout=5s 2>&1) && return
+	case $said in *'future revision'*) return 0 ;; esac
 	who=$(etcd_client_user "$1")
 	other="name the certificate of a user with that role in options.tls.clientCert and clientKey, or a file with ETCDCTL_USER in options.ctlEnv"
 	case $said in
-	*'future revision'*) ;;
 	*'permission denied'*) quorate_refuse "Quorate's etcd user${who:+ $who} lacks the role root" "run \`etcdctl user grant-role ${who:-USER} root\`. Or $other" ;;
 	*'user name not found'*) quorate_refuse "Quorate's certificate names ${who:-a user}, but etcd has no such user, and Quorate needs the role root" "$other" ;;
 	*'user name is empty'*) quorate_refuse "etcd requires a login, and Quorate needs the role root" "$other" ;;

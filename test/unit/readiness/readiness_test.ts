@@ -23,7 +23,7 @@ const exited = (code: number, err = ""): Reply => ({
   stderr: new TextEncoder().encode(err),
 });
 
-/** `answer` gets the node, and the last line of the script: the test itself. */
+/** `answer` gets the node, and the command of a test. */
 function runOf(
   { service, target }: Pick<ReadinessRun, "service" | "target">,
   answer: (node: string, test: string) => Reply = () => exited(0),
@@ -36,7 +36,8 @@ function runOf(
     holder: "",
     here: never,
     fleet: {
-      run: (node, text) => Promise.resolve(answer(node, text.trim().split("\n").at(-1) ?? "")),
+      // It answers only the first test, as if the shell had exited there, so each of the others is sent again.
+      run: (node, text) => Promise.resolve(answer(node, /^quorate_checking=.*\n(.*)/m.exec(text)?.[1] ?? "")),
       lock: never,
       fetch: never,
       close: never,

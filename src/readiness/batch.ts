@@ -1,0 +1,47 @@
+/**
+ * Runs several read-only scripts on a node with one SSH command, which saves a round trip and seven processes for each script.
+ *
+ * @module
+ */
+import type { Fleet, Reply } from "../model/fleet.ts";
+import { quote } from "../playbook/dsl/render.ts";
+
+/** A line on standard error, with the exit code of the script before it. */
+const ENDED = "quorate-test-ended";
+
+/** Each script but the last runs in a subshell, so that its variables, its `exit` and its syntax errors affect no other. */
+const joined = (scripts: readonly string[]): string =>
+  scripts.map((text, at) =>
+    at === scripts.length - 1 ? text : `(eval ${quote(text)})\nprintf '\\n${ENDED} %s\\n' "$?" >&2\n`
+  ).join("");
+
+const exited = (code: number, stderr: string): Reply => ({
+  kind: "exited",
+  code,
+  stdout: new Uint8Array(),
+  stderr: new TextEncoder().encode(stderr),
+});
+
+/**
+ * The replies of the scripts in their order, without standard output. Each script gets `timeoutMs`. The list ends before the first
+ * script that gives no answer, so a host that hangs is not waited for once per script.
+ */
+export async function runInTurn(
+  fleet: Pick<Fleet, "run">,
+  node: string,
+  scripts: readonly string[],
+  timeoutMs: number,
+): Promise<readonly Reply[]> {
+  const replies: Reply[] = [];
+  while (replies.length < scripts.length) {
+    const before = replies.length,
+      reply = await fleet.run(node, joined(scripts.slice(before)), { timeoutMs });
+    if (reply.kind !== "exited" && reply.kind !== "timedOut") break;
+    const parts = new TextDecoder().decode(reply.stderr).split(new RegExp(`\\n${ENDED} (\\d+)\\n`));
+    for (let at = 1; at < parts.length; at += 2) replies.push(exited(Number(parts[at]), parts[at - 1] ?? ""));
+    if (reply.kind === "exited") replies.push(exited(reply.code, parts.at(-1) ?? ""));
+    // If earlier scripts have used some of the time, the interrupted one runs again.
+    else if (replies.length === before) break;
+  }
+  return replies;
+}

@@ -168,9 +168,9 @@ certs_connect() (
 		quorate_exec_tls 5 "$4" "$5" -connect "$1" ${6:+-ign_eof} -partial_chain -CAfile "$3" 2>&1 | tr -d '\000\r')
 	# While a cluster moves to TLS, a member has the files before all of its ports use them.
 	case $said in *'wrong version number'* | *'packet length too long'*) echo "$1 does not use TLS, and was not tested" && exit ;; esac
-	served=$(printf '%s\n' "$said" | openssl x509 -noout -fingerprint 2>/dev/null) ||
+	served=$(printf '%s\n' "$said" | quorate_x509 -noout -fingerprint 2>/dev/null) ||
 		{ quorate_fail "$1 presents no certificate"; exit; }
-	[ "$served" = "$(openssl x509 -noout -fingerprint -in "$2")" ] ||
+	[ "$served" = "$(quorate_x509 -noout -fingerprint -in "$2")" ] ||
 		{ quorate_fail "$1 does not present $2: the service may be configured with another file"; exit; }
 	why=$(printf '%s\n' "$said" | sed -nE 's/^verify error:num=[0-9]+://p;s/.* alert ([^:]*):.*/the service answers: \1/p' | head -n 1)
 	[ -z "$why" ] || quorate_fail "a new connection to $1 with $4 fails: $why"

@@ -61,28 +61,29 @@ etcd_trusted() {
 	etcd_why=$(printf '%s\n' "$etcd_said" | sed -nE 's/^verify error:num=[0-9]+://p;s/.*:(tls[^:]*|sslv3)? ?alert ([^:]*):.*/\2/p;s/^(Could not (open|read) .*)/\1/p' | head -n 1)
 	# A member that is busy, or has just gone, proves nothing.
 	[ -n "$etcd_why" ] || { echo "the member at $etcd_url did not answer $node: it was not seen whether it trusts $peer_cert"; return 0; }
-	quorate_refuse "$node and the member at $etcd_url do not trust each other ($etcd_why): $peer_cert is $(etcd_signer "$peer_cert"), and $peer_ca on $node holds the CA $(openssl x509 -noout -subject -in "$peer_ca" 2>/dev/null | sed 's/^subject= *//')" \
+	quorate_refuse "$node and the member at $etcd_url do not trust each other ($etcd_why): $peer_cert is $(etcd_signer "$peer_cert"), and $peer_ca on $node holds the CA $(quorate_x509 -noout -subject -in "$peer_ca" 2>/dev/null | sed 's/^subject= *//')" \
 		"have $peer_cert on $node signed by the CA of the members, for the address in $peer, and put that CA into $peer_ca"
 }
 
 # FILE: by whom a certificate is signed, in words.
 etcd_signer() {
-	openssl x509 -noout -issuer -in "$1" 2>/dev/null | sed 's/^issuer= */signed by /' | grep . || echo "no certificate"
+	quorate_x509 -noout -issuer -in "$1" 2>/dev/null | sed 's/^issuer= */signed by /' | grep . || echo "no certificate"
 }
 
 # FILE URL: the certificate names the host of that URL, and has not expired. One that cannot be read etcd will tell of.
 etcd_certified() {
-	[ -n "$1" ] && openssl x509 -noout -in "$1" 2>/dev/null || return 0
+	[ -n "$1" ] || return 0
 	quorate_endpoint "$2"
 	case $quorate_host in *:*) etcd_check=-checkip ;; *[!0-9.]*) etcd_check=-checkhost ;; *) etcd_check=-checkip ;; esac
-	case $(openssl x509 -noout "$etcd_check" "$quorate_host" -in "$1") in
+	case $(quorate_x509 -noout "$etcd_check" "$quorate_host" -in "$1" 2>/dev/null) in
+	'') quorate_x509 -noout -in "$1" 2>/dev/null || return 0 ;;
 	*"NOT match"*)
-		quorate_refuse "the certificate $1 of $node does not name $quorate_host, but $(openssl x509 -noout -ext subjectAltName -in "$1" 2>/dev/null | sed -n 's/^ *//;2p' | grep . || echo nothing)" \
+		quorate_refuse "the certificate $1 of $node does not name $quorate_host, but $(quorate_x509 -noout -ext subjectAltName -in "$1" 2>/dev/null | sed -n 's/^ *//;2p' | grep . || echo nothing)" \
 			"have it signed for $quorate_host by the CA of the members"
 		return
 		;;
 	esac
-	openssl x509 -noout -checkend 0 -in "$1" >/dev/null || quorate_refuse "the certificate $1 of $node has expired" "renew it"
+	quorate_x509 -noout -checkend 0 -in "$1" >/dev/null || quorate_refuse "the certificate $1 of $node has expired" "renew it"
 }
 
 # NODE URL FILE…: the same for each of these certificates.

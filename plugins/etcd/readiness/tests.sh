@@ -23,7 +23,7 @@ etcd_client_user() (
 	etcdctl() {
 		for word; do case $word in --cert=*) ETCDCTL_CERT=${word#*=} ;; esac; done
 		[ -z "${ETCDCTL_USER-}" ] || { printf '%s\n' "${ETCDCTL_USER%%:*}"; return; }
-		openssl x509 -noout -subject -nameopt multiline -in "${ETCDCTL_CERT-}" | sed -n 's/^ *commonName *= //p'
+		quorate_x509 -noout -subject -nameopt multiline -in "${ETCDCTL_CERT-}" | sed -n 's/^ *commonName *= //p'
 	}
 	env() {
 		while [ "$1" = -u ]; do shift 2; done

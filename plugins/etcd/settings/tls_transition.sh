@@ -11,7 +11,7 @@ etcd_tls_usable() (
 		[ -e "$file" ] || { quorate_fail "there is no $file: copy it there, or set options.tls.issue"; exit; }
 		runuser -u "${user:-root}" -- test -r "$file" || { quorate_fail "the user $user cannot read $file"; exit; }
 	done
-	[ "$(openssl x509 -noout -pubkey -in "$cert" 2>&1)" = "$(openssl pkey -pubout -passin pass: -in "$key" 2>/dev/null)" ] ||
+	[ "$(quorate_x509 -noout -pubkey -in "$cert" 2>&1)" = "$(openssl pkey -pubout -passin pass: -in "$key" 2>/dev/null)" ] ||
 		{ quorate_fail "$key is not the key of the certificate $cert"; exit; }
 	for purpose in server client; do
 		[ "$use" = peer ] || [ "$use" = "$purpose" ] || continue

@@ -58,7 +58,7 @@ zk_can_load() (
 		on { sub(/\r$/, ""); text = text $0 "|" }
 		on && /^-----END/ { print text; on = 0; skips = own == "keyStore" }' | {
 		while IFS= read -r one; do
-			! printf %s "$one" | tr '|' '\n' | openssl x509 -noout -checkend 0 >/dev/null 2>&1 || exit 0
+			! printf %s "$one" | tr '|' '\n' | quorate_x509 -noout -checkend 0 >/dev/null 2>&1 || exit 0
 		done
 		quorate_stays "${store#"$root"} ($1.location) has no certificate that is still valid" "renew it"
 	}
@@ -79,8 +79,8 @@ zk_list_store() {
 # The other servers present valid certificates. They keep those that they loaded when they started, whatever their files hold now.
 zk_peers_valid() {
 	for zk_peer in $zk_peers; do
-		zk_shown=$(timeout 5 openssl s_client -connect "$zk_peer" </dev/null 2>/dev/null | openssl x509 2>/dev/null) || continue
-		printf '%s\n' "$zk_shown" | openssl x509 -noout -checkend 0 >/dev/null ||
+		zk_shown=$(timeout 5 openssl s_client -connect "$zk_peer" </dev/null 2>/dev/null | quorate_x509 2>/dev/null) || continue
+		printf '%s\n' "$zk_shown" | quorate_x509 -noout -checkend 0 >/dev/null ||
 			{ quorate_stays "the server at $zk_peer runs with an expired certificate" "renew the certificates, and restart the servers that have expired ones together, by hand"; return; }
 	done
 }

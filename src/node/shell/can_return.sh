@@ -53,8 +53,8 @@ quorate_can_load() {
 		[ -s "$quorate_one" ] || { quorate_stays "$quorate_one is missing or empty" "put that file back"; return; }
 	done
 	command -v openssl >/dev/null && grep -q -e '-----BEGIN' -- "$1" || return 0
-	quorate_public=$(openssl x509 -noout -pubkey -in "$1" 2>/dev/null) || { quorate_stays "$1 holds no valid certificate" "put the certificate back"; return; }
-	openssl x509 -noout -checkend 0 -in "$1" >/dev/null || { quorate_stays "the certificate in $1 has expired" "renew it"; return; }
+	quorate_public=$(quorate_x509 -noout -pubkey -in "$1" 2>/dev/null) || { quorate_stays "$1 holds no valid certificate" "put the certificate back"; return; }
+	quorate_x509 -noout -checkend 0 -in "$1" >/dev/null || { quorate_stays "the certificate in $1 has expired" "renew it"; return; }
 	# Only the service has the password of an encrypted key.
 	! grep -q ENCRYPTED -- "$2" || return 0
 	[ "$(openssl pkey -pubout -in "$2" 2>/dev/null)" = "$quorate_public" ] ||

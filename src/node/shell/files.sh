@@ -28,6 +28,11 @@ quorate_sha256() {
 	openssl dgst -sha256 -r 2>/dev/null <"$1" || sha256sum <"$1"
 }
 
+# OPTION…: `openssl x509`. It verifies nothing, but would load the host's CA bundle first, which is four fifths of its time (OpenSSL 3.0).
+quorate_x509() {
+	SSL_CERT_FILE=/dev/null openssl x509 "$@"
+}
+
 # PATH: fails if another user can use a symbolic link in PATH to make root write where that user cannot. The service's user owns its
 # data directory, and often the folders of its settings and certificates. Links that only root can have created are followed.
 quorate_check_links() (

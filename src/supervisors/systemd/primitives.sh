@@ -188,11 +188,12 @@ sv_can_start() (
 systemd_has_requirements() {
 	# shellcheck disable=SC2046
 	set -- $(printf '%s\n' "$trial_shown" | sed -nE 's/^(Requires|Requisite|BindsTo)=//p' | tr ' ' '\n' | grep -v '["\\*?]')
-	for required; do
-		state=$(sv_value "$required" LoadState)
+	[ $# -gt 0 ] || return 0
+	for state in $(timeout 10 systemctl show -p LoadState --value -- "$@"); do
 		case $state in
-		not-found | masked | bad-setting) quorate_stays "$unit requires $required, whose LoadState is $state" "correct either unit" || return ;;
+		not-found | masked | bad-setting) quorate_stays "$unit requires $1, whose LoadState is $state" "correct either unit" || return ;;
 		esac
+		shift
 	done
 }
 

@@ -35,12 +35,12 @@ export const quorateOf = (tree: string | undefined): readonly string[] =>
 
 /**
  * What is shipped of a tree: its bundle, loaded lazily, on the runtime and with the flags that its executable has. `deno run` of the source
- * spends more on the start, the more files there are.
+ * spends more on the start, the more files there are. The bundle lacks the files of `quorate types`.
  */
 export async function shippedOf(tree: string, folder: string): Promise<readonly string[]> {
   const url = (path: string): string => JSON.stringify(pathToFileURL(path).href);
   const write = `import { bundle } from ${url(`${tree}/scripts/compile/bundle.ts`)};
-    await bundle(${JSON.stringify(folder)}, "benchmark");`;
+    await bundle(${JSON.stringify(folder)}, "benchmark", false);`;
   const args = ["eval", "-q", "--no-lock", "--config", `${tree}/deno.json`, write];
   const { success, stderr } = await new Deno.Command(Deno.execPath(), { args }).output();
   if (!success) throw new Error(`Cannot bundle ${tree}: ${new TextDecoder().decode(stderr)}`);

@@ -8,7 +8,6 @@ import * as esbuild from "esbuild";
 import { builtinModules, createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { library } from "../../src/author/library.ts";
 import { must } from "./process.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -16,8 +15,11 @@ const root = fileURLToPath(new URL("../../", import.meta.url));
 /** Always the same place, since the paths of packages stand in the bundle, and one commit is to give the same bytes. */
 const packages = `${root}node_modules/.cache/quorate/packages`;
 
-/** Writes the bundle into a folder; `main.js` is where it starts. Returns the names of its files. */
-export async function bundle(folder: string, commit: string): Promise<readonly string[]> {
+/**
+ * Writes the bundle into a folder; `main.js` is where it starts. Returns the names of its files. Without `hasTypes`, it is built
+ * in a fifth of the time, and `quorate types` fails.
+ */
+export async function bundle(folder: string, commit: string, hasTypes = true): Promise<readonly string[]> {
   const { imports } = JSON.parse(await Deno.readTextFile(`${root}deno.json`));
   const own = Object.entries<string>(imports).filter(([, to]) => to.startsWith("./"));
   await install();
@@ -46,7 +48,7 @@ export async function bundle(folder: string, commit: string): Promise<readonly s
       // Packages in CommonJS require what the runtime has built in, and nothing else is left to require. Importing
       // node:module for it would cost every start 30 ms.
       banner: { js: "const require = (name) => process.getBuiltinModule(name);" },
-      plugins: [withoutNative, sshClient, builtIn, authorLibrary, etcdProtocol],
+      plugins: [withoutNative, sshClient, builtIn, authorLibrary(hasTypes), etcdProtocol],
     });
     await Deno.mkdir(folder, { recursive: true });
     for (const { path, contents } of outputFiles) await Deno.writeFile(path, contents, { mode: 0o644 });
@@ -137,11 +139,14 @@ interface ProtocolRoot {
 }
 
 /** What `quorate types` writes is made of the sources, which an executable does not have: it carries the files. */
-const authorLibrary: esbuild.Plugin = {
+const authorLibrary = (hasTypes: boolean): esbuild.Plugin => ({
   name: "author-library",
   setup(build) {
-    build.onLoad({ filter: /\/src\/author\/library\.ts$/ }, () => ({
-      contents: `export const library = () => (${JSON.stringify(library())});`,
-    }));
+    build.onLoad({ filter: /\/src\/author\/library\.ts$/ }, async () => {
+      const body = hasTypes
+        ? `(${JSON.stringify((await import("../../src/author/library.ts")).library())})`
+        : '{ throw new Error("this bundle was built without types"); }';
+      return { contents: `export const library = () => ${body};` };
+    });
   },
-};
+});
